@@ -260,25 +260,36 @@ func (n *neighbourhood) cancel(ctx context.Context) error {
 	return nil
 }
 
-// purge fills the mailbox of an actor, with atOnce requests per record, and purges it.
+// purge fills the mailbox of an actor, by outcomes with atOnce tells each, and purges it.
 func (n *neighbourhood) purge(ctx context.Context, atOnce int) error {
 	for range mailbox / atOnce {
+		by, err := n.begin("telling")
+		if err != nil {
+			return err
+		}
 		ef := &engine.Effects{}
 		for range atOnce {
 			ef.Requests = append(ef.Requests, n.request("purged"))
 		}
-		if _, err := n.s.Send(engine.Attempt{}, ef); err != nil {
+		if _, err := n.s.Finish(engine.Attempt{ID: by.ID, Step: 1, N: 1}, ef, &engine.Outcome{}); err != nil {
 			return err
 		}
 	}
 	return n.op.Purge(ctx, engine.Actor{Type: absent, ID: "purged"})
 }
 
+// begin starts an invocation of the type caller.
+func (n *neighbourhood) begin(id string) (*engine.Request, error) {
+	r := n.request(id)
+	r.Actor.Type = caller
+	_, err := n.s.Send(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{r}})
+	return r, err
+}
+
 // callMany starts an invocation that waits for many others.
 func (n *neighbourhood) callMany(id string) (*engine.Request, error) {
-	root := n.request(id)
-	root.Actor.Type = caller
-	if _, err := n.s.Send(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{root}}); err != nil {
+	root, err := n.begin(id)
+	if err != nil {
 		return nil, err
 	}
 	for i := range callees {
@@ -320,9 +331,8 @@ func (n *neighbourhood) drop(ctx context.Context, r *engine.Request) error {
 // waitMany makes calls that wait for an actor which itself waits for many others, so
 // that the engine must check each for a cycle.
 func (n *neighbourhood) waitMany(ctx context.Context) error {
-	by := n.request("waiting")
-	by.Actor.Type = caller
-	if _, err := n.s.Send(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{by}}); err != nil {
+	by, err := n.begin("waiting")
+	if err != nil {
 		return err
 	}
 	for range 100 {

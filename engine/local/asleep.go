@@ -150,7 +150,7 @@ func (e *Engine) fetch(id, question engine.ID) (*pending, error) {
 
 // lookKeyed looks for the invocation of a key in the ledger and in the journal.
 func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
-	e.mu.Lock()
+	e.mu.lockAhead() // classify sees a late tell with this id
 	p, err := e.find(id)
 	stored, moves := p != nil && e.mu.f.reqs[id] == nil, e.mu.f.questions.moves[stripe(id)]
 	e.mu.Unlock()

@@ -4,7 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
-	"time"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -38,28 +38,32 @@ type known struct {
 	skip    []bool
 	joins   []*pending // in the flow or scheduled: this session waits with others
 	answers []engine.Response
+	missing []engine.ID // to be looked up
 }
 
 // record is Send and Finish (with o) for requests whose id may be known already, such as
 // those with a Key. It reads the journal without the lock.
-func (s *session) record(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time.Time) (engine.Position, error) {
+func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (engine.Position, error) {
 	w := s.encoder(by)
 	defer w.free()
 	looked := map[engine.ID]*found{}
 	for {
-		at, missing, err := s.tryRecord(by, ef, o, now, w, looked)
-		if err != nil || missing.IsZero() {
+		at, missing, err := s.tryRecord(by, *ef, o, w, looked)
+		if err != nil || len(missing) == 0 {
 			return at, err
 		}
-		if looked[missing], err = s.e.lookKeyed(missing); err != nil {
-			return 0, err
+		for _, id := range missing {
+			if looked[id], err = s.e.lookKeyed(id); err != nil {
+				return 0, err
+			}
 		}
 	}
 }
 
-func (s *session) tryRecord(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time.Time, w *encoder, looked map[engine.ID]*found) (at engine.Position, missing engine.ID, err error) {
+// tryRecord records nothing if it returns ids that have to be looked up first.
+func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w *encoder, looked map[engine.ID]*found) (at engine.Position, missing []engine.ID, err error) {
 	e := s.e
-	e.mu.Lock()
+	e.mu.lockFor(&ef, o)
 	defer e.mu.Unlock()
 	var p *pending
 	op := "send"
@@ -67,47 +71,54 @@ func (s *session) tryRecord(by engine.Attempt, ef *engine.Effects, o *engine.Out
 		op = "finish"
 		p, err = s.finisher(by, o)
 	} else {
-		p, err = s.sender(by, ef)
+		p, err = s.sender(by, ef.Effects)
 	}
 	if err != nil {
-		return 0, missing, s.refused(op, by, err)
+		return 0, nil, s.refused(op, by, err)
 	}
 	var x *ending
 	if o != nil {
-		x = new(endingOf(by, ef, o, e.set.Now()))
+		x = new(endingOf(by, ef.Effects, o, e.set.Now()))
 		if p.ending != nil {
 			at, err = s.overruled(p, x, w)
-			return at, missing, err
+			return at, nil, err
 		}
 	}
 	written := p.writesTo()
 	k := known{skip: make([]bool, len(ef.Requests))}
 	for i, r := range ef.Requests {
-		if missing, err = s.classify(&k, i, r, p, looked); err != nil || !missing.IsZero() {
-			return 0, missing, err
+		if err := s.classify(&k, i, r, p, looked); err != nil {
+			return 0, nil, err
 		}
 	}
-	if ef, err = e.resolveReminders(ef); err != nil {
-		return 0, missing, err
+	if len(k.missing) > 0 {
+		return 0, k.missing, nil
+	}
+	if slices.Contains(k.skip, true) {
+		ef.skip = k.skip
+		ef.late = newLateTells(&ef)
+	}
+	if ef.Effects, err = e.resolveReminders(ef.Effects); err != nil {
+		return 0, nil, err
 	}
 	w.reset()
 	if ef.Progress != nil && o == nil {
 		if err := e.writeProgress(w, p, ef.Progress, &k); err != nil {
-			return 0, missing, err
+			return 0, nil, err
 		}
 	}
-	w.effects(by.ID, ef, now, k.skip)
+	w.effects(by.ID, &ef)
 	switch {
 	case o != nil:
 		w.outcome(opOutcome, x)
-		at, err = s.finish(p, by, ef, x, w, now, k.skip)
+		at, err = s.finish(p, by, &ef, x, w)
 	case w.empty():
 		at = s.Last()
 	default:
-		at, err = s.send(p, by, ef, w, now, k.skip)
+		at, err = s.send(p, by, &ef, w)
 	}
 	if err != nil {
-		return 0, missing, err
+		return 0, nil, err
 	}
 	for _, j := range k.joins {
 		e.mu.f.watch(j, s.m)
@@ -118,53 +129,50 @@ func (s *session) tryRecord(by engine.Attempt, ef *engine.Effects, o *engine.Out
 	if o == nil {
 		p = nil // it is where it was
 	}
-	s.follow(written, ef, p)
-	return at, missing, nil
+	s.follow(written, &ef, p)
+	return at, nil, nil
 }
 
-// classify says how request i stands: new, in the flow, or ended. It returns
-// the id for which the journal has to be asked first. mu is held.
-func (s *session) classify(k *known, i int, r *engine.Request, sender *pending, looked map[engine.ID]*found) (missing engine.ID, err error) {
+// classify says how request i stands: new, in the flow, ended, or to be looked up in the
+// journal first. mu is held.
+func (s *session) classify(k *known, i int, r *engine.Request, sender *pending, looked map[engine.ID]*found) error {
 	f := s.e.mu.f
 	if !r.ID.Derived() {
-		return missing, nil
+		return nil
 	}
 	if p := f.reqs[r.ID]; p != nil {
 		k.skip[i] = true
-		return missing, k.join(p, r, sender)
+		return k.join(p, r, sender)
 	}
 	if sender != nil {
 		if kept := sender.keptOf(r.ID); kept != nil {
 			k.skip[i] = true
 			k.answer(r, kept.o, kept.at)
-			return missing, nil
+			return nil
 		}
 	}
 	if !r.Keyed {
-		return missing, nil
+		return nil
 	}
 	l := looked[r.ID]
 	switch {
-	case l == nil || l.moves != f.questions.moves[stripe(r.ID)]:
-		return r.ID, nil
+	case l == nil, l.moves != f.questions.moves[stripe(r.ID)], l.stored == nil && l.at == 0 && s.e.done.recent(r.ID):
+		k.missing = append(k.missing, r.ID)
+		return nil
 	case l.stored != nil:
 		k.skip[i] = true
-		return missing, k.join(l.stored, r, sender)
-	case l.at == 0 && s.e.done.recent(r.ID):
-		return r.ID, nil
-	}
-	if l.at == 0 {
-		if sender == nil {
-			err = f.unheard(r)
-		}
-		return missing, err
+		return k.join(l.stored, r, sender)
+	case l.at == 0 && sender == nil:
+		return f.unheard(r)
+	case l.at == 0:
+		return nil
 	}
 	k.skip[i] = true
 	if l.finger != fingerprint(r) {
-		return missing, keyReused(r)
+		return keyReused(r)
 	}
 	k.answer(r, l.o, l.at)
-	return missing, nil
+	return nil
 }
 
 // join handles a request whose invocation has not ended, or is kept.

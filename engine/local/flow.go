@@ -76,6 +76,7 @@ type flow struct {
 	// The following fields belong to this process and are not recorded.
 	live  bool               // the journal is applied: requests are delivered
 	hosts map[string][]offer // by type: the living that host it
+	late  *lateTells         // nil if all recorded requests have entered
 	// missing are the stranded actors, by the type or method that no living component has;
 	// freed are those of which the next request has left the line, so that another is next.
 	missing map[need]*absence
@@ -225,8 +226,11 @@ func newFlow(done *completions) *flow {
 	}
 }
 
-// entry finds or makes the entry of an actor.
+// entry finds or makes the entry of an actor, with its late tells in line.
 func (f *flow) entry(id engine.Actor) *actor {
+	if f.late != nil {
+		f.enterLateOf(id)
+	}
 	a := f.actors.Get(id)
 	if a == nil {
 		a = &actor{typ: f.names.same(id.Type), id: id.ID}
@@ -249,19 +253,25 @@ func (f *flow) request(r *engine.Request, sender engine.ID, later bool, at engin
 	if f.reqs[r.ID] != nil {
 		return nil
 	}
-	f.places++
-	p := f.spare.pending()
-	p.req, p.asked, p.place = r, at, f.places
-	f.rows.add(p)
-	f.list.stand(p, at)
-	f.reqs[r.ID] = p
-	if r.Keyed {
-		p.finger = fingerprint(r)
-	}
 	if r.Once && r.Kind == engine.KindTell {
 		if s := f.reqs[sender]; s != nil && s.status == inFlow {
 			f.keep(s, kept{id: r.ID})
 		}
+	}
+	f.places++
+	f.seen++
+	return f.admit(r, later, f.places, f.list.reserve(at, 1))
+}
+
+// admit adds a new request, with its places in the flow and in the list.
+func (f *flow) admit(r *engine.Request, later bool, place uint64, listed engine.Cursor) *pending {
+	p := f.spare.pending()
+	p.req, p.asked, p.place, p.at, p.nth = r, listed.At, place, listed.At, listed.N
+	f.rows.add(p)
+	f.list.insert(p)
+	f.reqs[r.ID] = p
+	if r.Keyed {
+		p.finger = fingerprint(r)
 	}
 	if later {
 		f.setAside(p, scheduled)

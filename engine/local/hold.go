@@ -3,13 +3,16 @@ package local
 import (
 	"runtime"
 	"time"
+
+	"github.com/pawl-go/pawl/engine"
 )
 
 // guarded holds the fields that Engine.mu guards. All calls of the application wait for the
 // mutex, so no hold of it looks at more than perHold entries (requests, actors, reminders,
 // writes, records) or copies more than copiedPerHold into records, for any request. Larger
 // operations take several holds, and between two of them others may change the flow: see
-// rest. Exempt are the requests and the size of one record, and the opening of the engine.
+// rest. Exempt are the opening of the engine, and of one record its size, its reminders and
+// the check of its keys.
 type guarded struct {
 	fairMutex
 	f       *flow
@@ -23,7 +26,7 @@ type guarded struct {
 	imported bool
 	sofar    holds
 
-	insist int // number of the next calls of giveWay that keep the mutex
+	insist int // number of the next calls of wanted that return false
 }
 
 // holds are the holds of the mutex: how many, and the most entries and bytes of one.
@@ -36,12 +39,37 @@ const (
 	busyHolds     = 32 // holds during one yield that show a busy engine
 )
 
-// Lock begins a hold.
+// Lock begins a hold in which all records are applied.
 func (g *guarded) Lock() {
+	g.lockAhead()
+	g.awaitLate()
+}
+
+// lockAhead begins a hold in which late tells may be missing from the flow.
+func (g *guarded) lockAhead() {
 	g.fairMutex.Lock()
 	if f := g.f; f != nil {
 		g.sofar = holds{g.sofar.n + 1, max(g.sofar.seen, f.seen), max(g.sofar.copied, f.copied)}
 		f.seen, f.copied = 0, 0
+	}
+}
+
+// lockFor begins the hold for a record of a session; o is its outcome, or nil.
+func (g *guarded) lockFor(ef *effects, o *engine.Outcome) {
+	g.lockAhead()
+	if l := g.f.late; l != nil && l.concern(ef, o) {
+		g.awaitLate()
+	}
+}
+
+// awaitLate enters the late tells, in as many holds as that takes.
+func (g *guarded) awaitLate() {
+	for g.f != nil && g.f.late != nil {
+		if g.due() {
+			g.yield()
+		} else {
+			g.f.enterNextLate()
+		}
 	}
 }
 
@@ -52,34 +80,42 @@ func (f *flow) full() bool { return f.seen >= perHold/2 || f.copied >= copiedPer
 // rest counts an entry that was looked at. If the hold is full, or another goroutine waits, it lets
 // others have the mutex: then values read before may have changed. mu is held.
 func (e *Engine) rest() {
-	f := e.mu.f
-	f.seen++
-	switch {
-	case f.full():
+	if e.mu.f.seen++; e.mu.due() {
 		e.mu.yield()
-	case f.seen >= leastPerHold:
-		e.mu.giveWay()
+		e.mu.awaitLate()
 	}
 }
+
+// due reports whether a long act has to end its hold.
+func (g *guarded) due() bool { return g.f.full() || g.f.seen >= leastPerHold && g.wanted() }
 
 // giveWay begins a new hold if another goroutine waits for the mutex.
 func (g *guarded) giveWay() {
-	switch {
-	case g.waiting.Load() == 0:
-	case g.insist > 0:
-		g.insist--
-	default:
+	if g.wanted() {
 		g.yield()
+		g.awaitLate()
 	}
 }
 
-// yield lets other goroutines have the mutex, and begins a new hold. In a busy engine there is always one that
-// waits, so giveWay is then suspended: long acts would hardly advance.
+// wanted reports whether the holder should give way to a goroutine that waits.
+func (g *guarded) wanted() bool {
+	if g.waiting.Load() == 0 {
+		return false
+	}
+	if g.insist > 0 {
+		g.insist--
+		return false
+	}
+	return true
+}
+
+// yield lets other goroutines have the mutex, and begins a new hold as lockAhead does. In a busy engine there is
+// always one that waits, so giving way is then suspended: long acts would hardly advance.
 func (g *guarded) yield() {
 	before := g.sofar.n
 	g.Unlock()
 	runtime.Gosched()
-	g.Lock()
+	g.lockAhead()
 	if g.sofar.n-before > busyHolds {
 		g.insist = perHold
 	}

@@ -62,7 +62,7 @@ func (e *Engine) lookup(a engine.Actor, k engine.Key) ([]byte, bool, error) {
 // lookupChange looks for a key in the changes of an actor. If it is not hidden by them,
 // the store counts, which stays open until reads.Done is called.
 func (e *Engine) lookupChange(a engine.Actor, k *engine.Key) (value []byte, exists, hidden bool, err error) {
-	e.mu.Lock()
+	e.mu.lockAhead()
 	defer e.mu.Unlock()
 	if err := e.reading(); err != nil {
 		return nil, false, false, err
@@ -116,7 +116,7 @@ func (e *Engine) read(a engine.Actor, part engine.Key, from string, limit int) (
 // take takes the layers and the snapshot. It costs the same whatever is in them.
 func (g *glance) take() error {
 	e := g.e
-	e.mu.Lock()
+	e.mu.lockAhead()
 	defer e.mu.Unlock()
 	if err := e.reading(); err != nil {
 		return err

@@ -32,18 +32,25 @@ type neighbours struct{ newer, older *pending }
 // record has ended.
 const firstListed = 1 << 31
 
+// reserve returns the first of n new places for the record at a position, the newest.
+func (l *recency) reserve(at engine.Position, n int) engine.Cursor {
+	first := engine.Cursor{At: at, N: firstListed}
+	if at == l.last.At {
+		first.N = l.last.N + 1
+	}
+	l.last = engine.Cursor{At: at, N: first.N + uint32(n-1)}
+	return first
+}
+
 // stand puts p in front: the record at a position, the newest, has changed it.
 func (l *recency) stand(p *pending, at engine.Position) {
 	l.remove(p)
-	if l.last.N++; at != l.last.At {
-		l.last = engine.Cursor{At: at, N: firstListed}
-	}
-	p.at, p.nth = at, l.last.N
-	l.push(p)
+	p.at, p.nth = at, l.reserve(at, 1).N
+	l.insert(p)
 }
 
-// push puts p in front, where it belongs and is not yet.
-func (l *recency) push(p *pending) {
+// insert puts p, which is not in the list, at its place.
+func (l *recency) insert(p *pending) {
 	l.puts++
 	if l.len++; l.len > fewListed {
 		// The zeros at the end of a scattered number are as good as drawn, and the same in each run.
@@ -52,13 +59,38 @@ func (l *recency) push(p *pending) {
 	if p.lanes > 0 {
 		p.far = new([lanes - 1]neighbours)
 	}
-	for i := range int(p.lanes) + 1 {
-		at := p.lane(i)
-		if at.older = l.newest[i]; at.older != nil {
-			at.older.lane(i).newer = p
-		}
-		l.newest[i] = p
+	var newer [lanes]*pending
+	if first := l.newest[0]; first != nil && p.cursor().Behind(first.cursor()) {
+		newer = l.before(p.cursor())
 	}
+	for i := range int(p.lanes) + 1 {
+		link := l.after(newer[i], i)
+		*p.lane(i) = neighbours{newer: newer[i], older: *link}
+		if *link != nil {
+			(*link).lane(i).newer = p
+		}
+		*link = p
+	}
+}
+
+// after returns the link from p to the next older request in a lane; for nil, to the newest.
+func (l *recency) after(p *pending, i int) **pending {
+	if p == nil {
+		return &l.newest[i]
+	}
+	return &p.lane(i).older
+}
+
+// before finds in each lane the last request that is not behind a place.
+func (l *recency) before(c engine.Cursor) (found [lanes]*pending) {
+	var last *pending
+	for i := lanes - 1; i >= 0; i-- {
+		for next := *l.after(last, i); next != nil && !next.cursor().Behind(c); next = next.lane(i).older {
+			last = next
+		}
+		found[i] = last
+	}
+	return found
 }
 
 // remove takes p out, if it is there.
@@ -69,11 +101,7 @@ func (l *recency) remove(p *pending) {
 	l.len--
 	for i := range int(p.lanes) + 1 {
 		at := p.lane(i)
-		if at.newer != nil {
-			at.newer.lane(i).older = at.older
-		} else {
-			l.newest[i] = at.older
-		}
+		*l.after(at.newer, i) = at.older
 		if at.older != nil {
 			at.older.lane(i).newer = at.newer
 		}
@@ -94,20 +122,7 @@ func (l *recency) behind(c engine.Cursor) *pending {
 	if c.IsZero() {
 		return l.newest[0]
 	}
-	var last *pending // that is not behind c
-	for i := lanes - 1; i >= 0; i-- {
-		next := l.newest[i]
-		if last != nil {
-			next = last.lane(i).older
-		}
-		for next != nil && !next.cursor().Behind(c) {
-			last, next = next, next.lane(i).older
-		}
-	}
-	if last == nil {
-		return l.newest[0]
-	}
-	return last.near.older
+	return *l.after(l.before(c)[0], 0)
 }
 
 // cursor is where p stands in a list of invocations.

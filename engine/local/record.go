@@ -55,8 +55,9 @@ type encoder struct {
 	maker maker
 	call  *sessionOp // numbers the record, if a component may send its call again
 
-	timed  bool   // an op has the time of the record
-	person string // see engine.Effects
+	effected int    // length of b after the effects
+	timed    bool   // an op has the time of the record
+	person   string // see engine.Effects
 }
 
 var encoders = sync.Pool{New: func() any { return &encoder{b: make([]byte, 0, 512)} }}
@@ -311,19 +312,23 @@ func (w *encoder) reminder(c *engine.ReminderChange) {
 	w.shut(at)
 }
 
-// effects writes everything of e but the requests that skip names.
-func (w *encoder) effects(by engine.ID, e *engine.Effects, scheduled time.Time, skip []bool) {
+// effects writes everything of e but the requests that it skips.
+func (w *encoder) effects(by engine.ID, e *effects) {
 	w.person = e.Person
 	w.writes(by, engine.Actor{}, e.Writes)
 	for i := range e.Reminders {
 		w.reminder(&e.Reminders[i])
 	}
 	for i, r := range e.Requests {
-		if skip == nil || !skip[i] {
-			w.request(r, by, isScheduled(r, scheduled))
+		if !e.skips(i) {
+			w.request(r, by, isScheduled(r, e.now))
 		}
 	}
+	w.effected = len(w.b)
 }
+
+// dropOutcome removes the ops that follow the effects.
+func (w *encoder) dropOutcome() { w.b, w.asked = w.b[:w.effected], 0 }
 
 // isScheduled reports whether r stays out of the flow for now.
 func isScheduled(r *engine.Request, now time.Time) bool {

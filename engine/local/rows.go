@@ -369,7 +369,7 @@ func (f *flow) adoptRows(saved []*savedRequest) error {
 		return cmp.Or(cmp.Compare(x.p.at, y.p.at), cmp.Compare(x.p.nth, y.p.nth))
 	})
 	for _, s := range saved {
-		f.list.push(s.p)
+		f.list.insert(s.p)
 	}
 	slices.SortFunc(f.failed, func(x, y *pending) int { return cmp.Compare(x.at, y.at) })
 	return nil

@@ -67,15 +67,24 @@ func late(code engine.Code, by engine.Attempt) error {
 	return &engine.Error{Code: code, Invocation: by.ID.String(), Err: fmt.Errorf("attempt %d of step %d does not count any more", by.N, by.Step)}
 }
 
-// scheduleTime returns the present time if ef has a delayed request, else the zero time.
-func (e *Engine) scheduleTime(ef *engine.Effects) (now time.Time) {
-	for _, r := range ef.Requests {
-		if !r.NotBefore.IsZero() {
-			return e.set.Now()
-		}
-	}
-	return now
+// effects are the effects of one record, with what is known about them before mu is taken.
+type effects struct {
+	*engine.Effects
+	now  time.Time  // the present time if a request is delayed, else zero
+	late *lateTells // nil: the requests enter the flow at once
+	skip []bool     // the requests that are known already, and not recorded; nil: none
 }
+
+func (e *Engine) effectsOf(ef *engine.Effects) effects {
+	x := effects{Effects: ef}
+	if slices.ContainsFunc(ef.Requests, func(r *engine.Request) bool { return !r.NotBefore.IsZero() }) {
+		x.now = e.set.Now()
+	}
+	x.late = newLateTells(&x)
+	return x
+}
+
+func (ef *effects) skips(i int) bool { return ef.skip != nil && ef.skip[i] }
 
 // derived reports whether an id or a reminder of ef may be known already: then the record is
 // made under the lock.
@@ -89,25 +98,25 @@ func derived(ef *engine.Effects) bool {
 }
 
 // Send implements engine.Session.
-func (s *session) Send(by engine.Attempt, ef *engine.Effects) (engine.Position, error) {
+func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position, error) {
 	e := s.e
-	now := e.scheduleTime(ef)
-	if derived(ef) || ef.Progress != nil {
-		return s.record(by, ef, nil, now)
+	ef := new(e.effectsOf(sent))
+	if derived(sent) || sent.Progress != nil {
+		return s.record(by, ef, nil)
 	}
 	w := s.encoder(by)
 	defer w.free()
-	w.effects(by.ID, ef, now, nil)
-	e.mu.Lock()
+	w.effects(by.ID, ef)
+	e.mu.lockFor(ef, nil)
 	defer e.mu.Unlock()
-	p, err := s.sender(by, ef)
+	p, err := s.sender(by, sent)
 	if err != nil {
 		return 0, s.refused("send", by, err)
 	}
 	if w.empty() {
 		return s.Last(), nil
 	}
-	at, err := s.send(p, by, ef, w, now, nil)
+	at, err := s.send(p, by, ef, w)
 	if err == nil {
 		s.follow(p.writesTo(), ef, nil)
 	}
@@ -115,7 +124,7 @@ func (s *session) Send(by engine.Attempt, ef *engine.Effects) (engine.Position, 
 }
 
 // send records and applies effects without an outcome. mu is held.
-func (s *session) send(p *pending, by engine.Attempt, ef *engine.Effects, w *encoder, now time.Time, skip []bool) (engine.Position, error) {
+func (s *session) send(p *pending, by engine.Attempt, ef *effects, w *encoder) (engine.Position, error) {
 	at, err := s.e.append(w)
 	if err != nil {
 		return 0, err
@@ -123,7 +132,7 @@ func (s *session) send(p *pending, by engine.Attempt, ef *engine.Effects, w *enc
 	if ef.Progress != nil {
 		s.e.mu.f.applyProgress(w, at)
 	}
-	s.apply(p, by, ef, now, skip, at)
+	s.apply(p, by, ef, at)
 	s.e.applied(at)
 	return at, nil
 }
@@ -137,11 +146,16 @@ func (p *pending) writesTo() *actor {
 }
 
 // follow does the long work once a record is applied and delivered, with rests in between:
-// the writes that were left for later, and the search for deadlocks through the new calls,
+// the writes and tells that were left for later, and the search for deadlocks through the new calls,
 // and through an invocation that has gone to another actor. mu is held.
-func (s *session) follow(written *actor, ef *engine.Effects, moved *pending) {
+func (s *session) follow(written *actor, ef *effects, moved *pending) {
 	s.e.catchUp(written)
-	for _, r := range ef.Requests {
+	calls := ef.Requests
+	if ef.late != nil {
+		s.e.mu.awaitLate()
+		calls = nil
+	}
+	for _, r := range calls {
 		if r.Caller == nil && r.Waiter.IsZero() {
 			continue
 		}
@@ -209,7 +223,7 @@ func overloaded(r *engine.Request, n, limit int, where string) error {
 }
 
 // apply applies effects that were recorded at p. mu is held.
-func (s *session) apply(p *pending, by engine.Attempt, ef *engine.Effects, now time.Time, skip []bool, at engine.Position) {
+func (s *session) apply(p *pending, by engine.Attempt, ef *effects, at engine.Position) {
 	f := s.e.mu.f
 	if p != nil {
 		f.write(p.actor, ef.Writes)
@@ -217,12 +231,16 @@ func (s *session) apply(p *pending, by engine.Attempt, ef *engine.Effects, now t
 	for i := range ef.Reminders {
 		f.remind(&ef.Reminders[i], at)
 	}
+	if ef.late != nil {
+		f.putOff(ef.late, at)
+		return
+	}
 	for i, r := range ef.Requests {
-		if skip != nil && skip[i] {
+		if ef.skips(i) {
 			continue
 		}
 		// If the caller is not in this flow, the answer goes to the session that sent the request.
-		if p := f.request(r, by.ID, isScheduled(r, now), at); p != nil && (r.Kind == engine.KindCall || r.Nested() && by.ID.IsZero()) {
+		if p := f.request(r, by.ID, isScheduled(r, ef.now), at); p != nil && (r.Kind == engine.KindCall || r.Nested() && by.ID.IsZero()) {
 			p.wait(s.m)
 		}
 	}
@@ -290,18 +308,18 @@ func (s *session) returned(by engine.Attempt) {
 
 // Finish implements engine.Session. One record has the outcome and all effects of the step:
 // the guarantee AllOrNone.
-func (s *session) Finish(by engine.Attempt, ef *engine.Effects, o *engine.Outcome) (engine.Position, error) {
+func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
 	e := s.e
-	now := e.scheduleTime(ef)
-	if derived(ef) {
-		return s.record(by, ef, o, now)
+	ef := new(e.effectsOf(made))
+	if derived(made) {
+		return s.record(by, ef, o)
 	}
-	x := new(endingOf(by, ef, o, e.set.Now()))
+	x := new(endingOf(by, made, o, e.set.Now()))
 	w := s.encoder(by)
 	defer w.free()
-	w.effects(by.ID, ef, now, nil)
+	w.effects(by.ID, ef)
 	w.outcome(opOutcome, x)
-	e.mu.Lock()
+	e.mu.lockFor(ef, o)
 	defer e.mu.Unlock()
 	p, err := s.finisher(by, o)
 	if err != nil {
@@ -311,7 +329,7 @@ func (s *session) Finish(by engine.Attempt, ef *engine.Effects, o *engine.Outcom
 		return s.overruled(p, x, w)
 	}
 	written := p.actor
-	at, err := s.finish(p, by, ef, x, w, now, nil)
+	at, err := s.finish(p, by, ef, x, w)
 	if err == nil {
 		s.follow(written, ef, p)
 	}
@@ -336,7 +354,7 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*pending, erro
 
 // finish records and applies effects and outcome. The tells enter the flow before the answer
 // or the next step: the guarantee TellsFirst. mu is held.
-func (s *session) finish(p *pending, by engine.Attempt, ef *engine.Effects, x *ending, w *encoder, now time.Time, skip []bool) (engine.Position, error) {
+func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *ending, w *encoder) (engine.Position, error) {
 	e := s.e
 	x.takeBack(p, true)
 	unheard := x.o.Failure != nil && (p.req.Kind == engine.KindTell || p.req.Undo != nil)
@@ -348,8 +366,7 @@ func (s *session) finish(p *pending, by engine.Attempt, ef *engine.Effects, x *e
 	}
 	if p.finger != 0 || p.lost != 0 || x.undos != nil { // later duplicates of a keyed one are compared with it
 		x.finger, x.lost = p.finger, p.lost
-		w.reset()
-		w.effects(by.ID, ef, now, skip)
+		w.dropOutcome()
 		w.outcome(opOutcome, x)
 	}
 	w.patch(p.asked, x.flags)
@@ -357,7 +374,7 @@ func (s *session) finish(p *pending, by engine.Attempt, ef *engine.Effects, x *e
 	if err != nil {
 		return 0, err
 	}
-	s.apply(p, by, ef, now, skip, at)
+	s.apply(p, by, ef, at)
 	if unheard {
 		e.logFailed(p, x)
 	}
