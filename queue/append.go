@@ -30,7 +30,8 @@ type writer struct {
 	head, tail *pending // entries written behind an open slot, and that slot
 	next       *segment // prepared cycle, held; nil until the helper made it
 	unflushed  []*segment
-	sealing    []*segment // over, to be sealed by the helper, in order
+	finished   []*segment // over; the helper may still touch them
+	sealing    []*segment // over, to be sealed, in order
 	own        []*segment // held by the appender: not sealed yet
 
 	// These fields are not used by every append, and are kept out of its cache lines.
@@ -258,7 +259,7 @@ func (q *Queue) publishEnd(old *segment, off int64, next *segment) {
 	_ = q.publish(old, off, b, putEntry(b, old.salt, off, word, uint32(old.flushed.Load()/align), 0))
 	old.end.Store(off + entryHeader)
 	w.unflushed = append(w.unflushed, old)
-	w.sealing = append(w.sealing, old)
+	w.finished = append(w.finished, old)
 	w.pseg, w.poff, w.pseq = next, dataStart, 0
 }
 
@@ -270,9 +271,12 @@ func (q *Queue) stepped() {
 	}
 }
 
-func (q *Queue) kickHelper() {
+func (q *Queue) kickHelper() { kick(q.kick) }
+
+// kick wakes the goroutine that waits on a channel with one slot.
+func kick(ch chan<- struct{}) {
 	select {
-	case q.kick <- struct{}{}:
+	case ch <- struct{}{}:
 	default:
 	}
 }

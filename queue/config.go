@@ -94,8 +94,8 @@ type Config struct {
 	// Retain selects the sealed cycles to delete. The zero value keeps all.
 	Retain Retention
 	// OnRoll, if set, is called for each cycle once it is closed, flushed and
-	// trimmed. It runs on the queue's helper, one call at a time and in order,
-	// and must be short: the helper loads no pages for the appender meanwhile. It
+	// trimmed. It runs on a goroutine of the queue, one call at a time and in order,
+	// and must be short: no further cycle is sealed meanwhile. It
 	// must not call Close. For cycles that Close seals it runs inside Close.
 	OnRoll func(sealed CycleInfo)
 	// OnFile, if set, is called when this process creates, releases or deletes a

@@ -253,7 +253,7 @@ func (q *Queue) publishBlock(b *Block) error {
 		q.set.Unlock()
 		seg.end.Store(w.off)
 		w.unflushed = append(w.unflushed, seg)
-		w.sealing = append(w.sealing, seg)
+		w.finished = append(w.finished, seg)
 		w.seg, w.off = next, dataStart
 		w.step, w.fresh = dataStart+q.stepBytes(next), dataStart
 		w.pseg, w.pseq = next, 0

@@ -58,10 +58,7 @@ func (q *Queue) tell(kind FileEventKind, s *segment) {
 		t.mu.list = append(t.mu.list, FileEvent{Kind: kind, Cycle: s.cycle, Path: q.filePath(s.name)})
 	}
 	t.mu.Unlock()
-	select {
-	case t.kick <- struct{}{}:
-	default:
-	}
+	kick(t.kick)
 }
 
 // tellFiles calls Config.OnFile until the queue closes; Close passes on the remaining events.

@@ -240,9 +240,17 @@ func (q *Queue) touchFailed() *FlushError {
 	return q.failed.Load()
 }
 
+// flushStep bounds the bytes that are given to the disk at a time. Any other flush on that disk,
+// such as that of a new cycle, waits for them.
+const flushStep = 2 << 20
+
 func (q *Queue) flushSegment(s *segment, end int64) *FlushError {
-	if from := max(s.flushed.Load(), dataStart); end > from {
-		if err := s.flush(from, end-from); err != nil {
+	step := int64(flushStep)
+	if s.mu.m == nil {
+		step = end // only the whole file can be flushed
+	}
+	for from := max(s.flushed.Load(), dataStart); from < end; from += step {
+		if err := s.flush(from, min(step, end-from)); err != nil {
 			return &FlushError{Path: q.filePath(s.name), Durable: q.Durable(), Err: err}
 		}
 	}

@@ -19,8 +19,8 @@ const (
 // stepBytes returns how far the cursor moves between two wake-ups of the helper.
 func (q *Queue) stepBytes(s *segment) int64 { return min(touchAhead/4, s.size/8) }
 
-// help is the queue's helper: it loads the pages in front of the appender,
-// prepares the next cycle before it is needed, and seals finished cycles.
+// help is the queue's helper: it loads the pages in front of the appender, and
+// prepares the next cycle before it is needed.
 func (q *Queue) help() {
 	var p pace
 	for {
@@ -31,7 +31,32 @@ func (q *Queue) help() {
 		}
 		q.touch(&p)
 		q.prep.ahead(q)
-		q.sealReady()
+		q.passFinished()
+	}
+}
+
+// passFinished passes the finished cycles to the sealer. The helper does not touch them again,
+// so they may be trimmed.
+func (q *Queue) passFinished() {
+	w := &q.w
+	w.Lock()
+	defer w.Unlock()
+	if len(w.finished) > 0 {
+		w.sealing, w.finished = append(w.sealing, w.finished...), nil
+		kick(q.seals)
+	}
+}
+
+// keepSealing is the sealer. It is not the helper, because it waits until a whole cycle is
+// flushed, and the appender needs pages and the next cycle meanwhile.
+func (q *Queue) keepSealing() {
+	for {
+		select {
+		case <-q.quit:
+			return
+		case <-q.seals:
+			q.sealReady()
+		}
 	}
 }
 
@@ -295,7 +320,7 @@ func (q *Queue) sealReady() {
 		q.w.Unlock()
 		q.release(s)
 		q.unmapOld()
-		q.kickTend()
+		kick(q.tending)
 		if q.cfg.OnRoll != nil {
 			q.cfg.OnRoll(s.info(q))
 		}

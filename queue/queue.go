@@ -71,6 +71,7 @@ type Queue struct {
 	teller  fileTeller
 
 	kick    chan struct{} // wakes the helper; one slot: a kick is never lost and never queued twice
+	seals   chan struct{} // wakes the sealer; the same
 	tending chan struct{} // wakes tend; the same
 	quit    chan struct{}
 	owned   sync.WaitGroup
@@ -102,6 +103,7 @@ func Open(dir string, cfg Config) (*Queue, error) {
 		return nil, errors.Join(fmt.Errorf("open queue %s: %w", dir, err), d.Close())
 	}
 	q.owned.Go(q.help)
+	q.owned.Go(q.keepSealing)
 	q.owned.Go(q.flushBehind)
 	if _, ok := q.w.seg.mu.file.(sleeper); ok {
 		q.owned.Go(q.announce)
@@ -152,7 +154,10 @@ func (q *Queue) beside() {
 }
 
 func newQueue(dir string, cfg Config) *Queue {
-	q := &Queue{path: dir, cfg: cfg, kick: make(chan struct{}, 1), tending: make(chan struct{}, 1), quit: make(chan struct{}), over: make(chan struct{})}
+	q := &Queue{
+		path: dir, cfg: cfg, kick: make(chan struct{}, 1), seals: make(chan struct{}, 1), tending: make(chan struct{}, 1),
+		quit: make(chan struct{}), over: make(chan struct{}),
+	}
 	q.teller.kick = make(chan struct{}, 1)
 	q.set.segs = make(map[uint32]*segment)
 	q.w.maxEntry = MaxEntry(cfg.CycleBytes)
@@ -307,6 +312,7 @@ func (q *Queue) close() error {
 	q.w.Unlock()
 	close(q.quit)
 	q.owned.Wait()
+	q.passFinished()
 	q.sealReady()
 	err := q.leadLast()
 	if err == nil {

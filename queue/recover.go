@@ -276,7 +276,7 @@ func (r *recovering) remove(i int) error {
 	return errors.Join(r.q.dir.Remove(r.segs[i].name), r.q.dir.Sync())
 }
 
-// keep adds a finished cycle to the queue; the helper seals it later if it is not sealed.
+// keep adds a finished cycle to the queue; the sealer seals it later if it is not sealed.
 func (r *recovering) keep(i int) error {
 	q, s, f := r.q, r.segs[i], r.files[i]
 	q.set.segs[s.cycle] = s
@@ -290,7 +290,7 @@ func (r *recovering) keep(i int) error {
 	s.mu.file, s.mu.refs = f, 1
 	r.files[i] = nil
 	q.w.own = append(q.w.own, s)
-	q.w.sealing = append(q.w.sealing, s)
+	q.w.finished = append(q.w.finished, s)
 	return nil
 }
 

@@ -118,6 +118,7 @@ func TestCrashAtEachStep(t *testing.T) {
 			}
 			durable = appended
 		}
+		q.passFinished()
 		q.sealReady()
 		if k == 20 {
 			first = NewIndex(is[k].Cycle()-1, 0)

@@ -57,14 +57,6 @@ func (q *Queue) tendAt(now time.Time) {
 	}
 }
 
-// kickTend triggers a check of the retention.
-func (q *Queue) kickTend() {
-	select {
-	case q.tending <- struct{}{}:
-	default:
-	}
-}
-
 // Roll ends the current cycle and begins the next one; it does nothing if the
 // cycle has no entry. Errors are those of Append.
 func (q *Queue) Roll() error { return q.rollIf(func(*writer) bool { return true }) }
