@@ -9,8 +9,8 @@
 // locks one mutex, gives the entry its place and its Index, copies it into the
 // mapping and stores its first word last, so that a reader in any process sees the
 // whole entry or nothing. A helper goroutine loads the pages in front of the
-// appender, prepares the next cycle before it is needed, and seals finished
-// cycles. Flushes are shared: see WaitDurable.
+// appender and prepares the next cycle before it is needed; another one seals
+// finished cycles. Flushes are shared: see WaitDurable.
 //
 //	cycle file   0 ┬ header page      magic, version, number, size, salt, created, CRC32C,
 //	               │                  and the file's identity, which a copy lacks
@@ -45,7 +45,7 @@
 //	append, slots, flushing   append.go slot.go note.go flush.go
 //	cycles: made, sealed      helper.go segment.go sparse.go format.go
 //	rolling, retention        tend.go retain.go files.go
-//	reading                   tailer.go cursor.go read.go back.go search.go cycles.go
+//	reading                   tailer.go cursor.go readahead.go read.go back.go search.go cycles.go
 //	named tailers             named.go position.go positions.go positionfile.go
 //	waiting                   tailer.go wait.go wait_linux.go replaced.go
 //	opening after a crash     recover.go scan.go; of a copy of the files: duplicate.go

@@ -40,6 +40,12 @@ func (t *Tailer) TryNext() (Index, []byte, bool, error) {
 	if t.fail != nil {
 		return 0, nil, false, t.fail
 	}
+	if c := &t.c; c.s != nil && t.want == NewIndex(c.s.cycle, c.seq) && t.q.shows(t.want) {
+		if p, ok := c.nextAhead(); ok {
+			t.want++
+			return t.want - 1, p, true, nil
+		}
+	}
 	i, p, ok, err := t.tryNext()
 	if !ok && err == nil && t.q.gone.Load() {
 		err = ErrGone
@@ -48,6 +54,11 @@ func (t *Tailer) TryNext() (Index, []byte, bool, error) {
 		return 0, nil, false, t.failed(err)
 	}
 	return i, p, ok, nil
+}
+
+// shows reports whether a tailer may return entry i if it finds it: Last must report an entry first.
+func (q *Queue) shows(i Index) bool {
+	return !q.closed.Load() && (q.readOnly || uint64(i) <= q.last.Load())
 }
 
 // failed wraps an error, and makes it final unless it concerns one entry only.
@@ -234,10 +245,7 @@ func (w *tailWaiters) remove(ch chan struct{}) {
 func (w *tailWaiters) wake() {
 	w.mu.Lock()
 	for _, ch := range w.mu.list {
-		select {
-		case ch <- struct{}{}:
-		default:
-		}
+		kick(ch)
 	}
 	w.mu.Unlock()
 }
