@@ -18,7 +18,8 @@ import (
 const chainName = "replica.chain"
 
 // chain knows the running checksum and the control entries at the end of each
-// cycle that is over, so that nobody needs to read those again; and, of what
+// cycle that is over, so that nobody needs to read those again (it reads a cycle
+// once, unless the core has its checksum from copying it); and, of what
 // retention has released, the checksum that the kept entries begin with. It is kept
 // in a file, a line a cycle, that is a hint: without it cycles are read again, and
 // what lies before the first kept one counts as unknown, which at worst makes a
@@ -50,6 +51,10 @@ type cycleRecord struct {
 	Sum      uint64     `json:"sum"`   // running checksum up to here
 	Epoch    core.Epoch `json:"epoch"` // of the last entry
 	Controls []core.Row `json:"controls,omitempty"`
+}
+
+func recordOf(b core.Base) cycleRecord {
+	return cycleRecord{Cycle: b.Index.Cycle(), Entries: b.Index.Seq() + 1, Count: b.Count, Sum: b.Sum, Epoch: b.Epoch}
 }
 
 func (r *cycleRecord) last() queue.Index { return queue.NewIndex(r.Cycle, r.Entries-1) }
@@ -124,7 +129,7 @@ func (c *chain) describe(q *queue.Queue) (core.Log, error) {
 	if err := c.fit(q, cycles); err != nil {
 		return core.Log{}, err
 	}
-	if err := c.extendOnce(q); err != nil {
+	if err := c.extendOnce(q, nil); err != nil {
 		return core.Log{}, err
 	}
 	l := core.Log{Base: c.base(cycles[0].Number)}
@@ -221,20 +226,19 @@ func (c *chain) restart(b core.Base) error {
 	defer c.mu.Unlock()
 	c.mu.records = nil
 	if b.Index != 0 {
-		c.mu.records = []cycleRecord{{
-			Cycle: b.Index.Cycle(), Entries: b.Index.Seq() + 1, Count: b.Count, Sum: b.Sum, Epoch: b.Epoch,
-		}}
+		c.mu.records = []cycleRecord{recordOf(b)}
 	}
 	c.mu.dirty = true
 	return c.write(nil)
 }
 
-// extend reads the cycles that are over and have no record. mu is held.
-func (c *chain) extend(q *queue.Queue) error {
-	return whileReleased(q, func() error { return c.extendOnce(q) })
+// extend makes records for the cycles that are over and have none. It reads those that are not
+// among ends. mu is held.
+func (c *chain) extend(q *queue.Queue, ends []core.CycleEnd) error {
+	return whileReleased(q, func() error { return c.extendOnce(q, ends) })
 }
 
-func (c *chain) extendOnce(q *queue.Queue) error {
+func (c *chain) extendOnce(q *queue.Queue, ends []core.CycleEnd) error {
 	first, last := q.First(), q.Last()
 	if last == 0 || c.mu.q != q {
 		return nil
@@ -252,14 +256,26 @@ func (c *chain) extendOnce(q *queue.Queue) error {
 	}
 	var fresh []cycleRecord
 	for ; cycle < last.Cycle(); cycle++ {
-		at.Controls = nil
-		if err := readCycle(q, cycle, math.MaxUint64, &at); err != nil {
+		if err := at.advance(q, cycle, ends); err != nil {
 			return errors.Join(err, c.write(fresh))
 		}
 		c.mu.records = append(c.mu.records, at)
 		fresh = append(fresh, at)
 	}
 	return c.write(fresh)
+}
+
+// advance turns the record of the cycle before into that of a cycle that is over.
+func (r *cycleRecord) advance(q *queue.Queue, cycle uint32, ends []core.CycleEnd) error {
+	k := slices.IndexFunc(ends, func(e core.CycleEnd) bool { return e.Index.Cycle() == cycle })
+	if k < 0 {
+		r.Controls = nil
+		return readCycle(q, cycle, math.MaxUint64, r)
+	}
+	head, err := q.Head(cycle)
+	*r = recordOf(ends[k].Base)
+	r.Salt, r.Controls = head.Salt, ends[k].Controls
+	return err
 }
 
 // write adds lines to the file, or writes it anew, and flushes it. mu is held.
@@ -311,17 +327,17 @@ func (c *chain) append(b []byte) error {
 }
 
 // catchUp makes records for the cycles that are over.
-func (c *chain) catchUp(q *queue.Queue) error {
+func (c *chain) catchUp(q *queue.Queue, ends []core.CycleEnd) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.extend(q)
+	return c.extend(q, ends)
 }
 
 // sumTo is the running checksum up to and with an entry.
 func (c *chain) sumTo(q *queue.Queue, i queue.Index) (uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if err := c.extend(q); err != nil {
+	if err := c.extend(q, nil); err != nil {
 		return 0, err
 	}
 	if c.listed != nil {

@@ -107,7 +107,7 @@ func TestReleasedWhileSummedUp(t *testing.T) {
 	if err := q.ReleaseBefore(queue.NewIndex(4, 0)); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.catchUp(q); err != nil {
+	if err := c.catchUp(q, nil); err != nil {
 		t.Fatal(err)
 	}
 	if n := len(c.mu.records); n != 2 || c.mu.records[0].Cycle != 4 {

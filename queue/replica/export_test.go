@@ -2,6 +2,7 @@ package replica
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/pawl-go/pawl/queue/replica/core"
 )
@@ -59,4 +60,19 @@ func (h *Host) Unread(peer HostID) int {
 	c.out.Lock()
 	defer c.out.Unlock()
 	return c.out.bytes
+}
+
+// CycleRecords returns the records of the cycles whose ends the core knows, made from those and by reading.
+func (q *Queue) CycleRecords() (known, read []any, err error) {
+	q.mu.Lock()
+	inner, ends := q.mu.q, q.mu.core.CycleEnds(0)
+	q.mu.Unlock()
+	var byReading cycleRecord
+	for _, end := range slices.Backward(ends) {
+		var byEnd cycleRecord
+		cycle := end.Index.Cycle()
+		err = errors.Join(err, byEnd.advance(inner, cycle, ends), byReading.advance(inner, cycle, nil))
+		known, read = append(known, byEnd), append(read, byReading)
+	}
+	return known, read, err
 }

@@ -136,7 +136,7 @@ func (q *Queue) sumUp(job sumJob) {
 			q.in.put(r.released(job.life))
 		}
 	default:
-		err := q.chain.catchUp(inner)
+		err := q.chain.catchUp(q.cycleEnds())
 		if err == nil || errors.Is(err, queue.ErrClosed) {
 			return
 		}
@@ -145,6 +145,13 @@ func (q *Queue) sumUp(job sumJob) {
 			q.event(Event{Kind: core.NoticeDamaged, Text: "a cycle that is over cannot be summed up, so retention keeps it", Err: err})
 		}
 	}
+}
+
+// cycleEnds returns the open queue, and what the core knows of its cycles without a record.
+func (q *Queue) cycleEnds() (*queue.Queue, []core.CycleEnd) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.mu.q, q.mu.core.CycleEnds(queue.Index(q.chain.known.Load()).Cycle())
 }
 
 // released tells that retention has deleted the cycle, and all before it.

@@ -34,9 +34,9 @@ func (q *Queue) renew() { q.lease.Store(int64(q.mu.core.LeaseEnd().Sub(q.opened)
 // this host is not the source, which the append then says.
 func (q *Queue) awaitLease(ctx context.Context) error {
 	st := q.cfg.Replica.Strategy
-	for !q.Leased() {
+	for q.cfg.Replica.Acknowledge && st.HoldsEach() && !q.Leased() {
 		more, source := q.whileSource()
-		if !source || q.Leased() || !q.cfg.Replica.Acknowledge || !st.HoldsEach() {
+		if !source || q.Leased() {
 			return nil
 		}
 		if !st.Waits() {

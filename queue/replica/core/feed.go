@@ -269,6 +269,7 @@ func (r *Replica) streamed(ev Streamed) {
 	}
 	f := p.feed
 	f.streaming = false
+	r.h.passed(f.sent, ev.Through, f.sum)
 	f.sent, f.sum = ev.Through, ev.Sum
 }
 

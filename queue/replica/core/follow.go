@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/pawl-go/pawl/queue"
 )
@@ -224,8 +225,15 @@ func (r *Replica) onUpdate(p *peer, m *Message) {
 		r.violation(p, "an update does not check")
 		return
 	}
+	if len(m.Entries) > 0 {
+		r.h.passed(fo.received, m.Entries[0].Index, fo.sum)
+	}
 	fo.sum, fo.received, fo.want = sum, prev, m.Want
-	fo.pending = append(fo.pending, m.Entries...)
+	if len(fo.pending) == 0 {
+		fo.pending = slices.Clip(m.Entries)
+	} else {
+		fo.pending = append(fo.pending, m.Entries...)
+	}
 	if n := len(fo.pending); n > 0 && !fo.pending[n-1].More {
 		entries := fo.pending
 		fo.pending = nil

@@ -49,6 +49,9 @@ type history struct {
 type cycleRow struct {
 	cycle  uint32
 	before uint64 // entries before its first one
+	// sum is the running checksum at its end, if summed: a stream has passed that.
+	sum    uint64
+	summed bool
 }
 
 func newHistory(l Log) (*history, error) {
@@ -95,8 +98,9 @@ func (h *history) admits(run Run) error {
 // append adds a run that admits has let in, with the control entries in it.
 func (h *history) append(run Run, controls []Row) {
 	if n := len(h.cycles); n == 0 || h.cycles[n-1].cycle != run.First.Cycle() {
-		h.cycles = append(h.cycles, cycleRow{run.First.Cycle(), h.count})
+		h.cycles = append(h.cycles, cycleRow{cycle: run.First.Cycle(), before: h.count})
 	}
+	h.cycles[len(h.cycles)-1].summed = false
 	h.count += uint64(run.Last-run.First) + 1
 	for _, row := range controls {
 		row.Prev = h.prev(row.Index)
@@ -113,10 +117,15 @@ func (h *history) has(i queue.Index) bool {
 // it is the base.
 func (h *history) knows(i queue.Index) bool { return i == h.base.Index || h.has(i) }
 
+// rowOf is the index in cycles of the last cycle that is not after that of i; -1 if there is none.
+func (h *history) rowOf(i queue.Index) int {
+	return sort.Search(len(h.cycles), func(k int) bool { return h.cycles[k].cycle > i.Cycle() }) - 1
+}
+
 // countTo is the number of entries up to and with i. An index between two
 // entries counts those below it; one before the base counts as the base.
 func (h *history) countTo(i queue.Index) uint64 {
-	k := sort.Search(len(h.cycles), func(k int) bool { return h.cycles[k].cycle > i.Cycle() }) - 1
+	k := h.rowOf(i)
 	if k < 0 {
 		return h.base.Count
 	}
@@ -183,6 +192,41 @@ func (r *Replica) EpochOf(i queue.Index) (e Epoch, ok bool) {
 	return r.h.epochAt(i), r.h.knows(i) && i != 0
 }
 
+// passed notes the running checksum up to entry i, if the entry after it is in another cycle.
+func (h *history) passed(i, next queue.Index, sum uint64) {
+	if next.Cycle() == i.Cycle() || !h.has(i) || h.has(i+1) {
+		return
+	}
+	c := &h.cycles[h.rowOf(i)]
+	c.sum, c.summed = sum, true
+}
+
+// CycleEnd describes a cycle that is over, so that the shell need not read it again.
+type CycleEnd struct {
+	Base           // up to its last entry
+	Controls []Row // in the cycle, without Prev
+}
+
+// CycleEnds returns the finished cycles, from a number on and the newest first, whose running
+// checksum was computed when they were sent or received.
+func (r *Replica) CycleEnds(from uint32) (ends []CycleEnd) {
+	h := r.h
+	for k := len(h.cycles) - 2; k >= 0 && h.cycles[k].cycle >= from; k-- {
+		c, count := h.cycles[k], h.cycles[k+1].before
+		if !c.summed {
+			continue
+		}
+		end := CycleEnd{Base: Base{Index: h.at(count), Count: count, Sum: c.sum, Epoch: h.epochAt(h.at(count))}}
+		for _, row := range h.rows {
+			if row.Index.Cycle() == c.cycle {
+				end.Controls = append(end.Controls, Row{Control: row.Control, Index: row.Index})
+			}
+		}
+		ends = append(ends, end)
+	}
+	return ends
+}
+
 // single is the host that alone may hold the last entries, 0 when there is
 // none. The epoch of another host ends it.
 func (h *history) single() HostID {
@@ -214,6 +258,9 @@ func (h *history) truncate(i queue.Index) {
 	}
 	for n := len(h.rows); n > 0 && h.rows[n-1].Index > i; n-- {
 		h.rows = h.rows[:n-1]
+	}
+	if n := len(h.cycles); n > 0 {
+		h.cycles[n-1].summed = false // it may go on
 	}
 }
 

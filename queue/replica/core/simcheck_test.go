@@ -1,6 +1,9 @@
 package core
 
-import "bytes"
+import (
+	"bytes"
+	"slices"
+)
 
 // The invariants of the simulation.
 
@@ -199,4 +202,30 @@ func (s *sim) agreed() bool {
 		}
 	}
 	return true
+}
+
+// checkCycleEnds compares what the core knows of finished cycles with their entries.
+func (s *sim) checkCycleEnds(h *simHost) {
+	ends := h.r.CycleEnds(0) // the newest first
+	want := CycleEnd{Base: h.base}
+	for k := 0; k < len(h.log) && len(ends) > 0; k++ {
+		e := h.log[k]
+		if e.Index.Seq() == 0 {
+			want.Controls = nil
+		}
+		want.Index, want.Count, want.Sum = e.Index, want.Count+1, Chain(want.Sum, e)
+		if c, err := DecodeControl(e.Payload); e.Control && err == nil {
+			want.Controls = append(want.Controls, Row{Control: c, Index: e.Index})
+			if c.Kind == EpochBegins {
+				want.Epoch = c.Epoch
+			}
+		}
+		for len(ends) > 0 && ends[len(ends)-1].Index <= e.Index {
+			got := ends[len(ends)-1]
+			ends = ends[:len(ends)-1]
+			if got.Index > h.base.Index && (got.Base != want.Base || !slices.Equal(got.Controls, want.Controls)) {
+				s.fail("host %d: a cycle ends with %+v, want %+v", h.id, got, want)
+			}
+		}
+	}
 }

@@ -153,6 +153,9 @@ func (h *simHost) step(ev Event) {
 		if err := h.r.valid(); err != nil {
 			h.sim.fail("host %d after %T%+v: %v", h.id, ev, ev, err)
 		}
+		if _, tick := ev.(Tick); tick {
+			h.sim.checkCycleEnds(h)
+		}
 		ev = nil
 		for _, e := range effects {
 			if h.sim.crashing && h.sim.rand.IntN(4000) == 0 {
