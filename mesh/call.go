@@ -223,10 +223,10 @@ func deadlineOf(ctx context.Context, timeout time.Duration) time.Time {
 
 // await waits for an outcome; its error is a context's.
 func (n *Node) await(ctx context.Context, done <-chan outcome, timeout time.Duration) (outcome, error) {
+	if len(done) > 0 || timeout <= 0 && ctx.Done() == nil {
+		return <-done, nil
+	}
 	if timeout <= 0 {
-		if ctx.Done() == nil {
-			return <-done, nil
-		}
 		select {
 		case o := <-done:
 			return o, nil

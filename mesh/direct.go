@@ -44,3 +44,13 @@ func (s *stream) writeDirect(conn net.Conn, d *socket.Direct, frame []byte) {
 	}
 	s.flushed()
 }
+
+// asksAlone reports whether a single call waits for its reply on a socket.
+func (s *stream) asksAlone() bool {
+	if s.asking.Load() != 1 {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.direct != nil
+}

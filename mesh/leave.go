@@ -82,6 +82,7 @@ func (n *Node) Close() {
 		}
 		n.mu.Unlock()
 		n.calls.disconnect(func(*pendingCall) bool { return true })
+		n.bell.Close()
 		close(n.defunct)
 	})
 	<-n.defunct

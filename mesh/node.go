@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/socket"
 	"github.com/pawl-go/pawl/mesh/internal/roster"
 	"github.com/pawl-go/pawl/mesh/internal/wire"
 )
@@ -51,6 +52,7 @@ type Node struct {
 	unnamed  atomic.Uint64
 	dialed   atomic.Uint64 // number of control streams dialled so far
 	calls    callTable
+	bell     *socket.Bell[outcome] // for a call that is alone on its lane
 	monitors monitorTable
 	counts   counts
 	dead     deadLetters
@@ -137,6 +139,7 @@ func start(cfg Config) (*Node, error) {
 		n.cancel()
 		return nil, err
 	}
+	n.bell = socket.NewBell[outcome]()
 	n.state.Store(up)
 	n.background.Go(n.maintain)
 	if n.listener != nil {

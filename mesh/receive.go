@@ -170,6 +170,7 @@ func (n *Node) receiveReply(body []byte) error {
 		return nil
 	}
 	n.counts.replies.received.Add(1)
+	defer n.bell.Ring()
 	if answer.Code != 0 {
 		call.complete(outcome{err: &RemoteError{remoteCode(answer.Code), string(answer.Payload)}})
 		return nil

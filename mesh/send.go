@@ -133,6 +133,9 @@ func callRemote[R, M any](ctx context.Context, to *Ref[M], m M, o callOptions) (
 		n.calls.abandon(call)
 		return out, err
 	}
+	if l != nil && l.lanes[call.lane].asksAlone() {
+		n.bell.Await(&call.done, deadline)
+	}
 	answer, err := n.await(ctx, call.done, timeout)
 	if err != nil {
 		n.calls.abandon(call)

@@ -1,5 +1,6 @@
 // Package socket listens on Unix sockets and dials them: open to their owner only, with paths of any length, and in
-// place of the socket that a dead process has left. [Direct] writes to any kind of socket without waiting.
+// place of the socket that a dead process has left. [Direct] writes to any kind of socket without waiting,
+// and [Bell] passes an answer from its reader to the goroutine that waits for it.
 package socket
 
 import (

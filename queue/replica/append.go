@@ -43,7 +43,10 @@ func (q *Queue) AppendBatch(ctx context.Context, ps ...[]byte) (first queue.Inde
 		w = q.mu.appends.Add(last)
 	}
 	if w != nil && q.mu.appends.Len() == 1 {
-		q.dealAlone(first)
+		if q.dealAlone(first) {
+			deadline, _ := ctx.Deadline()
+			q.bell.Await(&w.End, deadline)
+		}
 	} else {
 		q.mu.Unlock()
 		q.in.kick()

@@ -31,6 +31,7 @@ func (q *Queue) release() {
 	clear(q.mu.posted)
 	q.mu.posted = q.mu.posted[:0]
 	q.mu.Unlock()
+	q.bell.Ring()
 	for _, c := range posted {
 		c.push()
 	}
@@ -97,8 +98,9 @@ func (q *Queue) tryDeal() {
 
 // dealAlone is deal for somebody who has appended from first on, and waits: it serves the
 // streams too that the append leads to. Those of sinks that lack more, or that the
-// connection has something to write for, are left to their goroutines.
-func (q *Queue) dealAlone(first queue.Index) {
+// connection has something to write for, are left to their goroutines. It reports
+// whether it has written to a socket.
+func (q *Queue) dealAlone(first queue.Index) (written bool) {
 	q.mu.alone = true
 	q.take()
 	q.mu.alone = false
@@ -115,11 +117,12 @@ func (q *Queue) dealAlone(first queue.Index) {
 			continue
 		}
 		q.in.add(s.serve(c, job))
-		served = true
+		served, written = true, written || c.direct != nil
 	}
 	if served {
 		q.tryDeal()
 	}
+	return written
 }
 
 // quick reports whether an event may be dealt with by who has read it: it takes no

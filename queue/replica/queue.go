@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/socket"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica/core"
 	"github.com/pawl-go/pawl/queue/waiters"
@@ -53,6 +54,8 @@ type Queue struct {
 	opened time.Time
 	// telling wakes run when it is time for news.
 	telling *time.Timer
+	// bell ends the wait of a lone append.
+	bell *socket.Bell[error]
 
 	mu struct {
 		sync.Mutex
@@ -141,6 +144,7 @@ func openQueue(h *Host, cfg QueueConfig) (*Queue, error) {
 			q.streams[id] = newStream(q, id)
 		}
 	}
+	q.bell = socket.NewBell[error]()
 	return q, nil
 }
 
@@ -448,6 +452,7 @@ func (q *Queue) stop() error {
 	q.stopAll()
 	q.in.close()
 	q.owned.Wait()
+	q.bell.Close()
 	var err error
 	if q.holdBack != nil {
 		err = q.holdBack.Close()

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package socket
+
+import "os"
+
+func newBellFile() *os.File { return nil }
