@@ -42,7 +42,8 @@ func (n *neighbourhood) loads() []neighbourLoad {
 		{"tell-many", func(ctx context.Context) error { return n.purge(ctx, mailbox) }},
 		{"write-many", n.writeMany},
 		{"join-fail", n.joinFail},
-		{"checkpoint", n.write},
+		{"checkpoint", n.checkpoint},
+		{"write-large", n.writeLarge},
 		{"garbage", n.allocate},
 	}
 }
@@ -111,7 +112,7 @@ func openNeighbourhood(ctx context.Context, dir string, o *NeighboursOptions) (_
 			err = errors.Join(err, n.close(context.WithoutCancel(ctx)))
 		}
 	}()
-	// Only the load "checkpoint" writes enough to cause checkpoints.
+	// Loads that write much cause checkpoints too.
 	u := url.URL{Scheme: "local", Opaque: (&url.URL{Path: dir}).EscapedPath(), RawQuery: url.Values{
 		"durability": {o.Durability}, "checkpoint": {"64MiB"}, "retain": {"0s"},
 	}.Encode()}
@@ -371,8 +372,20 @@ func (n *neighbourhood) joinFail(ctx context.Context) error {
 	return eng.Fail(s)
 }
 
-// write writes a value, so that checkpoints become due.
-func (n *neighbourhood) write(ctx context.Context) error {
+// checkpoint changes many entries and makes a checkpoint, which also visits all waiting invocations.
+func (n *neighbourhood) checkpoint(ctx context.Context) error {
+	eng, ok := n.eng.(interface{ Checkpoint() error })
+	if !ok {
+		return fmt.Errorf("%T makes no checkpoints", n.eng)
+	}
+	if err := n.writeMany(ctx); err != nil {
+		return err
+	}
+	return eng.Checkpoint()
+}
+
+// writeLarge writes a large value. Repeated without pause, it writes faster than a disk.
+func (n *neighbourhood) writeLarge(ctx context.Context) error {
 	return n.op.Write(ctx, engine.Actor{Type: absent, ID: "written"}, []engine.Write{{
 		Key: engine.Key{Cell: "cell"}, Value: make([]byte, 64<<10),
 	}})

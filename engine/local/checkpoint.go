@@ -107,6 +107,15 @@ func (e *Engine) lastCheckpoint() {
 	}
 }
 
+// Checkpoint makes a checkpoint although none is due.
+func (e *Engine) Checkpoint() error {
+	if err := e.enterRead(); err != nil {
+		return err
+	}
+	defer e.reads.Done()
+	return e.checkpoint()
+}
+
 // checkpoint makes one. One runs at a time.
 func (e *Engine) checkpoint() error {
 	defer e.saver.exclude()()
@@ -267,13 +276,17 @@ func (c *checkpointing) write(b *pebble.Batch) (err error) {
 	if c.changed.full {
 		err = b.DeleteRange([]byte{keyFlow}, []byte{keyFlow + 1}, nil)
 	}
-	for _, id := range c.changed.removed {
+	var pace pacer
+	for i, id := range c.changed.removed {
+		pace.each(i)
 		err = errors.Join(err, b.Delete(requestRowKey(id), nil))
 	}
 	for r := range c.requests.all {
+		pace.step()
 		err = errors.Join(err, b.Set(requestRowKey(r.req.ID), r.encode(), nil))
 	}
 	for r := range c.rest.all {
+		pace.step()
 		if r.value == nil {
 			err = errors.Join(err, b.Delete(r.key, nil))
 		} else {

@@ -72,7 +72,9 @@ func writeIndex(fs vfs.FS, path string, cycle uint32, all []completed, upto engi
 	_, _ = w.Write(h) // the writer keeps the first error for Flush
 	_, _ = w.Write(bloom)
 	var b [indexEntry]byte
-	for _, c := range all {
+	var pace pacer
+	for i, c := range all {
+		pace.each(i)
 		binary.LittleEndian.PutUint64(b[:], c.id.Hi)
 		binary.LittleEndian.PutUint64(b[8:], c.id.Lo)
 		binary.LittleEndian.PutUint64(b[16:], uint64(c.at))
@@ -98,11 +100,16 @@ func byID(all []completed) (sorted []completed, order []uint32) {
 	for i := range from {
 		from[i] = uint32(i)
 	}
+	var pace pacer
+	compared := 0
 	slices.SortFunc(from, func(i, j uint32) int {
+		compared++
+		pace.each(compared)
 		return cmp.Or(all[i].id.Compare(all[j].id), cmp.Compare(i, j))
 	})
 	sorted, order = make([]completed, len(all)), make([]uint32, len(all))
 	for i, n := range from {
+		pace.each(i)
 		sorted[i], order[n] = all[n], uint32(i)
 	}
 	return sorted, order

@@ -34,11 +34,15 @@ func (m *fairMutex) Lock() {
 	m.waiting.Add(-1)
 }
 
+// relock locks the mutex for a long act that has given way. No holder gives way or yields to it in turn.
+func (m *fairMutex) relock() { m.mu.Lock() }
+
 // spin claims the next hold and waits for it. It reports whether it has locked the mutex.
 func (m *fairMutex) spin() bool {
 	left := spins
 	for m.claimed.Load() || !m.claimed.CompareAndSwap(false, true) {
 		if left--; left == 0 {
+			m.claimed.Store(false) // its goroutine has lost its processor: later ones need not wait for it
 			return false
 		}
 	}

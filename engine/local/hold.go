@@ -48,6 +48,11 @@ func (g *guarded) Lock() {
 // lockAhead begins a hold in which late tells may be missing from the flow.
 func (g *guarded) lockAhead() {
 	g.fairMutex.Lock()
+	g.count()
+}
+
+// count notes the last hold, and begins to count the new one.
+func (g *guarded) count() {
 	if f := g.f; f != nil {
 		g.sofar = holds{g.sofar.n + 1, max(g.sofar.seen, f.seen), max(g.sofar.copied, f.copied)}
 		f.seen, f.copied = 0, 0
@@ -115,7 +120,8 @@ func (g *guarded) yield() {
 	before := g.sofar.n
 	g.Unlock()
 	runtime.Gosched()
-	g.lockAhead()
+	g.relock()
+	g.count()
 	if g.sofar.n-before > busyHolds {
 		g.insist = perHold
 	}

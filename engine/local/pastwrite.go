@@ -89,7 +89,7 @@ func (e *Engine) keepTrimming() {
 }
 
 func (e *Engine) addPast(c queue.CycleInfo, ended time.Time) error {
-	x := excerpt{e: e, Writer: chronicle.NewWriter(c.Number, c.Created, ended), steps: map[engine.ID]pastStep{}}
+	x := &excerpt{e: e, Writer: chronicle.NewWriter(c.Number, c.Created, ended), steps: map[engine.ID]pastStep{}}
 	t := e.log.NewTailer(c.First)
 	defer t.Close()
 	for {
@@ -114,6 +114,7 @@ type excerpt struct {
 	steps   map[engine.ID]pastStep
 	lookups int
 	names   names
+	pace    pacer
 	request engine.Request // is decoded into
 }
 
@@ -127,6 +128,7 @@ func (x *excerpt) record(at queue.Index, b []byte) error {
 	x.kept.reset()
 	d := decoder{b: b}
 	for d.next() {
+		x.pace.step()
 		switch {
 		case d.n == opWrites:
 			x.cellNames(d.p)

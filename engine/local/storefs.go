@@ -29,6 +29,7 @@ type guard struct {
 	poisoned atomic.Bool
 	full     atomic.Bool // the ballast was given up
 	inject   func(errorfs.Op) error
+	pace     pacer
 
 	flushed   atomic.Pointer[error]  // how the last flush ended
 	unflushed atomic.Pointer[error]  // why one has failed
@@ -86,6 +87,9 @@ func (g *guard) MaybeError(op errorfs.Op) error {
 	}
 	if g.poisoned.Load() && op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
 		return errPoisoned
+	}
+	if op.Kind == errorfs.OpFileWrite { // of a flush or a compaction
+		g.pace.step()
 	}
 	if g.inject != nil {
 		return g.inject(op)

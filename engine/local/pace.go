@@ -1,0 +1,38 @@
+package local
+
+import (
+	"runtime"
+	"sync/atomic"
+	"time"
+)
+
+// pacer makes background work share its processor. Go lets a goroutine run for 10 ms at a time,
+// and a call that needs the processor would wait that long, perhaps with the engine's mutex held.
+// The zero value is ready, and safe for concurrent use.
+type pacer struct {
+	next atomic.Int64 // time of the next yield, since started
+}
+
+// paceSlice is how long background work runs at a time on processors that are not crowded.
+const paceSlice = 50 * time.Microsecond
+
+var started = time.Now()
+
+// step yields if the slice is over. The next slice is as long as the yield took, so the work
+// gets half a processor however many goroutines wait.
+func (p *pacer) step() {
+	before := time.Since(started)
+	if int64(before) < p.next.Load() {
+		return
+	}
+	runtime.Gosched()
+	after := time.Since(started)
+	p.next.Store(int64(after + max(paceSlice, after-before)))
+}
+
+// each is step for the i-th turn of a loop whose turns are shorter than a look at the clock.
+func (p *pacer) each(i int) {
+	if i%256 == 0 {
+		p.step()
+	}
+}
