@@ -150,7 +150,9 @@ func (e *Engine) applied(p engine.Position) {
 	for len(f.freed) > 0 {
 		a := f.freed[0]
 		f.freed = f.freed[1:]
-		f.tryPlace(a)
+		if f.tryPlace(a) {
+			f.deliverLine(a)
+		}
 	}
 	for len(f.decided) > 0 {
 		d := f.decided[0]

@@ -76,7 +76,11 @@ type flow struct {
 	// The following fields belong to this process and are not recorded.
 	live  bool               // the journal is applied: requests are delivered
 	hosts map[string][]offer // by type: the living that host it
-	late  *lateTells         // nil if all recorded requests have entered
+	// Late work, see late.go: nil if all recorded requests have entered, and empty if no
+	// line is being delivered.
+	lateTells *lateTells
+	lateLine  []*pending
+	lateActor *actor // of lateLine
 	// missing are the stranded actors, by the type or method that no living component has;
 	// freed are those of which the next request has left the line, so that another is next.
 	missing map[need]*absence
@@ -228,7 +232,7 @@ func newFlow(done *completions) *flow {
 
 // entry finds or makes the entry of an actor, with its late tells in line.
 func (f *flow) entry(id engine.Actor) *actor {
-	if f.late != nil {
+	if f.lateTells != nil {
 		f.enterLateOf(id)
 	}
 	a := f.actors.Get(id)

@@ -11,8 +11,9 @@ import (
 // mutex, so no hold of it looks at more than perHold entries (requests, actors, reminders,
 // writes, records) or copies more than copiedPerHold into records, for any request. Larger
 // operations take several holds, and between two of them others may change the flow: see
-// rest. Exempt are the opening of the engine, and of one record its size, its reminders and
-// the check of its keys.
+// rest, and late.go. Exempt are the opening of the engine; the copy of one record; its keys and
+// reminders, with which it is also encoded under the mutex; and one pass over a line when its
+// actor changes its component.
 type guarded struct {
 	fairMutex
 	f       *flow
@@ -39,13 +40,13 @@ const (
 	busyHolds     = 32 // holds during one yield that show a busy engine
 )
 
-// Lock begins a hold in which all records are applied.
+// Lock begins a hold in which there is no late work.
 func (g *guarded) Lock() {
 	g.lockAhead()
 	g.awaitLate()
 }
 
-// lockAhead begins a hold in which late tells may be missing from the flow.
+// lockAhead begins a hold in which there may be late work (late.go).
 func (g *guarded) lockAhead() {
 	g.fairMutex.Lock()
 	g.count()
@@ -62,18 +63,18 @@ func (g *guarded) count() {
 // lockFor begins the hold for a record of a session; o is its outcome, or nil.
 func (g *guarded) lockFor(ef *effects, o *engine.Outcome) {
 	g.lockAhead()
-	if l := g.f.late; l != nil && l.concern(ef, o) {
+	if g.f.isLate() && g.f.awaitsLate(ef, o) {
 		g.awaitLate()
 	}
 }
 
-// awaitLate enters the late tells, in as many holds as that takes.
+// awaitLate does the late work, in as many holds as that takes.
 func (g *guarded) awaitLate() {
-	for g.f != nil && g.f.late != nil {
+	for g.f != nil && g.f.isLate() {
 		if g.due() {
 			g.yield()
 		} else {
-			g.f.enterNextLate()
+			g.f.doLate()
 		}
 	}
 }

@@ -70,6 +70,7 @@ func (o offer) reads(method string) bool {
 // stranded; if its component has failed p waits until that is committed (see replace).
 func (f *flow) deliver(p *pending) {
 	a := p.actor
+	f.deliverLateOf(a)
 	p.component = nil
 	if !f.live || a.holder != nil {
 		return // until the parked step is resumed or dropped, see hold
@@ -125,6 +126,7 @@ func (p *pending) hosted() bool { return p.component != nil && !p.component.gone
 // deliverLine delivers those requests of an actor that are delivered nowhere, in
 // their order.
 func (f *flow) deliverLine(a *actor) {
+	f.deliverLateOf(a)
 	for p := range a.line.All {
 		if p.status == inFlow && p.component == nil {
 			f.deliver(p)
@@ -174,14 +176,18 @@ func (f *flow) offer(m *member) {
 // placeWaiting delivers the requests that have waited for a host like m. mu is held.
 func (e *Engine) placeWaiting(m *member) {
 	f := e.mu.f
-	var waiting []turn
+	var waiting batches[turn]
 	for _, a := range f.found(m) {
 		if a.stranded() {
-			waiting = append(waiting, turn{a, a.next().place})
+			waiting.add(turn{a, a.next().place})
 		}
 		e.rest()
 	}
-	e.inTurn(waiting, f.tryPlace)
+	e.inTurn(waiting, func(a *actor) {
+		if f.tryPlace(a) {
+			e.deliverInParts(a)
+		}
+	})
 }
 
 // turn is an actor, and the place of its next request in the flow.
@@ -192,11 +198,12 @@ type turn struct {
 
 // inTurn calls do for actors, with rests in between: first for the one that has waited
 // longest. mu is held.
-func (e *Engine) inTurn(actors []turn, do func(*actor)) {
-	many := len(actors) > perHold
+func (e *Engine) inTurn(waiting batches[turn], do func(*actor)) {
+	many := len(waiting) > perHold/perBatch
 	if many {
 		e.mu.Unlock()
 	}
+	actors := slices.Concat(waiting...)
 	slices.SortFunc(actors, func(x, y turn) int { return cmp.Compare(x.place, y.place) })
 	if many {
 		e.mu.Lock()
@@ -207,16 +214,17 @@ func (e *Engine) inTurn(actors []turn, do func(*actor)) {
 	}
 }
 
-// tryPlace delivers the requests of a stranded actor if a component has the method of the
-// next one.
-func (f *flow) tryPlace(a *actor) {
-	switch {
-	case !a.stranded():
-	case f.place(a):
-		f.deliverLine(a)
-	default:
+// tryPlace places a stranded actor if a component has the method of its next request. If it returns
+// true, the caller delivers the line.
+func (f *flow) tryPlace(a *actor) bool {
+	if !a.stranded() {
+		return false
+	}
+	placed := f.place(a)
+	if !placed {
 		f.miss(a)
 	}
+	return placed
 }
 
 // deliverHeld delivers the requests that were held back, in flow order.
@@ -253,27 +261,33 @@ func (f *flow) expel(m *member) {
 // their requests there: everything of an actor, in flow order. mu is held.
 func (e *Engine) replace(m *member) {
 	f := e.mu.f
-	var waiting []turn
+	var waiting batches[turn]
 	for a := range f.actors.All {
 		switch p, busy := a.line.Root(); {
 		case a.component != m:
 		case busy:
-			waiting = append(waiting, turn{a, p.place})
+			waiting.add(turn{a, p.place})
 		default:
 			f.vacate(a)
 		}
 		e.rest()
 	}
 	e.inTurn(waiting, func(a *actor) {
-		if a.component != m {
-			return
-		}
-		for _, p := range f.vacate(a) {
-			if p.isLone() {
-				f.deliver(p)
-			}
+		if a.component == m {
+			e.placeAnew(a)
 		}
 	})
+}
+
+// placeAnew vacates an actor, and delivers its requests to its next component. It returns them.
+// mu is held.
+func (e *Engine) placeAnew(a *actor) []*pending {
+	waiting := e.mu.f.vacate(a)
+	if a.stranded() {
+		e.mu.f.place(a) // if it fails, each request begins to wait for a component
+	}
+	e.deliverInParts(a)
+	return waiting
 }
 
 // vacate ends the placement of an actor of which no code runs any more, and gives the

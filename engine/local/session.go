@@ -558,14 +558,9 @@ func (s *session) GiveBack(id engine.Actor, token uint64) {
 	if s.m.gone || a == nil || a.component != s.m || a.token != token {
 		return
 	}
-	waiting := f.vacate(a)
-	for _, p := range waiting {
-		if p.isLone() {
-			f.deliver(p)
-		}
-	}
-	for _, p := range waiting { // a refusal may have been on its way here
+	for _, p := range s.e.placeAnew(a) { // a refusal may have been on its way here
 		s.e.searchDeadlock(p)
+		s.e.rest()
 	}
 }
 

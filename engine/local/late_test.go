@@ -32,7 +32,7 @@ func (w *world) finishLate(s engine.Session, r *engine.Request, made *engine.Eff
 	x, record := endingOf(by, made, o, w.e.set.Now()), own.encoder(by)
 	record.effects(by.ID, &ef)
 	record.outcome(opOutcome, &x)
-	w.e.mu.Lock()
+	w.e.mu.lockAhead()
 	defer w.e.mu.Unlock()
 	if _, err := own.finish(w.e.mu.f.reqs[r.ID], by, &ef, &x, record); err != nil {
 		w.t.Fatal(err)
@@ -42,7 +42,7 @@ func (w *world) finishLate(s engine.Session, r *engine.Request, made *engine.Eff
 func (w *world) hasLate() bool {
 	w.e.mu.lockAhead()
 	defer w.e.mu.Unlock()
-	return w.e.mu.f.late != nil
+	return w.e.mu.f.isLate()
 }
 
 // deliveredTo returns the deliveries to one actor, in order.
@@ -175,6 +175,7 @@ func TestOtherActorsGoAheadOfLateTells(t *testing.T) {
 	for try := range 10 { // a goroutine of the engine may take the mutex, and enter the tells
 		sender, quiet := call(s, "A", fmt.Sprint("sender", try)), call(s, "A", fmt.Sprint("quiet", try))
 		w.send(s, engine.Attempt{}, sender)
+		w.holds(func() {}) // enters those of the last try
 		w.finishLate(s, sender, manyTells(s), value(""))
 		w.send(s, engine.Attempt{}, quiet, keyedTell(s, "A", "keyed", fmt.Sprint(try)))
 		if _, err := s.Load(bg, quiet.Actor); err != nil {
@@ -187,6 +188,77 @@ func TestOtherActorsGoAheadOfLateTells(t *testing.T) {
 		}
 	}
 	t.Error("the call has waited for the tells")
+}
+
+// longLine sends many tells to one actor.
+func (w *world) longLine(s engine.Session, a engine.Actor) (ids []engine.ID) {
+	for range many {
+		r := tell(s, a.Type, a.ID)
+		w.send(s, engine.Attempt{}, r)
+		ids = append(ids, r.ID)
+	}
+	return ids
+}
+
+func TestLongLinesAreDeliveredInParts(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	client, _ := w.join("client")
+	a := engine.Actor{Type: "A", ID: "1"}
+	want := w.longLine(client, a)
+	var first, second engine.Session
+	var h *probe
+	check := func(what string, do func()) {
+		t.Helper()
+		if got := w.holds(do); got.seen > perHold {
+			t.Errorf("%s: one hold of the mutex has looked at %d entries", what, got.seen)
+		}
+		if got := h.deliveredTo(a); !slices.Equal(got, want) {
+			t.Errorf("%s: %d deliveries, want %d in order", what, len(got), len(want))
+		}
+	}
+	check("join", func() { first, h = w.join("first", "A") })
+	second, h = w.join("second", "A")
+	check("failure", func() {
+		if err := w.e.Fail(first); err != nil {
+			t.Fatal(err)
+		}
+	})
+	want = append(want, want...)
+	check("give back", func() { second.GiveBack(a, h.deliveries[0].Token) })
+}
+
+// A request that arrives while a line is delivered comes after it.
+func TestLateLineKeepsItsOrder(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, h := w.join("c", "A")
+	a := engine.Actor{Type: "A", ID: "1"}
+	sender := call(s, "A", "sender")
+	w.send(s, engine.Attempt{}, sender)
+	for name, reach := range map[string]func() engine.ID{
+		"a request that waits": func() engine.ID {
+			r := tell(s, a.Type, a.ID)
+			w.send(s, engine.Attempt{}, r)
+			return r.ID
+		},
+		"a request that does not": func() engine.ID {
+			r := tell(s, a.Type, a.ID)
+			w.finishLate(s, sender, &engine.Effects{Requests: []*engine.Request{r}}, value(""))
+			return r.ID
+		},
+	} {
+		a.ID = name
+		want := w.longLine(s, a)
+		w.e.mu.Lock() // as deliverInParts leaves it before its first hold ends
+		f := w.e.mu.f
+		f.lateActor = f.actors.Get(a)
+		f.lateLine = f.vacate(f.lateActor)
+		f.place(f.lateActor)
+		w.e.mu.Unlock()
+		want = append(slices.Concat(want, want), reach())
+		if got := h.deliveredTo(a); !slices.Equal(got, want) {
+			t.Errorf("%s: %d deliveries, want %d in order", name, len(got), len(want))
+		}
+	}
 }
 
 func TestOwnTailCallIsBehindLateTells(t *testing.T) {
