@@ -141,7 +141,7 @@ func counters(ctx context.Context, o *CallOptions, dir string) (*measure.Result,
 		return nil, 0, err
 	}
 	defer app.Close()
-	actx := app.Context(context.WithoutCancel(ctx))
+	actx := app.Context(context.Background())
 	if o.Cancellable {
 		actx = app.Context(ctx)
 	}

@@ -25,14 +25,14 @@ func (c *Component) runInline(e *entry) {
 // so each would keep its processor for Go's time slice of 10 ms, while the others wait.
 type inlineCallers struct{ now, calls atomic.Int64 }
 
-// A caller yields its processor after so many calls on average. Alone it does so too, since
-// other callers are counted only once they have run.
-const turnAlone, turnInCrowd = 64, 4
+// turnAlone is the number of calls after which a caller yields its processor although it seems to
+// be alone: other callers are counted only once they have run. In a crowd it yields after each call.
+const turnAlone = 64
 
 var processors = int64(runtime.GOMAXPROCS(0))
 
 func (in *inlineCallers) leave() {
-	if n := in.calls.Add(1); n%turnAlone == 0 || n%turnInCrowd == 0 && in.now.Load() > processors {
+	if in.calls.Add(1)%turnAlone == 0 || in.now.Load() > processors {
 		runtime.Gosched()
 	}
 	in.now.Add(-1)
