@@ -43,6 +43,7 @@ func (o operator) acted(ctx context.Context, p engine.Position) error {
 }
 
 func (o operator) locked(f func(*flow) (engine.Position, error)) (engine.Position, error) {
+	o.e.acting.step() // else Go would interrupt a series of acts, mostly with the mutex held
 	o.e.mu.Lock()
 	defer o.e.mu.Unlock()
 	o.e.mu.giveWay()
