@@ -41,7 +41,9 @@
 // The journal (package queue) is the only thing that is ever waited for. Under
 // one mutex a record is appended, applied and handed on, so the order of the
 // journal is the order in which it takes effect and the order of deliveries. A
-// handler is called with the mutex held: it neither blocks nor calls back.
+// handler is called with the mutex held: it neither blocks nor calls back. Holds of
+// the mutex are short (hold.go): for that, requests to different actors may be
+// delivered in another order (late.go).
 //
 // The [flow] is pure: records in, deliveries out, the same code when a record has just been
 // made and when it is read back at opening. Decisions (which attempts a failure loses,
