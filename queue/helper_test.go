@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"context"
 	"math/rand/v2"
 	"runtime"
 	"strings"
@@ -29,8 +30,10 @@ func TestSealingDoesNotHoldUpTheHelper(t *testing.T) {
 	for range 24 { // more than half of the cycle
 		mustAppend(t, q, strings.Repeat("x", 1000))
 	}
-	for prepared, begun := false, time.Now(); !prepared; runtime.Gosched() {
-		if time.Since(begun) > time.Minute {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for prepared := false; !prepared; runtime.Gosched() {
+		if ctx.Err() != nil {
 			t.Fatal("the next cycle is not prepared")
 		}
 		q.w.Lock()

@@ -58,6 +58,7 @@ func (p *probe) deliveredTo(a engine.Actor) (ids []engine.ID) {
 }
 
 func TestManyTellsTakeShortHolds(t *testing.T) {
+	future := time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
 	for name, change := range map[string]func(engine.Session, *engine.Effects){
 		"plain": func(engine.Session, *engine.Effects) {},
 		"to one actor": func(_ engine.Session, ef *engine.Effects) {
@@ -67,12 +68,12 @@ func TestManyTellsTakeShortHolds(t *testing.T) {
 		},
 		"delayed": func(_ engine.Session, ef *engine.Effects) {
 			for _, r := range ef.Requests {
-				r.NotBefore = time.Now().Add(time.Hour)
+				r.NotBefore = future
 			}
 		},
 		"with a reminder": func(_ engine.Session, ef *engine.Effects) {
 			ef.Reminders = []engine.ReminderChange{{Reminder: engine.Reminder{
-				Actor: engine.Actor{Type: "A", ID: "1"}, Name: "r", Method: "ring", Due: time.Now().Add(time.Hour),
+				Actor: engine.Actor{Type: "A", ID: "1"}, Name: "r", Method: "ring", Due: future,
 			}}}
 		},
 		"with keys": func(s engine.Session, ef *engine.Effects) {

@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// patientBell waits for an hour, so that only a ring or Close ends a wait.
+// patientBell has no deadline, so that only a ring or Close ends a wait.
 func patientBell(t *testing.T) *Bell[int] {
 	b := NewBell[int]()
 	t.Cleanup(b.Close)
-	b.until = time.Now().Add(time.Hour)
+	b.until = time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
 	return b
 }
 
@@ -55,8 +55,8 @@ func TestAwaitEndsWithoutAnAnswer(t *testing.T) {
 			b.Await(&silent, time.Time{})
 		}
 	})
-	t.Run("near its deadline", func(t *testing.T) {
-		patientBell(t).Await(&silent, time.Now().Add(time.Millisecond))
+	t.Run("at its deadline", func(t *testing.T) {
+		patientBell(t).Await(&silent, time.Unix(1, 0))
 	})
 	t.Run("beside another, and by Close", func(t *testing.T) {
 		b := patientBell(t)
