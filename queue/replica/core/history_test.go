@@ -238,3 +238,25 @@ func TestLateRelease(t *testing.T) {
 		t.Fatalf("%+v, want %+v", r.h.base, want)
 	}
 }
+
+// The checksum at the end of a cycle is forgotten when the cycle gets another end.
+func TestCycleEndsAreForgotten(t *testing.T) {
+	at := queue.NewIndex
+	for name, c := range map[string]struct {
+		change func(*history)
+		want   int
+	}{
+		"unchanged": {func(*history) {}, 1},
+		"set aside": {func(h *history) { h.truncate(at(1, 1)) }, 0},
+		"continued": {func(h *history) { h.append(Run{at(1, 3), at(1, 3)}, nil) }, 0},
+	} {
+		h := &history{}
+		h.append(Run{at(1, 0), at(1, 2)}, nil)
+		h.passed(at(1, 2), at(2, 0), 77)
+		c.change(h)
+		h.append(Run{at(2, 0), at(2, 0)}, nil)
+		if ends := (&Replica{h: h}).CycleEnds(0); len(ends) != c.want {
+			t.Errorf("%s: %+v", name, ends)
+		}
+	}
+}
