@@ -292,7 +292,8 @@ func (e *Engine) run(ctx context.Context) error {
 		e.indexer.due()
 	}
 	e.owned.Go(e.keepIndexing)
-	e.owned.Go(e.watchJournal)
+	log := e.log // tests replace the field
+	e.owned.Go(func() { e.watchJournal(log) })
 	if _, ok := e.set.disk.Files.(ownersFS); ok { // nobody's hand reaches one in memory
 		e.owned.Go(e.watchState)
 	}
@@ -307,10 +308,10 @@ func (e *Engine) run(ctx context.Context) error {
 }
 
 // watchJournal ends the engine with its journal, also while nothing is recorded.
-func (e *Engine) watchJournal() {
+func (e *Engine) watchJournal(log Journal) {
 	select {
-	case <-e.log.Over():
-		e.failLater(e.log.Err())
+	case <-log.Over():
+		e.failLater(log.Err())
 	case <-e.quit:
 	}
 }
