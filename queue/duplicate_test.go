@@ -53,7 +53,9 @@ func TestCopiedWhileInUse(t *testing.T) {
 			}
 			flushed(after)
 			hole := dataStart + 3*int(entrySize(3000))
+			q.prep.mu.Lock() // os.CopyFS fails if the helper renames a file meanwhile
 			copied := copyPieces(t, dir, early[:hole+pageSize/2])
+			q.prep.mu.Unlock()
 			if r, err := Verify(copied, CheckOptions{}); err != nil || r.Damaged() {
 				t.Errorf("verify: %+v %v", r.Problems, err)
 			}
