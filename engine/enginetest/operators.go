@@ -64,6 +64,9 @@ var retries = []test{
 		w.Hear("at second")
 		next := client.Start("A/a", "next", "")
 		a.Kill()
+		w.mu.Lock()
+		a.dead = true // behind a server it learns of its failure later, and may pass the gate meanwhile
+		w.mu.Unlock()
 		w.Node("A")
 		op := client.Session().Operator()
 		w.Until(func() bool {
