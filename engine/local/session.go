@@ -67,7 +67,7 @@ func late(code engine.Code, by engine.Attempt) error {
 	return &engine.Error{Code: code, Invocation: by.ID.String(), Err: fmt.Errorf("attempt %d of step %d does not count any more", by.N, by.Step)}
 }
 
-// effects are the effects of one record, with what is known about them before mu is taken.
+// effects holds the effects of one record, and the decisions on how its requests enter the flow.
 type effects struct {
 	*engine.Effects
 	now  time.Time  // the present time if a request is delayed, else zero

@@ -18,9 +18,8 @@ import (
 const chainName = "replica.chain"
 
 // chain knows the running checksum and the control entries at the end of each
-// cycle that is over, so that nobody needs to read those again (it reads a cycle
-// once, unless the core has its checksum from copying it); and, of what
-// retention has released, the checksum that the kept entries begin with. It is kept
+// finished cycle, and the checksum with which the kept entries begin. It reads each
+// cycle once, or takes its checksum from the core if the cycle was copied. It is kept
 // in a file, a line a cycle, that is a hint: without it cycles are read again, and
 // what lies before the first kept one counts as unknown, which at worst makes a
 // host copy everything anew.
