@@ -209,9 +209,18 @@ func TestThreeHosts(t *testing.T) {
 	h.hosts[k].Line("the queue is handed over")
 	load.after("the keeper has left")
 
-	standby := 3 - k - h.keeper(1)
+	alone := h.keeper(1)
+	standby := 3 - k - alone
 	h.hosts[standby].Kill()
-	prints(t, v1.ExitNobody, "more than half of the hosts must run", "ps", "--engine", h.url())
+	eventually(t, func() error { // for a moment the keeper does not know that it is alone
+		if out, exit := command(t, "ps", "--engine", h.url()); exit == v1.ExitDone {
+			return fmt.Errorf("one host of three answers: %s", out)
+		}
+		return nil
+	})
+	for _, url := range []string{h.url(), h.data(alone)} {
+		prints(t, v1.ExitNobody, "more than half of the hosts must run", "ps", "--engine", url)
+	}
 	h.start(k, standby)
 	load.after("a majority is back")
 

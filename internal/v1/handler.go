@@ -105,6 +105,9 @@ func New(cfg Config) *Handler {
 	h := &Handler{cfg: cfg, rt: cfg.Runtime}
 	for _, r := range h.table() {
 		r.serve = h.admit(&r)
+		if r.answersAtOnce() {
+			r.serve = h.unlessStalled(r.serve)
+		}
 		h.router.handle(&r)
 	}
 	return h
