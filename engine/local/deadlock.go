@@ -90,7 +90,11 @@ func (e *Engine) giveUp(p *pending, fail *engine.Failure) {
 // has gone may have ended behind it. mu is held.
 func (e *Engine) cycle(p *pending) []*pending {
 	for {
-		if c := e.search(p); c == nil || closed(c) {
+		c := e.search(p)
+		if c == nil {
+			return nil
+		}
+		if e.mu.awaitLate(); closed(c) {
 			return c
 		}
 	}

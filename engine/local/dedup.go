@@ -3,6 +3,7 @@ package local
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -47,9 +48,15 @@ func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (eng
 	w := s.encoder(by)
 	defer w.free()
 	looked := map[engine.ID]*found{}
-	for {
-		at, missing, err := s.tryRecord(by, *ef, o, w, looked)
-		if err != nil || len(missing) == 0 {
+	for outdated := 0; ; w.reset() {
+		var d *draft
+		if outdated < mostDrafts {
+			d = newDraft(ef)
+		}
+		at, missing, err := s.tryRecord(by, *ef, o, w, looked, d)
+		if errors.Is(err, errOutdated) {
+			outdated++
+		} else if err != nil || len(missing) == 0 {
 			return at, err
 		}
 		for _, id := range missing {
@@ -60,21 +67,21 @@ func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (eng
 	}
 }
 
-// tryRecord records nothing if it returns ids that have to be looked up first.
-func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w *encoder, looked map[engine.ID]*found) (at engine.Position, missing []engine.ID, err error) {
+// tryRecord records nothing if it returns ids that have to be looked up first. It takes one hold
+// if d is nil.
+func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w *encoder, looked map[engine.ID]*found, d *draft) (at engine.Position, missing []engine.ID, err error) {
 	e := s.e
 	e.mu.lockFor(&ef, o)
 	defer e.mu.Unlock()
-	var p *pending
-	op := "send"
-	if o != nil {
-		op = "finish"
-		p, err = s.finisher(by, o)
-	} else {
-		p, err = s.sender(by, ef.Effects)
+	p, err := s.author(by, ef.Effects, o)
+	if err == nil && d != nil && (o == nil || p.ending == nil) {
+		if missing, err = s.prepare(d, p, by.ID, &ef, w, looked); err != nil || len(missing) > 0 {
+			return 0, missing, err
+		}
+		p, err = s.author(by, ef.Effects, o)
 	}
 	if err != nil {
-		return 0, nil, s.refused(op, by, err)
+		return 0, nil, err
 	}
 	var x *ending
 	if o != nil {
@@ -84,30 +91,20 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 			return at, nil, err
 		}
 	}
-	written := p.writesTo()
-	k := known{skip: make([]bool, len(ef.Requests))}
-	for i, r := range ef.Requests {
-		if err := s.classify(&k, i, r, p, looked); err != nil {
-			return 0, nil, err
+	written, calls := p.writesTo(), ef.calls()
+	var k known
+	if d == nil {
+		if k, err = s.check(p, &ef, looked, func() { e.mu.f.seen++ }); err != nil || len(k.missing) > 0 {
+			return 0, k.missing, err
 		}
-	}
-	if len(k.missing) > 0 {
-		return 0, k.missing, nil
-	}
-	if slices.Contains(k.skip, true) {
-		ef.skip = k.skip
-		ef.late = newLateTells(&ef)
-	}
-	if ef.Effects, err = e.resolveReminders(ef.Effects); err != nil {
-		return 0, nil, err
-	}
-	w.reset()
-	if ef.Progress != nil && o == nil {
-		if err := e.writeProgress(w, p, ef.Progress, &k); err != nil {
-			return 0, nil, err
+		ef.keepNew(k.skip)
+		if ef.Progress != nil && o == nil {
+			if err := e.writeProgress(w, p, ef.Progress, &k); err != nil {
+				return 0, nil, err
+			}
 		}
+		w.effects(by.ID, &ef)
 	}
-	w.effects(by.ID, &ef)
 	switch {
 	case o != nil:
 		w.outcome(opOutcome, x)
@@ -129,8 +126,55 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 	if o == nil {
 		p = nil // it is where it was
 	}
-	s.follow(written, &ef, p)
+	s.follow(written, calls, p)
 	return at, nil, nil
+}
+
+// author is sender, or finisher if there is an outcome. mu is held.
+func (s *session) author(by engine.Attempt, ef *engine.Effects, o *engine.Outcome) (p *pending, err error) {
+	op := "send"
+	if o != nil {
+		op = "finish"
+		p, err = s.finisher(by, o)
+	} else {
+		p, err = s.sender(by, ef)
+	}
+	if err != nil {
+		return nil, s.refused(op, by, err)
+	}
+	return p, nil
+}
+
+// check classifies the requests of ef. Unless some have to be looked up, it resolves its reminders. It
+// calls between before each request and reminder. mu is held.
+func (s *session) check(p *pending, ef *effects, looked map[engine.ID]*found, between func()) (k known, err error) {
+	k.skip = make([]bool, len(ef.Requests))
+	for i, r := range ef.Requests {
+		between()
+		if err := s.classify(&k, i, r, p, looked); err != nil {
+			return known{}, err
+		}
+	}
+	if len(k.missing) == 0 {
+		ef.Effects, err = s.e.resolveReminders(ef.Effects, between)
+	}
+	return k, err
+}
+
+// keepNew removes the requests that are known already: they are not recorded.
+func (ef *effects) keepNew(known []bool) {
+	if !slices.Contains(known, true) {
+		return
+	}
+	left := *ef.Effects
+	left.Requests = nil
+	for i, r := range ef.Requests {
+		if !known[i] {
+			left.Requests = append(left.Requests, r)
+		}
+	}
+	ef.Effects = &left
+	ef.late = newLateTells(ef)
 }
 
 // classify says how request i stands: new, in the flow, ended, or to be looked up in the

@@ -34,14 +34,15 @@ func (e *Engine) lastFiringWaits(r *reminder) bool {
 }
 
 // resolveReminders returns ef with its reminders as they are recorded: see
-// engine.Reminder.Replacing. mu is held.
-func (e *Engine) resolveReminders(ef *engine.Effects) (*engine.Effects, error) {
+// engine.Reminder.Replacing. It calls between before each. mu is held.
+func (e *Engine) resolveReminders(ef *engine.Effects, between func()) (*engine.Effects, error) {
 	if len(ef.Reminders) == 0 {
 		return ef, nil
 	}
 	out, earlier := *ef, map[reminderKey]*engine.ReminderChange{}
 	out.Reminders = nil
 	for _, c := range ef.Reminders {
+		between()
 		key, changed := reminderKey{c.Actor, c.Name}, true
 		switch old := e.mu.f.reminders[c.Actor][c.Name]; {
 		case c.Remove:

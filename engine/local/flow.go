@@ -76,11 +76,8 @@ type flow struct {
 	// The following fields belong to this process and are not recorded.
 	live  bool               // the journal is applied: requests are delivered
 	hosts map[string][]offer // by type: the living that host it
-	// Late work, see late.go: nil if all recorded requests have entered, and empty if no
-	// line is being delivered.
-	lateTells *lateTells
-	lateLine  []*pending
-	lateActor *actor // of lateLine
+	lateWork
+	drafts []*draft
 	// missing are the stranded actors, by the type or method that no living component has;
 	// freed are those of which the next request has left the line, so that another is next.
 	missing map[need]*absence
@@ -274,6 +271,7 @@ func (f *flow) admit(r *engine.Request, later bool, place uint64, listed engine.
 	f.rows.add(p)
 	f.list.insert(p)
 	f.reqs[r.ID] = p
+	f.outdateKey(r.ID)
 	if r.Keyed {
 		p.finger = fingerprint(r)
 	}
@@ -389,7 +387,14 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 		f.sleep(p)
 		return
 	}
-	p.actor = f.entry(t.Actor)
+	if l := f.lateTells; l == nil || !l.precede(p, at) {
+		f.moveIn(p)
+	}
+}
+
+// moveIn adds p to the line of the actor of its new step.
+func (f *flow) moveIn(p *pending) {
+	p.actor = f.entry(p.req.Actor)
 	p.actor.line.Add(p)
 	f.deliver(p)
 }

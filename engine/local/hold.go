@@ -11,9 +11,7 @@ import (
 // mutex, so no hold of it looks at more than perHold entries (requests, actors, reminders,
 // writes, records) or copies more than copiedPerHold into records, for any request. Larger
 // operations take several holds, and between two of them others may change the flow: see
-// rest, and late.go. Exempt are the opening of the engine; the copy of one record; its keys and
-// reminders, with which it is also encoded under the mutex; and one pass over a line when its
-// actor changes its component.
+// rest, late.go and draft.go. Exempt are the opening of the engine, and the copy of one record.
 type guarded struct {
 	fairMutex
 	f       *flow
@@ -52,11 +50,24 @@ func (g *guarded) lockAhead() {
 	g.count()
 }
 
+// Unlock does the work that this hold has put off, and ends it.
+func (g *guarded) Unlock() {
+	g.finishOwn()
+	g.fairMutex.Unlock()
+}
+
+// finishOwn does the late work if this hold has put off some of it.
+func (g *guarded) finishOwn() {
+	if g.f != nil && g.f.putOffNow {
+		g.awaitLate()
+	}
+}
+
 // count notes the last hold, and begins to count the new one.
 func (g *guarded) count() {
 	if f := g.f; f != nil {
 		g.sofar = holds{g.sofar.n + 1, max(g.sofar.seen, f.seen), max(g.sofar.copied, f.copied)}
-		f.seen, f.copied = 0, 0
+		f.seen, f.copied, f.putOffNow = 0, 0, false
 	}
 }
 
@@ -90,6 +101,7 @@ func (e *Engine) rest() {
 		e.mu.yield()
 		e.mu.awaitLate()
 	}
+	e.mu.finishOwn()
 }
 
 // due reports whether a long act has to end its hold.
@@ -119,7 +131,7 @@ func (g *guarded) wanted() bool {
 // always one that waits, so giving way is then suspended: long acts would hardly advance.
 func (g *guarded) yield() {
 	before := g.sofar.n
-	g.Unlock()
+	g.fairMutex.Unlock()
 	runtime.Gosched()
 	g.relock()
 	g.count()

@@ -85,7 +85,7 @@ func (l *knownList) page() error {
 	}
 	f := l.e.mu.f
 	for p := f.list.behind(l.from); p != nil; p = p.near.older {
-		if f.full() || len(l.infos) == l.q.Limit {
+		if l.e.mu.due() || len(l.infos) == l.q.Limit {
 			return nil
 		}
 		f.seen++

@@ -33,9 +33,22 @@ func (w *world) finishLate(s engine.Session, r *engine.Request, made *engine.Eff
 	record.effects(by.ID, &ef)
 	record.outcome(opOutcome, &x)
 	w.e.mu.lockAhead()
-	defer w.e.mu.Unlock()
+	defer w.e.mu.fairMutex.Unlock()
 	if _, err := own.finish(w.e.mu.f.reqs[r.ID], by, &ef, &x, record); err != nil {
 		w.t.Fatal(err)
+	}
+}
+
+// isShort checks that do takes only short holds, and leaves no late work.
+func (w *world) isShort(what string, do func()) {
+	w.t.Helper()
+	got := w.holds(func() {
+		if do(); w.hasLate() {
+			w.t.Errorf("%s: work is left", what)
+		}
+	})
+	if got.seen > perHold {
+		w.t.Errorf("%s: one hold of the mutex has looked at %d entries", what, got.seen)
 	}
 }
 
@@ -210,9 +223,7 @@ func TestLongLinesAreDeliveredInParts(t *testing.T) {
 	var h *probe
 	check := func(what string, do func()) {
 		t.Helper()
-		if got := w.holds(do); got.seen > perHold {
-			t.Errorf("%s: one hold of the mutex has looked at %d entries", what, got.seen)
-		}
+		w.isShort(what, do)
 		if got := h.deliveredTo(a); !slices.Equal(got, want) {
 			t.Errorf("%s: %d deliveries, want %d in order", what, len(got), len(want))
 		}
@@ -226,6 +237,78 @@ func TestLongLinesAreDeliveredInParts(t *testing.T) {
 	})
 	want = append(want, want...)
 	check("give back", func() { second.GiveBack(a, h.deliveries[0].Token) })
+}
+
+// A long line waits behind one request, and is delivered when an operator deals with that.
+func TestLinesAreReleasedInParts(t *testing.T) {
+	a := engine.Actor{Type: "A", ID: "1"}
+	parked := func(w *world, s engine.Session) *engine.Request {
+		r := call(s, a.Type, a.ID)
+		w.send(s, engine.Attempt{}, r)
+		next := r.Tail(a, "M", nil, true)
+		w.finish(s, attempt(r, 1), nil, &engine.Outcome{Tail: next})
+		_, err := s.Park(attempt(next, 1), engine.Fail(engine.ErrBadState, "no"))
+		w.succeeds(err)
+		return r
+	}
+	unhosted := func(w *world, s engine.Session) *engine.Request {
+		r := tell(s, a.Type, a.ID)
+		r.Method = "Missing"
+		w.send(s, engine.Attempt{}, r)
+		return r
+	}
+	for name, c := range map[string]struct {
+		first func(*world, engine.Session) *engine.Request
+		act   func(engine.Operator, engine.ID) error
+	}{
+		"resume": {parked, func(o engine.Operator, id engine.ID) error { return o.Resume(bg, id) }},
+		"skip":   {parked, func(o engine.Operator, id engine.ID) error { return o.Skip(bg, id) }},
+		"cancel": {unhosted, func(o engine.Operator, id engine.ID) error { return o.Cancel(bg, id, "", false) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, h := newWorld(t, "durability=process"), newProbe()
+			s := w.joinWith("c", h, []string{"A"}, []string{"M"})
+			first := c.first(w, s)
+			want := w.longLine(s, a)
+			w.isShort(name, func() { w.succeeds(c.act(s.Operator(), first.ID)) })
+			got := slices.DeleteFunc(h.deliveredTo(a), func(id engine.ID) bool { return id == first.ID })
+			if !slices.Equal(got, want) {
+				t.Errorf("%d deliveries, want %d in order", len(got), len(want))
+			}
+			w.crash()
+		})
+	}
+}
+
+// Requests that were delivered end while the rest of their line is not delivered yet.
+func TestLateLineWhileRequestsEnd(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, h := w.join("c", "A")
+	a := engine.Actor{Type: "A", ID: "1"}
+	want := w.longLine(s, a)
+	w.vacateLate(a)
+	for i := 0; w.hasLate(); {
+		w.e.mu.lockAhead()
+		for n := 0; n < 7 && w.e.mu.f.isLate(); n++ {
+			w.e.mu.f.doLate()
+		}
+		w.e.mu.fairMutex.Unlock()
+		if len(h.deliveredTo(a)) > many+i {
+			w.finish(s, engine.Attempt{ID: want[i], Step: 1, N: 1}, nil, value(""))
+			i++
+		}
+	}
+	if got := h.deliveredTo(a); !slices.Equal(got, slices.Concat(want, want)) {
+		t.Errorf("%d deliveries, want %d in order", len(got), 2*many)
+	}
+}
+
+// vacateLate is placeAnew up to the end of its first hold.
+func (w *world) vacateLate(a engine.Actor) {
+	w.e.mu.Lock()
+	defer w.e.mu.fairMutex.Unlock()
+	f := w.e.mu.f
+	f.putOffLine(f.actors.Get(a)).vacated = new(batches[*pending])
 }
 
 // A request that arrives while a line is delivered comes after it.
@@ -249,12 +332,7 @@ func TestLateLineKeepsItsOrder(t *testing.T) {
 	} {
 		a.ID = name
 		want := w.longLine(s, a)
-		w.e.mu.Lock() // as deliverInParts leaves it before its first hold ends
-		f := w.e.mu.f
-		f.lateActor = f.actors.Get(a)
-		f.lateLine = f.vacate(f.lateActor)
-		f.place(f.lateActor)
-		w.e.mu.Unlock()
+		w.vacateLate(a)
 		want = append(slices.Concat(want, want), reach())
 		if got := h.deliveredTo(a); !slices.Equal(got, want) {
 			t.Errorf("%s: %d deliveries, want %d in order", name, len(got), len(want))
@@ -268,9 +346,16 @@ func TestOwnTailCallIsBehindLateTells(t *testing.T) {
 	sender, ef := call(s, "A", "sender"), manyTells(s)
 	told := ef.Requests[many-1].Actor
 	w.send(s, engine.Attempt{}, sender)
-	w.finish(s, attempt(sender, 1), ef, &engine.Outcome{Tail: sender.Tail(told, "M", nil, false)})
-	if got, want := h.deliveredTo(told), []engine.ID{ef.Requests[many-1].ID, ef.Requests[2*many-1].ID, sender.ID}; !slices.Equal(got, want) {
-		t.Errorf("delivered %v, want %v", got, want)
+	var want []engine.ID
+	for _, r := range ef.Requests[:many] {
+		r.Actor, want = told, append(want, r.ID)
+	}
+	want = append(want, ef.Requests[2*many-1].ID, sender.ID)
+	w.isShort("the outcome", func() {
+		w.finish(s, attempt(sender, 1), ef, &engine.Outcome{Tail: sender.Tail(told, "M", nil, false)})
+	})
+	if got := h.deliveredTo(told); !slices.Equal(got, want) {
+		t.Errorf("%d deliveries, want %d in order", len(got), len(want))
 	}
 	w.crash()
 }

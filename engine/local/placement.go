@@ -69,9 +69,18 @@ func (o offer) reads(method string) bool {
 // with all that waits there. If no component has the next request's method, the actor is
 // stranded; if its component has failed p waits until that is committed (see replace).
 func (f *flow) deliver(p *pending) {
-	a := p.actor
-	f.deliverLateOf(a)
 	p.component = nil
+	if f.lateLineOf(p.actor) < 0 {
+		f.deliverNow(p)
+		return
+	}
+	f.putOffLine(p.actor) // the line has changed
+	f.finishLine(p.actor)
+}
+
+// deliverNow is deliver for a request that has no undelivered one before it.
+func (f *flow) deliverNow(p *pending) {
+	a := p.actor
 	if !f.live || a.holder != nil {
 		return // until the parked step is resumed or dropped, see hold
 	}
@@ -122,17 +131,6 @@ func (f *flow) deliver(p *pending) {
 
 // hosted reports whether p is at a living component, which is to end it.
 func (p *pending) hosted() bool { return p.component != nil && !p.component.gone }
-
-// deliverLine delivers those requests of an actor that are delivered nowhere, in
-// their order.
-func (f *flow) deliverLine(a *actor) {
-	f.deliverLateOf(a)
-	for p := range a.line.All {
-		if p.status == inFlow && p.component == nil {
-			f.deliver(p)
-		}
-	}
-}
 
 // place finds a component for an actor: of those that have the method of the request
 // that is next there, and are not too old for the actor, the one with the fewest actors.
@@ -185,7 +183,7 @@ func (e *Engine) placeWaiting(m *member) {
 	}
 	e.inTurn(waiting, func(a *actor) {
 		if f.tryPlace(a) {
-			e.deliverInParts(a)
+			f.deliverLine(a)
 		}
 	})
 }
@@ -268,7 +266,8 @@ func (e *Engine) replace(m *member) {
 		case busy:
 			waiting.add(turn{a, p.place})
 		default:
-			f.vacate(a)
+			f.unplace(a)
+			f.tidy(a)
 		}
 		e.rest()
 	}
@@ -277,38 +276,6 @@ func (e *Engine) replace(m *member) {
 			e.placeAnew(a)
 		}
 	})
-}
-
-// placeAnew vacates an actor, and delivers its requests to its next component. It returns them.
-// mu is held.
-func (e *Engine) placeAnew(a *actor) []*pending {
-	waiting := e.mu.f.vacate(a)
-	if a.stranded() {
-		e.mu.f.place(a) // if it fails, each request begins to wait for a component
-	}
-	e.deliverInParts(a)
-	return waiting
-}
-
-// vacate ends the placement of an actor of which no code runs any more, and gives the
-// requests that are to be delivered anew.
-func (f *flow) vacate(a *actor) (waiting []*pending) {
-	f.unplace(a)
-	var tombs []*pending
-	for p := range a.line.All {
-		switch p.status {
-		case inFlow:
-			p.component = nil
-			waiting = append(waiting, p)
-		case ended:
-			tombs = append(tombs, p)
-		}
-	}
-	for _, p := range tombs {
-		f.bury(p)
-	}
-	f.tidy(a)
-	return waiting
 }
 
 // bury takes a request that was ended by force out of its actor's line, once

@@ -99,6 +99,7 @@ func (f *flow) update(m *member, a *actor, l *engine.ListedActor) {
 	}
 	if here {
 		f.deliverLine(a)
+		f.finishLine(a)
 	}
 	if l.Paused && (!paused || !here) && !mutant.Is(mutant.OnlyPausedTold) {
 		m.handler.Pause(l.Actor, false)

@@ -312,17 +312,15 @@ func (w *encoder) reminder(c *engine.ReminderChange) {
 	w.shut(at)
 }
 
-// effects writes everything of e but the requests that it skips.
+// effects writes the writes, reminders and requests of e.
 func (w *encoder) effects(by engine.ID, e *effects) {
 	w.person = e.Person
 	w.writes(by, engine.Actor{}, e.Writes)
 	for i := range e.Reminders {
 		w.reminder(&e.Reminders[i])
 	}
-	for i, r := range e.Requests {
-		if !e.skips(i) {
-			w.request(r, by, isScheduled(r, e.now))
-		}
+	for _, r := range e.Requests {
+		w.request(r, by, isScheduled(r, e.now))
 	}
 	w.effected = len(w.b)
 }

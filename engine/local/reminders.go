@@ -51,7 +51,7 @@ func (f *flow) schedule(r *reminder) {
 	of[r.Name] = r
 	f.due.push(r.when(), nil, r)
 	f.alarm()
-	f.rows.reminder(r)
+	f.reminderChanged(r)
 }
 
 // forget drops a reminder.
@@ -62,7 +62,7 @@ func (f *flow) forget(r *reminder) {
 		delete(f.reminders, r.Actor)
 	}
 	f.due.remove(r.heap)
-	f.rows.reminder(r)
+	f.reminderChanged(r)
 }
 
 // advance applies the op advanced: the reminder's next firing; none for the
@@ -86,7 +86,7 @@ func (f *flow) advance(a engine.Actor, name string, due, fired time.Time, at eng
 		r.Last = fired
 	}
 	f.due.push(r.when(), nil, r)
-	f.rows.reminder(r)
+	f.reminderChanged(r)
 }
 
 // arrive applies the op due: a delayed tell enters the flow.

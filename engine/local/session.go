@@ -72,7 +72,8 @@ type effects struct {
 	*engine.Effects
 	now  time.Time  // the present time if a request is delayed, else zero
 	late *lateTells // nil: the requests enter the flow at once
-	skip []bool     // the requests that are known already, and not recorded; nil: none
+
+	lateReminders *lateReminders // nil: the reminders change at once
 }
 
 func (e *Engine) effectsOf(ef *engine.Effects) effects {
@@ -84,10 +85,19 @@ func (e *Engine) effectsOf(ef *engine.Effects) effects {
 	return x
 }
 
-func (ef *effects) skips(i int) bool { return ef.skip != nil && ef.skip[i] }
+// isLarge reports whether the requests and reminders are too many for one hold.
+func (ef *effects) isLarge() bool { return len(ef.Requests)+len(ef.Reminders) > fewTells }
 
-// derived reports whether an id or a reminder of ef may be known already: then the record is
-// made under the lock.
+// calls returns a list that has all requests which may close a cycle.
+func (ef *effects) calls() []*engine.Request {
+	if ef.late != nil {
+		return nil
+	}
+	return ef.Requests
+}
+
+// derived reports whether an id or a reminder of ef may be known already: then the record
+// depends on the flow.
 func derived(ef *engine.Effects) bool {
 	for _, r := range ef.Requests {
 		if r.ID.Derived() {
@@ -118,7 +128,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	}
 	at, err := s.send(p, by, ef, w)
 	if err == nil {
-		s.follow(p.writesTo(), ef, nil)
+		s.follow(p.writesTo(), ef.calls(), nil)
 	}
 	return at, err
 }
@@ -146,15 +156,11 @@ func (p *pending) writesTo() *actor {
 }
 
 // follow does the long work once a record is applied and delivered, with rests in between:
-// the writes and tells that were left for later, and the search for deadlocks through the new calls,
+// the work and the writes that were left for later, and the search for deadlocks through the new calls,
 // and through an invocation that has gone to another actor. mu is held.
-func (s *session) follow(written *actor, ef *effects, moved *pending) {
+func (s *session) follow(written *actor, calls []*engine.Request, moved *pending) {
+	s.e.mu.finishOwn()
 	s.e.catchUp(written)
-	calls := ef.Requests
-	if ef.late != nil {
-		s.e.mu.awaitLate()
-		calls = nil
-	}
 	for _, r := range calls {
 		if r.Caller == nil && r.Waiter.IsZero() {
 			continue
@@ -228,17 +234,19 @@ func (s *session) apply(p *pending, by engine.Attempt, ef *effects, at engine.Po
 	if p != nil {
 		f.write(p.actor, ef.Writes)
 	}
-	for i := range ef.Reminders {
-		f.remind(&ef.Reminders[i], at)
+	if l := ef.lateReminders; l != nil {
+		l.at, f.lateReminders, f.putOffNow = at, l, true
+	} else {
+		for i := range ef.Reminders {
+			f.seen++
+			f.remind(&ef.Reminders[i], at)
+		}
 	}
 	if ef.late != nil {
 		f.putOff(ef.late, at)
 		return
 	}
-	for i, r := range ef.Requests {
-		if ef.skips(i) {
-			continue
-		}
+	for _, r := range ef.Requests {
 		// If the caller is not in this flow, the answer goes to the session that sent the request.
 		if p := f.request(r, by.ID, isScheduled(r, ef.now), at); p != nil && (r.Kind == engine.KindCall || r.Nested() && by.ID.IsZero()) {
 			p.wait(s.m)
@@ -301,6 +309,7 @@ func (s *session) beginner(by, under engine.Attempt, writes bool) (*pending, err
 // returned notes that no code runs any more of an invocation that an operator has ended by
 // force: its component begins another attempt of it, or ends it. mu is held.
 func (s *session) returned(by engine.Attempt) {
+	s.e.mu.awaitLate() // the end of a root changes the order of its line
 	if t := s.e.mu.f.tombs[by.ID]; t != nil && t.component == s.m {
 		s.e.mu.f.bury(t)
 	}
@@ -331,7 +340,7 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	written := p.actor
 	at, err := s.finish(p, by, ef, x, w)
 	if err == nil {
-		s.follow(written, ef, p)
+		s.follow(written, ef.calls(), p)
 	}
 	return at, err
 }
@@ -558,8 +567,8 @@ func (s *session) GiveBack(id engine.Actor, token uint64) {
 	if s.m.gone || a == nil || a.component != s.m || a.token != token {
 		return
 	}
-	for _, p := range s.e.placeAnew(a) { // a refusal may have been on its way here
-		s.e.searchDeadlock(p)
+	for p := range s.e.placeAnew(a).all { // a refusal may have been on its way here
+		s.e.searchDeadlock(*p)
 		s.e.rest()
 	}
 }
