@@ -43,7 +43,7 @@
 // # Files of the package
 //
 //	append, slots, flushing   append.go slot.go note.go flush.go
-//	cycles: made, sealed      helper.go segment.go sparse.go format.go
+//	cycles: made, sealed      helper.go room.go segment.go sparse.go format.go
 //	rolling, retention        tend.go retain.go files.go
 //	reading                   tailer.go cursor.go readahead.go read.go back.go search.go cycles.go
 //	named tailers             named.go position.go positions.go positionfile.go

@@ -24,14 +24,19 @@ func (q *Queue) stepBytes(s *segment) int64 { return min(touchAhead/4, s.size/8)
 func (q *Queue) help() {
 	var p pace
 	for {
+		var wish room
 		select {
 		case <-q.quit:
 			return
 		case <-q.kick:
+		case wish = <-q.wishes:
 		}
-		q.touch(&p)
-		q.prep.ahead(q)
+		q.touch(&p, wish.bytes)
+		q.prep.ahead(q, wish.bytes)
 		q.passFinished()
+		if wish.made != nil {
+			close(wish.made)
+		}
 	}
 }
 
@@ -75,8 +80,8 @@ func (p *pace) slow(n int64, now time.Time) bool {
 	return float64(n) <= took.Seconds()*slowPace
 }
 
-// touch loads the pages that the appender will reach next.
-func (q *Queue) touch(p *pace) {
+// touch loads the pages that the appender will reach next, after an entry of n bytes.
+func (q *Queue) touch(p *pace, n int64) {
 	q.w.Lock()
 	s, off := q.w.seg, q.w.off
 	q.w.Unlock()
@@ -84,8 +89,8 @@ func (q *Queue) touch(p *pace) {
 		return
 	}
 	q.dropBehind(s, off)
-	from := max(s.touched, off&^(pageSize-1))
-	to := min((off+touchAhead)&^(pageSize-1), s.size)
+	from := max(s.touched.Load(), off&^(pageSize-1))
+	to := min((off+n+touchAhead)&^(pageSize-1), s.size)
 	if from >= to {
 		return
 	}
@@ -99,7 +104,7 @@ func (q *Queue) touch(p *pace) {
 		err = f.Touch(m, from, to-from)
 	}
 	q.warn("touch cycle", s.name, err)
-	s.touched = to
+	s.touched.Store(to)
 }
 
 // keepBehind is the number of bytes behind the appender that stay mapped in
@@ -136,10 +141,10 @@ type preparer struct {
 	top uint32     // number of the newest cycle made
 }
 
-// ahead prepares the next cycle once the current one is half full.
-func (p *preparer) ahead(q *Queue) {
+// ahead prepares the next cycle once the current one is half full, with n more bytes.
+func (p *preparer) ahead(q *Queue, n int64) {
 	q.w.Lock()
-	due := q.w.next == nil && q.w.off > q.w.seg.size/2 && !q.closed.Load() && q.w.barred == ""
+	due := q.w.next == nil && q.w.off+n > q.w.seg.size/2 && !q.closed.Load() && q.w.barred == ""
 	q.w.Unlock()
 	if !due {
 		return

@@ -73,6 +73,7 @@ type Queue struct {
 	kick    chan struct{} // wakes the helper; one slot: a kick is never lost and never queued twice
 	seals   chan struct{} // wakes the sealer; the same
 	tending chan struct{} // wakes tend; the same
+	wishes  chan room     // to the helper, from AwaitRoom
 	quit    chan struct{}
 	owned   sync.WaitGroup
 	ending  sync.Once
@@ -156,7 +157,7 @@ func (q *Queue) beside() {
 func newQueue(dir string, cfg Config) *Queue {
 	q := &Queue{
 		path: dir, cfg: cfg, kick: make(chan struct{}, 1), seals: make(chan struct{}, 1), tending: make(chan struct{}, 1),
-		quit: make(chan struct{}), over: make(chan struct{}),
+		wishes: make(chan room), quit: make(chan struct{}), over: make(chan struct{}),
 	}
 	q.teller.kick = make(chan struct{}, 1)
 	q.set.segs = make(map[uint32]*segment)

@@ -40,9 +40,9 @@ type segment struct {
 	build builder // used by a read-only queue while the cycle grows
 
 	index   sparse
-	touched int64 // used by the helper: pages below are loaded
-	dropped int64 // used by the helper: pages below are dropped, unless they were read since
-	deleted bool  // FileDeleted was reported; guarded by fileTeller.mu
+	touched atomic.Int64 // set by the helper: pages below are loaded
+	dropped int64        // used by the helper: pages below are dropped, unless they were read since
+	deleted bool         // FileDeleted was reported; guarded by fileTeller.mu
 
 	mu struct {
 		sync.Mutex
