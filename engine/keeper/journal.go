@@ -20,6 +20,9 @@ func (j journal) NewTailer(from queue.Index) local.Tailer { return j.Log.NewTail
 // Unmap implements local.Journal: the log bounds its memory itself.
 func (j journal) Unmap(queue.Index) {}
 
+// AwaitRoom implements local.Journal.
+func (j journal) AwaitRoom(int) {}
+
 // WaitDurable implements local.Journal. Without its lease a keeper answers nobody, not even from entries that
 // count: the next keeper may have newer ones.
 func (j journal) WaitDurable(ctx context.Context, i queue.Index) error {

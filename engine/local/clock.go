@@ -156,16 +156,9 @@ func (e *Engine) arrive(w *encoder, p *pending) error {
 // method. mu is held.
 func (e *Engine) expireLone(now time.Time) (time.Duration, error) {
 	f := e.mu.f
-	for i := len(f.expiring) - 1; i >= 0 && f.expiring[i].since.IsZero(); i-- {
-		f.expiring[i].since = now
-		e.rest()
-	}
 	for len(f.expiring) > 0 {
 		v := f.expiring[0]
 		if p := v.p; p.vigil == v && p.mayExpire() {
-			if v.since.IsZero() { // it came during a rest
-				v.since = now
-			}
 			if wait := v.since.Add(e.set.MissingTimeout).Sub(now); wait > 0 {
 				return wait, nil
 			}

@@ -175,7 +175,11 @@ func decodeFrame(b []byte) (fr engine.Frame, err error) {
 // names keeps one copy of each type and method name seen.
 type names struct{ m map[string]*string }
 
+// of returns b as a string. A nil n keeps nothing.
 func (n *names) of(b []byte) string {
+	if n == nil {
+		return string(b)
+	}
 	if s, ok := n.m[string(b)]; ok {
 		return *s
 	}

@@ -174,6 +174,9 @@ func (c *copied) Cycles() []queue.CycleInfo { return c.q.Local().Cycles() }
 // ReleaseBefore implements Journal.
 func (c *copied) ReleaseBefore(i queue.Index) error { return c.q.Local().ReleaseBefore(i) }
 
+// AwaitRoom implements Journal.
+func (c *copied) AwaitRoom(n int) { c.q.Local().AwaitRoom(n) }
+
 // Unmap implements Journal.
 func (c *copied) Unmap(before queue.Index) { c.q.Local().Unmap(before) }
 

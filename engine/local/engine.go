@@ -19,6 +19,7 @@ import (
 // on the disk, or with as many hosts as must have it, or in the log of another system.
 type Journal interface {
 	Append(p []byte) (queue.Index, error)
+	AwaitRoom(n int) // returns when an Append of n bytes will not wait for the file system
 	Last() queue.Index
 	Durable() queue.Index
 	WaitDurable(ctx context.Context, i queue.Index) error
@@ -136,6 +137,17 @@ func (e *Engine) append(w *encoder) (engine.Position, error) {
 		e.fail(err)
 	}
 	return 0, unavailable(err)
+}
+
+// largeRecord is the size from which a series of records can outrun the preparation of the journal.
+const largeRecord = 4 << 10
+
+// awaitRoom makes the writer of a large record wait for the journal before it locks the mutex.
+// Otherwise all calls would wait with it.
+func (e *Engine) awaitRoom(w *encoder) {
+	if len(w.b) >= largeRecord {
+		e.log.AwaitRoom(len(w.b))
+	}
 }
 
 // newest makes the record at p the newest. mu is held.

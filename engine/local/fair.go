@@ -14,6 +14,7 @@ type fairMutex struct {
 	waiting atomic.Int32 // goroutines in Lock
 	parked  atomic.Int32 // those of them that have stopped spinning
 	claimed atomic.Bool  // a goroutine spins, and is next
+	passed  int          // holds since a parked goroutine last had the mutex
 }
 
 // spins bounds the spinning to about a tenth of a millisecond. It is a count, since virtual time would not advance.
@@ -30,6 +31,7 @@ func (m *fairMutex) Lock() {
 		m.parked.Add(1)
 		m.mu.Lock()
 		m.parked.Add(-1)
+		m.passed = 0
 	}
 	m.waiting.Add(-1)
 }
@@ -55,11 +57,20 @@ func (m *fairMutex) spin() bool {
 	return false
 }
 
-// Unlock unlocks the mutex. A lone parked waiter is woken on this processor, so Unlock lets it run.
+// mostPassed is the number of holds after which a holder yields to parked goroutines. A single call has fewer, and
+// keeps its processor.
+const mostPassed = 4
+
+// Unlock unlocks the mutex. A parked waiter is woken on this processor, so a goroutine that locks again and again lets it run,
+// unless there are many.
 func (m *fairMutex) Unlock() {
-	lone := m.parked.Load() == 1
+	yield := false
+	if n := m.parked.Load(); n == 1 || n == 2 {
+		m.passed++
+		yield = m.passed%mostPassed == 0
+	}
 	m.mu.Unlock()
-	if lone {
+	if yield {
 		runtime.Gosched()
 	}
 }

@@ -2,6 +2,7 @@ package local
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/actors"
@@ -96,6 +97,7 @@ type flow struct {
 	told     int
 	// wake makes the clock check due and expiring; nil: there is none yet.
 	wake func()
+	now  func() time.Time // only for vigils, which are not recorded
 	// seen and copied are the entries that were looked at in this hold of the mutex, and the
 	// bytes that went into records, see guarded.
 	seen, copied int

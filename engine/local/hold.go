@@ -11,7 +11,8 @@ import (
 // mutex, so no hold of it looks at more than perHold entries (requests, actors, reminders,
 // writes, records) or copies more than copiedPerHold into records, for any request. Larger
 // operations take several holds, and between two of them others may change the flow: see
-// rest, late.go and draft.go. Exempt are the opening of the engine, and the copy of one record.
+// rest, late.go and draft.go. Exempt are the opening of the engine, the copy of one record, and the
+// rare cases of decision 0105.
 type guarded struct {
 	fairMutex
 	f       *flow

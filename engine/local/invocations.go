@@ -181,7 +181,7 @@ func (e *Engine) readRequest(id engine.ID, at engine.Position) (*engine.Request,
 			continue
 		}
 		var x requestOp
-		if err := x.decode(body, &names{}); err != nil {
+		if err := x.decode(body, nil); err != nil {
 			return nil, fmt.Errorf("read request of %s: %w", id, err)
 		}
 		if d.n == opRequest && x.r.ID != id {

@@ -75,18 +75,29 @@ func (l *knownList) all() error {
 	return nil
 }
 
-// page reads as much as one hold may.
+// page reads as much as one hold may. It takes several holds for that if others wait for the mutex.
 func (l *knownList) page() error {
+	l.infos = make([]engine.Info, min(l.q.Limit, perHold/2))
+	clear(l.infos) // new memory is mapped by its first write, which should not be under the mutex
+	l.infos = l.infos[:0]
 	l.e.mu.Lock()
 	defer l.e.mu.Unlock()
-	l.e.mu.giveWay()
-	if l.e.mu.closing {
-		return unavailable(errClosed)
-	}
 	f := l.e.mu.f
+	for seen := 0; seen < perHold/2 && len(l.infos) < l.q.Limit && !l.ended; {
+		if l.e.mu.giveWay(); l.e.mu.closing {
+			return unavailable(errClosed)
+		}
+		l.part(f)
+		seen += f.seen
+	}
+	return nil
+}
+
+// part reads until the hold has to end. mu is held.
+func (l *knownList) part(f *flow) {
 	for p := f.list.behind(l.from); p != nil; p = p.near.older {
 		if l.e.mu.due() || len(l.infos) == l.q.Limit {
-			return nil
+			return
 		}
 		f.seen++
 		l.from = p.cursor()
@@ -95,7 +106,6 @@ func (l *knownList) page() error {
 		}
 	}
 	l.ended = true
-	return nil
 }
 
 // take describes p if the query selects it. mu is held.

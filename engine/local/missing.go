@@ -158,9 +158,6 @@ func (e *Engine) tellCallers(now time.Time) (time.Duration, error) {
 	f := e.mu.f
 	for f.told < len(f.expiring) {
 		v := f.expiring[f.told]
-		if v.since.IsZero() {
-			return patience, nil
-		}
 		if wait := v.since.Add(patience).Sub(now); wait > 0 {
 			return wait, nil
 		}

@@ -242,6 +242,7 @@ func explain(err error) error {
 func (e *Engine) recover(ctx context.Context) (err error) {
 	e.done = newCompletions(e.set.disk.Files, filepath.Join(e.set.dir, "journal-index"), e.saver.due)
 	e.mu.f = newFlow(e.done)
+	e.mu.f.now = e.set.Now
 	e.earlier = newEarlier(e.set)
 	e.past = chronicle.Open(e.set.disk.Files, filepath.Join(e.set.dir, historyName), e.set.vault, e.log.Last().Cycle())
 	if err := e.openState(); err != nil {
@@ -288,6 +289,9 @@ func (e *Engine) run(ctx context.Context) error {
 		e.owned.Go(e.resumeDeliveries)
 	}
 	e.mu.f.wake = e.wakeClock
+	for _, v := range e.mu.f.expiring {
+		v.since = e.set.Now() // no component could join before
+	}
 	if e.mu.f.indexes.wake = e.indexer.due; len(e.mu.f.indexes.of) > 0 {
 		e.indexer.due()
 	}

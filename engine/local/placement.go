@@ -300,14 +300,18 @@ func inOrder(ps []*pending) {
 // anew: then that is another vigil.
 type vigil struct {
 	p     *pending
-	since time.Time // zero until the clock has seen it
+	since time.Time
 }
 
 // expire lets p wait for a host no longer than the engine's clock allows.
 func (f *flow) expire(p *pending) {
-	if p.mayExpire() {
-		p.vigil = &vigil{p: p}
-		f.expiring = append(f.expiring, p.vigil)
+	if !p.mayExpire() {
+		return
+	}
+	p.vigil = &vigil{p, f.now()}
+	f.expiring = append(f.expiring, p.vigil)
+	// The clock waits for an older one anyway. It is woken now and then to drop those that are over.
+	if n := len(f.expiring); n == f.told+1 || n%1024 == 0 {
 		f.alarm()
 	}
 }

@@ -117,6 +117,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	w := s.encoder(by)
 	defer w.free()
 	w.effects(by.ID, ef)
+	e.awaitRoom(w)
 	e.mu.lockFor(ef, nil)
 	defer e.mu.Unlock()
 	p, err := s.sender(by, sent)
@@ -271,6 +272,7 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine
 	w.maker.under = under
 	w.writes(under.ID, engine.Actor{}, writes)
 	w.begin(by)
+	e.awaitRoom(w)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	p, err := s.beginner(by, under, len(writes) > 0)
@@ -328,6 +330,7 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	defer w.free()
 	w.effects(by.ID, ef)
 	w.outcome(opOutcome, x)
+	e.awaitRoom(w)
 	e.mu.lockFor(ef, o)
 	defer e.mu.Unlock()
 	p, err := s.finisher(by, o)
