@@ -14,6 +14,8 @@ type knownList struct {
 	infos []engine.Info
 	from  engine.Cursor // the next page is behind it
 	ended bool          // there is none
+
+	buffer []engine.Info // of infos, reused by each page
 }
 
 // give calls give for the invocations before a place, until it returns false; then more is
@@ -77,9 +79,11 @@ func (l *knownList) all() error {
 
 // page reads as much as one hold may. It takes several holds for that if others wait for the mutex.
 func (l *knownList) page() error {
-	l.infos = make([]engine.Info, min(l.q.Limit, perHold/2))
-	clear(l.infos) // new memory is mapped by its first write, which should not be under the mutex
-	l.infos = l.infos[:0]
+	if l.buffer == nil {
+		l.buffer = make([]engine.Info, min(l.q.Limit, perHold/2))
+		clear(l.buffer) // new memory is mapped by its first write, which should not be under the mutex
+	}
+	l.infos = l.buffer[:0]
 	l.e.mu.Lock()
 	defer l.e.mu.Unlock()
 	f := l.e.mu.f
