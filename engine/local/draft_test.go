@@ -3,6 +3,7 @@ package local
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -125,6 +126,31 @@ func TestDraftSeesOtherRecords(t *testing.T) {
 			w.crash()
 		})
 	}
+}
+
+// A record is made although one of its reminders changes during each draft.
+func TestDraftsAreGivenUp(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, _ := w.join("c", "A")
+	sender, drafts := call(s, "A", "sender"), 0
+	w.send(s, engine.Attempt{}, sender)
+	w.e.mu.Lock()
+	w.e.log = roomy{w.e.log, func() { // called between the check of a draft and its record
+		if drafts++; drafts > mostDrafts {
+			return
+		}
+		_, err := s.Send(engine.Attempt{}, &engine.Effects{Reminders: []engine.ReminderChange{farReminder("7", "other")}})
+		w.succeeds(err)
+	}}
+	w.e.mu.Unlock()
+	ef := keysAndReminders(s)
+	w.finish(s, attempt(sender, 1), ef, value(""))
+	list, err := s.Reminders(bg, ef.Reminders[0].Actor)
+	w.succeeds(err)
+	if drafts != mostDrafts || len(list) != many || slices.ContainsFunc(list, func(r engine.Reminder) bool { return r.Method != "ring" }) {
+		t.Errorf("%d drafts and %d reminders, want %d and the %d of the record", drafts, len(list), mostDrafts, many)
+	}
+	w.crash()
 }
 
 // A later change of a reminder is not overwritten by the late one.
