@@ -157,7 +157,7 @@ func (p *pending) writesTo() *actor {
 }
 
 // follow does the long work once a record is applied and delivered, with rests in between:
-// the work and the writes that were left for later, and the search for deadlocks through the new calls,
+// the late work and the late writes, and the search for deadlocks through the new calls,
 // and through an invocation that has gone to another actor. mu is held.
 func (s *session) follow(written *actor, calls []*engine.Request, moved *pending) {
 	s.e.mu.finishOwn()

@@ -23,7 +23,7 @@ func (r *described) answersAtOnce() bool {
 }
 
 // unlessStalled returns a handler that ends a read when the engine has stopped answering. A read
-// shows only what is committed, so it waits for as long as a disk hangs or there is no keeper.
+// returns only committed data, so it would block while the disk hangs or the engine has no keeper.
 func (h *Handler) unlessStalled(do serve) serve {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		ctx, end := context.WithCancel(r.Context())
