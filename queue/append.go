@@ -3,6 +3,7 @@ package queue
 import (
 	"context"
 	"fmt"
+	"hash/crc32"
 	"sync"
 	"time"
 )
@@ -58,11 +59,44 @@ func (q *Queue) Append(p []byte) (Index, error) {
 	if err := q.lockFor(need); err != nil {
 		return 0, err
 	}
+	b := q.w.space(q.w.seg, q.w.off, need)
+	copy(b[entryHeader:], p)
+	return q.add(b, need, uint32(wordPresent|len(p)), crc)
+}
+
+// AppendParts adds one entry that consists of parts. It is Append without a copy to join them first.
+func (q *Queue) AppendParts(parts ...[]byte) (Index, error) {
+	n, crc := Size(parts), uint32(0)
+	if n > q.w.maxEntry || q.readOnly {
+		return 0, q.refuse(n)
+	}
+	for _, p := range parts {
+		crc = crc32.Update(crc, castagnoli, p)
+	}
+	need := entrySize(n)
+	if err := q.lockFor(need); err != nil {
+		return 0, err
+	}
+	b := q.w.space(q.w.seg, q.w.off, need)
+	rest := b[entryHeader:]
+	for _, p := range parts {
+		rest = rest[copy(rest, p):]
+	}
+	return q.add(b, need, uint32(wordPresent|n), crc)
+}
+
+// Size returns the number of bytes in parts, or in a batch.
+func Size(parts [][]byte) (n int) {
+	for _, p := range parts {
+		n += len(p)
+	}
+	return n
+}
+
+// add publishes the entry that was copied to b, the next need bytes of the cycle. It unlocks the writer.
+func (q *Queue) add(b []byte, need int64, word, crc uint32) (Index, error) {
 	w := &q.w
 	off, seg := w.off, w.seg
-	b := w.space(seg, off, need)
-	word := uint32(wordPresent | len(p))
-	copy(b[entryHeader:], p)
 	w.off += need
 	if w.head != nil {
 		it := w.enqueue(off, b, 1)

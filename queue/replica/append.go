@@ -33,7 +33,7 @@ func (q *Queue) AppendBatch(ctx context.Context, ps ...[]byte) (first queue.Inde
 		return 0, fmt.Errorf("append to replicated queue %s: %w", q.cfg.Name, err)
 	}
 	q.mu.Lock()
-	first, last, err := q.append(ps)
+	first, last, err := q.append(len(ps), queue.Size(ps), func() (queue.Index, error) { return q.mu.q.AppendBatch(ps...) })
 	if err != nil {
 		q.mu.Unlock()
 		return 0, fmt.Errorf("append to replicated queue %s: %w", q.cfg.Name, err)
@@ -60,26 +60,23 @@ func (q *Queue) AppendBatch(ctx context.Context, ps ...[]byte) (first queue.Inde
 	return first, nil
 }
 
-// append appends if the core lets it, and notes it for the core. mu is held.
-func (q *Queue) append(ps [][]byte) (first, last queue.Index, err error) {
+// append calls write, which appends entries with so many bytes together, if the core lets it. It
+// notes them for the core. mu is held.
+func (q *Queue) append(entries, bytes int, write func() (queue.Index, error)) (first, last queue.Index, err error) {
 	switch {
 	case q.mu.fail != nil:
 		return 0, 0, q.mu.fail
-	case len(ps) > core.MaxUpdateEntries:
+	case entries > core.MaxUpdateEntries:
 		return 0, 0, errTooMany
 	}
 	if err := q.mu.core.Admit(); err != nil {
 		return 0, 0, err
 	}
-	if first, err = q.mu.q.AppendBatch(ps...); err != nil {
+	if first, err = write(); err != nil {
 		return 0, 0, err
 	}
-	last = first + queue.Index(len(ps)-1)
-	r := run{first: first, last: last}
-	for _, p := range ps {
-		r.bytes += uint64(len(p))
-	}
-	q.note(r)
+	last = first + queue.Index(entries-1)
+	q.note(run{first: first, last: last, bytes: uint64(bytes)})
 	return first, last, nil
 }
 

@@ -61,17 +61,17 @@ func (q *Queue) endTenure() {
 // Over is closed when the tenure has ended.
 func (t *Tenure) Over() <-chan struct{} { return t.over }
 
-// Append appends an entry, whatever the strategy of the queue says, and does not wait
-// for it to count: see Wait. p is copied. The error matches ErrTenureOver when the tenure
+// Append appends one entry that consists of parts, whatever the strategy of the queue says, and does
+// not wait for it to count: see Wait. The parts are copied. The error matches ErrTenureOver when the tenure
 // has ended; others are those of Queue.Append, and nothing was appended.
-func (t *Tenure) Append(p []byte) (queue.Index, error) {
+func (t *Tenure) Append(parts ...[]byte) (queue.Index, error) {
 	q := t.q
 	q.mu.Lock()
 	if q.mu.tenure != t {
 		q.mu.Unlock()
 		return 0, t.ended()
 	}
-	i, _, err := q.append([][]byte{p})
+	i, _, err := q.append(1, queue.Size(parts), func() (queue.Index, error) { return q.mu.q.AppendParts(parts...) })
 	q.mu.Unlock()
 	if err != nil {
 		return 0, fmt.Errorf("append to replicated queue %s: %w", q.cfg.Name, err)
