@@ -67,7 +67,34 @@ func (e *Engine) resumeDeliveries() {
 			return // the tenure is over, or the engine closes
 		}
 		e.mu.Lock()
-		e.mu.f.deliverHeld()
+		e.deliverHeld()
 		e.mu.Unlock()
 	}
+}
+
+// holdBack reports whether p must not be delivered yet: there is no lease, or earlier requests of
+// its actor are still held back.
+func (f *flow) holdBack(p *pending) bool {
+	if _, held := f.held[p.actor]; held {
+		return true
+	}
+	if f.may() {
+		return false
+	}
+	f.held[p.actor] = p.place
+	return true
+}
+
+// deliverHeld delivers the requests that were held back, actor by actor. mu is held.
+func (e *Engine) deliverHeld() {
+	f := e.mu.f
+	var waiting batches[turn]
+	for a, place := range f.held {
+		waiting.add(turn{a, place})
+		e.rest()
+	}
+	e.inTurn(waiting, func(a *actor) {
+		delete(f.held, a)
+		f.deliverLine(a)
+	})
 }

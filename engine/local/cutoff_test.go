@@ -3,6 +3,8 @@ package local
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -123,4 +125,41 @@ func short(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	t.Cleanup(cancel)
 	return ctx
+}
+
+func TestHeldRequestsAreDeliveredInParts(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, p := w.join("c", "A")
+	leased := true
+	w.e.mu.Lock()
+	w.e.mu.f.may = func() bool { return leased }
+	w.e.mu.Unlock()
+	var line []engine.ID
+	toBusy := func() {
+		r := tell(s, "A", "busy")
+		w.send(s, engine.Attempt{}, r)
+		line = append(line, r.ID)
+	}
+	toBusy()
+	leased = false
+	for i := range many {
+		toBusy()
+		w.send(s, engine.Attempt{}, tell(s, "A", fmt.Sprint(i)))
+	}
+	leased = true
+	toBusy() // it must not overtake those that are held back
+	w.isShort("delivery", func() {
+		w.e.mu.Lock()
+		defer w.e.mu.Unlock()
+		w.e.deliverHeld()
+	})
+	toBusy()
+	if got := p.deliveredTo(engine.Actor{Type: "A", ID: "busy"}); !slices.Equal(got, line) {
+		t.Errorf("%d deliveries to the busy actor, want %d in the order of sending", len(got), len(line))
+	}
+	p.note(func() {
+		if n := len(p.deliveries); n != len(line)+many {
+			t.Errorf("%d deliveries, want %d", n, len(line)+many)
+		}
+	})
 }

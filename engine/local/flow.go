@@ -86,10 +86,10 @@ type flow struct {
 	// decided have an operator's outcome, and their callees have ended. If they are at no
 	// component, the engine ends them (Engine.applied).
 	decided []*pending
-	// may says whether anything may be delivered; nil: always. Otherwise the request waits in
-	// held, as do all later ones.
+	// may says whether anything may be delivered; nil: always. Otherwise the actor waits in
+	// held, with the place of its first request that was held back.
 	may     func() bool
-	held    []*pending
+	held    map[*actor]uint64
 	purging map[engine.Actor]int // how many purges go on: nothing begins there
 	// expiring are the requests for stranded actors that do not wait for ever, the longest
 	// first. Of the first told ones the callers know.
@@ -222,6 +222,7 @@ func newFlow(done *completions) *flow {
 		tombs:     map[engine.ID]*pending{},
 		reminders: map[engine.Actor]map[string]*reminder{},
 		hosts:     map[string][]offer{},
+		held:      map[*actor]uint64{},
 		missing:   map[need]*absence{},
 		done:      done,
 		questions: questions{moves: map[uint16]uint32{}, watchers: map[engine.ID][]*member{}},

@@ -84,8 +84,7 @@ func (f *flow) deliverNow(p *pending) {
 	if !f.live || a.holder != nil {
 		return // until the parked step is resumed or dropped, see hold
 	}
-	if f.may != nil && (a.component == nil || !a.component.distant && !p.req.InPlace && p.req.Undo == nil) && (len(f.held) > 0 || !f.may()) {
-		f.held = append(f.held, p)
+	if f.may != nil && (a.component == nil || !a.component.distant && !p.req.InPlace && p.req.Undo == nil) && f.holdBack(p) {
 		return
 	}
 	switch {
@@ -223,18 +222,6 @@ func (f *flow) tryPlace(a *actor) bool {
 		f.miss(a)
 	}
 	return placed
-}
-
-// deliverHeld delivers the requests that were held back, in flow order.
-func (f *flow) deliverHeld() {
-	now := f.held
-	f.held = nil
-	inOrder(now)
-	for _, p := range now {
-		if p.isLone() { // not delivered twice: it may stand there more than once
-			f.deliver(p)
-		}
-	}
 }
 
 // isLone reports whether p still waits for a host.
