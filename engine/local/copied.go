@@ -131,7 +131,7 @@ func (c *copied) openControl(ctx context.Context, s *settings, path string) {
 }
 
 // Append implements Journal.
-func (c *copied) Append(p []byte) (queue.Index, error) { return c.tenure.Append(p) }
+func (c *copied) Append(parts ...[]byte) (queue.Index, error) { return c.tenure.Append(parts...) }
 
 // Last implements Journal.
 func (c *copied) Last() queue.Index { return c.q.Last() }

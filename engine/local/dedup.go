@@ -24,6 +24,23 @@ func fingerprint(r *engine.Request) uint64 {
 	return max(1, binary.BigEndian.Uint64(h.Sum(nil)))
 }
 
+// fingerprints has those of the keyed requests of a record, which are computed before the mutex is locked.
+type fingerprints map[*engine.Request]uint64
+
+func fingerprintsOf(requests []*engine.Request) fingerprints {
+	var all fingerprints
+	for _, r := range requests {
+		if !r.Keyed {
+			continue
+		}
+		if all == nil {
+			all = fingerprints{}
+		}
+		all[r] = fingerprint(r)
+	}
+	return all
+}
+
 // found is the journal's record of an ended invocation.
 type found struct {
 	at    engine.Position // of its outcome; 0: nothing is kept
@@ -47,11 +64,15 @@ type known struct {
 func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (engine.Position, error) {
 	w := s.encoder(by)
 	defer w.free()
+	ef.encodeWrites(by.ID)
 	looked := map[engine.ID]*found{}
 	for outdated := 0; ; w.reset() {
 		var d *draft
 		if outdated < mostDrafts {
 			d = newDraft(ef)
+		}
+		if d == nil {
+			s.e.awaitRoom(ef.valueBytes(o))
 		}
 		at, missing, err := s.tryRecord(by, *ef, o, w, looked, d)
 		if errors.Is(err, errOutdated) {
@@ -151,7 +172,7 @@ func (s *session) check(p *pending, ef *effects, looked map[engine.ID]*found, be
 	k.skip = make([]bool, len(ef.Requests))
 	for i, r := range ef.Requests {
 		between()
-		if err := s.classify(&k, i, r, p, looked); err != nil {
+		if err := s.classify(&k, i, r, ef.fingers[r], p, looked); err != nil {
 			return known{}, err
 		}
 	}
@@ -179,14 +200,14 @@ func (ef *effects) keepNew(known []bool) {
 
 // classify says how request i stands: new, in the flow, ended, or to be looked up in the
 // journal first. mu is held.
-func (s *session) classify(k *known, i int, r *engine.Request, sender *pending, looked map[engine.ID]*found) error {
+func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, sender *pending, looked map[engine.ID]*found) error {
 	f := s.e.mu.f
 	if !r.ID.Derived() {
 		return nil
 	}
 	if p := f.reqs[r.ID]; p != nil {
 		k.skip[i] = true
-		return k.join(p, r, sender)
+		return k.join(p, r, finger, sender)
 	}
 	if sender != nil {
 		if kept := sender.keptOf(r.ID); kept != nil {
@@ -205,14 +226,14 @@ func (s *session) classify(k *known, i int, r *engine.Request, sender *pending, 
 		return nil
 	case l.stored != nil:
 		k.skip[i] = true
-		return k.join(l.stored, r, sender)
+		return k.join(l.stored, r, finger, sender)
 	case l.at == 0 && sender == nil:
 		return f.unheard(r)
 	case l.at == 0:
 		return nil
 	}
 	k.skip[i] = true
-	if l.finger != fingerprint(r) {
+	if l.finger != finger {
 		return keyReused(r)
 	}
 	k.answer(r, l.o, l.at)
@@ -220,8 +241,8 @@ func (s *session) classify(k *known, i int, r *engine.Request, sender *pending, 
 }
 
 // join handles a request whose invocation has not ended, or is kept.
-func (k *known) join(p *pending, r *engine.Request, sender *pending) error {
-	if r.Keyed && p.finger != fingerprint(r) {
+func (k *known) join(p *pending, r *engine.Request, finger uint64, sender *pending) error {
+	if r.Keyed && p.finger != finger {
 		return keyReused(r)
 	}
 	switch {

@@ -35,6 +35,9 @@ type Disk struct {
 // alone is a journal on this host alone.
 type alone struct{ *queue.Queue }
 
+// Append implements Journal.
+func (q alone) Append(parts ...[]byte) (queue.Index, error) { return q.AppendParts(parts...) }
+
 // NewTailer implements Journal.
 func (q alone) NewTailer(from queue.Index) Tailer { return q.Queue.NewTailer(from) }
 
@@ -45,11 +48,11 @@ type admitted struct {
 }
 
 // Append implements Journal.
-func (a admitted) Append(p []byte) (queue.Index, error) {
+func (a admitted) Append(parts ...[]byte) (queue.Index, error) {
 	if err := a.admit(); err != nil {
 		return 0, err
 	}
-	return a.Journal.Append(p)
+	return a.Journal.Append(parts...)
 }
 
 func osDisk() Disk {

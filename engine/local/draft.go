@@ -55,7 +55,7 @@ func (s *session) prepare(d *draft, p *pending, by engine.ID, ef *effects, w *en
 		ef.lateReminders = &lateReminders{changes: ef.Reminders, keys: d.reminders}
 	}
 	w.effects(by, ef)
-	e.awaitRoom(w)
+	e.awaitRoom(w.size())
 	e.mu.Lock()
 	if d.outdated {
 		return nil, errOutdated

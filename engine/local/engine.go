@@ -18,8 +18,8 @@ import (
 // Journal is the log to which the engine appends its records. A record is durable once it counts: once it is
 // on the disk, or with as many hosts as must have it, or in the log of another system.
 type Journal interface {
-	Append(p []byte) (queue.Index, error)
-	AwaitRoom(n int) // returns when an Append of n bytes will not wait for the file system
+	Append(parts ...[]byte) (queue.Index, error) // one record
+	AwaitRoom(n int)                             // returns when an Append of n bytes will not wait for the file system
 	Last() queue.Index
 	Durable() queue.Index
 	WaitDurable(ctx context.Context, i queue.Index) error
@@ -107,20 +107,21 @@ func (e *Engine) usable() error {
 // failed flush never.
 func (e *Engine) append(w *encoder) (engine.Position, error) {
 	e.stamp(w)
-	i, err := e.log.Append(w.b)
+	size := w.size()
+	i, err := e.log.Append(w.parts()...)
 	if err == nil {
 		if w.call != nil {
 			e.mu.f.session(w.call)
 		}
 		e.mu.f.seen++
-		e.mu.f.copied += len(w.b)
-		if len(w.b) >= e.mu.refused {
+		e.mu.f.copied += size
+		if size >= e.mu.refused {
 			e.mu.refused = 0
 		}
 		if e.trace != nil {
 			e.traceAppended(w, engine.Position(i))
 		}
-		if e.saver.bytes += int64(len(w.b)) + entryOverhead; e.saver.bytes >= e.set.checkpointBytes {
+		if e.saver.bytes += int64(size) + entryOverhead; e.saver.bytes >= e.set.checkpointBytes {
 			e.saver.due()
 		}
 		// Now, not once it is applied: an answer that applying it sends may be
@@ -132,7 +133,7 @@ func (e *Engine) append(w *encoder) (engine.Position, error) {
 	case errors.Is(err, queue.ErrTooLarge):
 		return 0, &engine.Error{Code: engine.ErrTooLarge, Err: err}
 	case errors.Is(err, queue.ErrFull):
-		e.mu.refused = len(w.b)
+		e.mu.refused = size
 	default:
 		e.fail(err)
 	}
@@ -144,9 +145,9 @@ const largeRecord = 4 << 10
 
 // awaitRoom makes the writer of a large record wait for the journal before it locks the mutex.
 // Otherwise all calls would wait with it.
-func (e *Engine) awaitRoom(w *encoder) {
-	if len(w.b) >= largeRecord {
-		e.log.AwaitRoom(len(w.b))
+func (e *Engine) awaitRoom(size int) {
+	if size >= largeRecord {
+		e.log.AwaitRoom(size)
 	}
 }
 

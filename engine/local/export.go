@@ -38,7 +38,7 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 	if err := e.wait(ctx, m.f.last); err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
-	x := &exporter{w: newEncoder(), give: func(b []byte) error {
+	x := &exporter{w: &encoder{}, give: func(b []byte) error {
 		select {
 		case <-e.quit:
 			return unavailable(errClosed)

@@ -19,7 +19,7 @@ func (e *Engine) fire(w *encoder, r *reminder, now time.Time) error {
 	w.advanced(r.Actor, r.Name, due, fired)
 	_, err := e.recordOp(w, func(at engine.Position) {
 		if req != nil {
-			e.mu.f.request(req, engine.ID{}, false, at)
+			e.mu.f.request(req, 0, engine.ID{}, false, at)
 		}
 		e.mu.f.advance(r.Actor, r.Name, due, fired, at)
 	})

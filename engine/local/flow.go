@@ -252,8 +252,8 @@ func (f *flow) tidy(a *actor) {
 
 // request applies the op request: r enters the flow at its end (the rules call
 // and tell), or the schedule. Sender is the invocation that made a tell once.
-// It returns nil if the id is known already.
-func (f *flow) request(r *engine.Request, sender engine.ID, later bool, at engine.Position) *pending {
+// Finger is the fingerprint of a keyed r, else 0. It returns nil if the id is known already.
+func (f *flow) request(r *engine.Request, finger uint64, sender engine.ID, later bool, at engine.Position) *pending {
 	if f.reqs[r.ID] != nil {
 		return nil
 	}
@@ -264,20 +264,18 @@ func (f *flow) request(r *engine.Request, sender engine.ID, later bool, at engin
 	}
 	f.places++
 	f.seen++
-	return f.admit(r, later, f.places, f.list.reserve(at, 1))
+	return f.admit(r, finger, later, f.places, f.list.reserve(at, 1))
 }
 
 // admit adds a new request, with its places in the flow and in the list.
-func (f *flow) admit(r *engine.Request, later bool, place uint64, listed engine.Cursor) *pending {
+func (f *flow) admit(r *engine.Request, finger uint64, later bool, place uint64, listed engine.Cursor) *pending {
 	p := f.spare.pending()
 	p.req, p.asked, p.place, p.at, p.nth = r, listed.At, place, listed.At, listed.N
 	f.rows.add(p)
 	f.list.insert(p)
 	f.reqs[r.ID] = p
 	f.outdateKey(r.ID)
-	if r.Keyed {
-		p.finger = fingerprint(r)
-	}
+	p.finger = finger
 	if later {
 		f.setAside(p, scheduled)
 		f.due.push(r.NotBefore, p, nil)

@@ -14,6 +14,7 @@ type lateTells struct {
 	byActor map[engine.Actor][]int // indexes of tells, ascending
 	next    int                    // all tells before this index have entered
 	now     time.Time              // see isScheduled
+	fingers fingerprints
 
 	// The first tell has these places, and the others follow.
 	place  uint64
@@ -30,7 +31,7 @@ func newLateTells(ef *effects) *lateTells {
 	if len(ef.Requests) <= fewTells || slices.ContainsFunc(ef.Requests, linked) {
 		return nil
 	}
-	l := &lateTells{tells: make([]*engine.Request, 0, len(ef.Requests)), byActor: map[engine.Actor][]int{}, now: ef.now}
+	l := &lateTells{tells: make([]*engine.Request, 0, len(ef.Requests)), byActor: map[engine.Actor][]int{}, now: ef.now, fingers: ef.fingers}
 	keyed := map[engine.ID]bool{}
 	for _, r := range ef.Requests {
 		if keyed[r.ID] {
@@ -98,7 +99,7 @@ func (f *flow) enterLate(i int) {
 	}
 	l.tells[i] = nil
 	f.lateTells = nil // else flow.entry would enter the following tells to the actor first
-	f.admit(r, isScheduled(r, l.now), l.place+uint64(i), engine.Cursor{At: l.listed.At, N: l.listed.N + uint32(i)})
+	f.admit(r, l.fingers[r], isScheduled(r, l.now), l.place+uint64(i), engine.Cursor{At: l.listed.At, N: l.listed.N + uint32(i)})
 	if l.tail != nil && i == l.beforeTail {
 		f.moveIn(l.tail)
 	}

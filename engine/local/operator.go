@@ -277,7 +277,7 @@ func (o operator) Write(ctx context.Context, id engine.Actor, writes []engine.Wr
 	defer w.free()
 	w.call = o.as(ctx).call
 	w.writes(engine.ID{}, id, writes)
-	o.e.awaitRoom(w)
+	o.e.awaitRoom(w.size())
 	return o.act(ctx, func(f *flow) (engine.Position, error) {
 		at, err := o.e.recordOp(w, func(at engine.Position) {
 			a := f.entry(id)

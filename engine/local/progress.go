@@ -89,10 +89,10 @@ func (e *Engine) writeProgress(w *encoder, p *pending, g *engine.Progress, k *kn
 	return nil
 }
 
-// applyProgress applies the ops of progress with which the record in w begins.
+// applyProgress applies the ops of progress of the record in w.
 func (f *flow) applyProgress(w *encoder, at engine.Position) {
-	for d := (decoder{b: w.b}); d.next() && isProgress(d.n); {
-		_ = f.replayProgress(d.n, d.p, at) // this process has just encoded it
+	for _, x := range w.progressed {
+		_ = f.progress(x, at) // this process has just encoded its body
 	}
 }
 
@@ -112,10 +112,17 @@ func (e *Engine) recordProgress(call *sessionOp, op protowire.Number, xs ...*pro
 
 func (f *flow) replayProgress(op protowire.Number, b []byte, at engine.Position) error {
 	x, err := decodeProgress(b)
-	p := f.reqs[x.invocation]
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
+	}
+	x.op = op
+	return f.progress(x, at)
+}
+
+// progress applies an op of progress.
+func (f *flow) progress(x *progressOp, at engine.Position) error {
+	p, op := f.reqs[x.invocation], x.op
+	switch {
 	case op == opLoaded:
 		return f.load(x.body, at)
 	case op == opLapsed:

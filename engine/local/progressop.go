@@ -10,8 +10,9 @@ import (
 )
 
 // progressOp is one of the ops result, undo, ask, reply, loaded and lapsed, which share a
-// message. They are applied from their bytes, also when they have just been recorded.
+// message.
 type progressOp struct {
+	op         protowire.Number // set by encoder.progress and replayProgress
 	invocation engine.ID
 	id         engine.ID // of the action or question
 	name       string
@@ -26,6 +27,7 @@ type progressOp struct {
 func isProgress(op protowire.Number) bool { return op >= opResult && op <= opLapsed }
 
 func (w *encoder) progress(op protowire.Number, x *progressOp) {
+	x.op, w.progressed = op, append(w.progressed, x)
 	at := w.open(op)
 	w.progressBody(x)
 	w.shut(at)

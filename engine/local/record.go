@@ -58,13 +58,19 @@ type encoder struct {
 	effected int    // length of b after the effects
 	timed    bool   // an op has the time of the record
 	person   string // see engine.Effects
+
+	refers  bool     // b lacks the large values: see parts.go
+	inserts []insert // those values, in order
+	pieces  [][]byte // the result of parts
+
+	progressed []*progressOp // the ops of progress, to be applied
 }
 
-var encoders = sync.Pool{New: func() any { return &encoder{b: make([]byte, 0, 512)} }}
+var encoders = sync.Pool{New: func() any { return &encoder{b: make([]byte, 0, 512), refers: true} }}
 
+// newEncoder returns an encoder for a record of the journal.
 func newEncoder() *encoder {
 	w := encoders.Get().(*encoder)
-	w.reset()
 	w.maker, w.call = maker{}, nil
 	return w
 }
@@ -72,13 +78,21 @@ func newEncoder() *encoder {
 // free gives the encoder back; one that a large record has blown up is dropped.
 func (w *encoder) free() {
 	if cap(w.b) <= 64<<10 {
+		w.reset()
 		encoders.Put(w)
 	}
 }
 
-func (w *encoder) reset() { w.b, w.asked, w.timed, w.person = w.b[:0], 0, false, "" }
+func (w *encoder) reset() {
+	if len(w.inserts) > 0 { // the pool must not keep the values alive
+		clear(w.inserts)
+		clear(w.pieces)
+		w.inserts = w.inserts[:0]
+	}
+	w.b, w.asked, w.timed, w.person, w.progressed = w.b[:0], 0, false, "", nil
+}
 
-func (w *encoder) empty() bool { return len(w.b) == 0 }
+func (w *encoder) empty() bool { return w.size() == 0 }
 
 // The put functions append one field to b, by the rules of protobuf; zero
 // values are left out. They take and return the slice, so that it stays in
@@ -138,15 +152,20 @@ func (w *encoder) open(n protowire.Number) int {
 // shut ends the field whose body starts at from: the length takes the byte
 // that was left for it, and pushes the body on if it needs more.
 func (w *encoder) shut(from int) {
-	n := len(w.b) - from
+	inside := w.insertsAfter(from)
+	own := len(w.b) - from
+	n := own + sizeOf(inside)
 	if n < 0x80 {
 		w.b[from-1] = byte(n)
 		return
 	}
 	more := protowire.SizeVarint(uint64(n)) - 1
 	w.b = append(w.b, make([]byte, more)...)
-	copy(w.b[from+more:], w.b[from:from+n])
+	copy(w.b[from+more:], w.b[from:from+own])
 	protowire.AppendVarint(w.b[:from-1], uint64(n))
+	for i := range inside {
+		inside[i].at += more
+	}
 	if w.asked >= from {
 		w.asked += more
 	}
@@ -154,7 +173,6 @@ func (w *encoder) shut(from int) {
 
 func (w *encoder) uint(n protowire.Number, v uint64)    { w.b = putUint(w.b, n, v) }
 func (w *encoder) str(n protowire.Number, s string)     { w.b = putString(w.b, n, s) }
-func (w *encoder) bytes(n protowire.Number, b []byte)   { w.b = putBytes(w.b, n, b) }
 func (w *encoder) time(n protowire.Number, t time.Time) { w.b = putTime(w.b, n, t) }
 func (w *encoder) id(id engine.ID)                      { w.b = putID(w.b, 1, id) }
 
@@ -221,8 +239,9 @@ func (w *encoder) requestBody(r *engine.Request, sender engine.ID, scheduled boo
 	b := putID(w.b, 1, r.ID)
 	b = putString(b, 3, r.Actor.Type)
 	b = putString(b, 4, r.Actor.ID)
-	b = putString(b, 5, r.Method)
-	b = putBytes(b, 6, r.Payload)
+	w.b = putString(b, 5, r.Method)
+	w.bytes(6, r.Payload)
+	b = w.b
 	if r.Caller != nil {
 		b = putCallers(b, r)
 	}
@@ -280,10 +299,10 @@ func (w *encoder) writes(by engine.ID, a engine.Actor, ws []engine.Write) {
 		if x.InMap {
 			b = putUint(b, 4, 1)
 		}
-		if x.Op == engine.Put {
-			b = putBytes(b, 5, x.Value)
-		}
 		w.b = b
+		if x.Op == engine.Put {
+			w.bytes(5, x.Value)
+		}
 		w.shut(from)
 	}
 	w.shut(at)
@@ -315,7 +334,11 @@ func (w *encoder) reminder(c *engine.ReminderChange) {
 // effects writes the writes, reminders and requests of e.
 func (w *encoder) effects(by engine.ID, e *effects) {
 	w.person = e.Person
-	w.writes(by, engine.Actor{}, e.Writes)
+	if e.written != nil {
+		w.insert(e.written)
+	} else {
+		w.writes(by, engine.Actor{}, e.Writes)
+	}
 	for i := range e.Reminders {
 		w.reminder(&e.Reminders[i])
 	}
@@ -326,7 +349,10 @@ func (w *encoder) effects(by engine.ID, e *effects) {
 }
 
 // dropOutcome removes the ops that follow the effects.
-func (w *encoder) dropOutcome() { w.b, w.asked = w.b[:w.effected], 0 }
+func (w *encoder) dropOutcome() {
+	w.cut(w.effected)
+	w.asked = 0
+}
 
 // isScheduled reports whether r stays out of the flow for now.
 func isScheduled(r *engine.Request, now time.Time) bool {

@@ -104,7 +104,11 @@ func (f *flow) replayRequest(x *requestOp, at engine.Position) {
 	if !x.caller.IsZero() {
 		x.r.Caller = f.frameOf(x.caller)
 	}
-	f.request(x.r, x.sender, x.scheduled, at)
+	var finger uint64
+	if x.r.Keyed {
+		finger = fingerprint(x.r)
+	}
+	f.request(x.r, finger, x.sender, x.scheduled, at)
 }
 
 // frameOf is the frame of an invocation that calls. It is in the flow, since its requests

@@ -58,7 +58,7 @@ func (o operator) Questions(ctx context.Context, q engine.AskQuery) (page []engi
 
 // Reply implements engine.Operator.
 func (o operator) Reply(ctx context.Context, id engine.ID, answer []byte) error {
-	o = o.as(ctx)
+	o, answer = o.as(ctx), bytes.Clone(answer)
 	at, err := o.close(idKey(id), func(a *engine.Ask) (engine.Outcome, error) {
 		return engine.Outcome{Value: answer}, a.Check(answer)
 	})
@@ -90,6 +90,7 @@ func (o operator) close(key string, outcome func(*engine.Ask) (engine.Outcome, e
 	if err != nil {
 		return 0, err
 	}
+	o.e.awaitRoom(len(out.Value))
 	return o.locked(func(*flow) (engine.Position, error) {
 		p, err := o.e.fetch(a.Invocation, a.ID)
 		if p == nil || err != nil {

@@ -67,46 +67,6 @@ func late(code engine.Code, by engine.Attempt) error {
 	return &engine.Error{Code: code, Invocation: by.ID.String(), Err: fmt.Errorf("attempt %d of step %d does not count any more", by.N, by.Step)}
 }
 
-// effects holds the effects of one record, and the decisions on how its requests enter the flow.
-type effects struct {
-	*engine.Effects
-	now  time.Time  // the present time if a request is delayed, else zero
-	late *lateTells // nil: the requests enter the flow at once
-
-	lateReminders *lateReminders // nil: the reminders change at once
-}
-
-func (e *Engine) effectsOf(ef *engine.Effects) effects {
-	x := effects{Effects: ef}
-	if slices.ContainsFunc(ef.Requests, func(r *engine.Request) bool { return !r.NotBefore.IsZero() }) {
-		x.now = e.set.Now()
-	}
-	x.late = newLateTells(&x)
-	return x
-}
-
-// isLarge reports whether the requests and reminders are too many for one hold.
-func (ef *effects) isLarge() bool { return len(ef.Requests)+len(ef.Reminders) > fewTells }
-
-// calls returns a list that has all requests which may close a cycle.
-func (ef *effects) calls() []*engine.Request {
-	if ef.late != nil {
-		return nil
-	}
-	return ef.Requests
-}
-
-// derived reports whether an id or a reminder of ef may be known already: then the record
-// depends on the flow.
-func derived(ef *engine.Effects) bool {
-	for _, r := range ef.Requests {
-		if r.ID.Derived() {
-			return true
-		}
-	}
-	return len(ef.Reminders) > 0
-}
-
 // Send implements engine.Session.
 func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position, error) {
 	e := s.e
@@ -117,7 +77,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	w := s.encoder(by)
 	defer w.free()
 	w.effects(by.ID, ef)
-	e.awaitRoom(w)
+	e.awaitRoom(w.size())
 	e.mu.lockFor(ef, nil)
 	defer e.mu.Unlock()
 	p, err := s.sender(by, sent)
@@ -249,7 +209,7 @@ func (s *session) apply(p *pending, by engine.Attempt, ef *effects, at engine.Po
 	}
 	for _, r := range ef.Requests {
 		// If the caller is not in this flow, the answer goes to the session that sent the request.
-		if p := f.request(r, by.ID, isScheduled(r, ef.now), at); p != nil && (r.Kind == engine.KindCall || r.Nested() && by.ID.IsZero()) {
+		if p := f.request(r, ef.fingers[r], by.ID, isScheduled(r, ef.now), at); p != nil && (r.Kind == engine.KindCall || r.Nested() && by.ID.IsZero()) {
 			p.wait(s.m)
 		}
 	}
@@ -272,7 +232,7 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine
 	w.maker.under = under
 	w.writes(under.ID, engine.Actor{}, writes)
 	w.begin(by)
-	e.awaitRoom(w)
+	e.awaitRoom(w.size())
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	p, err := s.beginner(by, under, len(writes) > 0)
@@ -330,7 +290,7 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	defer w.free()
 	w.effects(by.ID, ef)
 	w.outcome(opOutcome, x)
-	e.awaitRoom(w)
+	e.awaitRoom(w.size())
 	e.mu.lockFor(ef, o)
 	defer e.mu.Unlock()
 	p, err := s.finisher(by, o)

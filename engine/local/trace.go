@@ -302,7 +302,7 @@ func (x *traced) lost(b []byte) error {
 // traceAppended traces the record in w, which was just appended at p. mu is
 // held.
 func (e *Engine) traceAppended(w *encoder, p engine.Position) {
-	if err := e.trace.record(e.mu.f, w.b, p, w.maker); err != nil {
+	if err := e.trace.record(e.mu.f, w.whole(), p, w.maker); err != nil {
 		panic(err) // the record was just encoded
 	}
 }

@@ -69,7 +69,7 @@ func (p *pending) callerOn(a engine.Actor) *pending {
 // sendUndos applies the requests of an ending that was just recorded.
 func (f *flow) sendUndos(x *ending, at engine.Position) {
 	for _, u := range x.undos {
-		f.request(u, engine.ID{}, false, at)
+		f.request(u, 0, engine.ID{}, false, at)
 	}
 	x.undos = nil
 }

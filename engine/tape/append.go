@@ -9,10 +9,11 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// Append adds an entry behind the last one and does not wait for it to count: see WaitDurable. Entries that
+// Append adds one entry that consists of parts, and does not wait for it to count: see WaitDurable. Entries that
 // come while frames are on their way go into the next frame together. The error matches queue.ErrFull while
 // too much waits to be safe, or is that of Err.
-func (l *Log) Append(p []byte) (queue.Index, error) {
+func (l *Log) Append(parts ...[]byte) (queue.Index, error) {
+	n := queue.Size(parts)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -20,14 +21,14 @@ func (l *Log) Append(p []byte) (queue.Index, error) {
 		return 0, l.err
 	case !l.w.Keeper() || l.resigns:
 		return 0, ErrDeposed
-	case int64(len(p)) > l.cfg.CycleBytes:
-		return 0, fmt.Errorf("append %d bytes: %w", len(p), queue.ErrTooLarge)
-	case l.waiting+len(p) > l.cfg.Unsafe:
+	case int64(n) > l.cfg.CycleBytes:
+		return 0, fmt.Errorf("append %d bytes: %w", n, queue.ErrTooLarge)
+	case l.waiting+n > l.cfg.Unsafe:
 		return 0, fmt.Errorf("append: %w: %d bytes wait until the log takes them", queue.ErrFull, l.waiting)
 	}
-	b := l.room(len(p))
+	b := l.room(n)
 	before := len(b.buf)
-	b.buf = appendEntry(b.buf, p)
+	b.buf = appendEntry(b.buf, parts...)
 	b.n++
 	size := len(b.buf) - before
 	l.waiting += size

@@ -99,8 +99,12 @@ func decodeFrame(b []byte) (frame, error) {
 }
 
 // appendEntry appends an entry behind its length.
-func appendEntry(b, p []byte) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(p))), p...)
+func appendEntry(b []byte, parts ...[]byte) []byte {
+	b = binary.AppendUvarint(b, uint64(queue.Size(parts)))
+	for _, p := range parts {
+		b = append(b, p...)
+	}
+	return b
 }
 
 // cutEntry returns the first entry of b, and the rest.

@@ -1,0 +1,139 @@
+package local
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/queue"
+)
+
+// A record that refers to its values has the same bytes as one that copies them.
+func TestPartsAreTheSameRecord(t *testing.T) {
+	rnd := rand.New(rand.NewPCG(1, 2))
+	some := func() []byte { // near the sizes at which a value is referred to, or a length takes another byte
+		n := []int{0, 0x80, largeValue, 0x4000}[rnd.IntN(4)] + rnd.IntN(40) - 30
+		return bytes.Repeat([]byte{byte(rnd.Uint32())}, max(n, 0))
+	}
+	for range 2000 {
+		made := &engine.Effects{}
+		for range rnd.IntN(3) * rnd.IntN(fewTells) {
+			made.Writes = append(made.Writes, engine.Write{Key: engine.Key{Cell: "c"}, Value: some()})
+		}
+		for range rnd.IntN(3) {
+			made.Reminders = append(made.Reminders, engine.ReminderChange{Reminder: engine.Reminder{Payload: some()}})
+		}
+		for range rnd.IntN(3) {
+			made.Requests = append(made.Requests, &engine.Request{Step: 1, Payload: some()})
+		}
+		outcomes := []*engine.Outcome{
+			{Value: some()},
+			{Tail: &engine.Request{Step: 2, Payload: some()}},
+			{Failure: &engine.Failure{Detail: some(), Causes: []*engine.Failure{{Detail: some()}}}},
+		}
+		dropped, kept := outcomes[rnd.IntN(3)], outcomes[rnd.IntN(3)]
+		encode := func(w *encoder, ef *effects) {
+			w.effects(engine.ID{}, ef)
+			w.outcome(opOutcome, &ending{o: dropped})
+			w.dropOutcome()
+			w.outcome(opOutcome, &ending{o: kept})
+			w.patch(300, flagKept)
+		}
+		want, got, early := &encoder{}, newEncoder(), &effects{Effects: made}
+		encode(want, &effects{Effects: made})
+		early.encodeWrites(engine.ID{})
+		encode(got, early)
+		if got.size() != len(want.b) || !bytes.Equal(got.whole(), want.b) {
+			t.Fatalf("the record of %d bytes with %d inserts differs from that of %d bytes", got.size(), len(got.inserts), len(want.b))
+		}
+		got.free()
+	}
+}
+
+// watched is a journal that shows the parts of each record.
+type watched struct {
+	Journal
+	see func(parts [][]byte)
+}
+
+func (j watched) Append(parts ...[]byte) (queue.Index, error) {
+	j.see(parts)
+	return j.Journal.Append(parts...)
+}
+
+// The journal gets the caller's own bytes, and has made room for them before the mutex is locked.
+func TestLargeValuesAreCopiedOnce(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, _ := w.join("c", "A")
+	large, own, waits := bytes.Repeat([]byte("1"), copiedPerHold), 0, 0
+	w.e.mu.Lock()
+	w.e.log = watched{roomy{w.e.log, func() { waits++ }}, func(parts [][]byte) {
+		if slices.ContainsFunc(parts, func(p []byte) bool { return len(p) > 0 && &p[0] == &large[0] }) {
+			own++
+		}
+	}}
+	w.e.mu.Unlock()
+	withKey := keyed(s, "A", "other", "key")
+	withKey.Payload = large
+	reminder := farReminder("large", "ring")
+	reminder.Payload = large
+	reminded := []engine.ReminderChange{farReminder("small", "ring")}
+	for name, c := range map[string]struct {
+		ef engine.Effects
+		o  *engine.Outcome
+	}{
+		"request with a key":       {ef: engine.Effects{Requests: []*engine.Request{withKey}}},
+		"reminder":                 {ef: engine.Effects{Reminders: []engine.ReminderChange{reminder}}},
+		"write beside a reminder":  {ef: engine.Effects{Writes: []engine.Write{{Key: engine.Key{Cell: "c"}, Value: large}}, Reminders: reminded}},
+		"result of an action":      {ef: engine.Effects{Progress: &engine.Progress{Results: []engine.Result{{ID: s.NewID(), Outcome: engine.Outcome{Value: large}}}}}},
+		"result":                   {o: &engine.Outcome{Value: large}},
+		"result beside a reminder": {engine.Effects{Reminders: reminded}, &engine.Outcome{Value: large}},
+	} {
+		r := keyed(s, "A", name, "key") // its outcome is encoded again, with the fingerprint
+		w.send(s, engine.Attempt{}, r)
+		own, waits = 0, 0
+		if c.o != nil {
+			w.finish(s, attempt(r, 1), &c.ef, c.o)
+		} else {
+			_, err := s.Send(attempt(r, 1), &c.ef)
+			w.succeeds(err)
+		}
+		if own != 1 || waits == 0 {
+			t.Errorf("%s: %d records have the caller's bytes, after %d waits for room; want one, after a wait", name, own, waits)
+		}
+	}
+	w.crash()
+}
+
+// The test changes the effects just before the mutex is locked, to see what was read by then.
+func TestFingerprintsAndWritesArePreparedEarly(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, _ := w.join("c", "A")
+	sender, told := call(s, "A", "sender"), keyedTell(s, "A", "told", "key")
+	w.send(s, engine.Attempt{}, sender)
+	told.Payload = bytes.Repeat([]byte("1"), largeRecord)
+	ef, want := &engine.Effects{Requests: []*engine.Request{told}}, fingerprint(told)
+	for i := range many {
+		ef.Writes = append(ef.Writes, entry("m", fmt.Sprint(i), "early"))
+	}
+	var record []byte
+	w.e.mu.Lock()
+	w.e.log = watched{
+		roomy{w.e.log, func() { told.Payload[0], ef.Writes[0].Value = '2', []byte("too late") }},
+		func(parts [][]byte) { record = bytes.Join(parts, nil) },
+	}
+	w.e.mu.Unlock()
+	_, err := s.Send(attempt(sender, 1), ef)
+	w.succeeds(err)
+	w.e.mu.Lock()
+	defer w.e.mu.Unlock()
+	if w.e.mu.f.reqs[told.ID].finger != want {
+		t.Error("the fingerprint was computed under the mutex")
+	}
+	if bytes.Count(record, []byte("early")) != many {
+		t.Error("the writes were encoded under the mutex")
+	}
+}
