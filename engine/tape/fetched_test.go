@@ -3,21 +3,27 @@ package tape_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 
 	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/queue"
 )
 
 type countedTape struct {
 	tape.Tape
-	reads atomic.Int32
+	reads  atomic.Int32
+	before func() // is called before each read, if set
 }
 
 func (c *countedTape) Read(ctx context.Context, from int64) ([]tape.Frame, error) {
 	c.reads.Add(1)
+	if c.before != nil {
+		c.before()
+	}
 	return c.Tape.Read(ctx, from)
 }
 
@@ -37,6 +43,26 @@ func TestOldNeighboursAreFetchedTogether(t *testing.T) {
 		}
 		if n := int(counted.reads.Load()); n == 0 || n >= len(at) {
 			t.Errorf("%d reads of the tape for %d entries", n, len(at))
+		}
+	})
+}
+
+// The engine reads a released entry from its history, and fails on any other error.
+func TestReleaseDuringARead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		counted := &countedTape{Tape: newDisk().Open()}
+		l := open(t, counted, tape.Mark{}, small)
+		defer l.Close()
+		claim(t, l, "here")
+		at := fill(t, l, 0, 500)
+		synctest.Wait()
+		counted.before = func() {
+			if err := l.ReleaseBefore(at[400]); err != nil {
+				t.Error(err)
+			}
+		}
+		if _, err := l.Read(at[3]); !errors.Is(err, queue.ErrReleased) {
+			t.Errorf("got %v, want %v", err, queue.ErrReleased)
 		}
 	})
 }

@@ -132,7 +132,8 @@ func (t *Tailer) read(ctx context.Context) (queue.Index, []byte, bool, error) {
 		if ok || err == nil || !errors.Is(err, errOld) {
 			return i, p, ok, err
 		}
-		if err := t.fetch(ctx); err != nil {
+		// If the cycle was released while the tape was read, the next step says so.
+		if err := t.fetch(ctx); err != nil && t.next >= t.l.First() {
 			return 0, nil, false, err
 		}
 	}
