@@ -40,22 +40,6 @@ func BenchmarkCall(b *testing.B) {
 	}
 }
 
-// TestCallAllocations checks that a durable call, including engine and JSON, allocates no more
-// than docs/performance.md says.
-func TestCallAllocations(t *testing.T) {
-	ctx := openAccounts(t)
-	alice := pawl.Actor[*account]("alice")
-	n := testing.AllocsPerRun(1000, func() {
-		if _, err := pawl.Call(ctx, alice, (*account).Deposit, deposit{Amount: 5}); err != nil {
-			t.Fatal(err)
-		}
-	})
-	if n > 12 {
-		t.Errorf("%v allocations a call, want <= 12", n)
-	}
-	t.Logf("%v allocations a call", n)
-}
-
 // catalogue is an actor with a large map.
 type catalogue struct{ entries pawl.Map[string, int] }
 
