@@ -92,12 +92,25 @@ func (e *Engine) gathered(ctx context.Context) error {
 // and lives: the listing of a million actors takes seconds.
 const listingFactor = 10
 
+// waitSlices is the number of parts of a wait for listings.
+const waitSlices = 20
+
+// awaitListings waits for the listings, at most for d. Time without a lease does not count, and a pause of the
+// process counts as one part: the components could probably not reach this process then.
 func (e *Engine) awaitListings(g *gathering, d time.Duration) {
-	select {
-	case <-g.complete:
-	case <-time.After(d):
-	case <-e.over:
-	case <-e.quit:
+	for left := waitSlices; left > 0 && d > 0; {
+		select {
+		case <-time.After(d / waitSlices):
+		case <-g.complete:
+			return
+		case <-e.over:
+			return
+		case <-e.quit:
+			return
+		}
+		if e.lease.valid() {
+			left--
+		}
 	}
 }
 
