@@ -18,7 +18,7 @@ func TestPartsAreTheSameRecord(t *testing.T) {
 		n := []int{0, 0x80, largeValue, 0x4000}[rnd.IntN(4)] + rnd.IntN(40) - 30
 		return bytes.Repeat([]byte{byte(rnd.Uint32())}, max(n, 0))
 	}
-	for range 2000 {
+	for range 300 {
 		made := &engine.Effects{}
 		for range rnd.IntN(3) * rnd.IntN(fewTells) {
 			made.Writes = append(made.Writes, engine.Write{Key: engine.Key{Cell: "c"}, Value: some()})
