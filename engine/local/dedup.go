@@ -24,7 +24,7 @@ func fingerprint(r *engine.Request) uint64 {
 	return max(1, binary.BigEndian.Uint64(h.Sum(nil)))
 }
 
-// fingerprints has those of the keyed requests of a record, which are computed before the mutex is locked.
+// fingerprints maps the keyed requests of a record to their fingerprints. It is filled before the mutex is locked.
 type fingerprints map[*engine.Request]uint64
 
 func fingerprintsOf(requests []*engine.Request) fingerprints {

@@ -59,7 +59,7 @@ func (ef *effects) encodeWrites(by engine.ID) {
 	}
 }
 
-// valueBytes returns about the size of the record of ef and o, before it is encoded. o may be nil.
+// valueBytes estimates the size of the record of ef and o before it is encoded. o may be nil.
 func (ef *effects) valueBytes(o *engine.Outcome) int {
 	n := 0
 	for i := range ef.Writes {

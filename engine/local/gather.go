@@ -95,8 +95,8 @@ const listingFactor = 10
 // waitSlices is the number of parts of a wait for listings.
 const waitSlices = 20
 
-// awaitListings waits for the listings, at most for d. Time without a lease does not count, and a pause of the
-// process counts as one part: the components could probably not reach this process then.
+// awaitListings waits for the listings, at most for d. It does not count time without a lease, since the
+// components probably cannot reach this process then. A pause of the process uses up only one part of the wait.
 func (e *Engine) awaitListings(g *gathering, d time.Duration) {
 	for left := waitSlices; left > 0 && d > 0; {
 		select {

@@ -108,7 +108,8 @@ func TestLargeValuesAreCopiedOnce(t *testing.T) {
 	w.crash()
 }
 
-// The test changes the effects just before the mutex is locked, to see what was read by then.
+// Send computes fingerprints and encodes many writes before it locks the mutex. The test modifies the
+// payload and a write just before the lock; the fingerprint and the encoded writes must not change.
 func TestFingerprintsAndWritesArePreparedEarly(t *testing.T) {
 	w := newWorld(t, "durability=process")
 	s, _ := w.join("c", "A")

@@ -58,7 +58,7 @@ func (o operator) Questions(ctx context.Context, q engine.AskQuery) (page []engi
 
 // Reply implements engine.Operator.
 func (o operator) Reply(ctx context.Context, id engine.ID, answer []byte) error {
-	o, answer = o.as(ctx), bytes.Clone(answer)
+	o, answer = o.as(ctx), bytes.Clone(answer) // the flow keeps the answer
 	at, err := o.close(idKey(id), func(a *engine.Ask) (engine.Outcome, error) {
 		return engine.Outcome{Value: answer}, a.Check(answer)
 	})

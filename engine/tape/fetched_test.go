@@ -27,13 +27,20 @@ func (c *countedTape) Read(ctx context.Context, from int64) ([]tape.Frame, error
 	return c.Tape.Read(ctx, from)
 }
 
+// claimCounted opens and claims an empty log on a counted tape.
+func claimCounted(t *testing.T) (*tape.Log, *countedTape) {
+	t.Helper()
+	counted := &countedTape{Tape: newDisk().Open()}
+	l := open(t, counted, tape.Mark{}, small)
+	claim(t, l, "here")
+	return l, counted
+}
+
 // Reading old entries backwards, as a list of invocations does, does not search the tape for each.
 func TestOldNeighboursAreFetchedTogether(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		counted := &countedTape{Tape: newDisk().Open()}
-		l := open(t, counted, tape.Mark{}, small)
+		l, counted := claimCounted(t)
 		defer l.Close()
-		claim(t, l, "here")
 		at := fill(t, l, 0, 500)[:250]
 		counted.reads.Store(0)
 		for n, i := range slices.Backward(at) {
@@ -50,10 +57,8 @@ func TestOldNeighboursAreFetchedTogether(t *testing.T) {
 // The engine reads a released entry from its history, and fails on any other error.
 func TestReleaseDuringARead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		counted := &countedTape{Tape: newDisk().Open()}
-		l := open(t, counted, tape.Mark{}, small)
+		l, counted := claimCounted(t)
 		defer l.Close()
-		claim(t, l, "here")
 		at := fill(t, l, 0, 500)
 		synctest.Wait()
 		counted.before = func() {

@@ -132,7 +132,7 @@ func (t *Tailer) read(ctx context.Context) (queue.Index, []byte, bool, error) {
 		if ok || err == nil || !errors.Is(err, errOld) {
 			return i, p, ok, err
 		}
-		// If the cycle was released while the tape was read, the next step says so.
+		// If the cycle was released while the tape was read, step returns queue.ErrReleased.
 		if err := t.fetch(ctx); err != nil && t.next >= t.l.First() {
 			return 0, nil, false, err
 		}

@@ -60,8 +60,8 @@ func (q *Queue) AppendBatch(ctx context.Context, ps ...[]byte) (first queue.Inde
 	return first, nil
 }
 
-// append calls write, which appends entries with so many bytes together, if the core lets it. It
-// notes them for the core. mu is held.
+// append calls write if the core admits an append, and notes the new entries for the core. entries and
+// bytes are their number and total size. mu is held.
 func (q *Queue) append(entries, bytes int, write func() (queue.Index, error)) (first, last queue.Index, err error) {
 	switch {
 	case q.mu.fail != nil:
