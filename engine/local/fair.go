@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // fairMutex is a mutex that a lone waiter gets at the end of the present hold. A sync.Mutex lets a goroutine that
@@ -12,13 +13,17 @@ import (
 type fairMutex struct {
 	mu      sync.Mutex
 	waiting atomic.Int32 // goroutines in Lock
-	parked  atomic.Int32 // those of them that have stopped spinning
-	claimed atomic.Bool  // a goroutine spins, and is next
+	parked  atomic.Int32 // those of them that wait in Go's scheduler
+	claimed atomic.Bool  // a goroutine spins or naps, and is next
+	next    napper       // of that goroutine
 	passed  int          // holds since a parked goroutine last had the mutex
 }
 
-// spins bounds the spinning to about a tenth of a millisecond. It is a count, since virtual time would not advance.
-const spins = 100_000
+// The naps of a goroutine that waits for the holder, and of one that waits for the goroutine with the claim.
+const (
+	napForHold  = 100 * time.Microsecond // Unlock ends it early
+	napForClaim = 10 * time.Microsecond  // nothing ends it early: a woken thread could take the core of the next holder
+)
 
 var parallel = runtime.GOMAXPROCS(0) > 1
 
@@ -27,7 +32,7 @@ func (m *fairMutex) Lock() {
 	if !m.claimed.Load() && m.mu.TryLock() {
 		return
 	}
-	if m.waiting.Add(1) > 2 || !parallel || !m.spin() {
+	if m.waiting.Add(1) > 2 || !parallel || !m.lockNext() {
 		m.parked.Add(1)
 		m.mu.Lock()
 		m.parked.Add(-1)
@@ -36,24 +41,29 @@ func (m *fairMutex) Lock() {
 	m.waiting.Add(-1)
 }
 
-// relock locks the mutex for a long act that has given way. No holder gives way or yields to it in turn.
-func (m *fairMutex) relock() { m.mu.Lock() }
+// relock locks the mutex for a long act that has given way, after the goroutine that has claimed it. No holder gives
+// way or yields to it in turn.
+func (m *fairMutex) relock() {
+	m.awaitClaimant(func() bool { return !m.claimed.Load() })
+	m.mu.Lock()
+}
 
-// spin claims the next hold and waits for it. It reports whether it has locked the mutex.
-func (m *fairMutex) spin() bool {
-	left := spins
-	for m.claimed.Load() || !m.claimed.CompareAndSwap(false, true) {
-		if left--; left == 0 {
-			m.claimed.Store(false) // its goroutine has lost its processor: later ones need not wait for it
-			return false
-		}
+// lockNext claims the next hold and waits for it. It reports whether it has locked the mutex.
+func (m *fairMutex) lockNext() bool {
+	if !m.awaitClaimant(func() bool { return !m.claimed.Load() && m.claimed.CompareAndSwap(false, true) }) {
+		return false
 	}
 	defer m.claimed.Store(false)
-	for range left {
-		if m.mu.TryLock() {
-			return true
-		}
+	return m.next.await(m.mu.TryLock, napForHold)
+}
+
+// awaitClaimant waits until done reports that the goroutine with the claim has had its turn.
+func (m *fairMutex) awaitClaimant(done func() bool) bool {
+	var own napper
+	if own.await(done, napForClaim) {
+		return true
 	}
+	m.claimed.Store(false) // its goroutine has lost its processor: later ones need not wait for it
 	return false
 }
 
@@ -70,6 +80,7 @@ func (m *fairMutex) Unlock() {
 		yield = m.passed%mostPassed == 0
 	}
 	m.mu.Unlock()
+	m.next.wake()
 	if yield {
 		runtime.Gosched()
 	}

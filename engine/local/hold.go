@@ -26,7 +26,8 @@ type guarded struct {
 	imported bool
 	sofar    holds
 
-	insist int // number of the next calls of wanted that return false
+	busy   bool // the engine was busy during the yield that began this hold
+	insist int  // number of the next calls of giveWay that do not yield
 }
 
 // holds are the holds of the mutex: how many, and the most entries and bytes of one.
@@ -66,6 +67,7 @@ func (g *guarded) finishOwn() {
 
 // count notes the last hold, and begins to count the new one.
 func (g *guarded) count() {
+	g.busy = false
 	if f := g.f; f != nil {
 		g.sofar = holds{g.sofar.n + 1, max(g.sofar.seen, f.seen), max(g.sofar.copied, f.copied)}
 		f.seen, f.copied, f.putOffNow = 0, 0, false
@@ -106,39 +108,33 @@ func (e *Engine) rest() {
 }
 
 // due reports whether a long act has to end its hold.
-func (g *guarded) due() bool { return g.f.full() || g.f.seen >= leastPerHold && g.wanted() }
+func (g *guarded) due() bool {
+	return g.f.full() || g.f.seen >= leastPerHold && !g.busy && g.waiting.Load() > 0
+}
 
-// giveWay begins a new hold if another goroutine waits for the mutex.
+// giveWay begins a new hold if another goroutine waits for the mutex. In a busy engine it does so only now and then.
 func (g *guarded) giveWay() {
-	if g.wanted() {
-		g.yield()
+	switch {
+	case g.waiting.Load() == 0:
+	case g.insist > 0:
+		g.insist--
+	default:
+		if g.yield(); g.busy {
+			g.insist = perHold
+		}
 		g.awaitLate()
 	}
 }
 
-// wanted reports whether the holder should give way to a goroutine that waits.
-func (g *guarded) wanted() bool {
-	if g.waiting.Load() == 0 {
-		return false
-	}
-	if g.insist > 0 {
-		g.insist--
-		return false
-	}
-	return true
-}
-
 // yield lets other goroutines have the mutex, and begins a new hold as lockAhead does. In a busy engine there is
-// always one that waits, so giving way is then suspended: long acts would hardly advance.
+// always one that waits, so this hold then lasts until it is full: long acts would hardly advance otherwise.
 func (g *guarded) yield() {
 	before := g.sofar.n
 	g.fairMutex.Unlock()
 	runtime.Gosched()
 	g.relock()
 	g.count()
-	if g.sofar.n-before > busyHolds {
-		g.insist = perHold
-	}
+	g.busy = g.sofar.n-before > busyHolds
 }
 
 // requests yields the requests in the flow and beside it, in no order, with rests in

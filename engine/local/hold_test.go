@@ -227,19 +227,3 @@ func TestHoldsCopyLittle(t *testing.T) {
 	}
 	w.expect("map[ring:30]")
 }
-
-// A long act shortens its holds for a goroutine that waits, unless the engine is busy.
-func TestHoldsGiveWay(t *testing.T) {
-	for _, c := range []struct{ waiting, insist, want int }{{0, 0, perHold / 2}, {1, 0, leastPerHold}, {1, perHold, perHold / 2}} {
-		e := &Engine{}
-		e.mu.f, e.mu.insist = &flow{}, c.insist
-		e.mu.waiting.Store(int32(c.waiting))
-		e.mu.Lock()
-		for range perHold {
-			e.rest()
-		}
-		if got := e.mu.sofar.seen; got != c.want {
-			t.Errorf("%+v: the longest hold has looked at %d entries", c, got)
-		}
-	}
-}

@@ -86,15 +86,15 @@ func (l *knownList) page() error {
 	l.infos = l.buffer[:0]
 	l.e.mu.Lock()
 	defer l.e.mu.Unlock()
+	l.e.mu.giveWay()
 	f := l.e.mu.f
-	for seen := 0; seen < perHold/2 && len(l.infos) < l.q.Limit && !l.ended; {
-		if l.e.mu.giveWay(); l.e.mu.closing {
-			return unavailable(errClosed)
-		}
+	for seen := 0; !l.e.mu.closing; l.e.rest() {
 		l.part(f)
-		seen += f.seen
+		if seen += f.seen; seen >= perHold/2 || len(l.infos) == l.q.Limit || l.ended {
+			return nil
+		}
 	}
-	return nil
+	return unavailable(errClosed)
 }
 
 // part reads until the hold has to end. mu is held.
