@@ -163,3 +163,37 @@ func TestHeldRequestsAreDeliveredInParts(t *testing.T) {
 		}
 	})
 }
+
+// The lease is lost again in the middle of a line, while held requests are delivered.
+func TestLeaseIsLostWhileHeldRequestsAreDelivered(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, p := w.join("c", "A")
+	lasts := 0 // checks of the lease until it is lost
+	w.e.mu.Lock()
+	w.e.mu.f.may = func() bool { lasts--; return lasts >= 0 }
+	w.e.mu.Unlock()
+	lines := map[engine.Actor][]engine.ID{}
+	const sent = 3 * perHold
+	for i := range sent {
+		r := tell(s, "A", fmt.Sprint(i%3))
+		w.send(s, engine.Attempt{}, r)
+		lines[r.Actor] = append(lines[r.Actor], r.ID)
+	}
+	deliverFor := func(checks int) (delivered int) {
+		w.e.mu.Lock()
+		lasts = checks
+		w.e.deliverHeld()
+		w.e.mu.Unlock()
+		p.note(func() { delivered = len(p.deliveries) })
+		return delivered
+	}
+	if n := deliverFor(sent / 2); n == 0 || n > sent/2 {
+		t.Errorf("%d deliveries during a lease for %d", n, sent/2)
+	}
+	deliverFor(2 * sent)
+	for a, line := range lines {
+		if got := p.deliveredTo(a); !slices.Equal(got, line) {
+			t.Errorf("%d deliveries to %s, want %d in the order of sending", len(got), a, len(line))
+		}
+	}
+}
