@@ -45,7 +45,7 @@ func TestWrongActorsAreRefuted(t *testing.T) {
 		durability string
 		kills      int
 	}{
-		{"forgetful", "process", 3},
+		{"forgetful", "process", 100}, // a kill shows only if a read comes next; the first refuted round is the last
 		{"lagging", "process", 0},
 		{"losing", "disk", 0}, // flushes make additions overlap, even on a busy machine
 	} {
