@@ -222,6 +222,7 @@ var callScenes = []scene{
 		go func() { sent <- call("x") }()
 		var known, unknown *dispatch.Wait
 		s.restart(func() {
+			s.settle() // the client notices a closed connection
 			s.is(string(engine.CodeOf(call("y"))), "unavailable")
 			e, _ := errors.AsType[*engine.Error](<-sent)
 			s.is(string(e.Code), "outcome_unknown")
