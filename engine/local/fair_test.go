@@ -19,8 +19,8 @@ func longestHold(e *Engine, entries int) int {
 	return e.mu.sofar.seen
 }
 
-// yieldToACrowd yields until other goroutines have made many holds meanwhile. The mutex is held.
-func yieldToACrowd(g *guarded) {
+// yieldToACrowd calls yield until other goroutines have made many holds during one call. The mutex is held.
+func yieldToACrowd(g *guarded, yield func()) {
 	var crowd sync.WaitGroup
 	var over atomic.Bool
 	for range 4 {
@@ -34,7 +34,7 @@ func yieldToACrowd(g *guarded) {
 			}
 		})
 	}
-	for g.yield(); !g.busy; g.yield() {
+	for yield(); !g.busy; yield() {
 	}
 	over.Store(true)
 	g.fairMutex.Unlock()
@@ -57,15 +57,48 @@ func TestHoldsGiveWay(t *testing.T) {
 	if got := longestHold(e, perHold); got != leastPerHold {
 		t.Errorf("with a waiter, the longest hold has looked at %d entries", got)
 	}
-	yieldToACrowd(&e.mu)
+	yieldToACrowd(&e.mu, e.mu.yield)
 	if got := longestHold(e, perHold); got != perHold/2 {
 		t.Errorf("in a busy engine, the longest hold has looked at %d entries", got)
 	}
-	yieldToACrowd(&e.mu)
+	yieldToACrowd(&e.mu, e.mu.yield)
 	e.mu.Unlock()
 	e.mu.Lock()
 	if got := longestHold(e, perHold); got != leastPerHold {
 		t.Errorf("after another act has found the engine busy, the longest hold has looked at %d entries", got)
+	}
+}
+
+// giveWay yields to every waiter, but skips the next perHold yields after one that has found the engine busy.
+func TestBusyEngineIsGivenWayLess(t *testing.T) {
+	g := &guarded{f: &flow{}}
+	yields := func(calls int) int {
+		before := g.sofar.n
+		for range calls {
+			g.giveWay()
+		}
+		return g.sofar.n - before
+	}
+	g.Lock()
+	if got := yields(10); got != 0 {
+		t.Errorf("without a waiter, %d of 10 calls have yielded", got)
+	}
+	yieldToACrowd(g, g.giveWay)
+	g.waiting.Add(1)
+	if got := yields(perHold); got != 0 {
+		t.Errorf("in a busy engine, %d of %d calls have yielded", got, perHold)
+	}
+	if got := yields(10); got != 10 {
+		t.Errorf("with one waiter, %d of 10 calls have yielded", got)
+	}
+}
+
+// relock does not pass a claim: it waits, and removes the claim if its goroutine does not come.
+func TestRelockWaitsForTheClaimant(t *testing.T) {
+	var m fairMutex
+	m.claimed.Store(true)
+	if m.relock(); m.claimed.Load() {
+		t.Error("the mutex is locked while another goroutine has claimed it")
 	}
 }
 
