@@ -28,8 +28,8 @@ endif
 pictures: ## screenshots of the console in bin/pictures, and the two of the README; needs Chromium (about 8 minutes)
 	mkdir -p bin/pictures
 	$(GO) test ./internal/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 5m
-	cp bin/pictures/readme-waits.png docs/console-waits.png
-	cp bin/pictures/readme-waterfall.png docs/console-waterfall.png
+	cp bin/pictures/readme-waits.png docs/operate/console-waits.png
+	cp bin/pictures/readme-waterfall.png docs/operate/console-waterfall.png
 
 demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)
 	$(GO) build -o bin/airline ./examples/flights/cmd/airline
@@ -133,7 +133,7 @@ evaluation: ## the same under 20 single, 20 paired and 10 total failures, with a
 	rm -rf chaos-results/short
 	$(SHIPPING) evaluate --engine $(or $(ENGINE),hosts) --size 10 --sittings 1 --seed $(or $(SEED),1) --results chaos-results/short
 
-evaluation-all: ## all 6,100 failures of docs/evaluation.md (4 hours); after an interruption it continues
+evaluation-all: ## all 6,100 failures of docs/reference/evaluation.md (4 hours); after an interruption it continues
 	for e in $(or $(ENGINE),kafka hosts postgres server); do $(SHIPPING) evaluate --engine $$e || exit 1; done
 	$(SHIPPING) publish --from chaos-results
 

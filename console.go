@@ -19,7 +19,7 @@ type consoleConfig struct {
 }
 
 // WithPeople admits the people in a file to the console, from any address, and nobody else. Each
-// line has a name, a role (operator, viewer or monitor) and a token; see docs/console.md. While the
+// line has a name, a role (operator, viewer or monitor) and a token; see docs/operate/console.md. While the
 // file cannot be read, nobody is admitted, and the log says why.
 func WithPeople(file string) ConsoleOption {
 	return func(c *consoleConfig) { c.login, c.people = true, file }

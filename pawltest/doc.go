@@ -24,7 +24,7 @@
 //     run that fails a check as a timeline, with the command that repeats it and a
 //     hint.
 //
-// The guide is docs/testing.md.
+// The guide is docs/guides/testing.md.
 //
 // # How it works
 //

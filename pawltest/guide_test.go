@@ -99,10 +99,10 @@ func TestReminderAfterACrash(t *testing.T) {
 	})
 }
 
-// The code in docs/testing.md is the code of these tests, and the reports in it are
+// The code in docs/guides/testing.md is the code of these tests, and the reports in it are
 // their output.
 func TestGuide(t *testing.T) {
-	page, err := os.ReadFile("../docs/testing.md")
+	page, err := os.ReadFile("../docs/guides/testing.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,20 +127,20 @@ func TestGuide(t *testing.T) {
 	fence := regexp.MustCompile("(?ms)^```(go|text)\n(.*?)^```$")
 	blocks := fence.FindAllStringSubmatch(string(page), -1)
 	if len(blocks) < 8 {
-		t.Fatalf("docs/testing.md shows %d blocks: has its form changed?", len(blocks))
+		t.Fatalf("docs/guides/testing.md shows %d blocks: has its form changed?", len(blocks))
 	}
 	for _, b := range blocks {
 		switch kind, text := b[1], b[2]; kind {
 		case "go":
 			for part := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
 				if !strings.Contains(unindent(code.String()), unindent(part)) {
-					t.Errorf("docs/testing.md shows code that no test here has:\n%s", part)
+					t.Errorf("docs/guides/testing.md shows code that no test here has:\n%s", part)
 				}
 			}
 		case "text":
 			for line := range strings.Lines(text) {
 				if line = strings.TrimSpace(line); !strings.Contains(said, line) {
-					t.Errorf("docs/testing.md shows a line that no report says: %s", line)
+					t.Errorf("docs/guides/testing.md shows a line that no report says: %s", line)
 				}
 			}
 		}

@@ -1,6 +1,6 @@
 // Package queue is a persisted message queue: a directory of preallocated,
 // memory-mapped files, one process that appends, and any number of tailers in
-// any number of processes. It needs nothing else of this module. docs/queue.md is
+// any number of processes. It needs nothing else of this module. docs/parts/queue.md is
 // the guide for its users.
 //
 // # How it works

@@ -2,7 +2,7 @@
 // from one or several input queues, calls a Go method for each, and writes the
 // messages that the method sends to an output queue. The outputs of each input are
 // written exactly once, over any crash, without a file of positions.
-// docs/services.md is the guide for its users.
+// docs/parts/services.md is the guide for its users.
 //
 // # How it works
 //

@@ -43,7 +43,7 @@ func (c *cli) chaosCommand() *cobra.Command {
     - {kind: one, count: 20}
 
 ${DIR} is a new directory. The result is kept by its seed, and report.html, report.md and
-report.json cover all results in that directory. docs/chaos.md describes all fields.`,
+report.json cover all results in that directory. docs/operate/chaos.md describes all fields.`,
 		Example: "  pawl chaos chaos.yaml\n  pawl chaos chaos.yaml --seed 7 --dry-run",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !cmd.Flags().Changed("seed") {

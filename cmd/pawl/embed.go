@@ -43,7 +43,7 @@ func (c *cli) embedCommand() *cobra.Command {
 		Use: "embed", Short: "Be the engine of the parent process, over standard input and output", Args: args(0, 0),
 		Long: `Be the engine of the parent process, over standard input and output.
 
-The packages for other languages start this command; docs/protocol.md has its messages.
+The packages for other languages start this command; docs/reference/protocol.md has its messages.
 It opens --engine, by default ./data. If another process has that directory open, it passes the
 connection on to that process. It ends with its input, and ignores Ctrl-C and SIGTERM, so that
 the parent can finish its running methods.`,

@@ -13,6 +13,6 @@
 // The first release calls [Stock.Take], and stores the customer's wish in a cell
 // "note". In the third the method is Reserve and the cell "wish". The second knows both
 // names of both, and uses the old ones, so that it can run with either: so a name can
-// change while every replica can always read the data of the others. docs/upgrades.md
+// change while every replica can always read the data of the others. docs/guides/upgrades.md
 // explains the procedure, and the tests here check it.
 package main

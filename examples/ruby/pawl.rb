@@ -1,6 +1,6 @@
 # frozen_string_literal: true
 
-# Pawl for Ruby: an example of an SDK, written from docs/protocol.md. Each run has a thread.
+# Pawl for Ruby: an example of an SDK, written from docs/reference/protocol.md. Each run has a thread.
 
 require "io/wait"
 require "json"

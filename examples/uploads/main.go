@@ -1,5 +1,5 @@
 // Uploads keeps files of any size in an object store, and their names in actors. After any
-// failure, no name lacks its object and no object stays without a name. See docs/large-values.md.
+// failure, no name lacks its object and no object stays without a name. See docs/guides/large-values.md.
 package main
 
 import (

@@ -13,7 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Plan is the content of a file for pawl chaos. docs/chaos.md describes its fields.
+// Plan is the content of a file for pawl chaos. docs/operate/chaos.md describes its fields.
 type Plan struct {
 	Name     string        `yaml:"name"`
 	Nodes    []Node        `yaml:"nodes"`

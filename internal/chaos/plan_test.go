@@ -44,7 +44,7 @@ func TestMistakes(t *testing.T) {
 }
 
 func TestPlanOfTheGuide(t *testing.T) {
-	guide, _ := os.ReadFile("../../docs/chaos.md")
+	guide, _ := os.ReadFile("../../docs/operate/chaos.md")
 	if _, err := parse(strings.TrimPrefix(strings.Split(string(guide), "```")[1], "yaml")); err != nil {
 		t.Error(err)
 	}

@@ -1,5 +1,5 @@
 // Package chaos kills and stops the processes of any application by a plan, and measures the
-// outages. It is the command pawl chaos (docs/chaos.md).
+// outages. It is the command pawl chaos (docs/operate/chaos.md).
 //
 //	kill           first sign          last sign          the probe "works" succeeds
 //	 |-- detection --|--- agreement ---|--- recovery ---|-- start, pause, "check" --| next

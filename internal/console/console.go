@@ -1,4 +1,4 @@
-// Package console serves the files of the web console (docs/console.md).
+// Package console serves the files of the web console (docs/operate/console.md).
 //
 // The console is a page in web/ that needs no build step, and uses only /v1. web/lib has its
 // libraries and fonts as their packages publish them; vendor.sh fetches them again.

@@ -153,10 +153,9 @@ func TestGuidesNameTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pages, err := filepath.Glob("../../docs/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages, _ := filepath.Glob("../../docs/*.md") // the patterns are valid
+	more, _ := filepath.Glob("../../docs/[^d]*/*.md")
+	pages = append(pages, more...)
 	named := 0
 	for _, page := range append(pages, "SECURITY.md") {
 		page = strings.TrimPrefix(filepath.ToSlash(page), "../../")

@@ -1,6 +1,6 @@
 // Package lines hosts actors whose code runs in another process, for the SDKs of other
 // languages. That process, the application, opens one connection, and each message on it is
-// one line of JSON. docs/protocol.md describes the messages.
+// one line of JSON. docs/reference/protocol.md describes the messages.
 //
 // A connection is one life of a component: [Serve] joins the engine at the application's
 // hello, and the component fails if the connection ends without a leave.

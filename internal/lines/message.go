@@ -17,7 +17,7 @@ import (
 // Version is the version of the protocol.
 const Version = 1
 
-// Message is a message of either direction. docs/protocol.md says which members each op has.
+// Message is a message of either direction. docs/reference/protocol.md says which members each op has.
 type Message struct {
 	Op  string `json:"op"`
 	N   int64  `json:"n,omitempty"`   // numbers a request of the application

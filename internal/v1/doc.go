@@ -14,7 +14,7 @@
 //	/v1/openapi.json, /metrics
 //
 // The one table of routes is table.go: the router and the OpenAPI description are made of
-// it. docs/http.md is their guide.
+// it. docs/reference/http.md is their guide.
 //
 // Segments are percent-encoded and arrive intact, slashes included, and may be
 // empty; a client encodes the segments "." and ".." too ([Segment] does). A call takes an

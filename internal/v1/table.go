@@ -93,7 +93,7 @@ func (h *Handler) table() []described {
 		{"GET", "/v1/components", h.components, "The members, and the engine's counts", "", nil, Components{}, 0},
 		{"POST", "/v1/components/{name}/drain", h.drain, "Finish what runs, begin nothing, give the rest back, and end", "", Drain{}, nil, 202},
 		{"GET", "/v1/types", h.types, "Actor types that are hosted, stored or waited for", "all", nil, Page[Type]{}, 0},
-		{"GET", "/v1/lines", h.lines, "Become the connection of an application in another language (docs/protocol.md)", "Upgrade:", nil, nil, 101},
+		{"GET", "/v1/lines", h.lines, "Become the connection of an application in another language (docs/reference/protocol.md)", "Upgrade:", nil, nil, 101},
 		{"GET", "/v1/events", h.events, "What the application does, as Server-Sent Events; resumable", "type id method invocation event after follow all values Last-Event-ID:", nil, eventStream{}, 0},
 		{"GET", "/v1/events:latest", h.latestEvents, "The newest events, the newest first", "type id method invocation event values limit deep", nil, Page[Event]{}, 0},
 		{"GET", "/v1/components:history", h.comings, "The last components that have joined, have left or were lost", "", nil, Page[report.Change]{}, 0},

@@ -4,7 +4,7 @@
 //	go run ./sdk/conform node sdk/typescript/test/suite.js
 //
 // Each file of cases is an ability. An SDK that has only some names them with --abilities.
-// docs/protocol.md describes Suite and the form of a transcript.
+// docs/reference/protocol.md describes Suite and the form of a transcript.
 package main
 
 import (

@@ -17,11 +17,11 @@ type group struct {
 // order arranges the menu. A name stands for docs/NAME.md, and * for all guides that are not named.
 var order = []struct{ group, names string }{
 	{"Start", "README.md examples/README.md comparison coming-from switching"},
-	{"Build", "flows * testing outbox tracing upgrades"},
-	{"Languages", "typescript python java languages kar sidecar"},
-	{"Operate", "operating many-hosts kubernetes postgres kafka console backup compatibility SECURITY.md chaos"},
-	{"Reference", "cli http protocol performance evaluation CHANGELOG.md"},
-	{"Parts", "queue replication services mesh"},
+	{"Build", "guides/flows * guides/schedules guides/limits guides/queries guides/large-values guides/testing guides/outbox guides/tracing guides/upgrades"},
+	{"Languages", "typescript python java guides/languages guides/kar guides/sidecar"},
+	{"Operate", "operating operate/many-hosts operate/kubernetes operate/postgres operate/kafka operate/console operate/backup compatibility SECURITY.md operate/chaos"},
+	{"Reference", "reference/cli reference/http reference/protocol performance reference/evaluation CHANGELOG.md"},
+	{"Parts", "parts/queue parts/replication parts/services parts/mesh"},
 	{"Contribute", "architecture docs/decisions/README.md CONTRIBUTING.md"},
 }
 

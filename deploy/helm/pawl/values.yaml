@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains the chart, and examples/ has values for each shape.
+# docs/operate/kubernetes.md explains the chart, and examples/ has values for each shape.
 
 image: "" # required: built from the Dockerfile of Pawl
 imagePullSecrets: []

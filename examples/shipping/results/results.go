@@ -1,4 +1,4 @@
-// Package results holds the sittings on which docs/evaluation.md rests, by engine and seed.
+// Package results holds the sittings on which docs/reference/evaluation.md rests, by engine and seed.
 package results
 
 import (

@@ -1,6 +1,6 @@
 // Package explore is the engine's side of explore in the SDKs of other languages. It runs a
 // scenario of the application once, then with the death of the process at each point, then
-// with each pair of deaths. docs/protocol.md describes its messages.
+// with each pair of deaths. docs/reference/protocol.md describes its messages.
 //
 // It stands between the application and a real link (package lines) on a real engine, whose
 // disk is in memory. It passes one message at a time, and the next one when both sides are at

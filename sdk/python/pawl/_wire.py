@@ -1,4 +1,4 @@
-"""The messages of docs/protocol.md."""
+"""The messages of docs/reference/protocol.md."""
 
 import json
 from datetime import datetime, timedelta, timezone

@@ -1,4 +1,4 @@
-// The messages of docs/protocol.md.
+// The messages of docs/reference/protocol.md.
 
 export type Fields = Record<string, unknown>
 export type Fn = (...input: any[]) => unknown

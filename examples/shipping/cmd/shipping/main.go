@@ -2,7 +2,7 @@
 //
 //	shipping watch      a failure every few seconds, and a page that shows it
 //	shipping evaluate   the failures of the paper's evaluation, in sittings that are kept by seed
-//	shipping publish    writes the results of those into docs/evaluation.md
+//	shipping publish    writes the results of those into docs/reference/evaluation.md
 //
 // The first two write a plan (site.go), whose processes are pawl serve and these:
 //
