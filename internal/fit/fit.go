@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
@@ -20,7 +21,10 @@ type Build struct {
 	Judge func(typ string, uses []*report.Use) []string
 	// Ignore lists the types ("Order") and their names ("Order.note") that are not judged.
 	Ignore []string
-	Logger *slog.Logger
+	// Serving says that the build has begun to host. The types that nobody hosts may then belong to
+	// programs that start later, so they share one sentence.
+	Serving bool
+	Logger  *slog.Logger
 }
 
 // Misfits returns a sentence for everything recorded that the build would not understand.
@@ -29,6 +33,7 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 	if err != nil {
 		return nil, err
 	}
+	var unhosted []string
 	for _, typ := range slices.Compact(slices.Sorted(slices.Values(append(types, b.Types...)))) {
 		own := slices.Contains(b.Types, typ)
 		if topics.IsReserved(typ) || slices.Contains(b.Ignore, typ) || !own && b.foreign(s.Members(), typ) {
@@ -40,9 +45,14 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 			return nil, fmt.Errorf("read the data of %s: %w", typ, err)
 		case own:
 			misfits = append(misfits, b.Judge(typ, uses)...)
+		case len(uses) > 0 && b.Serving:
+			unhosted = append(unhosted, typ)
 		case len(uses) > 0:
 			misfits = append(misfits, fmt.Sprintf("the type %s is gone, but is named in %s. If you have renamed it, declare its old name", typ, uses[0].Where))
 		}
+	}
+	if len(unhosted) > 0 {
+		misfits = append(misfits, fmt.Sprintf("nobody hosts these recorded types now: %s. If you have renamed one, declare its old name", strings.Join(unhosted, ", ")))
 	}
 	return misfits, nil
 }
@@ -90,6 +100,17 @@ func (b *Build) uses(ctx context.Context, s engine.Session, typ string) (uses []
 		}
 	}
 	return uses, err
+}
+
+// Conflict returns the sentence for a renamed field that is recorded under its present name, although
+// it declares that it keeps the cell of its former one.
+func Conflict(typ string, u *report.Use, former string) string {
+	hidden := "Where an actor has both, the value of " + former + " counts"
+	if u.Kind == report.UseMap {
+		hidden = "Only the entries of " + former + " are read"
+	}
+	return fmt.Sprintf("a conflict of was: %s.%s was %s, but a release without was has recorded it under the new name, in %s. %s; pawl state shows and changes both",
+		typ, u.Name, former, u.Where, hidden)
 }
 
 // Gone returns the sentence for a name that the code lacks. Remedy is the declaration of a former name.

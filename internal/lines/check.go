@@ -28,12 +28,16 @@ type Sample struct {
 	Method string          `json:"method,omitempty"`
 	Where  string          `json:"where"`
 	Value  json.RawMessage `json:"value"`
+	Marks  string          `json:"marks,omitempty"`
 }
 
 // Check compares types with the recorded data, as [fit.Build.Misfits] does.
-func Check(ctx context.Context, s engine.Session, types map[string]*Type, ignore []string, log *slog.Logger) (f Findings, _ error) {
-	f.Samples = []Sample{}
-	build := fit.Build{Types: slices.Collect(maps.Keys(types)), Ignore: ignore, Logger: log}
+func Check(ctx context.Context, s engine.Session, types map[string]*Type, ignore []string, log *slog.Logger) (Findings, error) {
+	return compare(ctx, s, types, fit.Build{Ignore: ignore, Logger: log})
+}
+
+func compare(ctx context.Context, s engine.Session, types map[string]*Type, build fit.Build) (f Findings, _ error) {
+	f.Samples, build.Types = []Sample{}, slices.Collect(maps.Keys(types))
 	build.Judge = func(typ string, uses []*report.Use) []string { return f.judge(typ, types[typ], uses) }
 	misfits, err := build.Misfits(ctx, s)
 	f.Misfits = append([]string{}, misfits...)
@@ -47,7 +51,10 @@ func (l *link) check(m *Message) (waiter, error) {
 		}
 	}
 	return func(ctx context.Context) (*engine.Outcome, error) {
-		f, err := Check(ctx, l.client.Session(), m.Types, m.Ignore, l.cfg.Logger)
+		f, err := compare(ctx, l.client.Session(), m.Types, fit.Build{Ignore: m.Ignore, Serving: m.Serving, Logger: l.cfg.Logger})
+		if m.Serving && l.cfg.Hosted != nil {
+			f.Misfits = []string{} // pawl dev reports them itself
+		}
 		return valued(f), err
 	}, nil
 }
@@ -60,12 +67,16 @@ func (f *Findings) judge(typ string, t *Type, uses []*report.Use) (misfits []str
 		if isField(u) {
 			kind, names, name = "field", t.Fields, &s.Field
 		}
-		if *name = t.nameOf(u); *name == "" {
+		if *name = t.nameOf(u); *name == "" && isField(u) && t.Was[u.Name] != "" {
+			misfits = append(misfits, fit.Conflict(typ, u, t.Was[u.Name]))
+			continue
+		} else if *name == "" {
 			misfits = append(misfits, fit.Gone(kind, typ, u, fmt.Sprintf("was = {%q: %q}", t.successor(names, uses), u.Name)))
 			continue
 		}
 		for _, v := range u.Samples {
 			if s.Where, s.Value = v.Where, args.AsValue(v.Value); json.Valid(s.Value) {
+				_, s.Marks = cutMarks(s.Value)
 				f.Samples = append(f.Samples, s)
 			} else if len(s.Value) > 0 {
 				misfits = append(misfits, fmt.Sprintf("%s.%s does not fit %s: it is not JSON", typ, u.Name, v.Where))

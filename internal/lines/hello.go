@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -21,6 +22,8 @@ type Type struct {
 	// Was holds the former names of methods and fields, by their present ones.
 	Was  map[string]string `json:"was,omitempty"`
 	Idle Seconds           `json:"idle,omitempty"`
+
+	conflicts sync.Map // the fields whose conflict of Was has been logged
 }
 
 // Cell returns the name under which a field is recorded. A renamed field keeps its cell, so
@@ -104,7 +107,9 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 		return nil, err
 	}
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
-	t.New = func(string) dispatch.Instance { return &instance{l: l, typ: d, number: l.numbers.Add(1)} }
+	t.New = func(id string) dispatch.Instance {
+		return &instance{l: l, typ: d, actor: engine.Actor{Type: name, ID: id}, number: l.numbers.Add(1)}
+	}
 	for _, method := range d.Methods {
 		m := &dispatch.Method{Name: method, ReadOnly: slices.Contains(d.ReadOnly, method)}
 		for _, called := range []string{method, cmp.Or(d.Was[method], method)} {

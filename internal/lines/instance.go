@@ -17,6 +17,7 @@ import (
 type instance struct {
 	l      *link
 	typ    *Type
+	actor  engine.Actor
 	number int64
 	top    atomic.Pointer[run] // the innermost run that has not ended
 
@@ -29,6 +30,8 @@ type instance struct {
 		known  bool // the application has the object
 		fields []engine.Write
 		maps   map[string]*overlay.Map
+		// Adopted has the fields that were found under their present name, and not in their cell.
+		adopted []string
 		// Writes has returned so many of fields. Entries has the writes of entries since then.
 		taken   int
 		entries []engine.Write
@@ -38,6 +41,7 @@ type instance struct {
 // Load implements dispatch.Instance.
 func (i *instance) Load(cells []engine.Cell) error {
 	i.state = make(map[string]json.RawMessage, len(cells))
+	late := map[string]json.RawMessage{}
 	for _, c := range cells {
 		value, err := inline("the field "+c.Cell, c.Value)
 		if err != nil {
@@ -45,9 +49,28 @@ func (i *instance) Load(cells []engine.Cell) error {
 		}
 		if name, ok := i.typ.field(c.Cell); ok && len(value) > 0 {
 			i.state[name] = value
+		} else if len(value) > 0 {
+			late[name] = value
 		}
 	}
+	i.adopt(late)
 	return nil
+}
+
+// adopt takes the values that a release without was has recorded under the new names of fields.
+// If the former name has a value too, that one counts, and both are kept.
+func (i *instance) adopt(late map[string]json.RawMessage) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.mu.adopted = nil
+	for name, value := range late {
+		if _, both := i.state[name]; !both {
+			i.state[name], i.mu.adopted = value, append(i.mu.adopted, name)
+		} else if _, known := i.typ.conflicts.LoadOrStore(name, true); !known {
+			i.l.cfg.Logger.Warn("a conflict of was: a field has values under its present and its former name. The former counts, and both are kept; "+
+				"set the right value and delete the other with pawl state", "field", name, "was", i.typ.Was[name], "first_seen_at", i.actor)
+		}
+	}
 }
 
 // fresh returns the recorded state if the object does not have it, and otherwise nil.
@@ -75,6 +98,11 @@ func (i *instance) change(m *Message) {
 	}
 	for _, name := range m.Unset {
 		i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Cell: i.typ.Cell(name)}})
+	}
+	for _, name := range i.mu.adopted {
+		if _, set := m.Set[name]; set || slices.Contains(m.Unset, name) {
+			i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Cell: name}})
+		}
 	}
 }
 

@@ -63,7 +63,15 @@ func (r *run) readEntries(m *Message) waiter {
 	r.inst.mu.Unlock()
 	return func(ctx context.Context) (_ *engine.Outcome, err error) {
 		if m.Op == "scan" {
-			return r.scan(ctx, &over, cell, m.Key, min(max(m.Limit, 1), maxPage))
+			read := func(from string, limit int) ([]engine.Cell, error) { return r.scan(ctx, &over, cell, from, limit) }
+			if m.Numbers {
+				read = byNumber(read).scan
+			}
+			found, err := read(m.Key, min(max(m.Limit, 1), maxPage))
+			if err != nil {
+				return nil, err
+			}
+			return pairs(found)
 		}
 		value, _, hides := over.Get(m.Key)
 		if !hides {
@@ -73,9 +81,9 @@ func (r *run) readEntries(m *Message) waiter {
 	}
 }
 
-// scan returns the first entries from a key on, as pairs. They are fewer than limit only at
+// scan returns the first entries from a key on. They are fewer than limit only at
 // the end of the map.
-func (r *run) scan(ctx context.Context, over *overlay.Map, cell, from string, limit int) (*engine.Outcome, error) {
+func (r *run) scan(ctx context.Context, over *overlay.Map, cell, from string, limit int) ([]engine.Cell, error) {
 	var found []engine.Cell
 	for next, more := from, !over.Cleared(); more && len(found) < limit; {
 		page, err := r.try.Scan(ctx, cell, next, limit)
@@ -99,17 +107,20 @@ func (r *run) scan(ctx context.Context, over *overlay.Map, cell, from string, li
 	found = append(own, found...) // of two equal keys the first one stays
 	slices.SortStableFunc(found, func(a, b engine.Cell) int { return strings.Compare(a.Entry, b.Entry) })
 	found = slices.CompactFunc(found, func(a, b engine.Cell) bool { return a.Entry == b.Entry })
-	return pairs(found[:min(len(found), limit)])
+	return found[:min(len(found), limit)], nil
 }
 
 func pairs(entries []engine.Cell) (*engine.Outcome, error) {
-	list := make([][2]any, len(entries))
+	list := make([][]any, len(entries))
 	for n, c := range entries {
 		value, err := inline("the entry "+c.Entry, c.Value)
 		if err != nil || len(value) == 0 || !utf8.ValidString(c.Entry) {
 			return nil, errorf(engine.ErrBadPayload, "the entry %q of the map %s is not JSON in UTF-8", c.Entry, c.Cell)
 		}
-		list[n] = [2]any{c.Entry, value}
+		list[n] = []any{c.Entry, value}
+		if _, marks := cutMarks(value); marks != "" {
+			list[n] = append(list[n], marks)
+		}
 	}
 	return valued(list), nil
 }

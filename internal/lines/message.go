@@ -46,6 +46,7 @@ type Rest struct {
 	Under  *Limit                     `json:"under,omitempty"`
 	Answer bool                       `json:"answer,omitempty"`
 	Labels map[string]string          `json:"labels,omitempty"`
+	Marks  map[string]string          `json:"marks,omitempty"` // only on the wire; see withMarks
 
 	After   *Seconds  `json:"after,omitempty"`
 	At      time.Time `json:"at,omitzero"`
@@ -58,6 +59,9 @@ type Rest struct {
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`
 	Limit int    `json:"limit,omitempty"`
+
+	Numbers bool `json:"numbers,omitempty"` // the keys of a scan are integers
+	Serving bool `json:"serving,omitempty"` // a check is that of serve
 
 	Type   string          `json:"type,omitempty"`
 	From   json.RawMessage `json:"from,omitempty"`
@@ -133,11 +137,13 @@ func Decode(line []byte) (*Message, error) {
 	if err := json.Unmarshal(line, m); err != nil {
 		return nil, fmt.Errorf("the line %.80q is not a message: %w", line, err)
 	}
+	m.attachMarks()
 	return m, nil
 }
 
 // Append appends the line of m to b. Its JSON values must be valid, and without line breaks.
 func (m *Message) Append(b []byte) []byte {
+	m = m.detachMarks()
 	b = appendString(append(b, `{"op":`...), m.Op)
 	number := func(name string, n int64) {
 		if n != 0 {

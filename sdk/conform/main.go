@@ -148,6 +148,12 @@ func (p *player) lines(script string) (err error) {
 
 func (p *player) expect(pattern string) error {
 	got, err := p.in.ReadString('\n')
+	if m := parse(got); err == nil && m["op"] == "check" && m["serving"] == true { // it may come at any time, and finds nothing
+		if _, err := fmt.Fprintf(p.conn, `{"op":"done","n":%v,"value":{"misfits":[],"samples":[]}}`+"\n", m["n"]); err != nil {
+			return err
+		}
+		return p.expect(pattern)
+	}
 	if err == nil && !p.vars.accepts(pattern, got) {
 		err = fmt.Errorf("%.600s was sent instead", strings.TrimSpace(got))
 	}

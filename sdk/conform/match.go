@@ -45,8 +45,10 @@ func (vs variables) fill(line string) []byte {
 
 // accepts reports whether a line matches one of the alternatives of a pattern.
 func (vs variables) accepts(pattern, line string) bool {
+	got := parse(line)
+	delete(got, "marks") // each SDK has its own
 	return slices.ContainsFunc(strings.Split(pattern, " | "), func(want string) bool {
-		return json.Valid([]byte(line)) && vs.match(parse(want), parse(line))
+		return json.Valid([]byte(line)) && vs.match(parse(want), got)
 	})
 }
 
