@@ -3,6 +3,7 @@ import { context } from './context.js'
 import { data } from './data.js'
 import { PawlError } from './errors.js'
 import { limitsOf, type Limit } from './limit.js'
+import { nameOf } from './names.js'
 import { State } from './state.js'
 import { seconds, text, type Duration, type Fields, type Fn, type Target } from './wire.js'
 
@@ -25,7 +26,7 @@ interface Schema {
 /** A class of actors, with the static members that it may declare. */
 export interface ActorClass {
   new (): Actor
-  /** The name of the type. Default: that of the class, which a minifier may change. */
+  /** The name of the type. Default: that of the class. A minified program must declare it. */
   type?: string
   /** Methods that only read. They run at once on recorded state, beside the others. */
   readOnly?: readonly string[]
@@ -65,9 +66,6 @@ export const self = <A extends Actor>(actor: A): Ref<A> => refer(actor.construct
 
 const target = Symbol('target')
 
-/** @internal Returns the name of the type of a class. */
-export const nameOf = (c: Function): string => (Object.hasOwn(c, 'type') ? (c as ActorClass).type! : c.name)
-
 const methods: ProxyHandler<{ to: Target['to'] }> = {
   get({ to }, method) {
     if (method === target) return to
@@ -94,7 +92,7 @@ export function actorOf(actor: object): Target['to'] {
 
 /** @internal Returns the members of a message for a method of a reference, or of the running actor. */
 export function targetOf(method: Fn, input?: unknown): Target & { input: unknown } {
-  data('input', input)
+  input = data('input', input)
   const remote = (method as { [target]?: Target } | undefined)?.[target]
   if (remote && typeof method === 'function') return { ...remote, input }
   const run = context.getStore()?.run

@@ -1,6 +1,7 @@
 // The one link of this process.
 
 import type { ActorClass } from './actor.js'
+import { warnOfMisfits } from './check.js'
 import { Link } from './link.js'
 import { dialer } from './transport.js'
 import { seconds, type Duration, type Options } from './wire.js'
@@ -26,12 +27,15 @@ export function connect(where: Options): void {
 
 /**
  * Hosts actors of these classes, and keeps the process alive until `close`. At SIGTERM or Ctrl-C
- * it closes and exits, unless the program has a listener of its own for the signal.
+ * it closes and exits, unless the program has a listener of its own for the signal. It logs
+ * the recorded data that the classes do not understand, as `check` finds them.
  */
 export async function serve(...classes: ActorClass[]): Promise<void> {
-  const hosted = link().host(classes)
+  const host = link()
+  const hosted = host.host(classes)
   for (const name of ['SIGTERM', 'SIGINT'] as const) process.off(name, onSignal).prependOnceListener(name, onSignal)
   await hosted
+  await warnOfMisfits(host, classes)
 }
 
 function onSignal(name: string): void {

@@ -1,8 +1,11 @@
-// The check before a deployment.
+// The check before a deployment, which serve also makes.
 
 import { Type, type ActorClass } from './actor.js'
 import { link } from './app.js'
+import { errorOf } from './errors.js'
+import type { Link } from './link.js'
 import { Entries } from './map.js'
+import { restore } from './marks.js'
 import type { Fields } from './wire.js'
 
 interface Sample {
@@ -12,6 +15,7 @@ interface Sample {
   method?: string
   where: string
   value: unknown
+  marks?: string
 }
 
 /**
@@ -21,9 +25,29 @@ interface Sample {
  * (`'Order.note'`) that were changed on purpose.
  */
 export async function check(classes: ActorClass[], { ignore = [] }: { ignore?: string[] } = {}): Promise<string[]> {
+  return misfitsOf(link(), classes, ignore)
+}
+
+/** How long serve waits for its check, which then goes on in the background. */
+const patience = 1000
+
+/** @internal Logs the misfits of classes that a link has begun to host. */
+export async function warnOfMisfits(own: Link, classes: ActorClass[]): Promise<void> {
+  const ignore = process.env['PAWL_CHECK_IGNORE']?.match(/[^\s,]+/g) ?? ([] as string[])
+  if (ignore.includes('*') || classes.length === 0 || own.failure) return
+  const logged = misfitsOf(own, classes, ignore, true).then(
+    misfits => misfits.forEach(text => console.warn(`pawl: ${text}`)),
+    (e: Error) => own.failure || console.warn(`pawl: cannot compare the classes with the recorded data: ${e.message}`),
+  )
+  await Promise.race([logged, new Promise(resolve => setTimeout(resolve, patience).unref())])
+}
+
+async function misfitsOf(own: Link, classes: ActorClass[], ignore: string[], serving?: true): Promise<string[]> {
   const types = classes.map(c => new Type(c))
-  const request = { op: 'check', types: Object.fromEntries(types.map(t => [t.name, t.description])), ignore }
-  const { misfits, samples } = (await link().value(request)) as { misfits: string[]; samples: Sample[] }
+  const request = { op: 'check', types: Object.fromEntries(types.map(t => [t.name, t.description])), ignore, serving }
+  const reply = await own.request(request) // one sample that is not data must not hide the others
+  if (reply.error) throw errorOf(reply.error)
+  const { misfits, samples } = reply.value as { misfits: string[]; samples: Sample[] }
   const settled = new Set(ignore)
   for (const sample of samples) {
     const name = `${sample.type}.${sample.field ?? sample.method}`
@@ -36,7 +60,8 @@ export async function check(classes: ActorClass[], { ignore = [] }: { ignore?: s
   return misfits
 }
 
-async function misfit(type: Type, { field, map = false, method, value }: Sample): Promise<string | undefined> {
+async function misfit(type: Type, { field, map = false, method, value: plain, marks }: Sample): Promise<string | undefined> {
+  const value = restore(plain, marks)
   if (field === undefined) {
     const result = (await type.of.input?.[method!]?.['~standard'].validate(value)) as { issues?: { message: string }[] } | undefined
     return result?.issues?.map(i => i.message).join('; ')
@@ -46,7 +71,7 @@ async function misfit(type: Type, { field, map = false, method, value }: Sample)
   if (map !== first instanceof Entries) return 'only one of them is a map'
   if (map) return undefined
   state.load({ [field]: value })
-  return difference(field, first, state.object[field])
+  return value === undefined ? undefined : difference(field, first, state.object[field])
 }
 
 const kind = (value: unknown): string => (Array.isArray(value) ? 'array' : typeof value)

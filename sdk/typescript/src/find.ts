@@ -1,8 +1,10 @@
 // Actors by the value of a field that `static indexes` of their class names.
 
-import { nameOf, refer, type Actor, type Ref } from './actor.js'
+import { refer, type Actor, type Ref } from './actor.js'
 import { request } from './calls.js'
-import { codecOf, data } from './data.js'
+import { data } from './data.js'
+import { Marked } from './marks.js'
+import { nameOf } from './names.js'
 import { text, type Fields } from './wire.js'
 
 type Scalar = string | number | boolean | bigint | Date | null
@@ -37,7 +39,10 @@ async function* hits<H>(op: string, type: Function, field: string, more?: Fields
   }
 }
 
-const encode = (v: unknown) => codecOf(v)?.out(v) ?? data('the value', v)
+function encode(v: unknown): unknown {
+  const encoded = data('the value', v)
+  return encoded instanceof Marked ? encoded.plain : encoded
+}
 
 function condition(v: unknown): Fields {
   if (v === undefined) throw new TypeError('find needs a value; {} is the range of all values')

@@ -4,11 +4,12 @@ import { actorOf, targetOf } from './actor.js'
 import { link } from './app.js'
 import { request, type Args, type Method } from './calls.js'
 import { context, hooked, running } from './context.js'
-import { data } from './data.js'
+import { data, present } from './data.js'
 import { Failure, PawlError, problemOf, Retry } from './errors.js'
 import { Limit } from './limit.js'
 import { valueOf } from './link.js'
 import type { Run } from './run.js'
+import { parsed, shapeOf, type AnswerSchema } from './shape.js'
 import { seconds, text, type Duration, type Fields, type Fn, type Target } from './wire.js'
 
 /** The result of `undo`. */
@@ -86,12 +87,12 @@ export interface Question<T> {
 /** The input of the method that `onAnswer` names. Without an answer in time, the error has the code `expired`. */
 export type Answer<T> = { value: T; error?: undefined } | { value?: undefined; error: Failure }
 
-/** Asks a person or another system. The subject is shown with the question. */
-export function ask<T>(name: string, subject?: unknown, options: { within?: Duration; example?: T } = {}): Promise<Question<T>> {
+/** Asks a person or another system. The subject is shown with the question. The engine refuses answers that do not fit the schema, or else the example. */
+export function ask<T>(name: string, subject?: unknown, options: { within?: Duration; example?: T; schema?: AnswerSchema<T> } = {}): Promise<Question<T>> {
   running('ask')
   const within = options.within === undefined ? undefined : seconds(options.within)
-  const m = { op: 'ask', name: text('the name of a question', name), input: data('the subject', subject), value: data('the example', options.example), within }
-  return request(m, id => ({ id: id as string, wait: () => running('wait').request({ op: 'await', inv: id }) as Promise<T> }))
+  const m = { op: 'ask', name: text('the name of a question', name), input: data('the subject', subject), value: data('the example', options.example), shape: shapeOf(options.schema), within }
+  return request(m, id => ({ id: id as string, wait: () => (running('wait'), request({ op: 'await', inv: id }, value => parsed(options.schema, value)) as Promise<T>) }))
 }
 
 /** Ends this method, and begins another with the answer. The actor is free meanwhile: `return onAnswer(question, this.decided)`. */
@@ -107,5 +108,5 @@ export async function answer(of: string | object, ...rest: unknown[]): Promise<v
   const { run, action } = context.getStore() ?? {}
   if (run && !action) throw new PawlError('bad_method', 'an answer counts at once, whatever becomes of the method: give it inside act')
   const inv = typeof of === 'string' ? text('an id', of) : await link().value({ op: 'find', to: actorOf(of), name: text('the name of a question', rest.shift() as string) }, run)
-  await link().value({ op: 'answer', inv, value: data('the answer', rest[0]) ?? null }, run)
+  await link().value({ op: 'answer', inv, value: present('the answer', rest[0]) }, run)
 }

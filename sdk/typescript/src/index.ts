@@ -9,4 +9,5 @@ export { act, answer, ask, onAnswer, undo, undoneId, type Answer, type Question,
 export { limit, type Bounds, type Limit } from './limit.js'
 export { map, type LargeMap } from './map.js'
 export { schedule, topic, unschedule, type Topic, type When } from './schedule.js'
+export type { AnswerSchema } from './shape.js'
 export type { Duration, Options } from './wire.js'

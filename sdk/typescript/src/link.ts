@@ -3,8 +3,9 @@
 import { randomUUID } from 'node:crypto'
 import { Type, type ActorClass } from './actor.js'
 import { context, outside } from './context.js'
-import { data } from './data.js'
+import { received } from './data.js'
 import { errorOf, PawlError } from './errors.js'
+import { mark, restored } from './marks.js'
 import { Run, type Instance } from './run.js'
 import type { Connection, Dial, Receiver } from './transport.js'
 import type { Fields, Fn, Labels, Message } from './wire.js'
@@ -85,6 +86,7 @@ export class Link implements Receiver {
 
   /** Sends a message, with further members that are encoded already. */
   send(m: Fields, members = ''): string {
+    mark(m)
     const line = members ? `${JSON.stringify(m).slice(0, -1)}${members}}\n` : `${JSON.stringify(m)}\n`
     if (line.length > lineLimit / 3 && Buffer.byteLength(line) > lineLimit) {
       throw new PawlError('too_large', 'a value may have 4 MiB: keep it in a store, and pass its name')
@@ -131,7 +133,7 @@ export class Link implements Receiver {
   }
 
   line(text: string): void {
-    this.take(JSON.parse(text))
+    this.take(restored(JSON.parse(text)))
   }
 
   protected take(m: Message): void {
@@ -251,5 +253,5 @@ export class Link implements Receiver {
 
 export function valueOf(answer: Message): unknown {
   if (answer.error) throw errorOf(answer.error)
-  return data('the result', answer.value)
+  return received('the result', answer.value)
 }

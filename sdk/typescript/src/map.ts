@@ -1,12 +1,14 @@
 import { running } from './context.js'
-import { data } from './data.js'
-import { PawlError } from './errors.js'
+import { Copies } from './copies.js'
+import { present, received } from './data.js'
+import { errorOf, PawlError } from './errors.js'
+import { restore } from './marks.js'
 import type { Run } from './run.js'
 import { text } from './wire.js'
 
 /** A field whose entries are read and written one by one, so it can be larger than memory. */
 export interface LargeMap<V> extends AsyncIterable<[string, V]> {
-  /** Returns a copy of a value: after changing it, set it again. */
+  /** Returns a copy of a value: after changing it, set it again, or the method fails. */
   get(key: string): Promise<V | undefined>
   has(key: string): Promise<boolean>
   set(key: string, value: V): void
@@ -39,29 +41,41 @@ export class Entries<V> implements LargeMap<V> {
   }
 
   get(key: string): Promise<V | undefined> {
-    return this.#run().request({ op: 'get', map: this.#name, key: text('a key', key) }) as Promise<V | undefined>
+    const run = this.#run()
+    const value = run.link.value({ op: 'get', map: this.#name, key: text('a key', key) }, run) as Promise<V | undefined>
+    return run.track('get', value.then(copy => Copies.of(run).watch(this.#name, key, copy)))
   }
 
   has(key: string): Promise<boolean> {
-    return this.#run().track(`${this.#name}.has`, this.get(key).then(value => value !== undefined))
+    const run = this.#run()
+    const reply = run.link.request({ op: 'get', map: this.#name, key: text('a key', key) }, run)
+    return run.track(`${this.#name}.has`, reply.then(m => (m.error ? Promise.reject(errorOf(m.error)) : 'value' in m)))
   }
 
   set(key: string, value: V): void {
-    this.#run().effect({ op: 'put', map: this.#name, key: text('a key', key), value: data(`${this.#name}[${key}]`, value) ?? null })
+    this.#write({ op: 'put', key: text('a key', key), value: present(`${this.#name}[${key}]`, value) }).watch(this.#name, key, value)
   }
 
   delete(key: string): void {
-    this.#run().effect({ op: 'remove', map: this.#name, key: text('a key', key) })
+    this.#write({ op: 'remove', key: text('a key', key) })
   }
 
   clear(): void {
-    this.#run().effect({ op: 'clear', map: this.#name })
+    this.#write({ op: 'clear' })
+  }
+
+  #write(m: { op: string; key?: string; value?: unknown }): Copies {
+    const run = this.#run()
+    run.effect({ ...m, map: this.#name })
+    Copies.of(run).write(this.#name, m.key)
+    return Copies.of(run)
   }
 
   async *entries(from = ''): AsyncGenerator<[string, V]> {
     for (;;) {
-      const found = (await this.#run().request({ op: 'scan', map: this.#name, key: String(from), limit: page })) as [string, V][]
-      yield* found
+      const run = this.#run()
+      const found = (await run.request({ op: 'scan', map: this.#name, key: String(from), limit: page })) as [string, unknown, string?][]
+      for (const [key, plain, marks] of found) yield [key, Copies.of(run).watch(this.#name, key, received(`${this.#name}[${key}]`, restore(plain, marks) as V))]
       if (found.length < page) return
       from = `${found[page - 1]![0]}\0`
     }

@@ -2,7 +2,8 @@
 
 import type { Type } from './actor.js'
 import { context, hooked } from './context.js'
-import { data } from './data.js'
+import { Copies } from './copies.js'
+import { data, received } from './data.js'
 import { errorOf, Failure, PawlError, problemOf, Retry } from './errors.js'
 import type { Link } from './link.js'
 import type { State } from './state.js'
@@ -84,7 +85,7 @@ export class Run {
     if (m.error) return this.#invoke({ error: errorOf(m.error) })
     const invoke = (value: unknown) => this.#invoke(m.answer ? { value } : value)
     const schema = this.type.of.input?.[m.method]?.['~standard']
-    data('input', m.input)
+    received('input', m.input)
     if (!schema) return invoke(m.input)
     return Promise.resolve(schema.validate(m.input) as Validated).then(({ value, issues }) => {
       if (!issues) return invoke(value)
@@ -109,6 +110,7 @@ export class Run {
       for (const what of this.#unawaited?.values() ?? []) {
         throw new PawlError('bad_method', `${this.name} does not await ${what}: add await, or use tell for a call that nobody waits for`)
       }
+      Copies.check(this)
       const run = this.message.run
       this.#commit(value instanceof TailCall ? { op: 'end', run, ...value.members } : { op: 'end', run, value: data('the result', value) })
       this.link.ended(this)
@@ -118,7 +120,7 @@ export class Run {
   }
 
   #commit(m: Fields): void {
-    if (!this.message.read) return this.#state!.commit(changes => this.link.send(m, changes))
+    if (!this.message.read) return this.#state!.commit(m, changes => this.link.send(m, changes))
     const changed = this.#state!.changed()
     if (changed) throw this.#readOnly(`change the field ${changed}`)
     this.link.send(m)

@@ -1,9 +1,30 @@
 // The state of an actor is its fields. Changes are found by comparing them with their recorded text.
 
-import { codecOf, data, type Codec } from './data.js'
+import { data, received } from './data.js'
 import { PawlError } from './errors.js'
 import { Entries } from './map.js'
+import { addMarks, partsOf, restore, textOf } from './marks.js'
 import type { Fields } from './wire.js'
+
+/** Reads a field whose first value has a type that JSON lacks, if its value is recorded without marks. */
+interface Codec {
+  is(v: unknown): boolean
+  in(v: any): unknown
+}
+
+const codecs: Codec[] = [
+  { is: v => v instanceof Date, in: v => new Date(new Date(v).toISOString()) },
+  { is: v => v instanceof Map, in: v => new Map(v) },
+  { is: v => v instanceof Set, in: v => new Set(v) },
+  { is: v => v instanceof Uint8Array, in: v => Buffer.from(v, 'base64') },
+  { is: v => typeof v === 'bigint', in: BigInt },
+]
+
+function valueOf(text: string | undefined): unknown {
+  if (text === undefined) return undefined
+  const [json, marks] = partsOf(text)
+  return restore(JSON.parse(json), marks)
+}
 
 interface Field {
   codec?: Codec
@@ -24,23 +45,21 @@ export class State {
         value.bind(object, name)
         continue
       }
-      const field: Field = { codec: codecOf(value), recorded: false }
+      const field: Field = { codec: codecs.find(c => c.is(value)), recorded: false }
       field.first = field.text = this.#encode(name, field)
       this.#fields.set(name, field)
     }
   }
 
-  #encode(name: string, { codec }: Field): string | undefined {
-    let value = this.object[name]
-    if (codec && value != null) {
-      if (!codec.is(value)) throw new PawlError('bad_payload', `${this.type}.${name} must keep the type of its first value, or be null`)
-      value = codec.out(value)
-    }
-    return JSON.stringify(data(`${this.type}.${name}`, value, advice))
+  #encode(name: string, { codec, first }: Field): string | undefined {
+    const value = this.object[name]
+    if (codec && value != null && !codec.is(value)) throw new PawlError('bad_payload', `${this.type}.${name} must keep the type of its first value, or be null`)
+    if (value === undefined && first !== undefined) return 'null\n0u' // unset, it would have its first value again
+    return textOf(data(`${this.type}.${name}`, value, advice, !!codec))
   }
 
-  #assign(name: string, field: Field, value: unknown): void {
-    this.object[name] = field.codec && value != null ? field.codec.in(value) : value
+  #assign(name: string, { codec }: Field, value: unknown): void {
+    this.object[name] = codec && value != null && !codec.is(value) ? codec.in(value) : value
   }
 
   /** Also returns the fields that a method has created. */
@@ -55,7 +74,7 @@ export class State {
     for (const [name, field] of this.#all()) {
       field.recorded = Object.hasOwn(state, name)
       try {
-        this.#assign(name, field, field.recorded ? data('it', state[name]) : field.first && JSON.parse(field.first))
+        this.#assign(name, field, field.recorded ? received('it', state[name]) : valueOf(field.first))
         field.text = this.#encode(name, field)
       } catch (e) {
         throw new PawlError('bad_state', `the recorded ${this.type}.${name} cannot be read: ${(e as Error).message}`)
@@ -70,15 +89,14 @@ export class State {
   }
 
   /**
-   * Passes the changes to send, as members of a message; afterwards they count as recorded. First
+   * Passes the changes to send, as members of the message m; afterwards they count as recorded. First
    * values are recorded with the first change, or at once if they differ from object to object.
    */
-  commit(send: (members: string) => void): void {
+  commit(m: Fields, send: (members: string) => void): void {
     const changes: [string, Field, string | undefined][] = []
     let due = false
     for (const [name, field] of this.#all()) {
-      let text = this.#encode(name, field)
-      if (text === undefined && field.first !== undefined) text = String((this.object[name] = null)) // unset, it would have its first value again
+      const text = this.#encode(name, field)
       if (text === field.text && (field.recorded || text === undefined)) continue
       due ||= text !== field.text || text !== this.blank!.#fields.get(name)?.first
       changes.push([name, field, text])
@@ -87,8 +105,10 @@ export class State {
     let set = ''
     let unset = ''
     for (const [name, , text] of changes) {
-      if (text === undefined) unset += `,${JSON.stringify(name)}`
-      else set += `,${JSON.stringify(name)}:${text}`
+      const [json, marks] = text === undefined ? [] : partsOf(text)
+      if (json === undefined) unset += `,${JSON.stringify(name)}`
+      else set += `,${JSON.stringify(name)}:${json}`
+      if (marks) addMarks(m, `.${name}`, marks)
     }
     send((set && `,"set":{${set.slice(1)}}`) + (unset && `,"unset":[${unset.slice(1)}]`))
     for (const [, field, text] of changes) {
@@ -105,7 +125,7 @@ export class State {
       } catch {
         // It holds something that is not data.
       }
-      this.#assign(name, field, field.text && JSON.parse(field.text))
+      this.#assign(name, field, valueOf(field.text))
     }
   }
 }

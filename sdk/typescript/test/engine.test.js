@@ -166,7 +166,7 @@ test('mistakes say what to do', async () => {
     [() => void b.push(1), /does not await its call of Box.push: add await/],
     [() => void pawl.act('a', () => 1), /does not await the action "a"/],
     [box => box.push(Promise.resolve()), /Box.list\[0\] is a Promise: add the missing await/],
-    [box => box.push({ at: new Date() }), /Box.list\[0\].at is a Date.*toISOString/],
+    [box => box.push({ at: new Date(NaN) }), /Box.list\[0\].at is an invalid Date/],
     [box => box.push(box.list), /contains itself/],
     [box => box.push(b), /is a Reference/],
     [() => pawl.tail(b.push(1)), /without calling it/],
