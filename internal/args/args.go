@@ -9,6 +9,7 @@
 //	from KAR's clients:      \t \t[1,"two"]      [Mark], then the body as it was sent
 //
 // The mark is white space, so code that reads payloads as JSON needs to know nothing of it.
+// So are the marks of SDKs, which follow any value ([WithMarks]).
 package args
 
 import (

@@ -56,7 +56,7 @@ var arrows = map[string][]string{
 	"internal/tlsfiles": {"internal/tlsfiles/..."},
 	"internal/topics":   {"engine", "internal/args", "internal/dispatch"},
 	"internal/web":      {"internal/web/..."},
-	"internal/v1":       {"engine", "engine/chain", "engine/report", "internal/access", "internal/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/secret", "internal/socket", "internal/tlsfiles", "internal/topics", "internal/v1/...", "internal/view", "internal/web"},
+	"internal/v1":       {"engine", "engine/chain", "engine/report", "internal/access", "internal/args", "internal/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/secret", "internal/socket", "internal/tlsfiles", "internal/topics", "internal/v1/...", "internal/view", "internal/web"},
 	"internal/view":     {"engine"},
 	"sidecar":           {"engine", "internal/args", "internal/ports", "internal/dispatch", "internal/member", "internal/system", "internal/topics", "internal/v1", "internal/web", "sidecar/..."},
 	"spec":              {"spec/..."},

@@ -76,7 +76,7 @@ func (f *Findings) judge(typ string, t *Type, uses []*report.Use) (misfits []str
 		}
 		for _, v := range u.Samples {
 			if s.Where, s.Value = v.Where, args.AsValue(v.Value); json.Valid(s.Value) {
-				_, s.Marks = cutMarks(s.Value)
+				_, s.Marks = args.CutMarks(s.Value)
 				f.Samples = append(f.Samples, s)
 			} else if len(s.Value) > 0 {
 				misfits = append(misfits, fmt.Sprintf("%s.%s does not fit %s: it is not JSON", typ, u.Name, v.Where))

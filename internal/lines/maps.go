@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
 
@@ -118,7 +119,7 @@ func pairs(entries []engine.Cell) (*engine.Outcome, error) {
 			return nil, errorf(engine.ErrBadPayload, "the entry %q of the map %s is not JSON in UTF-8", c.Entry, c.Cell)
 		}
 		list[n] = []any{c.Entry, value}
-		if _, marks := cutMarks(value); marks != "" {
+		if _, marks := args.CutMarks(value); marks != "" {
 			list[n] = append(list[n], marks)
 		}
 	}

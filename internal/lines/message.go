@@ -46,7 +46,7 @@ type Rest struct {
 	Under  *Limit                     `json:"under,omitempty"`
 	Answer bool                       `json:"answer,omitempty"`
 	Labels map[string]string          `json:"labels,omitempty"`
-	Marks  map[string]string          `json:"marks,omitempty"` // only on the wire; see withMarks
+	Marks  map[string]string          `json:"marks,omitempty"` // only on the wire; see args.WithMarks
 
 	After   *Seconds  `json:"after,omitempty"`
 	At      time.Time `json:"at,omitzero"`

@@ -29,16 +29,6 @@ func TestMarksTravelAsWhiteSpace(t *testing.T) {
 	}
 }
 
-func FuzzCutMarks(f *testing.F) {
-	f.Add([]byte("1 \t"))
-	f.Add([]byte(withMarks([]byte("1"), "0d")))
-	f.Fuzz(func(t *testing.T, recorded []byte) {
-		if value, marks := cutMarks(recorded); marks != "" && len(value) > 0 && string(withMarks(slices.Clone(value), marks)) != string(recorded) {
-			t.Errorf("%q is cut into %q and %q", recorded, value, marks)
-		}
-	})
-}
-
 func TestIntegerKeysAreScannedAsNumbers(t *testing.T) {
 	t.Parallel()
 	const seed, size, limit = 1, 20_000, 256

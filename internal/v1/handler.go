@@ -17,6 +17,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/console"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/web"
@@ -182,6 +183,7 @@ func payload(w http.ResponseWriter, b []byte) error {
 	contentType := "application/octet-stream"
 	if json.Valid(b) {
 		contentType = "application/json"
+		b, _ = args.CutMarks(b)
 	}
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
