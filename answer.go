@@ -73,6 +73,7 @@ type OpenQuestion struct {
 	Invocation string
 	Subject    json.RawMessage // {"base64": "..."} if it is not JSON
 	Example    json.RawMessage // an empty answer; nil if its shape is not known
+	Shape      json.RawMessage // the JSON Schema of an answer; nil if the asker has given none
 	Asked      time.Time
 	Expires    time.Time // zero for never
 }

@@ -12,8 +12,9 @@ import (
 )
 
 type verdict struct {
-	OK bool   `json:"ok"`
-	By string `json:"by,omitempty"`
+	OK    bool   `json:"ok"`
+	By    string `json:"by,omitempty"`
+	Cents int    `json:"cents,omitempty"`
 }
 
 type petition struct{ links chan string }
@@ -57,9 +58,11 @@ func TestAnswerByLink(t *testing.T) {
 		{"GET", link + "%3C/textarea%3E", "", 200, "true}&lt;/textarea"},
 		{"GET", "/answers/0-0", "", 404, "no question"},
 		{"PUT", link, "", 405, ""},
-		{"POST", link, `{"okk":true}`, 400, "of the shape"},
-		{"POST", link, "answer=" + url.QueryEscape(`{"by":"ann"}`), 200, "is recorded"},
-		{"POST", link, `{ "by": "ann" }`, 204, ""},
+		{"POST", link, `{"okk":true}`, 400, "okk: there is no such member"},
+		{"POST", link, `{"by":"ann"}`, 400, "ok: it is missing"},
+		{"POST", link, `{"ok":true,"cents":12.50}`, 400, "cents: want an integer or null, not 12.50"},
+		{"POST", link, "answer=" + url.QueryEscape(`{"ok":true,"by":"ann"}`), 200, "is recorded"},
+		{"POST", link, `{ "ok": true, "by": "ann" }`, 204, ""},
 		{"POST", link, "", 409, "another answer"},
 	} {
 		w := httptest.NewRecorder()

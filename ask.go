@@ -3,14 +3,12 @@ package pawl
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"reflect"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/v1"
 )
 
 // Ask opens a question to a person or a system outside, whose answer is a T. The subject says what
@@ -18,6 +16,10 @@ import (
 //
 //	approval := pawl.Ask[Decision](ctx, "approval", purchase, pawl.Within(72*time.Hour))
 //	return pawl.OnAnswer(ctx, approval, (*Order).Decided)
+//
+// An answer that does not decode into a T, or has a misspelt member, is refused, and the question
+// stays open. A member may be left out only if its field is a pointer or an interface, or has
+// omitempty or omitzero. The text for a type that decodes itself, other than a time, is not checked.
 //
 // The name is as for [Act]: if the method runs again, it finds its question, and the answer if
 // there is one. Questions that are open when the method ends are withdrawn, except that of
@@ -37,30 +39,12 @@ func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption
 	for _, opt := range opts {
 		within = opt.within
 	}
-	q, err := o.try.Ask(ctx, name, about, exampleOf[T](o.app.cfg.Codec), within)
+	expected, err := expectationOf(reflect.TypeFor[T](), o.app.cfg.Codec)
+	if err != nil {
+		return &Question[T]{err: err}
+	}
+	q, err := o.try.Ask(ctx, name, about, expected, within)
 	return &Question[T]{o.app, q, placed(err)}
-}
-
-// exampleOf returns an empty answer with all its members, or nil if its shape is not known.
-func exampleOf[T any](c Codec) []byte {
-	var zero T
-	_, isJSON := c.(jsonCodec)
-	if _, custom := any(&zero).(json.Unmarshaler); custom || !isJSON {
-		return nil
-	}
-	b, _ := encode(c, zero) // nil after an error
-	var members map[string]any
-	if json.Unmarshal(b, &members) != nil || members == nil {
-		return b
-	}
-	all, _ := v1.SchemaOf(reflect.TypeFor[T]())["properties"].(map[string]any)
-	for name := range all {
-		if _, there := members[name]; !there { // it is omitted when empty
-			members[name] = nil
-		}
-	}
-	b, _ = json.Marshal(members) // they come from JSON
-	return b
 }
 
 // AskOption is an option of [Ask].

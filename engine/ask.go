@@ -1,12 +1,16 @@
 package engine
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/pawl-go/pawl/engine/shape"
 )
 
 // Ask is an open question of an invocation to a person or a system outside.
@@ -17,7 +21,7 @@ type Ask struct {
 	Actor      Actor
 	Method     string
 	Subject    []byte // opaque; shown with the question
-	Example    []byte // an empty answer as JSON; nil if answers are not checked
+	Example    []byte // of Expect, or only an empty answer as JSON; nil if answers are not checked
 	Asked      time.Time
 	Expires    time.Time // zero: never
 }
@@ -64,9 +68,44 @@ func ReplyByName(ctx context.Context, op Operator, a Actor, name string, answer 
 	return op.Reply(ctx, open[0].ID, answer)
 }
 
-// Check returns ErrBadPayload if an answer does not have the shape of the example. Since the
-// first answer counts, a typing mistake must not become one.
+// beforeShape separates the example from the shape in Ask.Example. JSON cannot contain it.
+const beforeShape = "\x1e"
+
+// Expect returns the Ask.Example for an empty answer and the JSON Schema of answers. Either may be
+// nil; the example is then made from the schema. It returns ErrBadPayload for a malformed schema.
+func Expect(example, schema []byte) ([]byte, error) {
+	if len(schema) == 0 || string(schema) == "null" {
+		return example, nil
+	}
+	s, err := shape.Parse(schema)
+	if err != nil {
+		return nil, &Error{Code: ErrBadPayload, Err: fmt.Errorf("read the shape of the answer: %w", err)}
+	}
+	if len(example) == 0 {
+		example = s.Example()
+	}
+	return slices.Concat(example, []byte(beforeShape), schema), nil
+}
+
+// Expected returns the empty answer and the JSON Schema of answers. Either may be nil.
+func (a *Ask) Expected() (example, schema []byte) {
+	example, schema, _ = bytes.Cut(a.Example, []byte(beforeShape))
+	return example, schema
+}
+
+// Check returns ErrBadPayload if an answer does not fit the schema, or without one, the example.
+// Since the first answer counts, a typing mistake must not become one.
 func (a *Ask) Check(answer []byte) error {
+	if example, schema := a.Expected(); schema != nil {
+		s, err := shape.Parse(schema)
+		if err == nil {
+			err = s.Check(answer)
+		}
+		if err != nil {
+			return &Error{Code: ErrBadPayload, Err: fmt.Errorf("the answer to %q must be JSON of the shape %s: %w", a.Name, example, err)}
+		}
+		return nil
+	}
 	var example, got any
 	if json.Unmarshal(a.Example, &example) == nil && (json.Unmarshal(answer, &got) != nil || !shaped(example, got)) {
 		return &Error{Code: ErrBadPayload, Err: fmt.Errorf("the answer to %q must be JSON of the shape %s", a.Name, a.Example)}

@@ -163,7 +163,11 @@ func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 }
 
 func (r *run) ask(ctx context.Context, m *Message) *Message {
-	q, err := r.try.Ask(ctx, m.Name, m.Input, m.Value, m.Within.Duration())
+	expected, err := engine.Expect(m.Value, m.Shape)
+	if err != nil {
+		return done(m.N, nil, err)
+	}
+	q, err := r.try.Ask(ctx, m.Name, m.Input, expected, m.Within.Duration())
 	if err != nil {
 		return done(m.N, nil, err)
 	}

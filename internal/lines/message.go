@@ -44,6 +44,7 @@ type Rest struct {
 	Name   string                     `json:"name,omitempty"`
 	Undo   *Target                    `json:"undo,omitempty"`
 	Under  *Limit                     `json:"under,omitempty"`
+	Shape  json.RawMessage            `json:"shape,omitempty"`
 	Answer bool                       `json:"answer,omitempty"`
 	Labels map[string]string          `json:"labels,omitempty"`
 	Marks  map[string]string          `json:"marks,omitempty"` // only on the wire; see args.WithMarks

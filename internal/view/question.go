@@ -17,14 +17,16 @@ type Question struct {
 	Invocation string          `json:"invocation"`
 	Subject    json.RawMessage `json:"subject,omitempty"`
 	Example    json.RawMessage `json:"example,omitempty"`
+	Shape      json.RawMessage `json:"shape,omitempty"`
 	Asked      time.Time       `json:"asked"`
 	Expires    time.Time       `json:"expires,omitzero"`
 }
 
 // QuestionOf describes a question.
 func QuestionOf(a *engine.Ask) Question {
+	example, shape := a.Expected()
 	return Question{
 		ID: a.ID.String(), Name: a.Name, Type: a.Actor.Type, Actor: a.Actor.ID, Method: a.Method, Invocation: a.Invocation.String(),
-		Subject: JSON(a.Subject), Example: JSON(a.Example), Asked: a.Asked, Expires: a.Expires,
+		Subject: JSON(a.Subject), Example: JSON(example), Shape: JSON(shape), Asked: a.Asked, Expires: a.Expires,
 	}
 }
