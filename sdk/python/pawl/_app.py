@@ -8,6 +8,7 @@ import sys
 import threading
 from typing import TYPE_CHECKING
 
+from ._check import warn_of_misfits
 from ._context import Context, context
 from ._link import Link
 from ._run import log
@@ -67,9 +68,10 @@ def connect(engine: str | None = None, *, token: str | None = None, runs: int | 
 def serve(*classes: "type[Actor]") -> None:
     """Hosts actors of these classes in the background, until `close` or the end of the program.
 
-    If it is called on an event loop, async methods run on that loop.
+    If it is called on an event loop, async methods run on that loop. It logs the recorded data that the classes
+    do not understand, as `check` finds them.
     """
-    own = link([Type(cls) for cls in classes])
+    own = link(types := [Type(cls) for cls in classes])
     own.greeted()
 
     def terminate() -> None:  # a process that has stopped hosting must not look healthy
@@ -77,6 +79,7 @@ def serve(*classes: "type[Actor]") -> None:
         os.kill(os.getpid(), signal.SIGTERM)
 
     own.on_dismissal = terminate
+    warn_of_misfits(own, types)
 
 
 def wait() -> Done:

@@ -1,24 +1,57 @@
-"""The check before a deployment."""
+"""The check before a deployment, which serve also makes."""
 
-from collections.abc import Iterator, Sequence
-from typing import Any
+import os
+import threading
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
-from ._actor import Actor
-from ._app import link
+from ._codec import uncompared
+from ._compare import lost
 from ._data import Mismatch, at
+from ._link import Link
+from ._marks import restore
+from ._run import log
 from ._state import Type
 from ._waiting import block
 from ._wire import Message
 
+if TYPE_CHECKING:
+    from ._actor import Actor
 
-def check(*classes: type[Actor], ignore: Sequence[str] = ()) -> list[str]:
+_PATIENCE = 1  # the seconds that serve waits for its check, which then goes on in the background
+
+
+def check(*classes: "type[Actor]", ignore: Sequence[str] = ()) -> list[str]:
     """Returns a sentence for everything recorded that these classes would not understand, without hosting them.
 
     ignore: types ("Cart"), fields and methods ("Order.note") that were changed on purpose.
     """
-    types = {t.name: t for t in map(Type, classes)}
+    from ._app import link  # which imports this module
+
+    return _misfits(link(), [Type(cls) for cls in classes], ignore, {})
+
+
+def warn_of_misfits(own: Link, hosted: list[Type]) -> None:
+    """Logs the misfits of types that a link has begun to host."""
+    ignore = os.environ.get("PAWL_CHECK_IGNORE", "").replace(",", " ").split()
+
+    def warn() -> None:
+        try:
+            for text in _misfits(own, hosted, ignore, {"serving": True}):
+                log.warning("%s", text)
+        except Exception as e:
+            if not own.failure:
+                log.warning("cannot compare the classes with the recorded data: %s", e)
+
+    if hosted and "*" not in ignore:
+        (thread := threading.Thread(target=warn, name="pawl check", daemon=True)).start()
+        thread.join(_PATIENCE)
+
+
+def _misfits(own: Link, hosted: list[Type], ignore: Sequence[str], options: Message) -> list[str]:
+    types = {t.name: t for t in hosted}
     request = {"op": "check", "types": {name: t.description for name, t in types.items()}, "ignore": list(ignore)}
-    found = block(link().request(request), "await asyncio.to_thread(pawl.check, ...)")["value"]
+    found = block(own.request(request | options), "await asyncio.to_thread(pawl.check, ...)")["value"]
     misfits: dict[str, str] = {}
     for sample in found["samples"]:
         name = f"{sample['type']}.{sample.get('field') or sample['method']}"
@@ -30,7 +63,7 @@ def check(*classes: type[Actor], ignore: Sequence[str] = ()) -> list[str]:
 
 
 def _decode_strictly(of: Type, sample: Message) -> None:
-    value, name = sample["value"], sample.get("field", "input")
+    value, name = restore(sample["value"], sample.get("marks", "")), sample.get("field", "input")
     if "method" in sample:
         method = of.methods[sample["method"]]
         kept = method.input(method.arguments({"input": value}), {}).get("input")
@@ -38,16 +71,6 @@ def _decode_strictly(of: Type, sample: Message) -> None:
         raise Mismatch("only one of them is a map")
     else:
         codec = of.maps[name][1] if name in of.maps else of.fields[name]
-        kept = at(name, codec.encode, at(name, codec.decode, value))
-    for path in _lost(name, value, kept):
+        kept = uncompared(name, codec, at(name, codec.decode, value))
+    for path in lost(name, value, kept):
         raise Mismatch(f"{path} would be lost")
-
-
-def _lost(path: str, recorded: Any, kept: Any) -> Iterator[str]:
-    """Yields the members of a recorded value that are missing after it was decoded and encoded."""
-    if recorded.__class__ is kept.__class__ is dict:
-        for name, member in recorded.items():
-            yield from _lost(f"{path}.{name}", member, kept[name]) if name in kept else [f"{path}.{name}"]
-    elif recorded.__class__ is kept.__class__ is list:
-        for i, pair in enumerate(zip(recorded, kept)):
-            yield from _lost(f"{path}[{i}]", *pair)

@@ -1,76 +1,72 @@
 """Converts values to JSON and back, by their declared types. A value that would come back changed is refused."""
 
 import base64
+import collections
 import dataclasses
 import enum
 import math
-import re
 import threading
 import types
 import typing
 from collections import abc
-from collections.abc import Callable
-from datetime import date, datetime, timedelta
 from decimal import Decimal
 from typing import Any
 from uuid import UUID
 
-from ._wire import dumps, stamp
+from . import _containers
+from ._codec import FAULTS, Convert, expect, placed
+from ._codec import Codec as Codec
+from ._codec import Mismatch as Mismatch
+from ._codec import at as at
+from ._marks import Marked
+from ._models import model_codec
+from ._times import TIMES
+from ._wire import dumps
 
-Convert = Callable[[Any], Any]
-
-
-class Mismatch(TypeError):
-    """A value does not fit its type. The text begins with the path to it."""
-
-    code = "bad_payload"
-
-
-@dataclasses.dataclass(frozen=True)
-class Codec:
-    encode: Convert
-    decode: Convert
+_MAX_DEPTH = 350  # of a value without a type
+_HUGE = 10**4300  # Python neither writes nor reads the digits of such an integer
 
 
-def at(path: str, convert: Convert, value: Any) -> Any:
-    """Converts a value, and names its place in an error."""
-    try:
-        return convert(value)
-    except Mismatch as e:
-        raise Mismatch(f"{path}{e}") from None
-    except (ValueError, TypeError, ArithmeticError, RecursionError) as e:
-        raise Mismatch(f"{path}: {e}") from None
-
-
-def _expect(value: Any, *kinds: type) -> Any:
-    if type(value) in kinds or isinstance(value, kinds) and not isinstance(value, bool):
-        return value
-    advice = ": add the missing await" if hasattr(value, "__await__") else ""
-    raise Mismatch(f" is {value!r:.60}, not {kinds[0].__name__}{advice}")
+def _int(value: Any) -> Any:
+    if not -_HUGE < (value if type(value) is int else expect(value, int)) < _HUGE:
+        raise Mismatch(" has more than 4,300 digits")
+    return value
 
 
 def _float(value: Any) -> float:
-    if not math.isfinite(_expect(value, float, int)):
+    if not math.isfinite(expect(value, float, int)):
         raise Mismatch(f" is {value}, which JSON does not have: use None")
     return float(value)
 
 
-def _datetime(value: str) -> datetime:
-    micros = re.sub(r"\.\d+", lambda m: m[0][:7].ljust(7, "0"), value)  # for Python 3.10
-    return datetime.fromisoformat(micros.replace("Z", "+00:00"))
+def _exact_float(value: Any) -> float:
+    if (converted := _float(value)) != value:
+        raise Mismatch(f" is {value}, which a float cannot hold exactly: declare an int")
+    return converted
 
 
-def _untyped(value: Any, other: Convert) -> Any:
+def _untyped(value: Any, other: Convert, depth: int = 0) -> Any:
     kind: Any = value.__class__
-    if value is None or kind in (str, int, bool):
+    if value is None or kind is str or kind is bool:
         return value
-    if kind is float:
-        return _float(value)
-    if kind is list:
-        return [at(f"[{i}]", lambda v: _untyped(v, other), v) for i, v in enumerate(value)]
-    if kind is dict:
-        return {at(": a key", _codecs[str].encode, k): at(f"[{k!r}]", lambda v: _untyped(v, other), v) for k, v in value.items()}
-    return other(value)
+    if kind is int or kind is float:
+        return _int(value) if kind is int else _float(value)
+    if kind is not list and kind is not dict:
+        return other(value)
+    if depth > _MAX_DEPTH:
+        raise RecursionError
+    made = value.copy()
+    for key, part in enumerate(value) if kind is list else value.items():
+        if kind is dict and key.__class__ is not str:
+            at(": a key", _codecs[str].encode, key)
+        try:
+            if part.__class__ is not str:
+                made[key] = _untyped(part, other, depth + 1)
+        except RecursionError:
+            raise
+        except FAULTS as e:
+            raise placed(f"[{key!r}]", e) from None
+    return made
 
 
 def _refuse(value: object) -> None:
@@ -78,34 +74,53 @@ def _refuse(value: object) -> None:
     raise Mismatch(f" is a {type(value).__name__}, which would not come back as one: {advice}")
 
 
+def _unmarked(value: object) -> str:
+    if not isinstance(value, Marked):
+        raise Mismatch(f" is {value!r:.60}")
+    return str(value)
+
+
 def loose(what: str, value: object) -> Any:
     """Encodes a value by the types that it has, for a receiver that declares its own."""
-    return at(what, lambda v: _untyped(v, lambda part: codec(part.__class__).encode(part)), value)
+    return at(what, _loose, value)
+
+
+def _loose(value: Any) -> Any:
+    return _untyped(value, _by_class)
+
+
+def _by_class(value: Any) -> Any:
+    if value.__class__ in (tuple, set, frozenset, collections.deque):
+        return _containers.collection(value.__class__, Codec(_loose, _loose)).encode(value)
+    return codec(value.__class__).encode(value)
 
 
 def _same(kind: type) -> Codec:
     def check(value: Any) -> Any:
-        return value if type(value) is kind else _expect(value, kind)
+        return value if type(value) is kind else str(value) if type(expect(value, kind)) is Marked else value
 
     return Codec(check, check)
 
 
 def _as_text(kind: type, encode: Convert, decode: Convert) -> Codec:
-    return Codec(lambda v: encode(_expect(v, kind)), lambda v: decode(_expect(v, str)))
+    return Codec(lambda v: encode(expect(v, kind)), lambda v: decode(expect(v, str)))
 
 
-ANY = Codec(lambda v: _untyped(v, _refuse), lambda v: v)
+def _base64(value: bytes) -> str:
+    return base64.b64encode(value).decode()
+
+
+ANY = Codec(lambda v: _untyped(v, _refuse), lambda v: _untyped(v, _unmarked))
 
 _building = threading.RLock()
 _codecs: dict[Any, Codec] = {
     Any: ANY,
     object: ANY,
-    **{kind: _same(kind) for kind in (str, int, bool, types.NoneType)},
-    float: Codec(_float, _float),
-    bytes: _as_text(bytes, lambda v: base64.b64encode(v).decode(), lambda v: base64.b64decode(v, validate=True)),
-    datetime: _as_text(datetime, stamp, _datetime),
-    date: _as_text(date, date.isoformat, date.fromisoformat),
-    timedelta: Codec(lambda v: _expect(v, timedelta).total_seconds(), lambda v: timedelta(seconds=_float(v))),
+    **{kind: _same(kind) for kind in (str, bool, types.NoneType)},
+    **TIMES,
+    int: Codec(_int, _int),
+    float: Codec(_exact_float, _float),
+    bytes: _as_text(bytes, _base64, lambda v: base64.b64decode(v, validate=True)),
     Decimal: _as_text(Decimal, str, Decimal),
     UUID: _as_text(UUID, str, UUID),
 }
@@ -128,122 +143,67 @@ def codec(hint: Any) -> Codec:
 def _build(hint: Any) -> Codec:
     kind: Any = typing.get_origin(hint) or hint
     args = typing.get_args(hint)
+    if kind is typing.Annotated:
+        return codec(args[0])
     if kind is typing.Union or kind is types.UnionType:
-        return _union(hint, [codec(a) for a in args])
+        return _containers.union(hint, [codec(a) for a in args if a is not types.NoneType])
     if kind is typing.Literal:
-        return _literal(args)
+        return _choice(args, [_loose(a) for a in args])
     if kind is tuple and args and args[-1] is not ...:
-        return _tuple([codec(a) for a in args])
-    if kind in (list, tuple, set, frozenset, abc.Sequence):
-        return _collection(list if kind is abc.Sequence else kind, codec(args[0] if args else Any))
-    if kind in (dict, abc.Mapping):
-        return _mapping(*(args or (str, Any)))
+        return _containers.fixed_tuple(tuple, [codec(a) for a in args])
+    if kind in (list, tuple, set, frozenset, collections.deque, abc.Sequence):
+        return _containers.collection(list if kind is abc.Sequence else kind, codec(args[0] if args else Any))
+    if kind in (dict, collections.OrderedDict, collections.Counter, abc.Mapping):
+        key, item = (*args, int)[:2] if args else (str, Any)  # a Counter has one argument
+        return _containers.mapping(dict if kind is abc.Mapping else kind, key_codec(key), codec(item))
     if hasattr(hint, "__supertype__") or hasattr(hint, "__value__"):  # NewType; type X = ...
         return codec(getattr(hint, "__supertype__", None) or hint.__value__)
-    if hasattr(hint, "model_validate_json"):  # pydantic
-        return Codec(lambda v: _expect(v, hint).model_dump(mode="json", by_alias=True), lambda v: hint.model_validate_json(dumps(v)))
+    if hasattr(hint, "model_validate_json"):
+        return model_codec(hint)
     if enum.Enum in getattr(hint, "__mro__", ()):
-        return Codec(lambda v: _expect(v, hint).value, hint)
-    if hasattr(hint, "__dataclass_fields__") or hasattr(hint, "__required_keys__"):
-        return _record(hint)
+        return _enum(hint)
+    if tuple in getattr(hint, "__mro__", ()) and hasattr(hint, "_fields"):
+        return _containers.fixed_tuple(hint, list(_fields(hint, hint._fields).values()))
+    if hasattr(hint, "__required_keys__"):
+        return _containers.typed_dict(hint, _fields(hint, typing.get_type_hints(hint)), ANY)
+    if hasattr(hint, "__dataclass_fields__"):
+        return _containers.dataclass(hint, _fields(hint, [f.name for f in dataclasses.fields(hint)]))
     raise Mismatch(f" has the type {getattr(hint, '__name__', hint)}, which is not data: use a dataclass, a list or a dict")
 
 
-def _literal(values: tuple[Any, ...]) -> Codec:
-    def check(value: Any) -> Any:
-        if value not in values:
-            raise Mismatch(f" is {value!r:.60}, not one of {values}")
-        return value
-
-    return Codec(check, check)
+def _fields(cls: Any, names: abc.Iterable[str]) -> dict[str, Codec]:
+    hints = typing.get_type_hints(cls)
+    return {name: at(f".{name}", codec, hints.get(name, Any)) for name in names}
 
 
-def _union(hint: Any, codecs: list[Codec]) -> Codec:
-    others = [c for c in codecs if c is not _codecs[types.NoneType]]
+def _choice(values: abc.Sequence[Any], plain: abc.Sequence[Any]) -> Codec:
+    def convert(value: Any, source: abc.Sequence[Any], target: abc.Sequence[Any]) -> Any:
+        if value not in source:
+            raise Mismatch(f" is {value!r:.60}, not one of {tuple(source)}")
+        exact = [i for i, choice in enumerate(source) if choice == value and type(choice) is type(value)]  # 1 == True
+        return target[exact[0] if exact else source.index(value)]
 
-    def first(value: Any, converts: list[Convert]) -> Any:
-        if value is None and len(others) < len(codecs):
-            return None
-        for convert in converts:
-            try:
-                return at("", convert, value)
-            except Mismatch:
-                if len(converts) == 1:
-                    raise
-        raise Mismatch(f" is {value!r:.60}, not {hint}")
-
-    def decode(value: Any) -> Any:
-        return first(value, [c.decode for c in others])
-
-    def encode(value: Any) -> Any:
-        encoded = first(value, [c.encode for c in others])
-        if len(others) > 1 and (back := decode(encoded)) != value:
-            raise Mismatch(f" would come back as {back!r:.60}: give the types of {hint} a Literal field that tells them apart")
-        return encoded
-
-    return Codec(encode, decode)
+    return Codec(lambda v: convert(v, values, plain), lambda v: convert(v, plain, values))
 
 
-def _tuple(codecs: list[Codec]) -> Codec:
-    return Codec(
-        lambda v: [c.encode(x) for c, x in zip(codecs, _expect(v, tuple), strict=True)],
-        lambda v: tuple(c.decode(x) for c, x in zip(codecs, _expect(v, list), strict=True)),
-    )
+def _enum(cls: Any) -> Codec:
+    if all(member.value.__class__ in (str, int, float, bool, types.NoneType) for member in cls):
+        return Codec(lambda v: _loose(expect(v, cls).value), cls)
+    plain = [_loose(member.value) for member in cls]
+    if len(set(map(dumps, plain))) < len(plain):
+        raise Mismatch(f" has the type {cls.__name__}, two of whose values have the same JSON")
+    return _choice(list(cls), plain)
 
 
-def _collection(kind: Any, item: Codec) -> Codec:
-    def encode(value: Any) -> list[Any]:
-        items = [at(f"[{i}]", item.encode, v) for i, v in enumerate(_expect(value, kind, tuple))]
-        return sorted(items, key=dumps) if kind in (set, frozenset) else items
-
-    def decode(value: Any) -> Any:  # Go sends null for an empty slice or map
-        return kind() if value is None else kind(at(f"[{i}]", item.decode, v) for i, v in enumerate(_expect(value, list)))
-
-    return Codec(encode, decode)
+def has_integer_keys(hint: Any) -> bool:
+    while hasattr(hint, "__supertype__"):
+        hint = hint.__supertype__
+    return hint is not bool and int in getattr(hint, "__mro__", ())
 
 
 def key_codec(hint: Any) -> Codec:
     """Returns the codec of a type as the key of a dict or a map."""
-    if hint is int:
-        return _as_text(int, str, int)
     inner = codec(hint)
-    return Codec(lambda k: _expect(inner.encode(k), str), inner.decode)
-
-
-def _mapping(key_hint: Any, item_hint: Any) -> Codec:
-    key, item = key_codec(key_hint), codec(item_hint)
-
-    def convert(value: Any, keys: Convert, items: Convert) -> dict[Any, Any]:
-        return {at(": a key", keys, k): at(f"[{k!r}]", items, v) for k, v in _expect(value, dict).items()}
-
-    return Codec(lambda v: convert(v, key.encode, item.encode), lambda v: convert({} if v is None else v, key.decode, item.decode))
-
-
-def _record(cls: Any) -> Codec:
-    """Returns the codec of a dataclass or a TypedDict."""
-    hints = typing.get_type_hints(cls)
-    is_dict = hasattr(cls, "__required_keys__")
-    init = dict.fromkeys(hints, True) if is_dict else {f.name: f.init for f in dataclasses.fields(cls)}
-    fields: dict[str, Codec] = {name: at(f".{name}", codec, hints[name]) for name in init}
-
-    def complete(values: dict[str, Any]) -> dict[str, Any]:
-        if is_dict and (missing := cls.__required_keys__ - values.keys()):
-            raise Mismatch(f" lacks {', '.join(sorted(missing))}")
-        return values
-
-    def encode(value: Any) -> dict[str, Any]:
-        if not is_dict and type(_expect(value, cls)) is not cls:
-            raise Mismatch(f" is a {type(value).__name__}, which would come back as a {cls.__name__}: declare a union")
-        values = _expect(value, dict) if is_dict else {name: getattr(value, name) for name in fields}
-        return complete({name: at(f".{name}", fields.get(name, ANY).encode, v) for name, v in values.items()})
-
-    def decode(value: Any) -> Any:
-        known = [name for name in _expect(value, dict) if is_dict or name in fields]
-        values = complete({name: at(f".{name}", fields.get(name, ANY).decode, value[name]) for name in known})
-        late = {name: values.pop(name) for name in known if not init.get(name, True)}
-        made = cls(**values)
-        for name, v in late.items():
-            object.__setattr__(made, name, v)
-        return made
-
-    return Codec(encode, decode)
+    if has_integer_keys(hint):
+        return Codec(lambda k: str(int(inner.encode(k))), lambda k: inner.decode(int(expect(k, str))))
+    return Codec(lambda k: expect(inner.encode(k), str), inner.decode)

@@ -16,6 +16,7 @@ from ._errors import Failure, PawlError, Retry, ending
 from ._limit import Limit, limit_members
 from ._method import Answer, Undo, target_of, undo_members
 from ._run import Run
+from ._shape import shape_of
 from ._waiting import Done, Work, block, running_loop, tracked
 from ._wire import Duration, Message, seconds, text
 
@@ -106,11 +107,13 @@ class Question(Done, Generic[T]):
 def ask(name: str, answer: type[T], subject: object = None, *, within: Duration | None = None, example: T | None = None) -> Question[T]:
     """Asks a person or another system for an answer of a type. The subject is shown with the question.
 
-    The engine refuses answers of another shape than the example's.
+    The engine refuses answers that do not fit the type. The console offers the example as an answer.
     """
     running("ask")
     kind: Codec = at("the answer", codec, answer)
     m: Message = {"op": "ask", "name": text("the name of a question", name)}
+    if shape := shape_of(cast(Any, answer)):
+        m["shape"] = shape
     if subject is not None:
         m["input"] = loose("the subject", subject)
     if within is not None:

@@ -8,8 +8,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from ._context import Context, context, hooked
+from ._copies import Copies
 from ._data import at
 from ._errors import Failure, PawlError, Retry, ending
+from ._marks import with_marks
 from ._state import State, Type
 from ._transport import Writer
 from ._waiting import Work, block, running_loop
@@ -24,7 +26,7 @@ _LINE_LIMIT = 30 << 20
 
 def line_of(m: Message, members: str = "") -> bytes:
     """Encodes a message, with further members that are encoded already."""
-    line = f"{dumps(m)[:-1]}{members}}}\n".encode(errors="backslashreplace")
+    line = f"{dumps(with_marks(m))[:-1]}{members}}}\n".encode(errors="backslashreplace")
     if len(line) > _LINE_LIMIT:
         raise PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name")
     return line
@@ -50,6 +52,7 @@ class Run:
         self.link, self.writer, self.type, self.instance, self.message = link, writer, of, instance, message
         self.over = False
         self.actor: Any = None
+        self.copies: Copies | None = None  # once the method uses a map
         self.requests: list[int] = []
         self.awaitables: list[tuple[str, Work[Any]]] = []
         self.loop: asyncio.AbstractEventLoop | None = None  # of an async method
@@ -125,6 +128,8 @@ class Run:
                 raise
 
     def _check(self, value: object) -> None:
+        if self.copies and "read" not in self.message:
+            self.copies.check()
         for tail in self._tails:
             if tail is not value:
                 raise PawlError("tail_misuse", f"{self.name} makes a tail call and does not return it: write return tail(...) or return on_answer(...)")
@@ -138,7 +143,7 @@ class Run:
             for name in self._state().changed():
                 raise self._read_only(f"change the field {name}")
             return line_of(m)
-        return self._state().commit(lambda changes: line_of(m, changes))
+        return self._state().commit(m, line_of)
 
     def _failure(self, e: BaseException) -> bytes:
         if self.instance.state:

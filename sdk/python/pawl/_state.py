@@ -3,17 +3,19 @@
 import copy
 import dataclasses
 import inspect
-import json
 import sys
 import typing
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from ._data import Codec, Mismatch, at, codec, key_codec
+from ._codec import to_record, uncompared
+from ._compare import warn_of_lost
+from ._data import Codec, Mismatch, at, codec, has_integer_keys, key_codec
 from ._errors import PawlError
 from ._map import Map
+from ._marks import from_text, text_of
 from ._method import method_of
-from ._wire import Message, dumps
+from ._wire import Message
 
 if TYPE_CHECKING:
     from ._actor import Actor
@@ -38,11 +40,12 @@ class Type:
         public = {name: inspect.getattr_static(cls, name) for name in dir(cls) if name[0] != "_" and name not in ("activate", "deactivate")}
         self.methods = {name: method_of(f) for name, f in public.items() if inspect.isfunction(f)}
         self.fields: dict[str, Codec] = {}
-        self.maps: dict[str, tuple[Codec, Codec]] = {}
+        self.maps: dict[str, tuple[Codec, Codec, bool]] = {}
         for name, hint in public_hints(cls).items():
             try:
                 if typing.get_origin(hint) is Map:
-                    self.maps[name] = key_codec(typing.get_args(hint)[0]), codec(typing.get_args(hint)[1])
+                    key, value = typing.get_args(hint)
+                    self.maps[name] = key_codec(key), codec(value), has_integer_keys(key)
                 else:
                     self.fields[name] = codec(hint)
             except Mismatch as e:
@@ -75,6 +78,7 @@ class State:
             if default is not dataclasses.MISSING:
                 self._values[name] = copy.deepcopy(default)
         of.cls.__init__(self.actor)
+        self._inexact: set[str] = set()  # fields whose recorded values would be refused; they pass while unchanged
         self.first = self._texts = self._encode_all()
         self._unrecorded = set(of.fields)
 
@@ -82,8 +86,10 @@ class State:
         path = f"{self._type.name}.{name}"
         if name not in self._values:
             raise Mismatch(f"{path} has no value: give it a default")
-        value = at(path, self._type.fields[name].encode, self._values[name])
-        return str(value) if type(value) is int else dumps(value)
+        field, value = self._type.fields[name], self._values[name]
+        if name in self._inexact and text_of(uncompared(path, field, value)) == self._texts[name]:
+            return self._texts[name]
+        return str(at(path, text_of, to_record(path, field, value)))
 
     def _strays(self) -> list[str]:
         return [name for name in self._values.keys() - self._type.attributes if name[0] != "_"]
@@ -96,27 +102,43 @@ class State:
     def load(self, state: Message) -> None:
         """Replaces the fields by the recorded ones."""
         try:
-            for name, field in self._type.fields.items():
-                value = state[name] if name in state else json.loads(self.first[name])
-                self._values[name] = at(f"{self._type.name}.{name}", field.decode, value)
-            self._texts = self._encode_all()
+            self._inexact.clear()
+            self._texts = {name: self._load(name, state) for name in self._type.fields}
         except Mismatch as e:
             raise PawlError("bad_state", f"the recorded {e}") from None
         self._unrecorded = self._type.fields.keys() - state.keys()
 
+    def _load(self, name: str, state: Message) -> str:
+        path, field = f"{self._type.name}.{name}", self._type.fields[name]
+        recorded = state[name] if name in state else from_text(self.first[name])
+        value = self._values[name] = at(path, field.decode, recorded)
+        try:
+            plain = to_record(path, field, value)
+        except Mismatch:
+            plain = uncompared(path, field, value)
+            self._inexact.add(name)
+        warn_of_lost(path, self._values["id"], recorded, plain)
+        return text_of(plain)
+
     def changed(self) -> list[str]:
         return [name for name, text in self._encode_all().items() if text != self._texts[name]]
 
-    def commit(self, line_with: Callable[[str], bytes]) -> bytes:
-        """Returns a line with the changes as members; afterwards they count as recorded.
+    def commit(self, m: Message, line_of: Callable[[Message, str], bytes]) -> bytes:
+        """Returns the line of a message with the changes; afterwards they count as recorded.
 
         First values are recorded with the first change, or at once if they differ from object to object.
         """
         texts = self._encode_all()
         if texts == self._texts and all(texts[name] == self._type.blank[name] for name in self._unrecorded):
-            return line_with("")
-        changes = [f'"{name}":{text}' for name, text in texts.items() if text != self._texts[name] or name in self._unrecorded]
-        line = line_with(f',"set":{{{",".join(changes)}}}')
+            return line_of(m, "")
+        changes: list[str] = []
+        for name, text in texts.items():
+            if text != self._texts[name] or name in self._unrecorded:
+                plain, _, marks = text.partition("\n")
+                changes.append(f'"{name}":{plain}')
+                if marks:
+                    m = m | {"marks": m.get("marks", {}) | {f".{name}": marks}}
+        line = line_of(m, f',"set":{{{",".join(changes)}}}')
         self._texts = texts
         self._unrecorded.clear()
         return line
@@ -129,6 +151,6 @@ class State:
             try:
                 if self._encode(name) == text:
                     continue
-            except Mismatch:
+            except Exception:
                 pass  # it holds something that is not data
-            self._values[name] = self._type.fields[name].decode(json.loads(text))
+            self._values[name] = self._type.fields[name].decode(from_text(text))

@@ -2,7 +2,6 @@
 
 import contextlib
 import io
-import json
 import os
 import socket
 import subprocess
@@ -15,6 +14,7 @@ from typing import cast
 
 from ._errors import PawlError
 from ._waiting import running_loop
+from ._reading import messages_of
 from ._wire import Message
 
 NO_BINARY = "install the wheel of pawl-sdk for this platform, or set PAWL_BIN to the program pawl"
@@ -44,12 +44,12 @@ class Connection:
 
     def batches(self) -> Iterator[list[Message]]:
         """Yields the messages that have arrived together, until the connection ends."""
-        parts = [b"["]
+        parts = list[bytes]()
         while chunk := self._read(1 << 16):
             whole, newline, rest = chunk.rpartition(b"\n")
             if newline:
-                yield json.loads(b"".join([*parts, whole.replace(b"\n", b","), b"]"]).decode())
-                parts = [b"["]
+                yield messages_of(b"".join([*parts, whole]))
+                parts = []
             parts.append(rest)
 
     def interrupt(self) -> None:

@@ -1,0 +1,82 @@
+"""Finds the parts of a value that would not come back."""
+
+import dataclasses
+import logging
+from collections import deque
+from collections.abc import Iterator
+from datetime import datetime
+from typing import Any
+
+from ._codec import SIMPLE
+from ._times import zone_of
+
+
+def members_of(value: Any) -> dict[str, Any] | None:
+    """Returns the fields of a pydantic model or a dataclass, and None for any other value."""
+    if (fields := getattr(value.__class__, "model_fields", None)) is not None:
+        own = {name: member for name, member in vars(value).items() if name in fields}
+        return own | value.model_extra if value.model_extra else own
+    if hasattr(value.__class__, "__dataclass_fields__"):
+        return {f.name: getattr(value, f.name) for f in dataclasses.fields(value)}
+    return None
+
+
+def difference(value: Any, back: Any) -> str | None:
+    """Describes the first difference between a value and its decoded copy, beginning with the path to it."""
+    kind = value.__class__
+    if kind in SIMPLE and value == back:
+        return None
+    if (members := members_of(value)) is not None:
+        if back.__class__ is not kind and not _same_generic(kind, back.__class__):
+            return f" is a {kind.__name__}, which would come back as a {type(back).__name__}: declare a union"
+        others = members_of(back) or {}
+        for name, member in members.items():
+            if found := difference(member, others.get(name)):
+                return f".{name}{found}"
+        return None
+    if isinstance(value, dict) and isinstance(back, dict):
+        entries: Any = value
+        others = dict(back)
+        if entries.keys() == others.keys():
+            return next((f"[{k!r}]{found}" for k, v in entries.items() if (found := difference(v, others[k]))), None)
+    elif isinstance(value, (list, tuple, deque)) and isinstance(back, (list, tuple, deque)):
+        items: Any = value
+        copies: Any = back
+        if len(items) == len(copies) and isinstance(value, tuple) == isinstance(back, tuple):
+            return next((f"[{i}]{found}" for i, found in enumerate(map(difference, items, copies)) if found), None)
+    elif isinstance(value, datetime) and isinstance(back, datetime):
+        if (value.isoformat(), zone_of(value)) == (back.isoformat(), zone_of(back)):
+            return None
+    elif value == back:
+        return None
+    elif hasattr(kind, "get_secret_value"):
+        return " is a secret, which would come back as asterisks: reveal it in a field_serializer, or keep it in a store"
+    return f" would come back as {back!r:.60}"
+
+
+def _same_generic(a: Any, b: Any) -> bool:
+    """Reports whether two classes are one generic model of pydantic, with or without its arguments."""
+    first, second = (getattr(c, "__pydantic_generic_metadata__", {}).get("origin") or c for c in (a, b))
+    return first is second
+
+
+def lost(path: str, recorded: Any, kept: Any) -> Iterator[str]:
+    """Yields the members of a recorded value that are missing after it was decoded and encoded."""
+    if recorded.__class__ is kept.__class__ is dict:
+        for name, member in recorded.items():
+            yield from lost(f"{path}.{name}", member, kept[name]) if name in kept else [f"{path}.{name}"]
+    elif recorded.__class__ is kept.__class__ is list:
+        for i, pair in enumerate(zip(recorded, kept)):
+            yield from lost(f"{path}[{i}]", *pair)
+
+
+_warned: set[tuple[str, str]] = set()
+
+
+def warn_of_lost(field: str, id: str, recorded: Any, kept: Any) -> None:
+    """Logs the members of a field's recorded value that its type lacks, once for each name."""
+    for path in lost(field, recorded, kept) if recorded != kept else ():
+        if (key := (field, path.rpartition(".")[2])) not in _warned and len(_warned) < 1000:
+            _warned.add(key)
+            text = "%s is recorded for the actor %r, but its type lacks that member: the next write of the value erases it"
+            logging.getLogger("pawl").warning(text, path, id)
