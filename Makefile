@@ -152,6 +152,10 @@ bench: build ## the durable counter, both durabilities, beside a bare probe; and
 	cd bench/dbos && $(GO) run . --beside $(CURDIR)/bin/pawl --rounds 3 --clients 1
 	cd bench/dbos && $(GO) run . --beside $(CURDIR)/bin/pawl --rounds 3 --clients 64 --keys 1000
 
+.PHONY: figures
+figures: ## measures and writes the tables of docs/performance.md (6 minutes, with nothing else running); TABLES='kafka mesh' for some
+	$(GO) run ./bench/figures $(TABLES)
+
 ARTIFACTS ?= $(HOME)/.cache/pawl
 .PHONY: overhead
 overhead: build ## pawl bench overhead, added as one line with commit and date to ARTIFACTS/overhead.jsonl

@@ -1,20 +1,19 @@
 #!/usr/bin/env bash
-# Measures the durable counter on three hosts of this machine, for docs/operating.md. The clients
-# and the actors are in a fourth process. It needs Linux, and the ports 17071 to 17073.
+# Measures the durable counter on three hosts of this machine, and prints JSON for bench/figures. The
+# clients and the actors are in a fourth process. It needs Linux, and the ports 17071 to 17073.
 #
-#   bench/hosts.sh bin/pawl CLIENTS CALLS
+#   bench/hosts.sh bin/pawl --clients 64 --keys 1000    # or other flags of pawl bench call
 set -euo pipefail
-pawl=$1 clients=$2 calls=$3
+pawl=$1
+shift
 hosts=127.0.0.1:17071,127.0.0.1:17072,127.0.0.1:17073
 dir=$(mktemp -d)
 trap 'kill $(jobs -p); wait; rm -r "$dir"' EXIT
 for host in ${hosts//,/ }; do
   "$pawl" serve --app bench --hosts $hosts --host "$host" --data "$dir/${host#*:}" 2>/dev/null &
 done
-"$pawl" ready --engine pawl://$hosts
-"$pawl" bench call --on pawl://$hosts --durability disk --no-probe --keys 1000 --clients "$clients" --ops "$calls"
-"$pawl" ps --engine pawl://$hosts | tail -n 4
+"$pawl" ready --engine pawl://$hosts >&2
+"$pawl" bench call --json --on pawl://$hosts --durability disk --no-probe "$@"
 for pid in $(jobs -p); do
-  awk -v calls="$calls" '{printf "a host: %.0f us of CPU per call, ", ($14 + $15) * 10000 / calls}' "/proc/$pid/stat"
-  awk '/VmHWM/ {printf "at most %.0f MiB resident\n", $2 / 1024}' "/proc/$pid/status"
-done
+  awk '/VmHWM/ {print $2}' "/proc/$pid/status"
+done | sort -n | awk 'END {printf "{\"host_mib\": %.0f}\n", $1 / 1024}'

@@ -1,0 +1,224 @@
+package main
+
+import "slices"
+
+// table says how a table is measured and shown. Its command prints the JSON of a report of package
+// bench/rounds, whose figures have the keys "JOB / SIDE", or objects with numbers, which have the
+// key of their variant.
+type table struct {
+	name     string
+	command  string   // a program, or a module below bench, with its arguments
+	variants []string // further arguments; the command runs with each
+	runs     int      // the figures are the medians of so many runs; 0 if the command has its own rounds
+	quick    string   // arguments that make the command short
+	byName   bool     // it takes minutes or downloads other systems, and is measured only on request
+	columns  []column
+	rows     []row
+}
+
+type (
+	column struct{ title, measure string }
+	row    struct{ label, key string }
+)
+
+var (
+	p50     = column{"p50", "p50_us"}
+	p99     = column{"p99", "p99_us"}
+	longest = column{"longest", "max_us"}
+	calls   = column{"calls/s", "ops_per_s"}
+	rate    = column{"per second", "ops_per_s"}
+	cpu     = column{"CPU each", "cpu_us_per_op"}
+)
+
+const (
+	many     = "--clients 64 --keys 1000"
+	oneRound = "--rounds 1 --duration 30ms"
+)
+
+var tables = []*table{{
+	name: "embedded", command: "pawl bench call --json --duration 700ms", runs: 3, quick: "--duration 30ms",
+	variants: []string{"--durability process", "--durability process " + many, "--durability disk", "--durability disk " + many},
+	columns:  []column{p50, p99, calls, cpu, {"bare probe: p50", "probe_p50_us"}, {"its calls/s", "probe_ops_per_s"}},
+	rows: []row{
+		{"`process`, 1 client", "--durability process"},
+		{"`process`, 64 clients", "--durability process " + many},
+		{"`disk`, 1 client", "--durability disk"},
+		{"`disk`, 64 clients", "--durability disk " + many},
+	},
+}, {
+	name: "server", command: "pawl bench serve --json --keys 1000 --rounds 3 --duration 400ms", quick: oneRound,
+	columns: []column{p50, p99, calls, cpu},
+	rows: []row{
+		{"`process`, 1 client", "process, clients 1, keys 1000 / pawl serve"},
+		{"`process`, 64 clients", "process, clients 64, keys 1000 / pawl serve"},
+		{"`disk`, 1 client", "disk, clients 1, keys 1000 / pawl serve"},
+		{"`disk`, 64 clients", "disk, clients 64, keys 1000 / pawl serve"},
+		{"`disk`, 1,024 clients", "disk, clients 1024, keys 1000 / pawl serve"},
+		{"`disk`, tells to one actor", "disk, tells / pawl serve"},
+	},
+}, {
+	name: "hosts", command: "bench/hosts.sh pawl --duration 1s", runs: 3, quick: "--duration 100ms",
+	variants: []string{"--clients 1", many},
+	columns:  []column{p50, p99, calls, {"memory of a host", "host_mib"}},
+	rows:     []row{{"1 client", "--clients 1"}, {"64 clients", many}},
+}, {
+	name: "postgres", command: "bench/dbos --json --beside pawl --rounds 3 --duration 1s", quick: oneRound,
+	variants: []string{"--clients 1", many},
+	columns:  []column{p50, calls, cpu, {"WAL each", "wal"}, {"tables each", "tables"}},
+	rows: []row{
+		{"Pawl, 1 client", "--clients 1 / 1 deep / pawl/postgres"},
+		{"DBOS Transact, 1 client", "--clients 1 / 1 deep / dbos/postgres"},
+		{"two bare commits, 1 client", "--clients 1 / 1 deep / two bare commits"},
+		{"Pawl, 64 clients", many + " / 1 deep / pawl/postgres"},
+		{"DBOS Transact, 64 clients", many + " / 1 deep / dbos/postgres"},
+	},
+}, {
+	name: "kafka", command: "pawl bench kafka --json --rounds 3 --calls 3000", byName: true, quick: oneRound + " --calls 20",
+	columns: []column{p50, calls, cpu},
+	rows: []row{
+		{"one broker: 1 client", "brokers 1, 1 client / actor"},
+		{"the same, to an actor that is not in memory", "brokers 1, 1 client / actor asleep"},
+		{"a bare request and response over Kafka", "brokers 1, 1 client / bare Kafka"},
+		{"two acknowledged appends", "brokers 1, 1 client / two appends"},
+		{"direct HTTP", "brokers 1, 1 client / direct HTTP"},
+		{"64 clients", "brokers 1, 64 clients / counters"},
+		{"1,024 clients", "brokers 1, 1024 clients / counters"},
+		{"three brokers: 1 client", "brokers 3, 1 client / actor"},
+		{"a bare request and response over Kafka", "brokers 3, 1 client / bare Kafka"},
+		{"two acknowledged appends", "brokers 3, 1 client / two appends"},
+		{"64 clients", "brokers 3, 64 clients / counters"},
+		{"1,024 clients", "brokers 3, 1024 clients / counters"},
+		{"the pause when a component is killed", "brokers 3, component / killed"},
+		{"when a keeper with 100,000 live actors is killed", "brokers 3, keeper of 100000 actors / killed"},
+		{"when that keeper leaves", "brokers 3, keeper of 100000 actors / leaves"},
+	},
+}, {
+	name: "languages", command: "pawl bench languages --json --alone --durability disk --rounds 3 --duration 500ms", quick: oneRound,
+	columns: []column{p50, calls},
+	rows: []row{
+		{"Node, 1 client", "node, disk, clients 1 / pawl"},
+		{"Node, 64 clients", "node, disk, clients 64 / pawl"},
+		{"Python, async methods, 1 client", "python, disk, clients 1 / pawl async"},
+		{"Python, async methods, 64 clients", "python, disk, clients 64 / pawl async"},
+		{"Python, plain methods, 1 client", "python, disk, clients 1 / pawl plain"},
+		{"Python, plain methods, 64 clients", "python, disk, clients 64 / pawl plain"},
+		{"Java, 1 client", "java, disk, clients 1 / pawl"},
+		{"Java, 64 clients", "java, disk, clients 64 / pawl"},
+	},
+}, {
+	name: "peers", command: "pawl bench languages --json --language node,python --durability disk --rounds 3", byName: true, quick: oneRound,
+	columns: []column{p50, calls, {"Pawl's package in the same rounds, calls/s", "ops_ratio"}},
+	rows: []row{
+		{"Node on Restate, 1 client", "node, disk, clients 1 / Restate"},
+		{"Node on Restate, 64 clients", "node, disk, clients 64 / Restate"},
+		{"`kar-sdk` behind `pawl run`, 1 client", "node, disk, clients 1 / kar-sdk, pawl run"},
+		{"`kar-sdk` behind `pawl run`, 64 clients", "node, disk, clients 64 / kar-sdk, pawl run"},
+		{"Python's `kar` behind `pawl run`, 1 client", "python, disk, clients 1 / kar, pawl run"},
+		{"Python's `kar` behind `pawl run`, 64 clients", "python, disk, clients 64 / kar, pawl run"},
+	},
+}, {
+	name: "mesh", command: "bench/protoactor --json --rounds 3 --duration 200ms", quick: oneRound,
+	columns: []column{p50, p99, rate, cpu},
+	rows: []row{
+		{"**tell on the same node**", "local-tell / pawl mesh"},
+		{"protoactor-go", "local-tell / protoactor-go"},
+		{"**ask on the same node**", "local-ask / pawl mesh"},
+		{"protoactor-go", "local-ask / protoactor-go"},
+		{"**tell to another node**", "remote-tell / pawl mesh"},
+		{"protoactor-go", "remote-tell / protoactor-go"},
+		{"bare TCP", "remote-tell / bare TCP"},
+		{"**ask another node**", "remote-ask / pawl mesh"},
+		{"protoactor-go", "remote-ask / protoactor-go"},
+		{"bare TCP", "remote-ask / bare TCP"},
+		{"**the same with 64 callers**", "remote-ask-64 / pawl mesh"},
+		{"protoactor-go", "remote-ask-64 / protoactor-go"},
+		{"**ask behind 3 MiB to another actor**", "behind-large / pawl mesh"},
+		{"protoactor-go", "behind-large / protoactor-go"},
+	},
+}, {
+	name: "queue", command: "pawl bench overhead --json --rounds 3 --duration 250ms", quick: oneRound,
+	columns: []column{p50, rate},
+	rows: []row{
+		{"**append 128 B**", "append-128 / pawl queue"},
+		{"a bare mapped log", "append-128 / bare mapped log"},
+		{"**append 1 KiB**", "append-1024 / pawl queue"},
+		{"a bare mapped log", "append-1024 / bare mapped log"},
+		{"**read**", "read / pawl queue"},
+		{"a bare mapped log", "read / bare mapped log"},
+		{"**append, acknowledged by a second host**", "ack-128 / pawl replica"},
+		{"bare TCP", "ack-128 / bare TCP"},
+		{"**the same with a window of 1,024**", "window-128 / pawl replica"},
+		{"bare TCP", "window-128 / bare TCP"},
+		{"**a copy catches up**", "catch-up / pawl replica"},
+		{"bare reading, and TCP", "catch-up / bare reading, TCP"},
+	},
+}, {
+	name: "restart", command: "pawl bench reopen --json --rounds 3 --calls 300000", quick: "--rounds 1",
+	columns: []column{p50, longest},
+	rows: []row{
+		{"no data", "first answer / no journal"},
+		{"after 1,000 calls to 10 actors", "first answer / 1000 calls, 10 actors"},
+		{"after 300,000 calls to 100,000 actors", "first answer / 300000 calls, 100000 actors"},
+	},
+}, {
+	name: "recovery", command: "pawl bench recovery --json --rounds 3 --failures 1 --duration 100ms", quick: oneRound,
+	columns: []column{p50, longest},
+	rows: []row{
+		{"a sidecar is killed", "work moved / runtime killed"},
+		{"its application is killed", "work moved / application killed"},
+		{"both hang, with a heartbeat time-out of 3 s", "work moved / pair stopped (3s)"},
+		{"the server is killed, and started again", "server killed / and started again"},
+	},
+}, {
+	name: "neighbours", command: "pawl bench neighbours --json --rounds 3 --load list-all,purge,cancel-tree,write-large,garbage",
+	quick:   "--rounds 1 --duration 150ms --size 1000",
+	columns: []column{p50, p99},
+	rows: []row{
+		{"nothing else", "list-all / idle"},
+		{"listing all invocations", "list-all / busy"},
+		{"purging an actor", "purge / busy"},
+		{"cancelling a tree of calls", "cancel-tree / busy"},
+		{"writing values of 64 KiB, as fast as the journal takes them", "write-large / busy"},
+		{"allocating memory, without using the engine", "garbage / busy"},
+	},
+}, {
+	name: "sidecar", command: "pawl bench http --json --rounds 3 --duration 200ms", quick: oneRound,
+	columns: []column{p50, calls, cpu},
+	rows: []row{
+		{"`pawl run`, 1 client", "counter disk 1 / pawl run"},
+		{"with `pawl serve`", "counter disk 1 / run with serve"},
+		{"bare HTTP", "counter disk 1 / bare HTTP"},
+		{"`pawl run`, 64 clients", "counter disk 64 / pawl run"},
+		{"with `pawl serve`", "counter disk 64 / run with serve"},
+		{"bare HTTP", "counter disk 64 / bare HTTP"},
+	},
+}, {
+	name: "memory", command: "pawl bench size --json", byName: true, quick: "--few 100 --many 1000 --actors 1000 --live 100",
+	columns: []column{{"resident", "rss_mib"}, {"Go heap", "heap_mib"}},
+	rows: []row{
+		{"after the start", "after_start"},
+		{"after 100,000 calls to 1,000 actors", "after_few_calls"},
+		{"after ten million", "after_many_calls"},
+		{"a million actors, 100,000 of them live", "some_actors_live"},
+		{"a million live actors", "all_actors_live"},
+	},
+}}
+
+// headline compares the engines by figures of the tables above: the p50 of one client, and the rate of 64.
+var headline = []struct{ label, table, one, many string }{
+	{"embedded, `durability=process`", "embedded", "--durability process", "--durability process " + many},
+	{"embedded, flushed to the disk (the default)", "embedded", "--durability disk", "--durability disk " + many},
+	{"one server", "server", "disk, clients 1, keys 1000 / pawl serve", "disk, clients 64, keys 1000 / pawl serve"},
+	{"three hosts", "hosts", "--clients 1", many},
+	{"Kafka with three brokers, and Redis", "kafka", "brokers 3, 1 client / actor", "brokers 3, 64 clients / counters"},
+	{"PostgreSQL", "postgres", "--clients 1 / 1 deep / pawl/postgres", many + " / 1 deep / pawl/postgres"},
+	{"DBOS Transact for Go, on the same PostgreSQL", "postgres", "--clients 1 / 1 deep / dbos/postgres", many + " / 1 deep / dbos/postgres"},
+}
+
+// tableNamed returns a table, or nil.
+func tableNamed(name string) *table {
+	if i := slices.IndexFunc(tables, func(t *table) bool { return t.name == name }); i >= 0 {
+		return tables[i]
+	}
+	return nil
+}
