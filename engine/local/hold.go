@@ -12,7 +12,7 @@ import (
 // writes, records) or copies more than copiedPerHold into records, for any request. Larger
 // operations take several holds, and between two of them others may change the flow: see
 // rest, late.go and draft.go. Exempt are the opening of the engine, the copy of one record, and the
-// cases in decision 0106.
+// cases in docs/internals/mutex.md.
 type guarded struct {
 	fairMutex
 	f       *flow

@@ -15,11 +15,10 @@ import (
 // name of the Go SDK is one of them, or is made with it.
 var givenUp = regexp.MustCompile(`Kind|Runtime|Remind($|[^e])|Unremind`)
 
-// The glossary of docs/architecture.md names what the Go SDK exports, and that keeps to it.
+// The glossary names what the Go SDK exports, and that keeps to it.
 func TestWords(t *testing.T) {
 	exported := exportedNames(t)
-	_, rest, _ := strings.Cut(read(t, "docs/architecture.md"), "\n## Words\n")
-	glossary, _, _ := strings.Cut(rest, "\n## ")
+	glossary := read(t, "docs/concepts/glossary.md")
 	named := regexp.MustCompile("`(\\w+)`").FindAllStringSubmatch(glossary, -1)
 	if len(named) < 15 {
 		t.Errorf("found %d names in the glossary: has its form changed?", len(named))
@@ -31,7 +30,7 @@ func TestWords(t *testing.T) {
 	}
 	for _, name := range exported {
 		if givenUp.MatchString(name) {
-			t.Errorf("package pawl exports %s: see the glossary in docs/architecture.md for the word", name)
+			t.Errorf("package pawl exports %s: see docs/concepts/glossary.md for the word", name)
 		}
 	}
 }

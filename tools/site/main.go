@@ -1,8 +1,8 @@
 // Command site turns the guides of a checkout into plain HTML, with a search and llms.txt. The
 // result works from any directory of a web server, and from the disk.
 //
-// It begins with README.md and docs/*.md, and follows their links: each text, source file and
-// directory that they reach becomes a page.
+// It begins with README.md and the pages that docs/README.md lists, which are its menu, and follows
+// their links: each text, source file and directory that they reach becomes a page.
 //
 //	make site
 package main

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"slices"
+	"regexp"
 	"strings"
 )
 
@@ -14,36 +14,26 @@ type group struct {
 	Pages []*page
 }
 
-// order arranges the menu. A name stands for docs/NAME.md, and * for all guides that are not named.
-var order = []struct{ group, names string }{
-	{"Start", "README.md examples/README.md comparison coming-from switching"},
-	{"Build", "guides/flows * guides/schedules guides/limits guides/queries guides/large-values guides/testing guides/outbox guides/tracing guides/upgrades"},
-	{"Languages", "typescript python java guides/languages guides/kar guides/sidecar"},
-	{"Operate", "operating operate/many-hosts operate/kubernetes operate/postgres operate/kafka operate/console operate/backup compatibility SECURITY.md operate/chaos"},
-	{"Reference", "reference/cli reference/http reference/protocol performance reference/evaluation CHANGELOG.md"},
-	{"Parts", "parts/queue parts/replication parts/services parts/mesh"},
-	{"Contribute", "architecture docs/decisions/README.md CONTRIBUTING.md"},
-}
+// contents is the page whose sections are the groups of the menu, and whose table rows are their pages.
+const contents = "docs/README.md"
 
-func (s *site) makeMenu() {
-	others, _ := fs.Glob(s.tree, "docs/*.md") // the pattern is valid
-	for _, row := range order {
-		for name := range strings.FieldsSeq(row.names) {
-			others = slices.DeleteFunc(others, func(source string) bool { return source == "docs/"+name+".md" })
+var contentsRow = regexp.MustCompile(`^\| \[[^\]]+\]\(([^)]+)\)`)
+
+func (s *site) makeMenu() error {
+	text, err := fs.ReadFile(s.tree, contents)
+	if err != nil {
+		return err
+	}
+	s.menu = []group{{Name: "Overview", Pages: []*page{s.page("README.md"), s.page(contents)}}}
+	for line := range strings.Lines(string(text)) {
+		if name, ok := strings.CutPrefix(line, "## "); ok {
+			s.menu = append(s.menu, group{Name: strings.TrimSpace(name)})
+		} else if m := contentsRow.FindStringSubmatch(line); m != nil {
+			g := &s.menu[len(s.menu)-1]
+			g.Pages = append(g.Pages, s.page(path.Join(path.Dir(contents), m[1])))
 		}
 	}
-	for _, row := range order {
-		g := group{Name: row.group}
-		for name := range strings.FieldsSeq(strings.Replace(row.names, "*", strings.Join(others, " "), 1)) {
-			if path.Ext(name) == "" {
-				name = "docs/" + name + ".md"
-			}
-			if s.has(name) {
-				g.Pages = append(g.Pages, s.page(name))
-			}
-		}
-		s.menu = append(s.menu, g)
-	}
+	return nil
 }
 
 // indexForModels writes llms.txt, which links to the Markdown of each guide, and all of them as one file.

@@ -65,7 +65,9 @@ func build(tree fs.FS) (s *site, err error) {
 	if s.compiled, err = readCorpus(tree); err != nil {
 		return nil, err
 	}
-	s.makeMenu()
+	if err := s.makeMenu(); err != nil {
+		return nil, err
+	}
 	for i := 0; i < len(s.pages); i++ { // links add pages
 		if err := s.convert(s.pages[i]); err != nil {
 			return nil, fmt.Errorf("convert %s: %w", s.pages[i].Source, err)

@@ -32,12 +32,12 @@ func ours(t *testing.T) *site {
 	return s
 }
 
-// TestLinksSurvive requires that each link that works in the tree works in the site.
+// TestLinksSurvive requires that each link works in the tree and in the site.
 func TestLinksSurvive(t *testing.T) {
 	s, link := ours(t), regexp.MustCompile(`(?:href|src)="([^"#:]+)[#"]`)
 	for _, p := range s.pages {
 		if broken := s.brokenLinks(p); broken != nil {
-			t.Logf("%s: broken in the tree: %v", p.Source, broken)
+			t.Errorf("%s: broken in the tree: %v", p.Source, broken)
 			continue
 		}
 		for _, m := range link.FindAllSubmatch(s.files[p.URL()], -1) {
@@ -51,9 +51,10 @@ func TestLinksSurvive(t *testing.T) {
 
 func TestNewGuide(t *testing.T) {
 	tree := fstest.MapFS{
-		"README.md":   {Data: []byte("# Pawl\n")},
-		"a.go":        {Data: []byte("\tknown() // with a comment\n")},
-		"docs/new.md": {Data: []byte("# Zebras\n\nSee [this](#zebras), [that](#lions).\n```go\nknown()\n```\n```go\nknown()\ngone()\n```\n```unheard\n<x>\n```\n")},
+		"README.md":      {Data: []byte("# Pawl\n")},
+		"docs/README.md": {Data: []byte("# Manual\n\n## Guides\n\n| page |\n| --- |\n| [New](new.md) |\n")},
+		"a.go":           {Data: []byte("\tknown() // with a comment\n")},
+		"docs/new.md":    {Data: []byte("# Zebras\n\nSee [this](#zebras), [that](#lions).\n```go\nknown()\n```\n```go\nknown()\ngone()\n```\n```unheard\n<x>\n```\n")},
 	}
 	for _, name := range ofTheConsole {
 		tree["internal/console/web/"+name] = &fstest.MapFile{}
@@ -76,12 +77,12 @@ func TestNewGuide(t *testing.T) {
 // compiledBlocks counts the blocks of Go that must stay compiled. A new block is marked as a
 // sketch until a package or testdata has its lines. Package sdk runs the programs in other languages.
 var compiledBlocks = map[string]int{
-	"README.md": 4, "docs/coming-from.md": 1, "docs/guides/flows.md": 3, "docs/operate/many-hosts.md": 1, "docs/guides/outbox.md": 2, "docs/parts/queue.md": 2,
+	"README.md": 4, "docs/comparison.md": 1, "docs/guides/flows.md": 3, "docs/operate/many-hosts.md": 1, "docs/guides/outbox.md": 2, "docs/parts/queue.md": 2,
 	"docs/parts/replication.md": 1, "docs/parts/services.md": 5, "docs/guides/testing.md": 14, "docs/guides/tracing.md": 2, "docs/guides/upgrades.md": 1,
 }
 
 func TestCodeIsCompiled(t *testing.T) {
-	for file, module := range map[string]string{"guides.go": "../..", "coming-from.go": "../..", "tracing.go": "../../otelpawl"} {
+	for file, module := range map[string]string{"guides.go": "../..", "comparison.go": "../..", "tracing.go": "../../otelpawl"} {
 		file, _ = filepath.Abs("testdata/" + file)
 		if out, err := exec.CommandContext(t.Context(), "go", "-C", module, "build", file).CombinedOutput(); err != nil {
 			t.Errorf("%v\n%s", err, out)

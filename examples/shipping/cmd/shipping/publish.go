@@ -90,7 +90,7 @@ func guide(kept fs.FS, docs string) (map[string][]byte, error) {
 		}
 	}
 	files["evaluation.md"] = []byte(strings.Join([]string{
-		head + begins, all.counts().Markdown(), "## Table 1: outages\n", all.outages().Markdown(), plots.Markdown(), ends + foot,
+		head + begins, all.counts().Markdown(), "## Outages\n", all.outages().Markdown(), plots.Markdown(), ends + foot,
 	}, "\n"))
 	return files, nil
 }
@@ -136,50 +136,31 @@ func (c columns) counts() report.Table {
 			return 0
 		})
 	}
-	return append(t, c.row(loads, "load average of a sitting", ""))
-}
-
-func loads(r *report.Report) string {
-	var all []float64
-	for _, run := range r.Runs {
-		all = append(all, run.Load)
-	}
-	if len(all) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%.0f to %.0f", slices.Min(all), slices.Max(all))
+	return t
 }
 
 func (c columns) outages() report.Table {
-	t, p := report.Table{c.row(title, "median (least to most)", "the paper", "goal")}, results.Paper
+	t, p := report.Table{c.row(title, "median (least to most)", "the paper")}, results.Paper
 	whole := func(s report.Spread) string { return report.Time(s.Median) + " (" + s.Range() + ")" }
-	row := func(name, paper string, goal int, kind chaos.Kind, of func(report.Group) report.Spread) {
-		cells := c.row(func(r *report.Report) string {
-			switch s := of(r.Group(kind)); {
-			case s.Max == 0:
-				return ""
-			case goal > 0 && s.Median > goal:
-				return whole(s) + " **missed**"
-			default:
+	row := func(name, paper string, kind chaos.Kind, of func(report.Group) report.Spread) {
+		t = append(t, c.row(func(r *report.Report) string {
+			if s := of(r.Group(kind)); s.Max > 0 {
 				return whole(s)
 			}
-		}, name, paper, "")
-		if goal > 0 {
-			cells[2] = report.Time(goal)
-		}
-		t = append(t, cells)
+			return ""
+		}, name, paper))
 	}
 	for i, node := range []string{"with", "without"} {
 		of := func(g report.Group) report.Times { return []report.Times{g.Keeper, g.Others}[i] }
-		row("**one node "+node+" the keeper**", whole(p.Outage), []int{2500, 500}[i], chaos.One, func(g report.Group) report.Spread { return of(g).Outage })
-		row("detection", report.Time(p.Detection), 1200, chaos.One, func(g report.Group) report.Spread { return of(g).Detection })
-		row("agreement and recovery", report.Time(p.Outage.Median-p.Detection), 1000, chaos.One, func(g report.Group) report.Spread { return of(g).Rest })
-		row("of that, agreement", "", 0, chaos.One, func(g report.Group) report.Spread { return of(g).Agreement })
-		row("highest order latency", whole(p.Highest), 2500, chaos.One, func(g report.Group) report.Spread { return of(g).Highest })
+		row("**one node "+node+" the keeper**", whole(p.Outage), chaos.One, func(g report.Group) report.Spread { return of(g).Outage })
+		row("detection", report.Time(p.Detection), chaos.One, func(g report.Group) report.Spread { return of(g).Detection })
+		row("agreement and recovery", report.Time(p.Outage.Median-p.Detection), chaos.One, func(g report.Group) report.Spread { return of(g).Rest })
+		row("of that, agreement", "", chaos.One, func(g report.Group) report.Spread { return of(g).Agreement })
+		row("highest order latency", whole(p.Highest), chaos.One, func(g report.Group) report.Spread { return of(g).Highest })
 	}
 	outage := func(g report.Group) report.Spread { return g.All.Outage }
-	row("**a pair**", "", 0, chaos.Pair, outage)
-	row("**all nodes**", "", 0, chaos.All, outage)
-	row("**the server**", "", 0, chaos.Restart, outage)
-	return append(t, c.row(func(r *report.Report) string { return report.Time(r.Calm) }, "order latency between failures", "about "+report.Time(p.Calm), ""))
+	row("**a pair**", "", chaos.Pair, outage)
+	row("**all nodes**", "", chaos.All, outage)
+	row("**the server**", "", chaos.Restart, outage)
+	return append(t, c.row(func(r *report.Report) string { return report.Time(r.Calm) }, "order latency between failures", "about "+report.Time(p.Calm)))
 }
