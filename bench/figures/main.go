@@ -19,6 +19,7 @@ import (
 	"os"
 	"os/signal"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -29,6 +30,7 @@ const usualLimit = 6 * time.Minute
 func main() {
 	list := flag.Bool("list", false, "print the names of the tables and their commands")
 	render := flag.Bool("render", false, "write the pages from figures.json, without measuring")
+	prepare := flag.Bool("build", false, "only compile the programs, so that a later run spends its time on measuring")
 	quick := flag.Bool("quick", false, "try the commands for a moment each, print the tables, and change no file")
 	flag.Parse()
 	log.SetFlags(0)
@@ -44,6 +46,10 @@ func main() {
 		log.Fatalf("figures runs in the root of a checkout: %v", err)
 	case *render:
 		err = results.publish(".")
+	case *prepare:
+		for _, t := range tables {
+			err = errors.Join(err, build(context.Background(), strings.Fields(t.command)))
+		}
 	default:
 		err = renew(results, flag.Args(), *quick)
 	}

@@ -36,7 +36,7 @@ const (
 )
 
 var tables = []*table{{
-	name: "embedded", command: "pawl bench call --json --duration 700ms", runs: 3, quick: "--duration 30ms",
+	name: "embedded", command: "pawl bench call --json --duration 500ms", runs: 3, quick: "--duration 30ms",
 	variants: []string{"--durability process", "--durability process " + many, "--durability disk", "--durability disk " + many},
 	columns:  []column{p50, p99, calls, cpu, {"bare probe: p50", "probe_p50_us"}, {"its calls/s", "probe_ops_per_s"}},
 	rows: []row{
@@ -62,7 +62,7 @@ var tables = []*table{{
 	columns:  []column{p50, p99, calls, {"memory of a host", "host_mib"}},
 	rows:     []row{{"1 client", "--clients 1"}, {"64 clients", many}},
 }, {
-	name: "postgres", command: "bench/dbos --json --beside pawl --rounds 3 --duration 1s", quick: oneRound,
+	name: "postgres", command: "bench/dbos --json --beside pawl --rounds 3 --duration 1500ms", quick: oneRound,
 	variants: []string{"--clients 1", many},
 	columns:  []column{p50, calls, cpu, {"WAL each", "wal"}, {"tables each", "tables"}},
 	rows: []row{
@@ -182,7 +182,7 @@ var tables = []*table{{
 		{"allocating memory, without using the engine", "garbage / busy"},
 	},
 }, {
-	name: "sidecar", command: "pawl bench http --json --rounds 3 --duration 200ms", quick: oneRound,
+	name: "sidecar", command: "pawl bench http --json --keys 128 --rounds 3 --duration 200ms", quick: oneRound,
 	columns: []column{p50, calls, cpu},
 	rows: []row{
 		{"`pawl run`, 1 client", "counter disk 1 / pawl run"},
