@@ -32,12 +32,16 @@ def read_datetime(text: str) -> datetime:
         return t
     offset, _, name = text.note[1:].partition(" ")
     t = t.astimezone(timezone(timedelta(seconds=int(offset))))
-    if not name:
+    try:
+        zone = ZoneInfo(name) if name else None
+    except (LookupError, ValueError, OSError):  # another language or host has named it
+        zone = None
+    if zone is None:
         return t
     for fold in 0, 1:  # this also finds an hour that the zone skips or repeats
-        if (local := t.replace(tzinfo=ZoneInfo(name), fold=fold)).utcoffset() == t.utcoffset():
+        if (local := t.replace(tzinfo=zone, fold=fold)).utcoffset() == t.utcoffset():
             return local
-    return t.astimezone(ZoneInfo(name))  # the rules of the zone have changed
+    return t.astimezone(zone)  # the rules of the zone have changed
 
 
 def _date(value: Any) -> str:
