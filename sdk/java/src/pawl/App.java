@@ -58,6 +58,7 @@ final class App {
       Log.warn("this process hosts no actors any more, and ends: " + (link.leaving ? "it was drained" : link.failure.getMessage()));
       System.exit(link.leaving ? 0 : 1);
     });
+    Check.warn(link, types);
   }
 
   static void await() {

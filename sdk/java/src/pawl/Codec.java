@@ -1,6 +1,9 @@
 package pawl;
 
 import java.lang.reflect.InvocationTargetException;
+import java.math.BigInteger;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,6 +29,7 @@ final class Codec {
 
   final Class<?> type;
   private final Pair pair;
+  private boolean ofField;
 
   /** The table has the codecs that are being made, since a type may contain itself. */
   private Codec(Shape shape, Map<Shape, Codec> made) {
@@ -48,24 +52,45 @@ final class Codec {
     }
   }
 
+  /**
+   * In a field, an Integer in the place of an Object stays one, so that a restart changes nothing. In other values it
+   * arrives as a Long, whichever language has sent it.
+   */
+  static Codec ofField(Shape shape, String path) {
+    Codec codec = of(shape, path);
+    codec.ofField = true;
+    return codec;
+  }
+
   Json write(String path, Object value) {
-    return text(path, () -> encode(value));
+    return text(path, () -> encode(value), ofField);
+  }
+
+  /** Encodes a value that has just been decoded, and is recorded already. */
+  Json writeUncompared(String path, Object value) {
+    Difference.COMPARING.set(false);
+    try {
+      return write(path, value);
+    } finally {
+      Difference.COMPARING.remove();
+    }
   }
 
   /** Encodes a value that has no declared type, by the classes of its parts. */
   static Json loose(String path, Object value) {
-    return text(path, () -> byClass(value));
+    return text(path, () -> byClass(value), false);
   }
 
   private static Object byClass(Object value) {
     if (value instanceof Collection<?> items) return Containers.items(items, Codec::byClass);
-    if (value instanceof Map<?, ?> map) return Containers.entries(map, key -> String.valueOf(byClass(key)), Codec::byClass);
+    if (value instanceof Map<?, ?> map) return Containers.entries(map, key -> String.valueOf(Marked.plainOf(byClass(key))), Codec::byClass);
+    if (value instanceof ZoneId zone) return zone.getId(); // its classes are private
     return value == null ? null : of(value instanceof Enum<?> e ? e.getDeclaringClass() : value.getClass()).encode(value);
   }
 
-  private static Json text(String path, Supplier<Object> tree) {
+  private static Json text(String path, Supplier<Object> tree, boolean ofField) {
     try {
-      return Json.of(tree.get());
+      return Json.of(tree.get(), ofField);
     } catch (Mismatch e) {
       throw e.at(path);
     } catch (StackOverflowError e) {
@@ -80,6 +105,8 @@ final class Codec {
       return (T) decode(json == null ? null : json.tree());
     } catch (Mismatch e) {
       throw e.at(path);
+    } catch (StackOverflowError e) {
+      throw Mismatch.tooDeep().at(path);
     }
   }
 
@@ -88,7 +115,7 @@ final class Codec {
   }
 
   Object decode(Object tree) {
-    if (tree != null) return convert(pair.decoder, tree);
+    if (tree != null) return convert(pair.decoder, type == Object.class || type == ZonedDateTime.class ? tree : Marked.plainOf(tree));
     if (Shape.zero(type) != null) throw Mismatch.of(null, "of the type " + type);
     return type == Optional.class ? Optional.empty() : null;
   }
@@ -96,8 +123,12 @@ final class Codec {
   /** Returns the text of a value that is the key of a map. */
   String encodeKey(Object key) {
     Object tree = encode(key);
-    if (!(tree instanceof String || tree instanceof Number && key instanceof Number)) throw Mismatch.of(key, "a key: use a text or a number");
+    if (!(tree instanceof String || tree instanceof Number && Number.class.isAssignableFrom(type))) throw Mismatch.of(key, "a key: use a text or a number");
     return tree.toString();
+  }
+
+  boolean isInteger() {
+    return type == Integer.class || type == Long.class || type == Short.class || type == Byte.class || type == BigInteger.class;
   }
 
   Object decodeKey(Object text) {

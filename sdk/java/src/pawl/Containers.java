@@ -8,6 +8,8 @@ import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
@@ -15,8 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -40,15 +45,15 @@ final class Containers {
     Codec first = part.apply(shape.argument(0)), second = part.apply(shape.argument(1));
     if (type.isArray()) return Optional.of(array(first));
     if (type == Optional.class) {
-      return Optional.of(new Pair(value -> first.encode(((Optional<?>) value).orElse(null)), tree -> Optional.of(first.decode(tree))));
+      return Optional.of(new Pair(value -> present((Optional<?>) value, first), tree -> Optional.of(first.decode(tree))));
     }
     if (Map.class.isAssignableFrom(type)) {
-      return fitting(type, MAPS, Map.of()).map(make -> new Pair(
-          value -> entries((Map<?, ?>) ordered(value), first::encodeKey, second::encode),
+      return Containers.<Map<Object, Object>>ofEnums(type, first.type).or(() -> fitting(type, MAPS, Map.of())).map(make -> new Pair(
+          value -> entries((Map<?, ?>) ordered(type, value), first::encodeKey, second::encode),
           tree -> make.apply(entries((Map<?, ?>) expect(Map.class, tree), first::decodeKey, second::decode))));
     }
-    return fitting(type, COLLECTIONS, List.of()).map(make -> new Pair(
-        value -> items((Collection<?>) ordered(value), first::encode),
+    return Containers.<List<Object>>ofEnums(type, first.type).or(() -> fitting(type, COLLECTIONS, List.of())).map(make -> new Pair(
+        value -> items((Collection<?>) ordered(type, value), first::encode),
         tree -> make.apply(items((List<?>) expect(List.class, tree), first::decode))));
   }
 
@@ -56,12 +61,32 @@ final class Containers {
     return makers.stream().filter(make -> type.isInstance(make.apply(empty))).findFirst();
   }
 
+  /** Returns the maker of an EnumSet or an EnumMap. */
+  @SuppressWarnings({"unchecked", "rawtypes"})
+  private static <T> Optional<Function<T, Object>> ofEnums(Class<?> type, Class constants) {
+    if (!constants.isEnum() || type != EnumSet.class && type != EnumMap.class) return Optional.empty();
+    return Optional.of(parts -> {
+      Object made = type == EnumSet.class ? EnumSet.noneOf(constants) : new EnumMap(constants);
+      if (made instanceof Map map) map.putAll((Map) parts);
+      else ((Collection) made).addAll((Collection) parts);
+      return made;
+    });
+  }
+
   /** Rejects a container that would come back with another order. */
-  private static Object ordered(Object value) {
-    if (value instanceof PriorityQueue || value instanceof TreeMap<?, ?> m && m.comparator() != null || value instanceof TreeSet<?> s && s.comparator() != null) {
+  private static Object ordered(Class<?> declared, Object value) {
+    boolean sorted = SortedMap.class.isAssignableFrom(declared) || SortedSet.class.isAssignableFrom(declared) || value instanceof TreeMap || value instanceof TreeSet;
+    boolean compared = value instanceof SortedMap<?, ?> m && m.comparator() != null || value instanceof SortedSet<?> s && s.comparator() != null;
+    if (value instanceof PriorityQueue || value instanceof PriorityBlockingQueue || sorted && compared) {
       throw new Mismatch(" has an order that cannot be recorded: use a list, or a TreeSet or TreeMap with the natural order");
     }
     return value;
+  }
+
+  private static Object present(Optional<?> value, Codec content) {
+    Object tree = content.encode(value.orElse(null));
+    if (tree == null && value.isPresent()) throw new Mismatch(" is " + value + ", and would come back empty");
+    return tree;
   }
 
   private static Pair array(Codec element) {
@@ -76,8 +101,14 @@ final class Containers {
   /** Copies plain JSON. Any other value would not come back with its class. */
   private static Object plain(Object value, boolean decoding) {
     if (value == null || value instanceof String || value instanceof Boolean) return value;
+    if (value instanceof Marked m) {
+      if (m.plain() instanceof Long n && m.note().equals("I")) return Math.toIntExact(n);
+      return m.plain() instanceof Long n && m.note().equals("G") ? BigInteger.valueOf(n) : plain(m.plain(), decoding);
+    }
+    if (value instanceof Integer) return new Marked(value, "I");
+    if (value instanceof BigInteger n && n.bitLength() < 64) return new Marked(value, "G");
     if (value instanceof BigDecimal n && decoding) return Scalars.finite(n.scale() == 0 ? n.toBigInteger() : n.doubleValue());
-    if (value instanceof Long || value instanceof Integer || value instanceof Double || value instanceof BigInteger) return Scalars.finite((Number) value);
+    if (value instanceof Long || value instanceof Double || value instanceof BigInteger) return Scalars.finite((Number) value);
     if (value instanceof List<?> list) return items(list, item -> plain(item, decoding));
     if (value instanceof Map<?, ?> map) return entries(map, key -> expect(String.class, key), item -> plain(item, decoding));
     throw Mismatch.of("a " + value.getClass().getName(), "plain JSON: declare its type instead of Object");
@@ -102,6 +133,7 @@ final class Containers {
         throw e.in("." + key);
       }
     });
+    if (to.size() < from.size()) throw new Mismatch(" has two keys that would become one");
     return to;
   }
 }

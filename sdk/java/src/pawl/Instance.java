@@ -1,6 +1,7 @@
 package pawl;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class Instance {
   boolean active;
   private Json[] first, texts;
   private final Set<String> unrecorded = new HashSet<>();
+  private final BitSet inexact = new BitSet(0); // the fields whose recorded values would be refused; they pass while unchanged
 
   Instance(Hosted hosted, String id) {
     this.hosted = hosted;
@@ -45,16 +47,43 @@ final class Instance {
         cell.set(actor, state.getOrDefault(cell.name(), first[i]));
         if (!state.containsKey(cell.name())) unrecorded.add(cell.name());
       }
-      texts = hosted.encode(actor);
+      inexact.clear();
+      var loaded = new Json[first.length];
+      Arrays.setAll(loaded, i -> loaded(i, state));
+      texts = loaded;
     } catch (PawlError e) {
       throw new PawlError("bad_state", "the recorded " + e.getMessage());
     }
     incoming.compareAndSet(state, null);
   }
 
+  private Json loaded(int i, Map<String, Json> state) {
+    var cell = hosted.cells.get(i);
+    Json text;
+    try {
+      text = cell.get(actor);
+    } catch (PawlError e) {
+      text = cell.getUncompared(actor);
+      inexact.set(i);
+    }
+    Difference.warnOfLost(cell.path(), id, state.get(cell.name()), text);
+    return text;
+  }
+
+  private Json encode(int i) {
+    var cell = hosted.cells.get(i);
+    return inexact.get(i) && cell.getUncompared(actor).equals(texts[i]) ? texts[i] : cell.get(actor);
+  }
+
+  private Json[] encode() {
+    var now = new Json[texts.length];
+    for (int i = 0; i < now.length; i++) now[i] = encode(i);
+    return now;
+  }
+
   /** Returns the name of a changed field. */
   Optional<String> changed() {
-    int i = Arrays.mismatch(hosted.encode(actor), texts);
+    int i = Arrays.mismatch(encode(), texts);
     return i < 0 ? Optional.empty() : Optional.of(hosted.cells.get(i).name());
   }
 
@@ -63,7 +92,7 @@ final class Instance {
    * the first change, or at once if they differ from object to object.
    */
   byte[] commit(Message m) {
-    Json[] now = hosted.encode(actor);
+    Json[] now = encode();
     var set = new Message();
     boolean due = false;
     for (int i = 0; i < now.length; i++) {
@@ -94,7 +123,7 @@ final class Instance {
 
   private boolean holds(int i) {
     try {
-      return hosted.cells.get(i).get(actor).equals(texts[i]);
+      return encode(i).equals(texts[i]);
     } catch (PawlError notData) {
       return false;
     }

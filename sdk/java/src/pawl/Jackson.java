@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The codec of classes that have annotations of Jackson, and of JsonNode. It uses the application's Jackson 3 or 2 by
- * reflection. Other classes never use it, so a new dependency does not change their recorded form.
+ * reflection. Other classes never use it, so a new dependency does not change their recorded form. Each value is read back and
+ * compared.
  */
 final class Jackson {
   private static final List<String> VERSIONS = List.of("tools.jackson.", "com.fasterxml.jackson.");
@@ -20,6 +21,11 @@ final class Jackson {
       return Unchecked.call(() -> {
         Object builder = mapper.getMethod("builder").invoke(null);
         builder.getClass().getMethod("findAndAddModules").invoke(builder);
+        // Members without a field are those of other releases, of webhooks and of getters. Times keep their offsets.
+        for (String feature : List.of("DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES", "DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE",
+            "cfg.DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE")) {
+          disable(builder, mapper.getName().replace("json.JsonMapper", feature));
+        }
         return builder.getClass().getMethod("build").invoke(builder);
       });
     }
@@ -33,6 +39,24 @@ final class Jackson {
   }
 
   private Jackson() {}
+
+  /** Switches a feature off, if this version of Jackson has it. */
+  private static void disable(Object builder, String feature) throws ReflectiveOperationException {
+    int dot = feature.lastIndexOf('.');
+    Object constant;
+    try {
+      constant = Class.forName(feature.substring(0, dot), true, builder.getClass().getClassLoader()).getField(feature.substring(dot + 1)).get(null);
+    } catch (ClassNotFoundException | NoSuchFieldException e) {
+      return;
+    }
+    for (var m : builder.getClass().getMethods()) {
+      if (m.getName().equals("configure") && m.getParameterTypes()[0].isInstance(constant)) m.invoke(builder, constant, false);
+    }
+  }
+
+  static boolean isNode(Class<?> type) {
+    return type != null && (type.getName().endsWith(".databind.JsonNode") || isNode(type.getSuperclass()));
+  }
 
   static boolean converts(Class<?> type) {
     return marks(type).findAny().isPresent();
@@ -57,7 +81,12 @@ final class Jackson {
     Method write = mapperClass.getMethod("writeValueAsString", Object.class);
     Method read = mapperClass.getMethod("readValue", String.class, construct.getReturnType());
     Object mapper = MAPPERS.get(mapperClass), type = construct.invoke(mapper, Generic.of(shape));
-    return new Codec.Pair(value -> new Json((String) write.invoke(mapper, value)).tree(), tree -> read.invoke(mapper, Json.of(tree).text(), type));
+    Codec.Conversion encoder = value -> {
+      String text = (String) write.invoke(mapper, value);
+      if (Difference.COMPARING.get() && !isNode(value.getClass())) Difference.refuse(value, read.invoke(mapper, text, type));
+      return new Json(text).tree();
+    };
+    return new Codec.Pair(encoder, tree -> read.invoke(mapper, Json.of(tree).text(), type));
   }
 
   /** Returns the names of Jackson's classes among a type, its supertypes and their annotations. */

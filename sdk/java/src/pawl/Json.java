@@ -3,19 +3,32 @@ package pawl;
 import java.util.Collection;
 import java.util.Map;
 
-/** The text of a JSON value. Its tree consists of maps, lists, strings, numbers, booleans and null. */
-record Json(String text) {
+/** The text of a JSON value, and its marks. Its tree consists of maps, lists, strings, numbers, booleans, null and {@link Marked}. */
+record Json(String text, String marks) {
   static final Json NULL = new Json("null");
   static final int MAX_DEPTH = 200;
 
+  Json(String text) {
+    this(text, "");
+  }
+
   static Json of(Object tree) {
+    return of(tree, false);
+  }
+
+  static Json of(Object tree, boolean marksIntegers) {
     var out = new StringBuilder();
-    write(out, tree, 0);
-    return new Json(out.toString());
+    boolean marked = write(out, tree, 0);
+    return new Json(out.toString(), marked ? Marked.marksOf(tree, marksIntegers) : "");
   }
 
   Object tree() {
-    return new JsonReader(text).value(0);
+    Object tree = new JsonReader(text).value(0);
+    return marks.isEmpty() ? tree : Marked.restore(tree, marks);
+  }
+
+  boolean hasParts() {
+    return text.startsWith("{") || text.startsWith("[");
   }
 
   /** Returns null for JSON's null, so that a message leaves the member out. */
@@ -23,7 +36,10 @@ record Json(String text) {
     return equals(NULL) ? null : this;
   }
 
-  static void write(StringBuilder out, Object tree, int depth) {
+  /** Reports whether the tree has marks. */
+  static boolean write(StringBuilder out, Object tree, int depth) {
+    boolean marked = tree instanceof Marked;
+    tree = Marked.plainOf(tree);
     if (depth > MAX_DEPTH) throw Mismatch.tooDeep();
     if (tree instanceof String s) quote(out, s);
     else if (tree instanceof Json json) out.append(json.text);
@@ -33,14 +49,15 @@ record Json(String text) {
       for (var member : map.entrySet()) {
         if (out.length() > start) out.append(',');
         quote(out, (String) member.getKey());
-        write(out.append(':'), member.getValue(), depth + 1);
+        marked |= write(out.append(':'), member.getValue(), depth + 1);
       }
       out.append('}');
     } else if (tree instanceof Collection<?> list) {
       int start = out.append('[').length();
-      for (var item : list) write(out.length() > start ? out.append(',') : out, item, depth + 1);
+      for (var item : list) marked |= write(out.length() > start ? out.append(',') : out, item, depth + 1);
       out.append(']');
     } else out.append(tree);
+    return marked;
   }
 
   private static void quote(StringBuilder out, String s) {

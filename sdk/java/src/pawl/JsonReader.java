@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Parses JSON. An integer becomes a Long if it fits, and any other number a BigDecimal. It throws only Mismatch. */
+/** Parses JSON. An integer becomes a Long if it fits, -0.0 a Double, and any other number a BigDecimal. It throws only Mismatch. */
 final class JsonReader {
   static final String ESCAPES = "\"\\/bfnrt", ESCAPED = "\"\\/\b\f\n\r\t";
   static final int MAX_DIGITS = 1000; // the time to parse a number grows with their square
@@ -102,6 +102,8 @@ final class JsonReader {
     try {
       if (word.length() > MAX_DIGITS) throw new NumberFormatException();
       var number = new BigDecimal(word);
+      if (number.signum() == 0 && word.charAt(0) == '-' && word.length() > 2) return -0.0;
+      if (number.scale() == 0 && word.indexOf('.') >= 0) return number.setScale(1); // 1.2345678E7 is a Double's text
       boolean fits = number.scale() == 0 && (word.length() < 19 || number.unscaledValue().bitLength() < 64);
       return fits ? (Object) number.longValue() : number;
     } catch (NumberFormatException e) {

@@ -18,6 +18,10 @@ class Layout {
       return codec.write(path, Unchecked.call(() -> field.get(actor)));
     }
 
+    Json getUncompared(Actor actor) {
+      return codec.writeUncompared(path, Unchecked.call(() -> field.get(actor)));
+    }
+
     void set(Actor actor, Json value) {
       Unchecked.set(field, actor, codec.read(path, value));
     }
@@ -42,7 +46,7 @@ class Layout {
     var shape = Shape.of(type.of).resolve(field.getGenericType());
     try {
       if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.of(shape.argument(1), path)));
-      else cells.add(new Cell(field, path, Codec.of(shape, path)));
+      else cells.add(new Cell(field, path, Codec.ofField(shape, path)));
     } catch (PawlError e) {
       throw new PawlError(e.code(), e.getMessage() + ". If the field is not state, make it transient");
     }

@@ -21,7 +21,7 @@ record Message(Map<String, Object> members) {
 
   /** Leaves the values of applications as text, so that a bad one fails its own run and not the connection. */
   static Message parse(String line) {
-    return read(new JsonReader(line), true);
+    return Marked.restored(read(new JsonReader(line), true));
   }
 
   private static Message read(JsonReader in, boolean outer) {
@@ -71,7 +71,8 @@ record Message(Map<String, Object> members) {
 
   byte[] line() {
     var out = new StringBuilder(160);
-    Json.write(out, members, 0);
+    var marks = Marked.marksOf(this);
+    Json.write(out, marks.isEmpty() ? this : new Message().with(this).with("marks", marks), 0);
     byte[] line = out.append('\n').toString().getBytes(UTF_8);
     if (line.length > LINE_LIMIT) throw new PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name");
     return line;

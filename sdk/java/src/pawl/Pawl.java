@@ -156,16 +156,19 @@ public final class Pawl {
     return run == null ? "" : run.message.text("key");
   }
 
-  /** Asks a person or another system. The subject is shown with the question. Subject and time limit may be null. */
+  /**
+   * Asks a person or another system. The engine refuses answers that do not fit the type. The subject is shown with the
+   * question. Subject and time limit may be null.
+   */
   public static <T> Question<T> ask(String name, Class<T> answer, Object subject, Duration within) {
     return ask(name, answer, subject, within, null);
   }
 
-  /** The engine refuses answers of another shape than the example's. */
+  /** The console offers the example as an answer. For a class that Jackson reads, answers must have its shape. */
   public static <T> Question<T> ask(String name, Class<T> answer, Object subject, Duration within, T example) {
     var m = Message.of("ask").with("name", name).with("within", within)
         .with("input", Codec.loose("the subject", subject).orAbsent())
-        .with("value", Codec.of(answer).write("the example", example).orAbsent());
+        .with("value", Codec.of(answer).write("the example", example).orAbsent()).with("shape", AnswerSchema.of(answer));
     return new Question<>(Context.request(m, Context.running("ask")).id(), Codec.of(answer));
   }
 

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * A field whose entries are read and written one by one, so it can be larger than memory. Declare it without a value:
- * {@code PawlMap<String, Seat> seats;}. A read returns a copy: after changing it, put it again.
+ * {@code PawlMap<String, Seat> seats;}. A read returns a copy: after changing it, put it again, or the method fails.
  */
 public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   private static final int PAGE = 256;
@@ -30,8 +30,9 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   public V getOrDefault(K key, V otherwise) {
-    Json value = request(about("get", key));
-    return value == null ? otherwise : cell.value().read(path(key), value);
+    Message get = about("get", key);
+    Json value = request(get);
+    return value == null ? otherwise : read(get.text("key"), value);
   }
 
   public boolean containsKey(K key) {
@@ -40,15 +41,18 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
 
   /** The value cannot be null. */
   public void put(K key, V value) {
-    run().effect(about("put", key).with("value", cell.value().write(path(key), Objects.requireNonNull(value))));
+    Json json = cell.value().write(path(key), Objects.requireNonNull(value));
+    Message put = about("put", key).with("value", json);
+    write(put);
+    copies().watch(name, put.text("key"), cell.value(), value, json);
   }
 
   public void remove(K key) {
-    run().effect(about("remove", key));
+    write(about("remove", key));
   }
 
   public void clear() {
-    run().effect(Message.of("clear").with("map", name));
+    write(Message.of("clear").with("map", name));
   }
 
   @Override
@@ -56,24 +60,47 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return entries().iterator();
   }
 
-  /** Returns the entries in the order of their keys' bytes. It reads them page by page. */
+  /** Returns the entries in the order of their keys: integers by their values, and others by their bytes. It reads them page by page. */
   public Stream<Map.Entry<K, V>> entries() {
     return entries("");
   }
 
-  /** Returns the entries whose keys, as text, are not before a first one. */
+  /** Returns the entries from a first key on, which is given as text. */
   @SuppressWarnings("unchecked")
   public Stream<Map.Entry<K, V>> entries(String first) {
     return Stream.iterate(page(first), Objects::nonNull, page -> page.size() < PAGE ? null : page(page.get(PAGE - 1).get(0).tree() + "\0"))
         .flatMap(List::stream).map(pair -> {
           K key = (K) key(() -> cell.key().decodeKey(pair.get(0).tree()));
-          return Map.entry(key, cell.value().<V>read(path(key), pair.get(1)));
+          String marks = pair.size() > 2 ? (String) pair.get(2).tree() : "";
+          return Map.entry(key, read((String) pair.get(0).tree(), new Json(pair.get(1).text(), marks)));
         });
   }
 
   private List<List<Json>> page(String first) {
-    var in = new JsonReader(request(Message.of("scan").with("map", name).with("key", first).with("limit", PAGE)).text());
+    var scan = Message.of("scan").with("map", name).with("key", first).with("limit", PAGE).with("numbers", cell.key().isInteger() ? true : null);
+    var in = new JsonReader(request(scan).text());
     return in.list(() -> in.list(in::raw));
+  }
+
+  private V read(String key, Json recorded) {
+    V value = cell.value().read(path(key), recorded);
+    if (recorded.hasParts() || value instanceof byte[]) {
+      Json kept = cell.value().writeUncompared(path(key), value);
+      Difference.warnOfLost(run().type().name + "." + name + "[...]", owner.id(), recorded, kept);
+      copies().watch(name, key, cell.value(), value, kept);
+    }
+    return value;
+  }
+
+  private void write(Message m) {
+    run().effect(m);
+    copies().write(name, m.get("key"));
+  }
+
+  private Copies copies() {
+    Run run = run();
+    if (run.copies == null) run.copies = new Copies();
+    return run.copies;
   }
 
   private Message about(String op, K key) {
@@ -88,7 +115,7 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     }
   }
 
-  private String path(K key) {
+  private String path(Object key) {
     return name + "[" + key + "]";
   }
 

@@ -13,6 +13,7 @@ final class Run implements Runnable {
   final Set<Long> requests = new HashSet<>(); // unanswered; guarded by the link
   volatile boolean over; // it has ended, or no longer counts
   ActorMethod method;
+  Copies copies; // null until the method uses a map
   private final LineWriter writer; // of its connection
   private Thread thread; // guarded by this
   private Message tail;
@@ -88,6 +89,7 @@ final class Run implements Runnable {
   private byte[] success(Object value) {
     if (over) throw cancellation();
     if (instance.incoming.get() != null) throw new Retry("the state was replaced while the method ran");
+    if (copies != null && !message.has("read")) copies.check();
     var end = Message.of("end").with("run", number);
     if (tail == null) return commit(end.with("value", method.result().write("the result", value).orAbsent()));
     boolean placeholder = value == null || value.equals(false) || value.equals('\0') || value instanceof Number n && n.doubleValue() == 0;

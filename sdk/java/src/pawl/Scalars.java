@@ -11,11 +11,20 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
+import java.util.Currency;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,6 +33,7 @@ import pawl.Codec.Pair;
 
 /** The codecs of values without parts. They have the same JSON as those of the package for Python. */
 final class Scalars {
+  private static final DateTimeFormatter YEAR_MONTH = DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT);
   private static final Map<Class<?>, Pair> ALL = Map.ofEntries(
       Map.entry(Void.class, new Pair(value -> null, tree -> null)),
       Map.entry(Json.class, new Pair(value -> value, Json::of)),
@@ -32,8 +42,8 @@ final class Scalars {
       Map.entry(Short.class, number(BigDecimal::shortValueExact)),
       Map.entry(Integer.class, number(BigDecimal::intValueExact)),
       Map.entry(Long.class, number(BigDecimal::longValueExact)),
-      Map.entry(Float.class, number(BigDecimal::floatValue)),
-      Map.entry(Double.class, number(BigDecimal::doubleValue)),
+      Map.entry(Float.class, fraction(Number::floatValue)),
+      Map.entry(Double.class, fraction(Number::doubleValue)),
       Map.entry(BigInteger.class, number(BigDecimal::toBigIntegerExact)),
       Map.entry(BigDecimal.class, new Pair(value -> decimal(value).toString(), tree -> decimal(tree instanceof String s ? parse(s) : tree))),
       Map.entry(Duration.class, new Pair(value -> seconds((Duration) value), Scalars::duration)),
@@ -47,6 +57,15 @@ final class Scalars {
       Map.entry(LocalTime.class, text(LocalTime::parse)),
       Map.entry(LocalDateTime.class, text(LocalDateTime::parse)),
       Map.entry(OffsetDateTime.class, text(value -> ((OffsetDateTime) value).format(DateTimeFormatter.ISO_OFFSET_DATE_TIME), OffsetDateTime::parse)),
+      Map.entry(ZonedDateTime.class, new Pair(value -> zoned((ZonedDateTime) value), Scalars::readZoned)),
+      Map.entry(OffsetTime.class, text(OffsetTime::parse)),
+      Map.entry(ZoneOffset.class, text(ZoneOffset::of)),
+      Map.entry(Year.class, new Pair(value -> ((Year) value).getValue(), tree -> Year.of(decimal(tree).intValueExact()))),
+      Map.entry(YearMonth.class, text(value -> ((YearMonth) value).format(YEAR_MONTH), YearMonth::parse)),
+      Map.entry(MonthDay.class, text(MonthDay::parse)),
+      Map.entry(Period.class, text(Period::parse)),
+      Map.entry(Currency.class, text(Currency::getInstance)),
+      Map.entry(Locale.class, text(value -> languageTag((Locale) value), Locale::forLanguageTag)),
       Map.entry(byte[].class, text(value -> Base64.getEncoder().encodeToString((byte[]) value), Base64.getDecoder()::decode)));
 
   private Scalars() {}
@@ -85,13 +104,36 @@ final class Scalars {
 
   private static BigDecimal decimal(Object tree) {
     if (expect(Number.class, tree) instanceof Long n) return BigDecimal.valueOf(n);
-    var n = (BigDecimal) tree;
+    var n = tree instanceof Double negativeZero ? BigDecimal.valueOf(negativeZero) : (BigDecimal) tree;
     if (Math.max(n.precision(), Math.abs((long) n.scale())) > JsonReader.MAX_DIGITS / 2) throw Mismatch.of(n, "a number of a usual size");
     return n;
   }
 
   private static Pair number(Function<BigDecimal, Number> narrow) {
     return new Pair(value -> finite((Number) value), tree -> finite(narrow.apply(decimal(tree))));
+  }
+
+  private static Pair fraction(Function<Number, Number> narrow) {
+    return new Pair(value -> finite((Number) value), tree -> finite(narrow.apply(expect(Number.class, tree))));
+  }
+
+  private static Object zoned(ZonedDateTime t) {
+    int offset = t.getOffset().getTotalSeconds();
+    String zone = t.getZone() instanceof ZoneOffset ? "" : t.getZone().getId();
+    String text = (offset % 60 == 0 ? t : t.withZoneSameInstant(ZoneOffset.UTC)).format(DateTimeFormatter.ISO_OFFSET_DATE_TIME); // RFC 3339 has no seconds there
+    return zone.isEmpty() && offset % 60 == 0 ? text : new Marked(text, "t" + offset + " " + zone);
+  }
+
+  private static Object readZoned(Object tree) {
+    var t = ZonedDateTime.parse(expect(String.class, Marked.plainOf(tree)));
+    if (!(tree instanceof Marked m) || !m.note().startsWith("t")) return t;
+    String[] parts = m.note().substring(1).split(" ", 2);
+    return t.withZoneSameInstant(parts[1].isEmpty() ? ZoneOffset.ofTotalSeconds(Integer.parseInt(parts[0])) : ZoneId.of(parts[1]));
+  }
+
+  private static String languageTag(Locale locale) {
+    if (!Locale.forLanguageTag(locale.toLanguageTag()).equals(locale)) throw Mismatch.of(locale, "a Locale with a language tag");
+    return locale.toLanguageTag();
   }
 
   private static Pair text(Function<String, Object> parse) {

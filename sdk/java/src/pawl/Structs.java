@@ -17,7 +17,7 @@ import pawl.Codec.Pair;
 
 /** The codecs of records, data classes of Kotlin, classes with a constructor without parameters, and sealed types. */
 final class Structs {
-  private static final String TAG = "type"; // the member that names the subclass of a sealed type
+  static final String TAG = "type"; // the member that names the subclass of a sealed type
 
   private record Part(Field field, Codec codec) {
     String name() {
