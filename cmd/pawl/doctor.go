@@ -16,6 +16,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
+	"github.com/pawl-go/pawl/internal/cron"
 	"github.com/pawl-go/pawl/internal/release"
 	"github.com/pawl-go/pawl/internal/secret"
 	"github.com/pawl-go/pawl/internal/v1"
@@ -67,7 +68,7 @@ func (c *cli) doctorCommand() *cobra.Command {
 func (c *cli) examine(ctx context.Context, dir string) []finding {
 	out := []finding{{"version", true, version()}}
 	out = append(out, c.examineEngine(ctx)...)
-	out = append(out, examineClock(), examineFiles(openFiles()))
+	out = append(out, examineClock(), finding{"time zones", true, cron.Zones()}, examineFiles(openFiles()))
 	if named := cmp.Or(c.engine, c.getenv("PAWL_ENGINE")); shared(named) {
 		return append(out, c.examineServers(ctx, named)...)
 	}

@@ -4,44 +4,50 @@ package cron
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
-	"sync"
 	"time"
-	_ "time/tzdata" // an engine in an empty container must know the zones of its reminders
 
 	parser "github.com/netresearch/go-cron"
 )
 
 var shorthands = map[string]string{
 	"@hourly": "0 * * * *", "@daily": "0 0 * * *", "@weekly": "0 0 * * 0", "@monthly": "0 0 1 * *", "@yearly": "0 0 1 1 *",
+	"@midnight": "0 0 * * *", "@annually": "0 0 1 1 *",
 }
 
 // crontab reads the day and the weekday as crontab(5) does: if neither begins with *, one has to match.
-var crontab = parser.MustNewParser(parser.Minute | parser.Hour | parser.Dom | parser.Month | parser.Dow | parser.DowOrDom | parser.StepWildcard)
+var crontab = parser.MustNewParser(parser.Minute | parser.Hour | parser.Dom | parser.Month | parser.Dow | parser.DowOrDom | parser.StepWildcard |
+	parser.LenientSteps | parser.Extended)
+
+// lastWeekday matches 5L and FRIL, which the parser knows as 5#L.
+var lastWeekday = regexp.MustCompile(`(?i)(^|,)([0-7]|[a-z]{3})L\b`)
 
 // Next returns the first time of an expression that is later than after. The expression has five
 // fields, or is a shorthand such as @daily. An empty zone is UTC.
 //
 // A time that the clock skips comes when the clock jumps, and one that it shows twice comes the
-// first time. An expression for every hour (*) keeps its pace through both.
+// first time. An expression for every hour, such as * or 0-23, keeps its pace through both.
 func Next(expression, zone string, after time.Time) (time.Time, error) {
 	place, err := load(zone)
 	if err != nil {
 		return time.Time{}, err
 	}
-	fields := strings.Fields(cmp.Or(shorthands[expression], expression))
+	fields := strings.Fields(cmp.Or(shorthands[strings.ToLower(strings.TrimSpace(expression))], expression))
 	if len(fields) != 5 {
 		return time.Time{}, fmt.Errorf("%q is not a cron expression: it has the fields minute, hour, day, month and weekday", expression)
 	}
+	fields[4] = lastWeekday.ReplaceAllString(fields[4], "$1$2#L")
 	times, err := crontab.Parse("TZ=UTC " + strings.Join(fields, " "))
 	if err != nil {
 		return time.Time{}, fmt.Errorf("%q is not a cron expression: %w", expression, err)
 	}
+	hourly := everyHour(times)
 	// Each round searches one period in which the zone has the same offset.
 	for from := after.Truncate(time.Second).Add(time.Second).In(place); ; {
 		start, end := bounds(from)
 		clock := wall(from)
-		if shown := wall(start.Add(-time.Second)).Add(time.Second); fields[1] != "*" && (from.Equal(start) || shown.After(clock)) {
+		if shown := wall(start.Add(-time.Second)).Add(time.Second); !hourly && (from.Equal(start) || shown.After(clock)) {
 			clock = shown // where the clock of the period before has stopped
 		}
 		if clock = times.Next(clock.Add(-time.Second)); clock.IsZero() {
@@ -52,6 +58,12 @@ func Next(expression, zone string, after time.Time) (time.Time, error) {
 		}
 		from = end
 	}
+}
+
+func everyHour(times parser.Schedule) bool {
+	const all = 1<<24 - 1
+	s, ok := times.(*parser.SpecSchedule)
+	return ok && s.Hour&all == all
 }
 
 // bounds is t.ZoneBounds, whose end is not after t on the last day of some leap years.
@@ -68,17 +80,3 @@ func wall(t time.Time) time.Time {
 	return t.UTC().Add(time.Duration(offset) * time.Second)
 }
 
-// zones holds the loaded zones by name, so that a firing reads no file.
-var zones sync.Map
-
-func load(zone string) (*time.Location, error) {
-	if place, ok := zones.Load(zone); ok {
-		return place.(*time.Location), nil
-	}
-	place, err := time.LoadLocation(zone)
-	if err != nil || place == time.Local {
-		return nil, fmt.Errorf("the time zone %q is unknown: use a name such as Europe/Vienna", zone)
-	}
-	zones.Store(zone, place)
-	return place, nil
-}
