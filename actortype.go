@@ -136,7 +136,7 @@ func reflectThunk(m reflect.Value, in reflect.Type) thunk {
 
 // returned returns the result of a method that has returned out.
 func returned[Out any](i *instance, out Out) dispatch.Result {
-	b, err := encode(i.t.app.cfg.Codec, out)
+	b, err := encodeFor(anyCaller, i.t.app.cfg.Codec, out)
 	if err != nil {
 		return i.fail(badPayload("encode", "result", out, err))
 	}

@@ -55,7 +55,7 @@ func answerer(ctx context.Context, answer any) (engine.Operator, []byte, error) 
 	case o.try != nil:
 		return nil, nil, misuse(ErrBadMethod, errors.New("an answer counts at once, whatever becomes of the method: give it inside Act"))
 	}
-	b, err := encode(o.app.cfg.Codec, answer)
+	b, err := encodeFor(plainJSON, o.app.cfg.Codec, answer)
 	if err != nil {
 		return nil, nil, badPayload("encode", "answer", answer, err)
 	}
@@ -113,7 +113,7 @@ func AnswerLink(base, id string, answer any) string {
 	if answer == nil {
 		return link
 	}
-	b, err := json.Marshal(answer)
+	b, err := marshalExact(answer, plainJSON)
 	if err != nil {
 		panic(badPayload("encode", "answer", answer, err))
 	}

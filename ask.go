@@ -31,7 +31,7 @@ func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption
 	}
 	var about []byte
 	if subject != nil {
-		if about, err = encode(o.app.cfg.Codec, subject); err != nil {
+		if about, err = encodeFor(plainJSON, o.app.cfg.Codec, subject); err != nil {
 			return &Question[T]{err: badPayload("encode", "subject", subject, err)}
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"math/big"
 	"reflect"
 	"sync"
-	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -64,7 +63,7 @@ func (m *shapeMaker) of(t reflect.Type) schema {
 
 func (m *shapeMaker) inline(t reflect.Type) schema {
 	switch p := reflect.PointerTo(t); {
-	case t == reflect.TypeFor[time.Time]():
+	case t == timeType:
 		return schema{"type": "string", "format": "date-time"}
 	case t == reflect.TypeFor[big.Int]():
 		return schema{"type": "integer"}

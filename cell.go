@@ -20,7 +20,8 @@ import (
 // A method sees the recorded value and its own changes. The changes are recorded together with
 // the outcome of the method, and discarded if it returns an error, panics or fails.
 //
-// T must be encodable, by default as JSON. If T contains slices, maps or pointers, Get returns
+// T must be encodable, by default as JSON. A value that would not come back equal is refused, as an
+// argument or a result is. The content of an interface comes back as maps, slices and scalars. If T contains slices, maps or pointers, Get returns
 // the value itself and not a copy. Change it only with Set, Update or Edit; other changes are
 // not recorded and are lost.
 //

@@ -28,7 +28,7 @@ func (jsonCodec) Marshal(v any) ([]byte, error) {
 	if b := marshalPlain(v); b != nil {
 		return b, nil
 	}
-	return marshalExact(v)
+	return marshalExact(v, sameType)
 }
 
 func (jsonCodec) Unmarshal(b []byte, v any) error {
@@ -38,17 +38,21 @@ func (jsonCodec) Unmarshal(b []byte, v any) error {
 	return unmarshalExact(b, v)
 }
 
-// encode encodes an argument, a result or a state value. A None has an empty encoding.
-func encode[T any](c Codec, v T) ([]byte, error) {
+// encode encodes a value that is decoded into its own type later. A None has an empty encoding.
+func encode[T any](c Codec, v T) ([]byte, error) { return encodeFor(sameType, c, v) }
+
+// encodeFor is encode for any reader.
+func encodeFor[T any](r reader, c Codec, v T) ([]byte, error) {
 	if _, none := any(v).(None); none {
 		return nil, nil
 	}
-	if _, standard := c.(jsonCodec); standard { // a call through the interface moves v to the heap
-		if b := marshalPlain(v); b != nil {
-			return b, nil
-		}
+	if _, standard := c.(jsonCodec); !standard {
+		return c.Marshal(v)
 	}
-	return c.Marshal(v)
+	if b := marshalPlain(v); b != nil { // a call through the interface moves v to the heap
+		return b, nil
+	}
+	return marshalExact(v, r)
 }
 
 // decodeAs is decode into a new value, which stays off the heap if it is plain.

@@ -50,8 +50,10 @@ func significant(err error, depth int) *engine.Failure {
 	}
 	f := &engine.Failure{Code: r.code, Message: err.Error(), Causes: causesOf(err, depth)}
 	if r.typ != nil {
-		// A value that does not encode still has its code and message.
-		f.Detail, _ = json.Marshal(err)
+		// An error cannot be refused. One that does not encode still has its code and message.
+		if f.Detail, _ = marshalExact(err, anyCaller); f.Detail == nil {
+			f.Detail, _ = json.Marshal(err)
+		}
 	}
 	return f
 }

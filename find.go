@@ -17,7 +17,7 @@ type Found[A any] struct {
 	Next  string          `json:"next"`  // for [Page]; safe in a URL
 }
 
-// Range selects the values from From on that are below To. A nil bound is open.
+// Range selects the values from From on that are below To. A bound that is nil, or a nil pointer, is open.
 type Range struct{ From, To any }
 
 // FindOption is an option of [Find].
@@ -94,21 +94,22 @@ func (k Type[A]) Count(ctx context.Context, cell string) (map[string]int, error)
 // searchFor returns the search for a value or a Range.
 func searchFor(value any) (s engine.Search, err error) {
 	encoded := func(v any) []byte {
-		b, cause := json.Marshal(v)
+		b, cause := marshalExact(v, plainJSON)
 		if cause != nil {
 			err = badPayload("encode", "value", v, cause)
 		}
 		return b
 	}
-	r, isRange := value.(Range)
-	if !isRange {
+	bound := func(v any) []byte {
+		if b := encoded(v); string(b) != "null" { // as that of a nil pointer is
+			return b
+		}
+		return nil
+	}
+	if r, isRange := value.(Range); isRange {
+		s.From, s.Below = bound(r.From), bound(r.To)
+	} else {
 		s.Value = encoded(value)
-	}
-	if r.From != nil {
-		s.From = encoded(r.From)
-	}
-	if r.To != nil {
-		s.Below = encoded(r.To)
 	}
 	return s, err
 }

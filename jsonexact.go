@@ -2,6 +2,7 @@ package pawl
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,18 +12,62 @@ import (
 	"unicode/utf8"
 )
 
-// encoding/json changes two things silently: it replaces invalid UTF-8 in strings by U+FFFD, and
-// it rounds an integer to a float64 when it decodes it into an interface. The functions below
-// return an error for the former and keep the exact integer for the latter.
+// encoding/json changes values silently: it drops fields, replaces invalid UTF-8 in strings by
+// U+FFFD, and rounds an integer to a float64 when it decodes it into an interface. The functions
+// below keep the exact integer, and return an error for the others.
 
 var errNotUTF8 = errors.New("text that is not UTF-8: use []byte")
 
-// marshalExact is like json.Marshal, but returns an error for strings that are not valid UTF-8.
-func marshalExact(v any) ([]byte, error) {
+// marshalExact is like json.Marshal, but returns an error if the reader would not get the value
+// back. It also calls the encoders that have a pointer receiver.
+func marshalExact(v any, r reader) ([]byte, error) {
+	x := reflect.ValueOf(v)
+	if !x.IsValid() {
+		return marshalText(v)
+	}
+	c := codingOf(x.Type())
+	if c.safe {
+		return marshalText(v)
+	}
+	var first error
+	if c.byAddress {
+		p := addressable(x)
+		b, err := marshalWhole(p.Addr().Interface(), p, r)
+		if first = err; err == nil {
+			return b, nil
+		}
+	}
+	b, err := marshalWhole(v, x, r) // a decoder may read only the JSON of the fields
+	if err != nil {
+		return nil, cmp.Or(first, err)
+	}
+	return b, nil
+}
+
+// marshalWhole encodes v, which is x or points to it, and returns an error for a loss.
+func marshalWhole(v any, x reflect.Value, r reader) ([]byte, error) {
+	b, err := marshalText(v)
+	if err != nil {
+		return nil, err
+	}
+	if l := lossOf(x, r); l != nil {
+		return nil, l
+	}
+	return b, nil
+}
+
+// maxDepth is the deepest nesting that encoding/json decodes. It encodes any.
+const maxDepth = 10000
+
+// marshalText is like json.Marshal, but returns an error for strings that are not valid UTF-8, and
+// for JSON that is too deep to decode.
+func marshalText(v any) ([]byte, error) {
 	b, err := json.Marshal(v)
 	switch {
 	case err != nil:
 		return nil, err
+	case len(b) > 2*maxDepth && tooDeep(b):
+		return nil, fmt.Errorf("the value is nested more than %d deep", maxDepth)
 	case !utf8.Valid(b): // from a json.RawMessage or a MarshalJSON
 		return nil, errNotUTF8
 	case bytes.Contains(b, []byte(`\ufffd`)): // either replaced bytes or a real U+FFFD
@@ -35,6 +80,12 @@ func marshalExact(v any) ([]byte, error) {
 		}
 	}
 	return b, nil
+}
+
+// tooDeep reports whether the arrays and objects of JSON are nested deeper than maxDepth.
+func tooDeep(b []byte) bool {
+	closing := bytes.Count(b, []byte("}")) + bytes.Count(b, []byte("]"))
+	return closing > maxDepth && !json.Valid(b)
 }
 
 // notUTF8 returns the path of a string that is not valid UTF-8, or nil. It does not examine
