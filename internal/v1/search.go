@@ -2,6 +2,7 @@ package v1
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"net/http"
 	"strings"
@@ -45,7 +46,30 @@ func (h *Handler) search(r *http.Request, s engine.Search) (_ engine.Hits, err e
 	if s.Limit, err = limit(r); err != nil {
 		return engine.Hits{}, err
 	}
-	return h.rt.Session().Operator().Find(r.Context(), s)
+	op := h.rt.Session().Operator()
+	return op.Find(r.Context(), asStrings(r.Context(), op, s))
+}
+
+// asStrings quotes the numbers and booleans of a search if the index has only strings, and
+// possibly null: ref=10042 then finds "10042".
+func asStrings(ctx context.Context, op engine.Operator, s engine.Search) engine.Search {
+	quoted, changed := s, false
+	for _, v := range []*[]byte{&quoted.Value, &quoted.From, &quoted.Below} {
+		if len(*v) == 0 || strings.ContainsRune(`"n[{`, rune((*v)[0])) {
+			continue
+		}
+		changed = true
+		*v, _ = json.Marshal(string(*v)) // a string always encodes
+	}
+	if !changed {
+		return s
+	}
+	// Booleans and numbers lie between false and the empty string.
+	others, err := op.Find(ctx, engine.Search{Type: s.Type, Index: s.Index, From: []byte("false"), Below: []byte(`""`), Limit: 1})
+	if err != nil || len(others.Items) > 0 {
+		return s
+	}
+	return quoted
 }
 
 // actorsWhere serves GET /v1/actors?where=: by value, and then by id.
