@@ -25,7 +25,7 @@ type actorType struct {
 
 	retryErrors bool // whether RetryErrors was set
 
-	orphans sync.Map // state keys without a cell that were logged already
+	orphans sync.Map // the state keys and cells whose misfits were logged already
 }
 
 func (t *actorType) goName() string {

@@ -203,7 +203,7 @@ func (a *App) start(ctx context.Context) error {
 // Run starts the app, unless [App.Start] was called, and waits until ctx ends, an operator
 // drains the component (pawl drain), or the component is fenced. It then waits for running
 // methods, for up to [Config.DrainTimeout] or the time that the operator has set, and closes
-// the app.
+// the app. Meanwhile it logs the findings of [App.Check].
 //
 // Run returns nil after ctx has ended or an operator has drained the component, and [ErrFenced]
 // if the application has declared the component failed. It can be called once. To stop on a
@@ -215,6 +215,7 @@ func (a *App) Run(ctx context.Context) error {
 	if err := a.startOnce(ctx); err != nil {
 		return errors.Join(err, a.Close())
 	}
+	stopCheck := a.checkInBackground(ctx)
 	grace := a.cfg.DrainTimeout
 	select {
 	case <-ctx.Done():
@@ -223,8 +224,10 @@ func (a *App) Run(ctx context.Context) error {
 			grace = asked
 		}
 	case <-a.Fenced():
+		stopCheck()
 		return errors.Join(fmt.Errorf("run app %s: %w", a.cfg.App, ErrFenced), a.Close())
 	}
+	stopCheck()
 	return a.drainAndClose(context.WithoutCancel(ctx), grace)
 }
 

@@ -185,7 +185,11 @@ func (c *Value[T]) load(rec []byte, key string) error {
 	if key != c.spec.name {
 		c.flags |= fromOld
 	}
-	return c.decode()
+	if err := c.decode(); err != nil {
+		return err
+	}
+	warnOfLost(c.inst, c.spec, rec, &c.v)
+	return nil
 }
 
 // bytes returns the encoded current value.
@@ -219,6 +223,7 @@ func (c *Value[T]) encoded(dst []write) ([]write, []byte, error) {
 func (c *cell) deleted(dst []write) []write {
 	if c.is(hasRec) && !c.is(fromOld) {
 		dst = append(dst, write{Op: engine.Delete, Key: engine.Key{Cell: c.spec.name}})
+		return c.withoutFormer(dst) // a value that this one hides must not return
 	}
 	return c.migrated(dst)
 }
@@ -228,6 +233,10 @@ func (c *cell) migrated(dst []write) []write {
 	if !c.is(fromOld) {
 		return dst
 	}
+	return c.withoutFormer(dst)
+}
+
+func (c *cell) withoutFormer(dst []write) []write {
 	for _, old := range c.spec.was {
 		dst = append(dst, write{Op: engine.Delete, Key: engine.Key{Cell: old}})
 	}

@@ -19,6 +19,8 @@ type cellSpec struct {
 	typ    reflect.Type
 	refs   bool // whether copies of a decoded value share memory
 	inMap  bool
+	// members says that a value is JSON with structs, which may lack a recorded member.
+	members bool
 }
 
 // durable is implemented by pointers to cells.
@@ -121,6 +123,7 @@ func (r *registration) addCell(t reflect.Type, prefix string, tag cellTag, path 
 		if _, ok := r.t.codec.(jsonCodec); !ok {
 			continue
 		}
+		s.members = hasMembers(c)
 		for _, m := range jsonMistakes(c) {
 			r.mistake("field %s: %w", path, m)
 		}

@@ -104,7 +104,7 @@ func (i *instance) spread(cells []engine.Cell, bound []durable) error {
 			if i.t.keys[cells[b-1].Cell].rank > owner.rank {
 				best[owner.cell], loser = n+1, b-1
 			}
-			i.t.orphan(cells[loser].Cell, i.id)
+			i.t.conflict(cells[best[owner.cell]-1].Cell, cells[loser].Cell, i.id)
 			continue
 		}
 		best[owner.cell] = n + 1

@@ -141,6 +141,7 @@ func (c *Map[K, V]) decode(key string, rec []byte) (v V, err error) {
 		var none V
 		return none, c.inst.badState(c.spec, len(rec), fmt.Errorf("entry %q: %w", key, err))
 	}
+	warnOfLost(c.inst, c.spec, rec, &v)
 	return v, nil
 }
 
