@@ -11,10 +11,18 @@ from ._codec import SIMPLE
 from ._times import zone_of
 
 
+def is_dict(value: object) -> bool:
+    return isinstance(value, dict)
+
+
+def is_sequence(value: object) -> bool:
+    return isinstance(value, (list, tuple, deque))
+
+
 def members_of(value: Any) -> dict[str, Any] | None:
     """Returns the fields of a pydantic model or a dataclass, and None for any other value."""
     if (fields := getattr(value.__class__, "model_fields", None)) is not None:
-        own = {name: member for name, member in vars(value).items() if name in fields}
+        own: dict[str, Any] = {name: member for name, member in value.__dict__.items() if name in fields}
         return own | value.model_extra if value.model_extra else own
     if hasattr(value.__class__, "__dataclass_fields__"):
         return {f.name: getattr(value, f.name) for f in dataclasses.fields(value)}
@@ -23,7 +31,7 @@ def members_of(value: Any) -> dict[str, Any] | None:
 
 def difference(value: Any, back: Any) -> str | None:
     """Describes the first difference between a value and its decoded copy, beginning with the path to it."""
-    kind = value.__class__
+    kind: Any = value.__class__
     if kind in SIMPLE and value == back:
         return None
     if (members := members_of(value)) is not None:
@@ -34,23 +42,21 @@ def difference(value: Any, back: Any) -> str | None:
             if found := difference(member, others.get(name)):
                 return f".{name}{found}"
         return None
-    if isinstance(value, dict) and isinstance(back, dict):
-        entries: Any = value
-        others = dict(back)
-        if entries.keys() == others.keys():
-            return next((f"[{k!r}]{found}" for k, v in entries.items() if (found := difference(v, others[k]))), None)
-    elif isinstance(value, (list, tuple, deque)) and isinstance(back, (list, tuple, deque)):
-        items: Any = value
-        copies: Any = back
-        if len(items) == len(copies) and isinstance(value, tuple) == isinstance(back, tuple):
-            return next((f"[{i}]{found}" for i, found in enumerate(map(difference, items, copies)) if found), None)
+    if is_dict(value) and is_dict(back):
+        if value.keys() == back.keys():
+            return next((f"[{k!r}]{found}" for k, v in value.items() if (found := difference(v, back[k]))), None)
+    elif is_sequence(value) and is_sequence(back):
+        if len(value) == len(back) and isinstance(value, tuple) == isinstance(back, tuple):
+            return next((f"[{i}]{found}" for i, found in enumerate(map(difference, value, back)) if found), None)
     elif isinstance(value, datetime) and isinstance(back, datetime):
         if (value.isoformat(), zone_of(value)) == (back.isoformat(), zone_of(back)):
             return None
     elif value == back:
         return None
     elif hasattr(kind, "get_secret_value"):
-        return " is a secret, which would come back as asterisks: reveal it in a field_serializer, or keep it in a store"
+        return (
+            " is a secret, which would come back as asterisks: reveal it in a field_serializer, or keep it in a store"
+        )
     return f" would come back as {back!r:.60}"
 
 
@@ -78,5 +84,7 @@ def warn_of_lost(field: str, id: str, recorded: Any, kept: Any) -> None:
     for path in lost(field, recorded, kept) if recorded != kept else ():
         if (key := (field, path.rpartition(".")[2])) not in _warned and len(_warned) < 1000:
             _warned.add(key)
-            text = "%s is recorded for the actor %r, but its type lacks that member: the next write of the value erases it"
+            text = (
+                "%s is recorded for the actor %r, but its type lacks that member: the next write of the value erases it"
+            )
             logging.getLogger("pawl").warning(text, path, id)

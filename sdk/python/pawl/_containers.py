@@ -46,7 +46,7 @@ def fixed_tuple(kind: Any, codecs: list[Codec]) -> Codec:
 
     def decode(value: Any) -> Any:
         items = convert(expect(value, list), [c.decode for c in codecs])
-        return kind(items) if kind is tuple else kind(*items)
+        return getattr(kind, "_make", kind)(items) if len(items) == len(codecs) else kind(*items)
 
     return Codec(lambda v: convert(expect(v, kind), [c.encode for c in codecs]), decode)
 
@@ -90,7 +90,12 @@ def union(hint: Any, others: list[Codec]) -> Codec:
 
     def encode(value: Any) -> Any:
         encoded = first(value, encoders)
-        if len(others) > 1 and comparing.get() and (back := first(encoded, decoders)) != value and difference(value, back):
+        if (
+            len(others) > 1
+            and comparing.get()
+            and (back := first(encoded, decoders)) != value
+            and difference(value, back)
+        ):
             advice = f"give the types of {hint} a Literal field that tells them apart"
             raise Mismatch(f" would come back as {back!r:.60}: {advice}")
         return encoded

@@ -78,7 +78,7 @@ def with_marks(m: Message) -> Message:
     """Returns a message of the application with the marks of its values."""
     if not Marked.used:
         return m
-    values = {place: m[place] for place in ("input", "value") if place in m}
+    values: Message = {place: m[place] for place in ("input", "value") if place in m}
     values |= {place: m[place].get("input") for place in ("tail", "undo") if place in m}
     found = {place: marks for place, value in values.items() if (marks := marks_of(value))}
     return m | {"marks": m.get("marks", {}) | found} if found else m

@@ -5,12 +5,11 @@ import functools
 import importlib
 import math
 import typing
-from collections import deque
 from datetime import datetime
 from typing import Any
 
 from ._codec import Codec, Mismatch, at, comparing, expect
-from ._compare import difference
+from ._compare import difference, is_dict, is_sequence
 from ._marks import Marked, marked, marks_of
 from ._times import read_datetime, zone_of, zoned
 from ._wire import dumps
@@ -46,19 +45,17 @@ def model_codec(model: Any) -> Codec:
 
 def _marked(value: Any, plain: Any) -> Any:
     """Returns the JSON of a dump in Python's types, with marks. Plain is pydantic's own JSON, if it could write one."""
-    if isinstance(value, dict) and (plain is None or plain.__class__ is dict):
-        members: Any = value
+    if is_dict(value) and (plain is None or plain.__class__ is dict):
         if plain is None:
-            plain = _jsonable(dict.fromkeys(members))
-        if len(plain) == len(members):
+            plain = _jsonable(dict.fromkeys(value))
+        if len(plain) == len(value):
             return {
-                name: at(f".{name}", functools.partial(_marked, plain=part), members.get(name, member))
-                for (name, part), member in zip(plain.items(), members.values())
+                name: at(f".{name}", functools.partial(_marked, plain=part), value.get(name, member))
+                for (name, part), member in zip(plain.items(), value.values())
             }
-    elif isinstance(value, (list, tuple, deque)) and (plain is None or plain.__class__ is list):
-        items: Any = value
-        if plain is None or len(plain) == len(items):
-            pairs = enumerate(zip(items, plain or [None] * len(items)))
+    elif is_sequence(value) and (plain is None or plain.__class__ is list):
+        if plain is None or len(plain) == len(value):
+            pairs = enumerate(zip(value, plain or [None] * len(value)))
             return [at(f"[{i}]", functools.partial(_marked, plain=part), item) for i, (item, part) in pairs]
     elif isinstance(value, float) and not math.isfinite(value) and not isinstance(plain, str):
         raise Mismatch(f" is {value}, which JSON does not have: use None")

@@ -253,7 +253,12 @@ class Values(OnEngine):
             for thread in threading.enumerate():
                 if thread.name == "pawl check":
                     thread.join()
-        for says in "Store.sum is gone", "types now: Debt", "seat.number would be lost", "Store.seat.number is recorded":
+        for says in (
+            "Store.sum is gone",
+            "types now: Debt",
+            "seat.number would be lost",
+            "Store.seat.number is recorded",
+        ):
             self.assertIn(says, "\n".join(logs.output))
 
     def test_an_answer_must_fit_the_declared_type(self):

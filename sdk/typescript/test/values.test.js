@@ -147,6 +147,21 @@ test('a change of an entry that is not set again fails the method', async () => 
   })
 })
 
+test('an answer must fit the schema of its question', async () => {
+  const shape = { type: 'object', required: ['ok'], properties: { ok: { type: 'boolean' } } }
+  const standard = { '~standard': { jsonSchema: { input: () => shape }, validate: value => ({ value: { by: 'nobody', ...value } }) } }
+  for (const [schema, want] of [[shape, { ok: true }], [standard, { by: 'nobody', ok: true }]]) {
+    assert.deepEqual(want, await inside('ask', async () => {
+      const question = await pawl.ask('approval', 'subject', { schema })
+      await pawl.act('answer', async () => {
+        for (const wrong of ['yes', {}, { ok: 1 }]) await assert.rejects(pawl.answer(question.id, wrong), { code: 'bad_payload' })
+        await pawl.answer(question.id, { ok: true })
+      })
+      return question.wait()
+    }))
+  }
+})
+
 test('was, added one release late, finds the new values and reports a conflict', async t => {
   const release = (field, was) => class extends pawl.Actor {
     static type = 'Till'
