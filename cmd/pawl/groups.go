@@ -1,0 +1,35 @@
+package main
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// groups are the sections of pawl --help, with the names of their commands.
+var groups = []struct{ title, commands string }{
+	{"Run an application:", "dev serve run embed"},
+	{"Call actors:", "call tell questions answer"},
+	{"See what happens:", "ps types stats waits problems events history indexes"},
+	{"Inspect and change:", "invocations actors state schedules limits purge"},
+	{"Operate:", "doctor ready drain backup restore"},
+	{"Test and measure:", "chaos bench"},
+	{"Use the queue or the mesh alone:", "queue mesh"},
+	{"About pawl:", "version help completion"},
+}
+
+// groupCommands puts the commands of root into their sections.
+func groupCommands(root *cobra.Command) {
+	for _, g := range groups {
+		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
+		for _, cmd := range root.Commands() {
+			if slices.Contains(strings.Fields(g.commands), cmd.Name()) {
+				cmd.GroupID = g.title
+			}
+		}
+	}
+	last := groups[len(groups)-1].title // cobra adds these two commands later
+	root.SetHelpCommandGroupID(last)
+	root.SetCompletionCommandGroupID(last)
+}
