@@ -35,6 +35,7 @@ func main() {
 func run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) v1.Exit {
 	c := &cli{in: in, out: out, errs: errs, colour: showsColour(out), getenv: os.Getenv}
 	root := c.root()
+	groupCommands(root)
 	root.SetArgs(longJSON(args))
 	err := root.ExecuteContext(ctx)
 	if err == nil {

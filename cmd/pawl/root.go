@@ -77,7 +77,6 @@ func (c *cli) root() *cobra.Command {
 		c.drainCommand(), c.purgeCommand(), c.backupCommand(), c.restoreCommand(), c.doctorCommand(),
 		c.queueCommand(), c.meshCommand(), c.benchCommand(), c.chaosCommand(), c.versionCommand(), c.manualCommand(),
 	)
-	groupCommands(root)
 	return root
 }
 
