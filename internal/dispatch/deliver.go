@@ -142,6 +142,7 @@ func (c *Component) start(e *entry) {
 	case c.handOver(e):
 	case c.mu.running >= maxRunning:
 		c.mu.backlog = append(c.mu.backlog, e)
+		c.crowd.Changed(c, backlog{c.life})
 	default:
 		c.mu.running++
 		c.runOn(e)
@@ -170,6 +171,7 @@ func (c *Component) rest() {
 	if n := len(c.mu.backlog); n > 0 && c.mu.running < maxRunning {
 		e := c.mu.backlog[0]
 		c.mu.backlog = c.mu.backlog[1:]
+		c.crowd.Changed(c, backlog{c.life})
 		c.mu.running++
 		c.runOn(e)
 	}

@@ -148,6 +148,10 @@ func (p *Wait) block(ctx context.Context) error {
 		if try := From(ctx); try != nil { // a method has attached
 			try.seat.leave()
 			defer try.seat.retake()
+			try.c.mu.Lock()
+			try.c.rest()
+			try.c.mu.Unlock()
+			defer try.c.resume()
 		}
 		t := time.NewTimer(strayAfter)
 		defer t.Stop()
@@ -215,4 +219,11 @@ func (c *Component) removeWait(p *Wait) {
 			return
 		}
 	}
+}
+
+// resume counts a goroutine as running again, after rest.
+func (c *Component) resume() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.mu.running++
 }

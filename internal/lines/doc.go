@@ -10,6 +10,7 @@
 //	outside.go            requests from outside of methods
 //	instance.go, maps.go  an actor in the application's memory, and its unrecorded writes
 //	run.go, effects.go    one attempt, and all that leaves with its outcome
+//	slots.go              the bound on the attempts that run at once
 //	turn.go               its nested calls, and calls that come back to its actor
 //	flow.go               actions and questions
 //	problem.go            errors

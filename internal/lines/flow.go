@@ -152,8 +152,11 @@ func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 		if a.wait = min(2*wait, longestWait); m.After != nil {
 			wait = m.After.Duration()
 		}
-		if err := a.Again(ctx, m.Error.failure(), wait); err != nil {
+		if err := a.Again(ctx, m.Error.setback(), wait); err != nil {
 			return done(m.N, nil, err)
+		}
+		if r.method.Limit == nil { // a permit must not wait for a slot
+			r.retake(ctx)
 		}
 		return r.perform(m, a)
 	case m.Error.Code == "" || m.Error.Pawl:

@@ -78,8 +78,8 @@ func (l *link) join(h Hosting, m *Message) error {
 	if l.client == nil {
 		l.client = c
 	}
-	if l.permits == nil && len(h.Types) > 0 {
-		l.permits = make(chan struct{}, cmp.Or(max(m.Runs, 0), defaultRuns))
+	if l.slots == nil && len(h.Types) > 0 {
+		l.slots = newSlots(cmp.Or(max(m.Runs, 0), defaultRuns))
 	}
 	l.components = append(l.components, c)
 	if err := c.Join(l.ctx, l.cfg.Engine); err != nil {

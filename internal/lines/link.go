@@ -46,8 +46,8 @@ type link struct {
 	wg   sync.WaitGroup
 
 	// The first hello sets these.
-	client  *dispatch.Component // makes the requests from outside of methods
-	permits chan struct{}       // one element for each method that counts as running
+	client *dispatch.Component // makes the requests from outside of methods
+	slots  *slots
 
 	// Only the reader uses these.
 	components []*dispatch.Component

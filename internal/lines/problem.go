@@ -33,6 +33,13 @@ func (p *Problem) failure() *engine.Failure {
 	return &engine.Failure{Code: p.Code, Message: p.Message, Detail: p.Detail}
 }
 
+// setback returns p as the cause of a retry, which is no panic.
+func (p *Problem) setback() *engine.Failure {
+	cause := *p
+	cause.Stack = ""
+	return cause.failure()
+}
+
 // problemOf returns a failure for the application. An error that Go code has wrapped has the
 // code of its first registered cause.
 func problemOf(f *engine.Failure) *Problem {

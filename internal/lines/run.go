@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"sync"
-	"sync/atomic"
 	"unicode/utf8"
 
 	"github.com/pawl-go/pawl/engine"
@@ -15,14 +14,13 @@ import (
 // run is an attempt whose code runs in the application. The reader of the connection takes
 // its messages, and passes those that need the actor's turn to the goroutine of the attempt.
 type run struct {
-	l       *link
-	inst    *instance
-	try     *dispatch.Attempt
-	number  int64
-	limited bool             // its method has a limit, for which it may wait again
-	permit  atomic.Bool      // it has one of link.permits
-	wake    chan struct{}    // the inbox has something
-	calls   map[int64]waiter // unanswered nested calls, by request
+	l      *link
+	inst   *instance
+	try    *dispatch.Attempt
+	number int64
+	method *dispatch.Method
+	wake   chan struct{}    // the inbox has something
+	calls  map[int64]waiter // unanswered nested calls, by request
 
 	mistake error           // the first effect that was refused; the reader sets it
 	ctx     context.Context // of helpers; the first one sets it, with mu held
@@ -35,6 +33,8 @@ type run struct {
 		nudge   context.CancelFunc // interrupts the wait for a nested call
 		flushed chan *Problem      // not nil while a flush is unanswered
 		ended   bool
+		slot    *lane // nil without one
+		waits   int   // releases of the slot that no retake has followed
 		flow
 	}
 }
@@ -42,13 +42,17 @@ type run struct {
 // Invoke implements dispatch.Instance.
 func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payload []byte) dispatch.Result {
 	l := i.l
-	r := &run{l: l, inst: i, try: try, number: l.numbers.Add(1), limited: method.Limit != nil, wake: make(chan struct{}, 1)}
+	r := &run{l: l, inst: i, try: try, number: l.numbers.Add(1), method: method, wake: make(chan struct{}, 1)}
+	if !try.ReadOnly() {
+		if r.mu.slot = l.slots.take(try, try, method); r.mu.slot == nil {
+			return again(Refusal(try.Check()))
+		}
+	}
 	m, err := r.first(method, payload)
 	if err != nil {
+		r.release()
 		return failed(Refusal(err))
 	}
-	l.permits <- struct{}{} // all runs release theirs when the link ends
-	r.permit.Store(true)
 	l.mu.Lock()
 	l.mu.runs[r.number] = r
 	l.mu.Unlock()
@@ -92,14 +96,6 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	return m, err
 }
 
-// release gives the permit back. A method that waits for another one or for a limit has none,
-// since the other one may need it.
-func (r *run) release() {
-	if r.permit.Swap(false) {
-		<-r.l.permits
-	}
-}
-
 // lost ends a run whose connection has ended. It returns when no outcome can be recorded.
 func (r *run) lost() dispatch.Result {
 	<-r.try.Component().Fenced()
@@ -127,7 +123,7 @@ func (r *run) take(m *Message) error {
 	case "find":
 		r.answer(m, findQuestion(r.try.Component(), m))
 	case "act", "acted", "ask", "await", "answer":
-		if m.Op == "await" || m.Under != nil || m.Retry && r.limited {
+		if m.Op == "await" || m.Under != nil || m.Retry {
 			r.release()
 		}
 		r.beside(func(ctx context.Context) { r.l.send(r.step(ctx, m)) })
@@ -187,5 +183,5 @@ func failed(p *Problem) dispatch.Result {
 }
 
 func again(p *Problem) dispatch.Result {
-	return dispatch.Result{Retry: &dispatch.Retry{Cause: &dispatch.FailureError{Failure: p.failure()}, After: -1}}
+	return dispatch.Result{Retry: &dispatch.Retry{Cause: &dispatch.FailureError{Failure: p.setback()}, After: -1}}
 }

@@ -1,0 +1,112 @@
+package dispatch
+
+import (
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+const (
+	showAfter = time.Second // a bound that is full for a moment costs nothing
+	warnEvery = time.Minute
+	mostShown = 10_000
+
+	limitPrefix = "slots of "
+)
+
+// Bound limits the methods that run at once in a component. Each of them has a slot.
+type Bound interface {
+	// Waiting returns the number of slots, the number of invocations that wait for one, and the
+	// ids of the first of those, up to most.
+	Waiting(most int) (slots, waiting int, first []engine.ID)
+}
+
+// Crowd shows operators the invocations that wait for a slot: in the log, and in all views of the
+// engine, as the line of a limit "slots of COMPONENT". That limit only mirrors the bound, so a
+// free slot costs no request to the engine. The zero value is ready for concurrent use.
+type Crowd struct {
+	due atomic.Bool
+
+	mu      sync.Mutex
+	session engine.Session // of the permits
+	taken   []*engine.Permit
+	shown   map[engine.ID]*engine.Permit
+	warned  time.Time
+}
+
+// Changed reports that an invocation has begun or ceased to wait for a slot of b. It does not block.
+func (w *Crowd) Changed(c *Component, b Bound) {
+	if !w.due.Swap(true) {
+		time.AfterFunc(showAfter, func() { w.show(c.newest.Load(), b) })
+	}
+}
+
+func (w *Crowd) show(c *Component, b Bound) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.due.Store(false)
+	select {
+	case <-c.joined:
+	case <-c.ended:
+		return
+	}
+	if w.session != c.session { // permits end with their session
+		w.session, w.taken, w.shown = c.session, nil, nil
+	}
+	slots, waiting, first := b.Waiting(mostShown)
+	if waiting > 0 && time.Since(w.warned) >= warnEvery {
+		w.warned = time.Now()
+		c.log.Warn("all slots for methods are taken, and invocations wait: see pawl waits", "component", c.cfg.Name, "slots", slots, "waiting", waiting)
+	}
+	name := c.cfg.Name[max(0, len(c.cfg.Name)+len(limitPrefix)-engine.NameLimit):] // its end is the unique part
+	w.mirror(engine.Limit{Name: limitPrefix + strings.ToValidUTF8(name, ""), AtOnce: slots}, first)
+}
+
+// mirror holds all permits of the limit while invocations wait, and asks for one for each of them.
+func (w *Crowd) mirror(limit engine.Limit, waiting []engine.ID) {
+	acquire := func(id engine.ID, held bool) *engine.Permit {
+		p := &engine.Permit{Limit: limit, For: id, Priority: engine.PriorityNormal, Held: held}
+		w.session.Acquire(p, func(engine.Grant) {})
+		return p
+	}
+	for len(waiting) > 0 && len(w.taken) < limit.AtOnce {
+		w.taken = append(w.taken, acquire(engine.ID{}, true))
+	}
+	shown := make(map[engine.ID]*engine.Permit, len(waiting))
+	for _, id := range waiting {
+		if p := w.shown[id]; p != nil {
+			shown[id] = p
+			delete(w.shown, id)
+		} else if shown[id] == nil {
+			shown[id] = acquire(id, false)
+		}
+	}
+	for _, p := range w.shown {
+		w.session.Free(p)
+	}
+	if w.shown = shown; len(waiting) == 0 {
+		for _, p := range w.taken {
+			w.session.Free(p)
+		}
+		w.taken = nil
+	}
+}
+
+// backlog is maxRunning as a Bound.
+type backlog struct{ *life }
+
+func (b backlog) Waiting(most int) (slots, waiting int, first []engine.ID) {
+	c := b.newest.Load()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.mu.backlog[:min(most, len(c.mu.backlog))] {
+		first = append(first, e.d.Request.ID)
+	}
+	return maxRunning, len(c.mu.backlog), first
+}
+
+// Idly calls wait, during which the attempt does not count as running.
+func (try *Attempt) Idly(wait func()) { try.c.idly(wait) }

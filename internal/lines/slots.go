@@ -1,0 +1,148 @@
+package lines
+
+import (
+	"container/list"
+	"context"
+	"sync"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// slots bounds the runs whose code runs in the application. Free slots go to the methods in turn,
+// and a method without any gets one beyond the bound. So one method that hangs stops no other.
+type slots struct {
+	size  int
+	crowd dispatch.Crowd
+
+	mu    sync.Mutex
+	used  int
+	lanes map[*dispatch.Method]*lane
+	turns list.List // of the lanes with claims, the next first
+}
+
+// lane holds the slots of one method, and its claims to further ones.
+type lane struct {
+	used   int
+	claims list.List
+	turn   *list.Element // in slots.turns
+}
+
+type claim struct {
+	try     *dispatch.Attempt
+	place   *list.Element // nil once it is granted
+	granted chan struct{}
+}
+
+func newSlots(size int) *slots { return &slots{size: size, lanes: map[*dispatch.Method]*lane{}} }
+
+// take waits for a slot, and returns its lane. It returns nil if ctx or the attempt ends first.
+func (s *slots) take(ctx context.Context, try *dispatch.Attempt, method *dispatch.Method) *lane {
+	s.mu.Lock()
+	n := s.lanes[method]
+	if n == nil {
+		n = &lane{}
+		s.lanes[method] = n
+	}
+	if s.used < s.size || n.used == 0 {
+		s.used++
+		n.used++
+		s.mu.Unlock()
+		return n
+	}
+	c := &claim{try: try, granted: make(chan struct{})}
+	if c.place = n.claims.PushBack(c); n.turn == nil {
+		n.turn = s.turns.PushBack(n)
+	}
+	s.crowd.Changed(try.Component(), s)
+	s.mu.Unlock()
+	select {
+	case <-c.granted:
+	case <-ctx.Done():
+	case <-try.Done():
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if c.place != nil {
+		s.remove(n, c)
+		return nil
+	}
+	return n
+}
+
+// free gives a slot back. The lane may be nil.
+func (s *slots) free(n *lane) {
+	if n == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.used--
+	if n.used--; n.used == 0 && n.turn != nil {
+		s.grant(n)
+	} else if s.used < s.size && s.turns.Len() > 0 {
+		s.grant(s.turns.Front().Value.(*lane))
+	}
+}
+
+func (s *slots) grant(n *lane) {
+	c := n.claims.Front().Value.(*claim)
+	s.used++
+	n.used++
+	s.turns.MoveToBack(n.turn)
+	s.remove(n, c)
+	close(c.granted)
+}
+
+func (s *slots) remove(n *lane, c *claim) {
+	n.claims.Remove(c.place)
+	if c.place = nil; n.claims.Len() == 0 {
+		s.turns.Remove(n.turn)
+		n.turn = nil
+	}
+	s.crowd.Changed(c.try.Component(), s)
+}
+
+// Waiting implements dispatch.Bound.
+func (s *slots) Waiting(most int) (size, waiting int, first []engine.ID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for turn := s.turns.Front(); turn != nil; turn = turn.Next() {
+		claims := &turn.Value.(*lane).claims
+		waiting += claims.Len()
+		for e := claims.Front(); e != nil && len(first) < most; e = e.Next() {
+			first = append(first, e.Value.(*claim).try.ID())
+		}
+	}
+	return s.size, waiting, first
+}
+
+// release gives up the slot of a run before a wait. A run that has waited for a call, an answer
+// or a permit goes on without one, since the holders of the slots may wait for it.
+func (r *run) release() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.mu.waits++
+	r.l.slots.free(r.mu.slot)
+	r.mu.slot = nil
+}
+
+// retake follows the release for the next try of an action. It waits for a slot, unless the run
+// has had another kind of wait, or is in one.
+func (r *run) retake(ctx context.Context) {
+	r.mu.Lock()
+	r.mu.waits--
+	due := r.mu.waits == 0
+	r.mu.Unlock()
+	if !due {
+		return
+	}
+	var slot *lane
+	r.try.Idly(func() { slot = r.l.slots.take(ctx, r.try, r.method) })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.mu.waits == 0 && r.mu.slot == nil {
+		r.mu.slot, slot = slot, nil
+	}
+	r.l.slots.free(slot)
+}
