@@ -1,7 +1,10 @@
 package explore
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,12 +20,14 @@ type Options struct {
 	Failures int   // deaths in one run, at most
 	Runs     int   // runs, at most; schedules with fewer deaths come first
 	Schedule []int // if not nil, the only run: the points at which the process dies
+
+	patience time.Duration // for tests
 }
 
 // Run explores the scenario of the application on conn, and sends it the report. It needs t
 // only to make bubbles.
 func Run(t *testing.T, conn lines.Conn, o Options) {
-	app := newApplication(conn)
+	app := newApplication(conn, cmp.Or(o.patience, patience))
 	defer conn.Close()
 	start := time.Now().UTC().Truncate(time.Second).Add(time.Millisecond) // never a time of a cron expression
 	report := &lines.Message{Op: "report"}
@@ -33,6 +38,9 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 		synctest.Test(t, func(*testing.T) { err = w.run() })
 		if err != nil {
 			report.Error = &lines.Problem{Message: w.explain(err, runs+1)}
+		}
+		if errors.Is(err, errBlocked) { // it may never read the report
+			fmt.Fprintln(os.Stderr, report.Error.Message)
 		}
 		if o.Schedule == nil && len(w.schedule) < o.Failures {
 			for p := slices.Max(append([]int{0}, w.schedule...)) + 1; p <= w.points; p++ {
@@ -59,63 +67,4 @@ func (w *world) explain(err error, n int) string {
 	}
 	fmt.Fprintf(&b, "\nto repeat only this run, give explore the schedule [%s]", strings.Join(points, ", "))
 	return b.String()
-}
-
-// patience is how long, in real time, code that neither ends nor waits for Pawl has the turn.
-// It may wait for another method by its own means.
-const patience = 5 * time.Second
-
-// application is the connection to the application. Its goroutines and channels are outside
-// of the bubbles, so virtual time stands still while a bubble waits for them.
-type application struct {
-	lines.Conn
-	ask chan struct{}
-	got chan received
-}
-
-type received struct {
-	m   *lines.Message
-	err error
-}
-
-// newApplication starts goroutines that end with the process.
-func newApplication(conn lines.Conn) *application {
-	a := &application{Conn: conn, ask: make(chan struct{}), got: make(chan received)}
-	in := make(chan received)
-	go func() {
-		for {
-			m, err := conn.Receive()
-			in <- received{m, err}
-		}
-	}()
-	go func() {
-		for range a.ask {
-			select {
-			case r := <-in:
-				a.got <- r
-			case <-time.After(patience):
-				a.got <- received{}
-			}
-		}
-	}()
-	return a
-}
-
-// next returns the next message, or nil if there is none within patience.
-func (a *application) next() (*lines.Message, error) {
-	a.ask <- struct{}{}
-	r := <-a.got
-	return r.m, r.err
-}
-
-// until passes messages to take until one has the op, which it returns.
-func (a *application) until(op string, take func(*lines.Message)) (*lines.Message, error) {
-	for {
-		switch m, err := a.next(); {
-		case err != nil || m != nil && m.Op == op:
-			return m, err
-		case m != nil:
-			take(m)
-		}
-	}
 }

@@ -1,6 +1,9 @@
 package explore
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/pawl-go/pawl/internal/lines"
 )
 
@@ -12,9 +15,16 @@ type party struct {
 	requests int  // unanswered
 	actions  int  // whose code runs
 	stalled  bool // it was busy for longer than patience
+
+	// outside holds the unanswered requests without a run that came while its code ran, by number.
+	// Its code may wait for them, and is known to if awaits is true.
+	outside map[int64]*lines.Message
+	awaits  bool
 }
 
-func (p *party) busy() bool { return p.requests == 0 || p.actions > 0 }
+func (p *party) busy() bool { return (p.requests == 0 || p.actions > 0) && !p.awaits }
+
+func (p *party) eager() bool { return p.busy() && !p.stalled && len(p.outside) == 0 }
 
 // parties infers from the messages which code of the application runs, and which waits for Pawl.
 type parties struct {
@@ -33,11 +43,14 @@ func newParties(withScenario bool) parties {
 
 // sent notes a message of the application.
 func (ps parties) sent(m *lines.Message) {
+	if s := ps.byRun[scenario]; m.Run == scenario && m.N != 0 && (s == nil || !s.busy()) {
+		ps.lend(m)
+	}
 	switch p := ps.byRun[m.Run]; {
 	case m.Op == "end" || m.Op == "verdict":
 		delete(ps.byRun, m.Run)
 	case p != nil && m.N != 0:
-		ps.byRequest[m.N], p.stalled = p, false
+		ps.byRequest[m.N], p.stalled, p.awaits = p, false, false
 		p.requests++
 		ps.ofAction[m.N] = m.Run != scenario && (m.Op == "find" || m.Op == "answer")
 		if m.Op == "acted" || ps.ofAction[m.N] {
@@ -46,8 +59,26 @@ func (ps parties) sent(m *lines.Message) {
 	}
 }
 
+// lend notes a request without a run for the method whose code runs.
+func (ps parties) lend(m *lines.Message) {
+	for run, p := range ps.byRun {
+		if run != scenario && (p.eager() || len(p.outside) > 0 && !ps.eager()) {
+			if p.outside == nil {
+				p.outside = map[int64]*lines.Message{}
+			}
+			p.outside[m.N] = m
+		}
+	}
+}
+
 // received notes a message to the application.
 func (ps parties) received(m *lines.Message) {
+	for _, p := range ps.byRun {
+		if p.outside[m.N] != nil {
+			delete(p.outside, m.N)
+			p.stalled, p.awaits = false, false
+		}
+	}
 	switch p := ps.byRequest[m.N]; {
 	case m.Op == "run":
 		ps.byRun[m.Run] = &party{}
@@ -63,7 +94,7 @@ func (ps parties) received(m *lines.Message) {
 func (ps parties) busy() bool { return ps.some((*party).busy) }
 
 // eager reports whether code runs for which all others wait.
-func (ps parties) eager() bool { return ps.some(func(p *party) bool { return p.busy() && !p.stalled }) }
+func (ps parties) eager() bool { return ps.some((*party).eager) }
 
 func (ps parties) some(holds func(*party) bool) bool {
 	for _, p := range ps.byRun {
@@ -79,4 +110,24 @@ func (ps parties) stall() {
 	for _, p := range ps.byRun {
 		p.stalled = p.busy()
 	}
+}
+
+// rest lets time pass beside the code that waits for requests without a run, and reports whether
+// there is any. Awaited holds the places of such requests whose senders were silent for patience;
+// if silent is true, the present ones are added.
+func (ps parties) rest(awaited map[string]bool, silent bool) (some bool) {
+	for _, p := range ps.byRun {
+		for _, m := range p.outside {
+			if place := m.Where + m.Op + m.Method; p.busy() && (silent || awaited[place]) {
+				awaited[place], p.awaits, some = true, true, true
+			}
+		}
+	}
+	return some
+}
+
+// silent returns the numbers of the runs whose code neither ends nor waits for Pawl, in order.
+func (ps parties) silent() []int64 {
+	runs := slices.Sorted(maps.Keys(ps.byRun))
+	return slices.DeleteFunc(runs, func(run int64) bool { return !ps.byRun[run].busy() })
 }

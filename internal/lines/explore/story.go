@@ -50,6 +50,19 @@ func (s *story) died(when string) {
 	s.lines = append(s.lines, [2]string{"", "the process dies " + when + ", and starts again"})
 }
 
+// waiting adds a hint for each method that waits for a request which it has made from outside.
+func (s *story) waiting(ps parties) {
+	for _, run := range slices.Sorted(maps.Keys(ps.byRun)) {
+		p := ps.byRun[run]
+		for _, n := range slices.Sorted(maps.Keys(p.outside)) {
+			if m := p.outside[n]; p.awaits && m.Op == "call" && s.runs[run] != nil {
+				s.hints = append(s.hints, fmt.Sprintf("%s: %s holds its actor, and waits for %s. That call is made outside of the method, so it cannot come back to the actor.",
+					m.Where, name(&s.runs[run].Target), name(&m.Target)))
+			}
+		}
+	}
+}
+
 // sent notes a message of the application, and reports whether it is a repeated request.
 func (s *story) sent(m *lines.Message) (repeated bool) {
 	if m.N != 0 {

@@ -48,6 +48,7 @@ func (w *world) run() error {
 		w.toApp = append(w.toApp, w.life.take()...)
 		switch {
 		case steps == maxSteps || time.Since(w.start) >= horizon:
+			w.story.waiting(w.parties)
 			return errors.New("the scenario does not end: it waits for something that never happens")
 		case w.parties.eager():
 			err = w.listen()
@@ -55,6 +56,7 @@ func (w *world) run() error {
 			err = w.pass()
 		case len(w.toApp) > 0:
 			err = w.deliver()
+		case w.parties.rest(w.app.awaited, false):
 		case w.parties.busy():
 			err = w.listen()
 		case w.passed:
@@ -95,7 +97,13 @@ func (w *world) heard(m *lines.Message) {
 // listen waits for code of the application that is running.
 func (w *world) listen() error {
 	m, err := w.app.next()
+	if errors.Is(err, errSilent) {
+		for _, run := range w.parties.silent() {
+			w.story.add(run, "neither ends nor waits for Pawl", "")
+		}
+	}
 	if m == nil {
+		w.parties.rest(w.app.awaited, true)
 		w.parties.stall()
 		return err
 	}
