@@ -27,6 +27,7 @@ import (
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/lines/explore"
 	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/system"
 	"github.com/pawl-go/pawl/internal/v1"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -46,7 +47,8 @@ func (c *cli) embedCommand() *cobra.Command {
 The packages for other languages start this command; docs/reference/protocol.md has its messages.
 It opens --engine, by default ./data. If another process has that directory open, it passes the
 connection on to that process. It ends with its input, and ignores Ctrl-C and SIGTERM, so that
-the parent can finish its running methods.`,
+the parent can finish its running methods. With PAWL_EMBED_STAYS=1 it then goes on while other
+processes use it: it closes its output, and logs to embed.log in the directory.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE)
 			if c.getenv("GOGC") == "" {
@@ -126,7 +128,7 @@ func (c *cli) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 		_, locked := errors.AsType[*queue.LockedError](err)
 		switch {
 		case err == nil:
-			return errors.Join(linkParent(ctx, parent, eng, o), eng.Close())
+			return errors.Join(c.linkParent(ctx, parent, eng, dir, o), eng.Close())
 		case dir == "" && errors.Is(err, engine.ErrUnavailable):
 			return err // the parent tries again
 		case !locked || time.Since(began) > lockPatience:
@@ -137,13 +139,29 @@ func (c *cli) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 	}
 }
 
-func linkParent(ctx context.Context, parent io.ReadWriteCloser, eng engine.Engine, o engine.Options) error {
+func (c *cli) linkParent(ctx context.Context, parent io.ReadWriteCloser, eng engine.Engine, dir string, o engine.Options) error {
 	m, err := join(ctx, eng, o.App, o.Logger)
 	if err != nil {
 		return err
 	}
 	defer leave(m)
-	return m.Link(ctx, lines.NewConn(parent))
+	err = m.Link(ctx, lines.NewConn(parent))
+	if dir != "" && c.getenv("PAWL_EMBED_STAYS") != "" {
+		m.Outlast(func() { detach(parent, filepath.Join(dir, "embed.log"), o.Logger) })
+	}
+	return err
+}
+
+// detach ends the standard streams, for whose end the parent and its own parent may wait.
+func detach(parent io.Closer, logFile string, log *slog.Logger) {
+	if p, ok := parent.(*stdio); ok {
+		if socket, ok := p.Writer.(net.Conn); ok {
+			_ = socket.Close() // all is written
+		}
+	}
+	if err := system.Detach(logFile); err != nil {
+		log.Warn("the engine goes on for other processes, and cannot detach from its parent", "error", err)
+	}
 }
 
 // embedded returns the URL of an engine that is named by URL or directory, and its directory

@@ -24,6 +24,10 @@ type links struct {
 	ctx  context.Context
 	end  context.CancelFunc
 	open sync.RWMutex // each connection holds it for reading
+
+	mu     sync.Mutex
+	count  int           // of the connections
+	vacant chan struct{} // closed when the last connection has ended; nil unless Outlast waits
 }
 
 func newLinks(eng engine.Engine, of *Config, log *slog.Logger) *links {
@@ -51,10 +55,42 @@ func (m *Member) Link(ctx context.Context, conn lines.Conn) error {
 func (ls *links) serve(ctx context.Context, conn lines.Conn, cfg lines.Config) error {
 	ls.open.RLock()
 	defer ls.open.RUnlock()
+	ls.add(1)
+	defer ls.add(-1)
 	life, cancel := context.WithCancel(ls.ctx)
 	defer cancel()
 	defer context.AfterFunc(ctx, cancel)()
 	return lines.Serve(life, conn, cfg)
+}
+
+func (ls *links) add(n int) {
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	if ls.count += n; ls.count == 0 && ls.vacant != nil {
+		ls.end()
+		close(ls.vacant)
+		ls.vacant = nil
+	}
+}
+
+// Outlast returns when no application is connected, and accepts none from then on. It also
+// returns if the member is fenced. If it has to wait, it calls waiting first.
+func (m *Member) Outlast(waiting func()) {
+	ls, vacant := m.links, make(chan struct{})
+	ls.mu.Lock()
+	ls.vacant = vacant
+	ls.mu.Unlock()
+	ls.add(0)
+	select {
+	case <-vacant:
+		return
+	default:
+	}
+	waiting()
+	select {
+	case <-vacant:
+	case <-m.Fenced():
+	}
 }
 
 // accept implements [v1.Config.Lines].
