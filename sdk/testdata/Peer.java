@@ -1,5 +1,6 @@
 import static pawl.Pawl.*;
 
+import java.io.File;
 import java.util.List;
 import java.util.Map;
 import pawl.*;
@@ -19,6 +20,14 @@ public class Peer extends Actor {
 
   public int add(int n) { return count += n; }
   @ReadOnly public int readCount() { return count; }
+
+  public long hold(String file) {
+    return act("hold", Long.class, key -> {
+      System.out.println("holding");
+      while (!new File(file).exists()) Thread.sleep(10);
+      return current().orElseThrow().attempt();
+    });
+  }
 
   public void passOn(List<String> route) throws Stopped {
     try {

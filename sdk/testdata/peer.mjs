@@ -1,6 +1,8 @@
 // The actor type Node for the tests of package sdk; peer.py has the same.
 
-import { Actor, Failure, serve } from 'pawl'
+import { existsSync } from 'node:fs'
+import { setTimeout } from 'node:timers/promises'
+import { act, Actor, current, Failure, serve } from 'pawl'
 
 class Stopped extends Failure {
   path = ''
@@ -12,6 +14,14 @@ class Node extends Actor {
 
   add(n) { return (this.count += n) }
   readCount() { return this.count }
+
+  hold(file) {
+    return act('hold', async () => {
+      console.log('holding')
+      while (!existsSync(file)) await setTimeout(10)
+      return current().attempt
+    })
+  }
 
   async passOn([next, ...rest]) {
     try {

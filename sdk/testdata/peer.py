@@ -1,6 +1,8 @@
 """The actor type Python for the tests of package sdk; peer.mjs has the same."""
 
+import os
 import sys
+import time
 
 import pawl
 
@@ -19,6 +21,15 @@ class Python(pawl.Actor):
     @pawl.read_only
     def read_count(self):
         return self.count
+
+    def hold(self, file: str):
+        def until_it_exists(key):
+            print("holding", flush=True)
+            while not os.path.exists(file):
+                time.sleep(0.01)
+            return pawl.current().attempt
+
+        return pawl.act("hold", until_it_exists)
 
     def pass_on(self, route: list[str]):
         try:

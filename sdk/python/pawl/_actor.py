@@ -1,8 +1,10 @@
 import inspect
 from collections.abc import Callable, Sequence
-from typing import Any, ClassVar, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
 from ._calls import Remote
+from ._context import context
+from ._guard import check_assignment
 from ._method import method_of
 from ._wire import Duration, Message, seconds, text
 
@@ -33,6 +35,14 @@ class Actor:
         cls.__pawl_type__ = type or cls.__name__
         cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str) else list(indexes)}
         cls.__pawl_reference__ = _reference_class(cls)
+
+    if not TYPE_CHECKING:  # a type checker would accept assignments to any name
+
+        def __setattr__(self, name, value):
+            c = context.get()
+            if (c.run is None or c.action or c.run.ended) and name[0] != "_":
+                check_assignment(self, name, c)
+            super().__setattr__(name, value)
 
     @classmethod
     def ref(cls: type[A], id: str) -> A:

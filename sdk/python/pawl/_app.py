@@ -57,7 +57,7 @@ def connect(engine: str | None = None, *, token: str | None = None, runs: int | 
     engine: a data directory, `unix:PATH` or `http(s)://HOST:PORT` of a `pawl serve`, or the URL of an engine
         such as `postgres://...`. Default: PAWL_ENGINE, or else ./data.
     token: that of the server. Default: PAWL_TOKEN.
-    runs: how many methods run at once, without those that have called an actor. Default: 64; 1,000 if all are async.
+    runs: how many methods run at once, without read-only ones and those that wait for Pawl. Default: 64; 1,000 if all are async.
     version: the name of this build, for `pawl ps` and for upgrades. Default: PAWL_APP_VERSION.
     """
     if Process.link and not Process.link.failure:

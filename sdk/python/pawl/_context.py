@@ -8,6 +8,7 @@ from datetime import datetime, timezone
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from ._errors import PawlError
+from ._threads import blame
 from ._wire import text
 
 if TYPE_CHECKING:
@@ -18,6 +19,7 @@ class Context(NamedTuple):
     run: "Run | None" = None
     labels: dict[str, str] | None = None
     action: str = ""
+    origin: "Run | None" = None  # the method that has begun this code with outside
 
 
 context = ContextVar("pawl", default=Context())
@@ -34,7 +36,7 @@ def within(c: Context) -> Generator[None, None, None]:
 
 def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
-    run, _, action = context.get()
+    run, _, action, _ = context.get()
     if run and run.over:
         raise PawlError("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
     if action:
@@ -45,6 +47,7 @@ def maybe_running(what: str) -> "Run | None":
 def running(what: str, advice: str = "") -> "Run":
     run = maybe_running(what)
     if run is None:
+        blame(what)
         raise PawlError("not_in_method", f"{what} works only in a method of an actor{advice}")
     return run
 
@@ -75,7 +78,8 @@ def cancelled() -> bool:
 
 def outside() -> AbstractContextManager[None]:
     """Marks code that belongs to no method, such as a task that a method starts and leaves running."""
-    return within(Context())
+    c = context.get()
+    return within(Context(origin=c.run or c.origin))
 
 
 def label(name: str) -> str | None:

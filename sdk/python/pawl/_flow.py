@@ -1,8 +1,6 @@
 """Flows from top to bottom: actions and questions."""
 
-import asyncio
 import inspect
-import socket
 import typing
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar, cast, overload
@@ -12,9 +10,11 @@ from ._app import link
 from ._calls import request
 from ._context import context, hooked, running, within
 from ._data import Codec, at, codec, loose
-from ._errors import Failure, PawlError, Retry, ending
+from ._errors import PawlError, Retry, ending
+from ._guard import Watch
 from ._limit import Limit, limit_members
 from ._method import Answer, Undo, target_of, undo_members
+from ._network import of_network
 from ._run import Run
 from ._shape import shape_of
 from ._waiting import Done, Work, block, running_loop, tracked
@@ -47,8 +47,8 @@ def act(name: str, code: Callable[[str], R], undo: Undo | None = None, *, limit:
     begin: Message = {"op": "act", "name": name, **undo_members(undo)}
     if limit is not None:
         begin["under"] = limit_members(limit)
-    work = _perform(run, begin, code, at(f"the result of {what}", codec, returns))
-    return cast(R, tracked(what, work) if running_loop() else block(work))
+    work = tracked(what, _perform(run, begin, code, at(f"the result of {what}", codec, returns)))
+    return cast(R, work if running_loop() else block(work))
 
 
 async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result: Codec) -> Any:
@@ -57,29 +57,29 @@ async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result:
     reply = await run.request(begin)
     while key := reply.get("key"):
         end: Message = {"op": "acted", "name": name}
+        watch = Watch(run, name)
         try:
             with within(context.get()._replace(action=name)), hooked("action", run.message["to"], name):
-                value = code(key)
+                with watch.step():
+                    value = code(key)
                 if inspect.isawaitable(value):
                     if not running_loop():
                         raise PawlError("bad_method", f'the action "{name}" is async: make {run.name} async, and await act')
-                    value = await value
+                    value = await watch.steps(value)
+                if watch.error:
+                    raise watch.error
                 if (value := at(what, result.encode, value)) is not None:
                     end["value"] = value
         except Exception as e:
-            if not isinstance(e, Retry) and not _of_network(e):
+            if watch.error:
+                await run.request(end | ending(watch.error))
+                raise watch.error from None
+            if not isinstance(e, Retry) and not of_network(e):
                 await run.request(end | ending(e))
                 raise
             end |= ending(e) | {"retry": True}
         reply = await run.request(end)
     return at(what, result.decode, reply.get("value"))
-
-
-def _of_network(e: BaseException | None, depth: int = 0) -> bool:
-    """Clients such as requests and httpx raise their own errors, while they handle one of these."""
-    if e is None or isinstance(e, Failure) or depth > 8:
-        return False
-    return isinstance(e, (ConnectionError, TimeoutError, asyncio.TimeoutError, socket.gaierror)) or _of_network(e.__cause__ or e.__context__, depth + 1)
 
 
 class Question(Done, Generic[T]):
@@ -138,7 +138,7 @@ def answer(id: str, value: object, /) -> Done: ...
 def answer(actor: Actor, name: str, value: object, /) -> Done: ...
 def answer(of: str | Actor, /, *rest: object) -> Done:
     """Answers a question: by its id, or by its actor and name. The first answer counts."""
-    run, _, action = context.get()
+    run, _, action, _ = context.get()
     if run and not action:
         raise PawlError("bad_method", "an answer counts at once, whatever becomes of the method: give it inside act")
     value = loose("the answer", rest[0 if isinstance(of, str) else 1])

@@ -252,10 +252,11 @@ class Link:
 
     def _drop(self, obj: int) -> None:
         instance = self._instances.pop(obj, None)
+        if instance and instance.guard:
+            instance.guard.close()
         if instance and instance.state and (hook := getattr(instance.state.actor, "deactivate", None)):
             with self._lock:
-                self._deactivating += 1
-            self.workers.in_thread(lambda: self._deactivate(hook))
+                self._deactivating += self.workers.in_thread(lambda: self._deactivate(hook))
 
     def _deactivate(self, hook: Callable[[], object]) -> None:
         try:

@@ -5,14 +5,16 @@ import contextvars
 import inspect
 import logging
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from ._context import Context, context, hooked
 from ._copies import Copies
 from ._data import at
 from ._errors import Failure, PawlError, Retry, ending
 from ._marks import with_marks
+from ._guard import Guard
 from ._state import State, Type
+from ._threads import threads_of
 from ._transport import Writer
 from ._waiting import Work, block, running_loop
 from ._wire import Message, dumps
@@ -38,6 +40,7 @@ class Instance:
 
     recorded: Message  # the state for another try, if activate has failed
     state: State | None = None  # None until it has been activated
+    guard: Guard | None = None  # of the state
 
 
 @dataclass
@@ -50,11 +53,15 @@ class TailCall:
 class Run:
     def __init__(self, link: "Link", writer: Writer, of: Type, instance: Instance, message: Message) -> None:
         self.link, self.writer, self.type, self.instance, self.message = link, writer, of, instance, message
-        self.over = False
+        self.over = False  # it has ended, or no longer counts
+        self.ended = False
+        self.guard: Guard | None = None
+        self.threads = threads_of(cast(Any, of.cls), message["method"])
+        self.mistake: PawlError | None = None  # it fails the method, even if that catches it
         self.actor: Any = None
         self.copies: Copies | None = None  # once the method uses a map
         self.requests: list[int] = []
-        self.awaitables: list[tuple[str, Work[Any]]] = []
+        self.awaitables: list[tuple[str, str, Work[Any]]] = []  # with their descriptions and places
         self.loop: asyncio.AbstractEventLoop | None = None  # of an async method
         self._tails: list[TailCall] = []
         self._task: asyncio.Task[None] | None = None
@@ -69,8 +76,11 @@ class Run:
         if method and method.is_async:
             self.loop = self.link.workers.loop()
             self.link.workers.on_loop(self.loop, self._create_task, self.loop)
-        else:
-            self.link.workers.in_thread(lambda: contextvars.Context().run(block, self._execute()))
+        elif not self.link.workers.in_thread(lambda: contextvars.Context().run(block, self._execute())):
+            if "state" in self.message and self.instance.state:  # it does not come again
+                self.instance.state.load(self.message["state"])
+            later = ending(Retry("the process cannot start another thread: make methods that wait for long async"))
+            self._end(line_of({"op": "end", "run": self.message["run"], **later}), at_once=True)
 
     def _create_task(self, loop: asyncio.AbstractEventLoop) -> None:
         self._task = loop.create_task(self._execute())
@@ -82,6 +92,11 @@ class Run:
         try:
             if self.over:
                 raise asyncio.CancelledError
+            if self.threads:
+                self.threads.runs.add(self)
+            if self.instance.state and self.instance.guard:
+                self.guard = self.instance.guard
+                self.guard.enter(self)
             if self.instance.state is None or "state" in m:
                 await self._activate()
             self.actor = self._state().actor
@@ -92,6 +107,9 @@ class Run:
                 value = method.function(self.actor, *method.arguments(m))
                 if method.is_async:
                     value = await value
+                    await asyncio.sleep(0)  # tasks that it has left behind begin their work, which _check finds
+                if self.threads:
+                    await self.threads.settle(self)
             self._check(value)
             end = {"op": "end", "run": m["run"]}
             if isinstance(value, TailCall):
@@ -107,6 +125,11 @@ class Run:
             self._end(line, at_once=len(self.link.runs) == 1)
 
     def _end(self, line: bytes, at_once: bool) -> None:
+        self.ended = True
+        if self.guard:
+            self.guard.runs.remove(self)
+        if self.threads:
+            self.threads.runs.discard(self)
         self.link.ended(self)  # first, so that no line of this run can follow its end
         self.writer.add(line)
         self.writer.flush_soon(at_once)
@@ -120,6 +143,9 @@ class Run:
         state = instance.state or State(self.type, self.message["to"][1])
         state.load(self.message.get("state", instance.recorded))
         instance.state, self.actor = state, state.actor
+        if new and "obj" in self.message:
+            self.guard = instance.guard = Guard(self.type.name, state)
+            self.guard.enter(self)
         if new and "obj" in self.message and hasattr(self.actor, "activate"):
             try:
                 await self.link.finish(self.actor.activate())
@@ -128,15 +154,19 @@ class Run:
                 raise
 
     def _check(self, value: object) -> None:
+        if self.mistake:
+            raise self.mistake
         if self.copies and "read" not in self.message:
             self.copies.check()
         for tail in self._tails:
             if tail is not value:
                 raise PawlError("tail_misuse", f"{self.name} makes a tail call and does not return it: write return tail(...) or return on_answer(...)")
-        for what, work in self.awaitables:
-            if inspect.getcoroutinestate(work) == inspect.CORO_CREATED:
+        for what, place, work in self.awaitables:
+            if (state := inspect.getcoroutinestate(work)) == inspect.CORO_CREATED:
                 remedy = "add await" if running_loop() else "make the method async and add await"
-                raise PawlError("bad_method", f"{self.name} does not await {what}: {remedy}, or use tell for a call that nobody waits for")
+                raise PawlError("bad_method", f"{self.name} does not await {what}: {remedy}, or use tell for a call that nobody waits for ({place})")
+            if state != inspect.CORO_CLOSED:
+                raise PawlError("bad_method", f"{self.name} ends while {what} is open ({place}): await all of its tasks, as with asyncio.gather")
 
     def _commit(self, m: Message) -> bytes:
         if "read" in self.message:

@@ -120,6 +120,9 @@ class State:
         warn_of_lost(path, self._values["id"], recorded, plain)
         return text_of(plain)
 
+    def texts(self) -> dict[str, str]:
+        return self._encode_all()
+
     def changed(self) -> list[str]:
         return [name for name, text in self._encode_all().items() if text != self._texts[name]]
 

@@ -63,9 +63,19 @@ class Connection:
             stream.close()
 
     def close(self) -> None:
+        """Also waits until a child has released its directory, or goes on for other processes."""
+        with contextlib.suppress(OSError, ValueError):
+            if self._process:
+                self._sock.shutdown(socket.SHUT_WR) if self._sock else self._streams[0].close()
+                while self._read(1 << 16):
+                    pass
         self.release()
         if self._process:
-            self._process.wait()
+            try:
+                self._process.wait(0.1)
+            except subprocess.TimeoutExpired:
+                with contextlib.suppress(RuntimeError):  # the interpreter is ending
+                    threading.Thread(target=self._process.wait, name="pawl engine", daemon=True).start()
 
 
 class Writer:
@@ -116,7 +126,7 @@ def dial(engine: str | None, token: str | None) -> Connection:
     engine = engine or os.environ.get("PAWL_ENGINE") or "./data"
     token = (token or os.environ.get("PAWL_TOKEN", "")).strip()
     if not engine.startswith(("unix:", "http:", "https:")):
-        return child([], PAWL_ENGINE=engine, PAWL_TOKEN=token)  # arguments would show a password to all users
+        return child([], PAWL_ENGINE=engine, PAWL_TOKEN=token, PAWL_EMBED_STAYS="1")  # arguments would show a password to all users
     with contextlib.ExitStack() as on_error:
         if engine.startswith("unix:"):
             sock = on_error.enter_context(socket.socket(socket.AF_UNIX))

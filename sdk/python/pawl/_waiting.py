@@ -5,6 +5,8 @@ Reply blocks instead, so the coroutine runs to its end in one step, and needs no
 """
 
 import asyncio
+import os
+import sys
 import threading
 from collections.abc import Callable, Coroutine, Generator
 from typing import Any, TypeVar
@@ -17,16 +19,19 @@ T = TypeVar("T")
 D = TypeVar("D", bound="Done")
 Work = Coroutine[Any, Any, T]
 
+_OWN_FILES = os.path.dirname(__file__) + os.sep
+
 running_loop: Callable[[], asyncio.AbstractEventLoop | None] = asyncio._get_running_loop  # exported; the other one raises
 
 
 class Reply:
     """The answer to a request, for the thread or task that makes the object."""
 
-    __slots__ = ("line", "loop", "_answer", "_future", "_gate")
+    __slots__ = ("line", "background", "loop", "_answer", "_future", "_gate")
 
     def __init__(self, line: bytes | None = None) -> None:
         self.line = line  # the request, if it is to be repeated on a new connection
+        self.background = context.get().origin is not None  # a method has begun its code with outside
         self.loop = running_loop()
         if self.loop:
             self._future: asyncio.Future[None] = self.loop.create_future()
@@ -73,9 +78,12 @@ def block(work: Work[T], instead: str = "") -> T:
 
 
 def tracked(what: str, work: Work[T]) -> Work[T]:
-    """Returns work, and fails the running method if it ends without having begun it."""
+    """Returns work, and fails the running method if it ends before the work does."""
     if run := context.get().run:
-        run.awaitables.append((what, work))
+        frame = sys._getframe(1)
+        while frame.f_back and frame.f_code.co_filename.startswith(_OWN_FILES):
+            frame = frame.f_back
+        run.awaitables.append((what, f"{frame.f_code.co_filename}:{frame.f_lineno}", work))
     return work
 
 

@@ -43,11 +43,15 @@ class Workers:
             with contextlib.suppress(RuntimeError):  # the loop is closed, with all that waited on it
                 loop.call_soon_threadsafe(_run_batch, batch)
 
-    def in_thread(self, job: Callable[[], object]) -> None:
-        """Runs a job at once. The engine limits the number of methods, so there is no limit here."""
-        self._jobs.put(job)
+    def in_thread(self, job: Callable[[], object]) -> bool:
+        """Runs a job at once, or returns False if the system has no thread left. A bound here would let waiting methods stop others."""
         if not self._claim():
-            threading.Thread(target=self._work, name="pawl method", daemon=True).start()
+            try:
+                threading.Thread(target=self._work, name="pawl method", daemon=True).start()
+            except RuntimeError:
+                return False
+        self._jobs.put(job)
+        return True
 
     def _claim(self) -> bool:
         with self._lock:

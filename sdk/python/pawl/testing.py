@@ -4,6 +4,8 @@ import asyncio
 import inspect
 import os
 import queue
+import signal
+import sys
 import sysconfig
 import threading
 import traceback
@@ -17,6 +19,7 @@ from ._context import Clock
 from ._data import codec
 from ._errors import PawlError
 from ._link import Link
+from ._run import log
 from ._state import Type
 from ._transport import child
 from ._waiting import Done
@@ -26,6 +29,7 @@ __all__ = ["Report", "advance", "explore"]
 
 _one_at_a_time = threading.Lock()
 _LIBRARIES = (os.path.dirname(__file__) + os.sep, sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"))
+_STUCK_SECONDS = 2
 _TURNS = 8  # of the event loop, after which the tasks of a gather have all sent their requests
 
 
@@ -72,6 +76,8 @@ class _Exploration(Link):
     def __init__(self, flags: list[str]) -> None:
         super().__init__(lambda: child(flags))
         self._cues: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
+        self._interrupt: Callable[[], object] | None = None  # ends the scenario, while it runs
+        self._stuck = False
         self.on_dismissal = lambda: self._cues.put(None)
 
     def play(self, scenario: Callable[[], object]) -> Report:
@@ -79,11 +85,11 @@ class _Exploration(Link):
         raised: BaseException | None = None
         while (cue := self._cues.get()) and cue["op"] == "scenario":
             try:
-                if inspect.iscoroutine(result := scenario()):
-                    asyncio.run_coroutine_threadsafe(result, self.workers.loop()).result()
+                self._run(scenario)
                 self.send({"op": "verdict"})
             except (KeyboardInterrupt, SystemExit):
-                raise
+                if not self._stuck:
+                    raise
             except BaseException as e:  # pytest.fail raises no Exception
                 raised = None if e is self.failure else e
                 self.send({"op": "verdict", "error": {"message": f"{type(e).__name__}: {e}"}, **self.where(e)})
@@ -92,6 +98,27 @@ class _Exploration(Link):
         if "error" in cue:
             raise AssertionError(cue["error"]["message"]) from raised
         return Report(cue["value"]["runs"], cue["value"]["complete"])
+
+    def _run(self, scenario: Callable[[], object]) -> None:
+        main = threading.main_thread()
+        if sys.platform != "win32" and threading.current_thread() is main and signal.getsignal(signal.SIGINT) is signal.default_int_handler:
+            self._interrupt = lambda: signal.pthread_kill(main.ident or 0, signal.SIGINT)
+        else:
+            self._interrupt = lambda: None
+        try:
+            if inspect.iscoroutine(result := scenario()):
+                future = asyncio.run_coroutine_threadsafe(result, self.workers.loop())
+                self._interrupt = future.cancel
+                future.result()
+        finally:
+            self._interrupt = None
+
+    def _unstick(self, report: Message) -> None:
+        """Ends a scenario that has outlasted its report, since it waits for something other than Pawl."""
+        if interrupt := self._interrupt:
+            log.error("%s", report["error"]["message"])  # not every wait can be interrupted
+            self._stuck = True
+            interrupt()
 
     def where(self, error: BaseException | None = None) -> Message:
         frames = reversed(list(traceback.walk_tb(error.__traceback__))) if error else traceback.walk_stack(inspect.currentframe())
@@ -113,8 +140,9 @@ class _Exploration(Link):
             with self._lock:
                 self._abandon()
                 self._instances.clear()
-                for n in list(self._waits) if m["op"] == "scenario" else ():
-                    self._settle(n, asyncio.CancelledError())
+                for n, reply in list(self._waits.items()):
+                    if m["op"] == "scenario" or reply.background:
+                        self._settle(n, asyncio.CancelledError())
                 super()._opened()
         elif m["op"] == "ping":
             self.workers.on_loop(self.workers.loop(), self._pong, _TURNS)
@@ -122,6 +150,10 @@ class _Exploration(Link):
             super()._take(m)
         if m["op"] in ("scenario", "report"):
             self._cues.put(m)
+        if m["op"] == "report" and "error" in m and self._interrupt:
+            timer = threading.Timer(_STUCK_SECONDS, self._unstick, [m])
+            timer.daemon = True
+            timer.start()
 
     def _pong(self, turns: int) -> None:
         if turns:

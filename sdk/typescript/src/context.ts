@@ -8,6 +8,7 @@ import { text, type Labels } from './wire.js'
 /** @internal */
 export interface Context {
   run?: Run
+  origin?: Run // the method that has begun this code with outside
   action?: string
   labels?: Labels
 }
@@ -49,7 +50,10 @@ export function current(): Current | undefined {
 export const signal = (): AbortSignal => (context.getStore()?.run ?? running('signal')).signal()
 
 /** Runs code that belongs to no method, such as a timer that a method starts. */
-export const outside = <T>(code: () => T): T => context.run({}, code)
+export function outside<T>(code: () => T): T {
+  const { run, origin = run } = context.getStore() ?? {}
+  return context.run({ origin }, code)
+}
 
 /** Returns a label of the request, such as `traceparent` or a tenant. */
 export const label = (name: string): string | undefined => context.getStore()?.labels?.[name]

@@ -51,7 +51,7 @@ export class Retry extends Error {
 export const retry = (cause: unknown, after?: Duration): Error => new Retry(cause, after === undefined ? after : seconds(after))
 
 export function problemOf(e: unknown): Problem {
-  if (e instanceof Retry) return problemOf(e.reason)
+  if (e instanceof Retry) return { ...problemOf(e.reason), stack: undefined } // with a stack it would be a panic
   if (!inherits(e, Failure)) {
     const message = e instanceof Error || typeof e === 'string' ? String(e) : inspect(e)
     return { message, stack: String((e as Error | undefined)?.stack ?? message) }

@@ -8,6 +8,7 @@ import { data, present } from './data.js'
 import { Failure, PawlError, problemOf, Retry } from './errors.js'
 import { Limit } from './limit.js'
 import { valueOf } from './link.js'
+import { ofNetwork } from './network.js'
 import type { Run } from './run.js'
 import { parsed, shapeOf, type AnswerSchema } from './shape.js'
 import { seconds, text, type Duration, type Fields, type Fn, type Target } from './wire.js'
@@ -55,25 +56,20 @@ async function perform(run: Run, name: string, code: (key: string) => unknown, o
     let end: Fields
     let thrown: [unknown] | undefined
     try {
-      const value = await context.run({ ...context.getStore(), action: name }, () => hooked('action', run.message.to, name, () => code(key)))
+      const inside = () => context.run({ ...context.getStore(), action: name }, () => hooked('action', run.message.to, name, () => code(key)))
+      const value = await (run.guard?.watch(run, name, inside) ?? inside())
       end = { value: data(`the result of the action "${name}"`, value) }
     } catch (e) {
       end = { error: problemOf(e) }
-      if (e instanceof Retry || ofNetwork(e)) end = { ...end, retry: true, after: e instanceof Retry ? e.after : undefined }
+      const cause = ofNetwork(e)
+      if (e instanceof Retry) end = { ...end, retry: true, after: e.after }
+      else if (cause) end = { error: { message: cause === e ? String(e) : `${e}: ${cause}` }, retry: true }
       else thrown = [e]
     }
     reply = await run.link.request({ op: 'acted', name, where, ...end }, run)
     if (thrown) throw thrown[0]
   }
   return valueOf(reply)
-}
-
-const networkCodes = /^(ECONN|ETIMEDOUT|EPIPE|ENOTFOUND|EAI_AGAIN|E(HOST|NET)(UNREACH|DOWN)|UND_ERR_(SOCKET|.*TIMEOUT))/
-
-function ofNetwork(e: unknown, depth = 0): boolean {
-  if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return false
-  const { name, code, cause } = e as Fields
-  return name === 'TimeoutError' || networkCodes.test(String(code)) || ofNetwork(cause, depth + 1)
 }
 
 /** An open question, whose answer is a T. */

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { Type, type ActorClass } from './actor.js'
-import { context, outside } from './context.js'
+import { context } from './context.js'
 import { received } from './data.js'
 import { errorOf, PawlError } from './errors.js'
 import { mark, restored } from './marks.js'
@@ -12,6 +12,7 @@ import type { Fields, Fn, Labels, Message } from './wire.js'
 
 interface Wait {
   run?: Run
+  background: boolean // a method has begun its code with outside
   line: string
   resolve(m: Message): void
   reject(e: Error): void
@@ -34,7 +35,7 @@ export class Link implements Receiver {
 
   readonly #keys = randomUUID()
   readonly #deactivating = new Set<Promise<void>>()
-  #greetings: Omit<Wait, 'line'>[] = []
+  #greetings: Pick<Wait, 'resolve' | 'reject'>[] = []
   #hellos = 0 // unanswered
   #last = 0
   #out = ''
@@ -50,7 +51,7 @@ export class Link implements Receiver {
   }
 
   #dialAfter(ms: number): void {
-    this.#redial = outside(() => setTimeout(() => this.dial(this), ms))
+    this.#redial = context.run({}, () => setTimeout(() => this.dial(this), ms))
   }
 
   /** Hosts more types, and waits until the engine knows them. */
@@ -121,7 +122,7 @@ export class Link implements Receiver {
       else if (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish') m['key'] ??= this.#keys + n
       m['labels'] = this.labels()
       if (this.where) m['where'] ??= this.where()
-      this.waits.set(n, { run, line: this.send(m), resolve, reject })
+      this.waits.set(n, { run, background: !!context.getStore()?.origin, line: this.send(m), resolve, reject })
       run?.requests.push(n)
       this.#hold()
     })
@@ -189,7 +190,8 @@ export class Link implements Receiver {
   }
 
   ended(run: Run): void {
-    run.over = true
+    run.over = run.ended = true
+    run.guard?.leave()
     this.runs.delete(run.message.run)
     for (const n of run.requests) this.waits.delete(n)
   }

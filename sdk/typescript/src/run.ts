@@ -5,13 +5,16 @@ import { context, hooked } from './context.js'
 import { Copies } from './copies.js'
 import { data, received } from './data.js'
 import { errorOf, Failure, PawlError, problemOf, Retry } from './errors.js'
+import { Guard } from './guard.js'
 import type { Link } from './link.js'
+import { at } from './place.js'
 import type { State } from './state.js'
 import type { Fields, Fn, Message } from './wire.js'
 
 /** An actor in memory. */
 export interface Instance {
   state?: State // undefined until it has been activated
+  guard?: Guard // of the state
   recorded: Fields // the state for another try, if activate has failed
 }
 
@@ -31,6 +34,14 @@ class Watched<T> extends Promise<T> {
   }
 }
 
+/** A request or an action that a method has begun. */
+interface Work {
+  what: string
+  begun: Error // for its stack
+  awaited?: boolean
+  settled?: boolean
+}
+
 interface Validated {
   value?: unknown
   issues?: { message: string; path?: (PropertyKey | { key: PropertyKey })[] }[]
@@ -38,12 +49,15 @@ interface Validated {
 
 export class Run {
   readonly requests: number[] = []
-  over = false
+  over = false // it has ended, or no longer counts
+  ended = false
   actor?: Fields
+  guard?: Guard
+  mistake?: PawlError // it fails the method, even if that catches it
   #state?: State
   #tails?: TailCall[]
   #abort?: AbortController
-  #unawaited?: Map<object, string>
+  #open?: Set<Work>
 
   constructor(readonly link: Link, readonly type: Type, readonly instance: Instance, readonly message: Message) {}
 
@@ -65,7 +79,9 @@ export class Run {
   #activate(): unknown {
     const { instance, message: m } = this
     const state = instance.state ?? this.type.make(m.to[1])
+    if (instance.state) (this.guard = instance.guard)?.enter()
     if (m.state || !instance.state) state.load(m.state ?? instance.recorded)
+    if (!instance.state && m.obj) (this.guard = instance.guard = new Guard(state)).enter()
     this.#state = state
     this.actor = state.object
     const activate = !instance.state && m.obj && (this.actor['activate'] as Fn | undefined)
@@ -107,9 +123,8 @@ export class Run {
       if (this.#tails?.some(tail => tail !== value)) {
         throw new PawlError('tail_misuse', `${this.name} makes a tail call and does not return it: write return tail(...) or return onAnswer(...)`)
       }
-      for (const what of this.#unawaited?.values() ?? []) {
-        throw new PawlError('bad_method', `${this.name} does not await ${what}: add await, or use tell for a call that nobody waits for`)
-      }
+      if (this.mistake) throw this.mistake
+      for (const work of this.#open ?? []) throw this.#leftOpen(work)
       Copies.check(this)
       const run = this.message.run
       this.#commit(value instanceof TailCall ? { op: 'end', run, ...value.members } : { op: 'end', run, value: data('the result', value) })
@@ -117,6 +132,13 @@ export class Run {
     } catch (e) {
       this.#fail(e)
     }
+  }
+
+  #leftOpen({ what, begun, awaited }: Work): Error {
+    const text = awaited
+      ? `ends while ${what} is open${at(begun)}: await all of its work, with for...of, Promise.all or Promise.allSettled instead of forEach`
+      : `does not await ${what}: add await, or use tell for a call that nobody waits for. An async callback of forEach is not awaited${at(begun)}`
+    return new PawlError('bad_method', `${this.name} ${text}`)
   }
 
   #commit(m: Fields): void {
@@ -176,12 +198,24 @@ export class Run {
     return this.track(String(m['op']), this.link.value(m, this))
   }
 
-  /** Returns a promise that fails the method if it is never awaited. */
+  /** Returns a promise that fails the method unless it is awaited to its end. After the end of the method it never settles. */
   track<T>(what: string, promise: Promise<T>): Promise<T> {
-    const watched = new Watched<T>(resolve => resolve(promise))
+    const work: Work = { what, begun: new Error() }
+    const open = (this.#open ??= new Set()).add(work)
+    const advance = (step: 'awaited' | 'settled') => {
+      work[step] = true
+      if (work.awaited && work.settled) open.delete(work)
+      this.guard?.turn()
+    }
+    const watched = new Watched<T>((resolve, reject) => {
+      const settle = <V>(pass: (v: V) => void) => (v: V) => {
+        advance('settled')
+        if (!this.ended) pass(v)
+      }
+      promise.then(settle(resolve), settle(reject))
+    })
     watched.catch(() => {}) // the method reports the missing await; the process must not end
-    ;(this.#unawaited ??= new Map()).set(watched, what)
-    watched.awaited = () => this.#unawaited!.delete(watched)
+    watched.awaited = () => advance('awaited')
     return watched
   }
 }

@@ -1,13 +1,12 @@
 // Tests on the real engine, in memory and on virtual time. They work with every test runner.
 
 import './index.js'
-import { dirname, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { Type, type ActorClass } from './actor.js'
 import { exploration } from './app.js'
 import { clock } from './context.js'
 import { PawlError } from './errors.js'
 import { Link } from './link.js'
+import { placeOf } from './place.js'
 import { child, type Connection } from './transport.js'
 import { seconds, type Duration, type Message } from './wire.js'
 
@@ -48,8 +47,6 @@ export async function advance(by: Duration = 0): Promise<void> {
   await exploration.link.request({ op: 'advance', within: seconds(by) })
 }
 
-const ownFiles = dirname(fileURLToPath(import.meta.url))
-
 class Exploration extends Link {
   #thrown: unknown
 
@@ -58,13 +55,7 @@ class Exploration extends Link {
     for (const type of types) this.types.set(type.name, type)
   }
 
-  override where = (error: unknown = new Error()): string | undefined => {
-    for (const [, place, line] of String((error as Error | null)?.stack).matchAll(/^\s+at (?:async )?(?:.*\()?(.+):(\d+):\d+\)?$/gm)) {
-      const file = place!.startsWith('file:') ? fileURLToPath(place!) : place!
-      if (!file.startsWith(ownFiles) && !/^node:|node_modules/.test(file)) return `${relative('.', file)}:${line}`
-    }
-    return undefined
-  }
+  override where = (error: unknown = new Error()): string | undefined => placeOf(error)
 
   override opened(connection: Connection): void {
     this.connection = connection
@@ -88,6 +79,7 @@ class Exploration extends Link {
   /** The methods of a dead process never go on, not even in a catch or a finally. */
   #restart(): void {
     for (const run of this.runs.values()) this.ended(run)
+    for (const [n, wait] of this.waits) if (wait.background) this.waits.delete(n)
     this.instances.clear()
     super.opened(this.connection!)
   }

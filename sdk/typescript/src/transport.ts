@@ -40,7 +40,7 @@ export const noBinary = `install pawl with its optional dependency ${platformPac
 
 export function dialer({ engine = process.env['PAWL_ENGINE'] || './data', token = process.env['PAWL_TOKEN'] }: Options): Dial {
   if (/^(unix|https?):/.test(engine)) return server(engine, token?.trim())
-  return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token }) // arguments would show a password to all users
+  return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token, PAWL_EMBED_STAYS: '1' }) // arguments would show a password to all users
 }
 
 function readLines(from: Socket, receiver: Receiver): void {
@@ -57,7 +57,12 @@ export const child = (flags: string[], env: object = {}): Dial => receiver => {
   const [to, from] = [engine.stdin as Socket, engine.stdout as Socket]
   let why: Error | undefined
   engine.on('error', e => (why = new PawlError('no_app', `cannot start the engine (${e.message}): ${noBinary}`)))
-  engine.on('close', (code, signal) => receiver.closed(why ?? new Error(`its process has ended with ${signal ?? code}`)))
+  from.on('close', () => {
+    engine.unref() // it may go on for other processes
+    to.destroy()
+    const end = engine.signalCode ?? engine.exitCode
+    receiver.closed(why ?? new Error(`its process has ended${end === null ? '' : ` with ${end}`}`))
+  })
   to.on('error', () => {}) // close follows
   readLines(from, receiver)
   receiver.opened({

@@ -49,7 +49,7 @@ export interface Options {
   engine?: string
   /** The token of the server. Default: `PAWL_TOKEN`. */
   token?: string
-  /** How many methods run at once, without those that have called an actor. Default: 1,000. */
+  /** How many methods run at once, without those that wait for Pawl and read-only ones. Default: 1,000. */
   runs?: number
   /** The name of this build, for `pawl ps` and for upgrades. Default: `PAWL_APP_VERSION`. */
   version?: string

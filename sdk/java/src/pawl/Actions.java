@@ -1,18 +1,10 @@
 package pawl;
 
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 
 /** Runs the code of actions. */
 final class Actions {
-  /** By name, since a small runtime may lack their modules. */
-  private static final Set<String> NETWORK = Set.of(
-      "java.net.SocketException", "java.net.UnknownHostException", "java.io.InterruptedIOException", "java.io.EOFException",
-      "java.nio.channels.ClosedChannelException", "java.net.http.HttpTimeoutException", "java.util.concurrent.TimeoutException",
-      "java.sql.SQLTransientException", "java.sql.SQLRecoverableException");
-
   private Actions() {}
 
   static <T> T perform(String name, Codec result, Pawl.Action<T> code, Target<?, ?> undo, Limit limit) {
@@ -25,10 +17,10 @@ final class Actions {
       String key = reply.text("key");
       var end = Message.of("acted").with("name", name);
       try {
-        T value = inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> code.run(key)));
+        T value = run.instance.guard.watch(run, name, () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> code.run(key))));
         end.with("value", result.write(path, value).orAbsent());
       } catch (Throwable e) {
-        if (!(e instanceof Retry) && !ofNetwork(e)) throw failed(run, end, e);
+        if (!(e instanceof Retry) && !Network.caused(e)) throw failed(run, end, e);
         end.with(e instanceof Retry ? Errors.ending(e, null) : Errors.again(e));
       }
       reply = Context.request(end).await();
@@ -44,13 +36,6 @@ final class Actions {
     Context.request(end.with(Errors.ending(e, null))).await();
     boolean passes = e instanceof RuntimeException || e instanceof Error || e instanceof InterruptedException || run.method.declared(e) != null;
     throw Unchecked.rethrow(passes ? e : new CompletionException(e));
-  }
-
-  /** Clients wrap errors of the network in their own classes. */
-  private static boolean ofNetwork(Throwable e) {
-    return Stream.iterate(e, cause -> cause != null && !(cause instanceof Failure), Throwable::getCause).limit(8)
-        .flatMap(cause -> Stream.<Class<?>>iterate(cause.getClass(), Objects::nonNull, Class::getSuperclass))
-        .anyMatch(c -> NETWORK.contains(c.getName()));
   }
 
   /** Sends a request about an answer, which a method may make only inside an action. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -90,12 +91,13 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** Also waits until a child has released its directory. */
+  /** Also waits until a child has released its directory, or goes on for other processes: it then ends its output. */
   @Override
   public void close() throws IOException {
     end();
     if (child == null) return;
-    child.getInputStream().close();
-    Unchecked.call(child::waitFor);
+    try (var rest = child.getInputStream()) {
+      rest.transferTo(OutputStream.nullOutputStream());
+    }
   }
 }

@@ -35,6 +35,7 @@ record Context(Run run, Map<String, String> labels, String action) {
   static Run running(String use) {
     Run run = maybeRunning(use);
     if (run != null) return run;
+    Handoff.blame(use);
     String advice = use.equals("tell") || use.equals("once") ? ": elsewhere use target(method, input).start(key)" : "";
     throw new PawlError("not_in_method", use + " works only in a method of an actor, on its thread" + advice);
   }

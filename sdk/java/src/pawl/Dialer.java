@@ -22,7 +22,7 @@ final class Dialer {
       return upgrade(new Connection(SocketChannel.open(UnixDomainSocketAddress.of(engine.substring("unix:".length())))), "localhost", token);
     }
     if (!engine.startsWith("http:") && !engine.startsWith("https:")) {
-      return child(List.of(), Map.of("PAWL_ENGINE", engine, "PAWL_TOKEN", token)); // arguments would show a password to all users
+      return child(List.of(), Map.of("PAWL_ENGINE", engine, "PAWL_TOKEN", token, "PAWL_EMBED_STAYS", "1")); // arguments would show a password to all users
     }
     var url = URI.create(engine).toURL(); // a URI has no host if the name has an underscore
     var tcp = new Socket();

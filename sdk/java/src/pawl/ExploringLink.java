@@ -9,18 +9,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The link to pawl embed --explore, which plays a scenario with deaths on virtual time. */
 final class ExploringLink extends Link {
-  private static final Pattern LIBRARY = Pattern.compile("(pawl|java|jdk|sun|kotlin|org\\.(junit|opentest4j|assertj|hamcrest|testng))\\..*");
   private static final long REST_PATIENCE = TimeUnit.SECONDS.toNanos(5);
 
   volatile Instant now;
   volatile boolean concurrent; // code goes on while its requests are unanswered, which the engine cannot see
   private final BlockingQueue<Message> cues = new LinkedBlockingQueue<>();
   private int scenarios; // begun, and without a verdict
+  private Thread playing; // while the scenario runs
+  private boolean reported;
 
   ExploringLink(List<String> flags) {
     super(() -> Dialer.child(flags, Map.of()), new Options());
@@ -34,13 +33,15 @@ final class ExploringLink extends Link {
     while ((cue = cues.take()).text("op").equals("scenario")) {
       var verdict = Message.of("verdict");
       try {
-        scenario.run();
+        if (plays()) scenario.run();
       } catch (Throwable e) {
         thrown = e;
         verdict.with("error", new Message().with("message", e.getClass().getSimpleName() + ": " + e.getMessage())).with("where", where(e));
       }
       synchronized (this) {
         scenarios--;
+        playing = null;
+        if (reported) Thread.interrupted();
         send(verdict);
       }
     }
@@ -49,10 +50,21 @@ final class ExploringLink extends Link {
     return Codec.of(Exploration.Report.class).read("the report", cue.get("value"));
   }
 
+  private synchronized boolean plays() {
+    playing = Thread.currentThread();
+    return !reported;
+  }
+
+  /** Interrupts a scenario that has not ended, since it may wait for something other than Pawl. */
+  private synchronized void report(Message m) {
+    cues.add(m);
+    reported = true;
+    if (playing != null) playing.interrupt();
+  }
+
   @Override
   String where(Throwable e) {
-    return Stream.of((e == null ? new Throwable() : e).getStackTrace()).filter(frame -> !LIBRARY.matcher(frame.getClassName()).matches())
-        .findFirst().map(frame -> frame.getFileName() + ":" + frame.getLineNumber()).orElse("");
+    return Place.of(e == null ? new Throwable() : e);
   }
 
   /** The engine speaks first. */
@@ -71,7 +83,7 @@ final class ExploringLink extends Link {
     if (m.has("at")) now = Instant.parse(m.text("at"));
     switch (m.text("op")) {
       case "scenario", "died" -> restart(m);
-      case "report" -> cues.add(m);
+      case "report" -> report(m);
       case "ping" -> {
         for (long began = System.nanoTime(); concurrent && !atRest() && System.nanoTime() - began < REST_PATIENCE; ) LockSupport.parkNanos(50_000);
         super.take(m);

@@ -21,6 +21,7 @@ final class Instance {
   /** Guards the actor and the fields below. A method holds it, except while it waits for Pawl. */
   final ReentrantLock turn = new ReentrantLock();
 
+  final Guard guard = new Guard(this);
   Actor actor;
   boolean active;
   private Json[] first, texts;

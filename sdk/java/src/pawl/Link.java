@@ -218,9 +218,17 @@ class Link {
   /** Handles a message. It wakes other threads outside of the monitor, which they need next. */
   void take(Message m) throws IOException {
     switch (m.text("op")) {
-      case "run" -> threads.execute(begin(m));
+      case "run" -> start(begin(m));
       case "done" -> answered(m).ifPresent(reply -> reply.done().complete(m));
       default -> control(m);
+    }
+  }
+
+  private void start(Run run) {
+    try {
+      threads.execute(run);
+    } catch (OutOfMemoryError e) {
+      run.postpone("the process cannot start another thread: use Java 21 or newer for many methods that wait");
     }
   }
 

@@ -33,7 +33,7 @@ public final class Options {
     return this;
   }
 
-  /** How many methods run at once, without those that have called an actor. Default: 1,000. */
+  /** How many methods run at once, without read-only ones and those that wait for Pawl. Default: 1,000. */
   public Options runs(int runs) {
     this.runs = runs;
     return this;

@@ -1,6 +1,8 @@
 package pawl;
 
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 
@@ -12,12 +14,17 @@ final class Run implements Runnable {
   final long number;
   final Set<Long> requests = new HashSet<>(); // unanswered; guarded by the link
   volatile boolean over; // it has ended, or no longer counts
+  volatile PawlError mistake; // it fails the method, even if that catches it
   ActorMethod method;
   Copies copies; // null until the method uses a map
+  private Set<Open> open; // null until the method uses go
   private final LineWriter writer; // of its connection
   private Thread thread; // guarded by this
   private Message tail;
   private boolean ended;
+
+  /** A call whose result the method has not asked for. */
+  private record Open(String callee, Throwable begun) {}
 
   Run(Link link, LineWriter writer, Instance instance, Message message) {
     this.link = link;
@@ -54,6 +61,12 @@ final class Run implements Runnable {
     writer.flush(link.quiet());
   }
 
+  /** Ends a run that cannot begin now. */
+  void postpone(String why) {
+    link.end(this, writer, Message.of("end").with("run", number).with(Errors.again(new Retry(why))).line());
+    writer.flush(false);
+  }
+
   private synchronized void runsOn(Thread t) {
     thread = t;
   }
@@ -64,15 +77,23 @@ final class Run implements Runnable {
   }
 
   private byte[] attempt() {
+    Handoff handoff = null;
     try {
+      instance.guard.enter();
       check();
       method = type().named(message.text("method"));
+      if ((handoff = Handoff.of(method.reflected())) != null) handoff.runs.add(this);
       instance.refresh();
       if (!instance.active && message.has("obj")) activate();
-      return success(Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), () -> method.invoke(instance.actor, message)));
+      Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), () -> method.invoke(instance.actor, message));
+      if (handoff != null) handoff.settle(this);
+      return success(value);
     } catch (Throwable e) {
       instance.rollBack();
       return failure(e);
+    } finally {
+      instance.guard.leave();
+      if (handoff != null) handoff.runs.remove(this);
     }
   }
 
@@ -88,6 +109,13 @@ final class Run implements Runnable {
 
   private byte[] success(Object value) {
     if (over) throw cancellation();
+    if (mistake != null) throw mistake;
+    if (open != null) {
+      for (var call : open.toArray(new Open[0])) {
+        throw new PawlError("bad_method", this + " ends while its call of " + call.callee() + " is open" + Place.at(call.begun())
+            + ": wait for its result(), or use tell for a call that nobody waits for");
+      }
+    }
     if (instance.incoming.get() != null) throw new Retry("the state was replaced while the method ran");
     if (copies != null && !message.has("read")) copies.check();
     var end = Message.of("end").with("run", number);
@@ -134,6 +162,14 @@ final class Run implements Runnable {
   void check() {
     if (over) throw cancellation();
     if (tail != null) throw tailMisuse();
+  }
+
+  /** Notes a call that fails the method, unless the returned code runs before its end. */
+  Runnable opens(String callee) {
+    if (open == null) open = Collections.synchronizedSet(new LinkedHashSet<>());
+    var call = new Open(callee, new Throwable());
+    open.add(call);
+    return () -> open.remove(call);
   }
 
   void tail(Message members) {

@@ -1,0 +1,23 @@
+package pawl;
+
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the application's code in a stack. */
+final class Place {
+  private static final Pattern LIBRARY = Pattern.compile("(pawl|java|jdk|sun|kotlin|org\\.(junit|opentest4j|assertj|hamcrest|testng))\\..*");
+
+  private Place() {}
+
+  /** Returns file and line, or "". */
+  static String of(Throwable e) {
+    return Stream.of(e.getStackTrace()).filter(frame -> !LIBRARY.matcher(frame.getClassName()).matches())
+        .findFirst().map(frame -> frame.getFileName() + ":" + frame.getLineNumber()).orElse("");
+  }
+
+  /** Returns the place in brackets, for a message, or "". */
+  static String at(Throwable e) {
+    String place = of(e);
+    return place.isEmpty() ? "" : " (" + place + ")";
+  }
+}

@@ -1,0 +1,145 @@
+import static org.junit.jupiter.api.Assertions.*;
+import static pawl.Pawl.*;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import pawl.*;
+
+/** Methods that wait, and their mistakes, on the real engine. */
+class RunningTest {
+  interface Script {
+    Object run(Case self) throws Exception;
+  }
+
+  static final Map<String, Script> SCRIPTS = new ConcurrentHashMap<>();
+
+  /** Runs code of the test as its method. */
+  static class Case extends Actor {
+    final List<Integer> items = new ArrayList<>();
+
+    public Object run(String name) throws Exception { return SCRIPTS.get(name).run(this); }
+    public boolean push(int item) { return items.add(item); }
+
+    @ReadOnly
+    public List<Integer> peek() { return items; }
+
+    public void handOff() {
+      items.add(1);
+      CompletableFuture.runAsync(() -> act("a", key -> {}));
+    }
+
+    public int compute() { return CompletableFuture.supplyAsync(() -> 7).join(); }
+  }
+
+  static Ref<Case> of(String id) {
+    return ref(Case.class, id);
+  }
+
+  static Target<Object, Exception> inside(String id, Script script) {
+    String name = UUID.randomUUID().toString();
+    SCRIPTS.put(name, script);
+    return of(id).target(Case::run, name);
+  }
+
+  static void fails(String pattern, Executable code) {
+    String message = assertThrows(PawlError.class, code).getMessage();
+    assertTrue(message.matches(".*" + pattern + ".*"), message);
+  }
+
+  @BeforeAll
+  static void open(@TempDir Path data) {
+    connect(new Options().engine("local:" + data + "?durability=process").runs(2));
+    serve(Case.class);
+  }
+
+  @AfterAll
+  static void end() {
+    close(Duration.ofMillis(1));
+  }
+
+  @Test
+  void actionsThatWaitForTheirNextTryStopNoOtherCall() throws Exception {
+    for (int i = 0; i < 8; i++) inside("down " + i, self -> act("a", Void.class, key -> { throw new Retry("503", Duration.ofHours(1)); })).start();
+    assertEquals(1L, inside("quiet", self -> 1).call());
+    assertEquals(List.of(), of("down 0").call(Case::peek));
+  }
+
+  @Test
+  void aMethodThatEndsWithWorkOpenFailsAndSaysWhere() {
+    for (int i = 0; i < 2; i++) fails("act is used on another thread \\(RunningTest.java:\\d+\\)", () -> of("open").call(Case::handOff));
+    fails("ends while its call of Case.push is open \\(RunningTest.java:\\d+\\)", inside("open", self -> of("b").target(Case::push, 1).go() == null)::call);
+    assertEquals(List.of(), of("open").call(Case::peek));
+    assertEquals(7, of("open").call(Case::compute));
+  }
+
+  @Test
+  void anActionCannotChangeAField() {
+    Script pushing = self -> act("a", Boolean.class, key -> self.push(1));
+    fails("the action \"a\" changes Case.items", inside("acting", pushing)::call);
+    fails("the action \"a\" changes Case.items", inside("acting", self -> assertThrows(PawlError.class, () -> pushing.run(self)).code())::call);
+    assertEquals(List.of(), of("acting").call(Case::peek));
+  }
+
+  @Test
+  void theChangesOfAnotherThreadAreDropped() throws Exception {
+    var kept = new CompletableFuture<Case>();
+    inside("timer", kept::complete).call();
+    kept.get().push(1);
+    of("timer").call(Case::push, 2);
+    assertEquals(List.of(2), of("timer").call(Case::peek));
+  }
+
+  @Test
+  void aServerThatClosesBeforeOrInItsAnswerIsAnErrorOfTheNetwork() throws Exception {
+    var answers = new ConcurrentLinkedQueue<String>();
+    try (var server = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+      new Thread(() -> {
+        while (!server.isClosed()) {
+          try (var socket = server.accept()) {
+            socket.getInputStream().read(new byte[1 << 16]);
+            socket.getOutputStream().write(answers.remove().getBytes());
+          } catch (IOException e) {
+            // The test has ended.
+          }
+        }
+      }).start();
+      var uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
+      var http = HttpClient.newHttpClient();
+      Action<String> stream = key -> new String(uri.toURL().openStream().readAllBytes());
+      Action<String> client = key -> http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString()).body();
+      String head = "HTTP/1.1 200 OK\r\nConnection: close\r\n", counted = head + "Content-Length: 9\r\n\r\no", chunked = head + "Transfer-Encoding: chunked\r\n\r\n";
+      for (var code : List.of(stream, client)) {
+        for (String cut : List.of("", "HTTP/1.1", counted, chunked, chunked + "9\r\no")) {
+          if (code == stream && cut.equals(counted) && Runtime.version().feature() < 25) continue; // it returns the part without an error
+          answers.clear();
+          answers.addAll(List.of(cut, cut, head + "Content-Length: 2\r\n\r\nok")); // the clients repeat a request once themselves
+          assertEquals("ok", inside("client", self -> act("get", String.class, code)).call(), cut);
+        }
+      }
+    }
+  }
+
+  @Test
+  void exploreEndsIfAnActionCallsFromAnotherThread() {
+    var report = Exploration.of(Case.class).failures(1).explore(() -> assertEquals(true, inside("a", self ->
+        act("a", Boolean.class, key -> CompletableFuture.supplyAsync(() -> of("b").call(Case::push, 1)).join())).call()));
+    assertTrue(report.complete() && report.runs() > 5, report::toString);
+  }
+}
