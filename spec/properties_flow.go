@@ -10,16 +10,21 @@ type Stage uint8
 
 // The stages.
 const (
-	Begun   Stage = iota + 1 // the action may have happened
-	Done                     // it has a value on record
-	Refused                  // it has an error on record
+	Begun      Stage = iota + 1 // the action may have happened
+	Unanswered                  // so may a try that no result speaks for
+	Done                        // it has a value on record
+	Refused                     // it has an error on record
 )
 
 // outside records the stage of an action or question.
-func (h *History) outside(e *Event) {
-	stage := Begun
-	if e.Rule != RuleAct {
-		stage = Done + Stage(flag(e.Failed))
+func (h *History) outside(m *Moment) {
+	e := m.Event
+	stage := Done + Stage(flag(e.Failed))
+	switch k := m.State.kept(e.ID); {
+	case e.Rule == RuleAct && m.Stage == 0:
+		stage = Begun
+	case e.Rule == RuleAct, e.Failed && (m.Stage == Unanswered || k != nil && k.Doubt):
+		stage = Unanswered
 	}
 	next := map[ID]Stage{}
 	maps.Copy(next, h.Outside)
@@ -30,7 +35,7 @@ func (h *History) outside(e *Event) {
 // OneResult is property 14: "No action of a live attempt begins after its result is recorded, and a
 // question has one answer."
 func OneResult(m *Moment) string {
-	if e := m.Event; m.Stage > Begun && (e.Rule == RuleAct && !m.Was.Zombie || e.Rule == RuleReply) {
+	if e := m.Event; m.Stage >= Done && (e.Rule == RuleAct && !m.Was.Zombie || e.Rule == RuleReply) {
 		return fmt.Sprintf("%s of %s comes after its outcome", e.Rule, e.ID)
 	}
 	return ""

@@ -83,3 +83,29 @@ func inRetries(pc int) Instr {
 		return jump(pc).Next(v)
 	}}
 }
+
+// timesOut may begin a try of the named action that gets no answer.
+func timesOut(name spec.ID) Instr {
+	return Instr{Next: func(v View) []spec.Event {
+		events := let(X).Next(v)
+		if i := v.Named("!", name); v.Outcome(i) == nil {
+			events = append(events, spec.Event{Rule: spec.RuleAct, ID: i, Next: events[0].Next, At: true})
+		}
+		return events
+	}}
+}
+
+// faultOnce is a fault in the code of the first attempt.
+func faultOnce() Instr {
+	return one(func(v View) spec.Event {
+		if v.N == 1 {
+			return spec.Event{Rule: spec.RuleFault, Value: "parked"}
+		}
+		return spec.Event{Rule: spec.RuleStep}
+	})
+}
+
+// unschedule removes the reminder of a firing.
+func unschedule(firing spec.ID) Instr {
+	return one(func(View) spec.Event { return spec.Event{Rule: spec.RuleUnset, ID: firing} })
+}

@@ -9,6 +9,11 @@ import (
 func named(s *spec.State, p *spec.Process) func(kind, n spec.ID) spec.ID {
 	return func(kind, n spec.ID) spec.ID {
 		step := *p
+		if q := s.Request(p.ID); q != nil && q.Key != "" {
+			if step.ID = q.Key; !s.Mutants.Has(spec.KeyWithoutGeneration) {
+				step.ID += spec.ID("#" + digits(q.Generation))
+			}
+		}
 		switch {
 		case s.Mutants.Has(spec.KeyWithoutStep):
 			step.Step = 1

@@ -1,0 +1,39 @@
+package spec
+
+import "slices"
+
+// try notes that a try of the action i begins. If it is not the first, an earlier one has ended
+// without an answer.
+func (s *State) try(by, i ID) {
+	if at := slices.IndexFunc(s.Tried, func(m Message) bool { return m.ID == i }); at >= 0 {
+		s.Tried[at].Doubt = true
+		return
+	}
+	s.Tried = append(s.Tried, Message{ID: i, Return: by})
+}
+
+// inDoubt reports whether an earlier try of the action i may have happened: one without an answer,
+// or one of an attempt that was lost, which may even be still to come.
+func (s *State) inDoubt(by, i ID) bool {
+	return slices.Contains(s.Cut, by) || slices.ContainsFunc(s.Tried, func(m Message) bool { return m.ID == i && m.Doubt })
+}
+
+// Fault is the rule fault: the code of an attempt cannot go on, and a corrected release may. The
+// attempt ends without effects, and the request is parked with its results and its undos.
+func (s *State) Fault(a Attempt, v Value) error {
+	_, q, err := s.ending(RuleFault, a)
+	switch {
+	case err != nil:
+		return err
+	case q.Decided:
+		return refuse(RuleFault, a.ID, IsDecided)
+	}
+	s.leave(a)
+	if err := s.Park(a.ID, v); err != nil {
+		return err
+	}
+	if s.Mutants.Has(FaultSendsUndos) {
+		s.settleUndos(a.ID, true, false)
+	}
+	return nil
+}
