@@ -33,13 +33,18 @@ import (
 //
 // An error of the network, a time-out, and a [Temporary] error leave it open whether the action
 // has happened. f then runs again with the same key, after 100 ms to 1 minute and without end,
-// unless a [Backoff] says otherwise. If Act gives up, nothing is recorded and the undo stays.
+// unless a [Backoff] says otherwise. If Act gives up, no result is recorded and the undo stays.
 // Any other error, and one marked [Final], is a refusal: it is recorded like a result, and Act
 // returns it as an [AppError]. If the method then returns [Retry], the action runs again with a
 // new key.
 //
-// Act returns [ErrCanceled] if an operator has ended the invocation, and [ErrBadState] if the
-// recorded result does not fit T any more.
+// The action is in doubt once a try has ended without an answer, or an attempt that may have begun
+// it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
+// [Retry], and [OutcomeUnknown] is true for the error.
+//
+// Act returns [ErrCanceled] if an operator has ended the invocation. If the result cannot be
+// encoded, is too large, or does not fit T any more ([ErrBadState]), the invocation is parked with
+// its undos, whatever the method returns.
 func Act[T any](ctx context.Context, name string, f func(context.Context) (T, error), opts ...ActOption) (out T, err error) {
 	o, err := stepOrigin(ctx, "Act")
 	if err != nil {
@@ -54,7 +59,7 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 		return out, err
 	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
-		err = misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, err))
+		err = a.Fault(misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, err)))
 	}
 	return out, err
 }
@@ -96,8 +101,8 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	if a.Kept != nil {
 		return a.Kept, nil
 	}
+	defer a.Close()
 	if a.limits != nil {
-		defer a.Close()
 		if err := a.Limit(ctx, &a.limits[0]); err != nil {
 			return nil, err
 		}
@@ -115,7 +120,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		case !open:
 			return a.end(v, err)
 		case backoff.spent(n) || ctx.Err() != nil:
-			return nil, Final(fmt.Errorf("give up the action %q after try %d: %w", name, n, err))
+			return nil, Final(fmt.Errorf("give up the action %q after try %d: %w", name, n, unanswered{err}))
 		case wait < 0:
 			wait = backoff.wait(n, a.app.jitter)
 		}
@@ -131,10 +136,15 @@ func (a *action) end(v any, err error) (*engine.Outcome, error) {
 	if err != nil {
 		o.Failure = failureOf(err)
 	} else if o.Value, err = encode(a.app.cfg.Codec, v); err != nil {
-		return nil, badPayload("encode", "result", v, err)
+		return nil, a.Fault(badPayload("encode", "result", v, err))
 	}
 	return o, a.End(o)
 }
+
+// unanswered is the error of a try that may have happened.
+type unanswered struct{ error }
+
+func (e unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown} }
 
 // undecidedBy reports whether an error leaves it open if the action has happened. wait is the
 // time until the next try; negative for that of the backoff.

@@ -103,6 +103,14 @@ func PassWhileRetrying() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.PassWhileRetrying = true })
 }
 
+// ParkOnPanic parks an invocation that has undos ([Undo]) if its method panics, or returns the panic
+// of a callee. The undos are held, and the caller gets [ErrParked]. After a corrected release, an
+// operator resumes the invocation, which finds its recorded results; a skip sends the undos. By
+// default a panic ends the invocation and sends its undos.
+func ParkOnPanic() TypeOption {
+	return typeFunc(func(r *registration) { r.t.rt.ParkOnPanic = true })
+}
+
 // WithCodec sets the codec for the state of the type. Arguments and results always use
 // [Config].Codec.
 func WithCodec(c Codec) TypeOption {

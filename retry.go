@@ -57,7 +57,8 @@ func Temporary(err error) bool {
 	return v == again || v == asked
 }
 
-// OutcomeUnknown reports whether a request that failed with err may still have had effects.
+// OutcomeUnknown reports whether a request or an action ([Act]) that failed with err may still have
+// had effects.
 func OutcomeUnknown(err error) bool {
 	return errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, ErrFenced)
 }

@@ -85,10 +85,13 @@ type Reminder struct {
 }
 
 // Schedule sets a reminder of an actor, which sends a tell to method m at the times given by w.
-// It replaces an earlier reminder with the same name, of at most 128 bytes; firings of that one
-// that are already due are still sent. Reminders survive every failure. They are never early,
-// and each firing runs once. Except with [FireAll], a firing that is due while the last one has
-// not begun is one with it.
+// It replaces an earlier reminder with the same name, of at most 128 bytes. If a method of that actor
+// does so, a firing that has not begun is removed: the method can put off a time-out that has just
+// come due. If both reminders repeat, or the change comes from elsewhere, due firings are still sent.
+// A new schedule does not fire again for times that the old one has covered.
+//
+// Reminders survive every failure. They are never early, and each firing runs once. Except with
+// [FireAll], a firing that is due while the last one has not begun is one with it.
 //
 // To set a repeating reminder again with the same method, input and times changes nothing: its
 // next firing stays, and so does an operator's change. So a program can do that at each start.
@@ -116,8 +119,8 @@ func Schedule[A, In, Out any](
 	return err
 }
 
-// Unschedule removes a reminder. It does nothing if there is none. The change is recorded as
-// described for [Schedule].
+// Unschedule removes a reminder, and its firings that have not begun. It does nothing if there is
+// none. The change is recorded as described for [Schedule].
 func Unschedule[A any](ctx context.Context, to Ref[A], name string) error {
 	o, err := originOf(ctx)
 	if err != nil {

@@ -18,8 +18,9 @@ type UndoOption struct {
 // Undo says how an action, or a call with [Once], is taken back: by a tell to the method m. It is
 // recorded before the action or call begins, and stays with the invocation over tail calls,
 // questions and restarts. If the invocation ends with an error, each of its undos is sent once,
-// the last one first. That includes a panic, and an operator's cancel or skip. An undo is
-// dropped if the invocation ends with a value, or if its own action or call ends with an error.
+// the last one first. That includes an operator's cancel or skip, and a panic unless the type has
+// [ParkOnPanic]. An undo is dropped if the invocation ends with a value, if its own call ends with an
+// error, or if its own action is refused and no earlier try may have happened.
 //
 // Undos for different actors run side by side, and the caller does not wait for them. Those for
 // the actor on which the method has failed run before the next request there. An undo that

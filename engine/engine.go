@@ -237,6 +237,9 @@ type Delivery struct {
 	// Made holds the calls made once, actions and questions whose outcome the step has, and the
 	// calls made once for which it waits.
 	Made []Made
+	// Cut is true if one of those attempts has ended without a record. The actions that are not in
+	// Made are then in doubt.
+	Cut bool
 	// Undos is true if the invocation has undos on record. Its outcome must not be posted, since
 	// they may take its place in the line.
 	Undos bool
@@ -252,6 +255,7 @@ type Made struct {
 	ID     ID
 	Failed bool     // it has ended with an error
 	Result *Outcome // of an action
+	Doubt  bool     // see Result.Doubt
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for

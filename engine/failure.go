@@ -32,6 +32,9 @@ func Fail(code Code, message string) *Failure {
 	return &Failure{Kind: FailurePawl, Code: string(code), Message: message}
 }
 
+// Is reports whether f is an error of Pawl with a code.
+func (f *Failure) Is(code Code) bool { return f.Kind == FailurePawl && f.Code == string(code) }
+
 // FailureOf returns the failure for an error. If err is an [Error], its code and place go into
 // their fields, and are not repeated in the message.
 func FailureOf(err error) *Failure {

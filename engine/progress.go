@@ -11,7 +11,7 @@ type Progress struct {
 	Results []Result
 	// Undo is a tell with Request.Undo set. It stays with the invocation over all steps, and is
 	// sent in the record of an outcome that is an error. A failure of the action or call that
-	// it takes back drops it.
+	// it takes back drops it, unless that is in doubt.
 	Undo *Request
 	// Ask opens a question. Its answer goes to Handler.Respond under the question's id, also
 	// if it was there before. The end of the step withdraws the question, unless the next step
@@ -38,6 +38,10 @@ type Result struct {
 	Ran     time.Duration
 	// Next is the time of another try. If it is set, the failure is only shown to operators.
 	Next time.Time
+	// Doubt is true if a try without an answer may have happened, so that the action keeps its undo
+	// and its key. The outcome is the refusal of a later try, or empty. Next is set too, for engines
+	// that do not know Doubt.
+	Doubt bool
 }
 
 // ActionID returns the id of the action with a name in a step. It is the action's idempotency

@@ -113,6 +113,8 @@ type Request struct {
 	// tail call keeps it.
 	Created time.Time
 
+	Reminder string // the name of the reminder, in the first step of a firing
+
 	Labels Labels
 	Undo   *Undo  // nil unless the invocation is an undo
 	After  *After // nil unless the step begins with an answer

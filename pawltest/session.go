@@ -59,7 +59,7 @@ func (s *session) reach(step Step, run *attempt) {
 func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, error) {
 	run := s.run(by)
 	after := place{step: AfterSend, run: run}
-	if g := e.Progress; run != nil && g != nil && len(g.Results) > 0 {
+	if g := e.Progress; run != nil && g != nil && len(g.Results) > 0 && !unanswered(&g.Results[0]) {
 		r := g.Results[0]
 		s.c.w.note(event{kind: acted, by: run, text: r.Name, outcome: &r.Outcome})
 		s.c.w.hold(s, place{step: BeforeResult, what: r.Name, run: run})
@@ -76,6 +76,9 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 	}
 	return at, nil
 }
+
+// unanswered reports whether r only notes that its action is in doubt.
+func unanswered(r *engine.Result) bool { return r.Doubt && r.Outcome.Failure == nil }
 
 // Begin implements engine.Session.
 func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine.Position, error) {

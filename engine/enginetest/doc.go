@@ -59,6 +59,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Versions", versions},
 		{"Actions", actions},
 		{"Undos", undos},
+		{"Doubts", doubts},
 		{"Questions", questions},
 	}
 	for _, s := range suites {

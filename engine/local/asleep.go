@@ -20,10 +20,15 @@ func (f *flow) sleep(p *pending) {
 		f.count[asleep]++
 		return
 	}
-	parent, id := p.parent, p.req.ID
+	parent := p.parent
 	p.disown()
 	f.calleeLeft(parent)
-	row := p.taken()
+	f.store(p)
+}
+
+// store moves p from memory to the ledger.
+func (f *flow) store(p *pending) {
+	id, row := p.req.ID, p.taken()
 	f.book(mapStored, idKey(id), row.encode())
 	f.book(mapRecent, recentKey(p.cursor())+idKey(id), []byte(idKey(id)))
 	f.questions.moved(id, 1)
@@ -53,7 +58,9 @@ func decodeStored(row []byte) (*pending, error) {
 	if err := s.decode(row, &names{}); err != nil {
 		return nil, err
 	}
-	s.p.status = asleep
+	if s.p.status != failed {
+		s.p.status = asleep
+	}
 	return s.p, nil
 }
 
@@ -72,10 +79,13 @@ func (f *flow) load(row []byte, at engine.Position) error {
 	}
 	delete(f.questions.watchers, id)
 	p.asked, p.req.Waiter = at, engine.ID{}
-	f.count[asleep]++
 	f.rows.add(p)
 	f.list.stand(p, at)
-	f.reqs[id] = p
+	if f.reqs[id] = p; p.status == failed {
+		f.loadFailed(p)
+	} else {
+		f.count[asleep]++
+	}
 	return nil
 }
 

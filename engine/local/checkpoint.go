@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -303,35 +302,6 @@ func (e *Engine) failCheckpoint(c *checkpointing) {
 	defer e.mu.Unlock()
 	e.mu.f.rows.full = true
 	e.saver.bytes += c.bytes
-}
-
-// dropOld lets go of the cycles of the journal that no opening needs and that
-// are past their retention.
-func (e *Engine) dropOld(marker engine.Position) error {
-	if e.seedsHosts() {
-		return nil
-	}
-	defer e.trimPast()
-	cycles := e.log.Cycles()
-	now := e.set.Now()
-	var kept int64
-	keep := e.earlier.oldest(marker)
-	for i, c := range slices.Backward(cycles) {
-		kept += c.Bytes
-		if i == len(cycles)-1 || c.Number >= keep {
-			continue
-		}
-		age := now.Sub(cycles[i+1].Created) // since the cycle ended
-		if age <= e.set.keys && e.set.keys > 0 {
-			continue
-		}
-		if kept > e.set.retainBytes || age > e.set.retain {
-			first := e.keepPast(cycles[:i+2])
-			e.done.release(first)
-			return e.log.ReleaseBefore(queue.NewIndex(first, 0))
-		}
-	}
-	return nil
 }
 
 // restore brings the flow back as of the newest checkpoint, and returns its

@@ -18,8 +18,6 @@ const (
 	// while the engine was down.
 	firesPerTick = 200
 	firePause    = 5 * time.Millisecond
-	// keepFailedFor is how long a failed tell is kept for an operator.
-	keepFailedFor = 7 * 24 * time.Hour
 )
 
 // wakeClock makes the clock check for due work.
@@ -71,7 +69,7 @@ func (e *Engine) doDue(now time.Time) (time.Duration, error) {
 		return 0, err
 	}
 	next := never
-	for _, do := range []func(time.Time) (time.Duration, error){e.fireDue, e.expireLone, e.tellCallers, e.logMissing, e.dropFailed, e.sweepIfDue} {
+	for _, do := range []func(time.Time) (time.Duration, error){e.fireDue, e.expireLone, e.tellCallers, e.logMissing, e.storeFailed, e.sweepIfDue} {
 		wait, err := do(now)
 		if err != nil {
 			return 0, err
@@ -178,37 +176,6 @@ func (e *Engine) expireLone(now time.Time) (time.Duration, error) {
 	return never, nil
 }
 
-// dropFailed forgets the failed tells that nobody has looked after. mu is held.
-func (e *Engine) dropFailed(now time.Time) (time.Duration, error) {
-	f := e.mu.f
-	for len(f.failed) > 0 {
-		p := f.failed[0]
-		if p.status == failed && f.reqs[p.req.ID] == p {
-			if wait := keepFailedFor - now.Sub(p.end.ended); wait > 0 {
-				return wait, nil
-			}
-			if err := e.settle(p); err != nil {
-				return 0, err
-			}
-		}
-		f.failed = f.failed[1:]
-		e.rest()
-	}
-	return never, nil
-}
-
-func (e *Engine) settle(p *pending) error {
-	w := newEncoder()
-	defer w.free()
-	w.idOp(opSettled, p.req.ID)
-	at, err := e.append(w)
-	if err == nil {
-		e.mu.f.settle(p)
-		e.applied(at)
-	}
-	return err
-}
-
 // conclude records an outcome that the engine, or an operator, gives to an
 // invocation of which no code runs. mu is held.
 func (e *Engine) conclude(p *pending, o *engine.Outcome, flags uint64) (engine.Position, error) {
@@ -250,7 +217,7 @@ func (f *flow) conclude(p *pending, x *ending, at engine.Position) {
 	}
 	f.answer(p, nil, engine.Response{ID: x.id, Outcome: x.o, At: at})
 	f.settle(p)
-	f.done.add(x.id, at)
+	f.complete(p.req, at)
 }
 
 // failureOf is one of our failures, about p.

@@ -148,7 +148,7 @@ func (x *requestOp) decode(b []byte, names *names) error {
 			x.chain = append(x.chain, fr)
 		case 20, 21:
 			d.id(&x.root, d.n-20)
-		case 22, 23, 24:
+		case 22, 23, 24, 25:
 			d.sequel(r)
 		}
 	}

@@ -126,6 +126,7 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 		}
 		w.effects(by.ID, &ef)
 	}
+	e.removeFirings(w, p, &ef)
 	switch {
 	case o != nil:
 		w.outcome(opOutcome, x)
@@ -177,7 +178,7 @@ func (s *session) check(p *pending, ef *effects, looked map[engine.ID]*found, be
 		}
 	}
 	if len(k.missing) == 0 {
-		ef.Effects, err = s.e.resolveReminders(ef.Effects, between)
+		ef.Effects, err = s.e.resolveReminders(p, ef.Effects, between)
 	}
 	return k, err
 }

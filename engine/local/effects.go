@@ -15,6 +15,8 @@ type effects struct {
 
 	lateReminders *lateReminders // nil: the reminders change at once
 
+	removed *purgedPart // firings that end with their reminders; may be nil
+
 	fingers fingerprints
 	written []byte // the op writes; nil if it is encoded with the rest
 }

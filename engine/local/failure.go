@@ -139,6 +139,7 @@ func (f *flow) lost(l *losses, at engine.Position) {
 				p.setback = &setback{cause: componentLost}
 			}
 			p.attempts, p.lost, p.begun = c.attempts, c.lost, false
+			p.cutOff()
 			f.release(p, true)
 		}
 	}

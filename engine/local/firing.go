@@ -34,8 +34,8 @@ func (e *Engine) lastFiringWaits(r *reminder) bool {
 }
 
 // resolveReminders returns ef with its reminders as they are recorded: see
-// engine.Reminder.Replacing. It calls between before each. mu is held.
-func (e *Engine) resolveReminders(ef *engine.Effects, between func()) (*engine.Effects, error) {
+// engine.Reminder.Replacing. by is their sender, or nil. It calls between before each. mu is held.
+func (e *Engine) resolveReminders(by *pending, ef *engine.Effects, between func()) (*engine.Effects, error) {
 	if len(ef.Reminders) == 0 {
 		return ef, nil
 	}
@@ -43,7 +43,7 @@ func (e *Engine) resolveReminders(ef *engine.Effects, between func()) (*engine.E
 	out.Reminders = nil
 	for _, c := range ef.Reminders {
 		between()
-		key, changed := reminderKey{c.Actor, c.Name}, true
+		key, changed, now := reminderKey{c.Actor, c.Name}, true, e.set.Now()
 		switch old := e.mu.f.reminders[c.Actor][c.Name]; {
 		case c.Remove:
 		case earlier[key] != nil:
@@ -51,13 +51,17 @@ func (e *Engine) resolveReminders(ef *engine.Effects, between func()) (*engine.E
 				c.Reminder, changed = c.Replacing(&earlier[key].Reminder)
 			}
 		case old != nil:
-			if c.Reminder, changed = c.Replacing(&old.Reminder); !changed {
+			if c.Reminder, changed = c.Replacing(&old.Reminder); !changed || removesFirings(&c, old, by) {
 				break
 			}
-			if err := e.fireOverdue(old); err != nil {
+			if err := e.fireOverdue(old, now); err != nil {
 				return nil, err
 			}
-			c.Last = old.Last
+			c.Last = old.lastDue()
+		}
+		if c.Repeats() && !c.Due.After(c.Last) && !c.Due.After(now) { // it reaches back into the time of the old one
+			c.Due = (&reminder{Reminder: c.Reminder}).after(now)
+			c.Remove = c.Due.IsZero()
 		}
 		if changed {
 			out.Reminders, earlier[key] = append(out.Reminders, c), &c
@@ -66,12 +70,20 @@ func (e *Engine) resolveReminders(ef *engine.Effects, between func()) (*engine.E
 	return &out, nil
 }
 
+// lastDue returns when the last firing was due, also for data that do not record it.
+func (r *reminder) lastDue() time.Time {
+	if r.Last.IsZero() && r.repeats && r.Every > 0 {
+		return r.Due.Add(-r.Every)
+	}
+	return r.Last
+}
+
 // fireOverdue records the firings of r that are due since before the engine was opened, or since
 // its clock last looked. mu is held.
-func (e *Engine) fireOverdue(r *reminder) (err error) {
+func (e *Engine) fireOverdue(r *reminder, now time.Time) (err error) {
 	w := newEncoder()
 	defer w.free()
-	for now := e.set.Now(); err == nil && e.mu.f.reminders[r.Actor][r.Name] == r && !r.when().After(now); w.reset() {
+	for ; err == nil && e.mu.f.reminders[r.Actor][r.Name] == r && !r.when().After(now); w.reset() {
 		err = e.fire(w, r, now)
 	}
 	return err

@@ -64,6 +64,10 @@ type flow struct {
 	reminders map[engine.Actor]map[string]*reminder
 	due       dueHeap // scheduled tells and reminders, the next one first
 
+	firings map[reminderKey][]*pending // that are in the flow at their first step, the oldest first
+
+	keyedCycles []uint32 // of the journal, in which an invocation with a key has ended; rising
+
 	overrides map[string]engine.Override // of limits, by name
 	questions questions
 	importing *importing // nil unless a copy is being put in
@@ -135,6 +139,7 @@ type pending struct {
 
 	// begun: a beginning was recorded since the last failure or presumption.
 	begun          bool
+	cut            bool // an attempt of the present step has ended without a record
 	called         bool // it has had callees: their frames point to its
 	attempts, lost uint32
 	finger         uint64 // fingerprint of a keyed request
@@ -174,6 +179,7 @@ type kept struct {
 	// again: o is an error, and the step is tried again on purpose. The next call of the
 	// name is another try, with an id of its own.
 	again bool
+	doubt bool // of an action: see engine.Result.Doubt
 	kind  keptKind
 }
 
@@ -221,6 +227,7 @@ func newFlow(done *completions) *flow {
 		purging:   map[engine.Actor]int{},
 		tombs:     map[engine.ID]*pending{},
 		reminders: map[engine.Actor]map[string]*reminder{},
+		firings:   map[reminderKey][]*pending{},
 		hosts:     map[string][]offer{},
 		held:      map[*actor]uint64{},
 		missing:   map[need]*absence{},
@@ -290,6 +297,7 @@ func (f *flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 func (f *flow) enter(p *pending) {
 	p.status = inFlow
 	f.count[inFlow]++
+	f.noteFiring(p)
 	f.adopt(p)
 	p.actor = f.entry(p.req.Actor)
 	f.line(p)
@@ -301,17 +309,30 @@ func (f *flow) keep(p *pending, k kept) {
 	f.rows.touch(p)
 	p.keeps = slices.DeleteFunc(p.keeps, func(old kept) bool { return old.id.SameCall(k.id) })
 	p.keeps = append(p.keeps, k)
-	if p.owed != nil && k.failed() {
+	if p.owed != nil && k.failed() && !k.doubt {
 		p.dropUndo(k.id)
 	}
 }
 
-// giveUpErrors has the next attempt of p make those calls anew that have failed. Its row
-// is touched already.
+// giveUpErrors has the next attempt of p make those calls anew that have failed. An action in
+// doubt keeps its key. The row is touched already.
 func (p *pending) giveUpErrors() {
 	for i := range p.keeps {
-		if k := &p.keeps[i]; k.failed() {
+		switch k := &p.keeps[i]; {
+		case k.doubt:
+			k.o = nil
+		case k.failed():
 			k.again = true
+		}
+	}
+}
+
+// cutOff puts the actions in doubt that an attempt may have begun. The row is touched already.
+func (p *pending) cutOff() {
+	p.cut = true
+	for i, k := range p.keeps {
+		if k.again && k.kind == keptAction {
+			p.keeps[i] = kept{id: k.id.Again(), at: k.at, doubt: true, kind: keptAction}
 		}
 	}
 }
@@ -321,7 +342,7 @@ func (k *kept) failed() bool { return k.o != nil && k.o.Failure != nil }
 // made lists the calls made once that the next attempt of p may find.
 func (p *pending) made() (list []engine.Made) {
 	for i := range p.keeps {
-		m := engine.Made{ID: p.keeps[i].id, Failed: p.keeps[i].failed()}
+		m := engine.Made{ID: p.keeps[i].id, Failed: p.keeps[i].failed(), Doubt: p.keeps[i].doubt}
 		if p.keeps[i].kind == keptAction {
 			m.Result = p.keeps[i].o
 		}
@@ -365,6 +386,7 @@ func (f *flow) outcome(p *pending, x *ending, at engine.Position) {
 func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 	f.rows.touch(p)
 	f.release(p, false)
+	f.forgetFiring(p)
 	f.withdraw(p, t.After)
 	sleeps := t.After != nil
 	if sleeps {
@@ -372,7 +394,7 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 			t, sleeps = answered(t, k.id, k.o), false
 		}
 	}
-	p.keeps, p.setback, p.begun, p.attempts, p.lost, p.asked = nil, nil, false, 0, 0, at
+	p.keeps, p.setback, p.begun, p.cut, p.attempts, p.lost, p.asked = nil, nil, false, false, 0, 0, at
 	f.list.stand(p, at)
 	if t.InPlace {
 		p.req = t
@@ -406,6 +428,7 @@ func (f *flow) finish(p *pending, x *ending, at engine.Position) {
 	parent := p.parent
 	f.rows.gone(p)
 	f.release(p, false)
+	f.forgetFiring(p)
 	f.withdraw(p, nil)
 	if x.flags&flagForced != 0 && p.component != nil && !p.component.gone {
 		p.status = ended
@@ -423,7 +446,7 @@ func (f *flow) finish(p *pending, x *ending, at engine.Position) {
 		f.keep(parent, kept{id: p.req.ID, o: x.o, at: at})
 	}
 	f.answer(p, parent, engine.Response{ID: p.req.ID, Outcome: x.o, At: at})
-	f.done.add(p.req.ID, at)
+	f.complete(p.req, at)
 	if x.flags&flagKept != 0 {
 		f.keepFailed(p, x, at)
 	} else if !f.live {

@@ -135,8 +135,11 @@ func (e *Engine) endedInfo(c completed) (*engine.Info, bool, error) {
 // isLast reports whether the outcome of a tell that was kept as parked is the last word on
 // it: it may be kept still, or have ended anew.
 func (e *Engine) isLast(c completed) (bool, error) {
-	if r, _ := e.presentStep(c.id); r != nil {
-		return false, nil
+	e.mu.Lock()
+	p, err := e.find(c.id)
+	e.mu.Unlock()
+	if p != nil || err != nil {
+		return false, err
 	}
 	at, err := e.findEnded(c.id)
 	return at == c.at, err

@@ -211,9 +211,9 @@ func (e *Engine) cancelCallees(p *pending) {
 // Resume implements engine.Operator.
 func (o operator) Resume(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, func(f *flow) (engine.Position, error) {
-		p := f.reqs[id]
-		if p == nil || p.status != parked && p.status != failed {
-			return 0, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")}
+		p, err := o.e.fetchParked(id)
+		if p == nil || err != nil {
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
 		}
 		w := newEncoder()
 		defer w.free()
@@ -238,10 +238,10 @@ func (e *Engine) recordOp(w *encoder, apply func(engine.Position)) (engine.Posit
 
 // Skip implements engine.Operator.
 func (o operator) Skip(ctx context.Context, id engine.ID) error {
-	return o.act(ctx, func(f *flow) (engine.Position, error) {
-		p := f.reqs[id]
-		if p == nil || p.status != parked && p.status != failed {
-			return 0, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id")}
+	return o.act(ctx, func(*flow) (engine.Position, error) {
+		p, err := o.e.fetchParked(id)
+		if p == nil || err != nil {
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id")})
 		}
 		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: failureOf(p, engine.ErrCanceled, "skipped by an operator")}, flagOperator)
 	})
@@ -309,7 +309,7 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 	defer e.mu.Unlock()
 	f := e.mu.f
 	s := engine.Stats{
-		InFlow: f.count[inFlow], Scheduled: f.count[scheduled], Parked: f.count[parked] + f.count[failed],
+		InFlow: f.count[inFlow], Scheduled: f.count[scheduled], Parked: f.count[parked] + f.count[failed] + f.questions.failed,
 		Reminders: len(f.due.items) - f.count[scheduled],
 		Paused:    paused, Questions: f.questions.open,
 		Last: engine.Position(e.last.Load()), Committed: e.commitIndex(),

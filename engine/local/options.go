@@ -31,6 +31,7 @@ type settings struct {
 	retain          time.Duration // ended invocations are kept for so long,
 	retainBytes     int64         // or up to so many bytes of journal,
 	keys            time.Duration // but for so long at least, since their idempotency keys go with them
+	bytesBoundKeys  bool          // retain_bytes was given: the default removes no key before its time
 
 	history      time.Duration   // after the journal, ended invocations are kept up to this age,
 	historyBytes int64           // or this size
@@ -87,6 +88,7 @@ var parameters = map[string]func(s *settings, v string) error{
 		return err
 	},
 	"retain_bytes": func(s *settings, v string) (err error) {
+		s.bytesBoundKeys = true
 		s.retainBytes, err = parseBytes(v, 0, 1<<60)
 		return err
 	},

@@ -42,16 +42,15 @@ const (
 // the journal must keep. A cycle that cannot be added is left out: the disk may need its room.
 func (e *Engine) keepPast(cycles []queue.CycleInfo) uint32 {
 	var moved int64
-	for i, c := range cycles[:len(cycles)-1] {
-		ended := cycles[i+1].Created
-		if e.set.history == 0 || e.set.historyBytes == 0 || c.Entries == 0 || e.past.Reaches(c.Number) || ended.Before(e.pastBegins()) {
+	for _, c := range cycles[:len(cycles)-1] {
+		if e.set.history == 0 || e.set.historyBytes == 0 || c.Entries == 0 || e.past.Reaches(c.Number) || c.Ended.Before(e.pastBegins()) {
 			continue
 		}
 		if e.hurried() && (e.lease.Tenure != nil || moved >= pastAtClosing) { // a successor waits
 			return c.Number
 		}
 		moved += c.Bytes
-		switch err := e.addPast(c, ended); {
+		switch err := e.addPast(c); {
 		case err != nil && (e.hurried() || e.log.Err() != nil):
 			return c.Number
 		case err != nil:
@@ -88,8 +87,8 @@ func (e *Engine) keepTrimming() {
 	}
 }
 
-func (e *Engine) addPast(c queue.CycleInfo, ended time.Time) error {
-	x := &excerpt{e: e, Writer: chronicle.NewWriter(c.Number, c.Created, ended), steps: map[engine.ID]pastStep{}}
+func (e *Engine) addPast(c queue.CycleInfo) error {
+	x := &excerpt{e: e, Writer: chronicle.NewWriter(c.Number, c.Created, c.Ended), steps: map[engine.ID]pastStep{}}
 	t := e.log.NewTailer(c.First)
 	defer t.Close()
 	for {

@@ -110,6 +110,7 @@ func (f *flow) deliverNow(p *pending) {
 		Attempts: p.attempts,
 		Lost:     p.lost,
 		Made:     p.made(),
+		Cut:      p.cut,
 		Undos:    len(p.undos()) > 0,
 		Token:    a.token,
 		Paused:   f.still(p.req.Actor),

@@ -65,8 +65,9 @@ func (p *pending) owe(op protowire.Number, x *progressOp, names *names) error {
 // there already goes to k. mu is held.
 func (e *Engine) writeProgress(w *encoder, p *pending, g *engine.Progress, k *known) error {
 	for i := range g.Results {
-		if r := &g.Results[i]; p.keptOf(r.ID) == nil {
-			w.progress(opResult, &progressOp{invocation: p.req.ID, id: r.ID, name: r.Name, out: r.Outcome, when: e.set.Now(), due: r.Next, ran: r.Ran})
+		r := &g.Results[i]
+		if old := p.keptOf(r.ID); old == nil || old.doubt {
+			w.progress(opResult, &progressOp{invocation: p.req.ID, id: r.ID, name: r.Name, out: r.Outcome, when: e.set.Now(), due: r.Next, ran: r.Ran, doubt: r.Doubt})
 		}
 	}
 	if u := g.Undo; u != nil && p.lacksUndo(u.Undo.Of) {
@@ -148,8 +149,12 @@ func (f *flow) progress(x *progressOp, at engine.Position) error {
 
 // result applies the op result.
 func (f *flow) result(p *pending, x *progressOp, at engine.Position) {
-	if p.setback = nil; x.due.IsZero() {
-		f.keep(p, kept{id: x.id, o: &x.out, at: at, kind: keptAction})
+	if p.setback = nil; x.due.IsZero() || x.doubt {
+		k := kept{id: x.id, o: &x.out, at: at, doubt: x.doubt, kind: keptAction}
+		if x.doubt && x.out.Failure == nil {
+			k.o = nil
+		}
+		f.keep(p, k)
 	} else if x.out.Failure != nil {
 		cause := causeOf(x.out.Failure)
 		cause.Message = fmt.Sprintf("action %q: %s", x.name, cause.Message)

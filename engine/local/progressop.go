@@ -22,6 +22,7 @@ type progressOp struct {
 	body       []byte // of undo: the request; ask: the example; loaded: the row
 	actor      engine.Actor
 	method     string
+	doubt      bool // of result
 }
 
 func isProgress(op protowire.Number) bool { return op >= opResult && op <= opLapsed }
@@ -44,6 +45,7 @@ func (w *encoder) progressBody(x *progressOp) {
 	w.bytes(11, x.body)
 	w.actor(12, x.actor)
 	w.str(14, x.method)
+	w.flag(15, x.doubt)
 }
 
 func decodeProgress(b []byte) (*progressOp, error) {
@@ -74,6 +76,8 @@ func decodeProgress(b []byte) (*progressOp, error) {
 			x.actor.ID = string(d.p)
 		case 14:
 			x.method = string(d.p)
+		case 15:
+			x.doubt = d.v != 0
 		}
 	}
 	return x, d.err
@@ -115,6 +119,7 @@ func (x *progressOp) undo(names *names) (*engine.Request, error) {
 // sequel writes the fields of a request that few requests have.
 func (w *encoder) sequel(r *engine.Request) {
 	w.str(22, string(r.Labels))
+	w.str(25, r.Reminder)
 	if u := r.Undo; u != nil {
 		at := w.open(23)
 		w.b = putUint(putID(putID(w.b, 1, u.Of), 3, u.Replaces), 5, uint64(u.Rank))
@@ -130,8 +135,12 @@ func (w *encoder) sequel(r *engine.Request) {
 
 // sequel reads the current field, which encoder.sequel has written.
 func (d *decoder) sequel(r *engine.Request) {
-	if d.n == 22 {
+	switch d.n {
+	case 22:
 		r.Labels = engine.Labels(d.p)
+		return
+	case 25:
+		r.Reminder = string(d.p)
 		return
 	}
 	var x smallOp
@@ -146,8 +155,11 @@ func (d *decoder) sequel(r *engine.Request) {
 func (t *telling) progress(op protowire.Number, b []byte) error {
 	x, err := decodeProgress(b)
 	kind := map[protowire.Number]engine.EventKind{opResult: engine.EventAction, opAsk: engine.EventAsk, opReply: engine.EventAnswer}[op]
-	if err != nil || kind == "" {
+	if err != nil || kind == "" || x.doubt && x.out.Failure == nil {
 		return err
+	}
+	if x.doubt {
+		x.due = time.Time{} // no try follows
 	}
 	e := t.about(kind, x.invocation, 0)
 	e.Name, e.Time, e.Due, e.Ran = x.name, x.when, x.due, x.ran

@@ -35,6 +35,9 @@ func (e *Engine) purge(ctx context.Context, call *sessionOp, id engine.Actor) (a
 	if err := e.purgeAsleep(ctx, id); err != nil {
 		return 0, err
 	}
+	if err := e.purgeFailed(ctx, id); err != nil {
+		return 0, err
+	}
 	for done := false; !done; e.rest() {
 		if at, done, err = e.purgeSome(call, id); err != nil {
 			return 0, err

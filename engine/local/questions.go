@@ -22,6 +22,7 @@ const (
 	mapDue      = "d" // time, question -> the map that it leaves then
 	mapStored   = "s" // invocation -> its row
 	mapRecent   = "l" // place in a list of invocations, newest first, invocation -> invocation
+	mapFailed   = "f" // type, id, stored tell that has failed -> that invocation
 )
 
 // keepAnswersFor is how long a repeated answer is recognised.
@@ -30,6 +31,7 @@ const keepAnswersFor = 24 * time.Hour
 // questions is the part of the flow that knows of the ledger.
 type questions struct {
 	open, stored int
+	failed       int   // among the stored
 	due          int64 // nothing in mapDue is earlier, Unix ns; 0: it is empty
 
 	// The following fields belong to this process.
@@ -40,12 +42,13 @@ type questions struct {
 }
 
 func (q *questions) encode() []byte {
-	return putUint(putUint(putUint(nil, 3, uint64(q.open)), 4, uint64(q.stored)), 5, uint64(q.due))
+	b := putUint(putUint(putUint(nil, 3, uint64(q.open)), 4, uint64(q.stored)), 5, uint64(q.due))
+	return putUint(b, 6, uint64(q.failed))
 }
 
 func (q *questions) decode(b []byte) error {
 	x, err := decodeIDOp(b)
-	q.open, q.stored, q.due = int(x.n[3]), int(x.n[4]), int64(x.n[5])
+	q.open, q.stored, q.due, q.failed = int(x.n[3]), int(x.n[4]), int64(x.n[5]), int(x.n[6])
 	return err
 }
 

@@ -41,11 +41,12 @@ const (
 	opLapsed    protowire.Number = 26
 	opOverride  protowire.Number = 27
 	opIndexed   protowire.Number = 37
+	opStored    protowire.Number = 38
 )
 
 // Format is the newest kind of op that this version writes. A process does not take over a shared journal from
 // a keeper with a higher one.
-const Format = int(opIndexed)
+const Format = int(opStored)
 
 // encoder builds one record: ops in the order in which they are applied. It
 // is used before the engine's lock is taken, as far as possible.

@@ -88,7 +88,7 @@ func (f *flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 			f.replayActorOp(op, &x, at)
 		}
 		return err
-	case opBegin, opEnding, opParked, opResumed, opSettled, opDue, opPostponed, opRetry:
+	case opBegin, opEnding, opParked, opResumed, opSettled, opDue, opPostponed, opRetry, opStored:
 		return f.replayIDOp(op, b, at)
 	}
 	if isProgress(op) {
@@ -198,6 +198,8 @@ func (f *flow) replayIDOp(op protowire.Number, b []byte, at engine.Position) err
 		f.resume(p, at)
 	case op == opSettled && p.status != inFlow && p.status != asleep:
 		f.settle(p)
+	case op == opStored && p.status == failed:
+		f.storeAway(p)
 	case op == opDue && p.status == scheduled:
 		f.arrive(p, at)
 	case op == opPostponed && p.status == inFlow:

@@ -189,11 +189,16 @@ func (e *Engine) purgeAsker(a *engine.Ask) error {
 	if err != nil || p == nil || p.status != asleep {
 		return err
 	}
+	return e.purgeOne(p)
+}
+
+// purgeOne ends an invocation that is not in the flow, since its actor is purged. mu is held.
+func (e *Engine) purgeOne(p *pending) error {
 	w := newEncoder()
 	defer w.free()
 	part := &purgedPart{when: e.set.Now()}
 	part.add(p)
 	part.write(w)
-	_, err = e.recordOp(w, func(at engine.Position) { part.apply(e.mu.f, at) })
+	_, err := e.recordOp(w, func(at engine.Position) { part.apply(e.mu.f, at) })
 	return err
 }

@@ -63,6 +63,9 @@ func (f *flow) encodeMarker() []byte {
 	}
 	w.uint(11, uint64(f.edits.dropped))
 	w.bytes(13, f.questions.encode())
+	for _, n := range f.keyedCycles {
+		w.uint(14, uint64(n))
+	}
 	w.overrides(f.overrides)
 	for _, x := range f.edits.newest {
 		at := w.open(12)
@@ -115,6 +118,8 @@ func (f *flow) decodeMarker(b []byte) error {
 			f.edits.add(x.actor, engine.Position(x.n[3]))
 		case 13:
 			d.err = f.questions.decode(d.p)
+		case 14:
+			f.keyedCycles = append(f.keyedCycles, uint32(d.v))
 		case opOverride:
 			d.err = f.replayOverride(d.p)
 		}
@@ -162,6 +167,7 @@ func (p *taken) encode() []byte {
 		w.uint(3, uint64(k.at))
 		w.flag(4, k.o != nil)
 		w.flag(5, k.again)
+		w.flag(10, k.doubt)
 		w.uint(9, uint64(k.kind))
 		w.outcomeBody(k.o)
 		w.shut(at)
@@ -180,6 +186,7 @@ func (p *taken) encode() []byte {
 		w.time(2, s.next)
 		w.shut(at)
 	}
+	w.flag(16, p.attempts > 0 && !p.cut) // without it, as in rows of format 37, any attempt may have been cut off
 	for _, u := range p.undos() {
 		w.progress(opUndo, undoOp(engine.ID{}, u))
 	}
@@ -211,6 +218,7 @@ type savedRequest struct {
 func (s *savedRequest) decode(b []byte, names *names) error {
 	d, p := decoder{b: b}, &pending{}
 	s.p = p
+	whole := false
 	for d.next() {
 		switch d.n {
 		case 1:
@@ -259,6 +267,8 @@ func (s *savedRequest) decode(b []byte, names *names) error {
 				return err
 			}
 			p.setback = s
+		case 16:
+			whole = d.v != 0
 		case opUndo, opAsk:
 			x, err := decodeProgress(d.p)
 			d.err = cmp.Or(err, p.owe(d.n, x, names))
@@ -267,7 +277,7 @@ func (s *savedRequest) decode(b []byte, names *names) error {
 	if s.op.r == nil {
 		return errBadRecord
 	}
-	p.req = s.op.r
+	p.req, p.cut = s.op.r, p.attempts > 0 && !whole
 	p.row.saved = true
 	p.nth += firstListed
 	return d.err
@@ -286,6 +296,8 @@ func decodeKept(b []byte) (k kept, err error) {
 			has = d.v != 0
 		case 5:
 			k.again = d.v != 0
+		case 10:
+			k.doubt = d.v != 0
 		case 9:
 			k.kind = keptKind(d.v)
 		case 6:
@@ -347,6 +359,7 @@ func (f *flow) adoptRows(saved []*savedRequest) error {
 		switch p.status {
 		case inFlow:
 			f.count[inFlow]++
+			f.noteFiring(p)
 			f.adopt(p)
 			p.actor = f.entry(p.req.Actor)
 			p.actor.line.Add(p)

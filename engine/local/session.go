@@ -192,6 +192,9 @@ func overloaded(r *engine.Request, n, limit int, where string) error {
 // apply applies effects that were recorded at p. mu is held.
 func (s *session) apply(p *pending, by engine.Attempt, ef *effects, at engine.Position) {
 	f := s.e.mu.f
+	if ef.removed != nil {
+		ef.removed.apply(f, at)
+	}
 	if p != nil {
 		f.write(p.actor, ef.Writes)
 	}

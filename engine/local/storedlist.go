@@ -68,12 +68,17 @@ func (e *Engine) storedInfos(ctx context.Context, behind engine.Cursor) iter.Seq
 	}
 }
 
+// mayBeStored reports whether q may select stored invocations.
+func (e *Engine) mayBeStored(q *engine.Query) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	n := &e.mu.f.questions
+	return n.stored > n.failed && q.HasStatus(engine.StatusWaiting) || n.failed > 0 && q.HasStatus(engine.StatusParked)
+}
+
 // eachWithStored is each, merged with the stored invocations.
 func (e *Engine) eachWithStored(ctx context.Context, q *engine.Query, give func(*engine.Info) bool) error {
-	e.mu.Lock()
-	none := e.mu.f.questions.stored == 0
-	e.mu.Unlock()
-	if none || q.Order != "" || !q.HasStatus(engine.StatusWaiting) {
+	if q.Order != "" || !e.mayBeStored(q) {
 		return e.each(ctx, q, give)
 	}
 	pull, stop := iter.Pull2(e.storedInfos(ctx, q.Behind))
@@ -98,14 +103,14 @@ func (e *Engine) eachWithStored(ctx context.Context, q *engine.Query, give func(
 
 // newestStored returns the newest 1,000 stored invocations, if q may select such, and whether there are more.
 func (e *Engine) newestStored(ctx context.Context, q *engine.Query) (calls []report.Call, more bool, err error) {
-	if !q.HasStatus(engine.StatusWaiting) {
+	if !e.mayBeStored(q) {
 		return nil, false, nil
 	}
 	for in, err := range e.storedInfos(ctx, engine.Cursor{}) {
 		if err != nil || len(calls) == 1000 {
 			return calls, true, err
 		}
-		calls = append(calls, report.Call{Request: in.Request, Status: in.Status})
+		calls = append(calls, report.Call{Request: in.Request, Status: in.Status, Error: in.LastError})
 	}
 	return calls, false, nil
 }

@@ -26,7 +26,9 @@ func (l *Log) Cycles() []queue.CycleInfo {
 	defer l.mu.Unlock()
 	list := make([]queue.CycleInfo, len(l.cycles))
 	for i := range l.cycles {
-		list[i] = l.cycles[i].info()
+		if list[i] = l.cycles[i].info(); i+1 < len(l.cycles) { // a cycle is created by its first entry
+			list[i].Sealed, list[i].Ended = true, l.cycles[i+1].Created
+		}
 	}
 	return list
 }

@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -19,18 +20,21 @@ type Action struct {
 	name   string
 	began  time.Time
 	tries  int
+	doubt  bool           // an earlier try may have happened
+	acting bool           // it counts in progress.acting
 	permit *engine.Permit // nil without a limit
 }
 
 // BeginAction returns when the code of the named action may run: all that the attempt has seen
 // is committed, and so is the undo, if there is one. It returns ErrKeyReused if the attempt has
-// used the name before, and ErrCanceled if an operator has ended the invocation.
+// used the name before, and ErrCanceled if an operator has ended the invocation. The caller must
+// call Close.
 func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*Action, error) {
 	m, err := try.name("action", name, engine.ActionID(try.req.ID, try.req.Step, name))
 	if err != nil {
 		return nil, err
 	}
-	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name}
+	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name, doubt: m.Doubt}
 	if a.Kept != nil {
 		return a, nil
 	}
@@ -48,41 +52,54 @@ func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*
 	if err == nil {
 		err = try.synced(ctx, try.c.session.Last())
 	}
+	if err == nil {
+		err = a.enter(ctx)
+	}
 	if err = cmp.Or(err, try.Check()); err != nil {
 		return nil, err
 	}
-	a.began = time.Now()
 	return a, nil
 }
 
 // Key returns the action's idempotency key, of 26 characters. It changes only after the action
-// has ended with an error and the method has asked for another attempt.
+// was refused, is not in doubt, and the method has asked for another attempt.
 func (a *Action) Key() string { return a.id.String() }
 
 // Name returns the action's name.
 func (a *Action) Name() string { return a.name }
 
-// End records the outcome of the action's code. A failure must be a definite one, after which
-// there is nothing to take back: it drops the undo. A value is not waited for, so that it
-// shares the commit of the attempt's next record.
+// End records the outcome of the action's code. A failure is a refusal, which drops the undo. If
+// an earlier try may have happened, the undo stays, and End adds the cause ErrOutcomeUnknown to o.
+// A value is not waited for, so that it shares the commit of the attempt's next record.
 func (a *Action) End(o *engine.Outcome) error {
 	a.free()
+	defer a.leave()
 	try, c, g := a.try, a.try.c, a.try.progress.Load()
 	c.mu.Lock()
 	g.size += len(o.Value)
 	size := g.size
 	c.mu.Unlock()
-	err := cmp.Or(try.Check(),
+	if err := try.Check(); err != nil {
+		return err
+	}
+	err := cmp.Or(
 		engine.CheckSize("the result of the action "+a.name, len(o.Value), c.cfg.PayloadLimit),
 		engine.CheckSize("the list of the step's results", size, c.cfg.OutcomeLimit))
 	if err != nil {
-		return err
+		return a.Fault(err)
 	}
-	results := []engine.Result{{ID: a.id, Name: a.name, Outcome: *o, Ran: time.Since(a.began)}}
+	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began)}
+	if o.Failure = c.shortened(o.Failure); o.Failure != nil && a.doubt {
+		o.Failure, r.Doubt, r.Next = inDoubt(o.Failure), true, time.Now()
+	}
+	r.Outcome = *o
+	results := []engine.Result{r}
 	lazy := c.poster != nil && o.Failure == nil
 	if lazy {
 		a.sendLazily(results)
-	} else if err := try.note(engine.Progress{Results: results}); err != nil {
+	} else if err := try.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
+		return a.Fault(err)
+	} else if err != nil {
 		return err
 	}
 	c.mu.Lock()
@@ -90,7 +107,8 @@ func (a *Action) End(o *engine.Outcome) error {
 	if lazy {
 		g.unsure = append(g.unsure, results...)
 	}
-	try.e.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o})
+	delete(g.open, a.id)
+	try.e.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt})
 	return nil
 }
 
@@ -103,6 +121,7 @@ func (a *Action) sendLazily(results []engine.Result) {
 func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Duration) error {
 	a.free()
 	try, now := a.try, time.Now()
+	a.doubt, cause = true, cause.Shortened(briefFailure)
 	if err := try.Check(); err != nil {
 		return err
 	}
@@ -111,7 +130,7 @@ func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Dur
 			"invocation", try.req.ID, "tries", a.tries, "last_error", cause.Text())
 	}
 	a.sendLazily([]engine.Result{{ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait)}})
-	if err := pause(ctx, try, time.After(wait)); err != nil {
+	if err := await(ctx, a, time.After(wait)); err != nil {
 		return err
 	}
 	return a.acquire(ctx)

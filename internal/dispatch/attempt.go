@@ -39,6 +39,7 @@ type Attempt struct {
 		rems  []engine.ReminderChange // recorded with the outcome, or at Sync
 	}
 	over     atomic.Bool              // mu.err is set
+	repeats  atomic.Bool              // it has recorded something that another attempt would do again
 	host     atomic.Pointer[any]      // of SetLocal
 	progress atomic.Pointer[progress] // nil before its first action or question
 

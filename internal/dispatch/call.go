@@ -50,6 +50,9 @@ func (try *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait, er
 		}
 		p.eff.Progress = &engine.Progress{Undo: undo}
 	}
+	if !p.req.Once && !p.req.Keyed {
+		try.repeats.Store(true)
+	}
 	c.mu.Lock()
 	c.addWait(p.id, p)
 	if p.nested {
@@ -118,6 +121,7 @@ func (try *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	p := &Wait{c: try.c}
 	try.c.request(p, &call, engine.KindTell)
 	if call.AtOnce {
+		try.repeats.Store(true)
 		_, err := try.record(&p.eff)
 		return p.id, about(err, &p.req)
 	}
@@ -204,6 +208,7 @@ func (try *Attempt) Sync(ctx context.Context) error {
 		}
 		return try.synced(ctx, try.c.session.Last())
 	}
+	try.repeats.Store(true)
 	at, err := try.record(&engine.Effects{Writes: writes, Reminders: rems})
 	if err != nil {
 		try.mu.Lock()

@@ -61,6 +61,7 @@ type Component struct {
 		retiring  []*actor              // idle ones that the sweeper deactivates
 		releasing map[engine.Actor]bool // those of them that it releases: nothing begins there
 		draining  bool
+		closing   bool          // half of the drain's time is over
 		stopped   bool          // nothing begins any more
 		asleep    bool          // the sweeper: it has nothing to look after
 		drained   chan struct{} // closed when draining and nothing runs
@@ -203,47 +204,6 @@ func (c *Component) Hosts(name string) *Type {
 // Fenced is closed when nothing the component does counts any more, and it does
 // not join again.
 func (c *Component) Fenced() <-chan struct{} { return c.over }
-
-// Drain lets the running attempts and their nested calls end, and begins no others. It
-// returns when the only attempts left wait for a method that this component lacks, or with
-// the cause of ctx.
-func (c *Component) Drain(ctx context.Context) error {
-	c = c.life.close()
-	c.mu.Lock()
-	c.mu.draining = true
-	if c.mu.drained == nil {
-		c.mu.drained = make(chan struct{})
-		c.checkDrained()
-	}
-	drained := c.mu.drained
-	c.mu.Unlock()
-	select {
-	case <-drained:
-		return nil
-	case <-c.ended:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-}
-
-// checkDrained is called with mu held.
-func (c *Component) checkDrained() {
-	if !c.mu.draining || c.mu.drained == nil {
-		return
-	}
-	strays := c.strays()
-	for a := range c.mu.actors.All {
-		if a.box != nil && (!a.box.quiet() && !a.box.awaits(strays) || a.box.posts.away()) {
-			return
-		}
-	}
-	select {
-	case <-c.mu.drained:
-	default:
-		close(c.mu.drained)
-	}
-}
 
 // Close leaves the engine. Attempts that still run are cut off: their contexts are
 // cancelled, their effects are discarded, and they will be retried. Close waits for the

@@ -18,7 +18,7 @@ import (
 func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 	e := try.e
 	cancel, err := try.join()
-	switch {
+	switch fault := try.fault(res.Failure); {
 	case err != nil:
 		try.close(errFenced)
 		if c.trace != nil {
@@ -27,16 +27,14 @@ func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 		return c.abandon(e)
 	case cancel != nil:
 		return c.record(try, cancel, true, panicked || try.ahead(res.Failure))
+	case fault != nil:
+		return c.park(try, fault)
 	case res.Retry != nil:
 		if try.confirm() != nil {
 			return c.undone(try)
 		}
-		if len(try.unsure()) > 0 {
-			_ = try.note(engine.Progress{}) // if it is refused, so is the next attempt
-		}
+		try.noteProgress()
 		return c.again(try, res.Retry)
-	case res.Failure != nil && res.Failure.Kind == engine.FailurePawl && res.Failure.Code == string(engine.ErrBadState):
-		return c.unable(e, res.Failure)
 	case res.Failure != nil:
 		return c.record(try, &engine.Outcome{Failure: res.Failure}, true, panicked || try.ahead(res.Failure))
 	case res.Tail != nil:
@@ -57,7 +55,11 @@ func (c *Component) record(try *Attempt, o *engine.Outcome, discard, spoiled boo
 			o, discard, spoiled = &engine.Outcome{Failure: f}, true, spoiled || try.ahead(nil)
 		}
 	}
+	if f := c.shortened(o.Failure); f != o.Failure {
+		o = &engine.Outcome{Failure: f}
+	}
 	if discard {
+		try.noteProgress() // an operator may resume it
 		try.eff = engine.Effects{}
 		try.discard()
 	}
@@ -79,9 +81,14 @@ func (c *Component) conclude(try *Attempt, o *engine.Outcome, discard, spoiled b
 			return err
 		})
 	}
-	if errors.Is(err, engine.ErrTooLarge) && !discard {
-		// The engine's own limit: nothing was recorded.
+	switch { // about the engine's own limit: nothing was recorded
+	case !errors.Is(err, engine.ErrTooLarge):
+	case !discard:
 		return c.record(try, &engine.Outcome{Failure: try.tooLarge(err)}, true, spoiled || try.ahead(nil))
+	case o.Failure != nil && o.Failure.Size() > 2*briefFailure:
+		return c.conclude(try, &engine.Outcome{Failure: o.Failure.Shortened(briefFailure)}, true, spoiled)
+	default: // by its undos
+		return c.unable(try.e, try.tooLarge(err))
 	}
 	try.close(errEnded)
 	switch {
@@ -203,7 +210,7 @@ func (c *Component) again(try *Attempt, r *Retry) *entry {
 func (c *Component) tellRetry(try *Attempt, err error, next time.Time) {
 	cause := engine.Fail("", "the method asks for another attempt")
 	if err != nil {
-		cause = failureOf(err)
+		cause = failureOf(err).Shortened(briefFailure)
 	}
 	level := slog.LevelWarn
 	if try.n&(try.n-1) != 0 {
@@ -236,6 +243,7 @@ func (c *Component) retryBackoff(n int) time.Duration {
 // unable parks a request that cannot be run.
 func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	r := e.d.Request
+	f = f.Shortened(briefFailure)
 	f.Actor, f.Method = r.Actor.String(), r.Method
 	by := engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts}
 	c.mu.Lock()

@@ -1,27 +1,10 @@
 package dispatch
 
-import "github.com/pawl-go/pawl/engine"
-
 // astray reports whether an entry can begin neither here, since the component lacks its
 // method, nor elsewhere, since an attempt that waits for it runs on its actor here. It
 // begins where that is run again, when this component has ended.
 func (e *entry) astray() bool {
 	return e.under != nil && !e.begun && e.actor.typ.method(e.d.Request) == nil
-}
-
-// strays lists the requests that are astray. mu is held.
-func (c *Component) strays() (list []*engine.Frame) {
-	for a := range c.mu.actors.All {
-		if a.box == nil {
-			continue
-		}
-		for e := range a.box.line.Held {
-			if e.astray() {
-				list = append(list, e.Link())
-			}
-		}
-	}
-	return list
 }
 
 // giveBack ends the turn of a claimed entry whose method this component lacks, and

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -148,7 +147,7 @@ func (s *seat) ask() <-chan struct{} {
 }
 
 // Limit puts the action under a limit, and returns when its code may run. Each try has a permit
-// of its own, with the labels of ctx. The caller must call Close, also after an error.
+// of its own, with the labels of ctx.
 func (a *Action) Limit(ctx context.Context, l *engine.Limit) error {
 	a.try.seat.leave()
 	a.permit = new(l.Permit(a.try.req.ID, a.try.labels(ctx)))
@@ -157,22 +156,23 @@ func (a *Action) Limit(ctx context.Context, l *engine.Limit) error {
 
 // Close ends an action, and returns when its method may go on.
 func (a *Action) Close() {
-	if a.permit != nil {
+	if a.leave(); a.permit != nil {
 		a.free()
 		a.permit = nil
 		a.try.seat.retake()
 	}
 }
 
-func (a *Action) acquire(ctx context.Context) (err error) {
+func (a *Action) acquire(ctx context.Context) error {
 	if a.permit != nil {
 		granted := make(chan struct{})
 		if a.try.c.session.Acquire(a.permit, func(engine.Grant) { close(granted) }) == engine.GrantLater {
-			err = pause(ctx, a.try, granted)
+			if err := await(ctx, a, granted); err != nil {
+				return err
+			}
 		}
 	}
-	a.began = time.Now()
-	return err
+	return a.enter(ctx)
 }
 
 func (a *Action) free() {

@@ -173,14 +173,14 @@ func (m *mailbox) quiet() bool {
 	return true
 }
 
-// awaits reports whether all that has begun waits for requests of a list.
-func (m *mailbox) awaits(list []*engine.Frame) bool {
+// awaits reports whether all that has begun is halted, or waits for requests of a list.
+func (m *mailbox) awaits(list []*engine.Frame, halted func(*entry) bool) bool {
 	for h := range m.line.Held {
-		if h.begun && !slices.ContainsFunc(list, func(f *engine.Frame) bool { return f.NestedIn(h.d.Request.ID) }) {
+		if h.begun && !halted(h) && !slices.ContainsFunc(list, func(f *engine.Frame) bool { return f.NestedIn(h.d.Request.ID) }) {
 			return false
 		}
 	}
-	return m.turn == nil
+	return m.turn == nil || halted(m.turn)
 }
 
 // busy reports whether any entry is claimed: to run, or to be ended.

@@ -45,10 +45,14 @@ func (e *entry) note(m engine.Made) {
 	e.d.Made = append(e.d.Made, m)
 }
 
-// giveUpErrors has the next attempt make those calls anew that have failed.
+// giveUpErrors has the next attempt make those calls anew that have failed. An action in doubt
+// keeps its key.
 func (e *entry) giveUpErrors() {
 	for i := range e.d.Made {
-		if m := &e.d.Made[i]; m.Failed {
+		switch m := &e.d.Made[i]; {
+		case m.Doubt:
+			m.Failed, m.Result = false, nil
+		case m.Failed:
 			*m = engine.Made{ID: m.ID.Again()}
 		}
 	}

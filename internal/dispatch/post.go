@@ -8,12 +8,13 @@ import "github.com/pawl-go/pawl/engine"
 // (Invocation.confirm), but its own outcome, which rests on them.
 
 // goesAhead reports whether e may begin while outcomes of its actor are not answered: a
-// first attempt on the instance that there is. Component.mu is held.
+// first attempt on the instance that there is. A firing waits, since such an outcome may remove it.
+// Component.mu is held.
 func (e *entry) goesAhead() bool {
 	a := e.actor
 	m := a.typ.method(e.d.Request)
 	return e.d.Attempts == 0 && e.again == nil && e.cancel.Load() == nil && m != nil && !m.ReadOnly &&
-		a.inst != nil && !a.stale.Load()
+		a.inst != nil && !a.stale.Load() && e.d.Request.Reminder == ""
 }
 
 // post sends an outcome that need not be waited for, and gives the turn on. Else it returns

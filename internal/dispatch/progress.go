@@ -15,12 +15,17 @@ type progress struct {
 	// unsure holds the results that were sent lazily, and may not be recorded.
 	unsure   []engine.Result
 	canceled chan struct{} // closed when an operator has ended the invocation
+
+	open    map[engine.ID]string // the actions that have begun and have no result, with their names
+	fault   *engine.Failure      // why the invocation is parked when its code has returned
+	acting  int                  // actions whose code may run
+	waiting int                  // actions that wait for a permit, for their next try, or for the end of a drain
 }
 
 // name checks the name of an action or question. It returns the newest try of the id that is
 // derived from the name.
 func (try *Attempt) name(what, name string, id engine.ID) (engine.Made, error) {
-	m := engine.Made{ID: id}
+	m := engine.Made{ID: id, Doubt: try.e.d.Cut}
 	if err := cmp.Or(try.writable("have "+what+"s"), engine.CheckName("name of the "+what, name, engine.KeyLimit)); err != nil {
 		return m, err
 	}
@@ -28,13 +33,15 @@ func (try *Attempt) name(what, name string, id engine.ID) (engine.Made, error) {
 	defer try.c.mu.Unlock()
 	g := try.progress.Load()
 	if g == nil {
-		g = &progress{named: map[engine.ID]bool{}, canceled: make(chan struct{})}
+		g = &progress{named: map[engine.ID]bool{}, open: map[engine.ID]string{}, canceled: make(chan struct{})}
 		try.progress.Store(g)
 	}
 	if known := try.e.made(id); known != nil {
 		m = *known
 	}
 	switch _, used := g.named[m.ID]; {
+	case g.fault != nil:
+		return m, try.errorf(engine.ErrParked, "%s", g.fault.Message)
 	case name == "":
 		return m, try.errorf(engine.ErrBadMethod, "the %s has no name", what)
 	case used:

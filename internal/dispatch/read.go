@@ -114,11 +114,11 @@ func (h handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, 
 	case res.Failure != nil && h.open() != nil: // the engine asks another component
 		return nil, h.open()
 	case res.Failure != nil:
-		return &engine.Outcome{Failure: res.Failure}, nil
+		return &engine.Outcome{Failure: h.shortened(res.Failure)}, nil
 	case res.Tail != nil:
 		return &engine.Outcome{Failure: engine.Fail(engine.ErrReadOnly, "a read-only method cannot end with a tail call")}, nil
 	case res.Retry != nil:
-		return &engine.Outcome{Failure: failureOf(res.Retry.Cause)}, nil
+		return &engine.Outcome{Failure: h.shortened(failureOf(res.Retry.Cause))}, nil
 	}
 	return &engine.Outcome{Value: res.Value}, nil
 }

@@ -142,6 +142,7 @@ func (c *Component) begin(try *Attempt) error {
 			return err
 		}
 		if len(writes) > 0 {
+			try.e.under.inv.Load().repeats.Store(true)
 			try.inst.Recorded()
 		}
 	}
@@ -204,13 +205,13 @@ func (try *Attempt) panicked(v any) Result {
 	if try.Err() != nil { // fenced: later errors of its code do not matter
 		return Result{}
 	}
-	stack := debug.Stack()
-	try.c.log.Error("method panicked", "actor", try.req.Actor, "method", try.req.Method,
-		"invocation", try.req.ID, "panic", v, "stack", string(stack))
-	return Result{Failure: &engine.Failure{
-		Kind: engine.FailurePanic, Message: fmt.Sprint(v), Detail: stack,
+	f := try.c.shortened(&engine.Failure{
+		Kind: engine.FailurePanic, Message: fmt.Sprint(v), Detail: debug.Stack(),
 		Invocation: try.req.ID.String(), Actor: try.req.Actor.String(), Method: try.req.Method,
-	}}
+	})
+	try.c.log.Error("method panicked", "actor", try.req.Actor, "method", try.req.Method,
+		"invocation", try.req.ID, "panic", f.Message, "stack", string(f.Detail))
+	return Result{Failure: f}
 }
 
 // exited deals with a method that called runtime.Goexit: its goroutine cannot

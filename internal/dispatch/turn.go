@@ -80,6 +80,13 @@ func (try *Attempt) took(p *Wait) *engine.Outcome {
 // predicate joined. It fails when the component has ended. It returns the
 // outcome that an operator, or the engine, has given the invocation meanwhile.
 func (try *Attempt) join() (cancel *engine.Outcome, err error) {
+	select {
+	case <-try.c.ended:
+		if try.c.leaving.Load() { // as after a drain, in which it may have been halted
+			return nil, engine.ErrFenced
+		}
+	default:
+	}
 	if try.out.Load() == 0 || mutant.Is(mutant.EndWithoutJoin) {
 		return try.e.cancel.Load(), nil
 	}

@@ -142,6 +142,7 @@ func request(c *coder, m *engine.Request) {
 		c.rare(16, &m.After)
 	}
 	c.flag(17, &m.Tracked)
+	c.text(18, &m.Reminder)
 }
 
 // effects leaves out Began, which is a time of the sender's clock: see Call.Ran.
@@ -170,6 +171,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	number(c, 7, &m.Token)
 	c.flag(8, &m.Paused)
 	c.flag(9, &m.Undos)
+	c.flag(10, &m.Cut)
 }
 
 func response(c *coder, m *engine.Response) {

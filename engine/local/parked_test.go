@@ -1,0 +1,59 @@
+package local
+
+import (
+	"strconv"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+func TestParkedWorkStays(t *testing.T) {
+	t.Parallel()
+	w := prepareWorld(t, "durability=process")
+	var late atomic.Int64
+	w.opts.Now = func() time.Time { return time.Unix(1.8e9, late.Load()) }
+	w.open()
+	t.Cleanup(func() { w.h.Close() })
+	s, _ := w.join("c", "A")
+	const many = 10_010
+	var ids []engine.ID
+	for i := range many {
+		r := tell(s, "A", strconv.Itoa(i))
+		w.send(s, engine.Attempt{}, r)
+		w.finish(s, attempt(r, 1), nil, &engine.Outcome{Failure: &engine.Failure{Message: "the bank refuses"}})
+		ids = append(ids, r.ID)
+	}
+	has := func(want int) {
+		t.Helper()
+		op, listed := operator{e: w.e}, 0
+		for in, err := range op.Invocations(bg, engine.Query{Status: "parked,failed", Method: "M"}) {
+			if listed++; err != nil || in.Status != engine.StatusParked {
+				t.Fatalf("%+v, %v", in, err)
+			}
+		}
+		if st, _ := op.Stats(bg); st.Parked != want || listed != want {
+			t.Fatalf("%d are counted and %d listed, want %d", st.Parked, listed, want)
+		}
+	}
+	late.Store(int64(8 * 24 * time.Hour))
+	for w.e.tick() == firePause {
+	}
+	has(many)
+	w.crash()
+	w.reopen()
+	s, p := w.join("c", "A")
+	if n := len(w.e.mu.f.reqs); n > 10_000 {
+		t.Errorf("%d are in memory", n)
+	}
+	op := s.Operator()
+	for _, err := range []error{op.Resume(bg, ids[0]), op.Skip(bg, ids[1]), op.Purge(bg, engine.Actor{Type: "A", ID: "2"}), op.Cancel(bg, ids[3], "", false)} {
+		if err != nil {
+			t.Error(err)
+		}
+	}
+	w.finish(s, attempt(p.delivery(t, ids[0], 1).Request, 2), nil, value(""))
+	w.crash()
+	has(many - 4)
+}

@@ -1,0 +1,80 @@
+package local
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// A firing that has not begun is removed with its reminder: the record of the change has an outcome
+// for it. So a time-out that came due during a method does not run after that method has removed it.
+
+// noteFiring adds p to flow.firings if it is one.
+func (f *flow) noteFiring(p *pending) {
+	if name := p.req.Reminder; name != "" {
+		key := reminderKey{p.req.Actor, name}
+		f.firings[key] = append(f.firings[key], p)
+	}
+}
+
+// forgetFiring undoes noteFiring, when the first step ends or is parked.
+func (f *flow) forgetFiring(p *pending) {
+	if p.req.Reminder == "" {
+		return
+	}
+	key := reminderKey{p.req.Actor, p.req.Reminder}
+	switch list, i := f.firings[key], slices.Index(f.firings[key], p); {
+	case i < 0:
+	case len(list) == 1:
+		delete(f.firings, key)
+	case i == 0:
+		list[0], f.firings[key] = nil, list[1:]
+	default:
+		f.firings[key] = slices.Delete(list, i, i+1)
+	}
+}
+
+// removesFirings reports whether a change by an invocation, or by a client if that is nil, takes the
+// firings of old with it: see engine.ReminderChange. Old is nil after its last firing.
+func removesFirings(c *engine.ReminderChange, old *reminder, by *pending) bool {
+	continues := c.Repeats() && old != nil && old.Repeats()
+	return c.Remove || by != nil && by.req.Actor == c.Actor && !continues
+}
+
+// cannotHaveBegun reports whether no code of p has run. The beginning of a first attempt is not
+// recorded, so a request that is free to begin at its component counts as begun.
+func (f *flow) cannotHaveBegun(p *pending) bool {
+	switch {
+	case p.attempts > 0 || p.ending != nil:
+		return false
+	case !p.actor.line.Holds(p) || p.isLone():
+		return true
+	}
+	return p.hosted() && (f.paused[p.req.Actor] || f.limiter.awaited(p.req.ID) != "") && !p.runs()
+}
+
+// removeFirings adds to the effects in w the ends of the firings that their changes of reminders
+// remove. by is their sender, or nil. mu is held until the record is applied.
+func (e *Engine) removeFirings(w *encoder, by *pending, ef *effects) {
+	f := e.mu.f
+	if len(f.firings) == 0 || len(ef.Reminders) == 0 {
+		return
+	}
+	part, done := &purgedPart{when: e.set.Now()}, map[reminderKey]bool{}
+	for i := range ef.Reminders {
+		c := &ef.Reminders[i]
+		key := reminderKey{c.Actor, c.Name}
+		if f.firings[key] == nil || done[key] || !removesFirings(c, f.reminders[c.Actor][c.Name], by) {
+			continue
+		}
+		done[key] = true
+		for _, p := range f.firings[key] {
+			if p != by && f.cannotHaveBegun(p) && len(part.ends) < engine.ProgressLimit {
+				part.requests = append(part.requests, p)
+				part.ends = append(part.ends, canceled(p, "its reminder was removed or set again", part.when))
+			}
+		}
+	}
+	part.write(w)
+	ef.removed, w.effected, w.asked = part, len(w.b), 0
+}

@@ -1,0 +1,172 @@
+package dispatch
+
+import (
+	"context"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// A drain begins no action, since the end of its time would cut that off and have it run again. An
+// attempt halts before its next action, and ends with the component. The step then goes on elsewhere
+// with its recorded results.
+//
+// Another attempt would repeat a call without a name, a tell sent at once, and recorded writes. An
+// attempt with one of these, or nested in one, begins actions during the first half of the time.
+
+// Drain lets the running attempts and their nested calls end, and begins no others. It returns when
+// the only attempts left are halted or wait for a method that this component lacks, or with the cause
+// of ctx.
+func (c *Component) Drain(ctx context.Context) error {
+	c = c.life.close()
+	c.mu.Lock()
+	c.mu.draining = true
+	if c.mu.drained == nil {
+		c.mu.drained = make(chan struct{})
+		c.checkDrained()
+	}
+	drained := c.mu.drained
+	c.mu.Unlock()
+	if end, ok := ctx.Deadline(); ok {
+		defer time.AfterFunc(time.Until(end)/2, c.haltAll).Stop()
+	}
+	select {
+	case <-drained:
+		return nil
+	case <-c.ended:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func (c *Component) haltAll() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.mu.closing = true
+	c.checkDrained()
+}
+
+// checkDrained is called with mu held, as are the functions that follow.
+func (c *Component) checkDrained() {
+	if !c.mu.draining || c.mu.drained == nil {
+		return
+	}
+	stuck := c.stuck()
+	for a := range c.mu.actors.All {
+		if a.box != nil && (!a.box.quiet() && !a.box.awaits(stuck, c.halted) || a.box.posts.away()) {
+			return
+		}
+	}
+	select {
+	case <-c.mu.drained:
+	default:
+		close(c.mu.drained)
+	}
+}
+
+// stuck lists the requests that cannot end here: those that are astray or halted, and the nested calls
+// behind a halted one.
+func (c *Component) stuck() (list []*engine.Frame) {
+	for a := range c.mu.actors.All {
+		if a.box == nil {
+			continue
+		}
+		for e := range a.box.line.Held {
+			if e.astray() {
+				list = append(list, e.Link())
+			}
+		}
+		if a.box.turn == nil || !c.halted(a.box.turn) {
+			continue
+		}
+		for e := range a.box.line.All {
+			if e.d.Request.Nested() {
+				list = append(list, e.Link())
+			}
+		}
+	}
+	return list
+}
+
+// halted reports whether the attempt of e runs no action, and waits for one that will not begin.
+func (c *Component) halted(e *entry) bool {
+	try := e.inv.Load()
+	if try == nil {
+		return false
+	}
+	g := try.progress.Load()
+	return g != nil && g.acting == 0 && g.waiting > 0 && c.halts(try)
+}
+
+// halts reports whether a drain keeps an attempt from beginning actions.
+func (c *Component) halts(try *Attempt) bool {
+	if !c.mu.draining || c.mu.closing {
+		return c.mu.closing
+	}
+	if try.repeats.Load() || try.req.Nested() && !try.req.Once {
+		return false
+	}
+	for f := try.req.Caller; f != nil; f = f.Caller {
+		if a := c.mu.actors.Get(f.Actor); a != nil && a.box != nil {
+			for h := range a.box.line.Held {
+				if above := h.inv.Load(); above != nil && h.d.Request.ID == f.ID && above.repeats.Load() {
+					return false
+				}
+			}
+		}
+	}
+	return true
+}
+
+// enter returns when a try of the action may begin. In a drain it waits for the end of the attempt.
+func (a *Action) enter(ctx context.Context) error {
+	c, g := a.try.c, a.try.progress.Load()
+	c.mu.Lock()
+	halts := c.halts(a.try)
+	if !halts {
+		a.setActing(true)
+		g.open[a.id] = a.name
+	}
+	c.mu.Unlock()
+	if a.began = time.Now(); !halts {
+		return nil
+	}
+	a.free()
+	return await[struct{}](ctx, a, nil)
+}
+
+// leave notes that the code of the action does not run any more.
+func (a *Action) leave() {
+	a.try.c.mu.Lock()
+	defer a.try.c.mu.Unlock()
+	a.setActing(false)
+}
+
+// setActing is called with Component.mu held.
+func (a *Action) setActing(on bool) {
+	if a.acting == on {
+		return
+	}
+	g := a.try.progress.Load()
+	if a.acting = on; on {
+		g.acting++
+	} else if g.acting--; g.waiting > 0 {
+		a.try.c.checkDrained()
+	}
+}
+
+// await is pause for an action whose next try has not begun.
+func await[T any](ctx context.Context, a *Action, until <-chan T) error {
+	c, g := a.try.c, a.try.progress.Load()
+	c.mu.Lock()
+	a.setActing(false)
+	g.waiting++
+	c.checkDrained()
+	c.mu.Unlock()
+	err := pause(ctx, a.try, until)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	g.waiting--
+	return err
+}
