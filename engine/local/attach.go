@@ -54,7 +54,7 @@ func (s *session) attachPending(id engine.ID) (done bool, err error) {
 
 // readOutcome reads the outcome of an invocation from its record.
 func (e *Engine) readOutcome(id engine.ID, at engine.Position) (*found, error) {
-	b, err := e.readRecord(at)
+	b, err := e.readAbout(id, at)
 	if errors.Is(err, queue.ErrReleased) {
 		return &found{}, nil
 	}

@@ -78,6 +78,7 @@ type Engine struct {
 
 	watch    watch
 	readings readings
+	split    splitRecords
 	walking  sync.Mutex    // taken before mu by walks over all actors: two at once would keep giving way to each other
 	acting   pacer         // of the acts of operators
 	acts     atomic.Uint64 // number of the acts of operators; each makes the census outdated

@@ -50,6 +50,9 @@ func (e *Engine) each(ctx context.Context, q *engine.Query, give func(*engine.In
 		if more, err := known.give(ended.cursor(), give); !more || err != nil {
 			return err
 		}
+		if q.Key != "" && !e.origin.HasKey(ended.id, q.Key) {
+			continue
+		}
 		in, ok, err := e.endedInfo(ended.completed)
 		if err != nil {
 			return err
@@ -159,7 +162,7 @@ func (e *Engine) requestOf(id engine.ID, f *found) (*engine.Request, error) {
 // if that is no longer kept. Of the chain of callers only the next and the
 // outermost are there.
 func (e *Engine) readRequest(id engine.ID, at engine.Position) (*engine.Request, error) {
-	b, err := e.readRecord(at)
+	b, err := e.readAbout(id, at)
 	if errors.Is(err, queue.ErrReleased) {
 		return nil, nil
 	}

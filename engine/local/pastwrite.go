@@ -68,6 +68,7 @@ func (e *Engine) pastBegins() time.Time { return e.set.Now().Add(-e.set.history)
 
 // trimPast deletes the history that is too old or too much. No checkpoint runs beside it.
 func (e *Engine) trimPast() {
+	defer e.split.forget()
 	if err := e.past.Trim(e.lease.patience, e.pastBegins(), e.set.historyBytes); err != nil && !e.hurried() {
 		e.again.Warn("local engine: old history stays for now", "dir", e.set.dir, "error", err)
 	}

@@ -167,7 +167,7 @@ func (e *Engine) stepsOf(id engine.ID) (steps []recordedStep, end engine.Positio
 
 // askedOf returns the record with the request of the step that the record at a position ends or loads, or 0.
 func (e *Engine) askedOf(id engine.ID, at engine.Position) engine.Position {
-	b, _ := e.readRecord(at) // a history is partial without it
+	b, _ := e.readAbout(id, at) // a history is partial without it
 	for d := (decoder{b: b}); d.next(); {
 		var x outcomeOp
 		if d.n == opOutcome && x.peek(d.p) == nil && x.id == id {

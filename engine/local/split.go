@@ -1,0 +1,89 @@
+package local
+
+import (
+	"sync"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// One record may have the requests or the outcomes of thousands of invocations. A list or a backup
+// reads each of them by the position of that record, so such a record is split once, and kept for a
+// while.
+
+const (
+	wholeOps   = 16       // a record with more ops is split
+	splitBytes = 64 << 20 // of all split records
+	entryBytes = 64       // of an entry of a split record, without its ops
+)
+
+// splitRecords holds the records that were split.
+type splitRecords struct {
+	sync.Mutex
+	records map[engine.Position]map[engine.ID][]byte
+	bytes   int
+}
+
+// readAbout is readRecord for the ops about one invocation. The result may have other ops too.
+func (e *Engine) readAbout(id engine.ID, at engine.Position) ([]byte, error) {
+	c := &e.split
+	c.Lock()
+	parts := c.records[at]
+	c.Unlock()
+	if parts != nil {
+		return parts[id], nil
+	}
+	b, err := e.readRecord(at)
+	ops := 0
+	for d := (decoder{b: b}); ops <= wholeOps && d.next(); {
+		ops++
+	}
+	if err != nil || ops <= wholeOps {
+		return b, err
+	}
+	if parts, err = split(b); err == nil {
+		c.add(at, parts)
+	}
+	return parts[id], err
+}
+
+// split returns the ops of a record that begin, continue or end an invocation, by its id.
+func split(record []byte) (map[engine.ID][]byte, error) {
+	parts := map[engine.ID][]byte{}
+	var pace pacer
+	d := decoder{b: record}
+	for d.next() {
+		var ids []engine.ID
+		switch pace.step(); d.n {
+		case opRequest, opOutcome, opLoaded:
+			ids = append(ids, idIn(d.p, 1))
+		case opLost:
+			var l losses
+			d.err = l.decode(d.p)
+			ids = l.orphans
+		}
+		for _, id := range ids {
+			parts[id] = putBytes(parts[id], d.n, d.p)
+		}
+	}
+	return parts, d.err
+}
+
+func (c *splitRecords) add(at engine.Position, parts map[engine.ID][]byte) {
+	size := 0
+	for _, ops := range parts {
+		size += entryBytes + len(ops)
+	}
+	c.Lock()
+	defer c.Unlock()
+	if c.records == nil || c.bytes+size > splitBytes {
+		c.records, c.bytes = map[engine.Position]map[engine.ID][]byte{}, 0
+	}
+	c.records[at], c.bytes = parts, c.bytes+size
+}
+
+// forget drops all records, some of which may have been deleted.
+func (c *splitRecords) forget() {
+	c.Lock()
+	defer c.Unlock()
+	c.records = nil
+}
