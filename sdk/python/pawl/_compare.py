@@ -1,6 +1,7 @@
 """Finds the parts of a value that would not come back."""
 
 import dataclasses
+import functools
 import logging
 from collections import deque
 from collections.abc import Iterator
@@ -19,28 +20,26 @@ def is_sequence(value: object) -> bool:
     return isinstance(value, (list, tuple, deque))
 
 
-def members_of(value: Any) -> dict[str, Any] | None:
-    """Returns the fields of a pydantic model or a dataclass, and None for any other value."""
-    if (fields := getattr(value.__class__, "model_fields", None)) is not None:
-        own: dict[str, Any] = {name: member for name, member in value.__dict__.items() if name in fields}
-        return own | value.model_extra if value.model_extra else own
-    if hasattr(value.__class__, "__dataclass_fields__"):
-        return {f.name: getattr(value, f.name) for f in dataclasses.fields(value)}
-    return None
+@functools.cache
+def _fields_of(kind: Any) -> tuple[str, ...] | None:
+    """Returns the names of the fields of a pydantic model or a dataclass, and None for any other class."""
+    if hasattr(kind, "model_fields"):
+        return (*kind.model_fields, "__pydantic_extra__")
+    return tuple(f.name for f in dataclasses.fields(kind)) if hasattr(kind, "__dataclass_fields__") else None
 
 
 def difference(value: Any, back: Any) -> str | None:
     """Describes the first difference between a value and its decoded copy, beginning with the path to it."""
     kind: Any = value.__class__
-    if kind in SIMPLE and value == back:
+    if (kind in SIMPLE or kind is list and SIMPLE.issuperset(map(type, value))) and value == back:
         return None
-    if (members := members_of(value)) is not None:
+    if (fields := _fields_of(kind)) is not None:
         if back.__class__ is not kind and not _same_generic(kind, back.__class__):
             return f" is a {kind.__name__}, which would come back as a {type(back).__name__}: declare a union"
-        others = members_of(back) or {}
-        for name, member in members.items():
-            if found := difference(member, others.get(name)):
-                return f".{name}{found}"
+        for name in fields:
+            member, copy = getattr(value, name, None), getattr(back, name, None)
+            if member is not copy and (found := difference(member, copy)):
+                return found if name == "__pydantic_extra__" else f".{name}{found}"
         return None
     if is_dict(value) and is_dict(back):
         if value.keys() == back.keys():

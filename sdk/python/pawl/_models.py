@@ -16,10 +16,10 @@ from ._wire import dumps
 
 
 def model_codec(model: Any) -> Codec:
-    def decode(plain: Any) -> Any:
+    def decode(plain: Any, may_have_marks: bool = True) -> Any:
         if _has_one_way_alias(model):
             plain = _for_input(model, plain)
-        if marks_of(plain):
+        if may_have_marks and marks_of(plain):
             try:
                 return model.model_validate(_unmarked(plain), strict=False)
             except ValueError:
@@ -31,7 +31,7 @@ def model_codec(model: Any) -> Codec:
         plain = None
         try:
             plain = value.model_dump(mode="json", by_alias=True)
-            if comparing.get() and not difference(value, decode(plain)):
+            if comparing.get() and not difference(value, decode(plain, False)):
                 return plain
         except ValueError:
             pass  # the second way keeps the value, or names the member

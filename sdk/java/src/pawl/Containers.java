@@ -75,6 +75,7 @@ final class Containers {
 
   /** Rejects a container that would come back with another order. */
   private static Object ordered(Class<?> declared, Object value) {
+    if (declared == List.class) return value;
     boolean sorted = SortedMap.class.isAssignableFrom(declared) || SortedSet.class.isAssignableFrom(declared) || value instanceof TreeMap || value instanceof TreeSet;
     boolean compared = value instanceof SortedMap<?, ?> m && m.comparator() != null || value instanceof SortedSet<?> s && s.comparator() != null;
     if (value instanceof PriorityQueue || value instanceof PriorityBlockingQueue || sorted && compared) {
