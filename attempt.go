@@ -22,7 +22,8 @@ func InvocationID(ctx context.Context) string {
 // the action's idempotency key: 26 letters and digits, derived from the step and the action's name.
 //
 // The id stays the same if a restored copy of the data runs the step again, or if a client
-// repeats a request with its [Key]. StepID panics outside of methods.
+// repeats a request with its [Key]. If that key comes again after its retention, the actions of the
+// new run have new keys. StepID panics outside of methods.
 func StepID(ctx context.Context) string {
 	if a := actionOf(ctx); a != nil {
 		return a.Key()

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"errors"
+	"strconv"
 	"time"
 )
 
@@ -94,6 +95,9 @@ type Request struct {
 	// Keyed is true if the id is derived from an idempotency key ([Origin.KeyID]). A request
 	// with the same id and another method or payload is rejected (ErrKeyReused).
 	Keyed bool
+	// Generation counts the earlier runs of a keyed request that have had actions, questions or calls
+	// made once, and whose key the engine has forgotten since. The engine sets it. See Scope.
+	Generation uint64
 	// Tracked is true for a tell whose sender can ask for its outcome. An error with a code of
 	// the application is then an answer, and is not parked.
 	Tracked bool
@@ -123,6 +127,15 @@ type Request struct {
 // Nested reports whether an invocation waits for this one.
 func (r *Request) Nested() bool { return r.Caller != nil }
 
+// Scope returns the id from which those of the invocation's actions, questions and calls made once
+// are derived. Each run of a key has its own, and a copy of the data gives a run the same one.
+func (r *Request) Scope() ID {
+	if r.Generation == 0 {
+		return r.ID
+	}
+	return Derive("run", r.ID.String(), strconv.FormatUint(r.Generation, 10))
+}
+
 // Tail returns the request for the next step of r's chain: with the same id, return
 // address and kind, for another method. Keep keeps the lock, which is possible only on
 // the same actor.
@@ -141,6 +154,8 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		Created: r.Created,
 		Labels:  r.Labels,
 		Undo:    r.Undo,
+
+		Generation: r.Generation,
 	}
 }
 

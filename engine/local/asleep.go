@@ -167,8 +167,11 @@ func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
 	if stored || err != nil {
 		return &found{stored: p, moves: moves}, err
 	}
-	if l, err = e.lookBack(id); err == nil {
-		l.moves = moves
+	if l, err = e.lookBack(id); err != nil {
+		return nil, err
+	}
+	if l.moves = moves; l.at == 0 {
+		l.generation, err = e.generationOf(id)
 	}
 	return l, err
 }

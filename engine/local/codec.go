@@ -148,7 +148,7 @@ func (x *requestOp) decode(b []byte, names *names) error {
 			x.chain = append(x.chain, fr)
 		case 20, 21:
 			d.id(&x.root, d.n-20)
-		case 22, 23, 24, 25:
+		case 22, 23, 24, 25, 26:
 			d.sequel(r)
 		}
 	}
@@ -385,7 +385,7 @@ type smallOp struct {
 	id    engine.ID
 	actor engine.Actor
 	name  string
-	n     [7]uint64
+	n     [8]uint64
 	time  time.Time
 	fired time.Time // of advanced
 	fail  *engine.Failure
@@ -405,7 +405,7 @@ func decodeIDOp(b []byte) (x smallOp, err error) {
 		case d.n == 3 || d.n == 4:
 			x.n[d.n] = d.v
 			x.time = d.time()
-		case d.n == 5 || d.n == 6:
+		case d.n <= 7:
 			x.n[d.n] = d.v
 		}
 	}

@@ -49,6 +49,8 @@ type found struct {
 
 	stored *pending // instead of the above: it is in the ledger
 	moves  uint32   // questions.moves when the ledger was read
+
+	generation uint64 // of a new run, if nothing is kept
 }
 
 // known is how the requests of a record that may be known already stand.
@@ -228,9 +230,13 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	case l.stored != nil:
 		k.skip[i] = true
 		return k.join(l.stored, r, finger, sender)
-	case l.at == 0 && sender == nil:
-		return f.unheard(r)
 	case l.at == 0:
+		if l.generation > 0 { // only then: the sender may be reading r
+			r.Generation = l.generation
+		}
+		if sender == nil {
+			return f.unheard(r)
+		}
 		return nil
 	}
 	k.skip[i] = true

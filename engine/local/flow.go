@@ -387,6 +387,10 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 	f.rows.touch(p)
 	f.release(p, false)
 	f.forgetFiring(p)
+	f.countRun(p, false)
+	if t.Generation != p.req.Generation { // a component of format 37 has made it
+		t.Generation = p.req.Generation
+	}
 	f.withdraw(p, t.After)
 	sleeps := t.After != nil
 	if sleeps {
@@ -429,6 +433,7 @@ func (f *flow) finish(p *pending, x *ending, at engine.Position) {
 	f.rows.gone(p)
 	f.release(p, false)
 	f.forgetFiring(p)
+	f.countRun(p, x.flags&flagForced != 0)
 	f.withdraw(p, nil)
 	if x.flags&flagForced != 0 && p.component != nil && !p.component.gone {
 		p.status = ended

@@ -120,6 +120,7 @@ func (x *progressOp) undo(names *names) (*engine.Request, error) {
 func (w *encoder) sequel(r *engine.Request) {
 	w.str(22, string(r.Labels))
 	w.str(25, r.Reminder)
+	w.uint(26, r.Generation)
 	if u := r.Undo; u != nil {
 		at := w.open(23)
 		w.b = putUint(putID(putID(w.b, 1, u.Of), 3, u.Replaces), 5, uint64(u.Rank))
@@ -141,6 +142,9 @@ func (d *decoder) sequel(r *engine.Request) {
 		return
 	case 25:
 		r.Reminder = string(d.p)
+		return
+	case 26:
+		r.Generation = d.v
 		return
 	}
 	var x smallOp

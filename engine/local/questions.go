@@ -6,6 +6,8 @@ import (
 	"encoding/binary"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/engine"
 )
 
@@ -23,6 +25,7 @@ const (
 	mapStored   = "s" // invocation -> its row
 	mapRecent   = "l" // place in a list of invocations, newest first, invocation -> invocation
 	mapFailed   = "f" // type, id, stored tell that has failed -> that invocation
+	mapRuns     = "g" // invocation with a key -> generation of its next run
 )
 
 // keepAnswersFor is how long a repeated answer is recognised.
@@ -32,6 +35,7 @@ const keepAnswersFor = 24 * time.Hour
 type questions struct {
 	open, stored int
 	failed       int   // among the stored
+	runs         bool  // mapRuns has entries
 	due          int64 // nothing in mapDue is earlier, Unix ns; 0: it is empty
 
 	// The following fields belong to this process.
@@ -43,12 +47,13 @@ type questions struct {
 
 func (q *questions) encode() []byte {
 	b := putUint(putUint(putUint(nil, 3, uint64(q.open)), 4, uint64(q.stored)), 5, uint64(q.due))
-	return putUint(b, 6, uint64(q.failed))
+	return putUint(putUint(b, 6, uint64(q.failed)), 7, protowire.EncodeBool(q.runs))
 }
 
 func (q *questions) decode(b []byte) error {
 	x, err := decodeIDOp(b)
 	q.open, q.stored, q.due, q.failed = int(x.n[3]), int(x.n[4]), int64(x.n[5]), int(x.n[6])
+	q.runs = x.n[7] != 0
 	return err
 }
 

@@ -42,11 +42,12 @@ const (
 	opOverride  protowire.Number = 27
 	opIndexed   protowire.Number = 37
 	opStored    protowire.Number = 38
+	opGuard     protowire.Number = 39
 )
 
 // Format is the newest kind of op that this version writes. A process does not take over a shared journal from
 // a keeper with a higher one.
-const Format = int(opStored)
+const Format = int(opGuard)
 
 // encoder builds one record: ops in the order in which they are applied. It
 // is used before the engine's lock is taken, as far as possible.
@@ -230,6 +231,9 @@ const (
 // request writes the op by which a request enters the flow (or the schedule).
 // Sender is the attempt that made it, kept for tells made once.
 func (w *encoder) request(r *engine.Request, sender engine.ID, scheduled bool) {
+	if r.Generation > 0 {
+		w.shut(w.open(opGuard))
+	}
 	w.timed = true
 	at := w.open(opRequest)
 	w.requestBody(r, sender, scheduled)

@@ -73,6 +73,8 @@ func (f *flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		}
 		f.join(x)
 		return nil
+	case opGuard:
+		return nil
 	case opIndexed:
 		return f.indexes.replay(b)
 	case opSession:

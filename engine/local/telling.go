@@ -88,7 +88,7 @@ func (t *telling) op(op protowire.Number, b []byte) error {
 		return t.joined(b)
 	case opImported: // of invocations that have not ended: their later records yield events
 		return nil
-	case opSession, opIndexed, opStored:
+	case opSession, opIndexed, opStored, opGuard:
 		return nil
 	case opOverride:
 		name, _, err := decodeOverride(b)

@@ -138,7 +138,7 @@ func (x *traced) op(op protowire.Number, b []byte) error {
 		}
 		x.add(e)
 		return nil
-	case opIndexed, opStored:
+	case opIndexed, opStored, opGuard:
 		return nil
 	case opSession:
 		var s sessionOp

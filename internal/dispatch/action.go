@@ -30,7 +30,7 @@ type Action struct {
 // used the name before, and ErrCanceled if an operator has ended the invocation. The caller must
 // call Close.
 func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*Action, error) {
-	m, err := try.name("action", name, engine.ActionID(try.req.ID, try.req.Step, name))
+	m, err := try.name("action", name, engine.ActionID(try.req.Scope(), try.req.Step, name))
 	if err != nil {
 		return nil, err
 	}

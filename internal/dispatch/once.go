@@ -14,7 +14,7 @@ func (try *Attempt) once(p *Wait, call *Call) {
 		return
 	}
 	p.req.Once = true
-	p.req.ID = engine.OnceID(try.req.ID, try.req.Step, call.Once)
+	p.req.ID = engine.OnceID(try.req.Scope(), try.req.Step, call.Once)
 	try.c.mu.Lock()
 	if m := try.e.made(p.req.ID); m != nil {
 		p.req.ID = m.ID

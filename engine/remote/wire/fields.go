@@ -143,6 +143,7 @@ func request(c *coder, m *engine.Request) {
 	}
 	c.flag(17, &m.Tracked)
 	c.text(18, &m.Reminder)
+	number(c, 19, &m.Generation)
 }
 
 // effects leaves out Began, which is a time of the sender's clock: see Call.Ran.

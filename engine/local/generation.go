@@ -1,0 +1,33 @@
+package local
+
+import (
+	"encoding/binary"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// A key that comes again after its retention begins a new run with the same id. The outside must not
+// take the actions of that run for those of the earlier one. So the ledger counts the runs of each key
+// that have had derived ids, for good. A count of the key itself, unlike a random number or a count of
+// all keys, is the same again when a request is repeated after a restore.
+
+// countRun notes the generation of the next run with the key of p, whose step ends.
+func (f *flow) countRun(p *pending, unrecorded bool) {
+	if p.req.Keyed && (len(p.keeps) > 0 || p.owed != nil || p.cut || unrecorded) {
+		f.questions.runs = true
+		f.book(mapRuns, idKey(p.req.ID), binary.AppendUvarint(nil, p.req.Generation+1))
+	}
+}
+
+// generationOf returns the generation of a new run of a key. mu is not held.
+func (e *Engine) generationOf(id engine.ID) (uint64, error) {
+	e.mu.lockAhead()
+	some := e.mu.f.questions.runs
+	e.mu.Unlock()
+	if !some {
+		return 0, nil
+	}
+	b, err := e.booked(mapRuns, idKey(id))
+	n, _ := binary.Uvarint(b) // 0 for none
+	return n, err
+}
