@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from ._state import State
 
 _BUDGET = 0.02  # seconds for the comparisons of one try, which may take thousands of steps
+_SCALARS = {int, float, str, bool, type(None)}  # they change only by an assignment, and need no comparison
 
 _guards: "weakref.WeakValueDictionary[int, Guard]" = weakref.WeakValueDictionary()  # by the id of the object
 _logged: set[str] = set()
@@ -39,7 +40,7 @@ class Guard:
 
     def enter(self, run: "Run") -> None:
         """Notes that a method begins. It drops the changes since the last one has ended."""
-        if self.begun and not self.runs:
+        if self.begun and not self.runs and not _SCALARS.issuperset(map(type, vars(self._state.actor).values())):
             try:
                 changed = self._state.changed()
             except Exception:  # noqa: BLE001 - a foreign encoder may raise anything
