@@ -76,7 +76,7 @@ func TestManyMethods(t *testing.T) {
 				}
 				synctest.Wait()
 				last = start("A", slots)
-				time.Sleep(2 * time.Second)
+				time.Sleep(2 * time.Second) //nolint:forbidigo // virtual time
 				in, err := n.Session().Operator().Invocation(t.Context(), last)
 				n.Close(context.Background())
 				if err != nil || strings.Contains(in.Why, "slots of n: 10000 of 10000 run, 1 in line") != c.full {

@@ -45,14 +45,14 @@ func TestWaitForATryHoldsNoSlot(t *testing.T) {
 		a.gets("done")
 		a.says(failing, `"op":"acted","name":"x","retry":true,"after":60,"error":{"message":"503","stack":"at x"}`)
 		w.call("b", "m", "")
-		began := time.Now()
+		began := time.Now() //nolint:forbidigo // virtual time
 		second := a.gets("run")
 		synctest.Wait()
-		if why := w.why(p); time.Since(began) > time.Second || !strings.HasSuffix(why, `"x": 503`) {
-			t.Errorf("after %v: %s", time.Since(began), why)
+		if why := w.why(p); time.Since(began) > time.Second || !strings.HasSuffix(why, `"x": 503`) { //nolint:forbidigo // virtual time
+			t.Errorf("after %v: %s", time.Since(began), why) //nolint:forbidigo // virtual time
 		}
-		time.Sleep(2 * time.Minute)
-		a.getsNothing() // the next try needs the slot
+		time.Sleep(2 * time.Minute) //nolint:forbidigo // virtual time
+		a.getsNothing()             // the next try needs the slot
 		a.ends(second)
 		if m := a.gets("done"); m.Key == "" {
 			t.Errorf("%+v", m)
@@ -75,7 +75,7 @@ func TestFullSlotsAreShownAndStopNoOtherMethod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		op := w.client.Session().Operator()
 		waits := func() report.Waits {
-			time.Sleep(2 * time.Second)
+			time.Sleep(2 * time.Second) //nolint:forbidigo // virtual time
 			got, err := engine.Inquire[report.Waits](w.Context(), op, engine.Inquiry{Subject: engine.SubjectWaits})
 			if err != nil {
 				t.Fatal(err)
