@@ -59,7 +59,7 @@ func hostEstates(t *testing.T, engineURL string, heir bool) (*pawl.App, func(tex
 	return app, func(text, line string) {
 		t.Helper()
 		eventually(t, func() error {
-			if out, exit := command(t, append(strings.Fields(line), "--engine", engineURL)...); exit != v1.ExitDone || !strings.Contains(out, text) {
+			if out, exit := command(t, append(strings.Fields(line), "--engine", engineURL, "--app", "orders")...); exit != v1.ExitDone || !strings.Contains(out, text) {
 				return fmt.Errorf("pawl %s: exit %d, want %q:\n%s", line, exit, text, out)
 			}
 			return nil

@@ -28,10 +28,21 @@ var golden = flag.String("golden", "", "write the golden data of this release, s
 //	v1.txt        the routes, parameters and fields of /v1
 func TestGoldenData(t *testing.T) {
 	t.Parallel()
+	eachGolden(t, "testdata/golden", func(dir string) { writeGolden(t, dir) }, readGolden)
+}
+
+// eachGolden unpacks the archive of each release in a folder, and reads it. With -golden it first
+// adds an archive of the files that write makes.
+func eachGolden(t *testing.T, folder string, write func(dir string), read func(t *testing.T, dir string)) {
 	if *golden != "" {
-		writeGolden(t, filepath.Join("testdata", "golden", *golden+".zip"))
+		dir := t.TempDir()
+		write(dir)
+		f, err := os.Create(filepath.Join(folder, *golden+".zip"))
+		succeeds(t, err)
+		z := zip.NewWriter(f)
+		succeeds(t, errors.Join(z.AddFS(os.DirFS(dir)), z.Close(), f.Close()))
 	}
-	files, _ := filepath.Glob("testdata/golden/*.zip")
+	files, _ := filepath.Glob(folder + "/*.zip")
 	if len(files) == 0 {
 		t.Fatal("there are no golden data")
 	}
@@ -41,7 +52,7 @@ func TestGoldenData(t *testing.T) {
 			z, err := zip.OpenReader(file)
 			succeeds(t, err)
 			succeeds(t, errors.Join(os.CopyFS(dir, z), z.Close()))
-			readGolden(t, dir)
+			read(t, dir)
 		})
 	}
 }
@@ -67,8 +78,7 @@ func readGolden(t *testing.T, dir string) {
 	}
 }
 
-func writeGolden(t *testing.T, file string) {
-	dir := t.TempDir()
+func writeGolden(t *testing.T, dir string) {
 	server, addr := goldenServer(t, dir+"/server")
 	bequeath(t, "pawl://"+addr, "saved")
 	server.Apply(system.Terminate)
@@ -91,10 +101,6 @@ func writeGolden(t *testing.T, file string) {
 			succeeds(t, os.Remove(ofTheProcess))
 		}
 	}
-	f, err := os.Create(file)
-	succeeds(t, err)
-	z := zip.NewWriter(f)
-	succeeds(t, errors.Join(z.AddFS(os.DirFS(dir)), z.Close(), f.Close()))
 }
 
 func goldenServer(t *testing.T, data string) (p *rig.Process, addr string) {

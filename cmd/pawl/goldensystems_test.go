@@ -1,0 +1,160 @@
+//go:build systems
+
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/servers"
+	"github.com/pawl-go/pawl/internal/system"
+)
+
+// TestGoldenSystems continues the work that each release has left in testdata/goldensystems. Each
+// engine has one estate in a checkpoint, and one behind it.
+//
+//	postgres.sql   the tables of a killed keeper, as pg_dump prints them
+//	kafka.json     the records of the topics of another one
+//	redis.json     its keys, as DUMP returns them
+func TestGoldenSystems(t *testing.T) {
+	t.Parallel()
+	eachGolden(t, "testdata/goldensystems", func(dir string) {
+		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
+		for _, url := range []string{pg.URL() + "?", k.url()} {
+			server := goldenKeeper(t, url)
+			bequeath(t, url+"keeper=no", "saved")
+			server.Apply(system.Terminate)
+			server.Wait()
+			server = goldenKeeper(t, url+"checkpoint_every=1h&")
+			bequeath(t, url+"keeper=no", "logged")
+			server.Kill()
+		}
+		succeeds(t, os.WriteFile(dir+"/postgres.sql", postgresTool(t, "pg_dump", nil, "--no-owner", pg.URL()), 0o600))
+		k.dump(dir)
+	}, func(t *testing.T, dir string) {
+		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
+		dump, err := os.ReadFile(dir + "/postgres.sql")
+		succeeds(t, err)
+		postgresTool(t, "psql", dump, "--set=ON_ERROR_STOP=1", pg.URL())
+		k.load(dir)
+		for _, url := range []string{pg.URL() + "?", k.url()} {
+			goldenKeeper(t, url)
+			inherit(t, url+"keeper=no", "saved", "logged")
+		}
+	})
+}
+
+// goldenKeeper starts pawl serve on a URL that ends with ? or &. It stops if anything is missing.
+func goldenKeeper(t *testing.T, url string) *rig.Process {
+	p := rig.Start(t, "keeper", nil, "pawl", "serve", "--app", "orders", "--engine", url+"lost=stop", "--listen", "127.0.0.1:0", "--keys", century.String())
+	p.Line("/ui/ tcp=")
+	return p
+}
+
+func postgresTool(t *testing.T, name string, in []byte, args ...string) []byte {
+	line := servers.AsPostgres(name, args...)
+	cmd := exec.CommandContext(t.Context(), line[0], line[1:]...)
+	cmd.Dir, cmd.Stdin, cmd.Stderr = "/", bytes.NewReader(in), t.Output()
+	out, err := cmd.Output()
+	succeeds(t, err)
+	return out
+}
+
+// goldenKafka is a Redis, and brokers in this process: the records are the same on any broker.
+type goldenKafka struct {
+	t        *testing.T
+	brokers  []string
+	redisURL string
+	redis    *redis.Client
+}
+
+// goldenRecord is a record of a topic. Its offset is its place in the list.
+type goldenRecord struct {
+	Key, Value []byte
+	Headers    []kgo.RecordHeader
+}
+
+func newGoldenKafka(t *testing.T) *goldenKafka {
+	brokers := kfake.MustCluster()
+	t.Cleanup(brokers.Close)
+	k := &goldenKafka{t: t, brokers: brokers.ListenAddrs(), redisURL: rig.Redis(t).URL()}
+	k.redis = redis.NewClient(&redis.Options{Addr: strings.TrimPrefix(k.redisURL, "redis://")})
+	t.Cleanup(func() { k.redis.Close() })
+	return k
+}
+
+func (k *goldenKafka) url() string {
+	return "kafka://" + strings.Join(k.brokers, ",") + "?redis=" + k.redisURL + "&"
+}
+
+func (k *goldenKafka) client() *kgo.Client {
+	c, err := kgo.NewClient(kgo.SeedBrokers(k.brokers...))
+	succeeds(k.t, err)
+	k.t.Cleanup(c.Close)
+	return c
+}
+
+func (k *goldenKafka) dump(dir string) {
+	t, ctx, c := k.t, k.t.Context(), k.client()
+	ends, err := kadm.NewClient(c).ListEndOffsets(ctx)
+	succeeds(t, err)
+	topics, left := map[string][]goldenRecord{}, int64(0)
+	ends.Each(func(end kadm.ListedOffset) {
+		topics[end.Topic], left = nil, left+end.Offset
+		c.AddConsumeTopics(end.Topic)
+	})
+	for left > 0 {
+		fetches := c.PollFetches(ctx)
+		succeeds(t, fetches.Err())
+		for _, r := range fetches.Records() {
+			if int(r.Offset) != len(topics[r.Topic]) {
+				t.Fatalf("topic %s lacks records before offset %d", r.Topic, r.Offset)
+			}
+			topics[r.Topic], left = append(topics[r.Topic], goldenRecord{r.Key, r.Value, r.Headers}), left-1
+		}
+	}
+	keys := map[string][]byte{}
+	for _, key := range k.redis.Keys(ctx, "*").Val() {
+		value, err := k.redis.Dump(ctx, key).Result()
+		succeeds(t, err)
+		keys[key] = []byte(value)
+	}
+	for file, v := range map[string]any{"kafka.json": topics, "redis.json": keys} {
+		text, err := json.Marshal(v)
+		succeeds(t, err)
+		succeeds(t, os.WriteFile(filepath.Join(dir, file), text, 0o600))
+	}
+}
+
+func (k *goldenKafka) load(dir string) {
+	t, ctx, c := k.t, k.t.Context(), k.client()
+	var topics map[string][]goldenRecord
+	var keys map[string][]byte
+	for file, v := range map[string]any{"kafka.json": &topics, "redis.json": &keys} {
+		text, err := os.ReadFile(filepath.Join(dir, file))
+		succeeds(t, err)
+		succeeds(t, json.Unmarshal(text, v))
+	}
+	settings := map[string]*string{"retention.ms": new("-1"), "min.insync.replicas": new("2")}
+	for topic, records := range topics {
+		_, err := kadm.NewClient(c).CreateTopic(ctx, 1, 3, settings, topic)
+		succeeds(t, err)
+		for _, r := range records {
+			succeeds(t, c.ProduceSync(ctx, &kgo.Record{Topic: topic, Key: r.Key, Value: r.Value, Headers: r.Headers}).FirstErr())
+		}
+	}
+	for key, value := range keys {
+		succeeds(t, k.redis.Restore(ctx, key, 0, string(value)).Err())
+	}
+}
