@@ -8,11 +8,15 @@ ROUNDS ?= 20
 PROGRAMS ?= 10000
 FAILOVER = $(GO) run ./examples/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
 
+# Tests, linters and releases compile with the same settings, and so share Go's build cache.
+export CGO_ENABLED ?= 0
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+
 .DEFAULT_GOAL := help
-.PHONY: help build demo demo20 test test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-keepers release clean
+.PHONY: help build demo demo20 test test-systems test-packages test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-keepers release clean
 
 help: ## list these targets
-	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## the command line: bin/pawl
 	$(GO) build -o bin/pawl ./cmd/pawl
@@ -27,7 +31,7 @@ endif
 .PHONY: pictures
 pictures: ## screenshots of the console in bin/pictures, and the two of the README; needs Chromium (about 8 minutes)
 	mkdir -p bin/pictures
-	$(GO) test ./internal/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 5m
+	$(GO) test -tags packages ./internal/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 5m
 	cp bin/pictures/readme-waits.png docs/operate/console-waits.png
 	cp bin/pictures/readme-waterfall.png docs/operate/console-waterfall.png
 
@@ -38,24 +42,25 @@ demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)
 		echo "$$d, seed $$s: $$(tail -n 1 bin/airline.out)"; \
 	done; done
 
-test: ## all tests; what they need besides Go is installed, after a question
-	@tools/needs
-	$(GO) vet ./...
-	$(GO) test -timeout 25m ./...
-	cd tools/release && $(GO) test -timeout 25m .
-	cd deploy/test && $(GO) test -count=1 -timeout 25m .
-	cd tools/site && $(GO) test -count=1 .
-	cd otelpawl && $(GO) test .
-	cd examples/uploads && $(GO) test .
-	$(MAKE) mutants plainfiles
+test: ## the tests that need only Go; installs nothing
+	@tools/test go
 
-test-all: test ## make test, and what takes longer: data races, every path of the semantics, fuzzing, and hundreds of processes killed
-	$(GO) test -count=1 -timeout 20m ./engine/kafka -long -run 'TestLeaderKilled|TestRealServers/broker_killed'
+test-systems: ## the tests on PostgreSQL, Kafka and Redis, mutants and benchmarks; installs what they need, after a question
+	@tools/needs systems
+	@tools/test systems
+	@$(MAKE) --no-print-directory mutants plainfiles
+
+test-packages: ## the tests of the SDKs, KAR's clients, the console, the release and the site; installs what they need, after a question
+	@tools/needs packages
+	@tools/test packages
+
+test-all: test test-systems test-packages cross ## these three, and what takes longer: data races, every path of the semantics, fuzzing, and hundreds of processes killed
+	$(GO) test -tags systems -count=1 -timeout 20m ./engine/kafka -long -run 'TestLeaderKilled|TestRealServers/broker_killed'
 	$(GO) test -count=1 -timeout 20m ./engine/local -v -run TestQuestionsTakeDisk -questions 1000000
 	cd examples/uploads && $(GO) test . -mib 1024
 	$(GO) test -count=1 -timeout 20m ./engine/remote -v -run TestLimitOverKills -kills 1000
-	$(GO) test -count=1 -timeout 20m ./sdk -long -run TestKotlin
-	cd deploy/test && $(GO) test -count=1 -timeout 25m -run TestPods . -long
+	$(GO) test -tags packages -count=1 -timeout 20m ./sdk -long -run TestKotlin
+	cd deploy/test && $(GO) test -tags packages -count=1 -timeout 25m -run TestPods . -long
 	$(MAKE) spec
 	$(MAKE) race
 	$(MAKE) sim sim-keepers PROGRAMS=2000
@@ -74,14 +79,16 @@ plainfiles: ## the queue and the engine suite without mapped files, as on Window
 	$(GO) test -tags plainfiles ./engine/local -run 'TestConformance$$|Disk|Killed|Gone'
 
 race: ## all tests with the race detector; needs a C compiler
-	$(GO) test -race -timeout 20m ./...
+	CGO_ENABLED=1 $(GO) test -race -tags systems,packages -timeout 20m ./...
 
 SYSTEMS := linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
+# Code for another system is not run, and compiles faster without optimization.
+UNOPTIMIZED = $(if $(filter-out $(shell $(GO) env GOHOSTOS)/$(shell $(GO) env GOHOSTARCH),$*),-gcflags='all=-N -l -dwarf=false')
 
 cross: $(SYSTEMS:%=cross/%) ## build and vet everything, tests too, for Linux, macOS and Windows
 cross/%:
-	GOOS=$(*D) GOARCH=$(*F) CGO_ENABLED=0 $(GO) vet ./...
-	GOOS=$(*D) GOARCH=$(*F) CGO_ENABLED=0 $(GO) build -o /dev/null ./cmd/pawl
+	GOOS=$(*D) GOARCH=$(*F) $(GO) vet $(UNOPTIMIZED) -tags systems,packages ./...
+	GOOS=$(*D) GOARCH=$(*F) $(GO) build $(UNOPTIMIZED) -ldflags=-w -o /dev/null ./cmd/pawl
 
 lint: ## golangci-lint, built from the module proxy the first time (about 2 minutes)
 	$(TOOL) golangci-lint run --allow-serial-runners ./...
@@ -91,7 +98,7 @@ fmt: ## format the tree as the linter wants it
 
 race20: ## all tests with the race detector, ROUNDS=20 times in a row
 	@for i in $$(seq 1 $(ROUNDS)); do echo "round $$i of $(ROUNDS)"; \
-		$(GO) test -race -count=1 -timeout 20m ./... || exit 1; done
+		CGO_ENABLED=1 $(GO) test -race -tags systems,packages -count=1 -timeout 20m ./... || exit 1; done
 
 soak: ## KILLS=1000 times kill -9 over bank, counter and flights; nothing lost, nothing doubled; ENGINE=hosts, kafka or postgres [VICTIMS=keeper]: on many hosts
 ifdef ENGINE
@@ -182,8 +189,8 @@ site: ## the guides and examples as HTML, with a search and llms.txt, in dist/si
 	rm -rf dist/site
 	cd tools/site && $(GO) run . --out $(CURDIR)/dist/site
 
-golden: ## VERSION=v0.1.0: records the data, messages and routes of this release, which later builds must understand
-	$(GO) test -count=1 ./cmd/pawl ./engine/remote/wire -run TestGolden -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
+golden: ## VERSION=v0.1.0: records the names, data, messages and routes of this release, which later builds must understand
+	$(GO) test -tags systems,packages -count=1 ./api ./cmd/pawl ./engine/remote/wire -run 'TestGolden|TestNames' -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
 
 .PHONY: packages
 packages: ## the packages for npm, PyPI and Maven, with the engine, in dist/packages; VERSION=v0.1.0; SYSTEMS=linux/amd64 for one system only

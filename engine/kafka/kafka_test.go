@@ -1,3 +1,5 @@
+//go:build systems
+
 package kafka_test
 
 import (

@@ -1,3 +1,5 @@
+//go:build packages
+
 package philosophers
 
 import (
@@ -31,18 +33,5 @@ func TestEvening(t *testing.T) {
 	}
 	if r.Meals != 40 || r.Kills != 3 {
 		t.Errorf("%+v", r)
-	}
-}
-
-func TestEveningRefusesWhatItCannotDo(t *testing.T) {
-	for _, e := range []Evening{
-		{Meals: 0, Hosts: 1},
-		{Meals: 1, Hosts: 0},
-		{Meals: 1, Hosts: 1, Kills: 5},
-		{Meals: 1, Hosts: 1, Kills: -1},
-	} {
-		if _, err := e.Run(t.Context()); err == nil {
-			t.Errorf("%+v: no error", e)
-		}
 	}
 }

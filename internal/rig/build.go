@@ -9,9 +9,13 @@ import (
 	"github.com/pawl-go/pawl/internal/stage"
 )
 
-// Pawl builds the command pawl, once for each test binary, and returns its path.
+// Pawl returns the path of the command pawl: the one that tools/test has built for all packages,
+// or else one that is built once for this test binary.
 func Pawl(t testing.TB) string {
 	t.Helper()
+	if shared := os.Getenv("PAWL_TEST_BIN"); shared != "" {
+		return shared
+	}
 	return Build(t, "./cmd/pawl")
 }
 
@@ -42,7 +46,7 @@ func Build(t testing.TB, pkg string) string {
 	}
 	b, done := builds.done[pkg]
 	if !done {
-		b.name, b.err = stage.Build(t.Context(), builds.dir, pkg)
+		b.name, b.err = stage.Build(t.Context(), builds.dir, pkg, "-ldflags=-w") // links faster
 		builds.done[pkg] = b
 	}
 	if b.err != nil {

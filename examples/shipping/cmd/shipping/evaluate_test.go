@@ -1,34 +1,15 @@
+//go:build systems
+
 package main
 
 import (
-	"bytes"
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
 	"github.com/pawl-go/pawl/internal/chaos"
 	"github.com/pawl-go/pawl/internal/rig"
 )
-
-func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && commands[os.Args[1]] != nil { // a process of a plan
-		main()
-		return
-	}
-	code := m.Run()
-	rig.Clean()
-	os.Exit(code)
-}
-
-func testSite(t *testing.T, e results.Engine) site {
-	s := site{Engine: e, pawl: rig.Pawl(t), dir: t.TempDir()}
-	s.self, _ = os.Executable()
-	if e.Name != single {
-		s.systems = rig.Fleet(t, e.Name)
-	}
-	return s
-}
 
 // TestSittings runs a small sitting with every kind of failure. Kafka, whose keeper is that of
 // PostgreSQL, is left to make test-all.
@@ -67,18 +48,5 @@ func TestSittings(t *testing.T) {
 				t.Errorf("a seed with a result is not skipped: %v", err)
 			}
 		})
-	}
-}
-
-func TestGuideShowsTheResults(t *testing.T) {
-	docs := filepath.Join(rig.Root(t), "docs", "reference")
-	files, err := guide(results.Kept, docs)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, want := range files {
-		if got, _ := os.ReadFile(filepath.Join(docs, name)); !bytes.Equal(got, want) {
-			t.Errorf("docs/reference/%s differs from the results: go run ./examples/shipping/cmd/shipping publish", name)
-		}
 	}
 }
