@@ -28,6 +28,9 @@ type Query struct {
 	Since            time.Time // created at this time or later
 	Until            time.Time // created before this time
 	Limit            int       // maximum number of results; 0 for no limit
+
+	// Deprecated: Use Type.
+	Kind string
 }
 
 // Invocations iterates over the selected invocations, newest first. An error ends the
@@ -35,6 +38,7 @@ type Query struct {
 func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
 	return func(yield func(Invocation, error) bool) {
 		op, err := a.operator()
+		q := q.withFormerNames()
 		eq := engine.Query{
 			Type: q.Type, ID: q.ID, Method: q.Method, Status: q.Status,
 			Key: q.Key, Since: q.Since, Until: q.Until, Limit: q.Limit,

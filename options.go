@@ -54,7 +54,7 @@ func Key(k string) SendOption {
 //
 // The name has at most 1 KiB, and must differ between the calls of a step. Outside of methods
 // the error is [ErrNotInMethod]; use [Key] there.
-func Once(name string) CallOption {
+func Once(name string) SendOption {
 	return callFunc(func(c dispatch.Call) dispatch.Call { c.Once = name; return c })
 }
 

@@ -71,10 +71,19 @@ type Invocation struct {
 	Input json.RawMessage // argument; {"base64": "..."} if it is not JSON
 	Value json.RawMessage // result, in the same form
 	Err   error           // error with which it has ended or was parked
+
+	// Deprecated: Use Type, Actor and Component.
+	Kind, ActorID, Host string
+	// Deprecated: Follow Caller.
+	Depth int
+	// Deprecated: Use Due.
+	NotBefore time.Time
+	// Deprecated: Use Value.
+	Output json.RawMessage
 }
 
 func invocationOf(info *engine.Info) Invocation {
-	inv := Invocation(view.Of(info))
+	inv := Invocation(view.Of(info)).withFormerFields(info.Request)
 	if o := info.Outcome; o != nil && o.Failure != nil {
 		inv.Err = errorOf(o.Failure)
 	}

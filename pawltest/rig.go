@@ -87,7 +87,7 @@ func (r *rig) Number() uint64 { return 1 }
 func (r *rig) NewID() engine.ID { return engine.ID{Hi: 2, Lo: r.ids.Add(1)} }
 
 // Origin implements engine.Session.
-func (r *rig) Origin() engine.Origin { return 0 }
+func (r *rig) Origin() engine.Origin { return 1 }
 
 // Send implements engine.Session: it keeps undos and questions, and answers calls.
 func (r *rig) Send(_ engine.Attempt, e *engine.Effects) (engine.Position, error) {

@@ -65,6 +65,10 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 		s.c.w.hold(s, place{step: BeforeResult, what: r.Name, run: run})
 		after.step, after.what = AfterResult, r.Name
 	}
+	if len(e.Writes)+len(e.Reminders) > 0 {
+		s.reach(BeforeSync, run)
+		after = place{step: AfterSync, run: run}
+	}
 	at, err := s.Session.Send(by, e)
 	if err != nil {
 		return at, err

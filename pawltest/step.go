@@ -37,6 +37,8 @@ var steps = map[Step]string{
 	BeforeOutcome: "before the outcome of %s was recorded",
 	AfterOutcome:  "after the outcome of %s was recorded",
 	AtMark:        "in %s",
+	BeforeSync:    "before the Sync of %s was recorded",
+	AfterSync:     "after the Sync of %s was recorded",
 }
 
 // place is a place in a run. Its name consists of the step and the invocation, so

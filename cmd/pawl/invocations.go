@@ -77,7 +77,7 @@ func (c *cli) completeInvocation(cmd *cobra.Command, _ []string, _ string) ([]st
 func checkFilter(f client.Filter) error {
 	names := statusWords()
 	for status := range strings.SplitSeq(f.Status, ",") {
-		if f.Status == "" || slices.Contains(names, status) {
+		if f.Status == "" || slices.Contains(names, string(engine.Status(status).Current())) {
 			continue
 		}
 		if near := v1.Nearest(status, names); near != "" {

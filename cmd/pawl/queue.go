@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -24,6 +25,14 @@ func (c *cli) queueCommand() *cobra.Command {
 	cmd := noun("queue", "Inspect a queue directory, append to it, repair it",
 		q.append(), q.tail(), q.dump(), q.stats(), q.verify(), q.repair(), q.aside(), q.positions(), q.serve(), q.replication())
 	cmd.PersistentFlags().BoolVar(&q.anyKind, "any-file-system", false, "allow file systems that cannot be mapped safely, such as NFS")
+	cmd.PersistentFlags().BoolFunc("json", "deprecated: use -o json", func(value string) error {
+		asJSON, err := strconv.ParseBool(value)
+		if asJSON {
+			c.format = "json"
+		}
+		return err
+	})
+	_ = cmd.PersistentFlags().MarkHidden("json") // it is there
 	return cmd
 }
 

@@ -36,6 +36,7 @@ type Attempt struct {
 		gone  chan struct{}           // of CallerGone; created on first use
 		isGo  bool                    // the caller has gone
 		held  []*engine.Request       // tells, which leave with the outcome
+		last  map[*engine.Request]bool // those of them with Call.WithOutcome
 		rems  []engine.ReminderChange // recorded with the outcome, or at Sync
 	}
 	over     atomic.Bool              // mu.err is set

@@ -83,6 +83,7 @@ type Type struct {
 	MaxAttempts       int           // attempts lost by death before parking; default 16
 	PassWhileRetrying bool          // a retry goes to the end of the flow
 	ParkOnPanic       bool          // a panic parks an invocation that has undos, instead of sending them
+	Strict            bool          // a method begins, and continues after a call, only on committed records
 }
 
 // Method finds a method in Methods by the rule of [engine.Type.Method].
@@ -187,6 +188,9 @@ type Call struct {
 	// AtOnce sends a tell of a method now, whatever becomes of the attempt: a retry
 	// sends it again. Others leave with the outcome.
 	AtOnce bool
+	// Immediately is AtOnce, and takes the tells along that are held so far, except those
+	// with WithOutcome.
+	Immediately, WithOutcome bool
 	// Tracked is engine.Request.Tracked.
 	Tracked bool
 	// Detached: made in a method, but not nested in it.
@@ -196,4 +200,5 @@ type Call struct {
 	Person  string // see engine.Effects
 
 	labels engine.Labels // of the context
+	keyID  engine.ID     // of the Key
 }

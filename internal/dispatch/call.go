@@ -33,7 +33,7 @@ func (try *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait, er
 		return nil, err
 	}
 	c := try.c
-	if err := c.check(&call); err != nil {
+	if err := c.admitCall(ctx, &call); err != nil {
 		return nil, err
 	}
 	p := &Wait{c: c, try: try, nested: !call.Detached, inline: inline}
@@ -115,19 +115,29 @@ func (try *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	if err := try.writable("tell"); err != nil {
 		return engine.ID{}, err
 	}
-	if err := try.c.check(&call); err != nil {
+	if err := try.c.admitCall(ctx, &call); err != nil {
 		return engine.ID{}, err
 	}
 	p := &Wait{c: try.c}
 	try.c.request(p, &call, engine.KindTell)
-	if call.AtOnce {
+	try.once(p, &call)
+	if call.AtOnce || call.Immediately {
 		try.repeats.Store(true)
+		if call.Immediately {
+			return p.id, try.sendWithHeld(&p.req)
+		}
 		_, err := try.record(&p.eff)
 		return p.id, about(err, &p.req)
 	}
 	try.mu.Lock()
 	defer try.mu.Unlock()
 	try.mu.held = append(try.mu.held, &p.req)
+	if call.WithOutcome {
+		if try.mu.last == nil {
+			try.mu.last = map[*engine.Request]bool{}
+		}
+		try.mu.last[&p.req] = true
+	}
 	return p.id, nil
 }
 
@@ -189,7 +199,9 @@ func (try *Attempt) Reminders(ctx context.Context, a engine.Actor) ([]engine.Rem
 
 // Sync records the writes and reminders so far, and returns when that, and all the
 // method has seen, is committed.
-func (try *Attempt) Sync(ctx context.Context) error {
+func (try *Attempt) Sync(ctx context.Context) error { return try.sync(ctx, false) }
+
+func (try *Attempt) sync(ctx context.Context, withTells bool) error {
 	if err := try.writable("sync"); err != nil {
 		return err
 	}
@@ -197,9 +209,13 @@ func (try *Attempt) Sync(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var tells []*engine.Request
+	if withTells {
+		tells = try.takeHeld()
+	}
 	try.mu.Lock()
 	rems := try.mu.rems
-	some := len(writes)+len(rems) > 0
+	some := len(writes)+len(rems)+len(tells) > 0
 	try.mu.rems = nil
 	try.mu.Unlock()
 	if !some {
@@ -209,8 +225,9 @@ func (try *Attempt) Sync(ctx context.Context) error {
 		return try.synced(ctx, try.c.session.Last())
 	}
 	try.repeats.Store(true)
-	at, err := try.record(&engine.Effects{Writes: writes, Reminders: rems})
+	at, err := try.record(&engine.Effects{Writes: writes, Reminders: rems, Requests: tells})
 	if err != nil {
+		try.holdAgain(tells)
 		try.mu.Lock()
 		try.mu.rems = append(rems, try.mu.rems...)
 		try.mu.Unlock()

@@ -145,7 +145,7 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 		return nil, 0, err
 	}
 	call.labels = LabelsOf(ctx)
-	if err := c.check(&call); err != nil {
+	if err := c.admitCall(ctx, &call); err != nil {
 		return nil, 0, err
 	}
 	p := &Wait{c: c, inline: inline}
@@ -181,7 +181,7 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 		Labels:    call.labels,
 	}
 	if call.Key != "" {
-		p.req.ID = c.session.Origin().KeyID(p.req.Actor, call.Key)
+		p.req.ID = call.keyID
 	} else {
 		p.req.ID = c.session.NewID()
 	}
@@ -203,6 +203,15 @@ func (c *Component) open() error {
 	default:
 		return nil
 	}
+}
+
+// admitCall checks a call that is to be recorded, and finds the id of its key.
+func (c *Component) admitCall(ctx context.Context, call *Call) error {
+	err := c.check(call)
+	if err == nil && call.Key != "" {
+		call.keyID, err = c.keyID(ctx, call.To, call.Key)
+	}
+	return err
 }
 
 // check rejects a call that no engine should see.

@@ -189,6 +189,10 @@ func (try *Attempt) invoke() (res Result, panicked bool) {
 		}
 		try.exited()
 	}()
+	if err := try.awaitCommitted(); err != nil {
+		returned = true
+		return Result{Retry: &Retry{Cause: err, After: -1}}, false
+	}
 	if try.inst == nil {
 		if r, ok := try.activate(); !ok {
 			returned = true

@@ -22,7 +22,7 @@ func (try *Attempt) await(ctx context.Context, p *Wait) (*engine.Outcome, error)
 	if p.settled.Load() {
 		p.leaveToOthers()
 		c.mu.Unlock()
-		return try.took(p), nil
+		return try.took(p)
 	}
 	if try.waiting {
 		p.leaveToOthers()
@@ -56,7 +56,7 @@ func (try *Attempt) await(ctx context.Context, p *Wait) (*engine.Outcome, error)
 	if err != nil {
 		return nil, err
 	}
-	return try.took(p), nil
+	return try.took(p)
 }
 
 // leaveToOthers says that nobody will run the callee on his own goroutine: if it was
@@ -69,11 +69,14 @@ func (p *Wait) leaveToOthers() {
 }
 
 // took returns a settled outcome.
-func (try *Attempt) took(p *Wait) *engine.Outcome {
+func (try *Attempt) took(p *Wait) (*engine.Outcome, error) {
+	if err := try.awaitCommitted(); err != nil {
+		return nil, p.unknown(err)
+	}
 	if try.c.trace != nil {
 		try.traceReturn(p)
 	}
-	return p.resp.Outcome
+	return p.resp.Outcome, nil
 }
 
 // join holds the method at its end until every nested call has ended: the

@@ -48,6 +48,7 @@ var arrows = map[string][]string{
 	"internal/child":    {},
 	"internal/dispatch": {"engine", "engine/actors", "engine/chain", "engine/trace", "internal/mutant", "internal/dispatch/..."},
 	"internal/house":    {},
+	"api":               {},
 	"internal/probe":    {"engine", "internal/dispatch"},
 	"internal/sim":      {"engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/sim/...", "queue", "spec/check"},
 	"internal/release":  {},

@@ -35,7 +35,8 @@ func TestWords(t *testing.T) {
 	}
 }
 
-// exportedNames gives the exported functions, methods, types and fields of package pawl.
+// exportedNames gives the exported functions, methods, types and fields of package pawl, except
+// the deprecated ones.
 func exportedNames(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("../../*.go")
@@ -44,10 +45,10 @@ func exportedNames(t *testing.T) []string {
 	}
 	var names []string
 	for _, name := range files {
-		if strings.HasSuffix(name, "_test.go") {
+		if strings.HasSuffix(name, "_test.go") || filepath.Base(name) == "deprecated.go" {
 			continue
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -61,6 +62,9 @@ func exportedNames(t *testing.T) []string {
 				names = append(names, n.Name.Name)
 				return n.Name.IsExported()
 			case *ast.Field:
+				if strings.HasPrefix(n.Doc.Text(), "Deprecated:") {
+					return false
+				}
 				for _, id := range n.Names {
 					names = append(names, id.Name)
 				}

@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -15,6 +16,10 @@ const filter = "type id prefix method status form root key error cause since unt
 
 // queryOf reads the filter, and the order.
 func queryOf(v url.Values) (q engine.Query, err error) {
+	v = maps.Clone(v)
+	if v.Has("status") {
+		v.Set("status", string(engine.Status(v.Get("status")).Current()))
+	}
 	q = engine.Query{
 		Type: v.Get("type"), ID: v.Get("id"), Prefix: v.Get("prefix"), Method: v.Get("method"), Status: engine.Status(v.Get("status")),
 		Key: v.Get("key"), Error: v.Get("error"), Cause: v.Get("cause"), Order: engine.Order(v.Get("order")),

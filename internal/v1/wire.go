@@ -21,10 +21,14 @@ type Invocation struct {
 	view.Invocation
 	Path  string   `json:"path"`            // of the actor, encoded: right for every byte string
 	Error *Problem `json:"error,omitempty"` // once it has failed, is parked or canceled
+
+	FormerForm      string `json:"kind"`           // deprecated: form
+	FormerComponent string `json:"host,omitempty"` // deprecated: component
 }
 
 func invocationOf(in *engine.Info) Invocation {
 	out := Invocation{Invocation: view.Of(in), Path: ActorPath(in.Request.Actor)}
+	out.FormerForm, out.FormerComponent = out.Form, out.Component
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)
 	}
@@ -89,6 +93,9 @@ type Stats struct {
 	Paused       int    `json:"paused"`
 	JournalBytes int64  `json:"journal_bytes"`
 	Records      int64  `json:"records"` // in the journal
+
+	FormerInFlow int `json:"pending"` // deprecated: in_flow
+	FormerFailed int `json:"failed"`  // deprecated, and 0: parked counts the tells that have failed
 }
 
 // Type is an actor type that is hosted, stored or waited for.

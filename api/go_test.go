@@ -1,0 +1,182 @@
+package api
+
+import (
+	"flag"
+	"fmt"
+	"go/importer"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/rig"
+)
+
+var golden = flag.String("golden", "", "add the names of this release, such as v0.1.0, to the lists")
+
+const module = "github.com/pawl-go/pawl"
+
+// forUsers are the packages that applications are meant to import. docs/compatibility.md names them too.
+var forUsers = []string{
+	"", "pawltest", "outbox", "engine/kafka", "engine/postgres", "service",
+	"queue", "queue/disk", "queue/memfs", "queue/replica", "queue/replica/config", "queue/replica/gauges",
+	"mesh", "mesh/gossip", "mesh/meshtest",
+}
+
+// isMachinery reports whether a package that is not for users can be imported all the same.
+func isMachinery(dir, name string) bool {
+	parts := strings.Split(dir, "/")
+	return name != "main" && !slices.Contains(forUsers, dir) && !slices.Contains(parts, "internal") &&
+		!slices.Contains([]string{"api", "examples"}, parts[0])
+}
+
+func TestNamesInGo(t *testing.T) {
+	t.Parallel()
+	exports := map[string]string{}
+	compiled := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })
+	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-f", "{{.ImportPath}}\t{{.Name}}\t{{.Export}}\t{{.Dir}}", "./...")
+	list.Dir, list.Stderr = "..", t.Output()
+	out, err := list.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var public, machinery []string
+	const note = "Pawl's machinery"
+	for line := range strings.Lines(string(out)) {
+		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		dir := strings.TrimPrefix(strings.TrimPrefix(f[0], module), "/")
+		if exports[f[0]] = f[2]; !slices.Contains(forUsers, dir) && !isMachinery(dir, f[1]) {
+			continue
+		}
+		pkg, err := compiled.Import(f[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		label := path.Join("pawl", dir)
+		if slices.Contains(forUsers, dir) {
+			public = append(public, describe(label, pkg)...)
+			continue
+		}
+		if !strings.Contains(firstParagraph(t, f[3]), note) {
+			t.Errorf("the first paragraph of package %s does not say that it is part of %s", dir, note)
+		}
+		machinery = append(machinery, label)
+		for _, name := range pkg.Scope().Names() {
+			if token.IsExported(name) {
+				machinery = append(machinery, label+" "+name)
+			}
+		}
+	}
+	rig.Keeps(t, "go.txt", public, *golden != "")
+	rig.Keeps(t, "machinery.txt", machinery, *golden != "")
+}
+
+// firstParagraph returns that of the package comment in a directory, on one line.
+func firstParagraph(t *testing.T, dir string) string {
+	files, _ := filepath.Glob(filepath.Join(dir, "*.go"))
+	for _, file := range files {
+		f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.PackageClauseOnly|parser.ParseComments)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if text := f.Doc.Text(); strings.HasPrefix(text, "Package ") {
+			paragraph, _, _ := strings.Cut(text, "\n\n")
+			return strings.Join(strings.Fields(paragraph), " ")
+		}
+	}
+	return ""
+}
+
+// describe returns a line for each exported name, field and method of a package.
+func describe(label string, pkg *types.Package) (lines []string) {
+	add := func(format string, args ...any) { lines = append(lines, label+" "+fmt.Sprintf(format, args...)) }
+	for _, name := range pkg.Scope().Names() {
+		if !token.IsExported(name) {
+			continue
+		}
+		switch o := pkg.Scope().Lookup(name).(type) {
+		case *types.Const:
+			add("const %s %s", name, spell(o.Type()))
+		case *types.Var:
+			add("var %s %s", name, spell(o.Type()))
+		case *types.Func:
+			add("func %s%s", name, signature(o.Signature()))
+		case *types.TypeName:
+			add("type %s", name)
+			for _, member := range members(o.Type()) {
+				add("type %s %s", name, member)
+			}
+		}
+	}
+	return lines
+}
+
+// members returns the exported fields and methods of a type, promoted ones too.
+func members(typ types.Type) (lines []string) {
+	var fields func(types.Type)
+	fields = func(typ types.Type) {
+		s, ok := typ.Underlying().(*types.Struct)
+		if !ok {
+			return
+		}
+		for f := range s.Fields() {
+			if f.Exported() {
+				lines = append(lines, "field "+f.Name()+" "+spell(f.Type()))
+			}
+			if f.Embedded() {
+				fields(f.Type())
+			}
+		}
+	}
+	fields(typ)
+	if !types.IsInterface(typ) {
+		typ = types.NewPointer(typ)
+	}
+	for m := range types.NewMethodSet(typ).Methods() {
+		if m.Obj().Exported() {
+			lines = append(lines, "method "+m.Obj().Name()+signature(m.Type().(*types.Signature)))
+		}
+	}
+	return lines
+}
+
+// signature spells a function's type without the names of its parameters.
+func signature(s *types.Signature) string {
+	var generics []string
+	for p := range s.TypeParams().TypeParams() {
+		generics = append(generics, p.Obj().Name()+" "+spell(p.Constraint()))
+	}
+	tuple := func(t *types.Tuple, variadic bool) string {
+		var parts []string
+		for v := range t.Variables() {
+			parts = append(parts, spell(v.Type()))
+		}
+		if variadic {
+			parts[len(parts)-1] = "..." + strings.TrimPrefix(parts[len(parts)-1], "[]")
+		}
+		return "(" + strings.Join(parts, ", ") + ")"
+	}
+	text := tuple(s.Params(), s.Variadic())
+	if generics != nil {
+		text = "[" + strings.Join(generics, ", ") + "]" + text
+	}
+	if s.Results().Len() > 0 {
+		text += " " + tuple(s.Results(), false)
+	}
+	return text
+}
+
+// spell names a type by the last part of its package's path, so that moving an internal package changes no line.
+func spell(typ types.Type) string {
+	if s, ok := typ.(*types.Signature); ok {
+		return "func" + signature(s)
+	}
+	return types.TypeString(typ, (*types.Package).Name)
+}

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"os"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/pawl-go/pawl/internal/rig"
+)
+
+// TestNamesOfCommands checks that each released command, alias and flag is still accepted.
+func TestNamesOfCommands(t *testing.T) {
+	var lines []string
+	var visit func(path string, cmd *cobra.Command)
+	visit = func(path string, cmd *cobra.Command) {
+		lines = append(lines, path)
+		add := func(f *pflag.Flag) {
+			if lines = append(lines, path+" --"+f.Name); f.Shorthand != "" {
+				lines = append(lines, path+" -"+f.Shorthand)
+			}
+		}
+		cmd.LocalFlags().VisitAll(add)
+		if *golden == "" { // a flag may move up to a parent
+			cmd.InheritedFlags().VisitAll(add)
+		}
+		for _, sub := range cmd.Commands() {
+			for _, name := range append([]string{sub.Name()}, sub.Aliases...) {
+				visit(path+" "+name, sub)
+			}
+		}
+	}
+	visit("pawl", (&cli{getenv: os.Getenv}).root())
+	rig.Keeps(t, "commands.txt", lines, *golden != "")
+}
