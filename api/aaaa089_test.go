@@ -149,7 +149,7 @@ func (p program) inherit(id string) {
 		p.Errorf("%+v", inv)
 	}
 
-	waits := p.only(pawl.Query{ID: id + " paused", Status: "pending"})
+	waits := p.only(pawl.Query{ID: id + " paused"})
 	again, err := pawl.Start(p.ctx, boxes.Actor(id+" paused"), (*Box).Add, 4, pawl.Key(id+" waits"))
 	p.must(errors.Join(err, admin.Unpause(p.ctx, "Box", id+" paused")))
 	if got, err := again.Wait(p.ctx); got != 4 || err != nil || again.ID() != waits.ID {
@@ -210,7 +210,8 @@ func TestTellsBeforeTheOutcome(t *testing.T) {
 	p.must(pawl.Tell(p.ctx, boxes.Actor("worker"), (*Box).Work, "digits"))
 	<-stuck
 	p.adds("digits", 0, 11101)
-	if inv := p.only(pawl.Query{ID: "worker"}); inv.Host == "" || inv.Depth != 0 {
+	p.must(pawl.Tell(p.ctx, boxes.Actor("worker"), (*Box).Add, 1))
+	if inv := p.only(pawl.Query{ID: "worker", Status: "pending"}); inv.Method != "Add" || inv.Host == "" || inv.Depth != 0 {
 		t.Errorf("%+v", inv)
 	}
 }

@@ -2,6 +2,7 @@
 // the wire protocol against them: kar-sdk 1.3.10 for JavaScript, called the SDK below,
 // and kar 1.3.5 for Python. Requests in the tests of package sidecar cover the client
 // for Java.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // Directory js has two applications on the SDK: actors.js, with the actors and the
 // service that the cases call, and suite.js, which runs the cases, one for each

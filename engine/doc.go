@@ -2,6 +2,7 @@
 // the flow (the ordered list of pending requests), the actors' recorded state and the
 // membership of components. The semantics call the flow F and the state S; an engine
 // preserves both through failures.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // # Responsibilities
 //

@@ -1,6 +1,7 @@
 // Package sdk holds the packages for other languages, and the tests that run them: typescript,
 // python and java; conform, the transcripts that every SDK must pass; and pack, which builds the files
 // for npm, PyPI and Maven. The engine's side is internal/lines, and the protocol docs/reference/protocol.md.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // The tests use node, ruby, a JDK with Maven, python3, and the other versions of Python from 3.10 on that pyenv or the
 // system has. PAWL_NODES lists further programs node, in the form of PATH.

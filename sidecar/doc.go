@@ -1,5 +1,6 @@
 // Package sidecar pairs an application process, in whatever language, with a
 // runtime: pawl run.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	application  -- /kar/v1, /v1 -->  runtime port     (package kar, internal/v1)
 //	application  <- /kar/impl/v1 ---  app port         (package host)

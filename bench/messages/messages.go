@@ -2,6 +2,7 @@
 // the same and in another process ([System]), package mesh ([Pawl], [PawlNotQuick]),
 // and bare systems that show the limits of the machine ([Channel], [TCP]). The jobs
 // are:
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	local-tell     one sender, bursts to an actor of this process; measures processor time
 //	local-ask      one caller, one question at a time, in this process

@@ -2,6 +2,7 @@
 // turns, one round after the other, so that changes of the machine's load affect all of
 // them. The result of a side is the median of its rounds; the comparison is the median
 // of the ratios within a round.
+// This package is part of Pawl's machinery, and not meant for applications.
 package rounds
 
 import (

@@ -1,4 +1,5 @@
 // Package viewers makes the requests of people who have the console open, for measurements.
+// This package is part of Pawl's machinery, and not meant for applications.
 package viewers
 
 import (

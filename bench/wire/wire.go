@@ -1,6 +1,7 @@
 // Package wire is bare TCP over loopback, the limit for copying to another host: it
 // sends frames with a length in one direction, and the number of received frames in the
 // other. Both ends are in this process.
+// This package is part of Pawl's machinery, and not meant for applications.
 package wire
 
 import (

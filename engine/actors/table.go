@@ -2,6 +2,7 @@
 // use. There is an entry for every live actor, so its size matters: a Go map with
 // the name as key takes about 80 bytes per actor besides the entry, and never frees
 // them. This table takes one word in the entry and about one besides it.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // It is a table with chains that grows, and shrinks, one bucket at a time (linear
 // hashing), so that no single call pays for a million:

@@ -2,6 +2,7 @@
 // which of them hold the actor and which may be next. It has no I/O. A dispatcher
 // uses it to decide which request begins, an engine to decide which requests count
 // as begun after a failure and which wait for each other.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // The requests of an actor form one line, in flow order. The chain of the actor is
 // held(a) of the semantics: h0 is the oldest request, h(n+1) is the oldest request

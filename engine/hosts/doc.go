@@ -1,6 +1,7 @@
 // Package hosts runs an engine on three or more hosts with no other system: it is pawl serve --hosts. The journal
 // is a replicated queue. Its source is the keeper, which has the engine open and serves the components. The other
 // hosts are standbys: they apply the journal to their own stores, and elect the next keeper when this one is silent.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	     +--> standby --(elected)--> keeper --(deposed)--+      Host.Run
 //	     +-----------------------------------------------+

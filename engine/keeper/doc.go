@@ -2,6 +2,7 @@
 // place for the state (package shelf). One process at a time, the keeper, has the engine open and serves the
 // others. When it is gone any other one takes its place in about a second, since neither log nor state is on
 // its disk.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // Packages kafka and postgres register URL schemes here (scheme.go). Their URLs have these parameters in common:
 //

@@ -1,4 +1,5 @@
 // Package permits decides which methods and actions may run under a limit, and which is next.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // A [Line] counts the permits of one limit. Those that wait stand in a lane for their priority
 // and share, and the lanes of a priority take turns:

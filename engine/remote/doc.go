@@ -2,6 +2,7 @@
 // [Server] offers an engine, the local one, over sockets; a [Client] is that
 // engine elsewhere. Importing the package registers the URL schemes "pawl" and
 // "pawl+unix":
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	pawl:./data             the data directory that a pawl serve on this machine has open
 //	pawl+unix:///run/x.sock its socket, or directory

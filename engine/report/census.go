@@ -1,5 +1,6 @@
 // Package report sums up an application for operators: the calls that wait and the actors that
 // hold them up, the causes of parked invocations, times by method, and histories.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // The package is pure. An engine feeds it from three sources, and returns the results as JSON
 // (engine.Operator.Report), which /v1 passes on:

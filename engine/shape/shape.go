@@ -1,4 +1,5 @@
 // Package shape checks the answer to a question against the type that the asker has declared.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // A shape is a JSON Schema, of which docs/reference/protocol.md lists the keywords that count. The
 // check differs from a validator where the decoders of programs do: an integer has no fraction

@@ -1,6 +1,7 @@
 // Package shelf is the seam to a system that keeps the state of an engine: its checkpoints, as files that are
 // only ever appended to. The log has everything that is newer, so a shelf may fall back to what it held at an
 // earlier moment, as Redis does when it fails over. It must never mix two moments.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // One tenure at a time writes. Each of its writes needs the one before it, so that a write that was lost is
 // found by the next one, and a process that has lost its tenure writes nothing.

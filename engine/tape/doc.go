@@ -1,6 +1,7 @@
 // Package tape keeps the journal of an engine in a log that several processes share, in the care of a system
 // that the users of Pawl already have: see [Tape]. One process at a time is the keeper, which appends; any
 // other can take its place.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	Append --> block --> send --> Tape --> stored --> settle --> WaitDurable     append.go
 //	           many entries in one frame    safe      known to count

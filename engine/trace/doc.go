@@ -3,6 +3,7 @@
 // package imports no others of this module, so that all can use it. Recording is
 // off unless a [Recorder] is given (engine.Options.Trace, or trace=FILE in the URL
 // of an engine), and then costs a comparison with nil.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // # Order
 //

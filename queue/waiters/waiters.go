@@ -1,4 +1,5 @@
 // Package waiters keeps those who wait until the entries of a log count, by their index.
+// This package is part of Pawl's machinery, and not meant for applications.
 package waiters
 
 import (

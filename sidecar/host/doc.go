@@ -1,6 +1,7 @@
 // Package host runs actors whose code is in another process: it is the host of
 // a runtime component (internal/dispatch), and its methods are HTTP requests to the paired
 // application, as KAR's runtime makes them.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	GET    /kar/impl/v1/actor/{type}/{id}?session=            activate
 //	POST   /kar/impl/v1/actor/{type}/{id}/{method}?session=   invoke; body: a JSON array

@@ -1,5 +1,6 @@
 // Package kar is KAR's REST API over a component: the routes under /kar/v1, so
 // that published KAR clients and applications run here unchanged.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // It is one file a topic: calls.go (calls, tells, promises), services.go, state.go,
 // reminders.go, system.go; [Handler] routes. Answers and their statuses are

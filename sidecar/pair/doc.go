@@ -1,5 +1,6 @@
 // Package pair ties a child process to this one: the end of either, however it
 // comes, ends the other.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	this process ---- starts ----> the child, in a process group of its own
 //	     |                            ^

@@ -2,6 +2,7 @@
 // it applies the rules of package spec to the events, and reports the first one that no
 // rule allows. The prefix that ends with this event is the shortest that is not
 // allowed.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // # What is checked
 //

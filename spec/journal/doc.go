@@ -1,6 +1,7 @@
 // Package journal is the second machine of the semantics: the first one (package spec),
 // stored in a log whose end a crash may lose. It defines when a record is committed,
 // and which events may precede the commit.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	log        r1 r2 r3 | r4 r5      records, in one order
 //	                    ^ commit index: a crash cuts somewhere behind it

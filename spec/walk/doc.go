@@ -3,6 +3,7 @@
 // failures of every set of actors at every point, up to a maximum number of failures.
 // Each step is checked against all properties; final states are checked by the program,
 // and must have no request left in F.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // States are walked breadth first and identified by a 128-bit hash of their canonical
 // encoding, ghost state included, so that the path to the first violation is a shortest

@@ -1,6 +1,7 @@
 // Package keepertest has the tests that every system below a keeper must pass: the conformance suite of engines
 // ([Conformance]), and the failures of processes ([BadDays]). A [Site] is an application of several real
 // processes, to which the tests of a system do the failures of its servers.
+// This package is part of Pawl's machinery, and not meant for applications.
 package keepertest
 
 import (

@@ -1,5 +1,6 @@
 // Package chronicle stores the history of an engine: records that have left the journal, under
 // their old indexes, compressed and bounded by age and size. It does not interpret them.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // Each cycle of the journal becomes a segment, which is written once and deleted as a whole:
 //

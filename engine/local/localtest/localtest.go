@@ -1,5 +1,6 @@
 // Package localtest makes local engines fail, for the conformance suite and for tests of
 // code that uses an engine.
+// This package is part of Pawl's machinery, and not meant for applications.
 package localtest
 
 import (

@@ -1,6 +1,7 @@
 // Package memdisk is a disk in memory for a local engine: one that crashes, as the process
 // does that uses it or as its host does. Simulations of the engine, and tests of code that
 // uses it, run on this disk.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	d := memdisk.New(seed)
 //	eng, err := d.Open(queue.Disk, engine.Options{App: "bank"})

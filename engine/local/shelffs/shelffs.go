@@ -1,4 +1,5 @@
 // Package shelffs is the file system of a store whose files are on a shelf (package shelf).
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // A write becomes visible in this process at once. It is on the shelf, with all that was done before it,
 // when any file is synced: so the shelf always holds a state that a disk could hold after a power cut at

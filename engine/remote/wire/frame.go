@@ -1,5 +1,6 @@
 // Package wire is the protocol between a component and the server of its engine: frames,
 // and the messages in them.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // A connection begins with a handshake (package handshake), in which the component
 // says a [Hello]. Then each side sends frames: a header of 21 bytes and a body, which

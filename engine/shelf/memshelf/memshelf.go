@@ -1,4 +1,5 @@
 // Package memshelf has a shelf in memory, for tests and simulations: it falls back on demand.
+// This package is part of Pawl's machinery, and not meant for applications.
 package memshelf
 
 import (

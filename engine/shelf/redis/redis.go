@@ -1,4 +1,5 @@
 // Package redis keeps a shelf in Redis.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // All keys have one hash tag, so they are in one slot, on one primary, and reach its replicas in one stream.
 // After a fail-over, a restart or the restore of a backup they are therefore as they were at one earlier moment.

@@ -1,6 +1,7 @@
 // Package core has the rules of a log that several processes share. Any of them may append to it at any
 // time, and nothing stops a process that was cut off and comes back. So what a frame is worth is decided by
 // reading: every reader applies the same rules to the same frames, and comes to the same result.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //   - A claim begins a tenure. It counts only if it names the tenure that stands before it.
 //   - The frames of a tenure are numbered. A frame counts if its tenure stands and its number is the next one.

@@ -1,4 +1,5 @@
 // Package kafka keeps a tape in one partition of a Kafka topic.
+// This package is part of Pawl's machinery, and not meant for applications.
 package kafka
 
 import (

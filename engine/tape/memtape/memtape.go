@@ -1,5 +1,6 @@
 // Package memtape has a tape in memory, for tests and simulations: several processes share it, and it fails
 // on demand.
+// This package is part of Pawl's machinery, and not meant for applications.
 package memtape
 
 import (

@@ -1,5 +1,6 @@
 // Package control is how a command talks to a running host: HTTP on a Unix socket
 // beside its queues, which only the user that runs the host may open.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	GET  /v1/queues                    how all queues stand at this host
 //	GET  /v1/overview?limitMs=2000     how all hosts stand with them

@@ -1,6 +1,7 @@
 // Package core is the copying of a queue to other hosts, as a pure state machine: events go
 // in, effects come out as data. It has no clock, no goroutine, and no disk or network of
 // its own, so production and the simulation of its tests run the same code.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // # How it works
 //

@@ -2,6 +2,7 @@
 // source is gone: an election among three or more hosts, by go.etcd.io/raft. It
 // decides nothing else. Nothing is proposed to that Raft; its log holds an empty
 // entry for each term, and its leader is the host that is elected.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // The elected host only asks the others for their promises, as a person would have it do.
 // Two hosts that both believe to be elected can therefore do no harm, and the state that is

@@ -1,5 +1,6 @@
 // Package faultnet is a network that fails, for tests of hosts: a proxy in front of
 // a TCP address that holds up, cuts and breaks off what goes through it.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	p, err := faultnet.Listen("127.0.0.1:7001")   // hosts connect to p.Addr()
 //	p.Hold(faultnet.Forth)                        // a one-way cut: nothing gets through

@@ -3,6 +3,7 @@
 // taken over at random, from a seed. At the end all three hold the same entries at
 // the same indexes, and every append that returned is among them, once, where its
 // index said.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	queuesoak --kills 1000 --seed 7     (make soak-queue)
 //

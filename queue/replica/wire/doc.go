@@ -1,6 +1,7 @@
 // Package wire is the protocol between two hosts that copy queues: the [Greeting] that each
 // says in the handshake with which it begins (package handshake), and frames. It does no
 // I/O but on the reader it is given.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	frame    0        4      5      6       8       12
 //	         │ length │ type │ zero │ queue │ check │ body ...
