@@ -93,8 +93,7 @@ func (s *shell) until(line, want string) {
 	}
 }
 
-// TestRelease builds a release, and follows the steps in the README with its files
-// only.
+// TestRelease builds a release, and uses it with its files only.
 func TestRelease(t *testing.T) {
 	key := filepath.Join(t.TempDir(), "key.pem")
 	out := makeRelease(t, key)
@@ -124,15 +123,11 @@ func program(t *testing.T, out string) {
 	known := strings.Fields(s.run("go env GOMODCACHE GOPROXY"))
 	s.env = []string{"GONOSUMDB=" + modulePath, "GOFLAGS=-modcacherw", "GOMODCACHE=" + filepath.Join(t.TempDir(), "modules"),
 		"GOPROXY=file://" + out + "/go,file://" + known[0] + "/cache/download," + known[1]}
-	readme, err := os.ReadFile("../../README.md")
+	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(readme), "```go\npackage main\n")
-	text, _, _ := strings.Cut(rest, "```\n")
-	if err := os.WriteFile(filepath.Join(s.dir, "main.go"), []byte("package main\n"+text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	s.run("cp " + root + "/examples/hello/main.go .")
 	s.run("go mod init hello")
 	s.run("go get " + modulePath + "@" + version)
 	said := s.run("go run . Ada")
