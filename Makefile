@@ -90,8 +90,14 @@ cross/%:
 	GOOS=$(*D) GOARCH=$(*F) $(GO) vet $(UNOPTIMIZED) -tags systems,packages ./...
 	GOOS=$(*D) GOARCH=$(*F) $(GO) build $(UNOPTIMIZED) -ldflags=-w -o /dev/null ./cmd/pawl
 
-lint: ## golangci-lint, built from the module proxy the first time (about 2 minutes)
+.PHONY: lint-go lint-packages
+lint: lint-go lint-packages ## the linters and type checkers of all languages
+
+lint-go: ## golangci-lint, built from the module proxy the first time (about 2 minutes)
 	$(TOOL) golangci-lint run --allow-serial-runners ./...
+
+lint-packages: ## ruff and oxlint on new files, mypy and tsc on source; needs python3 and npm
+	$(GO) run ./sdk/lint
 
 fmt: ## format the tree as the linter wants it
 	$(TOOL) golangci-lint fmt ./...

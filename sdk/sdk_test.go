@@ -76,7 +76,7 @@ func TestTypeScript(t *testing.T) {
 	env := sources(t)
 	eachVersion(t, append([]string{"node"}, filepath.SplitList(os.Getenv("PAWL_NODES"))...), func(t *testing.T, node string) {
 		conform(t, "typescript", env, node, "test/suite.js")
-		run(t, "typescript", env, node, "--test", "test/engine.test.js", "test/explore.test.js", "test/values.test.js")
+		run(t, "typescript", env, "sh", "-c", `exec "$0" --test test/*.test.js`, node)
 	})
 }
 

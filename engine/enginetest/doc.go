@@ -1,6 +1,7 @@
 // Package enginetest is the conformance suite of engines, which every engine must pass:
 // see [Run]. It drives an engine through the real dispatcher, with scripted actors, and
 // makes components fail and processes die at chosen moments.
+// This package is part of Pawl's machinery, and not meant for applications.
 //
 // Each test names the rule or the timeline of the semantics that it checks. Timelines
 // are those of a nested call with failures:
@@ -36,7 +37,8 @@ type Harness interface {
 	Crash(t *testing.T) engine.Engine
 }
 
-// Run runs the whole suite, with a new harness for each test.
+// Run runs the whole suite, with a new harness for each test. Its groups of tests run in parallel,
+// after the function of t has returned.
 func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 	suites := []struct {
 		name  string
@@ -64,6 +66,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 	}
 	for _, s := range suites {
 		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
 			for _, tc := range s.tests {
 				t.Run(tc.name, func(t *testing.T) {
 					var w *World

@@ -33,11 +33,11 @@ type Attempt struct {
 		err   error
 		done  chan struct{} // created on first use
 		after map[*afterFunc]struct{}
-		gone  chan struct{}           // of CallerGone; created on first use
-		isGo  bool                    // the caller has gone
-		held  []*engine.Request       // tells, which leave with the outcome
+		gone  chan struct{}            // of CallerGone; created on first use
+		isGo  bool                     // the caller has gone
+		held  []*engine.Request        // tells, which leave with the outcome
 		last  map[*engine.Request]bool // those of them with Call.WithOutcome
-		rems  []engine.ReminderChange // recorded with the outcome, or at Sync
+		rems  []engine.ReminderChange  // recorded with the outcome, or at Sync
 	}
 	over     atomic.Bool              // mu.err is set
 	repeats  atomic.Bool              // it has recorded something that another attempt would do again

@@ -1,0 +1,85 @@
+// Command lint checks the Python and TypeScript of this checkout, and installs the tools for it.
+//
+// ruff and oxlint check each file that was added since a commit, tests too. mypy and tsc check the
+// source of the two packages, and mypy the other new programs in Python.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/internal/stage"
+)
+
+// exempt is the commit whose files the linters leave alone.
+const exempt = "7d67aab"
+
+func main() {
+	if err := lint(context.Background()); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func lint(ctx context.Context) error {
+	root, err := stage.Root()
+	if err == nil {
+		err = os.Chdir(root)
+	}
+	if err != nil {
+		return err
+	}
+	python, pythonErr := added(ctx, "*.py")
+	scripts, scriptsErr := added(ctx, "*.ts", "*.tsx", "*.js", "*.mjs", "*.cjs")
+	ruff, ruffErr := stage.PIP(ctx, "sdk/lint")
+	mypy, mypyErr := stage.PIP(ctx, "sdk/python")
+	if err := errors.Join(pythonErr, scriptsErr, ruffErr, mypyErr, stage.NPM(ctx, "sdk/lint"), stage.NPM(ctx, "sdk/typescript")); err != nil {
+		return err
+	}
+	programs := slices.DeleteFunc(slices.Clone(python), func(file string) bool {
+		return strings.HasPrefix(file, "sdk/python/") || strings.Contains(file, "/testdata/") || strings.HasPrefix(path.Base(file), "test_")
+	})
+	if err := errors.Join(os.Setenv("PYTHONPATH", mypy), os.Setenv("MYPYPATH", "sdk/python")); err != nil {
+		return err
+	}
+	ruff = filepath.Join(ruff, "bin", "ruff")
+	return errors.Join(
+		check(ctx, python, ruff, "check", "--no-cache", "--config", "sdk/lint/ruff.toml"),
+		check(ctx, python, ruff, "format", "--check", "--no-cache", "--config", "sdk/lint/ruff.toml"),
+		check(ctx, scripts, "sdk/lint/node_modules/.bin/oxlint", "--deny-warnings"),
+		check(ctx, append(programs, "sdk/python/pawl"), "python3", "-m", "mypy", "--strict"),
+		check(ctx, []string{"sdk/typescript"}, "sdk/typescript/node_modules/.bin/tsc", "--noEmit", "--project"),
+	)
+}
+
+// added returns the files that match the patterns, and were added since the exempt commit or are not committed yet.
+func added(ctx context.Context, patterns ...string) (files []string, _ error) {
+	for _, list := range [][]string{{"diff", "--name-only", "--diff-filter=A", "--find-renames", exempt}, {"ls-files", "--others", "--exclude-standard"}} {
+		out, err := exec.CommandContext(ctx, "git", slices.Concat(list, []string{"--"}, patterns)...).Output()
+		if err != nil {
+			return nil, fmt.Errorf("list the new files, which needs git and the history back to %s: %w", exempt, err)
+		}
+		files = append(files, strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' })...)
+	}
+	return files, nil
+}
+
+// check runs a tool on files, if there are any.
+func check(ctx context.Context, files []string, tool ...string) error {
+	if len(files) == 0 {
+		return nil
+	}
+	cmd := exec.CommandContext(ctx, tool[0], slices.Concat(tool[1:], files)...)
+	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	if err := cmd.Run(); err != nil {
+		return fmt.Errorf("%s: %w", strings.Join(tool, " "), err)
+	}
+	return nil
+}
