@@ -19,6 +19,8 @@ function inCallbackOfConnection(): boolean {
   return 'getAsyncId' in resource || 'callback' in resource
 }
 
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null
+
 function inspected(this: object): object {
   return { ...this }
 }
@@ -29,6 +31,8 @@ export class Guard {
   #actions = 0
   #turns = 0 // grows when code of a method may have run beside an action
   #comparing = false
+  #intercepted = 0
+  #plain = true // its fields have held no objects, and only methods have assigned them
 
   constructor(readonly state: State) {
     for (const name of Object.keys(state.object)) this.#intercept(name)
@@ -40,13 +44,17 @@ export class Guard {
     const plain = Object.getOwnPropertyDescriptor(object, name)!
     if (!plain.writable || !plain.configurable) return
     let value = object[name]
+    this.#intercepted++
+    this.#plain &&= !isObject(value)
     Object.defineProperty(object, name, {
       get: () => {
         if (this.#actions && !this.#comparing && !context.getStore()?.action) this.#turns++
         return value
       },
       set: (next: unknown) => {
-        if (this.#allows(name)) value = next
+        if (!this.#allows(name)) return
+        value = next
+        this.#plain &&= this.#runs > 0 && !isObject(next)
       },
     })
   }
@@ -77,7 +85,7 @@ export class Guard {
   /** Notes that a method begins. It drops the changes since the last one has ended. */
   enter(): void {
     this.#turns++
-    if (this.#runs++ > 0) return
+    if (this.#runs++ > 0 || (this.#plain && Object.keys(this.state.object).length === this.#intercepted)) return
     let name: string | undefined
     try {
       name = this.state.changed()
