@@ -198,9 +198,19 @@ site: ## the guides and examples as HTML, with a search and llms.txt, in dist/si
 golden: ## VERSION=v0.1.0: records the names, data, messages and routes of this release, which later builds must understand
 	$(GO) test -tags systems,packages -count=1 ./api ./cmd/pawl ./engine/remote/wire -run 'TestGolden|TestNames' -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
 
-.PHONY: packages
+.PHONY: packages npm wheel jars
+PACK = $(GO) run ./sdk/pack $(if $(VERSION),--version $(VERSION))
+npm: ## the package for npm, with the engine for this machine, in dist/packages
+	$(PACK) --only npm
+
+wheel: ## the wheel for this machine, in dist/packages
+	$(PACK) --only wheel
+
+jars: ## the Maven repository with the engine for this machine, in dist/packages/maven; GPG_KEY=ID signs its files
+	$(PACK) --only jars $(if $(GPG_KEY),--gpg-key "$(GPG_KEY)")
+
 packages: ## the packages for npm, PyPI and Maven, with the engine, in dist/packages; VERSION=v0.1.0; SYSTEMS=linux/amd64 for one system only
-	$(GO) run ./sdk/pack --systems "$(SYSTEMS)" $(if $(VERSION),--version $(VERSION))
+	$(PACK) --systems "$(SYSTEMS)" $(if $(GPG_KEY),--gpg-key "$(GPG_KEY)")
 
 clean: ## remove what runs and builds leave in the tree
 	rm -rf bin data dist

@@ -3,6 +3,9 @@
 // For npm it writes the package pawl and one package for each system, on which pawl depends
 // optionally. For PyPI it writes one wheel for each system, and for Maven a repository with one
 // jar of the engine for each system. The same sources and compilers give the same bytes.
+//
+// With --only it builds one package for this machine (make npm, make wheel, make jars); that for npm
+// then has the engine inside. pip and npm call it so when they install from a git URL.
 package main
 
 import (
@@ -15,7 +18,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/pawl-go/pawl/internal/stage"
 )
@@ -50,13 +55,15 @@ func mode(path string) os.FileMode {
 	return 0o644
 }
 
-type packer struct{ root, out, version, binary string }
+type packer struct{ root, out, version, binary, only, key string }
 
 func main() {
 	var p packer
 	flag.StringVar(&p.out, "out", "dist/packages", "directory for the packages")
 	flag.StringVar(&p.version, "version", "v0.0.0", "version of the packages")
 	flag.StringVar(&p.binary, "binary", "", "pack this program, and build none")
+	flag.StringVar(&p.only, "only", "", "build one package: npm, wheel or jars; or checkout, which makes sdk/typescript a whole package")
+	flag.StringVar(&p.key, "gpg-key", "", "sign the files for Maven with this key of gpg, as Maven Central requires")
 	names := flag.String("systems", runtime.GOOS+"/"+runtime.GOARCH, "systems, separated by spaces")
 	flag.Parse()
 	if err := p.run(context.Background(), strings.Fields(*names)); err != nil {
@@ -72,25 +79,73 @@ func (p *packer) run(ctx context.Context, names []string) (err error) {
 	if p.root, err = stage.Root(); err != nil {
 		return err
 	}
-	if _, err := stage.TypeScript(ctx); err != nil {
-		return err
+	if i := slices.IndexFunc(names, func(name string) bool { return systems[name].os == "" }); i >= 0 {
+		return fmt.Errorf("there are no packages for the system %s", names[i])
 	}
+	if p.only == "" {
+		return p.all(ctx, names)
+	}
+	one := map[string]func(name string, program []byte) error{
+		"npm":      func(name string, program []byte) error { return p.npmWhole(ctx, systems[name], program) },
+		"checkout": func(name string, program []byte) error { return p.npmInPlace(ctx, systems[name], program) },
+		"wheel":    func(name string, program []byte) error { return p.wheel(systems[name], program) },
+		"jars": func(name string, program []byte) error {
+			return errors.Join(p.engineJar(ctx, name, program), p.javaSDK(ctx, names))
+		},
+	}[p.only]
+	if one == nil || len(names) != 1 {
+		return errors.New("--only takes npm, wheel, jars or checkout, and one system")
+	}
+	program, err := p.build(ctx, names[0])
+	if err != nil {
+		return fmt.Errorf("build the engine: %w", err)
+	}
+	return one(names[0], program)
+}
+
+// all writes all packages for the systems.
+func (p *packer) all(ctx context.Context, names []string) error {
 	engines := map[string]string{}
 	for _, name := range names {
-		s, known := systems[name]
-		if !known {
-			return fmt.Errorf("there are no packages for the system %s", name)
-		}
+		s := systems[name]
 		program, err := p.build(ctx, name)
 		if err != nil {
 			return fmt.Errorf("build for %s: %w", name, err)
 		}
-		if err := errors.Join(p.npmEngine(s, program), p.wheel(s, program), p.engineJar(name, program)); err != nil {
+		if err := errors.Join(p.npmEngine(s, program), p.wheel(s, program), p.engineJar(ctx, name, program)); err != nil {
 			return err
 		}
 		engines[s.npmName()] = p.version
 	}
-	return errors.Join(p.npmSDK(engines), p.javaSDK(ctx, names))
+	return errors.Join(p.npmSDK(ctx, files{}, map[string]any{"optionalDependencies": engines}), p.javaSDK(ctx, names))
+}
+
+// step says what begins, and every ten seconds that it goes on, until done is called.
+func step(what string) (done func()) {
+	fmt.Fprintln(os.Stderr, what)
+	began, tick, ended := time.Now(), time.NewTicker(10*time.Second), make(chan struct{})
+	go func() {
+		defer tick.Stop()
+		for {
+			select {
+			case <-tick.C:
+				fmt.Fprintf(os.Stderr, "  %v so far\n", time.Since(began).Round(time.Second))
+			case ended <- struct{}{}:
+				return
+			}
+		}
+	}()
+	return func() { <-ended }
+}
+
+// command runs a program in a directory of the checkout.
+func (p *packer) command(ctx context.Context, dir string, env []string, line ...string) error {
+	cmd := exec.CommandContext(ctx, line[0], line[1:]...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.Env = filepath.Join(p.root, dir), os.Stderr, os.Stderr, append(os.Environ(), env...)
+	if err := cmd.Run(); err != nil {
+		return fmt.Errorf("%s: %w", line[0], err)
+	}
+	return nil
 }
 
 func (p *packer) build(ctx context.Context, name string) ([]byte, error) {
@@ -99,9 +154,9 @@ func (p *packer) build(ctx context.Context, name string) ([]byte, error) {
 	}
 	goos, goarch, _ := strings.Cut(name, "/")
 	file := filepath.Join(p.root, "bin", goos+"-"+goarch, "pawl")
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", file, "./cmd/pawl")
-	cmd.Dir, cmd.Stderr, cmd.Env = p.root, os.Stderr, append(os.Environ(), "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED=0")
-	if err := cmd.Run(); err != nil {
+	defer step("building the engine for " + name + "; the first time takes a few minutes")()
+	env := []string{"GOOS=" + goos, "GOARCH=" + goarch, "CGO_ENABLED=0"}
+	if err := p.command(ctx, "", env, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", file, "./cmd/pawl"); err != nil {
 		return nil, err
 	}
 	return os.ReadFile(file)

@@ -4,12 +4,17 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/pawl-go/pawl/internal/stage"
 )
 
 func (s system) npmName() string { return "@pawl-go/" + s.os + "-" + s.cpu }
@@ -21,17 +26,53 @@ func (p *packer) npmEngine(s system, program []byte) error {
 	})
 }
 
-func (p *packer) npmSDK(engines map[string]string) error {
-	all, manifest := files{}, map[string]any{}
-	if err := errors.Join(p.add(all, "dist/", "sdk/typescript/dist/*.[jt]s"), p.add(all, "", "sdk/typescript/README.md", "sdk/typescript/package.json")); err != nil {
+// compileTypeScript writes sdk/typescript/dist: modules, and in cjs the same for Node before 20.19 and for Jest.
+func (p *packer) compileTypeScript(ctx context.Context) error {
+	defer step("compiling the package for TypeScript")()
+	if err := os.Setenv("npm_config_include", "dev"); err != nil { // also below npm install --omit=dev
 		return err
 	}
-	if err := json.Unmarshal(all["package.json"], &manifest); err != nil {
+	dir, err := stage.TypeScript(ctx)
+	if err == nil {
+		err = p.command(ctx, "sdk/typescript", nil, "npm", "run", "--silent", "build:cjs")
+	}
+	if err != nil {
 		return err
 	}
+	return os.WriteFile(filepath.Join(dir, "dist", "cjs", "package.json"), []byte(`{"type": "commonjs"}`+"\n"), 0o644)
+}
+
+// npmInPlace adds to the checkout the files that its package.json lists.
+func (p *packer) npmInPlace(ctx context.Context, s system, program []byte) error {
+	bin := filepath.Join(p.root, "sdk", "typescript", "bin")
+	return errors.Join(p.compileTypeScript(ctx), os.MkdirAll(bin, 0o755), os.WriteFile(filepath.Join(bin, s.program()), program, mode(s.program())))
+}
+
+// npmWhole writes the package pawl with the engine of one system inside.
+func (p *packer) npmWhole(ctx context.Context, s system, program []byte) error {
+	return p.npmSDK(ctx, files{"bin/" + s.program(): program}, map[string]any{"os": []string{s.os}, "cpu": []string{s.cpu}})
+}
+
+// npmSDK writes the package pawl, with further files and further members of its manifest.
+func (p *packer) npmSDK(ctx context.Context, all files, manifest map[string]any) error {
+	if err := p.compileTypeScript(ctx); err != nil {
+		return err
+	}
+	err := errors.Join(p.add(all, "dist/", "sdk/typescript/dist/*.[jt]s"), p.add(all, "dist/cjs/", "sdk/typescript/dist/cjs/*"),
+		p.add(all, "", "sdk/typescript/README.md", "sdk/typescript/package.json"))
+	if err != nil {
+		return err
+	}
+	var members map[string]json.RawMessage // the order of the conditions in exports counts
+	if err := json.Unmarshal(all["package.json"], &members); err != nil {
+		return err
+	}
+	for name, value := range members {
+		manifest[name] = value
+	}
+	manifest["name"] = "pawl"
 	delete(manifest, "devDependencies")
 	delete(manifest, "scripts")
-	manifest["optionalDependencies"] = engines
 	return p.tarball(all, manifest)
 }
 

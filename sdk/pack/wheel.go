@@ -3,14 +3,15 @@ package main
 import (
 	"archive/zip"
 	"bytes"
+	"compress/flate"
 	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 )
 
 const metadata = `Metadata-Version: 2.1
@@ -53,16 +54,28 @@ func (p *packer) wheel(s system, program []byte) error {
 	return p.write(name+"-py3-none-"+s.wheel+".whl", archive)
 }
 
-// zip returns an archive of the files, in the order of paths.
+// zip returns an archive of the files, in the order of paths. The sizes stand in the headers, since
+// PyPI refuses the data descriptors that zip.Writer.Create writes.
 func (f files) zip(paths []string) ([]byte, error) {
+	const version, firstOf2000 = 20, (2000-1980)<<9 | 1<<5 | 1 // in the formats of ZIP
 	var archive bytes.Buffer
 	w := zip.NewWriter(&archive)
 	for _, path := range paths {
-		h := &zip.FileHeader{Name: path, Method: zip.Deflate, Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
+		var packed bytes.Buffer
+		deflate, _ := flate.NewWriter(&packed, flate.DefaultCompression) // the level is valid
+		_, err := deflate.Write(f[path])
+		if err = errors.Join(err, deflate.Close()); err != nil {
+			return nil, err
+		}
+		h := &zip.FileHeader{
+			Name: path, Method: zip.Deflate, CreatorVersion: version, ReaderVersion: version,
+			ModifiedDate: firstOf2000, //nolint:staticcheck // CreateRaw ignores Modified
+			CRC32:        crc32.ChecksumIEEE(f[path]), CompressedSize64: uint64(packed.Len()), UncompressedSize64: uint64(len(f[path])),
+		}
 		h.SetMode(mode(path))
-		file, err := w.CreateHeader(h)
+		file, err := w.CreateRaw(h)
 		if err == nil {
-			_, err = file.Write(f[path])
+			_, err = packed.WriteTo(file)
 		}
 		if err != nil {
 			return nil, err

@@ -2,12 +2,10 @@
 
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import type { Socket } from 'node:net'
 import { PawlError } from './errors.js'
+import { installed } from './home.js'
 import type { Options } from './wire.js'
-
-const require = createRequire(import.meta.url)
 
 export interface Connection {
   write(text: string): void
@@ -27,13 +25,10 @@ export type Dial = (receiver: Receiver) => void
 
 const platformPackage = `@pawl-go/${process.platform}-${process.arch}`
 
-/** Returns the engine's program: that of PAWL_BIN, or that of the package for this platform. */
+/** Returns the engine's program: that of PAWL_BIN, the one in this package, or that of the package for this platform. */
 export function binary(): string | undefined {
-  try {
-    return process.env['PAWL_BIN'] || require.resolve(`${platformPackage}/pawl${process.platform === 'win32' ? '.exe' : ''}`)
-  } catch {
-    return undefined
-  }
+  const program = process.platform === 'win32' ? 'pawl.exe' : 'pawl'
+  return process.env['PAWL_BIN'] || installed(`pawl/bin/${program}`, `${platformPackage}/${program}`)
 }
 
 export const noBinary = `install pawl with its optional dependency ${platformPackage}, or set PAWL_BIN to the program pawl`
