@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 
 	"github.com/spf13/cobra"
 
@@ -79,7 +80,7 @@ func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (e
 		Component: dispatch.Config{Logger: s.log}, API: v1.Config{App: s.app},
 		Hosted: func(ctx context.Context, session engine.Session, types map[string]*lines.Type) {
 			for _, line := range review.Of(ctx, session, types) {
-				loop.Say("%s", line)
+				loop.Say("%s", visibleLines(line))
 			}
 		},
 	})
@@ -101,6 +102,9 @@ func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (e
 		return fmt.Errorf("find this program: %w", err)
 	}
 	loop.Env = []string{"PAWL_ENGINE=" + data, "PAWL_BIN=" + self, "PAWL_APP=" + s.app}
+	if runtime.GOOS == "windows" {
+		loop.Dismiss = func() bool { return dev.DrainJava(context.WithoutCancel(ctx), m.Component.Session(), v1.QuestionDrain) }
+	}
 	loop.Say("console at http://%s/ui/", tcp.Addr())
 	return loop.Run(ctx)
 }

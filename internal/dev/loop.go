@@ -31,6 +31,7 @@ type Loop struct {
 	Extensions []string // without the dot
 	Skip       string   // a directory that is not watched
 	Out, Errs  io.Writer
+	Dismiss    func() bool // if set and true, it has asked the command to end, in place of a signal
 }
 
 // Say prints a line for the developer.
@@ -83,7 +84,9 @@ func (l *Loop) start(ctx context.Context) (stop func(), err error) {
 		case <-ended:
 			return
 		default:
-			group.Terminate()
+			if l.Dismiss == nil || !l.Dismiss() {
+				group.Terminate()
+			}
 		}
 		defer time.AfterFunc(stopWait, group.Kill).Stop()
 		<-ended

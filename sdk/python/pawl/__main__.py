@@ -1,6 +1,7 @@
 """The command pawl: runs the program that the wheel carries."""
 
 import os
+import signal
 import subprocess
 import sys
 
@@ -12,6 +13,7 @@ def main() -> None:
     if program is None:
         sys.exit(f"pawl: cannot start the engine: {NO_BINARY}")
     if sys.platform == "win32":
+        signal.signal(signal.SIGINT, lambda *_: None)  # the program gets Ctrl-C too, and needs time to end
         sys.exit(subprocess.call([program, *sys.argv[1:]]))
     os.execv(program, [program, *sys.argv[1:]])
 

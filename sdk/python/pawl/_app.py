@@ -76,7 +76,10 @@ def serve(*classes: "type[Actor]") -> None:
 
     def terminate() -> None:  # a process that has stopped hosting must not look healthy
         log.warning("this process hosts no actors any more, and ends: %s", "it was drained" if own.leaving.is_set() else own.failure)
-        os.kill(os.getpid(), signal.SIGTERM)
+        if sys.platform == "win32":  # there os.kill runs no handler
+            signal.raise_signal(signal.SIGTERM)
+        else:
+            os.kill(os.getpid(), signal.SIGTERM)  # also wakes the main thread
 
     own.on_dismissal = terminate
     warn_of_misfits(own, types)
@@ -93,7 +96,8 @@ def wait() -> Done:
         threading.Thread(target=own.leave, args=[_GRACE]).start()
 
     async def work() -> None:
-        before = {number: signal.signal(number, leave) for number in (signal.SIGTERM, signal.SIGINT)}
+        numbers = {signal.SIGTERM, signal.SIGINT, getattr(signal, "SIGBREAK", signal.SIGTERM)}  # Windows has Ctrl-Break
+        before = {number: signal.signal(number, leave) for number in numbers}
         try:
             await _closed(own)
         finally:

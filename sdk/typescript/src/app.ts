@@ -26,14 +26,14 @@ export function connect(where: Options): void {
 }
 
 /**
- * Hosts actors of these classes, and keeps the process alive until `close`. At SIGTERM or Ctrl-C
+ * Hosts actors of these classes, and keeps the process alive until `close`. At SIGTERM, Ctrl-C or Ctrl-Break
  * it closes and exits, unless the program has a listener of its own for the signal. It logs
  * the recorded data that the classes do not understand, as `check` finds them.
  */
 export async function serve(...classes: ActorClass[]): Promise<void> {
   const host = link()
   const hosted = host.host(classes)
-  for (const name of ['SIGTERM', 'SIGINT'] as const) process.off(name, onSignal).prependOnceListener(name, onSignal)
+  for (const name of ['SIGTERM', 'SIGINT', 'SIGBREAK'] as const) process.off(name, onSignal).prependOnceListener(name, onSignal)
   await hosted
   await warnOfMisfits(host, classes)
 }
