@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/human"
 )
 
 // Query selects invocations; zero fields select all.
@@ -57,14 +59,9 @@ func (q *Query) LooksBack() bool {
 	return (!q.Since.IsZero() || !q.Until.IsZero() || q.ID != "") && q.Order == "" && q.HasEnded()
 }
 
-// ParseAge reads a duration that is not negative, such as "10m", or whole days, such as "7d".
+// ParseAge reads a duration that is not negative, such as "10m", "1h30m" or "7d".
 func ParseAge(text string) (time.Duration, error) {
-	if digits, ok := strings.CutSuffix(text, "d"); ok {
-		if days, err := strconv.ParseUint(digits, 10, 16); err == nil {
-			return time.Duration(days) * 24 * time.Hour, nil
-		}
-	}
-	d, err := time.ParseDuration(text)
+	d, err := human.Duration(text)
 	if err == nil && d < 0 {
 		err = fmt.Errorf("%q is negative", text)
 	}

@@ -59,6 +59,9 @@ func Registered(scheme string) bool {
 
 // Open opens the engine of a URL, for example "local:./data?durability=disk".
 func Open(ctx context.Context, rawURL string, o Options) (Engine, error) {
+	if err := Mistyped(rawURL); err != nil {
+		return nil, fmt.Errorf("open engine: %w", err)
+	}
 	u, err := ParseURL(rawURL)
 	if err != nil {
 		return nil, fmt.Errorf("open engine %q: %w", Redact(rawURL), err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/v1/client"
 )
 
@@ -123,7 +124,7 @@ func (c *cli) tellCommand() *cobra.Command {
 		if c.format != "" {
 			return c.json(map[string]string{"id": r.ID, "status": string(r.Status)}, "")
 		}
-		fmt.Fprintf(c.out, "told %s/%s %s as %s\n", t.Type, t.ID, t.Method, r.ID)
+		fmt.Fprintf(c.out, "told %s as %s\n", visible(t.Type+"/"+t.ID+" "+t.Method), r.ID)
 		return nil
 	}
 	return cmd
@@ -141,7 +142,7 @@ func (c *cli) result(r client.Result) error {
 	switch c.format {
 	case "":
 		if r.Value != nil {
-			fmt.Fprintln(c.out, strings.TrimRight(string(r.Value), "\n"))
+			return c.verbatim(strings.TrimRight(string(r.Value), "\n"))
 		}
 		return nil
 	case "id":
@@ -188,11 +189,10 @@ func (c *cli) inputArg(text string) ([]byte, error) {
 			return nil, usagef("%s", err)
 		}
 	}
-	if json.Valid(b) {
+	if b, err = human.JSON(b); err == nil {
 		return b, nil
 	}
-	var v any
-	f := &failure{exit: 2, text: "the input is not JSON: " + json.Unmarshal(b, &v).Error()}
+	f := &failure{exit: 2, text: "the input is " + err.Error()}
 	if text != "" && text != "-" && text[0] != '@' && !strings.ContainsAny(text, `{}[]"`) {
 		q, _ := json.Marshal(text)
 		f.text += fmt.Sprintf(". Did you mean '%s'?", q)

@@ -17,7 +17,7 @@ func (c *cli) confirm(question string) error {
 	if !isTerminal(c.in) {
 		return nobody
 	}
-	fmt.Fprint(c.errs, question+" [y/N] ")
+	fmt.Fprint(c.errs, visibleLines(question)+" [y/N] ")
 	line, err := bufio.NewReader(c.in).ReadString('\n')
 	switch {
 	case errors.Is(err, io.EOF):

@@ -59,7 +59,7 @@ component has left.`,
 				return err
 			}
 			if c.format == "" {
-				fmt.Fprintf(c.out, "drained %s\n", name)
+				fmt.Fprintf(c.out, "drained %s\n", visible(name))
 				return nil
 			}
 			l := &list{}
@@ -124,7 +124,7 @@ func (c *cli) awaitLeave(ctx context.Context, cl *client.Client, name string, gr
 			return nil
 		}
 		if time.Since(told) > time.Second && c.colour {
-			fmt.Fprintf(c.errs, "%s: %d actors there, %d requests in the flow\n", name, live, all.Engine.InFlow)
+			fmt.Fprintf(c.errs, "%s: %d actors there, %d requests in the flow\n", visible(name), live, all.Engine.InFlow)
 			told = time.Now()
 		}
 		select {

@@ -50,7 +50,7 @@ connection on to that process. It ends with its input, and ignores Ctrl-C and SI
 the parent can finish its running methods. With PAWL_EMBED_STAYS=1 it then goes on while other
 processes use it: it closes its output, and logs to embed.log in the directory.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE)
+			signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE) // on Windows, Ignore has no effect
 			if c.getenv("GOGC") == "" {
 				debug.SetGCPercent(300) // the heap is small, so it would be collected very often
 			}
@@ -115,7 +115,11 @@ func exploreAndExit(conn lines.Conn, o explore.Options) {
 
 // embed serves the parent until its connection ends.
 func (c *cli) embed(ctx context.Context, parent io.ReadWriteCloser) error {
-	engineURL, dir := embedded(cmp.Or(c.engine, c.getenv("PAWL_ENGINE"), standardData))
+	name := cmp.Or(c.engine, c.getenv("PAWL_ENGINE"), standardData)
+	if err := c.checkAddress(name); err != nil {
+		return refuse(parent, err)
+	}
+	engineURL, dir := embedded(name)
 	o := engine.Options{
 		App: cmp.Or(c.app, c.getenv("PAWL_APP"), "main"), NoWait: true,
 		Logger: slog.New(slog.NewTextHandler(c.errs, &slog.HandlerOptions{Level: slog.LevelWarn})),
@@ -132,11 +136,16 @@ func (c *cli) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 		case dir == "" && errors.Is(err, engine.ErrUnavailable):
 			return err // the parent tries again
 		case !locked || time.Since(began) > lockPatience:
-			bye := lines.Message{Op: "bye", Rest: lines.Rest{Error: lines.Refusal(err)}}
-			_, _ = parent.Write(bye.Append(nil)) // the parent may have ended
-			return err
+			return refuse(parent, err)
 		}
 	}
+}
+
+// refuse tells the parent that another try is useless, and returns the error.
+func refuse(parent io.Writer, err error) error {
+	bye := lines.Message{Op: "bye", Rest: lines.Rest{Error: lines.Refusal(err)}}
+	_, _ = parent.Write(bye.Append(nil)) // the parent may have ended
+	return err
 }
 
 func (c *cli) linkParent(ctx context.Context, parent io.ReadWriteCloser, eng engine.Engine, dir string, o engine.Options) error {

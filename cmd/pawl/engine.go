@@ -50,6 +50,9 @@ func (c *cli) connect(ctx context.Context) (*client.Client, error) {
 }
 
 func (c *cli) open(ctx context.Context, name string) (*client.Client, error) {
+	if err := c.checkAddress(name); err != nil {
+		return nil, err
+	}
 	if shared(name) {
 		return c.visit(ctx, name)
 	}
@@ -142,7 +145,7 @@ func (c *cli) sendable(ctx context.Context, cl *client.Client, typ string, anywa
 		f.next = "pawl types lists them with their methods; --anyway sends it, to wait for a component that hosts " + typ
 		return f
 	}
-	fmt.Fprintf(c.errs, "nobody hosts %s now: it waits for a component that does\n", typ)
+	fmt.Fprintf(c.errs, "nobody hosts %s now: it waits for a component that does\n", visible(typ))
 	return nil
 }
 

@@ -57,12 +57,12 @@ func (c *cli) explain(err error) v1.Exit {
 	if locked, ok := errors.AsType[*queue.LockedError](err); ok {
 		err = locked // it names the directory and the process; the layers above only repeat them
 	}
-	fmt.Fprintln(c.errs, c.paint(red, "pawl: ")+engine.Unprefixed(err.Error()))
+	fmt.Fprintln(c.errs, c.paint(red, "pawl: ")+visibleLines(engine.Unprefixed(err.Error())))
 	if p, ok := errors.AsType[*v1.Problem](err); ok && p.Stack != "" {
-		fmt.Fprintln(c.errs, strings.TrimRight(p.Stack, "\n"))
+		fmt.Fprintln(c.errs, visibleLines(strings.TrimRight(p.Stack, "\n")))
 	}
 	if next != "" {
-		fmt.Fprintln(c.errs, "next: "+next)
+		fmt.Fprintln(c.errs, "next: "+visibleLines(next))
 	}
 	if u, ok := errors.AsType[*unknown](err); ok && u.id != "" {
 		fmt.Fprintln(c.out, u.id)

@@ -194,13 +194,14 @@ func (c *cli) invocationsShow() *cobra.Command {
 
 // describe prints an invocation for people, beginning with the reason why it is not done.
 func (c *cli) describe(in *v1.Invocation) {
+	tints := map[string]colour{"status": statusColour(in.Status), "error": red}
 	line := func(name, value string) {
 		if value != "" {
-			fmt.Fprintf(c.out, "%s %s\n", c.paint(dim, fmt.Sprintf("%-12s", name)), value)
+			fmt.Fprintf(c.out, "%s %s\n", c.paint(dim, fmt.Sprintf("%-12s", name)), c.paint(tints[name], visibleLines(value)))
 		}
 	}
 	line("id", in.ID)
-	line("status", c.paint(statusColour(in.Status), string(in.Status)))
+	line("status", string(in.Status))
 	line("why", visible(in.Why))
 	line("actor", visible(in.Type+"/"+in.Actor))
 	line("method", fmt.Sprintf("%s (%s, step %d)", in.Method, in.Form, in.Step))
@@ -225,7 +226,7 @@ func (c *cli) describe(in *v1.Invocation) {
 	line("input", pretty(in.Input))
 	line("value", pretty(in.Value))
 	if in.Error != nil {
-		line("error", c.paint(red, in.Error.Error()))
+		line("error", in.Error.Error())
 		line("stack", strings.TrimRight(in.Error.Stack, "\n"))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/secret"
 	"github.com/pawl-go/pawl/internal/tlsfiles"
 	"github.com/pawl-go/pawl/internal/v1"
@@ -85,7 +86,7 @@ func (m *meshCLI) credentials(cfg *mesh.Config) error {
 		if err != nil {
 			return usagef("--secret-file: %s", err)
 		}
-		cfg.Secret = bytes.TrimRight(b, "\r\n")
+		cfg.Secret = bytes.TrimRight(human.Text(b), "\r\n")
 		if err := secret.Exposed(m.secretFile); err != nil {
 			fmt.Fprintf(m.errs, "others could join the mesh: %v\n", err)
 		}

@@ -86,7 +86,7 @@ func (l *list) row(cells ...any) {
 
 // say adds a line to the note.
 func (l *list) say(format string, args ...any) {
-	l.note += strings.Repeat("\n", min(len(l.note), 1)) + fmt.Sprintf(format, args...)
+	l.note += strings.Repeat("\n", min(len(l.note), 1)) + visibleLines(fmt.Sprintf(format, args...))
 }
 
 // show prints a list in the format asked for.
@@ -97,7 +97,9 @@ func (c *cli) show(l *list) error {
 		return nil
 	case "id":
 		for _, r := range l.rows {
-			fmt.Fprintln(c.out, r.id)
+			if err := c.verbatim(r.id); err != nil {
+				return err
+			}
 		}
 		return nil
 	case "jsonl":
@@ -142,7 +144,7 @@ func (c *cli) checkFormat() error {
 // did tells of something that was done to one thing.
 func (c *cli) did(done, id string) error {
 	if c.format == "" {
-		fmt.Fprintf(c.out, "%s %s\n", done, id)
+		fmt.Fprintf(c.out, "%s %s\n", done, visible(id))
 		return nil
 	}
 	l := &list{}
@@ -152,19 +154,23 @@ func (c *cli) did(done, id string) error {
 }
 
 func (c *cli) json(v any, indent string) error {
-	e := json.NewEncoder(c.out)
+	var b strings.Builder
+	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	e.SetIndent("", indent)
-	return e.Encode(v)
+	if err := e.Encode(v); err != nil {
+		return err
+	}
+	return c.verbatim(strings.TrimSuffix(b.String(), "\n"))
 }
 
 // table prints for people: columns aligned, control characters made visible.
 func (c *cli) table(l *list) {
 	if len(l.rows) == 0 && l.empty != "" {
-		fmt.Fprintln(c.errs, l.empty)
+		fmt.Fprintln(c.errs, visibleLines(l.empty))
 	}
 	if l.title != "" {
-		fmt.Fprintln(c.out, l.title)
+		fmt.Fprintln(c.out, visibleLines(l.title))
 	}
 	if len(l.rows) > 0 && l.head != nil {
 		width := make([]int, len(l.head))
@@ -209,17 +215,6 @@ func (c *cli) line(cells []string, width []int, with func(int) colour) {
 		}
 	}
 	fmt.Fprintln(c.out, strings.TrimRight(b.String(), " "))
-}
-
-// visible quotes text that would disturb a terminal.
-func visible(s string) string {
-	for _, r := range s {
-		if r < ' ' || r == 0x7f || r == utf8.RuneError {
-			q := fmt.Sprintf("%q", s)
-			return q[1 : len(q)-1]
-		}
-	}
-	return s
 }
 
 // brief shortens JSON to fit into a column.

@@ -133,9 +133,9 @@ func (p *progress) did(id, detail string, item any) error {
 	p.done++
 	switch p.c.format {
 	case "":
-		fmt.Fprintf(p.c.out, "%s %s%s\n", id, p.verb, detail)
+		fmt.Fprintf(p.c.out, "%s %s%s\n", visible(id), p.verb, detail)
 	case "id":
-		fmt.Fprintln(p.c.out, id)
+		_ = p.c.verbatim(id) // the purge goes on if nobody reads
 	default:
 		return p.c.json(item, "")
 	}
@@ -149,7 +149,7 @@ func (p *progress) refused(err error) {
 		p.first = err
 		return
 	}
-	fmt.Fprintln(p.c.errs, err)
+	fmt.Fprintln(p.c.errs, visibleLines(err.Error()))
 }
 
 // tell says how far it is, if that is far from the end.

@@ -54,6 +54,11 @@ func (c *cli) root() *cobra.Command {
 		if err := checkEmpty(cmd); err != nil {
 			return err
 		}
+		if data := cmd.Flags().Lookup("data"); data != nil {
+			if err := c.checkDirectory(data.Value.String()); err != nil {
+				return err
+			}
+		}
 		return c.checkFormat()
 	}
 	root.SetIn(c.in)
@@ -77,6 +82,7 @@ func (c *cli) root() *cobra.Command {
 		c.drainCommand(), c.purgeCommand(), c.backupCommand(), c.restoreCommand(), c.doctorCommand(),
 		c.queueCommand(), c.meshCommand(), c.benchCommand(), c.chaosCommand(), c.versionCommand(), c.manualCommand(),
 	)
+	readAsTyped(root)
 	return root
 }
 

@@ -70,8 +70,7 @@ func (c *cli) stateCommand() *cobra.Command {
 			if json.Valid(b) && c.format == "" {
 				b = []byte(strings.TrimSpace(string(b)))
 			}
-			_, err = fmt.Fprintf(c.out, "%s\n", b)
-			return err
+			return c.verbatim(string(b))
 		})
 	}
 	return noun("state", "Show and change the state of an actor", c.watchable(ls), get, c.stateSet(), c.stateRm())

@@ -13,7 +13,7 @@ func (c *cli) tree(t *v1.Tree, depth int) {
 	if t.Asked {
 		mark = "> "
 	}
-	fmt.Fprintf(c.out, "%s%s%s %s/%s %s %s\n", mark, strings.Repeat("  ", depth), t.ID, t.Type, t.Actor, t.Method,
+	fmt.Fprintf(c.out, "%s%s%s %s %s\n", mark, strings.Repeat("  ", depth), t.ID, visible(t.Type+"/"+t.Actor+" "+t.Method),
 		c.paint(statusColour(t.Status), string(t.Status)))
 	for i := range t.Children {
 		c.tree(&t.Children[i], depth+1)

@@ -114,7 +114,7 @@ func parse(u *url.URL, o engine.Options) (_ Service, cfg Config, err error) {
 		return nil, cfg, fmt.Errorf("parameter keeper is %q, not one of yes, prefer, no", cfg.Role)
 	}
 	if text := q.Take("resume_timeout"); text != "" {
-		if cfg.ResumeTimeout, err = time.ParseDuration(text); err != nil || cfg.ResumeTimeout <= 0 {
+		if cfg.ResumeTimeout, err = engine.ParseAge(text); err != nil || cfg.ResumeTimeout <= 0 {
 			return nil, cfg, fmt.Errorf("parameter resume_timeout is %q, not a time such as 500ms", text)
 		}
 	}

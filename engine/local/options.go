@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -227,24 +227,16 @@ func (s *settings) validate() error {
 	return nil
 }
 
-var byteUnits = []struct {
-	suffix string
-	factor int64
-}{{"KiB", 1 << 10}, {"MiB", 1 << 20}, {"GiB", 1 << 30}, {"B", 1}, {"", 1}}
-
-// parseBytes reads "64MiB", "1GiB", "4096".
+// parseBytes reads a size within bounds.
 func parseBytes(v string, least, most int64) (int64, error) {
-	for _, u := range byteUnits {
-		if digits, ok := strings.CutSuffix(v, u.suffix); ok {
-			n, err := strconv.ParseInt(digits, 10, 64)
-			if err != nil || n < 0 || n > most/u.factor {
-				return 0, fmt.Errorf("%q is not a size up to %d bytes: write 64MiB", v, most)
-			}
-			if n *= u.factor; n < least {
-				return 0, fmt.Errorf("%q is below the least size, %d bytes", v, least)
-			}
-			return n, nil
-		}
+	n, err := human.Size(v)
+	switch {
+	case err != nil:
+		return 0, err
+	case n > most:
+		return 0, fmt.Errorf("%q is not a size up to %d bytes: write 64MiB", v, most)
+	case n < least:
+		return 0, fmt.Errorf("%q is below the least size, %d bytes", v, least)
 	}
-	return 0, fmt.Errorf("%q is not a size: write 64MiB", v)
+	return n, nil
 }

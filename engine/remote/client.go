@@ -153,7 +153,7 @@ func (c *Client) parameters(u *url.URL) error {
 				return fmt.Errorf("parameter token_file: %w", err)
 			}
 		case "rejoin":
-			if c.rejoin, err = time.ParseDuration(v); err != nil || c.rejoin < 0 {
+			if c.rejoin, err = engine.ParseAge(v); err != nil {
 				return fmt.Errorf("parameter rejoin: %q is no duration, such as 5m or 0", v)
 			}
 		case "ca":

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/human"
 )
 
 // HeaderUser carries the name of the user of a login proxy.
@@ -70,7 +72,7 @@ func (d *Door) load() error {
 	d.people, d.read = people{}, time.Now()
 	b, err := os.ReadFile(d.file)
 	if err == nil {
-		d.people, err = parse(string(b))
+		d.people, err = parse(human.Lines(b))
 	}
 	if err != nil {
 		return fmt.Errorf("read the people in %s: %w", d.file, err)

@@ -10,11 +10,14 @@
 package tlsfiles
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"os"
+
+	"github.com/pawl-go/pawl/internal/human"
 )
 
 // Pair names the files of a certificate, with its intermediate certificates, and of its
@@ -89,7 +92,13 @@ func (p Pair) load() (tls.Certificate, error) {
 	if p.Cert == "" || p.Key == "" {
 		return tls.Certificate{}, errHalf
 	}
-	c, err := tls.LoadX509KeyPair(p.Cert, p.Key)
+	var c tls.Certificate
+	cert, errCert := readPEM(p.Cert)
+	key, errKey := readPEM(p.Key)
+	err := cmp.Or(errCert, errKey)
+	if err == nil {
+		c, err = tls.X509KeyPair(cert, key)
+	}
 	if err != nil {
 		return c, fmt.Errorf("read certificate %s and its key %s: %w", p.Cert, p.Key, err)
 	}
@@ -97,7 +106,7 @@ func (p Pair) load() (tls.Certificate, error) {
 }
 
 func (a Authority) load() (*x509.CertPool, error) {
-	pem, err := os.ReadFile(string(a))
+	pem, err := readPEM(string(a))
 	if err != nil {
 		return nil, fmt.Errorf("read certificates of the authority: %w", err)
 	}
@@ -106,4 +115,10 @@ func (a Authority) load() (*x509.CertPool, error) {
 		return nil, fmt.Errorf("read certificates of the authority: there is none in %s", a)
 	}
 	return pool, nil
+}
+
+// readPEM reads a file in any encoding and with any line ends that editors write.
+func readPEM(file string) ([]byte, error) {
+	b, err := os.ReadFile(file)
+	return []byte(human.Lines(b)), err
 }

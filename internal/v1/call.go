@@ -207,7 +207,7 @@ func (h *Handler) callOf(r *http.Request) (dispatch.Call, error) {
 	}
 	media, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if len(in) > 0 && media != "application/octet-stream" {
-		if err := checkJSON(in); err != nil {
+		if in, err = jsonOf(in); err != nil {
 			return dispatch.Call{}, err
 		}
 	}

@@ -14,12 +14,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-	"unicode/utf8"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/console"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/web"
 )
 
@@ -226,11 +226,11 @@ func body(r *http.Request, v any) error {
 	if err != nil {
 		return err
 	}
-	switch {
-	case len(b) == 0:
+	if len(b) == 0 {
 		return nil
-	case !utf8.Valid(b):
-		return problem(CodeBadRequest, "the body is not UTF-8")
+	}
+	if b, err = human.JSON(b); err != nil {
+		return problem(CodeBadRequest, "the body is %s", err)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
@@ -244,9 +244,6 @@ func body(r *http.Request, v any) error {
 	}
 	if err != nil {
 		return problem(CodeBadRequest, "the body: %s", err)
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return problem(CodeBadRequest, "the body: something follows the JSON value")
 	}
 	return nil
 }

@@ -70,7 +70,7 @@ func (l *link) answer(op engine.Operator) error {
 		form, _ := url.ParseQuery(cmp.Or(string(b), l.r.URL.RawQuery)) // a malformed one has no JSON
 		b = []byte(form.Get("answer"))
 	}
-	if err := checkJSON(b); err != nil {
+	if b, err = jsonOf(b); err != nil {
 		return err
 	}
 	return replyTo(l.r.Context(), op, l.id, b)

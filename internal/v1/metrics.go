@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/human"
 )
 
 // gauge is a count at one moment, with its name and help for Prometheus.
@@ -108,17 +109,19 @@ func (x *exposition) family(name, kind, help string) {
 	fmt.Fprintf(x, "# HELP %[1]s %[2]s\n# TYPE %[1]s %[3]s\n", name, help, kind)
 }
 
-var escapeLabel = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\x00", "_")
+var labelEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\x00", "_")
+
+func escapeLabel(s string) string { return labelEscapes.Replace(human.Visible(s, "\n\x00")) }
 
 func methodLabels(m *report.MethodStats) string {
-	return `type="` + escapeLabel.Replace(m.Type) + `",method="` + escapeLabel.Replace(m.Method) + `"`
+	return `type="` + escapeLabel(m.Type) + `",method="` + escapeLabel(m.Method) + `"`
 }
 
 // limits writes a gauge for each limit.
 func (x *exposition) limits(part, help string, limits []report.Limit, value func(*report.Limit) any) {
 	x.family("pawl_limit_"+part, "gauge", help)
 	for i := range limits {
-		fmt.Fprintf(x, "pawl_limit_%s{limit=\"%s\"} %v\n", part, escapeLabel.Replace(limits[i].Name), value(&limits[i]))
+		fmt.Fprintf(x, "pawl_limit_%s{limit=\"%s\"} %v\n", part, escapeLabel(limits[i].Name), value(&limits[i]))
 	}
 }
 

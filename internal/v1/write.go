@@ -8,9 +8,9 @@ import (
 	"mime"
 	"net/http"
 	"slices"
-	"unicode/utf8"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/human"
 )
 
 // etag names a value of state.
@@ -133,19 +133,16 @@ func (h *Handler) valueOf(r *http.Request) ([]byte, error) {
 	}
 	media, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if media != "application/octet-stream" {
-		err = checkJSON(v)
+		v, err = jsonOf(v)
 	}
 	return v, err
 }
 
-// checkJSON rejects input that is not JSON in UTF-8: readers would see another text.
-func checkJSON(b []byte) error {
-	if !utf8.Valid(b) {
-		return problem(engine.ErrBadPayload, "the body is not UTF-8")
+// jsonOf returns a body as JSON in UTF-8, and rejects any other: readers would see another text.
+func jsonOf(body []byte) ([]byte, error) {
+	b, err := human.JSON(body)
+	if err != nil {
+		return nil, problem(engine.ErrBadPayload, "the body is %s", err)
 	}
-	if json.Valid(b) {
-		return nil
-	}
-	var v any
-	return problem(engine.ErrBadPayload, "the body is not JSON: %s", json.Unmarshal(b, &v))
+	return b, nil
 }

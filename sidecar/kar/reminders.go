@@ -98,7 +98,7 @@ func (h *Handler) remind(w http.ResponseWriter, r *http.Request, a engine.Actor,
 	}
 	if in.Period != "" {
 		var err error
-		if rem.Every, err = time.ParseDuration(in.Period); err != nil || rem.Every <= 0 {
+		if rem.Every, err = engine.ParseAge(in.Period); err != nil || rem.Every <= 0 {
 			return refuse(http.StatusBadRequest, "period "+in.Period+` is not a positive Go duration such as "1m30s"`)
 		}
 	}

@@ -3,11 +3,14 @@ package config
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/pawl-go/pawl/internal/human"
 )
 
 // reader walks the nodes of a file and notes mistakes. Its methods return zero
@@ -103,6 +106,14 @@ func (r *reader) number(n *yaml.Node, what string, high int64) int64 {
 		return 0
 	}
 	return v
+}
+
+// size reads a number of bytes, which may have a unit.
+func (r *reader) size(n *yaml.Node, what string) int64 {
+	if v, err := human.Size(n.Value); err == nil && v > 0 && n.ShortTag() == "!!str" {
+		return v
+	}
+	return r.number(n, what, math.MaxInt64)
 }
 
 // choice reads one of a few words.

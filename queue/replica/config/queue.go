@@ -118,7 +118,7 @@ func (p *parser) limit(n *yaml.Node) core.Limit {
 	var l core.Limit
 	p.fields(n, "maxGap", map[string]func(*yaml.Node){
 		"messages": func(n *yaml.Node) { l.Messages = uint64(p.number(n, "messages", math.MaxInt64)) },
-		"bytes":    func(n *yaml.Node) { l.Bytes = uint64(p.number(n, "bytes", math.MaxInt64)) },
+		"bytes":    func(n *yaml.Node) { l.Bytes = uint64(p.size(n, "bytes")) },
 		"ageMs":    func(n *yaml.Node) { l.Age = p.millis(n, "ageMs") },
 	})
 	return l
@@ -132,7 +132,7 @@ func (p *parser) retention(n *yaml.Node) queue.Retention {
 	var r queue.Retention
 	p.fields(n, "retain", map[string]func(*yaml.Node){
 		"ageMs":   func(n *yaml.Node) { r.Age = time.Duration(p.number(n, "ageMs", longestAge)) * time.Millisecond },
-		"bytes":   func(n *yaml.Node) { r.Bytes = p.number(n, "bytes", math.MaxInt64) },
+		"bytes":   func(n *yaml.Node) { r.Bytes = p.size(n, "bytes") },
 		"entries": func(n *yaml.Node) { r.Entries = p.number(n, "entries", math.MaxInt64) },
 	})
 	return r

@@ -8,6 +8,7 @@ from ._actor import Actor
 from ._calls import request
 from ._context import maybe_running, running
 from ._data import loose
+from ._duration import is_duration
 from ._method import target_of
 from ._waiting import Done
 from ._wire import Duration, Message, moment, seconds, text
@@ -47,7 +48,7 @@ def schedule(name: str, when: When, method: object, /, *input: object, zone: str
         m["zone"] = str(zone)
     if misfire != "once":
         m["misfire"] = str(misfire)
-    if isinstance(when, str):
+    if isinstance(when, str) and not is_duration(when):
         return _change(m | {"cron": when})
     return _change(m | (moment(when) if isinstance(when, datetime) else {"every": seconds(when)}))
 

@@ -1,19 +1,15 @@
 """The messages of docs/reference/protocol.md."""
 
 import json
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timezone
 from typing import Any
+
+from ._duration import Duration as Duration
+from ._duration import seconds as seconds
 
 Message = dict[str, Any]
 
-Duration = timedelta | float
-"""A timedelta, or seconds."""
-
 dumps = json.JSONEncoder(ensure_ascii=False, allow_nan=False, check_circular=False, separators=(",", ":")).encode
-
-
-def seconds(d: Duration) -> float:
-    return d.total_seconds() if isinstance(d, timedelta) else float(d)
 
 
 def stamp(t: datetime) -> str:

@@ -1,5 +1,7 @@
 // The messages of docs/reference/protocol.md.
 
+import { seconds, type Duration } from './duration.js'
+
 export type Fields = Record<string, unknown>
 export type Fn = (...input: any[]) => unknown
 export type Labels = Record<string, string>
@@ -55,17 +57,7 @@ export interface Options {
   version?: string
 }
 
-/** Milliseconds, or a number with a unit: `'15m'`. */
-export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h' | 'd'}`
-
-const units: Record<string, number> = { ms: 0.001, s: 1, m: 60, h: 3600, d: 86400 }
-
-export function seconds(d: Duration): number {
-  const [, count, unit] = /^(.+?)(ms|[smhd])$/.exec(typeof d === 'number' ? `${d}ms` : d) ?? []
-  const s = Number(count) * units[unit!]!
-  if (!Number.isFinite(s)) throw new TypeError(`${d} is not a duration: write milliseconds, or '30s', '15m', '2h', '7d'`)
-  return s
-}
+export { seconds, type Duration }
 
 /** Returns the members of a message for a delay or a time. */
 export function moment(when: Duration | Date | undefined): Fields {

@@ -1,0 +1,28 @@
+// Durations as people type them. The engine reads the same forms: internal/human/testdata/durations.json.
+
+type Unit = 'ms' | 's' | 'm' | 'h' | 'd' | 'w' | 'min' | `${'second' | 'minute' | 'hour' | 'day' | 'week'}${'' | 's'}`
+
+/** Milliseconds, or numbers with units: `'15m'`, `'1h30m'`, `'7 days'`. */
+export type Duration = number | `${number}${string}${Unit}`
+
+const units = new Map(Object.entries({
+  'ns': 1e-9, 'us µs μs': 1e-6, 'ms': 0.001, 's sec secs second seconds': 1, 'm min mins minute minutes': 60,
+  'h hr hrs hour hours': 3600, 'd day days': 86400, 'w week weeks': 604800,
+}).flatMap(([names, length]) => names.split(' ').map(name => [name, length] as const)))
+
+function read(text: string): number {
+  const [, sign, rest = ''] = /^([+-]?)(.*)$/s.exec(text.trim()) ?? []
+  if (rest === '0') return 0
+  let sum = 0
+  const unread = rest.replace(/((?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?) *(\p{L}+) */guy, (_, count: string, unit: string) => {
+    sum += Number(count) * (unit === 'M' ? NaN : units.get(unit.toLowerCase()) ?? NaN) // M may mean months
+    return ''
+  })
+  return unread !== '' || rest === '' ? NaN : sign === '-' ? -sum : sum
+}
+
+export function seconds(d: Duration): number {
+  const s = typeof d === 'number' ? d * 0.001 : read(String(d))
+  if (!Number.isFinite(s)) throw new TypeError(`${d} is not a duration: write milliseconds, or '30s', '15m', '1h30m', '7d'`)
+  return s
+}
