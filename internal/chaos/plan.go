@@ -84,7 +84,7 @@ var (
 // commands, URLs and paths by the result of lookup.
 func Parse(text []byte, lookup func(name string) (string, bool)) (*Plan, error) {
 	var p Plan
-	dec := yaml.NewDecoder(bytes.NewReader(text))
+	dec := yaml.NewDecoder(bytes.NewReader(withGoDurations(text)))
 	dec.KnownFields(true)
 	if err := dec.Decode(&p); err != nil {
 		return nil, fmt.Errorf("decode the plan: %w", err)

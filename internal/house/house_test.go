@@ -78,7 +78,7 @@ var arrows = map[string][]string{
 	"queue/replica/config":     {"internal/human", "internal/secret", "internal/tlsfiles", "queue/..."},
 	"internal/handshake":       {},
 	"queue/replica":            {"internal/handshake", "internal/socket", "queue/..."},
-	"internal/chaos":           {"internal/chaos", "internal/stage", "internal/system", "spec/check"},
+	"internal/chaos":           {"internal/chaos", "internal/human", "internal/stage", "internal/system", "spec/check"},
 	"examples/shipping":        {"", "engine/kafka", "engine/postgres", "examples/shipping/...", "internal/..."}, // it is the evaluation too
 	"queue/replica/control":    {"internal/socket", "queue/..."},
 	"queue/replica/soak":       {"internal/child", "internal/system", "queue/..."},
