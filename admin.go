@@ -136,7 +136,7 @@ func (a *Admin) operator() (engine.Operator, error) {
 	if comp == nil {
 		return nil, &Error{Code: ErrNoApp, Err: fmt.Errorf("app %s is not started", a.app.cfg.App)}
 	}
-	return comp.Session().Operator(), nil
+	return engine.Answering(comp.Session()), nil
 }
 
 func (a *Admin) on(id, doing string, act func(engine.Operator, engine.ID) error) error {

@@ -59,7 +59,7 @@ func answerer(ctx context.Context, answer any) (engine.Operator, []byte, error) 
 	if err != nil {
 		return nil, nil, badPayload("encode", "answer", answer, err)
 	}
-	return o.comp.Session().Operator(), b, engine.CheckSize("the answer", len(b), o.app.cfg.Limits.Payload)
+	return engine.Answering(o.comp.Session()), b, engine.CheckSize("the answer", len(b), o.app.cfg.Limits.Payload)
 }
 
 // OpenQuestion describes a question that has no answer yet. The HTTP API and the command line show

@@ -171,7 +171,7 @@ func (a *App) start(ctx context.Context) error {
 			Name:         a.cfg.Component,
 			Version:      a.cfg.Version,
 			Types:        types,
-			Answers:      map[string]dispatch.Answer{v1.QuestionWrites: v1.AnswerWrites(a.reg.checkWrite)},
+			Answers:      map[string]dispatch.Answer{v1.QuestionWrites: v1.AnswerWrites(a.reg.checkWrite), engine.InquiryAnswer: tryAnswer},
 			Logger:       a.cfg.Logger,
 			Depth:        a.cfg.Limits.Depth,
 			PayloadLimit: a.cfg.Limits.Payload,

@@ -19,7 +19,7 @@ import (
 //
 // An answer that does not decode into a T, or has a misspelt member, is refused, and the question
 // stays open. A member may be left out only if its field is a pointer or an interface, or has
-// omitempty or omitzero. The text for a type that decodes itself, other than a time, is not checked.
+// omitempty or omitzero. A type that decodes itself is checked only while a component hosts the actor.
 //
 // The name is as for [Act]: if the method runs again, it finds its question, and the answer if
 // there is one. Questions that are open when the method ends are withdrawn, except that of
@@ -114,7 +114,12 @@ type Result[T any] struct {
 func (r Result[T]) Get() (T, error) { return r.Value, r.Err }
 
 // answered is implemented by pointers to a Result.
-type answered interface{ setAnswer(*App, *engine.Outcome) }
+type answered interface {
+	setAnswer(*App, *engine.Outcome)
+	answerType() reflect.Type
+}
+
+func (*Result[T]) answerType() reflect.Type { return reflect.TypeFor[T]() }
 
 func (r *Result[T]) setAnswer(app *App, o *engine.Outcome) { r.Value, r.Err = resultOf[T](app, o) }
 

@@ -29,22 +29,29 @@ func expectationOf(t reflect.Type, c Codec) ([]byte, error) {
 }
 
 // shapeOf returns the JSON Schema of the texts that encoding/json decodes into a type without an
-// error and without leaving a field out.
+// error and without leaving a field out. If only decoding can tell, it adds the type to decoders.
 func shapeOf(t reflect.Type) []byte {
 	m := shapeMaker{names: map[reflect.Type]string{}, made: schema{}}
 	root := m.inline(t)
 	if len(m.made) > 0 {
 		root["$defs"] = m.made
 	}
+	if m.opaque {
+		root[engine.DecoderKeyword] = t.String()
+	}
 	b, _ := json.Marshal(root) // it has only maps, strings and finite numbers
+	if m.opaque {
+		decoders.Store(string(b), t)
+	}
 	return b
 }
 
 type schema = map[string]any
 
 type shapeMaker struct {
-	names map[reflect.Type]string
-	made  schema // by name
+	names  map[reflect.Type]string
+	made   schema // by name
+	opaque bool   // a part decodes itself
 }
 
 // of returns the schema of a type. A named type that can contain itself is defined once.
@@ -70,8 +77,10 @@ func (m *shapeMaker) inline(t reflect.Type) schema {
 	case t == reflect.TypeFor[json.Number]():
 		return schema{"type": []string{"number", "integer", "string"}, "contentSchema": schema{"type": []string{"number", "integer"}}}
 	case p.Implements(jsonUnmarshaler):
+		m.opaque = m.opaque || t != rawMessageType
 		return schema{}
 	case p.Implements(textUnmarshaler):
+		m.opaque = true
 		return schema{"type": "string"}
 	}
 	switch t.Kind() {
@@ -86,10 +95,10 @@ func (m *shapeMaker) inline(t reflect.Type) schema {
 		return schema{"type": "array", "items": m.of(t.Elem()), "minItems": t.Len(), "maxItems": t.Len()}
 	case reflect.Map:
 		s := schema{"type": []string{"object", "null"}, "additionalProperties": m.of(t.Elem())}
-		if key := t.Key(); ownUnmarshaler(key) && key.Kind() == reflect.Struct {
+		if key := t.Key(); reflect.PointerTo(key).Implements(textUnmarshaler) {
 			s["propertyNames"] = m.of(key)
-		} else if key.Kind() != reflect.String && !ownUnmarshaler(key) {
-			s["propertyNames"] = schema{"contentSchema": m.of(key)}
+		} else if key.Kind() != reflect.String {
+			s["propertyNames"] = schema{"contentSchema": scalarShape(key)}
 		}
 		return s
 	case reflect.Struct:

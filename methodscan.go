@@ -52,6 +52,7 @@ func (r *registration) scanMethods() {
 func (r *registration) addMethod(m reflect.Method, place string) {
 	f := m.Func.Type()
 	host := &method{name: m.Name, recv: f.In(0), in: f.In(2), out: f.Out(0)}
+	knowAnswerOf(host.in)
 	fallback := reflectThunk(m.Func, host.in)
 	host.thunk.Store(&fallback)
 	r.t.rt.Methods[m.Name] = &dispatch.Method{Name: m.Name, Code: host}

@@ -98,7 +98,7 @@ func compact(answer []byte) []byte {
 // replyToQuestion serves POST /v1/questions/{question}/answer and /v1/actors/{type}/{id}/answers/{name}.
 func (h *Handler) replyToQuestion(w http.ResponseWriter, r *http.Request) error {
 	answer, err := h.valueOf(r)
-	switch op, id := h.rt.Session().Operator(), r.PathValue("question"); {
+	switch op, id := engine.Answering(h.rt.Session()), r.PathValue("question"); {
 	case err != nil:
 	case id != "":
 		err = replyTo(r.Context(), op, id, answer)
