@@ -84,7 +84,8 @@ class RunningTest {
   @Test
   void aMethodThatEndsWithWorkOpenFailsAndSaysWhere() {
     for (int i = 0; i < 2; i++) fails("act is used on another thread \\(RunningTest.java:\\d+\\)", () -> of("open").call(Case::handOff));
-    fails("ends while its call of Case.push is open \\(RunningTest.java:\\d+\\)", inside("open", self -> of("b").target(Case::push, 1).go() == null)::call);
+    inside("open", self -> of("begun").target(Case::push, 1).go() == null).call(); // the engine waits for it
+    assertEquals(List.of(1), of("begun").call(Case::peek));
     assertEquals(List.of(), of("open").call(Case::peek));
     assertEquals(7, of("open").call(Case::compute));
   }

@@ -108,6 +108,8 @@ class Run:
                 if method.is_async:
                     value = await value
                     await asyncio.sleep(0)  # tasks that it has left behind begin their work, which _check finds
+                    while self._has_open_request():  # the task that awaits it is a part of the method
+                        await asyncio.sleep(0.002)
                 if self.threads:
                     await self.threads.settle(self)
             self._check(value)
@@ -153,6 +155,11 @@ class Run:
                 instance.state = None
                 raise
 
+    def _has_open_request(self) -> bool:
+        """Reports whether a task waits for a call or another request, and none for an action."""
+        begun = [what for what, _, work in self.awaitables if inspect.getcoroutinestate(work) == inspect.CORO_SUSPENDED]
+        return any(what != "aresult" for what in begun) and not any(what.startswith("the action ") for what in begun)
+
     def _check(self, value: object) -> None:
         if self.mistake:
             raise self.mistake
@@ -165,7 +172,7 @@ class Run:
             if (state := inspect.getcoroutinestate(work)) == inspect.CORO_CREATED:
                 remedy = "add await" if running_loop() else "make the method async and add await"
                 raise PawlError("bad_method", f"{self.name} does not await {what}: {remedy}, or use tell for a call that nobody waits for ({place})")
-            if state != inspect.CORO_CLOSED:
+            if state != inspect.CORO_CLOSED and what != "aresult":  # a wait for an answer may be given up
                 raise PawlError("bad_method", f"{self.name} ends while {what} is open ({place}): await all of its tasks, as with asyncio.gather")
 
     def _commit(self, m: Message) -> bytes:

@@ -90,21 +90,26 @@ class Running(unittest.TestCase):
         async def acting():
             await act("a", lambda key: asyncio.sleep(0))
 
-        async def calling():
-            await pawl.call(Case.ref("other").add, 1)
+        async def script(case):
+            case.n += 1
+            asyncio.create_task(acting())
 
-        for work, says in (acting, 'the action "a"'), (calling, "its call of Case.add"):
-
-            async def script(case, work=work):
-                case.n += 1
-                asyncio.create_task(work())
-
-            with self.assertRaisesRegex(pawl.PawlError, rf"ends while {says} is open \(\S*test_running.py:\d+\)"):
-                inside("open", script)
+        with self.assertRaisesRegex(pawl.PawlError, r'ends while the action "a" is open \(\S*test_running.py:\d+\)'):
+            inside("open", script)
         for _ in range(2):
             with self.assertRaisesRegex(pawl.PawlError, r"act is used on the thread .*test_running.py:\d+"):
                 Case.ref("open").hand_off()
         self.assertEqual(Case.ref("open").peek(), [0, []])
+
+    def test_a_method_ends_only_after_its_calls_and_the_tasks_that_await_them(self):
+        async def calling(case):
+            case.n = await pawl.call(Case.ref("callee").add, 5)
+
+        async def script(case):
+            asyncio.create_task(calling(case))
+
+        inside("waits", script)
+        self.assertEqual(Case.ref("waits").peek(), [5, []])
 
     def test_an_action_cannot_change_a_field(self):
         def caught(case):

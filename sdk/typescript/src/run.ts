@@ -38,6 +38,7 @@ class Watched<T> extends Promise<T> {
 interface Work {
   what: string
   begun: Error // for its stack
+  done: Promise<unknown> // never rejects
   awaited?: boolean
   settled?: boolean
 }
@@ -124,7 +125,11 @@ export class Run {
         throw new PawlError('tail_misuse', `${this.name} makes a tail call and does not return it: write return tail(...) or return onAnswer(...)`)
       }
       if (this.mistake) throw this.mistake
-      for (const work of this.#open ?? []) throw this.#leftOpen(work)
+      for (const work of this.#open ?? []) if (!work.awaited || work.what.startsWith('the action ')) throw this.#leftOpen(work)
+      for (const { what, done } of this.#open ?? []) {
+        // The code that awaits a request is a part of the method. A wait for an answer may be given up.
+        if (what !== 'await' && what !== 'attach') return void done.then(() => setImmediate(() => this.#end(value)))
+      }
       Copies.check(this)
       const run = this.message.run
       this.#commit(value instanceof TailCall ? { op: 'end', run, ...value.members } : { op: 'end', run, value: data('the result', value) })
@@ -198,9 +203,9 @@ export class Run {
     return this.track(String(m['op']), this.link.value(m, this))
   }
 
-  /** Returns a promise that fails the method unless it is awaited to its end. After the end of the method it never settles. */
+  /** Returns a promise that fails the method unless it is awaited, for an action to its end. After the end of the method it never settles. */
   track<T>(what: string, promise: Promise<T>): Promise<T> {
-    const work: Work = { what, begun: new Error() }
+    const work: Work = { what, begun: new Error(), done: promise.catch(() => {}) }
     const open = (this.#open ??= new Set()).add(work)
     const advance = (step: 'awaited' | 'settled') => {
       work[step] = true

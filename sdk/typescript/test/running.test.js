@@ -57,9 +57,15 @@ test('a method that ends with work open fails, and says where', async () => {
     ;['a', 'b'].forEach(async name => void (await work(name)))
   })
   await assert.rejects(each(name => act(name, tick)), /ends while the action "a" is open \(\S*running.test.js:\d+\)/)
-  await assert.rejects(each(() => Box.ref('other').add(1)), /ends while its call of Box.add is open/)
   await assert.rejects(inside('open', () => new Promise(end => act('late', () => (end(), tick())).then(() => {}))), /"late" is open/)
   assert.deepEqual(await Box.ref('open').peek(), [0, []])
+})
+
+test('a method ends only after its calls, and the code that awaits them', async () => {
+  await inside('waits', async box => [1, 2].forEach(async n => box.list.push(await Box.ref(`callee ${n}`).add(n))))
+  assert.deepEqual((await Box.ref('waits').peek())[1].sort(), [1, 2])
+  assert.equal(await inside('waits', () => Promise.race([Box.ref('callee 1').add(1), tick().then(() => 2)])), 2)
+  assert.equal(await inside('waits', async () => Promise.race([(await pawl.ask('never')).wait(), tick().then(() => 'late')])), 'late')
 })
 
 test('an action cannot change a field', async () => {

@@ -1,8 +1,6 @@
 package pawl;
 
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 
@@ -17,14 +15,10 @@ final class Run implements Runnable {
   volatile PawlError mistake; // it fails the method, even if that catches it
   ActorMethod method;
   Copies copies; // null until the method uses a map
-  private Set<Open> open; // null until the method uses go
   private final LineWriter writer; // of its connection
   private Thread thread; // guarded by this
   private Message tail;
   private boolean ended;
-
-  /** A call whose result the method has not asked for. */
-  private record Open(String callee, Throwable begun) {}
 
   Run(Link link, LineWriter writer, Instance instance, Message message) {
     this.link = link;
@@ -110,12 +104,6 @@ final class Run implements Runnable {
   private byte[] success(Object value) {
     if (over) throw cancellation();
     if (mistake != null) throw mistake;
-    if (open != null) {
-      for (var call : open.toArray(new Open[0])) {
-        throw new PawlError("bad_method", this + " ends while its call of " + call.callee() + " is open" + Place.at(call.begun())
-            + ": wait for its result(), or use tell for a call that nobody waits for");
-      }
-    }
     if (instance.incoming.get() != null) throw new Retry("the state was replaced while the method ran");
     if (copies != null && !message.has("read")) copies.check();
     var end = Message.of("end").with("run", number);
@@ -162,14 +150,6 @@ final class Run implements Runnable {
   void check() {
     if (over) throw cancellation();
     if (tail != null) throw tailMisuse();
-  }
-
-  /** Notes a call that fails the method, unless the returned code runs before its end. */
-  Runnable opens(String callee) {
-    if (open == null) open = Collections.synchronizedSet(new LinkedHashSet<>());
-    var call = new Open(callee, new Throwable());
-    open.add(call);
-    return () -> open.remove(call);
   }
 
   void tail(Message members) {

@@ -34,7 +34,7 @@ public final class Target<O, X extends Exception> {
     return call(named(name, undo));
   }
 
-  /** Begins a call, so that several run at once. A method must wait for its result. A call comes back to the running actor only while that waits. */
+  /** Begins a call, so that several run at once. A call comes back to the running actor only while that waits. */
   public Pending<O, X> go() {
     return go(message("call"));
   }
@@ -113,11 +113,7 @@ public final class Target<O, X extends Exception> {
     var exploring = App.exploring;
     if (exploring != null) exploring.concurrent = true;
     Reply reply = Context.request(m);
-    Runnable awaited = reply.run() == null ? () -> {} : reply.run().opens(to.get(0) + "." + method.name());
-    return () -> {
-      awaited.run();
-      return Hooks.around(Hook.Kind.CALL, to, method.name(), () -> reply.value(method.result(), method));
-    };
+    return () -> Hooks.around(Hook.Kind.CALL, to, method.name(), () -> reply.value(method.result(), method));
   }
 
   @SuppressWarnings("unchecked")
