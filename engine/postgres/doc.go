@@ -3,11 +3,15 @@
 //
 //	postgres://user@host/db?schema=pawl
 //
-// The parameter schema names the place of the application's tables; the default is pawl. Package keeper lists the
-// parameters that it reads. All others, several hosts, PGPASSWORD and ~/.pgpass mean the same as for psql.
+//	schema   the place of the application's tables; default: pawl
+//
+// Package keeper lists the parameters that it reads. All others, several hosts, PGPASSWORD and ~/.pgpass mean the same as
+// for psql.
 //
 // Two defaults differ from those of package keeper: checkpoint_every is 10s, which bounds the age of the view
 // pawl.state, and lost is accept, so that the engine continues after a fail-over to a replica that was behind.
+//
+// # Files
 //
 //	postgres.go             the URL
 //	database.go             connections, and the errors that pass

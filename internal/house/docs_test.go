@@ -34,6 +34,7 @@ func filesEndingIn(t *testing.T, suffix string) (files []string) {
 var (
 	link        = regexp.MustCompile(`\]\(([^)#\s]*)(?:#([^)]*))?\)`)
 	code        = regexp.MustCompile("(?s)```.*?```")
+	inlineCode  = regexp.MustCompile("`[^`]*`")
 	heading     = regexp.MustCompile(`(?m)^#+ (.+)$`)
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
 )
@@ -53,7 +54,7 @@ func anchors(t *testing.T, page string) (ids []string) {
 // link to the tree by its address on GitHub.
 func TestLinks(t *testing.T) {
 	for _, page := range filesEndingIn(t, ".md") {
-		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
+		for _, m := range link.FindAllStringSubmatch(inlineCode.ReplaceAllString(prose(t, page), ""), -1) {
 			target, ours := strings.CutPrefix(m[1], "https://"+module+"/blob/main/")
 			switch {
 			case ours:
