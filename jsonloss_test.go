@@ -159,8 +159,13 @@ func (g generator) value(t reflect.Type) reflect.Value {
 	v, n := reflect.New(t).Elem(), g.IntN(3)
 	at := time.Unix(g.Int64N(1<<33), g.Int64N(1e9)).In(time.FixedZone("", 900*g.IntN(9)))
 	for _, special := range []any{
-		at, noted{at, pick(g, "", "note")}, *new(big.Int).Lsh(big.NewInt(int64(n)), 80), coins{n}, masked{pick(g, "***", "sk")},
-		private{pick(g, "", "id")}, netip.AddrFrom4([4]byte{127, 0, 0, byte(n)}),
+		at,
+		noted{at, pick(g, "", "note")},
+		*new(big.Int).Lsh(big.NewInt(int64(n)), 80),
+		coins{n},
+		masked{pick(g, "***", "sk")},
+		private{pick(g, "", "id")},
+		netip.AddrFrom4([4]byte{127, 0, 0, byte(n)}),
 	} {
 		if reflect.TypeOf(special) == t {
 			return reflect.ValueOf(special)

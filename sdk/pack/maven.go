@@ -72,7 +72,7 @@ func (p *packer) javadoc(ctx context.Context, dir, pkg, libraries string) (files
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(out)
+	defer func() { _ = os.RemoveAll(out) }() // it is temporary
 	classes := filepath.Join(p.root, "sdk", "java", "src", stage.Classes) + string(os.PathListSeparator) + libraries
 	err = p.command(ctx, dir, nil, "javadoc", "-quiet", "-notimestamp", "-Xdoclint:none", "-encoding", "UTF-8",
 		"-classpath", classes, "-sourcepath", ".", "-d", out, strings.ReplaceAll(pkg, "/", "."))
