@@ -24,7 +24,7 @@ class Shop(Actor):
         await shop.add(1)  # type: ignore
         await call(shop.add, "1")  # type: ignore
         tell(shop.add)  # type: ignore
-        later("soon", self.title)  # type: ignore
+        later([60], self.title)  # type: ignore
         once("a", shop.add, "1")  # type: ignore
         undo(shop.add, "1")  # type: ignore
         start(shop.add, "1", key="k")  # type: ignore
