@@ -87,17 +87,17 @@ func (all results) table(t *table) string {
 	for _, c := range columns {
 		head = append(head, c.title)
 	}
-	text := header(head...)
+	lines := []string{header(head...)}
 	for _, row := range t.rows {
 		if f, ok := r.Figures[row.key]; ok {
 			cells := []string{row.label}
 			for _, c := range columns {
 				cells = append(cells, f.show(c))
 			}
-			text += line(cells...)
+			lines = append(lines, line(cells...))
 		}
 	}
-	text += "\nMethod: " + r.Method + "."
+	text := strings.Join(lines, "") + "\nMethod: " + r.Method + "."
 	if r.Machine != all.usualMachine() {
 		text += " Machine: " + r.Machine + "."
 	}
@@ -105,12 +105,12 @@ func (all results) table(t *table) string {
 }
 
 func (all results) headline() string {
-	text := header("a durable counter", "1 client: p50", "64 clients: calls/s")
+	lines := []string{header("a durable counter", "1 client: p50", "64 clients: calls/s")}
 	for _, h := range headline {
 		figures := all[h.table].Figures
-		text += line(h.label, figures[h.one].show(p50), figures[h.many].show(calls))
+		lines = append(lines, line(h.label, figures[h.one].show(p50), figures[h.many].show(calls)))
 	}
-	return text
+	return strings.Join(lines, "")
 }
 
 func header(titles ...string) string {
