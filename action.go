@@ -59,7 +59,7 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 		return out, err
 	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
-		err = a.Fault(misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, err)))
+		err = o.try.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, err)))
 	}
 	return out, err
 }
@@ -136,7 +136,7 @@ func (a *action) end(v any, err error) (*engine.Outcome, error) {
 	if err != nil {
 		o.Failure = failureOf(err)
 	} else if o.Value, err = encode(a.app.cfg.Codec, v); err != nil {
-		return nil, a.Fault(badPayload("encode", "result", v, err))
+		return nil, a.try.Fault(a.Name(), badPayload("encode", "result", v, err))
 	}
 	return o, a.End(o)
 }

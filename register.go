@@ -103,10 +103,11 @@ func PassWhileRetrying() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.PassWhileRetrying = true })
 }
 
-// ParkOnPanic parks an invocation that has undos ([Undo]) if its method panics, or returns the panic
-// of a callee. The undos are held, and the caller gets [ErrParked]. After a corrected release, an
-// operator resumes the invocation, which finds its recorded results; a skip sends the undos. By
-// default a panic ends the invocation and sends its undos.
+// ParkOnPanic parks an invocation that has undos ([Undo]) if its method panics, makes a mistake such as
+// a value that cannot be encoded ([ErrBadPayload]), or returns such an error of a callee. The undos
+// are held, and the caller gets [ErrParked]. After a corrected release, an operator resumes the
+// invocation, which finds its recorded results; a skip sends the undos. By default a panic ends the
+// invocation and sends its undos.
 func ParkOnPanic() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.ParkOnPanic = true })
 }

@@ -1,6 +1,9 @@
 package engine
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // FailureKind is the origin of an error.
 type FailureKind uint8
@@ -34,6 +37,18 @@ func Fail(code Code, message string) *Failure {
 
 // Is reports whether f is an error of Pawl with a code.
 func (f *Failure) Is(code Code) bool { return f.Kind == FailurePawl && f.Code == string(code) }
+
+// InDoubt reports whether a cause of f says that the failed action or request may have happened.
+func (f *Failure) InDoubt() bool {
+	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(ErrOutcomeUnknown) || c.InDoubt() })
+}
+
+// Doubted returns a copy of f for which InDoubt is true.
+func (f *Failure) Doubted() *Failure {
+	doubted := *f
+	doubted.Causes = append(slices.Clip(f.Causes), Fail(ErrOutcomeUnknown, "a try of an action may have happened"))
+	return &doubted
+}
 
 // FailureOf returns the failure for an error. If err is an [Error], its code and place go into
 // their fields, and are not repeated in the message.

@@ -140,3 +140,57 @@ func TestChangedScheduleDoesNotFirePastDays(t *testing.T) {
 		}
 	}
 }
+
+// Invoice charges, and then has the bug of its release.
+type Invoice struct{ charges, bugs *int }
+
+func (i *Invoice) Collect(ctx context.Context, nested bool) (bool, error) {
+	_, _ = pawl.Act(ctx, "charge", func(context.Context) (int, error) { *i.charges++; return 0, nil }, undone)
+	if nested {
+		_, err := pawl.Call(ctx, pawl.Self(ctx, i), (*Invoice).Book, pawl.None{}, pawl.Once("book"))
+		return true, errors.Join(err)
+	}
+	return i.Book(ctx, pawl.None{})
+}
+
+func (i *Invoice) Book(context.Context, pawl.None) (bool, error) {
+	if *i.bugs > 0 {
+		panic("a bug")
+	}
+	return true, nil
+}
+
+func TestPanicAfterACharge(t *testing.T) {
+	for name, c := range map[string]struct {
+		park, nested, skip bool
+		notes              string
+	}{
+		"default":     {notes: "undone"},
+		"resumed":     {park: true},
+		"in a callee": {park: true, nested: true},
+		"skipped":     {park: true, skip: true, notes: "undone"},
+	} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			charges, bugs, opts, act := 0, 1, []pawl.TypeOption{}, w.Admin().Resume
+			if c.park {
+				opts = append(opts, pawl.ParkOnPanic())
+			}
+			if c.skip {
+				act = w.Admin().Skip
+			}
+			w.Host(func(app *pawl.App) {
+				pawl.Register[Script](app)
+				pawl.RegisterFunc(app, func(string) *Invoice { return &Invoice{&charges, &bugs} }, opts...)
+			})
+			f := pawl.Go(w.Context(), pawl.Actor[*Invoice]("i"), (*Invoice).Collect, c.nested)
+			if _, err := f.Wait(w.Context()); errors.Is(err, pawl.ErrParked) != c.park || c.park && notes(w) != "" {
+				w.Fatalf("%s: %v, notes %q", name, err, notes(w))
+			}
+			w.Crash()
+			bugs = 0
+			if err := act(w.Context(), f.ID()); (err == nil) != c.park || notes(w) != c.notes || charges != 1 || len(w.Pending()) > 0 {
+				w.Errorf("%s: %v; %d charges, notes %q, pending %v", name, err, charges, notes(w), w.Pending())
+			}
+		})
+	}
+}

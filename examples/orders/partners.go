@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -25,6 +26,10 @@ type Mail struct{ Order, To, Text string }
 type Partners string
 
 var client = &http.Client{Timeout: 2 * time.Second}
+
+// undecided are the statuses below 500 that ask for another try. With 409 a partner says that it is
+// still working on an earlier request with the key.
+var undecided = []int{http.StatusRequestTimeout, http.StatusConflict, http.StatusTooManyRequests}
 
 // Post implements Shop.Partners. It has no loop: pawl.Act tries again after an error of the
 // network, a time-out, or pawl.Retry.
@@ -45,9 +50,9 @@ func (p Partners) Post(ctx context.Context, path, key string, body any) (string,
 	defer func() { _ = resp.Body.Close() }()
 	text, err := io.ReadAll(resp.Body)
 	switch {
-	case resp.StatusCode >= 500: // it may have happened
+	case resp.StatusCode >= 500, slices.Contains(undecided, resp.StatusCode): // it may have happened
 		return "", pawl.Retry(fmt.Errorf("%s: %s", path, resp.Status))
-	case resp.StatusCode >= 400: // it has not
+	case resp.StatusCode >= 400: // this try has not; Pawl remembers whether an earlier one may have
 		return "", fmt.Errorf("%s: %s", path, bytes.TrimSpace(text))
 	}
 	return string(text), err

@@ -30,7 +30,7 @@ type Shop struct {
 
 // Register registers the actors.
 func (s *Shop) Register(app *pawl.App) {
-	pawl.RegisterFunc(app, func(id string) *Order { return &Order{id: id, shop: s} })
+	pawl.RegisterFunc(app, func(id string) *Order { return &Order{id: id, shop: s} }, pawl.ParkOnPanic()) // a bug refunds nobody
 	pawl.RegisterFunc(app, func(string) *Office { return &Office{s} })
 	pawl.Register[Stock](app)
 }

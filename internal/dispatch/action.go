@@ -86,11 +86,11 @@ func (a *Action) End(o *engine.Outcome) error {
 		engine.CheckSize("the result of the action "+a.name, len(o.Value), c.cfg.PayloadLimit),
 		engine.CheckSize("the list of the step's results", size, c.cfg.OutcomeLimit))
 	if err != nil {
-		return a.Fault(err)
+		return try.Fault(a.name, err)
 	}
 	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began)}
 	if o.Failure = c.shortened(o.Failure); o.Failure != nil && a.doubt {
-		o.Failure, r.Doubt, r.Next = inDoubt(o.Failure), true, time.Now()
+		o.Failure, r.Doubt, r.Next = o.Failure.Doubted(), true, time.Now()
 	}
 	r.Outcome = *o
 	results := []engine.Result{r}
@@ -98,7 +98,7 @@ func (a *Action) End(o *engine.Outcome) error {
 	if lazy {
 		a.sendLazily(results)
 	} else if err := try.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
-		return a.Fault(err)
+		return try.Fault(a.name, err)
 	} else if err != nil {
 		return err
 	}

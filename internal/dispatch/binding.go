@@ -82,8 +82,8 @@ type Type struct {
 	MaxLive           int           // instances kept while idle; 0: no limit
 	MaxAttempts       int           // attempts lost by death before parking; default 16
 	PassWhileRetrying bool          // a retry goes to the end of the flow
-	ParkOnPanic       bool          // a panic parks an invocation that has undos, instead of sending them
 	Strict            bool          // a method begins, and continues after a call, only on committed records
+	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
 }
 
 // Method finds a method in Methods by the rule of [engine.Type.Method].

@@ -12,13 +12,6 @@ import (
 // it was cut off (engine.Delivery.Cut). A refusal then speaks only for its own try: the undo and the
 // key stay.
 
-// inDoubt returns a refusal with a cause which says that the action may have happened.
-func inDoubt(refusal *engine.Failure) *engine.Failure {
-	f := *refusal
-	f.Causes = append(slices.Clip(f.Causes), engine.Fail(engine.ErrOutcomeUnknown, "an earlier try of the action may have happened"))
-	return &f
-}
-
 // noteProgress records what a later attempt of the step must find: the results that were sent
 // lazily, and the doubt about each action that has none.
 func (try *Attempt) noteProgress() {

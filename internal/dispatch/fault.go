@@ -7,16 +7,16 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Fault reports that the action has happened, and that the code cannot record or read its result.
+// Fault reports that an action has happened, and that the code cannot record or read its result.
 // The invocation is parked with its undos, whatever its method returns, so that a corrected release
 // can go on. Fault returns err.
-func (a *Action) Fault(err error) error {
-	f := failureOf(err)
-	f.Message = fmt.Sprintf("the action %q has happened, but its result cannot be kept: %s", a.name, f.Message)
-	a.try.c.mu.Lock()
-	defer a.try.c.mu.Unlock()
-	if g := a.try.progress.Load(); g.fault == nil {
-		g.fault = f
+func (try *Attempt) Fault(action string, err error) error {
+	f := *failureOf(err)
+	f.Message = fmt.Sprintf("the action %q has happened, but its result cannot be kept: %s", action, f.Message)
+	try.c.mu.Lock()
+	defer try.c.mu.Unlock()
+	if g := try.progress.Load(); g != nil && g.fault == nil {
+		g.fault = &f
 	}
 	return err
 }
@@ -34,16 +34,30 @@ func (try *Attempt) fault(f *engine.Failure) *engine.Failure {
 	case g != nil && g.fault != nil:
 		return g.fault
 	case f == nil:
-	case f.Is(engine.ErrBadState), try.e.actor.typ.ParkOnPanic && try.e.d.Undos && hasPanic(f):
+	case f.Is(engine.ErrBadState), try.e.actor.typ.ParkOnPanic && try.e.d.Undos && isBug(f):
 		return f
 	}
 	return nil
 }
 
-// hasPanic reports whether f is a panic, or passes on that of a callee. A callee that is parked does
-// not count: a caller that is resumed would make the call a second time.
-func hasPanic(f *engine.Failure) bool {
-	return f.Kind == engine.FailurePanic || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, hasPanic)
+// mistakes are the errors of Pawl that only a change of the code ends.
+var mistakes = []engine.Code{
+	engine.ErrBadPayload, engine.ErrTooLarge, engine.ErrBadMethod, engine.ErrNoMethod, engine.ErrReadOnly,
+	engine.ErrTailMisuse, engine.ErrNotInMethod, engine.ErrKeyReused,
+}
+
+// isBug reports whether f is a panic or a mistake, or passes on that of a callee. A callee that is
+// parked does not count: a caller that is resumed would make the call a second time.
+func isBug(f *engine.Failure) bool {
+	return f.Kind == engine.FailurePanic || slices.ContainsFunc(mistakes, f.Is) || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, isBug)
+}
+
+// recordError records the error with which the code of an attempt ends, unless that parks the invocation.
+func (c *Component) recordError(try *Attempt, f *engine.Failure, spoiled bool) *entry {
+	if fault := try.fault(f); fault != nil {
+		return c.park(try, fault)
+	}
+	return c.record(try, &engine.Outcome{Failure: f}, true, spoiled)
 }
 
 // park parks the invocation of an attempt whose code has returned.

@@ -40,7 +40,7 @@ func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 	case res.Tail != nil:
 		tail, err := try.tail(res.Tail)
 		if err != nil {
-			return c.record(try, &engine.Outcome{Failure: failureOf(err)}, true, try.ahead(nil))
+			return c.recordError(try, failureOf(err), try.ahead(nil))
 		}
 		return c.record(try, &engine.Outcome{Tail: tail}, false, false)
 	}
@@ -52,7 +52,7 @@ func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 func (c *Component) record(try *Attempt, o *engine.Outcome, discard, spoiled bool) *entry {
 	if !discard {
 		if f := try.collect(o); f != nil {
-			o, discard, spoiled = &engine.Outcome{Failure: f}, true, spoiled || try.ahead(nil)
+			return c.recordError(try, f, spoiled || try.ahead(nil))
 		}
 	}
 	if f := c.shortened(o.Failure); f != o.Failure {
@@ -84,7 +84,7 @@ func (c *Component) conclude(try *Attempt, o *engine.Outcome, discard, spoiled b
 	switch { // about the engine's own limit: nothing was recorded
 	case !errors.Is(err, engine.ErrTooLarge):
 	case !discard:
-		return c.record(try, &engine.Outcome{Failure: try.tooLarge(err)}, true, spoiled || try.ahead(nil))
+		return c.recordError(try, try.tooLarge(err), spoiled || try.ahead(nil))
 	case o.Failure != nil && o.Failure.Size() > 2*briefFailure:
 		return c.conclude(try, &engine.Outcome{Failure: o.Failure.Shortened(briefFailure)}, true, spoiled)
 	default: // by its undos

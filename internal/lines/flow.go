@@ -129,12 +129,19 @@ func (r *run) perform(m *Message, a *action) *Message {
 }
 
 // acted takes the end of an action's code. An error without a code of the application leaves
-// it open whether the action has happened: it is not recorded, so the undo stays.
+// it open whether the action has happened: it is not recorded, so the undo and the key stay.
 func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 	r.mu.Lock()
 	a := r.mu.actions[m.Name]
 	delete(r.mu.actions, m.Name)
 	r.mu.Unlock()
+	if m.Happened && m.Error != nil { // also for a recorded result, whose action does not run
+		_ = r.try.Fault(m.Name, &dispatch.FailureError{Failure: m.Error.failure()})
+		if a != nil {
+			a.Close()
+		}
+		return done(m.N, nil, nil)
+	}
 	if a == nil {
 		return done(m.N, nil, errorf(engine.ErrNotFound, "the action %q is not running", m.Name))
 	}
@@ -160,9 +167,12 @@ func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 		}
 		return r.perform(m, a)
 	case m.Error.Code == "" || m.Error.Pawl:
-		return done(m.N, nil, nil)
+		return &Message{Op: "done", N: m.N, Rest: Rest{Unknown: true}}
 	}
-	return done(m.N, nil, a.End(&engine.Outcome{Failure: m.Error.failure()}))
+	refusal := &engine.Outcome{Failure: m.Error.failure()}
+	reply = done(m.N, nil, a.End(refusal))
+	reply.Unknown = refusal.Failure.InDoubt()
+	return reply
 }
 
 func (r *run) ask(ctx context.Context, m *Message) *Message {

@@ -23,6 +23,8 @@ type Type struct {
 	Was  map[string]string `json:"was,omitempty"`
 	Idle Seconds           `json:"idle,omitempty"`
 
+	ParkOnPanic bool `json:"park_on_panic,omitempty"`
+
 	conflicts sync.Map // the fields whose conflict of Was has been logged
 }
 
@@ -106,7 +108,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
+	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration(), ParkOnPanic: d.ParkOnPanic}
 	t.New = func(id string) dispatch.Instance {
 		return &instance{l: l, typ: d, actor: engine.Actor{Type: name, ID: id}, number: l.numbers.Add(1)}
 	}

@@ -49,6 +49,9 @@ type Rest struct {
 	Labels map[string]string          `json:"labels,omitempty"`
 	Marks  map[string]string          `json:"marks,omitempty"` // only on the wire; see args.WithMarks
 
+	Unknown  bool `json:"unknown,omitempty"`  // the action whose error was reported may have happened
+	Happened bool `json:"happened,omitempty"` // the error is about the result of the action
+
 	After   *Seconds  `json:"after,omitempty"`
 	At      time.Time `json:"at,omitzero"`
 	Every   Seconds   `json:"every,omitempty"`

@@ -16,6 +16,7 @@ type Problem struct {
 	Pawl    bool            `json:"pawl,omitempty"` // the code is one of Pawl's own
 	Detail  json.RawMessage `json:"detail,omitempty"`
 	Stack   string          `json:"stack,omitempty"`
+	Unknown bool            `json:"unknown,omitempty"` // an action may have happened
 }
 
 func errorf(code engine.Code, format string, args ...any) error {
@@ -24,13 +25,17 @@ func errorf(code engine.Code, format string, args ...any) error {
 
 // failure returns p as it is recorded. An unexpected exception corresponds to a panic in Go.
 func (p *Problem) failure() *engine.Failure {
+	f := &engine.Failure{Code: p.Code, Message: p.Message, Detail: p.Detail}
 	switch {
 	case p.Pawl:
-		return engine.Fail(engine.Code(p.Code), p.Message)
+		f = engine.Fail(engine.Code(p.Code), p.Message)
 	case p.Code == "" && p.Stack != "":
-		return &engine.Failure{Kind: engine.FailurePanic, Message: p.Message, Detail: []byte(p.Stack)}
+		f = &engine.Failure{Kind: engine.FailurePanic, Message: p.Message, Detail: []byte(p.Stack)}
 	}
-	return &engine.Failure{Code: p.Code, Message: p.Message, Detail: p.Detail}
+	if p.Unknown {
+		return f.Doubted()
+	}
+	return f
 }
 
 // setback returns p as the cause of a retry, which is no panic.
@@ -43,7 +48,7 @@ func (p *Problem) setback() *engine.Failure {
 // problemOf returns a failure for the application. An error that Go code has wrapped has the
 // code of its first registered cause.
 func problemOf(f *engine.Failure) *Problem {
-	p := &Problem{Code: f.Code, Message: cmp.Or(f.Message, f.Code), Pawl: f.Kind == engine.FailurePawl}
+	p := &Problem{Code: f.Code, Message: cmp.Or(f.Message, f.Code), Pawl: f.Kind == engine.FailurePawl, Unknown: f.InDoubt()}
 	switch {
 	case f.Kind == engine.FailurePanic:
 		p.Stack = string(f.Detail)

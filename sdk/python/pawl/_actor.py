@@ -19,8 +19,9 @@ class Actor:
     methods `activate` and `deactivate` run when the actor enters and leaves memory.
 
     The class statement may have the keywords `type`, the name of the type; `was`, the former names
-    of fields and methods by their present ones; `idle`, the time in memory without use; and
-    `indexes`, the fields by whose values `find` and `count` look actors up.
+    of fields and methods by their present ones; `idle`, the time in memory without use;
+    `indexes`, the fields by whose values `find` and `count` look actors up; and `park_on_panic`, which
+    parks an invocation that has undos after an unexpected exception. By default the undos are sent.
     """
 
     id: str
@@ -29,11 +30,18 @@ class Actor:
     __pawl_reference__: ClassVar[type]
 
     def __init_subclass__(
-        cls, type: str | None = None, was: dict[str, str] | None = None, idle: Duration = 0, indexes: Sequence[str] = ()
+        cls,
+        type: str | None = None,
+        was: dict[str, str] | None = None,
+        idle: Duration = 0,
+        indexes: Sequence[str] = (),
+        park_on_panic: bool = False,
     ) -> None:
         super().__init_subclass__()
         cls.__pawl_type__ = type or cls.__name__
         cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str) else list(indexes)}
+        if park_on_panic:
+            cls.__pawl_options__["park_on_panic"] = True
         cls.__pawl_reference__ = _reference_class(cls)
 
     if not TYPE_CHECKING:  # a type checker would accept assignments to any name

@@ -7,6 +7,9 @@ from ._wire import Duration, Message, seconds
 
 _classes: dict[str, type["Failure"]] = {}
 
+_DOUBT = "_pawl_doubt"  # the attribute of an exception whose action may have happened
+_TEXT_LIMIT = 1 << 19  # beyond it the texts of an error are cut, and its attributes dropped
+
 
 class Failure(Exception):
     """An error that callers expect: `class SoldOut(Failure)`.
@@ -43,8 +46,32 @@ class RemoteTraceback(Exception):
     """The cause of a Failure that stands for an exception in another method."""
 
 
+def outcome_unknown(e: BaseException) -> bool:
+    """Tells whether the action or request that has failed with this exception may still have happened."""
+    return bool(vars(e).get(_DOUBT)) or isinstance(e, PawlError) and e.code in ("outcome_unknown", "fenced")
+
+
+def set_doubt(e: BaseException, unknown: object) -> None:
+    vars(e).pop(_DOUBT, None)
+    if unknown:
+        vars(e)[_DOUBT] = True
+
+
 def ending(e: BaseException) -> Message:
     """Returns the members of a message for an exception of a method or an action."""
+    m = _describe(e)
+    problem = m["error"]
+    problem["message"] = problem["message"][:_TEXT_LIMIT]
+    if "stack" in problem:
+        problem["stack"] = problem["stack"][:_TEXT_LIMIT]
+    if len(str(problem.get("detail"))) > _TEXT_LIMIT:
+        del problem["detail"]
+    if _DOUBT in vars(e):
+        problem["unknown"] = True
+    return m
+
+
+def _describe(e: BaseException) -> Message:
     if isinstance(e, Retry):
         m: Message = {"error": {"message": str(e)}, "retry": True}
         return m if e.after is None else m | {"after": e.after}
@@ -68,6 +95,7 @@ def error_of(problem: Message) -> Failure:
     if isinstance(detail := problem.get("detail"), dict):
         vars(e).update(cast(dict[str, Any], detail))
     vars(e)["code"] = code
+    set_doubt(e, problem.get("unknown"))
     if "stack" in problem:
         e.__cause__ = RemoteTraceback(problem["stack"])
     return e

@@ -10,7 +10,7 @@ from ._app import link
 from ._calls import request
 from ._context import context, hooked, running, within
 from ._data import Codec, at, codec, loose
-from ._errors import PawlError, Retry, ending
+from ._errors import PawlError, Retry, ending, set_doubt
 from ._guard import Watch
 from ._limit import Limit, limit_members
 from ._method import Answer, Undo, target_of, undo_members
@@ -38,6 +38,9 @@ def act(name: str, code: Callable[[str], R], undo: Undo | None = None, *, limit:
 
     A Failure is a result too. After an error of the network or Retry, the code runs again. Any other exception is
     passed on and not recorded, and the undo stays. With a limit, each try waits for it.
+
+    After a try that may have happened, a Failure keeps the undo and the key: see `outcome_unknown`. A result that does
+    not fit its type parks the invocation.
     """
     run, what = running("act"), f'the action "{text("the name of an action", name)}"'
     if not callable(code):
@@ -53,7 +56,6 @@ def act(name: str, code: Callable[[str], R], undo: Undo | None = None, *, limit:
 
 async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result: Codec) -> Any:
     name = begin["name"]
-    what = f'the result of the action "{name}"'
     reply = await run.request(begin)
     while key := reply.get("key"):
         end: Message = {"op": "acted", "name": name}
@@ -68,18 +70,29 @@ async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result:
                     value = await watch.steps(value)
                 if watch.error:
                     raise watch.error
-                if (value := at(what, result.encode, value)) is not None:
-                    end["value"] = value
         except Exception as e:
             if watch.error:
                 await run.request(end | ending(watch.error))
                 raise watch.error from None
             if not isinstance(e, Retry) and not of_network(e):
-                await run.request(end | ending(e))
+                set_doubt(e, False)
+                set_doubt(e, (await run.request(end | ending(e))).get("unknown"))
                 raise
             end |= ending(e) | {"retry": True}
+        else:
+            if (value := await _convert(run, name, result.encode, value)) is not None:
+                end["value"] = value
         reply = await run.request(end)
-    return at(what, result.decode, reply.get("value"))
+    return await _convert(run, name, result.decode, reply.get("value"))
+
+
+async def _convert(run: Run, name: str, convert: Callable[[Any], Any], value: Any) -> Any:
+    """Encodes or decodes the result of an action. An error parks the invocation, since the action has happened."""
+    try:
+        return at(f'the result of the action "{name}"', convert, value)
+    except Exception as e:
+        await run.request({"op": "acted", "name": name, "happened": True} | ending(e))
+        raise
 
 
 class Question(Done, Generic[T]):

@@ -40,6 +40,8 @@ export interface ActorClass {
   input?: Record<string, Schema>
   /** How long an unused actor stays in memory. Default: 5 minutes. */
   idle?: Duration
+  /** Parks an invocation that has undos after an unexpected exception, and holds them. By default they are sent. */
+  parkOnPanic?: boolean
 }
 
 let nextId = ''
@@ -129,6 +131,7 @@ export class Type {
       indexes: of.indexes,
       was: of.was,
       idle: of.idle && seconds(of.idle),
+      park_on_panic: of.parkOnPanic,
     }
   }
 

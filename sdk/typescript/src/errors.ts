@@ -50,8 +50,29 @@ export class Retry extends Error {
 /** `throw retry(cause, '5s')` runs the method or action again. Without a time, the waits grow. */
 export const retry = (cause: unknown, after?: Duration): Error => new Retry(cause, after === undefined ? after : seconds(after))
 
+/** The errors of actions that may have happened. */
+const doubted = new WeakSet<object>()
+
+/** @internal */
+export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
+  if (typeof e === 'object' && e) doubted[unknown ? 'add' : 'delete'](e)
+  return e
+}
+
+/** Tells whether the action or request that has failed with this error may still have happened. */
+export const outcomeUnknown = (e: unknown): boolean =>
+  doubted.has(e as object) || (inherits(e, PawlError) && ['outcome_unknown', 'fenced'].includes((e as PawlError).code))
+
+/** The length beyond which the texts of an error are cut, and its fields dropped. */
+const textLimit = 1 << 20
+
 export function problemOf(e: unknown): Problem {
   if (e instanceof Retry) return { ...problemOf(e.reason), stack: undefined } // with a stack it would be a panic
+  const { message, stack, ...rest } = describe(e)
+  return { ...rest, message: message.slice(0, textLimit), stack: stack?.slice(0, textLimit), unknown: doubted.has(e as object) || undefined }
+}
+
+function describe(e: unknown): Problem {
   if (!inherits(e, Failure)) {
     const message = e instanceof Error || typeof e === 'string' ? String(e) : inspect(e)
     return { message, stack: String((e as Error | undefined)?.stack ?? message) }
@@ -61,7 +82,8 @@ export function problemOf(e: unknown): Problem {
   if (e instanceof PawlError) return { ...problem, pawl: true }
   if (!code && typeof cause === 'string') problem.stack = cause
   try {
-    if (Object.keys(fields).length > 0) problem.detail = JSON.parse(JSON.stringify(fields))
+    const detail = JSON.stringify(fields)
+    if (Object.keys(fields).length > 0 && detail.length <= textLimit) problem.detail = JSON.parse(detail)
   } catch {
     // Code and message are of use without the fields.
   }
@@ -69,9 +91,9 @@ export function problemOf(e: unknown): Problem {
 }
 
 export function errorOf(p: Problem): Failure {
-  if (p.pawl) return new PawlError(p.code!, p.message)
+  if (p.pawl) return inDoubt(new PawlError(p.code!, p.message), p.unknown)
   const code = p.code ?? ''
-  const e = new Failure(p.message, p.stack ? { cause: p.stack } : undefined)
+  const e = inDoubt(new Failure(p.message, p.stack ? { cause: p.stack } : undefined), p.unknown)
   if (typeof p.detail === 'object' && p.detail) Object.defineProperties(e, Object.getOwnPropertyDescriptors(p.detail))
   Object.defineProperties(e, { code: hidden(code), name: hidden(code || 'Failure') })
   return Object.setPrototypeOf(e, (classes.get(code) ?? Failure).prototype)

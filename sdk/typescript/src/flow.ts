@@ -5,7 +5,7 @@ import { link } from './app.js'
 import { request, type Args, type Method } from './calls.js'
 import { context, hooked, running } from './context.js'
 import { data, present } from './data.js'
-import { Failure, PawlError, problemOf, Retry } from './errors.js'
+import { Failure, PawlError, inDoubt, problemOf, Retry } from './errors.js'
 import { Limit } from './limit.js'
 import { valueOf } from './link.js'
 import { ofNetwork } from './network.js'
@@ -39,6 +39,9 @@ export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
  *
  * A Failure is a result too. After an error of the network or `retry`, the code runs again. Any
  * other exception is passed on and not recorded, and the undo stays. With a limit, each try waits for it.
+ *
+ * After a try that may have happened, a Failure keeps the undo and the key: see `outcomeUnknown`. A result that
+ * is not data parks the invocation.
  */
 export function act<T>(name: string, code: (key: string) => T, ...options: [undo?: Undo, limit?: Limit] | [limit: Limit, undo?: Undo]): Promise<Awaited<T>> {
   const run = running('act')
@@ -55,19 +58,21 @@ async function perform(run: Run, name: string, code: (key: string) => unknown, o
     const key = reply.key
     let end: Fields
     let thrown: [unknown] | undefined
+    let happened: true | undefined
     try {
       const inside = () => context.run({ ...context.getStore(), action: name }, () => hooked('action', run.message.to, name, () => code(key)))
       const value = await (run.guard?.watch(run, name, inside) ?? inside())
+      happened = true
       end = { value: data(`the result of the action "${name}"`, value) }
     } catch (e) {
-      end = { error: problemOf(e) }
+      end = { error: problemOf(inDoubt(e, false)), happened }
       const cause = ofNetwork(e)
       if (e instanceof Retry) end = { ...end, retry: true, after: e.after }
       else if (cause) end = { error: { message: cause === e ? String(e) : `${e}: ${cause}` }, retry: true }
       else thrown = [e]
     }
     reply = await run.link.request({ op: 'acted', name, where, ...end }, run)
-    if (thrown) throw thrown[0]
+    if (thrown) throw inDoubt(thrown[0], reply.unknown)
   }
   return valueOf(reply)
 }

@@ -19,6 +19,7 @@ export interface Problem {
   pawl?: boolean
   detail?: unknown
   stack?: string
+  unknown?: boolean
 }
 
 /** A message of the engine. Its op decides which members it has. */
@@ -36,6 +37,7 @@ export interface Message extends Target {
   error?: Problem
   read?: boolean
   answer?: boolean
+  unknown?: boolean
   key?: string
   labels?: Labels
   within?: number

@@ -2,6 +2,7 @@ package pawl;
 
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** Runs the code of actions. */
 final class Actions {
@@ -16,16 +17,29 @@ final class Actions {
     while (reply.has("key")) {
       String key = reply.text("key");
       var end = Message.of("acted").with("name", name);
+      T value = null;
       try {
-        T value = run.instance.guard.watch(run, name, () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> code.run(key))));
-        end.with("value", result.write(path, value).orAbsent());
+        value = run.instance.guard.watch(run, name, () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> code.run(key))));
       } catch (Throwable e) {
         if (!(e instanceof Retry) && !Network.caused(e)) throw failed(run, end, e);
         end.with(e instanceof Retry ? Errors.ending(e, null) : Errors.again(e));
       }
+      T returned = value;
+      if (!end.has("error")) end.with("value", convert(name, () -> result.write(path, returned).orAbsent()));
       reply = Context.request(end).await();
     }
-    return result.read(path, reply.get("value"));
+    Message last = reply;
+    return convert(name, () -> result.read(path, last.get("value")));
+  }
+
+  /** Encodes or decodes the result of an action. An error parks the invocation, since the action has happened. */
+  private static <T> T convert(String name, Supplier<T> conversion) {
+    try {
+      return conversion.get();
+    } catch (RuntimeException e) {
+      Context.request(Message.of("acted").with("name", name).with("happened", true).with(Errors.ending(e, null))).await();
+      throw e;
+    }
   }
 
   /** Reports the exception of an action, and throws it in the form that the method gets. */
@@ -33,9 +47,9 @@ final class Actions {
     if (e instanceof Failure f && f.problem == null && f.getClass() != Failure.class && run.type().failure(f.code()) != f.getClass()) {
       e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);
     }
-    Context.request(end.with(Errors.ending(e, null))).await();
+    boolean unknown = Context.request(end.with(Errors.ending(Errors.inDoubt(e, false), null))).await().has("unknown");
     boolean passes = e instanceof RuntimeException || e instanceof Error || e instanceof InterruptedException || run.method.declared(e) != null;
-    throw Unchecked.rethrow(passes ? e : new CompletionException(e));
+    throw Unchecked.rethrow(Errors.inDoubt(passes ? e : new CompletionException(e), unknown));
   }
 
   /** Sends a request about an answer, which a method may make only inside an action. */

@@ -5,12 +5,16 @@ import java.io.StringWriter;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Collections;
 import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.BiConsumer;
 
 /** Converts exceptions to the errors of the protocol, and back. */
 final class Errors {
   private static final int TEXT_LIMIT = 64 << 10;
+  private static final int DETAIL_LIMIT = 4 << 20;
 
   /** Constructors that run only that of Exception, since an error's own may have any parameters. */
   private static final ClassValue<Constructor<?>> BLANKS = new ClassValue<>() {
@@ -24,7 +28,20 @@ final class Errors {
     }
   };
 
+  /** The exceptions of actions that may have happened. */
+  private static final Set<Throwable> DOUBTED = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
   private Errors() {}
+
+  static boolean doubted(Throwable e) {
+    return DOUBTED.contains(e);
+  }
+
+  static <E extends Throwable> E inDoubt(E e, boolean unknown) {
+    if (unknown) DOUBTED.add(e);
+    else DOUBTED.remove(e);
+    return e;
+  }
 
   /** Returns the members of an end for an exception. The method may be null. */
   static Message ending(Throwable e, ActorMethod method) {
@@ -34,19 +51,19 @@ final class Errors {
     if (declared == null && !(e instanceof Failure)) {
       var stack = new StringWriter();
       e.printStackTrace(new PrintWriter(stack));
-      return new Message().with("error", problem(e.toString()).with("stack", cut(stack.toString())));
+      return new Message().with("error", problem(e, e.toString()).with("stack", cut(stack.toString())));
     }
     boolean own = declared == null || e instanceof Failure && method.owner().failure(Shape.nameOf(e.getClass())) == e.getClass();
     String code = Shape.nameOf(own ? e.getClass() : declared);
-    return new Message().with("error", problem(Objects.toString(e.getMessage(), code)).with("code", code).with("detail", detail(e)));
+    return new Message().with("error", problem(e, Objects.toString(e.getMessage(), code)).with("code", code).with("detail", detail(e)));
   }
 
   static Message again(Throwable e) {
-    return new Message().with("error", problem(e instanceof Retry ? e.getMessage() : e.toString())).with("retry", true);
+    return new Message().with("error", problem(e, e instanceof Retry ? e.getMessage() : e.toString())).with("retry", true);
   }
 
-  private static Message problem(String message) {
-    return new Message().with("message", cut(message));
+  private static Message problem(Throwable e, String message) {
+    return new Message().with("message", cut(message)).with("unknown", doubted(e) ? Boolean.TRUE : null);
   }
 
   private static String cut(String text) {
@@ -56,11 +73,16 @@ final class Errors {
   private static Message detail(Throwable e) {
     var detail = new Message();
     eachField(e, (field, codec) -> detail.with(field.getName(), codec.write("detail", Unchecked.call(() -> field.get(e)))));
-    return detail.members().isEmpty() ? null : detail;
+    int length = detail.members().values().stream().mapToInt(v -> v instanceof Json json ? json.text().length() : 0).sum();
+    return detail.members().isEmpty() || length > DETAIL_LIMIT ? null : detail;
   }
 
   /** Returns the exception for an error. Its class is one that the callee, which may be null, or the running actor knows. */
   static Exception exception(Message problem, ActorMethod callee) {
+    return inDoubt(make(problem, callee), problem.has("unknown"));
+  }
+
+  private static Exception make(Message problem, ActorMethod callee) {
     String code = problem.text("code");
     if (problem.has("pawl")) return new PawlError(code, problem.text("message"));
     Class<?> type = callee == null ? null : callee.error(code);

@@ -68,6 +68,7 @@ class Layout {
         .with("was", was)
         .with("limits", limits.members().isEmpty() ? null : limits)
         .with("indexes", indexes.isEmpty() ? null : indexes)
+        .with("park_on_panic", type.of.isAnnotationPresent(ParkOnPanic.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds());
   }
 

@@ -122,6 +122,9 @@ public final class Pawl {
    * <p>A {@link Failure} is a result too, and drops the undo. After an error of the network or a {@link Retry}, the code
    * runs again. Any other exception is passed on and not recorded; a checked one that the method does not declare is
    * wrapped in a CompletionException.
+   *
+   * <p>After a try that may have happened, a Failure keeps the undo and the key: see {@link #outcomeUnknown}. A result
+   * that does not fit its type parks the invocation.
    */
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, Limit limit) {
     return Actions.perform(name, Codec.of(result), code, undo, limit);
@@ -148,6 +151,11 @@ public final class Pawl {
 
   public static void act(String name, VoidAction code) {
     act(name, code, null);
+  }
+
+  /** Tells whether the action or request that has failed with this exception may still have happened. */
+  public static boolean outcomeUnknown(Throwable e) {
+    return Errors.doubted(e) || e instanceof PawlError error && (error.code().equals("outcome_unknown") || error.code().equals("fenced"));
   }
 
   /** In a method that runs as an undo, it returns the key of the action that is taken back. Otherwise it returns "". */

@@ -1,0 +1,10 @@
+package pawl;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+
+/** Parks an invocation that has undos after an unexpected exception, and holds them. By default they are sent. */
+@Retention(RetentionPolicy.RUNTIME)
+@java.lang.annotation.Target(ElementType.TYPE)
+public @interface ParkOnPanic {}
