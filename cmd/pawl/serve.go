@@ -102,7 +102,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.DurationVar(&s.gather, "resume-timeout", time.Second, "how long a new server waits for the components of the last one")
 	f.StringVar(&s.history, "history", standardHistory, "how long ended invocations can be looked up; 0: only while the journal has them")
 	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "the size of that history at most")
-	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes or 1 GiB of journal, whichever is less)")
+	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
 	return cmd
 }
 

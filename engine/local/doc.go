@@ -17,7 +17,8 @@
 //	checkpoint_every   the longest time between two checkpoints; no limit by default
 //	cycle         size of one file of the journal; bounds the largest record
 //	retain, retain_bytes   how long ended invocations are kept, for duplicates
-//	              and for looking back: up to a time or a size, whichever is less
+//	              and for looking back: up to a time or a size, whichever is less. Unless
+//	              retain_bytes is given, one with an idempotency key is kept for the whole time
 //	keys          how long idempotency keys are kept at least, whatever retain and retain_bytes
 //	              say (0s). The journal of that time is kept for it: mind the disk
 //	history, history_bytes   how long ended invocations can be looked up after they have left
