@@ -126,7 +126,7 @@ func TestChangedScheduleDoesNotFirePastDays(t *testing.T) {
 		for _, misfire := range []pawl.Misfire{pawl.FireAll, pawl.FireOnce} {
 			pawltest.Run(t, func(w *pawltest.World) {
 				w.Host(func(app *pawl.App) { pawl.Register[Script](app) })
-				when := from(time.Now().Add(time.Hour)).Misfire(misfire)
+				when := from(time.Now().Add(time.Hour)).Misfire(misfire) //nolint:forbidigo // virtual time
 				for _, release := range []string{"a", "b"} {
 					if err := pawl.Schedule(w.Context(), script, "daily", (*Script).Note, release, when); err != nil {
 						w.Fatal(err)

@@ -53,7 +53,7 @@ func TestGenerationsOfAKey(t *testing.T) {
 	if first == second || second == third || first == third {
 		t.Errorf("three runs have the keys %v, %v and %v", first, second, third)
 	}
-	if w.order("plain", false) != w.order("plain", false) {
+	if plain := w.order("plain", false); plain != w.order("plain", false) {
 		t.Error("a key without actions has left a trace")
 	}
 

@@ -43,7 +43,7 @@ func TestKeysOutlastTrafficAndPauses(t *testing.T) {
 					r := keyed(s, "A", "1", fmt.Sprint(round))
 					w.send(s, engine.Attempt{}, r)
 					w.finish(s, attempt(r, 1), nil, value(r.ID.String()))
-					ended[r.ID] = time.Now()
+					ended[r.ID] = w.e.set.Now()
 					w.traffic(s, random.IntN(14))
 					if round%10 == 9 {
 						w.crash()
@@ -63,17 +63,17 @@ func TestKeysOutlastTrafficAndPauses(t *testing.T) {
 
 func (w *world) knowsKeys(ended map[engine.ID]time.Time) {
 	w.t.Helper()
-	since := time.Now().Add(-20 * time.Minute)
+	since := w.e.set.Now().Add(-20 * time.Minute)
 	var listed []engine.ID
 	for in := range (operator{e: w.e}).Invocations(bg, engine.Query{Since: since}) {
 		listed = append(listed, in.Request.ID)
 	}
 	for id, when := range ended {
-		if time.Since(when) <= 10*time.Minute {
+		if w.e.set.Now().Sub(when) <= 10*time.Minute {
 			w.lookFor([]engine.ID{id}, true)
 		}
 		if !when.Before(since) && !slices.Contains(listed, id) {
-			w.t.Fatalf("an invocation that ended %v ago is not among those of the last 20 minutes", time.Since(when))
+			w.t.Fatalf("an invocation that ended %v ago is not among those of the last 20 minutes", w.e.set.Now().Sub(when))
 		}
 	}
 }

@@ -30,10 +30,10 @@ func undoOf(i spec.ID, a spec.Actor, mark spec.Value) *spec.Message {
 	return &spec.Message{ID: i + "~", Undoes: i, Actor: a, Method: "add", Arg: mark}
 }
 
-// undo records the undo of the named action.
-func undo(name spec.ID, a spec.Actor, mark spec.Value) Instr {
+// undo records the undo of the named action, which appends "r" to the state of the bank.
+func undo(name spec.ID) Instr {
 	return one(func(v View) spec.Event {
-		return spec.Event{Rule: spec.RuleUndo, Undo: undoOf(v.Named("!", name), a, mark)}
+		return spec.Event{Rule: spec.RuleUndo, Undo: undoOf(v.Named("!", name), "bank", "r")}
 	})
 }
 

@@ -22,7 +22,7 @@ func payments() []*Program {
 		flow(&Program{
 			Name: "doubt", About: "a refusal after a time-out or a failure keeps the undo, and a retry keeps the key", Failures: 2,
 			Check: chargedOnce, Detects: spec.DoubtDropsUndo | spec.DoubtChangesKey | spec.CutLeavesNoDoubt,
-		}, undo("card", "bank", "r"), timesOut("card"), act("card"), result("card", "ok", "no"), retryAt("no", 2), failAt("no", "no"), write(val("shipped"))),
+		}, undo("card"), timesOut("card"), act("card"), result("card", "ok", "no"), retryAt("no", 2), failAt("no", "no"), write(val("shipped"))),
 		flow(&Program{
 			Name: "generations", About: "a key that comes again after its run is forgotten has actions of its own", Failures: 2,
 			Clients: []Client{{Name: "A", Calls: []Request{order, order}}}, Check: keys(2), Detects: spec.KeyWithoutGeneration,
@@ -30,7 +30,7 @@ func payments() []*Program {
 		flow(&Program{
 			Name: "saga-fault", About: "a fault of the code parks an invocation, and only a skip refunds its charge", Failures: 2,
 			Operator: []Act{{spec.RuleSkip, "A1"}, {spec.RuleResume, "A1"}}, Check: refunded, Detects: spec.FaultSendsUndos,
-		}, undo("card", "bank", "r"), act("card"), result("card", "ok"), faultOnce(), write(val("shipped"))),
+		}, undo("card"), act("card"), result("card", "ok"), faultOnce(), write(val("shipped"))),
 		flow(&Program{
 			Name: "time-out", About: "a time-out does not fire after the payment that has removed it", Failures: 2,
 			Clients: clients(Request{Actor: "a", Method: "main"}, Request{Actor: "a", Method: "add", Arg: "t", Tell: true}),
