@@ -25,7 +25,7 @@ func Mistyped(name string) error {
 		host = m[1]
 	}
 	switch {
-	case strings.HasPrefix(name, "local:") || strings.HasPrefix(name, "unix:"):
+	case strings.HasPrefix(name, "local:") || strings.HasPrefix(name, "unix:") || strings.HasPrefix(name, "pawltest:"):
 		return nil
 	case host != "":
 		if host[0] == ':' {
