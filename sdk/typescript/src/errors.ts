@@ -1,4 +1,6 @@
 import { inspect } from 'node:util'
+import { data } from './data.js'
+import type { Marked } from './marks.js'
 import { seconds, type Duration, type Problem } from './wire.js'
 
 type FailureClass = Function & { code?: string }
@@ -66,6 +68,9 @@ export const outcomeUnknown = (e: unknown): boolean =>
 /** The length beyond which the texts of an error are cut, and its fields dropped. */
 const textLimit = 1 << 20
 
+/** Writes the types that JSON.stringify rejects or empties as they are in other values. A Failure's fields have no marks. */
+const plain = (_: string, v: unknown): unknown => (typeof v === 'bigint' || v instanceof Map || v instanceof Set ? (data('', v) as Marked).plain : v)
+
 export function problemOf(e: unknown): Problem {
   if (e instanceof Retry) return { ...problemOf(e.reason), stack: undefined } // with a stack it would be a panic
   const { message, stack, ...rest } = describe(e)
@@ -82,7 +87,7 @@ function describe(e: unknown): Problem {
   if (e instanceof PawlError) return { ...problem, pawl: true }
   if (!code && typeof cause === 'string') problem.stack = cause
   try {
-    const detail = JSON.stringify(fields)
+    const detail = JSON.stringify(fields, plain)
     if (Object.keys(fields).length > 0 && detail.length <= textLimit) problem.detail = JSON.parse(detail)
   } catch {
     // Code and message are of use without the fields.

@@ -109,6 +109,11 @@ test('other languages see plain JSON', async () => {
   assert.doesNotMatch(out, /\t/)
 })
 
+test('the fields of a failure arrive as plain JSON', async () => {
+  const failure = Object.assign(new pawl.Failure('no'), { owed: 5n, seats: new Set([1]) })
+  await assert.rejects(inside('failure', () => Promise.reject(failure)), { owed: '5', seats: [1] })
+})
+
 test('state that the release 7d67aab has written is read', async () => {
   const recorded = { value: ['2026-01-02T03:04:05.000Z', null], at: '1970-01-01T00:00:00.005Z', prices: [['a', { n: 1 }]], tags: [1], raw: '/w==', big: '1180591620717411303424' }
   for (const [field, value] of Object.entries(recorded)) await cli('state', 'set', 'Box/old', field, JSON.stringify(value))
