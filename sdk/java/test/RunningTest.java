@@ -82,7 +82,7 @@ class RunningTest {
   }
 
   @Test
-  void aMethodThatEndsWithWorkOpenFailsAndSaysWhere() {
+  void aMethodThatEndsWithWorkOpenFailsAndSaysWhere() throws Exception {
     for (int i = 0; i < 2; i++) fails("act is used on another thread \\(RunningTest.java:\\d+\\)", () -> of("open").call(Case::handOff));
     inside("open", self -> of("begun").target(Case::push, 1).go() == null).call(); // the engine waits for it
     assertEquals(List.of(1), of("begun").call(Case::peek));
