@@ -200,7 +200,7 @@ func answerQuestion(ctx context.Context, c *dispatch.Component, m *Message) erro
 	if err != nil {
 		return engine.NoQuestion(m.Inv)
 	}
-	return c.Session().Operator().Reply(ctx, id, m.Value)
+	return engine.Answering(c.Session()).Reply(ctx, id, m.Value)
 }
 
 // findQuestion returns the waiter for the id of an actor's open question with a name.
