@@ -82,6 +82,7 @@ func request(t *testing.T, client *http.Client, method, url, body string) answer
 // TestSDKAsApplication pins the answers of the published SDK to the runtime, which the
 // runtime must understand, including the SDK's defects.
 func TestSDKAsApplication(t *testing.T) {
+	t.Parallel()
 	for _, protocol := range []string{"http1", "h2c"} {
 		t.Run(protocol, func(t *testing.T) {
 			w := rig.NewWitness(t)
@@ -153,6 +154,7 @@ func TestSDKAsApplication(t *testing.T) {
 
 // TestSDKAsClient pins the requests of the published SDK to the runtime.
 func TestSDKAsClient(t *testing.T) {
+	t.Parallel()
 	asked := make(chan string, 10) // has room for the requests of one case
 	app := startBare(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
@@ -197,6 +199,7 @@ func TestSDKAsClient(t *testing.T) {
 
 // TestCasesAreComplete: a case calls every function that the SDK exports.
 func TestCasesAreComplete(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(rig.Root(t), "conformance", "js")
 	rig.NPM(t, dir)
 	p := rig.Start(t, "exports", []string{"KAR_RUNTIME_PORT=1"}, "node", filepath.Join(dir, "exports.js"))

@@ -20,6 +20,7 @@ import (
 // TestCompletedIsNotRunAgain: a call completes when its caller is dead, and then its
 // own host dies. Its completion is recorded anyway; KAR would run it again.
 func TestCompletedIsNotRunAgain(t *testing.T) {
+	t.Parallel()
 	n := newTown(t)
 	caller, _ := n.pair("caller", "Peer")
 	callee, _ := n.pair("callee", "Slow")
@@ -56,6 +57,7 @@ const mostPause = 30 * time.Second
 // answered while components join and leave. A new actor may be placed on a component
 // whose application is still starting, and waits for it; an existing actor does not.
 func TestJoinsAndLeavesPauseNobody(t *testing.T) {
+	t.Parallel()
 	n := newTown(t)
 	n.pair("host", "Echo")
 	_, front := n.pair("front", "Lively")
@@ -106,6 +108,7 @@ func TestJoinsAndLeavesPauseNobody(t *testing.T) {
 // TestManyAtOnceIsOneStep: after kill -9 between many updates, each update is there as
 // a whole or not at all.
 func TestManyAtOnceIsOneStep(t *testing.T) {
+	t.Parallel()
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 0))

@@ -104,6 +104,7 @@ func texts(notes []json.RawMessage) string { return fmt.Sprintf("%s", notes) }
 // processes. They do not wait for it, and end; when all are back, all acknowledged
 // requests continue.
 func TestServerIsKilled(t *testing.T) {
+	t.Parallel()
 	n := newTown(t)
 	n.url += "?rejoin=0s"
 	one, _ := n.pair("one", "Slow,Tail")
@@ -168,6 +169,7 @@ func TestServerIsKilled(t *testing.T) {
 // TestApplicationIsStopped: a suspended application (SIGSTOP) does not answer. Others
 // continue, and so does it after SIGCONT: a call has no time limit.
 func TestApplicationIsStopped(t *testing.T) {
+	t.Parallel()
 	n := newTown(t)
 	_, app := n.pair("stopped", "Slow")
 	_, front := n.pair("front", "Echo")
@@ -201,6 +203,7 @@ func TestApplicationIsStopped(t *testing.T) {
 // elsewhere, and its application continues. After SIGCONT, neither has any further
 // effect; KAR's would continue to write state and to answer.
 func TestPausedHostIsFenced(t *testing.T) {
+	t.Parallel()
 	n := newTown(t)
 	paused, old := n.pair("paused", "Slow")
 	_, front := n.pair("front", "Echo")
@@ -232,6 +235,7 @@ func TestPausedHostIsFenced(t *testing.T) {
 // TestServerIsStopped: a suspended server delays all requests, and loses no request and
 // no component.
 func TestServerIsStopped(t *testing.T) {
+	t.Parallel()
 	n := newTown(t)
 	pair, app := n.pair("pair", "Counter,Echo")
 	if got := post(t, app, "/actor/Counter/c/call/add", `[1]`); got != (answer{200, `{"value":1}`}) {

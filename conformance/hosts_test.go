@@ -13,6 +13,7 @@ import (
 // TestSDKsOnManyHosts runs every case of both clients on each engine for many hosts, and checks
 // the trace. Where a component can keep the engine, the cases also run without pawl serve.
 func TestSDKsOnManyHosts(t *testing.T) {
+	t.Parallel()
 	for _, name := range fleet.Names() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

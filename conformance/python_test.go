@@ -13,7 +13,10 @@ import (
 // TestPythonSDK runs every case on the published client for Python. At the end the
 // application shuts the runtime down and then exits with a code of its own, which the pair
 // must return.
-func TestPythonSDK(t *testing.T) { pythonCases(t) }
+func TestPythonSDK(t *testing.T) {
+	t.Parallel()
+	pythonCases(t)
+}
 
 func pythonCases(t *testing.T, flags ...string) {
 	t.Helper()

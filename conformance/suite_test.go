@@ -50,6 +50,7 @@ func startPair(t *testing.T, env []string, data string, args ...string) (*rig.Pr
 // TestSDK runs every case on the published SDK, which uses HTTP/2 to its runtime; the
 // runtime can use both protocols to it.
 func TestSDK(t *testing.T) {
+	t.Parallel()
 	t.Run("http1", func(t *testing.T) {
 		_, app := alone(t, rig.NewWitness(t))
 		runCases(t, app)
@@ -63,6 +64,7 @@ func TestSDK(t *testing.T) {
 // TestSDKAcrossProcesses runs every case in one process and its actors in two others,
 // on one server, and checks the engine's trace against the semantics.
 func TestSDKAcrossProcesses(t *testing.T) {
+	t.Parallel()
 	n := newTown(t)
 	n.cases()
 	n.judge()
@@ -80,6 +82,7 @@ func (n *town) cases() rig.App {
 // TestIdleActorIsDeactivated: an idle actor is deactivated, and activated again by the
 // next call.
 func TestIdleActorIsDeactivated(t *testing.T) {
+	t.Parallel()
 	w := rig.NewWitness(t)
 	_, app := alone(t, w, "--idle-after", "200ms")
 	for life := range 2 {
@@ -94,6 +97,7 @@ func TestIdleActorIsDeactivated(t *testing.T) {
 // TestBusyActorIsAnswered: a call that waits too long for its turn gets the same answer
 // as in KAR; a tell is not lost.
 func TestBusyActorIsAnswered(t *testing.T) {
+	t.Parallel()
 	w := rig.NewWitness(t)
 	_, app := alone(t, w, "--busy-timeout", "300ms")
 	tell(t, app, "Slow/s/call/run", `["first","gate"]`)
@@ -130,6 +134,7 @@ func runCases(t *testing.T, app rig.App) {
 // TestFormContentType uses curl's default content type for a body, with which KAR loses
 // the body.
 func TestFormContentType(t *testing.T) {
+	t.Parallel()
 	_, app := alone(t, rig.NewWitness(t))
 	res, err := http.Post(app.KAR()+"/actor/Echo/form/call/value", "application/x-www-form-urlencoded", strings.NewReader(`["kept"]`)) //nolint:noctx // as curl does
 	if err != nil {
@@ -145,6 +150,7 @@ func TestFormContentType(t *testing.T) {
 // TestPairEndsTogether: the end of the application ends its runtime, and the other way
 // round, in all cases. KAR leaves the application running.
 func TestPairEndsTogether(t *testing.T) {
+	t.Parallel()
 	t.Run("the runtime is killed", func(t *testing.T) {
 		p, app := alone(t, rig.NewWitness(t))
 		p.Kill()
@@ -178,6 +184,7 @@ func TestPairEndsTogether(t *testing.T) {
 // calls: neither the retry of the method nor that of a call runs before all calls of
 // its earlier attempt have ended.
 func TestRetryWaitsForEveryNestedCall(t *testing.T) {
+	t.Parallel()
 	w, data := rig.NewWitness(t), t.TempDir()
 	p, app := aloneOn(t, w, data)
 	tell(t, app, "Slow/parent/call/parent", `["parent","gate","left","right"]`)

@@ -5,12 +5,11 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"os/exec"
-	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/bench/rounds"
+	"github.com/pawl-go/pawl/internal/rig"
 )
 
 func report(t *testing.T, o options) (r rounds.Report) {
@@ -38,13 +37,9 @@ func TestSmoke(t *testing.T) {
 }
 
 func TestBeside(t *testing.T) {
-	pawl := filepath.Join(t.TempDir(), "pawl")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", pawl, "./cmd/pawl")
-	build.Dir = "../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	r := report(t, options{store: "sqlite", rounds: 1, beside: pawl})
+	t.Chdir("../..") // the module of the command pawl
+	defer rig.Clean()
+	r := report(t, options{store: "sqlite", rounds: 1, beside: rig.Pawl(t)})
 	if len(r.Figures) != 3 || r.Figures[0].System != "pawl" || r.Figures[0].Ops != 20 || r.Figures[0].CPUPerOp == 0 {
 		t.Errorf("%+v", r)
 	}

@@ -5,11 +5,13 @@ package servers
 
 import (
 	"context"
+	"crypto/rand"
 	_ "embed"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/ports"
@@ -102,11 +104,7 @@ func (k *Kafka) file(i int) string {
 
 // format writes the configuration of each broker, and prepares its directory.
 func (k *Kafka) format(ctx context.Context, controllers []string) error {
-	id, err := k.java(ctx, "kafka.tools.StorageTool", "random-uuid")
-	if err != nil {
-		return err
-	}
-	id = id[strings.LastIndex("\n"+id, "\n"):]
+	id := "P" + rand.Text()[:20] + "A" // 16 bytes in base64
 	var voters []string
 	for i, addr := range controllers {
 		voters = append(voters, fmt.Sprintf("%d@%s", i+1, addr))
@@ -137,20 +135,12 @@ broker.heartbeat.interval.ms=500
 		if err := os.WriteFile(k.file(i), []byte(config), 0o600); err != nil {
 			return err
 		}
-		if _, err := k.java(ctx, "kafka.tools.StorageTool", "format", "-t", id, "-c", k.file(i)); err != nil {
-			return err
+		args := slices.Concat(stage.QuickJVM, []string{"-cp", k.jars, "kafka.tools.StorageTool", "format", "-t", id, "-c", k.file(i)})
+		if out, err := exec.CommandContext(ctx, "java", args...).CombinedOutput(); err != nil {
+			return fmt.Errorf("%w\n%s", err, out)
 		}
 	}
 	return nil
-}
-
-func (k *Kafka) java(ctx context.Context, args ...string) (string, error) {
-	cmd := exec.CommandContext(ctx, "java", append([]string{"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", k.jars}, args...)...)
-	out, err := cmd.Output()
-	if failed, ok := err.(*exec.ExitError); ok { //nolint:errorlint // it is not wrapped
-		err = fmt.Errorf("java %s: %w\n%s", args[0], err, failed.Stderr)
-	}
-	return strings.TrimSpace(string(out)), err
 }
 
 // Brokers returns the addresses of the brokers, with commas.
@@ -158,7 +148,11 @@ func (k *Kafka) Brokers() string { return strings.Join(k.addrs, ",") }
 
 // Start starts a broker that does not run. It takes some seconds until it answers.
 func (k *Kafka) Start(i int) (err error) {
-	k.running[i], err = stage.Start(fmt.Sprintf("broker %d", i+1), nil, "java", "-Xms96m", "-Xmx320m", "-XX:+UseSerialGC", "-cp", k.jars, "kafka.Kafka", k.file(i))
+	args := []string{"-Xms96m", "-Xmx320m", "-XX:+UseSerialGC", "-cp", k.jars, "kafka.Kafka", k.file(i)}
+	if os.Getenv("PAWL_TEST_BIN") != "" { // tools/test runs: a test needs a quick start, and a benchmark the best code
+		args = slices.Concat(stage.QuickJVM, args)
+	}
+	k.running[i], err = stage.Start(fmt.Sprintf("broker %d", i+1), nil, "java", args...)
 	return err
 }
 
