@@ -11,7 +11,6 @@ RUN go mod download
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags="-s -w" -o /root-of-image/usr/bin/pawl ./cmd/pawl
 RUN mkdir -p /root-of-image/data /root-of-image/tmp && chown -R 65532:65532 /root-of-image/data && chmod 700 /root-of-image/data && chmod 1777 /root-of-image/tmp
-RUN mkdir -p /root-of-image/usr/share/zoneinfo && tar -xzf internal/cron/zones.tar.gz -C /root-of-image/usr/share/zoneinfo
 
 FROM scratch
 COPY --from=build /root-of-image /

@@ -44,10 +44,10 @@ func Next(expression, zone string, after time.Time) (time.Time, error) {
 	}
 	hourly := everyHour(times)
 	// Each round searches one period in which the zone has the same offset.
-	for from := after.Truncate(time.Second).Add(time.Second).In(place); ; {
-		start, end := bounds(from)
+	for from := place.in(after.Truncate(time.Second).Add(time.Second)); ; {
+		start, end := place.bounds(from)
 		clock := wall(from)
-		if shown := wall(start.Add(-time.Second)).Add(time.Second); !hourly && (from.Equal(start) || shown.After(clock)) {
+		if shown := wall(place.in(start.Add(-time.Second))).Add(time.Second); !hourly && (from.Equal(start) || shown.After(clock)) {
 			clock = shown // where the clock of the period before has stopped
 		}
 		if clock = times.Next(clock.Add(-time.Second)); clock.IsZero() {
@@ -56,7 +56,7 @@ func Next(expression, zone string, after time.Time) (time.Time, error) {
 		if t := from.Add(max(0, clock.Sub(wall(from)))); end.IsZero() || t.Before(end) {
 			return t, nil
 		}
-		from = end
+		from = place.in(end)
 	}
 }
 
@@ -64,14 +64,6 @@ func everyHour(times parser.Schedule) bool {
 	const all = 1<<24 - 1
 	s, ok := times.(*parser.SpecSchedule)
 	return ok && s.Hour&all == all
-}
-
-// bounds is t.ZoneBounds, whose end is not after t on the last day of some leap years.
-func bounds(t time.Time) (start, end time.Time) {
-	if start, end = t.ZoneBounds(); !end.IsZero() && !end.After(t) {
-		end = t.Add(24 * time.Hour)
-	}
-	return start, end
 }
 
 // wall returns the time in UTC that reads like t.

@@ -1,64 +1,38 @@
 package cron
 
 import (
-	"archive/tar"
 	"bytes"
 	"cmp"
-	"compress/gzip"
-	_ "embed"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"sync"
 	"time"
-	_ "time/tzdata" // for the program's own time.LoadLocation in an empty container
+	_ "time/tzdata" // for machines without zones
 )
-
-//go:generate python3 renew_zones.py
-
-// packed holds the compiled zones, after the file +VERSION. Go's own are renewed only twice a year.
-//
-//go:embed zones.tar.gz
-var packed []byte
-
-// builtIn returns a file of the built-in zones, or nil.
-func builtIn(name string) []byte {
-	z, err := gzip.NewReader(bytes.NewReader(packed))
-	if err != nil {
-		return nil
-	}
-	for files := tar.NewReader(z); ; {
-		h, err := files.Next()
-		if err != nil {
-			return nil
-		}
-		if h.Name == name {
-			b, _ := io.ReadAll(files) // a damaged zone does not load
-			return b
-		}
-	}
-}
 
 // source is the set of zones that applies.
 type source struct {
-	builtIn bool
-	says    string
+	amend bool // it is older than the amendments
+	says  string
 }
 
 var chosen = sync.OnceValue(func() source { return choose(os.Getenv("ZONEINFO"), "/usr/share/zoneinfo") })
 
-// choose prefers the zones of ZONEINFO, and then the later release.
+// choose describes the zones that time.LoadLocation reads. Those that ZONEINFO names are never amended.
 func choose(named, system string) source {
 	if named != "" {
 		return source{says: fmt.Sprintf("release %s in %s, by ZONEINFO", cmp.Or(releaseIn(named), "unknown"), named)}
 	}
-	ours := release.FindString(string(builtIn("+VERSION")))
-	if theirs := releaseIn(system); theirs > ours {
+	switch theirs := releaseIn(system); {
+	case theirs >= amended:
 		return source{says: fmt.Sprintf("release %s in %s", theirs, system)}
+	case theirs != "":
+		return source{amend: true, says: fmt.Sprintf("release %s in %s, with the built-in changes of 2026 up to %s", theirs, system, amended)}
 	}
-	return source{builtIn: true, says: fmt.Sprintf("release %s, built in", ours)}
+	return source{amend: true, says: fmt.Sprintf("release %s, built in", amended)}
 }
 
 var release = regexp.MustCompile(`\d{4}[a-z]+`)
@@ -66,7 +40,7 @@ var release = regexp.MustCompile(`\d{4}[a-z]+`)
 // releaseIn returns the release of the zones in a directory, such as 2026f, or "".
 func releaseIn(dir string) string {
 	for _, name := range []string{"+VERSION", "tzdata.zi"} {
-		if b, err := os.ReadFile(filepath.Join(dir, name)); err == nil { //nolint:gosec // the operator names it
+		if b, err := os.ReadFile(filepath.Join(dir, name)); err == nil {
 			first, _, _ := bytes.Cut(b, []byte("\n"))
 			return string(release.Find(first))
 		}
@@ -77,26 +51,53 @@ func releaseIn(dir string) string {
 // Zones describes the time zones that this process uses: their release and their place.
 func Zones() string { return chosen().says }
 
-// zones holds the loaded zones by name, so that a firing reads no file.
-var zones sync.Map
-
-func load(zone string) (*time.Location, error) {
-	if place, ok := zones.Load(zone); ok {
-		return place.(*time.Location), nil
-	}
-	place, err := chosen().load(zone)
-	if err != nil || place == time.Local {
-		return nil, fmt.Errorf("the time zone %q is unknown: use a name such as Europe/Vienna", zone)
-	}
-	zones.Store(zone, place)
-	return place, nil
+// zone is a time zone, with other rules during its amendment.
+type zone struct {
+	usual, amended *time.Location // amended is nil without an amendment
+	since, until   time.Time
 }
 
-func (s source) load(zone string) (*time.Location, error) {
-	if s.builtIn && zone != "" && zone != "UTC" {
-		if b := builtIn(zone); b != nil {
-			return time.LoadLocationFromTZData(zone, b)
+// loaded holds the zones by name, so that a firing reads no file.
+var loaded sync.Map
+
+func load(name string) (*zone, error) {
+	if z, ok := loaded.Load(name); ok {
+		return z.(*zone), nil
+	}
+	place, err := time.LoadLocation(name)
+	z := &zone{usual: place}
+	for _, a := range amendments {
+		if err == nil && chosen().amend && slices.Contains(a.zones, name) {
+			z.since, z.until = a.since, a.until
+			z.amended, err = a.place(name)
 		}
 	}
-	return time.LoadLocation(zone)
+	if err != nil || place == time.Local {
+		return nil, fmt.Errorf("the time zone %q is unknown: use a name such as Europe/Vienna", name)
+	}
+	loaded.Store(name, z)
+	return z, nil
+}
+
+// in returns t with the offset that the zone has then.
+func (z *zone) in(t time.Time) time.Time {
+	if z.amended != nil && !t.Before(z.since) && (z.until.IsZero() || t.Before(z.until)) {
+		return t.In(z.amended)
+	}
+	return t.In(z.usual)
+}
+
+// bounds returns the period around t in which the offset stays the same. A zero time is no bound.
+func (z *zone) bounds(t time.Time) (start, end time.Time) {
+	if start, end = z.in(t).ZoneBounds(); !end.IsZero() && !end.After(t) { // on the last day of some leap years
+		end = t.Add(24 * time.Hour)
+	}
+	for _, edge := range []time.Time{z.since, z.until} {
+		if t.Before(edge) && (end.IsZero() || edge.Before(end)) {
+			end = edge
+		} else if !t.Before(edge) && edge.After(start) {
+			start = edge
+		}
+	}
+	return start, end
 }
