@@ -40,7 +40,8 @@ class Guard:
 
     def enter(self, run: "Run") -> None:
         """Notes that a method begins. It drops the changes since the last one has ended."""
-        if self.begun and not self.runs and not _SCALARS.issuperset(map(type, vars(self._state.actor).values())):
+        fields: dict[str, object] = self._state.actor.__dict__
+        if self.begun and not self.runs and not _SCALARS.issuperset(map(type, fields.values())):
             try:
                 changed = self._state.changed()
             except Exception:  # noqa: BLE001 - a foreign encoder may raise anything

@@ -57,7 +57,7 @@ def _codes(cls: type, code: CodeType, seen: set[CodeType]) -> Iterator[CodeType]
 @functools.cache
 def threads_of(cls: type, method: str) -> Threads | None:
     code = getattr(inspect.unwrap(getattr(cls, method, cls)), "__code__", None)
-    codes = set(_codes(cls, code, set())) if code else set()
+    codes: set[CodeType] = set(_codes(cls, code, set())) if code else set()
     names = {name for code in codes for name in code.co_names}
     if not names & _HANDING_OFF:
         return None

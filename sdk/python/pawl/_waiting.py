@@ -80,7 +80,7 @@ def block(work: Work[T], instead: str = "") -> T:
 def tracked(what: str, work: Work[T]) -> Work[T]:
     """Returns work, and fails the running method if it ends before the work does."""
     if run := context.get().run:
-        frame = sys._getframe(1)
+        frame = sys._getframe(1)  # pyright: ignore[reportPrivateUsage]
         while frame.f_back and frame.f_code.co_filename.startswith(_OWN_FILES):
             frame = frame.f_back
         run.awaitables.append((what, f"{frame.f_code.co_filename}:{frame.f_lineno}", work))

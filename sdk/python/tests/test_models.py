@@ -4,9 +4,8 @@ import unittest
 from datetime import datetime
 from typing import Any
 
-from test_values import VIENNA, OnEngine, Store, inside
-
 import pawl
+from test_values import VIENNA, OnEngine, Store, inside
 
 try:
     from pydantic import AliasPath, BaseModel, Field, SecretStr, field_serializer, field_validator

@@ -65,7 +65,7 @@ test('a method ends only after its calls, and the code that awaits them', async 
   await inside('waits', async box => [1, 2].forEach(async n => box.list.push(await Box.ref(`callee ${n}`).add(n))))
   assert.deepEqual((await Box.ref('waits').peek())[1].sort(), [1, 2])
   assert.equal(await inside('waits', () => Promise.race([Box.ref('callee 1').add(1), tick().then(() => 2)])), 2)
-  assert.equal(await inside('waits', async () => Promise.race([(await pawl.ask('never')).wait(), tick().then(() => 'late')])), 'late')
+  assert.equal(await inside('waits', () => pawl.ask('never').then(q => Promise.race([q.wait(), tick().then(() => 'late')]))), 'late')
 })
 
 test('an action cannot change a field', async () => {
