@@ -163,6 +163,7 @@ func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
 	e.mu.lockAhead() // classify sees a late tell with this id
 	p, err := e.find(id)
 	stored, moves := p != nil && e.mu.f.reqs[id] == nil, e.mu.f.questions.moves[stripe(id)]
+	counted := e.mu.f.questions.runs
 	e.mu.Unlock()
 	if stored || err != nil {
 		return &found{stored: p, moves: moves}, err
@@ -170,7 +171,7 @@ func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
 	if l, err = e.lookBack(id); err != nil {
 		return nil, err
 	}
-	if l.moves = moves; l.at == 0 {
+	if l.moves = moves; l.at == 0 && counted {
 		l.generation, err = e.generationOf(id)
 	}
 	return l, err

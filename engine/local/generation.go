@@ -21,12 +21,6 @@ func (f *flow) countRun(p *pending, unrecorded bool) {
 
 // generationOf returns the generation of a new run of a key. mu is not held.
 func (e *Engine) generationOf(id engine.ID) (uint64, error) {
-	e.mu.lockAhead()
-	some := e.mu.f.questions.runs
-	e.mu.Unlock()
-	if !some {
-		return 0, nil
-	}
 	b, err := e.booked(mapRuns, idKey(id))
 	n, _ := binary.Uvarint(b) // 0 for none
 	return n, err
