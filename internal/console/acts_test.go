@@ -165,6 +165,8 @@ func TestSchedulesPauseAndPurge(t *testing.T) {
 	p.Click("dialog button", "Cancel 1 invocation")
 	p.Shows(".say", "Nothing is scheduled.")
 	s.until("invocations/"+late, `"status":"canceled"`)
+	s.until("waits", `"waiting":0,`) // the firing has left with its reminder
+	s.tell("Mailbox/jun", "Send", "news")
 
 	p.Click("nav a", "Events")
 	p.Click("td button", "Go on")

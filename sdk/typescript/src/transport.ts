@@ -8,6 +8,9 @@ import { PawlError } from './errors.js'
 import { installed } from './home.js'
 import type { Options } from './wire.js'
 
+/** Loads a module of Node when it is first needed, in a module and in a CommonJS bundle alike. */
+const builtIn = createRequire(process.execPath)
+
 export interface Connection {
   write(text: string): void
   end(): void
@@ -76,7 +79,7 @@ function server(address: string, token?: string): Dial {
   const url = new URL(socketPath ? 'http://localhost' : address)
   const files = Object.fromEntries([...url.searchParams].filter(([name]) => ['ca', 'cert', 'key'].includes(name)).map(([name, file]) => [name, readFileSync(file)]))
   const headers = { connection: 'Upgrade', upgrade: 'pawl-lines', ...(token && { authorization: `Bearer ${token}` }) }
-  const http: typeof import('node:http') = require(url.protocol === 'https:' ? 'node:https' : 'node:http')
+  const http: typeof import('node:http') = builtIn(url.protocol === 'https:' ? 'node:https' : 'node:http')
   return receiver => {
     const request = http.get(new URL('/v1/lines', url), { socketPath, headers, agent: false, timeout: silence, ...files })
     request.on('timeout', () => request.destroy(new Error(`${url.host} does not answer`)))
