@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"iter"
 	"log/slog"
-	"net/url"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,7 +17,7 @@ import (
 )
 
 func (c *cli) backupCommand() *cobra.Command {
-	keep := 0
+	keep, verify := 0, false
 	cmd := &cobra.Command{
 		Use: "backup DIR", Short: "Copy the data of a running application into a directory", Args: args(1, 1),
 		Long: `Copy the data of a running application into a directory: state, reminders, pending
@@ -26,12 +25,18 @@ invocations and retained outcomes. The copy is of one moment, and the applicatio
 meanwhile. DIR may hold many copies. They share unchanged data, so a copy needs space only
 for the changes since the last one. pawl restore puts one into an engine.`,
 		Example: `  pawl backup /backups/shop
-  pawl backup /backups/shop --keep 14`,
+  pawl backup /backups/shop --keep 14
+  pawl backup /backups/shop --verify`,
 	}
 	cmd.Flags().IntVar(&keep, "keep", 0, "keep this many of the newest copies in DIR and remove the others; 0: keep all")
+	cmd.Flags().BoolVar(&verify, "verify", false, "make no copy, but read all copies in DIR and report damage; needs no application")
+	cmd.MarkFlagsMutuallyExclusive("keep", "verify")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if keep < 0 {
 			return usagef("--keep %d is negative", keep)
+		}
+		if verify {
+			return c.verifyCopies(args[0])
 		}
 		return c.with(cmd, func(cl *client.Client) error {
 			all, err := cl.Components(cmd.Context())
@@ -43,6 +48,9 @@ for the changes since the last one. pawl restore puts one into an engine.`,
 			if err != nil {
 				return err
 			}
+			if b.Repaired > 0 {
+				fmt.Fprintf(c.errs, "damaged parts were written again (%d): check the disk, and run pawl backup %s --verify\n", b.Repaired, args[0])
+			}
 			if keep > 0 {
 				if err := backup.Keep(args[0], keep, now); err != nil {
 					return err
@@ -52,6 +60,21 @@ for the changes since the last one. pawl restore puts one into an engine.`,
 		})
 	}
 	return cmd
+}
+
+// verifyCopies lists the copies in dir if all can be restored.
+func (c *cli) verifyCopies(dir string) error {
+	all, err := backup.List(dir)
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 {
+		return &failure{exit: v1.ExitNotFound, text: dir + " has no copy", next: "pawl backup " + dir}
+	}
+	if err := backup.Verify(all); err != nil {
+		return &failure{exit: v1.ExitFound, text: err.Error(), next: "pawl backup " + dir}
+	}
+	return c.show(copies(all...))
 }
 
 // tellCopy tells people now and then how far a copy has come.
@@ -114,7 +137,7 @@ requests that were pending when the copy was made.`,
 }
 
 func (c *cli) restore(ctx context.Context, b *backup.Copy, to string) (err error) {
-	u, err := url.Parse(to)
+	u, err := engine.ParseURL(to)
 	if err != nil || u.Scheme == "" {
 		return usagef("--to %s is no engine: write local:./data", engine.Redact(to))
 	}

@@ -172,3 +172,25 @@ func FuzzReceive(f *testing.F) {
 		}
 	})
 }
+
+func TestDamagedPartIsNotReused(t *testing.T) {
+	dir, records := t.TempDir(), many(500, 1)
+	old, err := Save(dir, "shop", day, yields(records, nil), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := old.partPath(old.Parts[0])
+	b, _ := os.ReadFile(path)
+	b[len(b)/2] ^= 1
+	os.WriteFile(path, b, 0o600)
+	if err := Verify([]*Copy{old}); err == nil || !strings.Contains(err.Error(), path+" is damaged") {
+		t.Errorf("verify: %v", err)
+	}
+	c, err := Save(dir, "shop", day.Add(time.Hour), yields(records, nil), nil)
+	if err != nil || c.Repaired != 1 || !equal(collect(t, c.Load()), records) {
+		t.Fatalf("%+v, %v", c, err)
+	}
+	if err := Verify([]*Copy{c, old}); err != nil {
+		t.Error(err)
+	}
+}

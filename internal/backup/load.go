@@ -59,7 +59,7 @@ func read(dir, name string) (*Copy, error) {
 // Load yields the records of a copy. A record is valid until the next one.
 func (c *Copy) Load() iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
-		z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
+		z, err := newDecoder()
 		if err != nil {
 			yield(nil, err)
 			return
@@ -83,6 +83,31 @@ func (c *Copy) Load() iter.Seq2[[]byte, error] {
 			}
 		}
 	}
+}
+
+func newDecoder() (*zstd.Decoder, error) { return zstd.NewReader(nil, zstd.WithDecoderConcurrency(1)) }
+
+// Verify reads every part of the copies, once. Its error names each part that is damaged or missing, with the
+// copies that need it.
+func Verify(copies []*Copy) error {
+	z, err := newDecoder()
+	if err != nil {
+		return err
+	}
+	defer z.Close()
+	var found []error
+	read := map[Part]error{}
+	for _, c := range copies {
+		for _, p := range c.Parts {
+			if _, done := read[p]; !done {
+				_, read[p] = c.part(z, p)
+			}
+			if read[p] != nil {
+				found = append(found, fmt.Errorf("copy %s: %w", c.Name, read[p]))
+			}
+		}
+	}
+	return errors.Join(found...)
 }
 
 func (c *Copy) part(z *zstd.Decoder, p Part) ([]byte, error) {

@@ -37,6 +37,8 @@ type Copy struct {
 
 	// Added is how many bytes its new parts take on the disk; known when it was saved.
 	Added int64 `json:"-"`
+	// Repaired is how many damaged parts it has written again; known when it was saved.
+	Repaired int `json:"-"`
 
 	dir string
 }
@@ -70,6 +72,11 @@ func Save(dir, app string, now time.Time, records iter.Seq2[[]byte, error], tell
 	if err != nil {
 		return nil, err
 	}
+	check, err := newDecoder()
+	if err != nil {
+		return nil, err
+	}
+	defer check.Close()
 	var part []byte
 	for r, err := range records {
 		if err != nil {
@@ -81,7 +88,7 @@ func Save(dir, app string, now time.Time, records iter.Seq2[[]byte, error], tell
 		if len(part) < leastPart || len(part) < mostPart && crc32.ChecksumIEEE(r)&endMask != 0 {
 			continue
 		}
-		if err := c.add(z, part); err != nil {
+		if err := c.add(z, check, part); err != nil {
 			return nil, err
 		}
 		if part = part[:0]; tell != nil {
@@ -89,7 +96,7 @@ func Save(dir, app string, now time.Time, records iter.Seq2[[]byte, error], tell
 		}
 	}
 	if len(part) > 0 {
-		if err := c.add(z, part); err != nil {
+		if err := c.add(z, check, part); err != nil {
 			return nil, err
 		}
 	}
@@ -110,14 +117,22 @@ func (c *Copy) path() string { return filepath.Join(c.dir, c.Name+".json") }
 
 func (c *Copy) partPath(p Part) string { return filepath.Join(c.dir, "parts", p.SHA256+".zst") }
 
-// add makes the records in b the next part; it writes them unless some copy has them.
-func (c *Copy) add(z *zstd.Encoder, b []byte) error {
+// add makes the records in b the next part; it writes them unless some copy has them intact. So it also
+// repairs the older copies that share a damaged part.
+func (c *Copy) add(z *zstd.Encoder, check *zstd.Decoder, b []byte) error {
 	sum := sha256.Sum256(b)
 	p := Part{SHA256: hex.EncodeToString(sum[:]), Bytes: int64(len(b))}
 	c.Parts = append(c.Parts, p)
 	now := time.Now()
-	if err := os.Chtimes(c.partPath(p), now, now); !errors.Is(err, fs.ErrNotExist) { // used again: see Keep
+	switch err := os.Chtimes(c.partPath(p), now, now); { // used again: see Keep
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
 		return err
+	default:
+		if _, err := c.part(check, p); err == nil {
+			return nil
+		}
+		c.Repaired++
 	}
 	n, err := write(c.partPath(p), z.EncodeAll(b, nil))
 	c.Added += n
