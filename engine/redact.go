@@ -26,15 +26,45 @@ func Redact(rawURL string) string {
 	return passwordValue.ReplaceAllString(rawURL, "${1}xxxxx")
 }
 
-// ParseURL is url.Parse with errors that quote no part of a password.
+// ParseURL is url.Parse for lists of hosts too, with errors that quote no part of a password.
 func ParseURL(rawURL string) (*url.URL, error) {
-	u, err := url.Parse(rawURL)
+	u, err := parseHosts(rawURL)
 	if Redact(rawURL) == rawURL {
 		return u, err
 	}
 	if err != nil || torn(u) {
 		return nil, errors.New("the URL is malformed: escape the special characters of its password, such as %2F for /, and twice in a URL that is a parameter")
 	}
+	return u, nil
+}
+
+// authority splits a URL into what precedes its hosts, the hosts, and the rest.
+var authority = regexp.MustCompile(`(?s)^([A-Za-z][A-Za-z\d+.-]*://(?:[^/?#]*@)?)([^/?#]*)(.*)$`)
+
+// parseHosts parses the hosts of a URL one by one, since url.Parse rejects some lists, and which ones depends on
+// the version of Go. As for psql, a host may be the escaped path of a directory.
+func parseHosts(rawURL string) (*url.URL, error) {
+	m := authority.FindStringSubmatch(rawURL)
+	if m == nil || !strings.ContainsAny(m[2], ",%") {
+		return url.Parse(rawURL)
+	}
+	u, err := url.Parse(m[1] + "host" + m[3])
+	if err != nil {
+		return nil, err
+	}
+	hosts := strings.Split(m[2], ",")
+	for i, host := range hosts {
+		if path, err := url.PathUnescape(host); err == nil && strings.HasPrefix(path, "/") {
+			hosts[i] = path
+			continue
+		}
+		one, err := url.Parse("//" + host)
+		if err != nil {
+			return nil, err
+		}
+		hosts[i] = one.Host
+	}
+	u.Host = strings.Join(hosts, ",")
 	return u, nil
 }
 

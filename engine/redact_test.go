@@ -15,3 +15,19 @@ func TestRedact(t *testing.T) {
 		}
 	}
 }
+
+func TestParseURLReadsListsOfHosts(t *testing.T) {
+	for raw, want := range map[string]string{
+		"kafka://b1:9092,b2:9092?redis=redis://r1:6379": "b1:9092,b2:9092",
+		"pawl://[fd00::1]:7070,[fd00::2]:7070":          "[fd00::1]:7070,[fd00::2]:7070",
+		"postgres://u:p@db1:5432,db2/x":                 "db1:5432,db2",
+		"postgresql://u@%2Fvar%2Frun%2Fpostgresql/db":   "/var/run/postgresql",
+	} {
+		if u, err := ParseURL(raw); err != nil || u.Host != want || u.String() != raw {
+			t.Errorf("%s: %v, %v", raw, u, err)
+		}
+	}
+	if _, err := ParseURL("pawl://h1:x,h2:7070"); err == nil {
+		t.Error("a port that is no number is accepted")
+	}
+}
