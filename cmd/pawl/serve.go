@@ -40,6 +40,9 @@ type serveCLI struct {
 
 	history, historyBytes string
 
+	alsoTokens string
+	tokens     func() []string // the present ones; nil: there is no token
+
 	people string
 	door   *access.Door // nil: the port asks for no token
 
@@ -89,7 +92,8 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.StringSliceVar(&s.peers, "hosts", nil, "HOST:PORT of three or more hosts that take over from each other, in the same order on each")
 	f.StringVar(&s.host, "host", "", "which of --hosts this is, as HOST or HOST:PORT; it listens on that port (default: the name of the machine)")
 	f.StringVar(&s.peerCA, "host-ca", "", "with --hosts and TLS: the file of the authority of their certificates (default: --client-ca, or those of the machine)")
-	f.StringVar(&s.token.File, "token-file", "", "a file with the token for TCP; default $PAWL_TOKEN")
+	f.StringVar(&s.token.File, "token-file", "", "a file with the token for TCP, read again when it changes; default $PAWL_TOKEN")
+	f.StringVar(&s.alsoTokens, "also-tokens", "", "a file with further tokens that are accepted while the token is replaced, one of 16 or more characters on each line; it may be missing")
 	f.StringVar(&s.people, "people", "", "a file with NAME ROLE TOKEN on each line, for the console and /v1; roles: operator, viewer, monitor, proxy")
 	f.StringVar(&s.own.Cert, "tls-cert", "", "with TLS: the file of the certificate")
 	f.StringVar(&s.own.Key, "tls-key", "", "with TLS: the file of its key")
@@ -196,7 +200,7 @@ func (s *serveCLI) listenTCP(ctx context.Context) (net.Listener, error) {
 	}
 	s.token.Host, _, _ = net.SplitHostPort(s.listen)
 	s.token.TLS = cfg != nil
-	for _, why := range append(s.token.Exposed(), secret.Exposed(s.own.Key), secret.Exposed(s.people)) {
+	for _, why := range append(s.token.Exposed(), secret.Exposed(s.own.Key), secret.Exposed(s.people), secret.Exposed(s.alsoTokens)) {
 		if why != nil {
 			s.log.Warn("others could come in", "error", why)
 		}
@@ -209,7 +213,7 @@ func (s *serveCLI) options() engine.Options {
 }
 
 func (s *serveCLI) serverConfig() remote.ServerConfig {
-	return remote.ServerConfig{App: s.app, Heartbeat: s.heartbeat, Grace: s.grace, Gather: s.gather, Logger: s.log}
+	return remote.ServerConfig{App: s.app, Heartbeat: s.heartbeat, Grace: s.grace, Gather: s.gather, Logger: s.log, Tokens: s.tokens}
 }
 
 // The bounds of the history, unless flags set others.

@@ -9,6 +9,8 @@ import (
 // openDoor reads the people, once the token is known.
 func (s *serveCLI) openDoor() (err error) {
 	switch {
+	case s.token.Text == "" && s.alsoTokens != "":
+		return usagef("--also-tokens needs --token-file or PAWL_TOKEN")
 	case s.token.Text == "" && s.people == "":
 		return nil
 	case s.token.Text == "":
@@ -17,6 +19,8 @@ func (s *serveCLI) openDoor() (err error) {
 	if s.door, err = access.NewDoor(s.token.Text, s.people, s.log); err != nil {
 		return usagef("--people: %v", err)
 	}
+	s.tokens = s.token.Renewing(s.alsoTokens)
+	s.door.Tokens = s.tokens
 	return nil
 }
 

@@ -74,6 +74,7 @@ func (c *Config) replica(l net.Listener) replica.Config {
 		cfg.Peers = append(cfg.Peers, replica.Peer{ID: id, Name: addr, Addr: addr})
 		journal.Hosts = append(journal.Hosts, id)
 	}
+	cfg.Secrets = c.Server.Tokens
 	cfg.Queues = []replica.QueueConfig{{Name: "journal", Replica: journal, Automatic: true}}
 	return cfg
 }
@@ -97,5 +98,8 @@ func (p peer) String() string { return p.addr }
 
 func (p peer) Dial(ctx context.Context) (net.Conn, string, error) {
 	c, err := p.cfg.dial(ctx, p.addr)
+	if tokens := p.cfg.Server.Tokens; tokens != nil {
+		return c, tokens()[0], err
+	}
 	return c, p.cfg.Token, err
 }

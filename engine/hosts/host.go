@@ -23,7 +23,9 @@ type Host struct {
 
 // New returns a host, which takes part from Run on. The hosts in cfg have been checked by Find.
 func New(cfg Config) *Host {
-	return &Host{cfg: cfg, lobby: remote.NewLobby(cfg.Options.App, cfg.Token)}
+	h := &Host{cfg: cfg, lobby: remote.NewLobby(cfg.Options.App, cfg.Token)}
+	h.lobby.Tokens = cfg.Server.Tokens
+	return h
 }
 
 // Run is a standby and the keeper in turn, until ctx ends. It returns an error if the host

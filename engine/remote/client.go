@@ -45,6 +45,7 @@ type Client struct {
 	finder        *finder       // the dialer, if the client owns it
 	mostPause     time.Duration // between two attempts to reach the server
 	token         secret.Token
+	tokens        func() []string // reads its file again; nil: there is no token
 	tls           *tls.Config
 	app           string
 	log           *slog.Logger
@@ -183,6 +184,7 @@ func (c *Client) secure(authority tlsfiles.Authority, own tlsfiles.Pair) error {
 		c.token = secret.Token{} // the server asks for none on its socket
 		return nil
 	}
+	c.tokens = c.token.Renewing("")
 	c.token.Host, c.token.TLS = host, c.tls != nil
 	for _, why := range c.token.Exposed() {
 		c.log.Warn("others could join the engine", "server", c.addr, "error", why)
@@ -218,6 +220,9 @@ func (c *Client) dial(ctx context.Context) (conn net.Conn, token string, err err
 		return c.dialer.Dial(ctx)
 	}
 	conn, err = c.dialAddress(ctx)
+	if c.tokens != nil {
+		return conn, c.tokens()[0], err
+	}
 	return conn, c.token.Text, err
 }
 

@@ -15,6 +15,9 @@ const holdProbe = helloTimeout - time.Second
 // Lobby receives the components at a host that is the keeper at times, and a standby at
 // others. It is safe for concurrent use.
 type Lobby struct {
+	// Tokens is as in ServerConfig. It is set before the lobby is used.
+	Tokens func() []string
+
 	app, token string
 
 	mu      sync.Mutex
@@ -48,7 +51,7 @@ func (l *Lobby) Receive(ctx context.Context, c net.Conn) {
 	}
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
-	hello, err := hearHello(c, l.token)
+	hello, err := hearHello(c, l.token, l.Tokens)
 	if err != nil {
 		return // the other side reports it
 	}

@@ -38,6 +38,9 @@ type ServerConfig struct {
 	Epoch     uint64        // on one of several hosts: that of the engine, by which components know the newest keeper
 	Gather    time.Duration // in which the components of the last server may resume; default 1 s
 	Logger    *slog.Logger  // default slog.Default()
+
+	// Tokens, unless it is nil, returns the present tokens, which replace the one of a listener that has one.
+	Tokens func() []string
 }
 
 // helloTimeout bounds the handshake.
@@ -177,7 +180,7 @@ func (s *Server) connection(c net.Conn, token string) {
 		delete(s.mu.conns, c)
 		s.mu.Unlock()
 	}()
-	hello, err := hearHello(c, token)
+	hello, err := hearHello(c, token, s.cfg.Tokens)
 	if err != nil {
 		level := slog.LevelDebug
 		if errors.Is(err, handshake.ErrSecret) || errors.Is(err, handshake.ErrVersion) { // it may be a component
@@ -215,13 +218,16 @@ func (s *Server) connection(c net.Conn, token string) {
 }
 
 // hearHello shakes hands with a component, and returns its Hello if it knows the token.
-func hearHello(c net.Conn, token string) (*wire.Hello, error) {
+func hearHello(c net.Conn, token string, renewed func() []string) (*wire.Hello, error) {
 	if err := c.SetDeadline(time.Now().Add(helloTimeout)); err != nil {
 		return nil, err
 	}
 	shake, err := handshake.Greet(c, wire.Protocol, []byte(token), false)
 	if err != nil {
 		return nil, err
+	}
+	if token != "" {
+		shake.Renew(renewed)
 	}
 	b, err := shake.Hear(wire.HelloLimit)
 	if err != nil {

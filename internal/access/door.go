@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -36,6 +37,9 @@ var (
 // Door identifies the senders of requests. Logins are kept in memory only. It is safe for
 // concurrent use.
 type Door struct {
+	// Tokens, unless it is nil, returns those that replace the application's own. It is set before the door is used.
+	Tokens func() []string
+
 	token, file string
 	log         *slog.Logger
 
@@ -82,7 +86,11 @@ func (d *Door) load() error {
 
 // holder returns the person with a token. mu is held.
 func (d *Door) holder(token digest) Person {
-	if d.token != "" && token == digestOf(d.token) {
+	own := []string{d.token}
+	if d.Tokens != nil {
+		own = d.Tokens()
+	}
+	if d.token != "" && slices.ContainsFunc(own, func(t string) bool { return token == digestOf(t) }) {
 		return Person{Role: Operator}
 	}
 	readable := d.people.roles != nil

@@ -39,6 +39,8 @@ type Handshake struct {
 	secret []byte
 	dialed bool
 	sent   hash.Hash // the bytes that both sides have sent, in order, except for the second proofs
+
+	others []string // secrets that the accepting side takes too
 }
 
 // Greet exchanges greetings over conn; dialed says which side this one is. Greet, Say and Hear wait as long as the
@@ -101,6 +103,12 @@ func (h *Handshake) Hear(limit int) ([]byte, error) {
 	if n > int64(limit) {
 		return nil, fmt.Errorf("%w: its text has %d bytes, the limit is %d", ErrProtocol, n, limit)
 	}
+	for _, other := range h.others {
+		if !hmac.Equal(head[:proofBytes], h.proof(!h.dialed)) {
+			h.secret = []byte(other)
+		}
+	}
+	h.others = nil // the first proof decides
 	if !hmac.Equal(head[:proofBytes], h.proof(!h.dialed)) {
 		_, _ = io.CopyN(io.Discard, h.conn, n+proofBytes) // to close with bytes unread would reset the connection, and the answer be lost
 		return nil, h.refuse()
@@ -116,6 +124,18 @@ func (h *Handshake) Hear(limit int) ([]byte, error) {
 		return nil, h.refuse()
 	}
 	return text, nil
+}
+
+// Renew replaces the secret of Greet by the present ones, unless secrets is nil. The dialler proves the first, and
+// the accepting side takes any. It is called before Say and Hear.
+func (h *Handshake) Renew(secrets func() []string) {
+	if secrets == nil {
+		return
+	}
+	all := secrets()
+	if h.secret = []byte(all[0]); !h.dialed {
+		h.others = all[1:]
+	}
 }
 
 // refuse returns ErrSecret, and lets the dialler's Hear return it too.

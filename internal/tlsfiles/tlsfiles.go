@@ -5,17 +5,19 @@
 //	server   Pair, and an Authority for mutual TLS: clients must show a certificate of it
 //	client   Authority of the server, and a Pair for mutual TLS
 //
-// The oldest version spoken is TLS 1.3. The files are read once: a process that
-// is to show another certificate is started anew.
+// The oldest version spoken is TLS 1.3. A Pair is read again for each new connection, so it
+// can be renewed without a restart. An Authority is read once.
 package tlsfiles
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 
 	"github.com/pawl-go/pawl/internal/human"
 )
@@ -48,7 +50,9 @@ func Server(own Pair, clients Authority) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, NextProtos: []string{"h2", "http/1.1"}}
+	current := own.renewing(&pair)
+	c := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}}
+	c.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return current(), nil }
 	if clients == "" {
 		return c, nil
 	}
@@ -85,7 +89,31 @@ func Client(host string, servers Authority, own Pair) (*tls.Config, error) {
 		return nil, err
 	}
 	c.Certificates = []tls.Certificate{pair}
+	current := own.renewing(&pair)
+	c.GetClientCertificate = func(asked *tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		if now := current(); asked.SupportsCertificate(now) == nil {
+			return now, nil
+		}
+		return new(tls.Certificate), nil // none, as crypto/tls does
+	}
 	return c, nil
+}
+
+// renewing returns a function with the certificate that is in the files. While they do not fit, as between the
+// writes of the two, it returns the last good one.
+func (p Pair) renewing(last *tls.Certificate) func() *tls.Certificate {
+	var mu sync.Mutex
+	var loaded []byte // the content of the file of last
+	return func() *tls.Certificate {
+		mu.Lock()
+		defer mu.Unlock()
+		if text, err := os.ReadFile(p.Cert); err == nil && !bytes.Equal(text, loaded) {
+			if c, err := p.load(); err == nil {
+				last, loaded = &c, text
+			}
+		}
+		return last
+	}
 }
 
 func (p Pair) load() (tls.Certificate, error) {

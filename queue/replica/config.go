@@ -35,6 +35,9 @@ type Config struct {
 	// Secret is shared by all hosts: each side proves that it knows it, with a challenge that
 	// is good for one connection. It does not encrypt the traffic.
 	Secret []byte
+	// Secrets, unless it is nil, returns those that replace Secret for a new connection: this host proves the first,
+	// and accepts any.
+	Secrets func() []string
 	// TLS, when set, is used on all connections, by both sides: it must have a
 	// certificate, and RootCAs and ClientCAs to check those of others by. The
 	// certificate of a host must be valid for its name, or the host part of its

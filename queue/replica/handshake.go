@@ -83,6 +83,7 @@ func (m *meeting) shake(to HostID) error {
 }
 
 func (m *meeting) dialled(s *handshake.Handshake, to HostID) error {
+	s.Renew(m.h.cfg.Secrets)
 	if err := m.greet(s, to); err != nil {
 		return err
 	}
@@ -93,6 +94,7 @@ func (m *meeting) dialled(s *handshake.Handshake, to HostID) error {
 }
 
 func (m *meeting) accepted(s *handshake.Handshake) error {
+	s.Renew(m.h.cfg.Secrets)
 	if err := m.hear(s); err != nil {
 		return err
 	}
