@@ -6,7 +6,8 @@ import "context"
 type Keeper struct {
 	Address string     `json:"address,omitempty"` // at which components reach it; empty: it does not listen yet
 	Role    KeeperRole `json:"role"`
-	Lag     *uint64    `json:"lag,omitempty"` // records of the log that it does not have yet; nil: not known
+	Lag     *uint64    `json:"lag,omitempty"`    // records of the log that it does not have yet; nil: not known
+	Losses  []Loss     `json:"losses,omitempty"` // that this process knows of, the oldest first
 }
 
 // KeeperRole is the present part of a Keeper.

@@ -70,10 +70,13 @@ func (c *cli) examine(ctx context.Context, dir string) []finding {
 	out = append(out, c.examineEngine(ctx)...)
 	out = append(out, examineClock(), finding{"time zones", true, cron.Zones()}, examineFiles(openFiles()))
 	if named := cmp.Or(c.engine, c.getenv("PAWL_ENGINE")); shared(named) {
-		return append(out, c.examineServers(ctx, named)...)
+		told := slices.ContainsFunc(out, isLosses) // the processes know all losses that the log records
+		return append(out, slices.DeleteFunc(c.examineServers(ctx, named), func(f finding) bool { return told && isLosses(f) })...)
 	}
 	return append(out, examineData(ctx, dir)...)
 }
+
+func isLosses(f finding) bool { return f.Check == "losses" }
 
 // examineServers checks the systems below a shared engine, which has no data directory.
 func (c *cli) examineServers(ctx context.Context, engineURL string) (out []finding) {
@@ -101,11 +104,18 @@ func (c *cli) examineEngine(ctx context.Context) []finding {
 		return append(out, finding{"engine", false, cl.Engine() + ": " + c.advice(err)})
 	}
 	out = append(out, finding{"engine", true, cl.Engine() + " is ready"})
+	if cert := cl.Expiring(); cert != nil {
+		out = append(out, examineCertificate(cert, time.Now()))
+	}
 	all, err := cl.Components(ctx)
 	if err != nil {
 		return append(out, finding{"components", false, err.Error()})
 	}
 	out = append(out, examineVersion(release.Version(), all.Version), examineHosts(all.Engine.Durability, all.Keepers))
+	if losses := v1.Losses(all.Keepers); len(losses) > 0 {
+		f := engine.ExamineLosses(losses, time.Now())
+		out = append(out, finding{f.Check, f.Level == engine.Fine, f.Says})
+	}
 	st := all.Engine
 	out = append(out, finding{
 		"components", len(all.Items) > 0,

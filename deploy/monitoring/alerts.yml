@@ -4,12 +4,18 @@ groups:
   - name: pawl
     rules:
       - alert: PawlDown
-        expr: max by (job) (up{job=~".*pawl.*"}) < 1
+        expr: max by (job) (up{job=~".*pawl.*"}) < 1 or absent(up{job=~".*pawl.*"})
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "No process of {{ $labels.job }} answers with metrics."
           description: "Run pawl doctor."
+      - alert: PawlLostWork
+        expr: max by (job) (pawl_last_loss_timestamp_seconds) > scalar(clamp_min(vector(time() - 86400), 0))
+        labels: {severity: critical}
+        annotations:
+          summary: "At {{ $value | humanizeTimestamp }} the engine continued without acknowledged work."
+          description: "pawl doctor names the cause. Compare the work before that time with your outside records."
       - alert: PawlCallsWaitLong
         expr: max by (job) (pawl_longest_wait_seconds) > 60
         for: 2m

@@ -5,6 +5,7 @@ tests:
     input_series:
       - {series: 'up{job="pawl"}', values: 1x10 0x30}
       - {series: 'pawl_longest_wait_seconds{job="pawl"}', values: 1x10 60+60x30}
+      - {series: 'pawl_last_loss_timestamp_seconds{job="pawl"}', values: 0x10 660x30}
       - {series: 'pawl_parked{job="pawl"}', values: 0x10 1x30}
       - {series: 'pawl_unhosted_calls{job="pawl"}', values: 0x10 3x30}
       - {series: 'pawl_step_errors_total{job="pawl"}', values: 0+1x10 20+10x30}
@@ -18,6 +19,7 @@ tests:
         eval_time: 40m
         exp_samples:
           - {labels: '{alertname="PawlDown"}', value: 1}
+          - {labels: '{alertname="PawlLostWork"}', value: 1}
           - {labels: '{alertname="PawlCallsWaitLong"}', value: 1}
           - {labels: '{alertname="PawlNeedsAPerson"}', value: 1}
           - {labels: '{alertname="PawlNobodyHosts"}', value: 1}
@@ -25,3 +27,12 @@ tests:
           - {labels: '{alertname="PawlJournalLarge"}', value: 1}
           - {labels: '{alertname="PawlHostDown"}', value: 1}
           - {labels: '{alertname="PawlReplicaBehind"}', value: 1}
+  # With service discovery, up has no series once all pods are gone.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="pawl"}', values: 1x10 stale}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PawlDown"}', value: 1}

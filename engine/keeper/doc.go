@@ -8,8 +8,11 @@
 //
 //	keeper      whether this process may keep the engine: yes (default), prefer, or no
 //	listen      address on which it accepts components then; default: any port of the interface that reaches the log
-//	advertise   host or address by which the others reach it
+//	advertise   host or address by which the others reach it; behind a local proxy it then listens on all interfaces
 //	lost        if the log has lost acknowledged records: stop (default), or accept and continue without them
+//	damaged     the place of a damaged record: continue without it and those behind it
+//	lease (700ms)         how long a keeper answers after it has sent its newest commit; about three times the
+//	            slowest commit. A take-over waits 10/7 of it
 //	resume_timeout (1s)   how long it waits, as a new keeper, for the components of the last one
 //	checkpoint (8MiB), checkpoint_every (30s), cycle, retain, retain_bytes, keys, history, history_bytes, trace
 //	            as for package local

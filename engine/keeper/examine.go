@@ -2,10 +2,14 @@ package keeper
 
 import (
 	"context"
+	"errors"
 	"net/url"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/engine/tape"
 )
 
 // Examine checks the servers that a URL names and the data on them, for pawl doctor. It changes nothing, and
@@ -22,7 +26,7 @@ func Examine(ctx context.Context, u *url.URL, o engine.Options) []engine.Finding
 	if err != nil {
 		return append(found, engine.Found("servers", engine.Unsafe, "%v", err))
 	}
-	data, err := examineData(ctx, s, cfg)
+	data, err := examineData(ctx, s, cfg, filled(o).Now())
 	if err != nil {
 		data = append(data, engine.Found("log", engine.Unsafe, "%v", err))
 	}
@@ -30,7 +34,7 @@ func Examine(ctx context.Context, u *url.URL, o engine.Options) []engine.Finding
 }
 
 // examineData reads state and log as the next keeper would.
-func examineData(ctx context.Context, sys System, cfg Config) ([]engine.Finding, error) {
+func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]engine.Finding, error) {
 	s, err := sys.Shelf(ctx)
 	if err != nil {
 		return nil, err
@@ -42,16 +46,20 @@ func examineData(ctx context.Context, sys System, cfg Config) ([]engine.Finding,
 	}
 	state, index, history := local.ShelfSizes(files)
 	found := []engine.Finding{
-		engine.Found("state", engine.Fine, "%.1f MiB", mib(state)),
+		examineState(ctx, s, files, state),
 		engine.Found("keys", engine.Fine, "%.1f MiB for idempotency keys and ended invocations; keys and retain bound it", mib(index)),
 		engine.Found("history", engine.Fine, "%.1f MiB; history and history_bytes bound it", mib(history)),
 	}
+	cfg.Log.Damaged = nil // the doctor reports damage until the log is past it
 	log, err := openLog(ctx, sys, s, cfg.Log)
 	if err != nil {
 		return found, err
 	}
 	defer log.Close()
-	if k := log.Keeper(); k.Lost > 0 {
+	k := log.Keeper()
+	h, _ := decodeHome(k.Home) // there may be none
+	found = append(found, engine.ExamineLosses(h.Losses, now), examineCommits(log.Interval(), max(h.Lease, tape.DefaultLease)))
+	if k.Lost > 0 {
 		return found, lossError(k, cfg.AcceptLoss)
 	}
 	var bytes int64
@@ -59,6 +67,29 @@ func examineData(ctx context.Context, sys System, cfg Config) ([]engine.Finding,
 		bytes += c.Bytes
 	}
 	return append(found, engine.Found("log", engine.Fine, "%.1f MiB; it has every record since the state was saved", mib(bytes))), nil
+}
+
+// verifyWait bounds the time for reading the state.
+const verifyWait = 20 * time.Second
+
+func examineState(ctx context.Context, s shelf.Shelf, files []shelf.File, bytes int64) engine.Finding {
+	ctx, stop := context.WithTimeout(ctx, verifyWait)
+	defer stop()
+	switch err := local.VerifyShelf(ctx, s, files); {
+	case errors.Is(err, context.DeadlineExceeded):
+		return engine.Found("state", engine.Fine, "%.1f MiB; the part that was read in %v is intact, and pawl backup reads all", mib(bytes), verifyWait)
+	case err != nil:
+		return engine.Found("state", engine.Warning, "%v", err)
+	}
+	return engine.Found("state", engine.Fine, "%.1f MiB; its checksums are right", mib(bytes))
+}
+
+// examineCommits judges the time between the keeper's frames, which is that of a commit when commits are slow.
+func examineCommits(interval, lease time.Duration) engine.Finding {
+	if interval > lease*3/4 {
+		return engine.Found("commit time", engine.Warning, "a commit takes about %v, and callers get no answers when it outlasts the lease of %v: %s", interval, lease, tape.SlowAdvice(interval))
+	}
+	return engine.Found("commit time", engine.Fine, "within the lease of %v", lease)
 }
 
 func mib(bytes int64) float64 { return float64(bytes) / (1 << 20) }

@@ -16,7 +16,9 @@ import (
 	"net"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/engine/tape"
 )
 
 // home says how to reach a keeper. It stands in the claim, so whoever may read the log may join.
@@ -25,10 +27,26 @@ type home struct {
 	Token  string `json:"token"`
 	Cert   []byte `json:"cert"`   // SHA-256 of the certificate; nil: without TLS
 	Format int    `json:"format"` // local.Format of the keeper
+
+	Lease    time.Duration `json:"lease,omitempty"`    // of the keeper; 0: the default
+	Outwaits time.Duration `json:"outwaits,omitempty"` // the lease of its predecessor, which may not be over
+	Losses   []engine.Loss `json:"losses,omitempty"`   // each claim copies those of the one before
+}
+
+// lease returns the longest one that a process may hold during this tenure.
+func (h home) lease() time.Duration { return max(h.Lease, h.Outwaits, tape.DefaultLease) }
+
+// silence is how long the log must be silent before another process claims it. The lease is over by then.
+func (h home) silence() time.Duration { return h.lease() * 10 / 7 }
+
+// leaseOf implements tape.Config.LeaseOf.
+func leaseOf(encoded []byte) time.Duration {
+	h, _ := decodeHome(encoded) // the zero home has the default
+	return h.lease()
 }
 
 func (h home) encode() []byte {
-	b, _ := json.Marshal(h) // it has strings and bytes only
+	b, _ := json.Marshal(h) // it has nothing that JSON cannot hold
 	return b
 }
 

@@ -54,10 +54,6 @@ type Config struct {
 	History func(context.Context) (tape.Tape, error)
 }
 
-// silence is how long the log must be silent before another process claims it. The lease of the last keeper
-// is over by then.
-const silence = time.Second
-
 // Engine is this process's part in an engine. It implements engine.Engine.
 type Engine struct {
 	*remote.Client
@@ -69,10 +65,11 @@ type Engine struct {
 	stop context.CancelFunc
 	done chan struct{} // closed when run has returned
 
-	seen    tape.Seen                // the newest frame that run has read
-	homes   lastHome                 // used by run only
-	watched atomic.Pointer[tape.Log] // nil while run does not follow the log
-	giveUp  context.CancelCauseFunc  // ends Open, if it has not returned
+	seen      tape.Seen                 // the newest frame that run has read
+	homes     lastHome                  // used by run only
+	watched   atomic.Pointer[tape.Log]  // nil while run does not follow the log
+	witnessed atomic.Pointer[witnessed] // nil: this process has noticed no loss
+	giveUp    context.CancelCauseFunc   // ends Open, if it has not returned
 
 	mu        sync.Mutex
 	tenure    core.Tenure   // of the keeper
@@ -97,7 +94,7 @@ func newEngine(sys System, cfg Config, o engine.Options) *Engine {
 		cfg.Listen = "127.0.0.1:0"
 	}
 	o = filled(o)
-	cfg.Log.Random, cfg.Log.Logger = o.Random, o.Logger
+	cfg.Log.Random, cfg.Log.Logger, cfg.Log.LeaseOf = o.Random, o.Logger, leaseOf
 	return &Engine{sys: sys, cfg: cfg, opts: o, done: make(chan struct{})}
 }
 
@@ -173,11 +170,12 @@ func (e *Engine) Keepers(ctx context.Context) []engine.Keeper {
 	if log == nil || e.cfg.Role == No {
 		return nil
 	}
-	if k := log.Keeper(); k.Tenure == log.Claimed() && k.Tenure != 0 {
-		h, _ := decodeHome(k.Home) // this process has written it
-		return []engine.Keeper{{Role: engine.RoleKeeper, Address: h.Addr}}
+	standing := log.Keeper()
+	h, _ := decodeHome(standing.Home) // there may be none
+	if standing.Tenure == log.Claimed() && standing.Tenure != 0 {
+		return []engine.Keeper{{Role: engine.RoleKeeper, Address: h.Addr, Losses: e.losses(h)}}
 	}
-	k := engine.Keeper{Role: engine.RoleCandidate}
+	k := engine.Keeper{Role: engine.RoleCandidate, Losses: e.losses(h)}
 	if lag, err := log.Lag(ctx); err == nil {
 		k.Lag = &lag
 	}

@@ -37,6 +37,7 @@ func (e *Engine) part(ctx context.Context) (*part, error) {
 	}
 	if !has {
 		e.opts.Logger.Error(tape.ErrLost.Error(), "on", e.sys.String(), "records at least", p.log.Missing(e.seen))
+		e.witness()
 	}
 	return p, nil
 }

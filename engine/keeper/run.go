@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net"
 	"time"
 
 	"github.com/pawl-go/pawl/engine/local"
@@ -68,6 +69,8 @@ func (e *Engine) take(p *part) error {
 		if err != nil {
 			return errors.Join(fmt.Errorf("%w: %w", errCannotKeep, err), p.close())
 		}
+		last := p.log.Keeper()
+		d.home = e.succeed(last, d.home)
 		switch err := p.log.Claim(e.life, d.home.encode()); {
 		case errors.Is(err, tape.ErrRival):
 			d.close()
@@ -75,7 +78,8 @@ func (e *Engine) take(p *part) error {
 			d.close()
 			return errors.Join(err, p.close())
 		default:
-			return e.keep(p, d)
+			e.homes = lastHome{home: d.home} // for witness
+			return e.keep(p, d, last.Damaged)
 		}
 	}
 }
@@ -101,12 +105,15 @@ func (e *Engine) open(p *part) (*local.Shared, error) {
 }
 
 // keep has the engine open, and serves it, until this process has lost its tenure or closes.
-func (e *Engine) keep(p *part, d *door) error {
+func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 	began, tenure := time.Now(), p.log.Claimed()
 	eng, err := e.open(p)
 	if err != nil {
 		d.close()
 		return err
+	}
+	if behindDamage { // other processes can read the log only from a checkpoint behind the damage
+		eng.Save(time.Minute)
 	}
 	server, err := remote.NewServer(eng, remote.ServerConfig{App: e.opts.App, Gather: e.cfg.ResumeTimeout, Logger: e.opts.Logger})
 	if err != nil {
@@ -119,6 +126,9 @@ func (e *Engine) keep(p *part, d *door) error {
 	server.Serve(d.inner, d.near.Token)
 	e.moved(tenure, d.near)
 	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "opened in", time.Since(began).Round(time.Millisecond))
+	if host, _, _ := net.SplitHostPort(d.home.Addr); net.ParseIP(host).IsLoopback() {
+		e.opts.Logger.Info("only processes of this machine reach the keeper; for other machines add advertise=HOST to the URL")
+	}
 	select {
 	case <-eng.Over():
 		err = fmt.Errorf("%w: %w", errKept, eng.Err())

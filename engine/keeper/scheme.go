@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/url"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -18,7 +20,8 @@ import (
 // Service is a System that a URL names.
 type Service interface {
 	System
-	// Address returns HOST:PORT of one of its servers. A keeper listens on the interface that reaches it.
+	// Address returns HOST:PORT of its servers, with commas between them. A keeper listens on the interface that
+	// reaches them.
 	Address() string
 	// Prepare creates the places for log and state if they are missing.
 	Prepare(ctx context.Context) error
@@ -118,6 +121,9 @@ func parse(u *url.URL, o engine.Options) (_ Service, cfg Config, err error) {
 			return nil, cfg, fmt.Errorf("parameter resume_timeout is %q, not a time such as 500ms", text)
 		}
 	}
+	if err := takeLog(q, &cfg.Log); err != nil {
+		return nil, cfg, err
+	}
 	for _, name := range local.SharedParameters {
 		if values.Has(name) {
 			cfg.Engine.Set(name, q.Take(name))
@@ -127,7 +133,11 @@ func parse(u *url.URL, o engine.Options) (_ Service, cfg Config, err error) {
 		return nil, cfg, err
 	}
 	lost, rest := q.Take("lost"), *u
-	rest.RawQuery = values.Encode()
+	rest.RawQuery = strings.Join(slices.DeleteFunc(strings.Split(u.RawQuery, "&"), func(pair string) bool { // the others stay as written
+		name, _, _ := strings.Cut(pair, "=")
+		name, _ = url.QueryUnescape(name) // ParseQuery has checked it
+		return !values.Has(name)
+	}), "&")
 	s, err := parsers[u.Scheme](&rest, &cfg, o)
 	switch {
 	case err != nil:
@@ -140,29 +150,21 @@ func parse(u *url.URL, o engine.Options) (_ Service, cfg Config, err error) {
 	return s, cfg, nil
 }
 
-// locate fills in the addresses of a keeper on this machine, whose own address is host.
-func (c *Config) locate(host string) error {
-	if c.Listen == "" {
-		c.Listen = net.JoinHostPort(host, "0")
+// takeLog reads the parameters of the log.
+func takeLog(q Parameters, c *tape.Config) (err error) {
+	if text := q.Take("lease"); text != "" {
+		if c.Lease, err = engine.ParseAge(text); err != nil || c.Lease < tape.DefaultLease || c.Lease > time.Hour {
+			return fmt.Errorf("parameter lease is %q, not a time from %v to 1h, such as 3s", text, tape.DefaultLease)
+		}
 	}
-	listens, _, err := net.SplitHostPort(c.Listen)
-	if err != nil {
-		return fmt.Errorf("parameter listen: %w", err)
-	}
-	if c.Advertise == "" && (listens == "" || net.ParseIP(listens).IsUnspecified()) {
-		c.Advertise = host
+	if text := q.Take("damaged"); text != "" {
+		place, err := strconv.ParseInt(text, 10, 64)
+		if err != nil || place < 0 {
+			return fmt.Errorf("parameter damaged is %q, not the place that pawl doctor names", text)
+		}
+		c.Damaged = &place
 	}
 	return nil
-}
-
-// reaching returns the address of this machine from which a server is reached.
-func reaching(server string) string {
-	c, err := net.Dial("udp", server) //nolint:noctx // it sends nothing
-	if err != nil {
-		return "127.0.0.1"
-	}
-	defer c.Close()
-	return c.LocalAddr().(*net.UDPAddr).IP.String()
 }
 
 // awaitService prepares a service and waits while it is away, since a process may start before its servers.

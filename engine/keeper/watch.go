@@ -14,7 +14,7 @@ import (
 const look = 10 * time.Millisecond
 
 // watch follows the log, and returns nil when this process is to claim it: when the keeper has resigned, or has
-// written nothing for a second although the log answers. Whether this process can reach the keeper does not
+// written nothing for longer than its lease although the log answers. Whether this process can reach the keeper does not
 // matter, so that a process behind a firewall deposes nobody.
 func (e *Engine) watch(p *part) error {
 	ctx, stop := context.WithCancelCause(e.life)
@@ -36,12 +36,14 @@ func (e *Engine) watch(p *part) error {
 	var away time.Time // when the log last failed to answer; the keeper then gets another second
 	for {
 		k := p.log.Keeper()
-		switch may := e.note(k); {
+		may := e.note(k)
+		silence := e.homes.home.silence()
+		switch {
 		case !may:
 		case k.Tenure == 0, k.Resigned && k.Silent >= yield:
 			return nil
 		case k.Silent < silence/2:
-		case !answers(ctx, p.log):
+		case !answers(ctx, p.log, silence):
 			away = time.Now()
 		default:
 			if now := p.log.Keeper(); now.Lost == k.Lost && min(now.Silent, time.Since(away)) >= silence+yield {
@@ -57,8 +59,8 @@ func (e *Engine) watch(p *part) error {
 }
 
 // answers reads the log to its end, and reports whether that was possible.
-func answers(ctx context.Context, log *tape.Log) bool {
-	ctx, stop := context.WithTimeout(ctx, silence)
+func answers(ctx context.Context, log *tape.Log, within time.Duration) bool {
+	ctx, stop := context.WithTimeout(ctx, within)
 	defer stop()
 	return log.Refresh(ctx) == nil
 }
@@ -66,8 +68,9 @@ func answers(ctx context.Context, log *tape.Log) bool {
 // note directs the connections of this process to the keeper, and reports whether this process may succeed it.
 func (e *Engine) note(k tape.Keeper) (may bool) {
 	h, err := e.homes.decode(k.Home)
-	gone := k.Resigned || k.Silent > silence
+	gone := k.Resigned || k.Silent > h.silence()
 	switch {
+	case k.Damaged: // the parameter accepts this loss
 	case k.Lost > 0:
 		e.complain(lossError(k, e.cfg.AcceptLoss))
 		if !e.cfg.AcceptLoss {
@@ -94,12 +97,4 @@ func (l *lastHome) decode(b []byte) (home, error) {
 		l.home, l.err = decodeHome(b)
 	}
 	return l.home, l.err
-}
-
-func lossError(k tape.Keeper, accepted bool) error {
-	next := "the engine stops; start a process with lost=accept to continue without them, or fill an empty engine with pawl restore"
-	if accepted {
-		next = "the engine continues without them"
-	}
-	return fmt.Errorf("%w, in at least %d frames: %s", tape.ErrLost, k.Lost, next)
 }

@@ -133,7 +133,7 @@ func TestNoAnswerWithoutLease(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.wire.Cut(true)
-		time.Sleep(silence)
+		time.Sleep(home{}.silence())
 		ctx, stop := context.WithTimeout(t.Context(), time.Second)
 		defer stop()
 		if j.WaitDurable(ctx, i) == nil {

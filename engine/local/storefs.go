@@ -184,5 +184,8 @@ func storeOptions(e *Engine, g *guard) *pebble.Options {
 	if e.set.disk.Steady { // the default one looks ten times a second whether more may run
 		o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	}
+	if e.set.shared != nil {
+		o.EventListener.DataCorruption = e.warnOfDamage
+	}
 	return o
 }

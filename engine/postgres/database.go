@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,24 +15,32 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pawl-go/pawl/engine/tape"
-	"github.com/pawl-go/pawl/internal/socket"
 )
 
 // database is a schema on a server. It implements keeper.Service.
 type database struct {
-	config *pgxpool.Config
-	schema string
+	url    string          // for pgx
+	config *pgxpool.Config // as of the start
+	links  links
 	log    *slog.Logger
 	now    func() time.Time
-}
 
-// answerWait is the time after which a statement is given up, since its server may have vanished.
-const answerWait = 15 * time.Second
+	schema    string
+	unsettled bool // the URL says public: see settle
+
+	// A statement is given up after answerWait, since its server may have vanished. The first attempt of one on
+	// the log is given up after firstWait.
+	firstWait, answerWait time.Duration
+}
 
 func (d *database) String() string { return "PostgreSQL schema " + d.schema }
 
 func (d *database) Address() string {
-	return net.JoinHostPort(d.config.ConnConfig.Host, strconv.Itoa(int(d.config.ConnConfig.Port)))
+	var all []string
+	for _, h := range hostsOf(&d.config.ConnConfig.Config) {
+		all = append(all, addressOf(h))
+	}
+	return strings.Join(all, ",")
 }
 
 // sql puts the name of the schema into a statement.
@@ -44,7 +50,10 @@ func (d *database) sql(statement string) string {
 
 // connect opens a single connection. It prepares no statements, so it works behind any pooler.
 func (d *database) connect(ctx context.Context) (*pgx.Conn, error) {
-	c := d.config.ConnConfig.Copy()
+	c := new(pgx.ConnConfig)
+	if err := d.configure(ctx, c); err != nil {
+		return nil, err
+	}
 	c.DefaultQueryExecMode = pgx.QueryExecModeSimpleProtocol
 	return pgx.ConnectConfig(ctx, c)
 }
@@ -55,28 +64,25 @@ func (d *database) with(ctx context.Context, f func(*pgx.Conn) error) error {
 	if err == nil {
 		defer func() { _ = conn.Close(ctx) }() // the work is done
 		if err = f(conn); !conn.IsClosed() {
-			return err
+			return advised(err)
 		}
 	}
 	if passing(err) {
 		return fmt.Errorf("%w: %w", tape.ErrAway, advised(err))
 	}
-	return err
+	return advised(err)
 }
 
-// session makes commits durable whatever the default of the server is, and keeps a plan that was made for an empty
-// table from scanning a full one.
-const session = `SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off';
+// session makes commits durable whatever the default of the server is or becomes at a reload, and keeps a plan that was
+// made for an empty table from scanning a full one.
+const session = `SELECT set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), false);
 	SET default_transaction_isolation = 'read committed'; SET enable_seqscan = off; SET jit = off`
 
 // pool returns connections that are opened on demand. Check, unless it is nil, is called for each new one.
 func (d *database) pool(size int32, check func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {
 	c := d.config.Copy()
 	c.MaxConns = size
-	c.ConnConfig.DialFunc = func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := d.config.ConnConfig.DialFunc(ctx, network, addr)
-		return socket.Quick(conn), err
-	}
+	c.BeforeConnect = d.configure
 	c.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
 		if _, err := conn.Exec(ctx, session); err != nil || check == nil {
 			return err
@@ -92,6 +98,9 @@ const (
 	codeDiskFull    = "53100"
 	codeConnections = "53300"
 	codeNoPrivilege = "42501"
+	codeTableExists = "42P07"
+	codeProtocol    = "08P01"
+	codePassword    = "28P01"
 )
 
 // code returns the SQLSTATE of an error; "" if no server has sent it.
@@ -105,6 +114,9 @@ func code(err error) string {
 // passing reports whether a statement that has failed may succeed later. The classes of such codes are
 // connection, transaction state (read-only), rollback, resources, locks, shutdown and I/O.
 func passing(err error) bool {
+	if code(err) == codeProtocol && strings.Contains(err.Error(), "authentication failed") { // as PgBouncer says it
+		return false
+	}
 	if c := code(err); len(c) > 2 {
 		return slices.Contains([]string{"08", "25", "40", "53", "55", "57", "58"}, c[:2])
 	}
@@ -119,6 +131,10 @@ func advised(err error) error {
 		return fmt.Errorf("%w; free space on the disk of PostgreSQL", err)
 	case codeConnections:
 		return fmt.Errorf("%w; raise max_connections or the limit of the role: a keeper uses up to 8 connections, other processes 4", err)
+	case codePassword:
+		return fmt.Errorf("%w; a password file (passfile, PGPASSFILE) is read again for each connection, a password in the URL or in PGPASSWORD needs a restart", err)
+	case codeTableExists:
+		return fmt.Errorf("%w; the schema has tables of another program: name a new one with schema=NAME", err)
 	case codeNoPrivilege:
 		return fmt.Errorf("%w; have an administrator run CREATE SCHEMA name AUTHORIZATION role", err)
 	}

@@ -3,10 +3,11 @@
 //
 //	postgres://user@host/db?schema=pawl
 //
-//	schema   the place of the application's tables; default: pawl
+//	schema           the place of the application's tables; default: pawl, also for a public that has none of them
+//	answer_timeout   the time after which a statement is given up and tried again; default: 15s
 //
-// Package keeper lists the parameters that it reads. All others, several hosts, PGPASSWORD and ~/.pgpass mean the same as
-// for psql.
+// Package keeper lists the parameters that it reads. The others, several hosts, PGPASSWORD and ~/.pgpass mean the same as
+// for psql; postgres.go lists the exceptions.
 //
 // Two defaults differ from those of package keeper: checkpoint_every is 10s, which bounds the age of the view
 // pawl.state, and lost is accept, so that the engine continues after a fail-over to a replica that was behind.
@@ -15,6 +16,7 @@
 //
 //	postgres.go             the URL
 //	database.go             connections, and the errors that pass
+//	links.go                new connections, and hosts that fall silent
 //	schema.go, schema1.sql  the tables, and their versions
 //	tape.go, listen.go      the journal: a row for each frame
 //	shelf.go                the files of the store, and the view of the state

@@ -13,12 +13,22 @@ import (
 // Examine checks the server and the tables. It needs no more rights than the engine.
 func (d *database) Examine(ctx context.Context) (found []engine.Finding, err error) {
 	err = d.with(ctx, func(conn *pgx.Conn) error {
-		for _, check := range []func(context.Context, *pgx.Conn) (engine.Finding, error){
-			server, d.pooler, commits, replicas, connections, d.clock, d.tables, d.disk, d.bloat, d.transactions,
+		if err := d.settle(ctx, conn); err != nil {
+			return err
+		}
+		for _, check := range []struct {
+			advice string // the name of a check that can only warn; its failure prevents no start
+			run    func(context.Context, *pgx.Conn) (engine.Finding, error)
+		}{
+			{"", server}, {"", d.pooler}, {"commits", commits}, {"replicas", replicas}, {"connections", connections}, {"clocks", d.clock},
+			{"", d.tables}, {"space", d.disk}, {"bloat", d.bloat}, {"transactions", d.transactions},
 		} {
-			f, err := check(ctx, conn)
-			if err != nil {
+			f, err := check.run(ctx, conn)
+			if err != nil && (check.advice == "" || conn.IsClosed()) {
 				return err
+			}
+			if err != nil {
+				f = engine.Found(check.advice, engine.Warning, "not checked: %v", err)
 			}
 			found = append(found, f)
 		}
@@ -34,6 +44,8 @@ func server(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
 	switch {
 	case encoding != "UTF8" && encoding != "SQL_ASCII":
 		return engine.Found("server", engine.Unsafe, "the encoding %s cannot hold every actor id: use a database with UTF8", encoding), err
+	case encoding == "SQL_ASCII":
+		return engine.Found("server", engine.Warning, "with the encoding SQL_ASCII, a value with a \\u escape fails queries of the view state: use a database with UTF8"), err
 	case version < 15:
 		return engine.Found("server", engine.Warning, "PostgreSQL %d is not tested: use 15 or newer", version), err
 	}
@@ -99,9 +111,9 @@ func connections(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
 }
 
 func (d *database) clock(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
-	var there time.Time
-	err := conn.QueryRow(ctx, `SELECT clock_timestamp()`).Scan(&there)
-	return engine.CompareClock("PostgreSQL", d.now(), there), err
+	var there int64 // the text of a time depends on DateStyle
+	err := conn.QueryRow(ctx, `SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint`).Scan(&there)
+	return engine.CompareClock("PostgreSQL", d.now(), time.UnixMilli(there)), err
 }
 
 func (d *database) tables(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {

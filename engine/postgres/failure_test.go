@@ -32,6 +32,22 @@ func replicaOf(t *testing.T, addr string) *servers.Postgres {
 	return replica
 }
 
+// A reload makes the open sessions adopt a default that would lose the last commits in the crash.
+func TestReloadThenCrash(t *testing.T) {
+	t.Parallel()
+	p := rig.Postgres(t, "", "wal_writer_delay=10s")
+	url, sql := emptyURL(p.Addr()), psql(t, p)
+	s := keepertest.Open(t, url, 1)
+	sql(`ALTER SYSTEM SET synchronous_commit = off`)
+	sql(`SELECT pg_reload_conf()`)
+	s.Works()
+	p.Kill()
+	s.Must(p.Start(t.Context()))
+	s.Check()
+	keepertest.Finds(t, url, "commits", engine.Fine, "Pawl turns it on")
+	keepertest.Finds(t, url, "losses", engine.Fine, "none")
+}
+
 // The default of this server would lose the last commits in the crash.
 func TestServerCrashes(t *testing.T) {
 	p := rig.Postgres(t, "", "synchronous_commit=off", "wal_writer_delay=10s")
@@ -86,6 +102,7 @@ func TestFailOver(t *testing.T) {
 // The engine continues from the state of the replica. No component keeps newer state in memory, and neither ids
 // nor fence tokens are given out again.
 func TestFailOverWithLoss(t *testing.T) {
+	t.Parallel()
 	primary := rig.Postgres(t, "")
 	link := proxyOf(t, primary)
 	replica := replicaOf(t, link.Addr())
@@ -113,4 +130,9 @@ func TestFailOverWithLoss(t *testing.T) {
 	if now := s.Stamp("a"); now.Step == undone.Step || now.Token <= undone.Token {
 		t.Errorf("%+v follows %+v", now, undone)
 	}
+	s.Start("")
+	s.Keeper().Kill() // the record outlasts the keeper that made it
+	s.Counts("a", 3)
+	s.ReportsLoss()
+	keepertest.Finds(t, url, "losses", engine.Warning, "fail-over")
 }

@@ -17,27 +17,50 @@ var migrations = []string{schema1}
 // Prepare creates the schema and its tables, or migrates them to the version of this program.
 func (d *database) Prepare(ctx context.Context) error {
 	return d.with(ctx, func(conn *pgx.Conn) error {
+		if err := d.settle(ctx, conn); err != nil {
+			return err
+		}
 		if v, err := d.version(ctx, conn); err != nil || v == len(migrations) {
 			return err
 		}
 		err := pgx.BeginTxFunc(ctx, conn, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(pgx.Tx) error { return d.migrate(ctx, conn) })
 		if err != nil {
-			return fmt.Errorf("create the tables of schema %s: %w", d.schema, advised(err))
+			return fmt.Errorf("create the tables of schema %s: %w", d.schema, err)
 		}
 		return nil
 	})
 }
 
+// ours asks whether the schema $1 has Pawl's tables. A table named versions may be another program's.
+const ours = `SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = $1 AND tablename = 'versions')
+	AND EXISTS (SELECT FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE nspname = $1 AND proname = 'save' AND 'cell_values' = ANY (proargnames))`
+
+// settle decides what schema=public means, before anything else uses the schema. Prisma's URLs end with it, and
+// Pawl's tables do not belong among the user's, so it means the default unless the data are in public already.
+func (d *database) settle(ctx context.Context, conn *pgx.Conn) error {
+	if !d.unsettled {
+		return nil
+	}
+	var there bool
+	if err := conn.QueryRow(ctx, ours, d.schema).Scan(&there); err != nil {
+		return err
+	}
+	if d.unsettled = false; !there {
+		d.schema = standardSchema
+	}
+	return nil
+}
+
 // version returns that of the tables, 0 if there are none. It rejects a version that is too new.
 func (d *database) version(ctx context.Context, conn *pgx.Conn) (v int, err error) {
 	var exists bool
-	err = conn.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = $1 AND tablename = 'versions')`, d.schema).Scan(&exists)
+	err = conn.QueryRow(ctx, ours, d.schema).Scan(&exists)
 	if exists {
 		err = conn.QueryRow(ctx, d.sql(`SELECT max(version) FROM pawl.versions`)).Scan(&v)
 	}
 	switch {
 	case err != nil:
-		return 0, fmt.Errorf("read the version of schema %s: %w", d.schema, advised(err))
+		return 0, fmt.Errorf("read the version of schema %s: %w", d.schema, err)
 	case v > len(migrations):
 		return 0, fmt.Errorf("schema %s has version %d, and this program knows %d: use a newer Pawl", d.schema, v, len(migrations))
 	}

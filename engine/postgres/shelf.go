@@ -42,7 +42,7 @@ func (s *files) failed(verb string, err error) error {
 }
 
 func (s *files) Take(ctx context.Context, tenure uint64) ([]shelf.File, error) {
-	ctx, stop := context.WithTimeout(ctx, answerWait)
+	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
 	s.tenure, s.n = int64(tenure), 0
 	taken, err := s.conns.Exec(ctx, s.sql(`UPDATE pawl.head SET tenure = $1, n = 0 WHERE tenure <= $1`), s.tenure)
@@ -56,7 +56,7 @@ func (s *files) Take(ctx context.Context, tenure uint64) ([]shelf.File, error) {
 }
 
 func (s *files) Files(ctx context.Context) ([]shelf.File, error) {
-	ctx, stop := context.WithTimeout(ctx, answerWait)
+	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
 	rows, _ := s.conns.Query(ctx, s.sql(`SELECT name, id, pawl.size_of(id) FROM pawl.files`)) // CollectRows returns the error
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[shelf.File])
@@ -68,14 +68,14 @@ const readFile = `SELECT string_agg(substring(data FROM (greatest($2, start) - s
 	FROM pawl.chunks WHERE id = $1 AND start < $3 AND start >= (SELECT max(start) FROM pawl.chunks WHERE id = $1 AND start <= $2)`
 
 func (s *files) Read(ctx context.Context, id string, off int64, n int) (p []byte, err error) {
-	ctx, stop := context.WithTimeout(ctx, answerWait)
+	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
 	err = s.conns.QueryRow(ctx, s.sql(readFile), id, off, off+int64(n)).Scan(&p)
 	return p, s.failed("read", err)
 }
 
 func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
-	ctx, stop := context.WithTimeout(ctx, answerWait)
+	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
 	var names, ids []string
 	var data [][]byte

@@ -90,12 +90,15 @@ func (t *table) note(f tape.Frame) {
 
 // try repeats a statement while the server is away or full, and logs that once a minute.
 func (t *table) try(ctx context.Context, pool *pgxpool.Pool, statement func(context.Context) error) error {
-	for {
-		bounded, stop := context.WithTimeout(ctx, answerWait)
+	for wait := t.firstWait; ; {
+		bounded, stop := t.within(ctx, wait)
 		err := statement(bounded)
+		if bounded.Err() != nil { // the server may only be slow
+			wait = min(2*wait, t.answerWait)
+		}
 		stop()
 		if !passing(err) || ctx.Err() != nil || t.life.Err() != nil {
-			return err
+			return advised(err)
 		}
 		pool.Reset() // another server may be the primary now
 		t.mu.Lock()

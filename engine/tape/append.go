@@ -137,6 +137,7 @@ func (l *Log) stored(s *sent, at int64, err error) {
 		return
 	}
 	s.safe, s.at = true, at
+	l.warnIfSlow(time.Since(s.made))
 	if l.settle() && !l.reading && l.err == nil {
 		l.reading = true
 		l.wg.Go(l.catchUp)
@@ -174,7 +175,7 @@ func (l *Log) settle() (read bool) {
 				return false
 			}
 			if l.w.Place() > s.at && l.w.Tenure == s.Tenure {
-				l.seen = Seen{place: s.at, head: s.Head}
+				l.seen, l.damage = Seen{place: s.at, head: s.Head}, damage{}
 			}
 			if s.block != nil && s.Number == s.block.number {
 				l.placeBlock(s.block, s.at)

@@ -12,12 +12,12 @@
 //
 // Package core has the rules by which a frame counts. They hold whatever the system below does with the
 // frames of a process that was cut off, as long as it keeps what it has acknowledged; if it does not, every
-// reader learns of the loss (loss.go).
+// reader learns of the loss (loss.go). A damaged frame stops every reader (damage.go).
 //
 // An entry has a [queue.Index], as in a queue of this machine: its cycle, and its number in it. Each tenure
 // begins a new cycle, so an index is never used twice.
 //
 // The lease. An old keeper must not answer from an old state. So it acts on nothing when none of its frames
-// of the last 0.7 s has counted, and the next one begins once that time has passed since the last sign of its
+// of the last 0.7 s ([Config.Lease]) has counted, and the next one begins once that time has passed since the last sign of its
 // predecessor. No two clocks are compared.
 package tape

@@ -18,6 +18,7 @@ type Keeper struct {
 	Home     []byte        // how to reach it
 	Resigned bool          // it has left
 	Lost     uint64        // number of its frames that the system below has lost
+	Damaged  bool          // one of its frames is damaged, and Config.Damaged gives it up
 	Silent   time.Duration // since its newest frame was read here
 }
 
@@ -25,7 +26,7 @@ type Keeper struct {
 func (l *Log) Keeper() Keeper {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return Keeper{Tenure: l.w.Tenure, Home: l.home, Resigned: l.w.Resigned, Lost: l.w.Lost, Silent: time.Since(l.heard)}
+	return Keeper{Tenure: l.w.Tenure, Home: l.home, Resigned: l.w.Resigned, Lost: l.w.Lost, Damaged: l.damage.skipped, Silent: time.Since(l.heard)}
 }
 
 // Claim makes this process the keeper. Home says how to reach it. The error matches ErrRival when another
@@ -39,6 +40,10 @@ func (l *Log) Claim(ctx context.Context, home []byte) error {
 		return l.err
 	}
 	alone := l.w.Tenure == 0 || l.w.Resigned && l.w.Lost == 0
+	lease := l.cfg.Lease
+	if l.cfg.LeaseOf != nil {
+		lease = max(lease, l.cfg.LeaseOf(l.home))
+	}
 	claim := &sent{Head: l.w.Claim(l.cfg.Random())}
 	l.hand(claim, frame{body: home})
 	for !l.w.Settled(claim.Head) || len(l.flight) > 0 {
@@ -57,7 +62,7 @@ func (l *Log) Claim(ctx context.Context, home []byte) error {
 	}
 	l.parts = parts{}
 	if l.home = home; !alone {
-		l.later = l.heard.Add(l.cfg.Lease * 10 / 7)
+		l.later = l.heard.Add(lease * 10 / 7)
 	}
 	l.wg.Go(l.send)
 	l.wg.Go(l.tick)

@@ -26,6 +26,11 @@ type Config struct {
 	Sign     time.Duration // an idle keeper shows this often that it is alive: 250 ms
 	Lease    time.Duration // the keeper acts on nothing when it has heard of none of its frames for so long: 700 ms
 
+	// Damaged is the place of a damaged frame that an operator gives up, with the rest of its tenure; nil: none.
+	Damaged *int64
+	// LeaseOf returns the lease that the keeper with a home may hold, if that can be longer than Lease.
+	LeaseOf func(home []byte) time.Duration
+
 	Random func() uint64
 	Logger *slog.Logger
 }
@@ -38,7 +43,7 @@ func (c Config) filled() Config {
 	c.InFlight = cmp.Or(c.InFlight, 4)
 	c.CycleAge = cmp.Or(c.CycleAge, 5*time.Minute)
 	c.Sign = cmp.Or(c.Sign, 250*time.Millisecond)
-	c.Lease = cmp.Or(c.Lease, 700*time.Millisecond)
+	c.Lease = cmp.Or(c.Lease, DefaultLease)
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -84,6 +89,10 @@ type Log struct {
 	later    time.Time     // the lease begins then: until then the last keeper may have one
 	counting waiters.List  // for entries to count
 	news     chan struct{} // closed at the next change; nil: nobody waits for one
+
+	damage     damage
+	rhythm     rhythm
+	warnedSlow time.Time
 }
 
 // sent is a frame of this process that was handed to the tape.

@@ -83,7 +83,7 @@ func (l *Log) holds(ctx context.Context, s Seen) (bool, error) {
 		return false, err
 	}
 	f, err := decodeFrame(frames[0].Data)
-	return err == nil && f.Head == s.head, nil
+	return err == nil && f.Head == s.head || err != nil && damaged(frames[0].Data), nil // damage is no loss of the end
 }
 
 // showLoss appends a frame whose number is too high, and reads the log up to it.

@@ -3,6 +3,7 @@ package tape
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine/tape/core"
 	"github.com/pawl-go/pawl/queue"
@@ -86,7 +87,10 @@ func (o old) read(ctx context.Context, from int64, i queue.Index) (blocks []*blo
 			}
 		}
 		next = upto
-		if n := len(blocks); n > 0 && blocks[n-1].end() > i {
+		if k := slices.IndexFunc(blocks, func(b *block) bool { return b.end() > i }); k >= 0 {
+			if blocks[k].first > i {
+				return nil, 0, fmt.Errorf("read entry %v: %w before place %d", i, ErrDamaged, blocks[k].place)
+			}
 			if x.b != nil {
 				next = x.b.place
 			}

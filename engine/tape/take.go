@@ -93,13 +93,15 @@ func (l *Log) readOn(ctx context.Context, at int64) error {
 // take applies the rules to the next frame. mu is held.
 func (l *Log) take(at Frame) error {
 	f, err := decodeFrame(at.Data)
+	if at.At > l.w.Place() {
+		l.suspect(l.w.Place())
+	}
 	if errors.Is(err, errFrame) {
-		f = frame{} // void for every reader
-		if !l.warned {
-			l.warned = true
-			l.cfg.Logger.Warn("the log has a record that is not Pawl's: use the topic or table for nothing else", "place", at.At)
-		}
-	} else if err != nil {
+		f, err = frame{}, l.unreadable(at) // void for every reader
+	} else if err == nil {
+		err = l.checkGap(f.Head)
+	}
+	if err != nil {
 		return err
 	}
 	verdict, err := l.w.Read(at.At, f.Head)
@@ -112,6 +114,7 @@ func (l *Log) take(at Frame) error {
 		return nil
 	}
 	l.seen = Seen{place: at.At, head: f.Head}
+	l.rhythm.note(f)
 	if f.Tenure != l.w.Mine() {
 		l.heard = time.Now()
 	}

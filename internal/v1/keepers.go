@@ -17,6 +17,18 @@ type Keeper struct {
 	Address   string  `json:"address,omitempty"`
 	Component string  `json:"component,omitempty"` // one in that process, if it is known
 	Lag       *uint64 `json:"lag,omitempty"`       // records of the log that a candidate does not have yet
+
+	Losses []engine.Loss `json:"losses,omitempty"` // of acknowledged work, the oldest first
+}
+
+// Losses returns the most complete list of losses that one of the keepers and candidates has.
+func Losses(hosts []Keeper) (losses []engine.Loss) {
+	for _, k := range hosts {
+		if len(k.Losses) > len(losses) {
+			losses = k.Losses
+		}
+	}
+	return losses
 }
 
 // QuestionKeepers asks a component for the keepers and candidates for which its process speaks.

@@ -95,7 +95,12 @@ func replicationGauges(hosts []Keeper) []gauge {
 			lag = max(lag, *k.Lag)
 		}
 	}
+	var lost float64
+	if losses := Losses(hosts); len(losses) > 0 {
+		lost = float64(losses[len(losses)-1].At.Unix())
+	}
 	return []gauge{
+		{"pawl_last_loss_timestamp_seconds", "When the engine last continued without acknowledged work; 0: never.", lost},
 		{"pawl_candidates", "Processes that can take the engine over.", roles[engine.RoleCandidate]},
 		{"pawl_hosts_down", "Candidates that the keeper does not reach.", roles[engine.RoleDown]},
 		{"pawl_replication_lag_records", "The most records that a candidate lacks.", float64(lag)},

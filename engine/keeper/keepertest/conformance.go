@@ -66,7 +66,7 @@ func Rejects(t *testing.T, rawURL, text string) {
 
 func parse(t *testing.T, rawURL string) *url.URL {
 	t.Helper()
-	u, err := url.Parse(rawURL)
+	u, err := engine.ParseURL(rawURL)
 	if err != nil {
 		t.Fatal(err)
 	}

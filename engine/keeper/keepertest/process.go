@@ -80,7 +80,7 @@ type faulty struct {
 }
 
 func (f *faulty) open(ctx context.Context, _ *url.URL, o engine.Options) (engine.Engine, error) {
-	u, err := url.Parse(f.url)
+	u, err := engine.ParseURL(f.url)
 	if err != nil {
 		return nil, err
 	}

@@ -78,14 +78,19 @@ func (s *Site) Must(err error) {
 
 func (s *Site) join() {
 	s.t.Helper()
+	s.connect()
+	s.Resume()
+	s.Works()
+}
+
+func (s *Site) connect() {
+	s.t.Helper()
 	app, err := pawl.Open(s.t.Context(), s.url+"&keeper=no", pawl.Config{App: App, Component: "caller", Logger: slog.New(slog.NewTextHandler(s.t.Output(), nil))})
 	s.Must(err)
 	s.t.Cleanup(func() { _ = app.Close() }) // the engine may be gone
 	pawl.Register[Counter](app)
 	s.Must(app.Start(s.t.Context()))
 	s.App = app
-	s.Resume()
-	s.Works()
 }
 
 // Start starts a candidate with further parameters, each behind "&", and waits until it has joined.

@@ -66,6 +66,13 @@ func (d *Disk) Lose(n int) {
 	d.next -= int64(n)
 }
 
+// Damage changes the frame at a place. No frame was trimmed.
+func (d *Disk) Damage(at int64, change func(frame []byte) []byte) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.frames[at].Data = change(slices.Clone(d.frames[at].Data))
+}
+
 // Tape implements tape.Tape for one process.
 type Tape struct {
 	d    *Disk

@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/secret"
@@ -37,6 +39,8 @@ type Client struct {
 	// Token is sent with each request, if it has a text: that of the parameter token_file of
 	// pawl://, or one that is set before the first request.
 	Token secret.Token
+
+	expiring atomic.Pointer[x509.Certificate] // see Expiring
 }
 
 // Unreachable says that nobody answers where the application was looked for.
@@ -129,7 +133,7 @@ func (c *Client) overTCP(name string) error {
 		c.bases = append(c.bases, u.Scheme+"://"+u.Host+strings.TrimSuffix(u.EscapedPath(), "/"))
 	}
 	c.Token.Host, c.Token.TLS = u.Hostname(), u.Scheme == "https"
-	c.http = &http.Client{Transport: &http.Transport{TLSClientConfig: secure, ForceAttemptHTTP2: true}}
+	c.http = &http.Client{Transport: &http.Transport{TLSClientConfig: c.noteExpiry(secure), ForceAttemptHTTP2: true}}
 	return nil
 }
 

@@ -1,0 +1,57 @@
+package tape
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine/tape/core"
+)
+
+// DefaultLease is that of a Config without one.
+const DefaultLease = 700 * time.Millisecond
+
+// SlowAdvice returns the remedy for commits that take so long. A lease runs from the sending of a frame, so it has
+// to outlast that commit and the next one.
+func SlowAdvice(commit time.Duration) string {
+	return fmt.Sprintf("check the disk, the replicas and the network of the servers, or add lease=%v to the URL of all processes", (3*commit).Truncate(time.Second)+time.Second)
+}
+
+// warnIfSlow logs, once a minute, a commit that has outlasted the lease. mu is held.
+func (l *Log) warnIfSlow(took time.Duration) {
+	if took < l.cfg.Lease || time.Since(l.warnedSlow) < time.Minute {
+		return
+	}
+	l.warnedSlow = time.Now()
+	l.cfg.Logger.Warn("a commit took longer than the keeper's lease, and callers get no answers while commits are so slow",
+		"commit", took.Round(time.Millisecond), "lease", l.cfg.Lease, "remedy", SlowAdvice(took))
+}
+
+// rhythm has the times between the newest frames, by the clock of their keeper. An idle keeper sends a frame every
+// Config.Sign, or when the last one is committed, so a longer time is that of a commit.
+type rhythm struct {
+	tenure core.Tenure
+	made   time.Time
+	gaps   [9]time.Duration
+	n      int
+}
+
+func (r *rhythm) note(f frame) {
+	if f.Tenure == r.tenure {
+		r.gaps[r.n%len(r.gaps)] = f.made.Sub(r.made)
+		r.n++
+	}
+	r.tenure, r.made = f.Tenure, f.made
+}
+
+// Interval returns the median time between the newest frames that were read, which bounds the time of a commit; 0
+// if too few were read.
+func (l *Log) Interval() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	n := min(l.rhythm.n, len(l.rhythm.gaps))
+	if n == 0 {
+		return 0
+	}
+	return slices.Sorted(slices.Values(l.rhythm.gaps[:n]))[(n-1)/2]
+}
