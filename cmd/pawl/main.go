@@ -10,13 +10,14 @@ package main
 import (
 	"context"
 	"io"
+	"log/slog"
 	"os"
 	"os/signal"
 	"slices"
 	"syscall"
 
 	"github.com/pawl-go/pawl/bench"
-	_ "github.com/pawl-go/pawl/engine/kafka"    // for --engine kafka://...
+	"github.com/pawl-go/pawl/engine/kafka"      // for --engine kafka://...
 	_ "github.com/pawl-go/pawl/engine/postgres" // for --engine postgres://...
 	"github.com/pawl-go/pawl/internal/child"
 	"github.com/pawl-go/pawl/internal/v1"
@@ -24,6 +25,7 @@ import (
 
 func main() {
 	child.Main(bench.Roles()) // pawl bench starts itself again
+	kafka.LogClientsTo(slog.Default())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
 	code := run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -42,19 +43,21 @@ func kafkaClient(brokers []string, q keeper.Parameters) ([]kgo.Opt, error) {
 	if err != nil {
 		return nil, err
 	}
-	if user == "" || password == "" {
+	if user == "" || password() == "" {
 		return nil, errors.New("sasl needs user=NAME, and the password in password_file=FILE or PAWL_KAFKA_PASSWORD")
 	}
+	plainAuth := func(context.Context) (plain.Auth, error) { return plain.Auth{User: user, Pass: password()}, nil }
+	scramAuth := func(context.Context) (scram.Auth, error) { return scram.Auth{User: user, Pass: password()}, nil }
 	switch mechanism {
 	case "plain":
 		if c == nil {
 			return nil, errors.New("sasl=plain sends the password as it is: add tls=yes or ca=FILE")
 		}
-		return append(opts, kgo.SASL(plain.Auth{User: user, Pass: password}.AsMechanism())), nil
+		return append(opts, kgo.SASL(plain.Plain(plainAuth))), nil
 	case "scram-sha-256":
-		return append(opts, kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha256Mechanism())), nil
+		return append(opts, kgo.SASL(scram.Sha256(scramAuth))), nil
 	case "scram-sha-512":
-		return append(opts, kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha512Mechanism())), nil
+		return append(opts, kgo.SASL(scram.Sha512(scramAuth))), nil
 	}
 	return nil, fmt.Errorf("parameter sasl is %q, not one of plain, scram-sha-256, scram-sha-512", mechanism)
 }
@@ -65,7 +68,10 @@ func redisClient(name string, q keeper.Parameters) (c redis.Config, err error) {
 	if c.URL == "" {
 		return c, errors.New("no Redis is named: add ?redis=redis://HOST:6379 to the URL")
 	}
-	if c.Password, err = readPassword(q.Take("redis_password_file"), "PAWL_REDIS_PASSWORD"); err != nil {
+	if c.CurrentPassword, err = readPassword(q.Take("redis_password_file"), "PAWL_REDIS_PASSWORD"); err != nil {
+		return c, err
+	}
+	if c.SentinelPassword, err = readPassword(q.Take("redis_sentinel_password_file"), "PAWL_REDIS_SENTINEL_PASSWORD"); err != nil {
 		return c, err
 	}
 	c.TLS, err = secure(q, "redis_", strings.HasPrefix(c.URL, "rediss:"))
@@ -88,16 +94,23 @@ func secure(q keeper.Parameters, prefix string, on bool) (*tls.Config, error) {
 	return c, nil
 }
 
-// readPassword returns the content of a file if one is named, and else a variable of the environment.
-func readPassword(file, variable string) (string, error) {
+// readPassword returns a function with the present content of a file if one is named, and else with a variable of
+// the environment. While the file cannot be read, the password is that of the start.
+func readPassword(file, variable string) (func() string, error) {
+	first := secret.Token{Text: os.Getenv(variable)}
 	if file == "" {
-		return os.Getenv(variable), nil
+		return func() string { return first.Text }, nil
 	}
-	var password secret.Token
-	if err := password.Read(file); err != nil {
-		return "", fmt.Errorf("read password: %w", err)
+	if err := first.Read(file); err != nil {
+		return nil, fmt.Errorf("read password: %w", err)
 	}
-	return password.Text, nil
+	return func() string {
+		var now secret.Token
+		if now.Read(file) != nil {
+			return first.Text
+		}
+		return now.Text
+	}, nil
 }
 
 // yes reads a parameter that is yes or no.

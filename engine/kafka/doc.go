@@ -6,6 +6,7 @@
 //	redis       the Redis with the state; with master_name=NAME through its sentinels, with addr=HOST:PORT a
 //	            cluster (escape "?" and "&" in it)
 //	redis_password_file, redis_ca, redis_cert, redis_key   its password (or PAWL_REDIS_PASSWORD), and its TLS
+//	redis_sentinel_password_file   that of its sentinels (or PAWL_REDIS_SENTINEL_PASSWORD); default: the same
 //	topic       default: pawl.APP; the history is in TOPIC.history
 //	single      yes: one broker is enough; without it the topic is on three
 //	tls, ca, cert, key     TLS to Kafka: tls=yes trusts whom the machine trusts, ca names a file

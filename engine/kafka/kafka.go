@@ -5,9 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
@@ -64,21 +69,32 @@ func Places(engineURL, app string) (log kafka.Config, state redis.Config, err er
 	return s.log, s.state, nil
 }
 
+// LogClientsTo directs the messages of all clients of Redis in this process to a logger, instead of standard error.
+func LogClientsTo(log *slog.Logger) { redis.LogTo(log) }
+
 func (s *service) String() string { return "Kafka topic " + s.log.Topic }
 
 func (s *service) Address() string {
-	if strings.Contains(s.brokers[0], ":") {
-		return s.brokers[0]
+	all := slices.Clone(s.brokers)
+	for i, broker := range all {
+		if _, _, err := net.SplitHostPort(broker); err != nil {
+			all[i] += ":9092"
+		}
 	}
-	return s.brokers[0] + ":9092"
+	return strings.Join(all, ",")
 }
 
 func (s *service) Tape(ctx context.Context) (tape.Tape, error) { return kafka.Open(ctx, s.log) }
 
-// history opens the topic of the history, and creates it if it is missing.
-func (s *service) history(ctx context.Context) (tape.Tape, error) {
+func (s *service) historyTopic() kafka.Config {
 	c := s.log
 	c.Topic, c.ReadBytes = c.Topic+".history", 1
+	return c
+}
+
+// history opens the topic of the history, and creates it if it is missing.
+func (s *service) history(ctx context.Context) (tape.Tape, error) {
+	c := s.historyTopic()
 	if err := kafka.Create(ctx, c); err != nil {
 		return nil, err
 	}
@@ -90,6 +106,7 @@ func (s *service) Shelf(context.Context) (shelf.Shelf, error) { return redis.Ope
 func (s *service) Prepare(ctx context.Context) error { return kafka.Create(ctx, s.log) }
 
 func (s *service) Examine(ctx context.Context) ([]engine.Finding, error) {
+	s.state.Cluster = s.state.Cluster || redis.InCluster(ctx, s.state)
 	db, err := redis.Open(s.state)
 	if err != nil {
 		return nil, err
@@ -97,5 +114,27 @@ func (s *service) Examine(ctx context.Context) ([]engine.Finding, error) {
 	defer db.Close()
 	ofState, stateErr := db.Examine(ctx, s.now)
 	ofLog, logErr := kafka.Examine(ctx, s.log)
+	if logErr == nil {
+		ofLog = append(ofLog, s.examineHistory(ctx))
+	}
 	return append(ofLog, ofState...), errors.Join(logErr, stateErr)
+}
+
+// examineHistory only warns, since the engine works without its history.
+func (s *service) examineHistory(ctx context.Context) engine.Finding {
+	const check = "history topic"
+	c := s.historyTopic()
+	found, err := kafka.Examine(ctx, c)
+	switch {
+	case errors.Is(err, kerr.UnknownTopicOrPartition):
+		return engine.Found(check, engine.Fine, "the keeper creates %s when it needs it", c.Topic)
+	case err != nil:
+		return engine.Found(check, engine.Warning, "%v", err)
+	}
+	for _, f := range found {
+		if f.Level != engine.Fine {
+			return engine.Found(check, engine.Warning, "%s", f.Says)
+		}
+	}
+	return engine.Found(check, engine.Fine, "%s keeps its records until the keeper deletes them", c.Topic)
 }

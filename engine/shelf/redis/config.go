@@ -2,9 +2,11 @@ package redis
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/url"
 
 	"github.com/redis/go-redis/v9"
@@ -16,6 +18,37 @@ type Config struct {
 	Name     string      // the hash tag of all keys
 	Password string      // replaces that of the URL
 	TLS      *tls.Config // replaces the default of rediss://
+	Cluster  bool        // the URL names a node of a cluster: see InCluster
+
+	CurrentPassword  func() string // asked for each new connection; unless it returns "", it replaces Password
+	SentinelPassword func() string // default: that in the URL, or else that of the primary
+}
+
+func called(password func() string) string {
+	if password == nil {
+		return ""
+	}
+	return password()
+}
+
+// credentials returns the provider for a client whose URL has a user and a password.
+func (c Config) credentials(user, password string) func() (string, string) {
+	return func() (string, string) { return user, cmp.Or(called(c.CurrentPassword), c.Password, password) }
+}
+
+// InCluster reports whether the one server of a URL is a node of a cluster with other primaries. Managed services
+// name a cluster by one address.
+func InCluster(ctx context.Context, c Config) bool {
+	db, err := c.client()
+	if err != nil {
+		return false
+	}
+	defer db.Close()
+	u, _ := url.Parse(c.URL) // client has checked it
+	if q := u.Query(); q.Has("master_name") || q.Has("addr") {
+		return false
+	}
+	return len(db.ClusterSlots(ctx).Val()) > 1 // other servers answer with an error
 }
 
 func (c Config) client() (redis.UniversalClient, error) {
@@ -29,20 +62,32 @@ func (c Config) client() (redis.UniversalClient, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the URL of the sentinels of Redis: %w", err)
 		}
-		o.Password, o.TLSConfig = cmp.Or(c.Password, o.Password), cmp.Or(c.TLS, o.TLSConfig)
+		o.CredentialsProvider, o.TLSConfig = c.credentials(o.Username, o.Password), cmp.Or(c.TLS, o.TLSConfig)
+		_, primary := o.CredentialsProvider()
+		o.SentinelPassword = cmp.Or(called(c.SentinelPassword), o.SentinelPassword, primary)
 		return redis.NewFailoverClient(o), nil
-	case q.Has("addr"):
+	case q.Has("addr") || c.Cluster:
 		o, err := redis.ParseClusterURL(c.URL)
 		if err != nil {
 			return nil, fmt.Errorf("read the URL of the cluster of Redis: %w", err)
 		}
-		o.Password, o.TLSConfig = cmp.Or(c.Password, o.Password), cmp.Or(c.TLS, o.TLSConfig)
+		o.CredentialsProvider, o.TLSConfig = c.credentials(o.Username, o.Password), cmp.Or(c.TLS, o.TLSConfig)
 		return redis.NewClusterClient(o), nil
 	}
 	o, err := redis.ParseURL(c.URL)
 	if err != nil {
 		return nil, fmt.Errorf("read the URL of Redis: %w", err)
 	}
-	o.Password, o.TLSConfig = cmp.Or(c.Password, o.Password), cmp.Or(c.TLS, o.TLSConfig)
+	o.CredentialsProvider, o.TLSConfig = c.credentials(o.Username, o.Password), cmp.Or(c.TLS, o.TLSConfig)
 	return redis.NewClient(o), nil
+}
+
+// LogTo directs the messages of the client of Redis in this process to a logger, at the level Debug. They repeat the
+// errors that its calls return, and go to standard error by default.
+func LogTo(log *slog.Logger) { redis.SetLogger(debugLog{log}) }
+
+type debugLog struct{ *slog.Logger }
+
+func (l debugLog) Printf(ctx context.Context, format string, args ...any) {
+	l.DebugContext(ctx, fmt.Sprintf(format, args...))
 }

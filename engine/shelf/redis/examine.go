@@ -21,6 +21,9 @@ func (s *Shelf) Examine(ctx context.Context, now func() time.Time) (_ []engine.F
 		}
 	}
 	text, err := db.Info(ctx).Result()
+	if redis.HasErrorPrefix(err, "NOPERM") || redis.HasErrorPrefix(err, "unknown command") {
+		return []engine.Finding{engine.Found("eviction", engine.Warning, "the user may not run INFO, so the settings of Redis are unknown: allow +info, or %s", checkPolicy)}, nil
+	}
 	if err != nil {
 		return nil, failed("examine", err)
 	}
@@ -36,6 +39,8 @@ func (s *Shelf) Examine(ctx context.Context, now func() time.Time) (_ []engine.F
 	return found, nil
 }
 
+const checkPolicy = "make sure that maxmemory-policy is noeviction"
+
 // info has the fields of the answer to INFO.
 type info map[string]string
 
@@ -47,6 +52,9 @@ func (i info) number(name string) int64 {
 
 func (i info) eviction() engine.Finding {
 	policy := i["maxmemory_policy"]
+	if policy == "" {
+		return engine.Found("eviction", engine.Warning, "Redis does not report its policy: %s", checkPolicy)
+	}
 	if strings.HasPrefix(policy, "allkeys-") {
 		return engine.Found("eviction", engine.Unsafe, "Redis removes state when its memory is full: set maxmemory-policy to noeviction, not %s", policy)
 	}

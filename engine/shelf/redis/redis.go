@@ -120,7 +120,9 @@ func (s *Shelf) Close() error { return s.db.Close() }
 func failed(verb string, err error) error {
 	_, answered := errors.AsType[redis.Error](err)
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
-	is := func(prefix string) bool { return redis.HasErrorPrefix(err, prefix) }
+	is := func(prefix string) bool { // Redis 6 wraps the error of a command in a script
+		return redis.HasErrorPrefix(err, prefix) || answered && strings.Contains(err.Error(), " -"+prefix+" ")
+	}
 	switch {
 	case is("TAKEN"):
 		err = shelf.ErrTaken
@@ -130,6 +132,8 @@ func failed(verb string, err error) error {
 		err = fmt.Errorf("%w: raise maxmemory", shelf.ErrFull)
 	case is("NOAUTH") || is("WRONGPASS"):
 		err = fmt.Errorf("%w; name the password with redis_password_file=FILE or PAWL_REDIS_PASSWORD", err)
+	case is("MOVED"):
+		err = fmt.Errorf("%w; this Redis is a node of a cluster: add addr=HOST:PORT to its URL", err)
 	case !answered && !untrusted && !errors.Is(err, redis.ErrClosed), slices.ContainsFunc(passing, is):
 		err = fmt.Errorf("%w: %w", shelf.ErrAway, err)
 	}

@@ -80,6 +80,9 @@ func (c Config) create(ctx context.Context, admin *kadm.Client, brokers int) err
 		wanted["min.insync.replicas"] = new("2")
 	}
 	r, err := admin.CreateTopic(ctx, 1, replicas, wanted, c.Topic)
+	if errors.Is(err, kerr.PolicyViolation) || errors.Is(err, kerr.InvalidConfig) { // a managed service; Examine judges its defaults
+		r, err = admin.CreateTopic(ctx, 1, replicas, map[string]*string{"retention.ms": wanted["retention.ms"], "retention.bytes": wanted["retention.bytes"]}, c.Topic)
+	}
 	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		return fmt.Errorf("%w %s", err, r.ErrMessage)
 	}
@@ -130,11 +133,16 @@ func (c Config) capacity(set map[string]string) engine.Finding {
 }
 
 func (c Config) replication(p kadm.PartitionDetail, set map[string]string) engine.Finding {
-	needed, _ := strconv.Atoi(set["min.insync.replicas"])
+	needed, err := strconv.Atoi(set["min.insync.replicas"])
+	if err != nil { // Redpanda does not report it: a majority acknowledges
+		needed = len(p.Replicas)/2 + 1
+	}
 	switch {
 	case !c.Single && (len(p.Replicas) < copies || needed < 2):
 		return engine.Found("replication", engine.Unsafe,
 			"topic %s has %d copies, of which %d acknowledge: give it %d and set min.insync.replicas=2, or add single=yes", c.Topic, len(p.Replicas), needed, copies)
+	case set["write.caching"] == "true":
+		return engine.Found("replication", engine.Warning, "topic %s acknowledges records before they are on a disk: set write.caching=false", c.Topic)
 	case len(p.ISR) < len(p.Replicas):
 		return engine.Found("replication", engine.Warning, "of the brokers %v only %v are in sync: bring the others back", p.Replicas, p.ISR)
 	}
