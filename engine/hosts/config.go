@@ -65,10 +65,10 @@ func Find(hosts []string, name string) (int, error) {
 func (c *Config) replica(l net.Listener) replica.Config {
 	cfg := replica.Config{
 		Self: replica.HostID(c.Self + 1), Cluster: c.Options.App,
-		Secret: []byte(c.Token), Insecure: c.Token == "", Listener: l, Dial: c.dial,
+		Secret: []byte(c.Token), Insecure: c.Token == "", Listener: l, Dial: c.dial, Identify: true,
 		HeartbeatInterval: heartbeat, HeartbeatTimeout: timeout, LeaseTimeout: lease,
 	}
-	journal := core.Config{Master: 1, Acknowledge: true, Strategy: core.Majority(), FlushToCount: true}
+	journal := core.Config{Master: 1, Acknowledge: true, Strategy: core.Majority(), FlushToCount: true, StoreCounted: 2 * heartbeat}
 	for i, addr := range c.Hosts {
 		id := replica.HostID(i + 1)
 		cfg.Peers = append(cfg.Peers, replica.Peer{ID: id, Name: addr, Addr: addr})

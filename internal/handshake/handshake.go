@@ -38,6 +38,7 @@ type Handshake struct {
 	conn   net.Conn
 	secret []byte
 	dialed bool
+	common uint16    // version
 	sent   hash.Hash // the bytes that both sides have sent, in order, except for the second proofs
 
 	others []string // secrets that the accepting side takes too
@@ -70,6 +71,7 @@ func Greet(conn net.Conn, p Protocol, secret []byte, dialed bool) (*Handshake, e
 		return nil, err
 	}
 	h := &Handshake{conn: conn, secret: secret, dialed: dialed, sent: sha256.New()}
+	h.common = min(p.Version, binary.LittleEndian.Uint16(theirs[len(magic)+nameBytes:]))
 	h.sent.Write(session)
 	if dialed {
 		h.sent.Write(ours)
@@ -80,6 +82,9 @@ func Greet(conn net.Conn, p Protocol, secret []byte, dialed bool) (*Handshake, e
 	}
 	return h, nil
 }
+
+// Version returns the highest version of the protocol that both sides speak.
+func (h *Handshake) Version() uint16 { return h.common }
 
 // Say sends text and the proofs that this side knows the secret.
 func (h *Handshake) Say(text []byte) error {

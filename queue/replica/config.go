@@ -66,6 +66,10 @@ type Config struct {
 	LeaseTimeout time.Duration
 
 	Queues []QueueConfig
+	// Identify stores the list of hosts with the data, and gives the directory an id. A list of another
+	// length or order is then rejected, and so is a directory that has been replaced (see core.Roster).
+	// It needs one queue on all Peers, whose ids are 1, 2, 3 and so on.
+	Identify bool
 
 	// Logger hears of all events; nil means slog.Default.
 	Logger *slog.Logger
@@ -136,6 +140,11 @@ func (c *Config) validate() error {
 	}
 	if len(c.Queues) == 0 {
 		return fmt.Errorf("check config: host %d has no queue", c.Self)
+	}
+	for k, p := range c.Peers {
+		if c.Identify && (int(p.ID) != k+1 || len(c.Queues) != 1 || len(c.Queues[0].Replica.Hosts) != len(c.Peers)) {
+			return errors.New("check config: Identify needs one queue on all hosts, and the hosts in the order of their ids, from 1")
+		}
 	}
 	return c.validateQueues()
 }

@@ -31,6 +31,8 @@ type conn struct {
 	in   *bufio.Reader // that r reads from
 	r    *wire.Reader
 
+	roster core.Roster // of this host at the end of the handshake
+
 	queues  []*Queue          // by their number in the peer's frames; nil: not here
 	numbers map[*Queue]uint16 // in this host's frames
 
@@ -56,7 +58,7 @@ type conn struct {
 
 func newConn(h *Host, m *meeting) *conn {
 	c := &conn{
-		h: h, peer: m.theirs.From, id: h.conns.Add(1), sock: m.sock, raw: m.raw,
+		h: h, peer: m.theirs.From, id: h.conns.Add(1), sock: m.sock, raw: m.raw, roster: m.roster,
 		numbers: map[*Queue]uint16{}, kick: make(chan struct{}, 1), done: make(chan struct{}),
 	}
 	c.in = bufio.NewReaderSize(hearing{c, socket.Quick(c.raw)}, 64<<10)

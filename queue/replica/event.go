@@ -56,15 +56,17 @@ const (
 	EventLock    EventKind = "lock"    // the queue is locked for appending
 	EventElected EventKind = "elected" // the host takes over by itself
 	EventUnlock  EventKind = "unlock"  // it is unlocked, and this host its source
+
+	EventReplaced EventKind = "replaced" // a host has a new directory
 )
 
 // level is how an event is logged.
 func (e *Event) level() slog.Level {
 	switch e.Kind {
-	case EventFailed, core.NoticeForced, core.NoticeRefused, core.NoticeDamaged:
+	case EventFailed, core.NoticeForced, core.NoticeRefused, core.NoticeLoss, core.NoticeDamaged:
 		return slog.LevelError
 	case core.NoticeDiverged, core.NoticeRestarted, core.NoticeMismatch, core.NoticeStorage, core.NoticeSingle, core.NoticeLease,
-		core.NoticeProtocol, core.NoticeSumFailed, EventRefuse, EventDown:
+		core.NoticeProtocol, core.NoticeSumFailed, EventRefuse, EventDown, EventReplaced:
 		return slog.LevelWarn
 	}
 	return slog.LevelInfo

@@ -7,11 +7,15 @@ import (
 	"net"
 
 	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/queue/replica/core"
 	"github.com/pawl-go/pawl/queue/replica/wire"
 )
 
 // protocol is what hosts speak after the handshake: frames, messages and control entries.
 var protocol = handshake.Protocol{Name: "replica", Version: 1, Oldest: 1}
+
+// identifying is the protocol with Config.Identify: in version 2 the rosters follow the greetings.
+var identifying = handshake.Protocol{Name: protocol.Name, Version: 2, Oldest: 1}
 
 // meeting is a handshake under way.
 type meeting struct {
@@ -20,6 +24,7 @@ type meeting struct {
 	raw    net.Conn // with TLS on it, if that is used
 	mine   wire.Greeting
 	theirs wire.Greeting
+	roster core.Roster
 }
 
 // meet greets the peer, and returns once both sides have proved who they are. to
@@ -72,14 +77,23 @@ func (m *meeting) secure(ctx context.Context, to HostID) error {
 }
 
 func (m *meeting) shake(to HostID) error {
-	s, err := handshake.Greet(m.raw, protocol, m.h.cfg.Secret, to != 0)
+	spoken := protocol
+	if m.h.members != nil {
+		spoken = identifying
+	}
+	s, err := handshake.Greet(m.raw, spoken, m.h.cfg.Secret, to != 0)
 	switch {
 	case err != nil:
 		return err
 	case to != 0:
-		return m.dialled(s, to)
+		err = m.dialled(s, to)
+	default:
+		err = m.accepted(s)
 	}
-	return m.accepted(s)
+	if err != nil || m.h.members == nil {
+		return err
+	}
+	return m.identify(s, to != 0)
 }
 
 func (m *meeting) dialled(s *handshake.Handshake, to HostID) error {

@@ -24,6 +24,7 @@ type Host struct {
 	tell     *teller
 	queues   map[string]*Queue
 	links    map[HostID]*link
+	members  *members // nil without Config.Identify
 	listener net.Listener
 	conns    atomic.Uint64 // numbers given so far
 
@@ -213,11 +214,12 @@ func (h *Host) accept() {
 		h.owned.Go(func() {
 			c, err := h.meet(h.ctx, raw, 0)
 			<-h.strangers
+			if err == nil {
+				err = h.stand(c)
+			}
 			if err != nil {
 				h.refused(err)
-				return
 			}
-			h.links[c.peer].stand(c)
 		})
 	}
 }
@@ -231,7 +233,7 @@ func (h *Host) refused(err error) {
 			l.refused(err)
 		}
 	}
-	if h.ctx.Err() == nil {
+	if h.ctx.Err() == nil && !errors.Is(err, errRosterChanged) {
 		h.tell.tell(e)
 	}
 }
@@ -265,7 +267,7 @@ func (h *Host) ended(c *conn, err error) {
 	c.close()
 }
 
-// dropQueue makes all connections anew, without a queue that has ended.
+// dropQueue makes all connections anew: without a queue that has ended, or with a new roster.
 func (h *Host) dropQueue() {
 	for _, l := range h.links {
 		l.mu.Lock()

@@ -63,6 +63,12 @@ func (l *link) stand(c *conn) {
 	l.h.owned.Go(c.read)
 }
 
+func (l *link) connected() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.mu.up != nil
+}
+
 func (l *link) hang() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -107,7 +113,9 @@ func (l *link) dial() {
 	var c *conn
 	if err == nil {
 		if c, err = l.h.meet(ctx, raw, l.peer.ID); err == nil {
-			l.stand(c)
+			err = l.h.stand(c)
+		}
+		if err == nil {
 			return
 		}
 		l.h.refused(err)

@@ -32,6 +32,8 @@ type promises struct {
 		sync.Mutex
 		hard  core.Hard // as it was written last
 		doubt bool      // whether the queue has all that it had
+
+		members *membership // nil unless the host has, or has had, Config.Identify
 	}
 }
 
@@ -39,6 +41,8 @@ type promisesFile struct {
 	Host HostID    `json:"host"` // whose promises these are; 0: of a file that does not say
 	Hard core.Hard `json:"hard"`
 	Boot string    `json:"boot"` // when it was written
+
+	Members *membership `json:"members,omitempty"`
 }
 
 // load reads the file. When it is missing or does not check, the host is Lost. The
@@ -55,7 +59,7 @@ func (p *promises) load() (core.Hard, bool, error) {
 	if !ok {
 		return core.Hard{Trust: core.Lost}, false, nil
 	}
-	if f.Host != 0 && f.Host != p.host {
+	if p.mu.members = f.Members; f.Host != 0 && f.Host != p.host {
 		return core.Hard{}, false, &ForeignError{Host: f.Host, Self: p.host}
 	}
 	p.mu.hard = f.Hard
@@ -77,6 +81,14 @@ func (p *promises) store(h core.Hard) error {
 	return p.write()
 }
 
+// storeMembers is store for the membership.
+func (p *promises) storeMembers(m membership) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.mu.members = &m
+	return p.write()
+}
+
 // doubt says that from here on, or not any more, a death of this process may cost
 // entries that were acknowledged. The host that starts behind such a one is not
 // trusted before it has caught up.
@@ -89,7 +101,7 @@ func (p *promises) doubt(doubt bool) error {
 
 // write writes the file. mu is held.
 func (p *promises) write() error {
-	f := promisesFile{Host: p.host, Hard: p.mu.hard, Boot: p.boot}
+	f := promisesFile{Host: p.host, Hard: p.mu.hard, Boot: p.boot, Members: p.mu.members}
 	if p.mu.doubt {
 		f.Boot = ""
 	}

@@ -130,7 +130,7 @@ func openQueue(h *Host, cfg QueueConfig) (*Queue, error) {
 	q.quit, q.stopAll = context.WithCancel(h.ctx)
 	if err := q.begin(); err != nil {
 		if q.mu.q != nil {
-			err = errors.Join(err, q.mu.q.Close())
+			err = errors.Join(err, q.closeInner())
 		}
 		return fail(errors.Join(err, dir.Close()))
 	}
@@ -151,6 +151,9 @@ func openQueue(h *Host, cfg QueueConfig) (*Queue, error) {
 // begin opens everything that is on the disk.
 func (q *Queue) begin() error {
 	hard, sameBoot, err := q.promises.load()
+	if m := q.promises.mu.members; m != nil && err != nil { // a list in another order makes this another host
+		err = cmp.Or(m.admits(q.host.cfg.addresses()), err)
+	}
 	if err != nil {
 		return err
 	}
@@ -164,6 +167,14 @@ func (q *Queue) begin() error {
 	survived := sameBoot
 	if rec := q.mu.q.Recovered(); rec != nil {
 		survived = survived && neverPublished(q.dir, rec)
+	}
+	if q.host.cfg.Identify {
+		if hard.Acked && !survived && hard.Trust == core.Whole { // the file gets the id of this boot
+			hard.Trust = core.Unclean
+		}
+		if err := q.loadMembers(hard, q.mu.q.Last()); err != nil {
+			return err
+		}
 	}
 	q.mu.core, err = core.New(q.cfg.Replica, core.Start{
 		Hard: hard, Log: log, Flushed: q.mu.q.Durable(), Survived: survived, Now: time.Now(),

@@ -54,6 +54,13 @@ func (q *Queue) WaitReplicated(ctx context.Context, i queue.Index) error {
 	return nil
 }
 
+// ForcedAbove reports whether a take-over by force has begun an epoch behind an entry.
+func (q *Queue) ForcedAbove(i queue.Index) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.mu.core.ForcedAbove(i)
+}
+
 // EpochOf is the epoch, as number.host, of an entry that is here; empty when it is not. An
 // application that keeps a state of its own beside the queue keeps this with the index of
 // the last entry in it: when the epoch of that entry is another one later, or there is no

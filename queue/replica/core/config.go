@@ -48,6 +48,9 @@ type Config struct {
 	LeaseTimeout time.Duration
 	// ChunkBytes is about how much a sink is sent at a time. 0 means the default.
 	ChunkBytes int
+	// StoreCounted is how often Hard.Counted is written while it moves. With it, a host that
+	// was killed still notices a source that lacks committed entries. 0: only with promises.
+	StoreCounted time.Duration
 }
 
 func (c *Config) validate() error {

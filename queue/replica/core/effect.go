@@ -209,6 +209,7 @@ const (
 	NoticeDiverged  NoticeKind = "diverged"   // entries were set aside
 	NoticeRestarted NoticeKind = "restarted"  // the queue starts from the source's oldest cycle
 	NoticeRefused   NoticeKind = "refused"    // a source whose history contradicts entries committed here
+	NoticeLoss      NoticeKind = "loss"       // another host has refused this one for that reason
 	NoticeDamaged   NoticeKind = "damaged"    // entries that could not be read or did not check
 	NoticeMismatch  NoticeKind = "mismatch"   // a host whose configuration of the queue differs
 	NoticeStorage   NoticeKind = "storage"    // the queue could not be changed

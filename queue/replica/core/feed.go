@@ -299,6 +299,9 @@ func (r *Replica) onStop(p *peer, m *Message) {
 		p.feed = nil
 		p.notBefore = r.now.Add(r.cfg.HeartbeatInterval)
 		r.notice(Notice{Kind: NoticeSink, Peer: p.id, Text: "stopped: " + m.Why})
+		if m.Why == whyLoss {
+			r.notice(Notice{Kind: NoticeLoss, Peer: p.id, Text: "the host has committed entries that this host lacks"})
+		}
 	}
 	if fo := r.follow; fo != nil && fo.peer == p.id && fo.stream == m.Stream && fo.epoch == m.Epoch && fo.donor == m.Donor {
 		r.follow = nil

@@ -146,6 +146,10 @@ func (r *Replica) answerProbe(i queue.Index, sum uint64, err error) {
 	r.send(r.peer(fo.peer), &Message{Type: MsgSum, Epoch: fo.epoch, Stream: fo.stream, Index: i, Sum: sum, OK: true})
 }
 
+// whyLoss is the reason in the Stop of a host that has committed entries which its feeder lacks.
+// The feeder recognizes the text, also that of earlier releases.
+const whyLoss = "what counts here is missing there"
+
 // onBegin sets aside what the source does not have. An entry committed here is never set
 // aside, unless a take-over by force went past it.
 func (r *Replica) onBegin(p *peer, m *Message) {
@@ -159,7 +163,7 @@ func (r *Replica) onBegin(p *peer, m *Message) {
 	if !m.Lossy && !m.Restart && !force && m.Index < r.counted {
 		r.notice(Notice{Kind: NoticeRefused, Peer: p.id, Text: fmt.Sprintf(
 			"the source in epoch %v lacks entries behind %v, and here entries up to %v count: not followed; one of the two histories is wrong", fo.epoch, m.Index, r.counted)})
-		r.stopFollowing("what counts here is missing there")
+		r.stopFollowing(whyLoss)
 		return
 	}
 	fo.stage, fo.fork = followPreparing, m

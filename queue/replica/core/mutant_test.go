@@ -36,6 +36,9 @@ var mutants = []struct {
 	{"scenario: does not wait for as many hosts as may have promised", "campaign.go", "away := len(r.cfg.Hosts)-reachable >= r.q", "away := false"},
 	{"reign: promises itself first", "campaign.go", "c.asked, c.answers = map[HostID]uint64{}, map[HostID]*Message{}\n", "c.asked, c.answers = map[HostID]uint64{}, map[HostID]*Message{}\n\tr.promise(c.epoch)\n"},
 	{"scenario: counts what a host holds that lost its promises", "source.go", "f.stage == feedCopying && f.trust != Lost", "f.stage == feedCopying"},
+	{"roster: connects a directory that is replaced", "roster.go", "r.Own.Rank != 0 && !r.Replaced()", "r.Own.Rank != 0"},
+	{"roster: keeps the first directory of a host", "roster.go", "if d.outranks(r.Disks[k]) {", "if r.Disks[k].Rank == 0 {"},
+	{"roster: trusts a new directory that only the source has recorded", "feed.go", "f.trust == Lost && !r.confirmedWithout(p)", "false"},
 }
 
 // TestMutants runs the simulation on each mutant, which the compiler sees by way
@@ -75,6 +78,8 @@ func TestMutants(t *testing.T) {
 			switch kind, _, _ := strings.Cut(m.name, ": "); kind {
 			case "scenario":
 				tests = "^TestScenarios$"
+			case "roster":
+				tests = "^TestReplacedMachines$"
 			case "reign":
 				tests = "^TestNobodyOvertakesASourceThatLives$"
 			}

@@ -71,6 +71,7 @@ type Replica struct {
 
 	changing  change      // the effect on the queue that is unanswered
 	retryAt   time.Time   // a campaign of its own accord begins no earlier
+	storeAt   time.Time   // Hard.Counted is written no earlier
 	asked     queue.Index // Flush was asked for up to here
 	tokens    uint64
 	closing   bool
@@ -230,7 +231,23 @@ func (r *Replica) settle() {
 	r.settleSource()
 	r.settleFeeds()
 	r.settleState()
+	r.storeCounted()
 }
+
+// storeCounted writes down now and then how far the flushed entries count.
+func (r *Replica) storeCounted() {
+	counted := min(r.counted, r.flushed)
+	if r.cfg.StoreCounted == 0 || counted == r.hard.Counted || r.now.Before(r.storeAt) || !r.keeps() || r.source == nil && r.follow == nil {
+		return
+	}
+	r.storeAt = r.now.Add(r.cfg.StoreCounted)
+	h := r.hard
+	h.Counted = counted
+	r.write(h)
+}
+
+// ForcedAbove reports whether a take-over by force has begun an epoch behind an entry.
+func (r *Replica) ForcedAbove(i queue.Index) bool { return r.h.lossyAbove(i) }
 
 func (r *Replica) receive(p *peer, m *Message) {
 	switch m.Type {

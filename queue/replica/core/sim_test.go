@@ -54,6 +54,7 @@ type simOptions struct {
 	steps    int
 	forces   bool // take-overs by force too
 	noAcks   bool
+	replaces bool // hosts keep rosters, and machines are replaced
 }
 
 // simConn is a connection. The two queues hold what is under way.
@@ -100,6 +101,10 @@ func newSim(t *testing.T, seed uint64, o simOptions) *sim {
 		h := &simHost{sim: s, id: id, results: map[uint64]error{}, cfg: Config{
 			Self: id, Hosts: ids, Master: 1, Acknowledge: !o.noAcks, Strategy: o.strategy, FlushToCount: o.flush,
 		}}
+		if o.replaces {
+			h.cfg.StoreCounted = DefaultHeartbeatInterval
+		}
+		h.newRoster()
 		s.hosts = append(s.hosts, h)
 		h.start()
 	}
@@ -157,6 +162,9 @@ func (s *sim) dial(a, b *simHost) {
 		if c.has(a.id) && c.has(b.id) && !c.broken {
 			return
 		}
+	}
+	if !s.meet(a, b) {
+		return
 	}
 	s.serial++
 	s.conns = append(s.conns, &simConn{sim: s, id: s.serial, ends: [2]HostID{a.id, b.id}})
@@ -296,7 +304,7 @@ func acts() []act {
 			}
 		}},
 		{3, func(s *sim) {
-			if h := s.any(); s.mayLose(h) {
+			if h := s.any(); s.mayLose(h) && !h.old {
 				h.wipe()
 			}
 		}},
@@ -366,6 +374,9 @@ func (s *sim) split() {
 // swarm draws the weights of this world.
 func (s *sim) swarm() {
 	s.acts = acts()
+	if s.opts.replaces {
+		s.acts = append(s.acts, act{6, (*sim).replace}, act{12, (*sim).revive}, act{8, (*sim).calm})
+	}
 	for k := range s.acts {
 		s.acts[k].weight = s.acts[k].weight * []int{1, 2, 2, 2, 6}[s.rand.IntN(5)]
 		s.weight += s.acts[k].weight

@@ -114,8 +114,8 @@ func (s *sim) checkNotice(h *simHost, n Notice) {
 		return
 	}
 	switch n.Kind {
-	case NoticeProtocol, NoticeDamaged, NoticeMismatch, NoticeRefused:
-		if n.Kind != NoticeRefused || !s.forced {
+	case NoticeProtocol, NoticeDamaged, NoticeMismatch, NoticeRefused, NoticeLoss:
+		if n.Kind != NoticeRefused && n.Kind != NoticeLoss || !s.forced {
 			s.fail("host %d: %+v", h.id, n)
 		}
 	}
@@ -126,6 +126,9 @@ func (s *sim) heal() {
 	s.crashing = false
 	clear(s.blocked)
 	for _, h := range s.hosts {
+		if h.old {
+			h.swap()
+		}
 		h.paused = false
 		h.start()
 	}

@@ -27,6 +27,10 @@ type simHost struct {
 	hardBoot int // boot in which it was written
 	boot     int
 
+	roster Roster
+	other  *simDisk // the machine that is off, of a host that was replaced
+	old    bool     // the replaced machine is the one that runs
+
 	life    int      // counts starts, so that jobs of an earlier life are dropped
 	jobs    []func() // flushes and answers that are under way, in order of asking
 	paused  bool
@@ -130,12 +134,13 @@ func (h *simHost) wipe() {
 	h.kill()
 	h.boot++
 	h.sim.forget(h)
+	h.newRoster()
 	h.base, h.log, h.flushed, h.hard, h.haveHard = Base{}, nil, 0, Hard{}, false
 }
 
 // trusted reports whether the host may promise, also when it is down.
 func (h *simHost) trusted() bool {
-	if h.r != nil && h.r.hard.Trust != Whole {
+	if h.old || h.r != nil && h.r.hard.Trust != Whole {
 		return false
 	}
 	return h.haveHard && h.hard.Trust == Whole && (!h.hard.Acked || h.hardBoot == h.boot)

@@ -1,0 +1,142 @@
+package core
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+// simDisk is a machine that is switched off.
+type simDisk struct {
+	base   Base
+	log    []Entry
+	hard   Hard
+	have   bool
+	roster Roster
+}
+
+// newRoster gives a host a directory that has met nobody.
+func (h *simHost) newRoster() {
+	if h.sim.opts.replaces {
+		h.roster = NewRoster(h.id, h.sim.opts.hosts, Disk{ID: h.sim.rand.Uint64()})
+	}
+}
+
+// meet is the exchange of rosters, which may break off at any point.
+func (s *sim) meet(a, b *simHost) bool {
+	if !s.opts.replaces {
+		return true
+	}
+	for range 4 {
+		if s.crashing && s.rand.IntN(30) == 0 {
+			return false
+		}
+		s.serial++
+		next := b.roster.Meet(a.roster, s.serial)
+		changed := !slices.Equal(next.Disks, b.roster.Disks)
+		if b.roster = next; changed {
+			b.hangUp()
+		}
+		a, b = b, a
+	}
+	return a.r != nil && b.r != nil && a.roster.Agrees(b.roster)
+}
+
+// hangUp ends all connections of a host, which takes nothing more from them.
+func (h *simHost) hangUp() {
+	for _, c := range h.sim.conns {
+		if c.has(h.id) {
+			c.cut()
+			c.queue[c.end(h.id)] = nil
+			h.sim.carry(c, c.end(h.id))
+		}
+	}
+}
+
+// swap switches the machine of a host off, and puts the other one in its place.
+func (h *simHost) swap() {
+	h.power()
+	d := h.other
+	h.other = &simDisk{h.base, h.log, h.hard, h.haveHard, h.roster}
+	h.base, h.log, h.flushed, h.hard, h.haveHard, h.roster = d.base, d.log, len(d.log), d.hard, d.have, d.roster
+	h.old = !h.old
+}
+
+// replace gives a host a new machine, and keeps the old one.
+func (s *sim) replace() {
+	h := s.any()
+	if h.other != nil || !h.trusted() || !s.mayLose(h) {
+		return
+	}
+	h.power()
+	h.other = &simDisk{h.base, h.log, h.hard, h.haveHard, h.roster}
+	h.wipe()
+	h.start()
+}
+
+// revive boots a replaced machine while its successor and the source are away, or undoes that.
+func (s *sim) revive() {
+	h := s.any()
+	if h.other == nil || !s.mayLose(h) {
+		return
+	}
+	src := s.source()
+	if h.swap(); !h.old {
+		return
+	}
+	if src != nil {
+		src.kill()
+	}
+	h.start()
+	for _, x := range s.hosts {
+		if x != h {
+			s.dial(h, x)
+		}
+	}
+	s.command(h, func(id uint64) Event { return TakeOver{ID: id} })
+}
+
+// calm lets the hosts work undisturbed, so that a new machine catches up.
+func (s *sim) calm() {
+	clear(s.blocked)
+	for _, h := range s.hosts {
+		h.paused = false
+		h.start()
+	}
+	for range 4 {
+		for _, a := range s.hosts {
+			for _, b := range s.hosts[:a.id-1] {
+				s.dial(a, b)
+			}
+		}
+		for k := 0; k < 300 && s.work(); k++ {
+			s.sweep()
+		}
+		s.tick()
+	}
+}
+
+// Machines are replaced, and the old ones boot again at bad times.
+func TestReplacedMachines(t *testing.T) {
+	first, seeds := simSeeds(t)
+	for _, n := range []int{3, 5} {
+		t.Run(fmt.Sprintf("hosts=%d", n), func(t *testing.T) {
+			t.Parallel()
+			for k := range seeds {
+				newSim(t, first+k, simOptions{hosts: n, strategy: Majority(), flush: true, steps: 3000, replaces: true}).run()
+			}
+		})
+	}
+}
+
+func TestRosterOrder(t *testing.T) {
+	upgraded := NewRoster(3, 3, Disk{ID: 9, Rank: 1 << 60, Upgraded: true})
+	witness := NewRoster(1, 3, Disk{ID: 1, Rank: 1})
+	successor := NewRoster(3, 3, Disk{ID: 2}).Meet(witness, 100)
+	if witness = witness.Meet(successor, 0); !upgraded.Meet(witness, 0).Replaced() {
+		t.Error("a directory that got its id at the upgrade outranks a new one")
+	}
+	if next := NewRoster(3, 3, Disk{ID: 1}).Meet(witness, 5); !successor.Meet(next, 0).Replaced() {
+		t.Error("a directory whose clock is behind does not replace its predecessor")
+	}
+}
