@@ -138,6 +138,7 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 		MissingTimeout: cfg.MissingTimeout,
 		Mailbox:        cfg.Limits.Mailbox,
 		Pending:        cfg.Limits.Pending,
+		PendingBytes:   cfg.Limits.PendingBytes,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("open app %s: %w", cfg.App, err)

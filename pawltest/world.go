@@ -158,7 +158,7 @@ func (w *World) openEngine() (engine.Engine, error) {
 	return w.disk.Open(queue.Process, engine.Options{
 		App: "pawltest", Logger: slog.New(slog.DiscardHandler),
 		MissingTimeout: w.cfg.app.MissingTimeout,
-		Mailbox:        w.cfg.app.Limits.Mailbox, Pending: w.cfg.app.Limits.Pending,
+		Mailbox:        w.cfg.app.Limits.Mailbox, Pending: w.cfg.app.Limits.Pending, PendingBytes: w.cfg.app.Limits.PendingBytes,
 		Trace: w.first,
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"net"
 	"net/http"
 	"net/url"
@@ -18,6 +19,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/internal/access"
+	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/inlet"
 	"github.com/pawl-go/pawl/internal/secret"
 	"github.com/pawl-go/pawl/internal/socket"
@@ -39,6 +41,7 @@ type serveCLI struct {
 	log                                     *slog.Logger
 
 	history, historyBytes string
+	pendingBytes          int
 
 	alsoTokens string
 	tokens     func() []string // the present ones; nil: there is no token
@@ -106,8 +109,18 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.DurationVar(&s.gather, "resume-timeout", time.Second, "how long a new server waits for the components of the last one")
 	f.StringVar(&s.history, "history", standardHistory, "how long ended invocations can be looked up; 0: only while the journal has them")
 	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "the size of that history at most")
+	f.Func("pending-bytes", "the `size` of the arguments of pending requests at which senders get overloaded (default: 256MiB, or a quarter of GOMEMLIMIT if that is less)", s.setPendingBytes)
 	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
 	return cmd
+}
+
+func (s *serveCLI) setPendingBytes(text string) error {
+	n, err := human.Size(text)
+	if err == nil && n <= 0 {
+		err = errors.New("it has to be more than 0")
+	}
+	s.pendingBytes = int(min(n, math.MaxInt))
+	return err
 }
 
 // checkFlags rejects flags that are out of range, or do not go together.
@@ -123,8 +136,8 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 			return usagef("--%s has no effect with --engine: leave one of them out", flag)
 		}
 	}
-	if s.isRelay() && slices.ContainsFunc([]string{"keys", "history", "history-bytes", "trace", "resume-timeout", "missing-timeout"}, given) {
-		return usagef("a relay keeps no engine: give --keys, --history, --trace and the time-outs to the server")
+	if s.isRelay() && slices.ContainsFunc([]string{"keys", "history", "history-bytes", "pending-bytes", "trace", "resume-timeout", "missing-timeout"}, given) {
+		return usagef("a relay keeps no engine: give --keys, --history, --pending-bytes, --trace and the time-outs to the server")
 	}
 	switch several := given("hosts"); {
 	case s.engine != "" && !shared(s.engine) && !s.isRelay():
@@ -209,7 +222,7 @@ func (s *serveCLI) listenTCP(ctx context.Context) (net.Listener, error) {
 }
 
 func (s *serveCLI) options() engine.Options {
-	return engine.Options{App: s.app, Logger: s.log, MissingTimeout: s.missing}
+	return engine.Options{App: s.app, Logger: s.log, MissingTimeout: s.missing, PendingBytes: s.pendingBytes}
 }
 
 func (s *serveCLI) serverConfig() remote.ServerConfig {

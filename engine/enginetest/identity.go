@@ -344,6 +344,20 @@ var identity = []test{
 		over("A/d")
 		w.Open("go")
 	}},
+	{"the backlog has a limit in bytes", func(w *World) {
+		w.options.PendingBytes = 25
+		w.On("A.go", func(s *Scene) dispatch.Result {
+			s.Pass("go")
+			return value("")
+		})
+		n := w.Node()
+		n.Tell("A/a", "go", "0123456789")
+		n.Tell("A/b", "go", "0123456789")
+		if _, err := n.Component.Tell(w.ctx, parse("A/c", "go", "0123456789")); engine.CodeOf(err) != engine.ErrOverloaded {
+			w.Errorf("%v, not overloaded", err)
+		}
+		w.Open("go")
+	}},
 	{"reads return recorded state, also while the actor is locked", func(w *World) {
 		counterScripts(w)
 		n := w.Node()

@@ -14,7 +14,7 @@ import (
 
 // sleep takes p, which has left its line, out of the flow. Its row is touched already.
 func (f *flow) sleep(p *pending) {
-	f.count[inFlow]--
+	f.tally(p, inFlow, -1)
 	p.status, p.actor = asleep, nil
 	if p.nested() {
 		f.count[asleep]++
@@ -93,7 +93,7 @@ func (f *flow) load(row []byte, at engine.Position) error {
 func (f *flow) rouse(p *pending, at engine.Position) {
 	f.rows.touch(p)
 	f.count[asleep]--
-	f.count[inFlow]++
+	f.tally(p, inFlow, 1)
 	f.places++
 	p.status, p.place, p.actor = inFlow, f.places, f.entry(p.req.Actor)
 	f.list.stand(p, at)

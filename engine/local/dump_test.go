@@ -135,8 +135,9 @@ func show(o *engine.Outcome) string {
 
 // valid checks the invariants of the flow.
 func (f *flow) valid() error {
-	var count [statuses]int
+	var count, size [statuses]int
 	for id, p := range f.reqs {
+		size[p.status] += len(p.req.Payload)
 		count[p.status]++
 		switch {
 		case p.req.ID != id || p.status >= ended:
@@ -160,6 +161,9 @@ func (f *flow) valid() error {
 				return fmt.Errorf("F3: %v is a child of %v and does not know", c.req.ID, id)
 			}
 		}
+	}
+	if size[inFlow] != f.bytes[inFlow] || size[scheduled] != f.bytes[scheduled] {
+		return fmt.Errorf("F1: bytes %v, are %v", f.bytes, size)
 	}
 	if count != f.count {
 		return fmt.Errorf("F1: count %v, is %v", f.count, count)

@@ -55,6 +55,7 @@ type flow struct {
 	reqs   map[engine.ID]*pending
 	list   recency // the same, in order
 	count  [statuses]int
+	bytes  [statuses]int             // of the arguments; only those of inFlow and scheduled are exact
 	beside map[engine.Actor]*pending // the newest that is scheduled, parked or failed; older lead on
 	failed []*pending                // in the order in which they failed; may hold settled ones
 	actors *actors.Table[*actor]
@@ -296,7 +297,7 @@ func (f *flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 // enter puts p at the end of the flow. Its row is touched already.
 func (f *flow) enter(p *pending) {
 	p.status = inFlow
-	f.count[inFlow]++
+	f.tally(p, inFlow, 1)
 	f.noteFiring(p)
 	f.adopt(p)
 	p.actor = f.entry(p.req.Actor)
@@ -400,6 +401,7 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 	}
 	p.keeps, p.setback, p.begun, p.cut, p.attempts, p.lost, p.asked = nil, nil, false, false, 0, 0, at
 	f.list.stand(p, at)
+	f.bytes[inFlow] += len(t.Payload) - len(p.req.Payload)
 	if t.InPlace {
 		p.req = t
 		f.deliver(p)
@@ -437,7 +439,7 @@ func (f *flow) finish(p *pending, x *ending, at engine.Position) {
 	f.withdraw(p, nil)
 	if x.flags&flagForced != 0 && p.component != nil && !p.component.gone {
 		p.status = ended
-		f.count[inFlow]--
+		f.tally(p, inFlow, -1)
 		p.disown()
 		f.tombs[p.req.ID] = p
 	} else {
@@ -469,7 +471,7 @@ func (f *flow) calleeLeft(parent *pending) {
 // leave takes p out of its line, and from its caller's callees.
 func (f *flow) leave(p *pending) {
 	if p.status == inFlow {
-		f.count[inFlow]--
+		f.tally(p, inFlow, -1)
 		p.disown()
 	}
 	a := p.actor

@@ -210,6 +210,7 @@ func (s *settings) validate() error {
 	}{
 		{"Mailbox", &s.Mailbox, 10_000},
 		{"Pending", &s.Pending, 1_000_000},
+		{"PendingBytes", &s.PendingBytes, standardPendingBytes()},
 	} {
 		if *l.v == 0 {
 			*l.v = l.def

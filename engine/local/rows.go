@@ -358,7 +358,7 @@ func (f *flow) adoptRows(saved []*savedRequest) error {
 		}
 		switch p.status {
 		case inFlow:
-			f.count[inFlow]++
+			f.tally(p, inFlow, 1)
 			f.noteFiring(p)
 			f.adopt(p)
 			p.actor = f.entry(p.req.Actor)

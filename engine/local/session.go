@@ -179,7 +179,7 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*pending, error
 			return nil, overloaded(r, a.line.Len(), s.e.set.Mailbox, "for the actor")
 		}
 	}
-	return nil, nil
+	return nil, s.e.roomFor(ef.Requests)
 }
 
 func overloaded(r *engine.Request, n, limit int, where string) error {

@@ -1,0 +1,39 @@
+package local
+
+import (
+	"fmt"
+	"runtime/debug"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// standardPendingBytes is the default of Options.PendingBytes. A keeper needs more than twice the size
+// of the arguments, so they get a quarter of GOMEMLIMIT at most.
+func standardPendingBytes() int { return int(max(1, min(256<<20, debug.SetMemoryLimit(-1)/4))) }
+
+// tally adds p to the requests of a status (by = 1), or takes it away (by = -1).
+func (f *flow) tally(p *pending, s status, by int) {
+	f.count[s] += by
+	f.bytes[s] += by * len(p.req.Payload)
+}
+
+// roomFor rejects requests from outside whose arguments would take the backlog past its limit in bytes.
+// Delayed tells have the same limit for themselves, so they never block the work that is due. An empty
+// backlog takes any send. mu is held.
+func (e *Engine) roomFor(requests []*engine.Request) error {
+	f, limit := e.mu.f, e.set.PendingBytes
+	bytes := f.bytes
+	for _, r := range requests {
+		s, kind := inFlow, "pending"
+		if !r.NotBefore.IsZero() && r.NotBefore.After(e.set.Now()) {
+			s, kind = scheduled, "delayed"
+		}
+		if bytes[s] += len(r.Payload); bytes[s] > limit && f.bytes[s] > 0 {
+			return &engine.Error{
+				Code: engine.ErrOverloaded, Actor: r.Actor.String(), Method: r.Method,
+				Err: fmt.Errorf("the arguments of the %s requests have %d bytes, the limit is %d: send again later, or raise Limits.PendingBytes (pawl serve --pending-bytes)", kind, f.bytes[s], limit),
+			}
+		}
+	}
+	return nil
+}
