@@ -17,7 +17,8 @@ type KeeperRole string
 const (
 	RoleKeeper    KeeperRole = "keeper"
 	RoleCandidate KeeperRole = "candidate"
-	RoleDown      KeeperRole = "down" // a candidate that the keeper does not reach
+	RoleDown      KeeperRole = "down"    // a candidate that the keeper does not reach
+	RoleFilling   KeeperRole = "filling" // a host that is getting the data, and cannot take over yet
 )
 
 // Kept is implemented by engines that another process can take over.

@@ -207,6 +207,7 @@ func examineData(ctx context.Context, dir string) []finding {
 		out = append(out, examineSocket(ctx, dir, name))
 	}
 	out = append(out, examineJournal(dir)...)
+	out = append(out, examineContent(ctx, dir)...)
 	d, err := flushTime(dir)
 	if err != nil {
 		return append(out, finding{"disk", false, err.Error()})

@@ -268,6 +268,14 @@ func TestThreeHostsWithSecrets(t *testing.T) {
 		}
 	}
 
+	refilled := (h.keeper(2) + 1) % 3 // the keeper's state comes with the same secrets
+	h.hosts[refilled].Kill()
+	if err := os.WriteFile(filepath.Join(h.data(refilled), "state-needed"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	h.start(refilled)
+	h.hosts[refilled].Line("has got the state of the keeper")
+
 	awaitKeeper(t, 2, "--engine", standby)
 	prints(t, v1.ExitDone, "orders", "backup", in("copies"), "--engine", standby)
 	next := newTrio(t, "")

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -20,8 +21,9 @@ import (
 	"github.com/pawl-go/pawl/internal/v1"
 )
 
-// age runs the hosts in this process, with a short journal, until all have deleted its beginning.
-func (h *trio) age() {
+// age runs the hosts in this process, with a short journal, until all have deleted the cycle that
+// pick chooses from the names of the present ones.
+func (h *trio) age(pick func([]string) string) {
 	t, log := h.t, slog.New(slog.DiscardHandler)
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
@@ -54,17 +56,20 @@ func (h *trio) age() {
 		t.Fatal(err)
 	}
 	cycles, _ := filepath.Glob(filepath.Join(h.dir, "*", "journal", "*.cycle"))
+	for i, path := range cycles {
+		cycles[i] = filepath.Base(path)
+	}
 	eventually(t, func() error {
 		_, err := pawl.Call(app.Context(ctx), pawl.Actor[*Account]("a"), (*Account).Note, note{"k", strings.Repeat("x", 500_000)})
-		if left, _ := filepath.Glob(filepath.Join(h.dir, "*", "journal", filepath.Base(cycles[0]))); len(left) > 0 {
-			return errors.Join(errors.New("the first cycle is not deleted"), err)
+		if left, _ := filepath.Glob(filepath.Join(h.dir, "*", "journal", pick(cycles))); len(left) > 0 {
+			return errors.Join(errors.New("the cycle is not deleted"), err)
 		}
 		return err
 	})
 }
 
-// TestHostLosesItsDisk follows the guide: a new host copies a complete journal by itself, and
-// rejects one whose beginning is deleted until it gets the directory of a standby.
+// TestHostLosesItsDisk follows the guide: a new host copies a complete journal by itself. If the
+// beginning is deleted, it gets the keeper's state while callers are answered, or the directory of a standby.
 func TestHostLosesItsDisk(t *testing.T) {
 	t.Parallel()
 	h := newTrio(t, "")
@@ -102,17 +107,22 @@ func TestHostLosesItsDisk(t *testing.T) {
 		p.Apply(system.Terminate)
 		p.Wait()
 	}
-	h.age()
+	h.age(slices.Min)
 	h.start(0, 1, 2)
 	k := h.keeper(2)
-	lost, standby := (k+1)%3, (k+2)%3
+	lost := (k + 1) % 3
 	replace(lost)
-	for range 2 { // with no journal, and with the end of one
-		h.start(lost)
-		h.hosts[lost].Line("by a copy of the directory of a stopped standby")
-		h.hosts[lost].Wait()
-	}
+	load := startTakers(t, h.url())
+	defer load.end()
+	h.start(lost)
+	h.hosts[lost].Line("has got the state of the keeper")
+	h.keeper(2)
+	keeps(lost)
+	load.after("the new host is the keeper")
+	load.end()
 
+	k = h.keeper(2)
+	lost, standby := (k+1)%3, (k+2)%3
 	replace(lost)
 	h.hosts[standby].Apply(system.Terminate)
 	h.hosts[standby].Wait()

@@ -17,25 +17,42 @@ import (
 // mostLag is the number of records that a candidate may lack: under load some are always on their way.
 const mostLag = 5000
 
+// steadyFor is how long several hosts must look well: one that ends at each start is up for a moment.
+const steadyFor = 2 * time.Second
+
 func (c *cli) readyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "ready", Short: "Wait until the engine and all its hosts are up", Args: args(0, 0),
 		Long: `Wait until the engine records, and all its hosts are up and have caught up.
 
-Run it between the restarts of a rolling upgrade. If the time is over, it says what is missing.`,
+Several hosts must stay so for two seconds. Run it between the restarts of a rolling upgrade.
+If the time is over, it says what is missing.`,
 		Example: `  systemctl restart pawl@h1 && pawl ready
   systemctl restart pawl-app@1 && pawl ready --replicas Order=3,Stock=3`,
 	}
 	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to wait; 0: look once")
 	replicas := cmd.Flags().StringToInt("replicas", nil, "TYPE=N: also wait until N components host the type")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		var since time.Time // of the good looks in a row
 		for end := time.Now().Add(*wait); ; time.Sleep(200 * time.Millisecond) {
-			err := c.with(cmd, func(cl *client.Client) error { return checkReady(cmd.Context(), cl, *replicas) })
+			several := false
+			err := c.with(cmd, func(cl *client.Client) (err error) {
+				several, err = checkReady(cmd.Context(), cl, *replicas)
+				return err
+			})
 			if err == nil {
-				return nil
+				if since.IsZero() {
+					since = time.Now()
+				}
+				if *wait == 0 || !several || time.Since(since) >= steadyFor {
+					return nil
+				}
+				continue
 			}
+			since = time.Time{}
 			if errors.Is(err, context.DeadlineExceeded) {
-				err = &failure{exit: v1.ExitNobody, text: "no keeper answers", next: "start more than half of the hosts, or read their logs"}
+				err = &failure{exit: v1.ExitNobody, text: "no keeper answers", next: "start more than half of the hosts, or run pawl doctor --data on each. " +
+					"If most have lost their data: pawl queue replication takeover journal --force --socket DATA/host.sock, on one that has them"}
 			}
 			if !c.mayPass(err) || cmd.Context().Err() != nil || time.Now().After(end) {
 				return err
@@ -52,18 +69,19 @@ func (c *cli) mayPass(err error) bool {
 	return exit != v1.ExitUsage && (!answered || p.Code != v1.CodeUnauthorized)
 }
 
-func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int) error {
+// checkReady looks once. It also reports whether the engine has several hosts.
+func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int) (several bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	if err := cl.Ready(ctx, 5*time.Second); err != nil {
-		return err
+		return false, err
 	}
 	all, err := cl.Components(ctx)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if f := examineHosts(all.Engine.Durability, all.Keepers); !f.OK {
-		return &failure{exit: v1.ExitFound, text: f.Says}
+		return false, &failure{exit: v1.ExitFound, text: f.Says}
 	}
 	for typ, want := range replicas {
 		have := 0
@@ -73,10 +91,10 @@ func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int)
 			}
 		}
 		if have < want {
-			return &failure{exit: v1.ExitFound, text: fmt.Sprintf("%d of %d components host %s", have, want, typ), next: "pawl ps lists them"}
+			return false, &failure{exit: v1.ExitFound, text: fmt.Sprintf("%d of %d components host %s", have, want, typ), next: "pawl ps lists them"}
 		}
 	}
-	return nil
+	return len(all.Keepers) > 1, nil
 }
 
 // examineHosts checks that each host of a replicated engine could take over.
@@ -91,6 +109,8 @@ func examineHosts(durability string, hosts []v1.Keeper) finding {
 			kept = true
 		case role == engine.RoleDown:
 			return finding{"hosts", false, h.Address + " is down: start it, or read its log"}
+		case role == engine.RoleFilling:
+			return finding{"hosts", false, h.Address + " is being filled, and cannot take over yet: wait, or read its log"}
 		case h.Lag != nil && *h.Lag > mostLag:
 			return finding{"hosts", false, fmt.Sprintf("%s: if it does not catch up, check its disk and its network", keeperText(h))}
 		}

@@ -79,7 +79,7 @@ func (c *cli) root() *cobra.Command {
 		c.waitsCommand(), c.problemsCommand(), c.statsCommand(), c.schedulesCommand(), c.limitsCommand(),
 		c.invocationsCommand(), c.stateCommand(), c.actorsCommand(),
 		c.watchable(c.questionsCommand()), c.replyCommand(), c.indexesCommand(), c.historyCommand(),
-		c.drainCommand(), c.purgeCommand(), c.backupCommand(), c.restoreCommand(), c.doctorCommand(),
+		c.drainCommand(), c.purgeCommand(), c.backupCommand(), c.restoreCommand(), c.doctorCommand(), c.hostsCommand(),
 		c.queueCommand(), c.meshCommand(), c.benchCommand(), c.chaosCommand(), c.versionCommand(), c.manualCommand(),
 	)
 	readAsTyped(root)

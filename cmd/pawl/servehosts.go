@@ -67,6 +67,10 @@ func (s *serveCLI) runHost(ctx context.Context, tcp net.Listener) (err error) {
 		end()
 		err = errors.Join(err, <-ended)
 	}()
-	go splitter{http: requests.Offer, host: host.ReceiveHost, component: func(c net.Conn) { host.ReceiveComponent(life, c) }}.accept(tcp)
+	go splitter{
+		http: requests.Offer, host: host.ReceiveHost,
+		component: func(c net.Conn) { host.ReceiveComponent(life, c) },
+		state:     func(c net.Conn) { host.SendState(life, c) },
+	}.accept(tcp)
 	return s.relay(ctx, host.Connect, api, tcp)
 }

@@ -6,12 +6,13 @@ import (
 	"net"
 	"time"
 
+	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/internal/handshake"
 )
 
 // splitter shares a port between HTTP, components and other hosts: the first bytes tell
 // them apart. Each function takes a connection, and may block.
-type splitter struct{ http, component, host func(net.Conn) }
+type splitter struct{ http, component, host, state func(net.Conn) }
 
 // firstBytes bounds the wait for them.
 const firstBytes = 10 * time.Second
@@ -44,6 +45,8 @@ func (s splitter) sort(c net.Conn) {
 		s.http(p)
 	case protocol == "replica" && s.host != nil:
 		s.host(p)
+	case protocol == local.StateProtocol && s.state != nil:
+		s.state(p)
 	default:
 		s.component(p)
 	}

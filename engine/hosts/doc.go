@@ -7,6 +7,7 @@
 //	     +-----------------------------------------------+
 //
 //	other hosts --> Host.ReceiveHost      --> queue/replica
+//	new hosts   --> Host.SendState        --> local.Replicated, while this host is the keeper
 //	components  --> Host.ReceiveComponent --> remote.Lobby --> remote.Server, while this host is the keeper
 //
 // A record counts when more than half of the hosts have it, so the loss of fewer than half of them loses nothing

@@ -35,10 +35,13 @@ func (h *Host) Run(ctx context.Context) error {
 		h.cfg.Options.Logger.Info("this host is a standby")
 		err := h.turn(ctx)
 		deposed := errors.Is(err, replica.ErrTenureOver)
-		if ctx.Err() != nil && (deposed || errors.Is(err, context.Cause(ctx))) {
+		if ctx.Err() != nil && (deposed || errors.Is(err, local.ErrRefill) || errors.Is(err, context.Cause(ctx))) {
 			return nil
 		}
-		if !deposed {
+		switch {
+		case errors.Is(err, local.ErrRefill):
+			h.cfg.Options.Logger.Warn("the state of this host is of no use", "error", err)
+		case !deposed:
 			return err
 		}
 	}
@@ -79,6 +82,15 @@ func (h *Host) ReceiveHost(c net.Conn) {
 		return
 	}
 	_ = c.Close() // the other host connects again
+}
+
+// SendState takes a connection from a host that asks for the keeper's state. It may block, but not beyond the end of ctx.
+func (h *Host) SendState(ctx context.Context, c net.Conn) {
+	if eng := h.kept.Load(); eng != nil {
+		eng.SendState(ctx, c)
+		return
+	}
+	_ = c.Close() // the other host asks again
 }
 
 // ReceiveComponent takes a connection from a component. It may block, but not beyond the end of ctx.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"sync"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/socket"
@@ -58,6 +59,8 @@ type copied struct {
 	host   *replica.Host
 	q      *replica.Queue
 	tenure *replica.Tenure
+
+	filling sync.Map // the connections of the hosts that are getting the state, by replica.HostID
 
 	endControl context.CancelFunc
 	controlled chan struct{} // closed when the control socket is; nil: there is none

@@ -113,6 +113,9 @@ func writeAhead(b *pebble.Batch, at engine.Position) error {
 // errUnfit is wrapped when a state and the journal do not belong together.
 var errUnfit = errors.New("does not fit the journal")
 
+// errAhead is errUnfit for a state with records that the journal lacks.
+var errAhead = fmt.Errorf("%w", errUnfit)
+
 // recordsOf returns the records of a state: the one at which the journal goes on, 0 if there
 // is no state, and the newest one of which it has something.
 func recordsOf(db *pebble.DB) (marker, newest engine.Position, err error) {
@@ -147,7 +150,7 @@ func fits(db *pebble.DB, log Journal) error {
 	first, last := log.First(), log.Last()
 	switch {
 	case queue.Index(newest) > last:
-		return fmt.Errorf("it %w: it is of record %v, and the journal ends at %v", errUnfit, queue.Index(newest), last)
+		return fmt.Errorf("it %w: it is of record %v, and the journal ends at %v", errAhead, queue.Index(newest), last)
 	case marker == 0 && first.Cycle() > 1:
 		return fmt.Errorf("it %w: there is no state, and the journal begins at %v", errUnfit, first)
 	case marker != 0 && queue.Index(marker).Cycle() < first.Cycle():
@@ -179,8 +182,10 @@ func (e *Engine) openState() error {
 		return err
 	case e.set.shared != nil:
 		return fmt.Errorf("open the saved state: %w; put back a copy of the state that fits the log, or fill an empty engine with pawl restore", err)
+	case e.set.interrupt != nil && !errors.Is(err, errAhead):
+		return e.set.needState(fmt.Errorf("open the state in %s: %w", e.set.dir, err))
 	case e.copied != nil: // the journal may be that of another history
-		return fmt.Errorf("the state in %s and the journal do not belong together; restore both from one copy, or %s: %w", e.set.dir, copyStandby, err)
+		return fmt.Errorf("the state in %s and the journal do not belong together; restore both from one copy, or %s: %w", e.set.dir, e.set.replaceAdvice(), err)
 	}
 	found, reason := e.findEarlier(), err
 	if found == "" && e.log.First().Cycle() > 1 {

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -10,10 +11,14 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
+	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // Replicated is the engine of a host that is the source of a replicated journal.
-type Replicated struct{ handle }
+type Replicated struct {
+	handle
+	interrupted context.Context
+}
 
 // OpenReplicated is Open with durability=replicated and standby=wait, for a host that is
 // configured by the caller instead of a file. The host has one queue, the journal, whose
@@ -23,13 +28,25 @@ func OpenReplicated(ctx context.Context, u *url.URL, host replica.Config, o engi
 	if err != nil {
 		return nil, fmt.Errorf("open engine %s: %w", u, err)
 	}
+	if err := StoppedByLoss(s.dir); err != nil {
+		return nil, err
+	}
+	interrupted, interrupt := context.WithCancelCause(context.Background())
+	s.interrupt, host.OnEvent = interrupt, s.watchForLoss(&host)
 	s.durability, s.copies = queue.Disk, copies{on: true, standby: "wait", given: &host}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(interrupted, cancel)()
 	e, err := share(ctx, s)
 	if err != nil {
-		return nil, fmt.Errorf("open engine %s: %w", u, err)
+		return nil, fmt.Errorf("open engine %s: %w", u, cmp.Or(context.Cause(interrupted), err))
 	}
-	return &Replicated{handle{Engine: e, end: unshare}}, nil
+	context.AfterFunc(interrupted, func() { e.failLater(context.Cause(interrupted)) })
+	return &Replicated{handle{Engine: e, end: unshare}, interrupted}, nil
 }
+
+// Err returns why the engine has failed. It may match ErrLoss or ErrRefill.
+func (r *Replicated) Err() error { return cmp.Or(context.Cause(r.interrupted), r.Engine.Err()) }
 
 // patientTenure lets requests from outside wait while there is no lease: their senders follow
 // the engine to the next host.
@@ -54,12 +71,15 @@ func (e *Engine) Keepers(context.Context) []engine.Keeper {
 	var all []engine.Keeper
 	for _, p := range e.copied.cfg.Peers {
 		i := slices.IndexFunc(s.Sinks, func(x replica.SinkStats) bool { return x.Host == p.ID })
+		_, filling := e.copied.filling.Load(p.ID)
 		switch {
 		case p.ID == s.Host:
 			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleKeeper})
 		case i < 0: // it has no copy of the journal
 		case s.Sinks[i].State == "down":
 			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleDown})
+		case filling || s.Sinks[i].Trust != core.Whole.String():
+			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleFilling})
 		default:
 			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleCandidate, Lag: &s.Sinks[i].Gap})
 		}
@@ -75,7 +95,7 @@ func (c *copied) handOver() bool {
 	}
 	var best replica.SinkStats
 	for _, s := range c.q.Stats().Sinks {
-		if s.State == "live" && s.Appended > best.Appended {
+		if _, filling := c.filling.Load(s.Host); !filling && s.State == "live" && s.Trust == core.Whole.String() && s.Appended > best.Appended {
 			best = s
 		}
 	}
@@ -90,9 +110,6 @@ func (c *copied) handOver() bool {
 	return true
 }
 
-// copyStandby is the advice for a host whose state does not fit its journal.
-const copyStandby = "replace the data directory by a copy of the directory of a stopped standby, without the file journal/replica.promises"
-
 // continuous returns an error if the journal of this host begins behind the last record that
 // its state has. A sink continues with the oldest cycle that the source still has.
 func (e *Engine) continuous() error {
@@ -100,5 +117,5 @@ func (e *Engine) continuous() error {
 	if first.Cycle() <= max(applied.Cycle(), 1) {
 		return nil
 	}
-	return fmt.Errorf("the state of this host ends at record %v, and the other hosts have deleted the journal before %v: %s", applied, first, copyStandby)
+	return e.set.needState(fmt.Errorf("the state of this host ends at record %v, and the other hosts have deleted the journal before %v", applied, first))
 }

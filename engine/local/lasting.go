@@ -2,6 +2,7 @@ package local
 
 import (
 	"crypto/sha256"
+	"crypto/subtle"
 	"slices"
 	"time"
 
@@ -26,6 +27,10 @@ type lasting struct {
 func proofOf(secret []byte) []byte {
 	sum := sha256.Sum256(secret)
 	return sum[:]
+}
+
+func (l *lasting) provenBy(secret []byte) bool {
+	return subtle.ConstantTimeCompare(l.proof, proofOf(secret)) == 1
 }
 
 func homeOf(c *engine.Claim) uint64 {

@@ -238,9 +238,15 @@ func explain(err error) error {
 	return err
 }
 
+// indexName is the directory of the index of ended invocations.
+const indexName = "journal-index"
+
 // recover opens the files beside the journal, and replays.
 func (e *Engine) recover(ctx context.Context) (err error) {
-	e.done = newCompletions(e.set.disk.Files, filepath.Join(e.set.dir, "journal-index"), e.saver.due)
+	if err := e.refill(ctx); err != nil {
+		return err
+	}
+	e.done = newCompletions(e.set.disk.Files, filepath.Join(e.set.dir, indexName), e.saver.due)
 	e.mu.f = newFlow(e.done)
 	e.mu.f.now = e.set.Now
 	e.earlier = newEarlier(e.set)

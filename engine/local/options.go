@@ -21,6 +21,9 @@ import (
 
 // settings are the parameters of the URL and the options of the application.
 type settings struct {
+	// interrupt ends the engine or its opening. It is nil but on the hosts of OpenReplicated.
+	interrupt func(cause error)
+
 	engine.Options
 	dir             string // absolute
 	durability      queue.Durability

@@ -2,7 +2,6 @@ package local
 
 import (
 	"context"
-	"crypto/subtle"
 	"errors"
 	"fmt"
 	"slices"
@@ -31,6 +30,9 @@ const verdictWait = 200 * time.Millisecond
 func (e *Engine) Resume(ctx context.Context, c engine.Claim, h engine.Handler) (engine.Lasting, error) {
 	m := newMember(c.Component, h, c.Joined)
 	m.number = c.Session
+	if err := e.checkClaim(ctx, &c); err != nil {
+		return nil, err
+	}
 	err := e.expect(m, &c)
 	if err == nil {
 		return e.newSession(m), nil
@@ -55,7 +57,7 @@ func (e *Engine) expect(m *member, c *engine.Claim) error {
 	case mutant.Is(mutant.LateSession) && g != nil && g.closed:
 		e.enrol(m)
 		return nil
-	case g == nil || g.closed || !s.resumable() || subtle.ConstantTimeCompare(l.proof, proofOf(c.Secret)) != 1:
+	case g == nil || g.closed || !s.resumable() || !l.provenBy(c.Secret):
 		return notResumed(m, "it has ended, or is not known here")
 	case c.Epoch >= e.mu.f.epoch || c.Heard > l.until || c.Recorded > 0 && (len(l.calls) == 0 || c.Recorded > slices.Max(l.calls)):
 		g.heardFrom(m.number)

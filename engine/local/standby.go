@@ -64,6 +64,9 @@ func (e *Engine) pastState(err error) error {
 	if !errors.Is(err, queue.ErrSetAside) {
 		return err
 	}
+	if e.set.interrupt != nil {
+		return fmt.Errorf("%w: the state in %s has records that the keeper lacks, after a take-over by force or a loss. To go on without them, %s", err, e.set.dir, e.set.replaceAdvice())
+	}
 	return fmt.Errorf("%w: a take-over by force went past records that the state in %s holds, so that state is of no use: put the directory away and, while the source is stopped, copy its directory here, but for replica.promises in the journal",
 		err, e.set.dir)
 }
@@ -101,7 +104,10 @@ func (e *Engine) applyUntil(ctx context.Context, marker engine.Position) error {
 	due := e.set.checkpointBytes
 	for {
 		i, b, err := t.Next(ctx)
-		if i.Cycle() != queue.Index(e.mu.f.last).Cycle() {
+		if errors.Is(err, queue.ErrSetAside) && e.set.interrupt != nil { // the journal may begin anew, behind the state
+			err = cmp.Or(e.copied.q.WaitStats(ctx, func(replica.Stats) bool { return e.copied.First() != 0 }), err)
+		}
+		if i.Cycle() != queue.Index(e.mu.f.last).Cycle() || errors.Is(err, queue.ErrSetAside) {
 			err = cmp.Or(e.continuous(), err)
 		}
 		if err != nil {

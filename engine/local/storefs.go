@@ -181,6 +181,12 @@ func storeOptions(e *Engine, g *guard) *pebble.Options {
 		Logger:              logger,
 		EventListener:       g.events(logger),
 	}
+	if s := e.set; s.interrupt != nil {
+		o.EventListener.DataCorruption = func(i pebble.DataCorruptionInfo) {
+			g.poisoned.Store(true)
+			s.interrupt(s.needState(fmt.Errorf("%s is damaged: %w", i.Path, i.Details)))
+		}
+	}
 	if e.set.disk.Steady { // the default one looks ten times a second whether more may run
 		o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	}

@@ -24,7 +24,7 @@ var arrows = map[string][]string{
 	"internal/console":  {},
 	"engine/trace":      {},
 	"engine/enginetest": {"engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
-	"engine/local":      {"internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/view", "internal/cron", "internal/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/secret", "internal/socket", "queue/..."},
+	"engine/local":      {"internal/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/view", "internal/cron", "internal/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/secret", "internal/socket", "queue/..."},
 	"engine/tape":       {"engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":      {"engine", "engine/shelf"},
 	"engine/keeper":     {"engine", "engine/local", "engine/remote", "engine/shelf", "engine/tape/...", "internal/inlet", "internal/socket", "queue"},

@@ -13,7 +13,7 @@ import (
 
 // Keeper is the process that has the engine open, or one that can take it over.
 type Keeper struct {
-	Role      string  `json:"role"` // keeper, candidate, or down
+	Role      string  `json:"role"` // keeper, candidate, filling, or down
 	Address   string  `json:"address,omitempty"`
 	Component string  `json:"component,omitempty"` // one in that process, if it is known
 	Lag       *uint64 `json:"lag,omitempty"`       // records of the log that a candidate does not have yet
