@@ -225,6 +225,7 @@ func TestRunbookReturningHostProvesALoss(t *testing.T) {
 	h.keeper(2)
 	h.taken(1)
 	h.doctor(a, "an operator has accepted")
+	prints(t, v1.ExitDone, `"losses"`, "ps", "-o", "json", "--engine", h.url()) // the source of the metric and the alert
 }
 
 func TestRunbookSnapshotRestoredSafely(t *testing.T) {

@@ -74,7 +74,7 @@ func (e *Engine) Keepers(context.Context) []engine.Keeper {
 		_, filling := e.copied.filling.Load(p.ID)
 		switch {
 		case p.ID == s.Host:
-			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleKeeper})
+			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleKeeper, Losses: lossesOf(e.set.dir)})
 		case i < 0: // it has no copy of the journal
 		case s.Sinks[i].State == "down":
 			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleDown})

@@ -74,6 +74,18 @@ func AcceptedLosses(dir string) (paths []string) {
 	return paths
 }
 
+// lossesOf reads the accepted losses of a data directory, each with the time at which the host stopped.
+func lossesOf(dir string) (losses []engine.Loss) {
+	for _, path := range AcceptedLosses(dir) {
+		text, _ := os.ReadFile(path) // an unreadable file still counts as a loss
+		_, why, _ := strings.Cut(strings.TrimSpace(string(text)), "\n")
+		when, cause, _ := strings.Cut(why, ": ")
+		at, _ := time.Parse(time.RFC3339, when)
+		losses = append(losses, engine.Loss{At: at, Cause: cause})
+	}
+	return losses
+}
+
 // stopAfterLoss records a loss, and ends the engine or its opening.
 func (s *settings) stopAfterLoss(after uint64, proof string) error {
 	why := s.Now().UTC().Format(time.RFC3339) + ": " + proof

@@ -111,6 +111,7 @@ func (e *Engine) fetchState(ctx context.Context, addr string) error {
 	_ = raw.SetDeadline(time.Now().Add(transferSilence)) // it can only be closed already
 	s, err := handshake.Greet(raw, stateProtocol, cfg.Secret, true)
 	if err == nil {
+		s.Renew(cfg.Secrets)
 		err = s.Say(append([]byte{byte(cfg.Self)}, cfg.Cluster...))
 	}
 	if err != nil {

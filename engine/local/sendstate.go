@@ -59,6 +59,7 @@ func (r *Replicated) sendState(c net.Conn) error {
 	if err != nil {
 		return err
 	}
+	s.Renew(cfg.Secrets)
 	asker, err := s.Hear(mostText)
 	if err != nil {
 		return err
