@@ -36,7 +36,7 @@ func VerifyShelf(ctx context.Context, s shelf.Shelf, files []shelf.File) error {
 		if int64(len(content)) < f.Size || !bytes.HasSuffix(content, []byte(tableEnd)) {
 			continue
 		}
-		if err := verifyTable(content); err != nil {
+		if err := verifyContent(content); err != nil {
 			return fmt.Errorf("file %s of the saved state (id %s) is damaged: %s (%w)", f.Name, f.ID, damageAdvice, err)
 		}
 	}
@@ -58,7 +58,7 @@ func readWhole(ctx context.Context, s shelf.Shelf, f shelf.File) ([]byte, error)
 	return content, nil
 }
 
-func verifyTable(content []byte) error {
+func verifyContent(content []byte) error {
 	o := new(pebble.Options)
 	o.EnsureDefaults()
 	r, err := sstable.NewMemReader(content, o.MakeReaderOptions())
