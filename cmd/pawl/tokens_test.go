@@ -31,7 +31,7 @@ func TestTokenIsReplacedWhileHostsRun(t *testing.T) {
 				e.Close()
 			}
 			if (exit == v1.ExitDone) != want || (err == nil) != want {
-				return fmt.Errorf("token %s: over HTTP: %s; as a component: %v", token, out, err)
+				return fmt.Errorf("token %s: over HTTP: %s; as a component: %s", token, out, fmt.Sprint(err))
 			}
 			return nil
 		})

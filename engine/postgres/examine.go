@@ -20,8 +20,16 @@ func (d *database) Examine(ctx context.Context) (found []engine.Finding, err err
 			advice string // the name of a check that can only warn; its failure prevents no start
 			run    func(context.Context, *pgx.Conn) (engine.Finding, error)
 		}{
-			{"", server}, {"", d.pooler}, {"commits", commits}, {"replicas", replicas}, {"connections", connections}, {"clocks", d.clock},
-			{"", d.tables}, {"space", d.disk}, {"bloat", d.bloat}, {"transactions", d.transactions},
+			{"", server},
+			{"", d.pooler},
+			{"commits", commits},
+			{"replicas", replicas},
+			{"connections", connections},
+			{"clocks", d.clock},
+			{"", d.tables},
+			{"space", d.disk},
+			{"bloat", d.bloat},
+			{"transactions", d.transactions},
 		} {
 			f, err := check.run(ctx, conn)
 			if err != nil && (check.advice == "" || conn.IsClosed()) {

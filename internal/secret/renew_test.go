@@ -20,7 +20,7 @@ func TestRenewing(t *testing.T) {
 		} {
 			os.WriteFile(own, []byte(c.own), 0o600)
 			os.WriteFile(also, []byte(c.also), 0o600)
-			time.Sleep(time.Second)
+			time.Sleep(time.Second) //nolint:forbidigo // virtual time
 			if got := strings.Join(tokens(), " "); got != c.want {
 				t.Errorf("%+v: %q", c, got)
 			}
