@@ -25,7 +25,7 @@ import (
 )
 
 // usualLimit bounds a run without names, builds included.
-const usualLimit = 6 * time.Minute
+const usualLimit = 10 * time.Minute
 
 func main() {
 	list := flag.Bool("list", false, "print the names of the tables and their commands")
