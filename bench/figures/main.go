@@ -2,7 +2,7 @@
 // and generates the tables of that page and of README.md from this file. Run it in the root of a
 // checkout, with nothing else running:
 //
-//	go run ./bench/figures              the usual tables, in at most 6 minutes
+//	go run ./bench/figures              the usual tables, in at most 10 minutes
 //	go run ./bench/figures kafka mesh   only these
 //	go run ./bench/figures --list       the names and commands
 //	go run ./bench/figures --render     measures nothing, and writes the pages again

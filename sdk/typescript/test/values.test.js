@@ -1,4 +1,4 @@
-// What is acknowledged comes back equal or is refused, on the real engine, which PAWL_BIN names.
+// Each value comes back equal or is refused, on the real engine, which PAWL_BIN names.
 
 import assert from 'node:assert/strict'
 import { execFile, spawnSync } from 'node:child_process'

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is acknowledged comes back equal or is refused, on the real engine, which PAWL_BIN names. */
+/** Each value comes back equal or is refused, on the real engine, which PAWL_BIN names. */
 class ValuesTest {
   enum Colour { RED, BLUE {} }
 
