@@ -29,23 +29,23 @@
 //
 // # How it works
 //
-//	Send, Finish, ...            one record: ops in their order    record.go, codec.go, journal.proto
+//	Send, Finish, ...            one record: ops in their order    record.go, record_decode.go, journal.proto
 //	   | encoded without the lock
 //	   v
 //	mu: append to the journal -> apply to the flow -> Deliver, Respond
-//	   |                           flow.go, waits.go, kept.go, placement.go, failure.go, reminders.go, state.go
+//	   |                           flow.go, flow_callees.go, flow_beside.go, flow_placement.go, flow_failure.go, flow_reminders.go, flow_state.go
 //	   v every 32 MiB
-//	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go, savestate.go, rows.go, store.go
+//	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go, checkpoint_state.go, checkpoint_rows.go, store.go
 //
-//	Load, Lookup, Scan: recorded changes laid over the store               read.go, walk.go
-//	Find: actors by the value of a cell                                    indexes.go
+//	Load, Lookup, Scan: recorded changes laid over the store               state_read.go, state_walk.go
+//	Find: actors by the value of a cell                                    index.go
 //
 // The journal (package queue) is the only thing that is ever waited for. Under
 // one mutex a record is appended, applied and handed on, so the order of the
 // journal is the order in which it takes effect and the order of deliveries. A
 // handler is called with the mutex held: it neither blocks nor calls back. Holds of
-// the mutex are short (hold.go): for that, requests to different actors may be
-// delivered in another order (late.go).
+// the mutex are short (engine_hold.go): for that, requests to different actors may be
+// delivered in another order (flow_late.go).
 //
 // The [flow] is pure: records in, deliveries out, the same code when a record has just been
 // made and when it is read back at opening. Decisions (which attempts a failure loses,
@@ -54,13 +54,13 @@
 //
 //	DIR/journal/          the queue; a cycle goes when a checkpoint covers it and its retention is over
 //	DIR/journal-index/    per cycle: which invocations ended where; made again if lost
-//	DIR/history/          per cycle that is gone: its invocations, compressed: pastwrite.go
+//	DIR/history/          per cycle that is gone: its invocations, compressed: history_write.go
 //	DIR/state/            the store, of the newest checkpoint or newer; never ahead of the flushed journal
-//	DIR/state-earlier/    two earlier ones, for copies of the directory that are made meanwhile: earlier.go
+//	DIR/state-earlier/    two earlier ones, for copies of the directory that are made meanwhile: checkpoint_earlier.go
 //
 // Opening reads the checkpoint, applies the journal behind it, decides which attempts were
 // lost with the last process, and begins a new epoch. If sessions of other processes are on
-// record, it decides that when they have resumed or are given up (gather.go, reconcile.go).
+// record, it decides that when they have resumed or are given up (engine_gather.go, engine_reconcile.go).
 //
 // # Ids and fence tokens
 //
@@ -72,7 +72,7 @@
 // another request.
 //
 // An epoch's fence tokens count up from the seconds since 2025, above 32 bits, but always
-// from above those of the last epoch on record (epoch.go). A clock that was set back costs
+// from above those of the last epoch on record (engine_epoch.go). A clock that was set back costs
 // nothing where the directory is the same. Tokens of a life that is not on record, since an
 // older copy was restored or a take-over by force went past it, may be above the new ones
 // until the clock has caught up and the engine is opened again.

@@ -123,7 +123,7 @@ const (
 	scheduled
 	parked
 	failed
-	asleep // see asleep.go
+	asleep // see flow_asleep.go
 	ended
 	statuses
 )

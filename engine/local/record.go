@@ -61,7 +61,7 @@ type encoder struct {
 	timed    bool   // an op has the time of the record
 	person   string // see engine.Effects
 
-	refers  bool     // b lacks the large values: see parts.go
+	refers  bool     // b lacks the large values: see record_parts.go
 	inserts []insert // those values, in order
 	pieces  [][]byte // the result of parts
 

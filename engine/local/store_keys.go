@@ -14,8 +14,8 @@ import (
 //
 //	's' type id 'f' cell         -> value    a flat cell
 //	's' type id 'm' cell entry   -> value    an entry of a map
-//	'f' ...                      -> rows of the flow, see rows.go
-//	'x' ...                      -> rows of indexes, see indexrows.go
+//	'f' ...                      -> rows of the flow, see checkpoint_rows.go
+//	'x' ...                      -> rows of indexes, see index_rows.go
 const (
 	keyState = 's'
 	keyFlow  = 'f'

@@ -14,7 +14,7 @@ import (
 
 // Before a cycle of the journal is deleted, its ops about invocations go into the history (package
 // chronicle), without the values of cells. They keep their positions, so the code that reads the
-// journal reads them too (pastread.go). Nothing that runs depends on the history.
+// journal reads them too (history_read.go). Nothing that runs depends on the history.
 
 // historyName is the directory of the history.
 const historyName = "history"

@@ -10,7 +10,7 @@ import (
 )
 
 // A tell that has ended with an error is kept until an operator acts. The newest ones are in memory.
-// The others are stored in the ledger, like invocations that wait for an answer (asleep.go).
+// The others are stored in the ledger, like invocations that wait for an answer (flow_asleep.go).
 
 // failedInMemory is the number of failed tells above which the oldest are stored.
 const failedInMemory = 10_000

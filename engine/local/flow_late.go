@@ -7,7 +7,7 @@ import (
 )
 
 // Some work is too long for one hold of the mutex, and must still look like one step: the many
-// tells (latetells.go) or reminders of a record, and a pass over a long line (lateline.go). It is
+// tells (flow_latetells.go) or reminders of a record, and a pass over a long line (flow_lateline.go). It is
 // done late, in parts, and at the latest when the goroutine that has put it off unlocks the mutex.
 //
 // The delay cannot be observed, because locking the mutex first does all late work. Only requests,

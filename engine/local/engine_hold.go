@@ -11,7 +11,7 @@ import (
 // mutex, so no hold of it looks at more than perHold entries (requests, actors, reminders,
 // writes, records) or copies more than copiedPerHold into records, for any request. Larger
 // operations take several holds, and between two of them others may change the flow: see
-// rest, late.go and draft.go. Exempt are the opening of the engine, the copy of one record, and the
+// rest, flow_late.go and session_draft.go. Exempt are the opening of the engine, the copy of one record, and the
 // cases in docs/internals/mutex.md.
 type guarded struct {
 	fairMutex
@@ -46,7 +46,7 @@ func (g *guarded) Lock() {
 	g.awaitLate()
 }
 
-// lockAhead begins a hold in which there may be late work (late.go).
+// lockAhead begins a hold in which there may be late work (flow_late.go).
 func (g *guarded) lockAhead() {
 	g.fairMutex.Lock()
 	g.count()

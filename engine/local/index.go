@@ -13,8 +13,8 @@ import (
 // An index finds actors by a value. The journal has its declaration and nothing else of it:
 //
 //	a write to an indexed cell   leaves a note in memory                      this file
-//	the indexer                  moves notes into the store, and builds       indexer.go, indexrows.go
-//	Find                         moves the remaining notes, reads the store   find.go, scalar.go
+//	the indexer                  moves notes into the store, and builds       index_writer.go, index_rows.go
+//	Find                         moves the remaining notes, reads the store   index_find.go, index_scalar.go
 //
 // A checkpoint moves the notes too, and a replay makes the later ones again.
 
