@@ -25,7 +25,7 @@ linters:
     - usetesting
 
   settings:
-    # internal/house tests the arrows of docs/architecture.md.
+    # internal/testkit/house tests the arrows of docs/architecture.md.
     depguard:
       rules:
         everywhere:

@@ -6,7 +6,7 @@ KILLS  ?= 1000
 SEED   ?=
 ROUNDS ?= 20
 PROGRAMS ?= 10000
-FAILOVER = $(GO) run ./examples/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
+FAILOVER = $(GO) run ./test/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
 
 # Tests, linters and releases compile with the same settings, and so share Go's build cache.
 export CGO_ENABLED ?= 0
@@ -31,7 +31,7 @@ endif
 .PHONY: pictures
 pictures: ## screenshots of the console in bin/pictures, and the two of the README; needs Chromium (about 8 minutes)
 	mkdir -p bin/pictures
-	$(GO) test -tags packages ./internal/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 5m
+	$(GO) test -tags packages ./internal/httpapi/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 5m
 	cp bin/pictures/readme-waits.png docs/operate/console-waits.png
 	cp bin/pictures/readme-waterfall.png docs/operate/console-waterfall.png
 
@@ -72,7 +72,7 @@ test-all: test test-systems test-packages cross ## these three, and what takes l
 	$(MAKE) soak demo evaluation ENGINE=kafka KILLS=100
 
 mutants: ## the faults built into the runtime on purpose: the check of traces, and the simulation, catch each
-	$(GO) test -count=1 -tags mutants ./engine/local ./engine/remote ./internal/sim/program ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
+	$(GO) test -count=1 -tags mutants ./engine/local ./engine/remote ./internal/testkit/sim/program ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
 
 plainfiles: ## the queue and the engine suite without mapped files, as on Windows
 	$(GO) test -tags plainfiles ./queue ./queue/memfs
@@ -110,7 +110,7 @@ soak: ## KILLS=1000 times kill -9 over bank, counter and flights; nothing lost, 
 ifdef ENGINE
 	$(FAILOVER) --kills $(KILLS) $(if $(VICTIMS),--victims $(VICTIMS))
 else
-	$(GO) run ./examples/soak --kills $(KILLS) $(if $(SEED),--seed $(SEED))
+	$(GO) run ./test/soak --kills $(KILLS) $(if $(SEED),--seed $(SEED))
 endif
 
 soak-queue: ## KILLS=1000 times kill -9 over three hosts that copy a queue, the network failing; nothing lost, all the same
@@ -121,7 +121,7 @@ soak-mesh: ## MESSAGES=10000000 between two nodes whose connections are killed a
 	$(GO) run ./mesh/soak --messages $(or $(MESSAGES),10000000) $(if $(SEED),--seed $(SEED))
 
 histories: ## what CLIENTS=8 are told over KILLS=1000 times kill -9 is linearizable
-	$(GO) run ./examples/histories --kills $(KILLS) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(SEED),--seed $(SEED))
+	$(GO) run ./test/histories --kills $(KILLS) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(SEED),--seed $(SEED))
 
 orders: ## an order service on three replicas: ORDERS=600 with KILLS=20 and an upgrade, then stock, money and mails are checked; ORDERS=0: try it by hand; needs PostgreSQL
 	$(GO) run ./examples/orders/cmd/orders $(if $(ORDERS),--orders $(ORDERS)) $(if $(filter file,$(origin KILLS)),,--kills $(KILLS)) $(if $(SEED),--seed $(SEED))
@@ -151,11 +151,11 @@ evaluation-all: ## all 6,100 failures of docs/reference/evaluation.md (4 hours);
 	$(SHIPPING) publish --from chaos-results
 
 sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; SEED=42 tells of one program
-	$(GO) test ./internal/sim/program -count=1 -timeout 60m -v -run 'TestPrograms$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
+	$(GO) test ./internal/testkit/sim/program -count=1 -timeout 60m -v -run 'TestPrograms$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
 
 CLUSTERS ?= 1000
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
-	$(GO) test ./internal/sim/program -count=1 -timeout 60m -v -run TestKeepers -clusters $(CLUSTERS)
+	$(GO) test ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -clusters $(CLUSTERS)
 
 bench: build ## the durable counter, both durabilities, beside a bare probe; and beside DBOS Transact
 	bin/pawl bench call --clients 1 --durability process

@@ -14,9 +14,9 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/member"
 	"github.com/pawl-go/pawl/internal/probe"
-	"github.com/pawl-go/pawl/internal/v1"
 )
 
 // Config configures an [App]. Zero fields have the defaults that are given below.

@@ -4,10 +4,10 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/pawl-go/pawl/internal/access"
-	"github.com/pawl-go/pawl/internal/secret"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/access"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/sys/secret"
 )
 
 // ConsoleOption is an option of [App.Console].

@@ -5,7 +5,7 @@ import (
 	"reflect"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
 // checkWrite returns an error if the cell of an actor type that a write names cannot

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
 // TestFrozenFileSystem freezes the file system of the data directory, as a snapshot of the disk

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
 // hoard is an actor whose calls take room on the disk.

@@ -19,7 +19,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
 // Kitchen has methods whose times are exact on a virtual clock.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/view"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
 // Status is the state of an invocation.

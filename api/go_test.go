@@ -16,7 +16,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 var golden = flag.String("golden", "", "add the names of this release, such as v0.1.0, to the lists")

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // output returns the lines that a command prints.
@@ -29,13 +29,13 @@ func output(t *testing.T, env []string, command ...string) []string {
 
 func TestNamesInPython(t *testing.T) {
 	t.Parallel()
-	rig.Keeps(t, "python.txt", output(t, []string{stage.PythonPath(rig.Root(t))}, rig.Python(t), "testdata/names.py"), *golden != "")
+	rig.Keeps(t, "python.txt", output(t, []string{spawn.PythonPath(rig.Root(t))}, rig.Python(t), "testdata/names.py"), *golden != "")
 }
 
 func TestNamesInJava(t *testing.T) {
 	t.Parallel()
 	rig.Java(t, "../sdk/testdata")
-	classes, _ := filepath.Glob("../sdk/java/src/" + stage.Classes + "/pawl/*.class")
+	classes, _ := filepath.Glob("../sdk/java/src/" + spawn.Classes + "/pawl/*.class")
 	var names []string
 	class := ""
 	for _, line := range output(t, nil, append([]string{"javap", "-protected"}, classes...)...) {
@@ -60,7 +60,7 @@ var (
 func TestNamesInTypeScript(t *testing.T) {
 	t.Parallel()
 	rig.Node(t)
-	dir, err := stage.TypeScript(t.Context())
+	dir, err := spawn.TypeScript(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,14 +15,14 @@ import (
 
 	"github.com/pawl-go/pawl/bench/messages"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // role is the role of a child process with a job.
 const role = "bench"
 
-// Roles must be passed to child.Main by a program that runs these benchmarks.
-func Roles() child.Roles {
+// Roles must be passed to spawn.Main by a program that runs these benchmarks.
+func Roles() spawn.Roles {
 	roles := messages.Roles(meshSystems())
 	roles[role] = doJob
 	return roles
@@ -97,11 +97,11 @@ func doJob(args []string) error {
 }
 
 // process is a running child.
-type process struct{ *child.Process }
+type process struct{ *spawn.Child }
 
 // arguments returns the arguments with which a program that has these Roles does the
 // job.
-func (j job) arguments() []string { return child.Arguments(role, j.String()) }
+func (j job) arguments() []string { return spawn.Arguments(role, j.String()) }
 
 func (j job) String() string {
 	b, _ := json.Marshal(j) //nolint:errchkjson // our own struct
@@ -109,7 +109,7 @@ func (j job) String() string {
 }
 
 func (j job) start(ctx context.Context) (process, error) {
-	p, err := child.Start(child.Command(ctx, role, j.String()))
+	p, err := spawn.StartChild(spawn.Command(ctx, role, j.String()))
 	return process{p}, err
 }
 

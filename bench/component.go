@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // component runs a component in a child until it gets a signal to end. A "candidate" hosts no actors.
@@ -41,7 +41,7 @@ func (j *job) component(ctx context.Context) error {
 
 // sayReady prints the line for which site.child waits.
 func sayReady(port int) {
-	b, _ := json.Marshal(stage.App{PID: os.Getpid(), Port: port}) //nolint:errchkjson // our own struct
+	b, _ := json.Marshal(spawn.App{PID: os.Getpid(), Port: port}) //nolint:errchkjson // our own struct
 	fmt.Fprintf(os.Stdout, "ready %s\n", b)
 }
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // fleet holds the processes on an engine that any process can take over. The keeper and the candidate that follows
@@ -18,7 +18,7 @@ import (
 type fleet struct {
 	site
 	engine                  string // URL without the parameter keeper
-	keeper, candidate, host *stage.Process
+	keeper, candidate, host *spawn.Process
 	web                     *target   // the host, without Pawl
 	app                     *pawl.App // the client, in this process
 }
@@ -37,7 +37,7 @@ func (f *fleet) open(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	var host stage.App
+	var host spawn.App
 	if f.host, host, err = f.child(ctx, job{Do: "host", Dir: f.url("no")}); err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/bench/measure"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // site holds the processes for one durability: a pair with its own engine, and a server
@@ -22,7 +22,7 @@ import (
 type site struct {
 	pawl, dir, durability string
 	heartbeat             time.Duration // of a server; 0: the default
-	processes             []*stage.Process
+	processes             []*spawn.Process
 	alone, served, bare   *target
 }
 
@@ -49,7 +49,7 @@ func (s *site) open(ctx context.Context) error {
 }
 
 // serve starts a server, and waits until it is ready.
-func (s *site) serve(ctx context.Context, data string) (*stage.Process, error) {
+func (s *site) serve(ctx context.Context, data string) (*spawn.Process, error) {
 	args := []string{"serve", "--app", "bench", "--data", data, "--listen", "", "--durability", s.durability}
 	if s.heartbeat > 0 {
 		args = append(args, "--heartbeat-timeout", s.heartbeat.String())
@@ -63,27 +63,27 @@ func (s *site) serve(ctx context.Context, data string) (*stage.Process, error) {
 }
 
 // pair starts a runtime with its application, and waits until the application is ready.
-func (s *site) pair(ctx context.Context, engine string) (*stage.Process, stage.App, error) {
+func (s *site) pair(ctx context.Context, engine string) (*spawn.Process, spawn.App, error) {
 	args := append([]string{"run", "--app", "bench", "--actors", "Counter", "--engine", engine, "--", s.pawl}, job{Do: "application"}.arguments()...)
 	return s.ready(ctx, "pawl run", args)
 }
 
 // child starts a child with a job, and waits until it is ready.
-func (s *site) child(ctx context.Context, j job) (*stage.Process, stage.App, error) {
+func (s *site) child(ctx context.Context, j job) (*spawn.Process, spawn.App, error) {
 	return s.ready(ctx, j.Do, j.arguments())
 }
 
-func (s *site) ready(ctx context.Context, name string, args []string) (*stage.Process, stage.App, error) {
+func (s *site) ready(ctx context.Context, name string, args []string) (*spawn.Process, spawn.App, error) {
 	p, err := s.start(name, args...)
 	if err != nil {
-		return nil, stage.App{}, err
+		return nil, spawn.App{}, err
 	}
 	app, err := p.Ready(ctx)
 	return p, app, err
 }
 
-func (s *site) start(name string, args ...string) (*stage.Process, error) {
-	p, err := stage.Start(name, nil, s.pawl, args...)
+func (s *site) start(name string, args ...string) (*spawn.Process, error) {
+	p, err := spawn.Start(name, nil, s.pawl, args...)
 	if err == nil {
 		s.processes = append(s.processes, p)
 	}
@@ -99,7 +99,7 @@ func (s *site) close() {
 
 func escape(path string) string { return (&url.URL{Path: path}).EscapedPath() }
 
-func runtimePath(a stage.App) string {
+func runtimePath(a spawn.App) string {
 	return fmt.Sprintf("http://127.0.0.1:%d/v1/actors/Counter/%%d/call/%%s", a.Runtime)
 }
 

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/bench"
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(bench.Roles())
+	spawn.Main(bench.Roles())
 	code := m.Run()
 	rig.Clean()
 	os.Exit(code)

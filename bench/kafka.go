@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl/bench/rounds"
 	"github.com/pawl-go/pawl/engine/kafka"
 	"github.com/pawl-go/pawl/engine/shelf/redis"
-	"github.com/pawl-go/pawl/internal/servers"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
 // KafkaOptions are the options of Kafka. Zero fields have the default.

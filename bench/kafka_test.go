@@ -12,7 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/bench"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // brief returns options with which each job runs once.

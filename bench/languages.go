@@ -13,8 +13,8 @@ import (
 
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // LanguagesOptions are the options of Languages. All but Dir, Alone and Progress are required.
@@ -34,7 +34,7 @@ type LanguagesOptions struct {
 // behind pawl run, and on Restate, which always flushes. It runs in a checkout, whose directory
 // bench/languages has the programs.
 func Languages(ctx context.Context, o LanguagesOptions) (*rounds.Report, error) {
-	root, err := stage.Root()
+	root, err := spawn.Root()
 	if err != nil {
 		return nil, fmt.Errorf("bench languages runs in a checkout of Pawl: %w", err)
 	}
@@ -77,7 +77,7 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 	clients := []int{1, 64}
 	jobs := make([]rounds.Job, len(clients))
 	for _, c := range contenders {
-		p, err := stage.Start(c.name, c.env, c.command[0], c.command[1:]...)
+		p, err := spawn.Start(c.name, c.env, c.command[0], c.command[1:]...)
 		if err != nil {
 			return nil, err
 		}
@@ -102,10 +102,10 @@ func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, 
 		return "local:" + escape(filepath.Join(dir, name)) + "?durability=" + durability
 	}
 	ours := func(name string, command ...string) contender {
-		return contender{name, []string{"PAWL_BIN=" + o.Pawl, "PAWL_ENGINE=" + engine(name), stage.PythonPath(root)}, command}
+		return contender{name, []string{"PAWL_BIN=" + o.Pawl, "PAWL_ENGINE=" + engine(name), spawn.PythonPath(root)}, command}
 	}
 	if language == "java" {
-		path, err := stage.Java(ctx, file(""))
+		path, err := spawn.Java(ctx, file(""))
 		return []contender{ours("pawl", "java", "-cp", path, "WithPawl")}, err
 	}
 	sidecar := []string{o.Pawl, "run", "--app", "bench", "--actors", "Counter", "--idle-after", "24h", "--engine", engine("kar"), "--"}
@@ -114,12 +114,12 @@ func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, 
 		if o.Alone {
 			return all, nil
 		}
-		packages, err := stage.PIP(ctx, filepath.Join(root, "conformance", "python"))
+		packages, err := spawn.PIP(ctx, filepath.Join(root, "conformance", "python"))
 		return append(all, contender{"kar, pawl run", []string{"PYTHONPATH=" + packages}, append(sidecar, "python3", file("with_kar.py"))}), err
 	}
 	all := []contender{ours("pawl", "node", file("with_pawl.mjs"))}
 	if !o.Alone {
-		if err := stage.NPM(ctx, file("")); err != nil {
+		if err := spawn.NPM(ctx, file("")); err != nil {
 			return nil, err
 		}
 		all = append(all, contender{"kar-sdk, pawl run", nil, append(sidecar, "node", file("with_kar.mjs"))})
@@ -131,12 +131,12 @@ func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, 
 		}
 		all = append(all, contender{"Restate", []string{"RESTATE_LOGGING=ERROR"}, []string{"node", file("with_restate.mjs"), filepath.Join(dir, "restate"), strconv.Itoa(port)}})
 	}
-	_, err := stage.TypeScript(ctx, file(""))
+	_, err := spawn.TypeScript(ctx, file(""))
 	return all, err
 }
 
 // round has a program make calls for the time of one round.
-func (o *LanguagesOptions) round(ctx context.Context, p *stage.Process, clients int) (f rounds.Figure, err error) {
+func (o *LanguagesOptions) round(ctx context.Context, p *spawn.Process, clients int) (f rounds.Figure, err error) {
 	app, err := p.Ready(ctx)
 	if err != nil {
 		return f, err

@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/bench/viewers"
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
 )
 
 // neighbourLoad is a request of another client, which is repeated.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/bench/journals"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/queue"
 )
 

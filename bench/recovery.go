@@ -13,8 +13,8 @@ import (
 
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/stage"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // RecoveryOptions are the options of Recovery. Zero fields have the default.
@@ -105,7 +105,7 @@ func (o *RecoveryOptions) calls(ctx context.Context, c *cluster) (rounds.Figure,
 // cluster is a server and two pairs.
 type cluster struct {
 	site
-	server  *stage.Process
+	server  *spawn.Process
 	members [2]*member
 	through *target // calls through the server
 	actors  int     // number of actors used so far
@@ -113,8 +113,8 @@ type cluster struct {
 
 // member is a pair of a runtime and its application.
 type member struct {
-	*stage.Process
-	app stage.App
+	*spawn.Process
+	app spawn.App
 }
 
 // stop suspends both processes of the pair.

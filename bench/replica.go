@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
 	"github.com/pawl-go/pawl/bench/wire"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/core"
 )

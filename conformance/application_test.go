@@ -15,8 +15,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 func TestMain(m *testing.M) {

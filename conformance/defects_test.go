@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // TestCompletedIsNotRunAgain: a call completes when its caller is dead, and then its

@@ -5,8 +5,8 @@ package conformance_test
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/fleet"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
 	"github.com/pawl-go/pawl/spec/check"
 )
 
@@ -14,7 +14,7 @@ import (
 // the trace. Where a component can keep the engine, the cases also run without pawl serve.
 func TestSDKsOnManyHosts(t *testing.T) {
 	t.Parallel()
-	for _, name := range fleet.Names() {
+	for _, name := range servers.FleetNames() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e := rig.Fleet(t, name)

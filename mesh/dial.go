@@ -9,7 +9,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/mesh/internal/roster"
 	"github.com/pawl-go/pawl/mesh/internal/wire"
 )

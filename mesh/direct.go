@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // beginDirect reports whether a frame may be written at once; if so, the caller must

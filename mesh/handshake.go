@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/mesh/internal/wire"
 )
 

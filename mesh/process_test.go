@@ -14,15 +14,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	processes "github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/mesh"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"node": beNode})
+	processes.Main(processes.Roles{"node": beNode})
 	os.Exit(m.Run())
 }
 
@@ -60,7 +60,7 @@ var fast = mesh.Timing{
 // startNode starts a node in a process of its own; prefix is a command to run it under.
 func startNode(t *testing.T, name, listen, peer string, prefix ...string) *rig.Child {
 	t.Helper()
-	cmd := child.Command(t.Context(), "node", name, listen, peer)
+	cmd := processes.Command(t.Context(), "node", name, listen, peer)
 	if len(prefix) > 0 {
 		args := slices.Concat(prefix, cmd.Args)
 		cmd = exec.CommandContext(t.Context(), args[0], args[1:]...)

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/mesh"
 	"github.com/pawl-go/pawl/mesh/internal/wire"
 )

@@ -25,9 +25,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/otelpawl"
 )
 
@@ -75,7 +75,7 @@ func start(engine, endpoint string, register func(*pawl.App)) (*pawl.App, error)
 }
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"back": func(args []string) error {
+	spawn.Main(spawn.Roles{"back": func(args []string) error {
 		_, err := start(args[0], args[1], func(app *pawl.App) { pawl.Register[Card](app); pawl.Register[Depot](app) })
 		if err == nil {
 			_, err = io.Copy(io.Discard, os.Stdin)

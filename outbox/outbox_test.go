@@ -21,9 +21,9 @@ import (
 
 	"github.com/pawl-go/pawl"
 	_ "github.com/pawl-go/pawl/engine/postgres"
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/servers"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/outbox"
 )
 
@@ -41,7 +41,7 @@ func (b *Inbox) Take(ctx context.Context, n int) (pawl.None, error) {
 func (b *Inbox) All(ctx context.Context, _ pawl.None) ([]int, error) { return b.got.Get(ctx), nil }
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"relay": func(args []string) error {
+	spawn.Main(spawn.Roles{"relay": func(args []string) error {
 		_, relay, err := start(context.Background(), args[0], args[1])
 		if err == nil {
 			go relay.Run(context.Background())

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/probe"
-	"github.com/pawl-go/pawl/internal/sim"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
 // Component is one component of the world's application. All of them are in one

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/sim"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
 // session is a component's session: a simulated one, with places to fail before

@@ -18,12 +18,12 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{
+	spawn.Main(spawn.Roles{
 		"append": appendUntilKilled, "hold": holdLock, "read": readAll,
 		"tail": tailing(tailCount), "cold": tailing(tailCold), "latency": tailing(latencyTail),
 	})

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // nobody is a user without any right of its own.
@@ -41,7 +41,7 @@ func TestReadOnlyProcessWritesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := hashes(t, dir)
-	cmd := child.Command(t.Context(), "read", dir)
+	cmd := spawn.Command(t.Context(), "read", dir)
 	cmd.Path = "/proc/self/exe" // the other user may not see the directory of the program
 	if os.Getuid() == 0 {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 func TestSpinningLearns(t *testing.T) {

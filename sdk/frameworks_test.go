@@ -14,9 +14,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // terminated is the exit code with which a JVM and Next.js report SIGTERM, after an orderly end.

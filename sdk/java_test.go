@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/stage"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 var long = flag.Bool("long", false, "also run the test that fetches the compiler of Kotlin")
@@ -38,7 +38,7 @@ func TestKotlin(t *testing.T) {
 	libraries, classes := rig.Maven(t, "java/kotlin"), t.TempDir()
 	jvm := rig.Java(t, "testdata", libraries, classes)
 	standard, _ := filepath.Glob(libraries + "kotlin-stdlib-*")
-	path := strings.Join(append(standard, "java/src/"+stage.Classes), ":")
+	path := strings.Join(append(standard, "java/src/"+spawn.Classes), ":")
 	run(t, "", nil, append(jvm, "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler", "-no-stdlib", "-cp", path, "-d", classes, "java/kotlin/cart.kt")...)
 	got := run(t, t.TempDir(), sources(t), append(jvm, "CartKt")...)
 	if got != "at most 9: [Wish(item=cup, count=1, notes=[gift]), Wish(item=pen, count=9, notes=[])]\n" {
@@ -49,7 +49,7 @@ func TestKotlin(t *testing.T) {
 // newJavaProject returns a project with quick JVMs, which unpack the engine into its own directory.
 func newJavaProject(t *testing.T) *project {
 	p := newProject(t, "bin")
-	p.env = append(p.env, "JDK_JAVA_OPTIONS="+strings.Join(stage.QuickJVM, " "), "XDG_CACHE_HOME="+t.TempDir())
+	p.env = append(p.env, "JDK_JAVA_OPTIONS="+strings.Join(spawn.QuickJVM, " "), "XDG_CACHE_HOME="+t.TempDir())
 	return p
 }
 

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/tlsfiles/tlstest"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // peers are the programs in testdata, by the type that they host.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
@@ -28,13 +28,13 @@ func TestMain(m *testing.M) {
 func sources(t *testing.T) []string {
 	t.Helper()
 	rig.Node(t)
-	if _, err := stage.TypeScript(t.Context(), "testdata"); err != nil {
+	if _, err := spawn.TypeScript(t.Context(), "testdata"); err != nil {
 		t.Fatal(err)
 	}
 	for _, dir := range []string{"python/pawl", "python/tests", "typescript/test", "testdata", "conform/cases"} {
 		os.ReadDir(dir) // go test then notices their changes
 	}
-	return []string{"PAWL_BIN=" + rig.Pawl(t), stage.PythonPath(rig.Root(t))}
+	return []string{"PAWL_BIN=" + rig.Pawl(t), spawn.PythonPath(rig.Root(t))}
 }
 
 // run runs a command in a directory, and returns its standard output.

@@ -11,13 +11,13 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/queue"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"serve": func(args []string) error { return serve(context.Background(), args[0], (*Service).Run) }})
+	spawn.Main(spawn.Roles{"serve": func(args []string) error { return serve(context.Background(), args[0], (*Service).Run) }})
 	goleak.VerifyTestMain(m)
 }
 

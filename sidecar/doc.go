@@ -2,7 +2,7 @@
 // runtime: pawl run.
 // This package is part of Pawl's machinery, and not meant for applications.
 //
-//	application  -- /kar/v1, /v1 -->  runtime port     (package kar, internal/v1)
+//	application  -- /kar/v1, /v1 -->  runtime port     (package kar, internal/httpapi/v1)
 //	application  <- /kar/impl/v1 ---  app port         (package host)
 //	application  <---- starts -----   this process     (package pair)
 //

@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
 // metrics serves GET /metrics: the metrics of the Host, the engine's counts as /v1 has

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/sidecar"
 )
 

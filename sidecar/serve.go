@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/sidecar/kar"
 )
 

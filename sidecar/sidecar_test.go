@@ -15,14 +15,14 @@ import (
 	"time"
 
 	_ "github.com/pawl-go/pawl/engine/local" // scheme local:
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/sidecar"
 	"github.com/pawl-go/pawl/sidecar/pair"
 )
 
 // TestMain lets the test program be the application, and a watcher.
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"runtime": lone})
+	spawn.Main(spawn.Roles{"runtime": lone})
 	switch os.Getenv("PAWL_TEST_ROLE") {
 	case "app":
 		application()

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 func report(t *testing.T, o options) (r rounds.Report) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/servers"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
 // server is a private PostgreSQL with its standard settings, which all sides share.

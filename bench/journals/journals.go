@@ -20,7 +20,7 @@ import (
 
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
 // System opens a journal in an empty directory. Flushed is true for jobs that flush.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
 // large is the size of the message before a question, in bytes.

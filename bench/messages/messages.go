@@ -30,7 +30,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // Size is the size of a message and of a reply, in bytes.
@@ -140,10 +140,10 @@ func (c *Client) has(places []Place) bool {
 	return true
 }
 
-// Roles must be passed to child.Main by a program that runs these systems: they are the
+// Roles must be passed to spawn.Main by a program that runs these systems: they are the
 // second processes.
-func Roles(systems []System) child.Roles {
-	roles := child.Roles{}
+func Roles(systems []System) spawn.Roles {
+	roles := spawn.Roles{}
 	for _, s := range systems {
 		roles[s.role()] = func([]string) error { return s.serve(os.Stdin, os.Stdout) }
 	}

@@ -9,13 +9,13 @@ import (
 
 	"github.com/pawl-go/pawl/bench/messages"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 var systems = []messages.System{messages.Pawl(), messages.PawlNotQuick(), messages.TCP(), messages.Channel()}
 
 func TestMain(m *testing.M) {
-	child.Main(messages.Roles(systems))
+	spawn.Main(messages.Roles(systems))
 	os.Exit(m.Run())
 }
 

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // open starts the second process of a system, if it has one, and the system in this
@@ -56,7 +56,7 @@ func (s System) serve(in io.Reader, out io.Writer) error {
 
 // process is the second process.
 type process struct {
-	*child.Process
+	*spawn.Child
 	addr string
 
 	mu   sync.Mutex
@@ -64,7 +64,7 @@ type process struct {
 }
 
 func (s System) start(ctx context.Context) (*process, error) {
-	p, err := child.Start(child.Command(ctx, s.role()))
+	p, err := spawn.StartChild(spawn.Command(ctx, s.role()))
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (s System) start(ctx context.Context) (*process, error) {
 		p.Kill()
 		return nil, errors.New("the other process has not printed its address")
 	}
-	return &process{Process: p, addr: addr}, nil
+	return &process{Child: p, addr: addr}, nil
 }
 
 // cpu returns the processor time so far.

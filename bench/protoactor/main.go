@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/bench/messages"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 type options struct {
@@ -33,7 +33,7 @@ func systems() []messages.System {
 }
 
 func main() {
-	child.Main(messages.Roles(systems()))
+	spawn.Main(messages.Roles(systems()))
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	var o options

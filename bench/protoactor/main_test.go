@@ -11,11 +11,11 @@ import (
 
 	"github.com/pawl-go/pawl/bench/messages"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(messages.Roles(systems()))
+	spawn.Main(messages.Roles(systems()))
 	os.Exit(m.Run())
 }
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/human"
-	"github.com/pawl-go/pawl/internal/v1/client"
 )
 
 func (c *cli) callCommand() *cobra.Command {

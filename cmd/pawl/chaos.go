@@ -12,7 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/chaos"
 	"github.com/pawl-go/pawl/internal/chaos/report"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
 // chaosCLI holds the flags of pawl chaos.

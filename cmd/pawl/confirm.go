@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
 // confirm asks a question on a terminal. Without one it refuses: a program

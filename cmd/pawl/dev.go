@@ -17,10 +17,10 @@ import (
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/internal/dev"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/member"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
 // devCommand runs an application while its author edits it.

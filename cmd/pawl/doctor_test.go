@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/queue"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
 // portPatience bounds the question whether Pawl answers at a port.

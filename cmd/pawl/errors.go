@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/queue"
 )
 

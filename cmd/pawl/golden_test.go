@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 var golden = flag.String("golden", "", "write the golden data of this release, such as v0.1.0")

@@ -12,11 +12,11 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/inlet"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/internal/member"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/v1/client"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/sys/inlet"
 )
 
 // guestPatience is how long a command waits for a keeper: longer than a take-over lasts.

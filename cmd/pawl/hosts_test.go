@@ -18,11 +18,11 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/tlsfiles/tlstest"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/spec/check"
 )
 
@@ -255,7 +255,7 @@ func TestThreeHostsWithSecrets(t *testing.T) {
 		"--token-file", in("token"), "--tls-cert", in("node.pem"), "--tls-key", in("node.key"), "--client-ca", in("ca.pem"))
 	h.start(0, 1, 2)
 	standby := h.data((h.keeper(2) + 1) % 3)
-	spawn(t, "shelf", h.url())
+	spawnPawl(t, "shelf", h.url())
 	prints(t, v1.ExitDone, "1", "call", "Stock/a", "Take", "--engine", h.url())
 	for _, c := range []struct{ query, app, want string }{
 		{secure, "orders", "the token is missing or wrong"},
@@ -281,7 +281,7 @@ func TestThreeHostsWithSecrets(t *testing.T) {
 	next := newTrio(t, "")
 	prints(t, v1.ExitDone, "restored", "restore", in("copies"), "--to", "local:"+next.data(0))
 	next.start(0, 1, 2)
-	spawn(t, "shelf", next.url())
+	spawnPawl(t, "shelf", next.url())
 	prints(t, v1.ExitDone, "2", "call", "Stock/a", "Take", "--engine", next.url())
 	next.hosts[next.keeper(2)].Kill()
 	prints(t, v1.ExitDone, "3", "call", "Stock/a", "Take", "--engine", next.url())

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
 func (c *cli) indexesCommand() *cobra.Command {

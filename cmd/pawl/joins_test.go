@@ -15,7 +15,7 @@ import (
 func TestJoinsPauseNobody(t *testing.T) {
 	const calls, joins, heartbeat = 300, 10, time.Minute
 	s := newServed(t, "--durability", "process", "--heartbeat-timeout", heartbeat.String())
-	first, second := spawn(t, "clerk", "pawl:"+s.dir), spawn(t, "shelf", "pawl:"+s.dir)
+	first, second := spawnPawl(t, "clerk", "pawl:"+s.dir), spawnPawl(t, "shelf", "pawl:"+s.dir)
 	open := func() *pawl.App {
 		app, err := pawl.Open(t.Context(), "pawl:"+s.dir, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 		if err != nil {

@@ -17,8 +17,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/hosts"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
 // age runs the hosts in this process, with a short journal, until all have deleted the cycle that
@@ -93,7 +93,7 @@ func TestHostLosesItsDisk(t *testing.T) {
 	}
 	h.start(0, 1, 2)
 	h.keeper(2)
-	shelf := spawn(t, "shelf", h.url())
+	shelf := spawnPawl(t, "shelf", h.url())
 	for range 7 {
 		prints(t, v1.ExitDone, "", "call", "Stock/a", "Take", "--engine", h.url())
 	}

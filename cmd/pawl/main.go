@@ -2,9 +2,9 @@
 // their state and its invocations, does an operator's work, and measures.
 //
 // It finds the application by --engine, PAWL_ENGINE, ./data/pawl.sock and 127.0.0.1:7070,
-// in this order, and speaks /v1 to it (internal/v1). Each noun of the command line is one
+// in this order, and speaks /v1 to it (internal/httpapi/v1). Each noun of the command line is one
 // file here; they share the struct cli. The exit codes are those of the table in
-// internal/v1.
+// internal/httpapi/v1.
 package main
 
 import (
@@ -19,12 +19,12 @@ import (
 	"github.com/pawl-go/pawl/bench"
 	"github.com/pawl-go/pawl/engine/kafka"      // for --engine kafka://...
 	_ "github.com/pawl-go/pawl/engine/postgres" // for --engine postgres://...
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func main() {
-	child.Main(bench.Roles()) // pawl bench starts itself again
+	spawn.Main(bench.Roles()) // pawl bench starts itself again
 	kafka.LogClientsTo(slog.Default())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once

@@ -20,9 +20,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/tlsfiles/tlstest"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
 )
 
 func TestMain(m *testing.M) {

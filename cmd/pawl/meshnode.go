@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/human"
-	"github.com/pawl-go/pawl/internal/secret"
-	"github.com/pawl-go/pawl/internal/tlsfiles"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/sys/secret"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 	"github.com/pawl-go/pawl/mesh"
 )
 

@@ -7,8 +7,8 @@ import (
 	"net"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/handshake"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 
 // lastWords bounds how long a refusal may take until it is read.

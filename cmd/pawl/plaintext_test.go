@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/tlsfiles"
-	"github.com/pawl-go/pawl/internal/tlsfiles/tlstest"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
 )
 
 // TestPlaintextToTLS: HTTP without TLS to a port with it is told so, however much of the

@@ -11,8 +11,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/remote/wire"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
 func (c *cli) psCommand() *cobra.Command {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/queue"
 )
 

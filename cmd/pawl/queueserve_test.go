@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/ports"
+	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/config"

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
 // mostLag is the number of records that a candidate may lack: under load some are always on their way.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // TestReady asks three hosts through a relay.
@@ -20,7 +20,7 @@ func TestReady(t *testing.T) {
 	at := "--engine=http://" + relay.Line(" tcp=")
 	prints(t, v1.ExitDone, "", "ready", at)
 	finds(t, "0 of 1 components host Stock", "ready", at, "--wait", "0", "--replicas", "Stock=1")
-	shelf := spawn(t, "shelf", h.url())
+	shelf := spawnPawl(t, "shelf", h.url())
 	prints(t, v1.ExitDone, "", "ready", at, "--replicas", "Stock=1")
 
 	k := h.keeper(2)

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // serveLogged starts pawl serve in a process of its own, with its log in a buffer that is

@@ -17,10 +17,10 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/socket"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/spec/check"
 )
 
@@ -113,7 +113,7 @@ func newServed(t *testing.T, args ...string) *served {
 func (s *served) start() {
 	s.t.Helper()
 	args := append([]string{"serve", "--app", "orders", "--data", s.dir, "--listen", "", "--trace", s.trace}, s.args...)
-	s.Child = spawn(s.t, "pawl", args...)
+	s.Child = spawnPawl(s.t, "pawl", args...)
 	s.await()
 }
 
@@ -146,8 +146,8 @@ func (s *served) end() {
 	s.t.Log(r.String())
 }
 
-// spawn starts a program of TestMain, and returns when a component says that it is ready.
-func spawn(t *testing.T, name string, args ...string) *rig.Child {
+// spawnPawl starts a program of TestMain, and returns when a component says that it is ready.
+func spawnPawl(t *testing.T, name string, args ...string) *rig.Child {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Stderr = t.Output()
@@ -175,8 +175,8 @@ func quit(t *testing.T, p *rig.Child) {
 func TestServerKilled(t *testing.T) {
 	const orders, shelves, kills, clients = 300, 5, 6, 8
 	s := newServed(t, "--durability", "disk")
-	first := spawn(t, "clerk", "pawl:"+s.dir)
-	second := spawn(t, "shelf", "pawl:"+s.dir)
+	first := spawnPawl(t, "clerk", "pawl:"+s.dir)
+	second := spawnPawl(t, "shelf", "pawl:"+s.dir)
 	app, err := pawl.Open(t.Context(), "pawl:"+s.dir, pawl.Config{App: "orders", Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
 	if err != nil {
 		t.Fatal(err)
@@ -207,7 +207,7 @@ func TestServerKilled(t *testing.T) {
 		}
 		if kill == kills/2 {
 			second.Kill()
-			second = spawn(t, "shelf", "pawl:"+s.dir)
+			second = spawnPawl(t, "shelf", "pawl:"+s.dir)
 			continue
 		}
 		s.Kill()

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/ports"
+	"github.com/pawl-go/pawl/internal/sys/ports"
 )
 
 var restarts = flag.Int("restarts", 3, "TestRestartRepeatsNoMethod: restarts after SIGTERM, and as many after SIGKILL")

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // The tests of this file walk docs/operate/hosts.md.
@@ -26,7 +26,7 @@ func stocked(t *testing.T, args ...string) (h *trio, shelf *rig.Child, k, a, b i
 	h = newTrio(t, "", args...)
 	h.start(0, 1, 2)
 	k = h.keeper(2)
-	shelf = spawn(t, "shelf", h.url())
+	shelf = spawnPawl(t, "shelf", h.url())
 	h.take(1)
 	return h, shelf, k, (k + 1) % 3, (k + 2) % 3
 }
@@ -121,7 +121,7 @@ func TestRunbookReplacedMachine(t *testing.T) {
 		h.start(i)
 	}
 	h.keeper(2)
-	shelf = spawn(t, "shelf", h.url())
+	shelf = spawnPawl(t, "shelf", h.url())
 	h.hosts[1].Kill()
 	h.take(2)
 	quit(t, shelf)
@@ -275,7 +275,7 @@ func TestRunbookDamagedState(t *testing.T) {
 	h.doctor(1, "is damaged")
 	h.doctor(0, "of tables are intact")
 	h.start(0, 1, 2)
-	spawn(t, "shelf", h.url())
+	spawnPawl(t, "shelf", h.url())
 	h.takeOver(1) // it must hand over again, unless it has the new state by now
 	h.take(2)
 	h.hosts[1].Line("has got the state of the keeper")

@@ -18,15 +18,15 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/access"
+	"github.com/pawl-go/pawl/internal/httpapi/access"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/internal/human"
-	"github.com/pawl-go/pawl/internal/inlet"
-	"github.com/pawl-go/pawl/internal/secret"
-	"github.com/pawl-go/pawl/internal/socket"
-	"github.com/pawl-go/pawl/internal/system"
-	"github.com/pawl-go/pawl/internal/tlsfiles"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/sys/inlet"
+	"github.com/pawl-go/pawl/internal/sys/secret"
+	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 )
 
 // serveCLI holds the flags of pawl serve.

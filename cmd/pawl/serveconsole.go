@@ -3,7 +3,7 @@ package main
 import (
 	"net"
 
-	"github.com/pawl-go/pawl/internal/access"
+	"github.com/pawl-go/pawl/internal/httpapi/access"
 )
 
 // openDoor reads the people, once the token is known.

@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 
 	"github.com/pawl-go/pawl/engine/hosts"
-	"github.com/pawl-go/pawl/internal/inlet"
-	"github.com/pawl-go/pawl/internal/secret"
-	"github.com/pawl-go/pawl/internal/socket"
-	"github.com/pawl-go/pawl/internal/tlsfiles"
-	"github.com/pawl-go/pawl/internal/v1"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/sys/inlet"
+	"github.com/pawl-go/pawl/internal/sys/secret"
+	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 )
 
 // findSelf finds this host among --hosts, and the address to listen on unless one is given.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/member"
-	"github.com/pawl-go/pawl/internal/v1"
 )
 
 // isRelay reports whether --engine names other processes of pawl serve.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // TestOneURL gives the same URL of a real Kafka and Redis to pawl serve, a program and the commands.
@@ -35,7 +35,7 @@ func TestOneURL(t *testing.T) {
 
 	server := rig.Start(t, "server", nil, "pawl", "serve", "--app", "orders", "--engine", u, "--listen", "127.0.0.1:0")
 	addr := server.Line("/ui/ tcp=")
-	program := spawn(t, "shelf", u)
+	program := spawnPawl(t, "shelf", u)
 	keeps(server.PID(), 1)
 	operate(v1.ExitDone, "  lag ", "ps")
 	operate(v1.ExitDone, "1", "call", "Stock/a", "Take")

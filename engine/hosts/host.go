@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/inlet"
+	"github.com/pawl-go/pawl/internal/sys/inlet"
 	"github.com/pawl-go/pawl/queue/replica"
 )
 

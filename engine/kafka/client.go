@@ -14,8 +14,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/shelf/redis"
-	"github.com/pawl-go/pawl/internal/secret"
-	"github.com/pawl-go/pawl/internal/tlsfiles"
+	"github.com/pawl-go/pawl/internal/sys/secret"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 )
 
 // kafkaClient reads how to connect to the brokers.

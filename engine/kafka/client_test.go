@@ -17,10 +17,10 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/tlsfiles"
-	"github.com/pawl-go/pawl/internal/tlsfiles/tlstest"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // fake starts three brokers in memory, and returns the beginning of their URL.

@@ -16,8 +16,8 @@ import (
 	_ "github.com/pawl-go/pawl/engine/kafka"
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/servers"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
 var long = flag.Bool("long", false, "run the tests with three brokers, and with an outage of a minute")

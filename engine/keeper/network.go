@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/pawl-go/pawl/internal/inlet"
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/inlet"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // Network connects the processes of an engine. A simulation replaces it.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
-	"github.com/pawl-go/pawl/internal/secret"
+	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/queue"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // reconcile makes the flow live with the listings of the components that have resumed, and

@@ -10,7 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/view"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
 // history reads the history of the outermost caller of an invocation: from the record of its first

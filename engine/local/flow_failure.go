@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // losses is the effect of the end of sessions on the flow, as recorded in the op lost. The

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/queue"
 )
 

@@ -9,11 +9,11 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"count": countForEver})
+	spawn.Main(spawn.Roles{"count": countForEver})
 	goleak.VerifyTestMain(m)
 }
 

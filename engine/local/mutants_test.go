@@ -6,7 +6,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/spec/check"
 )
 

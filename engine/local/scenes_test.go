@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/spec/check"
 )
 

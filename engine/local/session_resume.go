@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 var _ engine.Resumer = (*Engine)(nil)

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/ports"
+	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/config"

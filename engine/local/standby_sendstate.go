@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/queue/replica"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 func TestDiskFull(t *testing.T) {

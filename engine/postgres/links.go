@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // links knows the open connections of a process, to leave a host that has fallen silent. A machine that dies sends

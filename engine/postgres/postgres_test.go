@@ -21,9 +21,9 @@ import (
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/keeper/keepertest"
 	_ "github.com/pawl-go/pawl/engine/postgres"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/servers"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
 func TestMain(m *testing.M) { keepertest.Main(m) }

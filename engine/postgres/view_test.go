@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 type Cart struct {

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
 	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // take handles a frame of the component. When the session has ended, or the server ends,

@@ -18,10 +18,10 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
 	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/handshake"
-	"github.com/pawl-go/pawl/internal/secret"
-	"github.com/pawl-go/pawl/internal/socket"
-	"github.com/pawl-go/pawl/internal/tlsfiles"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
+	"github.com/pawl-go/pawl/internal/sys/secret"
+	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 )
 
 // SocketName is the name of the socket for components in a data directory that

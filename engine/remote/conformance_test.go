@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine/enginetest"
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // harness is a local engine behind a server: enginetest.Harness.

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/engine/remote/wire"
-	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 
 // slow is a component that stops reading at its first delivery, until it is let go.

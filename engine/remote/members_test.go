@@ -17,8 +17,8 @@ import (
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/engine/remote/wire"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/handshake"
-	v1 "github.com/pawl-go/pawl/internal/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 
 // asking counts what the components behind it ask a server and wait for.

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 var (

@@ -20,10 +20,10 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/child"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 var kills = flag.Int("kills", 20, "kills of TestLimitOverKills")
@@ -137,9 +137,9 @@ func TestLimitOverKills(t *testing.T) {
 	t.Cleanup(func() { w.Close(); counter.Wait(); r.Close() })
 	var all [4]*rig.Child
 	start := func(i int) {
-		cmd := child.Command(t.Context(), "teller", "pawl:"+dir)
+		cmd := spawn.Command(t.Context(), "teller", "pawl:"+dir)
 		if i == 0 {
-			cmd = child.Command(t.Context(), "server", dir, "process")
+			cmd = spawn.Command(t.Context(), "server", dir, "process")
 		}
 		cmd.Stderr = w
 		all[i] = rig.StartChild(t, cmd)

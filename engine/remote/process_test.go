@@ -11,13 +11,13 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"component": hostA, "server": serveLimits, "teller": hostTellers})
+	spawn.Main(spawn.Roles{"component": hostA, "server": serveLimits, "teller": hostTellers})
 	os.Exit(m.Run())
 }
 

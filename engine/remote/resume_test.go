@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine/enginetest"
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // scene is a change of the server at one moment, with the mutants that it refutes.

@@ -6,7 +6,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/enginetest"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 func setAll(value string) []engine.Write {

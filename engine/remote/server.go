@@ -18,8 +18,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
 	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/handshake"
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // Host is an engine that a server can offer: it lets a component be declared

@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/sim/memnet"
+	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
 	"github.com/pawl-go/pawl/queue"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // stream is one end of a session's numbered frames. It outlives connections: unacknowledged

@@ -12,8 +12,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/tlsfiles"
-	"github.com/pawl-go/pawl/internal/tlsfiles/tlstest"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
 )
 
 // parameters of an engine's URL.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/examples/internal/crash"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 func TestMain(m *testing.M) {

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/examples/internal/crash"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 // The bank of a crash run has this number of accounts, each with this initial balance.

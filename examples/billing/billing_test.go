@@ -9,13 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/service"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(Roles)
+	spawn.Main(Roles)
 	os.Exit(m.Run())
 }
 

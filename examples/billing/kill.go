@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/service"
 )
@@ -25,8 +25,8 @@ type Ordeal struct {
 	Log    *slog.Logger
 }
 
-// Roles must be passed to child.Main by a program that runs an ordeal.
-var Roles = child.Roles{"serve": func(args []string) error {
+// Roles must be passed to spawn.Main by a program that runs an ordeal.
+var Roles = spawn.Roles{"serve": func(args []string) error {
 	return Serve(context.Background(), args[0], slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
 }}
 
@@ -101,7 +101,7 @@ func (o *Ordeal) life(ctx context.Context, watched string, decisions int) error 
 	defer q.Close()
 	t := q.NewTailer(q.Last() + 1)
 	defer t.Close()
-	p, err := child.Start(child.Command(ctx, "serve", o.Dir))
+	p, err := spawn.StartChild(spawn.Command(ctx, "serve", o.Dir))
 	if err != nil {
 		return err
 	}

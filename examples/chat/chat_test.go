@@ -8,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"chat": func(args []string) error {
+	spawn.Main(spawn.Roles{"chat": func(args []string) error {
 		os.Args = append(os.Args[:1], args...)
 		main()
 		return nil

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/pawl-go/pawl/examples/internal/crash"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 func TestMain(m *testing.M) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/examples/internal/crash"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 // speed returns the miles that a flight covers in a millisecond, so that about twenty

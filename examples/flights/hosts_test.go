@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/pawl-go/pawl/examples/internal/crash"
-	"github.com/pawl-go/pawl/examples/internal/hosts"
+	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/crash/hosts"
 )
 
 // TestNothingIsLostOrDoubledOnHosts kills the active one of three hosts repeatedly, and

@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/pawl-go/pawl/examples/internal/crash"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 func TestMain(m *testing.M) {

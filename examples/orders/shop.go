@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/outbox"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
 )
 
 // guests are the philosophers, in their order around the table.

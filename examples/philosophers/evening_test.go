@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 func TestMain(m *testing.M) {

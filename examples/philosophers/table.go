@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/pawl-go/pawl/internal/stage"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // table holds the processes: a server and the hosts.
@@ -15,12 +15,12 @@ type table struct {
 	waiter string // address of the waiter
 	pawl   string // path of the command pawl
 	script string
-	server *stage.Process
+	server *spawn.Process
 	hosts  []host
 }
 
 type host struct {
-	*stage.Process
+	*spawn.Process
 	node int // its process id
 }
 
@@ -30,16 +30,16 @@ func (t *table) data() string { return filepath.Join(t.dir, "data") }
 
 // lay starts the server and the hosts.
 func (t *table) lay(ctx context.Context, hosts int) error {
-	root, err := stage.Root()
+	root, err := spawn.Root()
 	if err != nil {
 		return err
 	}
 	dir := filepath.Join(root, "examples", "philosophers")
-	if err := stage.NPM(ctx, dir); err != nil {
+	if err := spawn.NPM(ctx, dir); err != nil {
 		return err
 	}
 	t.script = filepath.Join(dir, "philosophers.js")
-	if t.server, err = stage.Start("pawl serve", nil, t.pawl, "serve",
+	if t.server, err = spawn.Start("pawl serve", nil, t.pawl, "serve",
 		"--app", appName, "--data", t.data(), "--listen", "", "--durability", "process"); err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (t *table) lay(ctx context.Context, hosts int) error {
 
 // seat starts a host, and waits until it is ready.
 func (t *table) seat(ctx context.Context) (host, error) {
-	p, err := stage.Start("pawl run", []string{"WAITER=" + t.waiter}, t.pawl, "run",
+	p, err := spawn.Start("pawl run", []string{"WAITER=" + t.waiter}, t.pawl, "run",
 		"--app", appName, "--actors", "Philosopher,Fork", "--engine", "pawl:"+t.data(), "--", "node", t.script)
 	if err != nil {
 		return host{}, err

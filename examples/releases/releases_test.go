@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/stage"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
@@ -70,7 +70,7 @@ func builds(t *testing.T) string {
 	built.Do(func() {
 		built.dir = filepath.Join(filepath.Dir(rig.Pawl(t)), "releases") // deleted with the program pawl
 		for _, release := range []string{"first", "second", "third"} {
-			if _, err := stage.Build(t.Context(), filepath.Join(built.dir, release), "./examples/releases", "-tags", release); err != nil {
+			if _, err := spawn.Build(t.Context(), filepath.Join(built.dir, release), "./examples/releases", "-tags", release); err != nil {
 				built.err = errors.Join(built.err, err)
 			}
 		}

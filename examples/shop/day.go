@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // Day is a run of the example. All fields are required, except Kills.
@@ -48,18 +48,18 @@ func (d *Day) Run(ctx context.Context) (Report, error) {
 	if err := d.validate(); err != nil {
 		return Report{}, err
 	}
-	root, err := stage.Root()
+	root, err := spawn.Root()
 	if err != nil {
 		return Report{}, err
 	}
-	python, err := stage.Python()
+	python, err := spawn.Python()
 	if err != nil {
 		return Report{}, err
 	}
-	if _, err := stage.TypeScript(ctx, filepath.Join(root, "examples", "shop")); err != nil {
+	if _, err := spawn.TypeScript(ctx, filepath.Join(root, "examples", "shop")); err != nil {
 		return Report{}, err
 	}
-	java, err := stage.JavaCommand(ctx, filepath.Join(root, "examples", "shop"))
+	java, err := spawn.JavaCommand(ctx, filepath.Join(root, "examples", "shop"))
 	if err != nil {
 		return Report{}, err
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
@@ -47,7 +47,7 @@ func TestDay(t *testing.T) {
 // own name, with or without a browser. The rest of the shop is not running here.
 func TestFrontTakesNoOrdersOfPages(t *testing.T) {
 	rig.Node(t)
-	if _, err := stage.TypeScript(t.Context(), "."); err != nil {
+	if _, err := spawn.TypeScript(t.Context(), "."); err != nil {
 		t.Fatal(err)
 	}
 	env := []string{"PAWL_BIN=" + rig.Pawl(t), "PAWL_ENGINE=" + t.TempDir(), "PORT=0"}

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/pawl-go/pawl/internal/stage"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 const appName = "shop"
@@ -15,13 +15,13 @@ const appName = "shop"
 // worker is a process of the shop. It is started again whenever it has ended.
 type worker struct {
 	name  string
-	start func() (*stage.Process, error)
-	ready func(context.Context, *stage.Process) (stage.App, error)
+	start func() (*spawn.Process, error)
+	ready func(context.Context, *spawn.Process) (spawn.App, error)
 	after *worker // worker that must be ready before this one starts; or nil
 
 	mu  sync.Mutex
-	p   *stage.Process // nil: not ready
-	app stage.App
+	p   *spawn.Process // nil: not ready
+	app spawn.App
 	up  chan struct{} // closed when it is ready
 }
 
@@ -61,7 +61,7 @@ func (w *worker) keep(ctx context.Context) error {
 	return nil
 }
 
-func (w *worker) set(p *stage.Process, app stage.App) {
+func (w *worker) set(p *spawn.Process, app spawn.App) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.p, w.app = p, app; p != nil {
@@ -72,7 +72,7 @@ func (w *worker) set(p *stage.Process, app stage.App) {
 }
 
 // wait waits until the worker is ready.
-func (w *worker) wait(ctx context.Context) (*stage.Process, stage.App, error) {
+func (w *worker) wait(ctx context.Context) (*spawn.Process, spawn.App, error) {
 	for {
 		w.mu.Lock()
 		p, app, up := w.p, w.app, w.up
@@ -96,12 +96,12 @@ type staff struct {
 // newStaff returns the workers, without starting them.
 func (d *Day) newStaff(root, python string, java []string) *staff {
 	data := filepath.Join(d.Dir, "data")
-	env := []string{"PAWL_ENGINE=unix:" + filepath.Join(data, "pawl.sock"), "PORT=0", stage.PythonPath(root)}
+	env := []string{"PAWL_ENGINE=unix:" + filepath.Join(data, "pawl.sock"), "PORT=0", spawn.PythonPath(root)}
 	files := filepath.Join(root, "examples", "shop")
-	ready := func(ctx context.Context, p *stage.Process) (stage.App, error) { return p.Ready(ctx) }
+	ready := func(ctx context.Context, p *spawn.Process) (spawn.App, error) { return p.Ready(ctx) }
 	add := func(name string, env []string, command string, args ...string) *worker {
-		return &worker{name: name, up: make(chan struct{}), ready: ready, start: func() (*stage.Process, error) {
-			return stage.Start(name, env, command, args...)
+		return &worker{name: name, up: make(chan struct{}), ready: ready, start: func() (*spawn.Process, error) {
+			return spawn.Start(name, env, command, args...)
 		}}
 	}
 	s := &staff{
@@ -111,9 +111,9 @@ func (d *Day) newStaff(root, python string, java []string) *staff {
 		stock:   add("the stock", env, java[0], append(java[1:], "Stock")...),
 		payment: add("the payments", env, python, filepath.Join(files, "payment.py")),
 	}
-	s.server.ready = func(ctx context.Context, p *stage.Process) (stage.App, error) {
+	s.server.ready = func(ctx context.Context, p *spawn.Process) (spawn.App, error) {
 		_, err := p.Line(ctx, "msg=serving")
-		return stage.App{}, err
+		return spawn.App{}, err
 	}
 	for _, w := range []*worker{s.front, s.order, s.stock, s.payment} {
 		w.after = s.server

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/pawl-go/pawl/internal/stage"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // cluster is the processes of a plan. One goroutine calls its methods.
@@ -27,7 +27,7 @@ type cluster struct {
 type member struct {
 	Process
 	node   string
-	life   *stage.Process // nil: it does not run
+	life   *spawn.Process // nil: it does not run
 	mayEnd *atomic.Bool   // of that life: it was killed, or was stopped and may find itself fenced
 }
 
@@ -42,7 +42,7 @@ func (c *cluster) start() error {
 			continue
 		}
 		c.kill([]*member{m}) // its children
-		p, err := stage.Start(m.Name, m.Env, m.Run[0], m.Run[1:]...)
+		p, err := spawn.Start(m.Name, m.Env, m.Run[0], m.Run[1:]...)
 		if err != nil {
 			return err
 		}

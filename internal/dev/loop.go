@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // Deliver puts a request into its actor's mailbox: at its end, past the others if it is

@@ -10,8 +10,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/lines"
-	"github.com/pawl-go/pawl/internal/v1"
 )
 
 // silence is the time after which a silent application on TCP has failed.

@@ -19,10 +19,10 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/release"
 	"github.com/pawl-go/pawl/internal/topics"
-	"github.com/pawl-go/pawl/internal/v1"
 )
 
 // VersionVariable is the environment variable that names the build of an application.

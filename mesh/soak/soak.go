@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/mesh"
 )
 
@@ -64,7 +64,7 @@ func soak(ctx context.Context, o options) (r result, err error) {
 		return r, err
 	}
 	defer a.node.Close()
-	other, err := child.Start(child.Command(ctx, "node", a.node.Addr(), strconv.Itoa(o.messages)))
+	other, err := spawn.StartChild(spawn.Command(ctx, "node", a.node.Addr(), strconv.Itoa(o.messages)))
 	if err != nil {
 		return r, err
 	}
@@ -82,7 +82,7 @@ func soak(ctx context.Context, o options) (r result, err error) {
 	return r, err
 }
 
-var roles = child.Roles{"node": beNode}
+var roles = spawn.Roles{"node": beNode}
 
 // beNode is the other node. It ends with its parent. Its arguments are the address of the first
 // node, and the number of messages.

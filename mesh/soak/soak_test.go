@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(roles)
+	spawn.Main(roles)
 	os.Exit(m.Run())
 }
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // TestPushKeepsTheOrder has frames pushed and sent at random, to a peer that reads so

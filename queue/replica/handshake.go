@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/queue/replica/core"
 	"github.com/pawl-go/pawl/queue/replica/wire"
 )

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica/core"
 	"github.com/pawl-go/pawl/queue/replica/wire"

@@ -10,16 +10,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/rig"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(child.Roles{"host 1": beHostOne})
+	spawn.Main(spawn.Roles{"host 1": beHostOne})
 	os.Exit(m.Run())
 }
 

@@ -23,7 +23,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 //go:embed cases/*.txt
@@ -57,7 +57,7 @@ func run(ctx context.Context, abilities, command []string) error {
 	}
 	defer l.Close()
 	p := &player{listener: l.(*net.TCPListener)}
-	if p.app, err = stage.Start("the SDK", []string{"PAWL_ENGINE=http://" + l.Addr().String(), "PAWL_TOKEN=" + token}, command[0], command[1:]...); err != nil {
+	if p.app, err = spawn.Start("the SDK", []string{"PAWL_ENGINE=http://" + l.Addr().String(), "PAWL_TOKEN=" + token}, command[0], command[1:]...); err != nil {
 		return err
 	}
 	defer p.app.KillGroup()
@@ -101,7 +101,7 @@ func cases(abilities []string) (all []string, err error) {
 // player plays the engine.
 type player struct {
 	listener *net.TCPListener
-	app      *stage.Process
+	app      *spawn.Process
 	conn     net.Conn
 	in       *bufio.Reader
 	vars     variables

@@ -15,7 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // exempt is the commit whose files the linters leave alone.
@@ -29,7 +29,7 @@ func main() {
 }
 
 func lint(ctx context.Context) error {
-	root, err := stage.Root()
+	root, err := spawn.Root()
 	if err == nil {
 		err = os.Chdir(root)
 	}
@@ -38,9 +38,9 @@ func lint(ctx context.Context) error {
 	}
 	python, pythonErr := added(ctx, "*.py")
 	scripts, scriptsErr := added(ctx, "*.ts", "*.tsx", "*.js", "*.mjs", "*.cjs")
-	ruff, ruffErr := stage.PIP(ctx, "sdk/lint")
-	mypy, mypyErr := stage.PIP(ctx, "sdk/python")
-	if err := errors.Join(pythonErr, scriptsErr, ruffErr, mypyErr, stage.NPM(ctx, "sdk/lint"), stage.NPM(ctx, "sdk/typescript")); err != nil {
+	ruff, ruffErr := spawn.PIP(ctx, "sdk/lint")
+	mypy, mypyErr := spawn.PIP(ctx, "sdk/python")
+	if err := errors.Join(pythonErr, scriptsErr, ruffErr, mypyErr, spawn.NPM(ctx, "sdk/lint"), spawn.NPM(ctx, "sdk/typescript")); err != nil {
 		return err
 	}
 	programs := slices.DeleteFunc(slices.Clone(python), func(file string) bool {

@@ -22,7 +22,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // system holds the names of a system at npm, in a wheel and in Maven. The program is static, so the
@@ -76,7 +76,7 @@ func (p *packer) run(ctx context.Context, names []string) (err error) {
 	if p.version = strings.TrimPrefix(p.version, "v"); !regexp.MustCompile(`^\d+\.\d+\.\d+$`).MatchString(p.version) {
 		return fmt.Errorf("the version %q does not have the form v1.2.3", p.version)
 	}
-	if p.root, err = stage.Root(); err != nil {
+	if p.root, err = spawn.Root(); err != nil {
 		return err
 	}
 	if i := slices.IndexFunc(names, func(name string) bool { return systems[name].os == "" }); i >= 0 {

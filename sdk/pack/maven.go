@@ -18,7 +18,7 @@ import (
 	"strings"
 	"text/template"
 
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 //go:embed pom.xml.tmpl
@@ -38,17 +38,17 @@ func (p *packer) engineJar(ctx context.Context, name string, program []byte) err
 func (p *packer) javaSDK(ctx context.Context, names []string) error {
 	defer step("compiling the jars and their documentation")()
 	spring := filepath.Join(p.root, "sdk", "java", "spring")
-	libraries, err := stage.Maven(ctx, spring)
+	libraries, err := spawn.Maven(ctx, spring)
 	if err != nil {
 		return err
 	}
-	if _, err := stage.Java(ctx, filepath.Join(spring, "src"), libraries); err != nil {
+	if _, err := spawn.Java(ctx, filepath.Join(spring, "src"), libraries); err != nil {
 		return err
 	}
 	resources := files{"META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports": []byte("pawl.spring.PawlAutoConfiguration\n")}
 	return errors.Join(
 		p.library(ctx, "pawl", "sdk/java/src", "pawl", libraries, files{}),
-		p.add(resources, "META-INF/", path.Join("sdk/java/spring/src", stage.Classes, "META-INF/*.json")),
+		p.add(resources, "META-INF/", path.Join("sdk/java/spring/src", spawn.Classes, "META-INF/*.json")),
 		p.library(ctx, starter, "sdk/java/spring/src", "pawl/spring", libraries, resources),
 		p.pom(ctx, "pawl", names), p.pom(ctx, "pawl-engine", nil), p.pom(ctx, starter, nil))
 }
@@ -56,7 +56,7 @@ func (p *packer) javaSDK(ctx context.Context, names []string) error {
 // library writes the classes of a package with its resources, its sources and its documentation.
 func (p *packer) library(ctx context.Context, artifact, dir, pkg, libraries string, all files) error {
 	sources := files{}
-	if err := errors.Join(p.add(all, pkg+"/", path.Join(dir, stage.Classes, pkg, "*.class")), p.add(sources, pkg+"/", path.Join(dir, pkg, "*.java"))); err != nil {
+	if err := errors.Join(p.add(all, pkg+"/", path.Join(dir, spawn.Classes, pkg, "*.class")), p.add(sources, pkg+"/", path.Join(dir, pkg, "*.java"))); err != nil {
 		return err
 	}
 	pages, err := p.javadoc(ctx, dir, pkg, libraries)
@@ -73,7 +73,7 @@ func (p *packer) javadoc(ctx context.Context, dir, pkg, libraries string) (files
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(out) }() // it is temporary
-	classes := filepath.Join(p.root, "sdk", "java", "src", stage.Classes) + string(os.PathListSeparator) + libraries
+	classes := filepath.Join(p.root, "sdk", "java", "src", spawn.Classes) + string(os.PathListSeparator) + libraries
 	err = p.command(ctx, dir, nil, "javadoc", "-quiet", "-notimestamp", "-Xdoclint:none", "-encoding", "UTF-8",
 		"-classpath", classes, "-sourcepath", ".", "-d", out, strings.ReplaceAll(pkg, "/", "."))
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func (s system) npmName() string { return "@pawl-go/" + s.os + "-" + s.cpu }
@@ -32,7 +32,7 @@ func (p *packer) compileTypeScript(ctx context.Context) error {
 	if err := os.Setenv("npm_config_include", "dev"); err != nil { // also below npm install --omit=dev
 		return err
 	}
-	dir, err := stage.TypeScript(ctx)
+	dir, err := spawn.TypeScript(ctx)
 	if err == nil {
 		err = p.command(ctx, "sdk/typescript", nil, "npm", "run", "--silent", "build:cjs")
 	}

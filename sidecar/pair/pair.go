@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
 // Config describes the child.

@@ -84,7 +84,7 @@ func build(tree fs.FS) (s *site, err error) {
 		s.files[name], _ = assets.ReadFile(name) // they are embedded
 	}
 	for _, name := range ofTheConsole {
-		if s.files["assets/"+path.Base(name)], err = fs.ReadFile(tree, "internal/console/web/"+name); err != nil {
+		if s.files["assets/"+path.Base(name)], err = fs.ReadFile(tree, "internal/httpapi/console/web/"+name); err != nil {
 			return nil, err
 		}
 	}

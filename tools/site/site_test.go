@@ -18,7 +18,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/pawl-go/pawl/internal/browser"
+	"github.com/pawl-go/pawl/internal/testkit/browser"
 )
 
 var (
@@ -59,7 +59,7 @@ func TestNewGuide(t *testing.T) {
 		"docs/new.md":    {Data: []byte("# Zebras\n\nSee [this](#zebras), [that](#lions).\n```go\nknown()\n```\n```go\nknown()\ngone()\n```\n```unheard\n<x>\n```\n")},
 	}
 	for _, name := range ofTheConsole {
-		tree["internal/console/web/"+name] = &fstest.MapFile{}
+		tree["internal/httpapi/console/web/"+name] = &fstest.MapFile{}
 	}
 	s, err := build(tree)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/tape"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/queue/replica/faultnet"
 )
 

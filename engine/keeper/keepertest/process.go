@@ -16,7 +16,7 @@ import (
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/engine/tape"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // Counter is the actor of all tests.
@@ -42,7 +42,7 @@ func (c *Counter) Stamp(ctx context.Context, _ pawl.None) (Stamp, error) {
 
 // Main is the TestMain of a package that uses a Site.
 func Main(m *testing.M) {
-	child.Main(child.Roles{"candidate": candidate})
+	spawn.Main(spawn.Roles{"candidate": candidate})
 	os.Exit(m.Run())
 }
 

@@ -15,8 +15,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/spec/check"
 )
 
@@ -33,7 +32,7 @@ type Site struct {
 
 	t         *testing.T
 	url, dir  string
-	processes map[string]*stage.Process
+	processes map[string]*spawn.Process
 
 	calling sync.WaitGroup
 	pausing atomic.Bool
@@ -53,7 +52,7 @@ func Open(t *testing.T, engineURL string, candidates int) *Site {
 }
 
 func newSite(t *testing.T, engineURL string) *Site {
-	s := &Site{t: t, dir: t.TempDir(), processes: map[string]*stage.Process{}}
+	s := &Site{t: t, dir: t.TempDir(), processes: map[string]*spawn.Process{}}
 	s.url = engineURL + "&checkpoint=32KiB&trace=" + url.QueryEscape(s.trace())
 	t.Cleanup(func() {
 		s.calling.Wait()
@@ -94,12 +93,12 @@ func (s *Site) connect() {
 }
 
 // Start starts a candidate with further parameters, each behind "&", and waits until it has joined.
-func (s *Site) Start(parameters string) *stage.Process { return s.start(parameters, "") }
+func (s *Site) Start(parameters string) *spawn.Process { return s.start(parameters, "") }
 
-func (s *Site) start(parameters, fault string) *stage.Process {
+func (s *Site) start(parameters, fault string) *spawn.Process {
 	s.t.Helper()
 	name := fmt.Sprint("p", len(s.processes)+1)
-	p, err := stage.Start(name, nil, os.Args[0], child.Arguments("candidate", s.url+parameters, s.dir, name, fault)...)
+	p, err := spawn.Start(name, nil, os.Args[0], spawn.Arguments("candidate", s.url+parameters, s.dir, name, fault)...)
 	s.Must(err)
 	s.processes[name] = p
 	ctx, stop := context.WithTimeout(s.t.Context(), patience)
@@ -110,7 +109,7 @@ func (s *Site) start(parameters, fault string) *stage.Process {
 }
 
 // Keeper returns the process that has taken over last.
-func (s *Site) Keeper() *stage.Process { return s.processes[s.keeperName()] }
+func (s *Site) Keeper() *spawn.Process { return s.processes[s.keeperName()] }
 
 func (s *Site) keeperName() string {
 	var name []byte

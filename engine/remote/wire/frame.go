@@ -22,7 +22,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/pawl-go/pawl/internal/handshake"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 
 // Protocol names this protocol and its versions in the handshake.

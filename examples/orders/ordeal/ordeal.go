@@ -19,9 +19,9 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/examples/orders"
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/servers"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // Ordeal describes a run.
@@ -91,7 +91,7 @@ func (r *run) start(ctx context.Context) error {
 		patience = 72 * time.Hour
 	}
 	r.owned.Go(func() {
-		bank.keep(ctx, r.Log, func() *exec.Cmd { return child.Command(ctx, "partners", r.postgres.URL(), bank.addr) })
+		bank.keep(ctx, r.Log, func() *exec.Cmd { return spawn.Command(ctx, "partners", r.postgres.URL(), bank.addr) })
 	})
 	for i := range r.replicas {
 		s := &r.replicas[i]
@@ -99,7 +99,7 @@ func (r *run) start(ctx context.Context) error {
 		r.owned.Go(func() {
 			s.keep(ctx, r.Log, func() *exec.Cmd {
 				settings := fmt.Sprintf(`{"Partners": "http://%s", "Patience": %d, "Release": %d}`, bank.addr, patience, r.release.Load())
-				return child.Command(ctx, "replica", r.postgres.URL(), s.addr, r.engine(), settings)
+				return spawn.Command(ctx, "replica", r.postgres.URL(), s.addr, r.engine(), settings)
 			})
 		})
 	}
@@ -159,7 +159,7 @@ func (r *run) trade(ctx context.Context) (err error) {
 			fmt.Fprintln(r.Out, "rolling upgrade to release 2")
 			r.release.Store(2)
 			for i := range r.replicas {
-				err = errors.Join(err, r.replicas[i].replace(ctx, func(p *child.Process) error { return p.In.Close() }))
+				err = errors.Join(err, r.replicas[i].replace(ctx, func(p *spawn.Child) error { return p.In.Close() }))
 			}
 		case round%6 == 1:
 			fmt.Fprintln(r.Out, "PostgreSQL crashes")
@@ -167,7 +167,7 @@ func (r *run) trade(ctx context.Context) (err error) {
 			err = r.postgres.Start(ctx)
 		default:
 			fmt.Fprintln(r.Out, "kill -9 replica", victim+1)
-			err = r.replicas[victim].replace(ctx, func(p *child.Process) error { return p.Signal(os.Kill) })
+			err = r.replicas[victim].replace(ctx, func(p *spawn.Child) error { return p.Signal(os.Kill) })
 		}
 	}
 	return err

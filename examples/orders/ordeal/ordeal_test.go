@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(Roles)
+	spawn.Main(Roles)
 	m.Run()
 }
 

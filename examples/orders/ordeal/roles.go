@@ -20,13 +20,13 @@ import (
 
 	_ "github.com/pawl-go/pawl/engine/postgres" // the scheme of the engine
 	"github.com/pawl-go/pawl/examples/orders"
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
-// Roles are the processes of the ordeal, for child.Main. Their arguments begin with the URL of the
+// Roles are the processes of the ordeal, for spawn.Main. Their arguments begin with the URL of the
 // database and their own address.
-var Roles = child.Roles{"replica": role(replica), "partners": role(partners)}
+var Roles = spawn.Roles{"replica": role(replica), "partners": role(partners)}
 
 // role returns a process that runs until its input is closed.
 func role(run func(context.Context, *sql.DB, net.Listener, []string) error) func([]string) error {
@@ -109,7 +109,7 @@ func misbehave(w http.ResponseWriter, r *http.Request, note func(string)) {
 // service is a process that is started again whenever it has ended.
 type service struct {
 	addr    string
-	running atomic.Pointer[child.Process]
+	running atomic.Pointer[spawn.Child]
 }
 
 // keep keeps the service running until ctx ends.
@@ -117,7 +117,7 @@ func (s *service) keep(ctx context.Context, log io.Writer, command func() *exec.
 	for pause(ctx, 50*time.Millisecond) {
 		cmd := command()
 		cmd.Stderr = log
-		p, err := child.Start(cmd)
+		p, err := spawn.StartChild(cmd)
 		if err == nil {
 			s.running.Store(p)
 			err = p.Wait()
@@ -127,8 +127,8 @@ func (s *service) keep(ctx context.Context, log io.Writer, command func() *exec.
 }
 
 // replace ends the process, once it answers, and waits until the next one does.
-func (s *service) replace(ctx context.Context, end func(*child.Process) error) error {
-	up := func(not *child.Process) error {
+func (s *service) replace(ctx context.Context, end func(*spawn.Child) error) error {
+	up := func(not *spawn.Child) error {
 		return insist(ctx, func() error {
 			if p := s.running.Load(); p == nil || p == not {
 				return errors.New("no process has started")

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/examples/shipping/results"
 	"github.com/pawl-go/pawl/internal/chaos"
 	"github.com/pawl-go/pawl/internal/chaos/report"
-	"github.com/pawl-go/pawl/internal/console"
+	"github.com/pawl-go/pawl/internal/httpapi/console"
 )
 
 //go:embed web page.html

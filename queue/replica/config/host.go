@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/pawl-go/pawl/internal/secret"
-	"github.com/pawl-go/pawl/internal/tlsfiles"
+	"github.com/pawl-go/pawl/internal/sys/secret"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/core"
 )

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/socket"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/queue/replica"
 )
 

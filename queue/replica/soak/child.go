@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/core"
@@ -32,8 +32,8 @@ type orders struct {
 	Writers int
 }
 
-// Roles must be passed to child.Main by a program that calls Run.
-var Roles = child.Roles{"host": func(args []string) error {
+// Roles must be passed to spawn.Main by a program that calls Run.
+var Roles = spawn.Roles{"host": func(args []string) error {
 	a := &appender{}
 	if err := json.Unmarshal([]byte(args[0]), &a.orders); err != nil {
 		return fmt.Errorf("read orders: %w", err)

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/pawl-go/pawl/internal/child"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/faultnet"
@@ -22,7 +22,7 @@ type host struct {
 	s       *soak
 	orders  orders
 	proxies []*faultnet.Proxy // in front of it
-	process *child.Process    // nil: it is down
+	process *spawn.Child      // nil: it is down
 	log     *os.File
 	done    chan struct{} // closed when the process is gone and all it said is read
 	stopped bool
@@ -45,9 +45,9 @@ func (h *host) start() error {
 	if err != nil {
 		return err
 	}
-	cmd := child.Command(context.Background(), "host", string(b))
+	cmd := spawn.Command(context.Background(), "host", string(b))
 	cmd.Stderr, cmd.SysProcAttr = h.log, h.attributes
-	if h.process, err = child.Start(cmd); err != nil {
+	if h.process, err = spawn.StartChild(cmd); err != nil {
 		return err
 	}
 	h.done = make(chan struct{})
@@ -59,7 +59,7 @@ func (h *host) start() error {
 }
 
 // listen reads what the process says, until it is gone.
-func (h *host) listen(p *child.Process, done chan struct{}) {
+func (h *host) listen(p *spawn.Child, done chan struct{}) {
 	defer close(done)
 	for line := range p.Lines {
 		h.hear(line)

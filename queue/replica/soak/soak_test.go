@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestMain(m *testing.M) {
-	child.Main(Roles)
+	spawn.Main(Roles)
 	os.Exit(m.Run())
 }
 

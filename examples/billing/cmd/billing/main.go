@@ -18,11 +18,11 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl/examples/billing"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func main() {
-	child.Main(billing.Roles)
+	spawn.Main(billing.Roles)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	if err := run(ctx); err != nil {

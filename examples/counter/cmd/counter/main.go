@@ -16,7 +16,7 @@ import (
 	"path/filepath"
 
 	"github.com/pawl-go/pawl/examples/counter"
-	"github.com/pawl-go/pawl/examples/internal/crash"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 // moments are the points at which the program is killed, and the value after one

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/examples/flights"
-	"github.com/pawl-go/pawl/examples/internal/crash"
 	"github.com/pawl-go/pawl/spec/check"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 func TestMain(m *testing.M) {

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/examples/flights"
-	"github.com/pawl-go/pawl/examples/internal/crash"
-	"github.com/pawl-go/pawl/examples/internal/hosts"
 	"github.com/pawl-go/pawl/spec/check"
+	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/crash/hosts"
 )
 
 // report is the result of a run.

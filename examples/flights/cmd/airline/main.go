@@ -25,8 +25,8 @@ import (
 	"syscall"
 
 	"github.com/pawl-go/pawl/examples/flights"
-	"github.com/pawl-go/pawl/examples/internal/crash"
-	"github.com/pawl-go/pawl/internal/ports"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 func main() {

@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // A real Prometheus scrapes the demo. The query of each panel of the dashboard, and that of each

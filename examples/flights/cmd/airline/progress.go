@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/examples/internal/crash"
-	"github.com/pawl-go/pawl/examples/internal/hosts"
+	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/crash/hosts"
 )
 
 // style is the style of text: colours are used on a terminal that supports them.

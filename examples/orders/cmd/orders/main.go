@@ -13,11 +13,11 @@ import (
 	"syscall"
 
 	"github.com/pawl-go/pawl/examples/orders/ordeal"
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func main() {
-	child.Main(ordeal.Roles)
+	spawn.Main(ordeal.Roles)
 	if err := run(); err != nil {
 		fmt.Fprintln(os.Stderr, "orders:", err)
 		os.Exit(1)

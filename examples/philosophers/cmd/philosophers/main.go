@@ -12,7 +12,7 @@ import (
 	"syscall"
 
 	"github.com/pawl-go/pawl/examples/philosophers"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func main() {
@@ -36,7 +36,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(e.Dir) }() // a temporary directory
-	if e.Pawl, err = stage.Pawl(ctx, e.Dir); err != nil {
+	if e.Pawl, err = spawn.Pawl(ctx, e.Dir); err != nil {
 		return err
 	}
 	fmt.Printf("seed %d\n", e.Seed)

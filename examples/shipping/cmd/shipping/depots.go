@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/examples/shipping"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // foreignDepots returns the command of a replica of depots that is not in Go.
@@ -33,7 +33,7 @@ func compileDepots(ctx context.Context, language string) (foreignDepots, error) 
 	if !known {
 		return nil, fmt.Errorf("--depots: %q is not one of go, typescript, java", language)
 	}
-	root, err := stage.Root()
+	root, err := spawn.Root()
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +41,7 @@ func compileDepots(ctx context.Context, language string) (foreignDepots, error) 
 }
 
 func compileTypeScript(ctx context.Context, dir string) (foreignDepots, error) {
-	sdk, err := stage.TypeScript(ctx, dir)
+	sdk, err := spawn.TypeScript(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func compileTypeScript(ctx context.Context, dir string) (foreignDepots, error) {
 }
 
 func compileJava(ctx context.Context, dir string) (foreignDepots, error) {
-	java, err := stage.JavaCommand(ctx, dir)
+	java, err := spawn.JavaCommand(ctx, dir)
 	for property, value := range world {
 		if names, ok := value.([]string); ok {
 			value = strings.Join(names, ",")

@@ -8,7 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
 	"github.com/pawl-go/pawl/internal/chaos"
-	"github.com/pawl-go/pawl/internal/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 // TestSittings runs a small sitting with every kind of failure. Kafka, whose keeper is that of

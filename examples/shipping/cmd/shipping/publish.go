@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/examples/shipping/results"
 	"github.com/pawl-go/pawl/internal/chaos"
 	"github.com/pawl-go/pawl/internal/chaos/report"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // The part of docs/reference/evaluation.md between these lines is generated.
@@ -27,7 +27,7 @@ func publish(_ context.Context, args []string) error {
 	f := flag.NewFlagSet("publish", flag.ExitOnError)
 	from := f.String("from", "", "a directory of evaluate, whose results replace those on record with the same seeds")
 	_ = f.Parse(args) // it exits
-	root, err := stage.Root()
+	root, err := spawn.Root()
 	if err != nil {
 		return err
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/pawl-go/pawl/examples/shipping"
 	"github.com/pawl-go/pawl/examples/shipping/page"
 	"github.com/pawl-go/pawl/examples/shipping/simulator"
-	"github.com/pawl-go/pawl/internal/secret"
-	"github.com/pawl-go/pawl/internal/web"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/sys/secret"
 )
 
 // ready is the line by which a process says that it has started.

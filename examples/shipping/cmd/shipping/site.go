@@ -16,10 +16,10 @@ import (
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
 	"github.com/pawl-go/pawl/internal/chaos"
-	"github.com/pawl-go/pawl/internal/fleet"
-	"github.com/pawl-go/pawl/internal/ports"
-	"github.com/pawl-go/pawl/internal/stage"
-	"github.com/pawl-go/pawl/internal/system"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // single is the engine that is one pawl serve.
@@ -35,7 +35,7 @@ type site struct {
 	language        string        // of the depots
 	depots          foreignDepots // nil if they are in Go
 	large           bool
-	systems         *fleet.Engine // nil for the single server
+	systems         *servers.Fleet // nil for the single server
 }
 
 func (s *site) flags(f *flag.FlagSet) {
@@ -65,12 +65,12 @@ func (s *site) open(ctx context.Context) (err error) {
 		return err
 	}
 	if s.pawl == "" {
-		if s.pawl, err = stage.Pawl(ctx, s.dir); err != nil {
+		if s.pawl, err = spawn.Pawl(ctx, s.dir); err != nil {
 			return err
 		}
 	}
 	if s.Name != single {
-		s.systems, err = fleet.Start(ctx, s.Name, s.dir, !s.large)
+		s.systems, err = servers.StartFleet(ctx, s.Name, s.dir, !s.large)
 	}
 	return err
 }
@@ -97,7 +97,7 @@ func (s *site) plan(seed uint64, listen string, simulate ...string) (*chaos.Plan
 		Name: s.Title, Trace: filepath.Join("${DIR}", "trace"), Events: sim + "/events", Timeout: 2 * time.Minute,
 		Works: chaos.Probe{URL: sim + "/works"}, Check: chaos.Probe{URL: sim + "/check"}, Finish: chaos.Probe{URL: sim + "/finish"},
 	}
-	layout := fleet.Layout{URL: "pawl://" + addrs[1], Addrs: slices.Repeat(addrs[1:2], len(replicas))}
+	layout := servers.Layout{URL: "pawl://" + addrs[1], Addrs: slices.Repeat(addrs[1:2], len(replicas))}
 	if s.systems == nil {
 		server := s.server(single, "serve", "--app", app, "--data", "${DIR}/data", "--listen", addrs[1], "--trace", p.Trace)
 		p.Nodes, p.Signs.Keeper = []chaos.Node{{Name: single, Spared: true, Processes: []chaos.Process{server}}}, server.Ready

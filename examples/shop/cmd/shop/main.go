@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/examples/shop"
-	"github.com/pawl-go/pawl/internal/stage"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func main() {
@@ -37,10 +37,10 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(d.Dir) }() // a temporary directory
-	if d.Pawl, err = stage.Pawl(ctx, d.Dir); err != nil {
+	if d.Pawl, err = spawn.Pawl(ctx, d.Dir); err != nil {
 		return err
 	}
-	if d.Order, err = stage.Build(ctx, d.Dir, "./examples/shop/cmd/order"); err != nil {
+	if d.Order, err = spawn.Build(ctx, d.Dir, "./examples/shop/cmd/order"); err != nil {
 		return err
 	}
 	fmt.Printf("seed %d: node, Go, Java and Python behind one pawl serve; %d orders of %d customers\n", d.Seed, d.Orders, d.Customers)

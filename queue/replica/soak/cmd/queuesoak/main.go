@@ -10,12 +10,12 @@ import (
 	"os/signal"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/child"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/queue/replica/soak"
 )
 
 func main() {
-	child.Main(soak.Roles)
+	spawn.Main(soak.Roles)
 	kills := flag.Int("kills", 1000, "hosts to kill")
 	seed := flag.Uint64("seed", rand.Uint64(), "of everything that is random")
 	limit := flag.Duration("limit", 2*time.Hour, "give up after so long")

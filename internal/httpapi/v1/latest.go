@@ -1,0 +1,91 @@
+package v1
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/topics"
+)
+
+// EventKey is one write of an Event. It has values only with values=true.
+type EventKey struct {
+	Key     string          `json:"key"`
+	Entry   *string         `json:"entry,omitempty"` // of a map
+	Removed bool            `json:"removed,omitempty"`
+	Value   json.RawMessage `json:"value,omitempty"`
+	Old     json.RawMessage `json:"old,omitempty"` // if the same request has read the write before
+}
+
+func keysOf(e *engine.Event) (keys []EventKey) {
+	for _, c := range e.Changes {
+		k := EventKey{Key: c.Cell, Removed: c.Op != engine.Put, Value: view.JSON(c.Value), Old: view.JSON(c.Old)}
+		if c.InMap {
+			k.Entry = &c.Entry
+		}
+		keys = append(keys, k)
+	}
+	return keys
+}
+
+// latestEvents serves GET /v1/events:latest. It looks further back until it has enough events: up
+// to 20,000 records, or with deep=true through the whole journal.
+func (h *Handler) latestEvents(w http.ResponseWriter, r *http.Request) error {
+	f, err := eventFilter(r)
+	if err != nil {
+		return err
+	}
+	n, err := limit(r)
+	if err != nil {
+		return err
+	}
+	deep, err := flag(r.URL.Query().Get, "deep")
+	if err != nil {
+		return err
+	}
+	op := h.rt.Session().Operator()
+	stats, err := op.Stats(r.Context())
+	if err != nil {
+		return err
+	}
+	var events []engine.Event
+	f.Until = stats.Last
+	for _, f.Back = range []int{2 * n, 20_000, 0} {
+		if len(events) == n || f.Back == 0 && !deep {
+			break
+		}
+		if events, err = lastEvents(r.Context(), op, f, n); err != nil {
+			return err
+		}
+	}
+	out := Page[Event]{Items: []Event{}}
+	for i := range slices.Backward(events) {
+		out.Items = append(out.Items, *eventOf(&events[i]))
+	}
+	return respond(w, http.StatusOK, out)
+}
+
+// lastEvents returns the last n events of a tail that ends.
+func lastEvents(ctx context.Context, op engine.Operator, f engine.EventFilter, n int) (last []engine.Event, err error) {
+	tail, err := op.Tail(ctx, 0, f)
+	if err != nil {
+		return nil, err
+	}
+	defer tail.Close()
+	for {
+		events, err := tail.Next(ctx)
+		switch {
+		case errors.Is(err, io.EOF):
+			return last, nil
+		case err != nil:
+			return nil, err
+		}
+		last = append(last, slices.DeleteFunc(events, func(e engine.Event) bool { return f.Type == "" && topics.IsReserved(e.Actor.Type) })...)
+		last = last[max(0, len(last)-n):]
+	}
+}

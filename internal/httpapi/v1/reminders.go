@@ -1,0 +1,202 @@
+package v1
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/cron"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
+)
+
+// Reminder is a durable timer of an actor.
+type Reminder struct {
+	Name    string          `json:"name"`
+	Method  string          `json:"method"`
+	Input   json.RawMessage `json:"input,omitempty"`
+	Next    time.Time       `json:"next,omitzero"` // zero while it is paused
+	Last    time.Time       `json:"last,omitzero"`
+	Every   string          `json:"every,omitempty"` // a duration; empty, without cron: once
+	Cron    string          `json:"cron,omitempty"`
+	Zone    string          `json:"zone,omitempty"` // of cron; empty: UTC
+	Misfire string          `json:"misfire,omitempty"`
+	Paused  bool            `json:"paused,omitempty"`
+	Edited  bool            `json:"edited,omitempty"` // it was set over this API
+}
+
+// SetReminder is the body of PUT .../reminders/{name}. Without a method, it changes only the
+// given parts of an existing reminder.
+type SetReminder struct {
+	Method  string          `json:"method,omitempty"`
+	Input   json.RawMessage `json:"input,omitempty"`
+	Delay   string          `json:"delay,omitempty"` // until the first firing, or
+	At      string          `json:"at,omitempty"`    // when it is
+	Every   string          `json:"every,omitempty"`
+	Cron    string          `json:"cron,omitempty"`    // five fields, in place of every
+	Zone    string          `json:"zone,omitempty"`    // of cron; empty: UTC
+	Misfire string          `json:"misfire,omitempty"` // once (the default), all, none
+}
+
+func reminderOf(r *engine.Reminder) Reminder {
+	out := Reminder{
+		Name: r.Name, Method: r.Method, Input: view.JSON(r.Payload), Next: r.Next(), Last: r.Last,
+		Cron: r.Cron, Zone: r.Zone, Misfire: r.Misfire.Name(), Paused: r.Paused, Edited: r.Edited,
+	}
+	if r.Every > 0 {
+		out.Every = r.Every.String()
+	}
+	return out
+}
+
+// reminders serves GET .../reminders.
+func (h *Handler) reminders(w http.ResponseWriter, r *http.Request) error {
+	rs, err := h.rt.Session().Reminders(r.Context(), actorOf(r))
+	if err = cmp.Or(err, h.settle(w, r)); err != nil {
+		return err
+	}
+	out := make([]Reminder, len(rs))
+	for i := range rs {
+		out[i] = reminderOf(&rs[i])
+	}
+	return respond(w, http.StatusOK, Page[Reminder]{Items: out})
+}
+
+// namedReminder returns the reminder of the request's path.
+func (h *Handler) namedReminder(r *http.Request) (*engine.Reminder, error) {
+	rs, err := h.rt.Session().Reminders(r.Context(), actorOf(r))
+	for i := range rs {
+		if rs[i].Name == r.PathValue("name") {
+			return &rs[i], nil
+		}
+	}
+	return nil, cmp.Or(err, engine.NoReminder(actorOf(r), r.PathValue("name")))
+}
+
+// reminder serves GET .../reminders/{name}.
+func (h *Handler) reminder(w http.ResponseWriter, r *http.Request) error {
+	x, err := h.namedReminder(r)
+	if err = cmp.Or(h.settle(w, r), err); err != nil {
+		return err
+	}
+	return respond(w, http.StatusOK, reminderOf(x))
+}
+
+// runReminder serves POST .../reminders/{name}/run.
+func (h *Handler) runReminder(w http.ResponseWriter, r *http.Request) error {
+	x, err := h.namedReminder(r)
+	if err != nil {
+		return err
+	}
+	ctx := dispatch.WithLabels(r.Context(), x.Labels)
+	id, err := h.rt.Tell(ctx, dispatch.Call{To: x.Actor, Method: x.Method, Payload: x.Payload, Person: engine.PersonOf(ctx)})
+	if err != nil {
+		return err
+	}
+	return respond(w, http.StatusAccepted, Accepted{ID: id.String()})
+}
+
+// pauseReminder serves POST .../reminders/{name}/pause and unpause.
+func (h *Handler) pauseReminder(on bool) serve {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		err := h.rt.Session().Operator().PauseReminder(r.Context(), actorOf(r), r.PathValue("name"), on)
+		if err == nil {
+			w.WriteHeader(http.StatusNoContent)
+		}
+		return err
+	}
+}
+
+// remind serves PUT .../reminders/{name}.
+func (h *Handler) remind(w http.ResponseWriter, r *http.Request) error {
+	var in SetReminder
+	a, err := targetOf(r)
+	if err = cmp.Or(body(r, &in), err); err != nil {
+		return err
+	}
+	ctx := r.Context()
+	switch old, err := h.namedReminder(r); {
+	case err == nil:
+		in.complete(old)
+		ctx = dispatch.WithLabels(ctx, cmp.Or(dispatch.LabelsOf(ctx), old.Labels))
+	case !errors.Is(err, engine.ErrNotFound):
+		return err
+	case in.Method == "":
+		return problem(CodeBadRequest, "%s has no reminder %s, and a new one needs a method", a, r.PathValue("name"))
+	}
+	if _, err := h.methodOf(a.Type, in.Method); err != nil {
+		return err
+	}
+	ch := engine.ReminderChange{Reminder: engine.Reminder{Actor: a, Name: r.PathValue("name"), Method: in.Method, Payload: in.Input, Edited: true}}
+	if err := in.setTimes(&ch.Reminder); err != nil {
+		return err
+	}
+	if err := h.rt.Remind(ctx, ch); err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// complete fills a body without a method from the reminder that it changes.
+func (in *SetReminder) complete(old *engine.Reminder) {
+	if in.Method != "" {
+		return
+	}
+	in.Method, in.Misfire = old.Method, cmp.Or(in.Misfire, old.Misfire.Name())
+	if in.Input == nil {
+		in.Input = old.Payload
+	}
+	if in.Every+in.Cron+in.Zone+in.Delay+in.At == "" {
+		in.At = old.Due.Format(time.RFC3339Nano)
+	}
+	if in.Every+in.Cron == "" {
+		in.Every, in.Cron = reminderOf(old).Every, old.Cron
+	}
+	if in.Cron != "" {
+		in.Zone = cmp.Or(in.Zone, old.Zone)
+	}
+}
+
+func (in *SetReminder) setTimes(ch *engine.Reminder) (err error) {
+	if ch.Misfire, err = engine.ParseMisfire(in.Misfire); err != nil {
+		return problem(CodeBadRequest, "%v", err)
+	}
+	if in.Every != "" {
+		if ch.Every, err = duration(in.Every); err != nil || ch.Every == 0 {
+			return problem(CodeBadRequest, "every=%s: use a duration such as 90s or 1h", in.Every)
+		}
+	}
+	if ch.Due, err = due(in.Delay, in.At); err != nil {
+		return err
+	}
+	if in.Cron != "" || in.Zone != "" {
+		next, err := cron.Next(in.Cron, in.Zone, time.Now())
+		switch {
+		case in.Every != "":
+			return problem(CodeBadRequest, "either every or cron")
+		case err != nil:
+			return problem(CodeBadRequest, "cron=%s: %s", in.Cron, err)
+		}
+		ch.Cron, ch.Zone, ch.Due = in.Cron, in.Zone, cmp.Or(ch.Due, next)
+	}
+	if ch.Due.IsZero() {
+		ch.Due = time.Now().Add(ch.Every)
+	}
+	return nil
+}
+
+// unremind serves DELETE .../reminders/{name}.
+func (h *Handler) unremind(w http.ResponseWriter, r *http.Request) error {
+	err := h.rt.Remind(r.Context(), engine.ReminderChange{
+		Reminder: engine.Reminder{Actor: actorOf(r), Name: r.PathValue("name")}, Remove: true,
+	})
+	if err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}

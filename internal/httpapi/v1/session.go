@@ -1,0 +1,101 @@
+package v1
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/access"
+	"github.com/pawl-go/pawl/internal/httpapi/console"
+)
+
+// visitor is the sender of a request that has passed a door.
+type visitor struct {
+	access.Person
+	cookie bool
+	door   *access.Door // nil: nobody is asked for a token
+}
+
+type visitorKey struct{}
+
+func visitorOf(r *http.Request) visitor {
+	if v, ok := r.Context().Value(visitorKey{}).(visitor); ok {
+		return v
+	}
+	return visitor{Person: access.Person{Role: access.Operator}}
+}
+
+// Protect is [Guard] for one token, which is not empty.
+func Protect(h http.Handler, token string) http.Handler {
+	if token == "" {
+		panic("v1: Protect without a token")
+	}
+	door, _ := access.NewDoor(token, "", nil) // only a file can fail
+	return Guard(h, door)
+}
+
+// Guard passes on to h the requests whose sender the door knows, and those for the health checks,
+// the login and the files of the console. The [Handler] behind it enforces the sender's role.
+func Guard(h http.Handler, door *access.Door) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		v := visitor{door: door}
+		v.Person, v.cookie = door.Identify(r)
+		login := r.URL.Path == "/v1/session" && r.Method == http.MethodPost
+		if v.Role != "" || login || strings.HasPrefix(r.URL.Path, "/v1/health/") || console.Serves(r) {
+			h.ServeHTTP(w, r.WithContext(engine.WithPerson(context.WithValue(r.Context(), visitorKey{}, v), v.Name)))
+			return
+		}
+		p := problem(CodeUnauthorized, "give the token: Authorization: Bearer TOKEN (PAWL_TOKEN of the command line)")
+		w.Header().Set("WWW-Authenticate", `Bearer realm="pawl"`)
+		write(w, p.Status, "application/problem+json", p)
+	})
+}
+
+// Login is the body of POST /v1/session.
+type Login struct {
+	Token string `json:"token"`
+}
+
+// Session describes the sender of a request.
+type Session struct {
+	access.Person
+	App    string `json:"app"`
+	Cookie bool   `json:"cookie,omitempty"` // the sender has logged in, and can log out
+}
+
+// session serves GET /v1/session.
+func (h *Handler) session(w http.ResponseWriter, r *http.Request) error {
+	v := visitorOf(r)
+	return respond(w, http.StatusOK, Session{v.Person, h.cfg.App, v.cookie})
+}
+
+// login serves POST /v1/session.
+func (h *Handler) login(w http.ResponseWriter, r *http.Request) error {
+	var in Login
+	if err := body(r, &in); err != nil {
+		return err
+	}
+	door := visitorOf(r).door
+	if door == nil {
+		return h.session(w, r)
+	}
+	p, err := door.Login(w, r, strings.TrimSpace(in.Token))
+	switch {
+	case errors.Is(err, access.ErrTooMany):
+		return problem(engine.ErrOverloaded, "%s", err)
+	case err != nil:
+		return problem(CodeUnauthorized, "%s", err)
+	}
+	return respond(w, http.StatusOK, Session{p, h.cfg.App, true})
+}
+
+// logout serves DELETE /v1/session.
+func (h *Handler) logout(w http.ResponseWriter, r *http.Request) error {
+	if door := visitorOf(r).door; door != nil {
+		door.Logout(w, r)
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}

@@ -1,0 +1,178 @@
+package v1
+
+import (
+	"encoding/json"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
+)
+
+// The names of headers.
+const (
+	HeaderInvocation = "Pawl-Invocation" // the id of the invocation
+	HeaderKey        = "Idempotency-Key"
+	HeaderPosition   = "Pawl-Position" // opaque; the newest record that a read reflects
+)
+
+// Invocation is one invocation as an operator sees it.
+type Invocation struct {
+	view.Invocation
+	Path  string   `json:"path"`            // of the actor, encoded: right for every byte string
+	Error *Problem `json:"error,omitempty"` // once it has failed, is parked or canceled
+
+	FormerForm      string `json:"kind"`           // deprecated: form
+	FormerComponent string `json:"host,omitempty"` // deprecated: component
+}
+
+func invocationOf(in *engine.Info) Invocation {
+	out := Invocation{Invocation: view.Of(in), Path: ActorPath(in.Request.Actor)}
+	out.FormerForm, out.FormerComponent = out.Form, out.Component
+	if o := in.Outcome; o != nil && o.Failure != nil {
+		out.Error = problemOfFailure(o.Failure)
+	}
+	return out
+}
+
+// Page is a part of a list. Next, if not empty, is the cursor of the next one.
+type Page[T any] struct {
+	Items []T    `json:"items"`
+	Next  string `json:"next,omitempty"`
+}
+
+// Actor names an actor in a list.
+type Actor struct {
+	Type   string          `json:"type"`
+	ID     string          `json:"id"`
+	Path   string          `json:"path"`
+	Paused bool            `json:"paused,omitempty"`
+	Value  json.RawMessage `json:"value,omitempty"` // of the cell by which it was found
+}
+
+// Cell is a piece of an actor's state. Of a map, Entries counts the entries in the answer,
+// and More says that there are others.
+type Cell struct {
+	Key     string          `json:"key"`
+	Value   json.RawMessage `json:"value,omitempty"`
+	Entries []Cell          `json:"entries,omitempty"`
+	Map     bool            `json:"map,omitempty"`
+	More    bool            `json:"more,omitempty"`
+}
+
+// Component is a member of the application.
+type Component struct {
+	Name    string    `json:"name"`
+	Version string    `json:"version,omitempty"` // of its build
+	Session uint64    `json:"session"`
+	Joined  time.Time `json:"joined,omitzero"`
+	Live    int       `json:"live"` // actors placed there now
+	Types   []string  `json:"types"`
+}
+
+// Components is the answer of GET /v1/components.
+type Components struct {
+	App     string      `json:"app,omitempty"`
+	Version string      `json:"version,omitempty"` // of Pawl, in the process that answers
+	Items   []Component `json:"items"`
+	Keepers []Keeper    `json:"keepers,omitempty"` // of an engine that another process can take over
+	Engine  Stats       `json:"engine"`
+}
+
+// Stats are the counts of the engine.
+type Stats struct {
+	Durability   string `json:"durability"`
+	Epoch        uint64 `json:"epoch"`
+	Last         uint64 `json:"last"` // the newest record
+	Committed    uint64 `json:"committed"`
+	InFlow       int    `json:"in_flow"` // queued, running, waiting or retrying
+	Scheduled    int    `json:"scheduled"`
+	Parked       int    `json:"parked"`
+	Reminders    int    `json:"reminders"`
+	Questions    int    `json:"questions"` // that are open
+	Paused       int    `json:"paused"`
+	JournalBytes int64  `json:"journal_bytes"`
+	Records      int64  `json:"records"` // in the journal
+
+	FormerInFlow int `json:"pending"` // deprecated: in_flow
+	FormerFailed int `json:"failed"`  // deprecated, and 0: parked counts the tells that have failed
+}
+
+// Type is an actor type that is hosted, stored or waited for.
+type Type struct {
+	Name     string   `json:"name"`
+	Hosts    []string `json:"hosts"`              // components; empty: nobody hosts it
+	Versions []string `json:"versions,omitempty"` // of these components, each once
+	Methods  []Method `json:"methods,omitempty"`
+}
+
+// Method is a callable method.
+type Method struct {
+	Name     string `json:"name"`
+	ReadOnly bool   `json:"read_only,omitempty"`
+	// JSON Schemas. The list of types has only those of the types that this process hosts.
+	Input  map[string]any `json:"input,omitempty"`
+	Output map[string]any `json:"output,omitempty"`
+}
+
+// Request is the body of POST /v1/invocations.
+type Request struct {
+	Type   string          `json:"type"`
+	ID     string          `json:"id"`
+	Method string          `json:"method"`
+	Input  json.RawMessage `json:"input,omitempty"`
+	Verb   string          `json:"verb,omitempty"` // call (the default) or tell
+	Key    string          `json:"key,omitempty"`  // as Idempotency-Key
+	Delay  string          `json:"delay,omitempty"`
+	At     string          `json:"at,omitempty"`
+}
+
+// Accepted is the body of an answer with status 202 to a call or a tell.
+type Accepted struct {
+	ID     string        `json:"id"`
+	Status engine.Status `json:"status,omitempty"`
+}
+
+// Cancel is the body of POST /v1/invocations/{inv}/cancel.
+type Cancel struct {
+	Reason string `json:"reason,omitempty"`
+	Force  bool   `json:"force,omitempty"`
+}
+
+// Answer is the body of POST /v1/invocations/{inv}/answer. With neither it
+// answers with no value.
+type Answer struct {
+	Value json.RawMessage `json:"value,omitempty"`
+	Error *AnswerError    `json:"error,omitempty"`
+}
+
+// AnswerError is an application's error.
+type AnswerError struct {
+	Code    string          `json:"code,omitempty"`
+	Message string          `json:"message"`
+	Detail  json.RawMessage `json:"detail,omitempty"`
+}
+
+// Segment encodes s as one segment of a path: every byte string arrives
+// intact, "." and ".." included.
+func Segment(s string) string {
+	const hex = "0123456789ABCDEF"
+	var b strings.Builder
+	dots := strings.Trim(s, ".") == ""
+	for i := range len(s) {
+		c := s[i]
+		switch {
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9',
+			c == '-', c == '_', c == '~', c == '.' && !dots:
+			b.WriteByte(c)
+		default:
+			b.Write([]byte{'%', hex[c>>4], hex[c&15]})
+		}
+	}
+	return b.String()
+}
+
+// ActorPath is the path of an actor.
+func ActorPath(a engine.Actor) string {
+	return "/v1/actors/" + Segment(a.Type) + "/" + Segment(a.ID)
+}

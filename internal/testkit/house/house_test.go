@@ -1,0 +1,228 @@
+package house
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// arrows says what a package, named by its directory, may import of the
+// module. The longest row that is a prefix of the directory counts; "/..."
+// stands for everything below. Arrows point down only.
+var arrows = map[string][]string{
+	"queue":                    {"queue/..."},
+	"service":                  {"queue/..."},
+	"mesh":                     {"internal/sys/handshake", "internal/sys/socket", "mesh/..."},
+	"engine":                   {"internal/human", "engine/chain", "engine/shape", "engine/trace"},
+	"engine/shape":             {},
+	"engine/actors":            {"engine"},
+	"engine/chain":             {"engine"},
+	"engine/permits":           {"engine", "engine/report"},
+	"engine/report":            {"engine"},
+	"internal/httpapi/access":  {"internal/human"},
+	"internal/httpapi/console": {},
+	"engine/trace":             {},
+	"engine/enginetest":        {"engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
+	"engine/local":             {"internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/..."},
+	"engine/tape":              {"engine", "engine/tape/...", "queue", "queue/waiters"},
+	"engine/shelf":             {"engine", "engine/shelf"},
+	"engine/keeper":            {"engine", "engine/local", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/inlet", "internal/sys/socket", "queue"},
+	"engine/kafka":             {"engine", "engine/keeper", "engine/shelf/...", "engine/tape/...", "internal/sys/secret", "internal/sys/tlsfiles"},
+	"engine/postgres":          {"engine", "engine/keeper", "engine/shelf", "engine/tape", "internal/sys/socket"},
+	"engine/remote":            {"engine", "engine/remote/...", "engine/trace", "internal/backup", "internal/sys/handshake", "internal/testkit/mutant", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles"},
+	"internal/args":            {},
+	"internal/backup":          {},
+	"engine/hosts":             {"engine", "engine/local", "engine/remote", "internal/sys/inlet", "queue/replica/..."},
+	"internal/testkit/browser": {"internal/sys/system"},
+	"internal/human":           {},
+	"internal/sys/inlet":       {},
+	"internal/member":          {"engine", "internal/dispatch", "internal/lines", "internal/release", "internal/topics", "internal/httpapi/v1"},
+	"internal/testkit/mutant":  {},
+	"internal/ordered":         {},
+	"internal/overlay":         {"engine", "internal/ordered"},
+	"internal/sys/ports":       {},
+	"internal/testkit/spawn":   {"internal/sys/system"}, // it sees the program from outside, as processes
+	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system"},
+	"conformance":              {"spec/check", "internal/testkit/rig"},
+	"internal/dispatch":        {"engine", "engine/actors", "engine/chain", "engine/trace", "internal/testkit/mutant", "internal/dispatch/..."},
+	"internal/testkit/house":   {},
+	"api":                      {},
+	"internal/probe":           {"engine", "internal/dispatch"},
+	"internal/testkit/sim":     {"engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/testkit/sim/...", "queue", "spec/check"},
+	"internal/release":         {},
+	"internal/sys/secret":      {"internal/human"},
+	"internal/sys/socket":      {"internal/sys/system"},
+	"internal/sys/system":      {},
+	"internal/sys/tlsfiles":    {"internal/human", "internal/sys/tlsfiles/..."},
+	"internal/topics":          {"engine", "internal/args", "internal/dispatch"},
+	"internal/httpapi/web":     {"internal/httpapi/web/..."},
+	"internal/httpapi/v1":      {"internal/human", "engine", "engine/chain", "engine/report", "internal/httpapi/access", "internal/args", "internal/httpapi/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/topics", "internal/httpapi/v1/...", "internal/httpapi/view", "internal/httpapi/web"},
+	"internal/httpapi/view":    {"engine"},
+	"sidecar":                  {"engine", "internal/args", "internal/sys/ports", "internal/dispatch", "internal/member", "internal/sys/system", "internal/topics", "internal/httpapi/v1", "internal/httpapi/web", "sidecar/..."},
+	"spec":                     {"spec/..."},
+	"spec/check":               {"engine/trace", "spec"},
+	"":                         {"engine", "engine/chain", "engine/local", "engine/remote", "engine/report", "internal/..."},
+	"cmd":                      {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/..."},
+	"pawltest":                 {"", "engine/...", "internal/probe", "internal/dispatch", "internal/testkit/sim", "queue", "spec/check"}, // a test kit: it may look inside
+	"test":                     {"", "engine/local", "examples/...", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check"},
+	"examples":                 {"", "engine/local", "examples/...", "test/crash/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
+	"examples/billing":         {"examples/billing", "internal/testkit/spawn", "queue", "service"},
+	"examples/orders":          {"", "engine/postgres", "examples/orders/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/servers", "internal/httpapi/web", "outbox"},
+	"outbox":                   {""},                    // the public API is enough
+	"examples/chat":            {"mesh", "mesh/gossip"}, // the mesh stands alone
+	"bench":                    {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/testkit/servers", "internal/sys/system", "internal/httpapi/web", "mesh", "queue/...", "bench/..."},
+
+	"engine/keeper/keepertest": {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/sys/system", "queue/replica/faultnet", "spec/check"}, // its tests are programs
+	"queue/replica/config":     {"internal/human", "internal/sys/secret", "internal/sys/tlsfiles", "queue/..."},
+	"internal/sys/handshake":   {},
+	"queue/replica":            {"internal/sys/handshake", "internal/sys/socket", "queue/..."},
+	"internal/chaos":           {"internal/chaos", "internal/human", "internal/testkit/spawn", "internal/sys/system", "spec/check"},
+	"examples/shipping":        {"", "engine/kafka", "engine/postgres", "examples/shipping/...", "internal/..."}, // it is the evaluation too
+	"queue/replica/control":    {"internal/sys/socket", "queue/..."},
+	"queue/replica/soak":       {"internal/testkit/spawn", "internal/sys/system", "queue/..."},
+	"mesh/soak":                {"internal/testkit/spawn", "mesh"},
+	"test/crash/hosts":         {"test/crash", "internal/sys/ports", "internal/sys/system", "queue/replica", "queue/replica/config", "queue/replica/control"}, // it is the operator
+
+	"internal/cron":          {},
+	"internal/dev":           {"engine", "internal/lines", "internal/sys/system"},
+	"internal/fit":           {"engine", "engine/report", "internal/topics"},
+	"internal/lines":         {"engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/overlay", "internal/topics"},
+	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/topics", "queue"},
+	"sdk":                    {"internal/testkit/spawn"},
+
+	"internal/testkit/servers": {"engine", "internal/sys/ports", "internal/testkit/spawn", "internal/httpapi/v1/client"},
+	"test/failover":            {"", "engine/...", "examples/...", "test/...", "internal/testkit/spawn", "internal/dispatch", "internal/testkit/servers", "internal/probe", "spec/check"}, // it counts the runs of methods
+}
+
+// confined names modules of others that only some packages may import, and why.
+var confined = []struct {
+	prefix string
+	within []string
+	why    string
+}{
+	{"github.com/cockroachdb/pebble", []string{"engine/local"}, "only the local engine has a store"},
+	{"github.com/twmb/franz-go", []string{"engine/tape/kafka", "engine/kafka", "bench"}, "only the engine on Kafka and its benchmark need its client"},
+	{"github.com/jackc", []string{"engine/postgres", "examples/orders"}, "only the engine on PostgreSQL needs its client"},
+	{"github.com/redis", []string{"engine/shelf/redis"}, "only the state in Redis needs its client"},
+	{"github.com/RaduBerinde/btreemap", []string{"internal/ordered"}, "one kind of ordered map is enough"},
+	{"github.com/hashicorp/memberlist", []string{"mesh/gossip"}, "gossip is for who asks for it"},
+	{"go.etcd.io/raft", []string{"queue/replica/elect"}, "nothing else elects"},
+	{"github.com/spf13/cobra", []string{"cmd"}, "flags are the command line's"},
+}
+
+func TestArrows(t *testing.T) {
+	for _, p := range tree(t) {
+		row, ok := rowOf(p.dir)
+		if !ok {
+			t.Errorf("package %s has no row: say in internal/testkit/house what it may import", p.dir)
+			continue
+		}
+		for imp, file := range p.imports {
+			rest, ours := strings.CutPrefix(imp, module)
+			if ours && !allowed(arrows[row], strings.TrimPrefix(rest, "/")) {
+				t.Errorf("%s imports %s: not an arrow of %q", file, imp, row)
+			}
+		}
+	}
+}
+
+func TestConfinedModules(t *testing.T) {
+	for _, p := range tree(t) {
+		for imp, file := range p.imports {
+			for _, c := range confined {
+				within := slices.ContainsFunc(c.within, func(tree string) bool { return below(p.dir, tree) })
+				if strings.HasPrefix(imp, c.prefix) && !within {
+					t.Errorf("%s imports %s: %s", file, imp, c.why)
+				}
+			}
+		}
+	}
+}
+
+func TestPackageComments(t *testing.T) {
+	for _, p := range tree(t) {
+		if p.comment == "" {
+			t.Errorf("package %s (in %q) has no package comment", p.name, p.dir)
+			continue
+		}
+		want := "Package " + p.name + " "
+		if p.name != "main" && !strings.HasPrefix(p.comment, want) {
+			t.Errorf("the comment of package %s does not begin with %q", p.dir, want)
+		}
+	}
+}
+
+func TestPackageNames(t *testing.T) {
+	empty := []string{"util", "utils", "common", "helper", "helpers", "types", "misc", "shared", "base"}
+	for _, p := range tree(t) {
+		if slices.Contains(empty, p.name) {
+			t.Errorf("package %s: a name that says nothing", p.dir)
+		}
+	}
+}
+
+// Whatever listens for HTTP keeps strangers' web pages out, since package web does.
+func TestOnlyWebServesHTTP(t *testing.T) {
+	except := map[string]string{
+		"internal/httpapi/web/server.go":   "it is the one",
+		"queue/replica/control/control.go": "a Unix socket, which no browser speaks to",
+		"bench/httpapp.go":                 "it is measured beside us, and has nothing but counters",
+	}
+	serves := regexp.MustCompile(`\bhttp\.(Server\{|Serve(TLS)?\(|ListenAndServe)|\bhttptest\.New.*Server\(`)
+	found := 0
+	sources(t, func(file string, text []byte) {
+		switch why := except[file]; {
+		case !serves.Match(text):
+		case why != "":
+			found++
+		case !strings.HasPrefix(file, "internal/testkit/rig/"): // of tests
+			t.Errorf("%s serves HTTP by itself: use internal/httpapi/web", file)
+		}
+	})
+	if found != len(except) {
+		t.Errorf("found %d of %d exceptions: has their form changed?", found, len(except))
+	}
+}
+
+// rowOf finds the longest row of arrows that holds dir.
+func rowOf(dir string) (string, bool) {
+	best, found := "", false
+	for row := range arrows {
+		if below(dir, row) && (row != "" || dir == "") && (!found || len(row) > len(best)) {
+			best, found = row, true
+		}
+	}
+	return best, found
+}
+
+// allowed reports whether a row permits an import of the module's package dir.
+func allowed(row []string, dir string) bool {
+	return slices.ContainsFunc(row, func(pattern string) bool {
+		if tree, ok := strings.CutSuffix(pattern, "/..."); ok {
+			return below(dir, tree)
+		}
+		return dir == pattern
+	})
+}
+
+func below(dir, tree string) bool {
+	return tree == "" || dir == tree || strings.HasPrefix(dir, tree+"/")
+}
+
+func TestRowOf(t *testing.T) {
+	for dir, want := range map[string]string{
+		"": "", "queue": "queue", "engine": "engine", "engine/local": "engine/local",
+		"engine/local/flow": "engine/local", "engine/other": "engine", "cmd/pawl": "cmd",
+	} {
+		if got, ok := rowOf(dir); !ok || got != want {
+			t.Errorf("rowOf(%q) = %q, %v; want %q", dir, got, ok, want)
+		}
+	}
+	if row, ok := rowOf("nowhere"); ok {
+		t.Errorf("rowOf(nowhere) = %q, want none", row)
+	}
+	if allowed([]string{"engine"}, "engine/local") || !allowed([]string{"queue/..."}, "queue/replica") {
+		t.Error("allowed does not tell a package from what is below it")
+	}
+}

@@ -1,0 +1,21 @@
+package rig
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/servers"
+)
+
+// Fleet starts the systems of an engine for many hosts, one process of each, until the test ends.
+func Fleet(t testing.TB, name string) *servers.Fleet {
+	t.Helper()
+	variable := "PAWL_SKIP_" + strings.ToUpper(name)
+	skipIf(t, variable)
+	e, err := servers.StartFleet(t.Context(), name, t.TempDir(), true)
+	if err != nil {
+		t.Fatalf("%v\nRun tools/needs to install the servers, or set %s=1 to leave the tests out that need them.", err, variable)
+	}
+	t.Cleanup(e.Close)
+	return e
+}

@@ -1,0 +1,183 @@
+package program
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/keeper"
+	"github.com/pawl-go/pawl/engine/shelf/memshelf"
+	"github.com/pawl-go/pawl/engine/tape/memtape"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
+	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
+)
+
+// cluster runs a program with Keepers: every component has a process of its own, and two
+// more can keep the engine. Messages, appends and methods take random times, and these
+// decide the order of events.
+type cluster struct {
+	w     *world
+	net   *memnet.Network
+	tape  *memtape.Disk
+	shelf *memshelf.Disk
+	life  context.Context // ends with the run
+	owned sync.WaitGroup  // processes, clients and failures
+
+	processes sync.Map     // its keys
+	operator  *component   // never fails
+	busy      atomic.Int32 // failures and starts of components that are not over
+
+	mu     sync.Mutex
+	random *rand.Rand
+	keeper *process  // the last that has opened the engine
+	due    []Failure // still to come; nil until the clients begin
+}
+
+// clusterTime bounds the virtual time of a run.
+const clusterTime = 3 * time.Minute
+
+// runCluster is run for a program with Keepers.
+func (w *world) runCluster() (err error) {
+	ctx, end := context.WithCancel(context.Background())
+	c := &cluster{w: w, tape: memtape.NewDisk(), shelf: memshelf.NewDisk(), life: ctx, random: w.pick}
+	c.net = memnet.New(c.latency)
+	c.tape.Twice = func([]byte) bool { return c.draw(20) == 0 }
+	w.life = &life{w: w, at: func(sim.Point) error { time.Sleep(c.latency()); return nil }}
+	defer func() {
+		w.giveUp(errEnded)
+		end()
+		c.owned.Wait()
+		time.Sleep(time.Minute) // for the timers of the dead
+	}()
+	c.candidate()
+	c.candidate()
+	slots := len(w.p.Components) + len(w.p.Clients)
+	for slot := range slots + 1 {
+		c.component(slot)
+	}
+	if err := c.until(func() (bool, error) { return true, nil }); err != nil {
+		return err
+	}
+	c.operator = w.living(slots)
+	w.life.checker = c.operator.Session()
+	defer time.AfterFunc(clusterTime+time.Minute, end).Stop() // ends calls of the checker that hang
+	c.mu.Lock()
+	c.due = w.p.Failures
+	c.mu.Unlock()
+	w.clients = len(w.p.Clients)
+	for i := range w.p.Clients {
+		c.owned.Go(func() { w.client(i) })
+	}
+	return c.finish()
+}
+
+// finish waits until the flow has drained, and checks the result.
+func (c *cluster) finish() error {
+	w := c.w
+	if err := c.until(w.drained); err != nil {
+		return err
+	}
+	c.mu.Lock()
+	if c.due = nil; w.p.LastCrash {
+		c.begin(Failure{Trouble: Crash})
+	}
+	c.mu.Unlock()
+	if err := c.until(w.drained); err != nil {
+		return err
+	}
+	if err := w.undisturbed(); err != nil {
+		return err
+	}
+	return w.check()
+}
+
+// until waits until no failure goes on, and done reports true.
+func (c *cluster) until(done func() (bool, error)) error {
+	for began := time.Now(); time.Since(began) < clusterTime; time.Sleep(200 * time.Millisecond) {
+		if err := c.w.state(); err != nil {
+			return err
+		}
+		if c.busy.Load() > 0 {
+			continue
+		}
+		if ok, err := done(); ok || err != nil {
+			return err
+		}
+	}
+	if c.operator == nil {
+		return fmt.Errorf("the components have not joined after %v of virtual time", clusterTime)
+	}
+	return fmt.Errorf("no end after %v of virtual time, with %d failures going on: %s", clusterTime, c.busy.Load(), c.w.life.pending())
+}
+
+func (c *cluster) draw(n int) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.random.IntN(n)
+}
+
+// latency is mostly a millisecond or two, and now and then much more.
+func (c *cluster) latency() time.Duration {
+	if c.draw(12) == 0 {
+		return time.Duration(c.draw(int(40 * time.Millisecond)))
+	}
+	return time.Duration(c.draw(int(3 * time.Millisecond)))
+}
+
+func (c *cluster) candidate() {
+	c.start(keeper.Yes, func(*process, engine.Engine) error { return nil })
+}
+
+// component starts the component of a slot. The slot after those of the clients is the
+// operator's.
+func (c *cluster) component(slot int) {
+	c.busy.Add(1)
+	c.start(keeper.No, func(p *process, eng engine.Engine) error {
+		x, err := c.w.life.joinAt(p.life, eng, slot, p)
+		if c.busy.Add(-1); err != nil {
+			return err
+		}
+		<-p.life.Done()
+		c.w.isGone(x)
+		return x.Close(p.life)
+	})
+}
+
+// undisturbed checks that the components which have not failed still have their sessions,
+// and have run no step more often than its script asks for.
+func (w *world) undisturbed() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, c := range w.life.comps {
+		if !c.gone.Load() && c.Session().Number() != c.session {
+			return fmt.Errorf("%s has not failed, and has lost its session", c.name)
+		}
+	}
+	if w.canceled || w.edited { // an operator's act undoes the steps that have run ahead
+		return nil
+	}
+	runs := map[string]int{}
+	for _, r := range w.begun {
+		if r.inst.c.gone.Load() {
+			continue
+		}
+		if runs[r.stamp.Key]++; runs[r.stamp.Key] > r.script.Again+1 {
+			return fmt.Errorf("%s repeats a step that has run in a component which has not failed", r.text())
+		}
+	}
+	return nil
+}
+
+// probed is an actor that only an operator writes, and that every component can read.
+var probed = engine.Actor{Type: "Probe", ID: "p"}
+
+func (c *component) hostProbe() *dispatch.Type {
+	t := c.host(Type{Name: probed.Type})
+	t.Methods = map[string]*dispatch.Method{"read": {Name: "read", ReadOnly: true}}
+	return t
+}

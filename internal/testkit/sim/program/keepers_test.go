@@ -1,0 +1,45 @@
+package program_test
+
+import (
+	"flag"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl/internal/testkit/sim/program"
+)
+
+var clusters = flag.Int("clusters", 32, "how many programs TestKeepers runs")
+
+// TestKeepers runs random programs on several processes whose keepers fail:
+//
+//	go test ./internal/testkit/sim/program -run TestKeepers -clusters 2000
+//
+// With -seed it runs one program that many times, since its runs differ, and shows the
+// trace of the first that fails.
+func TestKeepers(t *testing.T) {
+	c := &tally{began: time.Now()} //nolint:forbidigo // see tally.String
+	for i := range uint64(*clusters) {
+		s := *from + i
+		if *seed != 0 {
+			s = *seed
+		}
+		p := program.RandomKeepers(s)
+		r := program.Record(t, p)
+		if c.add(r); r.Err == nil {
+			continue
+		}
+		t.Errorf("seed %d fails: %v\n%s\nAgain: go test ./internal/testkit/sim/program -run TestKeepers -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"))
+		if *seed != 0 {
+			for i := range r.Trace {
+				fmt.Fprintln(t.Output(), &r.Trace[i])
+			}
+			t.Fatal(p)
+		}
+	}
+	t.Log(c)
+	if c.lives < 2*c.programs {
+		t.Errorf("the keeper has hardly changed: %v", c)
+	}
+}

@@ -1,0 +1,163 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/keeper"
+	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/engine/tape/memtape"
+	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
+)
+
+// process is a process of a cluster: a candidate for the keeper, or that of a component. It
+// is its own keeper.System and trace.Recorder, so that its death ends all its effects.
+type process struct {
+	c    *cluster
+	host *memnet.Host
+	life context.Context // ends when the process is to close its engine
+	end  context.CancelFunc
+	dead atomic.Bool
+
+	mu    sync.Mutex
+	tapes []*memtape.Tape
+	cut   bool // from the log
+}
+
+// start starts a process, and calls opened when it has found the keeper.
+func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) error) {
+	p := &process{c: c, host: c.net.Host()}
+	p.life, p.end = context.WithCancel(c.life)
+	c.processes.Store(p, nil)
+	context.AfterFunc(c.life, p.kill)
+	cfg := keeper.Config{Role: role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}}}
+	c.owned.Go(func() {
+		eng, err := keeper.Open(p.life, p, cfg, engine.Options{App: "program", Logger: quiet, MissingTimeout: mostTime, Trace: p})
+		if err == nil {
+			defer eng.Close()
+			err = opened(p, eng)
+		}
+		if err != nil && p.life.Err() == nil {
+			c.w.fail("start a process: %w", err)
+		}
+		<-p.life.Done()
+	})
+}
+
+func (p *process) kill() {
+	p.dead.Store(true)
+	p.cutOff(true)
+	p.host.Kill()
+	p.end()
+}
+
+// cutOff separates the process from the log, or ends that unless it is dead.
+func (p *process) cutOff(cut bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.cut = cut || p.dead.Load()
+	for _, t := range p.tapes {
+		t.Cut(p.cut)
+	}
+}
+
+func (p *process) String() string { return "the simulated log" }
+
+// Tape implements keeper.System.
+func (p *process) Tape(context.Context) (tape.Tape, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	t := p.c.tape.Open()
+	t.Cut(p.cut)
+	p.tapes = append(p.tapes, t)
+	return &slowTape{Tape: t, c: p.c, closed: make(chan struct{})}, nil
+}
+
+// slowTape takes time before a frame is stored, and before it is acknowledged.
+type slowTape struct {
+	tape.Tape
+	c      *cluster
+	closed chan struct{}
+	handed chan struct{} // closed when the newest frame is with the tape below
+}
+
+func (t *slowTape) Append(frame []byte, done func(int64, error)) {
+	before, handed := t.handed, make(chan struct{})
+	t.handed = handed
+	go func() {
+		defer close(handed)
+		if t.wait(); before != nil {
+			<-before
+		}
+		t.Tape.Append(frame, func(at int64, err error) {
+			t.wait()
+			done(at, err)
+		})
+	}()
+}
+
+func (t *slowTape) wait() {
+	select {
+	case <-time.After(t.c.latency()):
+	case <-t.closed:
+	}
+}
+
+func (t *slowTape) Close() error {
+	close(t.closed)
+	return t.Tape.Close()
+}
+
+// Shelf implements keeper.System.
+func (p *process) Shelf(context.Context) (shelf.Shelf, error) {
+	return mortalShelf{p.c.shelf.Open(), p}, nil
+}
+
+// mortalShelf takes no writes of a dead process.
+type mortalShelf struct {
+	shelf.Shelf
+	p *process
+}
+
+func (s mortalShelf) Write(ctx context.Context, changes []shelf.Change) error {
+	if s.p.dead.Load() {
+		return errors.Join(errDied, shelf.ErrTaken)
+	}
+	return s.Shelf.Write(ctx, changes)
+}
+
+// Seen implements trace.Recorder. An engine calls it when it opens, and so takes the trace
+// from the last keeper, as it does with a file.
+func (p *process) Seen() uint64 {
+	c := p.c
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !p.dead.Load() {
+		c.keeper = p
+	}
+	return c.w.trace.Seen()
+}
+
+// Record implements trace.Recorder. The events are the steps by which failures are due.
+func (p *process) Record(events ...trace.Event) {
+	c := p.c
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.keeper != p || p.dead.Load() {
+		return
+	}
+	c.w.trace.Record(events...)
+	if events[0].Kind == trace.Open {
+		c.w.res.Lives++
+	}
+	if e := &events[0]; c.due != nil && e.Kind != trace.Commit && e.Kind != trace.Release && e.Actor != probed.Traced() {
+		c.step()
+	}
+}
