@@ -5,7 +5,7 @@ import signal
 import subprocess
 import sys
 
-from ._transport import NO_BINARY, binary
+from ._wire.transport import NO_BINARY, binary
 
 
 def main() -> None:

@@ -13,17 +13,17 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from ._actor import Actor
-from ._app import Process
-from ._context import Clock
-from ._data import codec
-from ._errors import PawlError
-from ._link import Link
-from ._run import log
-from ._state import Type
-from ._transport import child
-from ._waiting import Done
-from ._wire import Duration, Message, seconds
+from ._calls.actor import Actor
+from ._app.app import Process
+from ._running.context import Clock
+from ._values.data import codec
+from ._wire.errors import PawlError
+from ._calls.link import Link
+from ._running.execution import log
+from ._running.state import Type
+from ._wire.transport import child
+from ._running.waiting import Done
+from ._wire.messages import Duration, Message, seconds
 
 __all__ = ["Report", "advance", "explore"]
 

@@ -2,7 +2,7 @@ import json
 import unittest
 from pathlib import Path
 
-from pawl._duration import seconds
+from pawl._wire.duration import seconds
 
 CASES = Path(__file__).resolve().parents[3] / "internal/human/testdata/durations.json"
 

@@ -80,7 +80,7 @@ class Running(unittest.TestCase):
         self.assertEqual(Case.ref("down 0").peek(), [0, []])
 
     def test_a_method_without_a_thread_runs_later(self):
-        workers = pawl._app.Process.link.workers
+        workers = pawl._calls.process.Process.link.workers
         refusals = [False]
         in_thread = workers.in_thread
         with mock.patch.object(workers, "in_thread", lambda job: refusals.pop() if refusals else in_thread(job)):

@@ -16,8 +16,8 @@ from typing import Any, Literal, NamedTuple
 from zoneinfo import ZoneInfo
 
 import pawl
-from pawl._data import codec
-from pawl._marks import from_text, text_of
+from pawl._values.data import codec
+from pawl._wire.marks import from_text, text_of
 
 VIENNA = ZoneInfo("Europe/Vienna")
 SEED = int(os.environ.get("SEED", "1"))

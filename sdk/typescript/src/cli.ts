@@ -2,7 +2,7 @@
 // npx pawl: runs the program of the package for this platform.
 
 import { spawn } from 'node:child_process'
-import { binary, noBinary } from './transport.js'
+import { binary, noBinary } from './wire/transport.js'
 
 function fail(): never {
   console.error(`pawl: cannot start the engine: ${noBinary}`)

@@ -1,14 +1,14 @@
 // Tests on the real engine, in memory and on virtual time. They work with every test runner.
 
 import './index.js'
-import { Type, type ActorClass } from './actor.js'
-import { exploration } from './app.js'
-import { clock } from './context.js'
-import { PawlError } from './errors.js'
-import { Link } from './link.js'
-import { placeOf } from './place.js'
-import { child, type Connection } from './transport.js'
-import { seconds, type Duration, type Message } from './wire.js'
+import { Type, type ActorClass } from './calls/actor.js'
+import { exploration } from './app/app.js'
+import { clock } from './running/context.js'
+import { PawlError } from './wire/errors.js'
+import { Link } from './calls/link.js'
+import { placeOf } from './running/place.js'
+import { child, type Connection } from './wire/transport.js'
+import { seconds, type Duration, type Message } from './wire/messages.js'
 
 export interface ExploreOptions {
   /** Deaths in one run, at most. Default: 2. With 0 the scenario runs once. */

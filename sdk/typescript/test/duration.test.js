@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { URL } from 'node:url'
-import { seconds } from '../dist/duration.js'
+import { seconds } from '../dist/wire/duration.js'
 
 test('durations are read as the engine reads them', () => {
   const cases = JSON.parse(readFileSync(new URL('../../../internal/human/testdata/durations.json', import.meta.url), 'utf8'))

@@ -1,0 +1,1 @@
+"""The top layer: the application, which connects, hosts and ends."""

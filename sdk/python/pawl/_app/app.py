@@ -1,0 +1,136 @@
+"""The one link of this process."""
+
+import asyncio
+import atexit
+import os
+import signal
+import sys
+import threading
+from typing import TYPE_CHECKING
+
+from .check import warn_of_misfits
+from .._running.context import Context, context
+from .._calls.link import Link
+from .._running.execution import log
+from .._running.state import Type
+from .._wire.transport import dial
+from .._running.waiting import Done, running_loop
+from .._wire.messages import Duration, seconds
+
+if TYPE_CHECKING:
+    from .._calls.actor import Actor
+
+_GRACE = 10  # seconds
+
+
+class Process:
+    engine: str | None = None
+    token: str | None = None
+    runs: int | None = None
+    version: str | None = None
+    link: Link | None = None
+    exploration: Link | None = None  # replaces link meanwhile
+    lock = threading.Lock()
+
+
+def link(types: list[Type] | None = None) -> Link:
+    """Returns the link, which then also hosts the types."""
+    if types is None and (own := Process.exploration or Process.link) and not own.failure:
+        return own
+    with Process.lock:
+        own = Process.exploration or Process.link
+        new = own is None or own.failure is not None and own is Process.link
+        if own is None or new:
+            own = Link(lambda: dial(Process.engine, Process.token), Process.runs, Process.version or os.environ.get("PAWL_APP_VERSION", ""))
+        if types is not None:
+            own.workers.programs_loop = running_loop() or own.workers.programs_loop
+            own.host(types)
+        if new:
+            Process.link = own
+            own.start()
+        return own
+
+
+def connect(engine: str | None = None, *, token: str | None = None, runs: int | None = None, version: str | None = None) -> None:
+    """Says where the engine is. Call it before any other use of Pawl.
+
+    engine: a data directory, `unix:PATH` or `http(s)://HOST:PORT` of a `pawl serve`, or the URL of an engine
+        such as `postgres://...`. Default: PAWL_ENGINE, or else ./data.
+    token: that of the server. Default: PAWL_TOKEN.
+    runs: how many methods run at once, without read-only ones and those that wait for Pawl. Default: 64; 1,000 if all are async.
+    version: the name of this build, for `pawl ps` and for upgrades. Default: PAWL_APP_VERSION.
+    """
+    if Process.link and not Process.link.failure:
+        raise RuntimeError("connect comes too late: call it before serve and before the first call")
+    Process.engine, Process.token, Process.runs, Process.version = engine, token, runs, version
+
+
+def serve(*classes: "type[Actor]") -> None:
+    """Hosts actors of these classes in the background, until `close` or the end of the program.
+
+    If it is called on an event loop, async methods run on that loop. It logs the recorded data that the classes
+    do not understand, as `check` finds them.
+    """
+    own = link(types := [Type(cls) for cls in classes])
+    own.greeted()
+
+    def terminate() -> None:  # a process that has stopped hosting must not look healthy
+        log.warning("this process hosts no actors any more, and ends: %s", "it was drained" if own.leaving.is_set() else own.failure)
+        if sys.platform == "win32":  # there os.kill runs no handler
+            signal.raise_signal(signal.SIGTERM)
+        else:
+            os.kill(os.getpid(), signal.SIGTERM)  # also wakes the main thread
+
+    own.on_dismissal = terminate
+    warn_of_misfits(own, types)
+
+
+def wait() -> Done:
+    """Hosts until SIGTERM, Ctrl-C or `pawl drain`, and then closes. Call it in the main thread."""
+    if (own := Process.link) is None:
+        raise RuntimeError("there is nothing to wait for: call serve first")
+    own.on_dismissal = None
+
+    def leave(number: int, _: object) -> None:
+        signal.signal(number, signal.SIG_DFL)
+        threading.Thread(target=own.leave, args=[_GRACE]).start()
+
+    async def work() -> None:
+        numbers = {signal.SIGTERM, signal.SIGINT, getattr(signal, "SIGBREAK", signal.SIGTERM)}  # Windows has Ctrl-Break
+        before = {number: signal.signal(number, leave) for number in numbers}
+        try:
+            await _closed(own)
+        finally:
+            for number, handler in before.items():
+                signal.signal(number, handler)
+        if own.failure and not own.leaving.is_set():
+            raise own.failure
+
+    return Done("wait", work())
+
+
+def close(within: Duration = _GRACE) -> Done:
+    """Lets running methods end, and disconnects. Methods that take longer run again, later or elsewhere."""
+    if (own := Process.link) is None:
+        return Done()
+    own.on_dismissal = None
+    own.leave(seconds(within))
+    return Done("close", _closed(own))
+
+
+async def _closed(own: Link) -> None:
+    while not own.closed.is_set():  # another thread may receive a signal, whose handler needs this one awake
+        await asyncio.to_thread(own.closed.wait, 0.2) if running_loop() else own.closed.wait(0.2)
+
+
+def _after_fork() -> None:
+    """The child has none of the threads. It connects anew, and hosts nothing until it calls serve."""
+    if Process.link and Process.link.connection:
+        Process.link.connection.release()
+    Process.link, Process.lock = None, threading.Lock()
+    context.set(Context())
+
+
+atexit.register(close)
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_after_fork)

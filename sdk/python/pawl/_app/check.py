@@ -1,0 +1,76 @@
+"""The check before a deployment, which serve also makes."""
+
+import os
+import threading
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from .._values.codec import uncompared
+from .._values.compare import lost
+from .._values.data import Mismatch, at
+from .._calls.link import Link
+from .._wire.marks import restore
+from .._running.execution import log
+from .._running.state import Type
+from .._running.waiting import block
+from .._wire.messages import Message
+
+if TYPE_CHECKING:
+    from .._calls.actor import Actor
+
+_PATIENCE = 1  # the seconds that serve waits for its check, which then goes on in the background
+
+
+def check(*classes: "type[Actor]", ignore: Sequence[str] = ()) -> list[str]:
+    """Returns a sentence for everything recorded that these classes would not understand, without hosting them.
+
+    ignore: types ("Cart"), fields and methods ("Order.note") that were changed on purpose.
+    """
+    from .app import link  # which imports this module
+
+    return _misfits(link(), [Type(cls) for cls in classes], ignore, {})
+
+
+def warn_of_misfits(own: Link, hosted: list[Type]) -> None:
+    """Logs the misfits of types that a link has begun to host."""
+    ignore = os.environ.get("PAWL_CHECK_IGNORE", "").replace(",", " ").split()
+
+    def warn() -> None:
+        try:
+            for text in _misfits(own, hosted, ignore, {"serving": True}):
+                log.warning("%s", text)
+        except Exception as e:
+            if not own.failure:
+                log.warning("cannot compare the classes with the recorded data: %s", e)
+
+    if hosted and "*" not in ignore:
+        (thread := threading.Thread(target=warn, name="pawl check", daemon=True)).start()
+        thread.join(_PATIENCE)
+
+
+def _misfits(own: Link, hosted: list[Type], ignore: Sequence[str], options: Message) -> list[str]:
+    types = {t.name: t for t in hosted}
+    request = {"op": "check", "types": {name: t.description for name, t in types.items()}, "ignore": list(ignore)}
+    found = block(own.request(request | options), "await asyncio.to_thread(pawl.check, ...)")["value"]
+    misfits: dict[str, str] = {}
+    for sample in found["samples"]:
+        name = f"{sample['type']}.{sample.get('field') or sample['method']}"
+        try:
+            _decode_strictly(types[sample["type"]], sample)
+        except Mismatch as e:
+            misfits.setdefault(name, f"{name} does not fit {sample['where']}: {e}")
+    return [*found["misfits"], *(text for name, text in misfits.items() if name not in ignore)]
+
+
+def _decode_strictly(of: Type, sample: Message) -> None:
+    value, name = restore(sample["value"], sample.get("marks", "")), sample.get("field", "input")
+    if "method" in sample:
+        method = of.methods[sample["method"]]
+        kept = method.input(method.arguments({"input": value}), {}).get("input")
+    elif sample.get("map", False) != (name in of.maps):
+        raise Mismatch("only one of them is a map")
+    else:
+        codec = of.maps[name][1] if name in of.maps else of.fields[name]
+        kept = uncompared(name, codec, at(name, codec.decode, value))
+    for path in lost(name, value, kept):
+        raise Mismatch(f"{path} would be lost")

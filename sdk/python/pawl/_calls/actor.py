@@ -1,0 +1,91 @@
+import inspect
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
+
+from .calls import Remote
+from .._running.context import context
+from .._running.guard import check_assignment
+from .._running.method import method_of
+from .._wire.messages import Duration, Message, seconds, text
+
+A = TypeVar("A", bound="Actor")
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+class Actor:
+    """The base of actors. Annotated fields are durable state, and `_private` ones are memory.
+
+    Methods run one at a time: plain ones in a thread, async ones on an event loop. The optional
+    methods `activate` and `deactivate` run when the actor enters and leaves memory.
+
+    The class statement may have the keywords `type`, the name of the type; `was`, the former names
+    of fields and methods by their present ones; `idle`, the time in memory without use;
+    `indexes`, the fields by whose values `find` and `count` look actors up; and `park_on_panic`, which
+    parks an invocation that has undos after an unexpected exception. By default the undos are sent.
+    """
+
+    id: str
+    __pawl_type__: ClassVar[str]
+    __pawl_options__: ClassVar[Message]
+    __pawl_reference__: ClassVar[type]
+
+    def __init_subclass__(
+        cls,
+        type: str | None = None,
+        was: dict[str, str] | None = None,
+        idle: Duration = 0,
+        indexes: Sequence[str] = (),
+        park_on_panic: bool = False,
+    ) -> None:
+        super().__init_subclass__()
+        cls.__pawl_type__ = type or cls.__name__
+        cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str) else list(indexes)}
+        if park_on_panic:
+            cls.__pawl_options__["park_on_panic"] = True
+        cls.__pawl_reference__ = _reference_class(cls)
+
+    if not TYPE_CHECKING:  # a type checker would accept assignments to any name
+
+        def __setattr__(self, name, value):
+            c = context.get()
+            if (c.run is None or c.action or c.run.ended) and name[0] != "_":
+                check_assignment(self, name, c)
+            super().__setattr__(name, value)
+
+    @classmethod
+    def ref(cls: type[A], id: str) -> A:
+        """Refers to the actor with this id, wherever it runs. It needs no creation, and has only methods."""
+        reference: A = cls.__pawl_reference__(text("the id of an actor", id))
+        return reference
+
+
+class _Reference:
+    """Each class of actors has a subclass of this one, which gains a property for each method that is used."""
+
+    __slots__ = ("id",)
+    __pawl_type__: ClassVar[str]
+    _class: ClassVar[type]
+
+    def __init__(self, id: str) -> None:
+        self.id = id
+
+    def __getattr__(self, name: str) -> Any:
+        function = None if name[0] == "_" else getattr(self._class, name, None)
+        if not inspect.isfunction(function):
+            raise AttributeError(f"{name} is not a public method of the actor: to read a field, add a method that returns it")
+        method = method_of(function)
+        setattr(type(self), name, property(lambda ref: Remote([ref.__pawl_type__, ref.id], name, method)))
+        return getattr(self, name)
+
+    def __repr__(self) -> str:
+        return f"{self._class.__name__}.ref({self.id!r})"
+
+
+def _reference_class(cls: type[Actor]) -> type:
+    return type(f"reference to {cls.__name__}", (_Reference,), {"__slots__": (), "_class": cls, "__pawl_type__": cls.__pawl_type__})
+
+
+def read_only(method: F) -> F:
+    """Marks a method that only reads. It runs at once on recorded state, beside the other methods."""
+    setattr(method, "__pawl_read_only__", True)
+    return method

@@ -1,0 +1,140 @@
+from collections.abc import Callable
+from datetime import datetime
+from typing import Any, Generic, ParamSpec, TypeVar, overload
+
+from .._app.app import link
+from .._running.context import hooked, maybe_running, running
+from .._values.data import Codec, at, codec
+from .._running.method import Target, Undo, target_of, undo_members
+from .._running.waiting import Done, Work, block, tracked
+from .._wire.messages import Duration, Message, moment, text
+
+I = TypeVar("I")
+R = TypeVar("R")
+P = ParamSpec("P")
+
+
+async def request(m: Message, result: Codec | None = None) -> Any:
+    """Makes a request, from a method or from outside, and returns its value."""
+    run = maybe_running(m["op"])
+    value = (await (run.link if run else link()).request(m, run)).get("value")
+    return at("the result", result.decode, value) if result else value
+
+
+async def _call(target: Target, m: Message) -> Any:
+    m["op"] = "call"
+    with hooked("call", target.to, target.name):
+        return await request(m, target.method.result)
+
+
+def _as_declared(target: Target, m: Message, options: str = "") -> Any:
+    """Makes a call that blocks if its method is plain, and that is awaited if it is async."""
+    if target.method.is_async:
+        return tracked(f"its call of {target.method.name}", _call(target, m))
+    return block(_call(target, m), f"await pawl.call({target.to[0]}.ref(id).{target.name}, input{options})")
+
+
+class Remote(Target):
+    """A method of a reference."""
+
+    __slots__ = ()
+
+    def __call__(self, *args: Any, **kwargs: Any) -> Any:
+        return _as_declared(self, self.members(args, kwargs))
+
+
+def _once(name: str | None, undo: Undo | None) -> Message:
+    running("once", ": elsewhere use start(method, input, key=...)")
+    return {"name": text("the name of a call made once", name), **undo_members(undo)}
+
+
+@overload
+def call(method: Callable[[], Work[R]], /, *, once: str | None = None, undo: Undo | None = None) -> Work[R]: ...
+@overload
+def call(method: Callable[[], R], /, *, once: str | None = None, undo: Undo | None = None) -> Work[R]: ...
+@overload
+def call(method: Callable[[I], Work[R]], input: I, /, *, once: str | None = None, undo: Undo | None = None) -> Work[R]: ...
+@overload
+def call(method: Callable[[I], R], input: I, /, *, once: str | None = None, undo: Undo | None = None) -> Work[R]: ...
+def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None = None) -> Any:
+    """Calls any method from an event loop, also a plain one: `await call(stock.reserve, 2)`."""
+    target = target_of(method)
+    options = _once(once, undo) if once is not None or undo else {}
+    return tracked(f"its call of {target.method.name}", _call(target, target.members(input) | options))
+
+
+@overload
+def once(name: str, method: Callable[[], R], /, *, undo: Undo | None = None) -> R: ...
+@overload
+def once(name: str, method: Callable[[I], R], input: I, /, undo: Undo | None = None) -> R: ...
+def once(name: str, method: Any, input: Any = ..., /, undo: Undo | None = None) -> Any:
+    """Makes a call once over all attempts of this method. A later attempt finds it by its name."""
+    options, target = _once(name, undo), target_of(method)
+    return _as_declared(target, target.members(() if input is ... else (input,)) | options, f", once={name!r}")
+
+
+@overload
+def tail(method: Callable[P, Work[R]], /, *args: P.args, **kwargs: P.kwargs) -> R: ...
+@overload
+def tail(method: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R: ...
+def tail(method: Any, /, *args: Any, **kwargs: Any) -> Any:
+    """Ends this method and begins another, in one step that no failure can split: `return tail(to.deposit, 5)`."""
+    return running("tail").tail({"tail": target_of(method).members(args, kwargs)})
+
+
+def tell(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None:
+    """Runs a method exactly once if this one succeeds, without waiting for it."""
+    running("tell", ": elsewhere use start(method, input)").effect({"op": "tell", **target_of(method).members(args, kwargs)})
+
+
+def later(when: Duration | datetime, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None:
+    """A tell after a delay, or at a time. It survives every restart: `later(timedelta(minutes=15), self.expire)`."""
+    run = running("later", ": elsewhere use start(method, input, after=...)")
+    run.effect({"op": "tell", **target_of(method).members(args, kwargs), **moment(when)})
+
+
+class Invocation(Done, Generic[R]):
+    """An invocation that is recorded. Any process can wait for it by its id."""
+
+    def __init__(self, id: Work[str] | str, result: Codec) -> None:
+        super().__init__("start", None if isinstance(id, str) else id)
+        self._value, self._result = self._value or id, result
+
+    @property
+    def id(self) -> str:
+        return self._id()
+
+    def result(self) -> R:
+        """Waits for the outcome."""
+        return block(self.aresult(), "await invocation.aresult()")
+
+    def aresult(self) -> Work[R]:
+        return tracked("aresult", request({"op": "attach", "inv": self.id}, self._result))
+
+
+After = Duration | datetime | None
+
+
+@overload
+def start(method: Callable[[], Work[R]], /, *, key: str | None = None, after: After = None) -> Invocation[R]: ...
+@overload
+def start(method: Callable[[], R], /, *, key: str | None = None, after: After = None) -> Invocation[R]: ...
+@overload
+def start(method: Callable[[I], Work[R]], input: I, /, *, key: str | None = None, after: After = None) -> Invocation[R]: ...
+@overload
+def start(method: Callable[[I], R], input: I, /, *, key: str | None = None, after: After = None) -> Invocation[R]: ...
+def start(method: Any, /, *input: Any, key: str | None = None, after: After = None) -> Invocation[Any]:
+    """Starts an invocation of its own, and returns when no failure can lose it.
+
+    Starts with the same key, for the same actor, are one invocation. After is a delay or a time.
+    """
+    target = target_of(method)
+    m = {"op": "start", **target.members(input), **moment(after)}
+    if key is not None:
+        m["key"] = text("a key", key)
+    return Invocation(request(m), target.method.result)
+
+
+def attach(id: str, returns: type[R]) -> Invocation[R]:
+    """Refers to an invocation by its id. With `object` as the type, the result is plain JSON."""
+    return Invocation(text("an id", id), at("the result", codec, returns))

@@ -1,0 +1,98 @@
+"""Actors by the value of a field that `indexes` of their class names."""
+
+from collections.abc import AsyncIterator, Iterator
+from dataclasses import dataclass
+from typing import Any, Generic
+
+from .actor import A, Actor
+from .calls import request
+from .._values.data import at, codec, loose
+from .._running.state import public_hints
+from .._running.waiting import Work, block, tracked
+from .._wire.messages import Message, text
+
+
+@dataclass(frozen=True)
+class Range:
+    """The values from start on that are below stop. None is an open bound."""
+
+    start: object = None
+    stop: object = None
+
+
+@dataclass(frozen=True)
+class Found(Generic[A]):
+    """An actor that `find` has found. Its cursor is for the argument `after`, in any process."""
+
+    id: str
+    ref: A
+    value: Any
+    cursor: str
+
+
+class _Pages:
+    """Reads the hits of a request, with their values decoded as the field's."""
+
+    def __init__(self, cls: type[Actor], field: str, m: Message) -> None:
+        self._m = m | {"type": cls.__pawl_type__, "name": text("a field", field)}
+        self._codec = codec(public_hints(cls).get(field, Any))
+        self.more = True
+
+    async def next(self) -> list[Message]:
+        page = await request(dict(self._m))
+        self._m["cursor"], self.more = page.get("next"), "next" in page
+        return [hit | {"value": at(self._m["name"], self._codec.decode, hit["value"])} for hit in page["items"]]
+
+
+class Search(Generic[A]):
+    """The result of `find`, for `for` and `async for`."""
+
+    def __init__(self, cls: type[A], field: str, m: Message) -> None:
+        self._cls, self._field, self._m = cls, field, m
+
+    def _found(self, hit: Message) -> Found[A]:
+        return Found(hit["id"], self._cls.ref(hit["id"]), hit["value"], hit["cursor"])
+
+    def __iter__(self) -> Iterator[Found[A]]:
+        pages = _Pages(self._cls, self._field, self._m)
+        while pages.more:
+            yield from map(self._found, block(pages.next(), "async for found in find(...)"))
+
+    async def __aiter__(self) -> AsyncIterator[Found[A]]:
+        pages = _Pages(self._cls, self._field, self._m)
+        while pages.more:
+            for hit in await pages.next():
+                yield self._found(hit)
+
+
+def find(cls: type[A], field: str, value: object, *, after: str | None = None) -> Search[A]:
+    """Finds the actors whose field has a value, or one in a Range, by value and then by id.
+
+    Each page of 100 shows the recorded state of one moment.
+    """
+    m: Message = {"op": "select"}
+    if isinstance(value, Range):
+        m |= {name: loose("a bound", v) for name, v in (("from", value.start), ("below", value.stop)) if v is not None}
+    else:
+        m["value"] = loose("the value", value)
+    if after:
+        m["cursor"] = text("a cursor", after)
+    return Search(cls, field, m)
+
+
+async def _count(cls: type[Actor], field: str) -> dict[Any, int]:
+    pages = _Pages(cls, field, {"op": "count"})
+    counts: dict[Any, int] = {}
+    while pages.more:
+        counts |= {hit["value"]: hit["count"] for hit in await pages.next()}
+    return counts
+
+
+def count(cls: type[Actor], field: str) -> dict[Any, int]:
+    """Returns the number of actors for each value of a field."""
+    return block(_count(cls, field), "await acount(...)")
+
+
+def acount(cls: type[Actor], field: str) -> Work[dict[Any, int]]:
+    """Is `count` for an event loop."""
+    return tracked("acount", _count(cls, field))

@@ -1,0 +1,166 @@
+"""Flows from top to bottom: actions and questions."""
+
+import inspect
+import typing
+from collections.abc import Callable
+from typing import Any, Generic, TypeVar, cast, overload
+
+from .actor import Actor
+from .._app.app import link
+from .calls import request
+from .._running.context import context, hooked, running, within
+from .._values.data import Codec, at, codec, loose
+from .._wire.errors import PawlError, Retry, ending, set_doubt
+from .._running.guard import Watch
+from .._running.limit import Limit, limit_members
+from .._running.method import Answer, Undo, target_of, undo_members
+from .._values.network import of_network
+from .._running.execution import Run
+from .._values.shape import shape_of
+from .._running.waiting import Done, Work, block, running_loop, tracked
+from .._wire.messages import Duration, Message, seconds, text
+
+T = TypeVar("T")
+R = TypeVar("R")
+
+
+def undone_id() -> str:
+    """In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ""."""
+    run = context.get().run
+    return str(run.message.get("key", "")) if run else ""
+
+
+def act(name: str, code: Callable[[str], R], undo: Undo | None = None, *, limit: Limit | None = None, returns: object = None) -> R:
+    """Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead.
+
+    If the process dies in between, the code runs again with the same key. In an async method the code is async too,
+    and act is awaited. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
+
+    A Failure is a result too. After an error of the network or Retry, the code runs again. Any other exception is
+    passed on and not recorded, and the undo stays. With a limit, each try waits for it.
+
+    After a try that may have happened, a Failure keeps the undo and the key: see `outcome_unknown`. A result that does
+    not fit its type parks the invocation.
+    """
+    run, what = running("act"), f'the action "{text("the name of an action", name)}"'
+    if not callable(code):
+        raise TypeError(f"{what} needs a function: write act(name, lambda key: ...)")
+    if returns is None:
+        returns = typing.get_type_hints(code).get("return", Any) if inspect.isroutine(code) else Any
+    begin: Message = {"op": "act", "name": name, **undo_members(undo)}
+    if limit is not None:
+        begin["under"] = limit_members(limit)
+    work = tracked(what, _perform(run, begin, code, at(f"the result of {what}", codec, returns)))
+    return cast(R, work if running_loop() else block(work))
+
+
+async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result: Codec) -> Any:
+    name = begin["name"]
+    reply = await run.request(begin)
+    while key := reply.get("key"):
+        end: Message = {"op": "acted", "name": name}
+        watch = Watch(run, name)
+        try:
+            with within(context.get()._replace(action=name)), hooked("action", run.message["to"], name):
+                with watch.step():
+                    value = code(key)
+                if inspect.isawaitable(value):
+                    if not running_loop():
+                        raise PawlError("bad_method", f'the action "{name}" is async: make {run.name} async, and await act')
+                    value = await watch.steps(value)
+                if watch.error:
+                    raise watch.error
+        except Exception as e:
+            if watch.error:
+                await run.request(end | ending(watch.error))
+                raise watch.error from None
+            if not isinstance(e, Retry) and not of_network(e):
+                set_doubt(e, False)
+                set_doubt(e, (await run.request(end | ending(e))).get("unknown"))
+                raise
+            end |= ending(e) | {"retry": True}
+        else:
+            if (value := await _convert(run, name, result.encode, value)) is not None:
+                end["value"] = value
+        reply = await run.request(end)
+    return await _convert(run, name, result.decode, reply.get("value"))
+
+
+async def _convert(run: Run, name: str, convert: Callable[[Any], Any], value: Any) -> Any:
+    """Encodes or decodes the result of an action. An error parks the invocation, since the action has happened."""
+    try:
+        return at(f'the result of the action "{name}"', convert, value)
+    except Exception as e:
+        await run.request({"op": "acted", "name": name, "happened": True} | ending(e))
+        raise
+
+
+class Question(Done, Generic[T]):
+    """An open question, whose answer is a T."""
+
+    def __init__(self, id: Work[str], answer: Codec) -> None:
+        super().__init__("ask", id)
+        self._answer = answer
+
+    @property
+    def id(self) -> str:
+        """Identifies the question for `answer`, in a link or for a webhook."""
+        return self._id()
+
+    def wait(self) -> T:
+        """Waits, and holds the actor meanwhile: for answers within seconds. Otherwise use `on_answer`."""
+        return block(self.aresult(), "await question.aresult()")
+
+    def aresult(self) -> Work[T]:
+        """Is `wait` for async methods."""
+        running("wait")
+        return tracked("aresult", request({"op": "await", "inv": self.id}, self._answer))
+
+
+def ask(name: str, answer: type[T], subject: object = None, *, within: Duration | None = None, example: T | None = None) -> Question[T]:
+    """Asks a person or another system for an answer of a type. The subject is shown with the question.
+
+    The engine refuses answers that do not fit the type. The console offers the example as an answer.
+    """
+    running("ask")
+    kind: Codec = at("the answer", codec, answer)
+    m: Message = {"op": "ask", "name": text("the name of a question", name)}
+    if shape := shape_of(cast(Any, answer)):
+        m["shape"] = shape
+    if subject is not None:
+        m["input"] = loose("the subject", subject)
+    if within is not None:
+        m["within"] = seconds(within)
+    if example is not None:
+        m["value"] = at("the example", kind.encode, example)
+    return Question(request(m), kind)
+
+
+@overload
+def on_answer(question: Question[T], method: Callable[[Answer[T]], Work[R]]) -> R: ...
+@overload
+def on_answer(question: Question[T], method: Callable[[Answer[T]], R]) -> R: ...
+def on_answer(question: Question[T], method: object) -> Any:
+    """Ends this method, and begins another with the answer. The actor is free meanwhile: `return on_answer(q, self.decided)`."""
+    return running("on_answer").tail({"tail": target_of(method).named(), "inv": question.id})
+
+
+@overload
+def answer(id: str, value: object, /) -> Done: ...
+@overload
+def answer(actor: Actor, name: str, value: object, /) -> Done: ...
+def answer(of: str | Actor, /, *rest: object) -> Done:
+    """Answers a question: by its id, or by its actor and name. The first answer counts."""
+    run, _, action, _ = context.get()
+    if run and not action:
+        raise PawlError("bad_method", "an answer counts at once, whatever becomes of the method: give it inside act")
+    value = loose("the answer", rest[0 if isinstance(of, str) else 1])
+
+    async def work() -> None:
+        id = of
+        if not isinstance(of, str):
+            find = {"op": "find", "to": [of.__pawl_type__, of.id], "name": text("the name of a question", rest[0])}
+            id = (await link().request(find, run))["value"]
+        await link().request({"op": "answer", "inv": text("an id", id), "value": value}, run)
+
+    return Done("answer", work())

@@ -1,0 +1,275 @@
+"""The connection to the engine, over all reconnects: requests, runs, and the actors in memory."""
+
+import asyncio
+import contextlib
+import inspect
+import itertools
+import os
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+from .._running.context import context
+from .._wire.errors import PawlError, error_of
+from .._running.execution import Instance, Run, line_of, log
+from .._running.state import Type
+from .._wire.transport import Connection, Writer
+from .._running.waiting import Reply, block, running_loop
+from .._wire.messages import Message
+from .._running.workers import Workers
+
+_RECONNECT_SECONDS = 300
+_DEACTIVATE_SECONDS = 10
+
+
+class Link:
+    """One thread connects and reads, and runs no code of the application. Any thread may send."""
+
+    def __init__(self, dial: Callable[[], Connection], max_runs: int | None = None, version: str = "") -> None:
+        self.workers = Workers()
+        self.types: dict[str, Type] = {}
+        self.runs: dict[int, Run] = {}
+        self.connection: Connection | None = None
+        self.failure: Exception | None = None  # why the link has ended
+        self.leaving = threading.Event()
+        self.closed = threading.Event()
+        self.on_dismissal: Callable[[], None] | None = None  # after an end that the program has not asked for
+        self._dial, self._max_runs, self._version = dial, max_runs, version
+        self._instances: dict[int, Instance] = {}
+        self._keys, self._numbers = os.urandom(16).hex(), itertools.count(1)
+        self._lost_at: float | None = None
+        self._lock = threading.RLock()  # guards the attributes below, and failure
+        self._changed = threading.Condition(self._lock)
+        self._waits: dict[int, Reply] = {}
+        self._writer: Writer | None = None
+        self._hellos = 0  # unanswered
+        self._deactivating = 0
+
+    def start(self) -> None:
+        threading.Thread(target=self._live, name="pawl link", daemon=True).start()
+
+    def host(self, types: list[Type]) -> None:
+        with self._lock:
+            for t in types:
+                if self.types.setdefault(t.name, t).cls is not t.cls:
+                    raise TypeError(f'two classes have the name {t.name}: declare one as class {t.name}(Actor, type="...")')
+            self._hello()
+            if self._writer:
+                self._writer.flush()
+
+    def greeted(self) -> None:
+        """Waits until the engine knows all hosted types."""
+        with self._lock:
+            self._changed.wait_for(lambda: self.failure or self._hellos == 0)
+            if self.failure:
+                raise self.failure
+
+    def _hello(self) -> None:
+        self._hellos += 1
+        threads = any(not m.is_async for t in self.types.values() for m in t.methods.values())
+        types = {name: t.description for name, t in self.types.items()}
+        if self._writer:
+            self._writer.add(line_of({"op": "hello", "v": 1, "sdk": "python", "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
+
+    def send(self, m: Message) -> None:
+        with self._lock:
+            if self._writer:
+                self._writer.add(line_of(m))
+                self._writer.flush()
+
+    def where(self, error: BaseException | None = None) -> Message:
+        """In an exploration: returns the application's file and line, of an error or of the caller."""
+        return {}
+
+    def addressed(self, m: Message, run: Run | None) -> Message:
+        """Adds the run and the labels of the calling code to a message."""
+        if run:
+            m["run"] = run.message["run"]
+        if (labels := context.get().labels) is not (run and run.message.get("labels")):
+            m["labels"] = labels
+        return self.where() | m
+
+    async def request(self, m: Message, run: Run | None = None) -> Message:
+        """Sends a request, and returns its answer or raises its error."""
+        n = m["n"] = next(self._numbers)
+        if not run and m["op"] in ("call", "start", "publish") and "key" not in m:
+            m["key"] = f"{self._keys}{n}"  # so it counts once, however often it is sent
+        line = line_of(self.addressed(m, run))
+        reply = Reply(None if run else line)
+        with self._lock:
+            if run and run.over:
+                raise asyncio.CancelledError
+            if self.failure:
+                raise self.failure
+            self._waits[n] = reply
+            if run:
+                run.requests.append(n)
+            if writer := self._writer:
+                writer.add(line)
+        if writer:
+            writer.flush_soon(alone=len(self._waits) == 1)
+        answer = await reply
+        if "error" in answer:
+            raise error_of(answer["error"])
+        return answer
+
+    def _live(self) -> None:
+        why: Exception = PawlError("outcome_unknown", "the connection was closed before the answer; the request may still run")
+        try:
+            while not self.leaving.is_set():
+                try:
+                    self._converse()
+                except OSError as e:
+                    self._pause(e)
+        except Exception as e:
+            why = e
+        with self._lock:
+            self.failure = why
+            for n in list(self._waits):
+                self._settle(n, why)
+            self.workers.wake()
+            self._changed.notify_all()
+            self._changed.wait_for(lambda: self._deactivating == 0, _DEACTIVATE_SECONDS)
+        self.workers.close()
+        self.closed.set()
+        if self.on_dismissal:
+            self.on_dismissal()
+
+    def _converse(self) -> None:
+        with contextlib.closing(self._dial()) as self.connection:
+            try:
+                self._opened()
+                for batch in self.connection.batches():
+                    for m in batch:
+                        self._take(m)
+                    self.workers.wake()
+            finally:
+                self._abandon()
+                for obj in list(self._instances):
+                    self._drop(obj)
+                self.workers.wake()
+        raise ConnectionError("the connection has ended")
+
+    def _pause(self, why: OSError) -> None:
+        if self.leaving.is_set():
+            return
+        if self._lost_at is None:
+            self._lost_at = time.monotonic()
+            log.warning("no connection to the engine (%s); trying again for 5 minutes", why)
+        if (lost := time.monotonic() - self._lost_at) > _RECONNECT_SECONDS:
+            raise PawlError("outcome_unknown", f"no connection to the engine for 5 minutes: {why}")
+        self.leaving.wait(min(0.02 + lost / 4, 1))
+
+    def _opened(self) -> None:
+        assert self.connection
+        with self._lock:
+            if self.leaving.is_set():
+                raise ConnectionError
+            self._writer, self._hellos = Writer(self.connection), 0
+            self._hello()
+            for reply in self._waits.values():
+                self._writer.add(reply.line or b"")
+            self._writer.flush()
+
+    def _abandon(self) -> None:
+        """Ends the runs of the connection."""
+        with self._lock:
+            if self._writer:
+                self._writer.close()
+            self._writer = None
+            while self.runs:
+                self._cancel(self.runs.popitem()[1])
+
+    def _take(self, m: Message) -> None:
+        match m["op"]:
+            case "run":
+                self._begin(m)
+            case "done":
+                for waiting in list(self.runs.values()) if "state" in m else ():
+                    if m["n"] in waiting.requests and waiting.instance.state:
+                        waiting.instance.state.load(m["state"])
+                self._settle(m["n"], m)
+            case "flush":
+                if run := self.runs.get(m["run"]):
+                    self.workers.on_loop(run.loop, Run.flush, run) if run.loop else run.flush()
+            case "cancel":
+                if run := self.runs.get(m["run"]):
+                    self._cancel(run)
+            case "drop":
+                self._drop(m["obj"])
+            case "ping":
+                self.send({"op": "pong"})
+            case "hello":
+                with self._lock:
+                    self._hellos, self._lost_at = self._hellos - 1, None
+                    self._changed.notify_all()
+            case "drain":
+                self.leave(m.get("within", 10))
+            case "bye":
+                if "error" in m:
+                    raise error_of(m["error"])
+            case op:
+                raise PawlError("bad_payload", f"the engine sends the unknown op {op}: update the package pawl-sdk")
+
+    def _begin(self, m: Message) -> None:
+        assert self._writer
+        instance = self._instances.get(m.get("obj", 0))
+        if instance is None:
+            instance = Instance(m.get("state", {}))
+            if "obj" in m:
+                self._instances[m["obj"]] = instance
+        run = self.runs[m["run"]] = Run(self, self._writer, self.types[m["to"][0]], instance, m)
+        run.begin()
+
+    def _settle(self, n: int, answer: Message | BaseException) -> None:
+        if reply := self._waits.pop(n, None):
+            self.workers.on_loop(reply.loop, reply.settle, answer) if reply.loop else reply.settle(answer)
+
+    def _cancel(self, run: Run) -> None:
+        with self._lock:
+            run.over = True
+            if run.loop:
+                self.workers.on_loop(run.loop, Run.cancel_task, run)
+            for n in run.requests:
+                self._settle(n, asyncio.CancelledError())
+
+    def ended(self, run: Run) -> None:
+        with self._lock:
+            run.over = True
+            if self.runs.get(run.message["run"]) is run:
+                del self.runs[run.message["run"]]
+            for n in run.requests:  # of tasks that the method has left behind
+                if reply := self._waits.pop(n, None):
+                    reply.abandon()
+
+    async def finish(self, result: Any) -> None:
+        """Waits for the result of activate or deactivate, which may be async while its caller is not."""
+        if inspect.iscoroutine(result) and running_loop():
+            await result
+        elif inspect.iscoroutine(result):
+            asyncio.run_coroutine_threadsafe(result, self.workers.loop()).result()
+
+    def _drop(self, obj: int) -> None:
+        instance = self._instances.pop(obj, None)
+        if instance and instance.guard:
+            instance.guard.close()
+        if instance and instance.state and (hook := getattr(instance.state.actor, "deactivate", None)):
+            with self._lock:
+                self._deactivating += self.workers.in_thread(lambda: self._deactivate(hook))
+
+    def _deactivate(self, hook: Callable[[], object]) -> None:
+        try:
+            block(self.finish(hook()))
+        except Exception:
+            log.exception("deactivate has raised")
+        with self._lock:
+            self._deactivating -= 1
+            self._changed.notify_all()
+
+    def leave(self, within: float) -> None:
+        """Asks the engine to end the link when the running methods have ended, or after so many seconds."""
+        with self._lock:
+            if not self.leaving.is_set():
+                self.leaving.set()
+                self.send({"op": "leave", "within": within})

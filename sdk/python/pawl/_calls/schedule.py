@@ -1,0 +1,78 @@
+"""Schedules and topics. In a method, their changes are recorded with the outcome, and need no await."""
+
+from collections.abc import Callable
+from datetime import datetime
+from typing import Generic, Literal, TypeVar, overload
+
+from .actor import Actor
+from .calls import request
+from .._running.context import maybe_running, running
+from .._values.data import loose
+from .._wire.duration import is_duration
+from .._running.method import target_of
+from .._running.waiting import Done
+from .._wire.messages import Duration, Message, moment, seconds, text
+
+E = TypeVar("E")
+I = TypeVar("I")
+
+
+def _change(m: Message) -> Done:
+    if run := maybe_running(m["op"]):
+        run.effect(m)
+        return Done()
+    return Done(m["op"], request(m))
+
+
+def _actor_or_self(what: str, actor: Actor | None) -> list[str]:
+    of: Actor = running(f"{what} without an actor").actor if actor is None else actor
+    return [of.__pawl_type__, of.id]
+
+
+When = str | Duration | datetime
+Misfire = Literal["once", "all", "none"]
+
+
+@overload
+def schedule(name: str, when: When, method: Callable[[], object], /, *, zone: str = "", misfire: Misfire = "once") -> Done: ...
+@overload
+def schedule(name: str, when: When, method: Callable[[I], object], input: I, /, *, zone: str = "", misfire: Misfire = "once") -> Done: ...
+def schedule(name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once") -> Done:
+    """Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing.
+
+    When is a cron expression, in UTC unless a zone is named; a period; or one time. Misfire says how many of the
+    firings run that were due while the engine was down.
+    """
+    m = {"op": "schedule", "name": text("the name of a schedule", name), **target_of(method).members(input)}
+    if zone:
+        m["zone"] = str(zone)
+    if misfire != "once":
+        m["misfire"] = str(misfire)
+    if isinstance(when, str) and not is_duration(when):
+        return _change(m | {"cron": when})
+    return _change(m | (moment(when) if isinstance(when, datetime) else {"every": seconds(when)}))
+
+
+def unschedule(name: str, actor: Actor | None = None) -> Done:
+    """Removes a schedule of an actor, by default of the running one."""
+    return _change({"op": "unschedule", "name": text("the name of a schedule", name), "to": _actor_or_self("unschedule", actor)})
+
+
+class Topic(Generic[E]):
+    """Names a topic, which needs no creation: `orders = Topic[Order]("orders")`.
+
+    Each subscribed actor receives every event exactly once, and all of them in the same order.
+    """
+
+    def __init__(self, name: str) -> None:
+        self.name = text("the name of a topic", name)
+
+    def publish(self, event: E) -> Done:
+        return _change({"op": "publish", "topic": self.name, "input": loose("the event", event)})
+
+    def subscribe(self, method: Callable[[E], object]) -> Done:
+        return _change({"op": "subscribe", "topic": self.name, **target_of(method).named()})
+
+    def unsubscribe(self, actor: Actor | None = None) -> Done:
+        """Ends the subscription of an actor, by default of the running one."""
+        return _change({"op": "unsubscribe", "topic": self.name, "to": _actor_or_self("unsubscribe", actor)})

@@ -1,0 +1,224 @@
+"""One attempt of a method."""
+
+import asyncio
+import contextvars
+import inspect
+import logging
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, cast
+
+from .context import Context, context, hooked
+from .._values.copies import Copies
+from .._values.data import at
+from .._wire.errors import Failure, PawlError, Retry, ending
+from .._wire.marks import with_marks
+from .guard import Guard
+from .state import State, Type
+from .threads import threads_of
+from .._wire.transport import Writer
+from .waiting import Work, block, running_loop
+from .._wire.messages import Message, dumps
+
+if TYPE_CHECKING:
+    from .._calls.link import Link
+
+log = logging.getLogger("pawl")
+_LINE_LIMIT = 30 << 20
+
+
+def line_of(m: Message, members: str = "") -> bytes:
+    """Encodes a message, with further members that are encoded already."""
+    line = f"{dumps(with_marks(m))[:-1]}{members}}}\n".encode(errors="backslashreplace")
+    if len(line) > _LINE_LIMIT:
+        raise PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name")
+    return line
+
+
+@dataclass
+class Instance:
+    """An actor in memory."""
+
+    recorded: Message  # the state for another try, if activate has failed
+    state: State | None = None  # None until it has been activated
+    guard: Guard | None = None  # of the state
+
+
+@dataclass
+class TailCall:
+    """The result of `tail`, which a method must return."""
+
+    members: Message
+
+
+class Run:
+    def __init__(self, link: "Link", writer: Writer, of: Type, instance: Instance, message: Message) -> None:
+        self.link, self.writer, self.type, self.instance, self.message = link, writer, of, instance, message
+        self.over = False  # it has ended, or no longer counts
+        self.ended = False
+        self.guard: Guard | None = None
+        self.threads = threads_of(cast(Any, of.cls), message["method"])
+        self.mistake: PawlError | None = None  # it fails the method, even if that catches it
+        self.actor: Any = None
+        self.copies: Copies | None = None  # once the method uses a map
+        self.requests: list[int] = []
+        self.awaitables: list[tuple[str, str, Work[Any]]] = []  # with their descriptions and places
+        self.loop: asyncio.AbstractEventLoop | None = None  # of an async method
+        self._tails: list[TailCall] = []
+        self._task: asyncio.Task[None] | None = None
+        self._begun = False
+
+    @property
+    def name(self) -> str:
+        return f"{self.type.name}.{self.message['method']}"
+
+    def begin(self) -> None:
+        method = self.type.methods.get(self.message["method"])
+        if method and method.is_async:
+            self.loop = self.link.workers.loop()
+            self.link.workers.on_loop(self.loop, self._create_task, self.loop)
+        elif not self.link.workers.in_thread(lambda: contextvars.Context().run(block, self._execute())):
+            if "state" in self.message and self.instance.state:  # it does not come again
+                self.instance.state.load(self.message["state"])
+            later = ending(Retry("the process cannot start another thread: make methods that wait for long async"))
+            self._end(line_of({"op": "end", "run": self.message["run"], **later}), at_once=True)
+
+    def _create_task(self, loop: asyncio.AbstractEventLoop) -> None:
+        self._task = loop.create_task(self._execute())
+
+    async def _execute(self) -> None:
+        """Runs the method, and sends its end."""
+        m, self._begun = self.message, True
+        context.set(Context(self, m.get("labels")))
+        try:
+            if self.over:
+                raise asyncio.CancelledError
+            if self.threads:
+                self.threads.runs.add(self)
+            if self.instance.state and self.instance.guard:
+                self.guard = self.instance.guard
+                self.guard.enter(self)
+            if self.instance.state is None or "state" in m:
+                await self._activate()
+            self.actor = self._state().actor
+            if (method := self.type.methods.get(m["method"])) is None:
+                raise PawlError("no_method", f"{self.type.name} has no method {m['method']}")
+            value = None
+            with hooked("method", m["to"], m["method"]):
+                value = method.function(self.actor, *method.arguments(m))
+                if method.is_async:
+                    value = await value
+                    await asyncio.sleep(0)  # tasks that it has left behind begin their work, which _check finds
+                    while self._has_open_request():  # the task that awaits it is a part of the method
+                        await asyncio.sleep(0.002)
+                if self.threads:
+                    await self.threads.settle(self)
+            self._check(value)
+            end = {"op": "end", "run": m["run"]}
+            if isinstance(value, TailCall):
+                end |= value.members
+            elif (value := at("the result", method.result.encode, value)) is not None:
+                end["value"] = value
+            line = self._commit(end)
+        except BaseException as e:
+            self._end(self._failure(e), at_once=True)  # the loop may be about to stop
+            if not isinstance(e, Exception) and self.loop:
+                raise
+        else:
+            self._end(line, at_once=len(self.link.runs) == 1)
+
+    def _end(self, line: bytes, at_once: bool) -> None:
+        self.ended = True
+        if self.guard:
+            self.guard.runs.remove(self)
+        if self.threads:
+            self.threads.runs.discard(self)
+        self.link.ended(self)  # first, so that no line of this run can follow its end
+        self.writer.add(line)
+        self.writer.flush_soon(at_once)
+
+    def _state(self) -> State:
+        assert self.instance.state
+        return self.instance.state
+
+    async def _activate(self) -> None:
+        instance, new = self.instance, self.instance.state is None
+        state = instance.state or State(self.type, self.message["to"][1])
+        state.load(self.message.get("state", instance.recorded))
+        instance.state, self.actor = state, state.actor
+        if new and "obj" in self.message:
+            self.guard = instance.guard = Guard(self.type.name, state)
+            self.guard.enter(self)
+        if new and "obj" in self.message and hasattr(self.actor, "activate"):
+            try:
+                await self.link.finish(self.actor.activate())
+            except BaseException:
+                instance.state = None
+                raise
+
+    def _has_open_request(self) -> bool:
+        """Reports whether a task waits for a call or another request, and none for an action."""
+        begun = [what for what, _, work in self.awaitables if inspect.getcoroutinestate(work) == inspect.CORO_SUSPENDED]
+        return any(what != "aresult" for what in begun) and not any(what.startswith("the action ") for what in begun)
+
+    def _check(self, value: object) -> None:
+        if self.mistake:
+            raise self.mistake
+        if self.copies and "read" not in self.message:
+            self.copies.check()
+        for tail in self._tails:
+            if tail is not value:
+                raise PawlError("tail_misuse", f"{self.name} makes a tail call and does not return it: write return tail(...) or return on_answer(...)")
+        for what, place, work in self.awaitables:
+            if (state := inspect.getcoroutinestate(work)) == inspect.CORO_CREATED:
+                remedy = "add await" if running_loop() else "make the method async and add await"
+                raise PawlError("bad_method", f"{self.name} does not await {what}: {remedy}, or use tell for a call that nobody waits for ({place})")
+            if state != inspect.CORO_CLOSED and what != "aresult":  # a wait for an answer may be given up
+                raise PawlError("bad_method", f"{self.name} ends while {what} is open ({place}): await all of its tasks, as with asyncio.gather")
+
+    def _commit(self, m: Message) -> bytes:
+        if "read" in self.message:
+            for name in self._state().changed():
+                raise self._read_only(f"change the field {name}")
+            return line_of(m)
+        return self._state().commit(m, line_of)
+
+    def _failure(self, e: BaseException) -> bytes:
+        if self.instance.state:
+            self.instance.state.roll_back()
+        where = self.link.where(e)
+        if isinstance(e, (asyncio.CancelledError, KeyboardInterrupt, SystemExit, GeneratorExit)):
+            e = Retry(f"the method was interrupted by {type(e).__name__}")  # the end of a program is no outcome
+        elif not (self.over or where or isinstance(e, (Failure, Retry))):
+            log.error("%s has raised, in invocation %s", self.name, self.message["inv"], exc_info=e)
+        return line_of({"op": "end", "run": self.message["run"], **ending(e), **where})
+
+    def _read_only(self, deed: str) -> PawlError:
+        return PawlError("read_only", f"{self.name} is read-only, and cannot {deed}: remove @read_only")
+
+    def flush(self) -> None:
+        """Sends the changes so far: a call is about to come back to the actor."""
+        m: Message = {"op": "changes", "run": self.message["run"]}
+        try:
+            if self.link.runs.get(m["run"]) is self:
+                self.writer.add(self._commit(m))
+        except Exception as e:
+            self._state().roll_back()
+            self.writer.add(line_of(m | ending(e)))
+        self.writer.flush()
+
+    def cancel_task(self) -> None:
+        if self._task and self._begun:  # a task that is cancelled earlier would send no end
+            self._task.cancel()
+
+    def tail(self, members: Message) -> Any:
+        self._tails.append(TailCall(self.link.addressed(members, self)))
+        return self._tails[-1]
+
+    def effect(self, m: Message) -> None:
+        """Sends something that is recorded with the outcome."""
+        if "read" in self.message:
+            raise self._read_only(m["op"])
+        self.writer.add(line_of(self.link.addressed(m, self)))
+
+    def request(self, m: Message) -> Work[Message]:
+        return self.link.request(m, self)

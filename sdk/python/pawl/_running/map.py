@@ -1,0 +1,115 @@
+from collections.abc import AsyncIterator, Iterator
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
+
+from .._values.codec import to_record, uncompared
+from .._values.compare import warn_of_lost
+from .context import running
+from .._values.copies import Copies
+from .._values.data import Codec, at
+from .._wire.errors import PawlError
+from .._wire.marks import restore
+from .waiting import Work, block, tracked
+from .._wire.messages import Message, text
+
+if TYPE_CHECKING:
+    from .execution import Run
+
+K = TypeVar("K")
+V = TypeVar("V")
+D = TypeVar("D")
+
+_PAGE = 256
+_ABSENT = object()
+
+
+class Map(Generic[K, V]):
+    """A field whose entries are read and written one by one, so it can be larger than memory: `seats: Map[str, Seat]`.
+
+    A read returns a copy: after changing it, assign it again, or the method fails. Async methods read with `aget` and `aitems`.
+    """
+
+    def __init__(self, owner: object, name: str, key: Codec, value: Codec, numbers: bool) -> None:
+        self._owner, self._name, self._key, self._value, self._numbers = owner, name, key, value, numbers
+
+    def _run(self) -> "Run":
+        run = running("a map")
+        if run.actor is not self._owner:
+            raise PawlError("not_in_method", "a map can be used only by the methods of its actor")
+        return run
+
+    def _about(self, op: str, key: K) -> Message:
+        return {"op": op, "map": self._name, "key": text("a key", at("the key", self._key.encode, key))}
+
+    def __setitem__(self, key: K, value: V) -> None:
+        m = self._about("put", key) | {"value": to_record(f"{self._name}[{key!r}]", self._value, value)}
+        self._write(m).watch(self._name, m["key"], self._value, value, m["value"])
+
+    def __delitem__(self, key: K) -> None:
+        self._write(self._about("remove", key))
+
+    def clear(self) -> None:
+        self._write({"op": "clear", "map": self._name})
+
+    def _copies(self) -> Copies:
+        run = self._run()
+        run.copies = run.copies or Copies()
+        return run.copies
+
+    def _write(self, m: Message) -> Copies:
+        self._run().effect(m)
+        self._copies().write(self._name, m.get("key"))
+        return self._copies()
+
+    def _read(self, key: str, recorded: Any) -> Any:
+        path, run = f"{self._name}[{key!r}]", self._run()
+        value = at(path, self._value.decode, recorded)
+        if recorded.__class__ in (list, dict):
+            plain = uncompared(path, self._value, value)
+            warn_of_lost(f"{run.type.name}.{self._name}[...]", run.actor.id, recorded, plain)
+            self._copies().watch(self._name, key, self._value, value, plain)
+        return value
+
+    async def _get(self, key: K, default: Any) -> Any:
+        reply = await self._run().request(m := self._about("get", key))
+        return self._read(m["key"], reply["value"]) if "value" in reply else default
+
+    @overload
+    def get(self, key: K) -> V | None: ...
+    @overload
+    def get(self, key: K, default: D) -> V | D: ...
+    def get(self, key: K, default: Any = None) -> Any:
+        return block(self._get(key, default), f"await self.{self._name}.aget(key)")
+
+    def aget(self, key: K) -> Work[V | None]:
+        return tracked(f"{self._name}.aget", self._get(key, None))
+
+    def __contains__(self, key: K) -> bool:
+        return self.get(key, _ABSENT) is not _ABSENT
+
+    def __getitem__(self, key: K) -> V:
+        if (value := self.get(key, _ABSENT)) is _ABSENT:
+            raise KeyError(key)
+        return cast(V, value)
+
+    def __iter__(self) -> Iterator[K]:
+        return (key for key, _ in self.items())
+
+    async def _page(self, first: str) -> tuple[list[tuple[K, V]], str | None]:
+        m: Message = {"op": "scan", "map": self._name, "key": first, "limit": _PAGE}
+        found = (await self._run().request(m | {"numbers": True} if self._numbers else m))["value"]
+        page = [(self._key.decode(k), self._read(k, restore(*value))) for k, *value in found]
+        return page, found[-1][0] + "\0" if len(found) == _PAGE else None
+
+    def items(self, first: str | int = "") -> Iterator[tuple[K, V]]:
+        """Iterates in the order of the keys, beginning at first: integers by their values, others by their bytes."""
+        following: str | None = str(first)
+        while following is not None:
+            page, following = block(self._page(following), f"async for key, value in self.{self._name}.aitems()")
+            yield from page
+
+    async def aitems(self, first: str | int = "") -> AsyncIterator[tuple[K, V]]:
+        following: str | None = str(first)
+        while following is not None:
+            page, following = await self._page(following)
+            for entry in page:
+                yield entry

@@ -1,0 +1,159 @@
+"""Hosted classes, and the state of their objects. Changes are found by comparing fields with their recorded text."""
+
+import copy
+import dataclasses
+import inspect
+import sys
+import typing
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+from .._values.codec import to_record, uncompared
+from .._values.compare import warn_of_lost
+from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, key_codec
+from .._wire.errors import PawlError
+from .map import Map
+from .._wire.marks import from_text, text_of
+from .method import method_of
+from .._wire.messages import Message
+
+if TYPE_CHECKING:
+    from .._calls.actor import Actor
+
+
+def public_hints(cls: type) -> dict[str, Any]:
+    """Leaves private annotations alone: their types may be imported for the type checker only."""
+    hints: dict[str, Any] = {}
+    for base in reversed(cls.__mro__):
+        public = {name: hint for name, hint in inspect.get_annotations(base).items() if name[0] != "_" and name != "id"}
+        hints |= typing.get_type_hints(type("Fields", (), {"__annotations__": public}), vars(sys.modules[base.__module__]))
+    return {name: hint for name, hint in hints.items() if (typing.get_origin(hint) or hint) not in (typing.ClassVar, typing.Final)}
+
+
+class Type:
+    """A class that this process hosts. The constructor raises an error if the class has a mistake."""
+
+    def __init__(self, cls: "type[Actor]") -> None:
+        if not hasattr(cls, "__pawl_options__"):
+            raise TypeError(f"{cls!r} is not a subclass of Actor")
+        self.cls, self.name = cls, cls.__pawl_type__
+        public = {name: inspect.getattr_static(cls, name) for name in dir(cls) if name[0] != "_" and name not in ("activate", "deactivate")}
+        self.methods = {name: method_of(f) for name, f in public.items() if inspect.isfunction(f)}
+        self.fields: dict[str, Codec] = {}
+        self.maps: dict[str, tuple[Codec, Codec, bool]] = {}
+        for name, hint in public_hints(cls).items():
+            try:
+                if typing.get_origin(hint) is Map:
+                    key, value = typing.get_args(hint)
+                    self.maps[name] = key_codec(key), codec(value), has_integer_keys(key)
+                else:
+                    self.fields[name] = codec(hint)
+            except Mismatch as e:
+                raise Mismatch(f"{self.name}.{name}{e}. If the field is not state, name it _{name}") from None
+        self.attributes = {"id", *self.fields, *self.maps}
+        self.blank = State(self, "blank").first
+        self.description = {
+            "methods": list(self.methods),
+            "readonly": [name for name, m in self.methods.items() if hasattr(m.function, "__pawl_read_only__")],
+            "limits": {name: limit for name, m in self.methods.items() if (limit := getattr(m.function, "__pawl_limit__", None))},
+            "fields": [*self.fields, *self.maps],
+            **cls.__pawl_options__,
+        }
+
+
+class State:
+    """A new object of a type, with the texts of its fields."""
+
+    def __init__(self, of: Type, id: str) -> None:
+        self._type = of
+        self.actor: Any = object.__new__(of.cls)
+        self._values: dict[str, Any] = self.actor.__dict__
+        self._values["id"] = id
+        for name, codecs in of.maps.items():
+            self._values[name] = Map(self.actor, name, *codecs)
+        for name in of.fields:
+            default: Any = getattr(of.cls, name, dataclasses.MISSING)
+            if default.__class__ is dataclasses.Field:
+                default = default.default_factory() if callable(default.default_factory) else default.default
+            if default is not dataclasses.MISSING:
+                self._values[name] = copy.deepcopy(default)
+        of.cls.__init__(self.actor)
+        self._inexact: set[str] = set()  # fields whose recorded values would be refused; they pass while unchanged
+        self.first = self._texts = self._encode_all()
+        self._unrecorded = set(of.fields)
+
+    def _encode(self, name: str) -> str:
+        path = f"{self._type.name}.{name}"
+        if name not in self._values:
+            raise Mismatch(f"{path} has no value: give it a default")
+        field, value = self._type.fields[name], self._values[name]
+        if name in self._inexact and text_of(uncompared(path, field, value)) == self._texts[name]:
+            return self._texts[name]
+        return str(at(path, text_of, to_record(path, field, value)))
+
+    def _strays(self) -> list[str]:
+        return [name for name in self._values.keys() - self._type.attributes if name[0] != "_"]
+
+    def _encode_all(self) -> dict[str, str]:
+        for name in self._strays():
+            raise Mismatch(f"{self._type.name}.{name} would be lost: to make it state, annotate it in the class; otherwise name it _{name}")
+        return {name: self._encode(name) for name in self._type.fields}
+
+    def load(self, state: Message) -> None:
+        """Replaces the fields by the recorded ones."""
+        try:
+            self._inexact.clear()
+            self._texts = {name: self._load(name, state) for name in self._type.fields}
+        except Mismatch as e:
+            raise PawlError("bad_state", f"the recorded {e}") from None
+        self._unrecorded = self._type.fields.keys() - state.keys()
+
+    def _load(self, name: str, state: Message) -> str:
+        path, field = f"{self._type.name}.{name}", self._type.fields[name]
+        recorded = state[name] if name in state else from_text(self.first[name])
+        value = self._values[name] = at(path, field.decode, recorded)
+        try:
+            plain = to_record(path, field, value)
+        except Mismatch:
+            plain = uncompared(path, field, value)
+            self._inexact.add(name)
+        warn_of_lost(path, self._values["id"], recorded, plain)
+        return text_of(plain)
+
+    def texts(self) -> dict[str, str]:
+        return self._encode_all()
+
+    def changed(self) -> list[str]:
+        return [name for name, text in self._encode_all().items() if text != self._texts[name]]
+
+    def commit(self, m: Message, line_of: Callable[[Message, str], bytes]) -> bytes:
+        """Returns the line of a message with the changes; afterwards they count as recorded.
+
+        First values are recorded with the first change, or at once if they differ from object to object.
+        """
+        texts = self._encode_all()
+        if texts == self._texts and all(texts[name] == self._type.blank[name] for name in self._unrecorded):
+            return line_of(m, "")
+        changes: list[str] = []
+        for name, text in texts.items():
+            if text != self._texts[name] or name in self._unrecorded:
+                plain, _, marks = text.partition("\n")
+                changes.append(f'"{name}":{plain}')
+                if marks:
+                    m = m | {"marks": m.get("marks", {}) | {f".{name}": marks}}
+        line = line_of(m, f',"set":{{{",".join(changes)}}}')
+        self._texts = texts
+        self._unrecorded.clear()
+        return line
+
+    def roll_back(self) -> None:
+        """Undoes the changes since the last commit."""
+        for name in self._strays():
+            del self._values[name]
+        for name, text in self._texts.items():
+            try:
+                if self._encode(name) == text:
+                    continue
+            except Exception:
+                pass  # it holds something that is not data
+            self._values[name] = self._type.fields[name].decode(from_text(text))

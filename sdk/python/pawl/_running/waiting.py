@@ -1,0 +1,110 @@
+"""One implementation for threads and for asyncio.
+
+Everything that waits is a coroutine. On an event loop a Reply suspends it. In a plain thread a
+Reply blocks instead, so the coroutine runs to its end in one step, and needs no loop.
+"""
+
+import asyncio
+import os
+import sys
+import threading
+from collections.abc import Callable, Coroutine, Generator
+from typing import Any, TypeVar
+
+from .context import context
+from .._wire.errors import PawlError
+from .._wire.messages import Message
+
+T = TypeVar("T")
+D = TypeVar("D", bound="Done")
+Work = Coroutine[Any, Any, T]
+
+_OWN_FILES = os.path.dirname(__file__) + os.sep
+
+running_loop: Callable[[], asyncio.AbstractEventLoop | None] = asyncio._get_running_loop  # exported; the other one raises
+
+
+class Reply:
+    """The answer to a request, for the thread or task that makes the object."""
+
+    __slots__ = ("line", "background", "loop", "_answer", "_future", "_gate")
+
+    def __init__(self, line: bytes | None = None) -> None:
+        self.line = line  # the request, if it is to be repeated on a new connection
+        self.background = context.get().origin is not None  # a method has begun its code with outside
+        self.loop = running_loop()
+        if self.loop:
+            self._future: asyncio.Future[None] = self.loop.create_future()
+        else:
+            self._gate = threading.Lock()
+            self._gate.acquire()
+
+    def settle(self, answer: Message | BaseException) -> None:
+        """Call it once, and on the loop if there is one."""
+        self._answer = answer
+        if not self.loop:
+            self._gate.release()
+        elif not self._future.done():
+            self._future.set_result(None)
+
+    def abandon(self) -> None:
+        """Cancels the wait instead, from any thread."""
+        if not self.loop:
+            self.settle(asyncio.CancelledError())
+        elif not self.loop.is_closed():
+            self.loop.call_soon_threadsafe(self._future.cancel)
+
+    def __await__(self) -> Generator[Any, None, Message]:
+        if self.loop:
+            yield from self._future
+        else:
+            self._gate.acquire()
+        if isinstance(self._answer, BaseException):
+            raise self._answer
+        return self._answer
+
+
+def block(work: Work[T], instead: str = "") -> T:
+    """Runs work in this thread. On an event loop it raises an error that names the way to await it."""
+    if running_loop():
+        work.close()
+        raise PawlError("bad_method", f"this would block the event loop: write {instead}")
+    try:
+        work.send(None)
+    except StopIteration as end:
+        value: T = end.value
+        return value
+    raise AssertionError("a coroutine was suspended without a loop")
+
+
+def tracked(what: str, work: Work[T]) -> Work[T]:
+    """Returns work, and fails the running method if it ends before the work does."""
+    if run := context.get().run:
+        frame = sys._getframe(1)  # pyright: ignore[reportPrivateUsage]
+        while frame.f_back and frame.f_code.co_filename.startswith(_OWN_FILES):
+            frame = frame.f_back
+        run.awaitables.append((what, f"{frame.f_code.co_filename}:{frame.f_lineno}", work))
+    return work
+
+
+class Done:
+    """Work that is complete when the function returns. On an event loop, await it instead."""
+
+    def __init__(self, what: str = "", work: Work[Any] | None = None) -> None:
+        self._work: Work[Any] | None = None
+        self._value: object = None
+        if work and running_loop():
+            self._work = tracked(what, work)
+        elif work:
+            self._value = block(work)
+
+    def __await__(self: D) -> Generator[Any, None, D]:
+        if self._work:
+            self._value = yield from self._work.__await__()
+            self._work = None
+        return self
+
+    def _id(self) -> str:
+        if self._work:
+            raise PawlError("bad_method", "on an event loop, start and ask must be awaited: add await")
+        return str(self._value)

@@ -1,0 +1,1 @@
+"""The second layer: values of Python as JSON, and back."""

@@ -1,0 +1,209 @@
+"""Converts values to JSON and back, by their declared types. A value that would come back changed is refused."""
+
+import base64
+import collections
+import dataclasses
+import enum
+import math
+import threading
+import types
+import typing
+from collections import abc
+from decimal import Decimal
+from typing import Any
+from uuid import UUID
+
+from . import containers
+from .codec import FAULTS, Convert, expect, placed
+from .codec import Codec as Codec
+from .codec import Mismatch as Mismatch
+from .codec import at as at
+from .._wire.marks import Marked
+from .models import model_codec
+from .times import TIMES
+from .._wire.messages import dumps
+
+_MAX_DEPTH = 350  # of a value without a type
+_HUGE = 10**4300  # Python neither writes nor reads the digits of such an integer
+
+
+def _int(value: Any) -> Any:
+    if not -_HUGE < (value if type(value) is int else expect(value, int)) < _HUGE:
+        raise Mismatch(" has more than 4,300 digits")
+    return value
+
+
+def _float(value: Any) -> float:
+    if not math.isfinite(expect(value, float, int)):
+        raise Mismatch(f" is {value}, which JSON does not have: use None")
+    return float(value)
+
+
+def _exact_float(value: Any) -> float:
+    if (converted := _float(value)) != value:
+        raise Mismatch(f" is {value}, which a float cannot hold exactly: declare an int")
+    return converted
+
+
+def _untyped(value: Any, other: Convert, depth: int = 0) -> Any:
+    kind: Any = value.__class__
+    if value is None or kind is str or kind is bool:
+        return value
+    if kind is int or kind is float:
+        return _int(value) if kind is int else _float(value)
+    if kind is not list and kind is not dict:
+        return other(value)
+    if depth > _MAX_DEPTH:
+        raise RecursionError
+    made = value.copy()
+    for key, part in enumerate(value) if kind is list else value.items():
+        if kind is dict and key.__class__ is not str:
+            at(": a key", _codecs[str].encode, key)
+        try:
+            if part.__class__ is not str:
+                made[key] = _untyped(part, other, depth + 1)
+        except RecursionError:
+            raise
+        except FAULTS as e:
+            raise placed(f"[{key!r}]", e) from None
+    return made
+
+
+def _refuse(value: object) -> None:
+    advice = "add the missing await" if hasattr(value, "__await__") else "declare its type (for an action: returns=...)"
+    raise Mismatch(f" is a {type(value).__name__}, which would not come back as one: {advice}")
+
+
+def _unmarked(value: object) -> str:
+    if not isinstance(value, Marked):
+        raise Mismatch(f" is {value!r:.60}")
+    return str(value)
+
+
+def loose(what: str, value: object) -> Any:
+    """Encodes a value by the types that it has, for a receiver that declares its own."""
+    return at(what, _loose, value)
+
+
+def _loose(value: Any) -> Any:
+    return _untyped(value, _by_class)
+
+
+def _by_class(value: Any) -> Any:
+    if value.__class__ in (tuple, set, frozenset, collections.deque):
+        return containers.collection(value.__class__, Codec(_loose, _loose)).encode(value)
+    return codec(value.__class__).encode(value)
+
+
+def _same(kind: type) -> Codec:
+    def check(value: Any) -> Any:
+        return value if type(value) is kind else str(value) if type(expect(value, kind)) is Marked else value
+
+    return Codec(check, check)
+
+
+def _as_text(kind: type, encode: Convert, decode: Convert) -> Codec:
+    return Codec(lambda v: encode(expect(v, kind)), lambda v: decode(expect(v, str)))
+
+
+def _base64(value: bytes) -> str:
+    return base64.b64encode(value).decode()
+
+
+ANY = Codec(lambda v: _untyped(v, _refuse), lambda v: _untyped(v, _unmarked))
+
+_building = threading.RLock()
+_codecs: dict[Any, Codec] = {
+    Any: ANY,
+    object: ANY,
+    **{kind: _same(kind) for kind in (str, bool, types.NoneType)},
+    **TIMES,
+    int: Codec(_int, _int),
+    float: Codec(_exact_float, _float),
+    bytes: _as_text(bytes, _base64, lambda v: base64.b64decode(v, validate=True)),
+    Decimal: _as_text(Decimal, str, Decimal),
+    UUID: _as_text(UUID, str, UUID),
+}
+
+
+def codec(hint: Any) -> Codec:
+    """Returns the codec of a type. It raises Mismatch for a type that is not data."""
+    with _building:
+        if hint not in _codecs:
+            # A type may contain itself.
+            _codecs[hint] = Codec(lambda v: codec(hint).encode(v), lambda v: codec(hint).decode(v))
+            try:
+                _codecs[hint] = _build(hint)
+            except BaseException:
+                del _codecs[hint]
+                raise
+        return _codecs[hint]
+
+
+def _build(hint: Any) -> Codec:
+    kind: Any = typing.get_origin(hint) or hint
+    args = typing.get_args(hint)
+    if kind is typing.Annotated:
+        return codec(args[0])
+    if kind is typing.Union or kind is types.UnionType:
+        return containers.union(hint, [codec(a) for a in args if a is not types.NoneType])
+    if kind is typing.Literal:
+        return _choice(args, [_loose(a) for a in args])
+    if kind is tuple and args and args[-1] is not ...:
+        return containers.fixed_tuple(tuple, [codec(a) for a in args])
+    if kind in (list, tuple, set, frozenset, collections.deque, abc.Sequence):
+        return containers.collection(list if kind is abc.Sequence else kind, codec(args[0] if args else Any))
+    if kind in (dict, collections.OrderedDict, collections.Counter, abc.Mapping):
+        key, item = (*args, int)[:2] if args else (str, Any)  # a Counter has one argument
+        return containers.mapping(dict if kind is abc.Mapping else kind, key_codec(key), codec(item))
+    if hasattr(hint, "__supertype__") or hasattr(hint, "__value__"):  # NewType; type X = ...
+        return codec(getattr(hint, "__supertype__", None) or hint.__value__)
+    if hasattr(hint, "model_validate_json"):
+        return model_codec(hint)
+    if enum.Enum in getattr(hint, "__mro__", ()):
+        return _enum(hint)
+    if tuple in getattr(hint, "__mro__", ()) and hasattr(hint, "_fields"):
+        return containers.fixed_tuple(hint, list(_fields(hint, hint._fields).values()))
+    if hasattr(hint, "__required_keys__"):
+        return containers.typed_dict(hint, _fields(hint, typing.get_type_hints(hint)), ANY)
+    if hasattr(hint, "__dataclass_fields__"):
+        return containers.dataclass(hint, _fields(hint, [f.name for f in dataclasses.fields(hint)]))
+    raise Mismatch(f" has the type {getattr(hint, '__name__', hint)}, which is not data: use a dataclass, a list or a dict")
+
+
+def _fields(cls: Any, names: abc.Iterable[str]) -> dict[str, Codec]:
+    hints = typing.get_type_hints(cls)
+    return {name: at(f".{name}", codec, hints.get(name, Any)) for name in names}
+
+
+def _choice(values: abc.Sequence[Any], plain: abc.Sequence[Any]) -> Codec:
+    def convert(value: Any, source: abc.Sequence[Any], target: abc.Sequence[Any]) -> Any:
+        if value not in source:
+            raise Mismatch(f" is {value!r:.60}, not one of {tuple(source)}")
+        exact = [i for i, choice in enumerate(source) if choice == value and type(choice) is type(value)]  # 1 == True
+        return target[exact[0] if exact else source.index(value)]
+
+    return Codec(lambda v: convert(v, values, plain), lambda v: convert(v, plain, values))
+
+
+def _enum(cls: Any) -> Codec:
+    if all(member.value.__class__ in (str, int, float, bool, types.NoneType) for member in cls):
+        return Codec(lambda v: _loose(expect(v, cls).value), cls)
+    plain = [_loose(member.value) for member in cls]
+    if len(set(map(dumps, plain))) < len(plain):
+        raise Mismatch(f" has the type {cls.__name__}, two of whose values have the same JSON")
+    return _choice(list(cls), plain)
+
+
+def has_integer_keys(hint: Any) -> bool:
+    while hasattr(hint, "__supertype__"):
+        hint = hint.__supertype__
+    return hint is not bool and int in getattr(hint, "__mro__", ())
+
+
+def key_codec(hint: Any) -> Codec:
+    """Returns the codec of a type as the key of a dict or a map."""
+    inner = codec(hint)
+    if has_integer_keys(hint):
+        return Codec(lambda k: str(int(inner.encode(k))), lambda k: inner.decode(int(expect(k, str))))
+    return Codec(lambda k: expect(inner.encode(k), str), inner.decode)

@@ -1,0 +1,126 @@
+"""The codec of pydantic's models. Pydantic converts them, and each result is read back and compared."""
+
+import base64
+import functools
+import importlib
+import math
+import typing
+from datetime import datetime
+from typing import Any
+
+from .codec import Codec, Mismatch, at, comparing, expect
+from .compare import difference, is_dict, is_sequence
+from .._wire.marks import Marked, marked, marks_of
+from .times import read_datetime, zone_of, zoned
+from .._wire.messages import dumps
+
+
+def model_codec(model: Any) -> Codec:
+    def decode(plain: Any, may_have_marks: bool = True) -> Any:
+        if _has_one_way_alias(model):
+            plain = _for_input(model, plain)
+        if may_have_marks and marks_of(plain):
+            try:
+                return model.model_validate(_unmarked(plain), strict=False)
+            except ValueError:
+                pass  # the receiver takes the text
+        return model.model_validate_json(dumps(plain))
+
+    def encode(value: Any) -> Any:
+        expect(value, model)
+        plain = None
+        try:
+            plain = value.model_dump(mode="json", by_alias=True)
+            if comparing.get() and not difference(value, decode(plain, False)):
+                return plain
+        except ValueError:
+            pass  # the second way keeps the value, or names the member
+        plain = _marked(value.model_dump(by_alias=True), plain)
+        if comparing.get() and (found := difference(value, at(" would not come back", decode, plain))):
+            raise Mismatch(found)
+        return plain
+
+    return Codec(encode, decode)
+
+
+def _marked(value: Any, plain: Any) -> Any:
+    """Returns the JSON of a dump in Python's types, with marks. Plain is pydantic's own JSON, if it could write one."""
+    if is_dict(value) and (plain is None or plain.__class__ is dict):
+        if plain is None:
+            plain = _jsonable(dict.fromkeys(value))
+        if len(plain) == len(value):
+            return {
+                name: at(f".{name}", functools.partial(_marked, plain=part), value.get(name, member))
+                for (name, part), member in zip(plain.items(), value.values())
+            }
+    elif is_sequence(value) and (plain is None or plain.__class__ is list):
+        if plain is None or len(plain) == len(value):
+            pairs = enumerate(zip(value, plain or [None] * len(value)))
+            return [at(f"[{i}]", functools.partial(_marked, plain=part), item) for i, (item, part) in pairs]
+    elif isinstance(value, float) and not math.isfinite(value) and not isinstance(plain, str):
+        raise Mismatch(f" is {value}, which JSON does not have: use None")
+    elif isinstance(value, datetime) and zone_of(value):
+        return zoned(value.isoformat(), value) if plain is None or _jsonable(value) == plain else plain
+    elif isinstance(value, bytes) and plain is None:
+        try:
+            return value.decode()  # as pydantic writes them
+        except UnicodeDecodeError:
+            return marked(base64.b64encode(value).decode(), "b")
+    return _jsonable(value) if plain is None else plain
+
+
+def _jsonable(value: Any) -> Any:
+    return importlib.import_module("pydantic_core").to_jsonable_python(value)
+
+
+def _unmarked(plain: Any) -> Any:
+    if plain.__class__ is dict:
+        return {name: _unmarked(member) for name, member in plain.items()}
+    if plain.__class__ is list:
+        return [_unmarked(item) for item in plain]
+    if plain.__class__ is Marked:
+        return base64.b64decode(plain) if plain.note == "b" else read_datetime(plain)
+    return plain
+
+
+def _names(name: str, field: Any) -> tuple[str, list[Any]]:
+    """Returns the name under which a field is written, and the path at which it is read."""
+    alias: Any = field.validation_alias or name
+    alias = getattr(alias, "choices", [alias])[0]
+    return field.serialization_alias or name, getattr(alias, "path", [alias])
+
+
+@functools.cache
+def _has_one_way_alias(model: Any) -> bool:
+    waiting, seen = [model], {model}
+    while waiting:
+        waiting += typing.get_args(hint := waiting.pop())
+        for name, field in getattr(hint, "model_fields", {}).items() if isinstance(hint, type) else ():
+            written, read = _names(name, field)
+            if read != [written]:
+                return True
+            if (hint, name) not in seen:
+                seen.add((hint, name))
+                waiting.append(field.annotation)
+    return False
+
+
+def _for_input(hint: Any, plain: Any) -> Any:
+    """Gives the members of JSON the names that their models read."""
+    origin, arguments = typing.get_origin(hint), typing.get_args(hint)
+    if hasattr(hint, "model_fields") and origin is None and plain.__class__ is dict:
+        plain, moved = dict(plain), dict[str, Any]()
+        for name, field in hint.model_fields.items():
+            written, read = _names(name, field)
+            if written in plain and all(isinstance(step, str) for step in read):
+                holder = moved
+                for step in read[:-1]:
+                    holder = holder.setdefault(step, {})
+                holder[read[-1]] = _for_input(field.annotation, plain.pop(written))
+        return moved | plain
+    if isinstance(origin, type) and hasattr(origin, "items") and arguments and plain.__class__ is dict:
+        return {name: _for_input(arguments[-1], member) for name, member in plain.items()}
+    for argument in arguments:  # of a collection, a union or Annotated
+        of_items = plain.__class__ is list and isinstance(origin, type) and hasattr(origin, "__iter__")
+        plain = [_for_input(argument, item) for item in plain] if of_items else _for_input(argument, plain)
+    return plain

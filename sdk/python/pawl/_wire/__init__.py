@@ -1,0 +1,1 @@
+"""The lowest layer: messages, errors, and the ways to an engine."""

@@ -1,0 +1,101 @@
+import contextlib
+import traceback
+from typing import Any, cast
+
+from .._values.data import Mismatch, loose
+from .messages import Duration, Message, seconds
+
+_classes: dict[str, type["Failure"]] = {}
+
+_DOUBT = "_pawl_doubt"  # the attribute of an exception whose action may have happened
+_TEXT_LIMIT = 1 << 19  # beyond it the texts of an error are cut, and its attributes dropped
+
+
+class Failure(Exception):
+    """An error that callers expect: `class SoldOut(Failure)`.
+
+    Callers in any language catch it by its class, and its attributes travel with it as JSON. The
+    code is the name of the class, unless the class sets `code`. Any other exception reaches the
+    caller as a Failure with an empty code.
+    """
+
+    code: str = "Failure"
+
+    def __init_subclass__(cls) -> None:
+        cls.code = cls.__dict__.get("code", cls.__name__)
+        _classes[cls.code] = cls
+
+
+class PawlError(Failure):
+    """An error of Pawl itself, with a code such as `no_method`, `deadlock` or `expired`."""
+
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(message)
+        self.code = code
+
+
+class Retry(Exception):
+    """`raise Retry(cause, after=5)` runs the method or action again. Without a time, the waits grow."""
+
+    def __init__(self, cause: object, after: Duration | None = None) -> None:
+        super().__init__(cause)
+        self.after = None if after is None else seconds(after)
+
+
+class RemoteTraceback(Exception):
+    """The cause of a Failure that stands for an exception in another method."""
+
+
+def outcome_unknown(e: BaseException) -> bool:
+    """Tells whether the action or request that has failed with this exception may still have happened."""
+    return bool(vars(e).get(_DOUBT)) or isinstance(e, PawlError) and e.code in ("outcome_unknown", "fenced")
+
+
+def set_doubt(e: BaseException, unknown: object) -> None:
+    vars(e).pop(_DOUBT, None)
+    if unknown:
+        vars(e)[_DOUBT] = True
+
+
+def ending(e: BaseException) -> Message:
+    """Returns the members of a message for an exception of a method or an action."""
+    m = _describe(e)
+    problem = m["error"]
+    problem["message"] = problem["message"][:_TEXT_LIMIT]
+    if "stack" in problem:
+        problem["stack"] = problem["stack"][:_TEXT_LIMIT]
+    if len(str(problem.get("detail"))) > _TEXT_LIMIT:
+        del problem["detail"]
+    if _DOUBT in vars(e):
+        problem["unknown"] = True
+    return m
+
+
+def _describe(e: BaseException) -> Message:
+    if isinstance(e, Retry):
+        m: Message = {"error": {"message": str(e)}, "retry": True}
+        return m if e.after is None else m | {"after": e.after}
+    if isinstance(e, (PawlError, Mismatch)):
+        return {"error": {"code": e.code, "message": str(e), "pawl": True}}
+    if not isinstance(e, Failure):
+        return {"error": {"message": f"{type(e).__name__}: {e}", "stack": "".join(traceback.format_exception(e))}}
+    problem: Message = {"code": str(e.code), "message": str(e)}
+    if not e.code and e.__cause__:
+        problem["stack"] = str(e.__cause__)
+    if detail := {name: value for name, value in vars(e).items() if name != "code" and name[0] != "_"}:
+        with contextlib.suppress(Mismatch):  # code and message are of use without it
+            problem["detail"] = loose("detail", detail)
+    return {"error": problem}
+
+
+def error_of(problem: Message) -> Failure:
+    code = problem.get("code", "")
+    cls = PawlError if problem.get("pawl") else _classes.get(code, Failure)
+    e = cls.__new__(cls, problem["message"])  # its __init__ may have any parameters
+    if isinstance(detail := problem.get("detail"), dict):
+        vars(e).update(cast(dict[str, Any], detail))
+    vars(e)["code"] = code
+    set_doubt(e, problem.get("unknown"))
+    if "stack" in problem:
+        e.__cause__ = RemoteTraceback(problem["stack"])
+    return e

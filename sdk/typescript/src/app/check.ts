@@ -1,0 +1,85 @@
+// The check before a deployment, which serve also makes.
+
+import { Type, type ActorClass } from '../calls/actor.js'
+import { link } from './app.js'
+import { errorOf } from '../wire/errors.js'
+import type { Link } from '../calls/link.js'
+import { Entries } from '../running/map.js'
+import { restore } from '../wire/marks.js'
+import type { Fields } from '../wire/messages.js'
+
+interface Sample {
+  type: string
+  field?: string
+  map?: boolean
+  method?: string
+  where: string
+  value: unknown
+  marks?: string
+}
+
+/**
+ * Returns a sentence for everything recorded that these classes would not understand, without
+ * hosting them. Types do not exist at run time, so a recorded field is compared with its first
+ * value, and an input with its validator. `ignore` lists types (`'Cart'`), fields and methods
+ * (`'Order.note'`) that were changed on purpose.
+ */
+export async function check(classes: ActorClass[], { ignore = [] }: { ignore?: string[] } = {}): Promise<string[]> {
+  return misfitsOf(link(), classes, ignore)
+}
+
+/** How long serve waits for its check, which then goes on in the background. */
+const patience = 1000
+
+/** @internal Logs the misfits of classes that a link has begun to host. */
+export async function warnOfMisfits(own: Link, classes: ActorClass[]): Promise<void> {
+  const ignore = process.env['PAWL_CHECK_IGNORE']?.match(/[^\s,]+/g) ?? ([] as string[])
+  if (ignore.includes('*') || classes.length === 0 || own.failure) return
+  const logged = misfitsOf(own, classes, ignore, true).then(
+    misfits => misfits.forEach(text => console.warn(`pawl: ${text}`)),
+    (e: Error) => own.failure || console.warn(`pawl: cannot compare the classes with the recorded data: ${e.message}`),
+  )
+  await Promise.race([logged, new Promise(resolve => setTimeout(resolve, patience).unref())])
+}
+
+async function misfitsOf(own: Link, classes: ActorClass[], ignore: string[], serving?: true): Promise<string[]> {
+  const types = classes.map(c => new Type(c))
+  const request = { op: 'check', types: Object.fromEntries(types.map(t => [t.name, t.description])), ignore, serving }
+  const reply = await own.request(request) // one sample that is not data must not hide the others
+  if (reply.error) throw errorOf(reply.error)
+  const { misfits, samples } = reply.value as { misfits: string[]; samples: Sample[] }
+  const settled = new Set(ignore)
+  for (const sample of samples) {
+    const name = `${sample.type}.${sample.field ?? sample.method}`
+    if (settled.has(name)) continue
+    const why = await misfit(types.find(t => t.name === sample.type)!, sample).catch((e: Error) => e.message)
+    if (!why) continue
+    settled.add(name)
+    misfits.push(`${name} does not fit ${sample.where}: ${why}`)
+  }
+  return misfits
+}
+
+async function misfit(type: Type, { field, map = false, method, value: plain, marks }: Sample): Promise<string | undefined> {
+  const value = restore(plain, marks)
+  if (field === undefined) {
+    const result = (await type.of.input?.[method!]?.['~standard'].validate(value)) as { issues?: { message: string }[] } | undefined
+    return result?.issues?.map(i => i.message).join('; ')
+  }
+  const state = type.make('check')
+  const first = state.object[field]
+  if (map !== first instanceof Entries) return 'only one of them is a map'
+  if (map) return undefined
+  state.load({ [field]: value })
+  return value === undefined ? undefined : difference(field, first, state.object[field])
+}
+
+const kind = (value: unknown): string => (Array.isArray(value) ? 'array' : typeof value)
+
+/** Describes how a recorded value differs in shape from the first value of its field. */
+function difference(path: string, first: unknown, recorded: unknown): string | undefined {
+  if (first == null || recorded === null) return undefined
+  if (kind(first) !== kind(recorded)) return `${path} would be ${kind(recorded)}, not ${kind(first)}`
+  if (kind(first) !== 'object' || ArrayBuffer.isView(first)) return undefined
+  return Object.entries(first).map(([name, member]) => difference(`${path}.${name}`, member, (recorded as Fields)[name])).find(Boolean)
+}

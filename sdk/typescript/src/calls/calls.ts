@@ -1,0 +1,73 @@
+import { targetOf } from './actor.js'
+import { link } from '../app/app.js'
+import { hooked, maybeRunning, running } from '../running/context.js'
+import { undoOf, type Undo } from './flow.js'
+import { moment, text, type Duration, type Fields, type Fn, type Target } from '../wire/messages.js'
+
+/** A method of a reference or of `this`, which is named and not called. */
+export type Method<I extends unknown[], O = unknown> = (...input: I) => O
+
+/** The input of a method, and further arguments. */
+export type Args<I extends unknown[], More extends [unknown?] = []> = [] extends I ? [input?: I[0], ...More] : [input: I[0], ...More]
+
+/** @internal Makes a call, which is nested in the running method if there is one. */
+export function call(m: Fields & Target): Promise<unknown> {
+  const run = maybeRunning('a call')
+  const result = hooked('call', m.to, m.method, () => (run?.link ?? link()).value(m, run)) as Promise<unknown>
+  return run ? run.track(`its call of ${m.to[0]}.${m.method}`, result) : result
+}
+
+/** @internal Makes a request, from a method or from outside. */
+export function request<T>(m: Fields, convert = (value: unknown) => value as T): Promise<T> {
+  const what = String(m['op'])
+  const run = maybeRunning(what)
+  const result = (run?.link ?? link()).value(m, run).then(convert)
+  return run ? run.track(what, result) : result
+}
+
+/** Ends this method and begins another, in one step that no failure can split: `return tail(to.deposit, 5)`. */
+export function tail<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I>): Awaited<O>
+export function tail(method: Fn, input?: unknown): unknown {
+  return running('tail').tail({ tail: targetOf(method, input) })
+}
+
+/** Runs a method exactly once if this one succeeds, without waiting for it. */
+export function tell<I extends unknown[]>(method: Method<I>, ...input: Args<I>): void
+export function tell(method: Fn, input?: unknown): void {
+  running('tell', ': elsewhere use await start(method, input)').effect({ op: 'tell', ...targetOf(method, input) })
+}
+
+/** A tell after a delay, or at a time. It survives every restart: `later('15m', this.expire)`. */
+export function later<I extends unknown[]>(when: Duration | Date, method: Method<I>, ...input: Args<I>): void
+export function later(when: Duration | Date, method: Fn, input?: unknown): void {
+  running('later', ': elsewhere use await start(method, input, { after })').effect({ op: 'tell', ...targetOf(method, input), ...moment(when) })
+}
+
+/** Makes a call once over all attempts of this method. A later attempt finds it by its name. */
+export function once<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [undo?: Undo]>): Promise<Awaited<O>>
+export function once(name: string, method: Fn, input?: unknown, undo?: Undo): Promise<unknown> {
+  running('once', ': elsewhere use start(method, input, { key })')
+  return call({ op: 'call', ...targetOf(method, input), name: text('the name of a call', name), undo: undoOf(undo) })
+}
+
+export interface StartOptions {
+  /** Starts with the same key, for the same actor, are one invocation. */
+  key?: string
+  /** A delay, or the time at which the method begins. */
+  after?: Duration | Date
+}
+
+/** An invocation that is recorded. Any process can wait for it by its id. */
+export interface Invocation<O> {
+  readonly id: string
+  result(): Promise<O>
+}
+
+/** Starts an invocation of its own. The promise resolves when no failure can lose it. */
+export function start<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [options?: StartOptions]>): Promise<Invocation<Awaited<O>>>
+export function start(method: Fn, input?: unknown, { key, after }: StartOptions = {}): Promise<Invocation<unknown>> {
+  return request({ op: 'start', ...targetOf(method, input), key: key === undefined ? key : text('a key', key), ...moment(after) }, id => attach(id as string))
+}
+
+/** Refers to an invocation by its id. */
+export const attach = <O = unknown>(id: string): Invocation<O> => ({ id, result: () => request({ op: 'attach', inv: text('an id', id) }) })

@@ -1,0 +1,113 @@
+// Flows from top to bottom: actions, undos and questions.
+
+import { actorOf, targetOf } from './actor.js'
+import { link } from '../app/app.js'
+import { request, type Args, type Method } from './calls.js'
+import { context, hooked, running } from '../running/context.js'
+import { data, present } from '../values/data.js'
+import { Failure, PawlError, inDoubt, problemOf, Retry } from '../wire/errors.js'
+import { Limit } from '../running/limit.js'
+import { valueOf } from './link.js'
+import { ofNetwork } from '../values/network.js'
+import type { Run } from '../running/execution.js'
+import { parsed, shapeOf, type AnswerSchema } from '../values/shape.js'
+import { seconds, text, type Duration, type Fields, type Fn, type Target } from '../wire/messages.js'
+
+/** The result of `undo`. */
+export class Undo {
+  constructor(readonly target: Target) {}
+}
+
+/** An option of `act` and `once`: the method that takes it back if the invocation ends with an error. */
+export function undo<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
+export function undo(method: Fn, input?: unknown): Undo {
+  return new Undo(targetOf(method, input))
+}
+
+/** @internal */
+export function undoOf(option?: Undo): Target | undefined {
+  if (option !== undefined && !(option instanceof Undo)) throw new TypeError('an undo is a method of an actor: write undo(this.refund, input)')
+  return option?.target
+}
+
+/** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
+export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
+
+/**
+ * Does something outside of Pawl, and records the result: a later attempt of the method gets that
+ * result instead. If the process dies in between, the code runs again with the same key.
+ *
+ * A Failure is a result too. After an error of the network or `retry`, the code runs again. Any
+ * other exception is passed on and not recorded, and the undo stays. With a limit, each try waits for it.
+ *
+ * After a try that may have happened, a Failure keeps the undo and the key: see `outcomeUnknown`. A result that
+ * is not data parks the invocation.
+ */
+export function act<T>(name: string, code: (key: string) => T, ...options: [undo?: Undo, limit?: Limit] | [limit: Limit, undo?: Undo]): Promise<Awaited<T>> {
+  const run = running('act')
+  if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function: write act(name, key => ...)`)
+  const [limit, undo] = (options[0] instanceof Limit ? options : [options[1], options[0]]) as [Limit?, Undo?]
+  if (options.length > 2 || undo instanceof Limit || (limit && !(limit instanceof Limit))) throw new TypeError(`the action "${name}" can have one undo(...) and one limit(...)`)
+  return run.track(`the action "${name}"`, perform(run, text('the name of an action', name), code, { undo: undoOf(undo), under: limit?.members })) as Promise<Awaited<T>>
+}
+
+async function perform(run: Run, name: string, code: (key: string) => unknown, options: Fields): Promise<unknown> {
+  const where = run.link.where?.()
+  let reply = await run.link.request({ op: 'act', name, ...options, where }, run)
+  while (reply.key) {
+    const key = reply.key
+    let end: Fields
+    let thrown: [unknown] | undefined
+    let happened: true | undefined
+    try {
+      const inside = () => context.run({ ...context.getStore(), action: name }, () => hooked('action', run.message.to, name, () => code(key)))
+      const value = await (run.guard?.watch(run, name, inside) ?? inside())
+      happened = true
+      end = { value: data(`the result of the action "${name}"`, value) }
+    } catch (e) {
+      end = { error: problemOf(inDoubt(e, false)), happened }
+      const cause = ofNetwork(e)
+      if (e instanceof Retry) end = { ...end, retry: true, after: e.after }
+      else if (cause) end = { error: { message: cause === e ? String(e) : `${e}: ${cause}` }, retry: true }
+      else thrown = [e]
+    }
+    reply = await run.link.request({ op: 'acted', name, where, ...end }, run)
+    if (thrown) throw inDoubt(thrown[0], reply.unknown)
+  }
+  return valueOf(reply)
+}
+
+/** An open question, whose answer is a T. */
+export interface Question<T> {
+  /** Identifies the question for `answer`, in a link or for a webhook. */
+  readonly id: string
+  /** Waits, and holds the actor meanwhile: for answers within seconds. Otherwise use `onAnswer`. */
+  wait(): Promise<T>
+}
+
+/** The input of the method that `onAnswer` names. Without an answer in time, the error has the code `expired`. */
+export type Answer<T> = { value: T; error?: undefined } | { value?: undefined; error: Failure }
+
+/** Asks a person or another system. The subject is shown with the question. The engine refuses answers that do not fit the schema, or else the example. */
+export function ask<T>(name: string, subject?: unknown, options: { within?: Duration; example?: T; schema?: AnswerSchema<T> } = {}): Promise<Question<T>> {
+  running('ask')
+  const within = options.within === undefined ? undefined : seconds(options.within)
+  const m = { op: 'ask', name: text('the name of a question', name), input: data('the subject', subject), value: data('the example', options.example), shape: shapeOf(options.schema), within }
+  return request(m, id => ({ id: id as string, wait: () => (running('wait'), request({ op: 'await', inv: id }, value => parsed(options.schema, value)) as Promise<T>) }))
+}
+
+/** Ends this method, and begins another with the answer. The actor is free meanwhile: `return onAnswer(question, this.decided)`. */
+export function onAnswer<T, O>(question: Question<T>, method: (answer: Answer<T>) => O): Awaited<O> {
+  if (!question?.id) throw new TypeError('onAnswer needs a question: write onAnswer(await ask(...), this.method)')
+  return running('onAnswer').tail({ tail: targetOf(method), inv: question.id }) as Awaited<O>
+}
+
+/** Answers a question: by its id, or by its actor and name. The first answer counts. */
+export function answer(id: string, value: unknown): Promise<void>
+export function answer(actor: object, name: string, value: unknown): Promise<void>
+export async function answer(of: string | object, ...rest: unknown[]): Promise<void> {
+  const { run, action } = context.getStore() ?? {}
+  if (run && !action) throw new PawlError('bad_method', 'an answer counts at once, whatever becomes of the method: give it inside act')
+  const inv = typeof of === 'string' ? text('an id', of) : await link().value({ op: 'find', to: actorOf(of), name: text('the name of a question', rest.shift() as string) }, run)
+  await link().value({ op: 'answer', inv, value: present('the answer', rest[0]) }, run)
+}

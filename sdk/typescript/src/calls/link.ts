@@ -1,0 +1,259 @@
+// The connection to the engine, over all reconnects: requests, runs, and the actors in memory.
+
+import { randomUUID } from 'node:crypto'
+import { Type, type ActorClass } from './actor.js'
+import { context } from '../running/context.js'
+import { received } from '../values/data.js'
+import { errorOf, PawlError } from '../wire/errors.js'
+import { mark, restored } from '../wire/marks.js'
+import { Run, type Instance } from '../running/execution.js'
+import type { Connection, Dial, Receiver } from '../wire/transport.js'
+import type { Fields, Fn, Labels, Message } from '../wire/messages.js'
+
+interface Wait {
+  run?: Run
+  background: boolean // a method has begun its code with outside
+  line: string
+  resolve(m: Message): void
+  reject(e: Error): void
+}
+
+const reconnectFor = 5 * 60_000
+const lineLimit = 30 << 20
+
+export class Link implements Receiver {
+  /** In an exploration: returns the application's file and line, of an error or of the caller. */
+  where?: (error?: unknown) => string | undefined
+  /** Why the link has ended. */
+  failure?: Error
+
+  protected readonly waits = new Map<number, Wait>()
+  protected readonly runs = new Map<number, Run>()
+  protected readonly instances = new Map<number, Instance>()
+  protected readonly types = new Map<string, Type>()
+  protected connection?: Connection
+
+  readonly #keys = randomUUID()
+  readonly #deactivating = new Set<Promise<void>>()
+  #greetings: Pick<Wait, 'resolve' | 'reject'>[] = []
+  #hellos = 0 // unanswered
+  #last = 0
+  #out = ''
+  #held?: boolean
+  #refusal?: Error
+  #lostAt?: number
+  #redial?: ReturnType<typeof setTimeout>
+  #leaving?: Promise<unknown>
+  #left?: () => void
+
+  constructor(readonly dial: Dial, readonly maxRuns?: number, readonly version?: string) {
+    this.#dialAfter(0) // the first hello then has the types of all serves of this tick
+  }
+
+  #dialAfter(ms: number): void {
+    this.#redial = context.run({}, () => setTimeout(() => this.dial(this), ms))
+  }
+
+  /** Hosts more types, and waits until the engine knows them. */
+  host(classes: ActorClass[]): Promise<unknown> {
+    for (const type of classes.map(c => new Type(c))) {
+      if ((this.types.get(type.name) ?? type).of !== type.of) throw new TypeError(`two classes have the name ${type.name}: give one a static type = '...'`)
+      this.types.set(type.name, type)
+    }
+    if (this.connection) this.#hello()
+    return new Promise((resolve, reject) => this.#greetings.push({ resolve, reject }))
+  }
+
+  #hello(): void {
+    this.#hellos++
+    this.send({ op: 'hello', v: 1, sdk: 'node', version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, t.description])) })
+    this.#hold()
+  }
+
+  /** A process that only calls may end as soon as it has its answers. */
+  #hold(): void {
+    const on = this.types.size + this.waits.size + this.#hellos > 0 || !!this.#leaving
+    if (on !== this.#held) this.connection?.hold((this.#held = on))
+  }
+
+  opened(connection: Connection): void {
+    if (this.failure) return connection.end()
+    this.connection = connection
+    this.#held = undefined
+    this.#hellos = 0
+    this.#hello()
+    for (const wait of this.waits.values()) this.#write(wait.line) // their keys make them count once
+  }
+
+  /** Sends a message, with further members that are encoded already. */
+  send(m: Fields, members = ''): string {
+    mark(m)
+    const line = members ? `${JSON.stringify(m).slice(0, -1)}${members}}\n` : `${JSON.stringify(m)}\n`
+    if (line.length > lineLimit / 3 && Buffer.byteLength(line) > lineLimit) {
+      throw new PawlError('too_large', 'a value may have 4 MiB: keep it in a store, and pass its name')
+    }
+    this.#write(line)
+    return line
+  }
+
+  #write(line: string): void {
+    if (!this.connection) return
+    if (!this.#out) process.nextTick(this.#flush)
+    this.#out += line
+  }
+
+  readonly #flush = (): void => {
+    this.connection?.write(this.#out)
+    this.#out = ''
+  }
+
+  /** Returns the labels of the calling code, unless the engine passes them on by itself. */
+  labels(): Labels | undefined {
+    const c = context.getStore()
+    return c?.labels === c?.run?.message.labels ? undefined : c?.labels
+  }
+
+  /** Sends a request, and returns its answer. */
+  request(m: Fields, run?: Run): Promise<Message> {
+    return new Promise((resolve, reject) => {
+      if (this.failure || run?.over) throw this.failure ?? new PawlError('ended', `this attempt of ${run!.name} has ended`)
+      const n = (m['n'] = ++this.#last)
+      if (run) m['run'] = run.message.run
+      else if (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish') m['key'] ??= this.#keys + n
+      m['labels'] = this.labels()
+      if (this.where) m['where'] ??= this.where()
+      this.waits.set(n, { run, background: !!context.getStore()?.origin, line: this.send(m), resolve, reject })
+      run?.requests.push(n)
+      this.#hold()
+    })
+  }
+
+  /** Sends a request, and returns its value. An error has the stack of the code that awaits it. */
+  async value(m: Fields, run?: Run): Promise<unknown> {
+    return valueOf(await this.request(m, run))
+  }
+
+  line(text: string): void {
+    this.take(restored(JSON.parse(text)))
+  }
+
+  protected take(m: Message): void {
+    switch (m.op) {
+      case 'run':
+        return this.#begin(m)
+      case 'done':
+        return this.#done(m)
+      case 'flush':
+        return this.runs.get(m.run)?.flush()
+      case 'cancel':
+        return this.#cancel(this.runs.get(m.run), new PawlError('canceled', 'this attempt no longer counts'))
+      case 'drop':
+        return this.#drop(m.obj!)
+      case 'ping':
+        return void setImmediate(() => this.send({ op: 'pong' }))
+      case 'hello':
+        this.#lostAt = undefined
+        if (--this.#hellos === 0) for (const greeting of this.#greetings.splice(0)) greeting.resolve(m)
+        return this.#hold()
+      case 'drain':
+        return void this.leave(m.within).then(() => process.emit('SIGTERM', 'SIGTERM'))
+      case 'bye':
+        return void (this.#refusal = m.error && errorOf(m.error))
+    }
+    this.#refusal = new PawlError('bad_payload', `the engine sends the unknown op ${m.op}: update the package pawl`)
+    this.connection?.end()
+  }
+
+  #begin(m: Message): void {
+    let instance = this.instances.get(m.obj!)
+    if (!instance) {
+      instance = { recorded: m.state ?? {} }
+      if (m.obj) this.instances.set(m.obj, instance)
+    }
+    const run = new Run(this, this.types.get(m.to[0])!, instance, m)
+    this.runs.set(m.run, run)
+    run.begin()
+  }
+
+  #done(m: Message): void {
+    const wait = this.waits.get(m.n)
+    if (!wait) return
+    this.waits.delete(m.n)
+    if (m.state) wait.run?.instance.state?.load(m.state)
+    wait.resolve(m)
+    this.#hold()
+  }
+
+  /** Reports whether the engine still waits for the end of a run. */
+  counts(run: Run): boolean {
+    return this.runs.get(run.message.run) === run
+  }
+
+  ended(run: Run): void {
+    run.over = run.ended = true
+    run.guard?.leave()
+    this.runs.delete(run.message.run)
+    for (const n of run.requests) this.waits.delete(n)
+  }
+
+  #cancel(run: Run | undefined, why: Error): void {
+    run?.cancel(why)
+    for (const n of run?.requests ?? []) {
+      this.waits.get(n)?.reject(why)
+      this.waits.delete(n)
+    }
+  }
+
+  #drop(obj: number): void {
+    const actor = this.instances.get(obj)?.state?.object
+    this.instances.delete(obj)
+    if (!actor?.['deactivate']) return
+    const done = (async () => void (await (actor['deactivate'] as Fn)()))().catch(e => console.error('pawl: deactivate has thrown:', e))
+    this.#deactivating.add(done)
+    void done.then(() => this.#deactivating.delete(done))
+  }
+
+  closed(why: Error): void {
+    this.connection = undefined
+    this.#out = ''
+    for (const run of this.runs.values()) this.#cancel(run, new PawlError('fenced', 'the connection has ended; the method will run again'))
+    this.runs.clear()
+    for (const obj of this.instances.keys()) this.#drop(obj)
+    if (this.failure) return
+    if (this.#leaving) return this.#end(new PawlError('outcome_unknown', 'the connection was closed before the answer; the request may still run'))
+    if (this.#refusal || why instanceof PawlError) return this.#end(this.#refusal ?? why)
+    if (this.types.size + this.waits.size + this.#greetings.length === 0) return this.#end(why) // the next request makes a new link
+    if (!this.#lostAt) console.warn(`pawl: no connection to the engine (${why.message}); trying again for 5 minutes`)
+    const lost = Date.now() - (this.#lostAt ??= Date.now())
+    if (lost > reconnectFor) return this.#end(new PawlError('outcome_unknown', `no connection to the engine for 5 minutes: ${why.message}`))
+    this.#dialAfter(Math.min(20 + lost / 4, 1000))
+  }
+
+  #end(why: Error): void {
+    this.failure = why
+    clearTimeout(this.#redial)
+    const unnoticed = !this.#leaving && this.types.size > 0 && this.#greetings.length === 0
+    for (const wait of this.waits.values()) wait.reject(why)
+    for (const greeting of this.#greetings) this.#leaving ? greeting.resolve({} as Message) : greeting.reject(why)
+    this.waits.clear()
+    this.#left?.()
+    if (unnoticed) throw why // a process that has stopped hosting must not look healthy
+  }
+
+  /** Lets running methods end, within so many seconds, and ends the link. */
+  async leave(within?: number): Promise<void> {
+    if (!this.#leaving && !this.failure) {
+      this.#leaving = new Promise<void>(resolve => (this.#left = resolve))
+      this.send({ op: 'leave', within })
+      this.#hold()
+      if (!this.connection) this.closed(new Error('closed'))
+    }
+    await this.#leaving
+    await Promise.all(this.#deactivating)
+  }
+}
+
+export function valueOf(answer: Message): unknown {
+  if (answer.error) throw errorOf(answer.error)
+  return received('the result', answer.value)
+}

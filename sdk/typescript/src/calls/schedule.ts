@@ -1,0 +1,50 @@
+// Schedules and topics. In a method, their changes are recorded with the outcome, and need no await.
+
+import { actorOf, targetOf } from './actor.js'
+import { request, type Args, type Method } from './calls.js'
+import { maybeRunning, running } from '../running/context.js'
+import { data } from '../values/data.js'
+import { moment, seconds, text, type Duration, type Fields, type Fn } from '../wire/messages.js'
+
+function change(m: Fields): Promise<void> {
+  const run = maybeRunning(String(m['op']))
+  return run ? Promise.resolve(run.effect(m)) : request(m, () => {})
+}
+
+const actorOrSelf = (what: string, actor?: object) => (actor ? actorOf(actor) : running(`${what} without an actor`).message.to)
+
+/** How many of the firings run that were due while the engine was down. Default: `once`. */
+type Missed = { misfire?: 'once' | 'all' | 'none' }
+
+/** A cron expression in UTC, one in a time zone, a period, or one time. */
+export type When = string | (Missed & ({ cron: string; zone?: string } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
+
+/** Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing. */
+export function schedule<I extends unknown[]>(name: string, when: When, method: Method<I>, ...input: Args<I>): Promise<void>
+export function schedule(name: string, when: When, method: Fn, input?: unknown): Promise<void> {
+  const w: Missed & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date } = typeof when === 'string' ? { cron: when } : when
+  const times = { cron: w.cron?.toString(), zone: w.zone?.toString(), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.after) }
+  return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString() })
+}
+
+/** Removes a schedule of an actor, by default of the running one. */
+export const unschedule = (name: string, actor?: object): Promise<void> =>
+  change({ op: 'unschedule', name: text('the name of a schedule', name), to: actorOrSelf('unschedule', actor) })
+
+/** Each subscribed actor receives every event exactly once, and all of them in the same order. */
+export interface Topic<E> {
+  publish(event: E): Promise<void>
+  subscribe(method: (event: E) => unknown): Promise<void>
+  /** Ends the subscription of an actor, by default of the running one. */
+  unsubscribe(actor?: object): Promise<void>
+}
+
+/** Names a topic, which needs no creation: `const orders = topic<Order>('orders')`. */
+export function topic<E>(name: string): Topic<E> {
+  text('the name of a topic', name)
+  return {
+    publish: event => change({ op: 'publish', topic: name, input: data('the event', event) }),
+    subscribe: method => change({ op: 'subscribe', topic: name, ...targetOf(method) }),
+    unsubscribe: actor => change({ op: 'unsubscribe', topic: name, to: actorOrSelf('unsubscribe', actor) }),
+  }
+}

@@ -1,0 +1,92 @@
+// The method, action and labels of the code that runs. They follow the code through every await.
+
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { PawlError } from '../wire/errors.js'
+import type { Run } from './execution.js'
+import { text, type Labels } from '../wire/messages.js'
+
+/** @internal */
+export interface Context {
+  run?: Run
+  origin?: Run // the method that has begun this code with outside
+  action?: string
+  labels?: Labels
+}
+
+/** @internal */
+export const context = new AsyncLocalStorage<Context>()
+
+/** @internal Returns the run of the calling code, if it is part of a method. */
+export function maybeRunning(what: string): Run | undefined {
+  const c = context.getStore()
+  if (c?.run?.over) throw new PawlError('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
+  if (c?.action) throw new PawlError('read_only', `${what} is used inside the action "${c.action}", which a later attempt may skip: move it behind the action`)
+  return c?.run
+}
+
+/** @internal */
+export function running(what: string, advice = ''): Run {
+  const run = maybeRunning(what)
+  if (!run) throw new PawlError('not_in_method', `${what} works only in a method of an actor${advice}`)
+  return run
+}
+
+/** The method that is running, for logs. */
+export interface Current {
+  actor: string
+  method: string
+  invocation: string
+  step: number
+  attempt: number
+}
+
+/** Describes the method that is running; undefined outside of methods. */
+export function current(): Current | undefined {
+  const m = context.getStore()?.run?.message
+  return m && { actor: m.to.join('/'), method: m.method, invocation: m.inv, step: m.step, attempt: m.try }
+}
+
+/** Returns a signal that is aborted when the running method no longer counts. */
+export const signal = (): AbortSignal => (context.getStore()?.run ?? running('signal')).signal()
+
+/** Runs code that belongs to no method, such as a timer that a method starts. */
+export function outside<T>(code: () => T): T {
+  const { run, origin = run } = context.getStore() ?? {}
+  return context.run({ origin }, code)
+}
+
+/** Returns a label of the request, such as `traceparent` or a tenant. */
+export const label = (name: string): string | undefined => context.getStore()?.labels?.[name]
+
+/** Runs code whose requests, and all that they cause, carry a label. */
+export function withLabel<T>(name: string, value: string, code: () => T): T {
+  const c = context.getStore()
+  return context.run({ ...c, labels: { ...c?.labels, [text('the name of a label', name)]: String(value) } }, code)
+}
+
+/** @internal The time of an exploration. */
+export const clock: { virtual?: string } = {}
+
+/** Returns the time: that of the machine, and in `explore` the virtual one. */
+export const now = (): Date => new Date(clock.virtual ?? Date.now())
+
+/** The subject of a hook. The name is that of the method or the action. */
+export interface Operation {
+  kind: 'method' | 'action' | 'call'
+  actor: string
+  name: string
+}
+
+/** A hook calls next once, and returns its result. */
+export type Hook = (operation: Operation, next: () => Promise<unknown>) => Promise<unknown>
+
+const hooks: Hook[] = []
+
+/** Adds a hook around every method, action and call of this process. The first one is the outermost. */
+export const around = (hook: Hook): void => void hooks.push(hook)
+
+/** @internal */
+export function hooked(kind: Operation['kind'], to: string[], name: string, code: () => unknown, i = 0): unknown {
+  if (i === hooks.length) return code()
+  return hooks[i]!({ kind, actor: to.join('/'), name }, async () => hooked(kind, to, name, code, i + 1))
+}

@@ -1,0 +1,136 @@
+// Only methods may change fields. An assignment is refused as it happens. A change inside a value
+// is found by comparing: after the code of an action, and before a method begins.
+
+import { executionAsyncResource } from 'node:async_hooks'
+import { inspect } from 'node:util'
+import { context } from './context.js'
+import { data } from '../values/data.js'
+import { PawlError } from '../wire/errors.js'
+import { textOf } from '../wire/marks.js'
+import { at } from './place.js'
+import type { Run } from './execution.js'
+import type { State } from './state.js'
+
+const logged = new Set<string>()
+
+/** The callbacks of a connection have the context of the method that opened it, whichever method waits for them. */
+function inCallbackOfConnection(): boolean {
+  const resource = executionAsyncResource()
+  return 'getAsyncId' in resource || 'callback' in resource
+}
+
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null
+
+function inspected(this: object): object {
+  return { ...this }
+}
+
+/** Guards the fields of an actor in memory. */
+export class Guard {
+  #runs = 0
+  #actions = 0
+  #turns = 0 // grows when code of a method may have run beside an action
+  #comparing = false
+  #intercepted = 0
+  #plain = true // its fields have held no objects, and only methods have assigned them
+
+  constructor(readonly state: State) {
+    for (const name of Object.keys(state.object)) this.#intercept(name)
+    if (!(inspect.custom in state.object)) Object.defineProperty(state.object, inspect.custom, { value: inspected })
+  }
+
+  #intercept(name: string): void {
+    const { object } = this.state
+    const plain = Object.getOwnPropertyDescriptor(object, name)!
+    if (!plain.writable || !plain.configurable) return
+    let value = object[name]
+    this.#intercepted++
+    this.#plain &&= !isObject(value)
+    Object.defineProperty(object, name, {
+      get: () => {
+        if (this.#actions && !this.#comparing && !context.getStore()?.action) this.#turns++
+        return value
+      },
+      set: (next: unknown) => {
+        if (!this.#allows(name)) return
+        value = next
+        this.#plain &&= this.#runs > 0 && !isObject(next)
+      },
+    })
+  }
+
+  #allows(name: string): boolean {
+    const { run, origin = run, action } = context.getStore() ?? {}
+    if (origin?.actor === this.state.object && (origin.ended || action) && !inCallbackOfConnection()) {
+      if (!origin.ended) throw this.#inAction(origin, action!, name, at(new Error()))
+      this.#log(name, `after the end of ${origin.name}${at(new Error())}`)
+      return false
+    }
+    if (!action) this.#turns++
+    return true
+  }
+
+  #inAction(run: Run, action: string, name: string, place = ''): PawlError {
+    const text = `the action "${action}" changes ${this.state.type}.${name}${place}, and a later attempt may skip it: return the value, and assign it behind the action`
+    return (run.mistake ??= new PawlError('read_only', text))
+  }
+
+  #log(name: string, when: string): void {
+    const field = `${this.state.type}.${name}`
+    if (logged.has(field)) return
+    logged.add(field)
+    console.error(`pawl: ${field} was changed ${when}. Such changes are dropped: change it in a method, and use later for a timer`)
+  }
+
+  /** Notes that a method begins. It drops the changes since the last one has ended. */
+  enter(): void {
+    this.#turns++
+    if (this.#runs++ > 0 || (this.#plain && Object.keys(this.state.object).length === this.#intercepted)) return
+    let name: string | undefined
+    try {
+      name = this.state.changed()
+    } catch {
+      name = '(a field)'
+    }
+    if (name === undefined) return
+    this.state.rollBack()
+    this.#log(name, 'while no method ran')
+  }
+
+  leave(): void {
+    this.#runs--
+  }
+
+  /** Notes that code of a method goes on. */
+  turn(): void {
+    this.#turns++
+  }
+
+  /** Runs the code of an action, and throws if it has changed a field. */
+  async watch<T>(run: Run, action: string, code: () => T): Promise<Awaited<T>> {
+    const before = this.#texts()
+    const turns = this.#runs > 1 ? -1 : this.#turns
+    this.#actions++
+    const [outcome] = await Promise.allSettled([(async () => code())()])
+    this.#actions--
+    for (const [name, text] of turns === this.#turns ? this.#texts() : []) {
+      if (text !== before.get(name)) throw this.#inAction(run, action, name)
+    }
+    if (outcome.status === 'rejected') throw outcome.reason
+    return outcome.value as Awaited<T>
+  }
+
+  #texts(): Map<string, string | undefined> {
+    const texts = new Map<string, string | undefined>()
+    this.#comparing = true
+    for (const [name, value] of Object.entries(this.state.object)) {
+      try {
+        texts.set(name, textOf(data(name, value)))
+      } catch {
+        // It is not data for now; the end of the method decides.
+      }
+    }
+    this.#comparing = false
+    return texts
+  }
+}

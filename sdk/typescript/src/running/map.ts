@@ -1,0 +1,87 @@
+import { running } from './context.js'
+import { Copies } from './copies.js'
+import { present, received } from '../values/data.js'
+import { errorOf, PawlError } from '../wire/errors.js'
+import { restore } from '../wire/marks.js'
+import type { Run } from './execution.js'
+import { text } from '../wire/messages.js'
+
+/** A field whose entries are read and written one by one, so it can be larger than memory. */
+export interface LargeMap<V> extends AsyncIterable<[string, V]> {
+  /** Returns a copy of a value: after changing it, set it again, or the method fails. */
+  get(key: string): Promise<V | undefined>
+  has(key: string): Promise<boolean>
+  set(key: string, value: V): void
+  delete(key: string): void
+  clear(): void
+  /** Iterates in the order of the keys' bytes, beginning at `from`. */
+  entries(from?: string): AsyncIterable<[string, V]>
+}
+
+/** Declares a large map: `seats = map<Seat>()`. */
+export const map = <V>(): LargeMap<V> => new Entries<V>()
+
+const page = 256
+
+/** @internal */
+export class Entries<V> implements LargeMap<V> {
+  #owner?: object
+  #name = ''
+
+  bind(owner: object, name: string): void {
+    this.#owner = owner
+    this.#name = name
+    Object.defineProperty(owner, name, { enumerable: false, writable: false })
+  }
+
+  #run(): Run {
+    const run = running('a map')
+    if (run.actor !== this.#owner) throw new PawlError('not_in_method', 'a map must be a public field of the actor whose method uses it')
+    return run
+  }
+
+  get(key: string): Promise<V | undefined> {
+    const run = this.#run()
+    const value = run.link.value({ op: 'get', map: this.#name, key: text('a key', key) }, run) as Promise<V | undefined>
+    return run.track('get', value.then(copy => Copies.of(run).watch(this.#name, key, copy)))
+  }
+
+  has(key: string): Promise<boolean> {
+    const run = this.#run()
+    const reply = run.link.request({ op: 'get', map: this.#name, key: text('a key', key) }, run)
+    return run.track(`${this.#name}.has`, reply.then(m => (m.error ? Promise.reject(errorOf(m.error)) : 'value' in m)))
+  }
+
+  set(key: string, value: V): void {
+    this.#write({ op: 'put', key: text('a key', key), value: present(`${this.#name}[${key}]`, value) }).watch(this.#name, key, value)
+  }
+
+  delete(key: string): void {
+    this.#write({ op: 'remove', key: text('a key', key) })
+  }
+
+  clear(): void {
+    this.#write({ op: 'clear' })
+  }
+
+  #write(m: { op: string; key?: string; value?: unknown }): Copies {
+    const run = this.#run()
+    run.effect({ ...m, map: this.#name })
+    Copies.of(run).write(this.#name, m.key)
+    return Copies.of(run)
+  }
+
+  async *entries(from = ''): AsyncGenerator<[string, V]> {
+    for (;;) {
+      const run = this.#run()
+      const found = (await run.request({ op: 'scan', map: this.#name, key: String(from), limit: page })) as [string, unknown, string?][]
+      for (const [key, plain, marks] of found) yield [key, Copies.of(run).watch(this.#name, key, received(`${this.#name}[${key}]`, restore(plain, marks) as V))]
+      if (found.length < page) return
+      from = `${found[page - 1]![0]}\0`
+    }
+  }
+
+  [Symbol.asyncIterator](): AsyncIterator<[string, V]> {
+    return this.entries()
+  }
+}

@@ -1,0 +1,131 @@
+// The state of an actor is its fields. Changes are found by comparing them with their recorded text.
+
+import { data, received } from '../values/data.js'
+import { PawlError } from '../wire/errors.js'
+import { Entries } from './map.js'
+import { addMarks, partsOf, restore, textOf } from '../wire/marks.js'
+import type { Fields } from '../wire/messages.js'
+
+/** Reads a field whose first value has a type that JSON lacks, if its value is recorded without marks. */
+interface Codec {
+  is(v: unknown): boolean
+  in(v: any): unknown
+}
+
+const codecs: Codec[] = [
+  { is: v => v instanceof Date, in: v => new Date(new Date(v).toISOString()) },
+  { is: v => v instanceof Map, in: v => new Map(v) },
+  { is: v => v instanceof Set, in: v => new Set(v) },
+  { is: v => v instanceof Uint8Array, in: v => Buffer.from(v, 'base64') },
+  { is: v => typeof v === 'bigint', in: BigInt },
+]
+
+function valueOf(text: string | undefined): unknown {
+  if (text === undefined) return undefined
+  const [json, marks] = partsOf(text)
+  return restore(JSON.parse(json), marks)
+}
+
+interface Field {
+  codec?: Codec
+  first?: string // the text of its first value
+  text?: string // as the engine has it, or first
+  recorded: boolean
+}
+
+const advice = '. If the field is not state, make it private with #'
+
+export class State {
+  readonly #fields = new Map<string, Field>()
+
+  /** Blank is the state of another new object of the class. */
+  constructor(readonly type: string, readonly object: Fields, readonly blank?: State) {
+    for (const [name, value] of Object.entries(object)) {
+      if (value instanceof Entries) {
+        value.bind(object, name)
+        continue
+      }
+      const field: Field = { codec: codecs.find(c => c.is(value)), recorded: false }
+      field.first = field.text = this.#encode(name, field)
+      this.#fields.set(name, field)
+    }
+  }
+
+  #encode(name: string, { codec, first }: Field): string | undefined {
+    const value = this.object[name]
+    if (codec && value != null && !codec.is(value)) throw new PawlError('bad_payload', `${this.type}.${name} must keep the type of its first value, or be null`)
+    if (value === undefined && first !== undefined) return 'null\n0u' // unset, it would have its first value again
+    return textOf(data(`${this.type}.${name}`, value, advice, !!codec))
+  }
+
+  #assign(name: string, { codec }: Field, value: unknown): void {
+    this.object[name] = codec && value != null && !codec.is(value) ? codec.in(value) : value
+  }
+
+  /** Also returns the fields that a method has created. */
+  #all(): Map<string, Field> {
+    for (const name in this.object) if (!this.#fields.has(name)) this.#fields.set(name, { recorded: false })
+    return this.#fields
+  }
+
+  /** Replaces the fields by the recorded ones. */
+  load(state: Fields): void {
+    for (const name in state) if (!(name in this.object)) this.object[name] = undefined
+    for (const [name, field] of this.#all()) {
+      field.recorded = Object.hasOwn(state, name)
+      try {
+        this.#assign(name, field, field.recorded ? received('it', state[name]) : valueOf(field.first))
+        field.text = this.#encode(name, field)
+      } catch (e) {
+        throw new PawlError('bad_state', `the recorded ${this.type}.${name} cannot be read: ${(e as Error).message}`)
+      }
+    }
+  }
+
+  /** Returns the name of a field that has changed. */
+  changed(): string | undefined {
+    for (const [name, field] of this.#all()) if (this.#encode(name, field) !== field.text) return name
+    return undefined
+  }
+
+  /**
+   * Passes the changes to send, as members of the message m; afterwards they count as recorded. First
+   * values are recorded with the first change, or at once if they differ from object to object.
+   */
+  commit(m: Fields, send: (members: string) => void): void {
+    const changes: [string, Field, string | undefined][] = []
+    let due = false
+    for (const [name, field] of this.#all()) {
+      const text = this.#encode(name, field)
+      if (text === field.text && (field.recorded || text === undefined)) continue
+      due ||= text !== field.text || text !== this.blank!.#fields.get(name)?.first
+      changes.push([name, field, text])
+    }
+    if (!due) return send('')
+    let set = ''
+    let unset = ''
+    for (const [name, , text] of changes) {
+      const [json, marks] = text === undefined ? [] : partsOf(text)
+      if (json === undefined) unset += `,${JSON.stringify(name)}`
+      else set += `,${JSON.stringify(name)}:${json}`
+      if (marks) addMarks(m, `.${name}`, marks)
+    }
+    send((set && `,"set":{${set.slice(1)}}`) + (unset && `,"unset":[${unset.slice(1)}]`))
+    for (const [, field, text] of changes) {
+      field.text = text
+      field.recorded = true
+    }
+  }
+
+  /** Undoes the changes since the last commit. */
+  rollBack(): void {
+    for (const [name, field] of this.#all()) {
+      try {
+        if (this.#encode(name, field) === field.text) continue
+      } catch {
+        // It holds something that is not data.
+      }
+      this.#assign(name, field, valueOf(field.text))
+    }
+  }
+}

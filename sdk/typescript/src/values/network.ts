@@ -1,0 +1,20 @@
+// The errors after which an action runs again.
+
+import { Failure } from '../wire/errors.js'
+import type { Fields } from '../wire/messages.js'
+
+const codes = /^(ECONN|ETIMEDOUT|EPIPE|ENOTFOUND|EAI_AGAIN|E(HOST|NET)(UNREACH|DOWN|RESET)|ERR_STREAM_PREMATURE_CLOSE|ERR_HTTP2_STREAM_(CANCEL|ERROR)|UND_ERR_(SOCKET|RES_CONTENT_LENGTH_MISMATCH|.*TIMEOUT))/
+
+/** Of the platform, and of the clients of OpenAI and Anthropic. */
+const classes = /^(TimeoutError|APIConnectionTimeoutError)$/
+
+/** Of axios, node-postgres and the parser of fetch, whose errors have no code of their own for it. */
+const messages = /^(stream has been aborted|Connection terminated unexpectedly)$|Invalid EOF state/
+
+/** Returns the error of the network among an error and its causes, if there is one. */
+export function ofNetwork(e: unknown, depth = 0): object | undefined {
+  if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return undefined
+  const { name, code, message, cause } = e as Fields
+  if (codes.test(String(code)) || classes.test(String(name)) || classes.test(e.constructor?.name) || messages.test(String(message))) return e
+  return ofNetwork(cause, depth + 1)
+}

@@ -1,0 +1,105 @@
+import { inspect } from 'node:util'
+import { data } from '../values/data.js'
+import type { Marked } from './marks.js'
+import { seconds, type Duration, type Problem } from './messages.js'
+
+type FailureClass = Function & { code?: string }
+
+const codeOf = (c: FailureClass): string => (Object.hasOwn(c, 'code') ? c.code! : c.name)
+const inherits = (e: unknown, c: Function): boolean => Function.prototype[Symbol.hasInstance].call(c, e)
+const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true })
+
+/** The classes that this process has thrown, by code. */
+const classes = new Map<string, Function>()
+
+/**
+ * An error that callers expect: `class SoldOut extends Failure {}`. Callers in any language catch
+ * it by its class, and its fields travel with it. The code is the name of the class, or its
+ * `static code`. Any other exception reaches the caller as a Failure with an empty code.
+ */
+export class Failure extends Error {
+  declare readonly code: string
+
+  constructor(message?: string, options?: { cause?: unknown }) {
+    super(message, options)
+    classes.set(codeOf(new.target), new.target)
+    Object.defineProperties(this, { code: hidden(codeOf(new.target)), name: hidden(new.target.name) })
+  }
+
+  /** A failure from another process becomes an instance of the class with its code. */
+  static override [Symbol.hasInstance](e: unknown): boolean {
+    if (inherits(e, this)) return true
+    if (!inherits(e, Failure) || inherits(e, PawlError) || (e as Failure).code !== codeOf(this)) return false
+    Object.setPrototypeOf(e, this.prototype)
+    return true
+  }
+}
+
+/** An error of Pawl itself, with a code such as `no_method`, `deadlock` or `expired`. */
+export class PawlError extends Failure {
+  constructor(code: string, message: string) {
+    super(message)
+    Object.defineProperty(this, 'code', { value: code, enumerable: true })
+  }
+}
+
+export class Retry extends Error {
+  constructor(readonly reason: unknown, readonly after?: number) {
+    super(String(reason))
+  }
+}
+
+/** `throw retry(cause, '5s')` runs the method or action again. Without a time, the waits grow. */
+export const retry = (cause: unknown, after?: Duration): Error => new Retry(cause, after === undefined ? after : seconds(after))
+
+/** The errors of actions that may have happened. */
+const doubted = new WeakSet<object>()
+
+/** @internal */
+export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
+  if (typeof e === 'object' && e) doubted[unknown ? 'add' : 'delete'](e)
+  return e
+}
+
+/** Tells whether the action or request that has failed with this error may still have happened. */
+export const outcomeUnknown = (e: unknown): boolean =>
+  doubted.has(e as object) || (inherits(e, PawlError) && ['outcome_unknown', 'fenced'].includes((e as PawlError).code))
+
+/** The length beyond which the texts of an error are cut, and its fields dropped. */
+const textLimit = 1 << 20
+
+/** Writes the types that JSON.stringify rejects or empties as they are in other values. A Failure's fields have no marks. */
+const plain = (_: string, v: unknown): unknown => (typeof v === 'bigint' || v instanceof Map || v instanceof Set ? (data('', v) as Marked).plain : v)
+
+export function problemOf(e: unknown): Problem {
+  if (e instanceof Retry) return { ...problemOf(e.reason), stack: undefined } // with a stack it would be a panic
+  const { message, stack, ...rest } = describe(e)
+  return { ...rest, message: message.slice(0, textLimit), stack: stack?.slice(0, textLimit), unknown: doubted.has(e as object) || undefined }
+}
+
+function describe(e: unknown): Problem {
+  if (!inherits(e, Failure)) {
+    const message = e instanceof Error || typeof e === 'string' ? String(e) : inspect(e)
+    return { message, stack: String((e as Error | undefined)?.stack ?? message) }
+  }
+  const { code, message, name: _, cause, ...fields } = e as Failure
+  const problem: Problem = { code: String(code), message: String(message) }
+  if (e instanceof PawlError) return { ...problem, pawl: true }
+  if (!code && typeof cause === 'string') problem.stack = cause
+  try {
+    const detail = JSON.stringify(fields, plain)
+    if (Object.keys(fields).length > 0 && detail.length <= textLimit) problem.detail = JSON.parse(detail)
+  } catch {
+    // Code and message are of use without the fields.
+  }
+  return problem
+}
+
+export function errorOf(p: Problem): Failure {
+  if (p.pawl) return inDoubt(new PawlError(p.code!, p.message), p.unknown)
+  const code = p.code ?? ''
+  const e = inDoubt(new Failure(p.message, p.stack ? { cause: p.stack } : undefined), p.unknown)
+  if (typeof p.detail === 'object' && p.detail) Object.defineProperties(e, Object.getOwnPropertyDescriptors(p.detail))
+  Object.defineProperties(e, { code: hidden(code), name: hidden(code || 'Failure') })
+  return Object.setPrototypeOf(e, (classes.get(code) ?? Failure).prototype)
+}

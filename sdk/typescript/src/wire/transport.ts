@@ -1,0 +1,103 @@
+// The ways to an engine: a child process, or a socket of a server.
+
+import { spawn } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import type { Socket } from 'node:net'
+import { PawlError } from './errors.js'
+import { installed } from './home.js'
+import type { Options } from './messages.js'
+
+/** Loads a module of Node when it is first needed, in a module and in a CommonJS bundle alike. */
+const builtIn = createRequire(process.execPath)
+
+export interface Connection {
+  write(text: string): void
+  end(): void
+  /** Sets whether the connection keeps the process alive. */
+  hold(on: boolean): void
+}
+
+export interface Receiver {
+  opened(connection: Connection): void
+  line(text: string): void
+  /** After a PawlError another try is useless. */
+  closed(why: Error): void
+}
+
+export type Dial = (receiver: Receiver) => void
+
+const platformPackage = `@pawl-go/${process.platform}-${process.arch}`
+
+/** Returns the engine's program: that of PAWL_BIN, the one in this package, or that of the package for this platform. */
+export function binary(): string | undefined {
+  const program = process.platform === 'win32' ? 'pawl.exe' : 'pawl'
+  return process.env['PAWL_BIN'] || installed(`pawl/bin/${program}`, `${platformPackage}/${program}`)
+}
+
+export const noBinary = `install pawl with its optional dependency ${platformPackage}, or set PAWL_BIN to the program pawl`
+
+export function dialer({ engine = process.env['PAWL_ENGINE'] || './data', token = process.env['PAWL_TOKEN'] }: Options): Dial {
+  if (/^(unix|https?):/.test(engine)) return server(engine, token?.trim())
+  return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token, PAWL_EMBED_STAYS: '1' }) // arguments would show a password to all users
+}
+
+function readLines(from: Socket, receiver: Receiver): void {
+  let rest = ''
+  from.setEncoding('utf8').on('data', (chunk: string) => {
+    let start = 0
+    for (let end; (end = chunk.indexOf('\n', start)) >= 0; start = end + 1, rest = '') receiver.line(rest + chunk.slice(start, end))
+    rest += chunk.slice(start)
+  })
+}
+
+export const child = (flags: string[], env: object = {}): Dial => receiver => {
+  const engine = spawn(binary() ?? 'pawl', ['embed', ...flags], { stdio: ['pipe', 'pipe', 'inherit'], env: { ...process.env, ...env }, windowsHide: true })
+  const [to, from] = [engine.stdin as Socket, engine.stdout as Socket]
+  let why: Error | undefined
+  engine.on('error', e => (why = new PawlError('no_app', `cannot start the engine (${e.message}): ${noBinary}`)))
+  from.on('close', () => {
+    engine.unref() // it may go on for other processes
+    to.destroy()
+    const end = engine.signalCode ?? engine.exitCode
+    receiver.closed(why ?? new Error(`its process has ended${end === null ? '' : ` with ${end}`}`))
+  })
+  to.on('error', () => {}) // close follows
+  readLines(from, receiver)
+  receiver.opened({
+    write: text => to.write(text),
+    end: () => to.end(),
+    hold: on => [engine, to, from].forEach(handle => (on ? handle.ref() : handle.unref())),
+  })
+}
+
+/** Over TCP the server sends a ping every two seconds. */
+const silence = 10_000
+
+function server(address: string, token?: string): Dial {
+  const socketPath = /^unix:(.*)/.exec(address)?.[1]
+  const url = new URL(socketPath ? 'http://localhost' : address)
+  const files = Object.fromEntries([...url.searchParams].filter(([name]) => ['ca', 'cert', 'key'].includes(name)).map(([name, file]) => [name, readFileSync(file)]))
+  const headers = { connection: 'Upgrade', upgrade: 'pawl-lines', ...(token && { authorization: `Bearer ${token}` }) }
+  const http: typeof import('node:http') = builtIn(url.protocol === 'https:' ? 'node:https' : 'node:http')
+  return receiver => {
+    const request = http.get(new URL('/v1/lines', url), { socketPath, headers, agent: false, timeout: silence, ...files })
+    request.on('timeout', () => request.destroy(new Error(`${url.host} does not answer`)))
+    request.on('error', e => receiver.closed(e))
+    request.on('response', ({ statusCode = 0, statusMessage }) => {
+      const says = `${socketPath ?? url.origin} answers ${statusCode} ${statusMessage}`
+      request.destroy(statusCode >= 500 ? new Error(says) : new PawlError('no_app', `${says}: check ${statusCode === 401 ? 'PAWL_TOKEN' : 'PAWL_ENGINE'}`))
+    })
+    request.on('upgrade', (_, socket: Socket, early) => {
+      let why = new Error('the connection has ended')
+      socket.setNoDelay().setTimeout(0).unshift(early)
+      if (!socketPath) {
+        const timer = setTimeout(() => socket.destroy(new Error('the server is silent')), silence).unref()
+        socket.on('data', () => timer.refresh())
+      }
+      socket.on('error', e => (why = e)).on('close', () => receiver.closed(why))
+      readLines(socket, receiver)
+      receiver.opened({ write: text => socket.write(text), end: () => socket.destroy(), hold: on => (on ? socket.ref() : socket.unref()) })
+    })
+  }
+}
