@@ -31,7 +31,8 @@ func sources(t *testing.T) []string {
 	if _, err := spawn.TypeScript(t.Context(), "testdata"); err != nil {
 		t.Fatal(err)
 	}
-	for _, dir := range []string{"python/pawl", "python/tests", "typescript/test", "testdata", "conform/cases"} {
+	layers, _ := filepath.Glob("python/pawl/_[a-z]*")
+	for _, dir := range append(layers, "python/pawl", "python/tests", "typescript/test", "testdata", "conform/cases") {
 		os.ReadDir(dir) // go test then notices their changes
 	}
 	return []string{"PAWL_BIN=" + rig.Pawl(t), spawn.PythonPath(rig.Root(t))}

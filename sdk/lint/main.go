@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -60,15 +61,33 @@ func lint(ctx context.Context) error {
 }
 
 // added returns the files that match the patterns, and were added since the exempt commit or are not committed yet.
-func added(ctx context.Context, patterns ...string) (files []string, _ error) {
-	for _, list := range [][]string{{"diff", "--name-only", "--diff-filter=A", "--find-renames", exempt}, {"ls-files", "--others", "--exclude-standard"}} {
+// It follows each move, so an exempt file stays exempt however much it changes afterwards.
+func added(ctx context.Context, patterns ...string) ([]string, error) {
+	files := map[string]bool{}
+	for _, list := range [][]string{
+		{"log", "--reverse", "--format=", "--name-status", "--find-renames", exempt + "..HEAD"},
+		{"diff", "--name-status", "--find-renames", "HEAD"},
+		{"ls-files", "-t", "--others", "--exclude-standard"},
+	} {
 		out, err := exec.CommandContext(ctx, "git", slices.Concat(list, []string{"--"}, patterns)...).Output()
 		if err != nil {
 			return nil, fmt.Errorf("list the new files, which needs git and the history back to %s: %w", exempt, err)
 		}
-		files = append(files, strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' })...)
+		for line := range strings.Lines(string(out)) {
+			switch change := strings.Fields(line); line[0] {
+			case 'A', '?':
+				files[change[1]] = true
+			case 'D':
+				delete(files, change[1])
+			case 'R':
+				if files[change[1]] {
+					delete(files, change[1])
+					files[change[2]] = true
+				}
+			}
+		}
 	}
-	return files, nil
+	return slices.Sorted(maps.Keys(files)), nil
 }
 
 // check runs a tool on files, if there are any.

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -176,6 +177,17 @@ func (p *packer) add(to files, dir string, patterns ...string) (err error) {
 		}
 	}
 	return nil
+}
+
+// addTree adds the files below a folder of the checkout that have one of the extensions, with their paths.
+func (p *packer) addTree(to files, dir, folder string, extensions ...string) error {
+	tree := os.DirFS(filepath.Join(p.root, folder))
+	return fs.WalkDir(tree, ".", func(file string, _ fs.DirEntry, err error) error {
+		if err == nil && slices.Contains(extensions, filepath.Ext(file)) {
+			to[dir+file], err = fs.ReadFile(tree, file)
+		}
+		return err
+	})
 }
 
 func (p *packer) write(name string, archive []byte) error {

@@ -58,7 +58,7 @@ func (p *packer) npmSDK(ctx context.Context, all files, manifest map[string]any)
 	if err := p.compileTypeScript(ctx); err != nil {
 		return err
 	}
-	err := errors.Join(p.add(all, "dist/", "sdk/typescript/dist/*.[jt]s"), p.add(all, "dist/cjs/", "sdk/typescript/dist/cjs/*"),
+	err := errors.Join(p.addTree(all, "dist/", "sdk/typescript/dist", ".js", ".ts", ".json"),
 		p.add(all, "", "sdk/typescript/README.md", "sdk/typescript/package.json"))
 	if err != nil {
 		return err

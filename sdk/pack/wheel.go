@@ -35,7 +35,7 @@ func (p *packer) wheel(s system, program []byte) error {
 		info + "WHEEL": fmt.Appendf(nil, "Wheel-Version: 1.0\nGenerator: pawl\nRoot-Is-Purelib: false\nTag: py3-none-%s\n",
 			strings.ReplaceAll(s.wheel, ".", "\nTag: py3-none-")),
 	}, files{}
-	err := errors.Join(p.add(all, "pawl/", "sdk/python/pawl/*.py", "sdk/python/pawl/py.typed"),
+	err := errors.Join(p.addTree(all, "pawl/", "sdk/python/pawl", ".py", ".typed"),
 		p.add(all, info, "LICENSE", "NOTICE"), p.add(readme, "", "sdk/python/README.md"))
 	if err != nil {
 		return err

@@ -28,7 +28,9 @@ func TypeScript(ctx context.Context, projects ...string) (string, error) {
 			return "", err
 		}
 	}
-	return dir, install(ctx, dir, "src/*.ts", "dist", "npm", "run", "build")
+	entries, _ := filepath.Glob(filepath.Join(dir, "src", "*.ts"))
+	layers, _ := filepath.Glob(filepath.Join(dir, "src", "*", "*.ts"))
+	return dir, remake(ctx, dir, append(entries, layers...), "dist", "npm", "run", "build")
 }
 
 // PythonPath returns the variable of the environment with which Python can import pawl.

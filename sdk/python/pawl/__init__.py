@@ -1,18 +1,22 @@
 """Objects that survive crashes: durable actors with plain fields, typed calls and no server to set up."""
 
-from ._calls.actor import Actor, read_only
 from ._app.app import close, connect, serve, wait
-from ._calls.calls import Invocation, attach, call, later, once, start, tail, tell
 from ._app.check import check
-from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
-from ._wire.errors import Failure, PawlError, Retry, outcome_unknown
+from ._app.pickles import keep_module_names as _keep_module_names
+from ._calls.actor import Actor, read_only
+from ._calls.calls import Invocation, attach, call, later, once, start, tail, tell
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, answer, ask, on_answer, undone_id
+from ._calls.schedule import Topic, schedule, unschedule
+from ._calls.target import Undo, undo
+from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
 from ._running.limit import Limit, limited
 from ._running.map import Map
-from ._running.method import Answer, Undo, undo
-from ._calls.schedule import Topic, schedule, unschedule
+from ._running.method import Answer
 from ._running.waiting import Done
+from ._wire.errors import Failure, PawlError, Retry, outcome_unknown
+
+_keep_module_names()
 
 __all__ = [
     "Actor", "Answer", "Current", "Done", "Failure", "Invocation", "Limit", "Map", "Operation", "PawlError", "Question", "Retry",

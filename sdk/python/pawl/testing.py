@@ -14,16 +14,16 @@ from datetime import datetime
 from typing import NamedTuple
 
 from ._calls.actor import Actor
-from ._app.app import Process
+from ._calls.link import Link
+from ._calls.process import Process
 from ._running.context import Clock
+from ._running.run import log
+from ._running.state import Type
+from ._running.waiting import Done
 from ._values.data import codec
 from ._wire.errors import PawlError
-from ._calls.link import Link
-from ._running.execution import log
-from ._running.state import Type
-from ._wire.transport import child
-from ._running.waiting import Done
 from ._wire.messages import Duration, Message, seconds
+from ._wire.transport import child
 
 __all__ = ["Report", "advance", "explore"]
 

@@ -1,8 +1,9 @@
 // Tests on the real engine, in memory and on virtual time. They work with every test runner.
 
 import './index.js'
-import { Type, type ActorClass } from './calls/actor.js'
-import { exploration } from './app/app.js'
+import { Type } from './app/type.js'
+import type { ActorClass } from './calls/actor.js'
+import { exploration } from './calls/process.js'
 import { clock } from './running/context.js'
 import { PawlError } from './wire/errors.js'
 import { Link } from './calls/link.js'

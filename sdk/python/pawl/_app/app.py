@@ -1,4 +1,4 @@
-"""The one link of this process."""
+"""The life of an application: it connects, hosts and ends."""
 
 import asyncio
 import atexit
@@ -6,49 +6,18 @@ import os
 import signal
 import sys
 import threading
-from typing import TYPE_CHECKING
 
-from .check import warn_of_misfits
-from .._running.context import Context, context
+from .._calls.actor import Actor
 from .._calls.link import Link
-from .._running.execution import log
+from .._calls.process import Process, link
+from .._running.context import Context, context
+from .._running.run import log
 from .._running.state import Type
-from .._wire.transport import dial
 from .._running.waiting import Done, running_loop
 from .._wire.messages import Duration, seconds
-
-if TYPE_CHECKING:
-    from .._calls.actor import Actor
+from .check import warn_of_misfits
 
 _GRACE = 10  # seconds
-
-
-class Process:
-    engine: str | None = None
-    token: str | None = None
-    runs: int | None = None
-    version: str | None = None
-    link: Link | None = None
-    exploration: Link | None = None  # replaces link meanwhile
-    lock = threading.Lock()
-
-
-def link(types: list[Type] | None = None) -> Link:
-    """Returns the link, which then also hosts the types."""
-    if types is None and (own := Process.exploration or Process.link) and not own.failure:
-        return own
-    with Process.lock:
-        own = Process.exploration or Process.link
-        new = own is None or own.failure is not None and own is Process.link
-        if own is None or new:
-            own = Link(lambda: dial(Process.engine, Process.token), Process.runs, Process.version or os.environ.get("PAWL_APP_VERSION", ""))
-        if types is not None:
-            own.workers.programs_loop = running_loop() or own.workers.programs_loop
-            own.host(types)
-        if new:
-            Process.link = own
-            own.start()
-        return own
 
 
 def connect(engine: str | None = None, *, token: str | None = None, runs: int | None = None, version: str | None = None) -> None:

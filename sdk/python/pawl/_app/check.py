@@ -3,20 +3,18 @@
 import os
 import threading
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
+from .._calls.actor import Actor
+from .._calls.link import Link
+from .._calls.process import link
+from .._running.run import log
+from .._running.state import Type
+from .._running.waiting import block
 from .._values.codec import uncompared
 from .._values.compare import lost
 from .._values.data import Mismatch, at
-from .._calls.link import Link
 from .._wire.marks import restore
-from .._running.execution import log
-from .._running.state import Type
-from .._running.waiting import block
 from .._wire.messages import Message
-
-if TYPE_CHECKING:
-    from .._calls.actor import Actor
 
 _PATIENCE = 1  # the seconds that serve waits for its check, which then goes on in the background
 
@@ -26,8 +24,6 @@ def check(*classes: "type[Actor]", ignore: Sequence[str] = ()) -> list[str]:
 
     ignore: types ("Cart"), fields and methods ("Order.note") that were changed on purpose.
     """
-    from .app import link  # which imports this module
-
     return _misfits(link(), [Type(cls) for cls in classes], ignore, {})
 
 

@@ -2,11 +2,11 @@ import inspect
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
-from .calls import Remote
 from .._running.context import context
 from .._running.guard import check_assignment
 from .._running.method import method_of
 from .._wire.messages import Duration, Message, seconds, text
+from .calls import Remote
 
 A = TypeVar("A", bound="Actor")
 F = TypeVar("F", bound=Callable[..., Any])

@@ -2,12 +2,12 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any, Generic, ParamSpec, TypeVar, overload
 
-from .._app.app import link
 from .._running.context import hooked, maybe_running, running
-from .._values.data import Codec, at, codec
-from .._running.method import Target, Undo, target_of, undo_members
 from .._running.waiting import Done, Work, block, tracked
+from .._values.data import Codec, at, codec
 from .._wire.messages import Duration, Message, moment, text
+from .process import link
+from .target import Target, Undo, target_of, undo_members
 
 I = TypeVar("I")
 R = TypeVar("R")

@@ -4,12 +4,12 @@ from collections.abc import AsyncIterator, Iterator
 from dataclasses import dataclass
 from typing import Any, Generic
 
-from .actor import A, Actor
-from .calls import request
-from .._values.data import at, codec, loose
 from .._running.state import public_hints
 from .._running.waiting import Work, block, tracked
+from .._values.data import at, codec, loose
 from .._wire.messages import Message, text
+from .actor import A, Actor
+from .calls import request
 
 
 @dataclass(frozen=True)

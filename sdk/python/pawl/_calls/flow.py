@@ -5,20 +5,22 @@ import typing
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar, cast, overload
 
-from .actor import Actor
-from .._app.app import link
-from .calls import request
 from .._running.context import context, hooked, running, within
-from .._values.data import Codec, at, codec, loose
-from .._wire.errors import PawlError, Retry, ending, set_doubt
 from .._running.guard import Watch
 from .._running.limit import Limit, limit_members
-from .._running.method import Answer, Undo, target_of, undo_members
-from .._values.network import of_network
-from .._running.execution import Run
-from .._values.shape import shape_of
+from .._running.method import Answer
+from .._running.run import Run
 from .._running.waiting import Done, Work, block, running_loop, tracked
+from .._values.data import Codec, at, codec, loose
+from .._values.ending import ending
+from .._values.network import of_network
+from .._values.shape import shape_of
+from .._wire.errors import PawlError, Retry, set_doubt
 from .._wire.messages import Duration, Message, seconds, text
+from .actor import Actor
+from .calls import request
+from .process import link
+from .target import Undo, target_of, undo_members
 
 T = TypeVar("T")
 R = TypeVar("R")

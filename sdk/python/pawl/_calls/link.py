@@ -11,13 +11,14 @@ from collections.abc import Callable
 from typing import Any
 
 from .._running.context import context
-from .._wire.errors import PawlError, error_of
-from .._running.execution import Instance, Run, line_of, log
+from .._running.execution import Execution, Instance
+from .._running.run import Run, line_of, log
 from .._running.state import Type
-from .._wire.transport import Connection, Writer
 from .._running.waiting import Reply, block, running_loop
-from .._wire.messages import Message
 from .._running.workers import Workers
+from .._wire.errors import PawlError, error_of
+from .._wire.messages import Message
+from .._wire.transport import Connection, Writer
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
@@ -29,7 +30,7 @@ class Link:
     def __init__(self, dial: Callable[[], Connection], max_runs: int | None = None, version: str = "") -> None:
         self.workers = Workers()
         self.types: dict[str, Type] = {}
-        self.runs: dict[int, Run] = {}
+        self.runs: dict[int, Execution] = {}
         self.connection: Connection | None = None
         self.failure: Exception | None = None  # why the link has ended
         self.leaving = threading.Event()
@@ -192,7 +193,7 @@ class Link:
                 self._settle(m["n"], m)
             case "flush":
                 if run := self.runs.get(m["run"]):
-                    self.workers.on_loop(run.loop, Run.flush, run) if run.loop else run.flush()
+                    self.workers.on_loop(run.loop, Execution.flush, run) if run.loop else run.flush()
             case "cancel":
                 if run := self.runs.get(m["run"]):
                     self._cancel(run)
@@ -219,18 +220,18 @@ class Link:
             instance = Instance(m.get("state", {}))
             if "obj" in m:
                 self._instances[m["obj"]] = instance
-        run = self.runs[m["run"]] = Run(self, self._writer, self.types[m["to"][0]], instance, m)
+        run = self.runs[m["run"]] = Execution(self, self._writer, self.types[m["to"][0]], instance, m)
         run.begin()
 
     def _settle(self, n: int, answer: Message | BaseException) -> None:
         if reply := self._waits.pop(n, None):
             self.workers.on_loop(reply.loop, reply.settle, answer) if reply.loop else reply.settle(answer)
 
-    def _cancel(self, run: Run) -> None:
+    def _cancel(self, run: Execution) -> None:
         with self._lock:
             run.over = True
             if run.loop:
-                self.workers.on_loop(run.loop, Run.cancel_task, run)
+                self.workers.on_loop(run.loop, Execution.cancel_task, run)
             for n in run.requests:
                 self._settle(n, asyncio.CancelledError())
 

@@ -4,14 +4,14 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Generic, Literal, TypeVar, overload
 
-from .actor import Actor
-from .calls import request
 from .._running.context import maybe_running, running
+from .._running.waiting import Done
 from .._values.data import loose
 from .._wire.duration import is_duration
-from .._running.method import target_of
-from .._running.waiting import Done
 from .._wire.messages import Duration, Message, moment, seconds, text
+from .actor import Actor
+from .calls import request
+from .target import target_of
 
 E = TypeVar("E")
 I = TypeVar("I")

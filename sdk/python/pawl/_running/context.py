@@ -5,14 +5,12 @@ from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from datetime import datetime, timezone
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 from .._wire.errors import PawlError
-from .threads import blame
 from .._wire.messages import text
-
-if TYPE_CHECKING:
-    from .execution import Run
+from .run import Run
+from .threads import blame
 
 
 class Context(NamedTuple):

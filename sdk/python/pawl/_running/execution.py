@@ -1,37 +1,22 @@
-"""One attempt of a method."""
+"""Executes a run: activates the actor, calls the method, and sends its end."""
 
 import asyncio
 import contextvars
 import inspect
-import logging
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
-from .context import Context, context, hooked
-from .._values.copies import Copies
 from .._values.data import at
-from .._wire.errors import Failure, PawlError, Retry, ending
-from .._wire.marks import with_marks
+from .._values.ending import ending
+from .._wire.errors import Failure, PawlError, Retry
+from .._wire.messages import Message
+from .._wire.transport import Writer
+from .context import Context, context, hooked
 from .guard import Guard
+from .run import Host, Run, TailCall, line_of, log
 from .state import State, Type
 from .threads import threads_of
-from .._wire.transport import Writer
-from .waiting import Work, block, running_loop
-from .._wire.messages import Message, dumps
-
-if TYPE_CHECKING:
-    from .._calls.link import Link
-
-log = logging.getLogger("pawl")
-_LINE_LIMIT = 30 << 20
-
-
-def line_of(m: Message, members: str = "") -> bytes:
-    """Encodes a message, with further members that are encoded already."""
-    line = f"{dumps(with_marks(m))[:-1]}{members}}}\n".encode(errors="backslashreplace")
-    if len(line) > _LINE_LIMIT:
-        raise PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name")
-    return line
+from .waiting import block, running_loop
 
 
 @dataclass
@@ -43,33 +28,15 @@ class Instance:
     guard: Guard | None = None  # of the state
 
 
-@dataclass
-class TailCall:
-    """The result of `tail`, which a method must return."""
-
-    members: Message
-
-
-class Run:
-    def __init__(self, link: "Link", writer: Writer, of: Type, instance: Instance, message: Message) -> None:
-        self.link, self.writer, self.type, self.instance, self.message = link, writer, of, instance, message
-        self.over = False  # it has ended, or no longer counts
-        self.ended = False
+class Execution(Run):
+    def __init__(self, link: Host, writer: Writer, of: Type, instance: Instance, message: Message) -> None:
+        super().__init__(link, writer, of.name, of.methods, message)
+        self.type, self.instance = of, instance
         self.guard: Guard | None = None
         self.threads = threads_of(cast(Any, of.cls), message["method"])
-        self.mistake: PawlError | None = None  # it fails the method, even if that catches it
-        self.actor: Any = None
-        self.copies: Copies | None = None  # once the method uses a map
-        self.requests: list[int] = []
-        self.awaitables: list[tuple[str, str, Work[Any]]] = []  # with their descriptions and places
-        self.loop: asyncio.AbstractEventLoop | None = None  # of an async method
-        self._tails: list[TailCall] = []
+        self.hands_off = self.threads is not None
         self._task: asyncio.Task[None] | None = None
         self._begun = False
-
-    @property
-    def name(self) -> str:
-        return f"{self.type.name}.{self.message['method']}"
 
     def begin(self) -> None:
         method = self.type.methods.get(self.message["method"])
@@ -192,9 +159,6 @@ class Run:
             log.error("%s has raised, in invocation %s", self.name, self.message["inv"], exc_info=e)
         return line_of({"op": "end", "run": self.message["run"], **ending(e), **where})
 
-    def _read_only(self, deed: str) -> PawlError:
-        return PawlError("read_only", f"{self.name} is read-only, and cannot {deed}: remove @read_only")
-
     def flush(self) -> None:
         """Sends the changes so far: a call is about to come back to the actor."""
         m: Message = {"op": "changes", "run": self.message["run"]}
@@ -209,16 +173,3 @@ class Run:
     def cancel_task(self) -> None:
         if self._task and self._begun:  # a task that is cancelled earlier would send no end
             self._task.cancel()
-
-    def tail(self, members: Message) -> Any:
-        self._tails.append(TailCall(self.link.addressed(members, self)))
-        return self._tails[-1]
-
-    def effect(self, m: Message) -> None:
-        """Sends something that is recorded with the outcome."""
-        if "read" in self.message:
-            raise self._read_only(m["op"])
-        self.writer.add(line_of(self.link.addressed(m, self)))
-
-    def request(self, m: Message) -> Work[Message]:
-        return self.link.request(m, self)

@@ -10,14 +10,12 @@ import threading
 import time
 import weakref
 from collections.abc import Awaitable, Generator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from .context import Context
 from .._wire.errors import PawlError
-
-if TYPE_CHECKING:
-    from .execution import Run
-    from .state import State
+from .context import Context
+from .run import Run
+from .state import State
 
 _BUDGET = 0.02  # seconds for the comparisons of one try, which may take thousands of steps
 _SCALARS = {int, float, str, bool, type(None)}  # they change only by an assignment, and need no comparison
@@ -59,7 +57,7 @@ class Guard:
                 raise self._refusal(name, f"after the end of {origin.name}")
             if c.action:
                 raise self.in_action(origin, c.action, name)
-        elif isinstance(threading.current_thread(), threading.Timer) or not any(run.threads for run in self.runs):
+        elif isinstance(threading.current_thread(), threading.Timer) or not any(run.hands_off for run in self.runs):
             raise self._refusal(name, "by a thread or task that belongs to no method")
 
     def _refusal(self, name: str, when: str) -> PawlError:
@@ -97,7 +95,7 @@ class Watch:
 
     @contextlib.contextmanager
     def step(self) -> Generator[None, None, None]:
-        guard, began = self._run.guard, time.thread_time()
+        guard, began = _guards.get(id(self._run.actor)), time.thread_time()
         before = guard.texts() if guard and self._spent < _BUDGET and not self.error else None
         begun = guard and guard.begun
         self._spent += 2 * (time.thread_time() - began)

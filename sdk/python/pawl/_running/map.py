@@ -1,18 +1,16 @@
 from collections.abc import AsyncIterator, Iterator
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
+from typing import Any, Generic, TypeVar, cast, overload
 
 from .._values.codec import to_record, uncompared
 from .._values.compare import warn_of_lost
-from .context import running
 from .._values.copies import Copies
 from .._values.data import Codec, at
 from .._wire.errors import PawlError
 from .._wire.marks import restore
-from .waiting import Work, block, tracked
 from .._wire.messages import Message, text
-
-if TYPE_CHECKING:
-    from .execution import Run
+from .context import running
+from .run import Run
+from .waiting import Work, block, tracked
 
 K = TypeVar("K")
 V = TypeVar("V")
@@ -65,7 +63,7 @@ class Map(Generic[K, V]):
         value = at(path, self._value.decode, recorded)
         if recorded.__class__ in (list, dict):
             plain = uncompared(path, self._value, value)
-            warn_of_lost(f"{run.type.name}.{self._name}[...]", run.actor.id, recorded, plain)
+            warn_of_lost(f"{run.type_name}.{self._name}[...]", run.actor.id, recorded, plain)
             self._copies().watch(self._name, key, self._value, value, plain)
         return value
 

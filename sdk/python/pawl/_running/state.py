@@ -6,19 +6,16 @@ import inspect
 import sys
 import typing
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .._values.codec import to_record, uncompared
 from .._values.compare import warn_of_lost
 from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, key_codec
 from .._wire.errors import PawlError
-from .map import Map
 from .._wire.marks import from_text, text_of
-from .method import method_of
 from .._wire.messages import Message
-
-if TYPE_CHECKING:
-    from .._calls.actor import Actor
+from .map import Map
+from .method import method_of
 
 
 def public_hints(cls: type) -> dict[str, Any]:
@@ -33,7 +30,7 @@ def public_hints(cls: type) -> dict[str, Any]:
 class Type:
     """A class that this process hosts. The constructor raises an error if the class has a mistake."""
 
-    def __init__(self, cls: "type[Actor]") -> None:
+    def __init__(self, cls: type[Any]) -> None:
         if not hasattr(cls, "__pawl_options__"):
             raise TypeError(f"{cls!r} is not a subclass of Actor")
         self.cls, self.name = cls, cls.__pawl_type__

@@ -14,12 +14,9 @@ import time
 import traceback
 from collections.abc import Iterator
 from types import CodeType
-from typing import TYPE_CHECKING
 
 from .._wire.errors import PawlError
-
-if TYPE_CHECKING:
-    from .execution import Run
+from .run import Run
 
 _HANDING_OFF = {"Thread", "Timer", "ThreadPoolExecutor", "submit", "run_in_executor", "apply_async", "map"}
 _OF_METHODS = {"act", "tell", "later", "once", "ask"}

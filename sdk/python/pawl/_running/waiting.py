@@ -8,20 +8,19 @@ import asyncio
 import os
 import sys
 import threading
-from collections.abc import Callable, Coroutine, Generator
+from collections.abc import Coroutine, Generator
 from typing import Any, TypeVar
 
-from .context import context
 from .._wire.errors import PawlError
 from .._wire.messages import Message
+from .._wire.transport import running_loop as running_loop
+from .context import context
 
 T = TypeVar("T")
 D = TypeVar("D", bound="Done")
 Work = Coroutine[Any, Any, T]
 
-_OWN_FILES = os.path.dirname(__file__) + os.sep
-
-running_loop: Callable[[], asyncio.AbstractEventLoop | None] = asyncio._get_running_loop  # exported; the other one raises
+_OWN_FILES = os.path.dirname(os.path.dirname(__file__)) + os.sep
 
 
 class Reply:

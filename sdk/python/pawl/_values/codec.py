@@ -5,15 +5,11 @@ from collections.abc import Callable
 from contextvars import ContextVar
 from typing import Any
 
+from .._wire.errors import Mismatch as Mismatch  # noqa: PLC0414 - the codecs import it from here
+
 Convert = Callable[[Any], Any]
 
 SIMPLE = frozenset((str, int, float, bool, bytes, type(None)))
-
-
-class Mismatch(TypeError):
-    """A value does not fit its type. The text begins with the path to it."""
-
-    code = "bad_payload"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -7,9 +7,9 @@ from collections import deque
 from collections.abc import Iterable
 from typing import Any
 
+from .._wire.messages import dumps
 from .codec import FAULTS, Codec, Convert, Mismatch, at, comparing, expect, placed
 from .compare import difference
-from .._wire.messages import dumps
 
 
 def _items(convert: Convert, values: Iterable[Any]) -> list[Any]:

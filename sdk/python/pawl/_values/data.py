@@ -13,15 +13,15 @@ from decimal import Decimal
 from typing import Any
 from uuid import UUID
 
+from .._wire.marks import Marked
+from .._wire.messages import dumps
 from . import containers
 from .codec import FAULTS, Convert, expect, placed
 from .codec import Codec as Codec
 from .codec import Mismatch as Mismatch
 from .codec import at as at
-from .._wire.marks import Marked
 from .models import model_codec
 from .times import TIMES
-from .._wire.messages import dumps
 
 _MAX_DEPTH = 350  # of a value without a type
 _HUGE = 10**4300  # Python neither writes nor reads the digits of such an integer

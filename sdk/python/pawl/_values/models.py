@@ -8,11 +8,11 @@ import typing
 from datetime import datetime
 from typing import Any
 
+from .._wire.marks import Marked, marked, marks_of
+from .._wire.messages import dumps
 from .codec import Codec, Mismatch, at, comparing, expect
 from .compare import difference, is_dict, is_sequence
-from .._wire.marks import Marked, marked, marks_of
 from .times import read_datetime, zone_of, zoned
-from .._wire.messages import dumps
 
 
 def model_codec(model: Any) -> Codec:

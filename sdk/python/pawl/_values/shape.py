@@ -12,8 +12,8 @@ from typing import Any
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
-from .data import codec, has_integer_keys
 from .._wire.messages import Message
+from .data import codec, has_integer_keys
 
 _SCALARS: dict[Any, Message] = {
     Any: {},

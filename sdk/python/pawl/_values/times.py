@@ -5,9 +5,9 @@ from datetime import date, datetime, time, timedelta, timezone
 from typing import Any
 from zoneinfo import ZoneInfo
 
-from .codec import Codec, Mismatch, expect
 from .._wire.marks import Marked, marked
 from .._wire.messages import stamp
+from .codec import Codec, Mismatch, expect
 
 
 def zone_of(t: datetime) -> str:

@@ -1,14 +1,10 @@
-import contextlib
-import traceback
 from typing import Any, cast
 
-from .._values.data import Mismatch, loose
 from .messages import Duration, Message, seconds
 
 _classes: dict[str, type["Failure"]] = {}
 
-_DOUBT = "_pawl_doubt"  # the attribute of an exception whose action may have happened
-_TEXT_LIMIT = 1 << 19  # beyond it the texts of an error are cut, and its attributes dropped
+DOUBT = "_pawl_doubt"  # the attribute of an exception whose action may have happened
 
 
 class Failure(Exception):
@@ -46,46 +42,21 @@ class RemoteTraceback(Exception):
     """The cause of a Failure that stands for an exception in another method."""
 
 
+class Mismatch(TypeError):
+    """A value does not fit its type. The text begins with the path to it."""
+
+    code = "bad_payload"
+
+
 def outcome_unknown(e: BaseException) -> bool:
     """Tells whether the action or request that has failed with this exception may still have happened."""
-    return bool(vars(e).get(_DOUBT)) or isinstance(e, PawlError) and e.code in ("outcome_unknown", "fenced")
+    return bool(vars(e).get(DOUBT)) or isinstance(e, PawlError) and e.code in ("outcome_unknown", "fenced")
 
 
 def set_doubt(e: BaseException, unknown: object) -> None:
-    vars(e).pop(_DOUBT, None)
+    vars(e).pop(DOUBT, None)
     if unknown:
-        vars(e)[_DOUBT] = True
-
-
-def ending(e: BaseException) -> Message:
-    """Returns the members of a message for an exception of a method or an action."""
-    m = _describe(e)
-    problem = m["error"]
-    problem["message"] = problem["message"][:_TEXT_LIMIT]
-    if "stack" in problem:
-        problem["stack"] = problem["stack"][:_TEXT_LIMIT]
-    if len(str(problem.get("detail"))) > _TEXT_LIMIT:
-        del problem["detail"]
-    if _DOUBT in vars(e):
-        problem["unknown"] = True
-    return m
-
-
-def _describe(e: BaseException) -> Message:
-    if isinstance(e, Retry):
-        m: Message = {"error": {"message": str(e)}, "retry": True}
-        return m if e.after is None else m | {"after": e.after}
-    if isinstance(e, (PawlError, Mismatch)):
-        return {"error": {"code": e.code, "message": str(e), "pawl": True}}
-    if not isinstance(e, Failure):
-        return {"error": {"message": f"{type(e).__name__}: {e}", "stack": "".join(traceback.format_exception(e))}}
-    problem: Message = {"code": str(e.code), "message": str(e)}
-    if not e.code and e.__cause__:
-        problem["stack"] = str(e.__cause__)
-    if detail := {name: value for name, value in vars(e).items() if name != "code" and name[0] != "_"}:
-        with contextlib.suppress(Mismatch):  # code and message are of use without it
-            problem["detail"] = loose("detail", detail)
-    return {"error": problem}
+        vars(e)[DOUBT] = True
 
 
 def error_of(problem: Message) -> Failure:

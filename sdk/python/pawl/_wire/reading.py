@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from typing import Any, NoReturn
 
-from .._values.codec import Mismatch
+from .errors import Mismatch
 from .marks import restored
 from .messages import Message
 

@@ -1,5 +1,6 @@
 """The ways to an engine: a child process, or a socket of a server."""
 
+import asyncio
 import contextlib
 import io
 import os
@@ -13,18 +14,19 @@ from collections.abc import Callable, Iterator
 from typing import cast
 
 from .errors import PawlError
-from .._running.waiting import running_loop
-from .reading import messages_of
 from .messages import Message
+from .reading import messages_of
 
 NO_BINARY = "install the wheel of pawl-sdk for this platform, or set PAWL_BIN to the program pawl"
 _BATCH = 24  # lines, on which the engine can work while the next ones are made
 _SILENCE = 10  # seconds; over TCP the server sends a ping every two
 
+running_loop: Callable[[], asyncio.AbstractEventLoop | None] = asyncio._get_running_loop  # exported; the other one raises
+
 
 def binary() -> str | None:
     """Returns the engine's program: that of PAWL_BIN, or the one in the wheel."""
-    own = os.path.join(os.path.dirname(__file__), "bin", "pawl.exe" if sys.platform == "win32" else "pawl")
+    own = os.path.join(os.path.dirname(os.path.dirname(__file__)), "bin", "pawl.exe" if sys.platform == "win32" else "pawl")
     return os.environ.get("PAWL_BIN") or (own if os.path.exists(own) else None)
 
 

@@ -1,29 +1,10 @@
-// The one link of this process.
+// The life of an application: it hosts, and ends.
 
 import type { ActorClass } from '../calls/actor.js'
 import { warnOfMisfits } from './check.js'
-import { Link } from '../calls/link.js'
-import { dialer } from '../wire/transport.js'
-import { seconds, type Duration, type Options } from '../wire/messages.js'
-
-let options: Options = {}
-let own: Link | undefined
-
-/** @internal The link of an exploration, which replaces that of the process meanwhile. */
-export const exploration: { link?: Link } = {}
-
-/** @internal */
-export function link(): Link {
-  if (exploration.link) return exploration.link
-  if (!own || own.failure) own = new Link(dialer(options), options.runs, options.version ?? process.env['PAWL_APP_VERSION'])
-  return own
-}
-
-/** Says where the engine is, if `PAWL_ENGINE` does not. Call it before any other use of Pawl. */
-export function connect(where: Options): void {
-  if (own && !own.failure) throw new Error('connect comes too late: call it before serve and before the first call')
-  options = where
-}
+import { leave, link } from '../calls/process.js'
+import { Type } from './type.js'
+import { seconds, type Duration } from '../wire/messages.js'
 
 /**
  * Hosts actors of these classes, and keeps the process alive until `close`. At SIGTERM, Ctrl-C or Ctrl-Break
@@ -32,7 +13,7 @@ export function connect(where: Options): void {
  */
 export async function serve(...classes: ActorClass[]): Promise<void> {
   const host = link()
-  const hosted = host.host(classes)
+  const hosted = host.host(classes.map(c => new Type(c)))
   for (const name of ['SIGTERM', 'SIGINT', 'SIGBREAK'] as const) process.off(name, onSignal).prependOnceListener(name, onSignal)
   await hosted
   await warnOfMisfits(host, classes)
@@ -44,5 +25,5 @@ function onSignal(name: string): void {
 
 /** Lets running methods end, and disconnects. Methods that take longer run again, later or elsewhere. */
 export async function close(within: Duration = '10s'): Promise<void> {
-  await own?.leave(seconds(within))
+  await leave(seconds(within))
 }

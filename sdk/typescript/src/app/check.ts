@@ -1,7 +1,8 @@
 // The check before a deployment, which serve also makes.
 
-import { Type, type ActorClass } from '../calls/actor.js'
-import { link } from './app.js'
+import type { ActorClass } from '../calls/actor.js'
+import { link } from '../calls/process.js'
+import { Type } from './type.js'
 import { errorOf } from '../wire/errors.js'
 import type { Link } from '../calls/link.js'
 import { Entries } from '../running/map.js'

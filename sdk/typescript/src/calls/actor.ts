@@ -1,11 +1,10 @@
-import { call } from './calls.js'
+import { call } from './request.js'
 import { context } from '../running/context.js'
 import { data } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
-import { limitsOf, type Limit } from '../running/limit.js'
+import type { Limit } from '../running/limit.js'
 import { nameOf } from './names.js'
-import { State } from '../running/state.js'
-import { seconds, text, type Duration, type Fields, type Fn, type Target } from '../wire/messages.js'
+import { text, type Duration, type Fn, type Target } from '../wire/messages.js'
 
 type Hidden = 'activate' | 'deactivate' | 'then' | `_${string}`
 
@@ -63,6 +62,12 @@ export abstract class Actor {
   }
 }
 
+/** @internal Returns a new object of a class. */
+export function construct(of: ActorClass, id: string): Actor {
+  nextId = id
+  return new of()
+}
+
 /** Refers to the actor itself, for linters that reject `later('1h', this.expire)`. */
 export const self = <A extends Actor>(actor: A): Ref<A> => refer(actor.constructor, actor.id)
 
@@ -100,43 +105,4 @@ export function targetOf(method: Fn, input?: unknown): Target & { input: unknown
   const run = context.getStore()?.run
   for (const [name, own] of run?.type.methods ?? []) if (own === method) return { to: run!.message.to, method: name, input }
   throw new PawlError('bad_method', 'a method of an actor is needed here, and then its input: write (Type.ref(id).method, input) or (this.method, input), without calling it. For any other function there is act')
-}
-
-/** @internal A class that this process hosts. The constructor throws if the class has a mistake. */
-export class Type {
-  readonly name: string
-  readonly methods = new Map<string, Fn>()
-  readonly description: Fields // for the hello
-  readonly #blank?: State
-
-  constructor(readonly of: ActorClass) {
-    if (!(of?.prototype instanceof Actor)) throw new TypeError(`${of?.name ?? of} is not a class that extends Actor`)
-    this.name = text('the name of an actor type', nameOf(of))
-    for (let p = of.prototype; p !== Actor.prototype; p = Object.getPrototypeOf(p)) {
-      for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(p))) {
-        if (typeof value !== 'function' || /^(_.*|constructor|activate|deactivate)$/.test(name) || this.methods.has(name)) continue
-        if (value.length > 1) throw new TypeError(`${this.name}.${name} has ${value.length} parameters: take one object, or name a helper #${name}`)
-        this.methods.set(name, value)
-      }
-    }
-    for (const name of [...(of.readOnly ?? []), ...Object.keys(of.input ?? {})]) {
-      if (!this.methods.has(name)) throw new TypeError(`readOnly or input of ${this.name} names ${name}, which is none of its methods`)
-    }
-    this.#blank = this.make('blank')
-    this.description = {
-      methods: [...this.methods.keys()],
-      readonly: of.readOnly,
-      limits: of.limits && limitsOf(of.limits),
-      fields: Object.getOwnPropertyNames(this.#blank.object).filter(name => name !== 'id'),
-      indexes: of.indexes,
-      was: of.was,
-      idle: of.idle && seconds(of.idle),
-      park_on_panic: of.parkOnPanic,
-    }
-  }
-
-  make(id: string): State {
-    nextId = id
-    return new State(this.name, new this.of() as unknown as Fields, this.#blank)
-  }
 }

@@ -1,29 +1,13 @@
 import { targetOf } from './actor.js'
-import { link } from '../app/app.js'
-import { hooked, maybeRunning, running } from '../running/context.js'
-import { undoOf, type Undo } from './flow.js'
-import { moment, text, type Duration, type Fields, type Fn, type Target } from '../wire/messages.js'
+import { running } from '../running/context.js'
+import { call, request } from './request.js'
+import { moment, text, type Duration, type Fn, type Target } from '../wire/messages.js'
 
 /** A method of a reference or of `this`, which is named and not called. */
 export type Method<I extends unknown[], O = unknown> = (...input: I) => O
 
 /** The input of a method, and further arguments. */
 export type Args<I extends unknown[], More extends [unknown?] = []> = [] extends I ? [input?: I[0], ...More] : [input: I[0], ...More]
-
-/** @internal Makes a call, which is nested in the running method if there is one. */
-export function call(m: Fields & Target): Promise<unknown> {
-  const run = maybeRunning('a call')
-  const result = hooked('call', m.to, m.method, () => (run?.link ?? link()).value(m, run)) as Promise<unknown>
-  return run ? run.track(`its call of ${m.to[0]}.${m.method}`, result) : result
-}
-
-/** @internal Makes a request, from a method or from outside. */
-export function request<T>(m: Fields, convert = (value: unknown) => value as T): Promise<T> {
-  const what = String(m['op'])
-  const run = maybeRunning(what)
-  const result = (run?.link ?? link()).value(m, run).then(convert)
-  return run ? run.track(what, result) : result
-}
 
 /** Ends this method and begins another, in one step that no failure can split: `return tail(to.deposit, 5)`. */
 export function tail<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I>): Awaited<O>
@@ -41,6 +25,23 @@ export function tell(method: Fn, input?: unknown): void {
 export function later<I extends unknown[]>(when: Duration | Date, method: Method<I>, ...input: Args<I>): void
 export function later(when: Duration | Date, method: Fn, input?: unknown): void {
   running('later', ': elsewhere use await start(method, input, { after })').effect({ op: 'tell', ...targetOf(method, input), ...moment(when) })
+}
+
+/** The result of `undo`. */
+export class Undo {
+  constructor(readonly target: Target) {}
+}
+
+/** An option of `act` and `once`: the method that takes it back if the invocation ends with an error. */
+export function undo<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
+export function undo(method: Fn, input?: unknown): Undo {
+  return new Undo(targetOf(method, input))
+}
+
+/** @internal */
+export function undoOf(option?: Undo): Target | undefined {
+  if (option !== undefined && !(option instanceof Undo)) throw new TypeError('an undo is a method of an actor: write undo(this.refund, input)')
+  return option?.target
 }
 
 /** Makes a call once over all attempts of this method. A later attempt finds it by its name. */

@@ -1,7 +1,7 @@
 // Actors by the value of a field that `static indexes` of their class names.
 
 import { refer, type Actor, type Ref } from './actor.js'
-import { request } from './calls.js'
+import { request } from './request.js'
 import { data } from '../values/data.js'
 import { Marked } from '../wire/marks.js'
 import { nameOf } from './names.js'

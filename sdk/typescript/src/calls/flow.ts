@@ -1,34 +1,19 @@
-// Flows from top to bottom: actions, undos and questions.
+// Flows from top to bottom: actions and questions.
 
 import { actorOf, targetOf } from './actor.js'
-import { link } from '../app/app.js'
-import { request, type Args, type Method } from './calls.js'
+import { link } from './process.js'
+import { undoOf, type Undo } from './calls.js'
+import { request } from './request.js'
+import { problemOf } from '../values/problem.js'
 import { context, hooked, running } from '../running/context.js'
 import { data, present } from '../values/data.js'
-import { Failure, PawlError, inDoubt, problemOf, Retry } from '../wire/errors.js'
+import { Failure, PawlError, inDoubt, Retry } from '../wire/errors.js'
 import { Limit } from '../running/limit.js'
 import { valueOf } from './link.js'
 import { ofNetwork } from '../values/network.js'
-import type { Run } from '../running/execution.js'
+import type { Run } from '../running/run.js'
 import { parsed, shapeOf, type AnswerSchema } from '../values/shape.js'
-import { seconds, text, type Duration, type Fields, type Fn, type Target } from '../wire/messages.js'
-
-/** The result of `undo`. */
-export class Undo {
-  constructor(readonly target: Target) {}
-}
-
-/** An option of `act` and `once`: the method that takes it back if the invocation ends with an error. */
-export function undo<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
-export function undo(method: Fn, input?: unknown): Undo {
-  return new Undo(targetOf(method, input))
-}
-
-/** @internal */
-export function undoOf(option?: Undo): Target | undefined {
-  if (option !== undefined && !(option instanceof Undo)) throw new TypeError('an undo is a method of an actor: write undo(this.refund, input)')
-  return option?.target
-}
+import { seconds, text, type Duration, type Fields } from '../wire/messages.js'
 
 /** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''

@@ -1,12 +1,12 @@
 // The connection to the engine, over all reconnects: requests, runs, and the actors in memory.
 
 import { randomUUID } from 'node:crypto'
-import { Type, type ActorClass } from './actor.js'
 import { context } from '../running/context.js'
 import { received } from '../values/data.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { mark, restored } from '../wire/marks.js'
-import { Run, type Instance } from '../running/execution.js'
+import { Execution, type Hosted, type Instance } from '../running/execution.js'
+import type { Host, Run } from '../running/run.js'
 import type { Connection, Dial, Receiver } from '../wire/transport.js'
 import type { Fields, Fn, Labels, Message } from '../wire/messages.js'
 
@@ -21,16 +21,16 @@ interface Wait {
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
 
-export class Link implements Receiver {
+export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
   where?: (error?: unknown) => string | undefined
   /** Why the link has ended. */
   failure?: Error
 
   protected readonly waits = new Map<number, Wait>()
-  protected readonly runs = new Map<number, Run>()
+  protected readonly runs = new Map<number, Execution>()
   protected readonly instances = new Map<number, Instance>()
-  protected readonly types = new Map<string, Type>()
+  protected readonly types = new Map<string, Hosted>()
   protected connection?: Connection
 
   readonly #keys = randomUUID()
@@ -55,8 +55,8 @@ export class Link implements Receiver {
   }
 
   /** Hosts more types, and waits until the engine knows them. */
-  host(classes: ActorClass[]): Promise<unknown> {
-    for (const type of classes.map(c => new Type(c))) {
+  host(types: Hosted[]): Promise<unknown> {
+    for (const type of types) {
       if ((this.types.get(type.name) ?? type).of !== type.of) throw new TypeError(`two classes have the name ${type.name}: give one a static type = '...'`)
       this.types.set(type.name, type)
     }
@@ -170,7 +170,7 @@ export class Link implements Receiver {
       instance = { recorded: m.state ?? {} }
       if (m.obj) this.instances.set(m.obj, instance)
     }
-    const run = new Run(this, this.types.get(m.to[0])!, instance, m)
+    const run = new Execution(this, this.types.get(m.to[0])!, instance, m)
     this.runs.set(m.run, run)
     run.begin()
   }
@@ -179,7 +179,7 @@ export class Link implements Receiver {
     const wait = this.waits.get(m.n)
     if (!wait) return
     this.waits.delete(m.n)
-    if (m.state) wait.run?.instance.state?.load(m.state)
+    if (m.state) (wait.run as Execution | undefined)?.instance.state?.load(m.state)
     wait.resolve(m)
     this.#hold()
   }

@@ -1,7 +1,8 @@
 // Schedules and topics. In a method, their changes are recorded with the outcome, and need no await.
 
 import { actorOf, targetOf } from './actor.js'
-import { request, type Args, type Method } from './calls.js'
+import type { Args, Method } from './calls.js'
+import { request } from './request.js'
 import { maybeRunning, running } from '../running/context.js'
 import { data } from '../values/data.js'
 import { moment, seconds, text, type Duration, type Fields, type Fn } from '../wire/messages.js'

@@ -2,7 +2,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { PawlError } from '../wire/errors.js'
-import type { Run } from './execution.js'
+import type { Run } from './run.js'
 import { text, type Labels } from '../wire/messages.js'
 
 /** @internal */

@@ -3,7 +3,7 @@
 import { data } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
 import { textOf } from '../wire/marks.js'
-import type { Run } from './execution.js'
+import type { Run } from './run.js'
 
 /** So many unchanged copies are watched, so that an iteration needs no more memory than a few pages. */
 const watched = 1024

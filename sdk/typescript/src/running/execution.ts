@@ -1,12 +1,12 @@
-// One attempt of a method.
+// Executes a run: activates the actor, calls the method, and sends its end.
 
-import type { Type } from '../calls/actor.js'
 import { context, hooked } from './context.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
-import { errorOf, Failure, PawlError, problemOf, Retry } from '../wire/errors.js'
+import { errorOf, Failure, PawlError, Retry } from '../wire/errors.js'
 import { Guard } from './guard.js'
-import type { Link } from '../calls/link.js'
+import { problemOf } from '../values/problem.js'
+import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { at } from './place.js'
 import type { State } from './state.js'
 import type { Fields, Fn, Message } from '../wire/messages.js'
@@ -18,52 +18,26 @@ export interface Instance {
   recorded: Fields // the state for another try, if activate has failed
 }
 
-/** The result of `tail`, which a method must return. */
-export class TailCall {
-  constructor(readonly members: Fields) {}
-}
-
-/** A promise that knows whether any code has awaited it. */
-class Watched<T> extends Promise<T> {
-  static override [Symbol.species] = Promise
-  awaited?: () => void
-
-  override then<A, B>(ok?: ((v: T) => A | PromiseLike<A>) | null, failed?: ((e: unknown) => B | PromiseLike<B>) | null): Promise<A | B> {
-    this.awaited?.()
-    return super.then(ok, failed)
-  }
-}
-
-/** A request or an action that a method has begun. */
-interface Work {
-  what: string
-  begun: Error // for its stack
-  done: Promise<unknown> // never rejects
-  awaited?: boolean
-  settled?: boolean
-}
-
 interface Validated {
   value?: unknown
   issues?: { message: string; path?: (PropertyKey | { key: PropertyKey })[] }[]
 }
 
-export class Run {
-  readonly requests: number[] = []
-  over = false // it has ended, or no longer counts
-  ended = false
-  actor?: Fields
-  guard?: Guard
-  mistake?: PawlError // it fails the method, even if that catches it
+/** A class that this process hosts. */
+export interface Hosted extends Signature {
+  readonly of: { input?: Record<string, { readonly '~standard': { readonly validate: (value: unknown) => unknown } }> }
+  /** For the hello. */
+  readonly description: Fields
+  make(id: string): State
+}
+
+export class Execution extends Run {
+  declare readonly type: Hosted
+  declare guard?: Guard
   #state?: State
-  #tails?: TailCall[]
-  #abort?: AbortController
-  #open?: Set<Work>
 
-  constructor(readonly link: Link, readonly type: Type, readonly instance: Instance, readonly message: Message) {}
-
-  get name(): string {
-    return `${this.type.name}.${this.message.method}`
+  constructor(link: Host, type: Hosted, readonly instance: Instance, message: Message) {
+    super(link, type, message)
   }
 
   /** Runs the method, and sends its end. */
@@ -121,12 +95,12 @@ export class Run {
   #end(value: unknown): void {
     if (!this.link.counts(this)) return
     try {
-      if (this.#tails?.some(tail => tail !== value)) {
+      if (this.tails?.some(tail => tail !== value)) {
         throw new PawlError('tail_misuse', `${this.name} makes a tail call and does not return it: write return tail(...) or return onAnswer(...)`)
       }
       if (this.mistake) throw this.mistake
-      for (const work of this.#open ?? []) if (!work.awaited || work.what.startsWith('the action ')) throw this.#leftOpen(work)
-      for (const { what, done } of this.#open ?? []) {
+      for (const work of this.open ?? []) if (!work.awaited || work.what.startsWith('the action ')) throw this.#leftOpen(work)
+      for (const { what, done } of this.open ?? []) {
         // The code that awaits a request is a part of the method. A wait for an answer may be given up.
         if (what !== 'await' && what !== 'attach') return void done.then(() => setImmediate(() => this.#end(value)))
       }
@@ -149,7 +123,7 @@ export class Run {
   #commit(m: Fields): void {
     if (!this.message.read) return this.#state!.commit(m, changes => this.link.send(m, changes))
     const changed = this.#state!.changed()
-    if (changed) throw this.#readOnly(`change the field ${changed}`)
+    if (changed) throw this.readOnly(`change the field ${changed}`)
     this.link.send(m)
   }
 
@@ -162,10 +136,6 @@ export class Run {
     this.link.ended(this)
   }
 
-  #readOnly(deed: string): Error {
-    return new PawlError('read_only', `${this.name} is read-only, and cannot ${deed}: remove it from readOnly`)
-  }
-
   /** Sends the changes so far: a call is about to come back to the actor. */
   flush(): void {
     const m = { op: 'changes', run: this.message.run }
@@ -175,52 +145,5 @@ export class Run {
       this.#state!.rollBack()
       this.link.send({ ...m, error: problemOf(e) })
     }
-  }
-
-  signal(): AbortSignal {
-    return (this.#abort ??= new AbortController()).signal
-  }
-
-  cancel(reason: Error): void {
-    this.over = true
-    ;(this.#abort ??= new AbortController()).abort(reason)
-  }
-
-  tail(members: Fields): TailCall {
-    const tail = new TailCall({ ...members, where: this.link.where?.(), labels: this.link.labels() })
-    ;(this.#tails ??= []).push(tail)
-    return tail
-  }
-
-  /** Sends something that is recorded with the outcome. */
-  effect(m: Fields): void {
-    if (this.message.read) throw this.#readOnly(String(m['op']))
-    this.link.send({ ...m, run: this.message.run, where: this.link.where?.(), labels: this.link.labels() })
-  }
-
-  /** Sends a request that the method must await. */
-  request(m: Fields): Promise<unknown> {
-    return this.track(String(m['op']), this.link.value(m, this))
-  }
-
-  /** Returns a promise that fails the method unless it is awaited, for an action to its end. After the end of the method it never settles. */
-  track<T>(what: string, promise: Promise<T>): Promise<T> {
-    const work: Work = { what, begun: new Error(), done: promise.catch(() => {}) }
-    const open = (this.#open ??= new Set()).add(work)
-    const advance = (step: 'awaited' | 'settled') => {
-      work[step] = true
-      if (work.awaited && work.settled) open.delete(work)
-      this.guard?.turn()
-    }
-    const watched = new Watched<T>((resolve, reject) => {
-      const settle = <V>(pass: (v: V) => void) => (v: V) => {
-        advance('settled')
-        if (!this.ended) pass(v)
-      }
-      promise.then(settle(resolve), settle(reject))
-    })
-    watched.catch(() => {}) // the method reports the missing await; the process must not end
-    watched.awaited = () => advance('awaited')
-    return watched
   }
 }

@@ -8,7 +8,7 @@ import { data } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
 import { textOf } from '../wire/marks.js'
 import { at } from './place.js'
-import type { Run } from './execution.js'
+import type { Run } from './run.js'
 import type { State } from './state.js'
 
 const logged = new Set<string>()

@@ -3,7 +3,7 @@ import { Copies } from './copies.js'
 import { present, received } from '../values/data.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { restore } from '../wire/marks.js'
-import type { Run } from './execution.js'
+import type { Run } from './run.js'
 import { text } from '../wire/messages.js'
 
 /** A field whose entries are read and written one by one, so it can be larger than memory. */

@@ -1,12 +1,9 @@
-import { inspect } from 'node:util'
-import { data } from '../values/data.js'
-import type { Marked } from './marks.js'
 import { seconds, type Duration, type Problem } from './messages.js'
 
 type FailureClass = Function & { code?: string }
 
 const codeOf = (c: FailureClass): string => (Object.hasOwn(c, 'code') ? c.code! : c.name)
-const inherits = (e: unknown, c: Function): boolean => Function.prototype[Symbol.hasInstance].call(c, e)
+export const inherits = (e: unknown, c: Function): boolean => Function.prototype[Symbol.hasInstance].call(c, e)
 const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true })
 
 /** The classes that this process has thrown, by code. */
@@ -53,7 +50,7 @@ export class Retry extends Error {
 export const retry = (cause: unknown, after?: Duration): Error => new Retry(cause, after === undefined ? after : seconds(after))
 
 /** The errors of actions that may have happened. */
-const doubted = new WeakSet<object>()
+export const doubted = new WeakSet<object>()
 
 /** @internal */
 export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
@@ -64,36 +61,6 @@ export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
 /** Tells whether the action or request that has failed with this error may still have happened. */
 export const outcomeUnknown = (e: unknown): boolean =>
   doubted.has(e as object) || (inherits(e, PawlError) && ['outcome_unknown', 'fenced'].includes((e as PawlError).code))
-
-/** The length beyond which the texts of an error are cut, and its fields dropped. */
-const textLimit = 1 << 20
-
-/** Writes the types that JSON.stringify rejects or empties as they are in other values. A Failure's fields have no marks. */
-const plain = (_: string, v: unknown): unknown => (typeof v === 'bigint' || v instanceof Map || v instanceof Set ? (data('', v) as Marked).plain : v)
-
-export function problemOf(e: unknown): Problem {
-  if (e instanceof Retry) return { ...problemOf(e.reason), stack: undefined } // with a stack it would be a panic
-  const { message, stack, ...rest } = describe(e)
-  return { ...rest, message: message.slice(0, textLimit), stack: stack?.slice(0, textLimit), unknown: doubted.has(e as object) || undefined }
-}
-
-function describe(e: unknown): Problem {
-  if (!inherits(e, Failure)) {
-    const message = e instanceof Error || typeof e === 'string' ? String(e) : inspect(e)
-    return { message, stack: String((e as Error | undefined)?.stack ?? message) }
-  }
-  const { code, message, name: _, cause, ...fields } = e as Failure
-  const problem: Problem = { code: String(code), message: String(message) }
-  if (e instanceof PawlError) return { ...problem, pawl: true }
-  if (!code && typeof cause === 'string') problem.stack = cause
-  try {
-    const detail = JSON.stringify(fields, plain)
-    if (Object.keys(fields).length > 0 && detail.length <= textLimit) problem.detail = JSON.parse(detail)
-  } catch {
-    // Code and message are of use without the fields.
-  }
-  return problem
-}
 
 export function errorOf(p: Problem): Failure {
   if (p.pawl) return inDoubt(new PawlError(p.code!, p.message), p.unknown)

@@ -1,0 +1,61 @@
+"""The methods that requests name."""
+
+import types
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, ParamSpec
+
+from .._running.context import context
+from .._running.method import Method
+from .._wire.errors import Mismatch, PawlError
+from .._wire.messages import Message
+
+P = ParamSpec("P")
+
+
+class Target:
+    """A method of one actor."""
+
+    __slots__ = ("to", "name", "method")
+
+    def __init__(self, to: list[str], name: str, method: Method) -> None:
+        self.to, self.name, self.method = to, name, method
+
+    def named(self) -> Message:
+        return {"to": self.to, "method": self.name}
+
+    def members(self, args: tuple[Any, ...], kwargs: dict[str, Any] | None = None) -> Message:
+        return {"to": self.to, "method": self.name, **self.method.input(args, kwargs or {})}
+
+
+def target_of(method: object) -> Target:
+    """Returns the target for a method of a reference, or of the running actor."""
+    if isinstance(method, Target):
+        return method
+    run = context.get().run
+    own = method.__name__ if run and isinstance(method, types.MethodType) and method.__self__ is run.actor else ""
+    if run and own in run.methods:
+        return Target(run.message["to"], own, run.methods[own])
+    raise PawlError(
+        "bad_method",
+        "a method of an actor is needed here, and then its input: write (Type.ref(id).method, input) or (self.method, input), "
+        "without calling it. For any other function there is act",
+    )
+
+
+@dataclass(frozen=True)
+class Undo:
+    """The result of `undo`."""
+
+    members: Message
+
+
+def undo(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Undo:
+    """An option of `act` and `once`: the method that takes it back if the invocation ends with an error."""
+    return Undo(target_of(method).members(args, kwargs))
+
+
+def undo_members(option: object) -> Message:
+    if option is not None and not isinstance(option, Undo):
+        raise Mismatch("an undo is a method of an actor: write undo(self.refund, input)")
+    return {"undo": option.members} if option else {}

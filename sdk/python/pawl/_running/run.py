@@ -1,0 +1,84 @@
+"""One attempt of a method, as the code of that method uses it."""
+
+import asyncio
+import logging
+from collections.abc import Coroutine, Mapping
+from dataclasses import dataclass
+from typing import Any, Protocol
+
+from .._values.copies import Copies
+from .._wire.errors import PawlError
+from .._wire.marks import with_marks
+from .._wire.messages import Message, dumps
+from .._wire.transport import Writer
+from .method import Method
+from .workers import Workers
+
+log = logging.getLogger("pawl")
+_LINE_LIMIT = 30 << 20
+
+
+def line_of(m: Message, members: str = "") -> bytes:
+    """Encodes a message, with further members that are encoded already."""
+    line = f"{dumps(with_marks(m))[:-1]}{members}}}\n".encode(errors="backslashreplace")
+    if len(line) > _LINE_LIMIT:
+        raise PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name")
+    return line
+
+
+@dataclass
+class TailCall:
+    """The result of `tail`, which a method must return."""
+
+    members: Message
+
+
+class Host(Protocol):
+    """The part of a link that its runs use."""
+
+    workers: Workers
+
+    @property
+    def runs(self) -> Mapping[int, "Run"]: ...
+    def where(self, error: BaseException | None = None) -> Message: ...
+    def addressed(self, m: Message, run: "Run | None") -> Message: ...
+    async def request(self, m: Message, run: "Run | None" = None) -> Message: ...
+    async def finish(self, result: Any) -> None: ...
+    def ended(self, run: "Run") -> None: ...
+
+
+class Run:
+    def __init__(
+        self, link: Host, writer: Writer, type_name: str, methods: dict[str, Method], message: Message
+    ) -> None:
+        self.link, self.writer, self.type_name, self.methods, self.message = link, writer, type_name, methods, message
+        self.over = False  # it has ended, or no longer counts
+        self.ended = False
+        self.hands_off = False  # its code names a way to start work on another thread
+        self.mistake: PawlError | None = None  # it fails the method, even if that catches it
+        self.actor: Any = None
+        self.copies: Copies | None = None  # once the method uses a map
+        self.requests: list[int] = []
+        self.awaitables: list[tuple[str, str, Coroutine[Any, Any, Any]]] = []  # with their descriptions and places
+        self.loop: asyncio.AbstractEventLoop | None = None  # of an async method
+        self._tails: list[TailCall] = []
+
+    @property
+    def name(self) -> str:
+        return f"{self.type_name}.{self.message['method']}"
+
+    def _read_only(self, deed: str) -> PawlError:
+        return PawlError("read_only", f"{self.name} is read-only, and cannot {deed}: remove @read_only")
+
+    def tail(self, members: Message) -> Any:
+        self._tails.append(TailCall(self.link.addressed(members, self)))
+        return self._tails[-1]
+
+    def effect(self, m: Message) -> None:
+        """Sends something that is recorded with the outcome."""
+        if "read" in self.message:
+            raise self._read_only(m["op"])
+        self.writer.add(line_of(self.link.addressed(m, self)))
+
+    def request(self, m: Message) -> Coroutine[Any, Any, Message]:
+        return self.link.request(m, self)

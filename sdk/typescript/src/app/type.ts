@@ -1,0 +1,44 @@
+import { Actor, construct, type ActorClass } from '../calls/actor.js'
+import { nameOf } from '../calls/names.js'
+import type { Hosted } from '../running/execution.js'
+import { limitsOf } from '../running/limit.js'
+import { State } from '../running/state.js'
+import { seconds, text, type Fields, type Fn } from '../wire/messages.js'
+
+/** A class that this process hosts. The constructor throws if the class has a mistake. */
+export class Type implements Hosted {
+  readonly name: string
+  readonly methods = new Map<string, Fn>()
+  readonly description: Fields // for the hello
+  readonly #blank?: State
+
+  constructor(readonly of: ActorClass) {
+    if (!(of?.prototype instanceof Actor)) throw new TypeError(`${of?.name ?? of} is not a class that extends Actor`)
+    this.name = text('the name of an actor type', nameOf(of))
+    for (let p = of.prototype; p !== Actor.prototype; p = Object.getPrototypeOf(p)) {
+      for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(p))) {
+        if (typeof value !== 'function' || /^(_.*|constructor|activate|deactivate)$/.test(name) || this.methods.has(name)) continue
+        if (value.length > 1) throw new TypeError(`${this.name}.${name} has ${value.length} parameters: take one object, or name a helper #${name}`)
+        this.methods.set(name, value)
+      }
+    }
+    for (const name of [...(of.readOnly ?? []), ...Object.keys(of.input ?? {})]) {
+      if (!this.methods.has(name)) throw new TypeError(`readOnly or input of ${this.name} names ${name}, which is none of its methods`)
+    }
+    this.#blank = this.make('blank')
+    this.description = {
+      methods: [...this.methods.keys()],
+      readonly: of.readOnly,
+      limits: of.limits && limitsOf(of.limits),
+      fields: Object.getOwnPropertyNames(this.#blank.object).filter(name => name !== 'id'),
+      indexes: of.indexes,
+      was: of.was,
+      idle: of.idle && seconds(of.idle),
+      park_on_panic: of.parkOnPanic,
+    }
+  }
+
+  make(id: string): State {
+    return new State(this.name, construct(this.of, id) as unknown as Fields, this.#blank)
+  }
+}

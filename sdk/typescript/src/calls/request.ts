@@ -1,0 +1,18 @@
+import { hooked, maybeRunning } from '../running/context.js'
+import type { Fields, Target } from '../wire/messages.js'
+import { link } from './process.js'
+
+/** Makes a call, which is nested in the running method if there is one. */
+export function call(m: Fields & Target): Promise<unknown> {
+  const run = maybeRunning('a call')
+  const result = hooked('call', m.to, m.method, () => (run?.link ?? link()).value(m, run)) as Promise<unknown>
+  return run ? run.track(`its call of ${m.to[0]}.${m.method}`, result) : result
+}
+
+/** Makes a request, from a method or from outside. */
+export function request<T>(m: Fields, convert = (value: unknown) => value as T): Promise<T> {
+  const what = String(m['op'])
+  const run = maybeRunning(what)
+  const result = (run?.link ?? link()).value(m, run).then(convert)
+  return run ? run.track(what, result) : result
+}

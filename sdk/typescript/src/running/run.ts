@@ -1,0 +1,123 @@
+// One attempt of a method, as the code of that method uses it.
+
+import { PawlError } from '../wire/errors.js'
+import type { Fields, Fn, Labels, Message } from '../wire/messages.js'
+
+/** The part of a link that its runs use. */
+export interface Host {
+  where?: (error?: unknown) => string | undefined
+  send(m: Fields, members?: string): string
+  labels(): Labels | undefined
+  request(m: Fields, run?: Run): Promise<Message>
+  value(m: Fields, run?: Run): Promise<unknown>
+  counts(run: Run): boolean
+  ended(run: Run): void
+}
+
+/** The name and the methods of a type of actors. */
+export interface Signature {
+  readonly name: string
+  readonly methods: Map<string, Fn>
+}
+
+/** The part of a guard that the runs of its actor use. */
+interface Guarding {
+  turn(): void
+  leave(): void
+  watch<T>(run: Run, action: string, code: () => T): Promise<Awaited<T>>
+}
+
+/** The result of `tail`, which a method must return. */
+export class TailCall {
+  constructor(readonly members: Fields) {}
+}
+
+/** A promise that knows whether any code has awaited it. */
+class Watched<T> extends Promise<T> {
+  static override [Symbol.species] = Promise
+  awaited?: () => void
+
+  // oxlint-disable-next-line unicorn/no-thenable -- it is a promise
+  override then<A, B>(ok?: ((v: T) => A | PromiseLike<A>) | null, failed?: ((e: unknown) => B | PromiseLike<B>) | null): Promise<A | B> {
+    this.awaited?.()
+    return super.then(ok, failed)
+  }
+}
+
+/** A request or an action that a method has begun. */
+export interface Work {
+  what: string
+  begun: Error // for its stack
+  done: Promise<unknown> // never rejects
+  awaited?: boolean
+  settled?: boolean
+}
+
+export class Run {
+  readonly requests: number[] = []
+  over = false // it has ended, or no longer counts
+  ended = false
+  actor?: Fields
+  guard?: Guarding
+  mistake?: PawlError // it fails the method, even if that catches it
+  protected tails?: TailCall[]
+  protected open?: Set<Work>
+  #abort?: AbortController
+
+  constructor(readonly link: Host, readonly type: Signature, readonly message: Message) {}
+
+  get name(): string {
+    return `${this.type.name}.${this.message.method}`
+  }
+
+  protected readOnly(deed: string): Error {
+    return new PawlError('read_only', `${this.name} is read-only, and cannot ${deed}: remove it from readOnly`)
+  }
+
+  signal(): AbortSignal {
+    return (this.#abort ??= new AbortController()).signal
+  }
+
+  cancel(reason: Error): void {
+    this.over = true
+    ;(this.#abort ??= new AbortController()).abort(reason)
+  }
+
+  tail(members: Fields): TailCall {
+    const tail = new TailCall({ ...members, where: this.link.where?.(), labels: this.link.labels() })
+    ;(this.tails ??= []).push(tail)
+    return tail
+  }
+
+  /** Sends something that is recorded with the outcome. */
+  effect(m: Fields): void {
+    if (this.message.read) throw this.readOnly(String(m['op']))
+    this.link.send({ ...m, run: this.message.run, where: this.link.where?.(), labels: this.link.labels() })
+  }
+
+  /** Sends a request that the method must await. */
+  request(m: Fields): Promise<unknown> {
+    return this.track(String(m['op']), this.link.value(m, this))
+  }
+
+  /** Returns a promise that fails the method unless it is awaited, for an action to its end. After the end of the method it never settles. */
+  track<T>(what: string, promise: Promise<T>): Promise<T> {
+    const work: Work = { what, begun: new Error(), done: promise.catch(() => {}) }
+    const open = (this.open ??= new Set()).add(work)
+    const advance = (step: 'awaited' | 'settled') => {
+      work[step] = true
+      if (work.awaited && work.settled) open.delete(work)
+      this.guard?.turn()
+    }
+    const watched = new Watched<T>((resolve, reject) => {
+      const settle = <V>(pass: (v: V) => void) => (v: V) => {
+        advance('settled')
+        if (!this.ended) pass(v)
+      }
+      promise.then(settle(resolve), settle(reject))
+    })
+    watched.catch(() => {}) // the method reports the missing await; the process must not end
+    watched.awaited = () => advance('awaited')
+    return watched
+  }
+}

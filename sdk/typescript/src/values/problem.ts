@@ -1,0 +1,37 @@
+// Exceptions as members of messages.
+
+import { inspect } from 'node:util'
+import { doubted, Failure, inherits, PawlError, Retry } from '../wire/errors.js'
+import type { Marked } from '../wire/marks.js'
+import type { Problem } from '../wire/messages.js'
+import { data } from './data.js'
+
+/** The length beyond which the texts of an error are cut, and its fields dropped. */
+const textLimit = 1 << 20
+
+/** Writes the types that JSON.stringify rejects or empties as they are in other values. A Failure's fields have no marks. */
+const plain = (_: string, v: unknown): unknown => (typeof v === 'bigint' || v instanceof Map || v instanceof Set ? (data('', v) as Marked).plain : v)
+
+export function problemOf(e: unknown): Problem {
+  if (e instanceof Retry) return { ...problemOf(e.reason), stack: undefined } // with a stack it would be a panic
+  const { message, stack, ...rest } = describe(e)
+  return { ...rest, message: message.slice(0, textLimit), stack: stack?.slice(0, textLimit), unknown: doubted.has(e as object) || undefined }
+}
+
+function describe(e: unknown): Problem {
+  if (!inherits(e, Failure)) {
+    const message = e instanceof Error || typeof e === 'string' ? String(e) : inspect(e)
+    return { message, stack: String((e as Error | undefined)?.stack ?? message) }
+  }
+  const { code, message, name: _, cause, ...fields } = e as Failure
+  const problem: Problem = { code: String(code), message: String(message) }
+  if (e instanceof PawlError) return { ...problem, pawl: true }
+  if (!code && typeof cause === 'string') problem.stack = cause
+  try {
+    const detail = JSON.stringify(fields, plain)
+    if (Object.keys(fields).length > 0 && detail.length <= textLimit) problem.detail = JSON.parse(detail)
+  } catch {
+    // Code and message are of use without the fields.
+  }
+  return problem
+}
