@@ -16,7 +16,7 @@ P = ParamSpec("P")
 class Target:
     """A method of one actor."""
 
-    __slots__ = ("to", "name", "method")
+    __slots__ = ("method", "name", "to")
 
     def __init__(self, to: list[str], name: str, method: Method) -> None:
         self.to, self.name, self.method = to, name, method
