@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // actorType is a registered actor type.
@@ -30,9 +31,9 @@ type actorType struct {
 
 func (t *actorType) goName() string {
 	if t.goType.Kind() == reflect.Pointer {
-		return typeLabel(t.goType.Elem())
+		return exactjson.TypeLabel(t.goType.Elem())
 	}
-	return typeLabel(t.goType)
+	return exactjson.TypeLabel(t.goType)
 }
 
 // instance returns an instance whose actor is created by Load.
@@ -136,7 +137,7 @@ func reflectThunk(m reflect.Value, in reflect.Type) thunk {
 
 // returned returns the result of a method that has returned out.
 func returned[Out any](i *instance, out Out) dispatch.Result {
-	b, err := encodeFor(anyCaller, i.t.app.cfg.Codec, out)
+	b, err := encodeFor(exactjson.AnyCaller, i.t.app.cfg.Codec, out)
 	if err != nil {
 		return i.fail(badPayload("encode", "result", out, err))
 	}

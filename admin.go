@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
@@ -101,7 +102,7 @@ func (a *Admin) Answer(ctx context.Context, id string, out any, err error) error
 	if err != nil {
 		o.Failure = failureOf(err)
 	} else if out != nil {
-		if o.Value, err = encodeFor(anyCaller, a.app.cfg.Codec, out); err != nil {
+		if o.Value, err = encodeFor(exactjson.AnyCaller, a.app.cfg.Codec, out); err != nil {
 			return badPayload("encode", "result", out, err)
 		}
 		if err := engine.CheckSize("the result", len(o.Value), a.app.cfg.Limits.Payload); err != nil {

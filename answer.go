@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
@@ -55,7 +56,7 @@ func answerer(ctx context.Context, answer any) (engine.Operator, []byte, error) 
 	case o.try != nil:
 		return nil, nil, misuse(ErrBadMethod, errors.New("an answer counts at once, whatever becomes of the method: give it inside Act"))
 	}
-	b, err := encodeFor(plainJSON, o.app.cfg.Codec, answer)
+	b, err := encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer)
 	if err != nil {
 		return nil, nil, badPayload("encode", "answer", answer, err)
 	}
@@ -113,7 +114,7 @@ func AnswerLink(base, id string, answer any) string {
 	if answer == nil {
 		return link
 	}
-	b, err := marshalExact(answer, plainJSON)
+	b, err := exactjson.Marshal(answer, exactjson.PlainJSON)
 	if err != nil {
 		panic(badPayload("encode", "answer", answer, err))
 	}

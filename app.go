@@ -13,7 +13,10 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	_ "github.com/pawl-go/pawl/engine/local"  // the engine in this process
+	_ "github.com/pawl-go/pawl/engine/remote" // the engine of a pawl serve
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/member"
 	"github.com/pawl-go/pawl/internal/probe"
@@ -65,7 +68,7 @@ func (c *Config) validate() error {
 		c.Logger = slog.Default()
 	}
 	if c.Codec == nil {
-		c.Codec = jsonCodec{}
+		c.Codec = exactjson.Codec{}
 	}
 	if c.MissingTimeout == 0 {
 		c.MissingTimeout = 2 * time.Minute

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // AppError is an error that a method has returned, as its callers receive it. errors.Is and
@@ -86,12 +87,12 @@ func RegisterErrorType[E error](code string) {
 	if t.Kind() == reflect.Interface {
 		panic(fmt.Sprintf("pawl: register error type %q: %v is an interface", code, t))
 	}
-	if drops := jsonMistakes(t); len(drops) > 0 {
+	if drops := exactjson.Mistakes(t); len(drops) > 0 {
 		panic(fmt.Sprintf("pawl: register error type %q: %v", code, drops[0]))
 	}
 	register(&registered{code: code, typ: t, decode: func(detail []byte) (error, error) {
 		var e E
-		err := unmarshalExact(detail, &e)
+		err := exactjson.Unmarshal(detail, &e)
 		return e, err
 	}})
 }

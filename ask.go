@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // Ask opens a question to a person or a system outside, whose answer is a T. The subject says what
@@ -31,7 +32,7 @@ func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption
 	}
 	var about []byte
 	if subject != nil {
-		if about, err = encodeFor(plainJSON, o.app.cfg.Codec, subject); err != nil {
+		if about, err = encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, subject); err != nil {
 			return &Question[T]{err: badPayload("encode", "subject", subject, err)}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // Call calls a method of an actor, given as a method expression, and waits for the result:
@@ -139,7 +140,7 @@ func Raw[A, In, Out any](m func(A, context.Context, In) (Out, error), in In) (me
 	if ref.err != nil {
 		return "", nil, ref.err
 	}
-	if argument, err = encode(jsonCodec{}, in); err != nil {
+	if argument, err = encode(exactjson.Codec{}, in); err != nil {
 		return "", nil, badPayload("encode", "argument", in, err)
 	}
 	return ref.name, argument, nil

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // cellSpec describes a cell of an actor type.
@@ -120,11 +122,11 @@ func (r *registration) addCell(t reflect.Type, prefix string, tag cellTag, path 
 	}
 	for _, c := range cell.contents() {
 		s.refs = s.refs || hasReferences(c)
-		if _, ok := r.t.codec.(jsonCodec); !ok {
+		if _, ok := r.t.codec.(exactjson.Codec); !ok {
 			continue
 		}
 		s.members = hasMembers(c)
-		for _, m := range jsonMistakes(c) {
+		for _, m := range exactjson.Mistakes(c) {
 			r.mistake("field %s: %w", path, m)
 		}
 	}
@@ -161,3 +163,51 @@ type keyOwner struct{ cell, rank int }
 
 // String returns the field and its state key.
 func (s *cellSpec) String() string { return fmt.Sprintf("%s (state key %q)", s.path, s.name) }
+
+// hasReferences reports whether copies of a value of type t share memory, so that a change of
+// one is visible in the other. Strings do not count, since they never change.
+func hasReferences(t reflect.Type) bool {
+	if t.PkgPath() == "time" && t.Name() == "Time" {
+		return false // its location never changes
+	}
+	switch t.Kind() {
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if hasReferences(f.Type) {
+				return true
+			}
+		}
+		return false
+	case reflect.Array:
+		return t.Len() > 0 && hasReferences(t.Elem())
+	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Chan, reflect.Func, reflect.Interface, reflect.UnsafePointer:
+		return true
+	default:
+		return false
+	}
+}
+
+// cellTag is the tag `pawl:"name,index,was=old,was=older"`.
+type cellTag struct {
+	name  string
+	was   []string
+	index bool
+}
+
+func parseCellTag(tag reflect.StructTag) (cellTag, error) {
+	name, rest, _ := strings.Cut(tag.Get("pawl"), ",")
+	t := cellTag{name: name}
+	for rest != "" {
+		var part string
+		part, rest, _ = strings.Cut(rest, ",")
+		switch old, ok := strings.CutPrefix(part, "was="); {
+		case part == "index":
+			t.index = true
+		case ok && old != "":
+			t.was = append(t.was, old)
+		default:
+			return t, fmt.Errorf("the tag pawl:%q contains %q: want was=NAME or index", tag.Get("pawl"), part)
+		}
+	}
+	return t, nil
+}

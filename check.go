@@ -14,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/fit"
 )
 
@@ -115,7 +116,7 @@ func (t *actorType) judgeValues(u *report.Use, try func([]byte) error) string {
 // decodeStrictly returns an error unless a value of type t can hold all of b.
 func decodeStrictly(c Codec, b []byte, t reflect.Type) error {
 	v := reflect.New(t).Interface()
-	if _, isJSON := c.(jsonCodec); !isJSON || len(b) == 0 || t == reflect.TypeFor[None]() {
+	if _, isJSON := c.(exactjson.Codec); !isJSON || len(b) == 0 || t == reflect.TypeFor[None]() {
 		return decode(c, b, v)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))

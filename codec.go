@@ -1,6 +1,10 @@
 package pawl
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/pawl-go/pawl/internal/exactjson"
+)
 
 // None is the argument of a method without an argument, and the result of a method without a
 // result. Its encoding is empty.
@@ -18,46 +22,26 @@ type Codec interface {
 	Unmarshal(b []byte, v any) error
 }
 
-// jsonCodec is the default codec. It produces the same bytes as encoding/json, with a faster
-// path for plain values, and returns an error where encoding/json changes a value silently.
-type jsonCodec struct{}
-
-func (jsonCodec) ContentType() string { return "application/json" }
-
-func (jsonCodec) Marshal(v any) ([]byte, error) {
-	if b := marshalPlain(v); b != nil {
-		return b, nil
-	}
-	return marshalExact(v, sameType)
-}
-
-func (jsonCodec) Unmarshal(b []byte, v any) error {
-	if unmarshalPlain(b, v) || unmarshalFlat(b, v) {
-		return nil
-	}
-	return unmarshalExact(b, v)
-}
-
 // encode encodes a value that is decoded into its own type later. A None has an empty encoding.
-func encode[T any](c Codec, v T) ([]byte, error) { return encodeFor(sameType, c, v) }
+func encode[T any](c Codec, v T) ([]byte, error) { return encodeFor(exactjson.SameType, c, v) }
 
 // encodeFor is encode for any reader.
-func encodeFor[T any](r reader, c Codec, v T) ([]byte, error) {
+func encodeFor[T any](r exactjson.Reader, c Codec, v T) ([]byte, error) {
 	if _, none := any(v).(None); none {
 		return nil, nil
 	}
-	if _, standard := c.(jsonCodec); !standard {
+	if _, standard := c.(exactjson.Codec); !standard {
 		return c.Marshal(v)
 	}
-	if b := marshalPlain(v); b != nil { // a call through the interface moves v to the heap
+	if b := exactjson.MarshalPlain(v); b != nil { // a call through the interface moves v to the heap
 		return b, nil
 	}
-	return marshalExact(v, r)
+	return exactjson.Marshal(v, r)
 }
 
 // decodeAs is decode into a new value, which stays off the heap if it is plain.
 func decodeAs[T any](c Codec, b []byte) (plain T, err error) {
-	if _, standard := c.(jsonCodec); standard && unmarshalPlain(b, &plain) {
+	if _, standard := c.(exactjson.Codec); standard && exactjson.UnmarshalPlain(b, &plain) {
 		return plain, nil
 	}
 	var v T

@@ -8,6 +8,7 @@ import (
 	"reflect"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // Found is an actor that [Find] has found.
@@ -94,7 +95,7 @@ func (k Type[A]) Count(ctx context.Context, cell string) (map[string]int, error)
 // searchFor returns the search for a value or a Range.
 func searchFor(value any) (s engine.Search, err error) {
 	encoded := func(v any) []byte {
-		b, cause := marshalExact(v, plainJSON)
+		b, cause := exactjson.Marshal(v, exactjson.PlainJSON)
 		if cause != nil {
 			err = badPayload("encode", "value", v, cause)
 		}
@@ -119,7 +120,7 @@ func (r *registration) addIndex(s *cellSpec, contents reflect.Type) {
 	switch {
 	case s.inMap || !isScalar(contents):
 		r.mistake("field %s: an index needs a pawl.Value of a string, a number, a bool or a time", s.path)
-	case r.t.codec.ContentType() != jsonCodec{}.ContentType():
+	case r.t.codec.ContentType() != exactjson.Codec{}.ContentType():
 		r.mistake("field %s: an index needs state in JSON, not %s", s.path, r.t.codec.ContentType())
 	case len(r.t.rt.Indexes) == engine.IndexLimit:
 		r.mistake("field %s: a type has at most %d indexes", s.path, engine.IndexLimit)

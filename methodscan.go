@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 var (
@@ -95,11 +96,11 @@ func fitsHook(f reflect.Type, shapes []reflect.Type) bool {
 
 // checkPayloads reports parts of arguments and results that JSON would lose.
 func (r *registration) checkPayloads(c Codec) {
-	if _, ok := c.(jsonCodec); !ok {
+	if _, ok := c.(exactjson.Codec); !ok {
 		return // only JSON has these limits
 	}
 	for _, p := range r.payloads {
-		for _, m := range jsonMistakes(p.typ) {
+		for _, m := range exactjson.Mistakes(p.typ) {
 			r.mistakeAt(p.place, "%s: %w", p.what, m)
 		}
 	}

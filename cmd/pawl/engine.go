@@ -154,47 +154,12 @@ func anywayFlag(cmd *cobra.Command, anyway *bool) {
 	cmd.Flags().BoolVar(anyway, "anyway", false, "send the request even if the type is unknown and looks misspelt")
 }
 
-// completeTarget completes TYPE/ and METHOD from the running application.
-func (c *cli) completeTarget(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	var words []string
-	for _, t := range c.typesNow(cmd.Context()) {
-		if len(args) == 0 {
-			words = append(words, t.Name+"/")
-			continue
-		}
-		if a, err := actorArg(args[0]); len(args) == 1 && err == nil && a.Type == t.Name {
-			for _, m := range t.Methods {
-				words = append(words, m.Name)
-			}
-		}
-	}
-	return words, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
-}
-
-// completeFlagActor completes the TYPE/ of a flag.
-func (c *cli) completeFlagActor(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
-	return c.completeTarget(cmd, nil, word)
-}
-
-// completeType completes the name of a type.
-func (c *cli) completeType(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
-	var words []string
-	for _, t := range c.typesNow(cmd.Context()) {
-		words = append(words, t.Name)
-	}
-	return words, cobra.ShellCompDirectiveNoFileComp
-}
-
-// typesNow are the types of the running application; none if it cannot be asked.
-func (c *cli) typesNow(ctx context.Context) []v1.Type {
-	cl, err := c.connect(ctx)
+// with runs do with the application found.
+func (c *cli) with(cmd *cobra.Command, do func(*client.Client) error) error {
+	cl, err := c.connect(cmd.Context())
 	if err != nil {
-		return nil
+		return err
 	}
 	defer cl.Close()
-	types, err := cl.Types(ctx)
-	if err != nil {
-		return nil
-	}
-	return types
+	return do(cl)
 }

@@ -69,3 +69,11 @@ func (c *cli) visit(ctx context.Context, engineURL string) (*client.Client, erro
 		_ = eng.Close() // the command has its answer
 	}), nil
 }
+
+// leave closes a component that hosts nothing. It does not wait long for a keeper: without
+// one the component counts as failed, which repeats no work.
+func leave(m *member.Member) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	_ = m.Close(ctx)
+}

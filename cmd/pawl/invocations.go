@@ -248,18 +248,6 @@ func ranText(d time.Duration) string {
 	return short(d)
 }
 
-// moment gives a time and how far away it is; "" for none.
-func moment(t time.Time) string {
-	if t.IsZero() {
-		return ""
-	}
-	when := ago(t)
-	if !strings.HasPrefix(when, "in ") {
-		when += " ago"
-	}
-	return t.Local().Format("2006-01-02 15:04:05.000 -0700") + " (" + when + ")"
-}
-
 func pretty(b json.RawMessage) string {
 	var out bytes.Buffer
 	if len(b) == 0 || json.Indent(&out, b, strings.Repeat(" ", 13), "  ") != nil {
@@ -294,4 +282,17 @@ func (c *cli) invocationsWait() *cobra.Command {
 		})
 	}
 	return cmd
+}
+
+// tree prints an invocation with its callees; the invocation that was asked for is marked.
+func (c *cli) tree(t *v1.Tree, depth int) {
+	mark := "  "
+	if t.Asked {
+		mark = "> "
+	}
+	fmt.Fprintf(c.out, "%s%s%s %s %s\n", mark, strings.Repeat("  ", depth), t.ID, visible(t.Type+"/"+t.Actor+" "+t.Method),
+		c.paint(statusColour(t.Status), string(t.Status)))
+	for i := range t.Children {
+		c.tree(&t.Children[i], depth+1)
+	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,15 +42,6 @@ func (c *cli) psCommand() *cobra.Command {
 		})
 	}
 	return c.watchable(cmd)
-}
-
-// keeperText is the line of pawl ps for the keeper or a candidate.
-func keeperText(k v1.Keeper) string {
-	text := fmt.Sprintf("%-9s  %s", k.Role, strings.TrimSpace(k.Component+"  "+k.Address))
-	if k.Lag != nil {
-		text += fmt.Sprintf("  lag %d", *k.Lag)
-	}
-	return text
 }
 
 func (c *cli) typesCommand() *cobra.Command {
@@ -102,26 +92,4 @@ func (c *cli) versionCommand() *cobra.Command {
 			return nil
 		},
 	}
-}
-
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "pawl (unknown build)"
-	}
-	v := info.Main.Version
-	if v == "" {
-		v = "(devel)"
-	}
-	return "pawl " + v + " " + info.GoVersion
-}
-
-// with runs do with the application found.
-func (c *cli) with(cmd *cobra.Command, do func(*client.Client) error) error {
-	cl, err := c.connect(cmd.Context())
-	if err != nil {
-		return err
-	}
-	defer cl.Close()
-	return do(cl)
 }

@@ -42,11 +42,3 @@ func finds(t *testing.T, text string, args ...string) {
 		return nil
 	})
 }
-
-func TestHostThatIsBehind(t *testing.T) {
-	for lag, want := range map[uint64]bool{mostLag: true, mostLag + 1: false} {
-		if f := examineHosts("replicated", []v1.Keeper{{Role: "keeper"}, {Role: "candidate", Lag: &lag}}); f.OK != want {
-			t.Errorf("lag %d: %+v", lag, f)
-		}
-	}
-}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/member"
 )
 
 // isRelay reports whether --engine names other processes of pawl serve.
@@ -82,14 +81,6 @@ func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine
 		leave(m)
 	}
 	return nil
-}
-
-// leave closes a component that hosts nothing. It does not wait long for a keeper: without
-// one the component counts as failed, which repeats no work.
-func leave(m *member.Member) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	_ = m.Close(ctx)
 }
 
 // unlessEnded returns nil for the error of a command that was asked to end.

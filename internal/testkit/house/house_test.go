@@ -85,6 +85,7 @@ var arrows = map[string][]string{
 	"test/crash/hosts":         {"test/crash", "internal/sys/ports", "internal/sys/system", "queue/replica", "queue/replica/config", "queue/replica/control"}, // it is the operator
 
 	"internal/cron":          {},
+	"internal/exactjson":     {"engine"},
 	"internal/dev":           {"engine", "internal/lines", "internal/sys/system"},
 	"internal/fit":           {"engine", "engine/report", "internal/topics"},
 	"internal/lines":         {"engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/overlay", "internal/topics"},

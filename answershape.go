@@ -1,0 +1,97 @@
+package pawl
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"sync"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
+)
+
+var expectations sync.Map // the results of expectationOf, by type
+
+// expectationOf returns the engine.Ask.Example for answers of a type: nil if the codec is not JSON.
+func expectationOf(t reflect.Type, c Codec) ([]byte, error) {
+	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
+		return nil, nil
+	}
+	if b, known := expectations.Load(t); known {
+		return b.([]byte), nil
+	}
+	shape, opaque := exactjson.Schema(t)
+	if opaque {
+		decoders.Store(string(shape), t)
+	}
+	b, err := engine.Expect(nil, shape)
+	if err == nil {
+		expectations.Store(t, b)
+	}
+	return b, err
+}
+
+// decoders holds the types of answers in which a part decodes itself, by their shapes.
+var decoders sync.Map
+
+// knowAnswerOf notes the type of the answer if a method takes a [Result]. A new process then knows
+// it for the questions that are open.
+func knowAnswerOf(argument reflect.Type) {
+	if r, ok := reflect.TypeAssert[answered](reflect.New(argument)); ok {
+		exactjson.Schema(r.answerType())
+	}
+}
+
+// tryAnswer answers engine.InquiryAnswer.
+func tryAnswer(_ context.Context, _ *dispatch.Component, body []byte) (_ []byte, err error) {
+	var p engine.ProposedAnswer
+	if err := json.Unmarshal(body, &p); err != nil {
+		return nil, err
+	}
+	t, known := decoders.Load(string(p.Shape))
+	if !known {
+		return nil, &Error{Code: ErrNotFound, Err: errors.New("this component has no type of that shape")}
+	}
+	defer func() {
+		if v := recover(); v != nil {
+			err = &Error{Code: ErrBadPayload, Err: fmt.Errorf("the decoder of %v panics: %v", t, v)}
+		}
+	}()
+	if member, err := refusedMember(t.(reflect.Type), p.Answer); err != nil {
+		return nil, &Error{Code: ErrBadPayload, Err: fmt.Errorf("%s%w", member, err)}
+	}
+	return nil, nil
+}
+
+// refusedMember decodes JSON into a type. After an error it returns the path to the member that has
+// caused it, which the error of a type's own decoder does not tell, with a colon.
+func refusedMember(t reflect.Type, text []byte) (path string, err error) {
+	if err = exactjson.Unmarshal(text, reflect.New(t).Interface()); err == nil {
+		return "", nil
+	}
+	const deepest = 8
+	before, after := "", ""
+	for range deepest {
+		var members map[string]json.RawMessage
+		_ = json.Unmarshal(text, &members) // none unless it is an object
+		found := false
+		for name, value := range members {
+			key, _ := json.Marshal(name) // a string always encodes
+			alone := exactjson.Unmarshal(fmt.Appendf(nil, "%s{%s:%s}%s", before, key, value, after), reflect.New(t).Interface())
+			if found = alone != nil && alone.Error() == err.Error(); found {
+				path, text, before, after = path+"."+name, value, before+"{"+string(key)+":", "}"+after
+				break
+			}
+		}
+		if !found {
+			break
+		}
+	}
+	if path != "" {
+		path = path[1:] + ": "
+	}
+	return path, err
+}

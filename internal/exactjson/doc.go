@@ -1,0 +1,7 @@
+// Package exactjson is encoding/json without silent changes: a value comes back equal, or is
+// refused with the path of the part that would not.
+//
+// [Codec] is the default codec of the Go SDK. [Mistakes] finds at registration what no value of
+// a type could keep, [Marshal] finds what one value would lose, and [Schema] describes the texts
+// that decode into a type whole. Plain values take a faster path with the same bytes (plain.go).
+package exactjson

@@ -1,0 +1,27 @@
+//go:build !race
+
+// The race detector makes pools drop objects, so a call allocates more with it.
+
+package gosdk
+
+import (
+	"testing"
+
+	"github.com/pawl-go/pawl"
+)
+
+// TestCallAllocations checks that a durable call, including engine and JSON, allocates no more
+// than docs/performance.md says.
+func TestCallAllocations(t *testing.T) {
+	ctx := openAccounts(t)
+	alice := pawl.Actor[*account]("alice")
+	n := testing.AllocsPerRun(1000, func() {
+		if _, err := pawl.Call(ctx, alice, (*account).Deposit, deposit{Amount: 5}); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if n > 12 {
+		t.Errorf("%v allocations a call, want <= 12", n)
+	}
+	t.Logf("%v allocations a call", n)
+}
