@@ -6,26 +6,27 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) actorsCommand() *cobra.Command {
+func (c *commands) actorsCommand() *cobra.Command {
 	most, prefix, state := 0, "", ""
-	ls := &cobra.Command{Use: "ls TYPE", Short: "List the actors of a type that have state or pending requests", Args: args(1, 1), ValidArgsFunction: c.completeType}
+	ls := &cobra.Command{Use: "ls TYPE", Short: "List the actors of a type that have state or pending requests", Args: cli.Args(1, 1), ValidArgsFunction: c.CompleteType}
 	ls.Flags().IntVar(&most, "limit", 100, "maximum number of rows; 0: all")
 	ls.Flags().StringVar(&prefix, "prefix", "", "whose ids begin with this")
 	ls.Flags().StringVar(&state, "state", "", "that are busy, parked or paused")
 	where := ls.Flags().String("where", "", "by an indexed cell: CELL=VALUE, or CELL=FROM..BELOW; a value is JSON, or else a string")
 	ls.RunE = func(cmd *cobra.Command, args []string) error {
-		return c.with(cmd, func(cl *client.Client) error {
-			if err := knownType(cmd.Context(), cl, args[0]); err != nil {
+		return c.With(cmd, func(cl *client.Client) error {
+			if err := cli.KnownType(cmd.Context(), cl, args[0]); err != nil {
 				return err
 			}
-			return c.watched(cmd.Context(), func() (*list, error) {
-				l := &list{head: []string{"ACTOR", "STATUS"}, empty: "there is no " + args[0]}
+			return c.Watched(cmd.Context(), func() (*cli.List, error) {
+				l := &cli.List{Head: []string{"ACTOR", "STATUS"}, Empty: "there is no " + args[0]}
 				if *where != "" {
-					l.head, l.empty = append(l.head, "VALUE"), l.empty+" with "+*where
+					l.Head, l.Empty = append(l.Head, "VALUE"), l.Empty+" with "+*where
 				}
 				for a, err := range cl.FindActors(cmd.Context(), parameters{"type": args[0], "prefix": prefix, "state": state, "where": *where}, most) {
 					if err != nil {
@@ -35,15 +36,15 @@ func (c *cli) actorsCommand() *cobra.Command {
 					if a.Paused {
 						status = "paused"
 					}
-					row := []string{a.Type + "/" + a.ID, status, brief(a.Value, 60)}
-					l.add(a, row[0], yellow, row[:len(l.head)]...)
+					row := []string{a.Type + "/" + a.ID, status, cli.Brief(a.Value, 60)}
+					l.Add(a, row[0], cli.Yellow, row[:len(l.Head)]...)
 				}
-				return l.first(most), nil
+				return l.First(most), nil
 			})
 		})
 	}
-	return noun("actors", "Find, count, pause and purge actors",
-		c.watchable(ls), c.actorsCount(), c.actorHistory(),
+	return cli.Noun("actors", "Find, count, pause and purge actors",
+		c.Watchable(ls), c.actorsCount(), c.actorHistory(),
 		c.actorAct("pause", "Begin nothing on the actors until they are unpaused", "paused", (*client.Client).Pause),
 		c.actorAct("unpause", "Let paused actors continue", "unpaused", (*client.Client).Unpause),
 		c.actorAct("deactivate", "Drop the actors from memory; their state stays", "deactivated", (*client.Client).Deactivate),
@@ -52,23 +53,23 @@ func (c *cli) actorsCommand() *cobra.Command {
 }
 
 // actorAct makes a command that does something to actors.
-func (c *cli) actorAct(verb, short, done string, do func(*client.Client, context.Context, engine.Actor) error) *cobra.Command {
+func (c *commands) actorAct(verb, short, done string, do func(*client.Client, context.Context, engine.Actor) error) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: verb + " TYPE/ID...", Short: short, Args: args(1, -1),
-		ValidArgsFunction: c.completeTarget,
+		Use: verb + " TYPE/ID...", Short: short, Args: cli.Args(1, -1),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		var actors []engine.Actor
 		for _, arg := range args {
-			a, err := actorArg(arg)
+			a, err := cli.ActorArg(arg)
 			if err != nil {
 				return err
 			}
 			actors = append(actors, a)
 		}
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			for _, a := range actors {
-				if err := knownType(cmd.Context(), cl, a.Type); err != nil {
+				if err := cli.KnownType(cmd.Context(), cl, a.Type); err != nil {
 					return err
 				}
 			}
@@ -76,7 +77,7 @@ func (c *cli) actorAct(verb, short, done string, do func(*client.Client, context
 				if err := do(cl, cmd.Context(), a); err != nil {
 					return fmt.Errorf("%s %s: %w", verb, a, err)
 				}
-				if err := c.did(done, a.String()); err != nil {
+				if err := c.Did(done, a.String()); err != nil {
 					return err
 				}
 			}

@@ -10,16 +10,17 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/backup"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) backupCommand() *cobra.Command {
+func (c *commands) backupCommand() *cobra.Command {
 	keep, verify := 0, false
 	cmd := &cobra.Command{
-		Use: "backup DIR", Short: "Copy the data of a running application into a directory", Args: args(1, 1),
+		Use: "backup DIR", Short: "Copy the data of a running application into a directory", Args: cli.Args(1, 1),
 		Long: `Copy the data of a running application into a directory: state, reminders, pending
 invocations and retained outcomes. The copy is of one moment, and the application continues
 meanwhile. DIR may hold many copies. They share unchanged data, so a copy needs space only
@@ -33,12 +34,12 @@ for the changes since the last one. pawl restore puts one into an engine.`,
 	cmd.MarkFlagsMutuallyExclusive("keep", "verify")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if keep < 0 {
-			return usagef("--keep %d is negative", keep)
+			return cli.Usagef("--keep %d is negative", keep)
 		}
 		if verify {
 			return c.verifyCopies(args[0])
 		}
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			all, err := cl.Components(cmd.Context())
 			if err != nil {
 				return err
@@ -49,63 +50,63 @@ for the changes since the last one. pawl restore puts one into an engine.`,
 				return err
 			}
 			if b.Repaired > 0 {
-				fmt.Fprintf(c.errs, "damaged parts were written again (%d): check the disk, and run pawl backup %s --verify\n", b.Repaired, args[0])
+				fmt.Fprintf(c.Errs, "damaged parts were written again (%d): check the disk, and run pawl backup %s --verify\n", b.Repaired, args[0])
 			}
 			if keep > 0 {
 				if err := backup.Keep(args[0], keep, now); err != nil {
 					return err
 				}
 			}
-			return c.show(copies(b))
+			return c.Show(copies(b))
 		})
 	}
 	return cmd
 }
 
 // verifyCopies lists the copies in dir if all can be restored.
-func (c *cli) verifyCopies(dir string) error {
+func (c *commands) verifyCopies(dir string) error {
 	all, err := backup.List(dir)
 	if err != nil {
 		return err
 	}
 	if len(all) == 0 {
-		return &failure{exit: v1.ExitNotFound, text: dir + " has no copy", next: "pawl backup " + dir}
+		return &cli.Failure{Exit: v1.ExitNotFound, Text: dir + " has no copy", Next: "pawl backup " + dir}
 	}
 	if err := backup.Verify(all); err != nil {
-		return &failure{exit: v1.ExitFound, text: err.Error(), next: "pawl backup " + dir}
+		return &cli.Failure{Exit: v1.ExitFound, Text: err.Error(), Next: "pawl backup " + dir}
 	}
-	return c.show(copies(all...))
+	return c.Show(copies(all...))
 }
 
 // tellCopy tells people now and then how far a copy has come.
-func (c *cli) tellCopy(verb string) func(*backup.Copy) {
+func (c *commands) tellCopy(verb string) func(*backup.Copy) {
 	told := time.Now()
 	return func(b *backup.Copy) {
-		if c.colour && time.Since(told) > time.Second {
+		if c.Colour && time.Since(told) > time.Second {
 			told = time.Now()
-			fmt.Fprintf(c.errs, "%s %s in %d records\n", verb, bytesText(b.Bytes), b.Records)
+			fmt.Fprintf(c.Errs, "%s %s in %d records\n", verb, cli.BytesText(b.Bytes), b.Records)
 		}
 	}
 }
 
 // copies lists backups.
-func copies(bs ...*backup.Copy) *list {
-	l := &list{head: []string{"COPY", "APP", "RECORDS", "SIZE", "NEW"}, empty: "there are no copies"}
+func copies(bs ...*backup.Copy) *cli.List {
+	l := &cli.List{Head: []string{"COPY", "APP", "RECORDS", "SIZE", "NEW"}, Empty: "there are no copies"}
 	for _, b := range bs {
 		added := ""
 		if b.Added > 0 {
-			added = bytesText(b.Added)
+			added = cli.BytesText(b.Added)
 		}
-		l.add(b, b.Name, "", b.Name, b.App, fmt.Sprint(b.Records), bytesText(b.Bytes), added)
+		l.Add(b, b.Name, "", b.Name, b.App, fmt.Sprint(b.Records), cli.BytesText(b.Bytes), added)
 	}
 	return l
 }
 
-func (c *cli) restoreCommand() *cobra.Command {
+func (c *commands) restoreCommand() *cobra.Command {
 	var to, name string
 	var ls bool
 	cmd := &cobra.Command{
-		Use: "restore DIR", Short: "Put a copy made by pawl backup into an engine", Args: args(1, 1),
+		Use: "restore DIR", Short: "Put a copy made by pawl backup into an engine", Args: cli.Args(1, 1),
 		Long: `Put a copy made by pawl backup into an engine that has no data yet: the newest copy in DIR,
 or the one named by --copy. The engine may be of another kind than the one that was copied.
 
@@ -115,7 +116,7 @@ requests that were pending when the copy was made.`,
   pawl restore /backups/shop --to local:./data`,
 	}
 	f := cmd.Flags()
-	f.StringVar(&to, "to", "local:"+standardData, "URL of the engine, as an application opens it")
+	f.StringVar(&to, "to", "local:"+cli.StandardData, "URL of the engine, as an application opens it")
 	f.StringVar(&name, "copy", "", "the copy, as --ls lists it; default: the newest")
 	f.BoolVar(&ls, "ls", false, "list the copies, and restore none")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -124,39 +125,39 @@ requests that were pending when the copy was made.`,
 			return err
 		}
 		if ls {
-			return c.show(copies(all...))
+			return c.Show(copies(all...))
 		}
 		for _, b := range all {
 			if name == "" || name == b.Name {
 				return c.restore(cmd.Context(), b, to)
 			}
 		}
-		return &failure{exit: v1.ExitNotFound, text: args[0] + " has no copy " + name, next: "pawl restore " + args[0] + " --ls"}
+		return &cli.Failure{Exit: v1.ExitNotFound, Text: args[0] + " has no copy " + name, Next: "pawl restore " + args[0] + " --ls"}
 	}
 	return cmd
 }
 
-func (c *cli) restore(ctx context.Context, b *backup.Copy, to string) (err error) {
+func (c *commands) restore(ctx context.Context, b *backup.Copy, to string) (err error) {
 	u, err := engine.ParseURL(to)
 	if err != nil || u.Scheme == "" {
-		return usagef("--to %s is no engine: write local:./data", engine.Redact(to))
+		return cli.Usagef("--to %s is no engine: write local:./data", engine.Redact(to))
 	}
-	eng, err := engine.Open(ctx, to, engine.Options{App: b.App, NoWait: true, Logger: slog.New(slog.NewTextHandler(c.errs, &slog.HandlerOptions{Level: slog.LevelWarn}))})
+	eng, err := engine.Open(ctx, to, engine.Options{App: b.App, NoWait: true, Logger: slog.New(slog.NewTextHandler(c.Errs, &slog.HandlerOptions{Level: slog.LevelWarn}))})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, eng.Close()) }()
 	a, ok := eng.(engine.Archive)
 	if !ok {
-		return usagef("--to %s: another process keeps that engine; stop it, and name its data", engine.Redact(to))
+		return cli.Usagef("--to %s: another process keeps that engine; stop it, and name its data", engine.Redact(to))
 	}
 	if err := a.Import(ctx, loaded(b, c.tellCopy("restored"))); err != nil {
 		return err
 	}
-	if c.format != "" {
-		return c.show(copies(b))
+	if c.Format != "" {
+		return c.Show(copies(b))
 	}
-	fmt.Fprintf(c.out, "restored %s of %s to %s\n", b.App, b.Time.Local().Format(time.DateTime), engine.Redact(to))
+	fmt.Fprintf(c.Out, "restored %s of %s to %s\n", b.App, b.Time.Local().Format(time.DateTime), engine.Redact(to))
 	return nil
 }
 

@@ -11,11 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/human"
 )
 
-func (c *cli) callCommand() *cobra.Command {
+func (c *commands) callCommand() *cobra.Command {
 	var key string
 	var wait time.Duration
 	var idOnly, anyway bool
@@ -25,13 +26,13 @@ func (c *cli) callCommand() *cobra.Command {
 		Example: `  pawl call Account/alice Deposit '{"amount": 5}'
   pawl call Account/alice Deposit @deposit.json --key order-17
   pawl call Report/2026 Build --wait 10s || pawl invocations wait ID`,
-		Args:              args(2, 3),
-		ValidArgsFunction: c.completeTarget,
+		Args:              cli.Args(2, 3),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.Flags().StringVar(&key, "key", "", "idempotency key: requests to one actor with the same key run once")
 	waitFlag(cmd, &wait, "how long to wait for the result")
 	cmd.Flags().BoolVar(&idOnly, "id-only", false, "do not wait: print the id of the invocation")
-	anywayFlag(cmd, &anyway)
+	cli.AnywayFlag(cmd, &anyway)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		t, input, err := c.targetArgs(args)
 		if err != nil {
@@ -40,23 +41,23 @@ func (c *cli) callCommand() *cobra.Command {
 		if idOnly {
 			wait = 0
 		}
-		cl, err := c.connect(cmd.Context())
+		cl, err := c.Connect(cmd.Context())
 		if err != nil {
 			return err
 		}
 		defer cl.Close()
-		if err := c.sendable(cmd.Context(), cl, t.Type, anyway); err != nil {
+		if err := c.Sendable(cmd.Context(), cl, t.Type, anyway); err != nil {
 			return err
 		}
 		r, err := cl.Call(cmd.Context(), t, input, key, wait)
 		if err != nil {
-			return interrupted(r.ID, err)
+			return cli.Interrupted(r.ID, err)
 		}
 		if idOnly {
 			if r.ID == "" {
-				return usagef("%s is a read-only method: it leaves no invocation and has no id", t.Method)
+				return cli.Usagef("%s is a read-only method: it leaves no invocation and has no id", t.Method)
 			}
-			fmt.Fprintln(c.out, r.ID)
+			fmt.Fprintln(c.Out, r.ID)
 			return nil
 		}
 		return c.result(r)
@@ -70,7 +71,7 @@ func waitFlag(cmd *cobra.Command, wait *time.Duration, text string) {
 	cmd.Flags().Lookup("wait").DefValue = "0s" // which help leaves out: the text says it
 }
 
-func (c *cli) tellCommand() *cobra.Command {
+func (c *commands) tellCommand() *cobra.Command {
 	var key string
 	var delay, wait time.Duration
 	var idOnly, anyway bool
@@ -79,28 +80,28 @@ func (c *cli) tellCommand() *cobra.Command {
 		Short: "Send a message that cannot be lost, and do not wait for its method",
 		Example: `  pawl tell Account/alice Close --delay 24h
   pawl tell Mailer/eu Send @mail.json --key mail-99 --id-only`,
-		Args:              args(2, 3),
-		ValidArgsFunction: c.completeTarget,
+		Args:              cli.Args(2, 3),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.Flags().StringVar(&key, "key", "", "idempotency key: requests to one actor with the same key run once")
 	cmd.Flags().DurationVar(&delay, "delay", 0, "begin only after this time")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "wait this long for the method to end")
 	cmd.Flags().BoolVar(&idOnly, "id-only", false, "print the id of the invocation, and nothing else")
-	anywayFlag(cmd, &anyway)
+	cli.AnywayFlag(cmd, &anyway)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		t, input, err := c.targetArgs(args)
 		if err != nil {
 			return err
 		}
 		if delay < 0 {
-			return usagef("--delay %s is negative", delay)
+			return cli.Usagef("--delay %s is negative", delay)
 		}
-		cl, err := c.connect(cmd.Context())
+		cl, err := c.Connect(cmd.Context())
 		if err != nil {
 			return err
 		}
 		defer cl.Close()
-		if err := c.sendable(cmd.Context(), cl, t.Type, anyway); err != nil {
+		if err := c.Sendable(cmd.Context(), cl, t.Type, anyway); err != nil {
 			return err
 		}
 		var at time.Time
@@ -109,44 +110,44 @@ func (c *cli) tellCommand() *cobra.Command {
 		}
 		r, err := cl.Tell(cmd.Context(), t, input, key, at)
 		if err != nil {
-			return interrupted(r.ID, err)
+			return cli.Interrupted(r.ID, err)
 		}
 		if wait > 0 {
 			if r, err = cl.Wait(cmd.Context(), r.ID, wait); err != nil {
-				return interrupted(r.ID, err)
+				return cli.Interrupted(r.ID, err)
 			}
 			return c.result(r)
 		}
-		if idOnly || c.format == "id" {
-			fmt.Fprintln(c.out, r.ID)
+		if idOnly || c.Format == "id" {
+			fmt.Fprintln(c.Out, r.ID)
 			return nil
 		}
-		if c.format != "" {
-			return c.json(map[string]string{"id": r.ID, "status": string(r.Status)}, "")
+		if c.Format != "" {
+			return c.JSON(map[string]string{"id": r.ID, "status": string(r.Status)}, "")
 		}
-		fmt.Fprintf(c.out, "told %s as %s\n", visible(t.Type+"/"+t.ID+" "+t.Method), r.ID)
+		fmt.Fprintf(c.Out, "told %s as %s\n", cli.Visible(t.Type+"/"+t.ID+" "+t.Method), r.ID)
 		return nil
 	}
 	return cmd
 }
 
 // result prints the outcome of a call, or says that it goes on.
-func (c *cli) result(r client.Result) error {
+func (c *commands) result(r client.Result) error {
 	if !r.Ended {
 		status := ""
 		if r.Status != "" {
 			status = ": it is " + string(r.Status)
 		}
-		return &unknown{r.ID, errors.New("the wait has ended, not the invocation" + status)}
+		return &cli.Unknown{ID: r.ID, Cause: errors.New("the wait has ended, not the invocation" + status)}
 	}
-	switch c.format {
+	switch c.Format {
 	case "":
 		if r.Value != nil {
-			return c.verbatim(strings.TrimRight(string(r.Value), "\n"))
+			return c.Verbatim(strings.TrimRight(string(r.Value), "\n"))
 		}
 		return nil
 	case "id":
-		fmt.Fprintln(c.out, r.ID)
+		fmt.Fprintln(c.Out, r.ID)
 		return nil
 	case "json", "jsonl":
 		out := struct {
@@ -156,14 +157,14 @@ func (c *cli) result(r client.Result) error {
 		if json.Valid(r.Value) {
 			out.Value = r.Value
 		}
-		return c.json(out, "")
+		return c.JSON(out, "")
 	}
-	return badFormat(c.format)
+	return cli.BadFormat(c.Format)
 }
 
 // targetArgs reads TYPE/ID METHOD [INPUT].
-func (c *cli) targetArgs(args []string) (client.Target, []byte, error) {
-	a, err := actorArg(args[0])
+func (c *commands) targetArgs(args []string) (client.Target, []byte, error) {
+	a, err := cli.ActorArg(args[0])
 	if err != nil {
 		return client.Target{}, nil, err
 	}
@@ -176,26 +177,26 @@ func (c *cli) targetArgs(args []string) (client.Target, []byte, error) {
 }
 
 // inputArg reads JSON from an argument, a file or the standard input.
-func (c *cli) inputArg(text string) ([]byte, error) {
+func (c *commands) inputArg(text string) ([]byte, error) {
 	b := []byte(text)
 	var err error
 	switch name, isFile := strings.CutPrefix(text, "@"); {
 	case text == "-":
-		if b, err = io.ReadAll(c.in); err != nil {
+		if b, err = io.ReadAll(c.In); err != nil {
 			return nil, fmt.Errorf("read standard input: %w", err)
 		}
 	case isFile:
 		if b, err = os.ReadFile(name); err != nil {
-			return nil, usagef("%s", err)
+			return nil, cli.Usagef("%s", err)
 		}
 	}
 	if b, err = human.JSON(b); err == nil {
 		return b, nil
 	}
-	f := &failure{exit: 2, text: "the input is " + err.Error()}
+	f := &cli.Failure{Exit: 2, Text: "the input is " + err.Error()}
 	if text != "" && text != "-" && text[0] != '@' && !strings.ContainsAny(text, `{}[]"`) {
 		q, _ := json.Marshal(text)
-		f.text += fmt.Sprintf(". Did you mean '%s'?", q)
+		f.Text += fmt.Sprintf(". Did you mean '%s'?", q)
 	}
 	return nil, f
 }

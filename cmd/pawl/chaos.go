@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/internal/chaos"
 	"github.com/pawl-go/pawl/internal/chaos/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
@@ -17,16 +18,16 @@ import (
 
 // chaosCLI holds the flags of pawl chaos.
 type chaosCLI struct {
-	*cli
+	*commands
 	seed      uint64
 	results   string
 	dry, keep bool
 }
 
-func (c *cli) chaosCommand() *cobra.Command {
-	s := &chaosCLI{cli: c}
+func (c *commands) chaosCommand() *cobra.Command {
+	s := &chaosCLI{commands: c}
 	cmd := &cobra.Command{
-		Use: "chaos FILE", Short: "Kill and stop the processes of an application, and report its outages", Args: args(1, 1),
+		Use: "chaos FILE", Short: "Kill and stop the processes of an application, and report its outages", Args: cli.Args(1, 1),
 		Long: `Starts the processes that FILE names, kills or stops them at random, and reports the outages.
 
   nodes:                     # groups of processes that fail together
@@ -63,7 +64,7 @@ report.json cover all results in that directory. docs/operate/chaos.md describes
 func (s *chaosCLI) run(ctx context.Context, file string) error {
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return usagef("%v; pawl help chaos shows such a file", err)
+		return cli.Usagef("%v; pawl help chaos shows such a file", err)
 	}
 	dir, err := os.MkdirTemp("", "pawl-chaos-")
 	if err != nil {
@@ -71,7 +72,7 @@ func (s *chaosCLI) run(ctx context.Context, file string) error {
 	}
 	defer func() {
 		if s.keep {
-			fmt.Fprintf(s.errs, "The data and processes.log are in %s\n", dir)
+			fmt.Fprintf(s.Errs, "The data and processes.log are in %s\n", dir)
 			return
 		}
 		_ = os.RemoveAll(dir) // it is temporary
@@ -83,13 +84,13 @@ func (s *chaosCLI) run(ctx context.Context, file string) error {
 		return os.LookupEnv(name)
 	})
 	if err != nil {
-		return usagef("%s: %v", file, err)
+		return cli.Usagef("%s: %v", file, err)
 	}
 	if !s.dry {
 		return s.strike(ctx, plan, dir)
 	}
 	for i, b := range plan.Blows(s.seed) {
-		fmt.Fprintf(s.out, "%4d  %-7s  %s\n", i+1, b.Kind, strings.Join(b.Nodes, "+"))
+		fmt.Fprintf(s.Out, "%4d  %-7s  %s\n", i+1, b.Kind, strings.Join(b.Nodes, "+"))
 	}
 	return nil
 }
@@ -104,17 +105,17 @@ func (s *chaosCLI) strike(ctx context.Context, plan *chaos.Plan, dir string) err
 		return err
 	}
 	if len(kept) > 0 && kept[0].Name != plan.Name {
-		return usagef("%s has results of the plan %q: name another directory with --results", s.results, kept[0].Name)
+		return cli.Usagef("%s has results of the plan %q: name another directory with --results", s.results, kept[0].Name)
 	}
 	log, err := os.Create(filepath.Join(dir, "processes.log"))
 	if err != nil {
 		return err
 	}
 	defer log.Close()
-	total, bar := len(plan.Blows(s.seed)), s.bar()
-	fmt.Fprintf(s.errs, "%s: %d failures, seed %d\n", plan.Name, total, s.seed)
+	total, bar := len(plan.Blows(s.seed)), s.Bar()
+	fmt.Fprintf(s.Errs, "%s: %d failures, seed %d\n", plan.Name, total, s.seed)
 	result := plan.Run(ctx, chaos.Options{Seed: s.seed, Log: log, Show: s.display(bar, total)})
-	bar.end()
+	bar.End()
 	s.keep = s.keep || result.Error != ""
 	if err := result.Write(filepath.Join(s.results, chaos.FileName(s.seed))); err != nil {
 		return err
@@ -124,7 +125,7 @@ func (s *chaosCLI) strike(ctx context.Context, plan *chaos.Plan, dir string) err
 	}
 	switch {
 	case result.Error != "":
-		return &failure{exit: v1.ExitFound, text: result.Error, next: fmt.Sprintf("--seed %d repeats these failures", s.seed)}
+		return &cli.Failure{Exit: v1.ExitFound, Text: result.Error, Next: fmt.Sprintf("--seed %d repeats these failures", s.seed)}
 	case result.Interrupted:
 		return context.Cause(ctx)
 	}
@@ -141,35 +142,35 @@ func (s *chaosCLI) report() error {
 	if err := r.Write(s.results); err != nil {
 		return fmt.Errorf("write the reports: %w", err)
 	}
-	if strings.HasPrefix(s.format, "json") {
-		return s.json(r, "")
+	if strings.HasPrefix(s.Format, "json") {
+		return s.JSON(r, "")
 	}
-	fmt.Fprintln(s.out, r.Setting(), r.Verdict())
+	fmt.Fprintln(s.Out, r.Setting(), r.Verdict())
 	for _, g := range r.Groups {
-		fmt.Fprintf(s.out, "%s: median outage %s (%s)\n", g.Title(), report.Time(g.All.Outage.Median), g.All.Outage.Range())
+		fmt.Fprintf(s.Out, "%s: median outage %s (%s)\n", g.Title(), report.Time(g.All.Outage.Median), g.All.Outage.Range())
 	}
-	fmt.Fprintln(s.out, "Report:", filepath.Join(s.results, "report.html"))
+	fmt.Fprintln(s.Out, "Report:", filepath.Join(s.results, "report.html"))
 	return nil
 }
 
 // display prints a line for each failure, and on a terminal the phase of the present one.
-func (s *chaosCLI) display(bar *bar, total int) func(chaos.Event) {
+func (s *chaosCLI) display(bar *cli.Bar, total int) func(chaos.Event) {
 	n := 1
 	return func(e chaos.Event) {
-		bar.end()
+		bar.End()
 		head := fmt.Sprintf("%4d/%d  %-7s  %-20s", n, total, e.Kind, strings.Join(e.Nodes, "+"))
 		f := e.Failure
 		if f == nil {
-			if bar.out != nil {
-				fmt.Fprint(bar.out, head, "  ", e.Phase)
+			if bar.Out != nil {
+				fmt.Fprint(bar.Out, head, "  ", e.Phase)
 			}
 			return
 		}
 		n++
-		fmt.Fprintf(s.errs, "%s  outage %5d ms = detection %4d + agreement %4d + recovery %4d", head, f.Outage(), f.Detection, f.Agreement, f.Recovery)
+		fmt.Fprintf(s.Errs, "%s  outage %5d ms = detection %4d + agreement %4d + recovery %4d", head, f.Outage(), f.Detection, f.Agreement, f.Recovery)
 		if f.Keeper {
-			fmt.Fprint(s.errs, "  keeper")
+			fmt.Fprint(s.Errs, "  keeper")
 		}
-		fmt.Fprintln(s.errs)
+		fmt.Fprintln(s.Errs)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
@@ -18,10 +19,10 @@ import (
 // exit.
 const drainSlack = 30 * time.Second
 
-func (c *cli) drainCommand() *cobra.Command {
+func (c *commands) drainCommand() *cobra.Command {
 	var grace time.Duration
 	cmd := &cobra.Command{
-		Use: "drain [COMPONENT]", Short: "End a component after its running methods have finished", Args: args(0, 1),
+		Use: "drain [COMPONENT]", Short: "End a component after its running methods have finished", Args: cli.Args(0, 1),
 		Long: `End a component: it begins no more methods, finishes the running ones, returns its other
 requests to the engine, and leaves. Its process ends with it: a program in Go
 by itself, pawl run with the exit code of its command, which gets SIGTERM. A method that
@@ -36,9 +37,9 @@ component has left.`,
 	cmd.Flags().DurationVar(&grace, "grace", 0, "time for running methods to finish; default: the component's setting")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if grace < 0 {
-			return usagef("--grace %v is negative", grace)
+			return cli.Usagef("--grace %v is negative", grace)
 		}
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			name := ""
 			if len(args) > 0 {
 				name = args[0]
@@ -58,14 +59,14 @@ component has left.`,
 			if err := c.awaitLeave(cmd.Context(), cl, name, grace); err != nil {
 				return err
 			}
-			if c.format == "" {
-				fmt.Fprintf(c.out, "drained %s\n", visible(name))
+			if c.Format == "" {
+				fmt.Fprintf(c.Out, "drained %s\n", cli.Visible(name))
 				return nil
 			}
-			l := &list{}
-			l.add(map[string]string{"component": name, "status": "drained"}, name, "")
-			l.all = l.items[0]
-			return c.show(l)
+			l := &cli.List{}
+			l.Add(map[string]string{"component": name, "status": "drained"}, name, "")
+			l.All = l.Items[0]
+			return c.Show(l)
 		})
 	}
 	return cmd
@@ -85,16 +86,16 @@ func onlyComponent(ctx context.Context, cl *client.Client) (string, error) {
 	}
 	switch len(names) {
 	case 0:
-		return "", &failure{exit: v1.ExitNotFound, text: "no component hosts actors", next: "pawl ps lists the components"}
+		return "", &cli.Failure{Exit: v1.ExitNotFound, Text: "no component hosts actors", Next: "pawl ps lists the components"}
 	case 1:
 		return names[0], nil
 	}
-	return "", usagef("there are %d components; say which: %s", len(names), strings.Join(names, ", "))
+	return "", cli.Usagef("there are %d components; say which: %s", len(names), strings.Join(names, ", "))
 }
 
 // awaitLeave returns when the component is a member no more. Where it was the
 // only one of its engine, nobody answers then.
-func (c *cli) awaitLeave(ctx context.Context, cl *client.Client, name string, grace time.Duration) error {
+func (c *commands) awaitLeave(ctx context.Context, cl *client.Client, name string, grace time.Duration) error {
 	if grace == 0 {
 		grace = time.Minute // longer than any component's own, unless it was set
 	}
@@ -105,9 +106,9 @@ func (c *cli) awaitLeave(ctx context.Context, cl *client.Client, name string, gr
 		all, err := cl.Components(ctx)
 		switch {
 		case ctx.Err() != nil:
-			return &failure{
-				exit: v1.ExitFailed, text: fmt.Sprintf("%s has not left yet: %v", name, context.Cause(ctx)),
-				next: "pawl ps; it goes on draining, and pawl drain waits again",
+			return &cli.Failure{
+				Exit: v1.ExitFailed, Text: fmt.Sprintf("%s has not left yet: %v", name, context.Cause(ctx)),
+				Next: "pawl ps; it goes on draining, and pawl drain waits again",
 			}
 		case err != nil && gone(err):
 			return nil
@@ -123,8 +124,8 @@ func (c *cli) awaitLeave(ctx context.Context, cl *client.Client, name string, gr
 		if live < 0 {
 			return nil
 		}
-		if time.Since(told) > time.Second && c.colour {
-			fmt.Fprintf(c.errs, "%s: %d actors there, %d requests in the flow\n", visible(name), live, all.Engine.InFlow)
+		if time.Since(told) > time.Second && c.Colour {
+			fmt.Fprintf(c.Errs, "%s: %d actors there, %d requests in the flow\n", cli.Visible(name), live, all.Engine.InFlow)
 			told = time.Now()
 		}
 		select {
@@ -143,8 +144,8 @@ func gone(err error) bool {
 }
 
 // completeComponent completes the names of components.
-func (c *cli) completeComponent(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	cl, err := c.connect(cmd.Context())
+func (c *commands) completeComponent(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	cl, err := c.Connect(cmd.Context())
 	if err != nil || len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -9,17 +9,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) eventsCommand() *cobra.Command {
+func (c *commands) eventsCommand() *cobra.Command {
 	var f client.EventFilter
 	var actor string
 	follow := false
 	cmd := &cobra.Command{
-		Use: "events", Short: "Show the events of the application", Args: args(0, 0),
+		Use: "events", Short: "Show the events of the application", Args: cli.Args(0, 0),
 		Long: `Show the events of the application.
 
 Without -f it prints the retained events, oldest first. With -f it prints new events, also
@@ -45,29 +46,29 @@ for each actor and for each invocation.`,
 		}
 		return words, cobra.ShellCompDirectiveNoFileComp
 	})
-	_ = cmd.RegisterFlagCompletionFunc("actor", c.completeFlagActor)
-	_ = cmd.RegisterFlagCompletionFunc("type", c.completeType)
+	_ = cmd.RegisterFlagCompletionFunc("actor", c.CompleteFlagActor)
+	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if actor != "" {
-			a, err := actorArg(actor)
+			a, err := cli.ActorArg(actor)
 			if err != nil {
 				return err
 			}
 			if f.Type != "" && f.Type != a.Type {
-				return usagef("either --actor or --type")
+				return cli.Usagef("either --actor or --type")
 			}
 			f.Type, f.ID = a.Type, a.ID
 		}
 		if f.Past = !follow; f.Past && f.After == "" {
 			f.After = "0"
 		}
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			if f.Type != "" {
-				if err := knownType(cmd.Context(), cl, f.Type); err != nil {
+				if err := cli.KnownType(cmd.Context(), cl, f.Type); err != nil {
 					return err
 				}
 			}
-			if c.format == "json" && f.Past {
+			if c.Format == "json" && f.Past {
 				return c.pastEvents(cmd.Context(), cl, &f)
 			}
 			return c.followEvents(cmd.Context(), cl, &f)
@@ -77,21 +78,21 @@ for each actor and for each invocation.`,
 }
 
 // pastEvents prints the past events as one JSON document.
-func (c *cli) pastEvents(ctx context.Context, cl *client.Client, f *client.EventFilter) error {
-	l := &list{}
+func (c *commands) pastEvents(ctx context.Context, cl *client.Client, f *client.EventFilter) error {
+	l := &cli.List{}
 	for e, err := range cl.Events(ctx, f) {
 		if err != nil {
 			return err
 		}
-		l.add(e, e.ID, "")
+		l.Add(e, e.ID, "")
 	}
-	return c.show(l)
+	return c.Show(l)
 }
 
 // followEvents prints events as they come. One that follows outlives the
 // application: it takes the stream up when that is there again.
-func (c *cli) followEvents(ctx context.Context, cl *client.Client, f *client.EventFilter) error {
-	if c.format == "" {
+func (c *commands) followEvents(ctx context.Context, cl *client.Client, f *client.EventFilter) error {
+	if c.Format == "" {
 		c.eventLine("EVENT", "ACTOR", "METHOD", "INVOCATION", "TIME", "")
 	}
 	begun, away := false, false
@@ -104,7 +105,7 @@ func (c *cli) followEvents(ctx context.Context, cl *client.Client, f *client.Eve
 			return err
 		}
 		if !away {
-			fmt.Fprintln(c.errs, c.paint(yellow, "pawl: ")+engine.Unprefixed(err.Error())+"; waiting for it to come back")
+			fmt.Fprintln(c.Errs, c.Paint(cli.Yellow, "pawl: ")+engine.Unprefixed(err.Error())+"; waiting for it to come back")
 			away = true
 		}
 		select {
@@ -116,7 +117,7 @@ func (c *cli) followEvents(ctx context.Context, cl *client.Client, f *client.Eve
 }
 
 // oneStream prints the events of one stream.
-func (c *cli) oneStream(ctx context.Context, cl *client.Client, f *client.EventFilter, begun, away *bool) error {
+func (c *commands) oneStream(ctx context.Context, cl *client.Client, f *client.EventFilter, begun, away *bool) error {
 	for e, err := range cl.Events(ctx, f) {
 		if err != nil {
 			*begun = *begun || f.After != ""
@@ -139,13 +140,13 @@ func broken(err error) bool {
 	return errors.Is(err, engine.ErrUnavailable) || errors.Is(err, engine.ErrFenced)
 }
 
-func (c *cli) event(e *v1.Event) error {
-	switch c.format {
+func (c *commands) event(e *v1.Event) error {
+	switch c.Format {
 	case "json", "jsonl":
-		return c.json(e, "")
+		return c.JSON(e, "")
 	case "id":
 		if e.ID != "" {
-			fmt.Fprintln(c.out, e.ID)
+			fmt.Fprintln(c.Out, e.ID)
 		}
 		return nil
 	}
@@ -206,26 +207,26 @@ func eventDetail(e *v1.Event) string {
 }
 
 // eventLine prints a line of a table whose rows are not known yet.
-func (c *cli) eventLine(cells ...string) {
+func (c *commands) eventLine(cells ...string) {
 	width := []int{9, 24, 14, 10, 12, 0}
 	for i := range cells {
-		cells[i] = visible(cells[i])
+		cells[i] = cli.Visible(cells[i])
 		width[i] = max(width[i], len([]rune(cells[i])))
 	}
-	c.line(cells, width, func(i int) colour {
+	c.Line(cells, width, func(i int) cli.Colour {
 		switch {
 		case cells[0] == "EVENT":
-			return dim
+			return cli.Dim
 		case i > 0:
 			return ""
 		}
 		switch engine.EventKind(cells[0]) {
 		case engine.EventFailure, engine.EventPark, engine.EventLost:
-			return red
+			return cli.Red
 		case engine.EventOutcome:
-			return green
+			return cli.Green
 		case engine.EventCancel, engine.EventRetry, engine.EventPause:
-			return yellow
+			return cli.Yellow
 		}
 		return ""
 	})

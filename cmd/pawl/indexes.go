@@ -5,47 +5,48 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) indexesCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "indexes", Short: "List the cells by which actors can be found", Args: args(0, 0)}
+func (c *commands) indexesCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "indexes", Short: "List the cells by which actors can be found", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return showReport(c, cmd, "/v1/indexes", nil, func(l *list, all *report.Indexes) {
-			l.head, l.empty = []string{"TYPE", "CELL", "ACTORS", "STATUS"}, "no cell has an index"
+		return showReport(c, cmd, "/v1/indexes", nil, func(l *cli.List, all *report.Indexes) {
+			l.Head, l.Empty = []string{"TYPE", "CELL", "ACTORS", "STATUS"}, "no cell has an index"
 			for _, x := range all.Items {
 				status := "ready"
 				if x.Building {
 					status = "building"
 				}
-				l.add(x, x.Type+"."+x.Cell, "", x.Type, x.Cell, strconv.Itoa(x.Actors), status)
+				l.Add(x, x.Type+"."+x.Cell, "", x.Type, x.Cell, strconv.Itoa(x.Actors), status)
 			}
 		})
 	}
-	return c.watchable(cmd)
+	return c.Watchable(cmd)
 }
 
-func (c *cli) actorsCount() *cobra.Command {
+func (c *commands) actorsCount() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "count TYPE CELL[=VALUE]", Short: "Count actors by the values of an indexed cell", Args: args(2, 2), ValidArgsFunction: c.completeType,
+		Use: "count TYPE CELL[=VALUE]", Short: "Count actors by the values of an indexed cell", Args: cli.Args(2, 2), ValidArgsFunction: c.CompleteType,
 		Example: `  pawl actors count Order status
   pawl actors count Order amount=1000..`,
 	}
 	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return c.with(cmd, func(cl *client.Client) error {
-			return c.watched(cmd.Context(), func() (*list, error) {
-				l := &list{head: []string{"VALUE", "ACTORS"}, empty: "there is no such " + args[0]}
+		return c.With(cmd, func(cl *client.Client) error {
+			return c.Watched(cmd.Context(), func() (*cli.List, error) {
+				l := &cli.List{Head: []string{"VALUE", "ACTORS"}, Empty: "there is no such " + args[0]}
 				for t, err := range cl.CountActors(cmd.Context(), args[0], args[1], *most) {
 					if err != nil {
 						return nil, err
 					}
-					l.add(t, string(t.Value), "", brief(t.Value, 60), strconv.Itoa(t.Count))
+					l.Add(t, string(t.Value), "", cli.Brief(t.Value, 60), strconv.Itoa(t.Count))
 				}
-				return l.first(*most), nil
+				return l.First(*most), nil
 			})
 		})
 	}
-	return c.watchable(cmd)
+	return c.Watchable(cmd)
 }

@@ -11,13 +11,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) invocationsCommand() *cobra.Command {
-	cmd := noun("invocations", "List, inspect and operate invocations",
+func (c *commands) invocationsCommand() *cobra.Command {
+	cmd := cli.Noun("invocations", "List, inspect and operate invocations",
 		c.invocationsLs(), c.invocationsShow(), c.invocationsWait(), c.invocationsCount(), c.invocationHistory(),
 		c.cancelCommand(), c.resumeCommand(), c.answerCommand(), c.skipCommand(),
 	)
@@ -31,7 +32,7 @@ func (c *cli) invocationsCommand() *cobra.Command {
 }
 
 // filterFlags are the flags that select invocations.
-func (c *cli) filterFlags(cmd *cobra.Command, f *client.Filter) {
+func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	cmd.Flags().StringVar(&f.Type, "type", "", "of actors of this type")
 	cmd.Flags().StringVar(&f.ID, "id", "", "of the actor with this id")
 	cmd.Flags().StringVar(&f.Method, "method", "", "of this method")
@@ -44,7 +45,7 @@ func (c *cli) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	cmd.Flags().StringVar(&f.Key, "key", "", "with this idempotency key")
 	cmd.Flags().StringVar(&f.Since, "since", "", "created since then: 10m, 7d, or 2026-01-02T15:04:05Z")
 	cmd.Flags().StringVar(&f.Until, "until", "", "created before then; with --since, --until or --id, the history is searched too")
-	_ = cmd.RegisterFlagCompletionFunc("type", c.completeType)
+	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 	_ = cmd.RegisterFlagCompletionFunc("status", cobra.FixedCompletions(statusWords(), cobra.ShellCompDirectiveNoFileComp))
 }
 
@@ -57,9 +58,9 @@ func statusWords() []string {
 }
 
 // completeInvocation completes the ids of the newest invocations.
-func (c *cli) completeInvocation(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+func (c *commands) completeInvocation(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 	const most = 100
-	cl, err := c.connect(cmd.Context())
+	cl, err := c.Connect(cmd.Context())
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
@@ -81,18 +82,18 @@ func checkFilter(f client.Filter) error {
 			continue
 		}
 		if near := v1.Nearest(status, names); near != "" {
-			return usagef("there is no status %s. Did you mean %s?", status, near)
+			return cli.Usagef("there is no status %s. Did you mean %s?", status, near)
 		}
-		return usagef("there is no status %s; there is %s", status, strings.Join(names, ", "))
+		return cli.Usagef("there is no status %s; there is %s", status, strings.Join(names, ", "))
 	}
 	return nil
 }
 
-func (c *cli) invocationsLs() *cobra.Command {
+func (c *commands) invocationsLs() *cobra.Command {
 	var f client.Filter
 	most := 0
 	cmd := &cobra.Command{
-		Use: "ls", Short: "List invocations, the newest first", Args: args(0, 0),
+		Use: "ls", Short: "List invocations, the newest first", Args: cli.Args(0, 0),
 		Example: `  pawl invocations ls --status parked
   pawl invocations ls --type Account --id alice --since 10m
   pawl invocations ls --status retrying -o id`,
@@ -104,69 +105,69 @@ func (c *cli) invocationsLs() *cobra.Command {
 		if err := checkFilter(f); err != nil {
 			return err
 		}
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			if f.Type != "" {
-				if err := knownType(cmd.Context(), cl, f.Type); err != nil {
+				if err := cli.KnownType(cmd.Context(), cl, f.Type); err != nil {
 					return err
 				}
 			}
-			return c.watched(cmd.Context(), func() (*list, error) {
-				l := &list{empty: "there are no such invocations"}
+			return c.Watched(cmd.Context(), func() (*cli.List, error) {
+				l := &cli.List{Empty: "there are no such invocations"}
 				for in, err := range cl.Invocations(cmd.Context(), f, most) {
 					if err != nil {
 						return nil, err
 					}
 					addInvocation(l, &in)
 				}
-				if most > 0 && len(l.rows) == most && f.Order == "" {
-					l.note = fmt.Sprintf("the newest %d; --limit 0 shows all", most)
+				if most > 0 && len(l.Rows) == most && f.Order == "" {
+					l.Note = fmt.Sprintf("the newest %d; --limit 0 shows all", most)
 				}
 				return l, nil
 			})
 		})
 	}
-	return c.watchable(cmd)
+	return c.Watchable(cmd)
 }
 
-func addInvocation(l *list, in *v1.Invocation) {
-	l.head = []string{"ID", "STATUS", "ACTOR", "METHOD", "TRIES", "AGE", "WHY, OR ITS VALUE"}
+func addInvocation(l *cli.List, in *v1.Invocation) {
+	l.Head = []string{"ID", "STATUS", "ACTOR", "METHOD", "TRIES", "AGE", "WHY, OR ITS VALUE"}
 	why := in.Why
 	if why == "" {
-		why = brief(in.Value, 40)
+		why = cli.Brief(in.Value, 40)
 	}
-	l.add(*in, in.ID, statusColour(in.Status), in.ID, string(in.Status), in.Type+"/"+in.Actor, in.Method,
-		strconv.Itoa(in.Attempts), ago(in.Created), why)
+	l.Add(*in, in.ID, statusColour(in.Status), in.ID, string(in.Status), in.Type+"/"+in.Actor, in.Method,
+		strconv.Itoa(in.Attempts), cli.Ago(in.Created), why)
 }
 
-func statusColour(s engine.Status) colour {
+func statusColour(s engine.Status) cli.Colour {
 	switch s {
 	case engine.StatusParked, engine.StatusFailed:
-		return red
+		return cli.Red
 	case engine.StatusDone:
-		return green
+		return cli.Green
 	case engine.StatusCanceled:
-		return dim
+		return cli.Dim
 	}
-	return yellow
+	return cli.Yellow
 }
 
-func (c *cli) invocationsShow() *cobra.Command {
+func (c *commands) invocationsShow() *cobra.Command {
 	tree := false
-	cmd := &cobra.Command{Use: "show ID...", Short: "Show the details of invocations, and why they are not done", Args: args(1, -1)}
+	cmd := &cobra.Command{Use: "show ID...", Short: "Show the details of invocations, and why they are not done", Args: cli.Args(1, -1)}
 	cmd.Flags().BoolVar(&tree, "tree", false, "show callers and callees, from the outermost caller")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return c.with(cmd, func(cl *client.Client) error {
-			l := &list{}
+		return c.With(cmd, func(cl *client.Client) error {
+			l := &cli.List{}
 			for _, id := range args {
 				if tree {
 					t, err := cl.Tree(cmd.Context(), id)
 					if err != nil {
 						return err
 					}
-					if c.format == "" {
+					if c.Format == "" {
 						c.tree(&t, 0)
 					} else {
-						l.add(t, t.ID, "")
+						l.Add(t, t.ID, "")
 					}
 					continue
 				}
@@ -174,47 +175,47 @@ func (c *cli) invocationsShow() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if c.format == "" {
+				if c.Format == "" {
 					c.describe(&in)
 					continue
 				}
 				addInvocation(l, &in)
 			}
-			if c.format == "" {
+			if c.Format == "" {
 				return nil
 			}
 			if len(args) == 1 {
-				l.all = l.items[0]
+				l.All = l.Items[0]
 			}
-			return c.show(l)
+			return c.Show(l)
 		})
 	}
 	return cmd
 }
 
 // describe prints an invocation for people, beginning with the reason why it is not done.
-func (c *cli) describe(in *v1.Invocation) {
-	tints := map[string]colour{"status": statusColour(in.Status), "error": red}
+func (c *commands) describe(in *v1.Invocation) {
+	tints := map[string]cli.Colour{"status": statusColour(in.Status), "error": cli.Red}
 	line := func(name, value string) {
 		if value != "" {
-			fmt.Fprintf(c.out, "%s %s\n", c.paint(dim, fmt.Sprintf("%-12s", name)), c.paint(tints[name], visibleLines(value)))
+			fmt.Fprintf(c.Out, "%s %s\n", c.Paint(cli.Dim, fmt.Sprintf("%-12s", name)), c.Paint(tints[name], cli.VisibleLines(value)))
 		}
 	}
 	line("id", in.ID)
 	line("status", string(in.Status))
-	line("why", visible(in.Why))
-	line("actor", visible(in.Type+"/"+in.Actor))
+	line("why", cli.Visible(in.Why))
+	line("actor", cli.Visible(in.Type+"/"+in.Actor))
 	line("method", fmt.Sprintf("%s (%s, step %d)", in.Method, in.Form, in.Step))
 	line("attempts", strconv.Itoa(in.Attempts)+lostText(in.Lost))
-	line("last error", visible(in.LastError))
-	line("next attempt", moment(in.NextAttempt))
-	line("created", moment(in.Created))
-	line("due", moment(in.Due))
-	line("began", moment(in.Began))
+	line("last error", cli.Visible(in.LastError))
+	line("next attempt", cli.Moment(in.NextAttempt))
+	line("created", cli.Moment(in.Created))
+	line("due", cli.Moment(in.Due))
+	line("began", cli.Moment(in.Began))
 	line("ran", ranText(in.Ran))
-	line("ended", moment(in.Ended))
+	line("ended", cli.Moment(in.Ended))
 	if by := &in.HeldBy; by.ID != "" {
-		line("held by", visible(fmt.Sprintf("%s %s/%s.%s (%s)", by.ID, by.Type, by.Actor, by.Method, by.Status)))
+		line("held by", cli.Visible(fmt.Sprintf("%s %s/%s.%s (%s)", by.ID, by.Type, by.Actor, by.Method, by.Status)))
 	}
 	line("waits for", strings.Join(in.WaitsFor, " "))
 	line("callees", strings.Join(in.Callees, " "))
@@ -245,7 +246,7 @@ func ranText(d time.Duration) string {
 	case d < time.Second:
 		return d.Round(time.Microsecond).String()
 	}
-	return short(d)
+	return cli.Short(d)
 }
 
 func pretty(b json.RawMessage) string {
@@ -256,14 +257,14 @@ func pretty(b json.RawMessage) string {
 	return out.String()
 }
 
-func (c *cli) invocationsWait() *cobra.Command {
+func (c *commands) invocationsWait() *cobra.Command {
 	wait := time.Duration(0)
 	cmd := &cobra.Command{
-		Use: "wait ID...", Short: "Wait for the outcomes of invocations and print their results", Args: args(1, -1),
+		Use: "wait ID...", Short: "Wait for the outcomes of invocations and print their results", Args: cli.Args(1, -1),
 	}
 	waitFlag(cmd, &wait, "how long")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			for _, id := range args[1:] { // before it waits for the first
 				if _, err := cl.Invocation(cmd.Context(), id); err != nil {
 					return err
@@ -272,7 +273,7 @@ func (c *cli) invocationsWait() *cobra.Command {
 			for _, id := range args {
 				r, err := cl.Wait(cmd.Context(), id, wait)
 				if err != nil {
-					return interrupted(id, err)
+					return cli.Interrupted(id, err)
 				}
 				if err := c.result(r); err != nil {
 					return err
@@ -285,13 +286,13 @@ func (c *cli) invocationsWait() *cobra.Command {
 }
 
 // tree prints an invocation with its callees; the invocation that was asked for is marked.
-func (c *cli) tree(t *v1.Tree, depth int) {
+func (c *commands) tree(t *v1.Tree, depth int) {
 	mark := "  "
 	if t.Asked {
 		mark = "> "
 	}
-	fmt.Fprintf(c.out, "%s%s%s %s %s\n", mark, strings.Repeat("  ", depth), t.ID, visible(t.Type+"/"+t.Actor+" "+t.Method),
-		c.paint(statusColour(t.Status), string(t.Status)))
+	fmt.Fprintf(c.Out, "%s%s%s %s %s\n", mark, strings.Repeat("  ", depth), t.ID, cli.Visible(t.Type+"/"+t.Actor+" "+t.Method),
+		c.Paint(statusColour(t.Status), string(t.Status)))
 	for i := range t.Children {
 		c.tree(&t.Children[i], depth+1)
 	}

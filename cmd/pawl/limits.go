@@ -10,29 +10,30 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) limitsCommand() *cobra.Command {
-	return noun("limits", "Show the calls that wait for limits, and change limits",
-		c.watchable(c.limitsLs()), c.limitsSet(),
+func (c *commands) limitsCommand() *cobra.Command {
+	return cli.Noun("limits", "Show the calls that wait for limits, and change limits",
+		c.Watchable(c.limitsLs()), c.limitsSet(),
 		c.limitsVerb("pause", "paused", "Let nothing begin under a limit", func(o *engine.Override) { o.Paused = true }),
 		c.limitsVerb("unpause", "unpaused", "End the pause of a limit", func(o *engine.Override) { o.Paused = false }),
 		c.limitsVerb("reset", "reset", "Put the limit of the code in force again", func(o *engine.Override) { *o = engine.Override{} }))
 }
 
-func (c *cli) limitsLs() *cobra.Command {
-	cmd := &cobra.Command{Use: "ls [NAME]", Short: "List the limits, and the calls that have waited longest", Args: args(0, 1)}
+func (c *commands) limitsLs() *cobra.Command {
+	cmd := &cobra.Command{Use: "ls [NAME]", Short: "List the limits, and the calls that have waited longest", Args: cli.Args(0, 1)}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return showReport(c, cmd, "/v1/limits", nil, func(l *list, all *report.Limits) {
+		return showReport(c, cmd, "/v1/limits", nil, func(l *cli.List, all *report.Limits) {
 			rows := 5 // of each limit
-			l.empty = "no limit was used since the engine started"
+			l.Empty = "no limit was used since the engine started"
 			if len(args) > 0 {
 				all.Items = slices.DeleteFunc(all.Items, func(x report.Limit) bool { return x.Name != args[0] })
-				rows, l.empty = 100, unusedLimit(args[0])
+				rows, l.Empty = 100, unusedLimit(args[0])
 			}
 			drawLimits(l, all.Items, rows)
 		})
@@ -44,10 +45,10 @@ func unusedLimit(name string) string {
 	return "no limit " + name + " was used since the engine started"
 }
 
-func drawLimits(l *list, limits []report.Limit, rows int) {
-	l.head = []string{"LIMIT", "RUNNING", "WAITING", "LONGEST", "ALLOWS"}
-	shares := &list{head: []string{"LIMIT", "SHARE", "RUNNING", "WAITING"}}
-	waiters := &list{head: []string{"LIMIT", "INVOCATION", "METHOD", "PRIORITY", "WAITED", "WHY"}}
+func drawLimits(l *cli.List, limits []report.Limit, rows int) {
+	l.Head = []string{"LIMIT", "RUNNING", "WAITING", "LONGEST", "ALLOWS"}
+	shares := &cli.List{Head: []string{"LIMIT", "SHARE", "RUNNING", "WAITING"}}
+	waiters := &cli.List{Head: []string{"LIMIT", "INVOCATION", "METHOD", "PRIORITY", "WAITED", "WHY"}}
 	for _, x := range limits {
 		allows, longest := allowance(x.Limit), ""
 		if x.Override.Paused {
@@ -57,17 +58,17 @@ func drawLimits(l *list, limits []report.Limit, rows int) {
 			allows += " (set by an operator; in the code: " + allowance(x.Code) + ")"
 		}
 		if x.Waiting > 0 {
-			longest = short(x.Longest)
+			longest = cli.Short(x.Longest)
 		}
-		l.add(x, x.Name, "", x.Name, strconv.Itoa(x.Running), strconv.Itoa(x.Waiting), longest, allows)
+		l.Add(x, x.Name, "", x.Name, strconv.Itoa(x.Running), strconv.Itoa(x.Waiting), longest, allows)
 		for _, s := range x.Shares[:min(rows, len(x.Shares))] {
-			shares.add(s, "", "", x.Name, x.Share+"="+s.Value, strconv.Itoa(s.Running), strconv.Itoa(s.Waiting))
+			shares.Add(s, "", "", x.Name, x.Share+"="+s.Value, strconv.Itoa(s.Running), strconv.Itoa(s.Waiting))
 		}
 		for _, w := range x.Waiters[:min(rows, len(x.Waiters))] {
-			waiters.add(w, "", "", x.Name, w.ID, w.Type+"/"+w.Actor+"."+w.Method, w.Priority, short(time.Since(w.Since)), w.Why)
+			waiters.Add(w, "", "", x.Name, w.ID, w.Type+"/"+w.Actor+"."+w.Method, w.Priority, cli.Short(time.Since(w.Since)), w.Why)
 		}
 	}
-	l.below = slices.DeleteFunc([]*list{shares, waiters}, func(x *list) bool { return len(x.rows) == 0 })
+	l.Below = slices.DeleteFunc([]*cli.List{shares, waiters}, func(x *cli.List) bool { return len(x.Rows) == 0 })
 }
 
 // allowance returns a text such as "10 at once, 3 for each tenant".
@@ -85,7 +86,7 @@ func allowance(l engine.Limit) string {
 	return cmp.Or(strings.Join(parts, ", "), "no bound known")
 }
 
-func (c *cli) limitsSet() *cobra.Command {
+func (c *commands) limitsSet() *cobra.Command {
 	var to engine.Override
 	cmd := c.limitsVerb("set", "set", "Change the given numbers of a limit, until it is reset", func(o *engine.Override) {
 		o.AtOnce, o.Each = cmp.Or(to.AtOnce, o.AtOnce), cmp.Or(to.Each, o.Each)
@@ -102,11 +103,11 @@ func (c *cli) limitsSet() *cobra.Command {
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		for flag, n := range map[string]int{"at-once": to.AtOnce, "each": to.Each, "rate": to.Rate} {
 			if n <= 0 && cmd.Flags().Changed(flag) {
-				return usagef("--%s must be positive; pawl limits pause %s lets nothing begin", flag, args[0])
+				return cli.Usagef("--%s must be positive; pawl limits pause %s lets nothing begin", flag, args[0])
 			}
 		}
 		if to == (engine.Override{}) || (to.Rate == 0) != (to.Per == 0) {
-			return usagef("give --at-once, --each, or --rate with --per")
+			return cli.Usagef("give --at-once, --each, or --rate with --per")
 		}
 		return nil
 	}
@@ -114,11 +115,11 @@ func (c *cli) limitsSet() *cobra.Command {
 }
 
 // limitsVerb returns a command that changes the override of a limit.
-func (c *cli) limitsVerb(verb, done, short string, change func(*engine.Override)) *cobra.Command {
-	cmd := &cobra.Command{Use: verb + " NAME", Short: short, Args: args(1, 1)}
+func (c *commands) limitsVerb(verb, done, short string, change func(*engine.Override)) *cobra.Command {
+	cmd := &cobra.Command{Use: verb + " NAME", Short: short, Args: cli.Args(1, 1)}
 	anyway := cmd.Flags().Bool("anyway", false, "even if the limit was not used since the engine started")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			var all report.Limits
 			if err := cl.Report(cmd.Context(), "/v1/limits", nil, &all); err != nil {
 				return err
@@ -127,13 +128,13 @@ func (c *cli) limitsVerb(verb, done, short string, change func(*engine.Override)
 			if i := slices.IndexFunc(all.Items, func(l report.Limit) bool { return l.Name == args[0] }); i >= 0 {
 				o = all.Items[i].Override
 			} else if !*anyway {
-				return &failure{exit: v1.ExitNotFound, text: unusedLimit(args[0]), next: "pawl limits ls lists the others; --anyway changes it before its first use"}
+				return &cli.Failure{Exit: v1.ExitNotFound, Text: unusedLimit(args[0]), Next: "pawl limits ls lists the others; --anyway changes it before its first use"}
 			}
 			change(&o)
 			if err := cl.SetLimit(cmd.Context(), args[0], o); err != nil {
 				return err
 			}
-			return c.did(done, args[0])
+			return c.Did(done, args[0])
 		})
 	}
 	return cmd

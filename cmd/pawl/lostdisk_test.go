@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/serve"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/hosts"
 	"github.com/pawl-go/pawl/engine/remote"
@@ -39,7 +40,7 @@ func (h *trio) age(pick func([]string) string) {
 			Hosts: h.addrs, Self: i, Options: engine.Options{App: "orders", Logger: log}, Server: remote.ServerConfig{App: "orders", Logger: log},
 			Engine: &url.URL{Scheme: "local", Opaque: url.PathEscape(h.data(i)), RawQuery: "checkpoint=2MiB&retain_bytes=0"},
 		})
-		go splitter{host: host.ReceiveHost, component: func(c net.Conn) { host.ReceiveComponent(ctx, c) }}.accept(l)
+		go serve.Splitter{Host: host.ReceiveHost, Component: func(c net.Conn) { host.ReceiveComponent(ctx, c) }}.Accept(l)
 		running.Go(func() {
 			if err := host.Run(ctx); err != nil {
 				t.Error(err)

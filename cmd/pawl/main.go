@@ -2,9 +2,11 @@
 // their state and its invocations, does an operator's work, and measures.
 //
 // It finds the application by --engine, PAWL_ENGINE, ./data/pawl.sock and 127.0.0.1:7070,
-// in this order, and speaks /v1 to it (internal/httpapi/v1). Each noun of the command line is one
-// file here; they share the struct cli. The exit codes are those of the table in
-// internal/httpapi/v1.
+// in this order, and speaks /v1 to it (internal/httpapi/v1). The exit codes are those
+// of the table there.
+//
+// The commands for actors are here, one file for each noun. The others have packages in internal:
+// serve, doctor, queuecmd, meshcmd and benchcmd. All of them share package cli.
 package main
 
 import (
@@ -17,6 +19,7 @@ import (
 	"syscall"
 
 	"github.com/pawl-go/pawl/bench"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/kafka"      // for --engine kafka://...
 	_ "github.com/pawl-go/pawl/engine/postgres" // for --engine postgres://...
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
@@ -35,15 +38,15 @@ func main() {
 
 // run is the command line as a function.
 func run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) v1.Exit {
-	c := &cli{in: in, out: out, errs: errs, colour: showsColour(out), getenv: os.Getenv}
-	root := c.root()
-	groupCommands(root)
-	root.SetArgs(longJSON(args))
-	err := root.ExecuteContext(ctx)
+	c := &cli.CLI{In: in, Out: out, Errs: errs, Colour: cli.ShowsColour(out), Getenv: os.Getenv}
+	pawl := root(c)
+	groupCommands(pawl)
+	pawl.SetArgs(longJSON(args))
+	err := pawl.ExecuteContext(ctx)
 	if err == nil {
 		return v1.ExitDone
 	}
-	return c.explain(err)
+	return c.Explain(err)
 }
 
 // longJSON lets -json stand for --json, as bench commands elsewhere have it.

@@ -6,18 +6,20 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 )
 
 // manualCommand prints the page of the manual, for the packages of a release.
-func (c *cli) manualCommand() *cobra.Command {
+func (c *commands) manualCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "manual", Short: "Print the manual in the form of man", Args: args(0, 0), Hidden: true,
+		Use: "manual", Short: "Print the manual in the form of man", Args: cli.Args(0, 0), Hidden: true,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			root := cmd.Root()
-			fmt.Fprintf(c.out, ".TH PAWL 1 \"\" \"%s\"\n.SH NAME\npawl \\- %s\n", roff(version()), roff(root.Short))
-			fmt.Fprint(c.out, ".SH SYNOPSIS\n.B pawl\nCOMMAND [ARGUMENTS] [FLAGS]\n.SH EXAMPLES\n.nf\n", roff(fiveLines), "\n.fi\n.SH FLAGS OF ALL COMMANDS\n")
+			fmt.Fprintf(c.Out, ".TH PAWL 1 \"\" \"%s\"\n.SH NAME\npawl \\- %s\n", roff(cli.Version()), roff(root.Short))
+			fmt.Fprint(c.Out, ".SH SYNOPSIS\n.B pawl\nCOMMAND [ARGUMENTS] [FLAGS]\n.SH EXAMPLES\n.nf\n", roff(fiveLines), "\n.fi\n.SH FLAGS OF ALL COMMANDS\n")
 			c.manualFlags(root.PersistentFlags())
-			fmt.Fprintln(c.out, ".SH COMMANDS")
+			fmt.Fprintln(c.Out, ".SH COMMANDS")
 			c.manualOf(root)
 			return nil
 		},
@@ -25,7 +27,7 @@ func (c *cli) manualCommand() *cobra.Command {
 }
 
 // manualOf prints the commands below a command.
-func (c *cli) manualOf(parent *cobra.Command) {
+func (c *commands) manualOf(parent *cobra.Command) {
 	for _, cmd := range parent.Commands() {
 		if cmd.Hidden {
 			continue
@@ -38,21 +40,21 @@ func (c *cli) manualOf(parent *cobra.Command) {
 		if text == "" {
 			text = cmd.Short + "."
 		}
-		fmt.Fprintf(c.out, ".SS %s\n%s\n", roff(cmd.UseLine()), roff(text))
+		fmt.Fprintf(c.Out, ".SS %s\n%s\n", roff(cmd.UseLine()), roff(text))
 		if cmd.Example != "" {
-			fmt.Fprintf(c.out, ".PP\n.nf\n%s\n.fi\n", roff(cmd.Example))
+			fmt.Fprintf(c.Out, ".PP\n.nf\n%s\n.fi\n", roff(cmd.Example))
 		}
 		c.manualFlags(cmd.LocalNonPersistentFlags())
 	}
 }
 
-func (c *cli) manualFlags(flags *pflag.FlagSet) {
+func (c *commands) manualFlags(flags *pflag.FlagSet) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		value, usage := pflag.UnquoteUsage(f)
 		if f.Hidden || f.Name == "help" {
 			return
 		}
-		fmt.Fprintf(c.out, ".TP\n.B \\-\\-%s %s\n%s\n", roff(f.Name), roff(value), roff(usage))
+		fmt.Fprintf(c.Out, ".TP\n.B \\-\\-%s %s\n%s\n", roff(f.Name), roff(value), roff(usage))
 	})
 }
 

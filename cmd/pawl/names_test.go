@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
@@ -31,6 +32,6 @@ func TestNamesOfCommands(t *testing.T) {
 			}
 		}
 	}
-	visit("pawl", (&cli{getenv: os.Getenv}).root())
+	visit("pawl", root(&cli.CLI{Getenv: os.Getenv}))
 	rig.Keeps(t, "commands.txt", lines, *golden != "")
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
@@ -21,7 +22,7 @@ type bulk struct {
 	many        func() v1.Many // the body of a request for many invocations, without their ids
 }
 
-func (c *cli) bulkCommand(b bulk) *cobra.Command {
+func (c *commands) bulkCommand(b bulk) *cobra.Command {
 	var f client.Filter
 	var dryRun, yes bool
 	cmd := &cobra.Command{
@@ -34,14 +35,14 @@ func (c *cli) bulkCommand(b bulk) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, ids []string) error {
 		switch {
 		case len(ids) == 0 && f.Empty():
-			return usagef("%s needs ids, or a filter such as --type or --status", cmd.CommandPath())
+			return cli.Usagef("%s needs ids, or a filter such as --type or --status", cmd.CommandPath())
 		case len(ids) > 0 && !f.Empty():
-			return usagef("%s takes either ids or a filter", cmd.CommandPath())
+			return cli.Usagef("%s takes either ids or a filter", cmd.CommandPath())
 		}
 		if err := checkFilter(f); err != nil {
 			return err
 		}
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			if len(ids) == 1 && !dryRun {
 				return c.doAll(cmd, cl, b, ids)
 			}
@@ -49,18 +50,18 @@ func (c *cli) bulkCommand(b bulk) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if dryRun || len(l.rows) == 0 {
-				return c.show(l)
+			if dryRun || len(l.Rows) == 0 {
+				return c.Show(l)
 			}
 			if len(ids) == 0 && !yes {
-				c.table(l)
-				if err := c.confirm(fmt.Sprintf("%s %d invocation(s)?", b.verb, len(l.rows))); err != nil {
+				c.Table(l)
+				if err := c.Confirm(fmt.Sprintf("%s %d invocation(s)?", b.verb, len(l.Rows))); err != nil {
 					return err
 				}
 			}
 			ids = nil
-			for _, r := range l.rows {
-				ids = append(ids, r.id)
+			for _, r := range l.Rows {
+				ids = append(ids, r.ID)
 			}
 			return c.doAll(cmd, cl, b, ids)
 		})
@@ -70,14 +71,14 @@ func (c *cli) bulkCommand(b bulk) *cobra.Command {
 
 // selected lists the invocations with the ids, none of which may be unknown, or those that
 // a filter selects among the statuses to which the act applies.
-func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []string, b bulk) (*list, error) {
+func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []string, b bulk) (*cli.List, error) {
 	in := b.many()
 	in.IDs, in.Filter, in.DryRun = ids, f.Fields(), true
 	out, err := cl.Many(cmd.Context(), b.verb, in)
 	if err != nil {
 		return nil, err
 	}
-	l := &list{empty: "there are no such invocations"}
+	l := &cli.List{Empty: "there are no such invocations"}
 	for _, one := range out.Items {
 		addInvocation(l, one.Invocation)
 	}
@@ -85,7 +86,7 @@ func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []stri
 }
 
 // doAll goes on after an error; the first one decides on the exit code.
-func (c *cli) doAll(cmd *cobra.Command, cl *client.Client, b bulk, ids []string) error {
+func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, ids []string) error {
 	if len(ids) == 1 {
 		act, err := b.do(cmd, cl, ids[0])
 		if err != nil {
@@ -120,23 +121,23 @@ func (c *cli) doAll(cmd *cobra.Command, cl *client.Client, b bulk, ids []string)
 	return p.end()
 }
 
-func (c *cli) acted(b bulk, id string, act *client.Act) error {
+func (c *commands) acted(b bulk, id string, act *client.Act) error {
 	switch {
-	case c.format == "id":
-		fmt.Fprintln(c.out, id)
-	case c.format != "" && act.Dropped:
-		return c.json(map[string]string{"id": id, "status": "dropped"}, "")
-	case c.format != "":
-		return c.json(act.Invocation, "")
+	case c.Format == "id":
+		fmt.Fprintln(c.Out, id)
+	case c.Format != "" && act.Dropped:
+		return c.JSON(map[string]string{"id": id, "status": "dropped"}, "")
+	case c.Format != "":
+		return c.JSON(act.Invocation, "")
 	case b.ends && act.Pending && act.Status.InFlow():
-		fmt.Fprintf(c.out, "%s: will be %s when its code has returned (--force does not wait for it)\n", id, b.done)
+		fmt.Fprintf(c.Out, "%s: will be %s when its code has returned (--force does not wait for it)\n", id, b.done)
 	default:
-		fmt.Fprintf(c.out, "%s %s\n", id, b.done)
+		fmt.Fprintf(c.Out, "%s %s\n", id, b.done)
 	}
 	return nil
 }
 
-func (c *cli) cancelCommand() *cobra.Command {
+func (c *commands) cancelCommand() *cobra.Command {
 	var in v1.Cancel
 	cmd := c.bulkCommand(bulk{
 		verb: "cancel", short: "End invocations with the error canceled", done: "canceled", ends: true,
@@ -150,7 +151,7 @@ func (c *cli) cancelCommand() *cobra.Command {
 	return cmd
 }
 
-func (c *cli) resumeCommand() *cobra.Command {
+func (c *commands) resumeCommand() *cobra.Command {
 	return c.bulkCommand(bulk{
 		verb: "resume", short: "Run parked invocations again", done: "resumed",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
@@ -160,7 +161,7 @@ func (c *cli) resumeCommand() *cobra.Command {
 	})
 }
 
-func (c *cli) skipCommand() *cobra.Command {
+func (c *commands) skipCommand() *cobra.Command {
 	return c.bulkCommand(bulk{
 		verb: "skip", short: "Drop parked steps and release the actors that they hold", done: "skipped",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
@@ -170,7 +171,7 @@ func (c *cli) skipCommand() *cobra.Command {
 	})
 }
 
-func (c *cli) answerCommand() *cobra.Command {
+func (c *commands) answerCommand() *cobra.Command {
 	var in v1.Answer
 	var value, message, code string
 	cmd := c.bulkCommand(bulk{
@@ -187,9 +188,9 @@ func (c *cli) answerCommand() *cobra.Command {
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		switch {
 		case (message != "") == (value != ""):
-			return usagef("an answer needs either --value JSON, null if the method has no result, or --error MESSAGE")
+			return cli.Usagef("an answer needs either --value JSON, null if the method has no result, or --error MESSAGE")
 		case code != "" && message == "":
-			return usagef("--code goes with --error")
+			return cli.Usagef("--code goes with --error")
 		case message != "":
 			in.Error = &v1.AnswerError{Code: code, Message: message}
 		case value != "":

@@ -6,17 +6,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) purgeCommand() *cobra.Command {
+func (c *commands) purgeCommand() *cobra.Command {
 	var typ string
 	var older time.Duration
 	var dryRun, yes bool
 	cmd := &cobra.Command{
-		Use: "purge TYPE/ID... | --type T --older D", Short: "Delete actors with their state, reminders and pending invocations", Args: args(0, -1),
+		Use: "purge TYPE/ID... | --type T --older D", Short: "Delete actors with their state, reminders and pending invocations", Args: cli.Args(0, -1),
 		Long: `Delete actors: cancel their pending invocations, and delete their state, reminders and
 subscriptions. An actor on which a method runs is not deleted.
 
@@ -25,36 +26,36 @@ Idleness is read from the journal, which has to reach back that far (retain= of 
 engine's URL).`,
 		Example: `  pawl purge Cart/17
   pawl purge --type Cart --older 24h --dry-run`,
-		ValidArgsFunction: c.completeTarget,
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&typ, "type", "", "actors of this type, with --older")
 	flags.DurationVar(&older, "older", 0, "actors that have been idle for this long")
 	flags.BoolVar(&dryRun, "dry-run", false, "list the selected actors, and change nothing")
 	flags.BoolVar(&yes, "yes", false, "do not ask")
-	_ = cmd.RegisterFlagCompletionFunc("type", c.completeType)
+	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case len(args) > 0 && (typ != "" || older != 0):
-			return usagef("%s takes either actors, or --type and --older", cmd.CommandPath())
+			return cli.Usagef("%s takes either actors, or --type and --older", cmd.CommandPath())
 		case len(args) == 0 && (typ == "" || older <= 0):
-			return usagef("%s needs actors, or --type and --older", cmd.CommandPath())
+			return cli.Usagef("%s needs actors, or --type and --older", cmd.CommandPath())
 		}
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			actors, err := purgeable(cmd, cl, args, typ, older)
 			if err != nil {
 				return err
 			}
-			l := &list{head: []string{"ACTOR"}, empty: "there are no such actors"}
+			l := &cli.List{Head: []string{"ACTOR"}, Empty: "there are no such actors"}
 			for _, a := range actors {
-				l.add(v1.Actor{Type: a.Type, ID: a.ID, Path: v1.ActorPath(a)}, a.String(), "", a.String())
+				l.Add(v1.Actor{Type: a.Type, ID: a.ID, Path: v1.ActorPath(a)}, a.String(), "", a.String())
 			}
 			if dryRun || len(actors) == 0 {
-				return c.show(l)
+				return c.Show(l)
 			}
 			if !yes {
-				c.table(l)
-				if err := c.confirm(fmt.Sprintf("Drop the state of %d actor(s)?", len(actors))); err != nil {
+				c.Table(l)
+				if err := c.Confirm(fmt.Sprintf("Drop the state of %d actor(s)?", len(actors))); err != nil {
 					return err
 				}
 			}
@@ -67,11 +68,11 @@ engine's URL).`,
 // purgeable are the actors that were named, or those that are idle for so long.
 func purgeable(cmd *cobra.Command, cl *client.Client, args []string, typ string, older time.Duration) (actors []engine.Actor, err error) {
 	for _, arg := range args {
-		a, err := anyActorArg(arg)
+		a, err := cli.AnyActorArg(arg)
 		if err != nil {
 			return nil, err
 		}
-		if err := knownType(cmd.Context(), cl, a.Type); err != nil {
+		if err := cli.KnownType(cmd.Context(), cl, a.Type); err != nil {
 			return nil, err
 		}
 		actors = append(actors, a)
@@ -79,7 +80,7 @@ func purgeable(cmd *cobra.Command, cl *client.Client, args []string, typ string,
 	if typ == "" {
 		return actors, nil
 	}
-	if err := knownType(cmd.Context(), cl, typ); err != nil {
+	if err := cli.KnownType(cmd.Context(), cl, typ); err != nil {
 		return nil, err
 	}
 	out, err := cl.PurgeMany(cmd.Context(), v1.PurgeMany{Type: typ, Older: older.String(), DryRun: true})
@@ -94,7 +95,7 @@ const manyAtOnce = 200
 
 // purge purges actors, in parts. It goes on after a refusal; the first one
 // decides on the exit code.
-func (c *cli) purge(cmd *cobra.Command, cl *client.Client, actors []engine.Actor) error {
+func (c *commands) purge(cmd *cobra.Command, cl *client.Client, actors []engine.Actor) error {
 	p := progress{c: c, verb: "purged", all: len(actors)}
 	for len(actors) > 0 {
 		part := v1.PurgeMany{Type: actors[0].Type}
@@ -121,7 +122,7 @@ func (c *cli) purge(cmd *cobra.Command, cl *client.Client, actors []engine.Actor
 
 // progress reports how far a bulk operation is, and its failures.
 type progress struct {
-	c         *cli
+	c         *commands
 	verb      string
 	all, done int
 	failed    int
@@ -131,13 +132,13 @@ type progress struct {
 // did tells of one that was done: a line for people, an item for programs.
 func (p *progress) did(id, detail string, item any) error {
 	p.done++
-	switch p.c.format {
+	switch p.c.Format {
 	case "":
-		fmt.Fprintf(p.c.out, "%s %s%s\n", visible(id), p.verb, detail)
+		fmt.Fprintf(p.c.Out, "%s %s%s\n", cli.Visible(id), p.verb, detail)
 	case "id":
-		_ = p.c.verbatim(id) // the purge goes on if nobody reads
+		_ = p.c.Verbatim(id) // the purge goes on if nobody reads
 	default:
-		return p.c.json(item, "")
+		return p.c.JSON(item, "")
 	}
 	return nil
 }
@@ -149,19 +150,19 @@ func (p *progress) refused(err error) {
 		p.first = err
 		return
 	}
-	fmt.Fprintln(p.c.errs, visibleLines(err.Error()))
+	fmt.Fprintln(p.c.Errs, cli.VisibleLines(err.Error()))
 }
 
 // tell says how far it is, if that is far from the end.
 func (p *progress) tell() {
-	if n := p.done + p.failed; n < p.all && p.c.colour {
-		fmt.Fprintf(p.c.errs, "%d of %d\n", n, p.all)
+	if n := p.done + p.failed; n < p.all && p.c.Colour {
+		fmt.Fprintf(p.c.Errs, "%d of %d\n", n, p.all)
 	}
 }
 
 func (p *progress) end() error {
 	if p.failed > 0 && p.all > 1 {
-		fmt.Fprintf(p.c.errs, "%d of %d failed\n", p.failed, p.all)
+		fmt.Fprintf(p.c.Errs, "%d of %d failed\n", p.failed, p.all)
 	}
 	return p.first
 }

@@ -7,14 +7,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) questionsCommand() *cobra.Command {
+func (c *commands) questionsCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "questions [TYPE[/ID]]", Short: "List the questions that wait for an answer", Args: args(0, 1), ValidArgsFunction: c.completeTarget,
+		Use: "questions [TYPE[/ID]]", Short: "List the questions that wait for an answer", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
 	}
 	name := cmd.Flags().String("name", "", "only questions of this name")
 	most := cmd.Flags().Int("limit", 100, "at most so many; 0 for all")
@@ -23,8 +24,8 @@ func (c *cli) questionsCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return c.with(cmd, func(cl *client.Client) error {
-			return c.watched(cmd.Context(), func() (*list, error) { return questionList(cl.Questions(cmd.Context(), of, *name, *most)) })
+		return c.With(cmd, func(cl *client.Client) error {
+			return c.Watched(cmd.Context(), func() (*cli.List, error) { return questionList(cl.Questions(cmd.Context(), of, *name, *most)) })
 		})
 	}
 	return cmd
@@ -35,11 +36,11 @@ func typeOrActorArg(args []string) (engine.Actor, error) {
 	if text := strings.Join(args, ""); !strings.Contains(text, "/") {
 		return engine.Actor{Type: text}, nil
 	}
-	return actorArg(args[0])
+	return cli.ActorArg(args[0])
 }
 
-func questionList(questions iter.Seq2[v1.Question, error]) (*list, error) {
-	l := &list{head: []string{"ID", "ACTOR", "NAME", "ASKED", "EXPIRES", "SUBJECT", "SHAPE"}, empty: "no open questions"}
+func questionList(questions iter.Seq2[v1.Question, error]) (*cli.List, error) {
+	l := &cli.List{Head: []string{"ID", "ACTOR", "NAME", "ASKED", "EXPIRES", "SUBJECT", "SHAPE"}, Empty: "no open questions"}
 	for q, err := range questions {
 		if err != nil {
 			return nil, err
@@ -48,35 +49,35 @@ func questionList(questions iter.Seq2[v1.Question, error]) (*list, error) {
 		if !q.Expires.IsZero() {
 			expires = q.Expires.Local().Format(time.DateTime)
 		}
-		l.add(q, q.ID, "", q.ID, q.Type+"/"+q.Actor, q.Name, q.Asked.Local().Format(time.DateTime), expires, brief(q.Subject, 40), brief(q.Example, 40))
+		l.Add(q, q.ID, "", q.ID, q.Type+"/"+q.Actor, q.Name, q.Asked.Local().Format(time.DateTime), expires, cli.Brief(q.Subject, 40), cli.Brief(q.Example, 40))
 	}
 	return l, nil
 }
 
-func (c *cli) replyCommand() *cobra.Command {
+func (c *commands) replyCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "answer (QUESTION | TYPE/ID NAME) JSON|@file|-", Short: "Answer a question, by its id or by actor and name", Args: args(2, 3),
-		Example: `  pawl answer Order/17 approval '{"ok":true}'`, ValidArgsFunction: c.completeTarget,
+		Use: "answer (QUESTION | TYPE/ID NAME) JSON|@file|-", Short: "Answer a question, by its id or by actor and name", Args: cli.Args(2, 3),
+		Example: `  pawl answer Order/17 approval '{"ok":true}'`, ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 2 && strings.Contains(args[0], "/") {
-			return usagef("after the actor come the name of the question and the answer")
+			return cli.Usagef("after the actor come the name of the question and the answer")
 		}
 		answer, err := c.inputArg(args[len(args)-1])
 		switch {
 		case err != nil:
 		case len(args) == 2:
-			err = c.with(cmd, func(cl *client.Client) error { return cl.Reply(cmd.Context(), args[0], answer) })
+			err = c.With(cmd, func(cl *client.Client) error { return cl.Reply(cmd.Context(), args[0], answer) })
 		default:
 			var a engine.Actor
-			if a, err = actorArg(args[0]); err == nil {
-				err = c.with(cmd, func(cl *client.Client) error { return cl.ReplyByName(cmd.Context(), a, args[1], answer) })
+			if a, err = cli.ActorArg(args[0]); err == nil {
+				err = c.With(cmd, func(cl *client.Client) error { return cl.ReplyByName(cmd.Context(), a, args[1], answer) })
 			}
 		}
 		if err != nil {
 			return err
 		}
-		return c.did("answered", strings.Join(args[:len(args)-1], " "))
+		return c.Did("answered", strings.Join(args[:len(args)-1], " "))
 	}
 	return cmd
 }

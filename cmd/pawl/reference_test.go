@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 )
 
 var renewReference = flag.Bool("reference", false, "write the generated parts of docs/reference")
@@ -56,7 +58,7 @@ func TestReferenceIsCurrent(t *testing.T) {
 }
 
 func serveReference(t *testing.T) string {
-	serve, _, err := (&cli{getenv: func(string) string { return "" }}).root().Find([]string{"serve"})
+	serve, _, err := root(&cli.CLI{Getenv: func(string) string { return "" }}).Find([]string{"serve"})
 	if err != nil {
 		t.Fatal(err)
 	}

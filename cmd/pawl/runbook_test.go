@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/doctor"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
@@ -290,7 +291,7 @@ func TestRunbookDamagedState(t *testing.T) {
 func TestRunbookReadyNeedsSteadyHosts(t *testing.T) {
 	t.Parallel()
 	h, _, _, a, _ := stocked(t)
-	defer time.AfterFunc(steadyFor/4, h.hosts[a].Kill).Stop()
+	defer time.AfterFunc(doctor.SteadyFor/4, h.hosts[a].Kill).Stop()
 	prints(t, v1.ExitFound, h.addrs[a]+" is down", "ready", "--wait", "3s", "--engine", h.url())
 }
 

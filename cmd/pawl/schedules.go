@@ -8,15 +8,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) schedulesCommand() *cobra.Command {
-	cmd := noun("schedules", "List, change, run and pause the reminders of actors",
-		c.watchable(c.schedulesLs()), c.schedulesSet(),
+func (c *commands) schedulesCommand() *cobra.Command {
+	cmd := cli.Noun("schedules", "List, change, run and pause the reminders of actors",
+		c.Watchable(c.schedulesLs()), c.schedulesSet(),
 		c.schedulesVerb("run", "started", "Tell the methods of reminders now, besides their schedules"),
 		c.schedulesVerb("pause", "paused", "Stop the firings of reminders"),
 		c.schedulesVerb("unpause", "unpaused", "Let paused reminders go on with their next times"),
@@ -25,9 +26,9 @@ func (c *cli) schedulesCommand() *cobra.Command {
 	return cmd
 }
 
-func (c *cli) schedulesLs() *cobra.Command {
+func (c *commands) schedulesLs() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "ls [TYPE[/ID]]", Short: "List the reminders and delayed tells that are due next", Args: args(0, 1), ValidArgsFunction: c.completeTarget,
+		Use: "ls [TYPE[/ID]]", Short: "List the reminders and delayed tells that are due next", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
 	}
 	most := cmd.Flags().Int("limit", 50, "maximum number of rows, up to 1000")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -40,10 +41,10 @@ func (c *cli) schedulesLs() *cobra.Command {
 	return cmd
 }
 
-func drawSchedules(l *list, all *report.Schedules) {
-	l.head, l.empty = []string{"NEXT", "ACTOR", "NAME", "METHOD", "WHEN", "LAST", "SET BY", "INPUT"}, "nothing is scheduled"
+func drawSchedules(l *cli.List, all *report.Schedules) {
+	l.Head, l.Empty = []string{"NEXT", "ACTOR", "NAME", "METHOD", "WHEN", "LAST", "SET BY", "INPUT"}, "nothing is scheduled"
 	for _, s := range all.Items {
-		next, when, last, by := ago(s.Due), "once", "", ""
+		next, when, last, by := cli.Ago(s.Due), "once", "", ""
 		if s.Paused {
 			next = "paused"
 		}
@@ -53,28 +54,28 @@ func drawSchedules(l *list, all *report.Schedules) {
 			when = "every " + s.Every
 		}
 		if !s.Last.IsZero() {
-			last = ago(s.Last)
+			last = cli.Ago(s.Last)
 		}
 		if s.Edited {
 			by = "operator"
 		} else if s.Reminder != "" {
 			by = "code"
 		}
-		l.add(s, s.Reminder+s.ID, "", next, s.Type+"/"+s.Actor, s.Reminder+s.ID, s.Method, when, last, by, brief(s.Input, 40))
+		l.Add(s, s.Reminder+s.ID, "", next, s.Type+"/"+s.Actor, s.Reminder+s.ID, s.Method, when, last, by, cli.Brief(s.Input, 40))
 	}
 	if n := all.Reminders + all.Tells; n > len(all.Items) {
-		l.say("the next %d of %d", len(all.Items), n)
+		l.Say("the next %d of %d", len(all.Items), n)
 	}
 }
 
-func (c *cli) schedulesSet() *cobra.Command {
+func (c *commands) schedulesSet() *cobra.Command {
 	var in v1.SetReminder
 	anyway := false
 	cmd := &cobra.Command{
-		Use: "set TYPE/ID NAME [METHOD [JSON|@file|-]]", Short: "Set a reminder; without a method, change only the given parts", Args: args(2, 4),
+		Use: "set TYPE/ID NAME [METHOD [JSON|@file|-]]", Short: "Set a reminder; without a method, change only the given parts", Args: cli.Args(2, 4),
 		Example: `  pawl schedules set Depot/main count Count --cron '0 2 * * *' --zone Europe/Vienna
   pawl schedules set Depot/main count --cron '0 4 * * *'`,
-		ValidArgsFunction: c.completeTarget,
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.Flags().StringVar(&in.Cron, "cron", "", "minute, hour, day, month and weekday, or a shorthand such as @daily")
 	cmd.Flags().StringVar(&in.Zone, "zone", "", "the time zone of --cron, such as Europe/Vienna; UTC by default")
@@ -82,7 +83,7 @@ func (c *cli) schedulesSet() *cobra.Command {
 	cmd.Flags().StringVar(&in.At, "at", "", "when it first fires, such as 2026-01-02T15:04:05Z")
 	cmd.Flags().StringVar(&in.Every, "every", "", "the period, if it repeats")
 	cmd.Flags().StringVar(&in.Misfire, "misfire", "", "how many missed firings run after an outage: once (the default), all or none")
-	anywayFlag(cmd, &anyway)
+	cli.AnywayFlag(cmd, &anyway)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) > 2 {
 			in.Method = args[2]
@@ -94,26 +95,26 @@ func (c *cli) schedulesSet() *cobra.Command {
 			}
 			in.Input = json.RawMessage(b)
 		}
-		a, err := actorArg(args[0])
+		a, err := cli.ActorArg(args[0])
 		if err != nil {
 			return err
 		}
-		return c.with(cmd, func(cl *client.Client) error {
-			if err := c.sendable(cmd.Context(), cl, a.Type, anyway); err != nil {
+		return c.With(cmd, func(cl *client.Client) error {
+			if err := c.Sendable(cmd.Context(), cl, a.Type, anyway); err != nil {
 				return err
 			}
 			if err := cl.Remind(cmd.Context(), a, args[1], in); err != nil {
 				return err
 			}
-			return c.did("set", args[1]+" of "+a.String())
+			return c.Did("set", args[1]+" of "+a.String())
 		})
 	}
 	return cmd
 }
 
-func (c *cli) schedulesVerb(verb, done, short string) *cobra.Command {
+func (c *commands) schedulesVerb(verb, done, short string) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: verb + " TYPE/ID NAME...", Short: short, Args: args(2, -1), ValidArgsFunction: c.completeTarget,
+		Use: verb + " TYPE/ID NAME...", Short: short, Args: cli.Args(2, -1), ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return c.onActor(cmd, args[0], func(cl *client.Client, a engine.Actor) error {
@@ -123,7 +124,7 @@ func (c *cli) schedulesVerb(verb, done, short string) *cobra.Command {
 			}
 			for _, name := range args[1:] {
 				if !slices.ContainsFunc(there, func(r v1.Reminder) bool { return r.Name == name }) {
-					return &failure{exit: v1.ExitNotFound, text: a.String() + " has no reminder " + name, next: "pawl schedules ls " + a.String()}
+					return &cli.Failure{Exit: v1.ExitNotFound, Text: a.String() + " has no reminder " + name, Next: "pawl schedules ls " + a.String()}
 				}
 			}
 			for _, name := range args[1:] {
@@ -135,7 +136,7 @@ func (c *cli) schedulesVerb(verb, done, short string) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if err := c.did(done, name+" of "+a.String()); err != nil {
+				if err := c.Did(done, name+" of "+a.String()); err != nil {
 					return err
 				}
 			}
@@ -146,13 +147,13 @@ func (c *cli) schedulesVerb(verb, done, short string) *cobra.Command {
 }
 
 // onActor does something to an actor of a type that is known.
-func (c *cli) onActor(cmd *cobra.Command, target string, do func(*client.Client, engine.Actor) error) error {
-	a, err := actorArg(target)
+func (c *commands) onActor(cmd *cobra.Command, target string, do func(*client.Client, engine.Actor) error) error {
+	a, err := cli.ActorArg(target)
 	if err != nil {
 		return err
 	}
-	return c.with(cmd, func(cl *client.Client) error {
-		if err := knownType(cmd.Context(), cl, a.Type); err != nil {
+	return c.With(cmd, func(cl *client.Client) error {
+		if err := cli.KnownType(cmd.Context(), cl, a.Type); err != nil {
 			return err
 		}
 		return do(cl, a)

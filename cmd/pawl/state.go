@@ -7,54 +7,55 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
-func (c *cli) stateCommand() *cobra.Command {
+func (c *commands) stateCommand() *cobra.Command {
 	ls := &cobra.Command{
-		Use: "ls TYPE/ID", Short: "List the recorded state of an actor", Args: args(1, 1),
-		ValidArgsFunction: c.completeTarget,
+		Use: "ls TYPE/ID", Short: "List the recorded state of an actor", Args: cli.Args(1, 1),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	ls.RunE = func(cmd *cobra.Command, args []string) error {
-		a, err := actorArg(args[0])
+		a, err := cli.ActorArg(args[0])
 		if err != nil {
 			return err
 		}
-		return c.with(cmd, func(cl *client.Client) error {
-			if err := knownType(cmd.Context(), cl, a.Type); err != nil {
+		return c.With(cmd, func(cl *client.Client) error {
+			if err := cli.KnownType(cmd.Context(), cl, a.Type); err != nil {
 				return err
 			}
-			return c.watched(cmd.Context(), func() (*list, error) {
+			return c.Watched(cmd.Context(), func() (*cli.List, error) {
 				cells, err := cl.State(cmd.Context(), a)
 				if err != nil {
 					return nil, err
 				}
-				l := &list{head: []string{"KEY", "VALUE"}, empty: a.String() + " has no recorded state"}
+				l := &cli.List{Head: []string{"KEY", "VALUE"}, Empty: a.String() + " has no recorded state"}
 				for _, cell := range cells {
 					if !cell.Map {
-						l.add(cell, cell.Key, "", cell.Key, brief(cell.Value, 100))
+						l.Add(cell, cell.Key, "", cell.Key, cli.Brief(cell.Value, 100))
 						continue
 					}
 					for _, e := range cell.Entries {
-						l.add(e, cell.Key, "", cell.Key+"["+e.Key+"]", brief(e.Value, 100))
+						l.Add(e, cell.Key, "", cell.Key+"["+e.Key+"]", cli.Brief(e.Value, 100))
 					}
 					if cell.More {
-						l.add(cell, cell.Key, "", cell.Key+"[...]", "more: pawl state get "+args[0]+" "+cell.Key)
+						l.Add(cell, cell.Key, "", cell.Key+"[...]", "more: pawl state get "+args[0]+" "+cell.Key)
 					}
 				}
-				l.all = cells
+				l.All = cells
 				return l, nil
 			})
 		})
 	}
 	get := &cobra.Command{
-		Use: "get TYPE/ID KEY [ENTRY]", Short: "Print one value: a cell, a map, or an entry of a map", Args: args(2, 3),
-		ValidArgsFunction: c.completeTarget,
+		Use: "get TYPE/ID KEY [ENTRY]", Short: "Print one value: a cell, a map, or an entry of a map", Args: cli.Args(2, 3),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	get.RunE = func(cmd *cobra.Command, args []string) error {
-		a, err := actorArg(args[0])
+		a, err := cli.ActorArg(args[0])
 		if err != nil {
 			return err
 		}
@@ -62,24 +63,24 @@ func (c *cli) stateCommand() *cobra.Command {
 		if len(args) == 3 {
 			entry = args[2]
 		}
-		return c.with(cmd, func(cl *client.Client) error {
+		return c.With(cmd, func(cl *client.Client) error {
 			b, err := c.recorded(cmd, cl, a, args[1], entry)
 			if err != nil {
 				return err
 			}
-			if json.Valid(b) && c.format == "" {
+			if json.Valid(b) && c.Format == "" {
 				b = []byte(strings.TrimSpace(string(b)))
 			}
-			return c.verbatim(string(b))
+			return c.Verbatim(string(b))
 		})
 	}
-	return noun("state", "Show and change the state of an actor", c.watchable(ls), get, c.stateSet(), c.stateRm())
+	return cli.Noun("state", "Show and change the state of an actor", c.Watchable(ls), get, c.stateSet(), c.stateRm())
 }
 
-func (c *cli) stateSet() *cobra.Command {
+func (c *commands) stateSet() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "set TYPE/ID KEY [ENTRY] JSON|@file|-", Short: "Set a cell, or an entry of a map, to a value", Args: args(3, 4),
-		ValidArgsFunction: c.completeTarget,
+		Use: "set TYPE/ID KEY [ENTRY] JSON|@file|-", Short: "Set a cell, or an entry of a map, to a value", Args: cli.Args(3, 4),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		last := len(args) - 1
@@ -91,20 +92,20 @@ func (c *cli) stateSet() *cobra.Command {
 			if err := cl.SetCell(cmd.Context(), a, key, entry, value); err != nil {
 				return err
 			}
-			if types, err := cl.Types(cmd.Context()); err == nil && !isHosted(a.Type, types) {
-				fmt.Fprintf(c.errs, "the value was not checked, since no component hosts %s: if the cell cannot decode it, calls of the actor are parked\n", a.Type)
+			if types, err := cl.Types(cmd.Context()); err == nil && !cli.IsHosted(a.Type, types) {
+				fmt.Fprintf(c.Errs, "the value was not checked, since no component hosts %s: if the cell cannot decode it, calls of the actor are parked\n", a.Type)
 			}
-			return c.did("set", cellName(a, key, entry))
+			return c.Did("set", cellName(a, key, entry))
 		})
 	}
 	return cmd
 }
 
-func (c *cli) stateRm() *cobra.Command {
+func (c *commands) stateRm() *cobra.Command {
 	yes := false
 	cmd := &cobra.Command{
-		Use: "rm TYPE/ID KEY [ENTRY]", Short: "Remove a cell, a map, or an entry of a map", Args: args(2, 3),
-		ValidArgsFunction: c.completeTarget,
+		Use: "rm TYPE/ID KEY [ENTRY]", Short: "Remove a cell, a map, or an entry of a map", Args: cli.Args(2, 3),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -119,7 +120,7 @@ func (c *cli) stateRm() *cobra.Command {
 			if err := cl.DropCell(cmd.Context(), a, key, entry); err != nil {
 				return err
 			}
-			return c.did("removed", cellName(a, key, entry))
+			return c.Did("removed", cellName(a, key, entry))
 		})
 	}
 	return cmd
@@ -134,10 +135,10 @@ func cellName(a engine.Actor, key, entry string) string {
 }
 
 // onCell acts on the cell that TYPE/ID KEY [ENTRY] names, after a question if there is one.
-func (c *cli) onCell(cmd *cobra.Command, args []string, question string,
+func (c *commands) onCell(cmd *cobra.Command, args []string, question string,
 	do func(cl *client.Client, a engine.Actor, key, entry string) error,
 ) error {
-	a, err := actorArg(args[0])
+	a, err := cli.ActorArg(args[0])
 	if err != nil {
 		return err
 	}
@@ -145,12 +146,12 @@ func (c *cli) onCell(cmd *cobra.Command, args []string, question string,
 	if len(args) == 3 {
 		entry = args[2]
 	}
-	return c.with(cmd, func(cl *client.Client) error {
-		if err := knownType(cmd.Context(), cl, a.Type); err != nil {
+	return c.With(cmd, func(cl *client.Client) error {
+		if err := cli.KnownType(cmd.Context(), cl, a.Type); err != nil {
 			return err
 		}
 		if question != "" {
-			if err := c.confirm(question); err != nil {
+			if err := c.Confirm(question); err != nil {
 				return err
 			}
 		}
@@ -159,7 +160,7 @@ func (c *cli) onCell(cmd *cobra.Command, args []string, question string,
 }
 
 // recorded reads a cell, a map, or an entry of a map.
-func (c *cli) recorded(cmd *cobra.Command, cl *client.Client, a engine.Actor, key, entry string) ([]byte, error) {
+func (c *commands) recorded(cmd *cobra.Command, cl *client.Client, a engine.Actor, key, entry string) ([]byte, error) {
 	b, err := cl.Cell(cmd.Context(), a, key, entry)
 	if p, ok := err.(*v1.Problem); ok && p.Exit() == v1.ExitNotFound { //nolint:errorlint // the client's own
 		return nil, c.noCell(cmd, cl, a, key, p)
@@ -168,11 +169,11 @@ func (c *cli) recorded(cmd *cobra.Command, cl *client.Client, a engine.Actor, ke
 }
 
 // noCell guesses which cell was meant.
-func (c *cli) noCell(cmd *cobra.Command, cl *client.Client, a engine.Actor, key string, p *v1.Problem) error {
-	if err := knownType(cmd.Context(), cl, a.Type); err != nil {
+func (c *commands) noCell(cmd *cobra.Command, cl *client.Client, a engine.Actor, key string, p *v1.Problem) error {
+	if err := cli.KnownType(cmd.Context(), cl, a.Type); err != nil {
 		return err
 	}
-	f := &failure{exit: v1.ExitNotFound, text: p.Detail, next: "pawl state ls " + a.String()}
+	f := &cli.Failure{Exit: v1.ExitNotFound, Text: p.Detail, Next: "pawl state ls " + a.String()}
 	cells, err := cl.State(cmd.Context(), a)
 	if err != nil {
 		return f // the first error says more
@@ -182,7 +183,7 @@ func (c *cli) noCell(cmd *cobra.Command, cl *client.Client, a engine.Actor, key 
 		names = append(names, cell.Key)
 	}
 	if near := v1.Nearest(key, names); near != "" && near != key {
-		f.text += ". Did you mean " + near + "?"
+		f.Text += ". Did you mean " + near + "?"
 	}
 	return f
 }

@@ -8,13 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
-func (c *cli) waitsCommand() *cobra.Command {
+func (c *commands) waitsCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "waits", Short: "Show every waiting call, behind the actor that holds it up", Args: args(0, 0),
+		Use: "waits", Short: "Show every waiting call, behind the actor that holds it up", Args: cli.Args(0, 0),
 		Example: `  pawl waits -w
   pawl waits --at 5m`,
 	}
@@ -22,13 +23,13 @@ func (c *cli) waitsCommand() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/waits", parameters{"at": *at}, c.drawWaits)
 	}
-	return c.watchable(cmd)
+	return c.Watchable(cmd)
 }
 
 // marksPerLine is the width of the largest group.
 const marksPerLine = 50
 
-func (c *cli) drawWaits(l *list, w *report.Waits) {
+func (c *commands) drawWaits(l *cli.List, w *report.Waits) {
 	scale, width := 1, 0
 	for _, h := range w.Holders {
 		for _, g := range h.Groups {
@@ -36,19 +37,19 @@ func (c *cli) drawWaits(l *list, w *report.Waits) {
 			width = max(width, utf8.RuneCountInString(groupLabel(g)))
 		}
 	}
-	l.title = "Nobody waits."
+	l.Title = "Nobody waits."
 	if w.Waiting > 0 {
-		l.title = fmt.Sprintf("%s holds up %d of %d waiting calls.", holderName(w.Holders[0]), w.Holders[0].Held, w.Waiting)
+		l.Title = fmt.Sprintf("%s holds up %d of %d waiting calls.", holderName(w.Holders[0]), w.Holders[0].Held, w.Waiting)
 	}
 	var b strings.Builder
 	for _, h := range w.Holders {
-		l.add(h, holderName(h), "")
+		l.Add(h, holderName(h), "")
 		tint := statusColour(engine.Status(h.State))
-		fmt.Fprintf(&b, "\n%s  %s\n", holderName(h), c.paint(tint, visible(holderState(h, w))))
+		fmt.Fprintf(&b, "\n%s  %s\n", holderName(h), c.Paint(tint, cli.Visible(holderState(h, w))))
 		for _, g := range h.Groups {
 			if n := g.Begun.Count + g.Line.Count; n > 0 {
 				marks := strings.Repeat("■", (g.Begun.Count+scale-1)/scale) + strings.Repeat("□", (g.Line.Count+scale-1)/scale)
-				fmt.Fprintf(&b, "%s %-*s %6d  %s\n", c.paint(tint, "┃"), width, groupLabel(g), n, marks)
+				fmt.Fprintf(&b, "%s %-*s %6d  %s\n", c.Paint(tint, "┃"), width, groupLabel(g), n, marks)
 			}
 		}
 	}
@@ -56,20 +57,20 @@ func (c *cli) drawWaits(l *list, w *report.Waits) {
 		fmt.Fprintf(&b, "\nand %d more actors\n", w.More)
 	}
 	if w.Waiting > 0 {
-		b.WriteString(c.paint(dim, fmt.Sprintf("\n■ waits for an answer   □ waits for its turn   calls per mark: %d", scale)))
+		b.WriteString(c.Paint(cli.Dim, fmt.Sprintf("\n■ waits for an answer   □ waits for its turn   calls per mark: %d", scale)))
 	}
-	l.note = b.String()
+	l.Note = b.String()
 }
 
 func holderName(h *report.Holder) string {
 	if h.Limit != "" {
-		return "Limit " + visible(h.Limit)
+		return "Limit " + cli.Visible(h.Limit)
 	}
-	return visible(cmp.Or(h.Missing, h.Type+"/"+h.Actor))
+	return cli.Visible(cmp.Or(h.Missing, h.Type+"/"+h.Actor))
 }
 
 func groupLabel(g *report.Group) string {
-	name := visible(g.Type + "." + g.Method)
+	name := cli.Visible(g.Type + "." + g.Method)
 	switch {
 	case g.Depth == 0:
 		return "in line"
@@ -91,15 +92,15 @@ func holderState(h *report.Holder, w *report.Waits) string {
 	case h.State == report.Circle:
 		text = "is in a circle of calls that wait for each other; cancel " + h.ID
 	case h.NextAttempt.After(w.At):
-		text += fmt.Sprintf(", attempt %d in %s", h.Attempts+1, short(h.NextAttempt.Sub(w.At)))
+		text += fmt.Sprintf(", attempt %d in %s", h.Attempts+1, cli.Short(h.NextAttempt.Sub(w.At)))
 	case !h.Began.IsZero():
-		text += " for " + short(w.At.Sub(h.Began))
+		text += " for " + cli.Short(w.At.Sub(h.Began))
 	}
 	if h.Error != "" {
 		text += ": " + h.Error
 	}
 	if h.Held > 0 {
-		text += fmt.Sprintf(" (%d held up, for up to %s)", h.Held, short(h.Longest))
+		text += fmt.Sprintf(" (%d held up, for up to %s)", h.Held, cli.Short(h.Longest))
 	}
 	return text
 }

@@ -1,5 +1,0 @@
-//go:build !linux
-
-package main
-
-func listenerOn(uint16) (pid int, command string, ok bool) { return 0, "", false }

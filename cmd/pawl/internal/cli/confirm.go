@@ -1,0 +1,33 @@
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+)
+
+// Confirm asks a question on a terminal. Without one it refuses: a program
+// says --yes.
+func (c *CLI) Confirm(question string) error {
+	nobody := Usagef("%s Nobody is here to ask: say --yes", question)
+	if !IsTerminal(c.In) {
+		return nobody
+	}
+	fmt.Fprint(c.Errs, VisibleLines(question)+" [y/N] ")
+	line, err := bufio.NewReader(c.In).ReadString('\n')
+	switch {
+	case errors.Is(err, io.EOF):
+		return nobody
+	case err != nil:
+		return fmt.Errorf("read answer: %w", err)
+	}
+	switch strings.ToLower(strings.TrimSpace(line)) {
+	case "y", "yes":
+		return nil
+	}
+	return &Failure{Exit: v1.ExitRefused, Text: "not done"}
+}

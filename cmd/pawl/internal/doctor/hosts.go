@@ -1,0 +1,136 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/queue/replica"
+)
+
+// replacedPrefix begins the names of the directories in which pawl hosts replace keeps the old data.
+const replacedPrefix = "replaced-"
+
+func (c *commands) hostsCommand() *cobra.Command {
+	onData := func(cmd *cobra.Command, do func(dir string) (string, error), done string) *cobra.Command {
+		dir := cmd.Flags().String("data", cli.StandardData, "the data directory of the host")
+		cmd.Args = cli.Args(0, 0)
+		cmd.RunE = func(*cobra.Command, []string) error {
+			path, err := do(*dir)
+			if err == nil {
+				fmt.Fprintf(c.Out, done+"\n", path)
+			}
+			return err
+		}
+		return cmd
+	}
+	return cli.Noun("hosts", "Repair one of the hosts of pawl serve --hosts",
+		onData(&cobra.Command{
+			Use: "replace", Short: "Set the data of a stopped host aside, so that it gets those of the keeper",
+			Long: `Set the data of a stopped host aside, so that it gets those of the keeper.
+
+Use it for damaged data, and always after a disk snapshot was restored. Nothing is deleted.
+At its next start the host is filled while the keeper answers, and the others refuse its old data.`,
+			Example: `  systemctl stop pawl@h2 && pawl hosts replace --data /var/lib/pawl/h2/data && systemctl start pawl@h2 && pawl ready`,
+		}, setDataAside, "The old data are in %s. Start the host, and delete them when pawl ready succeeds."),
+		onData(&cobra.Command{
+			Use: "accept-loss", Short: "Let a host go on that has stopped because acknowledged records are missing",
+		}, local.AcceptLoss, "The loss is recorded in %s. Start the host."),
+	)
+}
+
+// setDataAside moves the content of a host's data directory into a directory inside it, since it may be a mount point.
+func setDataAside(dir string) (string, error) {
+	journal := filepath.Join(dir, "journal")
+	if _, err := os.Stat(filepath.Join(journal, queue.CopyMark)); errors.Is(err, fs.ErrNotExist) {
+		return "", cli.Usagef("%s has no data of one of several hosts: name them with --data. A host with an empty directory only needs to be started", dir)
+	}
+	d, err := queue.OS().OpenDir(journal, false)
+	if err != nil {
+		return "", err
+	}
+	held, _, err := d.Locked("lock")
+	if err = errors.Join(err, d.Close()); err != nil {
+		return "", err
+	}
+	if held {
+		return "", fmt.Errorf("the host of %s runs: stop it first", dir)
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return "", err
+	}
+	aside, err := os.MkdirTemp(dir, replacedPrefix+time.Now().UTC().Format("20060102T150405-"))
+	if err != nil {
+		return "", err
+	}
+	// The journal goes first: without it, the rest cannot vote.
+	if err := os.Rename(journal, filepath.Join(aside, "journal")); err != nil {
+		return "", err
+	}
+	for _, e := range entries {
+		if name := e.Name(); name != "journal" && name != "lost+found" && !strings.HasPrefix(name, replacedPrefix) {
+			err = errors.Join(err, os.Rename(filepath.Join(dir, name), filepath.Join(aside, name)))
+		}
+	}
+	return aside, err
+}
+
+// examineContent reads the whole journal and state of a data directory, and the records that one of several hosts keeps.
+func examineContent(ctx context.Context, dir string) (out []finding) {
+	journal, remedy := filepath.Join(dir, "journal"), "restore a backup"
+	if _, err := os.Stat(filepath.Join(journal, queue.CopyMark)); err == nil {
+		remedy = "stop this host, run pawl hosts replace --data " + dir + ", and start it"
+	}
+	switch hosts, err := replica.StoredHosts(journal); {
+	case err != nil:
+		out = append(out, finding{"membership", false, err.Error()})
+	case hosts != nil:
+		out = append(out, finding{"membership", true, "the data belong to --hosts " + strings.Join(hosts, ",")})
+	}
+	if err := local.StoppedByLoss(dir); err != nil {
+		out = append(out, finding{"loss", false, err.Error()})
+	}
+	for _, path := range local.AcceptedLosses(dir) {
+		out = append(out, finding{"loss", false, "acknowledged records were lost, and an operator has accepted that: reconcile the application, then move " + path + " away"})
+	}
+	switch r, err := verifyJournal(journal); {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		out = append(out, finding{"records", false, err.Error()})
+	case r.Damaged():
+		out = append(out, finding{"records", false, "the journal is damaged (pawl queue verify " + journal + "): " + remedy})
+	default:
+		out = append(out, finding{"records", true, cli.BytesText(r.Bytes) + " of journal are intact"})
+	}
+	if why, needed := local.NeededState(dir); needed {
+		return append(out, finding{"state", false, "this host waits for the state of the keeper: " + why})
+	}
+	switch n, err := local.VerifyState(ctx, dir); {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		out = append(out, finding{"state", false, err.Error() + "; " + remedy})
+	default:
+		out = append(out, finding{"state", true, cli.BytesText(n) + " of tables are intact"})
+	}
+	return out
+}
+
+// verifyJournal looks twice at a journal that is in use, since cycles may be deleted under the first look.
+func verifyJournal(dir string) (queue.Report, error) {
+	r, err := queue.Verify(dir, queue.CheckOptions{AnyFileSystem: true})
+	if r.Appending && (err != nil || r.Damaged()) {
+		return queue.Verify(dir, queue.CheckOptions{AnyFileSystem: true})
+	}
+	return r, err
+}

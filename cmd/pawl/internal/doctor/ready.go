@@ -1,0 +1,123 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+)
+
+// mostLag is the number of records that a candidate may lack: under load some are always on their way.
+const mostLag = 5000
+
+// SteadyFor is how long several hosts must look well: one that ends at each start is up for a moment.
+const SteadyFor = 2 * time.Second
+
+func (c *commands) readyCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "ready", Short: "Wait until the engine and all its hosts are up", Args: cli.Args(0, 0),
+		Long: `Wait until the engine records, and all its hosts are up and have caught up.
+
+Several hosts must stay so for two seconds. Run it between the restarts of a rolling upgrade.
+If the time is over, it says what is missing.`,
+		Example: `  systemctl restart pawl@h1 && pawl ready
+  systemctl restart pawl-app@1 && pawl ready --replicas Order=3,Stock=3`,
+	}
+	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to wait; 0: look once")
+	replicas := cmd.Flags().StringToInt("replicas", nil, "TYPE=N: also wait until N components host the type")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		var since time.Time // of the good looks in a row
+		for end := time.Now().Add(*wait); ; time.Sleep(200 * time.Millisecond) {
+			several := false
+			err := c.With(cmd, func(cl *client.Client) (err error) {
+				several, err = checkReady(cmd.Context(), cl, *replicas)
+				return err
+			})
+			if err == nil {
+				if since.IsZero() {
+					since = time.Now()
+				}
+				if *wait == 0 || !several || time.Since(since) >= SteadyFor {
+					return nil
+				}
+				continue
+			}
+			since = time.Time{}
+			if errors.Is(err, context.DeadlineExceeded) {
+				err = &cli.Failure{Exit: v1.ExitNobody, Text: "no keeper answers", Next: "start more than half of the hosts, or run pawl doctor --data on each. " +
+					"If most have lost their data: pawl queue replication takeover journal --force --socket DATA/host.sock, on one that has them"}
+			}
+			if !c.mayPass(err) || cmd.Context().Err() != nil || time.Now().After(end) {
+				return err
+			}
+		}
+	}
+	return cmd
+}
+
+// mayPass reports whether waiting can help against an error.
+func (c *commands) mayPass(err error) bool {
+	exit, _ := c.Meaning(err)
+	p, answered := errors.AsType[*v1.Problem](err)
+	return exit != v1.ExitUsage && (!answered || p.Code != v1.CodeUnauthorized)
+}
+
+// checkReady looks once. It also reports whether the engine has several hosts.
+func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int) (several bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	if err := cl.Ready(ctx, 5*time.Second); err != nil {
+		return false, err
+	}
+	all, err := cl.Components(ctx)
+	if err != nil {
+		return false, err
+	}
+	if f := examineHosts(all.Engine.Durability, all.Keepers); !f.OK {
+		return false, &cli.Failure{Exit: v1.ExitFound, Text: f.Says}
+	}
+	for typ, want := range replicas {
+		have := 0
+		for _, m := range all.Items {
+			if slices.Contains(m.Types, typ) {
+				have++
+			}
+		}
+		if have < want {
+			return false, &cli.Failure{Exit: v1.ExitFound, Text: fmt.Sprintf("%d of %d components host %s", have, want, typ), Next: "pawl ps lists them"}
+		}
+	}
+	return len(all.Keepers) > 1, nil
+}
+
+// examineHosts checks that each host of a replicated engine could take over.
+func examineHosts(durability string, hosts []v1.Keeper) finding {
+	if durability != "replicated" {
+		return finding{"hosts", true, "one"}
+	}
+	kept := false
+	for _, h := range hosts {
+		switch role := engine.KeeperRole(h.Role); {
+		case role == engine.RoleKeeper:
+			kept = true
+		case role == engine.RoleDown:
+			return finding{"hosts", false, h.Address + " is down: start it, or read its log"}
+		case role == engine.RoleFilling:
+			return finding{"hosts", false, h.Address + " is being filled, and cannot take over yet: wait, or read its log"}
+		case h.Lag != nil && *h.Lag > mostLag:
+			return finding{"hosts", false, fmt.Sprintf("%s: if it does not catch up, check its disk and its network", cli.KeeperText(h))}
+		}
+	}
+	if !kept {
+		return finding{"hosts", false, "the keeper does not answer: try again, or read its log"}
+	}
+	return finding{"hosts", true, fmt.Sprintf("%d, all up to date", len(hosts))}
+}

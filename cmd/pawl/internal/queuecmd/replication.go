@@ -1,0 +1,116 @@
+package queuecmd
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/queue/replica"
+	"github.com/pawl-go/pawl/queue/replica/control"
+)
+
+// addLimit adds the flag for the maximum time to wait.
+func addLimit(c *cobra.Command, limit *time.Duration) {
+	c.Flags().DurationVar(limit, "timeout", 30*time.Second, "maximum time to wait")
+}
+
+func (q *queues) replication() *cobra.Command {
+	return cli.Noun("replication", "Show the copies of replicated queues, switch their source, take over",
+		q.replicationStatus(), q.replicationSwitch(), q.replicationTakeOver(), q.replicationRepair())
+}
+
+func (q *queues) replicationSwitch() *cobra.Command {
+	var w where
+	var limit time.Duration
+	var to uint8
+	c := &cobra.Command{
+		Use:   "switch QUEUE --to ID",
+		Short: "Make another host the source of a queue",
+		Long: "Make another host the source of a queue, in place of the running host: that stops appending, waits\n" +
+			"until the other host has all entries, and follows it. If that fails it remains the source.",
+		Args: cli.Args(1, 1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if to == 0 {
+				return cli.Usagef("name the host that becomes the source (--to ID)")
+			}
+			client, err := w.client()
+			if err != nil {
+				return err
+			}
+			began := time.Now()
+			if err := client.Switch(c.Context(), args[0], replica.HostID(to), limit); err != nil {
+				return err
+			}
+			took := time.Since(began).Round(time.Millisecond)
+			l := &cli.List{All: switched{Queue: args[0], Source: replica.HostID(to), TookMS: took.Milliseconds()}}
+			l.Row(args[0])
+			l.Say("host %d is now the source of %s, after %v", to, args[0], took)
+			return q.Show(l)
+		},
+	}
+	w.add(c)
+	addLimit(c, &limit)
+	c.Flags().Uint8Var(&to, "to", 0, "id of the host that becomes the source")
+	return c
+}
+
+// switched is the JSON output of the command.
+type switched struct {
+	Queue  string         `json:"queue"`
+	Source replica.HostID `json:"source"`
+	TookMS int64          `json:"tookMs"`
+}
+
+func (q *queues) replicationTakeOver() *cobra.Command {
+	var w where
+	var limit time.Duration
+	var force bool
+	c := &cobra.Command{
+		Use:   "takeover QUEUE",
+		Short: "Make a running host the source of a queue whose source has failed",
+		Long: "Make the running host the source of a queue: it waits for the promises of enough hosts, and copies\n" +
+			"the entries that it lacks from them. With --force it continues with the hosts that it can reach:\n" +
+			"entries that counted and that only other hosts have are lost. The state of each host is printed.",
+		Args: cli.Args(1, 1),
+		RunE: func(c *cobra.Command, args []string) error {
+			client, err := w.client()
+			if err != nil {
+				return err
+			}
+			t, err := client.TakeOver(c.Context(), args[0], force, limit)
+			if err != nil {
+				return err
+			}
+			return q.Show(takenOverList(args[0], t))
+		},
+	}
+	w.add(c)
+	addLimit(c, &limit)
+	c.Flags().BoolVar(&force, "force", false, "continue without enough promises: entries that only other hosts have are lost")
+	return c
+}
+
+func takenOverList(name string, t control.TakenOver) *cli.List {
+	l := &cli.List{All: t, Note: fmt.Sprintf("this host is now the source of %s", name)}
+	l.Row(name)
+	if len(t.Holds) == 0 {
+		return l
+	}
+	l.Say("\nit took over without enough promises; the hosts were in this state:")
+	holds := &cli.List{Head: []string{"HOST", "REACHED", "PROMISED", "LAST", "IN EPOCH", "COUNTED", "TRUST"}}
+	best := queue.Index(0)
+	for _, h := range t.Holds {
+		if !h.Reachable {
+			holds.Row(h.Host, "no: entries that counted and that only it has are lost")
+			continue
+		}
+		best = max(best, h.Counted)
+		holds.Row(h.Host, "yes", h.Promises, h.Last, h.Epoch, h.Counted, h.Trust)
+	}
+	holds.Say("entries up to %s have counted for certain", best)
+	l.Below = append(l.Below, holds)
+	return l
+}

@@ -1,0 +1,145 @@
+package queuecmd
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/queue/replica"
+	"github.com/pawl-go/pawl/queue/replica/control"
+)
+
+func (q *queues) replicationStatus() *cobra.Command {
+	var w where
+	var limit time.Duration
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Show the state of all hosts in the replica sets, as seen by a running one",
+		Long: "Ask a running host for the state of its queues. It asks the other hosts of their replica sets. For\n" +
+			"hosts that do not answer it reports the reason, and what the source knows about them.",
+		Example: "  pawl queue replication status -c file.yaml --host one -w",
+		Args:    cli.Args(0, 0),
+	}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		client, err := w.client()
+		if err != nil {
+			return err
+		}
+		return q.Watched(cmd.Context(), func() (*cli.List, error) {
+			o, err := client.Overview(cmd.Context(), limit)
+			if err != nil {
+				return nil, err
+			}
+			l := &cli.List{All: o}
+			for i := range o.Queues {
+				l.Row(o.Queues[i].Queue)
+				l.Items = append(l.Items, &o.Queues[i])
+				l.Below = append(l.Below, overviewList(&o.Queues[i]))
+			}
+			return l, nil
+		})
+	}
+	w.add(cmd)
+	cmd.Flags().DurationVar(&limit, "timeout", control.DefaultPatience, "maximum time for the other hosts to answer")
+	return q.Watchable(cmd)
+}
+
+func overviewList(o *replica.Overview) *cli.List {
+	source := "no source"
+	if o.Source != 0 {
+		source = fmt.Sprintf("source host %d, epoch %s", o.Source, o.Epoch)
+	}
+	l := &cli.List{
+		Title: fmt.Sprintf("%s: %s; an entry counts once %d of %d hosts hold it; a take-over needs the promises of %d",
+			o.Queue, source, o.Need, len(o.Hosts), o.Promises),
+		Head: []string{"HOST", "ROLE", "EPOCH", "FOLLOWS", "STATE", "SENT", "RECEIVED", "APPENDED", "FLUSHED", "APPLIED", "GAP", "TRUST", "HEARD"},
+	}
+	for _, h := range o.Hosts {
+		l.Row(fmt.Sprintf("%d %s", h.Host, h.Name), role(&h), orDash(h.Epoch), follows(&h), orDash(h.State),
+			known(h.Sent), known(h.Received), known(h.Appended), known(h.Flushed), known(h.Applied), known(h.Gap), orDash(h.Trust), heard(o, &h))
+	}
+	for _, h := range o.Hosts {
+		if !h.Reached {
+			l.Say("host %d cannot be reached from host %d: %s%s", h.Host, o.Asked, h.Why, heardBy(&h))
+		}
+		if h.Locked != "" && h.Failed == "" {
+			l.Say("host %d waits: %s%s", h.Host, h.Locked, waitsFor(&h))
+		}
+	}
+	for _, text := range o.Warnings {
+		l.Say("%s", text)
+	}
+	return l
+}
+
+func role(h *replica.HostOverview) string {
+	switch {
+	case !h.Reached:
+		return "?"
+	case h.Failed != "":
+		return "ended"
+	}
+	return h.Role
+}
+
+func orDash(s string) string { return cmp.Or(s, "-") }
+
+func follows(h *replica.HostOverview) string {
+	if h.Follows == 0 {
+		return "-"
+	}
+	return fmt.Sprint(h.Follows)
+}
+
+// known prints a value that may be unknown.
+func known[T queue.Index | uint64](v *T) string {
+	if v == nil {
+		return "-"
+	}
+	return fmt.Sprint(*v)
+}
+
+// heard returns how long ago the asked host last received a message from another one.
+func heard(o *replica.Overview, h *replica.HostOverview) string {
+	switch {
+	case h.Host == o.Asked:
+		return "-"
+	case h.HeardMS < 0:
+		return "never"
+	}
+	d := time.Duration(h.HeardMS) * time.Millisecond
+	if d >= 10*time.Second {
+		d = d.Round(time.Second)
+	}
+	return d.String() + " ago"
+}
+
+func heardBy(h *replica.HostOverview) string {
+	if len(h.HeardBy) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; it is connected with %s", hostList(h.HeardBy))
+}
+
+func waitsFor(h *replica.HostOverview) string {
+	if len(h.WaitsFor) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%s)", hostList(h.WaitsFor))
+}
+
+func hostList[T replica.HostID | int](ids []T) string {
+	texts := make([]string, len(ids))
+	for k, id := range ids {
+		texts[k] = fmt.Sprint(id)
+	}
+	if len(ids) == 1 {
+		return "host " + texts[0]
+	}
+	return "hosts " + strings.Join(texts, ", ")
+}

@@ -1,0 +1,210 @@
+package serve
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/lines"
+	"github.com/pawl-go/pawl/internal/lines/explore"
+	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/queue"
+)
+
+// lockPatience is how long pawl embed waits for a data directory whose owner does not answer.
+// The owner may be reading its journal, or closing.
+const lockPatience = time.Minute
+
+// embedCommand is the engine that the SDKs of other languages start as their child.
+func (c *commands) embedCommand() *cobra.Command {
+	var o explore.Options
+	var exploring bool
+	cmd := &cobra.Command{
+		Use: "embed", Short: "Be the engine of the parent process, over standard input and output", Args: cli.Args(0, 0),
+		Long: `Be the engine of the parent process, over standard input and output.
+
+The packages for other languages start this command; docs/reference/protocol.md has its messages.
+It opens --engine, by default ./data. If another process has that directory open, it passes the
+connection on to that process. It ends with its input, and ignores Ctrl-C and SIGTERM, so that
+the parent can finish its running methods. With PAWL_EMBED_STAYS=1 it then goes on while other
+processes use it: it closes its output, and logs to embed.log in the directory.`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE) // on Windows, Ignore has no effect
+			if c.Getenv("GOGC") == "" {
+				debug.SetGCPercent(300) // the heap is small, so it would be collected very often
+			}
+			parent := c.parent()
+			if exploring {
+				exploreAndExit(lines.NewConn(parent), o)
+			}
+			return c.embed(cmd.Context(), parent)
+		},
+	}
+	f := cmd.Flags()
+	f.BoolVar(&exploring, "explore", false, "run the parent's test scenario on an engine in memory, with a death at every point")
+	f.IntVar(&o.Failures, "failures", 2, "with --explore: deaths in one run, at most")
+	f.IntVar(&o.Runs, "runs", 2000, "with --explore: runs, at most")
+	f.IntSliceVar(&o.Schedule, "schedule", nil, "with --explore: make only the run with deaths at these points")
+	return cmd
+}
+
+// parent returns standard input and output. If they are sockets, no thread blocks on them.
+func (c *commands) parent() io.ReadWriteCloser {
+	p := &stdio{Writer: c.Out}
+	if conn := socketOf(c.Out); conn != nil {
+		p.Writer = conn
+	}
+	if conn := socketOf(c.In); conn != nil {
+		p.ReadCloser = conn
+		return p
+	}
+	r, w := io.Pipe() // closing a file does not interrupt its read
+	go func() {
+		_, err := io.Copy(w, c.In)
+		w.CloseWithError(err)
+	}()
+	p.ReadCloser = r
+	return p
+}
+
+type stdio struct {
+	io.ReadCloser
+	io.Writer
+}
+
+func socketOf(stream any) net.Conn {
+	if f, ok := stream.(*os.File); ok {
+		if info, err := f.Stat(); err == nil && info.Mode()&os.ModeSocket != 0 {
+			if conn, err := net.FileConn(f); err == nil {
+				return socket.Quick(conn)
+			}
+		}
+	}
+	return nil
+}
+
+// exploreAndExit runs an exploration as a test, since Go offers virtual time only to tests.
+func exploreAndExit(conn lines.Conn, o explore.Options) {
+	runtime.GOMAXPROCS(1)
+	os.Args = os.Args[:1]
+	os.Stdout, _ = os.OpenFile(os.DevNull, os.O_WRONLY, 0) // for the word PASS
+	all := func(string, string) (bool, error) { return true, nil }
+	testing.Main(all, []testing.InternalTest{{Name: "explore", F: func(t *testing.T) { explore.Run(t, conn, o) }}}, nil, nil)
+}
+
+// embed serves the parent until its connection ends.
+func (c *commands) embed(ctx context.Context, parent io.ReadWriteCloser) error {
+	name := cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE"), cli.StandardData)
+	if err := c.CheckAddress(name); err != nil {
+		return refuse(parent, err)
+	}
+	engineURL, dir := embedded(name)
+	o := engine.Options{
+		App: cmp.Or(c.App, c.Getenv("PAWL_APP"), "main"), NoWait: true,
+		Logger: slog.New(slog.NewTextHandler(c.Errs, &slog.HandlerOptions{Level: slog.LevelWarn})),
+	}
+	for began := time.Now(); ; time.Sleep(20 * time.Millisecond) {
+		if dir != "" && passOn(ctx, parent, dir) {
+			return nil
+		}
+		eng, err := engine.Open(ctx, engineURL, o)
+		_, locked := errors.AsType[*queue.LockedError](err)
+		switch {
+		case err == nil:
+			return errors.Join(c.linkParent(ctx, parent, eng, dir, o), eng.Close())
+		case dir == "" && errors.Is(err, engine.ErrUnavailable):
+			return err // the parent tries again
+		case !locked || time.Since(began) > lockPatience:
+			return refuse(parent, err)
+		}
+	}
+}
+
+// refuse tells the parent that another try is useless, and returns the error.
+func refuse(parent io.Writer, err error) error {
+	bye := lines.Message{Op: "bye", Rest: lines.Rest{Error: lines.Refusal(err)}}
+	_, _ = parent.Write(bye.Append(nil)) // the parent may have ended
+	return err
+}
+
+func (c *commands) linkParent(ctx context.Context, parent io.ReadWriteCloser, eng engine.Engine, dir string, o engine.Options) error {
+	m, err := cli.Join(ctx, eng, o.App, o.Logger)
+	if err != nil {
+		return err
+	}
+	defer cli.Leave(m)
+	err = m.Link(ctx, lines.NewConn(parent))
+	if dir != "" && c.Getenv("PAWL_EMBED_STAYS") != "" {
+		m.Outlast(func() { detach(parent, filepath.Join(dir, "embed.log"), o.Logger) })
+	}
+	return err
+}
+
+// detach ends the standard streams, for whose end the parent and its own parent may wait.
+func detach(parent io.Closer, logFile string, log *slog.Logger) {
+	if p, ok := parent.(*stdio); ok {
+		if socket, ok := p.Writer.(net.Conn); ok {
+			_ = socket.Close() // all is written
+		}
+	}
+	if err := system.Detach(logFile); err != nil {
+		log.Warn("the engine goes on for other processes, and cannot detach from its parent", "error", err)
+	}
+}
+
+// embedded returns the URL of an engine that is named by URL or directory, and its directory
+// if it is embedded.
+func embedded(name string) (engineURL, dir string) {
+	scheme, rest, ok := strings.Cut(name, ":")
+	if !ok || !engine.Registered(scheme) && !strings.HasPrefix(rest, "//") {
+		return "local:" + url.PathEscape(name), name
+	}
+	if scheme == "local" {
+		path, _, _ := strings.Cut(rest, "?")
+		dir, _ = url.PathUnescape(path) // the engine reports a malformed one
+	}
+	return name, dir
+}
+
+// passOn connects the parent with the process that has dir open, until either ends. It returns
+// false if no process answers there.
+func passOn(ctx context.Context, parent io.ReadWriter, dir string) bool {
+	conn, err := socket.Dial(ctx, filepath.Join(dir, v1.SocketName))
+	if err != nil {
+		return false
+	}
+	defer conn.Close()
+	fmt.Fprintf(conn, "GET /v1/lines HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: %s\r\n\r\n", v1.LinesProtocol)
+	in := bufio.NewReader(conn)
+	if answer, err := http.ReadResponse(in, nil); err != nil || answer.StatusCode != http.StatusSwitchingProtocols {
+		return false
+	}
+	go func() { // it ends with the process
+		defer conn.Close()
+		_, _ = io.Copy(conn, parent)
+	}()
+	_, _ = io.Copy(parent, in)
+	return true
+}

@@ -1,0 +1,308 @@
+package serve
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"math"
+	"net"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/engine/remote"
+	"github.com/pawl-go/pawl/internal/httpapi/access"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/sys/inlet"
+	"github.com/pawl-go/pawl/internal/sys/secret"
+	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
+)
+
+// serveCLI holds the flags of pawl serve.
+type serveCLI struct {
+	*commands
+	data, listen, app, durability, trace    string
+	token                                   secret.Token
+	own                                     tlsfiles.Pair
+	clients                                 string
+	hosts                                   web.Hosts
+	heartbeat, grace, gather, missing, keys time.Duration
+	log                                     *slog.Logger
+
+	history, historyBytes string
+	pendingBytes          int
+
+	alsoTokens string
+	tokens     func() []string // the present ones; nil: there is no token
+
+	people string
+	door   *access.Door // nil: the port asks for no token
+
+	peers        []string // all hosts
+	host, peerCA string
+	self         int // index in peers
+}
+
+// allowHostHelp is for ports that ask for no token and speak no TLS.
+const allowHostHelp = "a name by which a proxy or a web page may ask for the port, NAME or NAME:PORT; any number of times"
+
+// serveCommand hosts the embedded engine for the processes of a machine.
+func (c *commands) serveCommand() *cobra.Command {
+	s := &serveCLI{commands: c}
+	cmd := &cobra.Command{
+		Use: "serve", Short: "Host the engine in a data directory for several processes", Args: cli.Args(0, 0),
+		Long: `Host the engine in a data directory for several processes.
+
+Processes of this machine reach it as pawl:DIR, over a socket of their owner's;
+others as pawl://HOST:PORT, with a token, TLS or both. /v1 and the web console (/ui/) answer
+at both places, too.
+
+With --hosts it is one of three or more hosts, each with a copy of the data. One is the
+keeper; if it fails, another takes over. Components name all: pawl://H1:PORT,H2:PORT,H3:PORT.
+
+With --engine kafka://... the data are in those systems. The process becomes the keeper before
+the components do, which open the same URL. Its port serves only /v1.
+
+With --engine pawl://... it is a relay: it serves /v1 of that engine, and follows its keeper.`,
+		Example: `  pawl serve --app shop
+  pawl run --app shop --actors Cart --engine pawl:./data -- node cart.js
+  pawl serve --app shop --hosts h1:7070,h2:7070,h3:7070 --host h1 --token-file token
+  pawl serve --app shop --engine 'kafka://b1:9092,b2:9092?redis=redis://r1:6379'`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := s.checkFlags(cmd.Flags().Changed); err != nil {
+				return err
+			}
+			return s.run(cmd.Context())
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&s.data, "data", cli.StandardData, "the data directory")
+	f.StringVar(&s.listen, "listen", cli.StandardPort, "HOST:PORT for TCP; empty: the sockets in the directory only")
+	_ = f.SetAnnotation("listen", cli.MayBeEmpty, []string{"true"}) // it is there
+	f.StringVar(&s.app, "app", "main", "name of the application")
+	f.StringVar(&s.durability, "durability", "disk", "when a record is committed: process or disk; with --hosts it is replicated")
+	f.StringSliceVar(&s.peers, "hosts", nil, "HOST:PORT of three or more hosts that take over from each other, in the same order on each")
+	f.StringVar(&s.host, "host", "", "which of --hosts this is, as HOST or HOST:PORT; it listens on that port (default: the name of the machine)")
+	f.StringVar(&s.peerCA, "host-ca", "", "with --hosts and TLS: the file of the authority of their certificates (default: --client-ca, or those of the machine)")
+	f.StringVar(&s.token.File, "token-file", "", "a file with the token for TCP, read again when it changes; default $PAWL_TOKEN")
+	f.StringVar(&s.alsoTokens, "also-tokens", "", "a file with further tokens that are accepted while the token is replaced, one of 16 or more characters on each line; it may be missing")
+	f.StringVar(&s.people, "people", "", "a file with NAME ROLE TOKEN on each line, for the console and /v1; roles: operator, viewer, monitor, proxy")
+	f.StringVar(&s.own.Cert, "tls-cert", "", "with TLS: the file of the certificate")
+	f.StringVar(&s.own.Key, "tls-key", "", "with TLS: the file of its key")
+	f.StringVar(&s.clients, "client-ca", "", "with mutual TLS: the file of the authority that signs the clients' certificates")
+	f.Var(&s.hosts, "allow-host", allowHostHelp)
+	f.StringVar(&s.trace, "trace", "", "write a trace of all events to this file")
+	f.DurationVar(&s.heartbeat, "heartbeat-timeout", 3*time.Second, "silence after which a component is failed")
+	f.DurationVar(&s.grace, "grace", 250*time.Millisecond, "how long a component whose connection ended may take to come back")
+	f.DurationVar(&s.missing, "missing-timeout", 2*time.Minute, "how long a request waits for a component that hosts its type")
+	f.DurationVar(&s.gather, "resume-timeout", time.Second, "how long a new server waits for the components of the last one")
+	f.StringVar(&s.history, "history", standardHistory, "how long ended invocations can be looked up; 0: only while the journal has them")
+	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "the size of that history at most")
+	f.Func("pending-bytes", "the `size` of the arguments of pending requests at which senders get overloaded (default: 256MiB, or a quarter of GOMEMLIMIT if that is less)", s.setPendingBytes)
+	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
+	return cmd
+}
+
+func (s *serveCLI) setPendingBytes(text string) error {
+	n, err := human.Size(text)
+	if err == nil && n <= 0 {
+		err = errors.New("it has to be more than 0")
+	}
+	s.pendingBytes = int(min(n, math.MaxInt))
+	return err
+}
+
+// checkFlags rejects flags that are out of range, or do not go together.
+func (s *serveCLI) checkFlags(given func(flag string) bool) error {
+	if s.missing <= 0 {
+		return cli.Usagef("--missing-timeout %v: it has to be more than 0", s.missing)
+	}
+	if s.keys < 0 {
+		return cli.Usagef("--keys %v is negative", s.keys)
+	}
+	for _, flag := range []string{"hosts", "data", "durability", "heartbeat-timeout", "grace"} {
+		if s.Engine != "" && given(flag) {
+			return cli.Usagef("--%s has no effect with --engine: leave one of them out", flag)
+		}
+	}
+	if s.isRelay() && slices.ContainsFunc([]string{"keys", "history", "history-bytes", "pending-bytes", "trace", "resume-timeout", "missing-timeout"}, given) {
+		return cli.Usagef("a relay keeps no engine: give --keys, --history, --pending-bytes, --trace and the time-outs to the server")
+	}
+	switch several := given("hosts"); {
+	case s.Engine != "" && !cli.Shared(s.Engine) && !s.isRelay():
+		return cli.Usagef("--engine %s: pawl serve takes a URL such as kafka://...; name a directory with --data", engine.Redact(s.Engine))
+	case !several && (s.durability == "replicated" || s.host != "" || s.peerCA != ""):
+		return cli.Usagef("--durability replicated, --host and --host-ca need --hosts H1:PORT,H2:PORT,H3:PORT")
+	case several && given("durability") && s.durability != "replicated":
+		return cli.Usagef("--durability %s: with --hosts it is replicated", s.durability)
+	case s.peerCA != "" && s.own.Cert == "":
+		return cli.Usagef("--host-ca needs --tls-cert and --tls-key")
+	case several:
+		return s.findSelf(given("listen"))
+	}
+	return nil
+}
+
+// run serves until ctx ends.
+func (s *serveCLI) run(ctx context.Context) (err error) {
+	s.log = slog.New(slog.NewTextHandler(s.Errs, nil))
+	tcp, err := s.listenTCP(ctx)
+	if err != nil {
+		return err
+	}
+	if tcp != nil {
+		defer func() { _ = tcp.Close() }()
+	}
+	switch {
+	case s.Engine != "":
+		return s.runShared(ctx, tcp)
+	case len(s.peers) > 0:
+		return s.runHost(ctx, tcp)
+	}
+	eng, err := s.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, eng.Close()) }()
+	server, err := remote.NewServer(eng, s.serverConfig())
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, server.Close()) }()
+	if err := s.serveSocket(ctx, server); err != nil {
+		return err
+	}
+	return s.face(ctx, eng, server, tcp)
+}
+
+// listenTCP listens, on loopback only unless there is a token or mutual TLS.
+func (s *serveCLI) listenTCP(ctx context.Context) (net.Listener, error) {
+	if s.token.File == "" {
+		s.token.Text = strings.TrimSpace(s.Getenv("PAWL_TOKEN"))
+	} else if err := s.token.Read(s.token.File); err != nil {
+		return nil, cli.Usagef("--token-file: %v", err)
+	}
+	if err := s.openDoor(); err != nil {
+		return nil, err
+	}
+	cfg, err := tlsfiles.Server(s.own, tlsfiles.Authority(s.clients))
+	if err != nil {
+		return nil, cli.Usagef("--tls-cert, --tls-key and --client-ca: %v", err)
+	}
+	if s.listen == "" {
+		return nil, nil
+	}
+	l, err := v1.ListenTCP(ctx, s.listen, s.token.Text, cfg)
+	if err != nil {
+		f := &cli.Failure{Exit: v1.ExitFailed, Text: "--listen: " + err.Error()}
+		if system.InUse(err) {
+			f.Next = "--listen HOST:PORT with another port, or --listen '' for the sockets in the directory only"
+		}
+		return nil, f
+	}
+	s.token.Host, _, _ = net.SplitHostPort(s.listen)
+	s.token.TLS = cfg != nil
+	for _, why := range append(s.token.Exposed(), secret.Exposed(s.own.Key), secret.Exposed(s.people), secret.Exposed(s.alsoTokens)) {
+		if why != nil {
+			s.log.Warn("others could come in", "error", why)
+		}
+	}
+	return l, nil
+}
+
+func (s *serveCLI) options() engine.Options {
+	return engine.Options{App: s.app, Logger: s.log, MissingTimeout: s.missing, PendingBytes: s.pendingBytes}
+}
+
+func (s *serveCLI) serverConfig() remote.ServerConfig {
+	return remote.ServerConfig{App: s.app, Heartbeat: s.heartbeat, Grace: s.grace, Gather: s.gather, Logger: s.log, Tokens: s.tokens}
+}
+
+// The bounds of the history, unless flags set others.
+const standardHistory, standardHistoryBytes = "7d", "1GiB"
+
+// localURL returns the URL of the engine in the data directory.
+func (s *serveCLI) localURL(durability string) *url.URL {
+	q := url.Values{"durability": {durability}, "keys": {s.keys.String()}, "history": {s.history}, "history_bytes": {s.historyBytes}}
+	if s.trace != "" {
+		q.Set("trace", s.trace)
+	}
+	return &url.URL{Scheme: "local", Opaque: url.PathEscape(s.data), RawQuery: q.Encode()}
+}
+
+// open opens the embedded engine.
+func (s *serveCLI) open(ctx context.Context) (remote.Host, error) {
+	eng, err := local.Open(ctx, s.localURL(s.durability), s.options())
+	if err != nil {
+		return nil, err
+	}
+	return eng.(remote.Host), nil
+}
+
+// serveSocket offers the engine at the socket in the directory.
+func (s *serveCLI) serveSocket(ctx context.Context, server *remote.Server) error {
+	l, err := socket.Listen(ctx, filepath.Join(s.data, remote.SocketName))
+	if err != nil {
+		return err
+	}
+	server.Serve(l, "")
+	return nil
+}
+
+// face serves /v1, as a component that hosts nothing, and waits for the end.
+func (s *serveCLI) face(ctx context.Context, eng remote.Host, server *remote.Server, tcp net.Listener) (err error) {
+	var requests net.Listener
+	if tcp != nil { // before the join, which waits for the components of the last server
+		components, others := inlet.New(tcp.Addr()), inlet.New(tcp.Addr())
+		defer others.Close()
+		server.Serve(components, s.token.Text)
+		go Splitter{http: others.Offer, Component: components.Offer}.Accept(tcp)
+		requests = others
+	}
+	m, err := cli.Join(ctx, eng, s.app, s.log)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+		defer cancel()
+		err = errors.Join(err, m.Close(ctx))
+	}()
+	if tcp != nil {
+		defer s.serveHTTP(requests, m.API).Close()
+	}
+	s.log.Info("serving", "app", s.app, "data", s.data, "console", s.consoleURL(tcp), "tcp", addressOf(tcp))
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-m.Fenced():
+		return &cli.Failure{Exit: v1.ExitFailed, Text: "the engine has failed; its log says why"}
+	}
+}
+
+// serveHTTP serves /v1 over TCP, to callers with the token.
+func (s *serveCLI) serveHTTP(l net.Listener, api http.Handler) *web.Server {
+	if s.door != nil {
+		api = v1.Guard(api, s.door)
+	}
+	return v1.Serve(l, api, web.Config{Hosts: s.hosts, AnyHost: s.token.Text != "" || s.own.Cert != "", Logger: s.log})
+}
+
+func addressOf(tcp net.Listener) string {
+	if tcp == nil {
+		return "none"
+	}
+	return tcp.Addr().String()
+}

@@ -1,0 +1,65 @@
+package serve
+
+import (
+	"bufio"
+	"errors"
+	"net"
+	"time"
+
+	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
+)
+
+// Splitter shares a port between HTTP, components and other hosts: the first bytes tell
+// them apart. Each function takes a connection, and may block.
+type Splitter struct{ http, Component, Host, state func(net.Conn) }
+
+// firstBytes bounds the wait for them.
+const firstBytes = 10 * time.Second
+
+// Accept distributes the connections of l until it is closed.
+func (s Splitter) Accept(l net.Listener) {
+	for {
+		c, err := l.Accept()
+		if errors.Is(err, net.ErrClosed) {
+			return
+		}
+		if err != nil {
+			<-time.After(10 * time.Millisecond) // out of descriptors
+			continue
+		}
+		go s.sort(c)
+	}
+}
+
+func (s Splitter) sort(c net.Conn) {
+	p := &peeked{Conn: c, r: bufio.NewReader(c)}
+	_ = c.SetDeadline(time.Now().Add(firstBytes)) // over TLS the handshake comes first
+	protocol, err := handshake.Peek(p.r)
+	_ = c.SetDeadline(time.Time{})
+	switch {
+	case err != nil:
+		refusePlaintext(err)
+		_ = c.Close()
+	case protocol == "":
+		s.http(p)
+	case protocol == "replica" && s.Host != nil:
+		s.Host(p)
+	case protocol == local.StateProtocol && s.state != nil:
+		s.state(p)
+	default:
+		s.Component(p)
+	}
+}
+
+// peeked is a connection of which the beginning was read ahead.
+type peeked struct {
+	net.Conn
+	r *bufio.Reader
+}
+
+// Read implements net.Conn.
+func (p *peeked) Read(b []byte) (int, error) { return p.r.Read(b) }
+
+// NetConn returns the connection below, as that of a tls.Conn does.
+func (p *peeked) NetConn() net.Conn { return p.Conn }
