@@ -37,7 +37,7 @@ type Deposit struct {
 
 // Deposit adds money, sends a tell to the ledger, and returns the new balance.
 func (a *Account) Deposit(ctx context.Context, d Deposit) (int64, error) {
-	if err := pawl.Tell(ctx, theLedger, (*Ledger).Note, d.Amount); err != nil {
+	if err := pawl.Tell(ctx, TheLedger, (*Ledger).Note, d.Amount); err != nil {
 		return 0, err
 	}
 	a.statement.Set(ctx, d.Transfer, d.Amount)

@@ -14,14 +14,14 @@ func Open(ctx context.Context, engine string) (*pawl.App, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open bank: %w", err)
 	}
-	register(app)
+	Register(app)
 	if err := app.Start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start bank: %w", err), app.Close())
 	}
 	return app, nil
 }
 
-func register(app *pawl.App) {
+func Register(app *pawl.App) {
 	pawl.Register[Account](app, pawl.ReadOnly((*Account).Statement))
 	pawl.Register[Transfer](app)
 	pawl.Register[Ledger](app)

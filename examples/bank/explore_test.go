@@ -44,7 +44,7 @@ func TestExplore(t *testing.T) {
 			}
 		}
 		w.Settle() // no caller waits for the tells to the ledger
-		got, err := pawl.Call(ctx, theLedger, (*Ledger).Totals, pawl.None{})
+		got, err := pawl.Call(ctx, TheLedger, (*Ledger).Totals, pawl.None{})
 		if want := (Totals{Deposits: 2, Volume: 40}); got != want || err != nil {
 			w.Errorf("the ledger has %+v, %v; want %+v", got, err, want)
 		}

@@ -19,8 +19,8 @@ type Totals struct {
 	Volume   int64 `json:"volume"`
 }
 
-// theLedger is the only ledger.
-var theLedger = pawl.Actor[*Ledger]("main")
+// TheLedger is the only ledger.
+var TheLedger = pawl.Actor[*Ledger]("main")
 
 // Note counts a deposit.
 func (l *Ledger) Note(ctx context.Context, amount int64) (pawl.None, error) {

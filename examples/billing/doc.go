@@ -4,7 +4,6 @@
 //
 //	orders ──▶ Stock ──▶ reservations ──▶ Billing ──▶ invoices
 //
-// Read the files in this order: stock.go and billing.go are the services, serve.go
-// connects them to the queues, check.go defines the correct result, and kill.go runs
-// the services and kills them.
+// Read the files in this order: stock.go and billing.go are the services, and serve.go
+// connects them to the queues.
 package billing

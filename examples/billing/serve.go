@@ -12,7 +12,7 @@ import (
 
 // The ids of the queues in histories.
 const (
-	ordersID       = 1
+	OrdersID       = 1
 	reservationsID = 2
 )
 
@@ -39,7 +39,7 @@ func Serve(ctx context.Context, dir string, log *slog.Logger) (err error) {
 	snapshots := service.Snapshots{Dir: filepath.Join(dir, "snapshots"), Every: 1000}
 	stock, err := build(NewStock(), service.Config{
 		Name:      "stock",
-		Inputs:    []service.Input{{ID: ordersID, Queue: in}},
+		Inputs:    []service.Input{{ID: OrdersID, Queue: in}},
 		Output:    service.Output{Queue: reservations},
 		Snapshots: snapshots,
 		Logger:    log,

@@ -11,21 +11,21 @@ import (
 // Counter is a number in the store, under the actor's id. The actor itself has no
 // state.
 type Counter struct {
-	store *Store
+	Store *Store
 
-	// reached is called at the points at which a failure is critical. It returns at
+	// Reached is called at the points at which a failure is critical. It returns at
 	// once, except in a child that is to die there.
-	reached func(ctx context.Context, point string)
+	Reached func(ctx context.Context, point string)
 }
 
 // Incr adds one and returns the new value. It is correct: reading and writing are two
 // steps, each of which can be repeated, and the actor's lock is kept between them.
 func (c *Counter) Incr(ctx context.Context, _ pawl.None) (int64, error) {
-	e, err := c.store.Get(pawl.Self(ctx, c).ID)
+	e, err := c.Store.Get(pawl.Self(ctx, c).ID)
 	if err != nil {
 		return 0, pawl.Retry(err)
 	}
-	c.reached(ctx, fmt.Sprintf("got %d", e.Value))
+	c.Reached(ctx, fmt.Sprintf("got %d", e.Value))
 	return pawl.TailSelf(ctx, (*Counter).Set, e.Value+1)
 }
 
@@ -37,7 +37,7 @@ func (c *Counter) Set(ctx context.Context, value int64) (int64, error) {
 // IncrInOne is wrong: after a failure between the write and the record of the outcome,
 // it runs again as a whole, and reads its own write.
 func (c *Counter) IncrInOne(ctx context.Context, _ pawl.None) (int64, error) {
-	e, err := c.store.Get(pawl.Self(ctx, c).ID)
+	e, err := c.Store.Get(pawl.Self(ctx, c).ID)
 	if err != nil {
 		return 0, pawl.Retry(err)
 	}
@@ -48,12 +48,12 @@ func (c *Counter) IncrInOne(ctx context.Context, _ pawl.None) (int64, error) {
 // record of the outcome, it runs again, and reads the value that Set wrote.
 func (c *Counter) IncrNested(ctx context.Context, _ pawl.None) (int64, error) {
 	self := pawl.Self(ctx, c)
-	e, err := c.store.Get(self.ID)
+	e, err := c.Store.Get(self.ID)
 	if err != nil {
 		return 0, pawl.Retry(err)
 	}
 	value, err := pawl.Call(ctx, self, (*Counter).Set, e.Value+1)
-	c.reached(ctx, fmt.Sprintf("called for %d", value))
+	c.Reached(ctx, fmt.Sprintf("called for %d", value))
 	return value, err
 }
 
@@ -61,16 +61,16 @@ func (c *Counter) IncrNested(ctx context.Context, _ pawl.None) (int64, error) {
 // the token is old, the attempt is repeated too, but then another attempt has replaced
 // this one, and its outcome is rejected.
 func (c *Counter) set(ctx context.Context, value int64) error {
-	c.reached(ctx, fmt.Sprintf("before set %d", value))
-	if err := c.store.Set(pawl.Self(ctx, c).ID, value, pawl.FenceToken(ctx)); err != nil {
+	c.Reached(ctx, fmt.Sprintf("before set %d", value))
+	if err := c.Store.Set(pawl.Self(ctx, c).ID, value, pawl.FenceToken(ctx)); err != nil {
 		return pawl.Retry(err)
 	}
-	c.reached(ctx, fmt.Sprintf("after set %d", value))
+	c.Reached(ctx, fmt.Sprintf("after set %d", value))
 	return nil
 }
 
-// open opens the counters on an engine, and starts them.
-func open(ctx context.Context, engine string, newCounter func() *Counter) (*pawl.App, error) {
+// Open opens the counters on an engine, and starts them.
+func Open(ctx context.Context, engine string, newCounter func() *Counter) (*pawl.App, error) {
 	app, err := pawl.Open(ctx, engine, pawl.Config{App: "counter"})
 	if err != nil {
 		return nil, fmt.Errorf("open counters: %w", err)

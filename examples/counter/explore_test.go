@@ -15,7 +15,7 @@ func TestExplore(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		store := NewStore(filepath.Join(w.TempDir(), "store.json"))
 		w.Component(func(ctx context.Context, engine string) (*pawl.App, error) {
-			return open(ctx, engine, func() *Counter { return &Counter{store: store, reached: pawltest.MayFail} })
+			return Open(ctx, engine, func() *Counter { return &Counter{Store: store, Reached: pawltest.MayFail} })
 		})
 		for want := int64(1); want <= 2; want++ {
 			got, err := pawl.Call(w.Context(), pawl.Actor[*Counter]("c"), (*Counter).Incr, pawl.None{})

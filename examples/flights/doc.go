@@ -9,8 +9,4 @@
 //	Flight.Depart -> origin's Airport.Departed -> Flight.Fly -> destination's Airport.Arrived -> Flight.Done
 //	                                                 |
 //	                                                 +- nested, Once: destination's Airport.Clear
-//
-// [Run] runs the airline as a child process through the kills. [Audit] then computes
-// the sums from the file again, and compares them with the actors, by airport and by
-// flight.
 package flights

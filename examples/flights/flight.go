@@ -26,7 +26,7 @@ type Flight struct {
 	plan pawl.Value[Plan]
 	log  pawl.Value[Log]
 
-	tower *Tower
+	Tower *Tower
 }
 
 // Tower holds the common data of the flights in one process, which are not durable.
@@ -46,15 +46,15 @@ func (f *Flight) Depart(ctx context.Context, p Plan) (Log, error) {
 // program dies meanwhile, Fly runs again, but keeps the slot: the call is made once.
 func (f *Flight) Fly(ctx context.Context, _ pawl.None) (Log, error) {
 	self, plan := pawl.Self(ctx, f), f.plan.Get(ctx)
-	if f.tower.Attempt != nil {
-		f.tower.Attempt(ctx, self)
+	if f.Tower.Attempt != nil {
+		f.Tower.Attempt(ctx, self)
 	}
 	destination := pawl.Actor[*Airport](plan.Destination)
 	slot, err := pawl.Call(ctx, destination, (*Airport).Clear, pawl.None{}, pawl.Once("slot"))
 	if err != nil {
 		return Log{}, err
 	}
-	if err := f.tower.fly(ctx, plan.Miles); err != nil {
+	if err := f.Tower.fly(ctx, plan.Miles); err != nil {
 		return Log{}, pawl.Retry(err)
 	}
 	f.log.Set(ctx, Log{Slot: slot})

@@ -71,3 +71,6 @@ func Expected(plans []Plan) map[string]Board {
 	}
 	return boards
 }
+
+// Count is the number of flights in the schedule.
+var Count = strings.Count(strings.TrimSpace(file), "\n")

@@ -5,36 +5,6 @@ import (
 	"testing"
 )
 
-// TestScheduleHasTheFactsOfTheFile checks the numbers in README.md.
-func TestScheduleHasTheFactsOfTheFile(t *testing.T) {
-	plans, err := Schedule()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var total Board
-	departures, arrivals := "", ""
-	boards := Expected(plans)
-	for code, b := range boards {
-		total.add(b)
-		if b.Departures > boards[departures].Departures {
-			departures = code
-		}
-		if b.Arrivals > boards[arrivals].Arrivals {
-			arrivals = code
-		}
-	}
-	want := Board{Departures: 20_000, Arrivals: 20_000, Slots: 20_000, Delay: 154_078, Miles: 14_476_934}
-	if total != want || len(boards) != 224 {
-		t.Errorf("%d airports with %+v; want 224 with %+v", len(boards), total, want)
-	}
-	if n := boards[departures].Departures; departures != "DFW" || n != 1103 {
-		t.Errorf("busiest origin %s with %d, want DFW with 1103", departures, n)
-	}
-	if n := boards[arrivals].Arrivals; arrivals != "ORD" || n != 1160 {
-		t.Errorf("busiest destination %s with %d, want ORD with 1160", arrivals, n)
-	}
-}
-
 // TestSomeRowsAreAlike: a flight is identified by its line, since some rows are equal
 // otherwise.
 func TestSomeRowsAreAlike(t *testing.T) {

@@ -1,3 +1,4 @@
+// Package shop is the part in Go of a shop in four languages: orders and shipments.
 package shop
 
 import (

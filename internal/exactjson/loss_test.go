@@ -94,7 +94,7 @@ func TestValuesThatAreRefused(t *testing.T) {
 		"id: the unexported field would be dropped": private{"ch_1"},
 		`["cause"].s: the unexported field`:         map[string]any{"cause": errors.New("no")},
 		`["a"]: only a pointer to a big.Int`:        map[string]big.Int{"a": *big.NewInt(7)},
-		"[0]: only a pointer to a pawl.coins":       []any{coins{7}},
+		"[0]: only a pointer to a exactjson.coins":  []any{coins{7}},
 		"has no method to decode itself":            grade(1),
 		"text: the field would come back changed":   masked{"sk-1"},
 		"Note: this string would come back changed": noted{time.Unix(0, 0), "lost"},

@@ -7,12 +7,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/examples/bank"
-	"github.com/pawl-go/pawl/examples/flights"
 	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/examples/bankrun"
+	"github.com/pawl-go/pawl/test/examples/flightsrun"
 )
 
-var applications = map[string]crash.Workload{"airline": flights.Workload, "bank": bank.Workload, "orders": orders}
+var applications = map[string]crash.Workload{"airline": flightsrun.Workload, "bank": bankrun.Workload, "orders": orders}
 
 // load is the callers of an application.
 type load struct {

@@ -22,17 +22,17 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pawl-go/pawl/examples/bank"
-	"github.com/pawl-go/pawl/examples/counter"
-	"github.com/pawl-go/pawl/examples/flights"
 	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/examples/bankrun"
+	"github.com/pawl-go/pawl/test/examples/counterrun"
+	"github.com/pawl-go/pawl/test/examples/flightsrun"
 )
 
 // children holds the roles in which this program can be started.
 var children = map[string]crash.App{
-	"airline": flights.Child,
-	"bank":    bank.Child,
-	"counter": counter.Child,
+	"airline": flightsrun.Child,
+	"bank":    bankrun.Child,
+	"counter": counterrun.Child,
 }
 
 func main() {

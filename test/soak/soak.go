@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/examples/bank"
-	"github.com/pawl-go/pawl/examples/counter"
-	"github.com/pawl-go/pawl/examples/flights"
 	"github.com/pawl-go/pawl/test/crash"
 	"github.com/pawl-go/pawl/test/crash/hosts"
+	"github.com/pawl-go/pawl/test/examples/bankrun"
+	"github.com/pawl-go/pawl/test/examples/counterrun"
+	"github.com/pawl-go/pawl/test/examples/flightsrun"
 )
 
 // workload is an example with its parameters for the soak test.
@@ -28,9 +28,9 @@ type workload struct {
 }
 
 var workloads = []workload{
-	{name: "flights", perKill: 50, rate: 1500, run: flights.Run, audit: auditFlights},
-	{name: "bank", perKill: 150, rate: 4000, run: bank.Run, audit: auditBank},
-	{name: "counter", perKill: 100, rate: 2500, run: counter.Run, audit: auditCounter, alone: true},
+	{name: "flights", perKill: 50, rate: 1500, run: flightsrun.Run, audit: auditFlights},
+	{name: "bank", perKill: 150, rate: 4000, run: bankrun.Run, audit: auditBank},
+	{name: "counter", perKill: 100, rate: 2500, run: counterrun.Run, audit: auditCounter, alone: true},
 }
 
 // tunings are the engine parameters of the rounds: the defaults, and a journal so small
@@ -224,7 +224,7 @@ func (s *summary) add(r *crash.Result) {
 }
 
 func auditFlights(ctx context.Context, job crash.Job, units int) ([]string, error) {
-	v, err := flights.Audit(ctx, job.Engine(), units)
+	v, err := flightsrun.Audit(ctx, job.Engine(), units)
 	if err != nil {
 		return nil, err
 	}
@@ -232,7 +232,7 @@ func auditFlights(ctx context.Context, job crash.Job, units int) ([]string, erro
 }
 
 func auditBank(ctx context.Context, job crash.Job, units int) ([]string, error) {
-	v, err := bank.Audit(ctx, job.Engine(), units)
+	v, err := bankrun.Audit(ctx, job.Engine(), units)
 	if err != nil {
 		return nil, err
 	}
@@ -240,5 +240,5 @@ func auditBank(ctx context.Context, job crash.Job, units int) ([]string, error) 
 }
 
 func auditCounter(_ context.Context, job crash.Job, units int) ([]string, error) {
-	return counter.Audit(job, units)
+	return counterrun.Audit(job, units)
 }

@@ -18,10 +18,11 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/examples/bank"
 	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/examples/bankrun"
 )
 
 func main() {
-	crash.Main(map[string]crash.App{"bank": bank.Child})
+	crash.Main(map[string]crash.App{"bank": bankrun.Child})
 	dir := flag.String("dir", "data/bank", "directory for the data of the two accounts")
 	kills := flag.Int("kills", 10, "number of times to kill the program")
 	durability := flag.String("durability", "process", "process or disk")
@@ -89,10 +90,10 @@ func hurt(ctx context.Context, durability string, kills int, seed uint64) error 
 			}
 		},
 	}
-	if _, err := bank.Run(ctx, run, transfers); err != nil {
+	if _, err := bankrun.Run(ctx, run, transfers); err != nil {
 		return err
 	}
-	v, err := bank.Audit(ctx, run.Job.Engine(), transfers)
+	v, err := bankrun.Audit(ctx, run.Job.Engine(), transfers)
 	if err != nil {
 		return err
 	}

@@ -19,10 +19,11 @@ import (
 
 	"github.com/pawl-go/pawl/examples/billing"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/examples/billingrun"
 )
 
 func main() {
-	spawn.Main(billing.Roles)
+	spawn.Main(billingrun.Roles)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	if err := run(ctx); err != nil {
@@ -52,9 +53,9 @@ func run(ctx context.Context) error {
 		if err != nil {
 			return errors.New("order needs a number of orders")
 		}
-		return billing.Publish(*dir, n, *seed, log)
+		return billingrun.Publish(*dir, n, *seed, log)
 	case "check":
-		return verdict(billing.Check(*dir))
+		return verdict(billingrun.Check(*dir))
 	}
 	return fmt.Errorf("there is no command %q: use serve, order, check, or none", verb)
 }
@@ -71,11 +72,11 @@ func ordeal(ctx context.Context, dir string, count, kills int, seed uint64, log 
 		defer func() { _ = os.RemoveAll(dir) }()
 	}
 	fmt.Printf("seed %d\n", seed)
-	o := billing.Ordeal{Dir: dir, Orders: count, Kills: kills, Seed: seed, Out: os.Stdout, Log: log}
+	o := billingrun.Ordeal{Dir: dir, Orders: count, Kills: kills, Seed: seed, Out: os.Stdout, Log: log}
 	return verdict(o.Run(ctx))
 }
 
-func verdict(r billing.Report, err error) error {
+func verdict(r billingrun.Report, err error) error {
 	if err != nil {
 		return fmt.Errorf("wrong result: %w", err)
 	}

@@ -15,25 +15,25 @@ import (
 	"os/signal"
 	"path/filepath"
 
-	"github.com/pawl-go/pawl/examples/counter"
 	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/examples/counterrun"
 )
 
 // moments are the points at which the program is killed, and the value after one
 // increment of 0.
 var moments = []struct {
-	variant counter.Variant
+	variant counterrun.Variant
 	point   string
 	want    int64
 }{
-	{counter.Tail, "got 0", 1},
-	{counter.Tail, "after set 1", 1},
-	{counter.InOne, "after set 1", 2},
-	{counter.Nested, "called for 1", 2},
+	{counterrun.Tail, "got 0", 1},
+	{counterrun.Tail, "after set 1", 1},
+	{counterrun.InOne, "after set 1", 2},
+	{counterrun.Nested, "called for 1", 2},
 }
 
 func main() {
-	crash.Main(map[string]crash.App{"counter": counter.Child})
+	crash.Main(map[string]crash.App{"counter": counterrun.Child})
 	kills := flag.Int("kills", 10, "number of times to kill the program at random")
 	durability := flag.String("durability", "process", "process or disk")
 	seed := flag.Uint64("seed", rand.Uint64(), "seed for the random times")
@@ -62,7 +62,7 @@ func show(ctx context.Context, dir, durability string) error {
 		if err := os.Mkdir(sub, 0o700); err != nil {
 			return err
 		}
-		got, err := counter.KillAt(ctx, sub, durability, m.variant, m.point)
+		got, err := counterrun.KillAt(ctx, sub, durability, m.variant, m.point)
 		if err != nil {
 			return err
 		}
@@ -86,11 +86,11 @@ func hurt(ctx context.Context, dir, durability string, kills int, seed uint64) e
 		Job:   crash.Job{Dir: filepath.Join(dir, "random"), Durability: durability, Rate: 2000},
 		Kills: kills, Seed: seed,
 	}
-	result, err := counter.Run(ctx, run, increments)
+	result, err := counterrun.Run(ctx, run, increments)
 	if err != nil {
 		return err
 	}
-	differences, err := counter.Audit(run.Job, increments)
+	differences, err := counterrun.Audit(run.Job, increments)
 	if err != nil {
 		return err
 	}

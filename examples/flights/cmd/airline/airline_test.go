@@ -10,10 +10,11 @@ import (
 	"github.com/pawl-go/pawl/examples/flights"
 	"github.com/pawl-go/pawl/spec/check"
 	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/examples/flightsrun"
 )
 
 func TestMain(m *testing.M) {
-	crash.Main(map[string]crash.App{"airline": flights.Child})
+	crash.Main(map[string]crash.App{"airline": flightsrun.Child})
 	os.Exit(m.Run())
 }
 
@@ -54,7 +55,7 @@ func TestReportTellsTheVerdict(t *testing.T) {
 	r := &report{
 		Asked: 1,
 		Run:   &crash.Result{Kills: []crash.Kill{{InFlight: 3, Recovery: 41e6}}},
-		Verdict: &flights.Verdict{Flights: 2, Boards: map[string]flights.Board{
+		Verdict: &flightsrun.Verdict{Flights: 2, Boards: map[string]flights.Board{
 			"AAA": {Departures: 1, Arrivals: 1, Delay: -12, Miles: 1_234_567}, "BBB": {Departures: 1, Arrivals: 2},
 		}},
 	}

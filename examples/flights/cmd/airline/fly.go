@@ -8,24 +8,24 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/pawl-go/pawl/examples/flights"
 	"github.com/pawl-go/pawl/spec/check"
 	"github.com/pawl-go/pawl/test/crash"
 	"github.com/pawl-go/pawl/test/crash/hosts"
+	"github.com/pawl-go/pawl/test/examples/flightsrun"
 )
 
 // report is the result of a run.
 type report struct {
-	OK         bool             `json:"ok"`
-	Seed       uint64           `json:"seed"`
-	Durability string           `json:"durability"`
-	Asked      int              `json:"kills_asked"`
-	Run        *crash.Result    `json:"run"`
-	Recovery   recovery         `json:"recovery_ms"`
-	Verdict    *flights.Verdict `json:"verdict"`
-	AuditTime  time.Duration    `json:"audit_ns"`
-	Hosts      []string         `json:"hosts,omitempty"` // hosts on which the verdict was read, if there are several
-	Trace      *traced          `json:"trace,omitempty"`
+	OK         bool                `json:"ok"`
+	Seed       uint64              `json:"seed"`
+	Durability string              `json:"durability"`
+	Asked      int                 `json:"kills_asked"`
+	Run        *crash.Result       `json:"run"`
+	Recovery   recovery            `json:"recovery_ms"`
+	Verdict    *flightsrun.Verdict `json:"verdict"`
+	AuditTime  time.Duration       `json:"audit_ns"`
+	Hosts      []string            `json:"hosts,omitempty"` // hosts on which the verdict was read, if there are several
+	Trace      *traced             `json:"trace,omitempty"`
 }
 
 // traced is the result of the check of the trace.
@@ -62,7 +62,7 @@ func fly(ctx context.Context, o options) (r *report, err error) {
 		run.Next, run.Fenced = three.Next, hosts.Fenced
 		books = three.Each
 	}
-	result, err := flights.Run(ctx, run, o.flights)
+	result, err := flightsrun.Run(ctx, run, o.flights)
 	show.end()
 	if err != nil {
 		return nil, err
@@ -92,14 +92,14 @@ func stay(ctx context.Context, o options) error {
 		job = crash.Job{Dir: filepath.Join(o.dir, "stay"), Durability: "process"}
 	}
 	fmt.Fprintf(os.Stderr, "\nThe airline flies on, with one airport closed: http://%s/ui/waits (Ctrl-C ends it)\n", o.console)
-	return flights.Stay(ctx, job.Engine(), o.console)
+	return flightsrun.Stay(ctx, job.Engine(), o.console)
 }
 
 // audit reads the data, on each host if there are several. The verdict contains the
 // differences of all hosts.
-func audit(ctx context.Context, units int, books func(context.Context, func(name, engine string) error) error) (verdict *flights.Verdict, at []string, err error) {
+func audit(ctx context.Context, units int, books func(context.Context, func(name, engine string) error) error) (verdict *flightsrun.Verdict, at []string, err error) {
 	err = books(ctx, func(name, engine string) error {
-		v, err := flights.Audit(ctx, engine, units)
+		v, err := flightsrun.Audit(ctx, engine, units)
 		if err != nil {
 			return err
 		}

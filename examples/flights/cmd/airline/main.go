@@ -24,13 +24,13 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/pawl-go/pawl/examples/flights"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/test/crash"
+	"github.com/pawl-go/pawl/test/examples/flightsrun"
 )
 
 func main() {
-	crash.Main(map[string]crash.App{"airline": flights.Child})
+	crash.Main(map[string]crash.App{"airline": flightsrun.Child})
 	slog.SetLogLoggerLevel(slog.LevelError) // of the audit; the report contains the errors of a run
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -12,12 +12,12 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/pawl-go/pawl/examples/orders/ordeal"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/examples/ordersrun"
 )
 
 func main() {
-	spawn.Main(ordeal.Roles)
+	spawn.Main(ordersrun.Roles)
 	if err := run(); err != nil {
 		fmt.Fprintln(os.Stderr, "orders:", err)
 		os.Exit(1)
@@ -25,7 +25,7 @@ func main() {
 }
 
 func run() (err error) {
-	o := ordeal.Ordeal{Out: os.Stdout}
+	o := ordersrun.Ordeal{Out: os.Stdout}
 	flag.IntVar(&o.Orders, "orders", 600, "orders to place; 0 leaves the shop to you")
 	flag.IntVar(&o.Kills, "kills", 20, "kills of replicas and of PostgreSQL")
 	flag.Uint64Var(&o.Seed, "seed", rand.Uint64(), "seed of the orders and the victims")

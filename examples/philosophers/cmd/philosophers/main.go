@@ -11,8 +11,8 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/pawl-go/pawl/examples/philosophers"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/examples/philosophersrun"
 )
 
 func main() {
@@ -25,7 +25,7 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	e := philosophers.Evening{Out: os.Stdout}
+	e := philosophersrun.Evening{Out: os.Stdout}
 	flag.IntVar(&e.Meals, "meals", 100, "meals for each of the five philosophers")
 	flag.IntVar(&e.Kills, "kills", 20, "number of times to kill one of the processes")
 	flag.IntVar(&e.Hosts, "hosts", 3, "number of pairs of a runtime and node that host the actors")

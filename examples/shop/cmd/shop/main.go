@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pawl-go/pawl/examples/shop"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/examples/shoprun"
 )
 
 func main() {
@@ -26,7 +26,7 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	d := shop.Day{Out: os.Stdout}
+	d := shoprun.Day{Out: os.Stdout}
 	flag.IntVar(&d.Orders, "orders", 400, "total number of orders")
 	flag.IntVar(&d.Customers, "customers", 8, "number of customers, each with one order at a time")
 	flag.IntVar(&d.Kills, "kills", 20, "number of times to kill one of the processes")

@@ -1,0 +1,2 @@
+// Package billingrun runs examples/billing, kills it, and checks its invoices.
+package billingrun
