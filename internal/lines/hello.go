@@ -50,6 +50,9 @@ func (l *link) hello(m *Message) error {
 	if m.V != Version {
 		return errorf(engine.ErrBadPayload, "the SDK speaks version %d of the protocol, and this engine version %d: install the same release of both", m.V, Version)
 	}
+	if l.client == nil {
+		l.abilities = m.Can
+	}
 	h := Hosting{SDK: m.SDK, Version: m.Build, Drain: func(grace time.Duration) {
 		l.send(&Message{Op: "drain", Rest: Rest{Within: Seconds(grace.Seconds())}})
 	}}
@@ -68,7 +71,7 @@ func (l *link) hello(m *Message) error {
 			return err
 		}
 	}
-	l.send(&Message{Op: "hello", Rest: Rest{V: Version}})
+	l.send(&Message{Op: "hello", Rest: Rest{V: Version, Can: Abilities}})
 	return nil
 }
 

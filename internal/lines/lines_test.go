@@ -184,6 +184,7 @@ func TestRefusals(t *testing.T) {
 	for lines, want := range map[string]string{
 		`{"op":"call"}`:                              "must be hello",
 		`{"op":"hello","v":9}`:                       "version 9",
+		hello + "\n" + `{"op":"need","name":"x"}`:    `the ability "x"`,
 		`{"op":"hello","v":1,"types":{"A":null}}`:    "no methods",
 		strings.Replace(hello, "A", "pawl.topic", 1): "cannot be the name",
 		hello + "\n" + `{"op":"dance"}`:              "dance",

@@ -46,8 +46,9 @@ type link struct {
 	wg   sync.WaitGroup
 
 	// The first hello sets these.
-	client *dispatch.Component // makes the requests from outside of methods
-	slots  *slots
+	client    *dispatch.Component // makes the requests from outside of methods
+	slots     *slots
+	abilities []string // of the application
 
 	// Only the reader uses these.
 	components []*dispatch.Component
@@ -133,6 +134,8 @@ func (l *link) take(m *Message) error {
 		return l.hello(m)
 	case l.client == nil:
 		return errorf(engine.ErrBadPayload, "the first message must be hello, not %q", m.Op)
+	case m.Op == "need":
+		return need(m.Name)
 	case m.Op == "leave":
 		components := l.components
 		l.wg.Go(func() { l.leave(components, cmp.Or(m.Within.Duration(), leaveWait)) })

@@ -74,6 +74,7 @@ type Rest struct {
 
 	V      int              `json:"v,omitempty"`
 	SDK    string           `json:"sdk,omitempty"`
+	Can    []string         `json:"can,omitempty"`
 	Types  map[string]*Type `json:"types,omitempty"`
 	Build  string           `json:"version,omitempty"`
 	Ignore []string         `json:"ignore,omitempty"`

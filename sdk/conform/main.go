@@ -23,6 +23,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -109,15 +110,15 @@ type player struct {
 
 // The beginning of every connection, and the end of every case: no further line has been sent.
 const (
-	greeting = `> {"op":"hello","v":1,"sdk":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"readonly":["peek"],"indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60}}}
-< {"op":"hello","v":1}`
+	greeting = `> {"op":"hello","v":1,"sdk":"*","can?":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"readonly":["peek"],"indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60}}}
+< {"op":"hello","v":1,"can":"$can"}`
 	silence = `< {"op":"ping"}
 > {"op":"pong"}`
 )
 
 // play plays one case, on a connection of its own.
 func (p *player) play(script string) error {
-	p.vars = variables{}
+	p.vars = variables{"$can": lines.Abilities}
 	if !strings.Contains(script, "! exit") {
 		script += "\n" + silence
 	}

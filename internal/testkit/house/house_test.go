@@ -90,7 +90,7 @@ var arrows = map[string][]string{
 	"internal/fit":           {"engine", "engine/report", "internal/topics"},
 	"internal/lines":         {"engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/overlay", "internal/topics"},
 	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/topics", "queue"},
-	"sdk":                    {"internal/testkit/spawn"},
+	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
 
 	"internal/testkit/servers": {"engine", "internal/sys/ports", "internal/testkit/spawn", "internal/httpapi/v1/client"},
 	"test/failover":            {"", "engine/...", "examples/...", "test/...", "internal/testkit/spawn", "internal/dispatch", "internal/testkit/servers", "internal/probe", "spec/check"}, // it counts the runs of methods

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.function.Function;
  */
 class Link {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final List<String> ABILITIES = List.of(); // the newer ops that this package understands
   private static final Set<String> KEYED = Set.of("call", "start", "publish");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -38,8 +40,10 @@ class Link {
   final Map<Long, Instance> instances = new HashMap<>();
   private final Map<String, Hosted> types = new LinkedHashMap<>();
   private final Set<CompletableFuture<?>> deactivations = ConcurrentHashMap.newKeySet();
+  private final Set<String> needed = new LinkedHashSet<>(); // while the abilities of the engine are unknown
   private LineWriter writer; // null without a connection
   private int hellos; // unanswered
+  private List<String> abilities; // of the engine; null until it has answered on this connection
   private Instant lostAt; // null while the engine answers
 
   private final Callable<Connection> dial;
@@ -70,7 +74,17 @@ class Link {
     var descriptions = new Message();
     types.forEach((name, hosted) -> descriptions.with(name, hosted.description));
     hellos++;
-    send(Message.of("hello").with("v", 1).with("sdk", "java").with("version", options.version).with("runs", options.runs).with("types", descriptions));
+    send(Message.of("hello").with("v", 1).with("sdk", "java").with("can", ABILITIES).with("version", options.version).with("runs", options.runs).with("types", descriptions));
+  }
+
+  /** Throws if the engine lacks an ability. Call it before sending an op or a member that older engines do not know. */
+  synchronized void need(String ability) {
+    if (abilities == null) {
+      needed.add(ability);
+      send(Message.of("need").with("name", ability));
+    } else if (!abilities.contains(ability)) {
+      throw new PawlError("bad_method", "the engine lacks the ability " + ability + ": use an engine that is as new as the SDK");
+    }
   }
 
   /** Waits until the engine knows all hosted types. */
@@ -199,7 +213,9 @@ class Link {
     if (leaving) throw new EOFException();
     writer = new LineWriter(connection);
     hellos = 0;
+    abilities = null;
     hello();
+    needed.forEach(ability -> send(Message.of("need").with("name", ability)));
     replies.values().forEach(reply -> writer.add(reply.line()));
     writer.flush(false);
   }
@@ -242,6 +258,8 @@ class Link {
       case "drain" -> leave(m.has("within") ? Scalars.duration(m.get("within")) : App.GRACE);
       case "hello" -> {
         hellos--;
+        abilities = m.has("can") ? m.get("can") : List.of();
+        needed.clear();
         lostAt = null;
         notifyAll();
       }
