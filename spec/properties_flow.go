@@ -42,10 +42,13 @@ func OneResult(m *Moment) string {
 }
 
 // TakenBack is property 15: "The undos of an invocation enter F with its error, each once, and at no
-// other time."
+// other time. Deferred methods, and the undos of abandoned actions, do so at every end."
 func TakenBack(m *Moment) string {
 	e, want, sent := m.Event, 0, 0
-	if e.Rule == RuleEnd && (e.Failed || m.Asked.Decided) || e.Rule == RuleAnswer || e.Rule == RuleSkip || e.Rule == RuleForce {
+	switch {
+	case e.Rule == RuleEnd && !e.Failed && !m.Asked.Decided:
+		want = m.Always
+	case e.Rule == RuleEnd, e.Rule == RuleAnswer, e.Rule == RuleSkip, e.Rule == RuleForce, e.Rule == RuleStop && m.Life.Parked:
 		want = m.Undos
 	}
 	for at := range m.Record.Sent {

@@ -36,14 +36,13 @@ func (s *State) undosOf(i ID) []Message {
 	return slices.DeleteFunc(slices.Clone(s.Undos), func(u Message) bool { return u.Return != i })
 }
 
-// settleUndos drops the undos of i, which ends. With send they enter F, the last one first. Near
-// is true if i's own attempt ends it.
-func (s *State) settleUndos(i ID, send, near bool) {
-	undos := s.undosOf(i)
+// settleUndos drops the undos of i, which ends. Those that are due enter F. Near is true if i's own
+// attempt ends it.
+func (s *State) settleUndos(i ID, failed, near bool) {
+	undos := s.due(i, failed)
 	s.Undos = slices.DeleteFunc(s.Undos, func(u Message) bool { return u.Return == i })
-	for _, u := range slices.Backward(undos) {
+	for _, u := range undos {
 		switch above := s.callerOn(i, u.Actor); {
-		case !send:
 		case near && above != "" && !s.Mutants.Has(UndoBehindAncestor):
 			s.SendUndo(u, above, "")
 		case near && above == "" && s.Request(i).Actor == u.Actor && s.Request(i).Undoes == "" && !s.Mutants.Has(UndoBehindOthers):

@@ -11,13 +11,18 @@ func act(name spec.ID) Instr {
 			v.Point.PC++
 			return spec.Event{Rule: spec.RuleStep, Next: intoX(v.Point, k.Value), At: true}
 		}
+		if v.Marked {
+			return abandon(v, name, 1)
+		}
 		return spec.Event{Rule: spec.RuleAct, ID: i}
 	})
 }
 
 func result(name spec.ID, xs ...spec.Value) Instr {
 	return Instr{Next: func(v View) (events []spec.Event) {
-		v.Point.PC++
+		if v.Point.PC++; v.Marked {
+			events = append(events, abandon(v, name, 0))
+		}
 		for _, x := range xs {
 			events = append(events, spec.Event{Rule: spec.RuleResult, ID: v.Named("!", name), Value: x, Failed: x == "no", Next: intoX(v.Point, x), At: true})
 		}

@@ -16,6 +16,8 @@ func Journaled(cfg Config) []Config {
 	}{
 		{"action-nested", ""},
 		{"saga", ""},
+		{"stop-caught", ""},
+		{"stop-transfer", "b"},
 		{"question-token", ""},
 		{"counter-state", ""},
 		{"counter-state", "a"},
