@@ -90,7 +90,7 @@ func cancels() []*Program {
 			},
 		}, undo("card"), act("card"), result("card", "ok"), once("keep", "b", "add", val("k")), await(intoY), end(val("kept"))),
 		flow(&Program{
-			Name: "stop-retry", About: "a method that answers a cancel with a retry ends", Failures: 1, Operator: []Act{stop},
+			Name: "stop-retry", About: "a method that answers a cancel with a retry ends", Failures: 2, Operator: []Act{stop},
 			Check: func(f Final) string {
 				if f.State("a") == Canceled {
 					return "the method has run again after the cancel"
@@ -105,13 +105,13 @@ func cancels() []*Program {
 		}, once("move", "b", "withdraw", none), await(intoX), end(X)),
 		flow(&Program{
 			Name: "stop-question", About: "a cancel ends the wait of a later step's callee for an answer that never comes", Failures: 2,
-			Operator: []Act{stop}, Detects: spec.StopSkipsCallees | spec.TailDropsMark,
+			Operator: []Act{stop}, Check: answeredOr(Canceled, Canceled), Detects: spec.StopSkipsCallees | spec.TailDropsMark,
 			Methods: map[string]Method{
 				"next": body(call("b", "ask", none), await(intoX), end(X)), "ask": body(ask(), onAnswer()), "decided": body(fail(V)),
 			},
 		}, tailSelf("next", none)),
 		flow(&Program{
-			Name: "stop-cleanup", About: "a deferred method has its actions, although it is nested in a cancelled caller", Failures: 1,
+			Name: "stop-cleanup", About: "a deferred method has its actions, although it is nested in a cancelled caller", Failures: 2,
 			Operator: []Act{stop}, Check: looksLike("a", "|ok"), Detects: spec.StopReachesUndos,
 			Methods: map[string]Method{"take": body(deferTo("a", "free")), "free": body(act("free"), result("free", "ok"), write(X))},
 		}, once("take", "b", "take", none), await(intoX), end(X)),

@@ -22,6 +22,7 @@ from .._wire.transport import Connection, Writer
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
+_ABILITIES: list[str] = []  # the newer ops that this package understands
 
 
 class Link:
@@ -45,6 +46,8 @@ class Link:
         self._waits: dict[int, Reply] = {}
         self._writer: Writer | None = None
         self._hellos = 0  # unanswered
+        self._abilities: list[str] | None = None  # of the engine; None until it has answered on this connection
+        self._needed: list[str] = []  # while those are unknown
         self._deactivating = 0
 
     def start(self) -> None:
@@ -71,7 +74,16 @@ class Link:
         threads = any(not m.is_async for t in self.types.values() for m in t.methods.values())
         types = {name: t.description for name, t in self.types.items()}
         if self._writer:
-            self._writer.add(line_of({"op": "hello", "v": 1, "sdk": "python", "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
+            self._writer.add(line_of({"op": "hello", "v": 1, "sdk": "python", "can": _ABILITIES, "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
+
+    def need(self, ability: str) -> None:
+        """Raises if the engine lacks an ability. Call it before sending an op or a member that older engines do not know."""
+        with self._lock:
+            if self._abilities is not None and ability not in self._abilities:
+                raise PawlError("bad_method", f"the engine lacks the ability {ability}: use an engine that is as new as the SDK")
+            if self._abilities is None and ability not in self._needed:
+                self._needed.append(ability)
+                self.send({"op": "need", "name": ability})
 
     def send(self, m: Message) -> None:
         with self._lock:
@@ -168,7 +180,10 @@ class Link:
             if self.leaving.is_set():
                 raise ConnectionError
             self._writer, self._hellos = Writer(self.connection), 0
+            self._abilities = None
             self._hello()
+            for ability in self._needed:
+                self._writer.add(line_of({"op": "need", "name": ability}))
             for reply in self._waits.values():
                 self._writer.add(reply.line or b"")
             self._writer.flush()
@@ -204,6 +219,7 @@ class Link:
             case "hello":
                 with self._lock:
                     self._hellos, self._lost_at = self._hellos - 1, None
+                    self._abilities, self._needed = m.get("can", []), []
                     self._changed.notify_all()
             case "drain":
                 self.leave(m.get("within", 10))

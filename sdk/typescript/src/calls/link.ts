@@ -20,6 +20,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
+const abilities: string[] = [] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -37,6 +38,8 @@ export class Link implements Receiver, Host {
   readonly #deactivating = new Set<Promise<void>>()
   #greetings: Pick<Wait, 'resolve' | 'reject'>[] = []
   #hellos = 0 // unanswered
+  #abilities?: string[] // of the engine; undefined until it has answered on this connection
+  readonly #needed = new Set<string>() // while those are unknown
   #last = 0
   #out = ''
   #held?: boolean
@@ -66,8 +69,16 @@ export class Link implements Receiver, Host {
 
   #hello(): void {
     this.#hellos++
-    this.send({ op: 'hello', v: 1, sdk: 'node', version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, t.description])) })
+    this.send({ op: 'hello', v: 1, sdk: 'node', can: abilities, version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, t.description])) })
     this.#hold()
+  }
+
+  /** Throws if the engine lacks an ability. Call it before sending an op or a member that older engines do not know. */
+  need(ability: string): void {
+    if (this.#abilities?.includes(ability) === false) throw new PawlError('bad_method', `the engine lacks the ability ${ability}: use an engine that is as new as the SDK`)
+    if (this.#abilities || this.#needed.has(ability)) return
+    this.#needed.add(ability)
+    this.send({ op: 'need', name: ability })
   }
 
   /** A process that only calls may end as soon as it has its answers. */
@@ -81,7 +92,9 @@ export class Link implements Receiver, Host {
     this.connection = connection
     this.#held = undefined
     this.#hellos = 0
+    this.#abilities = undefined
     this.#hello()
+    for (const name of this.#needed) this.send({ op: 'need', name })
     for (const wait of this.waits.values()) this.#write(wait.line) // their keys make them count once
   }
 
@@ -153,6 +166,8 @@ export class Link implements Receiver, Host {
         return void setImmediate(() => this.send({ op: 'pong' }))
       case 'hello':
         this.#lostAt = undefined
+        this.#abilities = m.can ?? []
+        this.#needed.clear()
         if (--this.#hellos === 0) for (const greeting of this.#greetings.splice(0)) greeting.resolve(m)
         return this.#hold()
       case 'drain':

@@ -7,6 +7,7 @@ import type { Fields, Fn, Labels, Message } from '../wire/messages.js'
 export interface Host {
   where?: (error?: unknown) => string | undefined
   send(m: Fields, members?: string): string
+  need(ability: string): void
   labels(): Labels | undefined
   request(m: Fields, run?: Run): Promise<Message>
   value(m: Fields, run?: Run): Promise<unknown>

@@ -40,6 +40,7 @@ export interface Message extends Target {
   unknown?: boolean
   key?: string
   labels?: Labels
+  can?: string[]
   within?: number
   at?: string
 }
