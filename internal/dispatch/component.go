@@ -15,10 +15,6 @@ import (
 	"github.com/pawl-go/pawl/engine/trace"
 )
 
-// maxRunning bounds the invocations that run code at once without waiting in
-// the dispatcher. Beyond it a ready actor waits, without a goroutine.
-const maxRunning = 10_000
-
 // Component hosts actors of some types for one engine. It is safe for
 // concurrent use.
 //
@@ -55,7 +51,7 @@ type Component struct {
 		waits     map[engine.ID]*Wait   // the waits for outcomes; linked by also
 		boxes     []*mailbox            // free
 		running   int                   // runners not waiting in the dispatcher
-		backlog   []*entry              // claimed, no runner yet
+		backlog   backlog               // claimed, no runner yet
 		idle      []*runner             // without work
 		left      []outOfUse            // not deactivated yet
 		retiring  []*actor              // idle ones that the sweeper deactivates

@@ -95,18 +95,5 @@ func (w *Crowd) mirror(limit engine.Limit, waiting []engine.ID) {
 	}
 }
 
-// backlog is maxRunning as a Bound.
-type backlog struct{ *life }
-
-func (b backlog) Waiting(most int) (slots, waiting int, first []engine.ID) {
-	c := b.newest.Load()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, e := range c.mu.backlog[:min(most, len(c.mu.backlog))] {
-		first = append(first, e.d.Request.ID)
-	}
-	return maxRunning, len(c.mu.backlog), first
-}
-
 // Idly calls wait, during which the attempt does not count as running.
-func (try *Attempt) Idly(wait func()) { try.c.idly(wait) }
+func (try *Attempt) Idly(wait func()) { try.c.idly(try.e.actor, wait) }

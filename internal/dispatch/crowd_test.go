@@ -31,9 +31,10 @@ func (stateless) Discard()                                          {}
 func (stateless) Settle()                                           {}
 func (stateless) Deactivate()                                       {}
 
-// TestManyMethods starts one method more than there are slots, and looks at the last one.
+// TestManyMethods fills the slots and the one beyond them, and looks at the next invocation. Another
+// method still runs.
 func TestManyMethods(t *testing.T) {
-	const slots = 10_000
+	const slots = 10_000 + 1
 	for name, c := range map[string]struct {
 		wait func(try *dispatch.Attempt, first engine.ID)
 		full bool
@@ -57,8 +58,14 @@ func TestManyMethods(t *testing.T) {
 				defer eng.Close()
 				var first, last engine.ID
 				n, _ := dispatch.New(dispatch.Config{Name: "n", Logger: slog.New(slog.NewTextHandler(&logged, nil)), Types: []*dispatch.Type{{
-					Name: "A", Methods: map[string]*dispatch.Method{"m": {Name: "m"}},
-					New: func(string) dispatch.Instance { return stateless(func(try *dispatch.Attempt) { c.wait(try, first) }) },
+					Name: "A", Methods: map[string]*dispatch.Method{"m": {Name: "m"}, "other": {Name: "other"}},
+					New: func(string) dispatch.Instance {
+						return stateless(func(try *dispatch.Attempt) {
+							if try.Method() == "m" {
+								c.wait(try, first)
+							}
+						})
+					},
 				}}})
 				if err := n.Join(t.Context(), eng); err != nil {
 					t.Fatal(err)
@@ -78,6 +85,12 @@ func TestManyMethods(t *testing.T) {
 				last = start("A", slots)
 				time.Sleep(2 * time.Second) //nolint:forbidigo // virtual time
 				in, err := n.Session().Operator().Invocation(t.Context(), last)
+				for i := range 3 {
+					p, _ := n.Go(t.Context(), dispatch.Call{To: engine.Actor{Type: "A", ID: "other" + strconv.Itoa(i)}, Method: "other"})
+					if _, err := p.Outcome(t.Context()); err != nil {
+						t.Error(err)
+					}
+				}
 				n.Close(context.Background())
 				if err != nil || strings.Contains(in.Why, "slots of n: 10000 of 10000 run, 1 in line") != c.full {
 					t.Errorf("%q, %v", in.Why, err)

@@ -135,20 +135,6 @@ func (c *Component) mayBegin(e *entry) bool {
 		(len(a.box.posts.unanswered) == 0 || e.goesAhead())
 }
 
-// start hands a claimed entry to the caller that waits for it on this component, or to a
-// runner of its own. mu is held.
-func (c *Component) start(e *entry) {
-	switch {
-	case c.handOver(e):
-	case c.mu.running >= maxRunning:
-		c.mu.backlog = append(c.mu.backlog, e)
-		c.crowd.Changed(c, backlog{c.life})
-	default:
-		c.mu.running++
-		c.runOn(e)
-	}
-}
-
 // handOver gives a claimed entry to the caller that waits for it and would run it on its
 // own goroutine, if there is one. mu is held.
 func (c *Component) handOver(e *entry) bool {
@@ -163,18 +149,6 @@ func (c *Component) handOver(e *entry) bool {
 	p.claimed.Store(e)
 	c.mu.running++
 	return true
-}
-
-// rest is called when a runner waits or ends: another may run. mu is held.
-func (c *Component) rest() {
-	c.mu.running--
-	if n := len(c.mu.backlog); n > 0 && c.mu.running < maxRunning {
-		e := c.mu.backlog[0]
-		c.mu.backlog = c.mu.backlog[1:]
-		c.crowd.Changed(c, backlog{c.life})
-		c.mu.running++
-		c.runOn(e)
-	}
 }
 
 // Respond passes an outcome to all its waits on this component.

@@ -309,6 +309,7 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 		a.stale.Store(true)
 	}
 	if a.box == nil {
+		c.endExtra(a)
 		c.rest()
 		return nil
 	}
@@ -332,11 +333,14 @@ func (c *Component) take(a *actor) *entry {
 	if a.misplaced && !a.box.busy() {
 		c.wg.Go(func() { c.vacate(a) })
 	}
+	extra := c.endExtra(a)
 	e, resumed := c.next(a)
 	switch {
 	case e == nil:
 	case resumed:
 		e.wake <- struct{}{}
+	case extra:
+		c.start(e)
 	case c.handOver(e):
 	default:
 		return e

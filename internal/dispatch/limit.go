@@ -27,6 +27,7 @@ func (m *Method) SetLimit(l engine.Limit) error {
 // A nil seat is that of a method without a limit.
 type seat struct {
 	c       *Component
+	actor   *actor
 	first   engine.Permit // with which the attempt begins
 	granted bool          // first has waited, and is granted; guarded by Component.mu
 
@@ -50,7 +51,7 @@ func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 	if e.waitsForCommit() && c.commit(context.Background(), e.d.At) != nil { // no permit is held meanwhile
 		return nil, c.abandon(e)
 	}
-	asked := &seat{c: c, first: l.Permit(e.d.Request.ID, e.d.Request.Labels)}
+	asked := &seat{c: c, actor: e.actor, first: l.Permit(e.d.Request.ID, e.d.Request.Labels)}
 	asked.permit = &asked.first
 	if c.session.Acquire(asked.permit, func(engine.Grant) { c.admitted(e, asked) }) != engine.GrantLater {
 		return asked, nil
@@ -120,7 +121,7 @@ func (s *seat) retake() {
 		return
 	}
 	if granted := s.ask(); granted != nil {
-		s.c.idly(func() {
+		s.c.idly(s.actor, func() {
 			select {
 			case <-granted:
 			case <-s.c.ended:

@@ -77,7 +77,7 @@ func (try *Attempt) interrupt() {
 // pause waits for a channel. The attempt keeps its turn, but does not count as running.
 func pause[T any](ctx context.Context, try *Attempt, until <-chan T) (err error) {
 	try.seat.leave()
-	try.c.idly(func() {
+	try.c.idly(try.e.actor, func() {
 		select {
 		case <-until:
 		case <-try.progress.Load().canceled:
@@ -90,9 +90,10 @@ func pause[T any](ctx context.Context, try *Attempt, until <-chan T) (err error)
 	return cmp.Or(try.Check(), try.overruled(), err)
 }
 
-// idly calls wait, during which the goroutine does not count as running.
-func (c *Component) idly(wait func()) {
+// idly calls wait, during which the goroutine of a method of a does not count as running.
+func (c *Component) idly(a *actor, wait func()) {
 	c.mu.Lock()
+	c.endExtra(a)
 	c.rest()
 	c.mu.Unlock()
 	wait()

@@ -132,6 +132,7 @@ func (try *Attempt) returned() {
 func (try *Attempt) giveUp() {
 	c, e := try.c, try.e
 	e.actor.box.yield(e)
+	c.endExtra(e.actor)
 	c.schedule(e.actor)
 	c.checkDrained()
 	c.rest()
