@@ -8,7 +8,7 @@ import (
 // Archive is implemented by engines whose data can be copied while they run, and
 // imported into another engine.
 //
-// A copy is a list of records of the journal (engine/local/journal.proto) that produce
+// A copy is a list of records of the journal (engine/local/internal/record/journal.proto) that produce
 // the same flow and the same state in any empty engine with such a journal. It has no
 // positions, and does not depend on how or where the engine stores its data.
 type Archive interface {

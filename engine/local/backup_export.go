@@ -11,6 +11,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -38,7 +41,7 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 	if err := e.wait(ctx, m.f.last); err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
-	x := &exporter{w: &encoder{}, give: func(b []byte) error {
+	x := &exporter{w: &record.Encoder{}, give: func(b []byte) error {
 		select {
 		case <-e.quit:
 			return unavailable(errClosed)
@@ -48,7 +51,7 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 			return give(b)
 		}
 	}}
-	defer x.w.free()
+	defer x.w.Free()
 	x.begin(m.f)
 	x.ended(e, m.f.last)
 	x.state(m.snap)
@@ -71,7 +74,7 @@ type moment struct {
 // opening would.
 func (e *Engine) moment() (m *moment, err error) {
 	defer e.saver.exclude()()
-	m = &moment{f: newFlow(newCompletions(nil, "", func() {})), snap: e.st.db.NewSnapshot()}
+	m = &moment{f: newFlow(completed.NewIndex(nil, "", func() {})), snap: e.st.db.NewSnapshot()}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, m.snap.Close())
@@ -102,36 +105,36 @@ func (e *Engine) moment() (m *moment, err error) {
 
 // exporter makes the records of a copy. After an error it makes no more.
 type exporter struct {
-	w    *encoder
+	w    *record.Encoder
 	give func([]byte) error
 	err  error
 }
 
 // next hands over the record in w, and begins another one.
 func (x *exporter) next() {
-	if x.err == nil && !x.w.empty() {
-		x.err = x.give(x.w.b)
+	if x.err == nil && !x.w.Empty() {
+		x.err = x.give(x.w.Buf)
 	}
-	x.w.reset()
+	x.w.Reset()
 }
 
 func (x *exporter) begin(f *flow) {
-	x.w.imported(importBegin, thisWriter.encode())
-	x.w.opened(&openedOp{epoch: f.epoch, app: f.app, tokens: f.tokens, origin: f.origin})
+	x.w.Imported(importBegin, thisWriter.encode())
+	x.w.Opened(&record.OpenedOp{Epoch: f.epoch, App: f.app, Tokens: f.tokens, Origin: f.origin})
 	x.next()
 }
 
 // ended copies the invocations that ended up to a record and are still kept.
 func (x *exporter) ended(e *Engine, upto engine.Position) {
-	for c, err := range e.done.oldestFirst() {
+	for c, err := range e.done.OldestFirst() {
 		if err != nil || x.err != nil {
 			x.err = errors.Join(x.err, err)
 			return
 		}
-		if c.at > upto {
+		if c.At > upto {
 			return
 		}
-		f, err := e.readOutcome(c.id, c.at)
+		f, err := e.readOutcome(c.ID, c.At)
 		if err != nil {
 			x.err = err
 			return
@@ -139,14 +142,14 @@ func (x *exporter) ended(e *Engine, upto engine.Position) {
 		if f.at == 0 {
 			continue // let go of meanwhile
 		}
-		r, err := e.requestOf(c.id, f)
+		r, err := e.requestOf(c.ID, f)
 		if err != nil {
 			x.err = err
 			return
 		}
-		f.id, f.flags = c.id, f.flags&^(flagKept|flagForced) // one that is kept has a row
-		x.w.request(r, engine.ID{}, false)
-		x.w.outcome(opOutcome, &f.ending)
+		f.ID, f.Flags = c.ID, f.Flags&^(record.FlagKept|record.FlagForced) // one that is kept has a row
+		x.w.Request(r, engine.ID{}, false)
+		x.w.Outcome(record.OpOutcome, &f.Ending)
 		x.next()
 	}
 }
@@ -161,7 +164,7 @@ const (
 
 // state copies the stored state of all actors.
 func (x *exporter) state(snap *pebble.Snapshot) {
-	it, err := snap.NewIter(&pebble.IterOptions{LowerBound: []byte{keyState}, UpperBound: []byte{keyState + 1}})
+	it, err := snap.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.State}, UpperBound: []byte{keys.State + 1}})
 	if err != nil {
 		x.err = errors.Join(x.err, readFailed(err))
 		return
@@ -170,14 +173,14 @@ func (x *exporter) state(snap *pebble.Snapshot) {
 	var ws []engine.Write
 	size := 0
 	flush := func() {
-		x.w.writes(engine.ID{}, actor, ws)
+		x.w.Writes(engine.ID{}, actor, ws)
 		x.next()
 		ws, size = ws[:0], 0
 	}
 	for ok := it.First(); ok && x.err == nil; ok = it.Next() {
-		a, key, whole := cutStateKey(it.Key())
+		a, key, whole := keys.CutState(it.Key())
 		if !whole {
-			x.err = readFailed(errBadRecord)
+			x.err = readFailed(record.ErrBad)
 			break
 		}
 		if a != actor {
@@ -200,9 +203,9 @@ func (x *exporter) changes(f *flow) {
 			continue
 		}
 		if a.changes.wiped {
-			x.w.purged(a.Actor())
+			x.w.Purged(a.Actor())
 		}
-		x.w.writes(engine.ID{}, a.Actor(), a.changes.writes())
+		x.w.Writes(engine.ID{}, a.Actor(), a.changes.writes())
 		x.next()
 	}
 }
@@ -212,31 +215,31 @@ func (x *exporter) changes(f *flow) {
 func (x *exporter) flow(f *flow) {
 	for _, of := range f.reminders {
 		for _, r := range of {
-			x.w.imported(importReminder, r.encode())
+			x.w.Imported(importReminder, r.encode())
 			x.next()
 		}
 	}
 	for _, a := range slices.SortedFunc(maps.Keys(f.paused), compareActors) {
-		x.w.paused(a, true)
+		x.w.Paused(a, true)
 		x.next()
 	}
-	x.w.indexed(opIndexed, f.indexes.declared())
+	writeIndexed(x.w, record.OpIndexed, f.indexes.declared())
 	x.next()
 	for _, s := range f.sessions {
-		x.w.joined(opJoined, &joinedOp{number: s.number, name: s.name, types: s.types}) // no session continues on a copy
+		x.w.Joined(record.OpJoined, &record.JoinedOp{Number: s.Number, Name: s.Name, Types: s.Types}) // no session continues on a copy
 		x.next()
 	}
 	if counts := f.questions.encode(); counts != nil {
-		x.w.imported(importQuestions, counts)
+		x.w.Imported(importQuestions, counts)
 		x.next()
 	}
 	for _, p := range slices.SortedFunc(maps.Values(f.reqs), byPlace) {
 		row := p.taken()
-		x.w.imported(importRow, row.encode())
+		x.w.Imported(importRow, row.encode())
 		x.next()
 	}
-	x.w.overrides(f.overrides)
-	x.w.imported(importEnd, nil)
+	x.w.Overrides(f.overrides)
+	x.w.Imported(importEnd, nil)
 	x.next()
 }
 

@@ -7,6 +7,7 @@ import (
 	"iter"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // The steps of an import: its first record, the row of an invocation that has not ended,
@@ -91,9 +92,9 @@ func (e *Engine) seedsHosts() bool {
 }
 
 func (e *Engine) importRecord(b []byte) (engine.Position, error) {
-	w := newEncoder()
-	defer w.free()
-	w.b = append(w.b, b...)
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Buf = append(w.Buf, b...)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	at, err := e.append(w)
@@ -103,30 +104,22 @@ func (e *Engine) importRecord(b []byte) (engine.Position, error) {
 	return at, e.mu.f.replayRecord(b, at)
 }
 
-// imported writes a step of an import.
-func (w *encoder) imported(step uint64, row []byte) {
-	at := w.open(opImported)
-	w.uint(1, step)
-	w.bytes(2, row)
-	w.shut(at)
-}
-
 // replayImported applies the op imported.
 func (f *flow) replayImported(b []byte, at engine.Position) error {
-	d := decoder{b: b}
+	d := record.Decoder{Rest: b}
 	var step uint64
 	var row []byte
-	for d.next() {
-		switch d.n {
+	for d.Next() {
+		switch d.Field {
 		case 1:
-			step = d.v
+			step = d.Num
 		case 2:
-			row = d.p
+			row = d.Body
 		}
 	}
 	switch {
-	case d.err != nil:
-		return d.err
+	case d.Err != nil:
+		return d.Err
 	case step == importBegin && f.importing == nil:
 		f.importing = &importing{}
 	case step == importRow && f.importing != nil:
@@ -153,7 +146,7 @@ func (f *flow) replayImported(b []byte, at engine.Position) error {
 		}
 		return f.adoptRows(rows)
 	default:
-		return errBadRecord
+		return record.ErrBad
 	}
 	return nil
 }

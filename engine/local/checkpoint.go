@@ -9,6 +9,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -79,7 +82,7 @@ func (e *Engine) keepSaving() {
 		retry = nil
 		// Records that were read recently are read again without a mapping.
 		e.log.Unmap(queue.Index(e.last.Load()))
-		if err := e.done.seal(); err != nil {
+		if err := e.done.Seal(); err != nil {
 			e.again.Warn("local engine: an index of ended invocations is not written; opening will take longer", "dir", e.set.dir, "error", err)
 		}
 		if !e.saveIsDue(least) {
@@ -118,7 +121,7 @@ func (e *Engine) Checkpoint() error {
 // checkpoint makes one. One runs at a time.
 func (e *Engine) checkpoint() error {
 	defer e.saver.exclude()()
-	if err := e.st.roomFor(e.set.checkpointBytes); err != nil {
+	if err := e.st.RoomFor(e.set.checkpointBytes); err != nil {
 		return err
 	}
 	began, c := e.set.Now(), e.beginCheckpoint()
@@ -134,7 +137,7 @@ func (e *Engine) checkpoint() error {
 		e.failCheckpoint(c)
 		return fmt.Errorf("make checkpoint: %w", err)
 	}
-	if err := e.done.save(c.marker); err != nil {
+	if err := e.done.Save(c.marker); err != nil {
 		e.again.Warn("local engine: an index of ended invocations is not written; opening will take longer", "dir", e.set.dir, "error", err)
 	}
 	if e.set.shared != nil {
@@ -273,26 +276,26 @@ func (e *Engine) saveRows(c *checkpointing) error {
 // write puts the rows into a batch: first the removals, since an id may be there again.
 func (c *checkpointing) write(b *pebble.Batch) (err error) {
 	if c.changed.full {
-		err = b.DeleteRange([]byte{keyFlow}, []byte{keyFlow + 1}, nil)
+		err = b.DeleteRange([]byte{keys.Flow}, []byte{keys.Flow + 1}, nil)
 	}
-	var pace pacer
+	var pacer pace.Pacer
 	for i, id := range c.changed.removed {
-		pace.each(i)
+		pacer.Each(i)
 		err = errors.Join(err, b.Delete(requestRowKey(id), nil))
 	}
 	for r := range c.requests.all {
-		pace.step()
+		pacer.Step()
 		err = errors.Join(err, b.Set(requestRowKey(r.req.ID), r.encode(), nil))
 	}
 	for r := range c.rest.all {
-		pace.step()
+		pacer.Step()
 		if r.value == nil {
 			err = errors.Join(err, b.Delete(r.key, nil))
 		} else {
 			err = errors.Join(err, b.Set(r.key, r.value(), nil))
 		}
 	}
-	return errors.Join(err, b.Set([]byte{keyFlow, rowMarker}, c.flow, nil))
+	return errors.Join(err, b.Set([]byte{keys.Flow, rowMarker}, c.flow, nil))
 }
 
 // failCheckpoint makes the next one write all rows: which of them the store
@@ -321,7 +324,7 @@ func (e *Engine) restore() (marker engine.Position, err error) {
 // restore reads the rows of the newest checkpoint into the empty flow. It reports
 // whether there is one.
 func (f *flow) restore(r pebble.Reader) (found bool, err error) {
-	v, closer, err := r.Get([]byte{keyFlow, rowMarker})
+	v, closer, err := r.Get([]byte{keys.Flow, rowMarker})
 	if errors.Is(err, pebble.ErrNotFound) {
 		return false, nil
 	}
@@ -339,7 +342,7 @@ func (f *flow) restore(r pebble.Reader) (found bool, err error) {
 }
 
 func (f *flow) restoreRows(r pebble.Reader) (err error) {
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: []byte{keyFlow, rowMarker + 1}, UpperBound: []byte{keyFlow + 1}})
+	it, err := r.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.Flow, rowMarker + 1}, UpperBound: []byte{keys.Flow + 1}})
 	if err != nil {
 		return readFailed(err)
 	}
@@ -361,9 +364,9 @@ func (f *flow) restoreRows(r pebble.Reader) (err error) {
 			}
 			f.schedule(r)
 		case rowPaused:
-			typ, id, ok := cutPart(k[2:])
+			typ, id, ok := keys.CutPart(k[2:])
 			if !ok {
-				return errBadRecord
+				return record.ErrBad
 			}
 			f.paused[engine.Actor{Type: typ, ID: string(id)}] = true
 		}

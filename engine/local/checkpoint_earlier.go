@@ -13,6 +13,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -105,9 +108,9 @@ func (x *earlier) oldest(marker engine.Position) uint32 {
 // writeAhead notes the newest record of which the store has something: a journal that ends
 // before it does not fit.
 func writeAhead(b *pebble.Batch, at engine.Position) error {
-	w := &encoder{}
-	w.uint(1, uint64(at))
-	return b.Set([]byte{keyFlow, rowAhead}, w.b, nil)
+	w := &record.Encoder{}
+	w.Uint(1, uint64(at))
+	return b.Set([]byte{keys.Flow, rowAhead}, w.Buf, nil)
 }
 
 // errUnfit is wrapped when a state and the journal do not belong together.
@@ -121,16 +124,16 @@ var errAhead = fmt.Errorf("%w", errUnfit)
 func recordsOf(db *pebble.DB) (marker, newest engine.Position, err error) {
 	var ahead engine.Position
 	for key, at := range map[byte]*engine.Position{rowMarker: &marker, rowAhead: &ahead} {
-		v, closer, err := db.Get([]byte{keyFlow, key})
+		v, closer, err := db.Get([]byte{keys.Flow, key})
 		if errors.Is(err, pebble.ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return 0, 0, readFailed(err)
 		}
-		for d := (decoder{b: v}); d.next(); {
-			if d.n == 1 {
-				*at = engine.Position(d.v)
+		for d := (record.Decoder{Rest: v}); d.Next(); {
+			if d.Field == 1 {
+				*at = engine.Position(d.Num)
 			}
 		}
 		if err := closer.Close(); err != nil {
@@ -215,17 +218,17 @@ func (e *Engine) findEarlier() string {
 }
 
 // replaceState puts the state aside, and an earlier one in its place if there is one.
-func (e *Engine) replaceState(g *guard, path string) error {
+func (e *Engine) replaceState(g *storefs.Guard, path string) error {
 	files := e.set.disk.Files
 	aside := files.PathJoin(e.set.dir, unusableName)
 	err := files.RemoveAll(aside)
 	if err == nil {
-		if err = files.Rename(g.dir, aside); errors.Is(err, fs.ErrNotExist) {
+		if err = files.Rename(g.Dir, aside); errors.Is(err, fs.ErrNotExist) {
 			err = nil
 		}
 	}
 	if err == nil && path != "" {
-		err = files.Rename(path, g.dir)
+		err = files.Rename(path, g.Dir)
 		e.earlier = newEarlier(e.set)
 	}
 	return err
@@ -243,7 +246,7 @@ func (e *Engine) lookInto(path string, look func(*pebble.DB) error) error {
 // saved returns the newest record at which the journal can go on behind a state.
 func (e *Engine) saved() queue.Index {
 	x, newest := newEarlier(e.set), engine.Position(0)
-	paths := []string{newGuard(e.set).dir}
+	paths := []string{newGuard(e.set).Dir}
 	for _, marker := range x.markers {
 		paths = append(paths, x.path(marker))
 	}

@@ -10,6 +10,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 func TestNewerDataAreRefused(t *testing.T) {
@@ -36,7 +38,7 @@ func TestNewerDataAreRefused(t *testing.T) {
 	t.Run("a record", func(t *testing.T) {
 		w := newWorld(t, "durability=process")
 		w.e.mu.Lock()
-		w.e.append(&encoder{b: putString(nil, protowire.Number(next.format), "x")})
+		w.e.append(&record.Encoder{Buf: record.PutString(nil, protowire.Number(next.format), "x")})
 		w.e.mu.Unlock()
 		staysClosed(t, w, "later release")
 	})
@@ -45,16 +47,16 @@ func TestNewerDataAreRefused(t *testing.T) {
 		w.e.mu.Lock()
 		marker := replaceWriter(t, w.e.mu.f.encodeMarker(), markerWriter, next)
 		w.e.mu.Unlock()
-		if err := errors.Join(w.e.st.db.Set([]byte{keyFlow, rowMarker}, marker, pebble.NoSync), w.e.st.db.Flush()); err != nil {
+		if err := errors.Join(w.e.st.db.Set([]byte{keys.Flow, rowMarker}, marker, pebble.NoSync), w.e.st.db.Flush()); err != nil {
 			t.Fatal(err)
 		}
 		staysClosed(t, w, next.release)
 	})
 	t.Run("a backup", func(t *testing.T) {
 		records, w := newWorld(t, "durability=process").export(), newWorld(t, "durability=process")
-		begin := decoder{b: records[0]}
-		begin.next()
-		newer := putBytes(nil, opImported, replaceWriter(t, begin.p, 2, next))
+		begin := record.Decoder{Rest: records[0]}
+		begin.Next()
+		newer := record.PutBytes(nil, record.OpImported, replaceWriter(t, begin.Body, 2, next))
 		refused(t, w.e.Import(t.Context(), listed([][]byte{newer})), next.release)
 		w.reopen()
 		if err := w.e.Import(t.Context(), listed(records)); err != nil {
@@ -66,9 +68,9 @@ func TestNewerDataAreRefused(t *testing.T) {
 // replaceWriter returns a message as another build would have written it.
 func replaceWriter(t *testing.T, message []byte, field protowire.Number, by writer) []byte {
 	t.Helper()
-	before, after, found := strings.Cut(string(message), string(putBytes(nil, field, thisWriter.encode())))
+	before, after, found := strings.Cut(string(message), string(record.PutBytes(nil, field, thisWriter.encode())))
 	if !found {
 		t.Fatalf("%x does not name its build", message)
 	}
-	return append(putBytes([]byte(before), field, by.encode()), after...)
+	return append(record.PutBytes([]byte(before), field, by.encode()), after...)
 }

@@ -31,7 +31,7 @@ func (e *Engine) dropOld(marker engine.Position) error {
 		}
 		if kept > e.set.retainBytes || age > e.set.retain {
 			first := e.keepPast(cycles[:i+2])
-			e.done.release(first)
+			e.done.Release(first)
 			return e.log.ReleaseBefore(queue.NewIndex(first, 0))
 		}
 	}
@@ -55,7 +55,7 @@ func (e *Engine) firstWithKeys(cycles []queue.CycleInfo, now time.Time) uint32 {
 
 // complete notes the record that ends an invocation.
 func (f *flow) complete(r *engine.Request, at engine.Position) {
-	f.done.add(r.ID, at)
+	f.done.Add(r.ID, at)
 	if n, cycle := len(f.keyedCycles), queue.Index(at).Cycle(); r.Keyed && (n == 0 || f.keyedCycles[n-1] < cycle) {
 		f.keyedCycles = append(f.keyedCycles, cycle)
 	}

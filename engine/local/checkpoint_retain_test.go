@@ -36,7 +36,7 @@ func (w *world) lookFor(ids []engine.ID, want bool) {
 		if err != nil {
 			w.t.Fatal(err)
 		}
-		if found := l.at != 0; found != want || found && string(l.o.Value) != id.String() {
+		if found := l.at != 0; found != want || found && string(l.Outcome.Value) != id.String() {
 			w.t.Fatalf("%d of %d, %v: found %v, want %v", i, len(ids), id, found, want)
 		}
 	}
@@ -50,7 +50,7 @@ func (w *world) seal() {
 	if err := q.WaitDurable(bg, cs[len(cs)-1].First); err != nil {
 		w.t.Fatal(err)
 	}
-	if err := w.e.done.seal(); err != nil {
+	if err := w.e.done.Seal(); err != nil {
 		w.t.Fatal(err)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // The rows of the flow in the store, as of the newest checkpoint:
@@ -32,102 +34,102 @@ type row struct {
 }
 
 func requestRowKey(id engine.ID) []byte {
-	k := append(make([]byte, 0, 18), keyFlow, rowRequest)
+	k := append(make([]byte, 0, 18), keys.Flow, rowRequest)
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(k, id.Hi), id.Lo)
 }
 
 func reminderRowKey(k reminderKey) []byte {
-	return append(appendPart(appendPart([]byte{keyFlow, rowReminder}, k.actor.Type), k.actor.ID), k.name...)
+	return append(keys.AppendPart(keys.AppendPart([]byte{keys.Flow, rowReminder}, k.actor.Type), k.actor.ID), k.name...)
 }
 
 func pausedRowKey(a engine.Actor) []byte {
-	return append(appendPart([]byte{keyFlow, rowPaused}, a.Type), a.ID...)
+	return append(keys.AppendPart([]byte{keys.Flow, rowPaused}, a.Type), a.ID...)
 }
 
 // encodeMarker is the part of the flow that is no row of its own.
 func (f *flow) encodeMarker() []byte {
-	w := &encoder{}
-	w.bytes(markerWriter, thisWriter.encode())
-	w.uint(1, uint64(f.last))
-	w.uint(2, f.epoch)
-	w.str(3, f.app)
-	w.uint(4, f.places)
-	w.uint(5, f.lastSession)
-	w.str(7, f.history)
-	w.flag(8, f.importing != nil)
-	w.uint(9, f.tokens)
-	w.uint(10, uint64(f.origin))
-	w.indexed(20, f.indexes.declared())
+	w := &record.Encoder{}
+	w.Bytes(markerWriter, thisWriter.encode())
+	w.Uint(1, uint64(f.last))
+	w.Uint(2, f.epoch)
+	w.Str(3, f.app)
+	w.Uint(4, f.places)
+	w.Uint(5, f.lastSession)
+	w.Str(7, f.history)
+	w.Flag(8, f.importing != nil)
+	w.Uint(9, f.tokens)
+	w.Uint(10, uint64(f.origin))
+	writeIndexed(w, 20, f.indexes.declared())
 	for _, s := range f.sessions {
-		w.joined(6, &s)
+		w.Joined(6, &s)
 	}
-	w.uint(11, uint64(f.edits.dropped))
-	w.bytes(13, f.questions.encode())
+	w.Uint(11, uint64(f.edits.dropped))
+	w.Bytes(13, f.questions.encode())
 	for _, n := range f.keyedCycles {
-		w.uint(14, uint64(n))
+		w.Uint(14, uint64(n))
 	}
-	w.overrides(f.overrides)
+	w.Overrides(f.overrides)
 	for _, x := range f.edits.newest {
-		at := w.open(12)
-		w.actor(1, x.actor)
-		w.uint(3, uint64(x.at))
-		w.shut(at)
+		at := w.Open(12)
+		w.Actor(1, x.actor)
+		w.Uint(3, uint64(x.at))
+		w.Shut(at)
 	}
-	return w.b
+	return w.Buf
 }
 
 func (f *flow) decodeMarker(b []byte) error {
-	d := decoder{b: b}
-	for d.next() {
-		switch d.n {
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
 		case markerWriter:
-			d.err = checkWriter(d.p)
+			d.Err = checkWriter(d.Body)
 		case 1:
-			f.last = engine.Position(d.v)
+			f.last = engine.Position(d.Num)
 		case 2:
-			f.epoch = d.v
+			f.epoch = d.Num
 		case 3:
-			f.app = string(d.p)
+			f.app = string(d.Body)
 		case 4:
-			f.places = d.v
+			f.places = d.Num
 		case 5:
-			f.lastSession = d.v
+			f.lastSession = d.Num
 		case 6:
-			var s joinedOp
-			if err := s.decode(d.p); err != nil {
+			var s record.JoinedOp
+			if err := s.Decode(d.Body); err != nil {
 				return err
 			}
-			f.sessions[s.number] = s
+			f.sessions[s.Number] = s
 		case 7:
-			f.history = string(d.p)
+			f.history = string(d.Body)
 		case 8:
 			f.importing = &importing{}
 		case 9:
-			f.tokens = d.v
+			f.tokens = d.Num
 		case 10:
-			f.origin = engine.Origin(d.v)
+			f.origin = engine.Origin(d.Num)
 		case 20:
-			d.err = f.indexes.replay(d.p)
+			d.Err = f.indexes.replay(d.Body)
 		case 11:
-			f.edits.dropped = engine.Position(d.v)
+			f.edits.dropped = engine.Position(d.Num)
 		case 12:
-			x, err := decodeActorOp(d.p)
+			x, err := record.DecodeActorOp(d.Body)
 			if err != nil {
 				return err
 			}
-			f.edits.add(x.actor, engine.Position(x.n[3]))
+			f.edits.add(x.Actor, engine.Position(x.Nums[3]))
 		case 13:
-			d.err = f.questions.decode(d.p)
+			d.Err = f.questions.decode(d.Body)
 		case 14:
-			f.keyedCycles = append(f.keyedCycles, uint32(d.v))
-		case opOverride:
-			d.err = f.replayOverride(d.p)
+			f.keyedCycles = append(f.keyedCycles, uint32(d.Num))
+		case record.OpOverride:
+			d.Err = f.replayOverride(d.Body)
 		}
 	}
 	if f.tokens == 0 {
-		f.tokens = f.epoch << earlierTokenBits
+		f.tokens = f.epoch << record.EarlierTokenBits
 	}
-	return d.err
+	return d.Err
 }
 
 // taken is a request as it was at the marker of a checkpoint.
@@ -145,165 +147,153 @@ func (p *pending) taken() taken {
 
 // encode is the request with all that is known of it.
 func (p *taken) encode() []byte {
-	w := &encoder{b: make([]byte, 0, 128+len(p.req.Payload))}
-	at := w.open(1)
-	w.requestBody(p.req, engine.ID{}, false)
+	w := &record.Encoder{Buf: make([]byte, 0, 128+len(p.req.Payload))}
+	at := w.Open(1)
+	w.RequestBody(p.req, engine.ID{}, false)
 	if !p.called {
-		w.callers(p.req.Caller)
+		w.Callers(p.req.Caller)
 	}
-	w.shut(at)
-	w.uint(2, uint64(p.status))
-	w.uint(3, uint64(p.at))
-	w.uint(4, uint64(p.asked))
-	w.uint(5, p.place)
-	w.uint(6, uint64(p.attempts))
-	w.uint(7, uint64(p.lost))
-	w.flag(8, p.begun)
-	w.uint(9, p.finger)
+	w.Shut(at)
+	w.Uint(2, uint64(p.status))
+	w.Uint(3, uint64(p.at))
+	w.Uint(4, uint64(p.asked))
+	w.Uint(5, p.place)
+	w.Uint(6, uint64(p.attempts))
+	w.Uint(7, uint64(p.lost))
+	w.Flag(8, p.begun)
+	w.Uint(9, p.finger)
 	for i := range p.keeps {
 		k := &p.keeps[i]
-		at := w.open(10)
-		w.id(k.id)
-		w.uint(3, uint64(k.at))
-		w.flag(4, k.o != nil)
-		w.flag(5, k.again)
-		w.flag(10, k.doubt)
-		w.uint(9, uint64(k.kind))
-		w.outcomeBody(k.o)
-		w.shut(at)
+		at := w.Open(10)
+		w.ID(k.id)
+		w.Uint(3, uint64(k.at))
+		w.Flag(4, k.o != nil)
+		w.Flag(5, k.again)
+		w.Flag(10, k.doubt)
+		w.Uint(9, uint64(k.kind))
+		w.OutcomeBody(k.o)
+		w.Shut(at)
 	}
 	if p.ending != nil {
-		w.outcome(11, &ending{id: p.req.ID, o: p.ending})
+		w.Outcome(11, &record.Ending{ID: p.req.ID, Outcome: p.ending})
 	}
 	if p.end != nil {
-		w.outcome(12, p.end)
+		w.Outcome(12, p.end)
 	}
-	w.flag(13, p.holds)
-	w.uint(14, uint64(p.nth-firstListed))
+	w.Flag(13, p.holds)
+	w.Uint(14, uint64(p.nth-firstListed))
 	if s := p.setback; s != nil {
-		at := w.open(15)
-		w.failure(1, s.cause)
-		w.time(2, s.next)
-		w.shut(at)
+		at := w.Open(15)
+		w.Failure(1, s.cause)
+		w.Time(2, s.next)
+		w.Shut(at)
 	}
-	w.flag(16, p.attempts > 0 && !p.cut) // without it, as in rows of format 37, any attempt may have been cut off
+	w.Flag(16, p.attempts > 0 && !p.cut) // without it, as in rows of format 37, any attempt may have been cut off
 	for _, u := range p.undos() {
-		w.progress(opUndo, undoOp(engine.ID{}, u))
+		w.Progress(record.OpUndo, record.UndoOp(engine.ID{}, u))
 	}
 	for _, a := range p.asks() {
-		w.progress(opAsk, askOp(&a))
+		w.Progress(record.OpAsk, record.AskOp(&a))
 	}
-	return w.b
-}
-
-// callers writes the chain of callers of a request whose caller is not in the flow any
-// more, as an operator's force leaves it: they still determine which requests it may pass.
-func (w *encoder) callers(c *engine.Frame) {
-	for ; c != nil; c = c.Caller {
-		at := w.open(19)
-		w.id(c.ID)
-		w.actor(3, c.Actor)
-		w.uint(5, uint64(c.Depth))
-		w.shut(at)
-	}
+	return w.Buf
 }
 
 // savedRequest is a decoded row of a request.
 type savedRequest struct {
 	p     *pending
-	op    requestOp
+	op    record.RequestOp
 	holds bool
 }
 
-func (s *savedRequest) decode(b []byte, names *names) error {
-	d, p := decoder{b: b}, &pending{}
+func (s *savedRequest) decode(b []byte, names *record.Names) error {
+	d, p := record.Decoder{Rest: b}, &pending{}
 	s.p = p
 	whole := false
-	for d.next() {
-		switch d.n {
+	for d.Next() {
+		switch d.Field {
 		case 1:
-			if err := s.op.decode(d.p, names); err != nil {
+			if err := s.op.Decode(d.Body, names); err != nil {
 				return err
 			}
 		case 2:
-			p.status = status(d.v)
+			p.status = status(d.Num)
 		case 3:
-			p.at = engine.Position(d.v)
+			p.at = engine.Position(d.Num)
 		case 4:
-			p.asked = engine.Position(d.v)
+			p.asked = engine.Position(d.Num)
 		case 5:
-			p.place = d.v
+			p.place = d.Num
 		case 6:
-			p.attempts = uint32(d.v)
+			p.attempts = uint32(d.Num)
 		case 7:
-			p.lost = uint32(d.v)
+			p.lost = uint32(d.Num)
 		case 8:
-			p.begun = d.v != 0
+			p.begun = d.Num != 0
 		case 9:
-			p.finger = d.v
+			p.finger = d.Num
 		case 10:
-			k, err := decodeKept(d.p)
+			k, err := decodeKept(d.Body)
 			if err != nil {
 				return err
 			}
 			p.keeps = append(p.keeps, k)
 		case 11, 12:
-			x := &outcomeOp{}
-			if err := x.decode(d.p); err != nil {
+			x := &record.OutcomeOp{}
+			if err := x.Decode(d.Body); err != nil {
 				return err
 			}
-			if d.n == 11 {
-				p.ending = &x.out
+			if d.Field == 11 {
+				p.ending = &x.Out
 			} else {
-				p.end = &x.ending
+				p.end = &x.Ending
 			}
 		case 13:
-			s.holds = d.v != 0
+			s.holds = d.Num != 0
 		case 14:
-			p.nth = uint32(d.v)
+			p.nth = uint32(d.Num)
 		case 15:
-			s, err := decodeSetback(d.p)
+			s, err := decodeSetback(d.Body)
 			if err != nil {
 				return err
 			}
 			p.setback = s
 		case 16:
-			whole = d.v != 0
-		case opUndo, opAsk:
-			x, err := decodeProgress(d.p)
-			d.err = cmp.Or(err, p.owe(d.n, x, names))
+			whole = d.Num != 0
+		case record.OpUndo, record.OpAsk:
+			x, err := record.DecodeProgress(d.Body)
+			d.Err = cmp.Or(err, p.owe(d.Field, x, names))
 		}
 	}
-	if s.op.r == nil {
-		return errBadRecord
+	if s.op.Request == nil {
+		return record.ErrBad
 	}
-	p.req, p.cut = s.op.r, p.attempts > 0 && !whole
+	p.req, p.cut = s.op.Request, p.attempts > 0 && !whole
 	p.row.saved = true
 	p.nth += firstListed
-	return d.err
+	return d.Err
 }
 
 func decodeKept(b []byte) (k kept, err error) {
-	d := decoder{b: b}
+	d := record.Decoder{Rest: b}
 	o, has := &engine.Outcome{}, false
-	for d.next() {
-		switch d.n {
+	for d.Next() {
+		switch d.Field {
 		case 1, 2:
-			d.id(&k.id, d.n-1)
+			d.ID(&k.id, d.Field-1)
 		case 3:
-			k.at = engine.Position(d.v)
+			k.at = engine.Position(d.Num)
 		case 4:
-			has = d.v != 0
+			has = d.Num != 0
 		case 5:
-			k.again = d.v != 0
+			k.again = d.Num != 0
 		case 10:
-			k.doubt = d.v != 0
+			k.doubt = d.Num != 0
 		case 9:
-			k.kind = keptKind(d.v)
+			k.kind = keptKind(d.Num)
 		case 6:
-			o.Value = d.bytes()
+			o.Value = d.Bytes()
 		case 7:
-			if o.Failure, err = decodeFailure(d.p, 0); err != nil {
+			if o.Failure, err = record.DecodeFailure(d.Body, 0); err != nil {
 				return k, err
 			}
 		}
@@ -311,34 +301,34 @@ func decodeKept(b []byte) (k kept, err error) {
 	if has {
 		k.o = o
 	}
-	return k, d.err
+	return k, d.Err
 }
 
 func (r *reminder) encode() []byte {
-	w := &encoder{}
-	w.reminder(&engine.ReminderChange{Reminder: r.Reminder})
-	w.uint(2, uint64(r.generation))
-	w.flag(3, r.repeats)
-	return w.b
+	w := &record.Encoder{}
+	w.Reminder(&engine.ReminderChange{Reminder: r.Reminder})
+	w.Uint(2, uint64(r.generation))
+	w.Flag(3, r.repeats)
+	return w.Buf
 }
 
 func (r *reminder) decodeRow(b []byte) error {
-	d := decoder{b: b}
-	for d.next() {
-		switch d.n {
-		case opReminder:
-			c, err := decodeReminder(d.p)
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
+		case record.OpReminder:
+			c, err := record.DecodeReminder(d.Body)
 			if err != nil {
 				return err
 			}
 			r.Reminder = c.Reminder
 		case 2:
-			r.generation = engine.Position(d.v)
+			r.generation = engine.Position(d.Num)
 		case 3:
-			r.repeats = d.v != 0
+			r.repeats = d.Num != 0
 		}
 	}
-	return d.err
+	return d.Err
 }
 
 // adoptRows puts decoded rows of requests into the empty flow.
@@ -346,7 +336,7 @@ func (f *flow) adoptRows(saved []*savedRequest) error {
 	slices.SortFunc(saved, func(x, y *savedRequest) int { return byPlace(x.p, y.p) })
 	for _, s := range saved {
 		if s.p.status >= ended || f.reqs[s.p.req.ID] != nil {
-			return fmt.Errorf("read row of %s: status %d: %w", s.p.req.ID, s.p.status, errBadRecord)
+			return fmt.Errorf("read row of %s: status %d: %w", s.p.req.ID, s.p.status, record.ErrBad)
 		}
 		f.reqs[s.p.req.ID] = s.p
 	}
@@ -391,14 +381,14 @@ func (f *flow) adoptRows(saved []*savedRequest) error {
 // savedCaller gives the frame of the caller: that of the invocation in the
 // flow, or of one that has ended.
 func (f *flow) savedCaller(s *savedRequest) *engine.Frame {
-	if s.op.caller.IsZero() {
+	if s.op.Caller.IsZero() {
 		return nil
 	}
-	if len(s.op.chain) == 0 {
-		return f.frameOf(s.op.caller)
+	if len(s.op.Chain) == 0 {
+		return f.frameOf(s.op.Caller)
 	}
 	var c *engine.Frame
-	for _, fr := range slices.Backward(s.op.chain) {
+	for _, fr := range slices.Backward(s.op.Chain) {
 		fr.Caller = c
 		c = &fr
 	}

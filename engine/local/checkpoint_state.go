@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
 
@@ -19,7 +20,7 @@ type unsaved struct {
 func (e *Engine) saveActors(c *checkpointing) error {
 	todo, at := e.takeChanges(c.actors)
 	c.ahead = max(c.marker, at)
-	err := e.st.healthy()
+	err := e.st.Healthy()
 	if err == nil {
 		err = e.commitToDisk(at)
 	}
@@ -100,17 +101,17 @@ func (e *Engine) writeChanges(part []unsaved, ahead engine.Position) error {
 
 // save puts the changes into a batch.
 func (c *changes) save(b *pebble.Batch, a engine.Actor) error {
-	base := actorKey(a)
+	base := keys.Actor(a)
 	if c.wiped {
-		if err := b.DeleteRange(base, after(base), nil); err != nil {
+		if err := b.DeleteRange(base, keys.After(base), nil); err != nil {
 			return err
 		}
 	}
-	if err := savePart(b, appendPartKey(slices.Clip(base), &engine.Key{}), &c.flat); err != nil {
+	if err := savePart(b, keys.AppendPrefix(slices.Clip(base), &engine.Key{}), &c.flat); err != nil {
 		return err
 	}
 	for cell, m := range c.maps.From("") {
-		if err := savePart(b, appendPartKey(slices.Clip(base), &engine.Key{Cell: cell, InMap: true}), m); err != nil {
+		if err := savePart(b, keys.AppendPrefix(slices.Clip(base), &engine.Key{Cell: cell, InMap: true}), m); err != nil {
 			return err
 		}
 	}
@@ -123,7 +124,7 @@ func savePart(b *pebble.Batch, prefix []byte, m *overlay.Map) error {
 	for begin, end := range m.Voids() {
 		to := key(end)
 		if end == overlay.End {
-			to = after(prefix)
+			to = keys.After(prefix)
 		}
 		if err := b.DeleteRange(key(begin), to, nil); err != nil {
 			return err

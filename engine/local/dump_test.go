@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // dump describes all that is on record, for comparisons.
@@ -28,11 +29,11 @@ func (e *Engine) dump() string {
 	for _, p := range ps {
 		r := p.req
 		fmt.Fprintf(&b, "%d %v at %v asked %v step %d %s.%s(%q) kind %d flags %d waiter %v depth %d by", p.status, r.ID, p.cursor(), p.asked, r.Step,
-			r.Actor, r.Method, r.Payload, r.Kind, requestFlags(r, false), r.Waiter, r.Depth)
+			r.Actor, r.Method, r.Payload, r.Kind, record.RequestFlags(r, false), r.Waiter, r.Depth)
 		for c := r.Caller; c != nil; c = c.Caller {
 			fmt.Fprintf(&b, " %v %v", c.ID, c.Actor)
 		}
-		fmt.Fprintf(&b, " attempts %d lost %d begun %v print %x due %v created %v", p.attempts, p.lost, p.begun, p.finger, nanos(r.NotBefore), nanos(r.Created))
+		fmt.Fprintf(&b, " attempts %d lost %d begun %v print %x due %v created %v", p.attempts, p.lost, p.begun, p.finger, record.Nanos(r.NotBefore), record.Nanos(r.Created))
 		for _, k := range p.keeps {
 			fmt.Fprintf(&b, " keeps %v %v %s %v", k.id, k.at, show(k.o), k.again)
 			fmt.Fprint(&b, " ", k.kind)
@@ -42,7 +43,7 @@ func (e *Engine) dump() string {
 			fmt.Fprintf(&b, " ending %s", show(p.ending))
 		}
 		if p.end != nil {
-			fmt.Fprintf(&b, " end %s %d", show(p.end.o), nanos(p.end.ended))
+			fmt.Fprintf(&b, " end %s %d", show(p.end.Outcome), record.Nanos(p.end.Ended))
 		}
 		fmt.Fprintf(&b, " holds %v\n", p.actor != nil && p.actor.holder == p)
 	}
@@ -55,7 +56,7 @@ func (e *Engine) dump() string {
 	for _, id := range ids {
 		for _, name := range slices.Sorted(maps.Keys(f.reminders[id])) {
 			r := f.reminders[id][name]
-			fmt.Fprintf(&b, "reminder %s %s generation %v %s(%q) due %d every %v misfire %d\n", id, name, r.generation, r.Method, r.Payload, nanos(r.Due), r.Every, r.Misfire)
+			fmt.Fprintf(&b, "reminder %s %s generation %v %s(%q) due %d every %v misfire %d\n", id, name, r.generation, r.Method, r.Payload, record.Nanos(r.Due), r.Every, r.Misfire)
 		}
 		if f.paused[id] {
 			fmt.Fprintf(&b, "paused %s\n", id)

@@ -11,6 +11,9 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -49,7 +52,7 @@ type Engine struct {
 	copied  *copied // the same; nil: the journal has no copies on our hosts
 	lease   lease
 	st      *store
-	done    *completions
+	done    *completed.Index
 	earlier *earlier      // states
 	trace   *tracer       // nil: off
 	again   *slog.Logger  // for errors that may repeat
@@ -80,7 +83,7 @@ type Engine struct {
 	readings readings
 	split    splitRecords
 	walking  sync.Mutex    // taken before mu by walks over all actors: two at once would keep giving way to each other
-	acting   pacer         // of the acts of operators
+	acting   pace.Pacer    // of the acts of operators
 	acts     atomic.Uint64 // number of the acts of operators; each makes the census outdated
 }
 
@@ -106,13 +109,13 @@ func (e *Engine) usable() error {
 // append puts the record in w into the journal. mu is held. On an error
 // nothing was recorded: a full disk is over once there is space again, a
 // failed flush never.
-func (e *Engine) append(w *encoder) (engine.Position, error) {
+func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 	e.stamp(w)
-	size := w.size()
-	i, err := e.log.Append(w.parts()...)
+	size := w.Size()
+	i, err := e.log.Append(w.Parts()...)
 	if err == nil {
-		if w.call != nil {
-			e.mu.f.session(w.call)
+		if w.Call != nil {
+			e.mu.f.session(w.Call)
 		}
 		e.mu.f.seen++
 		e.mu.f.copied += size
@@ -175,7 +178,7 @@ func (e *Engine) applied(p engine.Position) {
 		if d.status != inFlow || d.child != nil || d.hosted() && !mutant.Is(mutant.EndedAtOnce) {
 			continue
 		}
-		if _, err := e.conclude(d, d.ending, flagOperator); err != nil {
+		if _, err := e.conclude(d, d.ending, record.FlagOperator); err != nil {
 			e.set.Logger.Warn("local engine: a cancelled request waits for a component", "invocation", d.req.ID.String(), "error", err)
 		}
 	}
@@ -279,7 +282,7 @@ func (e *Engine) Join(ctx context.Context, c engine.Component, h engine.Handler)
 	return e.join(ctx, c, h, nil)
 }
 
-func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *lasting) (engine.Lasting, error) {
+func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *record.Lasting) (engine.Lasting, error) {
 	if err := e.gathered(ctx); err != nil {
 		return nil, err
 	}
@@ -315,9 +318,9 @@ func (e *Engine) enrol(m *member) {
 	e.roster.Change([]engine.Member{{Component: m.Component, Session: m.number, Joined: m.joined}})
 }
 
-func (e *Engine) recordJoin(m *member, l *lasting) (engine.Position, error) {
-	w := newEncoder()
-	defer w.free()
+func (e *Engine) recordJoin(m *member, l *record.Lasting) (engine.Position, error) {
+	w := record.NewEncoder()
+	defer w.Free()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if err := e.usable(); err != nil {
@@ -333,16 +336,16 @@ func (e *Engine) recordJoin(m *member, l *lasting) (engine.Position, error) {
 	}
 	f := e.mu.f
 	m.number = f.lastSession + 1
-	op := joinedOp{number: m.number, name: m.Name, version: m.Version, lasting: l}
+	op := record.JoinedOp{Number: m.number, Name: m.Name, Version: m.Version, Lasting: l}
 	if b := f.buildOf(m); b != nil {
-		op.rank = b.rank
+		op.Rank = b.rank
 	}
 	for i := range m.Types {
-		op.types = append(op.types, m.Types[i].Name)
+		op.Types = append(op.Types, m.Types[i].Name)
 	}
-	w.joined(opJoined, &op)
+	w.Joined(record.OpJoined, &op)
 	indexes := e.indexesWith(&m.Component)
-	w.indexed(opIndexed, indexes)
+	writeIndexed(w, record.OpIndexed, indexes)
 	return e.recordOp(w, func(engine.Position) {
 		f.join(op)
 		f.indexes.declare(indexes)
@@ -368,7 +371,7 @@ func (e *Engine) impostor(c *engine.Component) error {
 }
 
 // join applies the op joined.
-func (f *flow) join(op joinedOp) {
-	f.lastSession = max(f.lastSession, op.number)
-	f.sessions[op.number] = op
+func (f *flow) join(op record.JoinedOp) {
+	f.lastSession = max(f.lastSession, op.Number)
+	f.sessions[op.Number] = op
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 const (
@@ -89,16 +90,16 @@ func (e *Engine) followClock(now time.Time) error {
 		return nil
 	}
 	e.mu.f.due.shorten(now)
-	w := newEncoder()
-	defer w.free()
+	w := record.NewEncoder()
+	defer w.Free()
 	for _, of := range e.mu.f.reminders {
 		for _, r := range of {
 			due := r.soonest(wall)
 			if due.Equal(r.Due) {
 				continue
 			}
-			w.reset()
-			w.advanced(r.Actor, r.Name, due, time.Time{})
+			w.Reset()
+			w.Advanced(r.Actor, r.Name, due, time.Time{})
 			at, err := e.append(w)
 			if err != nil {
 				e.mu.seen = time.Time{} // look at all again
@@ -114,8 +115,8 @@ func (e *Engine) followClock(now time.Time) error {
 
 // fireDue records the delayed tells and reminders that are due. mu is held.
 func (e *Engine) fireDue(now time.Time) (time.Duration, error) {
-	w := newEncoder()
-	defer w.free()
+	w := record.NewEncoder()
+	defer w.Free()
 	for range firesPerTick {
 		it, ok := e.mu.f.due.first()
 		if !ok {
@@ -124,7 +125,7 @@ func (e *Engine) fireDue(now time.Time) (time.Duration, error) {
 		if wait := it.when.Sub(now); wait > 0 {
 			return wait, nil
 		}
-		w.reset()
+		w.Reset()
 		var err error
 		if it.tell != nil {
 			err = e.arrive(w, it.tell)
@@ -140,8 +141,8 @@ func (e *Engine) fireDue(now time.Time) (time.Duration, error) {
 }
 
 // arrive records that a delayed tell enters the flow.
-func (e *Engine) arrive(w *encoder, p *pending) error {
-	w.idOp(opDue, p.req.ID)
+func (e *Engine) arrive(w *record.Encoder, p *pending) error {
+	w.IDOp(record.OpDue, p.req.ID)
 	at, err := e.append(w)
 	if err == nil {
 		e.mu.f.arrive(p, at)
@@ -183,18 +184,18 @@ func (e *Engine) conclude(p *pending, o *engine.Outcome, flags uint64) (engine.P
 }
 
 // concludeFor is conclude for an operator's act that may be sent again.
-func (e *Engine) concludeFor(call *sessionOp, p *pending, o *engine.Outcome, flags uint64) (engine.Position, error) {
-	w := newEncoder()
-	defer w.free()
-	w.call = call
+func (e *Engine) concludeFor(call *record.SessionOp, p *pending, o *engine.Outcome, flags uint64) (engine.Position, error) {
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Call = call
 	attempts := p.tried()
-	x := &ending{
-		id: p.req.ID, step: p.req.Step, o: o, ended: e.set.Now(), flags: flags | unbegun(attempts), finger: p.finger,
-		earlier: max(attempts, 1) - 1, lost: p.lost,
+	x := &record.Ending{
+		ID: p.req.ID, Step: p.req.Step, Outcome: o, Ended: e.set.Now(), Flags: flags | record.Unbegun(attempts), Finger: p.finger,
+		Earlier: max(attempts, 1) - 1, Lost: p.lost,
 	}
-	x.takeBack(p, false)
-	w.outcome(opOutcome, x)
-	w.patch(p.asked, x.flags)
+	takeBack(x, p, false)
+	w.Outcome(record.OpOutcome, x)
+	w.Patch(p.asked, x.Flags)
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
@@ -205,17 +206,17 @@ func (e *Engine) concludeFor(call *sessionOp, p *pending, o *engine.Outcome, fla
 }
 
 // conclude applies an outcome to p, wherever it stands.
-func (f *flow) conclude(p *pending, x *ending, at engine.Position) {
+func (f *flow) conclude(p *pending, x *record.Ending, at engine.Position) {
 	f.sendUndos(x, at)
 	if p.status == asleep {
-		p.timing.entered = nanos(x.ended)
+		p.timing.entered = record.Nanos(x.Ended)
 		f.rouse(p, at)
 	}
 	if p.status == inFlow {
 		f.outcome(p, x, at)
 		return
 	}
-	f.answer(p, nil, engine.Response{ID: x.id, Outcome: x.o, At: at})
+	f.answer(p, nil, engine.Response{ID: x.ID, Outcome: x.Outcome, At: at})
 	f.settle(p)
 	f.complete(p.req, at)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -56,7 +57,7 @@ func (a admitted) Append(parts ...[]byte) (queue.Index, error) {
 }
 
 func osDisk() Disk {
-	return Disk{Journal: queue.OS(), Files: ownersFS{vfs.Default}, Buffer: 4 << 20, Cache: 8 << 20, Ballast: 8 << 20}
+	return Disk{Journal: queue.OS(), Files: storefs.OwnersFS{FS: vfs.Default}, Buffer: 4 << 20, Cache: 8 << 20, Ballast: 8 << 20}
 }
 
 // OpenOn opens the engine in a directory of another disk than the operating

@@ -4,17 +4,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
-
-// openedOp begins an epoch: one opening of the engine.
-type openedOp struct {
-	epoch  uint64
-	app    string
-	tokens uint64 // the fence tokens of the epoch are above it
-	origin engine.Origin
-	// continues is the last record of the epoch before, if its sessions stay on record.
-	continues engine.Position
-}
 
 // tokenBits is the room for placements in one epoch.
 const tokenBits = 32
@@ -27,23 +18,23 @@ const year2025 = 1_735_689_600
 // restored copy has undone. So they begin at the wall clock, in seconds above the bits for
 // placements; where that is behind, at the next second after the last epoch's. In 2093 they
 // would reach 2^63: a clock that says so is not believed.
-func (f *flow) nextEpoch(now time.Time) openedOp {
-	x := openedOp{epoch: f.epoch + 1, tokens: f.tokens + 1<<tokenBits, origin: f.origin}
+func (f *flow) nextEpoch(now time.Time) record.OpenedOp {
+	x := record.OpenedOp{Epoch: f.epoch + 1, Tokens: f.tokens + 1<<tokenBits, Origin: f.origin}
 	if s := now.Unix() - year2025; s > 0 && s < 1<<(63-tokenBits) {
-		x.tokens = max(x.tokens, uint64(s)<<tokenBits)
+		x.Tokens = max(x.Tokens, uint64(s)<<tokenBits)
 	}
 	return x
 }
 
 // open applies the op opened.
-func (f *flow) open(x *openedOp) {
-	f.epoch, f.app, f.tokens, f.origin = x.epoch, x.app, x.tokens, x.origin
-	if x.continues == 0 {
+func (f *flow) open(x *record.OpenedOp) {
+	f.epoch, f.app, f.tokens, f.origin = x.Epoch, x.App, x.Tokens, x.Origin
+	if x.Continues == 0 {
 		clear(f.sessions)
 	}
 	for _, s := range f.sessions {
-		if l := s.lasting; l != nil && l.until == 0 {
-			l.until = x.continues
+		if l := s.Lasting; l != nil && l.Until == 0 {
+			l.Until = x.Continues
 		}
 	}
 }
@@ -57,33 +48,33 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	f := e.mu.f
 	hosted := map[string]bool{}
 	for _, s := range f.sessions {
-		for _, t := range s.types {
+		for _, t := range s.Types {
 			hosted[t] = true
 		}
 	}
 	if len(hosted) > 0 && e.gathering == nil {
 		lost := func(p *pending) bool { return hosted[p.req.Actor.Type] }
-		if _, _, err := e.recordLosses(losses{when: e.opened}, lost); err != nil {
+		if _, _, err := e.recordLosses(record.Losses{When: e.opened}, lost); err != nil {
 			return 0, err
 		}
 	}
 	x := f.nextEpoch(e.opened)
-	x.app = e.set.App
+	x.App = e.set.App
 	if e.gathering != nil {
-		x.continues = f.last
+		x.Continues = f.last
 	}
 	if f.epoch == 0 { // the data begin here
-		x.origin = engine.Origin(e.set.Random())
+		x.Origin = engine.Origin(e.set.Random())
 	}
-	w := newEncoder()
-	defer w.free()
-	w.opened(&x)
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Opened(&x)
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
 	}
 	f.open(&x)
-	e.origin = x.origin
+	e.origin = x.Origin
 	e.applied(at)
 	if e.gathering == nil {
 		f.strand()

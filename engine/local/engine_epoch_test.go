@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -191,8 +192,8 @@ func TestEarlierJournal(t *testing.T) {
 			t.Error("the earlier invocation is not found by its key")
 		}
 		for n := uint64(1); n <= 2; n++ { // a tell that had begun, and a delayed one
-			if d := p.delivery(t, engine.ID{Hi: 2, Lo: n}, 1); d.Token <= 2<<earlierTokenBits+1 {
-				t.Errorf("token %d follows %d", d.Token, 2<<earlierTokenBits+1)
+			if d := p.delivery(t, engine.ID{Hi: 2, Lo: n}, 1); d.Token <= 2<<record.EarlierTokenBits+1 {
+				t.Errorf("token %d follows %d", d.Token, 2<<record.EarlierTokenBits+1)
 			}
 		}
 		if r := call(s, "A", "9"); r.ID.Hi < 1<<47 {

@@ -5,18 +5,19 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // fire records the firing of a reminder and when it is due again, at once. mu is held.
-func (e *Engine) fire(w *encoder, r *reminder, now time.Time) error {
+func (e *Engine) fire(w *record.Encoder, r *reminder, now time.Time) error {
 	fires, due := r.next(now, r.Due.Before(e.opened))
 	var req *engine.Request
 	var fired time.Time
 	if fires && (r.Misfire == engine.FireAll || !e.lastFiringWaits(r)) {
 		req, fired = r.firing(now, e.origin), r.Due
-		w.request(req, engine.ID{}, false)
+		w.Request(req, engine.ID{}, false)
 	}
-	w.advanced(r.Actor, r.Name, due, fired)
+	w.Advanced(r.Actor, r.Name, due, fired)
 	_, err := e.recordOp(w, func(at engine.Position) {
 		if req != nil {
 			e.mu.f.request(req, 0, engine.ID{}, false, at)
@@ -81,9 +82,9 @@ func (r *reminder) lastDue() time.Time {
 // fireOverdue records the firings of r that are due since before the engine was opened, or since
 // its clock last looked. mu is held.
 func (e *Engine) fireOverdue(r *reminder, now time.Time) (err error) {
-	w := newEncoder()
-	defer w.free()
-	for ; err == nil && e.mu.f.reminders[r.Actor][r.Name] == r && !r.when().After(now); w.reset() {
+	w := record.NewEncoder()
+	defer w.Free()
+	for ; err == nil && e.mu.f.reminders[r.Actor][r.Name] == r && !r.when().After(now); w.Reset() {
 		err = e.fire(w, r, now)
 	}
 	return err
@@ -103,10 +104,10 @@ func (o operator) PauseReminder(ctx context.Context, a engine.Actor, name string
 		if c.Paused = on; !on && r.Repeats() && r.Due.Before(now) {
 			c.Due = r.after(now)
 		}
-		w := newEncoder()
-		defer w.free()
-		w.call = o.as(ctx).call
-		w.reminder(c)
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Call = o.as(ctx).call
+		w.Reminder(c)
 		return o.e.recordOp(w, func(at engine.Position) { f.remind(c, at) })
 	})
 }

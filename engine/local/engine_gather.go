@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -40,7 +41,7 @@ type returner struct {
 func newGathering(f *flow) *gathering {
 	g := &gathering{complete: make(chan struct{}), done: make(chan struct{}), awaited: map[uint64]bool{}, back: map[uint64]*returner{}}
 	for n, s := range f.sessions {
-		if s.expected() {
+		if expected(&s) {
 			g.awaited[n] = true
 		}
 	}
@@ -154,14 +155,14 @@ func (e *Engine) recordResumed(back []*returner) error {
 	if len(back) == 0 {
 		return nil
 	}
-	w := newEncoder()
-	defer w.free()
-	var ops []sessionOp
+	w := record.NewEncoder()
+	defer w.Free()
+	var ops []record.SessionOp
 	for i, r := range back {
 		e.enrol(r.member)
 		e.mu.f.offer(r.member)
-		ops = append(ops, sessionOp{session: r.number, home: r.home})
-		w.session(&ops[i])
+		ops = append(ops, record.SessionOp{Session: r.number, Home: r.home})
+		w.Session(&ops[i])
 	}
 	_, err := e.recordOp(w, func(engine.Position) {
 		for i := range ops {
@@ -174,20 +175,20 @@ func (e *Engine) recordResumed(back []*returner) error {
 // recordAbsent ends the sessions on record that are no members. They may have had any actor
 // of their types that no member has listed. mu is held.
 func (e *Engine) recordAbsent() error {
-	l, hosted := losses{when: e.set.Now()}, map[string]bool{}
+	l, hosted := record.Losses{When: e.set.Now()}, map[string]bool{}
 	for _, n := range slices.Sorted(maps.Keys(e.mu.f.sessions)) {
 		if slices.ContainsFunc(e.mu.members, func(m *member) bool { return m.number == n }) {
 			continue
 		}
-		l.sessions = append(l.sessions, n)
-		if s := e.mu.f.sessions[n]; s.expected() {
-			e.set.Logger.Warn("a component has not resumed its session: its requests run again", "component", s.name, "session", n)
+		l.Sessions = append(l.Sessions, n)
+		if s := e.mu.f.sessions[n]; expected(&s) {
+			e.set.Logger.Warn("a component has not resumed its session: its requests run again", "component", s.Name, "session", n)
 		}
-		for _, t := range e.mu.f.sessions[n].types {
+		for _, t := range e.mu.f.sessions[n].Types {
 			hosted[t] = !mutant.Is(mutant.LostNotCounted)
 		}
 	}
-	if len(l.sessions) == 0 {
+	if len(l.Sessions) == 0 {
 		return nil
 	}
 	_, _, err := e.recordLosses(l, func(p *pending) bool { return p.actor.component == nil && hosted[p.req.Actor.Type] })

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/fairmutex"
 )
 
 // guarded holds the fields that Engine.mu guards. All calls of the application wait for the
@@ -14,7 +15,7 @@ import (
 // rest, flow_late.go and session_draft.go. Exempt are the opening of the engine, the copy of one record, and the
 // cases in docs/internals/mutex.md.
 type guarded struct {
-	fairMutex
+	fairmutex.Mutex
 	f       *flow
 	members []*member     // living
 	joined  chan struct{} // closed when a component has joined; the first waiter creates it
@@ -48,14 +49,14 @@ func (g *guarded) Lock() {
 
 // lockAhead begins a hold in which there may be late work (flow_late.go).
 func (g *guarded) lockAhead() {
-	g.fairMutex.Lock()
+	g.Mutex.Lock()
 	g.count()
 }
 
 // Unlock does the work that this hold has put off, and ends it.
 func (g *guarded) Unlock() {
 	g.finishOwn()
-	g.fairMutex.Unlock()
+	g.Mutex.Unlock()
 }
 
 // finishOwn does the late work if this hold has put off some of it.
@@ -109,13 +110,13 @@ func (e *Engine) rest() {
 
 // due reports whether a long act has to end its hold.
 func (g *guarded) due() bool {
-	return g.f.full() || g.f.seen >= leastPerHold && !g.busy && g.waiting.Load() > 0
+	return g.f.full() || g.f.seen >= leastPerHold && !g.busy && g.Waiting.Load() > 0
 }
 
 // giveWay begins a new hold if another goroutine waits for the mutex. In a busy engine it does so only now and then.
 func (g *guarded) giveWay() {
 	switch {
-	case g.waiting.Load() == 0:
+	case g.Waiting.Load() == 0:
 	case g.insist > 0:
 		g.insist--
 	default:
@@ -130,9 +131,9 @@ func (g *guarded) giveWay() {
 // always one that waits, so this hold then lasts until it is full: long acts would hardly advance otherwise.
 func (g *guarded) yield() {
 	before := g.sofar.n
-	g.fairMutex.Unlock()
+	g.Mutex.Unlock()
 	runtime.Gosched()
-	g.relock()
+	g.Relock()
 	g.count()
 	g.busy = g.sofar.n-before > busyHolds
 }

@@ -70,8 +70,8 @@ func TestPageGivesWay(t *testing.T) {
 	for i := range many {
 		w.send(s, engine.Attempt{}, tell(s, "Absent", fmt.Sprint(i)))
 	}
-	w.e.mu.waiting.Add(1) // as if a call were always waiting
-	defer w.e.mu.waiting.Add(-1)
+	w.e.mu.Waiting.Add(1) // as if a call were always waiting
+	defer w.e.mu.Waiting.Add(-1)
 	n := 0
 	got := w.holds(func() {
 		for range s.Operator().Invocations(bg, engine.Query{Limit: 100}) {

@@ -12,6 +12,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -246,7 +248,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	if err := e.refill(ctx); err != nil {
 		return err
 	}
-	e.done = newCompletions(e.set.disk.Files, filepath.Join(e.set.dir, indexName), e.saver.due)
+	e.done = completed.NewIndex(e.set.disk.Files, filepath.Join(e.set.dir, indexName), e.saver.due)
 	e.mu.f = newFlow(e.done)
 	e.mu.f.now = e.set.Now
 	e.earlier = newEarlier(e.set)
@@ -304,7 +306,7 @@ func (e *Engine) run(ctx context.Context) error {
 	e.owned.Go(e.keepIndexing)
 	log := e.log // tests replace the field
 	e.owned.Go(func() { e.watchJournal(log) })
-	if _, ok := e.set.disk.Files.(ownersFS); ok { // nobody's hand reaches one in memory
+	if _, ok := e.set.disk.Files.(storefs.OwnersFS); ok { // nobody's hand reaches one in memory
 		e.owned.Go(e.watchState)
 	}
 	e.owned.Go(e.keepTime)
@@ -337,9 +339,9 @@ func (e *Engine) watchState() {
 			return
 		case <-tick.C:
 		}
-		if e.st.gone() {
-			e.st.poisoned.Store(true)
-			e.failLater(fmt.Errorf("state %s: %w", e.st.dir, queue.ErrGone))
+		if e.st.Gone() {
+			e.st.Poison()
+			e.failLater(fmt.Errorf("state %s: %w", e.st.Dir, queue.ErrGone))
 			return
 		}
 	}
@@ -432,7 +434,7 @@ func (e *Engine) letGo() (err error) {
 		err = e.st.close()
 	}
 	if e.done != nil {
-		err = errors.Join(err, e.done.close())
+		err = errors.Join(err, e.done.Close())
 	}
 	if e.log != nil {
 		err = errors.Join(err, e.log.Close())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 const (
@@ -93,14 +94,14 @@ func (e *Engine) prove() error {
 }
 
 func (e *Engine) recordProof() (engine.Position, error) {
-	w := newEncoder()
-	defer w.free()
+	w := record.NewEncoder()
+	defer w.Free()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if err := e.usable(); err != nil {
 		return 0, err
 	}
-	w.paused(engine.Actor{Type: "pawl.ready", ID: strings.Repeat("x", min(e.mu.refused, proofMost))}, false)
+	w.Paused(engine.Actor{Type: "pawl.ready", ID: strings.Repeat("x", min(e.mu.refused, proofMost))}, false)
 	at, err := e.append(w)
 	if err == nil {
 		e.mu.refused = 0

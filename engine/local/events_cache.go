@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -56,15 +57,15 @@ func (rs *readings) of(subject any) *reading {
 func (r *reading) begin(e *Engine, from engine.Position, to reader, also func(protowire.Number, []byte) bool) {
 	r.reader, r.from, r.next, r.told = to, from, from, newTelling(e, &engine.EventFilter{})
 	r.told.wants = func(op protowire.Number, b []byte) bool {
-		return op == opLost || also(op, b) || to.Follows(idIn(b, 1))
+		return op == record.OpLost || also(op, b) || to.Follows(idIn(b, 1))
 	}
 }
 
 // idIn returns the id in the fields n and n+1 of an op.
 func idIn(op []byte, n protowire.Number) (id engine.ID) {
-	for d := (decoder{b: op}); id.Lo == 0 && d.next() && d.n <= n+1; {
-		if d.n >= n {
-			d.id(&id, d.n-n)
+	for d := (record.Decoder{Rest: op}); id.Lo == 0 && d.Next() && d.Field <= n+1; {
+		if d.Field >= n {
+			d.ID(&id, d.Field-n)
 		}
 	}
 	return id
@@ -168,16 +169,16 @@ func (e *Engine) stepsOf(id engine.ID) (steps []recordedStep, end engine.Positio
 // askedOf returns the record with the request of the step that the record at a position ends or loads, or 0.
 func (e *Engine) askedOf(id engine.ID, at engine.Position) engine.Position {
 	b, _ := e.readAbout(id, at) // a history is partial without it
-	for d := (decoder{b: b}); d.next(); {
-		var x outcomeOp
-		if d.n == opOutcome && x.peek(d.p) == nil && x.id == id {
-			return x.asked
+	for d := (record.Decoder{Rest: b}); d.Next(); {
+		var x record.OutcomeOp
+		if d.Field == record.OpOutcome && x.Peek(d.Body) == nil && x.ID == id {
+			return x.Asked
 		}
-		if d.n != opLoaded {
+		if d.Field != record.OpLoaded {
 			continue
 		}
-		if loaded, err := decodeProgress(d.p); err == nil {
-			if p, _ := decodeStored(loaded.body); p != nil {
+		if loaded, err := record.DecodeProgress(d.Body); err == nil {
+			if p, _ := decodeStored(loaded.Body); p != nil {
 				return p.asked
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -16,7 +17,7 @@ import (
 type telling struct {
 	e        *Engine
 	filter   *engine.EventFilter
-	names    names
+	names    record.Names
 	sessions map[uint64]string                   // names of components
 	places   map[engine.ID]place                 // the present steps of the invocations read
 	wants    func(protowire.Number, []byte) bool // selects the ops to decode; nil: all
@@ -41,20 +42,20 @@ func newTelling(e *Engine, f *engine.EventFilter) telling {
 // record appends the events of the record in b, at a position, to out.
 func (t *telling) record(out []engine.Event, b []byte, at engine.Position) ([]engine.Event, error) {
 	t.at, t.n, t.out = at, 0, out
-	d := decoder{b: b}
-	for d.next() {
-		if t.wants != nil && !t.wants(d.n, d.p) {
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if t.wants != nil && !t.wants(d.Field, d.Body) {
 			continue
 		}
-		if err := t.op(d.n, d.p); err != nil {
-			return out, fmt.Errorf("tell record %v: op %d: %w", queue.Index(at), d.n, err)
+		if err := t.op(d.Field, d.Body); err != nil {
+			return out, fmt.Errorf("tell record %v: op %d: %w", queue.Index(at), d.Field, err)
 		}
 	}
-	if d.err != nil {
-		return out, fmt.Errorf("tell record %v: %w", queue.Index(at), d.err)
+	if d.Err != nil {
+		return out, fmt.Errorf("tell record %v: %w", queue.Index(at), d.Err)
 	}
 	if added := t.out[len(out):]; len(added) > 0 {
-		when, person := stampOf(b)
+		when, person := record.StampOf(b)
 		for i := range added {
 			if added[i].Person = person; added[i].Time.IsZero() {
 				added[i].Time = when
@@ -74,28 +75,28 @@ func (t *telling) add(e engine.Event) {
 
 func (t *telling) op(op protowire.Number, b []byte) error {
 	switch op {
-	case opRequest:
+	case record.OpRequest:
 		return t.send(b)
-	case opOutcome, opEnding:
+	case record.OpOutcome, record.OpEnding:
 		return t.outcome(op, b)
-	case opWrites:
+	case record.OpWrites:
 		return t.writes(b)
-	case opLost:
+	case record.OpLost:
 		return t.lost(b)
-	case opOpened:
+	case record.OpOpened:
 		return t.opened(b)
-	case opJoined:
+	case record.OpJoined:
 		return t.joined(b)
-	case opImported: // of invocations that have not ended: their later records yield events
+	case record.OpImported: // of invocations that have not ended: their later records yield events
 		return nil
-	case opSession, opIndexed, opStored, opGuard:
+	case record.OpSession, record.OpIndexed, record.OpStored, record.OpGuard:
 		return nil
-	case opOverride:
-		name, _, err := decodeOverride(b)
+	case record.OpOverride:
+		name, _, err := record.DecodeOverride(b)
 		t.add(engine.Event{Kind: engine.EventLimit, Name: name})
 		return err
-	case opReminder:
-		c, err := decodeReminder(b)
+	case record.OpReminder:
+		c, err := record.DecodeReminder(b)
 		if err != nil {
 			return err
 		}
@@ -105,20 +106,20 @@ func (t *telling) op(op protowire.Number, b []byte) error {
 		}
 		t.add(e)
 		return nil
-	case opAdvanced, opPaused, opPurged:
-		x, err := decodeActorOp(b)
+	case record.OpAdvanced, record.OpPaused, record.OpPurged:
+		x, err := record.DecodeActorOp(b)
 		if err == nil {
 			t.actorOp(op, &x)
 		}
 		return err
-	case opBegin, opParked, opResumed, opSettled, opDue, opPostponed, opRetry:
-		x, err := decodeIDOp(b)
+	case record.OpBegin, record.OpParked, record.OpResumed, record.OpSettled, record.OpDue, record.OpPostponed, record.OpRetry:
+		x, err := record.DecodeIDOp(b)
 		if err == nil {
 			t.idOp(op, &x)
 		}
 		return err
 	}
-	if isProgress(op) {
+	if record.IsProgress(op) {
 		return t.progress(op, b)
 	}
 	return unknownOp(op)
@@ -152,19 +153,19 @@ func (t *telling) about(kind engine.EventKind, id engine.ID, step uint32) engine
 }
 
 func (t *telling) send(b []byte) error {
-	var x requestOp
-	if err := x.decode(b, &t.names); err != nil {
+	var x record.RequestOp
+	if err := x.Decode(b, &t.names); err != nil {
 		return err
 	}
-	r := x.r
+	r := x.Request
 	t.remember(r.ID, place{r.Actor, r.Method, r.Step})
 	e := engine.Event{
-		Kind: engine.EventSend, Time: r.Created, ID: r.ID, Step: r.Step, Actor: r.Actor, Method: r.Method, Caller: x.caller, Form: r.Kind,
+		Kind: engine.EventSend, Time: r.Created, ID: r.ID, Step: r.Step, Actor: r.Actor, Method: r.Method, Caller: x.Caller, Form: r.Kind,
 	}
 	if r.Undo != nil {
 		e.Name = engine.NameUndo
 	}
-	if x.scheduled {
+	if x.Scheduled {
 		e.Due = r.NotBefore
 	}
 	t.add(e)
@@ -172,41 +173,41 @@ func (t *telling) send(b []byte) error {
 }
 
 func (t *telling) outcome(op protowire.Number, b []byte) error {
-	var x outcomeOp
-	if err := x.peek(b); err != nil {
+	var x record.OutcomeOp
+	if err := x.Peek(b); err != nil {
 		return err
 	}
-	if p, known := t.places[x.id]; x.asked != 0 && (!known || p.step != x.step) {
-		if r, err := t.e.readRequest(x.id, x.asked); err == nil && r != nil {
-			t.remember(x.id, place{r.Actor, r.Method, r.Step})
+	if p, known := t.places[x.ID]; x.Asked != 0 && (!known || p.step != x.Step) {
+		if r, err := t.e.readRequest(x.ID, x.Asked); err == nil && r != nil {
+			t.remember(x.ID, place{r.Actor, r.Method, r.Step})
 		}
 	}
-	e := t.about(engine.EventOutcome, x.id, x.step)
-	e.Attempt, e.Ran = x.attempts(), x.ran
-	e.Time, e.Operator, e.Kept = x.ended, x.flags&flagOperator != 0, x.flags&flagKept != 0
-	if f := x.out.Failure; f != nil {
+	e := t.about(engine.EventOutcome, x.ID, x.Step)
+	e.Attempt, e.Ran = x.Attempts(), x.Ran
+	e.Time, e.Operator, e.Kept = x.Ended, x.Flags&record.FlagOperator != 0, x.Flags&record.FlagKept != 0
+	if f := x.Out.Failure; f != nil {
 		e.Kind, e.Failure = engine.EventFailure, brief(f)
 		if e.Operator && f.Code == string(engine.ErrCanceled) {
 			e.Kind = engine.EventCancel
 		}
 	}
 	switch {
-	case op == opEnding:
+	case op == record.OpEnding:
 		e.Kind, e.Operator, e.Attempt = engine.EventOverrule, true, 0
-	case x.tail != nil:
-		var next requestOp
-		if err := next.decode(x.tail, &t.names); err != nil {
+	case x.Tail != nil:
+		var next record.RequestOp
+		if err := next.Decode(x.Tail, &t.names); err != nil {
 			return err
 		}
-		r := next.r
-		t.remember(x.id, place{r.Actor, r.Method, r.Step})
+		r := next.Request
+		t.remember(x.ID, place{r.Actor, r.Method, r.Step})
 		e.Kind, e.To, e.ToMethod = engine.EventTail, r.Actor, r.Method
 		if r.After != nil {
 			e.Name = engine.NameAnswer
 		}
-		e.Caller = next.caller
+		e.Caller = next.Caller
 	case !e.Kept:
-		delete(t.places, x.id)
+		delete(t.places, x.ID)
 	}
 	t.add(e)
 	return nil
@@ -221,15 +222,15 @@ func brief(f *engine.Failure) *engine.Failure {
 func (t *telling) writes(b []byte) error {
 	var by engine.ID
 	var e engine.Event
-	d := decoder{b: b}
-	for d.next() {
-		switch d.n {
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
 		case 1, 2:
-			d.id(&by, d.n-1)
+			d.ID(&by, d.Field-1)
 		case 3:
-			e.Actor.Type = t.names.of(d.p)
+			e.Actor.Type = t.names.Of(d.Body)
 		case 4:
-			e.Actor.ID = string(d.p)
+			e.Actor.ID = string(d.Body)
 		case 5:
 			e.Writes++
 		}
@@ -239,20 +240,20 @@ func (t *telling) writes(b []byte) error {
 		e = t.about("", by, 0)
 		e.Writes = n
 	}
-	if e.Kind = engine.EventWrite; d.err == nil && t.filter.Selects(&e) {
-		d.err = t.changes(&e, b)
+	if e.Kind = engine.EventWrite; d.Err == nil && t.filter.Selects(&e) {
+		d.Err = t.changes(&e, b)
 	}
 	t.add(e)
-	return d.err
+	return d.Err
 }
 
 // changes adds the first writes of an op to its event.
 func (t *telling) changes(e *engine.Event, b []byte) error {
-	var x writesOp
-	if err := x.decode(b, &t.names); err != nil {
+	var x record.WritesOp
+	if err := x.Decode(b, &t.names); err != nil {
 		return err
 	}
-	for i, w := range x.ws {
+	for i, w := range x.Writes {
 		at := cellOf{e.Actor, w.Key}
 		c := engine.Change{Write: w, Old: t.values[at]}
 		switch t.size += len(w.Value) + 128; {
@@ -272,22 +273,22 @@ func (t *telling) changes(e *engine.Event, b []byte) error {
 }
 
 func (t *telling) lost(b []byte) error {
-	var l losses
-	if err := l.decode(b); err != nil {
+	var l record.Losses
+	if err := l.Decode(b); err != nil {
 		return err
 	}
-	for _, s := range l.sessions {
-		t.add(engine.Event{Kind: l.kind(), Time: l.when, Session: s, Component: t.sessions[s]})
+	for _, s := range l.Sessions {
+		t.add(engine.Event{Kind: l.Kind(), Time: l.When, Session: s, Component: t.sessions[s]})
 		delete(t.sessions, s)
 	}
-	for _, c := range l.counted {
-		e := t.about(engine.EventRetry, c.id, 0)
-		e.Time, e.Attempt, e.Failure = l.when, c.attempts, componentLost
+	for _, c := range l.Counted {
+		e := t.about(engine.EventRetry, c.ID, 0)
+		e.Time, e.Attempt, e.Failure = l.When, c.Attempts, componentLost
 		t.add(e)
 	}
-	for _, id := range l.orphans {
+	for _, id := range l.Orphans {
 		e := t.about(engine.EventCancel, id, 0)
-		e.Time, e.Failure = l.when, engine.Fail(engine.ErrCanceled, "its caller has failed")
+		e.Time, e.Failure = l.When, engine.Fail(engine.ErrCanceled, "its caller has failed")
 		delete(t.places, id)
 		t.add(e)
 	}
@@ -295,71 +296,93 @@ func (t *telling) lost(b []byte) error {
 }
 
 func (t *telling) opened(b []byte) error {
-	var x openedOp
-	if err := x.decode(b); err != nil {
+	var x record.OpenedOp
+	if err := x.Decode(b); err != nil {
 		return err
 	}
-	t.add(engine.Event{Kind: engine.EventEpoch, Epoch: x.epoch})
+	t.add(engine.Event{Kind: engine.EventEpoch, Epoch: x.Epoch})
 	return nil
 }
 
 func (t *telling) joined(b []byte) error {
-	var j joinedOp
-	if err := j.decode(b); err != nil {
+	var j record.JoinedOp
+	if err := j.Decode(b); err != nil {
 		return err
 	}
-	t.sessions[j.number] = j.name
-	t.add(engine.Event{Kind: engine.EventJoin, Session: j.number, Component: j.name, Types: j.types, Version: j.version})
+	t.sessions[j.Number] = j.Name
+	t.add(engine.Event{Kind: engine.EventJoin, Session: j.Number, Component: j.Name, Types: j.Types, Version: j.Version})
 	return nil
 }
 
-func (t *telling) actorOp(op protowire.Number, x *smallOp) {
-	e := engine.Event{Actor: x.actor}
+func (t *telling) actorOp(op protowire.Number, x *record.SmallOp) {
+	e := engine.Event{Actor: x.Actor}
 	switch op {
-	case opAdvanced:
-		e.Kind, e.Name, e.Due = engine.EventFire, x.name, x.time
-	case opPurged:
+	case record.OpAdvanced:
+		e.Kind, e.Name, e.Due = engine.EventFire, x.Name, x.Time
+	case record.OpPurged:
 		e.Kind = engine.EventPurge
 		clear(t.values)
-	case opPaused:
-		if e.Kind = engine.EventUnpause; x.n[3] != 0 {
+	case record.OpPaused:
+		if e.Kind = engine.EventUnpause; x.Nums[3] != 0 {
 			e.Kind = engine.EventPause
 		}
 	}
 	t.add(e)
 }
 
-func (t *telling) idOp(op protowire.Number, x *smallOp) {
+func (t *telling) idOp(op protowire.Number, x *record.SmallOp) {
 	kind, step := engine.EventKind(""), uint32(0)
 	switch op {
-	case opBegin:
-		kind, step = engine.EventBegin, uint32(x.n[3])
-	case opParked:
+	case record.OpBegin:
+		kind, step = engine.EventBegin, uint32(x.Nums[3])
+	case record.OpParked:
 		kind = engine.EventPark
-	case opResumed:
+	case record.OpResumed:
 		kind = engine.EventResume
-	case opSettled:
+	case record.OpSettled:
 		kind = engine.EventDrop
-	case opDue:
+	case record.OpDue:
 		kind = engine.EventDue
-	case opPostponed:
+	case record.OpPostponed:
 		kind = engine.EventPostpone
-	case opRetry:
+	case record.OpRetry:
 		kind = engine.EventRetry
 	}
-	e := t.about(kind, x.id, step)
+	e := t.about(kind, x.ID, step)
 	switch op {
-	case opBegin, opPostponed:
-		e.Attempt = uint32(x.n[4])
-	case opRetry:
-		e.Attempt, e.Due, e.Failure, e.Ran = uint32(x.n[5]), x.time, x.fail, time.Duration(x.n[6])
-	case opParked:
-		e.Attempt, e.Time = uint32(x.n[5]), x.time
-		if x.fail != nil {
-			e.Failure = brief(x.fail)
+	case record.OpBegin, record.OpPostponed:
+		e.Attempt = uint32(x.Nums[4])
+	case record.OpRetry:
+		e.Attempt, e.Due, e.Failure, e.Ran = uint32(x.Nums[5]), x.Time, x.Fail, time.Duration(x.Nums[6])
+	case record.OpParked:
+		e.Attempt, e.Time = uint32(x.Nums[5]), x.Time
+		if x.Fail != nil {
+			e.Failure = brief(x.Fail)
 		}
-	case opSettled:
-		delete(t.places, x.id)
+	case record.OpSettled:
+		delete(t.places, x.ID)
 	}
 	t.add(e)
+}
+
+// progress makes the event of an op.
+func (t *telling) progress(op protowire.Number, b []byte) error {
+	x, err := record.DecodeProgress(b)
+	kind := map[protowire.Number]engine.EventKind{record.OpResult: engine.EventAction, record.OpAsk: engine.EventAsk, record.OpReply: engine.EventAnswer}[op]
+	if err != nil || kind == "" || x.Doubt && x.Out.Failure == nil {
+		return err
+	}
+	if x.Doubt {
+		x.Due = time.Time{} // no try follows
+	}
+	e := t.about(kind, x.Invocation, 0)
+	e.Name, e.Time, e.Due, e.Ran = x.Name, x.When, x.Due, x.Ran
+	if e.Method == "" { // it was in the store when the tail began
+		e.Actor, e.Method = x.Actor, x.Method
+	}
+	if x.Out.Failure != nil {
+		e.Failure = brief(x.Out.Failure)
+	}
+	t.add(e)
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
@@ -67,7 +68,7 @@ func (e *Engine) readTree(ctx context.Context, root recordedStep, last engine.Po
 			t.Seed(root.Request, root.at)
 		}
 		r.begin(e, from, t, func(op protowire.Number, b []byte) bool {
-			return op == opRequest && (t.Follows(idIn(b, 7)) || isUndo(b))
+			return op == record.OpRequest && (t.Follows(idIn(b, 7)) || isUndo(b))
 		})
 	}
 	t := r.reader.(*report.Tree)
@@ -90,8 +91,8 @@ func (e *Engine) readTree(ctx context.Context, root recordedStep, last engine.Po
 
 // isUndo reports whether an op request is that of an undo.
 func isUndo(op []byte) bool {
-	for d := (decoder{b: op}); d.next(); {
-		if d.n == 23 {
+	for d := (record.Decoder{Rest: op}); d.Next(); {
+		if d.Field == 23 {
 			return true
 		}
 	}
@@ -130,7 +131,7 @@ func (e *Engine) actorHistory(ctx context.Context, a engine.Actor, all bool) (js
 }
 
 func (e *Engine) beginDiary(r *reading, a engine.Actor, from engine.Position) {
-	name := putString(putString(nil, 3, a.Type), 4, a.ID) // as in requests, tail calls and the writes of operators
+	name := record.PutString(record.PutString(nil, 3, a.Type), 4, a.ID) // as in requests, tail calls and the writes of operators
 	d := report.NewDiary(a)
 	// A request in line may be older than from. The diary follows it from its next event on.
 	waiting := map[engine.ID]bool{}
@@ -141,7 +142,7 @@ func (e *Engine) beginDiary(r *reading, a engine.Actor, from engine.Position) {
 	}
 	e.mu.Unlock()
 	r.begin(e, from, d, func(op protowire.Number, b []byte) bool {
-		return op == opPurged || bytes.Contains(b, name) || len(waiting) > 0 && waiting[idIn(b, 1)]
+		return op == record.OpPurged || bytes.Contains(b, name) || len(waiting) > 0 && waiting[idIn(b, 1)]
 	})
 }
 

@@ -55,7 +55,7 @@ func (o operator) Tail(_ context.Context, from engine.Position, f engine.EventFi
 	t.read = t.at
 	t.told = newTelling(e, &t.filter)
 	for n, s := range e.mu.f.sessions {
-		t.told.sessions[n] = s.name
+		t.told.sessions[n] = s.Name
 	}
 	t.life, t.end = context.WithCancelCause(context.Background())
 	e.owned.Go(func() {
@@ -181,7 +181,7 @@ const maxPlaces = 1 << 16
 func (e *Engine) placeAt(id engine.ID, at engine.Position) (place, bool) {
 	r, entered := e.presentStep(id)
 	if r == nil {
-		end, err := e.done.find(id)
+		end, err := e.done.Find(id)
 		if err != nil || end == 0 {
 			return place{}, false
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -142,14 +143,14 @@ func TestEveryOpIsTold(t *testing.T) {
 	var f engine.EventFilter
 	told := telling{e: w.e, filter: &f, sessions: map[uint64]string{}, places: map[engine.ID]place{}}
 	records := goldenRecords()
-	for name, write := range map[string]func(*encoder){
-		"lost by failure": func(w *encoder) { w.lost(&losses{sessions: []uint64{9}}) },
-		"reply":           func(w *encoder) { w.progress(opReply, &progressOp{name: "q"}) },
-		"unpaused":        func(w *encoder) { w.paused(engine.Actor{Type: "A"}, false) },
+	for name, write := range map[string]func(*record.Encoder){
+		"lost by failure": func(w *record.Encoder) { w.Lost(&record.Losses{Sessions: []uint64{9}}) },
+		"reply":           func(w *record.Encoder) { w.Progress(record.OpReply, &record.ProgressOp{Name: "q"}) },
+		"unpaused":        func(w *record.Encoder) { w.Paused(engine.Actor{Type: "A"}, false) },
 	} {
-		w := &encoder{}
+		w := &record.Encoder{}
 		write(w)
-		records[name] = w.b
+		records[name] = w.Buf
 	}
 	var kinds []engine.EventKind
 	for name, record := range records {

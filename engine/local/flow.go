@@ -7,6 +7,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/actors"
 	"github.com/pawl-go/pawl/engine/chain"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -49,7 +51,7 @@ type flow struct {
 	places  uint64 // the newest place given
 
 	lastSession uint64
-	sessions    map[uint64]joinedOp // on record as living
+	sessions    map[uint64]record.JoinedOp // on record as living
 	edits       edits
 
 	reqs   map[engine.ID]*pending
@@ -76,7 +78,7 @@ type flow struct {
 	indexes indexes
 
 	dirty []*actor // those with changes, for the next checkpoint
-	names names
+	names record.Names
 	spare spares // of the replay
 
 	// The following fields belong to this process and are not recorded.
@@ -106,8 +108,8 @@ type flow struct {
 	// seen and copied are the entries that were looked at in this hold of the mutex, and the
 	// bytes that went into records, see guarded.
 	seen, copied int
-	done         *completions // told of every invocation that has ended
-	rows         *rowTracker  // tracks the rows that the next checkpoint has to write
+	done         *completed.Index // told of every invocation that has ended
+	rows         *rowTracker      // tracks the rows that the next checkpoint has to write
 
 	limiter *limiter // nil until the epoch begins
 	meter   report.Meter
@@ -161,7 +163,7 @@ type pending struct {
 	waiters []*member // further ones
 
 	ending *engine.Outcome // an operator's, recorded: takes the place of the outcome
-	end    *ending         // how it failed or why it was parked
+	end    *record.Ending  // how it failed or why it was parked
 	gone   chan struct{}   // closed when it leaves the flow; the first waiter creates it
 	heap   int             // in due, plus one
 	vigil  *vigil          // in expiring: the present one
@@ -217,9 +219,9 @@ func (a *actor) Actor() engine.Actor { return engine.Actor{Type: *a.typ, ID: a.i
 // Behind makes an actor an entry of an actors.Table.
 func (a *actor) Behind() **actor { return &a.behind }
 
-func newFlow(done *completions) *flow {
+func newFlow(done *completed.Index) *flow {
 	return &flow{
-		sessions:  map[uint64]joinedOp{},
+		sessions:  map[uint64]record.JoinedOp{},
 		reqs:      map[engine.ID]*pending{},
 		beside:    map[engine.Actor]*pending{},
 		actors:    actors.NewTable[*actor](),
@@ -245,7 +247,7 @@ func (f *flow) entry(id engine.Actor) *actor {
 	}
 	a := f.actors.Get(id)
 	if a == nil {
-		a = &actor{typ: f.names.same(id.Type), id: id.ID}
+		a = &actor{typ: f.names.Same(id.Type), id: id.ID}
 		f.actors.Put(a)
 	}
 	return a
@@ -373,10 +375,10 @@ func (f *flow) begin(id engine.ID, n uint32) {
 }
 
 // outcome applies the op outcome: the rules end, tail-other and tail-self.
-func (f *flow) outcome(p *pending, x *ending, at engine.Position) {
+func (f *flow) outcome(p *pending, x *record.Ending, at engine.Position) {
 	f.measure(p, x)
-	if x.o.Tail != nil {
-		f.tail(p, x.o.Tail, at)
+	if x.Outcome.Tail != nil {
+		f.tail(p, x.Outcome.Tail, at)
 		return
 	}
 	f.sendUndos(x, at)
@@ -430,14 +432,14 @@ func (f *flow) moveIn(p *pending) {
 
 // finish removes p from the flow, so that it never runs again (the guarantee
 // NoRetryAfterSuccess), and delivers its outcome to all that wait for it.
-func (f *flow) finish(p *pending, x *ending, at engine.Position) {
+func (f *flow) finish(p *pending, x *record.Ending, at engine.Position) {
 	parent := p.parent
 	f.rows.gone(p)
 	f.release(p, false)
 	f.forgetFiring(p)
-	f.countRun(p, x.flags&flagForced != 0)
+	f.countRun(p, x.Flags&record.FlagForced != 0)
 	f.withdraw(p, nil)
-	if x.flags&flagForced != 0 && p.component != nil && !p.component.gone {
+	if x.Flags&record.FlagForced != 0 && p.component != nil && !p.component.gone {
 		p.status = ended
 		f.tally(p, inFlow, -1)
 		p.disown()
@@ -450,11 +452,11 @@ func (f *flow) finish(p *pending, x *ending, at engine.Position) {
 	f.list.remove(p)
 	f.calleeLeft(parent)
 	if parent != nil && p.nested() && p.req.Once {
-		f.keep(parent, kept{id: p.req.ID, o: x.o, at: at})
+		f.keep(parent, kept{id: p.req.ID, o: x.Outcome, at: at})
 	}
-	f.answer(p, parent, engine.Response{ID: p.req.ID, Outcome: x.o, At: at})
+	f.answer(p, parent, engine.Response{ID: p.req.ID, Outcome: x.Outcome, At: at})
 	f.complete(p.req, at)
-	if x.flags&flagKept != 0 {
+	if x.Flags&record.FlagKept != 0 {
 		f.keepFailed(p, x, at)
 	} else if !f.live {
 		f.spare.give(p)

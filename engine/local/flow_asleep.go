@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // An invocation whose next step waits for an answer is asleep: it is on no actor. A nested one
@@ -55,7 +56,7 @@ func decodeStored(row []byte) (*pending, error) {
 		return nil, nil
 	}
 	var s savedRequest
-	if err := s.decode(row, &names{}); err != nil {
+	if err := s.decode(row, &record.Names{}); err != nil {
 		return nil, err
 	}
 	if s.p.status != failed {
@@ -153,7 +154,7 @@ func (e *Engine) fetch(id, question engine.ID) (*pending, error) {
 	}
 	if e.mu.f.reqs[id] == nil {
 		row := p.taken()
-		_, err = e.recordProgress(nil, opLoaded, &progressOp{invocation: id, body: row.encode()})
+		_, err = e.recordProgress(nil, record.OpLoaded, &record.ProgressOp{Invocation: id, Body: row.encode()})
 	}
 	return e.mu.f.reqs[id], cmp.Or(err, e.usable())
 }
@@ -179,11 +180,11 @@ func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
 
 // loadedRequest returns the request in an op loaded.
 func loadedRequest(b []byte) (*engine.Request, error) {
-	x, err := decodeProgress(b)
+	x, err := record.DecodeProgress(b)
 	if err != nil {
 		return nil, err
 	}
-	p, err := decodeStored(x.body)
+	p, err := decodeStored(x.Body)
 	if p == nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // setAside puts p beside the flow, as scheduled, parked or failed.
@@ -92,7 +93,7 @@ func (f *flow) park(p *pending, attempts uint32, fail *engine.Failure, when time
 		f.keep(parent, kept{id: p.req.ID, o: o, at: at})
 	}
 	f.answer(p, parent, engine.Response{ID: p.req.ID, Outcome: o, At: at})
-	p.end = &ending{id: p.req.ID, step: p.req.Step, o: &engine.Outcome{Failure: fail}, ended: when}
+	p.end = &record.Ending{ID: p.req.ID, Step: p.req.Step, Outcome: &engine.Outcome{Failure: fail}, Ended: when}
 	p.req = independent(p.req)
 	p.ending, p.begun, p.attempts = nil, false, max(p.attempts, attempts)
 	if p.gone != nil {

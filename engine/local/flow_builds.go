@@ -32,11 +32,11 @@ func (f *flow) buildOf(m *member) *build {
 	}
 	b, living := &build{version: m.Version, rank: m.number}, map[string]bool{}
 	for _, s := range f.sessions {
-		if s.rank == 0 {
+		if s.Rank == 0 {
 			continue
 		}
-		if living[s.version] = true; s.version == b.version {
-			b.rank = s.rank
+		if living[s.Version] = true; s.Version == b.version {
+			b.rank = s.Rank
 		}
 	}
 	if !living[b.version] && len(f.hosts) > 0 {

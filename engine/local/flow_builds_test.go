@@ -4,21 +4,22 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // TestBuildsKeepTheirOrder resumes two sessions, of which the later one has the older build.
 func TestBuildsKeepTheirOrder(t *testing.T) {
-	f, w := newFlow(nil), newEncoder()
-	defer w.free()
-	ops := []joinedOp{{number: 5, version: "new", rank: 5}, {number: 6, version: "old", rank: 1}}
+	f, w := newFlow(nil), record.NewEncoder()
+	defer w.Free()
+	ops := []record.JoinedOp{{Number: 5, Version: "new", Rank: 5}, {Number: 6, Version: "old", Rank: 1}}
 	for i := range ops {
-		w.joined(opJoined, &ops[i])
+		w.Joined(record.OpJoined, &ops[i])
 	}
-	if err := f.replayRecord(w.b, 1); err != nil {
+	if err := f.replayRecord(w.Buf, 1); err != nil {
 		t.Fatal(err)
 	}
-	for _, op := range []joinedOp{ops[1], ops[0]} {
-		f.offer(&member{number: op.number, Component: engine.Component{Version: op.version, Types: []engine.Type{{Name: "A"}}}})
+	for _, op := range []record.JoinedOp{ops[1], ops[0]} {
+		f.offer(&member{number: op.Number, Component: engine.Component{Version: op.Version, Types: []engine.Type{{Name: "A"}}}})
 	}
 	if b := oldestFor(engine.Actor{Type: "A", ID: "1"}, f.hosts["A"], "M", offer.has); b == nil || b.version != "new" {
 		t.Error("an actor whose past is unknown may run on the old build")

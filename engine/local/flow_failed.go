@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // A tell that has ended with an error is kept until an operator acts. The newest ones are in memory.
@@ -16,9 +18,9 @@ import (
 const failedInMemory = 10_000
 
 // keepFailed keeps a tell that ended with an error for an operator.
-func (f *flow) keepFailed(p *pending, x *ending, at engine.Position) {
+func (f *flow) keepFailed(p *pending, x *record.Ending, at engine.Position) {
 	end := *x // x stays off the heap for those that are not kept
-	p.end, p.component, p.attempts = &end, nil, x.attempts()
+	p.end, p.component, p.attempts = &end, nil, x.Attempts()
 	f.reqs[p.req.ID] = p
 	f.list.stand(p, at)
 	f.rows.add(p)
@@ -44,16 +46,16 @@ func (f *flow) hasFailed(p *pending) bool { return p.status == failed && f.reqs[
 // storeFailed moves the failed tells that are too many from memory to the ledger. mu is held.
 func (e *Engine) storeFailed(time.Time) (time.Duration, error) {
 	f := e.mu.f
-	w := newEncoder()
-	defer w.free()
+	w := record.NewEncoder()
+	defer w.Free()
 	for n := 0; f.count[failed] > failedInMemory; n++ {
 		p := f.failed[0]
 		if n == firesPerTick || f.purging[p.req.Actor] > 0 {
 			return firePause, nil
 		}
 		if f.hasFailed(p) {
-			w.reset()
-			w.idOp(opStored, p.req.ID)
+			w.Reset()
+			w.IDOp(record.OpStored, p.req.ID)
 			if _, err := e.recordOp(w, func(engine.Position) { f.storeAway(p) }); err != nil {
 				return 0, err
 			}
@@ -66,7 +68,9 @@ func (e *Engine) storeFailed(time.Time) (time.Duration, error) {
 
 func failedKey(r *engine.Request) string { return failedPrefix(r.Actor) + idKey(r.ID) }
 
-func failedPrefix(a engine.Actor) string { return string(appendPart(appendPart(nil, a.Type), a.ID)) }
+func failedPrefix(a engine.Actor) string {
+	return string(keys.AppendPart(keys.AppendPart(nil, a.Type), a.ID))
+}
 
 // storeAway applies the op stored.
 func (f *flow) storeAway(p *pending) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // A firing that has not begun is removed with its reminder: the record of the change has an outcome
@@ -55,7 +56,7 @@ func (f *flow) cannotHaveBegun(p *pending) bool {
 
 // removeFirings adds to the effects in w the ends of the firings that their changes of reminders
 // remove. by is their sender, or nil. mu is held until the record is applied.
-func (e *Engine) removeFirings(w *encoder, by *pending, ef *effects) {
+func (e *Engine) removeFirings(w *record.Encoder, by *pending, ef *effects) {
 	f := e.mu.f
 	if len(f.firings) == 0 || len(ef.Reminders) == 0 {
 		return
@@ -76,5 +77,5 @@ func (e *Engine) removeFirings(w *encoder, by *pending, ef *effects) {
 		}
 	}
 	part.write(w)
-	ef.removed, w.effected, w.asked = part, len(w.b), 0
+	ef.removed, w.Effected, w.Asked = part, len(w.Buf), 0
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // manyTells returns two tells for each of many actors.
@@ -29,12 +30,12 @@ func keyedTell(s engine.Session, typ, id, key string) *engine.Request {
 func (w *world) finishLate(s engine.Session, r *engine.Request, made *engine.Effects, o *engine.Outcome) {
 	w.t.Helper()
 	by, ef, own := attempt(r, 1), w.e.effectsOf(made), s.(*session)
-	x, record := endingOf(by, made, o, w.e.set.Now()), own.encoder(by)
-	record.effects(by.ID, &ef)
-	record.outcome(opOutcome, &x)
+	x, rec := endingOf(by, made, o, w.e.set.Now()), own.encoder(by)
+	writeEffects(rec, by.ID, &ef)
+	rec.Outcome(record.OpOutcome, &x)
 	w.e.mu.lockAhead()
-	defer w.e.mu.fairMutex.Unlock()
-	if _, err := own.finish(w.e.mu.f.reqs[r.ID], by, &ef, &x, record); err != nil {
+	defer w.e.mu.Mutex.Unlock()
+	if _, err := own.finish(w.e.mu.f.reqs[r.ID], by, &ef, &x, rec); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -292,7 +293,7 @@ func TestLateLineWhileRequestsEnd(t *testing.T) {
 		for n := 0; n < 7 && w.e.mu.f.isLate(); n++ {
 			w.e.mu.f.doLate()
 		}
-		w.e.mu.fairMutex.Unlock()
+		w.e.mu.Mutex.Unlock()
 		if len(h.deliveredTo(a)) > many+i {
 			w.finish(s, engine.Attempt{ID: want[i], Step: 1, N: 1}, nil, value(""))
 			i++
@@ -306,7 +307,7 @@ func TestLateLineWhileRequestsEnd(t *testing.T) {
 // vacateLate is placeAnew up to the end of its first hold.
 func (w *world) vacateLate(a engine.Actor) {
 	w.e.mu.Lock()
-	defer w.e.mu.fairMutex.Unlock()
+	defer w.e.mu.Mutex.Unlock()
 	f := w.e.mu.f
 	f.putOffLine(f.actors.Get(a)).vacated = new(batches[*pending])
 }

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // owed holds the undos and the open questions of an invocation. It is replaced and never
@@ -47,14 +48,14 @@ func (p *pending) keptOf(id engine.ID) *kept {
 }
 
 // owe adds the undo or the question of an op.
-func (p *pending) owe(op protowire.Number, x *progressOp, names *names) error {
-	if op == opAsk {
-		a := x.ask()
+func (p *pending) owe(op protowire.Number, x *record.ProgressOp, names *record.Names) error {
+	if op == record.OpAsk {
+		a := x.Ask()
 		a.Subject, a.Example = nil, nil
 		p.owed = &owed{p.undos(), append(p.asks(), a)}
 		return nil
 	}
-	u, err := x.undo(names)
+	u, err := x.Undo(names)
 	if err == nil {
 		p.owed = &owed{append(p.undos(), u), p.asks()}
 	}
@@ -63,18 +64,18 @@ func (p *pending) owe(op protowire.Number, x *progressOp, names *names) error {
 
 // writeProgress begins a record with the parts of g that p does not have. An answer that is
 // there already goes to k. mu is held.
-func (e *Engine) writeProgress(w *encoder, p *pending, g *engine.Progress, k *known) error {
+func (e *Engine) writeProgress(w *record.Encoder, p *pending, g *engine.Progress, k *known) error {
 	for i := range g.Results {
 		r := &g.Results[i]
 		if old := p.keptOf(r.ID); old == nil || old.doubt {
-			w.progress(opResult, &progressOp{invocation: p.req.ID, id: r.ID, name: r.Name, out: r.Outcome, when: e.set.Now(), due: r.Next, ran: r.Ran, doubt: r.Doubt})
+			w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.req.ID, ID: r.ID, Name: r.Name, Out: r.Outcome, When: e.set.Now(), Due: r.Next, Ran: r.Ran, Doubt: r.Doubt})
 		}
 	}
 	if u := g.Undo; u != nil && p.lacksUndo(u.Undo.Of) {
 		if err := p.roomForUndo(u); err != nil {
 			return err
 		}
-		w.progress(opUndo, undoOp(p.req.ID, u))
+		w.Progress(record.OpUndo, record.UndoOp(p.req.ID, u))
 	}
 	if a := g.Ask; a != nil {
 		switch answer := p.keptOf(a.ID); {
@@ -84,61 +85,61 @@ func (e *Engine) writeProgress(w *encoder, p *pending, g *engine.Progress, k *kn
 		case len(p.asks()) >= engine.OpenLimit:
 			return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: ask each in an invocation of its own", len(p.asks()))}
 		default:
-			w.progress(opAsk, askOp(a))
+			w.Progress(record.OpAsk, record.AskOp(a))
 		}
 	}
 	return nil
 }
 
 // applyProgress applies the ops of progress of the record in w.
-func (f *flow) applyProgress(w *encoder, at engine.Position) {
-	for _, x := range w.progressed {
+func (f *flow) applyProgress(w *record.Encoder, at engine.Position) {
+	for _, x := range w.Progressed {
 		_ = f.progress(x, at) // this process has just encoded its body
 	}
 }
 
 // recordProgress records and applies ops of one kind. mu is held.
-func (e *Engine) recordProgress(call *sessionOp, op protowire.Number, xs ...*progressOp) (engine.Position, error) {
+func (e *Engine) recordProgress(call *record.SessionOp, op protowire.Number, xs ...*record.ProgressOp) (engine.Position, error) {
 	if err := e.usable(); err != nil {
 		return 0, err
 	}
-	w := newEncoder()
-	defer w.free()
-	w.call = call
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Call = call
 	for _, x := range xs {
-		w.progress(op, x)
+		w.Progress(op, x)
 	}
 	return e.recordOp(w, func(at engine.Position) { e.mu.f.applyProgress(w, at) })
 }
 
 func (f *flow) replayProgress(op protowire.Number, b []byte, at engine.Position) error {
-	x, err := decodeProgress(b)
+	x, err := record.DecodeProgress(b)
 	if err != nil {
 		return err
 	}
-	x.op = op
+	x.Op = op
 	return f.progress(x, at)
 }
 
 // progress applies an op of progress.
-func (f *flow) progress(x *progressOp, at engine.Position) error {
-	p, op := f.reqs[x.invocation], x.op
+func (f *flow) progress(x *record.ProgressOp, at engine.Position) error {
+	p, op := f.reqs[x.Invocation], x.Op
 	switch {
-	case op == opLoaded:
-		return f.load(x.body, at)
-	case op == opLapsed:
-		f.lapse(x.id, x.due)
+	case op == record.OpLoaded:
+		return f.load(x.Body, at)
+	case op == record.OpLapsed:
+		f.lapse(x.ID, x.Due)
 		return nil
 	case p == nil:
 		return nil
 	}
 	f.rows.touch(p)
 	switch op {
-	case opResult:
+	case record.OpResult:
 		f.result(p, x, at)
-	case opReply:
+	case record.OpReply:
 		f.reply(p, x, at)
-	case opAsk:
+	case record.OpAsk:
 		f.openQuestion(x)
 		fallthrough
 	default:
@@ -148,16 +149,16 @@ func (f *flow) progress(x *progressOp, at engine.Position) error {
 }
 
 // result applies the op result.
-func (f *flow) result(p *pending, x *progressOp, at engine.Position) {
-	if p.setback = nil; x.due.IsZero() || x.doubt {
-		k := kept{id: x.id, o: &x.out, at: at, doubt: x.doubt, kind: keptAction}
-		if x.doubt && x.out.Failure == nil {
+func (f *flow) result(p *pending, x *record.ProgressOp, at engine.Position) {
+	if p.setback = nil; x.Due.IsZero() || x.Doubt {
+		k := kept{id: x.ID, o: &x.Out, at: at, doubt: x.Doubt, kind: keptAction}
+		if x.Doubt && x.Out.Failure == nil {
 			k.o = nil
 		}
 		f.keep(p, k)
-	} else if x.out.Failure != nil {
-		cause := causeOf(x.out.Failure)
-		cause.Message = fmt.Sprintf("action %q: %s", x.name, cause.Message)
-		p.setback = &setback{cause, x.due}
+	} else if x.Out.Failure != nil {
+		cause := causeOf(x.Out.Failure)
+		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
+		p.setback = &setback{cause, x.Due}
 	}
 }

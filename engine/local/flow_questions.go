@@ -9,6 +9,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // ledger is the actor, hidden from users, whose state holds the questions and the invocations
@@ -46,14 +48,14 @@ type questions struct {
 }
 
 func (q *questions) encode() []byte {
-	b := putUint(putUint(putUint(nil, 3, uint64(q.open)), 4, uint64(q.stored)), 5, uint64(q.due))
-	return putUint(putUint(b, 6, uint64(q.failed)), 7, protowire.EncodeBool(q.runs))
+	b := record.PutUint(record.PutUint(record.PutUint(nil, 3, uint64(q.open)), 4, uint64(q.stored)), 5, uint64(q.due))
+	return record.PutUint(record.PutUint(b, 6, uint64(q.failed)), 7, protowire.EncodeBool(q.runs))
 }
 
 func (q *questions) decode(b []byte) error {
-	x, err := decodeIDOp(b)
-	q.open, q.stored, q.due, q.failed = int(x.n[3]), int(x.n[4]), int64(x.n[5]), int(x.n[6])
-	q.runs = x.n[7] != 0
+	x, err := record.DecodeIDOp(b)
+	q.open, q.stored, q.due, q.failed = int(x.Nums[3]), int(x.Nums[4]), int64(x.Nums[5]), int(x.Nums[6])
+	q.runs = x.Nums[7] != 0
 	return err
 }
 
@@ -61,7 +63,7 @@ func idKey(id engine.ID) string { return numberKey(id.Hi) + numberKey(id.Lo) }
 
 func numberKey(n uint64) string { return string(binary.BigEndian.AppendUint64(nil, n)) }
 
-func dueKey(t time.Time, id engine.ID) string { return numberKey(uint64(nanos(t))) + idKey(id) }
+func dueKey(t time.Time, id engine.ID) string { return numberKey(uint64(record.Nanos(t))) + idKey(id) }
 
 // partsKey returns the key of the parts before the first empty one.
 func partsKey(parts ...string) string {
@@ -70,7 +72,7 @@ func partsKey(parts ...string) string {
 		if p == "" {
 			break
 		}
-		k = appendPart(k, p)
+		k = keys.AppendPart(k, p)
 	}
 	return string(k)
 }
@@ -104,8 +106,8 @@ func (e *Engine) booked(cell, entry string) ([]byte, error) {
 func (f *flow) bookDue(t time.Time, id engine.ID, cell string) {
 	f.book(mapDue, dueKey(t, id), []byte(cell))
 	q := &f.questions
-	q.added = sooner(q.added, nanos(t))
-	if due := sooner(q.due, nanos(t)); due != q.due {
+	q.added = sooner(q.added, record.Nanos(t))
+	if due := sooner(q.due, record.Nanos(t)); due != q.due {
 		q.due = due
 		f.alarm()
 	}
@@ -115,12 +117,12 @@ func (f *flow) bookDue(t time.Time, id engine.ID, cell string) {
 func sooner(x, y int64) int64 { return min(cmp.Or(x, y), cmp.Or(y, x)) }
 
 // openQuestion puts the question of an op ask into the ledger.
-func (f *flow) openQuestion(x *progressOp) {
-	var w encoder
-	w.progressBody(x)
-	a := x.ask()
+func (f *flow) openQuestion(x *record.ProgressOp) {
+	var w record.Encoder
+	w.ProgressBody(x)
+	a := x.Ask()
 	f.questions.open++
-	f.book(mapOpen, idKey(a.ID), w.b)
+	f.book(mapOpen, idKey(a.ID), w.Buf)
 	f.book(mapByActor, byActorKey(&a), []byte(idKey(a.ID)))
 	if !a.Expires.IsZero() {
 		f.bookDue(a.Expires, a.ID, mapOpen)
@@ -153,22 +155,22 @@ func (f *flow) withdraw(p *pending, but *engine.After) {
 }
 
 // reply applies the op reply: the question has an answer, or has expired.
-func (f *flow) reply(p *pending, x *progressOp, at engine.Position) {
-	f.closeQuestions(p, func(id engine.ID) bool { return id == x.id })
-	if x.out.Failure == nil {
-		f.book(mapAnswered, idKey(x.id), digest(x.out.Value))
-		f.bookDue(x.when.Add(keepAnswersFor), x.id, mapAnswered)
+func (f *flow) reply(p *pending, x *record.ProgressOp, at engine.Position) {
+	f.closeQuestions(p, func(id engine.ID) bool { return id == x.ID })
+	if x.Out.Failure == nil {
+		f.book(mapAnswered, idKey(x.ID), digest(x.Out.Value))
+		f.bookDue(x.When.Add(keepAnswersFor), x.ID, mapAnswered)
 	}
 	if p.status == asleep {
-		p.req = answered(p.req, x.id, &x.out)
-		p.timing.entered = nanos(x.when)
+		p.req = answered(p.req, x.ID, &x.Out)
+		p.timing.entered = record.Nanos(x.When)
 		f.rouse(p, at)
 		f.deliver(p)
 		return
 	}
-	f.keep(p, kept{id: x.id, o: &x.out, at: at, kind: keptAnswer})
+	f.keep(p, kept{id: x.ID, o: &x.Out, at: at, kind: keptAnswer})
 	if p.component != nil {
-		p.component.respond(engine.Response{ID: x.id, Outcome: &x.out, At: at})
+		p.component.respond(engine.Response{ID: x.ID, Outcome: &x.Out, At: at})
 	}
 }
 

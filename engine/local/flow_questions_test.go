@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 var manyQuestions = flag.Int("questions", 20_000, "open questions of TestQuestionsTakeDisk")
@@ -100,7 +101,7 @@ func (e *Engine) sweepNow() {
 		e.tick()
 		e.mu.Lock()
 		q := &e.mu.f.questions
-		due = q.sweeping || q.due != 0 && q.due <= nanos(e.set.Now())
+		due = q.sweeping || q.due != 0 && q.due <= record.Nanos(e.set.Now())
 		e.mu.Unlock()
 	}
 }
@@ -131,12 +132,12 @@ func TestQuestionsEndInShortHolds(t *testing.T) {
 }
 
 func (p *pending) dumpOwed() string {
-	var w encoder
-	w.sequel(p.req)
+	var w record.Encoder
+	w.Sequel(p.req)
 	for _, u := range p.undos() {
-		w.request(u, engine.ID{}, false)
+		w.Request(u, engine.ID{}, false)
 	}
-	return fmt.Sprintf(" owes %x %v", w.b, p.asks())
+	return fmt.Sprintf(" owes %x %v", w.Buf, p.asks())
 }
 
 func (e *Engine) dumpLedger(b *strings.Builder) {

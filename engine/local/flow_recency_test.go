@@ -78,7 +78,7 @@ func TestListInPages(t *testing.T) {
 	if len(w.e.log.Cycles()) < 3 {
 		t.Fatal("all is in one cycle")
 	}
-	if err := w.e.done.seal(); err != nil {
+	if err := w.e.done.Seal(); err != nil {
 		t.Fatal(err)
 	}
 	check()

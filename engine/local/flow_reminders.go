@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/cron"
 )
 
@@ -104,7 +105,7 @@ func (f *flow) arrive(p *pending, at engine.Position) {
 // reminder, the generation of its schedule and the due time, so that the firing is one however
 // often it is recorded.
 func (r *reminder) firingID(due time.Time, o engine.Origin) engine.ID {
-	return o.Derive("reminder", r.Actor.Type, r.Actor.ID, r.Name, strconv.FormatUint(uint64(r.generation), 10), strconv.FormatInt(nanos(due), 10))
+	return o.Derive("reminder", r.Actor.Type, r.Actor.ID, r.Name, strconv.FormatUint(uint64(r.generation), 10), strconv.FormatInt(record.Nanos(due), 10))
 }
 
 // firing returns the request of the next firing.

@@ -7,20 +7,21 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/queue"
 )
 
 // replayRecord applies a record of the journal.
 func (f *flow) replayRecord(b []byte, at engine.Position) error {
-	d := decoder{b: b}
-	for d.next() {
-		if err := f.replayOp(d.n, d.p, at); err != nil {
-			return fmt.Errorf("replay record %v: op %d: %w", queue.Index(at), d.n, err)
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if err := f.replayOp(d.Field, d.Body, at); err != nil {
+			return fmt.Errorf("replay record %v: op %d: %w", queue.Index(at), d.Field, err)
 		}
 	}
-	if d.err != nil {
-		return fmt.Errorf("replay record %v: %w", queue.Index(at), d.err)
+	if d.Err != nil {
+		return fmt.Errorf("replay record %v: %w", queue.Index(at), d.Err)
 	}
 	f.last = at
 	return nil
@@ -28,89 +29,89 @@ func (f *flow) replayRecord(b []byte, at engine.Position) error {
 
 func (f *flow) replayOp(op protowire.Number, b []byte, at engine.Position) error {
 	switch op {
-	case opRequest:
-		x := requestOp{r: f.spare.request()}
-		if err := x.decode(b, &f.names); err != nil {
+	case record.OpRequest:
+		x := record.RequestOp{Request: f.spare.request()}
+		if err := x.Decode(b, &f.names); err != nil {
 			return err
 		}
 		f.replayRequest(&x, at)
 		return nil
-	case opOutcome:
+	case record.OpOutcome:
 		return f.replayOutcome(b, at)
-	case opWrites:
+	case record.OpWrites:
 		x := &f.spare.writes
-		if err := x.decode(b, &f.names); err != nil {
+		if err := x.Decode(b, &f.names); err != nil {
 			return err
 		}
 		f.replayWrites(x, at)
 		return nil
-	case opReminder:
-		c, err := decodeReminder(b)
+	case record.OpReminder:
+		c, err := record.DecodeReminder(b)
 		if err == nil {
 			f.remind(&c, at)
 		}
 		return err
-	case opOverride:
+	case record.OpOverride:
 		return f.replayOverride(b)
-	case opLost:
-		var l losses
-		if err := l.decode(b); err != nil {
+	case record.OpLost:
+		var l record.Losses
+		if err := l.Decode(b); err != nil {
 			return err
 		}
 		f.lost(&l, at)
 		return nil
-	case opOpened:
-		var x openedOp
-		if err := x.decode(b); err != nil {
+	case record.OpOpened:
+		var x record.OpenedOp
+		if err := x.Decode(b); err != nil {
 			return err
 		}
 		f.open(&x)
 		return nil
-	case opJoined:
-		var x joinedOp
-		if err := x.decode(b); err != nil {
+	case record.OpJoined:
+		var x record.JoinedOp
+		if err := x.Decode(b); err != nil {
 			return err
 		}
 		f.join(x)
 		return nil
-	case opGuard:
+	case record.OpGuard:
 		return nil
-	case opIndexed:
+	case record.OpIndexed:
 		return f.indexes.replay(b)
-	case opSession:
-		var x sessionOp
-		if err := x.decode(b); err != nil {
+	case record.OpSession:
+		var x record.SessionOp
+		if err := x.Decode(b); err != nil {
 			return err
 		}
 		f.session(&x)
 		return nil
-	case opAdvanced, opPaused, opPurged:
-		x, err := decodeActorOp(b)
+	case record.OpAdvanced, record.OpPaused, record.OpPurged:
+		x, err := record.DecodeActorOp(b)
 		if err == nil {
 			f.replayActorOp(op, &x, at)
 		}
 		return err
-	case opBegin, opEnding, opParked, opResumed, opSettled, opDue, opPostponed, opRetry, opStored:
+	case record.OpBegin, record.OpEnding, record.OpParked, record.OpResumed, record.OpSettled, record.OpDue, record.OpPostponed, record.OpRetry, record.OpStored:
 		return f.replayIDOp(op, b, at)
 	}
-	if isProgress(op) {
+	if record.IsProgress(op) {
 		return f.replayProgress(op, b, at)
 	}
-	if op == opImported {
+	if op == record.OpImported {
 		return f.replayImported(b, at)
 	}
 	return unknownOp(op)
 }
 
-func (f *flow) replayRequest(x *requestOp, at engine.Position) {
-	if !x.caller.IsZero() {
-		x.r.Caller = f.frameOf(x.caller)
+func (f *flow) replayRequest(x *record.RequestOp, at engine.Position) {
+	if !x.Caller.IsZero() {
+		x.Request.Caller = f.frameOf(x.Caller)
 	}
 	var finger uint64
-	if x.r.Keyed {
-		finger = fingerprint(x.r)
+	if x.Request.Keyed {
+		finger = fingerprint(x.Request)
 	}
-	f.request(x.r, finger, x.sender, x.scheduled, at)
+	f.request(x.Request, finger, x.Sender, x.Scheduled, at)
 }
 
 // frameOf is the frame of an invocation that calls. It is in the flow, since its requests
@@ -124,90 +125,90 @@ func (f *flow) frameOf(id engine.ID) *engine.Frame {
 
 func (f *flow) replayOutcome(b []byte, at engine.Position) error {
 	x := &f.spare.outcome
-	*x = outcomeOp{}
-	if err := x.peek(b); err != nil {
+	*x = record.OutcomeOp{}
+	if err := x.Peek(b); err != nil {
 		return err
 	}
-	p := f.reqs[x.id]
-	if p == nil || x.tail == nil && mutant.Is(mutant.CompletionForgotten) {
+	p := f.reqs[x.ID]
+	if p == nil || x.Tail == nil && mutant.Is(mutant.CompletionForgotten) {
 		return nil
 	}
-	if p.req.Once || x.flags&flagKept != 0 { // it stays
-		out := x.out
+	if p.req.Once || x.Flags&record.FlagKept != 0 { // it stays
+		out := x.Out
 		out.Value = bytes.Clone(out.Value)
-		x.o = &out
+		x.Outcome = &out
 	}
-	if x.tail != nil && p.status == inFlow {
-		var t requestOp
-		if err := t.decode(x.tail, &f.names); err != nil {
+	if x.Tail != nil && p.status == inFlow {
+		var t record.RequestOp
+		if err := t.Decode(x.Tail, &f.names); err != nil {
 			return err
 		}
-		x.o.Tail = p.req.Tail(t.r.Actor, t.r.Method, t.r.Payload, t.r.InPlace)
-		x.o.Tail.Step, x.o.Tail.Labels, x.o.Tail.After = t.r.Step, t.r.Labels, t.r.After
+		x.Outcome.Tail = p.req.Tail(t.Request.Actor, t.Request.Method, t.Request.Payload, t.Request.InPlace)
+		x.Outcome.Tail.Step, x.Outcome.Tail.Labels, x.Outcome.Tail.After = t.Request.Step, t.Request.Labels, t.Request.After
 	}
-	f.conclude(p, &x.ending, at)
+	f.conclude(p, &x.Ending, at)
 	return nil
 }
 
-func (f *flow) replayWrites(x *writesOp, at engine.Position) {
-	a := x.actor
-	if x.by.IsZero() {
+func (f *flow) replayWrites(x *record.WritesOp, at engine.Position) {
+	a := x.Actor
+	if x.By.IsZero() {
 		f.edits.add(a, at)
 	} else {
-		p := f.reqs[x.by]
+		p := f.reqs[x.By]
 		if p == nil {
 			return
 		}
 		a = p.req.Actor
 	}
-	f.write(f.entry(a), x.ws)
+	f.write(f.entry(a), x.Writes)
 }
 
-func (f *flow) replayActorOp(op protowire.Number, x *smallOp, at engine.Position) {
+func (f *flow) replayActorOp(op protowire.Number, x *record.SmallOp, at engine.Position) {
 	switch op {
-	case opAdvanced:
-		f.advance(x.actor, x.name, x.time, x.fired, at)
-	case opPaused:
-		f.pause(x.actor, x.n[3] != 0)
-	case opPurged:
-		f.purge(x.actor, at)
+	case record.OpAdvanced:
+		f.advance(x.Actor, x.Name, x.Time, x.Fired, at)
+	case record.OpPaused:
+		f.pause(x.Actor, x.Nums[3] != 0)
+	case record.OpPurged:
+		f.purge(x.Actor, at)
 	}
 }
 
 func (f *flow) replayIDOp(op protowire.Number, b []byte, at engine.Position) error {
-	if op == opEnding {
-		x := &outcomeOp{}
-		if err := x.decode(b); err != nil {
+	if op == record.OpEnding {
+		x := &record.OutcomeOp{}
+		if err := x.Decode(b); err != nil {
 			return err
 		}
-		if p := f.reqs[x.id]; p != nil {
-			f.overrule(p, &x.out)
+		if p := f.reqs[x.ID]; p != nil {
+			f.overrule(p, &x.Out)
 		}
 		return nil
 	}
-	x, err := decodeIDOp(b)
-	p := f.reqs[x.id]
+	x, err := record.DecodeIDOp(b)
+	p := f.reqs[x.ID]
 	if err != nil || p == nil {
 		return err
 	}
 	// An op that does not fit the status was overtaken by a checkpoint, or is not ours.
 	switch {
-	case op == opBegin:
-		f.begin(x.id, uint32(x.n[4]))
-	case op == opParked && p.status == inFlow:
-		f.park(p, uint32(x.n[5]), x.fail, x.time, at)
-	case op == opResumed && (p.status == parked || p.status == failed):
+	case op == record.OpBegin:
+		f.begin(x.ID, uint32(x.Nums[4]))
+	case op == record.OpParked && p.status == inFlow:
+		f.park(p, uint32(x.Nums[5]), x.Fail, x.Time, at)
+	case op == record.OpResumed && (p.status == parked || p.status == failed):
 		f.resume(p, at)
-	case op == opSettled && p.status != inFlow && p.status != asleep:
+	case op == record.OpSettled && p.status != inFlow && p.status != asleep:
 		f.settle(p)
-	case op == opStored && p.status == failed:
+	case op == record.OpStored && p.status == failed:
 		f.storeAway(p)
-	case op == opDue && p.status == scheduled:
+	case op == record.OpDue && p.status == scheduled:
 		f.arrive(p, at)
-	case op == opPostponed && p.status == inFlow:
-		f.postpone(p, uint32(x.n[4]), at)
-	case op == opRetry && p.status == inFlow:
-		f.retry(p, uint32(x.n[5]), x.fail, x.time)
+	case op == record.OpPostponed && p.status == inFlow:
+		f.postpone(p, uint32(x.Nums[4]), at)
+	case op == record.OpRetry && p.status == inFlow:
+		f.retry(p, uint32(x.Nums[5]), x.Fail, x.Time)
 	}
 	return nil
 }
@@ -217,8 +218,8 @@ func (f *flow) replayIDOp(op protowire.Number, b []byte, at engine.Position) err
 type spares struct {
 	requests []*engine.Request
 	pendings []*pending
-	writes   writesOp
-	outcome  outcomeOp
+	writes   record.WritesOp
+	outcome  record.OutcomeOp
 }
 
 func (s *spares) request() *engine.Request {

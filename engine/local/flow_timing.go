@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -22,16 +23,16 @@ func (p *pending) since() int64 {
 	if p.timing.entered != 0 {
 		return p.timing.entered
 	}
-	return max(0, nanos(p.req.Created), nanos(p.req.NotBefore))
+	return max(0, record.Nanos(p.req.Created), record.Nanos(p.req.NotBefore))
 }
 
 // measure counts the step of p, whose outcome is about to be applied.
-func (f *flow) measure(p *pending, x *ending) {
-	now, final := nanos(x.ended), x.o.Tail == nil
+func (f *flow) measure(p *pending, x *record.Ending) {
+	now, final := record.Nanos(x.Ended), x.Outcome.Tail == nil
 	if f.live {
 		f.meter.Observe(&report.Sample{
-			Request: p.req, Since: cmp.Or(p.since(), now), Ended: now, Ran: x.ran, Waited: p.timing.waited,
-			Failed: x.o.Failure != nil, Final: final, Crowded: p.actor.line.Len() > 1,
+			Request: p.req, Since: cmp.Or(p.since(), now), Ended: now, Ran: x.Ran, Waited: p.timing.waited,
+			Failed: x.Outcome.Failure != nil, Final: final, Crowded: p.actor.line.Len() > 1,
 		})
 	}
 	if c := p.parent; final && c != nil && c.child == p && p.older == nil && c.timing.calling > 0 {
@@ -64,7 +65,7 @@ func (e *Engine) readMeter() *report.Reading {
 
 // noteComing keeps the last 50 changes of components that host actors.
 func (f *flow) noteComing(kind engine.EventKind, session uint64, when time.Time) {
-	if s := f.sessions[session]; len(s.types) > 0 {
-		f.comings = append(f.comings[max(0, len(f.comings)-49):], report.Change{Time: when, Event: kind, Component: s.name, Version: s.version})
+	if s := f.sessions[session]; len(s.Types) > 0 {
+		f.comings = append(f.comings[max(0, len(f.comings)-49):], report.Change{Time: when, Event: kind, Component: s.Name, Version: s.Version})
 	}
 }

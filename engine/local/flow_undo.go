@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // lacksUndo reports whether an action or call of p has no undo yet, and has not failed.
@@ -38,21 +39,21 @@ func (p *pending) dropUndo(of engine.ID) {
 // takeBack adds the undos of p to its ending if that is an error, the last one first. Near is
 // true if p's component ends it: only then is it known that no later request has begun, so that
 // the undos can go before those (engine.Undo).
-func (x *ending) takeBack(p *pending, near bool) {
-	if p.owed == nil || x.o.Failure == nil {
+func takeBack(x *record.Ending, p *pending, near bool) {
+	if p.owed == nil || x.Outcome.Failure == nil {
 		return
 	}
 	for _, given := range slices.Backward(p.undos()) {
 		u := *given
-		u.Created = x.ended
+		u.Created = x.Ended
 		switch above := p.callerOn(u.Actor); {
 		case !near:
 		case above != nil:
 			u.Kind, u.Caller, u.Depth, u.Once = engine.KindNested, &above.req.Frame, above.req.Depth+1, true
 		case u.Actor == p.req.Actor && p.req.Undo == nil:
-			u.Undo = &engine.Undo{Of: u.Undo.Of, Replaces: p.req.ID, Rank: uint32(len(x.undos) + 1)}
+			u.Undo = &engine.Undo{Of: u.Undo.Of, Replaces: p.req.ID, Rank: uint32(len(x.Undos) + 1)}
 		}
-		x.undos = append(x.undos, &u)
+		x.Undos = append(x.Undos, &u)
 	}
 }
 
@@ -67,11 +68,11 @@ func (p *pending) callerOn(a engine.Actor) *pending {
 }
 
 // sendUndos applies the requests of an ending that was just recorded.
-func (f *flow) sendUndos(x *ending, at engine.Position) {
-	for _, u := range x.undos {
+func (f *flow) sendUndos(x *record.Ending, at engine.Position) {
+	for _, u := range x.Undos {
 		f.request(u, 0, engine.ID{}, false, at)
 	}
-	x.undos = nil
+	x.Undos = nil
 }
 
 // line puts a request that enters the flow into the line of its actor.
@@ -102,6 +103,6 @@ func (e *Engine) outliveCaller(p *pending) error {
 	}
 	again := independent(p.req)
 	again.ID, again.Step, again.InPlace = again.ID.Again(), 1, false
-	_, err := e.recordProgress(nil, opUndo, undoOp(p.req.ID, again))
+	_, err := e.recordProgress(nil, record.OpUndo, record.UndoOp(p.req.ID, again))
 	return err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -48,20 +49,20 @@ func (e *Engine) readRecord(at engine.Position) ([]byte, error) {
 
 // pastEnded yields the invocations that have ended in the selected blocks and are behind a place
 // in a list, the last ended first.
-func (e *Engine) pastEnded(ctx context.Context, scan chronicle.Scan, behind engine.Cursor) iter.Seq2[endedAt, error] {
+func (e *Engine) pastEnded(ctx context.Context, scan chronicle.Scan, behind engine.Cursor) iter.Seq2[completed.Listed, error] {
 	scan.To, scan.Backward = queue.Index(behind.At), true
-	return func(yield func(endedAt, error) bool) {
+	return func(yield func(completed.Listed, error) bool) {
 		for records := range e.pastBlocks(ctx, scan) {
-			var y completedCycle
+			var y completed.Batch
 			for _, r := range records {
-				_ = y.scanRecord(r.Data, engine.Position(r.At)) // it was decoded when it was added
+				_ = y.Add(r.Data, engine.Position(r.At)) // it was decoded when it was added
 			}
-			if !y.newestFirst(behind, yield) {
+			if !y.NewestFirst(behind, yield) {
 				return
 			}
 		}
 		if ctx.Err() != nil {
-			yield(endedAt{}, context.Cause(ctx))
+			yield(completed.Listed{}, context.Cause(ctx))
 		}
 	}
 }
@@ -69,7 +70,7 @@ func (e *Engine) pastEnded(ctx context.Context, scan chronicle.Scan, behind engi
 // findEnded returns the record of the newest outcome of an invocation, in the journal or in the
 // history; 0 if there is none.
 func (e *Engine) findEnded(id engine.ID) (engine.Position, error) {
-	if at, err := e.done.find(id); at != 0 || err != nil || len(e.past.Segments()) == 0 {
+	if at, err := e.done.Find(id); at != 0 || err != nil || len(e.past.Segments()) == 0 {
 		return at, err
 	}
 	scan := chronicle.Scan{Wants: func(b *chronicle.Block) bool { return b.MayHave(pastID(id)) }}
@@ -77,19 +78,19 @@ func (e *Engine) findEnded(id engine.ID) (engine.Position, error) {
 		if err != nil {
 			return 0, unavailable(errClosed)
 		}
-		if x.id == id {
-			return x.at, nil
+		if x.ID == id {
+			return x.At, nil
 		}
 	}
 	return 0, nil
 }
 
 // endedFor yields the ended invocations that a query may select, the last ended first.
-func (e *Engine) endedFor(ctx context.Context, q *engine.Query) iter.Seq2[endedAt, error] {
-	return func(yield func(endedAt, error) bool) {
+func (e *Engine) endedFor(ctx context.Context, q *engine.Query) iter.Seq2[completed.Listed, error] {
+	return func(yield func(completed.Listed, error) bool) {
 		behind := q.Behind
-		for x, err := range e.done.newestFirst(behind) {
-			if behind = x.cursor(); !yield(x, err) {
+		for x, err := range e.done.NewestFirst(behind) {
+			if behind = x.Cursor(); !yield(x, err) {
 				return
 			}
 		}
@@ -154,9 +155,9 @@ func (e *Engine) reportRetention() *report.Retention {
 	for _, s := range slices.Backward(e.past.Segments()) {
 		r.Since, r.Invocations, r.Bytes = time.Unix(s.Began, 0), r.Invocations+s.Counted, r.Bytes+s.Bytes
 	}
-	for _, y := range e.done.snapshot() {
-		if !e.past.Reaches(y.cycle) {
-			r.InJournal += y.len()
+	for cycle, n := range e.done.Sizes() {
+		if !e.past.Reaches(cycle) {
+			r.InJournal += n
 		}
 	}
 	return r

@@ -9,6 +9,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -110,11 +112,11 @@ func (e *Engine) addPast(c queue.CycleInfo) error {
 type excerpt struct {
 	*chronicle.Writer
 	e       *Engine
-	kept    encoder // the ops of the present record
+	kept    record.Encoder // the ops of the present record
 	steps   map[engine.ID]pastStep
 	lookups int
-	names   names
-	pace    pacer
+	names   record.Names
+	pace    pace.Pacer
 	request engine.Request // is decoded into
 }
 
@@ -125,36 +127,36 @@ type pastStep struct {
 }
 
 func (x *excerpt) record(at queue.Index, b []byte) error {
-	x.kept.reset()
-	d := decoder{b: b}
-	for d.next() {
-		x.pace.step()
+	x.kept.Reset()
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		x.pace.Step()
 		switch {
-		case d.n == opWrites:
-			x.cellNames(d.p)
+		case d.Field == record.OpWrites:
+			x.cellNames(d.Body)
 			continue
-		case d.n == opLost:
-			d.err = x.lost(d.p)
-		case aboutInvocation(d.n):
-			d.err = x.op(d.n, d.p)
-		case d.n != opSession || x.kept.empty(): // that op comes last, with the time of the others
+		case d.Field == record.OpLost:
+			d.Err = x.lost(d.Body)
+		case aboutInvocation(d.Field):
+			d.Err = x.op(d.Field, d.Body)
+		case d.Field != record.OpSession || x.kept.Empty(): // that op comes last, with the time of the others
 			continue
 		}
-		x.kept.bytes(d.n, d.p)
+		x.kept.Bytes(d.Field, d.Body)
 	}
-	if !x.kept.empty() {
-		x.Append(at, x.kept.b)
+	if !x.kept.Empty() {
+		x.Append(at, x.kept.Buf)
 	}
-	return d.err
+	return d.Err
 }
 
 // aboutInvocation reports whether an op begins with the id of an invocation.
 func aboutInvocation(op protowire.Number) bool {
 	switch op {
-	case opRequest, opOutcome, opEnding, opBegin, opParked, opResumed, opSettled, opDue, opPostponed, opRetry:
+	case record.OpRequest, record.OpOutcome, record.OpEnding, record.OpBegin, record.OpParked, record.OpResumed, record.OpSettled, record.OpDue, record.OpPostponed, record.OpRetry:
 		return true
 	}
-	return isProgress(op)
+	return record.IsProgress(op)
 }
 
 // cellNames keeps the names of the cells that a step has written.
@@ -164,51 +166,51 @@ func (x *excerpt) cellNames(op []byte) {
 		return
 	}
 	x.Mark(pastID(by))
-	at := w.open(opWrites)
-	w.id(by)
+	at := w.Open(record.OpWrites)
+	w.ID(by)
 	var last []byte
-	for d := (decoder{b: op}); d.next(); {
-		for write := (decoder{b: d.p}); d.n == 5 && write.next(); {
-			if write.n == 2 && !bytes.Equal(write.p, last) {
-				from := w.open(5)
-				w.bytes(2, write.p)
-				w.shut(from)
-				last = write.p
+	for d := (record.Decoder{Rest: op}); d.Next(); {
+		for write := (record.Decoder{Rest: d.Body}); d.Field == 5 && write.Next(); {
+			if write.Field == 2 && !bytes.Equal(write.Body, last) {
+				from := w.Open(5)
+				w.Bytes(2, write.Body)
+				w.Shut(from)
+				last = write.Body
 			}
 		}
 	}
-	w.shut(at)
+	w.Shut(at)
 }
 
 func (x *excerpt) op(op protowire.Number, b []byte) error {
 	id := idIn(b, 1)
 	x.Mark(pastID(id))
 	switch op {
-	case opRequest:
+	case record.OpRequest:
 		return x.requested(id, b)
-	case opLoaded:
+	case record.OpLoaded:
 		r, err := loadedRequest(b)
 		x.remember(id, r)
 		return err
-	case opOutcome:
-		var o outcomeOp
-		if err := o.peek(b); err != nil {
+	case record.OpOutcome:
+		var o record.OutcomeOp
+		if err := o.Peek(b); err != nil {
 			return err
 		}
-		if o.tail != nil {
-			return x.requested(id, o.tail)
+		if o.Tail != nil {
+			return x.requested(id, o.Tail)
 		}
-		x.ended(id, o.asked, o.ended, o.out.Failure != nil)
+		x.ended(id, o.Asked, o.Ended, o.Out.Failure != nil)
 	}
 	return nil
 }
 
 func (x *excerpt) requested(id engine.ID, b []byte) error {
 	x.request = engine.Request{}
-	op := requestOp{r: &x.request}
-	err := op.decode(b, &x.names)
-	if x.remember(id, op.r); !op.caller.IsZero() {
-		x.Mark(pastID(op.caller))
+	op := record.RequestOp{Request: &x.request}
+	err := op.Decode(b, &x.names)
+	if x.remember(id, op.Request); !op.Caller.IsZero() {
+		x.Mark(pastID(op.Caller))
 	}
 	return err
 }
@@ -237,14 +239,14 @@ func (x *excerpt) ended(id engine.ID, asked engine.Position, when time.Time, fai
 }
 
 func (x *excerpt) lost(b []byte) error {
-	var l losses
-	err := l.decode(b)
-	for _, c := range l.counted {
-		x.Mark(pastID(c.id))
+	var l record.Losses
+	err := l.Decode(b)
+	for _, c := range l.Counted {
+		x.Mark(pastID(c.ID))
 	}
-	for _, id := range l.orphans {
+	for _, id := range l.Orphans {
 		x.Mark(pastID(id))
-		x.ended(id, 0, l.when, true)
+		x.ended(id, 0, l.When, true)
 	}
 	return err
 }

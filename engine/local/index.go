@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // An index finds actors by a value. The journal has its declaration and nothing else of it:
@@ -164,57 +165,57 @@ func (xs *indexes) declare(op *indexedOp) {
 	}
 }
 
-// indexed writes an op, unless it is nil or there has never been an index.
-func (w *encoder) indexed(n protowire.Number, op *indexedOp) {
+// writeIndexed writes an op, unless it is nil or there has never been an index.
+func writeIndexed(w *record.Encoder, n protowire.Number, op *indexedOp) {
 	if op == nil || op.newest == 0 {
 		return
 	}
-	at := w.open(n)
-	w.uint(1, op.newest)
+	at := w.Open(n)
+	w.Uint(1, op.newest)
 	for _, x := range op.list {
-		from := w.open(2)
-		w.uint(1, x.number)
-		w.str(2, x.typ)
-		w.str(3, x.Name)
+		from := w.Open(2)
+		w.Uint(1, x.number)
+		w.Str(2, x.typ)
+		w.Str(3, x.Name)
 		for _, cell := range x.Cells {
-			w.bytes(4, []byte(cell))
+			w.Bytes(4, []byte(cell))
 		}
-		w.shut(from)
+		w.Shut(from)
 	}
-	w.shut(at)
+	w.Shut(at)
 }
 
 // replay applies an encoded op.
 func (xs *indexes) replay(b []byte) error {
-	d, op := decoder{b: b}, &indexedOp{}
-	for d.next() {
-		switch d.n {
+	d, op := record.Decoder{Rest: b}, &indexedOp{}
+	for d.Next() {
+		switch d.Field {
 		case 1:
-			op.newest = d.v
+			op.newest = d.Num
 		case 2:
 			x := &index{}
-			op.list, d.err = append(op.list, x), x.decode(d.p)
+			op.list, d.Err = append(op.list, x), x.decode(d.Body)
 		}
 	}
-	if d.err == nil {
+	if d.Err == nil {
 		xs.declare(op)
 	}
-	return d.err
+	return d.Err
 }
 
 func (x *index) decode(b []byte) error {
-	d := decoder{b: b}
-	for d.next() {
-		switch d.n {
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
 		case 1:
-			x.number = d.v
+			x.number = d.Num
 		case 2:
-			x.typ = string(d.p)
+			x.typ = string(d.Body)
 		case 3:
-			x.Name = string(d.p)
+			x.Name = string(d.Body)
 		case 4:
-			x.Cells = append(x.Cells, string(d.p))
+			x.Cells = append(x.Cells, string(d.Body))
 		}
 	}
-	return d.err
+	return d.Err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -73,12 +74,12 @@ func keysOf(s *engine.Search) (from, below string, err error) {
 	switch {
 	case len(s.Value) > 0:
 		from = key(s.Value)
-		below = string(after([]byte(from)))
+		below = string(keys.After([]byte(from)))
 	case len(s.From) > 0 && len(s.Below) > 0:
 		from, below = key(s.From), key(s.Below)
 	case len(s.From) > 0:
 		from = key(s.From)
-		below = string(after([]byte(from[:min(1, len(from))])))
+		below = string(keys.After([]byte(from[:min(1, len(from))])))
 	case len(s.Below) > 0:
 		below = key(s.Below)
 		from = below[:min(1, len(below))]
@@ -86,7 +87,7 @@ func keysOf(s *engine.Search) (from, below string, err error) {
 		below = "\xff"
 	}
 	cursor, malformed := base64.RawURLEncoding.DecodeString(s.Cursor)
-	if _, _, ok := cutPart(cursor); malformed != nil || !ok && s.Cursor != "" {
+	if _, _, ok := keys.CutPart(cursor); malformed != nil || !ok && s.Cursor != "" {
 		err = fmt.Errorf("the cursor %.80q does not come from an index", s.Cursor)
 	}
 	return max(from, string(cursor)+"\x00"), below, err
@@ -116,7 +117,7 @@ func (x *index) read(db *pebble.DB, s *engine.Search) (engine.Hits, error) {
 		if s.Count {
 			found = decodeTally(found.value)
 		}
-		_, id, _ := cutPart(key)
+		_, id, _ := keys.CutPart(key)
 		size += len(found.value)
 		page.Items = append(page.Items, engine.Hit{ID: string(id), Value: found.value, Count: found.n, Cursor: base64.RawURLEncoding.EncodeToString(key)})
 	}

@@ -15,6 +15,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -61,7 +63,7 @@ func (h *indexHead) of(x *index) *indexState {
 
 func (h *indexHead) drop(b *pebble.Batch, number uint64) error {
 	delete(h.Indexes, number)
-	return b.DeleteRange(indexPrefix(number), after(indexPrefix(number)), nil)
+	return b.DeleteRange(indexPrefix(number), keys.After(indexPrefix(number)), nil)
 }
 
 // readIndexHead reads the head when the flow is at a record. If the rows rest on a record that the
@@ -119,7 +121,7 @@ func (e *Engine) writeIndexRows(at engine.Position, fill func(*pebble.Batch) err
 		}
 		h.At, h.Sum = at, crc32.Checksum(record, castagnoli)
 	}
-	if err := errors.Join(e.st.healthy(), fill(b)); err != nil {
+	if err := errors.Join(e.st.Healthy(), fill(b)); err != nil {
 		return err
 	}
 	head, err := json.Marshal(h)
@@ -146,7 +148,7 @@ type tally struct {
 // write puts the notes of some actors into a batch. To write a note twice changes nothing.
 func (t takenNotes) write(db *pebble.DB, b *pebble.Batch, ids []string, state *indexState) error {
 	prefix := indexPrefix(t.index.number)
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: after(prefix)})
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keys.After(prefix)})
 	if err != nil {
 		return readFailed(err)
 	}
@@ -183,8 +185,8 @@ func (w *indexWrite) set(row, value []byte) {
 func (w *indexWrite) actor(id string, changed [][]byte) {
 	row := w.row(rowsOfActors, id)
 	stored, values := w.get(row), make([][]byte, len(changed))
-	for d := (decoder{b: stored}); d.next() && int(d.n) <= len(values); {
-		values[d.n-1] = d.p
+	for d := (record.Decoder{Rest: stored}); d.Next() && int(d.Field) <= len(values); {
+		values[d.Field-1] = d.Body
 	}
 	old := firstValue(values)
 	var encoded []byte
@@ -193,7 +195,7 @@ func (w *indexWrite) actor(id string, changed [][]byte) {
 			values[i] = changed[i]
 		}
 		if len(values[i]) > 0 {
-			encoded = putBytes(encoded, protowire.Number(i+1), values[i])
+			encoded = record.PutBytes(encoded, protowire.Number(i+1), values[i])
 		}
 	}
 	if !bytes.Equal(encoded, stored) {

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 )
 
 // The first byte of a scalarKey is the kind of its value.
@@ -43,7 +45,7 @@ func scalarKey(value []byte) (key string, ok bool) {
 		sum := sha256.Sum256([]byte(key))
 		key = key[:1+orderedBytes] + string(sum[:16])
 	}
-	return string(appendPart(nil, key)), ok
+	return string(keys.AppendPart(nil, key)), ok
 }
 
 func stringKey(value []byte) (string, bool) {

@@ -141,7 +141,7 @@ func (e *Engine) moveNotes() (at engine.Position, err error) {
 // buildSome reads the next actors into an index. Their values may change meanwhile, but every
 // change leaves a note, which is written later.
 func (e *Engine) buildSome(x *index) error {
-	if du, err := e.st.inner.GetDiskUsage(e.st.dir); err != nil || du.AvailBytes < leastRoom {
+	if ok, err := e.st.HasRoom(); !ok {
 		return cmp.Or(err, errors.New("the disk is almost full: free some space"))
 	}
 	state := e.indexer.head.of(x)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/trace"
 )
 
@@ -15,7 +16,7 @@ import (
 // engine's lock.
 type operator struct {
 	e    *Engine
-	call *sessionOp // numbers the last record of the act; see session.Numbered
+	call *record.SessionOp // numbers the last record of the act; see session.Numbered
 }
 
 var _ engine.Operator = operator{}
@@ -43,7 +44,7 @@ func (o operator) acted(ctx context.Context, p engine.Position) error {
 }
 
 func (o operator) locked(f func(*flow) (engine.Position, error)) (engine.Position, error) {
-	o.e.acting.step() // else Go would interrupt a series of acts, mostly with the mutex held
+	o.e.acting.Step() // else Go would interrupt a series of acts, mostly with the mutex held
 	o.e.mu.Lock()
 	defer o.e.mu.Unlock()
 	o.e.mu.giveWay()
@@ -102,9 +103,9 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*pending) 
 
 // endByOperator records the end of p, or that it is to end. It returns a
 // channel if p has not begun and ends at once, by its handler. mu is held.
-func (e *Engine) endByOperator(call *sessionOp, p *pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
+func (e *Engine) endByOperator(call *record.SessionOp, p *pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
 	if p.status != inFlow {
-		at, err = e.concludeFor(call, p, out, flagOperator)
+		at, err = e.concludeFor(call, p, out, record.FlagOperator)
 		return at, nil, err
 	}
 	if p.ending != nil { // the first decision stands
@@ -121,14 +122,14 @@ func (e *Engine) endByOperator(call *sessionOp, p *pending, out *engine.Outcome,
 	}
 	req, hosted := p.req, p.hosted()
 	if !hosted && p.child == nil {
-		at, err = e.concludeFor(call, p, out, flagOperator)
+		at, err = e.concludeFor(call, p, out, record.FlagOperator)
 		return at, nil, err
 	}
 	runs := hosted && p.runs()
-	w := newEncoder()
-	defer w.free()
-	w.call = call
-	w.outcome(opEnding, &ending{id: req.ID, step: req.Step, o: out, ended: e.set.Now(), flags: flagOperator})
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Call = call
+	w.Outcome(record.OpEnding, &record.Ending{ID: req.ID, Step: req.Step, Outcome: out, Ended: e.set.Now(), Flags: record.FlagOperator})
 	if at, err = e.append(w); err != nil {
 		return 0, nil, err
 	}
@@ -150,7 +151,7 @@ func (e *Engine) endByOperator(call *sessionOp, p *pending, out *engine.Outcome,
 // innermost first: none of their code counts from here on, so that nothing has to wait for
 // it, and code that waits inside them goes on to its own end. Where code runs, or is about
 // to, a tomb keeps the actor until that has returned. mu is held.
-func (e *Engine) endByForce(call *sessionOp, p *pending, out *engine.Outcome) (at engine.Position, err error) {
+func (e *Engine) endByForce(call *record.SessionOp, p *pending, out *engine.Outcome) (at engine.Position, err error) {
 	for c := p.callee(); c != nil; c = p.callee() { // p may make others meanwhile
 		end := c.ending
 		if end == nil {
@@ -172,9 +173,9 @@ func (e *Engine) endByForce(call *sessionOp, p *pending, out *engine.Outcome) (a
 	}
 	on, req := p.component, p.req
 	if !p.hosted() {
-		return e.concludeFor(call, p, out, flagOperator)
+		return e.concludeFor(call, p, out, record.FlagOperator)
 	}
-	if at, err = e.concludeFor(call, p, out, flagOperator|flagForced); err == nil {
+	if at, err = e.concludeFor(call, p, out, record.FlagOperator|record.FlagForced); err == nil {
 		on.handler.Cancel(req, out, true)
 		on.handler.Revoke(req)
 	}
@@ -215,18 +216,18 @@ func (o operator) Resume(ctx context.Context, id engine.ID) error {
 		if p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
 		}
-		w := newEncoder()
-		defer w.free()
-		w.call = o.as(ctx).call
-		w.idOp(opResumed, id)
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Call = o.as(ctx).call
+		w.IDOp(record.OpResumed, id)
 		return o.e.recordOp(w, func(at engine.Position) {
-			p.timing = timing{entered: nanos(o.e.set.Now())}
+			p.timing = timing{entered: record.Nanos(o.e.set.Now())}
 			f.resume(p, at)
 		})
 	})
 }
 
-func (e *Engine) recordOp(w *encoder, apply func(engine.Position)) (engine.Position, error) {
+func (e *Engine) recordOp(w *record.Encoder, apply func(engine.Position)) (engine.Position, error) {
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
@@ -243,7 +244,7 @@ func (o operator) Skip(ctx context.Context, id engine.ID) error {
 		if p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id")})
 		}
-		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: failureOf(p, engine.ErrCanceled, "skipped by an operator")}, flagOperator)
+		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: failureOf(p, engine.ErrCanceled, "skipped by an operator")}, record.FlagOperator)
 	})
 }
 
@@ -255,10 +256,10 @@ func (o operator) Unpause(ctx context.Context, a engine.Actor) error { return o.
 
 func (o operator) pause(ctx context.Context, a engine.Actor, on bool) error {
 	return o.act(ctx, func(f *flow) (engine.Position, error) {
-		w := newEncoder()
-		defer w.free()
-		w.call = o.as(ctx).call
-		w.paused(a, on)
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Call = o.as(ctx).call
+		w.Paused(a, on)
 		return o.e.recordOp(w, func(engine.Position) { f.pause(a, on) })
 	})
 }
@@ -273,11 +274,11 @@ func (o operator) Write(ctx context.Context, id engine.Actor, writes []engine.Wr
 		}
 		return o.e.usable()
 	}
-	w := newEncoder()
-	defer w.free()
-	w.call = o.as(ctx).call
-	w.writes(engine.ID{}, id, writes)
-	o.e.awaitRoom(w.size())
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Call = o.as(ctx).call
+	w.Writes(engine.ID{}, id, writes)
+	o.e.awaitRoom(w.Size())
 	return o.act(ctx, func(f *flow) (engine.Position, error) {
 		at, err := o.e.recordOp(w, func(at engine.Position) {
 			a := f.entry(id)

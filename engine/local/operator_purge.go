@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // purgedAtOnce is how much a purge ends with one record.
@@ -24,7 +25,7 @@ func (o operator) Purge(ctx context.Context, id engine.Actor) error {
 	return o.acted(ctx, at)
 }
 
-func (e *Engine) purge(ctx context.Context, call *sessionOp, id engine.Actor) (at engine.Position, err error) {
+func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Actor) (at engine.Position, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.mu.f.purging[id]++
@@ -82,12 +83,12 @@ func errBusy(p *pending) error {
 
 // purgeSome records the end of some of the invocations that would bring an actor back, and,
 // if that is all, of its state. mu is held.
-func (e *Engine) purgeSome(call *sessionOp, id engine.Actor) (at engine.Position, done bool, err error) {
+func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor) (at engine.Position, done bool, err error) {
 	if err := e.usable(); err != nil {
 		return 0, false, err
 	}
-	w := newEncoder()
-	defer w.free()
+	w := record.NewEncoder()
+	defer w.Free()
 	f := e.mu.f
 	part := &purgedPart{when: e.set.Now()}
 	if err := part.take(f, id); err != nil {
@@ -95,8 +96,8 @@ func (e *Engine) purgeSome(call *sessionOp, id engine.Actor) (at engine.Position
 	}
 	part.write(w)
 	if done = !part.more; done {
-		w.call = call
-		w.purged(id)
+		w.Call = call
+		w.Purged(id)
 	}
 	at, err = e.recordOp(w, func(at engine.Position) {
 		part.apply(f, at)
@@ -111,7 +112,7 @@ func (e *Engine) purgeSome(call *sessionOp, id engine.Actor) (at engine.Position
 type purgedPart struct {
 	when      time.Time
 	requests  []*pending
-	ends      []*ending
+	ends      []*record.Ending
 	reminders []engine.ReminderChange
 	more      bool // is left
 	owing     bool // the last of ends may have undos and questions enough for one hold
@@ -140,19 +141,19 @@ func (x *purgedPart) take(f *flow, id engine.Actor) error {
 // add ends p. Its undos for the purged actor are dropped: they would bring the actor back.
 func (x *purgedPart) add(p *pending) {
 	end := canceled(p, "its actor was purged by an operator", x.when)
-	end.finger = p.finger
-	end.takeBack(p, false)
-	end.undos = slices.DeleteFunc(end.undos, func(u *engine.Request) bool { return u.Actor == p.req.Actor })
+	end.Finger = p.finger
+	takeBack(end, p, false)
+	end.Undos = slices.DeleteFunc(end.Undos, func(u *engine.Request) bool { return u.Actor == p.req.Actor })
 	x.requests, x.ends, x.owing = append(x.requests, p), append(x.ends, end), p.owed != nil
 }
 
-func (x *purgedPart) write(w *encoder) {
+func (x *purgedPart) write(w *record.Encoder) {
 	for i, end := range x.ends {
-		w.outcome(opOutcome, end)
-		w.patch(x.requests[i].asked, end.flags)
+		w.Outcome(record.OpOutcome, end)
+		w.Patch(x.requests[i].asked, end.Flags)
 	}
 	for i := range x.reminders {
-		w.reminder(&x.reminders[i])
+		w.Reminder(&x.reminders[i])
 	}
 }
 
@@ -161,7 +162,7 @@ func (x *purgedPart) apply(f *flow, at engine.Position) {
 		on, req := p.component, p.req
 		f.conclude(p, x.ends[i], at)
 		if on != nil && !on.gone {
-			on.handler.Cancel(req, x.ends[i].o, true) // its Finish will be refused
+			on.handler.Cancel(req, x.ends[i].Outcome, true) // its Finish will be refused
 		}
 	}
 	for i := range x.reminders {

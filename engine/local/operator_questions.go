@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // question returns an open question by its key, or nil.
@@ -18,11 +19,11 @@ func (e *Engine) question(key string) (*engine.Ask, error) {
 	if b == nil {
 		return nil, err
 	}
-	x, err := decodeProgress(b)
+	x, err := record.DecodeProgress(b)
 	if err != nil {
 		return nil, err
 	}
-	return new(x.ask()), nil
+	return new(x.Ask()), nil
 }
 
 // pageBytes is the size of subjects or values after which a page of questions or hits ends.
@@ -96,8 +97,8 @@ func (o operator) close(key string, outcome func(*engine.Ask) (engine.Outcome, e
 		if p == nil || err != nil {
 			return 0, err
 		}
-		at, err := o.e.recordProgress(o.call, opReply, &progressOp{
-			invocation: a.Invocation, id: a.ID, name: a.Name, out: out, when: o.e.set.Now(), actor: a.Actor, method: a.Method,
+		at, err := o.e.recordProgress(o.call, record.OpReply, &record.ProgressOp{
+			Invocation: a.Invocation, ID: a.ID, Name: a.Name, Out: out, When: o.e.set.Now(), Actor: a.Actor, Method: a.Method,
 		})
 		o.e.searchDeadlock(p)
 		return at, err
@@ -116,7 +117,7 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	if q.due == 0 || q.sweeping || e.mu.closing {
 		return never, nil
 	}
-	if wait := time.Duration(q.due - nanos(now)); wait > 0 {
+	if wait := time.Duration(q.due - record.Nanos(now)); wait > 0 {
 		return wait, nil
 	}
 	q.sweeping, q.added = true, 0
@@ -145,18 +146,18 @@ func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 	o := operator{e: e}
 	for c, err := range e.entries(context.Background(), mapDue, numberKey(uint64(from))) {
 		if err != nil || len(c.Entry) != 24 {
-			return 0, cmp.Or(err, errBadRecord)
+			return 0, cmp.Or(err, record.ErrBad)
 		}
 		number := func(i int) uint64 { return binary.BigEndian.Uint64([]byte(c.Entry[8*i:])) }
 		due, id := int64(number(0)), engine.ID{Hi: number(1), Lo: number(2)}
 		switch {
-		case due > nanos(now):
+		case due > record.Nanos(now):
 			return due, nil
 		case string(c.Value) == mapOpen:
 			_, err = o.close(idKey(id), expired)
 		default:
 			_, err = o.locked(func(*flow) (engine.Position, error) {
-				return e.recordProgress(nil, opLapsed, &progressOp{id: id, due: time.Unix(0, due)})
+				return e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: id, Due: time.Unix(0, due)})
 			})
 		}
 		if err != nil {
@@ -194,8 +195,8 @@ func (e *Engine) purgeAsker(a *engine.Ask) error {
 
 // purgeOne ends an invocation that is not in the flow, since its actor is purged. mu is held.
 func (e *Engine) purgeOne(p *pending) error {
-	w := newEncoder()
-	defer w.free()
+	w := record.NewEncoder()
+	defer w.Free()
 	part := &purgedPart{when: e.set.Now()}
 	part.add(p)
 	part.write(w)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -15,7 +16,7 @@ import (
 func TestPartsAreTheSameRecord(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	some := func() []byte { // near the sizes at which a value is referred to, or a length takes another byte
-		n := []int{0, 0x80, largeValue, 0x4000}[rnd.IntN(4)] + rnd.IntN(40) - 30
+		n := []int{0, 0x80, record.LargeValue, 0x4000}[rnd.IntN(4)] + rnd.IntN(40) - 30
 		return bytes.Repeat([]byte{byte(rnd.Uint32())}, max(n, 0))
 	}
 	for range 300 {
@@ -35,21 +36,21 @@ func TestPartsAreTheSameRecord(t *testing.T) {
 			{Failure: &engine.Failure{Detail: some(), Causes: []*engine.Failure{{Detail: some()}}}},
 		}
 		dropped, kept := outcomes[rnd.IntN(3)], outcomes[rnd.IntN(3)]
-		encode := func(w *encoder, ef *effects) {
-			w.effects(engine.ID{}, ef)
-			w.outcome(opOutcome, &ending{o: dropped})
-			w.dropOutcome()
-			w.outcome(opOutcome, &ending{o: kept})
-			w.patch(300, flagKept)
+		encode := func(w *record.Encoder, ef *effects) {
+			writeEffects(w, engine.ID{}, ef)
+			w.Outcome(record.OpOutcome, &record.Ending{Outcome: dropped})
+			w.DropOutcome()
+			w.Outcome(record.OpOutcome, &record.Ending{Outcome: kept})
+			w.Patch(300, record.FlagKept)
 		}
-		want, got, early := &encoder{}, newEncoder(), &effects{Effects: made}
+		want, got, early := &record.Encoder{}, record.NewEncoder(), &effects{Effects: made}
 		encode(want, &effects{Effects: made})
 		early.encodeWrites(engine.ID{})
 		encode(got, early)
-		if got.size() != len(want.b) || !bytes.Equal(got.whole(), want.b) {
-			t.Fatalf("the record of %d bytes with %d inserts differs from that of %d bytes", got.size(), len(got.inserts), len(want.b))
+		if got.Size() != len(want.Buf) || !bytes.Equal(got.Whole(), want.Buf) {
+			t.Fatalf("the record of %d bytes differs from that of %d bytes", got.Size(), len(want.Buf))
 		}
-		got.free()
+		got.Free()
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // One record may have the requests or the outcomes of thousands of invocations. A list or a backup
@@ -34,7 +36,7 @@ func (e *Engine) readAbout(id engine.ID, at engine.Position) ([]byte, error) {
 	}
 	b, err := e.readRecord(at)
 	ops := 0
-	for d := (decoder{b: b}); ops <= wholeOps && d.next(); {
+	for d := (record.Decoder{Rest: b}); ops <= wholeOps && d.Next(); {
 		ops++
 	}
 	if err != nil || ops <= wholeOps {
@@ -47,25 +49,25 @@ func (e *Engine) readAbout(id engine.ID, at engine.Position) ([]byte, error) {
 }
 
 // split returns the ops of a record that begin, continue or end an invocation, by its id.
-func split(record []byte) (map[engine.ID][]byte, error) {
+func split(rec []byte) (map[engine.ID][]byte, error) {
 	parts := map[engine.ID][]byte{}
-	var pace pacer
-	d := decoder{b: record}
-	for d.next() {
+	var pacer pace.Pacer
+	d := record.Decoder{Rest: rec}
+	for d.Next() {
 		var ids []engine.ID
-		switch pace.step(); d.n {
-		case opRequest, opOutcome, opLoaded:
-			ids = append(ids, idIn(d.p, 1))
-		case opLost:
-			var l losses
-			d.err = l.decode(d.p)
-			ids = l.orphans
+		switch pacer.Step(); d.Field {
+		case record.OpRequest, record.OpOutcome, record.OpLoaded:
+			ids = append(ids, idIn(d.Body, 1))
+		case record.OpLost:
+			var l record.Losses
+			d.Err = l.Decode(d.Body)
+			ids = l.Orphans
 		}
 		for _, id := range ids {
-			parts[id] = putBytes(parts[id], d.n, d.p)
+			parts[id] = record.PutBytes(parts[id], d.Field, d.Body)
 		}
 	}
-	return parts, d.err
+	return parts, d.Err
 }
 
 func (c *splitRecords) add(at engine.Position, parts map[engine.ID][]byte) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -17,7 +18,7 @@ type session struct {
 	e    *Engine
 	m    *member
 	ids  *engine.Series
-	call *sessionOp // see Numbered; nil for none
+	call *record.SessionOp // see Numbered; nil for none
 }
 
 func (s *session) Number() uint64 { return s.m.number }
@@ -75,16 +76,16 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 		return s.record(by, ef, nil)
 	}
 	w := s.encoder(by)
-	defer w.free()
-	w.effects(by.ID, ef)
-	e.awaitRoom(w.size())
+	defer w.Free()
+	writeEffects(w, by.ID, ef)
+	e.awaitRoom(w.Size())
 	e.mu.lockFor(ef, nil)
 	defer e.mu.Unlock()
 	p, err := s.sender(by, sent)
 	if err != nil {
 		return 0, s.refused("send", by, err)
 	}
-	if w.empty() {
+	if w.Empty() {
 		return s.Last(), nil
 	}
 	at, err := s.send(p, by, ef, w)
@@ -95,7 +96,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 }
 
 // send records and applies effects without an outcome. mu is held.
-func (s *session) send(p *pending, by engine.Attempt, ef *effects, w *encoder) (engine.Position, error) {
+func (s *session) send(p *pending, by engine.Attempt, ef *effects, w *record.Encoder) (engine.Position, error) {
 	at, err := s.e.append(w)
 	if err != nil {
 		return 0, err
@@ -136,9 +137,9 @@ func (s *session) follow(written *actor, calls []*engine.Request, moved *pending
 }
 
 // encoder gives an encoder for a record that an attempt has made.
-func (s *session) encoder(by engine.Attempt) *encoder {
-	w := newEncoder()
-	w.maker.session, w.maker.by, w.call = s.m.number, by, s.call
+func (s *session) encoder(by engine.Attempt) *record.Encoder {
+	w := record.NewEncoder()
+	w.Maker.Session, w.Maker.By, w.Call = s.m.number, by, s.call
 	return w
 }
 
@@ -219,10 +220,10 @@ func (s *session) apply(p *pending, by engine.Attempt, ef *effects, at engine.Po
 }
 
 // endingOf is the outcome of an attempt as it is recorded.
-func endingOf(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time.Time) ending {
-	x := ending{id: by.ID, step: by.Step, o: o, ended: now, flags: unbegun(by.N), earlier: max(by.N, 1) - 1}
+func endingOf(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time.Time) record.Ending {
+	x := record.Ending{ID: by.ID, Step: by.Step, Outcome: o, Ended: now, Flags: record.Unbegun(by.N), Earlier: max(by.N, 1) - 1}
 	if !ef.Began.IsZero() {
-		x.ran = max(1, now.Sub(ef.Began)) // 0 means unknown
+		x.Ran = max(1, now.Sub(ef.Began)) // 0 means unknown
 	}
 	return x
 }
@@ -231,11 +232,11 @@ func endingOf(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time
 func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine.Position, error) {
 	e := s.e
 	w := s.encoder(by)
-	defer w.free()
-	w.maker.under = under
-	w.writes(under.ID, engine.Actor{}, writes)
-	w.begin(by)
-	e.awaitRoom(w.size())
+	defer w.Free()
+	w.Maker.Under = under
+	w.Writes(under.ID, engine.Actor{}, writes)
+	w.Begin(by)
+	e.awaitRoom(w.Size())
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	p, err := s.beginner(by, under, len(writes) > 0)
@@ -290,10 +291,10 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	}
 	x := new(endingOf(by, made, o, e.set.Now()))
 	w := s.encoder(by)
-	defer w.free()
-	w.effects(by.ID, ef)
-	w.outcome(opOutcome, x)
-	e.awaitRoom(w.size())
+	defer w.Free()
+	writeEffects(w, by.ID, ef)
+	w.Outcome(record.OpOutcome, x)
+	e.awaitRoom(w.Size())
 	e.mu.lockFor(ef, o)
 	defer e.mu.Unlock()
 	p, err := s.finisher(by, o)
@@ -329,22 +330,22 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*pending, erro
 
 // finish records and applies effects and outcome. The tells enter the flow before the answer
 // or the next step: the guarantee TellsFirst. mu is held.
-func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *ending, w *encoder) (engine.Position, error) {
+func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *record.Ending, w *record.Encoder) (engine.Position, error) {
 	e := s.e
-	x.takeBack(p, true)
-	unheard := x.o.Failure != nil && (p.req.Kind == engine.KindTell || p.req.Undo != nil)
-	if f := x.o.Failure; unheard && p.req.Tracked {
+	takeBack(x, p, true)
+	unheard := x.Outcome.Failure != nil && (p.req.Kind == engine.KindTell || p.req.Undo != nil)
+	if f := x.Outcome.Failure; unheard && p.req.Tracked {
 		unheard = f.Kind != engine.FailureApp || f.Code == ""
 	}
-	if unheard && x.undos == nil { // else it must not be resumed: its results are taken back
-		x.flags |= flagKept
+	if unheard && x.Undos == nil { // else it must not be resumed: its results are taken back
+		x.Flags |= record.FlagKept
 	}
-	if p.finger != 0 || p.lost != 0 || x.undos != nil { // later duplicates of a keyed one are compared with it
-		x.finger, x.lost = p.finger, p.lost
-		w.dropOutcome()
-		w.outcome(opOutcome, x)
+	if p.finger != 0 || p.lost != 0 || x.Undos != nil { // later duplicates of a keyed one are compared with it
+		x.Finger, x.Lost = p.finger, p.lost
+		w.DropOutcome()
+		w.Outcome(record.OpOutcome, x)
 	}
-	w.patch(p.asked, x.flags)
+	w.Patch(p.asked, x.Flags)
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
@@ -360,47 +361,47 @@ func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *ending, 
 
 // overruled finishes a request that an operator has ended meanwhile: the effects of its
 // code are discarded, which the error says. mu is held.
-func (s *session) overruled(p *pending, x *ending, w *encoder) (engine.Position, error) {
-	x.o, x.flags, x.finger, x.lost = p.ending, x.flags|flagOperator, p.finger, p.lost
-	x.takeBack(p, true)
+func (s *session) overruled(p *pending, x *record.Ending, w *record.Encoder) (engine.Position, error) {
+	x.Outcome, x.Flags, x.Finger, x.Lost = p.ending, x.Flags|record.FlagOperator, p.finger, p.lost
+	takeBack(x, p, true)
 	if !mutant.Is(mutant.LookTrusted) {
-		w.call = nil // the call has failed, and fails again if it is sent again
+		w.Call = nil // the call has failed, and fails again if it is sent again
 	}
-	w.reset()
-	w.outcome(opOutcome, x)
-	w.patch(p.asked, x.flags)
+	w.Reset()
+	w.Outcome(record.OpOutcome, x)
+	w.Patch(p.asked, x.Flags)
 	at, err := s.e.append(w)
 	if err != nil {
 		return 0, err
 	}
 	s.e.mu.f.outcome(p, x, at)
 	s.e.applied(at)
-	return at, &engine.Error{Code: engine.ErrCanceled, Invocation: x.id.String(), Err: fmt.Errorf("an operator has given it another outcome, which is recorded")}
+	return at, &engine.Error{Code: engine.ErrCanceled, Invocation: x.ID.String(), Err: fmt.Errorf("an operator has given it another outcome, which is recorded")}
 }
 
-func (e *Engine) logFailed(p *pending, x *ending) {
+func (e *Engine) logFailed(p *pending, x *record.Ending) {
 	level, text := slog.LevelWarn, "a tell has ended with an error and is parked"
-	if x.undos != nil {
+	if x.Undos != nil {
 		level, text = slog.LevelInfo, "a tell has ended with an error and is undone"
 	}
 	e.set.Logger.Log(context.Background(), level, text,
-		"invocation", p.req.ID.String(), "actor", p.req.Actor.String(), "method", p.req.Method, "error", x.o.Failure.Message)
+		"invocation", p.req.ID.String(), "actor", p.req.Actor.String(), "method", p.req.Method, "error", x.Outcome.Failure.Message)
 }
 
 // Park implements engine.Session.
 func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position, error) {
 	when := s.e.set.Now()
-	var x *ending // an operator was first
-	return s.change("park", by, func(w *encoder, p *pending) error {
+	var x *record.Ending // an operator was first
+	return s.change("park", by, func(w *record.Encoder, p *pending) error {
 		if p.ending == nil {
-			w.parked(by.ID, by.N, fail, when)
+			w.Parked(by.ID, by.N, fail, when)
 			return nil
 		}
 		x = new(endingOf(by, &engine.Effects{}, p.ending, when))
-		x.flags, x.finger, x.lost = x.flags|flagOperator, p.finger, p.lost
-		x.takeBack(p, true)
-		w.outcome(opOutcome, x)
-		w.patch(p.asked, x.flags)
+		x.Flags, x.Finger, x.Lost = x.Flags|record.FlagOperator, p.finger, p.lost
+		takeBack(x, p, true)
+		w.Outcome(record.OpOutcome, x)
+		w.Patch(p.asked, x.Flags)
 		return nil
 	}, func(p *pending, at engine.Position) {
 		if x != nil {
@@ -414,28 +415,28 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 // Retry implements engine.Session.
 func (s *session) Retry(by engine.Attempt, cause *engine.Failure, next time.Time) {
 	cause = causeOf(cause)
-	_, _ = s.change("retry", by, func(w *encoder, p *pending) error { // the record is informational and may be lost
-		w.retry(by, cause, next, p.brief(s.e.set.Now()).Ran)
+	_, _ = s.change("retry", by, func(w *record.Encoder, p *pending) error { // the record is informational and may be lost
+		w.Retry(by, cause, next, p.brief(s.e.set.Now()).Ran)
 		return nil
 	}, func(p *pending, _ engine.Position) { s.e.mu.f.retry(p, by.N, cause, next) })
 }
 
 // Postpone implements engine.Session.
 func (s *session) Postpone(by engine.Attempt) (engine.Position, error) {
-	return s.change("postpone", by, func(w *encoder, p *pending) error {
+	return s.change("postpone", by, func(w *record.Encoder, p *pending) error {
 		if p.req.InPlace {
 			return fmt.Errorf("postpone %s: step %d was entered in place and keeps its actor", by.ID, by.Step)
 		}
-		w.postponed(by)
+		w.Postponed(by)
 		return nil
 	}, func(p *pending, at engine.Position) { s.e.mu.f.postpone(p, by.N, at) })
 }
 
 // change records and applies one op, which name names, on the request of an
 // attempt.
-func (s *session) change(name string, by engine.Attempt, encode func(*encoder, *pending) error, apply func(*pending, engine.Position)) (engine.Position, error) {
+func (s *session) change(name string, by engine.Attempt, encode func(*record.Encoder, *pending) error, apply func(*pending, engine.Position)) (engine.Position, error) {
 	w := s.encoder(by)
-	defer w.free()
+	defer w.Free()
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
 	if err := s.alive(); err != nil {

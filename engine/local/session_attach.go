@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -23,7 +24,7 @@ func (s *session) Attach(id engine.ID) error {
 	if l.at == 0 {
 		return notFound(id)
 	}
-	s.m.respond(engine.Response{ID: id, Outcome: l.o, At: l.at})
+	s.m.respond(engine.Response{ID: id, Outcome: l.Outcome, At: l.at})
 	return nil
 }
 
@@ -43,9 +44,9 @@ func (s *session) attachPending(id engine.ID) (done bool, err error) {
 	case p == nil:
 		return false, err
 	case p.status == parked:
-		s.m.respond(engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Parked(p.req, p.end.o.Failure)}, At: p.at})
+		s.m.respond(engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Parked(p.req, p.end.Outcome.Failure)}, At: p.at})
 	case p.status == failed:
-		s.m.respond(engine.Response{ID: id, Outcome: p.end.o, At: p.at})
+		s.m.respond(engine.Response{ID: id, Outcome: p.end.Outcome, At: p.at})
 	default:
 		s.e.mu.f.watch(p, s.m)
 	}
@@ -61,27 +62,27 @@ func (e *Engine) readOutcome(id engine.ID, at engine.Position) (*found, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read outcome of %s: %w", id, err)
 	}
-	d := decoder{b: b}
-	for d.next() {
-		switch d.n {
-		case opOutcome:
-			x := &outcomeOp{}
-			if err := x.decode(d.p); err != nil {
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
+		case record.OpOutcome:
+			x := &record.OutcomeOp{}
+			if err := x.Decode(d.Body); err != nil {
 				return nil, fmt.Errorf("read outcome of %s: %w", id, err)
 			}
-			if x.id == id && x.tail == nil {
-				return &found{at: at, asked: x.asked, ending: x.ending}, nil
+			if x.ID == id && x.Tail == nil {
+				return &found{at: at, asked: x.Asked, Ending: x.Ending}, nil
 			}
-		case opLost: // it was cancelled as an orphan
-			var l losses
-			if err := l.decode(d.p); err != nil {
+		case record.OpLost: // it was cancelled as an orphan
+			var l record.Losses
+			if err := l.Decode(d.Body); err != nil {
 				return nil, fmt.Errorf("read outcome of %s: %w", id, err)
 			}
-			if slices.Contains(l.orphans, id) {
-				x := canceled(&pending{req: &engine.Request{Frame: engine.Frame{ID: id}}}, "its caller has failed", l.when)
-				return &found{at: at, ending: *x}, nil
+			if slices.Contains(l.Orphans, id) {
+				x := canceled(&pending{req: &engine.Request{Frame: engine.Frame{ID: id}}}, "its caller has failed", l.When)
+				return &found{at: at, Ending: *x}, nil
 			}
 		}
 	}
-	return &found{}, d.err
+	return &found{}, d.Err
 }

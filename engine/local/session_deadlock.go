@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // A deadlock is a cycle of requests of which each waits for the next. Edges run
@@ -68,10 +69,10 @@ func (e *Engine) refuse(p *pending, fail *engine.Failure) {
 
 // giveUp parks a later step that cannot begin. mu is held.
 func (e *Engine) giveUp(p *pending, fail *engine.Failure) {
-	w := newEncoder()
-	defer w.free()
+	w := record.NewEncoder()
+	defer w.Free()
 	when := e.set.Now()
-	w.parked(p.req.ID, p.attempts, fail, when)
+	w.Parked(p.req.ID, p.attempts, fail, when)
 	at, err := e.append(w)
 	if err != nil {
 		e.set.Logger.Warn("local engine: a request that cannot run is left to wait", "invocation", p.req.ID.String(), "error", err)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // fingerprint tells apart the requests that come with one idempotency key.
@@ -45,7 +46,7 @@ func fingerprintsOf(requests []*engine.Request) fingerprints {
 type found struct {
 	at    engine.Position // of its outcome; 0: nothing is kept
 	asked engine.Position // of its last request
-	ending
+	record.Ending
 
 	stored *pending // instead of the above: it is in the ledger
 	moves  uint32   // questions.moves when the ledger was read
@@ -65,10 +66,10 @@ type known struct {
 // those with a Key. It reads the journal without the lock.
 func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (engine.Position, error) {
 	w := s.encoder(by)
-	defer w.free()
+	defer w.Free()
 	ef.encodeWrites(by.ID)
 	looked := map[engine.ID]*found{}
-	for outdated := 0; ; w.reset() {
+	for outdated := 0; ; w.Reset() {
 		var d *draft
 		if outdated < mostDrafts {
 			d = newDraft(ef)
@@ -92,7 +93,7 @@ func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (eng
 
 // tryRecord records nothing if it returns ids that have to be looked up first. It takes one hold
 // if d is nil.
-func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w *encoder, looked map[engine.ID]*found, d *draft) (at engine.Position, missing []engine.ID, err error) {
+func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w *record.Encoder, looked map[engine.ID]*found, d *draft) (at engine.Position, missing []engine.ID, err error) {
 	e := s.e
 	e.mu.lockFor(&ef, o)
 	defer e.mu.Unlock()
@@ -106,7 +107,7 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 	if err != nil {
 		return 0, nil, err
 	}
-	var x *ending
+	var x *record.Ending
 	if o != nil {
 		x = new(endingOf(by, ef.Effects, o, e.set.Now()))
 		if p.ending != nil {
@@ -126,14 +127,14 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 				return 0, nil, err
 			}
 		}
-		w.effects(by.ID, &ef)
+		writeEffects(w, by.ID, &ef)
 	}
 	e.removeFirings(w, p, &ef)
 	switch {
 	case o != nil:
-		w.outcome(opOutcome, x)
+		w.Outcome(record.OpOutcome, x)
 		at, err = s.finish(p, by, &ef, x, w)
-	case w.empty():
+	case w.Empty():
 		at = s.Last()
 	default:
 		at, err = s.send(p, by, &ef, w)
@@ -224,7 +225,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	}
 	l := looked[r.ID]
 	switch {
-	case l == nil, l.moves != f.questions.moves[stripe(r.ID)], l.stored == nil && l.at == 0 && s.e.done.recent(r.ID):
+	case l == nil, l.moves != f.questions.moves[stripe(r.ID)], l.stored == nil && l.at == 0 && s.e.done.Recent(r.ID):
 		k.missing = append(k.missing, r.ID)
 		return nil
 	case l.stored != nil:
@@ -240,10 +241,10 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		return nil
 	}
 	k.skip[i] = true
-	if l.finger != finger {
+	if l.Finger != finger {
 		return keyReused(r)
 	}
-	k.answer(r, l.o, l.at)
+	k.answer(r, l.Outcome, l.at)
 	return nil
 }
 
@@ -255,9 +256,9 @@ func (k *known) join(p *pending, r *engine.Request, finger uint64, sender *pendi
 	switch {
 	case r.Kind == engine.KindTell:
 	case p.status == parked:
-		k.answer(r, &engine.Outcome{Failure: engine.Parked(p.req, p.end.o.Failure)}, p.at)
+		k.answer(r, &engine.Outcome{Failure: engine.Parked(p.req, p.end.Outcome.Failure)}, p.at)
 	case p.status == failed:
-		k.answer(r, p.end.o, p.at)
+		k.answer(r, p.end.Outcome, p.at)
 	case p.parent != nil && p.parent == sender && p.nested(): // its caller asks again
 	default:
 		k.joins = append(k.joins, p)
@@ -280,7 +281,7 @@ func keyReused(r *engine.Request) error {
 
 // lookBack finds the outcome of an invocation in the journal.
 func (e *Engine) lookBack(id engine.ID) (*found, error) {
-	at, err := e.done.find(id)
+	at, err := e.done.Find(id)
 	if err != nil || at == 0 {
 		return &found{}, err
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // draft lets a large record with keys or reminders be checked in short holds and encoded without
@@ -41,7 +42,7 @@ func newDraft(ef *effects) *draft {
 
 // prepare checks and encodes the effects of p in several holds, unless it returns ids that have to
 // be looked up first. mu is held; p may have ended when it returns.
-func (s *session) prepare(d *draft, p *pending, by engine.ID, ef *effects, w *encoder, looked map[engine.ID]*found) (missing []engine.ID, err error) {
+func (s *session) prepare(d *draft, p *pending, by engine.ID, ef *effects, w *record.Encoder, looked map[engine.ID]*found) (missing []engine.ID, err error) {
 	e, f := s.e, s.e.mu.f
 	f.drafts = append(f.drafts, d)
 	defer func() { f.drafts = slices.DeleteFunc(f.drafts, func(x *draft) bool { return x == d }) }()
@@ -54,8 +55,8 @@ func (s *session) prepare(d *draft, p *pending, by engine.ID, ef *effects, w *en
 	if len(ef.Reminders) > fewTells {
 		ef.lateReminders = &lateReminders{changes: ef.Reminders, keys: d.reminders}
 	}
-	w.effects(by, ef)
-	e.awaitRoom(w.size())
+	writeEffects(w, by, ef)
+	e.awaitRoom(w.Size())
 	e.mu.Lock()
 	if d.outdated {
 		return nil, errOutdated

@@ -160,7 +160,7 @@ func TestLateRemindersKeepTheirOrder(t *testing.T) {
 	last := farReminder("last", "early")
 	w.e.mu.Lock()
 	w.e.mu.f.lateReminders = &lateReminders{changes: []engine.ReminderChange{last}, keys: map[reminderKey]bool{{last.Actor, last.Name}: true}}
-	w.e.mu.fairMutex.Unlock()
+	w.e.mu.Mutex.Unlock()
 	_, err := s.Send(engine.Attempt{}, &engine.Effects{Reminders: []engine.ReminderChange{farReminder("last", "later")}})
 	w.succeeds(err)
 	if list, _ := s.Reminders(bg, last.Actor); len(list) != 1 || list[0].Method != "later" {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // effects holds the effects of one record, and the decisions on how its requests enter the flow.
@@ -55,9 +56,9 @@ func derived(ef *engine.Effects) bool {
 // encodeWrites encodes many writes in advance, for a record that is otherwise encoded under the mutex.
 func (ef *effects) encodeWrites(by engine.ID) {
 	if len(ef.Writes) > fewTells {
-		var w encoder
-		w.writes(by, engine.Actor{}, ef.Writes)
-		ef.written = w.b
+		var w record.Encoder
+		w.Writes(by, engine.Actor{}, ef.Writes)
+		ef.written = w.Buf
 	}
 }
 
@@ -92,4 +93,26 @@ func (ef *effects) valueBytes(o *engine.Outcome) int {
 		return n + len(o.Tail.Payload)
 	}
 	return n + len(o.Value)
+}
+
+// writeEffects writes the writes, reminders and requests of e.
+func writeEffects(w *record.Encoder, by engine.ID, e *effects) {
+	w.Person = e.Person
+	if e.written != nil {
+		w.Insert(e.written)
+	} else {
+		w.Writes(by, engine.Actor{}, e.Writes)
+	}
+	for i := range e.Reminders {
+		w.Reminder(&e.Reminders[i])
+	}
+	for _, r := range e.Requests {
+		w.Request(r, by, isScheduled(r, e.now))
+	}
+	w.Effected = len(w.Buf)
+}
+
+// isScheduled reports whether r stays out of the flow for now.
+func isScheduled(r *engine.Request, now time.Time) bool {
+	return !r.NotBefore.IsZero() && r.NotBefore.After(now)
 }

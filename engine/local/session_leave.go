@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -101,7 +102,7 @@ func (e *Engine) recordEnd(m *member, left bool) (abandoned []engine.ID, at engi
 	}
 	m.ending = true
 	e.mu.f.expel(m)
-	l := losses{sessions: []uint64{m.number}, left: left, when: e.set.Now()}
+	l := record.Losses{Sessions: []uint64{m.number}, Left: left, When: e.set.Now()}
 	abandoned, at, err = e.recordLosses(l, func(p *pending) bool { return p.component == m })
 	if err != nil {
 		m.ending = false

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -15,9 +16,9 @@ var _ engine.Resumer = (*Engine)(nil)
 
 // JoinLasting implements engine.Resumer.
 func (e *Engine) JoinLasting(ctx context.Context, c engine.Claim, h engine.Handler) (engine.Lasting, error) {
-	var l *lasting
+	var l *record.Lasting
 	if c.Secret != nil {
-		l = &lasting{proof: proofOf(c.Secret), home: homeOf(&c)}
+		l = &record.Lasting{Proof: proofOf(c.Secret), Home: homeOf(&c)}
 	}
 	return e.join(ctx, c.Component, h, l)
 }
@@ -53,13 +54,13 @@ func (e *Engine) expect(m *member, c *engine.Claim) error {
 		return err
 	}
 	g, s := e.gathering, e.mu.f.sessions[c.Session]
-	switch l := s.lasting; {
+	switch l := s.Lasting; {
 	case mutant.Is(mutant.LateSession) && g != nil && g.closed:
 		e.enrol(m)
 		return nil
-	case g == nil || g.closed || !s.resumable() || !l.provenBy(c.Secret):
+	case g == nil || g.closed || !s.Resumable() || !provenBy(l, c.Secret):
 		return notResumed(m, "it has ended, or is not known here")
-	case c.Epoch >= e.mu.f.epoch || c.Heard > l.until || c.Recorded > 0 && (len(l.calls) == 0 || c.Recorded > slices.Max(l.calls)):
+	case c.Epoch >= e.mu.f.epoch || c.Heard > l.Until || c.Recorded > 0 && (len(l.Calls) == 0 || c.Recorded > slices.Max(l.Calls)):
 		g.heardFrom(m.number)
 		return notResumed(m, "the journal has lost records that the component has seen")
 	case g.back[m.number] != nil:
@@ -130,8 +131,8 @@ func (s *session) Epoch() uint64 {
 func (s *session) Numbered(n, settled uint64) engine.Session {
 	numbered := &struct { // one allocation
 		session
-		op sessionOp
-	}{*s, sessionOp{session: s.m.number, call: n, settled: min(settled, n)}}
+		op record.SessionOp
+	}{*s, record.SessionOp{Session: s.m.number, Call: n, Settled: min(settled, n)}}
 	numbered.call = &numbered.op
 	return &numbered.session
 }
@@ -140,12 +141,12 @@ func (s *session) Numbered(n, settled uint64) engine.Session {
 func (s *session) Recorded(n uint64) bool {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	l := s.e.mu.f.sessions[s.m.number].lasting
+	l := s.e.mu.f.sessions[s.m.number].Lasting
 	if l == nil {
 		return false
 	}
-	i, found := slices.BinarySearch(l.calls, n)
-	return found && !mutant.Is(mutant.NoNumbers) || i < len(l.calls) && mutant.Is(mutant.RefusedForgotten)
+	i, found := slices.BinarySearch(l.Calls, n)
+	return found && !mutant.Is(mutant.NoNumbers) || i < len(l.Calls) && mutant.Is(mutant.RefusedForgotten)
 }
 
 // Interrupted implements engine.Lasting.

@@ -145,7 +145,7 @@ func (s *Shared) watch() {
 		case <-time.After(leaveWait):
 		}
 	}
-	s.st.poisoned.Store(true)
+	s.st.Poison()
 	s.files.Stop()
 	_ = s.log.Close() // the next keeper does not depend on it
 }

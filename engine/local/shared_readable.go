@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/shelf"
 )
 
@@ -20,7 +21,7 @@ func (e *Engine) showCells(b *pebble.Batch) error {
 		return nil
 	}
 	var cells shelf.Cells
-	size, hidden := 0, actorKey(ledger)
+	size, hidden := 0, keys.Actor(ledger)
 	for r := b.Reader(); ; {
 		kind, key, value, ok, err := r.Next()
 		switch {
@@ -28,9 +29,9 @@ func (e *Engine) showCells(b *pebble.Batch) error {
 			return err
 		case !ok:
 			return e.set.show(&cells)
-		case key[0] != keyState || bytes.HasPrefix(key, hidden):
+		case key[0] != keys.State || bytes.HasPrefix(key, hidden):
 		case kind == pebble.InternalKeyKindSet:
-			actor, name, _ := cutStateKey(key)
+			actor, name, _ := keys.CutState(key)
 			cells.Set = append(cells.Set, shelf.Cell{Key: key, Actor: actor, Name: name, Value: value})
 		case kind == pebble.InternalKeyKindRangeDelete:
 			cells.Deleted = append(cells.Deleted, shelf.Range{Begin: key, End: value})

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 )
@@ -131,7 +132,7 @@ const standbySteps = 200
 func (e *Engine) saveStandby() int64 {
 	e.copied.Unmap(queue.Index(e.mu.f.last))
 	_, err := e.buildIndexes(standbySteps)
-	if err := errors.Join(err, e.done.seal(), e.checkpoint()); err != nil {
+	if err := errors.Join(err, e.done.Seal(), e.checkpoint()); err != nil {
 		e.again.Warn("local engine: checkpoint of the standby is put off", "dir", e.set.dir, "error", err)
 	}
 	return e.saver.bytes
@@ -141,11 +142,11 @@ func (e *Engine) saveStandby() int64 {
 // uncommitted records at that very moment, for which the journal is closed and opened anew.
 func (e *Engine) loadCompleted(marker engine.Position) error {
 	for {
-		err := e.done.load(e.log, marker)
+		err := e.done.Load(completed.Journal{Last: e.log.Last(), Cycles: e.log.Cycles(), Tail: func(from queue.Index) completed.Tailer { return e.log.NewTailer(from) }}, marker)
 		if e.copied == nil || !errors.Is(err, queue.ErrClosed) {
 			return err
 		}
-		if err := e.done.close(); err != nil {
+		if err := e.done.Close(); err != nil {
 			return err
 		}
 	}

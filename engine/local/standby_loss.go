@@ -120,8 +120,8 @@ func (e *Engine) checkClaim(ctx context.Context, c *engine.Claim) error {
 	}
 	e.mu.Lock()
 	var until engine.Position
-	if s := e.mu.f.sessions[c.Session]; s.resumable() && s.lasting.provenBy(c.Secret) {
-		until = s.lasting.until
+	if s := e.mu.f.sessions[c.Session]; s.Resumable() && provenBy(s.Lasting, c.Secret) {
+		until = s.Lasting.Until
 	}
 	later := c.Epoch > e.mu.f.epoch
 	e.mu.Unlock()

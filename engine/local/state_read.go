@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
 
@@ -48,7 +49,7 @@ func (e *Engine) lookup(a engine.Actor, k engine.Key) ([]byte, bool, error) {
 	defer e.reads.Done()
 	// Without a snapshot: a checkpoint may have written the key since, but then with all
 	// that was recorded with it.
-	value, closer, err := e.st.db.Get(appendCellKey(actorKey(a), &k))
+	value, closer, err := e.st.db.Get(keys.AppendCell(keys.Actor(a), &k))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, false, nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
 
@@ -27,9 +28,9 @@ type walk struct {
 const manyPassed = 64
 
 func (g *glance) walk(from string) (*walk, error) {
-	w := &walk{g: g, prefix: appendPartKey(actorKey(g.actor), &g.part), begin: from}
+	w := &walk{g: g, prefix: keys.AppendPrefix(keys.Actor(g.actor), &g.part), begin: from}
 	var err error
-	w.it, err = g.snap.NewIter(&pebble.IterOptions{LowerBound: w.prefix, UpperBound: after(w.prefix)})
+	w.it, err = g.snap.NewIter(&pebble.IterOptions{LowerBound: w.prefix, UpperBound: keys.After(w.prefix)})
 	if err == nil {
 		w.seek(from)
 	}

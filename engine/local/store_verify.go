@@ -1,6 +1,7 @@
 package local
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -10,9 +11,30 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/objstorage"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/pawl-go/pawl/engine/shelf"
 )
+
+const (
+	tableExt = ".sst"
+	tableEnd = "\xf0\x9f\xaa\xb3\xf0\x9f\xaa\xb3" // the magic number of a table of the store
+
+	damageAdvice = "the actors in its damaged part cannot run; put back the file from a replica or a backup of the servers, or fill an empty engine with pawl restore"
+)
+
+// checkTable checks the checksums of all blocks of a table, and closes it. Opened is false if its end cannot be read.
+func checkTable(ctx context.Context, table objstorage.Readable) (opened bool, err error) {
+	o := new(pebble.Options)
+	o.EnsureDefaults()
+	r, err := sstable.NewReader(ctx, table, o.MakeReaderOptions())
+	if err != nil {
+		return false, errors.Join(err, table.Close())
+	}
+	return true, errors.Join(r.ValidateBlockChecksums(), r.Close())
+}
 
 // VerifyState checks every block of the tables of the state in a data directory, also while its engine
 // runs. It returns the number of bytes that it has checked.
@@ -26,17 +48,15 @@ func verifyTables(ctx context.Context, dir string, unfinished time.Duration) (by
 	if err != nil {
 		return 0, err
 	}
-	options := &pebble.Options{}
-	options.EnsureDefaults()
 	for _, entry := range entries {
-		if filepath.Ext(entry.Name()) != ".sst" {
+		if filepath.Ext(entry.Name()) != tableExt {
 			continue
 		}
 		if ctx.Err() != nil {
 			return bytes, context.Cause(ctx)
 		}
 		path := filepath.Join(dir, entry.Name())
-		n, err := verifyTable(ctx, path, options.MakeReaderOptions(), unfinished)
+		n, err := verifyFile(ctx, path, unfinished)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // a compaction has removed it
 			return bytes, fmt.Errorf("%s is damaged: %w", path, err)
 		}
@@ -45,7 +65,7 @@ func verifyTables(ctx context.Context, dir string, unfinished time.Duration) (by
 	return bytes, nil
 }
 
-func verifyTable(ctx context.Context, path string, o sstable.ReaderOptions, unfinished time.Duration) (int64, error) {
+func verifyFile(ctx context.Context, path string, unfinished time.Duration) (int64, error) {
 	f, err := vfs.Default.Open(path)
 	if err != nil {
 		return 0, err
@@ -54,16 +74,57 @@ func verifyTable(ctx context.Context, path string, o sstable.ReaderOptions, unfi
 	if err != nil {
 		return 0, errors.Join(err, f.Close())
 	}
-	readable, err := sstable.NewSimpleReadable(f)
+	table, err := sstable.NewSimpleReadable(f)
 	if err != nil {
 		return 0, errors.Join(err, f.Close())
 	}
-	r, err := sstable.NewReader(ctx, readable, o)
-	if err != nil {
-		if unfinished > 0 && time.Since(info.ModTime()) < unfinished {
-			err = nil
-		}
-		return 0, errors.Join(err, readable.Close())
+	opened, err := checkTable(ctx, table)
+	if !opened && unfinished > 0 && time.Since(info.ModTime()) < unfinished {
+		return 0, nil
 	}
-	return info.Size(), errors.Join(r.ValidateBlockChecksums(), r.Close())
+	return info.Size(), err
+}
+
+// VerifyShelf checks the checksums of the tables of the store on a shelf. A keeper may run meanwhile. If ctx ends,
+// the error is its cause.
+func VerifyShelf(ctx context.Context, s shelf.Shelf, files []shelf.File) error {
+	for _, f := range files {
+		if filepath.Ext(f.Name) != tableExt {
+			continue
+		}
+		content, err := readWhole(ctx, s, f)
+		if err != nil {
+			return errors.Join(context.Cause(ctx), err)
+		}
+		// A table gets its last bytes when it is complete. One that lacks them is being written or was deleted.
+		if int64(len(content)) < f.Size || !bytes.HasSuffix(content, []byte(tableEnd)) {
+			continue
+		}
+		table, err := sstable.NewSimpleReadable(vfs.NewMemFile(content))
+		if err == nil {
+			_, err = checkTable(context.WithoutCancel(ctx), table)
+		}
+		if err != nil {
+			return fmt.Errorf("file %s of the saved state (id %s) is damaged: %s (%w)", f.Name, f.ID, damageAdvice, err)
+		}
+	}
+	return nil
+}
+
+func readWhole(ctx context.Context, s shelf.Shelf, f shelf.File) ([]byte, error) {
+	content := make([]byte, 0, f.Size)
+	for int64(len(content)) < f.Size {
+		p, err := s.Read(ctx, f.ID, int64(len(content)), min(4<<20, int(f.Size)-len(content)))
+		if err != nil || len(p) == 0 {
+			return content, err
+		}
+		content = append(content, p...)
+	}
+	return content, nil
+}
+
+// warnOfDamage replaces the store's default, which fails the engine. Every keeper reads the same files, so the next
+// one would fail too. The read that has found the damage still returns an error.
+func (e *Engine) warnOfDamage(i pebble.DataCorruptionInfo) {
+	e.again.Warn("file " + i.Path + " of the saved state is damaged: " + damageAdvice)
 }

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -48,13 +49,6 @@ func (t *tracer) close() error {
 	return t.file.Close()
 }
 
-// maker identifies the author of a record, for the trace: the journal does not say it.
-type maker struct {
-	session   uint64
-	by, under engine.Attempt
-	replayed  bool
-}
-
 // Trace implements trace.Source.
 func (e *Engine) Trace() trace.Recorder {
 	if e.trace == nil {
@@ -67,22 +61,22 @@ func (e *Engine) Trace() trace.Recorder {
 type traced struct {
 	f      *flow
 	at     engine.Position
-	maker  maker
+	maker  record.Maker
 	events []trace.Event
 }
 
 // record traces the record in b, which stands at p and is not applied yet. The
 // engine's mu is held, or it is being opened.
-func (t *tracer) record(f *flow, b []byte, at engine.Position, m maker) error {
+func (t *tracer) record(f *flow, b []byte, at engine.Position, m record.Maker) error {
 	x := traced{f: f, at: at, maker: m}
-	d := decoder{b: b}
-	for d.next() {
-		if err := x.op(d.n, d.p); err != nil {
-			return fmt.Errorf("trace record %v: op %d: %w", queue.Index(at), d.n, err)
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if err := x.op(d.Field, d.Body); err != nil {
+			return fmt.Errorf("trace record %v: op %d: %w", queue.Index(at), d.Field, err)
 		}
 	}
-	if d.err != nil {
-		return fmt.Errorf("trace record %v: %w", queue.Index(at), d.err)
+	if d.Err != nil {
+		return fmt.Errorf("trace record %v: %w", queue.Index(at), d.Err)
 	}
 	if len(x.events) == 0 { // a commit or an opening may name any record
 		x.add(trace.Event{Kind: trace.Note})
@@ -95,97 +89,97 @@ func (t *tracer) record(f *flow, b []byte, at engine.Position, m maker) error {
 }
 
 func (x *traced) add(e trace.Event) {
-	e.At, e.Replayed = uint64(x.at), x.maker.replayed
+	e.At, e.Replayed = uint64(x.at), x.maker.Replayed
 	if e.Session == 0 {
-		e.Session = x.maker.session
+		e.Session = x.maker.Session
 	}
 	x.events = append(x.events, e)
 }
 
 func (x *traced) op(op protowire.Number, b []byte) error {
 	switch op {
-	case opRequest:
-		var r requestOp
-		if err := r.decode(b, &x.f.names); err != nil {
+	case record.OpRequest:
+		var r record.RequestOp
+		if err := r.Decode(b, &x.f.names); err != nil {
 			return err
 		}
-		if !r.caller.IsZero() {
-			r.r.Caller = &engine.Frame{ID: r.caller}
+		if !r.Caller.IsZero() {
+			r.Request.Caller = &engine.Frame{ID: r.Caller}
 		}
-		x.add(engine.TraceSend(r.r, x.maker.by, r.scheduled))
+		x.add(engine.TraceSend(r.Request, x.maker.By, r.Scheduled))
 		return nil
-	case opOutcome, opEnding:
+	case record.OpOutcome, record.OpEnding:
 		return x.outcome(op, b)
-	case opWrites:
+	case record.OpWrites:
 		return x.writes(b)
-	case opLost:
+	case record.OpLost:
 		return x.lost(b)
-	case opOpened:
-		var o openedOp
-		if err := o.decode(b); err != nil {
+	case record.OpOpened:
+		var o record.OpenedOp
+		if err := o.Decode(b); err != nil {
 			return err
 		}
-		x.add(trace.Event{Kind: trace.Epoch, Epoch: o.epoch, Name: trace.Text(o.app), Kept: o.continues != 0})
+		x.add(trace.Event{Kind: trace.Epoch, Epoch: o.Epoch, Name: trace.Text(o.App), Kept: o.Continues != 0})
 		return nil
-	case opJoined:
-		var j joinedOp
-		if err := j.decode(b); err != nil {
+	case record.OpJoined:
+		var j record.JoinedOp
+		if err := j.Decode(b); err != nil {
 			return err
 		}
-		e := trace.Event{Kind: trace.Join, Session: j.number, Name: trace.Text(j.name)}
-		for _, t := range j.types {
+		e := trace.Event{Kind: trace.Join, Session: j.Number, Name: trace.Text(j.Name)}
+		for _, t := range j.Types {
 			e.Types = append(e.Types, trace.Text(t))
 		}
 		x.add(e)
 		return nil
-	case opIndexed, opStored, opGuard:
+	case record.OpIndexed, record.OpStored, record.OpGuard:
 		return nil
-	case opSession:
-		var s sessionOp
-		if err := s.decode(b); err != nil || s.call != 0 || s.session == 0 {
+	case record.OpSession:
+		var s record.SessionOp
+		if err := s.Decode(b); err != nil || s.Call != 0 || s.Session == 0 {
 			return err
 		}
-		x.add(trace.Event{Kind: trace.Continue, Session: s.session})
+		x.add(trace.Event{Kind: trace.Continue, Session: s.Session})
 		return nil
-	case opOverride: // the trace has no permits
+	case record.OpOverride: // the trace has no permits
 		return nil
-	case opReminder:
-		c, err := decodeReminder(b)
+	case record.OpReminder:
+		c, err := record.DecodeReminder(b)
 		if err == nil {
-			x.add(trace.Event{Kind: trace.Remind, Actor: c.Actor.Traced(), Name: trace.Text(c.Name), Removed: c.Remove, By: x.maker.by.Traced()})
+			x.add(trace.Event{Kind: trace.Remind, Actor: c.Actor.Traced(), Name: trace.Text(c.Name), Removed: c.Remove, By: x.maker.By.Traced()})
 		}
 		return err
-	case opAdvanced, opPaused, opPurged:
-		a, err := decodeActorOp(b)
+	case record.OpAdvanced, record.OpPaused, record.OpPurged:
+		a, err := record.DecodeActorOp(b)
 		if err == nil {
 			x.add(actorEvent(op, &a))
 		}
 		return err
-	case opBegin, opParked, opResumed, opSettled, opDue, opPostponed, opRetry:
-		i, err := decodeIDOp(b)
+	case record.OpBegin, record.OpParked, record.OpResumed, record.OpSettled, record.OpDue, record.OpPostponed, record.OpRetry:
+		i, err := record.DecodeIDOp(b)
 		if err == nil {
 			x.idOp(op, &i)
 		}
 		return err
 	}
-	if isProgress(op) {
+	if record.IsProgress(op) {
 		return x.progress(op, b)
 	}
-	if op == opImported {
+	if op == record.OpImported {
 		return errors.New("the data were restored from a backup, and are not traced from their beginning")
 	}
 	return unknownOp(op)
 }
 
-func actorEvent(op protowire.Number, x *smallOp) trace.Event {
-	e := trace.Event{Actor: x.actor.Traced()}
+func actorEvent(op protowire.Number, x *record.SmallOp) trace.Event {
+	e := trace.Event{Actor: x.Actor.Traced()}
 	switch op {
-	case opAdvanced:
-		e.Kind, e.Name = trace.Fire, trace.Text(x.name)
-	case opPurged:
+	case record.OpAdvanced:
+		e.Kind, e.Name = trace.Fire, trace.Text(x.Name)
+	case record.OpPurged:
 		e.Kind = trace.Purge
-	case opPaused:
-		if e.Kind = trace.Unpause; x.n[3] != 0 {
+	case record.OpPaused:
+		if e.Kind = trace.Unpause; x.Nums[3] != 0 {
 			e.Kind = trace.Pause
 		}
 	}
@@ -198,71 +192,71 @@ func (x *traced) about(kind trace.Kind, id engine.ID) trace.Event {
 	if p := x.f.reqs[id]; p != nil {
 		e.Step, e.Actor, e.Method = p.req.Step, p.req.Actor.Traced(), trace.Text(p.req.Method)
 	}
-	if x.maker.by.ID == id {
-		e.N = x.maker.by.N
+	if x.maker.By.ID == id {
+		e.N = x.maker.By.N
 	}
 	return e
 }
 
-func (x *traced) idOp(op protowire.Number, i *smallOp) {
-	e := x.about("", i.id)
+func (x *traced) idOp(op protowire.Number, i *record.SmallOp) {
+	e := x.about("", i.ID)
 	switch op {
-	case opBegin:
-		e.Kind, e.Step, e.N = trace.Begun, uint32(i.n[3]), uint32(i.n[4])
-	case opParked:
+	case record.OpBegin:
+		e.Kind, e.Step, e.N = trace.Begun, uint32(i.Nums[3]), uint32(i.Nums[4])
+	case record.OpParked:
 		e.Kind = trace.Park
-		if p := x.f.reqs[i.id]; p != nil {
-			(&engine.Outcome{Failure: engine.Parked(p.req, i.fail)}).Trace(&e)
+		if p := x.f.reqs[i.ID]; p != nil {
+			(&engine.Outcome{Failure: engine.Parked(p.req, i.Fail)}).Trace(&e)
 			e.End = ""
 		}
-	case opResumed:
+	case record.OpResumed:
 		e.Kind = trace.Resume
-	case opSettled:
+	case record.OpSettled:
 		e.Kind = trace.Drop
-	case opDue:
+	case record.OpDue:
 		e.Kind = trace.Due
-	case opPostponed:
-		e.Kind, e.N = trace.Postpone, uint32(i.n[4])
-	case opRetry:
-		e.Kind, e.N = trace.Again, uint32(i.n[5])
+	case record.OpPostponed:
+		e.Kind, e.N = trace.Postpone, uint32(i.Nums[4])
+	case record.OpRetry:
+		e.Kind, e.N = trace.Again, uint32(i.Nums[5])
 	}
 	x.add(e)
 }
 
 func (x *traced) outcome(op protowire.Number, b []byte) error {
-	var o outcomeOp
-	if err := o.peek(b); err != nil {
+	var o record.OutcomeOp
+	if err := o.Peek(b); err != nil {
 		return err
 	}
-	if o.tail != nil {
-		var t requestOp
-		if err := t.decode(o.tail, &x.f.names); err != nil {
+	if o.Tail != nil {
+		var t record.RequestOp
+		if err := t.Decode(o.Tail, &x.f.names); err != nil {
 			return err
 		}
-		o.out.Tail = t.r
+		o.Out.Tail = t.Request
 	}
-	e := x.about(trace.Outcome, o.id)
-	if op == opEnding {
+	e := x.about(trace.Outcome, o.ID)
+	if op == record.OpEnding {
 		e.Kind = trace.Overrule
 	}
-	e.Step = o.step
-	o.out.Trace(&e)
-	e.Forced, e.Operator, e.Kept = o.flags&flagForced != 0, o.flags&flagOperator != 0, o.flags&flagKept != 0
+	e.Step = o.Step
+	o.Out.Trace(&e)
+	e.Forced, e.Operator, e.Kept = o.Flags&record.FlagForced != 0, o.Flags&record.FlagOperator != 0, o.Flags&record.FlagKept != 0
 	x.add(e)
 	return nil
 }
 
 func (x *traced) writes(b []byte) error {
-	var w writesOp
-	if err := w.decode(b, &x.f.names); err != nil {
+	var w record.WritesOp
+	if err := w.Decode(b, &x.f.names); err != nil {
 		return err
 	}
-	e := trace.Event{Kind: trace.Write, Actor: w.actor.Traced(), Cells: engine.TraceWrites(w.ws)}
-	if !w.by.IsZero() {
-		by := x.about("", w.by)
+	e := trace.Event{Kind: trace.Write, Actor: w.Actor.Traced(), Cells: engine.TraceWrites(w.Writes)}
+	if !w.By.IsZero() {
+		by := x.about("", w.By)
 		e.Actor, e.By = by.Actor, by.Attempt
-		if x.maker.under.ID == w.by {
-			e.By = x.maker.under.Traced()
+		if x.maker.Under.ID == w.By {
+			e.By = x.maker.Under.Traced()
 		}
 	}
 	x.add(e)
@@ -270,28 +264,28 @@ func (x *traced) writes(b []byte) error {
 }
 
 func (x *traced) lost(b []byte) error {
-	var l losses
-	if err := l.decode(b); err != nil {
+	var l record.Losses
+	if err := l.Decode(b); err != nil {
 		return err
 	}
 	kind := trace.Fail
-	if l.left {
+	if l.Left {
 		kind = trace.Leave
 	}
-	for _, s := range slices.Concat(l.failing, l.sessions) {
-		if !x.f.sessions[s].failing { // else it is traced
+	for _, s := range slices.Concat(l.Failing, l.Sessions) {
+		if !x.f.sessions[s].Failing { // else it is traced
 			x.add(trace.Event{Kind: kind, Session: s})
 		}
 	}
-	for _, c := range l.counted {
-		e := x.about(trace.Counted, c.id)
-		e.N, e.Lost = c.attempts, c.lost
+	for _, c := range l.Counted {
+		e := x.about(trace.Counted, c.ID)
+		e.N, e.Lost = c.Attempts, c.Lost
 		x.add(e)
 	}
-	for _, id := range l.orphans {
+	for _, id := range l.Orphans {
 		e := x.about(trace.Cancel, id)
 		if p := x.f.reqs[id]; p != nil {
-			canceled(p, "its caller has failed", l.when).o.Trace(&e)
+			canceled(p, "its caller has failed", l.When).Outcome.Trace(&e)
 			e.End = ""
 		}
 		x.add(e)
@@ -301,8 +295,8 @@ func (x *traced) lost(b []byte) error {
 
 // traceAppended traces the record in w, which was just appended at p. mu is
 // held.
-func (e *Engine) traceAppended(w *encoder, p engine.Position) {
-	if err := e.trace.record(e.mu.f, w.whole(), p, w.maker); err != nil {
+func (e *Engine) traceAppended(w *record.Encoder, p engine.Position) {
+	if err := e.trace.record(e.mu.f, w.Whole(), p, w.Maker); err != nil {
 		panic(err) // the record was just encoded
 	}
 }
@@ -317,7 +311,7 @@ func (e *Engine) traceReplayed(b []byte, at engine.Position) error {
 	if uint64(at) <= e.trace.Seen() {
 		return nil
 	}
-	return e.trace.record(e.mu.f, b, at, maker{replayed: true})
+	return e.trace.record(e.mu.f, b, at, record.Maker{Replayed: true})
 }
 
 // traceable refuses a trace that lacks records which are not replayed: those up to
@@ -353,4 +347,30 @@ func (s *session) refused(op string, by engine.Attempt, err error) error {
 		s.e.trace.Record(trace.Event{Kind: trace.Refuse, Session: s.m.number, Attempt: by.Traced(), Op: op, Code: string(code)})
 	}
 	return err
+}
+
+// progress traces an op.
+func (x *traced) progress(op protowire.Number, b []byte) error {
+	p, err := record.DecodeProgress(b)
+	kind := map[protowire.Number]trace.Kind{record.OpResult: trace.Result, record.OpUndo: trace.Undo, record.OpAsk: trace.Ask, record.OpReply: trace.Reply}[op]
+	if err != nil {
+		return err
+	}
+	if kind == "" || op == record.OpResult && !p.Due.IsZero() {
+		kind = trace.Note
+	}
+	e := x.about(kind, p.Invocation)
+	e.Callee, e.Name = p.ID.String(), trace.Text(p.Name)
+	if op == record.OpResult || op == record.OpReply {
+		p.Out.Trace(&e)
+	}
+	if op == record.OpUndo {
+		u, err := p.Undo(&x.f.names)
+		if err != nil {
+			return err
+		}
+		e.To, e.ToMethod = u.Actor.Traced(), trace.Text(u.Method)
+	}
+	x.add(e)
+	return nil
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // Types implements engine.Operator.
@@ -60,18 +62,18 @@ func (a *actor) known() bool { return a.line.Len() > 0 || a.changes != nil }
 
 // types adds the types that the store knows.
 func (s *store) types(set map[string]bool) (err error) {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keyState}, UpperBound: []byte{keyState + 1}})
+	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.State}, UpperBound: []byte{keys.State + 1}})
 	if err != nil {
 		return readFailed(err)
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for ok := it.First(); ok; {
-		t, _, whole := cutPart(it.Key()[1:])
+		t, _, whole := keys.CutPart(it.Key()[1:])
 		if !whole {
-			return readFailed(errBadRecord)
+			return readFailed(record.ErrBad)
 		}
 		set[t] = true
-		ok = it.SeekGE(after(appendPart([]byte{keyState}, t)))
+		ok = it.SeekGE(keys.After(keys.AppendPart([]byte{keys.State}, t)))
 	}
 	return readFailed(it.Error())
 }
@@ -152,19 +154,19 @@ func (e *Engine) actorsInMemory(typ, from string, limit int) (ids []string) {
 
 // actors lists the ids of actors of a type that the store knows.
 func (s *store) actors(typ, from string, limit int) (ids []string, err error) {
-	prefix := appendPart([]byte{keyState}, typ)
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: after(prefix)})
+	prefix := keys.AppendPart([]byte{keys.State}, typ)
+	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keys.After(prefix)})
 	if err != nil {
 		return nil, readFailed(err)
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
-	for ok := it.SeekGE(appendPart(slices.Clip(prefix), from)); ok && len(ids) < limit; {
-		id, _, whole := cutPart(it.Key()[len(prefix):])
+	for ok := it.SeekGE(keys.AppendPart(slices.Clip(prefix), from)); ok && len(ids) < limit; {
+		id, _, whole := keys.CutPart(it.Key()[len(prefix):])
 		if !whole {
-			return nil, readFailed(errBadRecord)
+			return nil, readFailed(record.ErrBad)
 		}
 		ids = append(ids, id)
-		ok = it.SeekGE(after(appendPart(slices.Clip(prefix), id)))
+		ok = it.SeekGE(keys.After(keys.AppendPart(slices.Clip(prefix), id)))
 	}
 	return ids, readFailed(it.Error())
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -20,8 +22,8 @@ type watch struct {
 	problems *report.Problems // likewise
 	past     report.Past
 
-	ended  []report.Call // the newest invocations that have ended, the newest first,
-	places []endedAt     // and their outcomes
+	ended  []report.Call      // the newest invocations that have ended, the newest first,
+	places []completed.Listed // and their outcomes
 }
 
 const (
@@ -140,7 +142,7 @@ func (c *counter) end(x *report.Call, p *pending) {
 	case p.status == asleep:
 		s.State = report.Question
 	case p.end != nil:
-		x.Ended, s.Began = nanos(in.Ended), in.Ended
+		x.Ended, s.Began = record.Nanos(in.Ended), in.Ended
 	case limit != "":
 		x.InLine, s = true, report.Stop{State: report.Limited, Limit: limit}
 	case p.status != inFlow || !in.Began.IsZero():
@@ -195,21 +197,21 @@ func (e *Engine) newestEnded(q *engine.Query) ([]report.Call, error) {
 	}
 	w := &e.watch
 	var calls []report.Call
-	var places []endedAt
-	for x, err := range e.done.newestFirst(engine.Cursor{}) {
+	var places []completed.Listed
+	for x, err := range e.done.NewestFirst(engine.Cursor{}) {
 		if err != nil {
 			return nil, err
 		}
 		if len(calls) == mostEnded || len(w.places) > 0 && x == w.places[0] {
 			break
 		}
-		in, ok, err := e.endedInfo(x.completed)
+		in, ok, err := e.endedInfo(x.Entry)
 		if err != nil {
 			return nil, err
 		}
 		if ok {
 			in.Request.Payload = nil
-			c := report.Call{Request: in.Request, Status: in.Status, Ended: nanos(in.Ended)}
+			c := report.Call{Request: in.Request, Status: in.Status, Ended: record.Nanos(in.Ended)}
 			if in.LastError != nil {
 				c.Error = causeOf(in.LastError)
 			}
@@ -217,7 +219,7 @@ func (e *Engine) newestEnded(q *engine.Query) ([]report.Call, error) {
 		}
 	}
 	n, first := min(len(w.ended), mostEnded-len(calls)), engine.Position(e.log.First())
-	for n > 0 && w.places[n-1].at < first {
+	for n > 0 && w.places[n-1].At < first {
 		n--
 	}
 	w.ended, w.places = slices.Insert(w.ended[:n], 0, calls...), slices.Insert(w.places[:n], 0, places...)

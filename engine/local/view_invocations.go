@@ -8,6 +8,8 @@ import (
 	"iter"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -47,20 +49,20 @@ func (e *Engine) each(ctx context.Context, q *engine.Query, give func(*engine.In
 		if err != nil {
 			return err
 		}
-		if more, err := known.give(ended.cursor(), give); !more || err != nil {
+		if more, err := known.give(ended.Cursor(), give); !more || err != nil {
 			return err
 		}
-		if q.Key != "" && !e.origin.HasKey(ended.id, q.Key) {
+		if q.Key != "" && !e.origin.HasKey(ended.ID, q.Key) {
 			continue
 		}
-		in, ok, err := e.endedInfo(ended.completed)
+		in, ok, err := e.endedInfo(ended.Entry)
 		if err != nil {
 			return err
 		}
 		if !ok || !q.Selects(in, e.origin) {
 			continue
 		}
-		if in.Cursor = ended.cursor(); !give(in) {
+		if in.Cursor = ended.Cursor(); !give(in) {
 			return nil
 		}
 	}
@@ -79,7 +81,7 @@ func (o operator) Invocation(_ context.Context, id engine.ID) (engine.Info, erro
 		return engine.Info{}, err
 	}
 	if at != 0 {
-		in, ok, err := e.endedInfo(completed{id, at})
+		in, ok, err := e.endedInfo(completed.Entry{ID: id, At: at})
 		if err != nil {
 			return engine.Info{}, err
 		}
@@ -105,47 +107,47 @@ func (e *Engine) knownOne(id engine.ID) (in engine.Info, ok bool, err error) {
 
 // endedInfo reads an ended invocation from the journal; ok is false if it is
 // no longer kept.
-func (e *Engine) endedInfo(c completed) (*engine.Info, bool, error) {
-	f, err := e.readOutcome(c.id, c.at)
+func (e *Engine) endedInfo(c completed.Entry) (*engine.Info, bool, error) {
+	f, err := e.readOutcome(c.ID, c.At)
 	if err != nil || f.at == 0 {
 		return nil, false, err
 	}
-	if f.flags&flagKept != 0 {
+	if f.Flags&record.FlagKept != 0 {
 		if last, err := e.isLast(c); !last || err != nil {
 			return nil, false, err
 		}
 	}
-	r, err := e.requestOf(c.id, f)
+	r, err := e.requestOf(c.ID, f)
 	if err != nil {
 		return nil, false, err
 	}
 	in := &engine.Info{
-		Request: r, Status: engine.StatusDone, Outcome: f.o, LastError: f.o.Failure,
-		Attempts: f.attempts(), Lost: f.lost, Ended: f.ended,
+		Request: r, Status: engine.StatusDone, Outcome: f.Outcome, LastError: f.Outcome.Failure,
+		Attempts: f.Attempts(), Lost: f.Lost, Ended: f.Ended,
 	}
-	in.Began, in.Ran = f.began(), f.ran
-	switch fail := f.o.Failure; {
+	in.Began, in.Ran = f.Began(), f.Ran
+	switch fail := f.Outcome.Failure; {
 	case fail == nil:
-	case f.flags&flagOperator != 0 && fail.Code == string(engine.ErrCanceled):
+	case f.Flags&record.FlagOperator != 0 && fail.Code == string(engine.ErrCanceled):
 		in.Status = engine.StatusCanceled
 	default:
 		in.Status = engine.StatusFailed
 	}
-	in.Why = in.Explain(f.ended)
+	in.Why = in.Explain(f.Ended)
 	return in, true, nil
 }
 
 // isLast reports whether the outcome of a tell that was kept as parked is the last word on
 // it: it may be kept still, or have ended anew.
-func (e *Engine) isLast(c completed) (bool, error) {
+func (e *Engine) isLast(c completed.Entry) (bool, error) {
 	e.mu.Lock()
-	p, err := e.find(c.id)
+	p, err := e.find(c.ID)
 	e.mu.Unlock()
 	if p != nil || err != nil {
 		return false, err
 	}
-	at, err := e.findEnded(c.id)
-	return at == c.at, err
+	at, err := e.findEnded(c.ID)
+	return at == c.At, err
 }
 
 // requestOf finds the request of an ended invocation; one that is no longer kept has an
@@ -153,7 +155,7 @@ func (e *Engine) isLast(c completed) (bool, error) {
 func (e *Engine) requestOf(id engine.ID, f *found) (*engine.Request, error) {
 	r, err := e.readRequest(id, cmp.Or(f.asked, f.at))
 	if r == nil && err == nil {
-		r = &engine.Request{Frame: engine.Frame{ID: id}, Step: max(1, f.step)}
+		r = &engine.Request{Frame: engine.Frame{ID: id}, Step: max(1, f.Step)}
 	}
 	return r, err
 }
@@ -169,43 +171,31 @@ func (e *Engine) readRequest(id engine.ID, at engine.Position) (*engine.Request,
 	if err != nil {
 		return nil, fmt.Errorf("read request of %s: %w", id, err)
 	}
-	d := decoder{b: b}
-	for d.next() {
-		if d.n == opLoaded {
-			return loadedRequest(d.p)
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if d.Field == record.OpLoaded {
+			return loadedRequest(d.Body)
 		}
-		body := d.p
-		if d.n == opOutcome {
-			var x outcomeOp
-			if err := x.decode(d.p); err != nil {
+		body := d.Body
+		if d.Field == record.OpOutcome {
+			var x record.OutcomeOp
+			if err := x.Decode(d.Body); err != nil {
 				return nil, fmt.Errorf("read request of %s: %w", id, err)
 			}
-			if body = x.tail; x.id != id || body == nil {
+			if body = x.Tail; x.ID != id || body == nil {
 				continue
 			}
-		} else if d.n != opRequest {
+		} else if d.Field != record.OpRequest {
 			continue
 		}
-		var x requestOp
-		if err := x.decode(body, nil); err != nil {
+		var x record.RequestOp
+		if err := x.Decode(body, nil); err != nil {
 			return nil, fmt.Errorf("read request of %s: %w", id, err)
 		}
-		if d.n == opRequest && x.r.ID != id {
+		if d.Field == record.OpRequest && x.Request.ID != id {
 			continue
 		}
-		return x.looseRequest(id), nil
+		return x.LooseRequest(id), nil
 	}
-	return nil, d.err
-}
-
-func (x *requestOp) looseRequest(id engine.ID) *engine.Request {
-	r := x.r
-	r.ID = id
-	if !x.caller.IsZero() {
-		r.Caller = &engine.Frame{ID: x.caller}
-		if !x.root.IsZero() {
-			r.Caller.Caller = &engine.Frame{ID: x.root}
-		}
-	}
-	return r
+	return nil, d.Err
 }

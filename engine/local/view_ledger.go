@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -44,7 +45,7 @@ func (e *Engine) entriesOf(ctx context.Context, a engine.Actor, cell, from strin
 func (e *Engine) storedInfos(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error] {
 	from := ""
 	if !behind.IsZero() {
-		from = string(after([]byte(recentKey(behind))))
+		from = string(keys.After([]byte(recentKey(behind))))
 	}
 	return func(yield func(*engine.Info, error) bool) {
 		for c, err := range e.entries(ctx, mapRecent, from) {

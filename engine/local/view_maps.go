@@ -9,6 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/ordered"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
@@ -74,21 +76,21 @@ func (e *Engine) changedMaps(a engine.Actor) (layers []ordered.Map[*overlay.Map]
 
 // mapNames appends the names of an actor's maps that the store knows.
 func (s *store) mapNames(names []string, a engine.Actor) (_ []string, err error) {
-	actor := actorKey(a)
-	all := append(slices.Clip(actor), keyMap)
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: all, UpperBound: after(all)})
+	actor := keys.Actor(a)
+	all := append(slices.Clip(actor), keys.Map)
+	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: all, UpperBound: keys.After(all)})
 	if err != nil {
 		return nil, readFailed(err)
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for ok := it.First(); ok; {
-		k, whole := cutCellKey(it.Key()[len(actor):])
+		k, whole := keys.CutCell(it.Key()[len(actor):])
 		if !whole {
-			return nil, readFailed(errBadRecord)
+			return nil, readFailed(record.ErrBad)
 		}
 		names = append(names, k.Cell)
 		k.Entry = ""
-		ok = it.SeekGE(after(appendPartKey(slices.Clip(actor), &k)))
+		ok = it.SeekGE(keys.After(keys.AppendPrefix(slices.Clip(actor), &k)))
 	}
 	return names, readFailed(it.Error())
 }

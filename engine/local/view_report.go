@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
@@ -113,7 +115,7 @@ func (e *Engine) actorsWith(q *engine.Query, from string) (list [][]byte) {
 
 // ranked is an invocation with its key in an engine.Order; at is 0 if it has not ended.
 type ranked struct {
-	completed
+	completed.Entry
 	key int64
 }
 
@@ -127,15 +129,15 @@ func (e *Engine) rank(ctx context.Context, q *engine.Query) (list []ranked, err 
 	ended, err := e.newestEnded(q)
 	c := e.census()
 	add := func(x *report.Call, at engine.Position) {
-		key := nanos(x.Request.Created)
+		key := record.Nanos(x.Request.Created)
 		if q.Order == engine.OrderLongest {
-			key -= cmp.Or(x.Ended, nanos(c.At))
+			key -= cmp.Or(x.Ended, record.Nanos(c.At))
 		}
-		list = append(list, ranked{completed{x.Request.ID, at}, key})
+		list = append(list, ranked{completed.Entry{ID: x.Request.ID, At: at}, key})
 	}
 	report.Select(c.Calls, q, e.origin, func(i int) { add(&c.Calls[i], 0) })
 	report.Select(stored, q, e.origin, func(i int) { add(&stored[i], 0) })
-	report.Select(ended, q, e.origin, func(i int) { add(&ended[i], e.watch.places[i].at) })
+	report.Select(ended, q, e.origin, func(i int) { add(&ended[i], e.watch.places[i].At) })
 	slices.SortFunc(list, func(a, b ranked) int { return cmp.Compare(a.key, b.key) })
 	return list, err
 }
@@ -146,10 +148,10 @@ func (e *Engine) eachInOrder(ctx context.Context, q *engine.Query, give func(*en
 	for i := 0; i < len(list) && err == nil; i++ {
 		var ok bool
 		in := &engine.Info{}
-		if list[i].at == 0 {
-			*in, ok, err = e.knownOne(list[i].id)
+		if list[i].At == 0 {
+			*in, ok, err = e.knownOne(list[i].ID)
 		} else {
-			in, ok, err = e.endedInfo(list[i].completed)
+			in, ok, err = e.endedInfo(list[i].Entry)
 		}
 		if ok && q.Selects(in, e.origin) && !give(in) {
 			break

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // mostRelated bounds the callees of an invocation that are named, those that it waits for,
@@ -38,20 +39,20 @@ func causeOf(f *engine.Failure) *engine.Failure {
 }
 
 func decodeSetback(b []byte) (*setback, error) {
-	d, s := decoder{b: b}, &setback{}
-	for d.next() {
-		switch d.n {
+	d, s := record.Decoder{Rest: b}, &setback{}
+	for d.Next() {
+		switch d.Field {
 		case 1:
-			f, err := decodeFailure(d.p, 0)
+			f, err := record.DecodeFailure(d.Body, 0)
 			if err != nil {
 				return nil, err
 			}
 			s.cause = f
 		case 2:
-			s.next = d.time()
+			s.next = d.Time()
 		}
 	}
-	return s, d.err
+	return s, d.Err
 }
 
 // retry applies the op retry: p stays where it is, and is tried again on purpose.
@@ -115,7 +116,7 @@ func (p *pending) brief(now time.Time) engine.Info {
 		in.Component = p.component.Name
 	}
 	if p.end != nil {
-		in.Outcome, in.Ended = p.end.o, p.end.ended
+		in.Outcome, in.Ended = p.end.Outcome, p.end.Ended
 		in.LastError = in.Outcome.Failure
 	}
 	switch p.status {
@@ -123,7 +124,7 @@ func (p *pending) brief(now time.Time) engine.Info {
 		in.Status = engine.StatusScheduled
 	case parked, failed:
 		in.Status, in.GivenUp = engine.StatusParked, p.status == parked
-		in.Began, in.Ran = p.end.began(), p.end.ran
+		in.Began, in.Ran = p.end.Began(), p.end.Ran
 	case asleep:
 		if in.Status = engine.StatusWaiting; len(p.asks()) > 0 {
 			in.Question = &p.asks()[0]

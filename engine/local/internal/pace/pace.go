@@ -1,4 +1,5 @@
-package local
+// Package pace makes background work of the embedded engine share its processor with calls.
+package pace
 
 import (
 	"runtime"
@@ -6,10 +7,10 @@ import (
 	"time"
 )
 
-// pacer makes background work share its processor. Go lets a goroutine run for 10 ms at a time,
+// Pacer makes background work share its processor. Go lets a goroutine run for 10 ms at a time,
 // and a call that needs the processor would wait that long, perhaps with the engine's mutex held.
 // The zero value is ready, and safe for concurrent use.
-type pacer struct {
+type Pacer struct {
 	next atomic.Int64 // time of the next yield, since started
 }
 
@@ -18,9 +19,9 @@ const paceSlice = 50 * time.Microsecond
 
 var started = time.Now()
 
-// step yields if the slice is over. The next slice is as long as the yield took, so the work
+// Step yields if the slice is over. The next slice is as long as the yield took, so the work
 // gets half a processor however many goroutines wait.
-func (p *pacer) step() {
+func (p *Pacer) Step() {
 	before := time.Since(started)
 	if int64(before) < p.next.Load() {
 		return
@@ -30,9 +31,9 @@ func (p *pacer) step() {
 	p.next.Store(int64(after + max(paceSlice, after-before)))
 }
 
-// each is step for the i-th turn of a loop whose turns are shorter than a look at the clock.
-func (p *pacer) each(i int) {
+// Each is step for the i-th turn of a loop whose turns are shorter than a look at the clock.
+func (p *Pacer) Each(i int) {
 	if i%256 == 0 {
-		p.step()
+		p.Step()
 	}
 }

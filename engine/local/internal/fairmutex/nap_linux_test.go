@@ -1,4 +1,4 @@
-package local
+package fairmutex
 
 import (
 	"runtime"
@@ -37,7 +37,7 @@ func onOneCore(t *testing.T, fs ...func()) {
 // The holder runs while the waiter on its core naps, and ends the nap when it unlocks.
 func TestWaiterLeavesItsCoreToTheHolder(t *testing.T) {
 	for range 1000 {
-		var m fairMutex
+		var m Mutex
 		napped, woken := false, false
 		m.Lock()
 		onOneCore(t, func() {

@@ -1,16 +1,17 @@
-package local
+package storefs
 
 import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
 )
 
 const (
@@ -19,17 +20,16 @@ const (
 	leastRoom = 16 << 20
 )
 
-// guard stands between the store and the file system. The store ends the process when an
+// Guard stands between the store and the file system. The store ends the process when an
 // essential write fails; here it fails the engine, and from then on nothing is written,
 // renamed or removed any more.
-type guard struct {
+type Guard struct {
 	inner    vfs.FS
-	dir      string
+	Dir      string
 	reserve  int64 // size of the ballast
 	poisoned atomic.Bool
-	full     atomic.Bool // the ballast was given up
 	inject   func(errorfs.Op) error
-	pace     pacer
+	pace     pace.Pacer
 
 	flushed   atomic.Pointer[error]  // how the last flush ended
 	unflushed atomic.Pointer[error]  // why one has failed
@@ -37,19 +37,50 @@ type guard struct {
 	manifest  atomic.Pointer[string] // the path of the file without which there is no store
 }
 
-func newGuard(s *settings) *guard {
-	return &guard{inner: s.disk.Files, dir: s.disk.Files.PathJoin(s.dir, "state"), reserve: s.disk.Ballast, inject: s.inject}
+// NewGuard returns the guard of a store in dir, which holds back ballast bytes of the disk. Tests
+// inject errors; inject is nil otherwise.
+func NewGuard(files vfs.FS, dir string, ballast int64, inject func(errorfs.Op) error) *Guard {
+	return &Guard{inner: files, Dir: dir, reserve: ballast, inject: inject}
 }
 
-var errPoisoned = errors.New("the store has failed, nothing is written any more")
+// Poison makes every later write fail.
+func (g *Guard) Poison() { g.poisoned.Store(true) }
+
+// Healthy returns ErrPoisoned once the store takes nothing any more.
+func (g *Guard) Healthy() error {
+	if g.poisoned.Load() {
+		return ErrPoisoned
+	}
+	return nil
+}
+
+// BeginFlush forgets the errors of earlier flushes.
+func (g *Guard) BeginFlush() { g.unflushed.Store(nil) }
+
+// FlushError returns why a flush has failed since BeginFlush, or nil.
+func (g *Guard) FlushError() error {
+	if err := g.unflushed.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// HasRoom reports whether the free space suffices for the smallest checkpoint.
+func (g *Guard) HasRoom() (bool, error) {
+	du, err := g.inner.GetDiskUsage(g.Dir)
+	return err == nil && du.AvailBytes >= leastRoom, err
+}
+
+// ErrPoisoned is the error of every write after Poison.
+var ErrPoisoned = errors.New("the store has failed, nothing is written any more")
 
 // restAfterError is how long the store waits before it repeats a failed operation. It would
 // do so at once, for ever.
 const restAfterError = 100 * time.Millisecond
 
-// events are those of the store that the engine hears of; they are called with the
+// Events are those of the store that the engine hears of; they are called with the
 // store's lock held.
-func (g *guard) events(logger pebble.Logger) *pebble.EventListener {
+func (g *Guard) Events(logger pebble.Logger) *pebble.EventListener {
 	return &pebble.EventListener{
 		// A flush that had nothing to write ends with an error too, but not with one of the
 		// background.
@@ -69,9 +100,9 @@ func (g *guard) events(logger pebble.Logger) *pebble.EventListener {
 	}
 }
 
-// gone reports whether the files of the store were deleted or moved: it would go on with
+// Gone reports whether the files of the store were deleted or moved: it would go on with
 // those that it has open, and the next opening would find nothing.
-func (g *guard) gone() bool {
+func (g *Guard) Gone() bool {
 	name := g.manifest.Load()
 	if name == nil {
 		return false
@@ -81,15 +112,15 @@ func (g *guard) gone() bool {
 }
 
 // MaybeError implements errorfs.Injector.
-func (g *guard) MaybeError(op errorfs.Op) error {
+func (g *Guard) MaybeError(op errorfs.Op) error {
 	if op.Kind == errorfs.OpCreate && g.rests.Swap(false) {
 		time.Sleep(restAfterError)
 	}
 	if g.poisoned.Load() && op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
-		return errPoisoned
+		return ErrPoisoned
 	}
 	if op.Kind == errorfs.OpFileWrite { // of a flush or a compaction
-		g.pace.step()
+		g.pace.Step()
 	}
 	if g.inject != nil {
 		return g.inject(op)
@@ -97,23 +128,24 @@ func (g *guard) MaybeError(op errorfs.Op) error {
 	return nil
 }
 
-func (g *guard) String() string { return "guard" }
+// String implements errorfs.Injector.
+func (g *Guard) String() string { return "guard" }
 
-func (g *guard) fs() vfs.FS {
+// FS returns the file system for the store.
+func (g *Guard) FS() vfs.FS {
 	return errorfs.Wrap(vfs.OnDiskFull(g.inner, g.giveUpBallast), g)
 }
 
-func (g *guard) ballast() string { return g.inner.PathJoin(g.dir, ballastName) }
+func (g *Guard) ballast() string { return g.inner.PathJoin(g.Dir, ballastName) }
 
-func (g *guard) giveUpBallast() {
-	g.full.Store(true)
+func (g *Guard) giveUpBallast() {
 	_ = g.inner.Remove(g.ballast()) // if it is gone there is nothing to give up
 }
 
-// roomFor reports whether there is room for a checkpoint of n bytes at most,
+// RoomFor reports whether there is room for a checkpoint of n bytes at most,
 // and holds space back again after it was given up.
-func (g *guard) roomFor(n int64) error {
-	du, err := g.inner.GetDiskUsage(g.dir)
+func (g *Guard) RoomFor(n int64) error {
+	du, err := g.inner.GetDiskUsage(g.Dir)
 	if err != nil {
 		return fmt.Errorf("look for space: %w", err)
 	}
@@ -125,7 +157,7 @@ func (g *guard) roomFor(n int64) error {
 
 // holdBack makes the ballast if it is not there: room for a write of the
 // store's that must not fail.
-func (g *guard) holdBack() error {
+func (g *Guard) holdBack() error {
 	if st, err := g.inner.Stat(g.ballast()); err == nil && st.Size() == g.reserve {
 		return nil
 	}
@@ -141,57 +173,5 @@ func (g *guard) holdBack() error {
 		g.giveUpBallast()
 		return fmt.Errorf("hold space back: %w", err)
 	}
-	g.full.Store(false)
 	return nil
-}
-
-// storeLogger passes the store's errors to the engine's logger.
-type storeLogger struct {
-	e *Engine
-	g *guard
-}
-
-// Infof implements pebble.Logger.
-func (storeLogger) Infof(string, ...any) {}
-
-// Errorf implements pebble.Logger.
-func (l storeLogger) Errorf(format string, args ...any) {
-	l.e.again.Warn("local engine: state: " + strings.TrimSpace(fmt.Sprintf(format, args...)))
-}
-
-// Fatalf implements pebble.Logger: it fails the engine, not the process. It may
-// be called with any lock held.
-func (l storeLogger) Fatalf(format string, args ...any) {
-	err := fmt.Errorf("state: %s", strings.TrimSpace(fmt.Sprintf(format, args...)))
-	l.g.poisoned.Store(true)
-	go l.e.failLater(err)
-}
-
-// storeOptions are small: the state of live actors is in memory anyway, and changes are
-// written in large sorted batches.
-func storeOptions(e *Engine, g *guard) *pebble.Options {
-	logger := storeLogger{e, g}
-	o := &pebble.Options{
-		FS:                  g.fs(),
-		DisableWAL:          true,
-		FormatMajorVersion:  pebble.FormatValueSeparation, // a newer one needs a new Format
-		MemTableSize:        uint64(e.set.disk.Buffer),
-		CacheSize:           e.set.disk.Cache,
-		MaxManifestFileSize: 256 << 10, // an opening reads all of it
-		Logger:              logger,
-		EventListener:       g.events(logger),
-	}
-	if s := e.set; s.interrupt != nil {
-		o.EventListener.DataCorruption = func(i pebble.DataCorruptionInfo) {
-			g.poisoned.Store(true)
-			s.interrupt(s.needState(fmt.Errorf("%s is damaged: %w", i.Path, i.Details)))
-		}
-	}
-	if e.set.disk.Steady { // the default one looks ten times a second whether more may run
-		o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
-	}
-	if e.set.shared != nil {
-		o.EventListener.DataCorruption = e.warnOfDamage
-	}
-	return o
 }

@@ -1,4 +1,4 @@
-package local
+package fairmutex
 
 import (
 	"sync/atomic"

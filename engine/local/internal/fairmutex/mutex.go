@@ -1,4 +1,6 @@
-package local
+// Package fairmutex is the mutex of the embedded engine, which a lone waiter gets at the end of the present hold
+// (docs/internals/mutex.md).
+package fairmutex
 
 import (
 	"runtime"
@@ -7,12 +9,12 @@ import (
 	"time"
 )
 
-// fairMutex is a mutex that a lone waiter gets at the end of the present hold. A sync.Mutex lets a goroutine that
+// Mutex is a mutex that a lone waiter gets at the end of the present hold. A sync.Mutex lets a goroutine that
 // takes it again and again pass a waiting one for a millisecond, and the waiter then needs a processor again, which
 // the garbage collector may have taken. Among many waiters it is a sync.Mutex, which has the better throughput.
-type fairMutex struct {
+type Mutex struct {
 	mu      sync.Mutex
-	waiting atomic.Int32 // goroutines in Lock
+	Waiting atomic.Int32 // goroutines in Lock
 	parked  atomic.Int32 // those of them that wait in Go's scheduler
 	claimed atomic.Bool  // a goroutine spins or naps, and is next
 	next    napper       // of that goroutine
@@ -28,28 +30,28 @@ const (
 var parallel = runtime.GOMAXPROCS(0) > 1
 
 // Lock locks the mutex.
-func (m *fairMutex) Lock() {
+func (m *Mutex) Lock() {
 	if !m.claimed.Load() && m.mu.TryLock() {
 		return
 	}
-	if m.waiting.Add(1) > 2 || !parallel || !m.lockNext() {
+	if m.Waiting.Add(1) > 2 || !parallel || !m.lockNext() {
 		m.parked.Add(1)
 		m.mu.Lock()
 		m.parked.Add(-1)
 		m.passed = 0
 	}
-	m.waiting.Add(-1)
+	m.Waiting.Add(-1)
 }
 
-// relock locks the mutex for a long act that has given way, after the goroutine that has claimed it. No holder gives
+// Relock locks the mutex for a long act that has given way, after the goroutine that has claimed it. No holder gives
 // way or yields to it in turn.
-func (m *fairMutex) relock() {
+func (m *Mutex) Relock() {
 	m.awaitClaimant(func() bool { return !m.claimed.Load() })
 	m.mu.Lock()
 }
 
 // lockNext claims the next hold and waits for it. It reports whether it has locked the mutex.
-func (m *fairMutex) lockNext() bool {
+func (m *Mutex) lockNext() bool {
 	if !m.awaitClaimant(func() bool { return !m.claimed.Load() && m.claimed.CompareAndSwap(false, true) }) {
 		return false
 	}
@@ -58,7 +60,7 @@ func (m *fairMutex) lockNext() bool {
 }
 
 // awaitClaimant waits until done reports that the goroutine with the claim has had its turn.
-func (m *fairMutex) awaitClaimant(done func() bool) bool {
+func (m *Mutex) awaitClaimant(done func() bool) bool {
 	var own napper
 	if own.await(done, napForClaim) {
 		return true
@@ -73,7 +75,7 @@ const mostPassed = 4
 
 // Unlock unlocks the mutex. A parked waiter is woken on this processor, so a goroutine that locks again and again lets it run,
 // unless there are many.
-func (m *fairMutex) Unlock() {
+func (m *Mutex) Unlock() {
 	yield := false
 	if n := m.parked.Load(); n == 1 || n == 2 {
 		m.passed++

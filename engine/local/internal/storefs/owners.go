@@ -1,4 +1,4 @@
-package local
+package storefs
 
 import (
 	"errors"
@@ -10,18 +10,21 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// ownersFS is the file system of the operating system, with files and directories that are
+// OwnersFS is the file system of the operating system, with files and directories that are
 // their owner's alone. The store would leave that to the umask.
-type ownersFS struct{ vfs.FS }
+type OwnersFS struct{ vfs.FS }
 
-func (f ownersFS) MkdirAll(dir string, _ os.FileMode) error { return f.FS.MkdirAll(dir, 0o700) }
+// MkdirAll implements vfs.FS.
+func (f OwnersFS) MkdirAll(dir string, _ os.FileMode) error { return f.FS.MkdirAll(dir, 0o700) }
 
-func (f ownersFS) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
+// Create implements vfs.FS.
+func (f OwnersFS) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := f.FS.Create(name, c)
 	return own(name, file, err)
 }
 
-func (f ownersFS) Lock(name string) (io.Closer, error) {
+// Lock implements vfs.FS.
+func (f OwnersFS) Lock(name string) (io.Closer, error) {
 	lock, err := f.FS.Lock(name)
 	if errors.Is(err, syscall.EAGAIN) {
 		return nil, fmt.Errorf("another process has locked %s: stop it, or share the directory with pawl serve", name)

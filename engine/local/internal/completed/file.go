@@ -1,4 +1,4 @@
-package local
+package completed
 
 import (
 	"bufio"
@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
 )
 
 // An index file, all numbers little-endian:
@@ -52,16 +53,16 @@ type indexFile struct {
 	}
 }
 
-func writeIndex(fs vfs.FS, path string, cycle uint32, all []completed, upto engine.Position) (_ *indexFile, err error) {
+func writeIndex(fs vfs.FS, path string, cycle uint32, all []Entry, upto engine.Position) (_ *indexFile, err error) {
 	fail := func(err error) (*indexFile, error) {
 		return nil, errors.Join(fmt.Errorf("write index %s: %w", path, err), fs.Remove(path+".tmp"))
 	}
 	all, order := byID(all)
 	x := &indexFile{upto: upto, n: len(all)}
-	drawn := sort.Search(len(all), func(i int) bool { return all[i].id.Derived() })
+	drawn := sort.Search(len(all), func(i int) bool { return all[i].ID.Derived() })
 	bloom := x.makeBloom(all[drawn:])
 	if drawn > 0 {
-		x.least, x.most = all[0].id, all[drawn-1].id
+		x.least, x.most = all[0].ID, all[drawn-1].ID
 	}
 	f, err := fs.Create(path+".tmp", vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -72,12 +73,12 @@ func writeIndex(fs vfs.FS, path string, cycle uint32, all []completed, upto engi
 	_, _ = w.Write(h) // the writer keeps the first error for Flush
 	_, _ = w.Write(bloom)
 	var b [indexEntry]byte
-	var pace pacer
+	var pacer pace.Pacer
 	for i, c := range all {
-		pace.each(i)
-		binary.LittleEndian.PutUint64(b[:], c.id.Hi)
-		binary.LittleEndian.PutUint64(b[8:], c.id.Lo)
-		binary.LittleEndian.PutUint64(b[16:], uint64(c.at))
+		pacer.Each(i)
+		binary.LittleEndian.PutUint64(b[:], c.ID.Hi)
+		binary.LittleEndian.PutUint64(b[8:], c.ID.Lo)
+		binary.LittleEndian.PutUint64(b[16:], uint64(c.At))
 		_, _ = w.Write(b[:])
 	}
 	for _, n := range order {
@@ -95,21 +96,21 @@ func writeIndex(fs vfs.FS, path string, cycle uint32, all []completed, upto engi
 }
 
 // byID sorts a copy by id, then by position. Order says where each has come.
-func byID(all []completed) (sorted []completed, order []uint32) {
+func byID(all []Entry) (sorted []Entry, order []uint32) {
 	from := make([]uint32, len(all))
 	for i := range from {
 		from[i] = uint32(i)
 	}
-	var pace pacer
+	var pacer pace.Pacer
 	compared := 0
 	slices.SortFunc(from, func(i, j uint32) int {
 		compared++
-		pace.each(compared)
-		return cmp.Or(all[i].id.Compare(all[j].id), cmp.Compare(i, j))
+		pacer.Each(compared)
+		return cmp.Or(all[i].ID.Compare(all[j].ID), cmp.Compare(i, j))
 	})
-	sorted, order = make([]completed, len(all)), make([]uint32, len(all))
+	sorted, order = make([]Entry, len(all)), make([]uint32, len(all))
 	for i, n := range from {
-		pace.each(i)
+		pacer.Each(i)
 		sorted[i], order[n] = all[n], uint32(i)
 	}
 	return sorted, order
@@ -172,12 +173,12 @@ func (x *indexFile) read(cycle uint32) error {
 	return nil
 }
 
-func (x *indexFile) makeBloom(derived []completed) []byte {
+func (x *indexFile) makeBloom(derived []Entry) []byte {
 	x.bloomBytes = (len(derived)*bloomBits + 7) / 8
 	bloom := make([]byte, x.bloomBytes)
 	for _, c := range derived {
 		for i := range uint64(bloomHashes) {
-			bit := x.bit(c.id, i)
+			bit := x.bit(c.ID, i)
 			bloom[bit/8] |= 1 << (bit % 8)
 		}
 	}
@@ -230,7 +231,7 @@ func (x *indexFile) find(id engine.ID) (at engine.Position, err error) {
 		if err == nil {
 			_, err = x.mu.f.ReadAt(b[:], x.base+int64(i)*indexEntry)
 		}
-		return err != nil || decodeEntry(b[:]).id.Compare(id) > 0
+		return err != nil || decodeEntry(b[:]).ID.Compare(id) > 0
 	})
 	if err == nil && i > 0 {
 		_, err = x.mu.f.ReadAt(b[:], x.base+int64(i-1)*indexEntry)
@@ -238,26 +239,26 @@ func (x *indexFile) find(id engine.ID) (at engine.Position, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("read index: %w", err)
 	}
-	if c := decodeEntry(b[:]); i > 0 && c.id == id {
-		return c.at, nil
+	if c := decodeEntry(b[:]); i > 0 && c.ID == id {
+		return c.At, nil
 	}
 	return 0, nil
 }
 
-func decodeEntry(b []byte) completed {
+func decodeEntry(b []byte) Entry {
 	le := binary.LittleEndian
-	return completed{engine.ID{Hi: le.Uint64(b), Lo: le.Uint64(b[8:])}, engine.Position(le.Uint64(b[16:]))}
+	return Entry{engine.ID{Hi: le.Uint64(b), Lo: le.Uint64(b[8:])}, engine.Position(le.Uint64(b[16:]))}
 }
 
 // errIndexGone: the file was closed, since its cycle is no longer kept.
 var errIndexGone = errors.New("the index is gone")
 
 // nth gives the i-th entry in the order of the journal.
-func (x *indexFile) nth(i int) (completed, error) {
+func (x *indexFile) nth(i int) (Entry, error) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	if x.mu.f == nil {
-		return completed{}, errIndexGone
+		return Entry{}, errIndexGone
 	}
 	var b [indexEntry]byte
 	_, err := x.mu.f.ReadAt(b[:indexOrder], x.base+int64(x.n)*indexEntry+int64(i)*indexOrder)
@@ -265,18 +266,18 @@ func (x *indexFile) nth(i int) (completed, error) {
 		_, err = x.mu.f.ReadAt(b[:], x.base+int64(binary.LittleEndian.Uint32(b[:]))*indexEntry)
 	}
 	if err != nil {
-		return completed{}, fmt.Errorf("read index: %w", err)
+		return Entry{}, fmt.Errorf("read index: %w", err)
 	}
 	return decodeEntry(b[:]), nil
 }
 
 // all reads every entry, in the order of the journal.
-func (x *indexFile) all() ([]completed, error) {
+func (x *indexFile) all() ([]Entry, error) {
 	b := make([]byte, x.n*(indexEntry+indexOrder))
 	if _, err := x.mu.f.ReadAt(b, x.base); err != nil {
 		return nil, fmt.Errorf("read index: %w", err)
 	}
-	all := make([]completed, x.n)
+	all := make([]Entry, x.n)
 	order := b[x.n*indexEntry:]
 	for i := range all {
 		n := int(binary.LittleEndian.Uint32(order[i*indexOrder:]))

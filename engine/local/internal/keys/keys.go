@@ -1,4 +1,5 @@
-package local
+// Package keys encodes the keys of the embedded engine's store, so that their order is that of actors, cells and entries.
+package keys
 
 import (
 	"bytes"
@@ -14,17 +15,17 @@ import (
 //
 //	's' type id 'f' cell         -> value    a flat cell
 //	's' type id 'm' cell entry   -> value    an entry of a map
-//	'f' ...                      -> rows of the flow, see checkpoint_rows.go
-//	'x' ...                      -> rows of indexes, see index_rows.go
+//	'f' ...                      -> rows of the flow, see checkpoint_rows.go of the engine
+//	'x' ...                      -> rows of indexes, see index_rows.go of the engine
 const (
-	keyState = 's'
-	keyFlow  = 'f'
-	keyFlat  = 'f'
-	keyMap   = 'm'
+	State = 's'
+	Flow  = 'f'
+	Flat  = 'f'
+	Map   = 'm'
 )
 
-// appendPart appends an escaped part and its end.
-func appendPart(k []byte, s string) []byte {
+// AppendPart appends an escaped part and its end.
+func AppendPart(k []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
 		if s[i] == 0 {
 			return append(appendEscaped(append(k, s[:i]...), s[i:]), 0, 1)
@@ -43,8 +44,8 @@ func appendEscaped(k []byte, s string) []byte {
 	return k
 }
 
-// cutPart takes the first part off a key.
-func cutPart(k []byte) (s string, rest []byte, ok bool) {
+// CutPart takes the first part off a key.
+func CutPart(k []byte) (s string, rest []byte, ok bool) {
 	var b []byte
 	for {
 		i := bytes.IndexByte(k, 0)
@@ -64,53 +65,54 @@ func cutPart(k []byte) (s string, rest []byte, ok bool) {
 	}
 }
 
-func actorKey(a engine.Actor) []byte {
-	return appendPart(appendPart([]byte{keyState}, a.Type), a.ID)
+// Actor returns the prefix of the keys of an actor's state.
+func Actor(a engine.Actor) []byte {
+	return AppendPart(AppendPart([]byte{State}, a.Type), a.ID)
 }
 
-// appendCellKey appends the rest of a key behind the actor's.
-func appendCellKey(k []byte, c *engine.Key) []byte {
-	return append(appendPartKey(k, c), overlay.Name(c)...)
+// AppendCell appends the rest of a key behind the actor's.
+func AppendCell(k []byte, c *engine.Key) []byte {
+	return append(AppendPrefix(k, c), overlay.Name(c)...)
 }
 
-// appendPartKey appends the key prefix of a map, or that of the flat cells.
-func appendPartKey(k []byte, part *engine.Key) []byte {
+// AppendPrefix appends the key prefix of a map, or that of the flat cells.
+func AppendPrefix(k []byte, part *engine.Key) []byte {
 	if !part.InMap {
-		return append(k, keyFlat)
+		return append(k, Flat)
 	}
-	return appendPart(append(k, keyMap), part.Cell)
+	return AppendPart(append(k, Map), part.Cell)
 }
 
-// cutCellKey parses the output of appendCellKey.
-func cutCellKey(k []byte) (c engine.Key, ok bool) {
+// CutCell parses the output of appendCellKey.
+func CutCell(k []byte) (c engine.Key, ok bool) {
 	if len(k) == 0 {
 		return c, false
 	}
-	if k[0] == keyFlat {
+	if k[0] == Flat {
 		c.Cell = string(k[1:])
 		return c, true
 	}
-	cell, entry, ok := cutPart(k[1:])
+	cell, entry, ok := CutPart(k[1:])
 	return engine.Key{Cell: cell, Entry: string(entry), InMap: true}, ok
 }
 
-// cutStateKey reads a key of the state.
-func cutStateKey(k []byte) (a engine.Actor, c engine.Key, ok bool) {
-	typ, rest, ok := cutPart(k[1:])
+// CutState reads a key of the state.
+func CutState(k []byte) (a engine.Actor, c engine.Key, ok bool) {
+	typ, rest, ok := CutPart(k[1:])
 	if !ok {
 		return a, c, false
 	}
-	id, rest, ok := cutPart(rest)
+	id, rest, ok := CutPart(rest)
 	if !ok {
 		return a, c, false
 	}
-	c, ok = cutCellKey(rest)
+	c, ok = CutCell(rest)
 	return engine.Actor{Type: typ, ID: id}, c, ok
 }
 
-// after is the first key behind all keys that begin with k. Keys end neither
+// After is the first key behind all keys that begin with k. Keys end neither
 // in 0xff bytes only nor are they empty.
-func after(k []byte) []byte {
+func After(k []byte) []byte {
 	end := bytes.Clone(k)
 	for i := len(end) - 1; i >= 0; i-- {
 		if end[i]++; end[i] != 0 {

@@ -1,0 +1,50 @@
+package record
+
+import (
+	"errors"
+
+	"google.golang.org/protobuf/encoding/protowire"
+)
+
+// The kinds of ops: the field numbers of Record in journal.proto. A number is
+// never used for anything else, since old journals hold it.
+const (
+	OpOpened    protowire.Number = 1
+	OpJoined    protowire.Number = 2
+	OpLost      protowire.Number = 3
+	OpRequest   protowire.Number = 4
+	OpWrites    protowire.Number = 5
+	OpReminder  protowire.Number = 6
+	OpOutcome   protowire.Number = 7
+	OpBegin     protowire.Number = 8
+	OpEnding    protowire.Number = 9
+	OpParked    protowire.Number = 10
+	OpResumed   protowire.Number = 11
+	OpSettled   protowire.Number = 12
+	OpDue       protowire.Number = 13
+	OpAdvanced  protowire.Number = 14
+	OpPostponed protowire.Number = 15
+	OpPaused    protowire.Number = 16
+	OpPurged    protowire.Number = 17
+	OpImported  protowire.Number = 18
+	OpRetry     protowire.Number = 19
+	OpSession   protowire.Number = 20
+	OpResult    protowire.Number = 21
+	OpUndo      protowire.Number = 22
+	OpAsk       protowire.Number = 23
+	OpReply     protowire.Number = 24
+	OpLoaded    protowire.Number = 25
+	OpLapsed    protowire.Number = 26
+	OpOverride  protowire.Number = 27
+	OpIndexed   protowire.Number = 37
+	OpStored    protowire.Number = 38
+	OpGuard     protowire.Number = 39
+)
+
+// Newest is the highest kind of op that this version writes.
+const Newest = OpGuard
+
+var ErrBad = errors.New("not a record of ours")
+
+// IsProgress reports whether an op is a ProgressOp.
+func IsProgress(op protowire.Number) bool { return op >= OpResult && op <= OpLapsed }

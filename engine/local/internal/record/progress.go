@@ -1,0 +1,117 @@
+package record
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// ProgressOp is one of the ops result, undo, ask, reply, loaded and lapsed, which share a
+// message.
+type ProgressOp struct {
+	Op         protowire.Number // set by encoder.progress and replayProgress
+	Invocation engine.ID
+	ID         engine.ID // of the action or question
+	Name       string
+	Out        engine.Outcome
+	When, Due  time.Time
+	Ran        time.Duration
+	Body       []byte // of undo: the request; ask: the example; loaded: the row
+	Actor      engine.Actor
+	Method     string
+	Doubt      bool // of result
+}
+
+// Progress writes an op of progress, and notes it in Progressed.
+func (w *Encoder) Progress(op protowire.Number, x *ProgressOp) {
+	x.Op, w.Progressed = op, append(w.Progressed, x)
+	at := w.Open(op)
+	w.ProgressBody(x)
+	w.Shut(at)
+}
+
+// ProgressBody writes the fields of x.
+func (w *Encoder) ProgressBody(x *ProgressOp) {
+	w.Buf = putID(putID(w.Buf, 1, x.Invocation), 3, x.ID)
+	w.Str(5, x.Name)
+	w.Bytes(6, x.Out.Value)
+	w.Failure(7, x.Out.Failure)
+	w.Time(8, x.When)
+	w.Time(9, x.Due)
+	w.Uint(10, uint64(x.Ran))
+	w.Bytes(11, x.Body)
+	w.Actor(12, x.Actor)
+	w.Str(14, x.Method)
+	w.Flag(15, x.Doubt)
+}
+
+// DecodeProgress reads an op of progress.
+func DecodeProgress(b []byte) (*ProgressOp, error) {
+	d, x := Decoder{Rest: b}, &ProgressOp{}
+	for d.Next() {
+		switch d.Field {
+		case 1, 2:
+			d.ID(&x.Invocation, d.Field-1)
+		case 3, 4:
+			d.ID(&x.ID, d.Field-3)
+		case 5:
+			x.Name = string(d.Body)
+		case 6:
+			x.Out.Value = d.Bytes()
+		case 7:
+			x.Out.Failure, d.Err = DecodeFailure(d.Body, 0)
+		case 8:
+			x.When = d.Time()
+		case 9:
+			x.Due = d.Time()
+		case 10:
+			x.Ran = time.Duration(d.Num)
+		case 11:
+			x.Body = d.Bytes()
+		case 12:
+			x.Actor.Type = string(d.Body)
+		case 13:
+			x.Actor.ID = string(d.Body)
+		case 14:
+			x.Method = string(d.Body)
+		case 15:
+			x.Doubt = d.Num != 0
+		}
+	}
+	return x, d.Err
+}
+
+// AskOp returns a question as it is recorded and stored.
+func AskOp(a *engine.Ask) *ProgressOp {
+	return &ProgressOp{
+		Invocation: a.Invocation, ID: a.ID, Name: a.Name, Out: engine.Outcome{Value: a.Subject}, Body: a.Example,
+		When: a.Asked, Due: a.Expires, Actor: a.Actor, Method: a.Method,
+	}
+}
+
+// Ask is the inverse of askOp.
+func (x *ProgressOp) Ask() engine.Ask {
+	return engine.Ask{
+		Invocation: x.Invocation, ID: x.ID, Name: x.Name, Subject: x.Out.Value, Example: x.Body,
+		Asked: x.When, Expires: x.Due, Actor: x.Actor, Method: x.Method,
+	}
+}
+
+// UndoOp returns an undo of an invocation as it is recorded.
+func UndoOp(of engine.ID, r *engine.Request) *ProgressOp {
+	var w Encoder
+	w.RequestBody(r, engine.ID{}, false)
+	return &ProgressOp{Invocation: of, ID: r.Undo.Of, Body: w.Buf}
+}
+
+// Undo is the inverse of undoOp.
+func (x *ProgressOp) Undo(names *Names) (*engine.Request, error) {
+	var op RequestOp
+	if err := op.Decode(x.Body, names); err != nil {
+		return nil, err
+	}
+	op.Request.Undo = &engine.Undo{Of: x.ID}
+	return op.Request, nil
+}
