@@ -80,7 +80,7 @@ func (e *Engine) moment() (m *moment, err error) {
 			err = errors.Join(err, m.snap.Close())
 		}
 	}()
-	if _, err := m.f.restore(m.snap); err != nil {
+	if _, err := restoreFlow(m.f, m.snap); err != nil {
 		return nil, err
 	}
 	from, last := queue.Index(m.f.last), queue.Index(e.last.Load())

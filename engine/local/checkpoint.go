@@ -311,7 +311,7 @@ func (e *Engine) failCheckpoint(c *checkpointing) {
 // marker; 0 if there is none.
 func (e *Engine) restore() (marker engine.Position, err error) {
 	f := e.mu.f
-	found, err := f.restore(e.st.db)
+	found, err := restoreFlow(f, e.st.db)
 	if err != nil || !found {
 		f.rows.full = true
 		return 0, err
@@ -321,9 +321,9 @@ func (e *Engine) restore() (marker engine.Position, err error) {
 	return f.last, e.sameHistory()
 }
 
-// restore reads the rows of the newest checkpoint into the empty flow. It reports
+// restoreFlow reads the rows of the newest checkpoint into the empty flow. It reports
 // whether there is one.
-func (f *flow) restore(r pebble.Reader) (found bool, err error) {
+func restoreFlow(f *flow, r pebble.Reader) (found bool, err error) {
 	v, closer, err := r.Get([]byte{keys.Flow, rowMarker})
 	if errors.Is(err, pebble.ErrNotFound) {
 		return false, nil
@@ -333,7 +333,7 @@ func (f *flow) restore(r pebble.Reader) (found bool, err error) {
 	}
 	err = f.decodeMarker(v)
 	if err = errors.Join(err, closer.Close()); err == nil {
-		err = f.restoreRows(r)
+		err = restoreRows(f, r)
 	}
 	if err != nil {
 		return false, fmt.Errorf("read checkpoint: %w", err)
@@ -341,7 +341,7 @@ func (f *flow) restore(r pebble.Reader) (found bool, err error) {
 	return true, nil
 }
 
-func (f *flow) restoreRows(r pebble.Reader) (err error) {
+func restoreRows(f *flow, r pebble.Reader) (err error) {
 	it, err := r.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.Flow, rowMarker + 1}, UpperBound: []byte{keys.Flow + 1}})
 	if err != nil {
 		return readFailed(err)

@@ -52,11 +52,3 @@ func (e *Engine) firstWithKeys(cycles []queue.CycleInfo, now time.Time) uint32 {
 	}
 	return cycles[len(cycles)-1].Number
 }
-
-// complete notes the record that ends an invocation.
-func (f *flow) complete(r *engine.Request, at engine.Position) {
-	f.done.Add(r.ID, at)
-	if n, cycle := len(f.keyedCycles), queue.Index(at).Cycle(); r.Keyed && (n == 0 || f.keyedCycles[n-1] < cycle) {
-		f.keyedCycles = append(f.keyedCycles, cycle)
-	}
-}

@@ -35,7 +35,7 @@
 //	mu: append to the journal -> apply to the flow -> Deliver, Respond
 //	   |                           flow.go, flow_callees.go, flow_beside.go, flow_placement.go, flow_failure.go, flow_reminders.go, flow_state.go
 //	   v every 32 MiB
-//	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go, checkpoint_state.go, checkpoint_rows.go, store.go
+//	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go, checkpoint_state.go, flow_rows.go, store.go
 //
 //	Load, Lookup, Scan: recorded changes laid over the store               state_read.go, state_walk.go
 //	Find: actors by the value of a cell                                    index.go

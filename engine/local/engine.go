@@ -369,9 +369,3 @@ func (e *Engine) impostor(c *engine.Component) error {
 	}
 	return nil
 }
-
-// join applies the op joined.
-func (f *flow) join(op record.JoinedOp) {
-	f.lastSession = max(f.lastSession, op.Number)
-	f.sessions[op.Number] = op
-}

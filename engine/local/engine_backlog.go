@@ -11,12 +11,6 @@ import (
 // of the arguments, so they get a quarter of GOMEMLIMIT at most.
 func standardPendingBytes() int { return int(max(1, min(256<<20, debug.SetMemoryLimit(-1)/4))) }
 
-// tally adds p to the requests of a status (by = 1), or takes it away (by = -1).
-func (f *flow) tally(p *pending, s status, by int) {
-	f.count[s] += by
-	f.bytes[s] += by * len(p.req.Payload)
-}
-
 // roomFor rejects requests from outside whose arguments would take the backlog past its limit in bytes.
 // Delayed tells have the same limit for themselves, so they never block the work that is due. An empty
 // backlog takes any send. mu is held.

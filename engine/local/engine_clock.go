@@ -205,22 +205,6 @@ func (e *Engine) concludeFor(call *record.SessionOp, p *pending, o *engine.Outco
 	return at, nil
 }
 
-// conclude applies an outcome to p, wherever it stands.
-func (f *flow) conclude(p *pending, x *record.Ending, at engine.Position) {
-	f.sendUndos(x, at)
-	if p.status == asleep {
-		p.timing.entered = record.Nanos(x.Ended)
-		f.rouse(p, at)
-	}
-	if p.status == inFlow {
-		f.outcome(p, x, at)
-		return
-	}
-	f.answer(p, nil, engine.Response{ID: x.ID, Outcome: x.Outcome, At: at})
-	f.settle(p)
-	f.complete(p.req, at)
-}
-
 // failureOf is one of our failures, about p.
 func failureOf(p *pending, code engine.Code, why string) *engine.Failure {
 	fail := engine.Fail(code, why)

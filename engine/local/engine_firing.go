@@ -71,14 +71,6 @@ func (e *Engine) resolveReminders(by *pending, ef *engine.Effects, between func(
 	return &out, nil
 }
 
-// lastDue returns when the last firing was due, also for data that do not record it.
-func (r *reminder) lastDue() time.Time {
-	if r.Last.IsZero() && r.repeats && r.Every > 0 {
-		return r.Due.Add(-r.Every)
-	}
-	return r.Last
-}
-
 // fireOverdue records the firings of r that are due since before the engine was opened, or since
 // its clock last looked. mu is held.
 func (e *Engine) fireOverdue(r *reminder, now time.Time) (err error) {
@@ -110,4 +102,30 @@ func (o operator) PauseReminder(ctx context.Context, a engine.Actor, name string
 		w.Reminder(c)
 		return o.e.recordOp(w, func(at engine.Position) { f.remind(c, at) })
 	})
+}
+
+// removeFirings adds to the effects in w the ends of the firings that their changes of reminders
+// remove. by is their sender, or nil. mu is held until the record is applied.
+func (e *Engine) removeFirings(w *record.Encoder, by *pending, ef *effects) {
+	f := e.mu.f
+	if len(f.firings) == 0 || len(ef.Reminders) == 0 {
+		return
+	}
+	part, done := &purgedPart{when: e.set.Now()}, map[reminderKey]bool{}
+	for i := range ef.Reminders {
+		c := &ef.Reminders[i]
+		key := reminderKey{c.Actor, c.Name}
+		if f.firings[key] == nil || done[key] || !removesFirings(c, f.reminders[c.Actor][c.Name], by) {
+			continue
+		}
+		done[key] = true
+		for _, p := range f.firings[key] {
+			if p != by && f.cannotHaveBegun(p) && len(part.ends) < engine.ProgressLimit {
+				part.requests = append(part.requests, p)
+				part.ends = append(part.ends, canceled(p, "its reminder was removed or set again", part.when))
+			}
+		}
+	}
+	part.write(w)
+	ef.removed, w.Effected, w.Asked = part, len(w.Buf), 0
 }

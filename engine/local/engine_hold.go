@@ -94,10 +94,6 @@ func (g *guarded) awaitLate() {
 	}
 }
 
-// full reports whether a hold has to end before it looks at more. Half of the limit is
-// reserved for the work on the last entry.
-func (f *flow) full() bool { return f.seen >= perHold/2 || f.copied >= copiedPerHold/2 }
-
 // rest counts an entry that was looked at. If the hold is full, or another goroutine waits, it lets
 // others have the mutex: then values read before may have changed. mu is held.
 func (e *Engine) rest() {

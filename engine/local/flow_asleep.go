@@ -1,7 +1,6 @@
 package local
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -118,64 +117,6 @@ func (q *questions) unwatch(id engine.ID, m *member) {
 	} else {
 		delete(q.watchers, id)
 	}
-}
-
-// find returns an invocation that is in memory, or a copy of a stored one, or nil. mu is held,
-// and released while the store is read; the result is true when find returns.
-func (e *Engine) find(id engine.ID) (*pending, error) {
-	for f := e.mu.f; ; {
-		if p := f.reqs[id]; p != nil || f.questions.stored == 0 {
-			return p, nil
-		}
-		moves := f.questions.moves[stripe(id)]
-		e.mu.Unlock()
-		p, err := e.readStored(idKey(id))
-		e.mu.Lock()
-		if err != nil || f.reqs[id] == nil && moves == f.questions.moves[stripe(id)] {
-			return p, err
-		}
-	}
-}
-
-func (e *Engine) readStored(key string) (*pending, error) {
-	row, err := e.booked(mapStored, key)
-	if err != nil {
-		return nil, err
-	}
-	return decodeStored(row)
-}
-
-// fetch is find for an invocation that is about to change: it loads a stored one. With a
-// question, it returns nil unless the invocation has that question open.
-func (e *Engine) fetch(id, question engine.ID) (*pending, error) {
-	p, err := e.find(id)
-	if p == nil || !question.IsZero() && p.openAsk(question) == nil {
-		return nil, err
-	}
-	if e.mu.f.reqs[id] == nil {
-		row := p.taken()
-		_, err = e.recordProgress(nil, record.OpLoaded, &record.ProgressOp{Invocation: id, Body: row.encode()})
-	}
-	return e.mu.f.reqs[id], cmp.Or(err, e.usable())
-}
-
-// lookKeyed looks for the invocation of a key in the ledger and in the journal.
-func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
-	e.mu.lockAhead() // classify sees a late tell with this id
-	p, err := e.find(id)
-	stored, moves := p != nil && e.mu.f.reqs[id] == nil, e.mu.f.questions.moves[stripe(id)]
-	counted := e.mu.f.questions.runs
-	e.mu.Unlock()
-	if stored || err != nil {
-		return &found{stored: p, moves: moves}, err
-	}
-	if l, err = e.lookBack(id); err != nil {
-		return nil, err
-	}
-	if l.moves = moves; l.at == 0 && counted {
-		l.generation, err = e.generationOf(id)
-	}
-	return l, err
 }
 
 // loadedRequest returns the request in an op loaded.

@@ -1,7 +1,6 @@
 package local
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -78,23 +77,6 @@ func (p *pending) callee() *pending {
 	return nil
 }
 
-// awaited yields the callees of p and the detached calls that it waits for, with rests in
-// between: one that exists throughout is yielded, though perhaps twice. mu is held.
-func (e *Engine) awaited(p *pending) iter.Seq[*pending] {
-	return func(yield func(*pending) bool) {
-		for c := p.child; c != nil; {
-			next := c.older
-			if !yield(c) {
-				return
-			}
-			if e.rest(); next != nil && next.parent != p {
-				next = p.child // it went meanwhile, and with it the way on
-			}
-			c = next
-		}
-	}
-}
-
 // answer sends r to the components that wait for p: its caller's component, and those
 // outside.
 func (f *flow) answer(p, parent *pending, r engine.Response) {
@@ -143,6 +125,18 @@ func (p *pending) unwait(m *member) {
 		p.waiter = nil
 		if n := len(p.waiters); n > 0 {
 			p.waiter, p.waiters = p.waiters[n-1], p.waiters[:n-1]
+		}
+	}
+}
+
+// blockers yields those that hold p's actor and are not its ancestors.
+func (p *pending) blockers(yield func(*pending) bool) {
+	if p.status != inFlow || p.actor.line.Holds(p) {
+		return
+	}
+	for h := range p.actor.line.Held {
+		if h.status == inFlow && !p.req.NestedIn(h.req.ID) && !yield(h) {
+			return
 		}
 	}
 }

@@ -1,59 +1,12 @@
 package local
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
-
-// recordLosses decides the fate of the requests for which lost holds, and records it in
-// parts: each hold of the mutex decides, records and applies one part. The last record ends
-// the sessions. After a crash in between the next opening does the rest, since no attempt
-// is counted twice. It returns the callees at living components whose caller's attempt is
-// lost. mu is held.
-func (e *Engine) recordLosses(l record.Losses, lost func(*pending) bool) (abandoned []engine.ID, at engine.Position, err error) {
-	f := e.mu.f
-	part := record.Losses{Failing: l.Sessions, Left: l.Left, When: l.When}
-	for _, p := range f.reqs {
-		lose(&part, p, lost, e.limiter)
-		if p.abandoned(lost) {
-			abandoned = append(abandoned, p.req.ID)
-		}
-		if f.seen++; !f.full() {
-			continue
-		}
-		if len(part.Failing)+len(part.Counted)+len(part.Orphans) > 0 {
-			if _, err := e.recordLoss(&part); err != nil {
-				return nil, 0, err
-			}
-			part = record.Losses{Left: l.Left, When: l.When}
-		}
-		if e.rest(); e.usable() != nil {
-			return nil, 0, e.usable()
-		}
-	}
-	part.Sessions, part.Failing = l.Sessions, nil
-	at, err = e.recordLoss(&part)
-	return abandoned, at, err
-}
-
-func (e *Engine) recordLoss(l *record.Losses) (engine.Position, error) {
-	// A record is the same whatever the order of a map.
-	slices.SortFunc(l.Counted, func(x, y record.Count) int { return x.ID.Compare(y.ID) })
-	slices.SortFunc(l.Orphans, engine.ID.Compare)
-	w := record.NewEncoder()
-	defer w.Free()
-	w.Lost(l)
-	return e.recordOp(w, func(at engine.Position) {
-		for _, s := range l.Sessions {
-			e.mu.f.noteComing(l.Kind(), s, l.When)
-		}
-		e.mu.f.lost(l, at)
-	})
-}
 
 // lose decides the fate of p, if lost holds for it or its caller: their attempts, if any,
 // are gone.

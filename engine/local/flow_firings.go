@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // A firing that has not begun is removed with its reminder: the record of the change has an outcome
@@ -52,30 +51,4 @@ func (f *flow) cannotHaveBegun(p *pending) bool {
 		return true
 	}
 	return p.hosted() && (f.paused[p.req.Actor] || f.limiter.awaited(p.req.ID) != "") && !p.runs()
-}
-
-// removeFirings adds to the effects in w the ends of the firings that their changes of reminders
-// remove. by is their sender, or nil. mu is held until the record is applied.
-func (e *Engine) removeFirings(w *record.Encoder, by *pending, ef *effects) {
-	f := e.mu.f
-	if len(f.firings) == 0 || len(ef.Reminders) == 0 {
-		return
-	}
-	part, done := &purgedPart{when: e.set.Now()}, map[reminderKey]bool{}
-	for i := range ef.Reminders {
-		c := &ef.Reminders[i]
-		key := reminderKey{c.Actor, c.Name}
-		if f.firings[key] == nil || done[key] || !removesFirings(c, f.reminders[c.Actor][c.Name], by) {
-			continue
-		}
-		done[key] = true
-		for _, p := range f.firings[key] {
-			if p != by && f.cannotHaveBegun(p) && len(part.ends) < engine.ProgressLimit {
-				part.requests = append(part.requests, p)
-				part.ends = append(part.ends, canceled(p, "its reminder was removed or set again", part.when))
-			}
-		}
-	}
-	part.write(w)
-	ef.removed, w.Effected, w.Asked = part, len(w.Buf), 0
 }

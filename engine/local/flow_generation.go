@@ -1,10 +1,6 @@
 package local
 
-import (
-	"encoding/binary"
-
-	"github.com/pawl-go/pawl/engine"
-)
+import "encoding/binary"
 
 // A key that comes again after its retention begins a new run with the same id. The outside must not
 // take the actions of that run for those of the earlier one. So the ledger counts the runs of each key
@@ -17,11 +13,4 @@ func (f *flow) countRun(p *pending, unrecorded bool) {
 		f.questions.runs = true
 		f.book(mapRuns, idKey(p.req.ID), binary.AppendUvarint(nil, p.req.Generation+1))
 	}
-}
-
-// generationOf returns the generation of a new run of a key. mu is not held.
-func (e *Engine) generationOf(id engine.ID) (uint64, error) {
-	b, err := e.booked(mapRuns, idKey(id))
-	n, _ := binary.Uvarint(b) // 0 for none
-	return n, err
 }

@@ -74,3 +74,7 @@ func (f *flow) remindNextLate() {
 		f.lateReminders = nil
 	}
 }
+
+// full reports whether a hold has to end before it looks at more. Half of the limit is
+// reserved for the work on the last entry.
+func (f *flow) full() bool { return f.seen >= perHold/2 || f.copied >= copiedPerHold/2 }

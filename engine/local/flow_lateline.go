@@ -34,15 +34,6 @@ func (f *flow) deliverIfLone(p *pending) {
 	}
 }
 
-// placeAnew ends the placement of an actor of which no code runs any more, and delivers its
-// requests to its next component. It returns those that a caller waits for. mu is held, and there
-// is no late work.
-func (e *Engine) placeAnew(a *actor) (callees batches[*pending]) {
-	e.mu.f.putOffLine(a).vacated = &callees
-	e.mu.awaitLate()
-	return callees
-}
-
 // putOffLine begins a pass over the line of a, or restarts the present one.
 func (f *flow) putOffLine(a *actor) *lateLine {
 	i := f.lateLineOf(a)

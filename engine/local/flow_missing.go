@@ -48,14 +48,6 @@ func (x *absence) add(a *actor) {
 	x.actors = append(x.actors, a)
 }
 
-func (a *actor) stranded() bool { return a.component == nil && a.holder == nil && a.line.Len() > 0 }
-
-// next is the request that has the next turn on an actor on which nothing runs.
-func (a *actor) next() *pending {
-	p, _ := a.line.Top()
-	return p
-}
-
 // needOf returns the present need of a stranded actor.
 func (f *flow) needOf(a *actor) need {
 	if len(f.hosts[*a.typ]) == 0 {
@@ -118,56 +110,6 @@ func (f *flow) unheard(r *engine.Request) error {
 		return nil
 	}
 	return &engine.Error{Code: engine.ErrNoMethod, Actor: r.Actor.String(), Method: r.Method, Err: errors.New("no component has the method")}
-}
-
-// patience is how long something is missing before the log says so: when an application
-// starts, its components join one after the other.
-const patience = time.Second
-
-// logMissing logs each missing type or method that requests wait for, once. It returns the
-// time until the next check. mu is held.
-func (e *Engine) logMissing(now time.Time) (time.Duration, error) {
-	next := never
-	for n, x := range e.mu.f.missing {
-		if x.logged {
-			continue
-		}
-		if x.since.IsZero() {
-			x.since = now
-		}
-		if wait := patience - now.Sub(x.since); wait > 0 {
-			next = min(next, wait)
-			continue
-		}
-		i := slices.IndexFunc(x.actors, (*actor).stranded)
-		if i < 0 {
-			delete(e.mu.f.missing, n)
-			continue
-		}
-		x.logged = true
-		r := x.actors[i].next().req
-		e.set.Logger.Warn("requests wait: no component has "+n.String(),
-			"actor", r.Actor.String(), "method", r.Method, "invocation", r.ID.String())
-	}
-	return next, nil
-}
-
-// tellCallers tells the components that have waited for long enough for a missing type or
-// method, each of them once. It returns the time until the next check. mu is held.
-func (e *Engine) tellCallers(now time.Time) (time.Duration, error) {
-	f := e.mu.f
-	for f.told < len(f.expiring) {
-		v := f.expiring[f.told]
-		if wait := v.since.Add(patience).Sub(now); wait > 0 {
-			return wait, nil
-		}
-		f.told++
-		if v.p.vigil == v && v.p.mayExpire() {
-			f.tellCaller(v.p)
-		}
-		e.rest()
-	}
-	return never, nil
 }
 
 func (f *flow) tellCaller(p *pending) {

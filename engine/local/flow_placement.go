@@ -1,7 +1,6 @@
 package local
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -171,47 +170,6 @@ func (f *flow) offer(m *member) {
 	}
 }
 
-// placeWaiting delivers the requests that have waited for a host like m. mu is held.
-func (e *Engine) placeWaiting(m *member) {
-	f := e.mu.f
-	var waiting batches[turn]
-	for _, a := range f.found(m) {
-		if a.stranded() {
-			waiting.add(turn{a, a.next().place})
-		}
-		e.rest()
-	}
-	e.inTurn(waiting, func(a *actor) {
-		if f.tryPlace(a) {
-			f.deliverLine(a)
-		}
-	})
-}
-
-// turn is an actor, and the place of its next request in the flow.
-type turn struct {
-	*actor
-	place uint64
-}
-
-// inTurn calls do for actors, with rests in between: first for the one that has waited
-// longest. mu is held.
-func (e *Engine) inTurn(waiting batches[turn], do func(*actor)) {
-	many := len(waiting) > perHold/perBatch
-	if many {
-		e.mu.Unlock()
-	}
-	actors := slices.Concat(waiting...)
-	slices.SortFunc(actors, func(x, y turn) int { return cmp.Compare(x.place, y.place) })
-	if many {
-		e.mu.Lock()
-	}
-	for _, x := range actors {
-		do(x.actor)
-		e.rest()
-	}
-}
-
 // tryPlace places a stranded actor if a component has the method of its next request. If it returns
 // true, the caller delivers the line.
 func (f *flow) tryPlace(a *actor) bool {
@@ -241,29 +199,6 @@ func (f *flow) expel(m *member) {
 			delete(f.hosts, t)
 		}
 	}
-}
-
-// replace places the actors of a component that is gone anew, and delivers
-// their requests there: everything of an actor, in flow order. mu is held.
-func (e *Engine) replace(m *member) {
-	f := e.mu.f
-	var waiting batches[turn]
-	for a := range f.actors.All {
-		switch p, busy := a.line.Root(); {
-		case a.component != m:
-		case busy:
-			waiting.add(turn{a, p.place})
-		default:
-			f.unplace(a)
-			f.tidy(a)
-		}
-		e.rest()
-	}
-	e.inTurn(waiting, func(a *actor) {
-		if a.component == m {
-			e.placeAnew(a)
-		}
-	})
 }
 
 // bury takes a request that was ended by force out of its actor's line, once
@@ -315,4 +250,17 @@ func (f *flow) alarm() {
 // waiting caller.
 func (p *pending) mayExpire() bool {
 	return p.isLone() && p.req.Step == 1 && p.attempts == 0 && p.req.Kind != engine.KindTell && p.req.Undo == nil
+}
+
+// holdBack reports whether p must not be delivered yet: there is no lease, or earlier requests of
+// its actor are still held back.
+func (f *flow) holdBack(p *pending) bool {
+	if _, held := f.held[p.actor]; held {
+		return true
+	}
+	if f.may() {
+		return false
+	}
+	f.held[p.actor] = p.place
+	return true
 }

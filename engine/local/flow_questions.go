@@ -96,12 +96,6 @@ func (f *flow) book(cell, entry string, value []byte) {
 	f.seen++
 }
 
-// booked returns an entry of the ledger, or nil. mu is not held.
-func (e *Engine) booked(cell, entry string) ([]byte, error) {
-	b, _, err := e.lookup(ledger, engine.Key{Cell: cell, Entry: entry, InMap: true})
-	return b, err
-}
-
 // bookDue notes when a question leaves a map.
 func (f *flow) bookDue(t time.Time, id engine.ID, cell string) {
 	f.book(mapDue, dueKey(t, id), []byte(cell))

@@ -217,3 +217,11 @@ func (h *dueHeap) Pop() any {
 	it.refer(0)
 	return it
 }
+
+// lastDue returns when the last firing was due, also for data that do not record it.
+func (r *reminder) lastDue() time.Time {
+	if r.Last.IsZero() && r.repeats && r.Every > 0 {
+		return r.Due.Add(-r.Every)
+	}
+	return r.Last
+}

@@ -36,16 +36,6 @@ func (f *flow) write(a *actor, ws []engine.Write) {
 	f.seen += len(ws)
 }
 
-// catchUp makes the writes to an actor that were left for later, with rests in between. A
-// function that records writes calls it before returning, since its caller owns them. A
-// function that reads the changes of an actor calls it first. mu is held.
-func (e *Engine) catchUp(a *actor) {
-	for a != nil && a.changes != nil && len(a.changes.late) > 0 {
-		e.mu.f.seen += a.changes.writeLate(leastPerHold)
-		e.rest()
-	}
-}
-
 // writeLate makes up to n of the late writes, and returns how many.
 func (c *changes) writeLate(n int) int {
 	ws := c.late[0]

@@ -2,7 +2,6 @@ package local
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -39,28 +38,6 @@ func (f *flow) measure(p *pending, x *record.Ending) {
 		c.timing.waited += time.Duration(max(0, now-c.timing.calling))
 	}
 	p.timing = timing{entered: now}
-}
-
-// readMeter copies the meter, with rests in between.
-func (e *Engine) readMeter() *report.Reading {
-	r := &report.Reading{Opened: e.opened}
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	m := &e.mu.f.meter
-	r.Methods, r.Paces = make([]report.Method, len(m.Methods)), slices.Grow(r.Paces, len(m.Before)+len(m.Paces))
-	for i := range r.Methods {
-		r.Methods[i] = *m.Methods[i]
-		e.mu.f.seen += 4 // it is large
-		e.rest()
-	}
-	for _, paces := range [][]report.Pace{m.Before, m.Paces} {
-		for i := range paces {
-			r.Paces = append(r.Paces, paces[i])
-			e.rest()
-		}
-	}
-	r.At = e.set.Now()
-	return r
 }
 
 // noteComing keeps the last 50 changes of components that host actors.

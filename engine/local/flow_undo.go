@@ -94,15 +94,3 @@ func byPlace(x, y *pending) int {
 	}
 	return cmp.Compare(x.place, y.place)
 }
-
-// outliveCaller lets an undo survive the end by force of the caller in which it is nested: it
-// gets its own step as an undo. mu is held.
-func (e *Engine) outliveCaller(p *pending) error {
-	if p.req.Undo == nil || !p.lacksUndo(p.req.Undo.Of) {
-		return nil
-	}
-	again := independent(p.req)
-	again.ID, again.Step, again.InPlace = again.ID.Again(), 1, false
-	_, err := e.recordProgress(nil, record.OpUndo, record.UndoOp(p.req.ID, again))
-	return err
-}

@@ -291,13 +291,6 @@ func (o operator) Write(ctx context.Context, id engine.Actor, writes []engine.Wr
 	})
 }
 
-// forget drops the actor's instance, wherever it is. Engine.mu is held.
-func (a *actor) forget() {
-	if a.component != nil && !a.component.gone {
-		a.component.handler.Forget(a.Actor())
-	}
-}
-
 // Stats implements engine.Operator.
 func (o operator) Stats(context.Context) (engine.Stats, error) {
 	e := o.e

@@ -31,24 +31,6 @@ func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) 
 	})
 }
 
-// override applies the op override.
-func (f *flow) override(name string, o engine.Override) {
-	if f.overrides[name] = o; o == (engine.Override{}) {
-		delete(f.overrides, name)
-	}
-	if f.limiter != nil {
-		f.limiter.override(name, o)
-	}
-}
-
-func (f *flow) replayOverride(b []byte) error {
-	name, o, err := record.DecodeOverride(b)
-	if err == nil {
-		f.override(name, o)
-	}
-	return err
-}
-
 // limits describes the limits, and names the invocations that wait for them.
 func (e *Engine) limits() *report.Limits {
 	r, all := e.limiter, []report.Limit{}

@@ -74,9 +74,6 @@ func (e *Engine) endPurge(id engine.Actor) {
 	}
 }
 
-// busy reports whether code runs for p: its own, or that of a callee.
-func (p *pending) busy() bool { return p.child != nil || p.runs() }
-
 func errBusy(p *pending) error {
 	return fmt.Errorf("purge %s: its invocation %s is running; cancel it first, with force if its code does not return", p.req.Actor, p.req.ID)
 }
@@ -169,18 +166,4 @@ func (x *purgedPart) apply(f *flow, at engine.Position) {
 		f.remind(&x.reminders[i], at)
 	}
 	f.seen += len(x.requests) + len(x.reminders)
-}
-
-// purge applies the op purged: the state and the reminders of an actor are dropped. Its
-// waiting requests were ended before, by the same record.
-func (f *flow) purge(id engine.Actor, at engine.Position) {
-	f.edits.add(id, at)
-	for _, r := range f.reminders[id] {
-		f.forget(r)
-	}
-	a := f.entry(id)
-	f.wipe(a)
-	if a.component != nil && !a.component.gone {
-		a.component.handler.Forget(id)
-	}
 }

@@ -109,14 +109,6 @@ func (s *session) send(p *pending, by engine.Attempt, ef *effects, w *record.Enc
 	return at, nil
 }
 
-// writesTo is the actor of p's writes; nil for a client, which has none.
-func (p *pending) writesTo() *actor {
-	if p == nil {
-		return nil
-	}
-	return p.actor
-}
-
 // follow does the long work once a record is applied and delivered, with rests in between:
 // the late work and the late writes, and the search for deadlocks through the new calls,
 // and through an invocation that has gone to another actor. mu is held.

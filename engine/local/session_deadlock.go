@@ -151,18 +151,6 @@ func (e *Engine) waitsFor(p *pending) iter.Seq[*pending] {
 	}
 }
 
-// blockers yields those that hold p's actor and are not its ancestors.
-func (p *pending) blockers(yield func(*pending) bool) {
-	if p.status != inFlow || p.actor.line.Holds(p) {
-		return
-	}
-	for h := range p.actor.line.Held {
-		if h.status == inFlow && !p.req.NestedIn(h.req.ID) && !yield(h) {
-			return
-		}
-	}
-}
-
 // spell names the cycle.
 func spell(cycle []*pending) string {
 	var b strings.Builder
@@ -172,4 +160,21 @@ func spell(cycle []*pending) string {
 	}
 	b.WriteString(cycle[0].req.Actor.String() + "." + cycle[0].req.Method)
 	return b.String()
+}
+
+// awaited yields the callees of p and the detached calls that it waits for, with rests in
+// between: one that exists throughout is yielded, though perhaps twice. mu is held.
+func (e *Engine) awaited(p *pending) iter.Seq[*pending] {
+	return func(yield func(*pending) bool) {
+		for c := p.child; c != nil; {
+			next := c.older
+			if !yield(c) {
+				return
+			}
+			if e.rest(); next != nil && next.parent != p {
+				next = p.child // it went meanwhile, and with it the way on
+			}
+			c = next
+		}
+	}
 }

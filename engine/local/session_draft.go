@@ -63,18 +63,3 @@ func (s *session) prepare(d *draft, p *pending, by engine.ID, ef *effects, w *re
 	}
 	return nil, nil
 }
-
-// outdateKey notes that a request with this id has entered.
-func (f *flow) outdateKey(id engine.ID) {
-	for _, d := range f.drafts {
-		d.outdated = d.outdated || d.ids[id]
-	}
-}
-
-// reminderChanged notes that r was set, advanced or removed.
-func (f *flow) reminderChanged(r *reminder) {
-	f.rows.reminder(r)
-	for _, d := range f.drafts {
-		d.outdated = d.outdated || d.reminders[reminderKey{r.Actor, r.Name}]
-	}
-}

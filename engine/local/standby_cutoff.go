@@ -72,19 +72,6 @@ func (e *Engine) resumeDeliveries() {
 	}
 }
 
-// holdBack reports whether p must not be delivered yet: there is no lease, or earlier requests of
-// its actor are still held back.
-func (f *flow) holdBack(p *pending) bool {
-	if _, held := f.held[p.actor]; held {
-		return true
-	}
-	if f.may() {
-		return false
-	}
-	f.held[p.actor] = p.place
-	return true
-}
-
 // deliverHeld delivers the requests that were held back, actor by actor. mu is held.
 func (e *Engine) deliverHeld() {
 	f := e.mu.f

@@ -221,3 +221,13 @@ func (g *glance) merge(changed []engine.Cell, from string, limit int) (_ []engin
 	}
 	return append(cells, changed[:min(len(changed), limit-len(cells))]...), nil
 }
+
+// catchUp makes the writes to an actor that were left for later, with rests in between. A
+// function that records writes calls it before returning, since its caller owns them. A
+// function that reads the changes of an actor calls it first. mu is held.
+func (e *Engine) catchUp(a *actor) {
+	for a != nil && a.changes != nil && len(a.changes.late) > 0 {
+		e.mu.f.seen += a.changes.writeLate(leastPerHold)
+		e.rest()
+	}
+}

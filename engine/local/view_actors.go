@@ -57,9 +57,6 @@ func (e *Engine) typesInMemory() map[string]bool {
 	return set
 }
 
-// known reports whether the actor has requests, or may have unsaved state.
-func (a *actor) known() bool { return a.line.Len() > 0 || a.changes != nil }
-
 // types adds the types that the store knows.
 func (s *store) types(set map[string]bool) (err error) {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.State}, UpperBound: []byte{keys.State + 1}})

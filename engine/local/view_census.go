@@ -225,3 +225,25 @@ func (e *Engine) newestEnded(q *engine.Query) ([]report.Call, error) {
 	w.ended, w.places = slices.Insert(w.ended[:n], 0, calls...), slices.Insert(w.places[:n], 0, places...)
 	return w.ended, nil
 }
+
+// readMeter copies the meter, with rests in between.
+func (e *Engine) readMeter() *report.Reading {
+	r := &report.Reading{Opened: e.opened}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	m := &e.mu.f.meter
+	r.Methods, r.Paces = make([]report.Method, len(m.Methods)), slices.Grow(r.Paces, len(m.Before)+len(m.Paces))
+	for i := range r.Methods {
+		r.Methods[i] = *m.Methods[i]
+		e.mu.f.seen += 4 // it is large
+		e.rest()
+	}
+	for _, paces := range [][]report.Pace{m.Before, m.Paces} {
+		for i := range paces {
+			r.Paces = append(r.Paces, paces[i])
+			e.rest()
+		}
+	}
+	r.At = e.set.Now()
+	return r
+}

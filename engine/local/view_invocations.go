@@ -199,3 +199,23 @@ func (e *Engine) readRequest(id engine.ID, at engine.Position) (*engine.Request,
 	}
 	return nil, d.Err
 }
+
+// hearAll returns when it is known here which attempts have begun at components in other
+// processes, or ctx has ended.
+func (e *Engine) hearAll(ctx context.Context) {
+	e.mu.Lock()
+	var heard []<-chan struct{}
+	for _, m := range e.mu.members {
+		if h, ok := m.handler.(engine.Distant); ok {
+			heard = append(heard, h.Sync())
+		}
+	}
+	e.mu.Unlock()
+	for _, c := range heard {
+		select {
+		case <-c:
+		case <-ctx.Done():
+			return
+		}
+	}
+}

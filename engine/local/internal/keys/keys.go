@@ -15,7 +15,7 @@ import (
 //
 //	's' type id 'f' cell         -> value    a flat cell
 //	's' type id 'm' cell entry   -> value    an entry of a map
-//	'f' ...                      -> rows of the flow, see checkpoint_rows.go of the engine
+//	'f' ...                      -> rows of the flow, see flow_rows.go of the engine
 //	'x' ...                      -> rows of indexes, see index_rows.go of the engine
 const (
 	State = 's'

@@ -1,7 +1,6 @@
 package local
 
 import (
-	"context"
 	"strings"
 	"time"
 
@@ -75,26 +74,6 @@ func (p *pending) running() (since time.Time, ok bool) {
 		return since, false
 	}
 	return p.component.handler.Begun(p.req)
-}
-
-// hearAll returns when it is known here which attempts have begun at components in other
-// processes, or ctx has ended.
-func (e *Engine) hearAll(ctx context.Context) {
-	e.mu.Lock()
-	var heard []<-chan struct{}
-	for _, m := range e.mu.members {
-		if h, ok := m.handler.(engine.Distant); ok {
-			heard = append(heard, h.Sync())
-		}
-	}
-	e.mu.Unlock()
-	for _, c := range heard {
-		select {
-		case <-c:
-		case <-ctx.Done():
-			return
-		}
-	}
 }
 
 // hasBegun reports whether code of the step runs, or has run.
@@ -266,3 +245,6 @@ func (f *flow) heldUpBy(p *pending) *pending {
 	}
 	return nil
 }
+
+// busy reports whether code runs for p: its own, or that of a callee.
+func (p *pending) busy() bool { return p.child != nil || p.runs() }

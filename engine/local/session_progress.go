@@ -1,0 +1,53 @@
+package local
+
+import (
+	"fmt"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// writeProgress begins a record with the parts of g that p does not have. An answer that is
+// there already goes to k. mu is held.
+func (e *Engine) writeProgress(w *record.Encoder, p *pending, g *engine.Progress, k *known) error {
+	for i := range g.Results {
+		r := &g.Results[i]
+		if old := p.keptOf(r.ID); old == nil || old.doubt {
+			w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.req.ID, ID: r.ID, Name: r.Name, Out: r.Outcome, When: e.set.Now(), Due: r.Next, Ran: r.Ran, Doubt: r.Doubt})
+		}
+	}
+	if u := g.Undo; u != nil && p.lacksUndo(u.Undo.Of) {
+		if err := p.roomForUndo(u); err != nil {
+			return err
+		}
+		w.Progress(record.OpUndo, record.UndoOp(p.req.ID, u))
+	}
+	if a := g.Ask; a != nil {
+		switch answer := p.keptOf(a.ID); {
+		case answer != nil:
+			k.answers = append(k.answers, engine.Response{ID: a.ID, Outcome: answer.o, At: answer.at})
+		case p.openAsk(a.ID) != nil:
+		case len(p.asks()) >= engine.OpenLimit:
+			return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: ask each in an invocation of its own", len(p.asks()))}
+		default:
+			w.Progress(record.OpAsk, record.AskOp(a))
+		}
+	}
+	return nil
+}
+
+// recordProgress records and applies ops of one kind. mu is held.
+func (e *Engine) recordProgress(call *record.SessionOp, op protowire.Number, xs ...*record.ProgressOp) (engine.Position, error) {
+	if err := e.usable(); err != nil {
+		return 0, err
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Call = call
+	for _, x := range xs {
+		w.Progress(op, x)
+	}
+	return e.recordOp(w, func(at engine.Position) { e.mu.f.applyProgress(w, at) })
+}
