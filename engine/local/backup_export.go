@@ -213,7 +213,7 @@ func (x *exporter) changes(f *flow) {
 // flow copies reminders, pauses, the components on record, and the invocations that
 // have not ended.
 func (x *exporter) flow(f *flow) {
-	for _, of := range f.reminders {
+	for _, of := range f.reminders.of {
 		for _, r := range of {
 			x.w.Imported(importReminder, r.encode())
 			x.next()
@@ -238,7 +238,7 @@ func (x *exporter) flow(f *flow) {
 		x.w.Imported(importRow, row.encode())
 		x.next()
 	}
-	x.w.Overrides(f.overrides)
+	x.w.Overrides(f.limits.overrides)
 	x.w.Imported(importEnd, nil)
 	x.next()
 }

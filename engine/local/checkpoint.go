@@ -207,7 +207,7 @@ func (e *Engine) takeRows(c *checkpointing) {
 	}
 	c.requests = f.rows.end()
 	if c.changed.full {
-		for _, of := range f.reminders {
+		for _, of := range f.reminders.of {
 			for _, r := range of {
 				c.takeReminder(f, reminderKey{r.Actor, r.Name})
 				e.rest()
@@ -231,7 +231,7 @@ func (e *Engine) takeRows(c *checkpointing) {
 
 func (c *checkpointing) takeReminder(f *flow, k reminderKey) {
 	r := row{key: reminderRowKey(k)}
-	if x := f.reminders[k.actor][k.name]; x != nil {
+	if x := f.reminders.get(k.actor, k.name); x != nil {
 		now := *x
 		r.value = now.encode
 	}

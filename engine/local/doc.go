@@ -27,15 +27,28 @@
 //	              looked at (package trace); off by default. Hosts with copies share one, in
 //	              which the source writes; it must have ended before the next one takes over
 //
+// # The files
+//
+//	flow_*         the core: the effect of each record, placement, deliveries; no clock, goroutine or I/O
+//	engine_*       the shell around it: opening, the mutex, appending, the clock
+//	session_*      the calls of components; operator_*, the acts of operators
+//	view_*         the queries of operators; state_*, reads of an actor's state; index_*, actors by value
+//	checkpoint_*   saving the flow and the state into the store (store_*), and deleting old journal files
+//	events_*       the journal read as events; history_*, its excerpts after deletion; trace_*, traces
+//	backup_*       export and import
+//	standby_*      a journal with copies on other hosts; shared_*, one in another system
+//	internal/      record, the format of the journal; completed, the index of outcomes; keys and storefs,
+//	               the keys and files of the store; fairmutex and pace, which keep waits short
+//
 // # How it works
 //
-//	Send, Finish, ...            one record: ops in their order    record.go, record_decode.go, journal.proto
+//	Send, Finish, ...            one record: ops in their order    internal/record
 //	   | encoded without the lock
 //	   v
 //	mu: append to the journal -> apply to the flow -> Deliver, Respond
-//	   |                           flow.go, flow_callees.go, flow_beside.go, flow_placement.go, flow_failure.go, flow_reminders.go, flow_state.go
+//	   |                           flow_apply.go, flow_placement.go
 //	   v every 32 MiB
-//	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go, checkpoint_state.go, flow_rows.go, store.go
+//	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go
 //
 //	Load, Lookup, Scan: recorded changes laid over the store               state_read.go, state_walk.go
 //	Find: actors by the value of a cell                                    index.go

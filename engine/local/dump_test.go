@@ -47,15 +47,15 @@ func (e *Engine) dump() string {
 		}
 		fmt.Fprintf(&b, " holds %v\n", p.actor != nil && p.actor.holder == p)
 	}
-	for _, of := range f.reminders {
+	for _, of := range f.reminders.of {
 		for _, r := range of {
 			actors[r.Actor] = true
 		}
 	}
 	ids := slices.SortedFunc(maps.Keys(actors), func(x, y engine.Actor) int { return cmp.Compare(x.String(), y.String()) })
 	for _, id := range ids {
-		for _, name := range slices.Sorted(maps.Keys(f.reminders[id])) {
-			r := f.reminders[id][name]
+		for _, name := range slices.Sorted(maps.Keys(f.reminders.of[id])) {
+			r := f.reminders.get(id, name)
 			fmt.Fprintf(&b, "reminder %s %s generation %v %s(%q) due %d every %v misfire %d\n", id, name, r.generation, r.Method, r.Payload, record.Nanos(r.Due), r.Every, r.Misfire)
 		}
 		if f.paused[id] {
@@ -252,7 +252,7 @@ func (f *flow) validLines() error {
 // noted reports whether a stranded actor is delivered once somebody joins who has what
 // it waits for.
 func (f *flow) noted(a *actor) bool {
-	for n, x := range f.missing {
+	for n, x := range f.placement.missing {
 		if slices.Contains(x.actors, a) && (n.method == "" || n.method == a.next().req.Method) {
 			return true
 		}

@@ -53,7 +53,7 @@ type Engine struct {
 	lease   lease
 	st      *store
 	done    *completed.Index
-	earlier *earlier      // states
+	earlier *earlier      // keeps two earlier states for copies of the directory
 	trace   *tracer       // nil: off
 	again   *slog.Logger  // for errors that may repeat
 	origin  engine.Origin // set before anyone joins
@@ -165,9 +165,9 @@ func (e *Engine) newest(p engine.Position) {
 func (e *Engine) applied(p engine.Position) {
 	e.newest(p)
 	f := e.mu.f
-	for len(f.freed) > 0 {
-		a := f.freed[0]
-		f.freed = f.freed[1:]
+	for len(f.placement.freed) > 0 {
+		a := f.placement.freed[0]
+		f.placement.freed = f.placement.freed[1:]
 		if f.tryPlace(a) {
 			f.deliverLine(a)
 		}
@@ -299,7 +299,7 @@ func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler,
 	if err := e.usable(); err != nil {
 		return nil, err
 	}
-	e.mu.f.offer(m)
+	e.mu.f.placement.add(m, e.mu.f.sessions)
 	e.placeWaiting(m)
 	if e.mu.joined != nil {
 		close(e.mu.joined)
@@ -337,7 +337,7 @@ func (e *Engine) recordJoin(m *member, l *record.Lasting) (engine.Position, erro
 	f := e.mu.f
 	m.number = f.lastSession + 1
 	op := record.JoinedOp{Number: m.number, Name: m.Name, Version: m.Version, Lasting: l}
-	if b := f.buildOf(m); b != nil {
+	if b := f.placement.buildOf(m, f.sessions); b != nil {
 		op.Rank = b.rank
 	}
 	for i := range m.Types {
@@ -359,7 +359,7 @@ func (e *Engine) recordJoin(m *member, l *record.Lasting) (engine.Position, erro
 func (e *Engine) impostor(c *engine.Component) error {
 	for i := range c.Types {
 		t := &c.Types[i]
-		for _, o := range e.mu.f.hosts[t.Name] {
+		for _, o := range e.mu.f.placement.hosts[t.Name] {
 			if o.Identity != t.Identity && o.Identity != "" && t.Identity != "" {
 				return &engine.Error{Code: engine.ErrBadMethod, Actor: t.Name, Err: fmt.Errorf(
 					"join component %q: it hosts %s under the name %s, and component %q hosts %s under it; give one of them another ActorType",

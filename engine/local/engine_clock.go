@@ -92,7 +92,7 @@ func (e *Engine) followClock(now time.Time) error {
 	e.mu.f.due.shorten(now)
 	w := record.NewEncoder()
 	defer w.Free()
-	for _, of := range e.mu.f.reminders {
+	for _, of := range e.mu.f.reminders.of {
 		for _, r := range of {
 			due := r.soonest(wall)
 			if due.Equal(r.Due) {
@@ -155,14 +155,14 @@ func (e *Engine) arrive(w *record.Encoder, p *pending) error {
 // method. mu is held.
 func (e *Engine) expireLone(now time.Time) (time.Duration, error) {
 	f := e.mu.f
-	for len(f.expiring) > 0 {
-		v := f.expiring[0]
+	for len(f.placement.expiring) > 0 {
+		v := f.placement.expiring[0]
 		if p := v.p; p.vigil == v && p.mayExpire() {
 			if wait := v.since.Add(e.set.MissingTimeout).Sub(now); wait > 0 {
 				return wait, nil
 			}
 			why := fmt.Sprintf("no component has hosted %q for %v", p.req.Actor.Type, e.set.MissingTimeout)
-			if n := f.needOf(p.actor); n.method != "" {
+			if n := f.placement.needOf(p.actor); n.method != "" {
 				why = fmt.Sprintf("no component has had %v for %v", n, e.set.MissingTimeout)
 			}
 			fail := failureOf(p, engine.ErrNoHost, why)
@@ -170,8 +170,8 @@ func (e *Engine) expireLone(now time.Time) (time.Duration, error) {
 				return 0, err
 			}
 		}
-		f.expiring[0] = nil
-		f.expiring, f.told = f.expiring[1:], max(0, f.told-1)
+		f.placement.expiring[0] = nil
+		f.placement.expiring, f.placement.told = f.placement.expiring[1:], max(0, f.placement.told-1)
 		e.rest()
 	}
 	return never, nil

@@ -45,7 +45,7 @@ func (e *Engine) resolveReminders(by *pending, ef *engine.Effects, between func(
 	for _, c := range ef.Reminders {
 		between()
 		key, changed, now := reminderKey{c.Actor, c.Name}, true, e.set.Now()
-		switch old := e.mu.f.reminders[c.Actor][c.Name]; {
+		switch old := e.mu.f.reminders.get(c.Actor, c.Name); {
 		case c.Remove:
 		case earlier[key] != nil:
 			if !earlier[key].Remove {
@@ -76,7 +76,7 @@ func (e *Engine) resolveReminders(by *pending, ef *engine.Effects, between func(
 func (e *Engine) fireOverdue(r *reminder, now time.Time) (err error) {
 	w := record.NewEncoder()
 	defer w.Free()
-	for ; err == nil && e.mu.f.reminders[r.Actor][r.Name] == r && !r.when().After(now); w.Reset() {
+	for ; err == nil && e.mu.f.reminders.get(r.Actor, r.Name) == r && !r.when().After(now); w.Reset() {
 		err = e.fire(w, r, now)
 	}
 	return err
@@ -85,7 +85,7 @@ func (e *Engine) fireOverdue(r *reminder, now time.Time) (err error) {
 // PauseReminder implements engine.Operator.
 func (o operator) PauseReminder(ctx context.Context, a engine.Actor, name string, on bool) error {
 	return o.act(ctx, func(f *flow) (engine.Position, error) {
-		r := f.reminders[a][name]
+		r := f.reminders.get(a, name)
 		switch {
 		case r == nil:
 			return 0, engine.NoReminder(a, name)
@@ -108,18 +108,18 @@ func (o operator) PauseReminder(ctx context.Context, a engine.Actor, name string
 // remove. by is their sender, or nil. mu is held until the record is applied.
 func (e *Engine) removeFirings(w *record.Encoder, by *pending, ef *effects) {
 	f := e.mu.f
-	if len(f.firings) == 0 || len(ef.Reminders) == 0 {
+	if len(f.reminders.firings) == 0 || len(ef.Reminders) == 0 {
 		return
 	}
 	part, done := &purgedPart{when: e.set.Now()}, map[reminderKey]bool{}
 	for i := range ef.Reminders {
 		c := &ef.Reminders[i]
 		key := reminderKey{c.Actor, c.Name}
-		if f.firings[key] == nil || done[key] || !removesFirings(c, f.reminders[c.Actor][c.Name], by) {
+		if f.reminders.firings[key] == nil || done[key] || !removesFirings(c, f.reminders.get(c.Actor, c.Name), by) {
 			continue
 		}
 		done[key] = true
-		for _, p := range f.firings[key] {
+		for _, p := range f.reminders.firings[key] {
 			if p != by && f.cannotHaveBegun(p) && len(part.ends) < engine.ProgressLimit {
 				part.requests = append(part.requests, p)
 				part.ends = append(part.ends, canceled(p, "its reminder was removed or set again", part.when))

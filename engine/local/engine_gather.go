@@ -160,7 +160,7 @@ func (e *Engine) recordResumed(back []*returner) error {
 	var ops []record.SessionOp
 	for i, r := range back {
 		e.enrol(r.member)
-		e.mu.f.offer(r.member)
+		e.mu.f.placement.add(r.member, e.mu.f.sessions)
 		ops = append(ops, record.SessionOp{Session: r.number, Home: r.home})
 		w.Session(&ops[i])
 	}

@@ -297,7 +297,7 @@ func (e *Engine) run(ctx context.Context) error {
 		e.owned.Go(e.resumeDeliveries)
 	}
 	e.mu.f.wake = e.wakeClock
-	for _, v := range e.mu.f.expiring {
+	for _, v := range e.mu.f.placement.expiring {
 		v.since = e.set.Now() // no component could join before
 	}
 	if e.mu.f.indexes.wake = e.indexer.due; len(e.mu.f.indexes.of) > 0 {
@@ -444,3 +444,7 @@ func (e *Engine) letGo() (err error) {
 	}
 	return err
 }
+
+// DataDir is the directory that holds all of the engine: where a program that
+// runs on it opens its control socket.
+func (e *Engine) DataDir() string { return e.set.dir }

@@ -10,7 +10,7 @@ import (
 func (e *Engine) placeWaiting(m *member) {
 	f := e.mu.f
 	var waiting batches[turn]
-	for _, a := range f.found(m) {
+	for _, a := range f.placement.found(m) {
 		if a.stranded() {
 			waiting.add(turn{a, a.next().place})
 		}
@@ -87,7 +87,7 @@ const patience = time.Second
 // time until the next check. mu is held.
 func (e *Engine) logMissing(now time.Time) (time.Duration, error) {
 	next := never
-	for n, x := range e.mu.f.missing {
+	for n, x := range e.mu.f.placement.missing {
 		if x.logged {
 			continue
 		}
@@ -100,7 +100,7 @@ func (e *Engine) logMissing(now time.Time) (time.Duration, error) {
 		}
 		i := slices.IndexFunc(x.actors, (*actor).stranded)
 		if i < 0 {
-			delete(e.mu.f.missing, n)
+			delete(e.mu.f.placement.missing, n)
 			continue
 		}
 		x.logged = true
@@ -115,14 +115,14 @@ func (e *Engine) logMissing(now time.Time) (time.Duration, error) {
 // method, each of them once. It returns the time until the next check. mu is held.
 func (e *Engine) tellCallers(now time.Time) (time.Duration, error) {
 	f := e.mu.f
-	for f.told < len(f.expiring) {
-		v := f.expiring[f.told]
+	for f.placement.told < len(f.placement.expiring) {
+		v := f.placement.expiring[f.placement.told]
 		if wait := v.since.Add(patience).Sub(now); wait > 0 {
 			return wait, nil
 		}
-		f.told++
+		f.placement.told++
 		if v.p.vigil == v && v.p.mayExpire() {
-			f.tellCaller(v.p)
+			f.placement.tellCaller(v.p)
 		}
 		e.rest()
 	}

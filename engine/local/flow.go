@@ -37,6 +37,12 @@ import (
 //	F8 An actor with requests and without a host is in missing, under what the next
 //	   of them needs.
 type flow struct {
+	recorded
+	volatile
+}
+
+// recorded is the part of the flow that the journal determines: a replay makes it again, and a checkpoint saves it.
+type recorded struct {
 	app    string
 	origin engine.Origin // of the data
 	epoch  uint64
@@ -49,45 +55,35 @@ type flow struct {
 	places  uint64 // the newest place given
 
 	lastSession uint64
-	sessions    map[uint64]record.JoinedOp // on record as living
+	sessions    map[uint64]record.JoinedOp // those that are on record as living
 	edits       edits
 
 	reqs   map[engine.ID]*pending
-	list   recency // the same, in order
+	list   recency // has the same requests as reqs, in order
 	count  [statuses]int
 	bytes  [statuses]int             // of the arguments; only those of inFlow and scheduled are exact
 	beside map[engine.Actor]*pending // the newest that is scheduled, parked or failed; older lead on
 	failed []*pending                // in the order in which they failed; may hold settled ones
 	actors *actors.Table[*actor]
-	paused map[engine.Actor]bool // by an operator
+	paused map[engine.Actor]bool // the actors that an operator has paused
 	tombs  map[engine.ID]*pending
+	due    dueHeap // scheduled tells and reminders, the next one first
 
-	reminders map[engine.Actor]map[string]*reminder
-	due       dueHeap // scheduled tells and reminders, the next one first
+	keyedCycles []uint32 // the cycles of the journal in which an invocation with a key has ended, rising
 
-	firings map[reminderKey][]*pending // that are in the flow at their first step, the oldest first
-
-	keyedCycles []uint32 // of the journal, in which an invocation with a key has ended; rising
-
-	overrides map[string]engine.Override // of limits, by name
+	reminders reminders
 	questions questions
+	limits    limits
+	indexes   indexes
 	importing *importing // nil unless a copy is being put in
+}
 
-	indexes indexes
-
-	dirty []*actor // those with changes, for the next checkpoint
-	names record.Names
-	spare spares // of the replay
-
-	// The following fields belong to this process and are not recorded.
-	live  bool               // the journal is applied: requests are delivered
-	hosts map[string][]offer // by type: the living that host it
+// volatile is the part of the flow that belongs to this process.
+type volatile struct {
+	live      bool // the journal is applied: requests are delivered
+	placement placement
 	lateWork
 	drafts []*draft
-	// missing are the stranded actors, by the type or method that no living component has;
-	// freed are those of which the next request has left the line, so that another is next.
-	missing map[need]*absence
-	freed   []*actor
 	// decided have an operator's outcome, and their callees have ended. If they are at no
 	// component, the engine ends them (Engine.applied).
 	decided []*pending
@@ -96,43 +92,43 @@ type flow struct {
 	may     func() bool
 	held    map[*actor]uint64
 	purging map[engine.Actor]int // how many purges go on: nothing begins there
-	// expiring are the requests for stranded actors that do not wait for ever, the longest
-	// first. Of the first told ones the callers know.
-	expiring []*vigil
-	told     int
-	// wake makes the clock check due and expiring; nil: there is none yet.
-	wake func()
-	now  func() time.Time // only for vigils, which are not recorded
+
+	wake func()           // makes the clock check for due work; nil while there is no clock
+	now  func() time.Time // is used only for vigils, which are not recorded
 	// seen and copied are the entries that were looked at in this hold of the mutex, and the
 	// bytes that went into records, see guarded.
 	seen, copied int
-	done         *completed.Index // told of every invocation that has ended
-	rows         *rowTracker      // tracks the rows that the next checkpoint has to write
 
-	limiter *limiter // nil until the epoch begins
+	dirty []*actor         // have changes for the next checkpoint
+	rows  *rowTracker      // tracks the rows that the next checkpoint has to write
+	done  *completed.Index // is told of every invocation that has ended
+	names record.Names
+	spare spares // saves allocations during the replay
+
 	meter   report.Meter
-	builds  []*build        // in the order in which this process has seen them
-	comings []report.Change // only appended to
+	comings []report.Change // lists the components that have come and gone; it is only appended to
 }
 
 func newFlow(done *completed.Index) *flow {
 	return &flow{
-		sessions:  map[uint64]record.JoinedOp{},
-		reqs:      map[engine.ID]*pending{},
-		beside:    map[engine.Actor]*pending{},
-		actors:    actors.NewTable[*actor](),
-		paused:    map[engine.Actor]bool{},
-		overrides: map[string]engine.Override{},
-		purging:   map[engine.Actor]int{},
-		tombs:     map[engine.ID]*pending{},
-		reminders: map[engine.Actor]map[string]*reminder{},
-		firings:   map[reminderKey][]*pending{},
-		hosts:     map[string][]offer{},
-		held:      map[*actor]uint64{},
-		missing:   map[need]*absence{},
-		done:      done,
-		questions: questions{moves: map[uint16]uint32{}, watchers: map[engine.ID][]*member{}},
-		rows:      &rowTracker{},
+		recorded: recorded{
+			sessions:  map[uint64]record.JoinedOp{},
+			reqs:      map[engine.ID]*pending{},
+			beside:    map[engine.Actor]*pending{},
+			actors:    actors.NewTable[*actor](),
+			paused:    map[engine.Actor]bool{},
+			tombs:     map[engine.ID]*pending{},
+			reminders: reminders{of: map[engine.Actor]map[string]*reminder{}, firings: map[reminderKey][]*pending{}},
+			questions: questions{moves: map[uint16]uint32{}, watchers: map[engine.ID][]*member{}},
+			limits:    limits{overrides: map[string]engine.Override{}},
+		},
+		volatile: volatile{
+			placement: placement{hosts: map[string][]hosting{}, missing: map[need]*absence{}},
+			held:      map[*actor]uint64{},
+			purging:   map[engine.Actor]int{},
+			rows:      &rowTracker{},
+			done:      done,
+		},
 	}
 }
 

@@ -48,7 +48,7 @@ func (f *flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 func (f *flow) enter(p *pending) {
 	p.status = inFlow
 	f.tally(p, inFlow, 1)
-	f.noteFiring(p)
+	f.reminders.noteFiring(p)
 	f.adopt(p)
 	p.actor = f.entry(p.req.Actor)
 	f.line(p)
@@ -90,7 +90,7 @@ func (f *flow) outcome(p *pending, x *record.Ending, at engine.Position) {
 func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 	f.rows.touch(p)
 	f.release(p, false)
-	f.forgetFiring(p)
+	f.reminders.forgetFiring(p)
 	f.countRun(p, false)
 	if t.Generation != p.req.Generation { // a component of format 37 has made it
 		t.Generation = p.req.Generation
@@ -137,7 +137,7 @@ func (f *flow) finish(p *pending, x *record.Ending, at engine.Position) {
 	parent := p.parent
 	f.rows.gone(p)
 	f.release(p, false)
-	f.forgetFiring(p)
+	f.reminders.forgetFiring(p)
 	f.countRun(p, x.Flags&record.FlagForced != 0)
 	f.withdraw(p, nil)
 	if x.Flags&record.FlagForced != 0 && p.component != nil && !p.component.gone {
@@ -179,7 +179,7 @@ func (f *flow) leave(p *pending) {
 	}
 	a := p.actor
 	if f.live && a.stranded() && a.next() == p {
-		f.freed = append(f.freed, a)
+		f.placement.freed = append(f.placement.freed, a)
 	}
 	a.line.Remove(p)
 	p.component = nil
@@ -244,7 +244,7 @@ func (f *flow) conclude(p *pending, x *record.Ending, at engine.Position) {
 // waiting requests were ended before, by the same record.
 func (f *flow) purge(id engine.Actor, at engine.Position) {
 	f.edits.add(id, at)
-	for _, r := range f.reminders[id] {
+	for _, r := range f.reminders.of[id] {
 		f.forget(r)
 	}
 	a := f.entry(id)

@@ -78,7 +78,7 @@ func (f *flow) park(p *pending, attempts uint32, fail *engine.Failure, when time
 	parent := p.parent
 	f.rows.touch(p)
 	f.release(p, false)
-	f.forgetFiring(p)
+	f.reminders.forgetFiring(p)
 	if p.req.InPlace {
 		f.tally(p, inFlow, -1)
 		p.disown()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // build is a version of the components that host actors. Nil stands for components without a
@@ -23,15 +24,15 @@ const (
 )
 
 // buildOf returns the build of a component that joins or resumes.
-func (f *flow) buildOf(m *member) *build {
+func (pl *placement) buildOf(m *member, sessions map[uint64]record.JoinedOp) *build {
 	if m.Version == "" || len(m.Types) == 0 {
 		return nil
 	}
-	if i := slices.IndexFunc(f.builds, func(b *build) bool { return b.version == m.Version }); i >= 0 {
-		return f.builds[i]
+	if i := slices.IndexFunc(pl.builds, func(b *build) bool { return b.version == m.Version }); i >= 0 {
+		return pl.builds[i]
 	}
 	b, living := &build{version: m.Version, rank: m.number}, map[string]bool{}
-	for _, s := range f.sessions {
+	for _, s := range sessions {
 		if s.Rank == 0 {
 			continue
 		}
@@ -39,14 +40,14 @@ func (f *flow) buildOf(m *member) *build {
 			b.rank = s.Rank
 		}
 	}
-	if !living[b.version] && len(f.hosts) > 0 {
+	if !living[b.version] && len(pl.hosts) > 0 {
 		b.ran = new([ranBits / 64]uint64)
 	}
-	if len(f.builds) > mostBuilds+len(living) {
-		i := slices.IndexFunc(f.builds, func(b *build) bool { return !living[b.version] })
-		f.builds = slices.Delete(f.builds, i, i+1)
+	if len(pl.builds) > mostBuilds+len(living) {
+		i := slices.IndexFunc(pl.builds, func(b *build) bool { return !living[b.version] })
+		pl.builds = slices.Delete(pl.builds, i, i+1)
 	}
-	f.builds = append(f.builds, b)
+	pl.builds = append(pl.builds, b)
 	return b
 }
 
@@ -78,7 +79,7 @@ func ranBit(a engine.Actor) uint64 {
 
 // oldestFor returns the oldest build that may run a method of an actor: of those that have the
 // method, the newest on which the actor may have run.
-func oldestFor(a engine.Actor, hosts []offer, method string, has func(offer, string) bool) (oldest *build) {
+func oldestFor(a engine.Actor, hosts []hosting, method string, has func(hosting, string) bool) (oldest *build) {
 	for _, o := range hosts {
 		if b := o.m.build; oldest.before(b) && has(o, method) && b.mayHaveRun(a) {
 			oldest = b

@@ -19,9 +19,9 @@ func TestBuildsKeepTheirOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, op := range []record.JoinedOp{ops[1], ops[0]} {
-		f.offer(&member{number: op.Number, Component: engine.Component{Version: op.Version, Types: []engine.Type{{Name: "A"}}}})
+		f.placement.add(&member{number: op.Number, Component: engine.Component{Version: op.Version, Types: []engine.Type{{Name: "A"}}}}, f.sessions)
 	}
-	if b := oldestFor(engine.Actor{Type: "A", ID: "1"}, f.hosts["A"], "M", offer.has); b == nil || b.version != "new" {
+	if b := oldestFor(engine.Actor{Type: "A", ID: "1"}, f.placement.hosts["A"], "M", hosting.has); b == nil || b.version != "new" {
 		t.Error("an actor whose past is unknown may run on the old build")
 	}
 }

@@ -9,28 +9,28 @@ import (
 // A firing that has not begun is removed with its reminder: the record of the change has an outcome
 // for it. So a time-out that came due during a method does not run after that method has removed it.
 
-// noteFiring adds p to flow.firings if it is one.
-func (f *flow) noteFiring(p *pending) {
+// noteFiring adds p to the firings if it is one.
+func (rs *reminders) noteFiring(p *pending) {
 	if name := p.req.Reminder; name != "" {
 		key := reminderKey{p.req.Actor, name}
-		f.firings[key] = append(f.firings[key], p)
+		rs.firings[key] = append(rs.firings[key], p)
 	}
 }
 
 // forgetFiring undoes noteFiring, when the first step ends or is parked.
-func (f *flow) forgetFiring(p *pending) {
+func (rs *reminders) forgetFiring(p *pending) {
 	if p.req.Reminder == "" {
 		return
 	}
 	key := reminderKey{p.req.Actor, p.req.Reminder}
-	switch list, i := f.firings[key], slices.Index(f.firings[key], p); {
+	switch list, i := rs.firings[key], slices.Index(rs.firings[key], p); {
 	case i < 0:
 	case len(list) == 1:
-		delete(f.firings, key)
+		delete(rs.firings, key)
 	case i == 0:
-		list[0], f.firings[key] = nil, list[1:]
+		list[0], rs.firings[key] = nil, list[1:]
 	default:
-		f.firings[key] = slices.Delete(list, i, i+1)
+		rs.firings[key] = slices.Delete(list, i, i+1)
 	}
 }
 
@@ -50,5 +50,5 @@ func (f *flow) cannotHaveBegun(p *pending) bool {
 	case !p.actor.line.Holds(p) || p.isLone():
 		return true
 	}
-	return p.hosted() && (f.paused[p.req.Actor] || f.limiter.awaited(p.req.ID) != "") && !p.runs()
+	return p.hosted() && (f.paused[p.req.Actor] || f.limits.limiter.awaited(p.req.ID) != "") && !p.runs()
 }

@@ -5,20 +5,26 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
+// limits holds the changes that operators have made to limits, and passes them on to the permits of this process.
+type limits struct {
+	overrides map[string]engine.Override // by name
+	limiter   *limiter                   // is not recorded; nil until the epoch begins
+}
+
 // override applies the op override.
-func (f *flow) override(name string, o engine.Override) {
-	if f.overrides[name] = o; o == (engine.Override{}) {
-		delete(f.overrides, name)
+func (ls *limits) override(name string, o engine.Override) {
+	if ls.overrides[name] = o; o == (engine.Override{}) {
+		delete(ls.overrides, name)
 	}
-	if f.limiter != nil {
-		f.limiter.override(name, o)
+	if ls.limiter != nil {
+		ls.limiter.override(name, o)
 	}
 }
 
-func (f *flow) replayOverride(b []byte) error {
+func (ls *limits) replay(b []byte) error {
 	name, o, err := record.DecodeOverride(b)
 	if err == nil {
-		f.override(name, o)
+		ls.override(name, o)
 	}
 	return err
 }

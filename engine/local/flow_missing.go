@@ -49,8 +49,8 @@ func (x *absence) add(a *actor) {
 }
 
 // needOf returns the present need of a stranded actor.
-func (f *flow) needOf(a *actor) need {
-	if len(f.hosts[*a.typ]) == 0 {
+func (pl *placement) needOf(a *actor) need {
+	if len(pl.hosts[*a.typ]) == 0 {
 		return need{typ: *a.typ}
 	}
 	return need{*a.typ, a.next().req.Method}
@@ -58,26 +58,26 @@ func (f *flow) needOf(a *actor) need {
 
 // miss notes a stranded actor.
 func (f *flow) miss(a *actor) {
-	n := f.needOf(a)
-	x := f.missing[n]
+	n := f.placement.needOf(a)
+	x := f.placement.missing[n]
 	if x == nil {
 		x = &absence{}
-		f.missing[n] = x
+		f.placement.missing[n] = x
 		f.alarm()
 	}
 	x.add(a)
 }
 
 // found takes out the actors that may have waited for m.
-func (f *flow) found(m *member) (actors []*actor) {
-	for n, x := range f.missing {
-		if slices.ContainsFunc(f.hosts[n.typ], func(o offer) bool { return o.m == m && (n.method == "" || o.has(n.method)) }) {
+func (pl *placement) found(m *member) (actors []*actor) {
+	for n, x := range pl.missing {
+		if slices.ContainsFunc(pl.hosts[n.typ], func(o hosting) bool { return o.m == m && (n.method == "" || o.has(n.method)) }) {
 			if actors == nil {
 				actors = x.actors // there may be many: they are not copied
 			} else {
 				actors = append(actors, x.actors...)
 			}
-			delete(f.missing, n)
+			delete(pl.missing, n)
 		}
 	}
 	return actors
@@ -85,36 +85,36 @@ func (f *flow) found(m *member) (actors []*actor) {
 
 // lacks returns the type or method that p waits for because no component has it, or because
 // the component that holds its actor does not. Otherwise it returns "".
-func (f *flow) lacks(p *pending) string {
+func (pl *placement) lacks(p *pending) string {
 	a := p.actor
 	if a.next() != p || a.holder != nil {
 		return ""
 	}
 	root, _ := a.line.Root()
 	here := false // a component has it, and the actor can be there
-	for _, o := range f.hosts[*a.typ] {
+	for _, o := range pl.hosts[*a.typ] {
 		here = here || o.has(p.req.Method) && (root == p || a.component == nil || a.component == o.m)
 	}
 	if here {
 		return ""
 	}
-	return f.needOf(a).String()
+	return pl.needOf(a).String()
 }
 
 // unheard refuses a call from outside to a method that no living component has,
 // although its type is hosted.
-func (f *flow) unheard(r *engine.Request) error {
-	hosts := f.hosts[r.Actor.Type]
+func (pl *placement) unheard(r *engine.Request) error {
+	hosts := pl.hosts[r.Actor.Type]
 	if r.Kind != engine.KindCall || !r.Waiter.IsZero() || len(hosts) == 0 ||
-		slices.ContainsFunc(hosts, func(o offer) bool { return o.has(r.Method) }) {
+		slices.ContainsFunc(hosts, func(o hosting) bool { return o.has(r.Method) }) {
 		return nil
 	}
 	return &engine.Error{Code: engine.ErrNoMethod, Actor: r.Actor.String(), Method: r.Method, Err: errors.New("no component has the method")}
 }
 
-func (f *flow) tellCaller(p *pending) {
-	n := f.needOf(p.actor)
-	x := f.missing[n]
+func (pl *placement) tellCaller(p *pending) {
+	n := pl.needOf(p.actor)
+	x := pl.missing[n]
 	if x == nil {
 		return
 	}

@@ -100,7 +100,7 @@ func TestStrangersLeaveNothing(t *testing.T) {
 	}
 	w.e.mu.Lock()
 	defer w.e.mu.Unlock()
-	if n := len(w.e.mu.f.missing[need{typ: "X"}].actors); n > 3 {
+	if n := len(w.e.mu.f.placement.missing[need{typ: "X"}].actors); n > 3 {
 		t.Errorf("%d actors are kept, and one waits", n)
 	}
 }

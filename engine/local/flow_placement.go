@@ -5,8 +5,23 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
+
+// placement knows which living components host which types, and which actors wait for a host. None of it is recorded.
+type placement struct {
+	hosts  map[string][]hosting // by type
+	builds []*build             // in the order in which this process has seen them
+	// missing are the stranded actors, by the type or method that no living component has;
+	// freed are those of which the next request has left the line, so that another is next.
+	missing map[need]*absence
+	freed   []*actor
+	// expiring are the requests for stranded actors that do not wait for ever, the longest
+	// first. Of the first told ones the callers know.
+	expiring []*vigil
+	told     int
+}
 
 // member is a component that has joined in this process.
 type member struct {
@@ -36,15 +51,15 @@ func (m *member) respond(r engine.Response) {
 	}
 }
 
-// offer is an actor type as one living component hosts it.
-type offer struct {
+// hosting is an actor type as one living component hosts it.
+type hosting struct {
 	*engine.Type
 	m       *member
 	methods map[string]bool // nil: any
 }
 
-func (m *member) offer(t *engine.Type) offer {
-	o := offer{Type: t, m: m}
+func (m *member) hosting(t *engine.Type) hosting {
+	o := hosting{Type: t, m: m}
 	if !t.Closed() {
 		return o
 	}
@@ -55,12 +70,12 @@ func (m *member) offer(t *engine.Type) offer {
 	return o
 }
 
-func (o offer) has(method string) bool {
+func (o hosting) has(method string) bool {
 	return o.methods == nil || o.methods[method] || o.Method(method) != nil
 }
 
 // reads reports whether the component may run a method as a read-only one.
-func (o offer) reads(method string) bool {
+func (o hosting) reads(method string) bool {
 	return o.methods == nil || o.Reads(method)
 }
 
@@ -136,8 +151,8 @@ func (p *pending) hosted() bool { return p.component != nil && !p.component.gone
 func (f *flow) place(a *actor) bool {
 	var best *member
 	method := a.next().req.Method
-	hosts := f.hosts[*a.typ]
-	oldest := oldestFor(a.Actor(), hosts, method, offer.has)
+	hosts := f.placement.hosts[*a.typ]
+	oldest := oldestFor(a.Actor(), hosts, method, hosting.has)
 	for _, o := range hosts {
 		if (best == nil || o.m.live < best.live) && o.has(method) && !o.m.build.before(oldest) {
 			best = o.m
@@ -161,12 +176,12 @@ func (f *flow) unplace(a *actor) {
 	}
 }
 
-// offer makes m a host of its types.
-func (f *flow) offer(m *member) {
-	m.build = f.buildOf(m)
+// add makes m a host of its types.
+func (pl *placement) add(m *member, sessions map[uint64]record.JoinedOp) {
+	m.build = pl.buildOf(m, sessions)
 	for i := range m.Types {
 		t := &m.Types[i]
-		f.hosts[t.Name] = append(f.hosts[t.Name], m.offer(t))
+		pl.hosts[t.Name] = append(pl.hosts[t.Name], m.hosting(t))
 	}
 }
 
@@ -190,13 +205,13 @@ func (p *pending) isLone() bool {
 
 // expel takes m out of those that host types. Its actors stay where they are
 // until replace.
-func (f *flow) expel(m *member) {
+func (pl *placement) expel(m *member) {
 	m.gone = true
 	for i := range m.Types {
 		t := m.Types[i].Name
-		f.hosts[t] = slices.DeleteFunc(f.hosts[t], func(o offer) bool { return o.m == m })
-		if len(f.hosts[t]) == 0 {
-			delete(f.hosts, t)
+		pl.hosts[t] = slices.DeleteFunc(pl.hosts[t], func(o hosting) bool { return o.m == m })
+		if len(pl.hosts[t]) == 0 {
+			delete(pl.hosts, t)
 		}
 	}
 }
@@ -232,9 +247,9 @@ func (f *flow) expire(p *pending) {
 		return
 	}
 	p.vigil = &vigil{p, f.now()}
-	f.expiring = append(f.expiring, p.vigil)
+	f.placement.expiring = append(f.placement.expiring, p.vigil)
 	// The clock waits for an older one anyway. It is woken now and then to drop those that are over.
-	if n := len(f.expiring); n == f.told+1 || n%1024 == 0 {
+	if n := len(f.placement.expiring); n == f.placement.told+1 || n%1024 == 0 {
 		f.alarm()
 	}
 }

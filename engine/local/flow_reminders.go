@@ -10,6 +10,28 @@ import (
 	"github.com/pawl-go/pawl/internal/cron"
 )
 
+// reminders are the durable timers of all actors.
+type reminders struct {
+	of      map[engine.Actor]map[string]*reminder
+	firings map[reminderKey][]*pending // those that are in the flow at their first step, the oldest first
+}
+
+// get returns a reminder, or nil.
+func (rs *reminders) get(a engine.Actor, name string) *reminder { return rs.of[a][name] }
+
+func (rs *reminders) add(r *reminder) {
+	if rs.of[r.Actor] == nil {
+		rs.of[r.Actor] = map[string]*reminder{}
+	}
+	rs.of[r.Actor][r.Name] = r
+}
+
+func (rs *reminders) remove(r *reminder) {
+	if delete(rs.of[r.Actor], r.Name); len(rs.of[r.Actor]) == 0 {
+		delete(rs.of, r.Actor)
+	}
+}
+
 // reminder is a durable timer on record. Its generation is the position of the
 // record that set it, so that firings of an older schedule have other ids.
 type reminder struct {
@@ -32,9 +54,7 @@ func (r *reminder) when() time.Time {
 
 // remind applies the op reminder.
 func (f *flow) remind(c *engine.ReminderChange, at engine.Position) {
-	of := f.reminders[c.Actor]
-	old := of[c.Name]
-	if old != nil {
+	if old := f.reminders.get(c.Actor, c.Name); old != nil {
 		f.forget(old)
 	}
 	if !c.Remove {
@@ -44,12 +64,7 @@ func (f *flow) remind(c *engine.ReminderChange, at engine.Position) {
 
 // schedule adds a reminder.
 func (f *flow) schedule(r *reminder) {
-	of := f.reminders[r.Actor]
-	if of == nil {
-		of = map[string]*reminder{}
-		f.reminders[r.Actor] = of
-	}
-	of[r.Name] = r
+	f.reminders.add(r)
 	f.due.push(r.when(), nil, r)
 	f.alarm()
 	f.reminderChanged(r)
@@ -57,11 +72,7 @@ func (f *flow) schedule(r *reminder) {
 
 // forget drops a reminder.
 func (f *flow) forget(r *reminder) {
-	of := f.reminders[r.Actor]
-	delete(of, r.Name)
-	if len(of) == 0 {
-		delete(f.reminders, r.Actor)
-	}
+	f.reminders.remove(r)
 	f.due.remove(r.heap)
 	f.reminderChanged(r)
 }
@@ -70,7 +81,7 @@ func (f *flow) forget(r *reminder) {
 // zero time. One before the last, since the clock was set back, begins another generation:
 // there may have been firings at those times already.
 func (f *flow) advance(a engine.Actor, name string, due, fired time.Time, at engine.Position) {
-	r := f.reminders[a][name]
+	r := f.reminders.get(a, name)
 	if r == nil {
 		return
 	}

@@ -52,7 +52,7 @@ func (f *flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		}
 		return err
 	case record.OpOverride:
-		return f.replayOverride(b)
+		return f.limits.replay(b)
 	case record.OpLost:
 		var l record.Losses
 		if err := l.Decode(b); err != nil {

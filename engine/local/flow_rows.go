@@ -68,7 +68,7 @@ func (f *flow) encodeMarker() []byte {
 	for _, n := range f.keyedCycles {
 		w.Uint(14, uint64(n))
 	}
-	w.Overrides(f.overrides)
+	w.Overrides(f.limits.overrides)
 	for _, x := range f.edits.newest {
 		at := w.Open(12)
 		w.Actor(1, x.actor)
@@ -123,7 +123,7 @@ func (f *flow) decodeMarker(b []byte) error {
 		case 14:
 			f.keyedCycles = append(f.keyedCycles, uint32(d.Num))
 		case record.OpOverride:
-			d.Err = f.replayOverride(d.Body)
+			d.Err = f.limits.replay(d.Body)
 		}
 	}
 	if f.tokens == 0 {
@@ -349,7 +349,7 @@ func (f *flow) adoptRows(saved []*savedRequest) error {
 		switch p.status {
 		case inFlow:
 			f.tally(p, inFlow, 1)
-			f.noteFiring(p)
+			f.reminders.noteFiring(p)
 			f.adopt(p)
 			p.actor = f.entry(p.req.Actor)
 			p.actor.line.Add(p)

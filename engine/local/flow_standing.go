@@ -165,12 +165,12 @@ func (f *flow) relate(p *pending, in *engine.Info, now time.Time) {
 
 // hindrance adds the reason why p cannot begin on its actor.
 func (f *flow) hindrance(p *pending, in *engine.Info) {
-	in.Limit = f.limiter.explain(p.req.ID)
+	in.Limit = f.limits.limiter.explain(p.req.ID)
 	if !in.Began.IsZero() || p.child != nil {
 		return // it runs, or waits for a callee
 	}
 	in.Paused = f.paused[p.req.Actor]
-	in.Missing = f.lacks(p)
+	in.Missing = f.placement.lacks(p)
 	if p.actor.next() == p {
 		return
 	}

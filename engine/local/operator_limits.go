@@ -20,14 +20,14 @@ func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) 
 		return err
 	}
 	return o.act(ctx, func(f *flow) (engine.Position, error) {
-		if _, there := f.overrides[name]; !there && x != (engine.Override{}) && len(f.overrides) >= mostOverrides {
+		if _, there := f.limits.overrides[name]; !there && x != (engine.Override{}) && len(f.limits.overrides) >= mostOverrides {
 			return 0, &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("operators have changed %d limits, which is the maximum: reset one", mostOverrides)}
 		}
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		w.Override(name, x)
-		return o.e.recordOp(w, func(engine.Position) { f.override(name, x) })
+		return o.e.recordOp(w, func(engine.Position) { f.limits.override(name, x) })
 	})
 }
 

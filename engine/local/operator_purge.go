@@ -125,7 +125,7 @@ func (x *purgedPart) take(f *flow, id engine.Actor) error {
 		}
 		x.add(p)
 	}
-	for name := range f.reminders[id] {
+	for name := range f.reminders.of[id] {
 		if x.more = len(x.ends)+len(x.reminders) == purgedAtOnce; x.more {
 			return nil
 		}

@@ -158,7 +158,7 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*pending, error
 	f := s.e.mu.f
 	for _, r := range ef.Requests {
 		if !r.Keyed { // a keyed one may be known already, see classify
-			if err := f.unheard(r); err != nil {
+			if err := f.placement.unheard(r); err != nil {
 				return nil, err
 			}
 		}
@@ -493,7 +493,7 @@ func (e *Engine) remindersOf(a engine.Actor) []engine.Reminder {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	list := []engine.Reminder{}
-	for _, r := range e.mu.f.reminders[a] {
+	for _, r := range e.mu.f.reminders.of[a] {
 		list = append(list, r.Reminder)
 		e.rest()
 	}

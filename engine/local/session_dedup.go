@@ -236,7 +236,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 			r.Generation = l.generation
 		}
 		if sender == nil {
-			return f.unheard(r)
+			return f.placement.unheard(r)
 		}
 		return nil
 	}

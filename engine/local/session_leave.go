@@ -101,7 +101,7 @@ func (e *Engine) recordEnd(m *member, left bool) (abandoned []engine.ID, at engi
 		return nil, 0, err
 	}
 	m.ending = true
-	e.mu.f.expel(m)
+	e.mu.f.placement.expel(m)
 	l := record.Losses{Sessions: []uint64{m.number}, Left: left, When: e.set.Now()}
 	abandoned, at, err = e.recordLosses(l, func(p *pending) bool { return p.component == m })
 	if err != nil {
@@ -125,7 +125,7 @@ func (e *Engine) drop(m *member) {
 func (e *Engine) fenceAll() {
 	var ended []uint64
 	for _, m := range e.mu.members {
-		e.mu.f.expel(m)
+		e.mu.f.placement.expel(m)
 		close(m.fenced)
 		ended = append(ended, m.number)
 	}

@@ -41,10 +41,10 @@ const keptLimits = 1000
 func (e *Engine) openLimiter() {
 	f := e.mu.f
 	e.limiter = &limiter{now: e.set.Now, limits: map[string]*limit{}, waiters: map[engine.ID][]*permits.Ticket{}}
-	if f.limiter = e.limiter; f.lastSession > 0 {
+	if f.limits.limiter = e.limiter; f.lastSession > 0 {
 		e.limiter.unknown = e.set.Now()
 	}
-	for name, o := range f.overrides {
+	for name, o := range f.limits.overrides {
 		e.limiter.override(name, o)
 	}
 }

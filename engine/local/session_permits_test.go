@@ -19,8 +19,8 @@ func TestOverridesAreInCheckpointsAndCopies(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := w.e.limits().Items; len(got) != 1 || got[0].Override != want || copied.overrides["bank"] != want {
-		t.Errorf("after a checkpoint %+v, in a copy %+v", got, copied.overrides)
+	if got := w.e.limits().Items; len(got) != 1 || got[0].Override != want || copied.limits.overrides["bank"] != want {
+		t.Errorf("after a checkpoint %+v, in a copy %+v", got, copied.limits.overrides)
 	}
 }
 

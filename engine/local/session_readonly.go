@@ -90,8 +90,8 @@ func (s *session) reader(r *engine.Request) (best *member, joined <-chan struct{
 		return nil, nil, err
 	}
 	f := s.e.mu.f
-	a, hosts := f.actors.Get(r.Actor), f.hosts[r.Actor.Type]
-	oldest := oldestFor(r.Actor, hosts, r.Method, offer.reads)
+	a, hosts := f.actors.Get(r.Actor), f.placement.hosts[r.Actor.Type]
+	oldest := oldestFor(r.Actor, hosts, r.Method, hosting.reads)
 	for _, o := range hosts {
 		if o.reads(r.Method) && (!o.m.build.before(oldest) || a != nil && a.component == o.m) && (best == nil || a != nil && a.component == o.m) {
 			best = o.m

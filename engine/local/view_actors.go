@@ -36,7 +36,7 @@ func (e *Engine) typesInMemory() map[string]bool {
 	defer e.walking.Unlock()
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for t := range e.mu.f.hosts {
+	for t := range e.mu.f.placement.hosts {
 		set[t] = true
 	}
 	var last *string
@@ -46,7 +46,7 @@ func (e *Engine) typesInMemory() map[string]bool {
 		}
 		e.rest()
 	}
-	for a := range e.mu.f.reminders {
+	for a := range e.mu.f.reminders.of {
 		set[a.Type] = true
 		e.rest()
 	}

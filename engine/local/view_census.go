@@ -136,7 +136,7 @@ func (c *counter) end(x *report.Call, p *pending) {
 	f, in := c.e.mu.f, p.brief(c.At)
 	x.Status, x.Error, x.GivenUp = in.Status, in.LastError, in.GivenUp
 	s := report.Stop{State: string(in.Status), Began: in.Began, Attempts: in.Attempts, NextAttempt: in.NextAttempt}
-	switch limit := f.limiter.awaited(p.req.ID); {
+	switch limit := f.limits.limiter.awaited(p.req.ID); {
 	case p.status == ended && f.tombs[p.req.ID] == nil: // during a rest
 		s.State = string(engine.StatusRunning)
 	case p.status == asleep:
@@ -149,7 +149,7 @@ func (c *counter) end(x *report.Call, p *pending) {
 	case f.paused[p.req.Actor]:
 		x.InLine, s = true, report.Stop{State: report.Paused}
 	default:
-		if missing := f.lacks(p); missing != "" {
+		if missing := f.placement.lacks(p); missing != "" {
 			x.InLine, s = true, report.Stop{State: report.NoHost, Missing: missing}
 		}
 	}

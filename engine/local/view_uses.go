@@ -76,7 +76,7 @@ func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
 func (s *survey) reminders() {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	for a, byName := range s.e.mu.f.reminders {
+	for a, byName := range s.e.mu.f.reminders.of {
 		if s.e.rest(); a.Type != s.typ {
 			continue
 		}
