@@ -32,7 +32,7 @@ func TestArchitectureNamesFunctions(t *testing.T) {
 // The picture of the parts in docs/architecture.md fits a screen and has every folder at the top.
 // With docs/internals/packages.md it has every package, programs, examples and tests aside.
 func TestArchitectureNamesPackages(t *testing.T) {
-	_, rest, _ := strings.Cut(read(t, "docs/architecture.md"), "## The parts\n\n```\n")
+	_, rest, _ := strings.Cut(read(t, "docs/architecture.md"), "\n```\n")
 	parts, _, ok := strings.Cut(rest, "\n```\n")
 	if !ok {
 		t.Fatal("docs/architecture.md shows no parts: has its form changed?")
