@@ -13,12 +13,16 @@ import (
 func Remind[A, In, Out any](
 	ctx context.Context, to Ref[A], name string, m func(A, context.Context, In) (Out, error), in In, w When,
 ) error {
-	if _, repeats := w.(Periodic); repeats { // Schedule would keep the next firing of an equal one
-		if err := Unschedule(ctx, to, name); err != nil {
-			return err
-		}
-	}
-	return Schedule(ctx, to, name, m, in, w)
+	return Schedule(ctx, to, name, m, in, anew{w})
+}
+
+// anew is a schedule that replaces an equal one too, whose next firing Schedule would keep.
+type anew struct{ When }
+
+func (w anew) schedule(r *engine.Reminder) error {
+	err := w.When.schedule(r)
+	r.Declared = 0
+	return err
 }
 
 // Unremind removes a reminder.

@@ -233,6 +233,10 @@ func TestRemindReplaces(t *testing.T) {
 		if due[1].Sub(due[0]) != time.Minute {
 			w.Errorf("due at %v", due)
 		}
+		err := pawl.Remind(w.Context(), boxes.Actor("a"), "hourly", (*Box).Add, 1, pawl.Every(-time.Hour))
+		if all, _ := pawl.Reminders(w.Context(), boxes.Actor("a")); err == nil || len(all) != 1 {
+			w.Errorf("a reminder that is refused (%v) leaves %v, want the old one", err, all)
+		}
 	})
 }
 
