@@ -42,7 +42,8 @@ import (
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
 // [Retry], and [OutcomeUnknown] is true for the error.
 //
-// Act returns [ErrCanceled] if an operator has ended the invocation. If the result cannot be
+// A cancel ([Future.Cancel]) ends the context of f. Act then returns [ErrCanceled], unless f
+// returns a value or has a recorded result. If the result cannot be
 // encoded, is too large, or does not fit T any more ([ErrBadState]), the invocation is parked with
 // its undos, whatever the method returns.
 func Act[T any](ctx context.Context, name string, f func(context.Context) (T, error), opts ...ActOption) (out T, err error) {
@@ -107,7 +108,10 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 			return nil, err
 		}
 	}
-	inner, backoff := context.WithValue(ctx, actionKey{}, a), a.backoff.withDefaults()
+	inner, cancel := context.WithCancelCause(context.WithValue(ctx, actionKey{}, a))
+	defer cancel(nil)
+	a.OnCancel(func() { cancel(a.try.Canceled()) })
+	backoff := a.backoff.withDefaults()
 	for n := 1; ; n++ {
 		if a.app.probe != nil {
 			a.app.probe.Acts(a.try, name)
@@ -115,6 +119,11 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		op := opOf(OpAction, a.try)
 		op.Name, op.Attempt = name, n
 		v, err := around(inner, a.app.hooks, op, f)
+		if err != nil {
+			if stop := a.Interrupted(); stop != nil {
+				return nil, stop
+			}
+		}
 		wait, open := undecidedBy(err)
 		switch {
 		case !open:

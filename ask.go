@@ -48,11 +48,21 @@ func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption
 	return &Question[T]{o.app, q, placed(err)}
 }
 
-// AskOption is an option of [Ask].
+// AskOption is an option of [Ask], and a [SendOption].
 type AskOption struct{ within time.Duration }
+
+func (o AskOption) callOption(c dispatch.Call) dispatch.Call { return o.tellOption(c) }
+
+func (o AskOption) tellOption(c dispatch.Call) dispatch.Call {
+	c.Within = o.within
+	return c
+}
 
 // Within lets a question end with [ErrExpired] if it has no answer after d, by the wall clock.
 // Without it, a question stays open for ever.
+//
+// For a call or a tell it is a deadline: the invocation is cancelled ([Future.Cancel]) d after the
+// request, or after the end of its delay. That holds over tail calls and restarts.
 func Within(d time.Duration) AskOption { return AskOption{max(d, 1)} }
 
 // Question is a question that a method has opened with [Ask]. It is valid until the method ends.

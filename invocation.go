@@ -21,7 +21,7 @@ const (
 	StatusParked    = engine.StatusParked    // an operator has to act: its attempts were given up, or it is a tell that ended with an error
 	StatusFailed    = engine.StatusFailed    // ended with an error, which its caller has received
 	StatusDone      = engine.StatusDone      // ended with a value
-	StatusCanceled  = engine.StatusCanceled  // ended by an operator, or because its caller has failed
+	StatusCanceled  = engine.StatusCanceled  // ended by a cancel, by an operator, or because its caller has failed
 )
 
 // Invocation describes an invocation and its current or last step. The HTTP API and the command

@@ -66,6 +66,8 @@ func (r *request) checkOptions() error {
 		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make: use Key outside of methods")))
 	case c.Undo != nil && (c.Once == "" || c.Detached || r.readOnly):
 		return r.about(misuse(ErrBadMethod, errors.New("only a nested call with Once can have an Undo, and its method must not be read-only")))
+	case c.Within > 0 && r.readOnly:
+		return r.about(misuse(ErrBadMethod, errors.New("a read-only method cannot have Within: give its context a deadline")))
 	case c.Once != "" && c.Key != "":
 		return r.about(misuse(ErrBadMethod, errors.New("a call cannot have both Key and Once")))
 	default:

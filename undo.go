@@ -52,7 +52,7 @@ func (u *UndoOption) call(ctx context.Context) (*dispatch.Call, error) {
 // UndoneID returns, in an invocation that [Undo] has sent, the [StepID] that the action had, or the
 // [InvocationID] of the call. Elsewhere it returns "".
 func UndoneID(ctx context.Context) string {
-	if try := dispatch.From(ctx); try != nil && try.Request().Undo != nil {
+	if try := dispatch.From(ctx); try != nil && try.Request().Undo != nil && try.Request().Undo.When != engine.UndoDeferred {
 		return try.Request().Undo.Of.String()
 	}
 	return ""

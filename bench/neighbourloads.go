@@ -408,6 +408,7 @@ func (idleHandler) Deliver(engine.Delivery)                       {}
 func (idleHandler) Respond(engine.Response)                       {}
 func (idleHandler) Cancel(*engine.Request, *engine.Outcome, bool) {}
 func (idleHandler) Revoke(*engine.Request)                        {}
+func (idleHandler) Interrupt(*engine.Request, engine.Mark)        {}
 func (idleHandler) CallerGone(*engine.Request)                    {}
 func (idleHandler) Pause(engine.Actor, bool)                      {}
 func (idleHandler) Forget(engine.Actor)                           {}

@@ -39,6 +39,7 @@ type Effects struct {
 	Writes    []Write // of the actor of the attempt
 	Reminders []ReminderChange
 	Requests  []*Request
+	Stops     []Stop    // they follow the requests
 	Progress  *Progress // for Send by an attempt only; it comes first in the record
 	// Began is the time at which the attempt began, for operators; zero if it is not
 	// known. In a record with an outcome the engine stores how long the attempt took.
@@ -53,7 +54,7 @@ type Effects struct {
 
 // Empty reports whether there is nothing to record.
 func (e *Effects) Empty() bool {
-	return len(e.Writes) == 0 && len(e.Reminders) == 0 && len(e.Requests) == 0 && e.Progress == nil
+	return len(e.Writes) == 0 && len(e.Reminders) == 0 && len(e.Requests) == 0 && len(e.Stops) == 0 && e.Progress == nil
 }
 
 // Outcome is the end of a step: a value, an error, or a tail call. At most one of

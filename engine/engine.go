@@ -243,6 +243,8 @@ type Delivery struct {
 	// Undos is true if the invocation has undos on record. Its outcome must not be posted, since
 	// they may take its place in the line.
 	Undos bool
+	// Mark is the cancel that holds for the invocation; nil for none.
+	Mark *Mark
 	// Token is the actor's fence token: it increases with every placement.
 	Token uint64
 	// Paused is true if an operator has paused the actor: begin no request until
@@ -282,6 +284,10 @@ type Handler interface {
 	// case, and discards the writes and outcome of the code; if begun is not set, it
 	// ignores an invocation whose code runs or has run.
 	Cancel(r *Request, o *Outcome, begun bool)
+
+	// Interrupt reports that a cancel holds for an invocation delivered here (see Stop). It may
+	// be repeated.
+	Interrupt(r *Request, m Mark)
 
 	// Revoke reports that an operator has ended an invocation delivered here by force,
 	// after Cancel: its attempt has no further effect. The dispatcher ends the context

@@ -15,7 +15,7 @@ const (
 	StatusParked    Status = "parked"    // an operator must act: it was given up, or is a tell that ended with an error
 	StatusFailed    Status = "failed"    // ended with an error, which its caller has received
 	StatusDone      Status = "done"      // ended with a value
-	StatusCanceled  Status = "canceled"  // ended by an operator, or because its caller has failed
+	StatusCanceled  Status = "canceled"  // ended by a cancel, by an operator, or because its caller has failed
 )
 
 // Statuses holds all statuses, in the order of an invocation's life.

@@ -13,6 +13,8 @@ type Progress struct {
 	// sent in the record of an outcome that is an error. A failure of the action or call that
 	// it takes back drops it, unless that is in doubt.
 	Undo *Request
+	// Abandoned is an action that a cancel has left in doubt. Its undo becomes UndoAlways.
+	Abandoned ID
 	// Ask opens a question. Its answer goes to Handler.Respond under the question's id, also
 	// if it was there before. The end of the step withdraws the question, unless the next step
 	// waits for it (Request.After).
@@ -60,6 +62,7 @@ type Undo struct {
 	Of       ID     // the action or call
 	Replaces ID     // the invocation whose place it takes; zero for none
 	Rank     uint32 // among the undos that take one place, from 1
+	When     UndoWhen
 }
 
 // Replaces returns the invocation whose place in the line r takes, or the zero ID.

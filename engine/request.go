@@ -116,6 +116,8 @@ type Request struct {
 	// Created is the time of the first request of the invocation. The sender sets it; a
 	// tail call keeps it.
 	Created time.Time
+	// Within is the time from Created to the deadline of the invocation; 0 for none. A tail call keeps it.
+	Within time.Duration
 
 	Reminder string // the name of the reminder, in the first step of a firing
 
@@ -152,6 +154,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		InPlace: keep && to == r.Actor,
 		Waiter:  r.Waiter,
 		Created: r.Created,
+		Within:  r.Within,
 		Labels:  r.Labels,
 		Undo:    r.Undo,
 

@@ -33,6 +33,7 @@ type agent struct {
 	delivered atomic.Pointer[engine.Request]  // the newest delivery
 	responded atomic.Pointer[engine.Response] // the newest response
 
+	revision int         // wire.Revision of the component
 	lasting  bool        // the session may continue at the next server
 	admitted atomic.Bool // the engine has made it a member
 
@@ -58,8 +59,8 @@ var _ interface {
 	engine.Distant
 } = (*agent)(nil)
 
-func newAgent(s *Server, name string, secret []byte) *agent {
-	a := &agent{s: s, name: name, secret: secret, serving: make(chan struct{}, 1), joined: make(chan struct{}), told: make(chan struct{}), begun: map[engine.ID]beginning{}}
+func newAgent(s *Server, h *wire.Hello, secret []byte) *agent {
+	a := &agent{s: s, name: h.Member.Name, revision: h.Revision, secret: secret, serving: make(chan struct{}, 1), joined: make(chan struct{}), told: make(chan struct{}), begun: map[engine.ID]beginning{}}
 	a.permits = map[uint64]*engine.Permit{}
 	a.ctx, a.cancel = context.WithCancel(s.ctx)
 	a.stream = stream{silence: s.cfg.Heartbeat, wake: make(chan struct{}, 1), take: a.take}
@@ -216,6 +217,16 @@ func (a *agent) Respond(r engine.Response) {
 // Cancel implements engine.Handler.
 func (a *agent) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 	a.event(wire.Event{Op: wire.EventCancel, Request: r, Outcome: o, On: begun}, a.last())
+}
+
+// Interrupt implements engine.Handler. An older component can only refuse a request that has not begun.
+func (a *agent) Interrupt(r *engine.Request, m engine.Mark) {
+	switch {
+	case a.revision > 0:
+		a.event(wire.Event{Op: wire.EventInterrupt, Request: r, What: m.Reason, On: m.Early}, a.last())
+	case m.Early:
+		a.Cancel(r, &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, m.Reason)}, false)
+	}
 }
 
 // Revoke implements engine.Handler.

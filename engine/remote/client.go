@@ -310,7 +310,7 @@ func (r *refused) Unwrap() error { return r.err }
 // Join implements engine.Engine. It waits for a server as Open does, and for the end of a
 // session that a component of the same name has there.
 func (c *Client) Join(ctx context.Context, m engine.Component, h engine.Handler) (engine.Session, error) {
-	hello := wire.Hello{Member: m, Process: process}
+	hello := wire.Hello{Member: m, Process: process, Revision: wire.Revision}
 	lister, lasting := h.(engine.Lister)
 	if !lasting || c.rejoin == 0 {
 		lister, hello.Process = nil, 0

@@ -104,11 +104,14 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 	ctx, cancel := context.WithTimeout(s.ctx, limit)
 	defer cancel()
 	hello := wire.Hello{
-		Resume: true, Session: s.number, Secret: s.secret, Received: s.out.stream.received(), Process: process,
+		Resume: true, Session: s.number, Secret: s.secret, Received: s.out.stream.received(), Process: process, Revision: wire.Revision,
 		Member: s.member.Component, Joined: s.member.Joined, Server: s.server, Opening: s.epoch, Heard: s.Last(), Recorded: s.out.recorded,
 	}
 	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
 		conn, r, w, err := s.c.greet(ctx, hello)
+		if err == nil {
+			s.older.Store(w.Revision < wire.Revision)
+		}
 		if err == nil || errors.Is(err, engine.ErrFenced) {
 			return conn, r, w, err
 		}

@@ -22,7 +22,7 @@ func (s *Server) resume(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 	s.mu.Unlock()
 	switch {
 	case a == nil || subtle.ConstantTimeCompare(h.Secret, a.secret) != 1:
-		a = newAgent(s, h.Member.Name, h.Secret)
+		a = newAgent(s, h, h.Secret)
 		a.lasting, a.listing = true, true
 		session, err := s.eng.Resume(s.ctx, engine.Claim{
 			Member: engine.Member{Component: h.Member, Session: h.Session, Joined: h.Joined},

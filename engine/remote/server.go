@@ -246,6 +246,7 @@ func unavailable(format string, args ...any) error {
 
 func (s *Server) welcome(c net.Conn, w wire.Welcome) error {
 	w.Heartbeat, w.Traced, w.Server, w.Posts = int64(s.cfg.Heartbeat), s.trace != nil, s.id, true
+	w.Revision = wire.Revision
 	return send(c, wire.KindWelcome, w)
 }
 
@@ -260,7 +261,7 @@ func send(w io.Writer, kind wire.Kind, message any) error {
 
 // join makes the component a member, and serves it.
 func (s *Server) join(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
-	a := newAgent(s, h.Member.Name, newSecret())
+	a := newAgent(s, h, newSecret())
 	claim := engine.Claim{Member: engine.Member{Component: h.Member}, Home: h.Process == process}
 	if a.lasting = h.Process != 0; a.lasting {
 		claim.Secret = a.secret

@@ -21,6 +21,7 @@ type session struct {
 	member  engine.Member
 	secret  []byte
 	lost    atomic.Bool // it ended since the server went away
+	older   atomic.Bool // the server has an earlier wire.Revision
 	link    atomic.Pointer[link]
 	out     outbox
 	permits permits
@@ -56,6 +57,7 @@ func newSession(c *Client, m engine.Component, h engine.Handler, lister engine.L
 		fenced: make(chan struct{}), over: make(chan struct{}),
 	}
 	s.roster.Change(w.Members)
+	s.older.Store(w.Revision < wire.Revision)
 	if i := slices.IndexFunc(w.Members, func(m engine.Member) bool { return m.Session == s.number }); i >= 0 {
 		s.member.Joined = w.Members[i].Joined
 	}
@@ -122,6 +124,8 @@ func (s *session) event(e *wire.Event) error {
 		s.handler.Respond(*e.Response)
 	case e.Op == wire.EventCancel && e.Request != nil && e.Outcome != nil:
 		s.handler.Cancel(e.Request, e.Outcome, e.On)
+	case e.Op == wire.EventInterrupt && e.Request != nil:
+		s.handler.Interrupt(e.Request, engine.Mark{Reason: e.What, Early: e.On})
 	case e.Op == wire.EventRevoke && e.Request != nil:
 		s.handler.Revoke(e.Request)
 	case e.Op == wire.EventCallerGone && e.Request != nil:
@@ -179,6 +183,9 @@ func (s *session) Number() uint64 { return s.number }
 func (s *session) NewID() engine.ID { return s.ids.Next() }
 
 func (s *session) Origin() engine.Origin { return s.origin }
+
+// Outdated implements engine.Outdated.
+func (s *session) Outdated() bool { return s.older.Load() }
 
 // Send implements engine.Session.
 func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, error) {

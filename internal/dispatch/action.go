@@ -23,11 +23,13 @@ type Action struct {
 	doubt  bool           // an earlier try may have happened
 	acting bool           // it counts in progress.acting
 	permit *engine.Permit // nil without a limit
+
+	onCancel func() // guarded by Component.mu
 }
 
 // BeginAction returns when the code of the named action may run: all that the attempt has seen
 // is committed, and so is the undo, if there is one. It returns ErrKeyReused if the attempt has
-// used the name before, and ErrCanceled if an operator has ended the invocation. The caller must
+// used the name before, and ErrCanceled after a cancel. The caller must
 // call Close.
 func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*Action, error) {
 	m, err := try.name("action", name, engine.ActionID(try.req.Scope(), try.req.Step, name))
@@ -37,6 +39,9 @@ func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*
 	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name, doubt: m.Doubt}
 	if a.Kept != nil {
 		return a, nil
+	}
+	if err := a.abandon(); err != nil {
+		return nil, err
 	}
 	var g engine.Progress
 	if undo != nil {

@@ -37,6 +37,7 @@ type Attempt struct {
 		isGo  bool                     // the caller has gone
 		held  []*engine.Request        // tells, which leave with the outcome
 		last  map[*engine.Request]bool // those of them with Call.WithOutcome
+		stops []engine.Stop            // they leave with the outcome too
 		rems  []engine.ReminderChange  // recorded with the outcome, or at Sync
 	}
 	over     atomic.Bool              // mu.err is set

@@ -185,6 +185,8 @@ type Call struct {
 	// NotBefore delays a tell. With a monotonic reading, as time.Now().Add has, it is a
 	// delay that goes back with the clock.
 	NotBefore time.Time
+	// Within is the time from the request, or the end of its delay, to its deadline; 0 for none.
+	Within time.Duration
 	// AtOnce sends a tell of a method now, whatever becomes of the attempt: a retry
 	// sends it again. Others leave with the outcome.
 	AtOnce bool

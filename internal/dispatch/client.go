@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -180,6 +181,7 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 		Created:   time.Now(),
 		Labels:    call.labels,
 	}
+	p.req.Within = call.within(p.req.Created)
 	if call.Key != "" {
 		p.req.ID = call.keyID
 	} else {
@@ -221,6 +223,9 @@ func (c *Component) check(call *Call) error {
 	}
 	if len(call.labels) > engine.LabelLimit {
 		return checkLabels(call.labels)
+	}
+	if call.Within > 0 {
+		return cmp.Or(checkActor(call.To), c.Needs("a deadline"))
 	}
 	return checkActor(call.To)
 }

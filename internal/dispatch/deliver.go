@@ -24,6 +24,10 @@ func (c *Component) Deliver(d engine.Delivery) {
 	for _, id := range d.Await {
 		c.addWait(id, &Wait{c: c, id: id, retry: e})
 	}
+	if d.Mark != nil {
+		e.mark.Store(d.Mark)
+		defer c.refuseIfUnwanted(e)
+	}
 	if c.takesPlace(e) {
 		return
 	}
@@ -96,7 +100,7 @@ func (c *Component) takesPlace(e *entry) bool {
 			return true
 		}
 		if old.postponing {
-			e.paused, e.retries = old.paused, old.retries
+			e.paused, e.retries, e.asked = old.paused, old.retries, old.asked
 			e.d.Attempts = max(e.d.Attempts, old.d.Attempts)
 			old.next = e // its timer goes on for e
 			e.actor.box.line.Remove(old)

@@ -121,6 +121,9 @@ func (c *Component) halts(try *Attempt) bool {
 
 // enter returns when a try of the action may begin. In a drain it waits for the end of the attempt.
 func (a *Action) enter(ctx context.Context) error {
+	if err := a.abandon(); err != nil {
+		return err
+	}
 	c, g := a.try.c, a.try.progress.Load()
 	c.mu.Lock()
 	halts := c.halts(a.try)
@@ -166,7 +169,10 @@ func await[T any](ctx context.Context, a *Action, until <-chan T) error {
 	c.mu.Unlock()
 	err := pause(ctx, a.try, until)
 	c.mu.Lock()
-	defer c.mu.Unlock()
 	g.waiting--
-	return err
+	c.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	return a.abandon()
 }

@@ -18,6 +18,7 @@ import (
 func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 	e := try.e
 	cancel, err := try.join()
+	res = try.afterCancel(res)
 	switch fault := try.fault(res.Failure); {
 	case err != nil:
 		try.close(errFenced)
@@ -127,7 +128,7 @@ func (try *Attempt) collect(o *engine.Outcome) *engine.Failure {
 	}
 	try.mu.Lock()
 	defer try.mu.Unlock()
-	try.eff = engine.Effects{Writes: writes, Reminders: try.mu.rems, Requests: try.mu.held}
+	try.eff = engine.Effects{Writes: writes, Reminders: try.mu.rems, Requests: try.mu.held, Stops: try.mu.stops}
 	return try.checkSize(o)
 }
 
@@ -187,7 +188,7 @@ func (c *Component) again(try *Attempt, r *Retry) *entry {
 	}
 	c.tellRetry(try, r.Cause, time.Now().Add(after))
 	c.mu.Lock()
-	e.begun = false
+	e.begun, e.asked = false, r.asked()
 	e.giveUpErrors()
 	e.inv.Store(nil)
 	e.actor.stale.Store(true)
@@ -197,7 +198,7 @@ func (c *Component) again(try *Attempt, r *Retry) *entry {
 	e.postponing = e.actor.typ.PassWhileRetrying && !try.req.InPlace
 	postpone := e.postponing
 	next := c.take(e.actor)
-	c.refuseIfCancelled(e)
+	c.refuseIfUnwanted(e)
 	c.checkDrained()
 	c.mu.Unlock()
 	if postpone {

@@ -157,6 +157,7 @@ func (a *Action) Limit(ctx context.Context, l *engine.Limit) error {
 
 // Close ends an action, and returns when its method may go on.
 func (a *Action) Close() {
+	a.stopListening()
 	if a.leave(); a.permit != nil {
 		a.free()
 		a.permit = nil

@@ -18,11 +18,14 @@ type entry struct {
 	inv atomic.Pointer[Attempt]
 	// cancel takes the place of its outcome.
 	cancel atomic.Pointer[engine.Outcome]
+	// mark is the cancel that holds for it; see mark.go.
+	mark atomic.Pointer[engine.Mark]
 
 	seat    *seat // while it waits for a permit, and until it begins
 	await   int   // callees of earlier attempts that have not ended
 	retries int   // attempts that asked for another one
 	paused  bool  // its retry backs off
+	asked   bool  // its code has asked for that retry
 	prompt  bool  // the caller has sent it just now, and runs it
 
 	// begun: an attempt has the entry, from its claim to its end. Under is the

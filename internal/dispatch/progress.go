@@ -13,8 +13,9 @@ type progress struct {
 	named map[engine.ID]bool // the actions and questions so far; true for a question that is recorded
 	size  int                // of the results
 	// unsure holds the results that were sent lazily, and may not be recorded.
-	unsure   []engine.Result
-	canceled chan struct{} // closed when an operator has ended the invocation
+	unsure    []engine.Result
+	canceled  chan struct{} // closed by a cancel, and when an operator has ended the invocation
+	listening []*Action     // see OnCancel
 
 	open    map[engine.ID]string // the actions that have begun and have no result, with their names
 	fault   *engine.Failure      // why the invocation is parked when its code has returned
@@ -63,7 +64,7 @@ func (try *Attempt) overruled() error {
 	return try.errorf(engine.ErrCanceled, "an operator has ended the invocation")
 }
 
-// interrupt ends the pauses of an attempt that an operator has ended. Component.mu is held.
+// interrupt ends the pauses of an attempt that is cancelled, or that an operator has ended. Component.mu is held.
 func (try *Attempt) interrupt() {
 	if g := try.progress.Load(); g != nil {
 		select {

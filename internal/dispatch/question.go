@@ -62,6 +62,9 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	if err := pause(ctx, try, p.ready); err != nil {
 		return nil, err
 	}
+	if !p.settled.Load() {
+		return nil, try.Canceled()
+	}
 	if p.resp.Outcome.Failure != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()

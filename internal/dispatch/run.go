@@ -29,6 +29,7 @@ func (c *Component) attempt(e *entry) *entry {
 		e.again = nil
 		return again()
 	}
+	e.dropIfUnwanted()
 	switch m := e.actor.typ.method(e.d.Request); {
 	case e.cancel.Load() != nil:
 	case m == nil:
@@ -104,7 +105,7 @@ func (c *Component) prepare(e *entry) (*Attempt, *engine.Failure) {
 	if !e.prompt {
 		try.began = time.Now()
 	}
-	e.prompt = false
+	e.prompt, e.asked = false, false
 	e.inv.Store(try)
 	select {
 	case <-c.ended: // before inv was there to be closed

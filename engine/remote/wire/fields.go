@@ -144,6 +144,7 @@ func request(c *coder, m *engine.Request) {
 	c.flag(17, &m.Tracked)
 	c.text(18, &m.Reminder)
 	number(c, 19, &m.Generation)
+	number(c, 20, &m.Within)
 }
 
 // effects leaves out Began, which is a time of the sender's clock: see Call.Ran.
@@ -154,6 +155,17 @@ func effects(c *coder, m *engine.Effects) {
 	c.flag(4, &m.Awaited)
 	c.rare(5, &m.Progress)
 	c.text(6, &m.Person)
+	repeated(c, 7, &m.Stops, stop)
+}
+
+func stop(c *coder, m *engine.Stop) {
+	nested(c, 1, &m.ID, id)
+	c.text(2, &m.Reason)
+}
+
+func mark(c *coder, m *engine.Mark) {
+	c.text(1, &m.Reason)
+	c.flag(2, &m.Early)
 }
 
 func outcome(c *coder, m *engine.Outcome) {
@@ -173,6 +185,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(8, &m.Paused)
 	c.flag(9, &m.Undos)
 	c.flag(10, &m.Cut)
+	optional(c, 11, &m.Mark, mark)
 }
 
 func response(c *coder, m *engine.Response) {

@@ -8,6 +8,10 @@ import (
 	"github.com/pawl-go/pawl/engine/trace"
 )
 
+// Revision rises with the ops, events and fields that the other side must not meet unprepared. An
+// unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40.
+const Revision = 1
+
 // Hello is a component's first message. With Resume it comes back as the
 // session Session, whose Secret it knows; with Probe it only asks whether it
 // would be taken; else it joins.
@@ -23,6 +27,8 @@ type Hello struct {
 	// Process is a number that the component's process has drawn. It is 0 if the session is not
 	// to outlive its server.
 	Process uint64 `cbor:"8,keyasint,omitempty"`
+
+	Revision int `cbor:"14,keyasint,omitempty"`
 
 	// With Resume: Server and Opening of the last Welcome, and the fields of engine.Claim.
 	Server   uint64          `cbor:"9,keyasint,omitempty"`
@@ -42,8 +48,9 @@ type Welcome struct {
 	Traced    bool   `cbor:"5,keyasint,omitempty"`
 	Server    uint64 `cbor:"6,keyasint,omitempty"` // a number drawn at the server's start
 
-	Origin engine.Origin `cbor:"7,keyasint,omitempty"`
-	Posts  bool          `cbor:"8,keyasint,omitempty"` // it takes KindPost
+	Origin   engine.Origin `cbor:"7,keyasint,omitempty"`
+	Posts    bool          `cbor:"8,keyasint,omitempty"` // it takes KindPost
+	Revision int           `cbor:"11,keyasint,omitempty"`
 
 	Members []engine.Member `cbor:"9,keyasint,omitempty"`  // all that live; EventMembers tells of changes
 	Opening uint64          `cbor:"10,keyasint,omitempty"` // engine.Lasting.Epoch
@@ -214,8 +221,9 @@ const (
 	EventRevoke
 	EventMissing
 	EventMembers
-	EventAsk   // answered by OpAnswered
-	EventGrant // of the permit N
+	EventAsk       // answered by OpAnswered
+	EventGrant     // of the permit N
+	EventInterrupt // with the mark in What and On; from Revision 1
 )
 
 // Event is a message of the engine to a component.

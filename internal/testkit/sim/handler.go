@@ -36,6 +36,12 @@ func (h *handler) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 	}
 }
 
+func (h *handler) Interrupt(r *engine.Request, m engine.Mark) {
+	if !h.s.dead.Load() {
+		h.Handler.Interrupt(r, m)
+	}
+}
+
 func (h *handler) Revoke(r *engine.Request) {
 	if !h.s.dead.Load() {
 		h.Handler.Revoke(r)

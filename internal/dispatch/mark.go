@@ -1,0 +1,149 @@
+package dispatch
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Interrupt implements engine.Handler.
+func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.find(r)
+	if e == nil || !e.mark.CompareAndSwap(nil, &m) {
+		return
+	}
+	if try := e.inv.Load(); try != nil {
+		try.interrupt()
+		try.interruptActions()
+	}
+	c.refuseIfUnwanted(e)
+}
+
+// refuseIfUnwanted ends a marked entry that waits for its first attempt, or for one that its code
+// has asked for. mu is held.
+func (c *Component) refuseIfUnwanted(e *entry) {
+	if !e.begun && !e.posted {
+		e.dropIfUnwanted()
+		c.refuseIfCancelled(e)
+	}
+}
+
+// dropIfUnwanted gives such an entry its outcome. The caller has claimed the entry, or holds mu
+// while nobody has.
+func (e *entry) dropIfUnwanted() {
+	if m := e.mark.Load(); m != nil && (m.Early && e.d.Attempts == 0 || e.asked) {
+		e.cancel.CompareAndSwap(nil, &engine.Outcome{Failure: canceledBy(m, e.d.Request)})
+	}
+}
+
+func canceledBy(m *engine.Mark, r *engine.Request) *engine.Failure {
+	f := engine.Fail(engine.ErrCanceled, m.Reason)
+	f.Invocation, f.Actor, f.Method = r.ID.String(), r.Actor.String(), r.Method
+	return f
+}
+
+// asked reports whether the code has asked for the retry. Otherwise its cause is a temporary error
+// of Pawl, after which a marked invocation runs again too.
+func (r *Retry) asked() bool { return r.Cause == nil || !temporary(failureOf(r.Cause)) }
+
+func temporary(f *engine.Failure) bool {
+	if f.Kind == engine.FailurePawl {
+		return engine.Code(f.Code).Retryable()
+	}
+	return slices.ContainsFunc(f.Causes, temporary)
+}
+
+// afterCancel returns the result that counts for a marked attempt. A request for another attempt
+// ends the invocation, and an error that only wraps ErrCanceled gets that code.
+func (try *Attempt) afterCancel(res Result) Result {
+	switch m, f := try.e.mark.Load(), res.Failure; {
+	case m == nil:
+	case res.Retry != nil && res.Retry.asked():
+		return Result{Failure: canceledBy(m, try.req)}
+	case f != nil && f.Kind == engine.FailureApp && f.Code == "" && slices.ContainsFunc(f.Causes, isCanceled):
+		wrapped := *f
+		wrapped.Kind, wrapped.Code = engine.FailurePawl, string(engine.ErrCanceled)
+		return Result{Failure: &wrapped}
+	}
+	return res
+}
+
+func isCanceled(f *engine.Failure) bool {
+	return f.Is(engine.ErrCanceled) || slices.ContainsFunc(f.Causes, isCanceled)
+}
+
+// Canceled returns ErrCanceled if a cancel holds for the invocation, and otherwise nil.
+func (try *Attempt) Canceled() error { return try.canceled(false) }
+
+func (try *Attempt) canceled(doubt bool) error {
+	m := try.e.mark.Load()
+	if m == nil {
+		return nil
+	}
+	cause := errors.New(m.Reason)
+	if doubt {
+		cause = doubted{cause}
+	}
+	return try.errorf(engine.ErrCanceled, "%w", cause)
+}
+
+// doubted is the cause of a cancel whose action may have happened.
+type doubted struct{ error }
+
+func (doubted) Unwrap() error { return engine.ErrOutcomeUnknown }
+
+// OnCancel has f called when a cancel reaches the action before its Close, or now if one has. f is
+// called with locks held: it must not block, or call the component.
+func (a *Action) OnCancel(f func()) {
+	c, g := a.try.c, a.try.progress.Load()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if a.try.e.mark.Load() != nil {
+		f()
+		return
+	}
+	a.onCancel, g.listening = f, append(g.listening, a)
+}
+
+// stopListening undoes OnCancel.
+func (a *Action) stopListening() {
+	c, g := a.try.c, a.try.progress.Load()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	g.listening = slices.DeleteFunc(g.listening, func(x *Action) bool { return x == a })
+}
+
+// interruptActions is called with Component.mu held.
+func (try *Attempt) interruptActions() {
+	if g := try.progress.Load(); g != nil {
+		for _, a := range g.listening {
+			a.onCancel()
+		}
+		g.listening = nil
+	}
+}
+
+// Interrupted is called when the code of the action has returned an error. If a cancel holds, it
+// returns the error for the method, and the caller records nothing: whatever the code says, the
+// cancel may have cut it off after its effect.
+func (a *Action) Interrupted() error {
+	if a.try.e.mark.Load() == nil {
+		return nil
+	}
+	a.doubt = true
+	return a.abandon()
+}
+
+// abandon returns ErrCanceled if a cancel holds: the rule abandon. The undo of an action in doubt is
+// then sent at every end, since the method may catch the error.
+func (a *Action) abandon() error {
+	err := a.try.canceled(a.doubt)
+	if err == nil || !a.doubt {
+		return err
+	}
+	return cmp.Or(a.try.note(engine.Progress{Abandoned: a.id}), err)
+}

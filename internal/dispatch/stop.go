@@ -1,0 +1,127 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// This file has the side that asks for a cancel, a deadline or a deferred method. mark.go has the
+// side that is cancelled.
+
+// Needs returns an error if the engine is too old for an ability, such as "a deadline".
+func (c *Component) Needs(ability string) error {
+	if s, ok := c.session.(engine.Outdated); ok && s.Outdated() {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("%s needs a newer release of Pawl at the server: upgrade it first", ability)}
+	}
+	return nil
+}
+
+// stops returns the cancels of some invocations.
+func (c *Component) stops(ids []engine.ID, reason string) ([]engine.Stop, error) {
+	stops := make([]engine.Stop, len(ids))
+	for i, id := range ids {
+		stops[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, "cancelled by the application")}
+	}
+	return stops, cmp.Or(c.Needs("a cancel"), engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit))
+}
+
+// Stop cancels invocations from outside of methods, and returns when that is committed.
+func (c *Component) Stop(ctx context.Context, ids []engine.ID, reason string) error {
+	n, err := c.present(ctx)
+	for err == nil {
+		if err = n.tryStop(ctx, ids, reason); !errors.Is(err, engine.ErrFenced) {
+			return err
+		}
+		n, err = n.after(ctx) // a second cancel changes nothing
+	}
+	return err
+}
+
+func (c *Component) tryStop(ctx context.Context, ids []engine.ID, reason string) error {
+	if err := c.open(); err != nil {
+		return err
+	}
+	stops, err := c.stops(ids, reason)
+	for part := range slices.Chunk(stops, stopsAtOnce) {
+		var at engine.Position
+		if err == nil {
+			at, err = c.sendOutside(ctx, &engine.Effects{Stops: part, Person: engine.PersonOf(ctx)})
+		}
+		if err == nil {
+			err = c.commit(ctx, at)
+		}
+	}
+	return err
+}
+
+// stopsAtOnce bounds the cancels of one record from outside.
+const stopsAtOnce = 256
+
+// Stop cancels invocations with the outcome of the attempt. Its own nested calls are cancelled at
+// once, since the outcome waits for them.
+func (try *Attempt) Stop(_ context.Context, ids []engine.ID, reason string) error {
+	stops, err := try.c.stops(ids, reason)
+	if err = cmp.Or(try.writable("cancel"), err); err != nil {
+		return err
+	}
+	var now, later []engine.Stop
+	for _, s := range stops {
+		if try.hasCalled(s.ID) {
+			now = append(now, s)
+		} else {
+			later = append(later, s)
+		}
+	}
+	try.mu.Lock()
+	try.mu.stops = append(try.mu.stops, later...)
+	try.mu.Unlock()
+	if now == nil {
+		return nil
+	}
+	return try.c.insist(func() error {
+		_, err := try.record(&engine.Effects{Stops: now})
+		return err
+	})
+}
+
+// hasCalled reports whether id is a nested call of the attempt that has not ended.
+func (try *Attempt) hasCalled(id engine.ID) bool {
+	try.c.mu.Lock()
+	defer try.c.mu.Unlock()
+	for p := try.c.mu.waits[id]; p != nil; p = p.also {
+		if p.try == try && p.nested {
+			return true
+		}
+	}
+	return false
+}
+
+// Defer records a method of the attempt's actor that runs at every end of the invocation. A second
+// Defer of the method changes nothing.
+func (try *Attempt) Defer(ctx context.Context, method string) error {
+	if err := cmp.Or(try.writable("defer"), try.c.Needs("a deferred method")); err != nil {
+		return err
+	}
+	r := try.req
+	undo, err := try.undo(ctx, engine.DeferredID(r.Scope(), r.Actor, method), Call{To: r.Actor, Method: method})
+	if err != nil {
+		return err
+	}
+	undo.Undo.When = engine.UndoDeferred
+	return try.note(engine.Progress{Undo: undo})
+}
+
+// within returns engine.Request.Within for a call that is made at a time.
+func (call *Call) within(now time.Time) time.Duration {
+	const longest = 100 * 365 * 24 * time.Hour // the sum cannot overflow
+	if call.Within <= 0 {
+		return 0
+	}
+	return min(call.Within, longest) + min(max(call.NotBefore.Sub(now), 0), longest)
+}
