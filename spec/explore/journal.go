@@ -36,5 +36,10 @@ func (o *options) secondMachine() *walk.Journal {
 			j.Outside = append(j.Outside, spec.Actor(a))
 		}
 	}
+	if o.actionsOnly != "" {
+		for a := range strings.SplitSeq(o.actionsOnly, ",") {
+			j.ActionsOnly = append(j.ActionsOnly, spec.Actor(a))
+		}
+	}
 	return j
 }

@@ -33,17 +33,18 @@ func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
 // options are the flags.
 type options struct {
-	program   string
-	mutant    string
-	failures  int
-	list, all bool
-	journal   bool
-	outside   string
-	random    int
-	seed      uint64
-	output    string
-	states    int
-	timeout   time.Duration
+	program     string
+	mutant      string
+	failures    int
+	list, all   bool
+	journal     bool
+	outside     string
+	actionsOnly string
+	random      int
+	seed        uint64
+	output      string
+	states      int
+	timeout     time.Duration
 }
 
 func run(args []string, out, log io.Writer) int {
@@ -87,6 +88,7 @@ func parse(args []string, log io.Writer) (*options, error) {
 	f.BoolVar(&o.all, "all", false, "explore all programs and all mutants")
 	f.BoolVar(&o.journal, "journal", false, "explore on the second machine: records in a log whose end a crash may lose")
 	f.StringVar(&o.outside, "outside", "", "with -journal: the `actors`, separated by commas, that are in other processes than the engine's")
+	f.StringVar(&o.actionsOnly, "actions-only", "", "with -journal: the `actors`, separated by commas, that touch the outside world only in actions")
 	f.IntVar(&o.random, "random", 0, "explore this `number` of random programs, with one failure")
 	f.Uint64Var(&o.seed, "seed", 0, "the seed of the first random program; the program of seed S is named random-S")
 	f.StringVar(&o.output, "o", "text", "the form of the output: text or json")
@@ -114,6 +116,8 @@ func (o *options) validate(rest []string) error {
 		return fmt.Errorf("-journal needs -program, and accepts only mutants of the second machine: %v", journal.AllMutants())
 	case o.outside != "" && !o.journal:
 		return fmt.Errorf("-outside needs -journal")
+	case o.actionsOnly != "" && !o.journal:
+		return fmt.Errorf("-actions-only needs -journal")
 	case o.output != "text" && o.output != "json":
 		return fmt.Errorf("-o %s: must be text or json", o.output)
 	case o.failures < -1 || o.failures > 20:

@@ -141,6 +141,8 @@ func title(r *walk.Report) string {
 	switch {
 	case !r.Journal:
 		return r.Program
+	case len(r.ActionsOnly) > 0:
+		return fmt.Sprintf("%s (journal, actions only: %v, outside: %v)", r.Program, r.ActionsOnly, r.Outside)
 	case len(r.Outside) == 0:
 		return r.Program + " (journal)"
 	}

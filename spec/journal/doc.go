@@ -19,6 +19,17 @@
 // once, and its result returns at once, if both run in the process of the engine. The
 // same crash loses caller and callee.
 //
+// # Early begins
+//
+// The methods of [Machine.ActionsOnly] touch the outside world only in actions, which wait
+// for the commit index. Their first attempt begins early, before its request is committed.
+// Three conditions make that sound, and each has a mutant:
+//
+//   - A nested call of another method waits for the request of its outermost caller.
+//   - The request is fresh: it descends from one that a client has sent for the first time since
+//     the last crash. Otherwise a method that ends its process would never be counted.
+//   - A session in another process does not resume if it has heard of a request that is lost.
+//
 // # Refinement
 //
 // A path of this machine without the records that a crash has cut is a path of the

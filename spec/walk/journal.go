@@ -45,6 +45,33 @@ func Journaled(cfg Config) []Config {
 		}
 		all = append(all, c)
 	}
+	return append(all, early(cfg)...)
+}
+
+// early returns the walks in which some actors touch the outside world only in actions.
+func early(cfg Config) []Config {
+	var all []Config
+	for _, x := range []struct {
+		program              string
+		failures             int
+		actionsOnly, outside []spec.Actor
+	}{
+		{"nested-chain", 1, []spec.Actor{"a"}, nil},
+		{"nested-chain", 2, []spec.Actor{"a", "b", "c"}, nil},
+		{"counter-state", 2, []spec.Actor{"a"}, nil},
+		{"counter-state", 1, []spec.Actor{"a"}, []spec.Actor{"a"}},
+		{"action-nested", 1, []spec.Actor{"a", "b"}, nil},
+		{"action-nested", 1, []spec.Actor{"a"}, []spec.Actor{"a"}},
+		{"saga", 1, []spec.Actor{"a"}, nil},
+		{"question-token", 1, []spec.Actor{"a"}, nil},
+		{"reentered", 1, []spec.Actor{"a"}, nil},
+		{"once", 1, []spec.Actor{"a"}, nil},
+		{"tells-last", 1, []spec.Actor{"a"}, nil},
+	} {
+		cfg.Program, _ = program.Find(x.program)
+		cfg.Failures, cfg.Journal = x.failures, &Journal{ActionsOnly: x.actionsOnly, Outside: x.outside}
+		all = append(all, cfg)
+	}
 	return all
 }
 
@@ -52,7 +79,11 @@ func Journaled(cfg Config) []Config {
 // allows two failures, since a crash may have to follow a failure.
 func RefuteJournal(m journal.Mutants, cfg Config) Report {
 	var r Report
-	for _, c := range Journaled(cfg) {
+	walks := Journaled(cfg)
+	if m >= journal.CalleeOfEarly {
+		walks = early(cfg)
+	}
+	for _, c := range walks {
 		c.Failures, c.Journal.Mutants = 2, m
 		if r = Walk(c); r.Verdict == Refuted {
 			return r

@@ -18,6 +18,9 @@ func TestJournal(t *testing.T) {
 		if len(c.Journal.Outside) > 0 {
 			name += " with " + string(c.Journal.Outside[0]) + " outside"
 		}
+		if len(c.Journal.ActionsOnly) > 0 {
+			name += " early"
+		}
 		t.Run(name, func(t *testing.T) {
 			r := Walk(c)
 			t.Logf("%d states, %s paths, %.1f s", r.States, r.Paths, r.Seconds)

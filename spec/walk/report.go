@@ -25,19 +25,21 @@ type Report struct {
 	Program string `json:"program"`
 	// Journal is true for the second machine, with the actors Outside in other
 	// processes.
-	Journal  bool         `json:"journal,omitempty"`
-	Outside  []spec.Actor `json:"outside,omitempty"`
-	Mutant   string       `json:"mutant,omitempty"`
-	Failures int          `json:"failures"`
-	States   int          `json:"states"`
-	Steps    int          `json:"steps"`           // transitions between states
-	Paths    string       `json:"paths,omitempty"` // number of distinct maximal paths, if all were walked
-	Depth    int          `json:"depth"`           // of the last state, in steps
-	Waiting  int          `json:"waiting"`         // states found but not expanded
-	Seconds  float64      `json:"seconds"`
-	Verdict  Verdict      `json:"verdict"`
-	Detail   string       `json:"detail,omitempty"`
-	Timeline []Line       `json:"timeline,omitempty"` // a shortest path to the violation
+	Journal bool         `json:"journal,omitempty"`
+	Outside []spec.Actor `json:"outside,omitempty"`
+	// ActionsOnly holds the actors whose first attempts may begin early.
+	ActionsOnly []spec.Actor `json:"actions_only,omitempty"`
+	Mutant      string       `json:"mutant,omitempty"`
+	Failures    int          `json:"failures"`
+	States      int          `json:"states"`
+	Steps       int          `json:"steps"`           // transitions between states
+	Paths       string       `json:"paths,omitempty"` // number of distinct maximal paths, if all were walked
+	Depth       int          `json:"depth"`           // of the last state, in steps
+	Waiting     int          `json:"waiting"`         // states found but not expanded
+	Seconds     float64      `json:"seconds"`
+	Verdict     Verdict      `json:"verdict"`
+	Detail      string       `json:"detail,omitempty"`
+	Timeline    []Line       `json:"timeline,omitempty"` // a shortest path to the violation
 }
 
 func (w *walker) report(v Verdict) Report {
@@ -49,7 +51,7 @@ func (w *walker) report(v Verdict) Report {
 		r.Mutant = w.cfg.Mutants.String()
 	}
 	if j := w.cfg.Journal; j != nil {
-		r.Journal, r.Outside = true, j.Outside
+		r.Journal, r.Outside, r.ActionsOnly = true, j.Outside, j.ActionsOnly
 		if j.Mutants != 0 {
 			r.Mutant = j.Mutants.String()
 		}

@@ -47,8 +47,9 @@ func (c *Config) validate() {
 
 // Journal configures the second machine (package journal).
 type Journal struct {
-	Outside []spec.Actor // hosted in other processes than the engine's
-	Mutants journal.Mutants
+	Outside     []spec.Actor // hosted in other processes than the engine's
+	ActionsOnly []spec.Actor // see journal.Machine
+	Mutants     journal.Mutants
 }
 
 // edge is a step between two nodes, with the number of its choice.
