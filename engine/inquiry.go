@@ -18,6 +18,9 @@ const (
 	SubjectStats     Subject = "stats"     // Stats over Window, of Query.Type
 	SubjectTotals    Subject = "totals"    // Totals
 	SubjectHistory   Subject = "history"   // History of Invocation
+	SubjectStory     Subject = "story"     // History of Invocation, or of Query.Type and Query.ID, with all that it has caused
+	SubjectUndos     Subject = "undos"     // [][]Owed: for each of Invocations, the undos that its failure would send
+	SubjectSearch    Subject = "search"    // Matches of the text Query.Key; with All, also among the values of indexes
 	SubjectRetention Subject = "retention" // Retention
 	SubjectIndexes   Subject = "indexes"   // Indexes
 	SubjectActor     Subject = "actor"     // ActorHistory of Query.Type and Query.ID
@@ -29,14 +32,15 @@ const (
 
 // Inquiry asks for a report. Its subject determines which fields count.
 type Inquiry struct {
-	Subject    Subject
-	Query      Query
-	Invocation ID
-	At         time.Time
-	Window     time.Duration
-	From       string
-	Reminders  bool // of schedules: leave out the delayed tells
-	All        bool // of an actor: read the whole journal, not only its newest records
+	Subject     Subject
+	Query       Query
+	Invocation  ID
+	Invocations []ID
+	At          time.Time
+	Window      time.Duration
+	From        string
+	Reminders   bool // of schedules: leave out the delayed tells
+	All         bool // of an actor: read the whole journal, not only its newest records
 }
 
 // Inquire returns a report decoded.

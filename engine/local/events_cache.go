@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -17,26 +18,21 @@ import (
 // inquiry reads only the records that are new.
 type reading struct {
 	sync.Mutex
-	subject any             // an engine.ID or an engine.Actor
-	reader  reader          // nil: not begun
+	subject any             // a treeOf, a castOf or an engine.Actor
+	reader  any             // a treeReader, a cast or a report.Diary; nil: not begun
 	from    engine.Position // the first record that was read,
 	next    engine.Position // and the first that was not
 	told    telling
 	events  []engine.Event // of the last record
 }
 
-// reader is a report.Tree or a report.Diary.
-type reader interface {
-	Follows(engine.ID) bool
-	Add(*engine.Event)
-}
-
-const mostReadings = 64
+const mostReadings = 128
 
 // readings are the readings that were used last, the newest last.
 type readings struct {
 	sync.Mutex
-	list []*reading
+	list    []*reading
+	catalog catalog
 }
 
 // of returns the reading of a subject.
@@ -54,7 +50,7 @@ func (rs *readings) of(subject any) *reading {
 
 // begin starts r at a record. It decodes only the ops of invocations that the reader follows, and
 // those for which also returns true.
-func (r *reading) begin(e *Engine, from engine.Position, to reader, also func(protowire.Number, []byte) bool) {
+func (r *reading) begin(e *Engine, from engine.Position, to *report.Diary, also func(protowire.Number, []byte) bool) {
 	r.reader, r.from, r.next, r.told = to, from, from, newTelling(e, &engine.EventFilter{})
 	r.told.wants = func(op protowire.Number, b []byte) bool {
 		return op == record.OpLost || also(op, b) || to.Follows(idIn(b, 1))
@@ -102,7 +98,7 @@ func (r *reading) read(b []byte, at engine.Position) (err error) {
 		return unavailable(err)
 	}
 	for k := range r.events {
-		r.reader.Add(&r.events[k])
+		r.reader.(*report.Diary).Add(&r.events[k])
 	}
 	r.next = at + 1
 	return nil

@@ -14,28 +14,31 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
-// history reads the history of the outermost caller of an invocation: from the record of its first
-// request to that of its outcome.
+// history reads the history of the outermost caller of an invocation.
 func (e *Engine) history(ctx context.Context, id engine.ID) (*report.History, error) {
-	own, end, err := e.stepsOf(id)
+	return e.historyOf(ctx, treeOf{id: id})
+}
+
+// historyOf is history, or with its story the same for all that the outermost caller has caused.
+func (e *Engine) historyOf(ctx context.Context, of treeOf) (*report.History, error) {
+	own, _, err := e.stepsOf(of.id)
 	if err != nil || own == nil {
-		return nil, cmp.Or(err, notFound(id))
+		return nil, cmp.Or(err, notFound(of.id))
 	}
-	last := engine.Position(e.last.Load())
 	first := own[len(own)-1]
 	if first.Nested() {
-		above, rootEnd, err := e.stepsOf(first.Root().ID)
+		above, _, err := e.stepsOf(first.Root().ID)
 		if err != nil {
 			return nil, err
 		}
-		if above != nil { // a parked callee may end after its caller
-			h, err := e.readTree(ctx, above[len(above)-1], max(cmp.Or(end, last), cmp.Or(rootEnd, last)))
+		if above != nil {
+			h, err := e.readTree(ctx, above[len(above)-1], of.story)
 			if err != nil || addInputs(h, own) {
 				return h, err
 			}
 		}
 	}
-	h, err := e.readTree(ctx, first, cmp.Or(end, last))
+	h, err := e.readTree(ctx, first, of.story)
 	if err == nil {
 		addInputs(h, own)
 		h.Partial = h.Partial || first.Nested()
@@ -56,47 +59,6 @@ func addInputs(h *report.History, own []recordedStep) (found bool) {
 		}
 	}
 	return found
-}
-
-func (e *Engine) readTree(ctx context.Context, root recordedStep, last engine.Position) (*report.History, error) {
-	r := e.readings.of(root.ID)
-	r.Lock()
-	defer r.Unlock()
-	if from := cmp.Or(root.at, engine.Position(e.log.First())); r.reader == nil || r.from != from {
-		t := &report.Tree{Root: root.ID}
-		if root.Step > 1 || root.at != from {
-			t.Seed(root.Request, root.at)
-		}
-		r.begin(e, from, t, func(op protowire.Number, b []byte) bool {
-			return op == record.OpRequest && (t.Follows(idIn(b, 7)) || isUndo(b))
-		})
-	}
-	t := r.reader.(*report.Tree)
-	if err := e.readPast(ctx, r, t, last); err != nil {
-		return nil, err
-	}
-	if err := r.readTo(ctx, last); err != nil {
-		return nil, err
-	}
-	return t.History(e.set.Now(), func(id engine.ID) (engine.Info, bool) {
-		in, ok, _ := e.knownOne(id) // else the step stays as the journal has it
-		for _, callee := range in.Callees {
-			if req, at := e.presentStep(callee); req != nil && at < r.next {
-				t.Seed(req, at)
-			}
-		}
-		return in, ok
-	}), nil
-}
-
-// isUndo reports whether an op request is that of an undo.
-func isUndo(op []byte) bool {
-	for d := (record.Decoder{Rest: op}); d.Next(); {
-		if d.Field == 23 {
-			return true
-		}
-	}
-	return false
 }
 
 // diaryRecords is the number of records that the history of an actor looks back, unless all are asked for.

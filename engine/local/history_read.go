@@ -89,7 +89,7 @@ func (e *Engine) findEnded(id engine.ID) (engine.Position, error) {
 func (e *Engine) endedFor(ctx context.Context, q *engine.Query) iter.Seq2[completed.Listed, error] {
 	return func(yield func(completed.Listed, error) bool) {
 		behind := q.Behind
-		for x, err := range e.done.NewestFirst(behind) {
+		for x, err := range e.endedInJournal(ctx, q) {
 			if behind = x.Cursor(); !yield(x, err) {
 				return
 			}
@@ -119,32 +119,6 @@ func blocksFor(q *engine.Query) func(*chronicle.Block) bool {
 		inTime := b.Latest >= q.Since.Unix() && (q.Until.IsZero() || b.Earliest <= q.Until.Unix())
 		return b.Counted > 0 && inTime && (!onlyErrors || b.MayHave(pastFailed))
 	}
-}
-
-// readPast is reading.readTo for a tree, as far as the journal no longer has the records.
-func (e *Engine) readPast(ctx context.Context, r *reading, t *report.Tree, last engine.Position) error {
-	if last = min(last, engine.Position(e.log.First())-1); r.next > last {
-		return nil
-	}
-	open := t.Open()
-	scan := chronicle.Scan{From: queue.Index(r.next), To: queue.Index(last), Wants: func(b *chronicle.Block) bool {
-		return slices.ContainsFunc(open, func(id engine.ID) bool { return b.MayHave(pastID(id)) })
-	}}
-	for records := range e.pastBlocks(ctx, scan) {
-		for _, x := range records {
-			if x.At < scan.From || x.At > scan.To {
-				continue
-			}
-			if err := r.read(x.Data, engine.Position(x.At)); err != nil {
-				return err
-			}
-		}
-		open = t.Open()
-	}
-	if ctx.Err() == nil {
-		r.next = last + 1
-	}
-	return ctx.Err()
 }
 
 func (e *Engine) reportRetention() *report.Retention {

@@ -139,6 +139,9 @@ func (x *excerpt) record(at queue.Index, b []byte) error {
 			d.Err = x.lost(d.Body)
 		case aboutInvocation(d.Field):
 			d.Err = x.op(d.Field, d.Body)
+			fallthrough
+		case d.Field == record.OpReminder, d.Field == record.OpAdvanced:
+			storyKeys(d.Field, d.Body, func(k chronicle.Key) { x.Mark(k) })
 		case d.Field != record.OpSession || x.kept.Empty(): // that op comes last, with the time of the others
 			continue
 		}

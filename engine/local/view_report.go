@@ -40,6 +40,15 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.reportIndexes(ctx)
 	case engine.SubjectHistory:
 		return e.history(ctx, q.Invocation)
+	case engine.SubjectStory:
+		if q.Invocation.IsZero() {
+			return e.actorStory(ctx, engine.Actor{Type: q.Query.Type, ID: q.Query.ID})
+		}
+		return e.historyOf(ctx, treeOf{q.Invocation, true})
+	case engine.SubjectUndos:
+		return e.owedBy(ctx, q.Invocations)
+	case engine.SubjectSearch:
+		return e.searchAll(ctx, q.Query.Key, q.All)
 	case engine.SubjectActor:
 		return e.actorHistory(ctx, engine.Actor{Type: q.Query.Type, ID: q.Query.ID}, q.All)
 	case engine.SubjectSchedules:

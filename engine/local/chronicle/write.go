@@ -63,6 +63,17 @@ func (b *Block) MayHave(k Key) bool {
 	return true
 }
 
+// FilterOf returns the [Block.Filter] of a block that is marked with the keys.
+func FilterOf(keys map[Key]struct{}) []byte {
+	filter := make([]byte, filterBytes*len(keys))
+	for k := range keys {
+		for at, mask := range k.bits(filter) {
+			*at |= mask
+		}
+	}
+	return filter
+}
+
 // Writer makes a segment in memory.
 type Writer struct {
 	segment Segment
@@ -109,14 +120,9 @@ func (w *Writer) Append(at queue.Index, record []byte) {
 
 func (w *Writer) endBlock() {
 	b := w.block
-	b.Offset, b.Filter = int64(len(w.content)), make([]byte, filterBytes*len(w.keys))
+	b.Offset, b.Filter = int64(len(w.content)), FilterOf(w.keys)
 	w.content = w.packer.EncodeAll(w.records, w.content)
 	b.End = int64(len(w.content))
-	for k := range w.keys {
-		for at, mask := range k.bits(b.Filter) {
-			*at |= mask
-		}
-	}
 	clear(w.keys)
 	w.table, w.block, w.records = append(w.table, b), Block{}, w.records[:0]
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
@@ -29,6 +30,8 @@ type Acted struct {
 	Items   []ActedOn           `json:"items"`
 	Refused map[string]*Problem `json:"refused,omitempty"`
 	DryRun  bool                `json:"dry_run,omitempty"`
+	// Undos are those that each invocation of a dry run sends if the act makes it fail, by its id.
+	Undos map[string][]report.Owed `json:"undos,omitempty"`
 }
 
 // ActedOn is one of them: an invocation with its status after the act (before
@@ -100,6 +103,10 @@ func (h *Handler) many(verb string) serve {
 		refusals := make([]error, len(chosen))
 		if !in.DryRun {
 			h.actOnAll(r.Context(), chosen, refusals, &in, &b)
+		} else if verb == "cancel" || verb == "skip" || verb == "answer" {
+			if out.Undos, err = h.undosOf(r.Context(), chosen); err != nil {
+				return err
+			}
 		}
 		for i, one := range chosen {
 			if err := refusals[i]; err != nil {

@@ -2,11 +2,15 @@ package v1
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/httpapi/access"
 )
 
 // report serves a route whose answer the engine computes. The table of routes determines which
@@ -19,7 +23,7 @@ func (h *Handler) report(subject engine.Subject) serve {
 		}
 		b, err := h.rt.Session().Operator().Report(r.Context(), q)
 		switch {
-		case err != nil && subject == engine.SubjectHistory:
+		case err != nil && !q.Invocation.IsZero():
 			return h.gone(q.Invocation, err)
 		case err != nil:
 			return err
@@ -50,6 +54,14 @@ func inquiryOf(r *http.Request, subject engine.Subject) (q engine.Inquiry, err e
 		}
 	case engine.SubjectHistory:
 		q.Invocation, err = idOf(r)
+	case engine.SubjectStory:
+		if q.Query.Type, q.Query.ID = r.PathValue("type"), r.PathValue("id"); q.Query.Type == "" {
+			q.Invocation, err = idOf(r)
+		}
+	case engine.SubjectSearch:
+		if q.Query.Key, q.All = v.Get("q"), visitorOf(r).Role != access.Monitor; q.Query.Key == "" {
+			err = problem(CodeBadRequest, "give the text to search for: ?q=")
+		}
 	case engine.SubjectActor:
 		q.Query.Type, q.Query.ID = r.PathValue("type"), r.PathValue("id")
 		q.All, err = flag(v.Get, "all")
@@ -74,4 +86,25 @@ func (h *Handler) comings(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return respond(w, http.StatusOK, Page[report.Change]{Items: append([]report.Change{}, list...)})
+}
+
+// undosOf returns the undos of the invocations that a dry run has selected.
+func (h *Handler) undosOf(ctx context.Context, all []ActedOn) (map[string][]report.Owed, error) {
+	byID := map[string][]report.Owed{}
+	for list := range slices.Chunk(all, 1000) {
+		q := engine.Inquiry{Subject: engine.SubjectUndos, Invocations: make([]engine.ID, len(list))}
+		for i := range list {
+			q.Invocations[i], _ = engine.ParseID(list[i].ID) // the engine has made the text
+		}
+		undos, err := engine.Inquire[[][]report.Owed](ctx, h.rt.Session().Operator(), q)
+		if err != nil && !errors.Is(err, engine.ErrNoMethod) { // an older engine has no such report
+			return nil, err
+		}
+		for i := range min(len(list), len(undos)) {
+			if undos[i] != nil {
+				byID[list[i].ID] = undos[i]
+			}
+		}
+	}
+	return byID, nil
 }

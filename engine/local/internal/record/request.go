@@ -42,7 +42,7 @@ func (w *Encoder) RequestBody(r *engine.Request, sender engine.ID, scheduled boo
 	b = putTime(b, 14, r.NotBefore)
 	b = putTime(b, 15, r.Created)
 	b = PutUint(b, 16, uint64(r.Depth))
-	if r.Once && r.Kind == engine.KindTell {
+	if (r.Once || r.Tracked) && r.Kind == engine.KindTell {
 		b = putID(b, 17, sender)
 	}
 	w.Buf = b

@@ -1,0 +1,178 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/queue"
+)
+
+// catalog lets a reader skip the parts of the journal that are not about its subject, as the filters
+// of the history do. It is in memory only. The first reader of a cycle makes its part, so an engine
+// that nobody asks pays nothing.
+type catalog struct {
+	sync.Mutex
+	cycles map[uint32]*cycleCatalog
+}
+
+// cycleCatalog divides one cycle into blocks, each with a filter of its keys.
+type cycleCatalog struct {
+	sync.Mutex
+	blocks []chronicle.Block // only appended to
+	first  queue.Index       // of the block that is being filled,
+	next   queue.Index       // and the first record that was not read
+	size   int
+	keys   map[chronicle.Key]struct{}
+	actors map[engine.ID]chronicle.Key // of the invocations that have not ended
+}
+
+const catalogBlock = 128 << 10 // bytes of records
+
+// blocksOf returns the blocks of a cycle. Unless the cycle is over, the last one has no filter and no end.
+func (e *Engine) blocksOf(ctx context.Context, c queue.CycleInfo, over bool) ([]chronicle.Block, error) {
+	all := &e.readings.catalog
+	all.Lock()
+	maps.DeleteFunc(all.cycles, func(n uint32, _ *cycleCatalog) bool { return n < e.log.First().Cycle() })
+	if all.cycles == nil {
+		all.cycles = map[uint32]*cycleCatalog{}
+	}
+	y := all.cycles[c.Number]
+	if y == nil {
+		y = &cycleCatalog{first: c.First, next: c.First, keys: map[chronicle.Key]struct{}{}, actors: map[engine.ID]chronicle.Key{}}
+		all.cycles[c.Number] = y
+	}
+	all.Unlock()
+	y.Lock()
+	defer y.Unlock()
+	if err := e.eachRecord(ctx, y.next, c.Last, y.add); err != nil {
+		return nil, err
+	}
+	if over && y.next > c.Last {
+		y.endBlock()
+		y.keys, y.actors = nil, nil
+		return y.blocks, nil
+	}
+	return append(slices.Clip(y.blocks), chronicle.Block{First: y.first, Last: queue.NewIndex(c.Number, math.MaxUint32)}), nil
+}
+
+// eachRecord calls f with the records of the journal between two places, both included.
+func (e *Engine) eachRecord(ctx context.Context, from, to queue.Index, f func(queue.Index, []byte)) error {
+	if from > to {
+		return nil
+	}
+	t := e.log.NewTailer(from)
+	defer t.Close()
+	for p := (pace.Pacer{}); ctx.Err() == nil; p.Step() {
+		i, b, ok, err := t.TryNext()
+		if _, lost := errors.AsType[*queue.LostError](err); lost {
+			continue
+		}
+		if errors.Is(err, queue.ErrReleased) || err == nil && (!ok || i > to) {
+			return nil
+		}
+		if err != nil {
+			return unavailable(err)
+		}
+		f(i, b)
+	}
+	return context.Cause(ctx)
+}
+
+func (y *cycleCatalog) add(at queue.Index, ops []byte) {
+	for d := (record.Decoder{Rest: ops}); d.Next(); {
+		y.op(d.Field, d.Body)
+	}
+	if y.next, y.size = at+1, y.size+len(ops); y.size >= catalogBlock {
+		y.endBlock()
+	}
+}
+
+func (y *cycleCatalog) endBlock() {
+	if y.next > y.first {
+		y.blocks = append(y.blocks, chronicle.Block{First: y.first, Last: y.next - 1, Filter: chronicle.FilterOf(y.keys)})
+		y.first, y.size = y.next, 0
+		clear(y.keys)
+	}
+}
+
+func (y *cycleCatalog) mark(k chronicle.Key) { y.keys[k] = struct{}{} }
+
+// op marks the block as excerpt.record marks one of the history. The reader of an op reports its damage.
+func (y *cycleCatalog) op(op protowire.Number, b []byte) {
+	storyKeys(op, b, y.mark)
+	if op == record.OpLost {
+		var l record.Losses
+		_ = l.Decode(b)
+		for _, c := range l.Counted {
+			y.mark(pastID(c.ID))
+		}
+		for _, id := range l.Orphans {
+			y.ended(id)
+		}
+	}
+	if op != record.OpWrites && !aboutInvocation(op) {
+		return
+	}
+	id := idIn(b, 1)
+	y.mark(pastID(id))
+	switch request := requestIn(op, b); {
+	case request != nil:
+		y.actors[id] = actorIDKey(string(fieldIn(request, 4)))
+		y.mark(pastID(idIn(request, 7)))
+	case op == record.OpOutcome:
+		y.ended(id)
+	case op == record.OpLoaded:
+		if r, _ := loadedRequest(b); r != nil {
+			y.actors[id] = actorIDKey(r.Actor.ID)
+		}
+	}
+}
+
+func (y *cycleCatalog) ended(id engine.ID) {
+	y.mark(pastID(id))
+	y.mark(cmp.Or(y.actors[id], pastUnnamed))
+	delete(y.actors, id)
+}
+
+// journalBlocks yields the blocks of the journal that a scan selects, cut to its bounds.
+func (e *Engine) journalBlocks(ctx context.Context, scan chronicle.Scan) iter.Seq2[chronicle.Block, error] {
+	to := cmp.Or(scan.To, math.MaxUint64)
+	return func(yield func(chronicle.Block, error) bool) {
+		cycles := e.log.Cycles()
+		for i, c := range directed(cycles, scan.Backward) {
+			if c.Entries == 0 || c.Last < scan.From || c.First > to {
+				continue
+			}
+			blocks, err := e.blocksOf(ctx, c, i < len(cycles)-1)
+			if err != nil {
+				yield(chronicle.Block{}, err)
+				return
+			}
+			for k, b := range directed(blocks, scan.Backward) {
+				b.First, b.Last = max(b.First, scan.From), min(b.Last, to)
+				if b.First <= b.Last && (b.Filter == nil || scan.Wants(&blocks[k])) && !yield(b, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func directed[T any](list []T, backward bool) iter.Seq2[int, T] {
+	if backward {
+		return slices.Backward(list)
+	}
+	return slices.All(list)
+}

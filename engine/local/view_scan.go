@@ -1,0 +1,169 @@
+package local
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+	"math"
+	"slices"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/queue"
+)
+
+// storyKeys calls mark with the keys by which stories and searches find an op, in the history and in the catalog.
+func storyKeys(op protowire.Number, b []byte, mark func(chronicle.Key)) {
+	switch op {
+	case record.OpResult, record.OpUndo:
+		mark(pastID(idIn(b, 3)))
+	case record.OpReminder, record.OpAdvanced:
+		mark(reminderMark(actorIn(b, 1), string(fieldIn(b, 3))))
+	case record.OpRequest, record.OpOutcome:
+		if id := idIn(b, 1); id.Derived() {
+			mark(requestKey(id))
+		}
+		if request := requestIn(op, b); request != nil {
+			a := actorIn(request, 3)
+			mark(actorKey(a))
+			mark(actorIDKey(a.ID))
+			if name := fieldIn(request, 25); name != nil {
+				mark(reminderMark(a, string(name)))
+			}
+		}
+	}
+}
+
+func actorIDKey(id string) chronicle.Key { return chronicle.KeyOf('a', id) }
+
+func actorKey(a engine.Actor) chronicle.Key {
+	return 31*chronicle.KeyOf('t', a.Type) + actorIDKey(a.ID)
+}
+
+func reminderMark(a engine.Actor, name string) chronicle.Key {
+	return 31*actorKey(a) + chronicle.KeyOf('r', name)
+}
+
+// requestKey is the same for all ids of one idempotency key: see engine.Origin.KeyID.
+func requestKey(id engine.ID) chronicle.Key { return pastID(engine.ID{Hi: 'k', Lo: id.Lo << 32}) }
+
+// fieldIn returns the bytes of a field of an op, or nil.
+func fieldIn(op []byte, n protowire.Number) []byte {
+	for d := (record.Decoder{Rest: op}); d.Next(); {
+		if d.Field == n {
+			return d.Body
+		}
+	}
+	return nil
+}
+
+// actorIn returns the actor in the fields n and n+1 of an op.
+func actorIn(op []byte, n protowire.Number) engine.Actor {
+	return engine.Actor{Type: string(fieldIn(op, n)), ID: string(fieldIn(op, n+1))}
+}
+
+// requestIn returns the body of the request of a first step or of a tail call, or nil for other ops.
+func requestIn(op protowire.Number, b []byte) []byte {
+	switch op {
+	case record.OpRequest:
+		return b
+	case record.OpOutcome:
+		return fieldIn(b, 8)
+	}
+	return nil
+}
+
+// marked returns the condition for the blocks that may have one of the keys.
+func marked(keys ...chronicle.Key) func(*chronicle.Block) bool {
+	return func(b *chronicle.Block) bool { return slices.ContainsFunc(keys, b.MayHave) }
+}
+
+// scanRecords calls give with the records of those blocks of the history and of the journal that a
+// scan selects, until it returns false.
+func (e *Engine) scanRecords(ctx context.Context, scan chronicle.Scan, give func([]byte, engine.Position) bool) (err error) {
+	first, more := e.log.First(), true
+	pass := func(records []chronicle.Record, scan *chronicle.Scan) {
+		for _, r := range directed(records, scan.Backward) {
+			if more && r.At >= scan.From && (scan.To == 0 || r.At <= scan.To) {
+				more = give(r.Data, engine.Position(r.At))
+			}
+		}
+	}
+	past := func() {
+		older := scan
+		if older.To = min(cmp.Or(scan.To, first), first-1); !more || err != nil || first <= max(scan.From, 1) {
+			return
+		}
+		for records := range e.pastBlocks(ctx, older) {
+			if pass(records, &older); !more {
+				return
+			}
+		}
+	}
+	journal := func() {
+		for b, failed := range e.journalBlocks(ctx, scan) {
+			var records []chronicle.Record
+			if err = failed; err == nil {
+				err = e.eachRecord(ctx, b.First, b.Last, func(at queue.Index, b []byte) {
+					records = append(records, chronicle.Record{At: at, Data: bytes.Clone(b)})
+				})
+			}
+			if err == nil && !scan.Backward && e.log.First() != first {
+				err = errJournalMoved
+			}
+			if err != nil {
+				return
+			}
+			if pass(records, &scan); !more {
+				return
+			}
+		}
+	}
+	for _, part := range directed([]func(){past, journal}, scan.Backward) {
+		if more {
+			part()
+		}
+	}
+	return cmp.Or(err, context.Cause(ctx))
+}
+
+// errJournalMoved ends a forward scan that may have missed records, since they have moved into the
+// history meanwhile. A further scan goes on behind the last record that was given.
+var errJournalMoved = errors.New("a part of the journal has moved into the history")
+
+// endedInJournal yields the ended invocations of the journal that a query may select, the last ended first.
+func (e *Engine) endedInJournal(ctx context.Context, q *engine.Query) iter.Seq2[completed.Listed, error] {
+	if q.ID == "" && q.Key == "" || !q.HasEnded() {
+		return e.done.NewestFirst(q.Behind)
+	}
+	actor, key := actorIDKey(q.ID), requestKey(e.origin.KeyID(engine.Actor{}, q.Key))
+	scan := chronicle.Scan{To: queue.Index(q.Behind.At), Backward: true, Wants: func(b *chronicle.Block) bool {
+		return (q.ID == "" || b.MayHave(actor) || b.MayHave(pastUnnamed)) && (q.Key == "" || b.MayHave(key))
+	}}
+	return func(yield func(completed.Listed, error) bool) {
+		for b, err := range e.journalBlocks(ctx, scan) {
+			if err != nil {
+				yield(completed.Listed{}, err)
+				return
+			}
+			behind := engine.Cursor{At: engine.Position(b.Last), N: math.MaxInt32}
+			if behind.At == q.Behind.At {
+				behind = q.Behind
+			}
+			for x, err := range e.done.NewestFirst(behind) {
+				if err == nil && x.At < engine.Position(b.First) {
+					break
+				}
+				if !yield(x, err) {
+					return
+				}
+			}
+		}
+	}
+}
