@@ -277,9 +277,8 @@ func TestRunbookDamagedState(t *testing.T) {
 	h.doctor(0, "of tables are intact")
 	h.start(0, 1, 2)
 	spawnPawl(t, "shelf", h.url())
-	h.takeOver(1) // it must hand over again, unless it has the new state by now
+	h.hosts[1].Line("has got the state of the keeper") // although no call has read the damage
 	h.take(2)
-	h.hosts[1].Line("has got the state of the keeper")
 	h.keeper(2)
 	h.doctor(1, "of tables are intact")
 	prints(t, v1.ExitFailed, "stop it first", "hosts", "replace", "--data", h.data(1))

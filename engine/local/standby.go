@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
@@ -33,6 +34,9 @@ func (e *Engine) follow(ctx context.Context, marker engine.Position) (engine.Pos
 		tenure = t
 		stop(errors.Join(err, errNowSource))
 	}()
+	var scrub sync.WaitGroup
+	defer scrub.Wait()
+	scrub.Go(func() { e.scrub(ctx) })
 	err := e.applyUntil(ctx, marker)
 	stop(err)
 	<-waited
