@@ -17,7 +17,12 @@
 // one step; both are linear in the number of requests nested in h0 else.
 package chain
 
-import "github.com/pawl-go/pawl/engine"
+import (
+	"slices"
+	"sort"
+
+	"github.com/pawl-go/pawl/engine"
+)
 
 // Line holds the pending requests of one actor. The zero Line is empty. T is the
 // owner's type for a request, usually a pointer. A Line is not safe for concurrent
@@ -133,6 +138,19 @@ func (l *Line[T]) AddBehind(x T, is func(T) bool) {
 	if l.long == nil || !l.long.addBehind(x, is) {
 		l.Add(x)
 	}
+}
+
+// Insert adds a request before the first one for which later holds, or at the end. later holds for
+// all requests behind that one too, and not for a root that has nested requests. x is not nested.
+func (l *Line[T]) Insert(x T, later func(T) bool) {
+	if l.Len() == 0 {
+		l.only = x
+		return
+	}
+	l.lengthen()
+	line := l.long.head[l.long.at:]
+	i := sort.Search(len(line), func(i int) bool { return later(line[i]) })
+	l.long.head = slices.Insert(l.long.head, l.long.at+i, x)
 }
 
 // lengthen converts a line with one request to the long form.

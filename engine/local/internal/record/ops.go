@@ -39,10 +39,11 @@ const (
 	OpIndexed   protowire.Number = 37
 	OpStored    protowire.Number = 38
 	OpGuard     protowire.Number = 39
+	OpPaged     protowire.Number = 40
 )
 
 // Newest is the highest kind of op that this version writes.
-const Newest = OpGuard
+const Newest = OpPaged
 
 var ErrBad = errors.New("not a record of ours")
 
