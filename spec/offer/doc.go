@@ -1,0 +1,24 @@
+// Package offer holds two small models of the work that the engine does behind its records: matching offers with
+// questions, and counting the answers of a wait for many. Package retry explores every path of them.
+// This package is part of Pawl's machinery, and not meant for applications.
+//
+//	Offers  three offers, of which two have one key, and two questions that expire or are withdrawn
+//	Join    a step that waits for two delegates and a question, and is cancelled or purged
+//
+// A record never reads the ledger. It adds an item to a queue, and one worker takes the items in order. The worker
+// reads first and records later, so other records come in between, and a crash makes it forget what it has read.
+// Each rule has a mutant that breaks it, and for which the exploration finds a violation.
+package offer
+
+// mostCrashes bounds the crashes on a path.
+const mostCrashes = 2
+
+// rules returns a function that offers a rule: if it applies, its effect changes a copy of s.
+func rules[S any](s S, step func(string, S)) func(rule string, applies bool, effect func(*S)) {
+	return func(rule string, applies bool, effect func(*S)) {
+		if next := s; applies {
+			effect(&next)
+			step(rule, next)
+		}
+	}
+}

@@ -1,0 +1,41 @@
+package offer
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/spec/retry"
+)
+
+// explored requires that a model has no violation, and that each mutant has the one that is named.
+func explored[S retry.Model[S]](t *testing.T, start S, mutants map[retry.Mutant]string) {
+	t.Helper()
+	states, err := retry.Explore(start, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Logf("%d states", states)
+	for m, want := range mutants {
+		if _, err := retry.Explore(start, m); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", m, err, want)
+		}
+	}
+}
+
+func TestOffers(t *testing.T) {
+	t.Parallel()
+	explored(t, Offers{}, map[retry.Mutant]string{
+		CountedLate: "wait for each other", WaitsUnseen: "wait for each other", DeletedLater: "twice", KeyGoesWithUse: "twice",
+		MatchesAhead: "twice", OpenTakes: "is lost", ReadIsTrusted: "is lost", ExpiryOvertakes: "came in time",
+	})
+	explored(t, Offers{Any: true}, map[retry.Mutant]string{AnyKeepsAsking: "is lost"})
+}
+
+func TestJoin(t *testing.T) {
+	t.Parallel()
+	explored(t, Join{}, map[retry.Mutant]string{
+		ResumedAnswers: "without all results", ParkedIsSilent: "waits for ever", CountedApart: "without all results",
+		QuestionSkipped: "without all results", CancelInMemory: "not cancelled", LateResultStays: "result stays",
+	})
+	explored(t, Join{Any: true}, map[retry.Mutant]string{DelegateWins: "answer is lost", LosersRun: "not cancelled"})
+}
