@@ -15,8 +15,8 @@ import (
 
 // Ask is an open question of an invocation to a person or a system outside.
 type Ask struct {
-	ID         ID // of Origin.AskID
-	Name       string
+	ID         ID     // of Origin.AskID
+	Name       string // empty for a Join
 	Invocation ID
 	Actor      Actor
 	Method     string
@@ -24,6 +24,8 @@ type Ask struct {
 	Example    []byte // of Expect, or only an empty answer as JSON; nil if answers are not checked
 	Asked      time.Time
 	Expires    time.Time // zero: never
+
+	Offer *Offer // only for AskQuery.Offers; the other fields are then zero
 }
 
 // AskID returns the id of the question with a name in a step. It cannot be computed without
@@ -38,11 +40,14 @@ type AskQuery struct {
 	Type, ID, Name string
 	From           string // the cursor that the page before has returned
 	Limit          int    // of a page; default 100
+
+	Joins  bool // also the waits for many
+	Offers bool // the unused offers instead, in their order; an engine of format 37 ignores it
 }
 
 // Selects reports whether the query's actor and name fit a question.
 func (q *AskQuery) Selects(a *Ask) bool {
-	return (q.Type == "" || q.Type == a.Actor.Type) && (q.ID == "" || q.ID == a.Actor.ID) && (q.Name == "" || q.Name == a.Name)
+	return (a.Name != "" || q.Joins) && (q.Type == "" || q.Type == a.Actor.Type) && (q.ID == "" || q.ID == a.Actor.ID) && (q.Name == "" || q.Name == a.Name)
 }
 
 // NoQuestion returns the error for a question that is not open.

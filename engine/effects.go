@@ -40,6 +40,7 @@ type Effects struct {
 	Reminders []ReminderChange
 	Requests  []*Request
 	Stops     []Stop    // they follow the requests
+	Offers    []Offer   // at most OfferLimit
 	Progress  *Progress // for Send by an attempt only; it comes first in the record
 	// Began is the time at which the attempt began, for operators; zero if it is not
 	// known. In a record with an outcome the engine stores how long the attempt took.
@@ -54,7 +55,7 @@ type Effects struct {
 
 // Empty reports whether there is nothing to record.
 func (e *Effects) Empty() bool {
-	return len(e.Writes) == 0 && len(e.Reminders) == 0 && len(e.Requests) == 0 && len(e.Stops) == 0 && e.Progress == nil
+	return len(e.Writes) == 0 && len(e.Reminders) == 0 && len(e.Requests) == 0 && len(e.Stops) == 0 && len(e.Offers) == 0 && e.Progress == nil
 }
 
 // Outcome is the end of a step: a value, an error, or a tail call. At most one of

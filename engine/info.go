@@ -76,6 +76,7 @@ type Info struct {
 	HeldBy *Holder
 	// Question is the open question for whose answer the next step waits; nil for none.
 	Question *Ask
+	Tally    *Tally // nil unless the next step waits for several answers, or for a delegate
 	Cursor   Cursor
 }
 

@@ -19,6 +19,9 @@ type Progress struct {
 	// if it was there before. The end of the step withdraws the question, unless the next step
 	// waits for it (Request.After).
 	Ask *Ask
+	// Waits is true if the attempt now waits for the answer to Ask, until Session.Detach. The
+	// question then takes an [Offer].
+	Waits bool
 	// Lazy is true if the sender needs no answer: a Poster may return from Send at once, and
 	// then reports no error.
 	Lazy bool
@@ -78,4 +81,6 @@ func (r *Request) Replaces() ID {
 type After struct {
 	Question ID
 	Failure  *Failure // the reason why there is no answer; set by the engine
+	Name     string   // of the question or delegate that has answered; set by the engine
+	Join     *Join    // nil if the step waits for one question; else Question is a new id
 }

@@ -124,6 +124,8 @@ type Request struct {
 	Labels Labels
 	Undo   *Undo  // nil unless the invocation is an undo
 	After  *After // nil unless the step begins with an answer
+
+	Delegation *Delegation // nil unless the invocation is a delegate
 }
 
 // Nested reports whether an invocation waits for this one.
@@ -159,6 +161,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		Undo:    r.Undo,
 
 		Generation: r.Generation,
+		Delegation: r.Delegation,
 	}
 }
 

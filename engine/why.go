@@ -13,6 +13,14 @@ import (
 //	2 before it on Order/17; waits for Order/17.Ship, which is running since 14:03:22
 //	no component has Order.GiveUp
 func (in *Info) Explain(now time.Time) string {
+	switch t := in.Tally; {
+	case t != nil && t.Total == 1:
+		return "waits for an answer"
+	case t != nil && t.All:
+		return "waits: " + t.String()
+	case t != nil:
+		return "waits for " + t.String()
+	}
 	if q := in.Question; q != nil {
 		text := fmt.Sprintf("for the answer to %q", q.Name) // not its id, which permits an answer
 		if !q.Expires.IsZero() {

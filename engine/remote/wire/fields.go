@@ -145,6 +145,14 @@ func request(c *coder, m *engine.Request) {
 	c.text(18, &m.Reminder)
 	number(c, 19, &m.Generation)
 	number(c, 20, &m.Within)
+	optional(c, 21, &m.Delegation, delegation)
+}
+
+func delegation(c *coder, m *engine.Delegation) {
+	nested(c, 1, &m.For, id)
+	nested(c, 2, &m.Join, id)
+	c.text(3, &m.Name)
+	number(c, 4, &m.Index)
 }
 
 // effects leaves out Began, which is a time of the sender's clock: see Call.Ran.
@@ -156,6 +164,16 @@ func effects(c *coder, m *engine.Effects) {
 	c.rare(5, &m.Progress)
 	c.text(6, &m.Person)
 	repeated(c, 7, &m.Stops, stop)
+	repeated(c, 8, &m.Offers, offer)
+}
+
+func offer(c *coder, m *engine.Offer) {
+	nested(c, 1, &m.Actor, actor)
+	c.text(2, &m.Name)
+	c.text(3, &m.Key)
+	c.bytes(4, &m.Value)
+	c.time(5, &m.Made)
+	c.time(6, &m.Expires)
 }
 
 func stop(c *coder, m *engine.Stop) {

@@ -36,6 +36,8 @@ const (
 	OpLoaded    protowire.Number = 25
 	OpLapsed    protowire.Number = 26
 	OpOverride  protowire.Number = 27
+	OpOffer     protowire.Number = 28
+	OpBooked    protowire.Number = 29
 	OpIndexed   protowire.Number = 37
 	OpStored    protowire.Number = 38
 	OpGuard     protowire.Number = 39

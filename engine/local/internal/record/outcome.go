@@ -65,6 +65,9 @@ func (w *Encoder) Outcome(op protowire.Number, x *Ending) {
 	for _, u := range x.Undos {
 		w.Request(u, engine.ID{}, false)
 	}
+	if o := x.Outcome; o != nil && o.Tail != nil && joins(o.Tail) {
+		w.Shut(w.Open(OpGuard))
+	}
 	w.Timed = true
 	at := w.Open(op)
 	b := putFixed(putID(w.Buf, 1, x.ID), 4, 0)

@@ -15,7 +15,7 @@ const (
 // Request writes the op by which a request enters the flow (or the schedule).
 // Sender is the attempt that made it, kept for tells made once.
 func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
-	if r.Generation > 0 {
+	if r.Generation > 0 || joins(r) {
 		w.Shut(w.Open(OpGuard))
 	}
 	w.Timed = true
@@ -125,6 +125,7 @@ func (w *Encoder) Sequel(r *engine.Request) {
 		w.Failure(3, a.Failure)
 		w.Shut(at)
 	}
+	w.joinFields(r)
 }
 
 // RequestOp is a decoded request; the caller's frame is named by its id.
@@ -188,6 +189,8 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			d.ID(&x.root, d.Field-20)
 		case 22, 23, 24, 25, 26:
 			d.sequel(r)
+		case fieldDelegation, fieldJoin, fieldAnswerName:
+			d.joinField(r)
 		}
 	}
 	return d.Err

@@ -1,0 +1,217 @@
+package record
+
+import (
+	"encoding/binary"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Offer writes the op offer.
+func (w *Encoder) Offer(o *engine.Offer) {
+	at := w.Open(OpOffer)
+	w.OfferBody(o)
+	w.Shut(at)
+}
+
+// OfferBody writes the fields of an offer.
+func (w *Encoder) OfferBody(o *engine.Offer) {
+	w.Actor(1, o.Actor)
+	w.Str(3, o.Name)
+	w.Str(4, o.Key)
+	w.Bytes(5, o.Value)
+	w.Time(6, o.Made)
+	w.Time(7, o.Expires)
+}
+
+// DecodeOffer reads the op offer.
+func DecodeOffer(b []byte) (o engine.Offer, err error) {
+	d := Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
+		case 1:
+			o.Actor.Type = string(d.Body)
+		case 2:
+			o.Actor.ID = string(d.Body)
+		case 3:
+			o.Name = string(d.Body)
+		case 4:
+			o.Key = string(d.Body)
+		case 5:
+			o.Value = d.Bytes()
+		case 6:
+			o.Made = d.Time()
+		case 7:
+			o.Expires = d.Time()
+		}
+	}
+	return o, d.Err
+}
+
+// BookedOp is the op booked: changes of the ledger on which the engine's sweep has decided.
+type BookedOp struct {
+	Entries []Entry
+	Done    uint64 // the number of items that leave the sweep's queue
+}
+
+// Entry is a change of an entry of the ledger. A nil value removes it.
+type Entry struct {
+	Map, Key string
+	Value    []byte
+}
+
+// Set adds a change.
+func (x *BookedOp) Set(cell, key string, value []byte) {
+	x.Entries = append(x.Entries, Entry{cell, key, value})
+}
+
+// Booked writes the op booked.
+func (w *Encoder) Booked(x *BookedOp) {
+	at := w.Open(OpBooked)
+	for _, e := range x.Entries {
+		from := w.Open(1)
+		w.Str(1, e.Map)
+		w.Str(2, e.Key)
+		w.Bytes(3, e.Value)
+		w.Shut(from)
+	}
+	w.Uint(2, x.Done)
+	w.Shut(at)
+}
+
+// Decode reads the body of the op.
+func (x *BookedOp) Decode(b []byte) error {
+	d := Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
+		case 1:
+			var e Entry
+			in := Decoder{Rest: d.Body}
+			for in.Next() {
+				switch in.Field {
+				case 1:
+					e.Map = string(in.Body)
+				case 2:
+					e.Key = string(in.Body)
+				case 3:
+					e.Value = in.Bytes()
+				}
+			}
+			x.Entries, d.Err = append(x.Entries, e), in.Err
+		case 2:
+			x.Done = d.Num
+		}
+	}
+	return d.Err
+}
+
+// The fields of a request that belong to a wait for many.
+const (
+	fieldDelegation = 30
+	fieldJoin       = 31
+	fieldAnswerName = 32
+)
+
+// joins reports whether r is a delegate, or a step that waits for many.
+func joins(r *engine.Request) bool {
+	return r.Delegation != nil || r.After != nil && r.After.Join != nil
+}
+
+// joinFields writes the fields of a delegate, and those that a step has beside its After.
+func (w *Encoder) joinFields(r *engine.Request) {
+	if g := r.Delegation; g != nil {
+		at := w.Open(fieldDelegation)
+		w.part(engine.Part{ID: g.For, Name: g.Name, Index: g.Index})
+		w.Buf = putID(w.Buf, 5, g.Join)
+		w.Shut(at)
+	}
+	if r.After == nil {
+		return
+	}
+	w.Str(fieldAnswerName, r.After.Name)
+	if j := r.After.Join; j != nil {
+		at := w.Open(fieldJoin)
+		w.Flag(1, j.All)
+		w.Uint(2, uint64(j.Total))
+		for _, q := range j.Questions {
+			from := w.Open(3)
+			w.part(q)
+			w.Shut(from)
+		}
+		w.Bytes(4, PackIDs(j.Delegates))
+		w.Shut(at)
+	}
+}
+
+func (w *Encoder) part(p engine.Part) {
+	w.ID(p.ID)
+	w.Str(3, p.Name)
+	w.Uint(4, uint64(p.Index))
+}
+
+// joinField reads the current field, which Encoder.joinFields has written.
+func (d *Decoder) joinField(r *engine.Request) {
+	switch {
+	case d.Field == fieldDelegation:
+		p, join := d.part()
+		r.Delegation = &engine.Delegation{For: p.ID, Join: join, Name: p.Name, Index: p.Index}
+	case r.After == nil:
+		d.Err = ErrBad
+	case d.Field == fieldAnswerName:
+		r.After.Name = string(d.Body)
+	default:
+		r.After.Join, d.Err = decodeJoin(d.Body)
+	}
+}
+
+// part reads the current field as a part, or as a delegation with the id of its join.
+func (d *Decoder) part() (p engine.Part, join engine.ID) {
+	in := Decoder{Rest: d.Body}
+	for in.Next() {
+		switch in.Field {
+		case 1, 2:
+			in.ID(&p.ID, in.Field-1)
+		case 3:
+			p.Name = string(in.Body)
+		case 4:
+			p.Index = int(uint32(in.Num))
+		case 5, 6:
+			in.ID(&join, in.Field-5)
+		}
+	}
+	d.Err = in.Err
+	return p, join
+}
+
+func decodeJoin(b []byte) (*engine.Join, error) {
+	d, j := Decoder{Rest: b}, &engine.Join{}
+	for d.Next() {
+		switch d.Field {
+		case 1:
+			j.All = d.Num != 0
+		case 2:
+			j.Total = int(uint32(d.Num))
+		case 3:
+			p, _ := d.part()
+			j.Questions = append(j.Questions, p)
+		case 4:
+			j.Delegates = UnpackIDs(d.Body)
+		}
+	}
+	return j, d.Err
+}
+
+// PackIDs returns 16 bytes for each id; nil for none.
+func PackIDs(ids []engine.ID) (b []byte) {
+	for _, id := range ids {
+		b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, id.Hi), id.Lo)
+	}
+	return b
+}
+
+// UnpackIDs is the inverse of PackIDs.
+func UnpackIDs(b []byte) (ids []engine.ID) {
+	for ; len(b) >= 16; b = b[16:] {
+		ids = append(ids, engine.ID{Hi: binary.BigEndian.Uint64(b), Lo: binary.BigEndian.Uint64(b[8:])})
+	}
+	return ids
+}

@@ -1,0 +1,37 @@
+package engine
+
+import (
+	"cmp"
+	"errors"
+	"time"
+)
+
+// Offer is an answer that waits for its question: see [Effects].
+//
+//   - The offers to one actor and name are used in order, each once, by the oldest question that a step waits for.
+//     One that the question's Check refuses is passed over.
+//   - Of those with one Key the first counts, whatever its value.
+//   - An offer and its key last until Expires. A purge of the actor drops both.
+type Offer struct {
+	Actor Actor
+	Name  string // of the question
+	Key   string // may be empty
+	Value []byte
+
+	Made, Expires time.Time // set by the engine
+}
+
+// OfferLimit bounds the offers of one record.
+const OfferLimit = 100
+
+// Check returns an error if a name of the offer is missing or too long.
+func (o *Offer) Check() error {
+	missing := o.Actor.Check()
+	if o.Name == "" {
+		missing = errors.New("the offer has no name: give it that of its question")
+	}
+	if missing != nil {
+		return &Error{Code: ErrBadMethod, Err: missing}
+	}
+	return cmp.Or(CheckNames(o.Actor, ""), CheckName("name of the offer", o.Name, KeyLimit), CheckName("key of the offer", o.Key, KeyLimit))
+}
