@@ -33,7 +33,7 @@ import (
 //
 // An error of the network, a time-out, and a [Temporary] error leave it open whether the action
 // has happened. f then runs again with the same key, after 100 ms to 1 minute and without end,
-// unless a [Backoff] says otherwise. If Act gives up, no result is recorded and the undo stays.
+// unless a [Backoff] says otherwise. If Act gives up, the action is in doubt.
 // Any other error, and one marked [Final], is a refusal: it is recorded like a result, and Act
 // returns it as an [AppError]. If the method then returns [Retry], the action runs again with a
 // new key.
@@ -41,6 +41,10 @@ import (
 // The action is in doubt once a try has ended without an answer, or an attempt that may have begun
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
 // [Retry], and [OutcomeUnknown] is true for the error.
+//
+// While more than 1,000 actions of a process wait for a try or a permit, a further method rests: Act
+// returns [ErrEnded], nothing that the method then does counts, and it runs again when the wait is
+// over. A method stays in memory if that would repeat a call or a write, or if ctx has a deadline.
 //
 // A cancel ([Future.Cancel]) ends the context of f. Act then returns [ErrCanceled], unless f
 // returns a value or has a recorded result. If the result cannot be
@@ -62,19 +66,20 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
 		err = o.try.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, err)))
 	}
+	if a.GivenUp() {
+		err = Final(err)
+	}
 	return out, err
 }
 
 // ActOption is an option of [Act]: [Undo], a [Limit] or a [Backoff].
 type ActOption interface{ actOption(*action) }
 
-func (b Backoff) actOption(a *action) { a.backoff = b }
-
 // action is a call of Act.
 type action struct {
 	origin
 	*dispatch.Action
-	backoff Backoff
+	backoff dispatch.Backoff
 	undo    *UndoOption
 	limits  []engine.Limit
 }
@@ -111,32 +116,47 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	inner, cancel := context.WithCancelCause(context.WithValue(ctx, actionKey{}, a))
 	defer cancel(nil)
 	a.OnCancel(func() { cancel(a.try.Canceled()) })
-	backoff := a.backoff.withDefaults()
-	for n := 1; ; n++ {
-		if a.app.probe != nil {
-			a.app.probe.Acts(a.try, name)
-		}
-		op := opOf(OpAction, a.try)
-		op.Name, op.Attempt = name, n
-		v, err := around(inner, a.app.hooks, op, f)
+	for {
+		n := a.Try()
+		v, err := a.once(inner, f)
 		if err != nil {
 			if stop := a.Interrupted(); stop != nil {
 				return nil, stop
 			}
 		}
-		wait, open := undecidedBy(err)
-		switch {
-		case !open:
+		wait, open := undecidedBy(err, &a.backoff)
+		if !open {
 			return a.end(v, err)
-		case backoff.spent(n) || ctx.Err() != nil:
-			return nil, Final(fmt.Errorf("give up the action %q after try %d: %w", name, n, unanswered{err}))
-		case wait < 0:
-			wait = backoff.wait(n, a.app.jitter)
 		}
-		if stop := a.Again(ctx, failureOf(err), wait); stop != nil {
-			return nil, stop
+		if ctx.Err() == nil {
+			if last, stop := a.Failed(ctx, &a.backoff, failureOf(err), wait); stop != nil {
+				return nil, stop
+			} else if last == nil {
+				continue
+			}
 		}
+		return nil, Final(fmt.Errorf("give up the action %q after try %d: %w", name, n, unanswered{err}))
 	}
+}
+
+// once makes one try.
+func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
+	if a.app.probe != nil {
+		a.app.probe.Acts(a.try, a.Name())
+	}
+	op := opOf(OpAction, a.try)
+	op.Name, op.Attempt = a.Name(), a.Try()
+	if a.backoff.Timeout <= 0 {
+		return around(ctx, a.app.hooks, op, f)
+	}
+	late := fmt.Errorf("the try has timed out after %v: %w", a.backoff.Timeout, context.DeadlineExceeded)
+	ctx, cancel := context.WithTimeoutCause(ctx, a.backoff.Timeout, late)
+	defer cancel()
+	v, err := around(ctx, a.app.hooks, op, f)
+	if errors.Is(context.Cause(ctx), late) {
+		return nil, late
+	}
+	return v, err
 }
 
 // end records the result of the action's code.
@@ -157,7 +177,7 @@ func (e unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown
 
 // undecidedBy reports whether an error leaves it open if the action has happened. wait is the
 // time until the next try; negative for that of the backoff.
-func undecidedBy(err error) (wait time.Duration, open bool) {
+func undecidedBy(err error, b *dispatch.Backoff) (wait time.Duration, open bool) {
 	if v, after := judge(err, maxCauses); v != undecided || err == nil {
 		return after, v == again || v == asked
 	}
@@ -166,7 +186,7 @@ func undecidedBy(err error) (wait time.Duration, open bool) {
 			return -1, true
 		}
 	}
-	return -1, slices.ContainsFunc(interruptions, func(target error) bool { return errors.Is(err, target) })
+	return -1, selects(b, err) || slices.ContainsFunc(interruptions, func(target error) bool { return errors.Is(err, target) })
 }
 
 // interruptions are errors of a connection that has ended before the answer.

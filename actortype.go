@@ -18,8 +18,7 @@ type actorType struct {
 	goType   reflect.Type // a pointer to a struct
 	where    string       // file and line of the call of Register
 	newActor func(id string) any
-	codec    Codec    // encodes the state
-	backoff  *Backoff // nil for the dispatcher's own
+	codec    Codec // encodes the state
 	rt       dispatch.Type
 	cells    []cellSpec
 	keys     map[string]keyOwner // state keys of the cells, without maps
@@ -65,18 +64,13 @@ func (t *actorType) result(try *dispatch.Attempt, err error) dispatch.Result {
 // retryOf returns the retry that err asks for, or nil.
 func (t *actorType) retryOf(try *dispatch.Attempt, err error) *dispatch.Retry {
 	v, after := judge(err, maxCauses)
-	if v == undecided && t.retryErrors {
+	if v == undecided && (t.retryErrors || selects(try.Backoff(), err)) {
 		v, after = asked, -1
 	}
-	switch {
-	case v != again && v != asked:
+	if v != again && v != asked {
 		return nil
-	case v == asked && t.backoff != nil && t.backoff.spent(try.Number()):
-		return nil
-	case after < 0 && t.backoff != nil:
-		after = t.backoff.wait(try.Number(), t.app.jitter)
 	}
-	return &dispatch.Retry{Cause: err, After: after}
+	return try.Retry(err, after, v == asked)
 }
 
 // method is a callable method, the value of dispatch.Method.Code.

@@ -90,6 +90,12 @@ func (a *Admin) Resume(ctx context.Context, id string) error {
 	return a.on(id, "resume", func(op engine.Operator, id engine.ID) error { return op.Resume(ctx, id) })
 }
 
+// TryNow ends the wait of an invocation for its next attempt, or for the next tries of its actions.
+// It returns [ErrNotFound] if the invocation is not retrying.
+func (a *Admin) TryNow(ctx context.Context, id string) error {
+	return a.on(id, "try", func(op engine.Operator, id engine.ID) error { return op.TryNow(ctx, id) })
+}
+
 // Skip drops a parked step, and releases the actor if the step holds it.
 func (a *Admin) Skip(ctx context.Context, id string) error {
 	return a.on(id, "skip", func(op engine.Operator, id engine.ID) error { return op.Skip(ctx, id) })

@@ -187,6 +187,9 @@ func (a *App) start(ctx context.Context) error {
 	}
 	if a.probe != nil {
 		cfg.Component.Jitter = a.probe.Jitter
+		if p, ok := a.probe.(probe.Resting); ok && p.Rests() {
+			cfg.Component.Sleepers = -1
+		}
 	}
 	m, err := member.New(a.eng, cfg)
 	if err != nil {

@@ -203,15 +203,6 @@ type lossy struct{ item string }
 
 func (e *lossy) Error() string { return e.item }
 
-func TestBackoff(t *testing.T) {
-	b := Backoff{}.withDefaults()
-	for n, want := range map[int]float64{1: 0.1, 2: 0.2, 5: 1.6, 11: 60, 10_000: 60} {
-		if d := b.wait(n, new(App).jitter).Seconds(); d > want || d < 0.9*want {
-			t.Errorf("attempt %d: waits %v s, want %v", n, d, want)
-		}
-	}
-}
-
 func TestLookingAtErrorOfForeignTail(t *testing.T) {
 	if foreignTail(errNoStock) != nil || foreignTail(loop{}) != nil {
 		t.Error("an error of the application is taken for a tail call")

@@ -169,6 +169,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []b
 	if i.t.app.probe != nil {
 		defer i.observe(try)()
 	}
+	try.StartTimeout()
 	res = (*host.thunk.Load())(i, try, args.AsValue(payload))
 	ended = true
 	return res

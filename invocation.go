@@ -40,6 +40,10 @@ type Invocation struct {
 	Lost        int       // attempts during which the process has died
 	LastError   string    // error of the last failed attempt
 	NextAttempt time.Time // time of the next attempt, after a failed one
+	// Action is the action that has failed and is tried again, and Tries the number of its failed
+	// tries. LastError and NextAttempt are then those of its tries.
+	Action string
+	Tries  int
 
 	Created time.Time     // time of the request
 	Due     time.Time     // time at which a delayed request begins

@@ -2,7 +2,6 @@ package pawl
 
 import (
 	"errors"
-	"math/rand/v2"
 	"time"
 )
 
@@ -108,59 +107,4 @@ func judgeCode(c Code) verdict {
 		return again
 	}
 	return never
-}
-
-// Backoff sets the waits between attempts and their number. As an option of [Register] it
-// applies to errors marked with [Retry], and as the argument of [RetryErrors] to all errors.
-// As an option of [Act] it applies to the tries of the action.
-type Backoff struct {
-	First time.Duration // wait after the first attempt; default 100 ms
-	Max   time.Duration // maximum of the wait, which doubles with each attempt; default 1 minute
-	// Attempts is the maximum number of attempts, after which the error is the outcome. 0 means
-	// no limit. It does not apply to temporary errors of Pawl itself, such as [ErrUnavailable].
-	Attempts int
-}
-
-func (b Backoff) typeOption(r *registration) {
-	if b.First < 0 || b.Max < 0 || b.Attempts < 0 {
-		r.mistake("Backoff: %+v has a negative field", b)
-	}
-	b = b.withDefaults()
-	r.t.backoff = &b
-}
-
-// spent reports whether attempt n, counted from 1, was the last one.
-func (b Backoff) spent(n int) bool { return b.Attempts > 0 && n >= b.Attempts }
-
-func (b Backoff) withDefaults() Backoff {
-	if b.First <= 0 {
-		b.First = 100 * time.Millisecond
-	}
-	if b.Max <= 0 {
-		b.Max = time.Minute
-	}
-	return b
-}
-
-// wait returns the time between attempt n, counted from 1, and the next one. It is shortened by
-// a random part of up to a tenth, so that requests which failed together do not return
-// together.
-func (b Backoff) wait(n int, jitter func(time.Duration) time.Duration) time.Duration {
-	d := b.First
-	for i := 1; i < n && d < b.Max; i++ {
-		d *= 2
-	}
-	d = min(d, b.Max)
-	if tenth := d / 10; tenth > 0 {
-		d -= jitter(tenth)
-	}
-	return d
-}
-
-// jitter draws a duration in [0, n).
-func (a *App) jitter(n time.Duration) time.Duration {
-	if a.probe != nil {
-		return a.probe.Jitter(n)
-	}
-	return rand.N(n) //nolint:gosec // not a secret
 }

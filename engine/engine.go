@@ -112,7 +112,7 @@ type Session interface {
 
 	// Retry records the cause of by's failure, and when the next attempt is due. By's
 	// request stays where it is. The record may be written after Retry returns; if it
-	// is lost, only the cause is unknown.
+	// is lost, so is the attempt.
 	Retry(by Attempt, cause *Failure, next time.Time)
 
 	// Postpone moves by's request to the end of the flow (PassWhileRetrying), and
@@ -243,21 +243,27 @@ type Delivery struct {
 	// Undos is true if the invocation has undos on record. Its outcome must not be posted, since
 	// they may take its place in the line.
 	Undos bool
+	// Paused is true if an operator has paused the actor: begin no request until
+	// Pause(false).
+	Paused bool
+	// Rests is the number of the earlier attempts that count for no bound: see [Idle].
+	Rests uint32
+	// Wait is the time until the next attempt is due, after Session.Retry or a rest.
+	Wait time.Duration
 	// Mark is the cancel that holds for the invocation; nil for none.
 	Mark *Mark
 	// Token is the actor's fence token: it increases with every placement.
 	Token uint64
-	// Paused is true if an operator has paused the actor: begin no request until
-	// Pause(false).
-	Paused bool
 }
 
 // Made is a call made once, an action or a question, identified by its newest try (see ID.Again).
 type Made struct {
 	ID     ID
-	Failed bool     // it has ended with an error
-	Result *Outcome // of an action
-	Doubt  bool     // see Result.Doubt
+	Failed bool      // it has ended with an error
+	Result *Outcome  // of an action
+	Doubt  bool      // see Result.Doubt
+	Tries  uint32    // see Result.Tries
+	Next   time.Time // of the next try
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for
@@ -298,6 +304,10 @@ type Handler interface {
 	// failed. If the invocation has not begun, is at step 1 and not Once, the
 	// dispatcher ends it with ErrCanceled (the rule cancel); otherwise it continues.
 	CallerGone(r *Request)
+
+	// TryNow ends the waits of an invocation for its next attempt, and for the next tries of its
+	// actions.
+	TryNow(r *Request)
 
 	// Pause prevents, or allows again, that requests begin on the actor.
 	Pause(a Actor, on bool)

@@ -10,7 +10,7 @@ const (
 	StatusScheduled Status = "scheduled" // a delayed tell whose time has not come
 	StatusQueued    Status = "queued"    // its step has not begun
 	StatusRunning   Status = "running"   // its method runs
-	StatusWaiting   Status = "waiting"   // it has begun, and waits for the outcome of a call
+	StatusWaiting   Status = "waiting"   // it has begun, and waits for the outcome of a call, or rests for a permit
 	StatusRetrying  Status = "retrying"  // an attempt has failed; the next one is due, or running
 	StatusParked    Status = "parked"    // an operator must act: it was given up, or is a tell that ended with an error
 	StatusFailed    Status = "failed"    // ended with an error, which its caller has received
@@ -42,14 +42,18 @@ type Info struct {
 	// value: see Explain.
 	Why string
 
-	Attempts    uint32        // of the step, including the running one
-	Lost        uint32        // number of attempts that ended by the death of their component
-	LastError   *Failure      // of the newest failed attempt, without its detail
-	NextAttempt time.Time     // when the next attempt is due, after a failed one
-	Began       time.Time     // when the newest attempt began; zero if none has, or if it is not known
-	Ran         time.Duration // duration of that attempt, until now if it is running
-	Ended       time.Time
-	Outcome     *Outcome // once it has ended or is parked
+	Attempts    uint32    // of the step, including the running one
+	Lost        uint32    // number of attempts that ended by the death of their component
+	LastError   *Failure  // of the newest failed attempt, without its detail
+	NextAttempt time.Time // when the next attempt is due, after a failed one
+	// Action is the action that has failed and is tried again, and Tries the number of its failed tries.
+	// LastError and NextAttempt are then those of its tries.
+	Action  string
+	Tries   uint32
+	Began   time.Time     // when the newest attempt began; zero if none has, or if it is not known
+	Ran     time.Duration // duration of that attempt, until now if it is running
+	Ended   time.Time
+	Outcome *Outcome // once it has ended or is parked
 	// GivenUp is true for a parked invocation that has not ended, and false for a tell
 	// that ended with an error.
 	GivenUp bool

@@ -42,6 +42,9 @@ type Operator interface {
 	Answer(ctx context.Context, id ID, o *Outcome) error
 	// Resume puts a parked invocation at the end of the flow.
 	Resume(ctx context.Context, id ID) error
+	// TryNow makes the next attempt of an invocation due, or the next tries of its actions. It returns
+	// ErrNotFound unless an attempt or a try of its step has failed, and another one is to follow.
+	TryNow(ctx context.Context, id ID) error
 	// Skip drops a parked step and releases the actor that it may hold.
 	Skip(ctx context.Context, id ID) error
 

@@ -22,6 +22,8 @@ type Progress struct {
 	// Waits is true if the attempt now waits for the answer to Ask, until Session.Detach. The
 	// question then takes an [Offer].
 	Waits bool
+	// Idle is set if the attempt runs no code from now on, until an action of it may go on.
+	Idle Idle
 	// Lazy is true if the sender needs no answer: a Poster may return from Send at once, and
 	// then reports no error.
 	Lazy bool
@@ -41,8 +43,11 @@ type Result struct {
 	Name    string
 	Outcome Outcome // a value or a failure
 	Ran     time.Duration
-	// Next is the time of another try. If it is set, the failure is only shown to operators.
+	// Next is the time of another try. If it is set, the failure is no outcome, and the action is in doubt.
 	Next time.Time
+	// Tries is the number of tries that have ended without an answer, if this is one of them. With Doubt
+	// it is the last one, and its failure is the outcome.
+	Tries uint32
 	// Doubt is true if a try without an answer may have happened, so that the action keeps its undo
 	// and its key. The outcome is the refusal of a later try, or empty. Next is set too, for engines
 	// that do not know Doubt.

@@ -38,6 +38,7 @@ const (
 	EventUnpause  EventKind = "unpause"  // requests begin on Actor again
 	EventPurge    EventKind = "purge"    // state and reminders of Actor are dropped
 	EventAction   EventKind = "action"   // the action Name has ended after Ran, perhaps with Failure; with Due, it is tried again then
+	EventTryNow   EventKind = "try_now"  // an operator has made the next attempt or try due
 	EventAsk      EventKind = "ask"      // the question Name is open; with Due, until then
 	EventAnswer   EventKind = "answer"   // the question Name is answered, or has expired with Failure
 )
@@ -46,7 +47,7 @@ const (
 var EventKinds = []EventKind{
 	EventEpoch, EventJoin, EventLeave, EventLost, EventSend, EventDue, EventBegin, EventRetry, EventOutcome, EventFailure,
 	EventTail, EventCancel, EventOverrule, EventPark, EventResume, EventDrop, EventPostpone, EventWrite, EventRemind,
-	EventUnremind, EventFire, EventLimit, EventPause, EventUnpause, EventPurge, EventAction, EventAsk, EventAnswer,
+	EventUnremind, EventFire, EventLimit, EventPause, EventUnpause, EventPurge, EventAction, EventTryNow, EventAsk, EventAnswer,
 }
 
 // Event is a part of a committed record: something that the application has done, or an

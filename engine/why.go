@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -74,13 +75,16 @@ const mostBefore = 100
 // tries describes the last failed attempt, and the one after it.
 func (in *Info) tries(now time.Time) string {
 	text := in.LastError.Text()
+	next := cmp.Or(in.Tries, in.Attempts) + 1
 	switch {
-	case !in.Began.IsZero():
-		return fmt.Sprintf("try %d since %s; the one before: %s", in.Attempts, clock(in.Began, now), text)
 	case in.NextAttempt.After(now):
-		return fmt.Sprintf("try %d at %s: %s", in.Attempts+1, clock(in.NextAttempt, now), text)
+		return fmt.Sprintf("try %d at %s: %s", next, clock(in.NextAttempt, now), text)
+	case in.Began.IsZero() || in.Action != "" && in.Limit != "":
+		return fmt.Sprintf("try %d is due: %s", next, text)
+	case in.Action != "":
+		return fmt.Sprintf("try %d since %s; the one before: %s", next, clock(in.NextAttempt, now), text)
 	}
-	return fmt.Sprintf("try %d is due: %s", in.Attempts+1, text)
+	return fmt.Sprintf("try %d since %s; the one before: %s", in.Attempts, clock(in.Began, now), text)
 }
 
 // String returns "Order/17.Ship, which is parked: connection refused".

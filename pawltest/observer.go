@@ -55,6 +55,9 @@ func (o observer) Touched(try *dispatch.Attempt, cell string) {
 // order of events.
 func (o observer) Jitter(n time.Duration) time.Duration { return n / 2 }
 
+// Rests implements probe.Resting.
+func (o observer) Rests() bool { return o.w.cfg.rests }
+
 // runOf returns an attempt, and the session on which it runs.
 func runOf(try *dispatch.Attempt) (*attempt, *session) {
 	s, _ := try.Component().Session().(*session)

@@ -22,6 +22,7 @@ type config struct {
 	schedules int
 	within    time.Duration
 	keep      bool // keep instances in memory after an outcome
+	rests     bool
 }
 
 func newConfig(opts []Option, short bool) (config, error) {
@@ -70,3 +71,7 @@ func Config(cfg pawl.Config) Option { return optionFunc(func(c *config) { c.app 
 // default they are dropped each time, so that a test notices state in a plain
 // field.
 func KeepInstances() Option { return optionFunc(func(c *config) { c.keep = true }) }
+
+// Rests lets a method rest whenever its action waits for a try or a permit, as it does in
+// production while more than 1,000 actions wait. The method then runs again: see [pawl.Act].
+func Rests() Option { return optionFunc(func(c *config) { c.rests = true }) }

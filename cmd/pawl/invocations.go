@@ -13,14 +13,14 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
 func (c *commands) invocationsCommand() *cobra.Command {
 	cmd := cli.Noun("invocations", "List, inspect and operate invocations",
 		c.invocationsLs(), c.invocationsShow(), c.invocationsWait(), c.invocationsCount(), c.invocationHistory(),
-		c.cancelCommand(), c.resumeCommand(), c.answerCommand(), c.skipCommand(),
+		c.cancelCommand(), c.resumeCommand(), c.retryCommand(), c.answerCommand(), c.skipCommand(),
 	)
 	cmd.Aliases = []string{"inv"}
 	for _, sub := range cmd.Commands() {
@@ -207,6 +207,9 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("actor", cli.Visible(in.Type+"/"+in.Actor))
 	line("method", fmt.Sprintf("%s (%s, step %d)", in.Method, in.Form, in.Step))
 	line("attempts", strconv.Itoa(in.Attempts)+lostText(in.Lost))
+	if in.Action != "" {
+		line("action", cli.Visible(fmt.Sprintf("%s (try %d has failed)", in.Action, in.Tries)))
+	}
 	line("last error", cli.Visible(in.LastError))
 	line("next attempt", cli.Moment(in.NextAttempt))
 	line("created", cli.Moment(in.Created))

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
@@ -156,6 +156,16 @@ func (c *commands) resumeCommand() *cobra.Command {
 		verb: "resume", short: "Run parked invocations again", done: "resumed",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
 			return cl.Resume(cmd.Context(), id)
+		},
+		many: func() v1.Many { return v1.Many{} },
+	})
+}
+
+func (c *commands) retryCommand() *cobra.Command {
+	return c.bulkCommand(bulk{
+		verb: "retry", short: "Begin the next try of retrying invocations now", done: "tried now",
+		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
+			return cl.TryNow(cmd.Context(), id)
 		},
 		many: func() v1.Many { return v1.Many{} },
 	})

@@ -21,6 +21,7 @@ func (s *Scene) Act(name string, f func() string, undo ...dispatch.Call) string 
 	}
 	a, err := s.try.BeginAction(s.try, name, u)
 	if err == nil && a.Kept == nil {
+		defer a.Close()
 		if a.Kept = (&engine.Outcome{Value: []byte(f())}); text(a.Kept) == "no" {
 			a.Kept = &engine.Outcome{Failure: &engine.Failure{Message: "no"}}
 		}

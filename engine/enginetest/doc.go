@@ -62,6 +62,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Actions", actions},
 		{"Undos", undos},
 		{"Doubts", doubts},
+		{"Rests", rests},
 		{"Questions", questions},
 	}
 	for _, s := range suites {

@@ -23,17 +23,18 @@ const patience = 20 * time.Second
 // that they announced.
 type World struct {
 	*testing.T
-	h       Harness
-	eng     engine.Engine
-	options engine.Options
-	ctx     context.Context
-	scripts map[string]Script // "Type.method"
-	types   map[string]dispatch.Type
-	readers map[string]bool          // names of scripts that only read
-	limits  map[string]*engine.Limit // of scripts
-	ids     int
-	nodes   []*Node
-	trace   trace.Memory // of all lives
+	h        Harness
+	eng      engine.Engine
+	options  engine.Options
+	ctx      context.Context
+	scripts  map[string]Script // "Type.method"
+	sleepers int               // see dispatch.Config
+	types    map[string]dispatch.Type
+	readers  map[string]bool          // names of scripts that only read
+	limits   map[string]*engine.Limit // of scripts
+	ids      int
+	nodes    []*Node
+	trace    trace.Memory // of all lives
 
 	mu     sync.Mutex
 	said   []string
@@ -123,7 +124,7 @@ func (w *World) Node(types ...string) *Node {
 		return []byte(n.name + " hears " + string(body)), nil
 	}
 	c, err := dispatch.New(dispatch.Config{
-		Name: n.name, Logger: w.options.Logger, Types: n.hosted(types), Answers: map[string]dispatch.Answer{"who": who},
+		Name: n.name, Logger: w.options.Logger, Types: n.hosted(types), Sleepers: w.sleepers, Answers: map[string]dispatch.Answer{"who": who},
 	})
 	if err != nil {
 		w.Fatal(err)

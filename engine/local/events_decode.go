@@ -369,8 +369,11 @@ func (t *telling) idOp(op protowire.Number, x *record.SmallOp) {
 func (t *telling) progress(op protowire.Number, b []byte) error {
 	x, err := record.DecodeProgress(b)
 	kind := map[protowire.Number]engine.EventKind{record.OpResult: engine.EventAction, record.OpAsk: engine.EventAsk, record.OpReply: engine.EventAnswer}[op]
-	if err != nil || kind == "" || x.Doubt && x.Out.Failure == nil {
+	if err != nil || kind == "" || x.Doubt && x.Out.Failure == nil || x.Idle != 0 {
 		return err
+	}
+	if x.TryNow {
+		kind, x.Due = engine.EventTryNow, time.Time{}
 	}
 	if x.Doubt {
 		x.Due = time.Time{} // no try follows

@@ -70,7 +70,7 @@ func (f *flow) keep(p *pending, k kept) {
 func (f *flow) begin(id engine.ID, n uint32) {
 	if p := f.reqs[id]; p != nil && p.status == inFlow {
 		f.rows.touch(p)
-		p.attempts, p.begun, p.timing.waited = n, true, 0
+		p.attempts, p.begun, p.idle, p.timing.waited = n, true, 0, 0
 		f.release(p, true)
 	}
 }
@@ -103,6 +103,7 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 		}
 	}
 	p.keeps, p.setback, p.begun, p.cut, p.attempts, p.lost, p.asked = nil, nil, false, false, 0, 0, at
+	p.idle, p.rests = 0, 0
 	f.list.stand(p, at)
 	f.bytes[inFlow] += len(t.Payload) - len(p.req.Payload)
 	if t.InPlace {

@@ -24,7 +24,7 @@ func lose(l *record.Losses, p *pending, lost func(*pending) bool, limits *limite
 	held := p.actor.line.Holds(p)
 	if held && lost(p) {
 		c := record.Count{ID: p.req.ID, Attempts: max(1, p.attempts), Lost: p.lost}
-		if !l.Left && (p.attempts == 0 || p.begun) && limits.awaited(p.req.ID) == "" {
+		if !l.Left && (p.attempts == 0 || p.begun) && !p.sleeps(l.When) && limits.awaited(p.req.ID) == "" {
 			c.Lost++
 		}
 		if c.Attempts != p.attempts || c.Lost != p.lost || p.begun {
@@ -65,7 +65,10 @@ func (f *flow) lost(l *record.Losses, at engine.Position) {
 			f.rows.touch(p)
 			if c.Lost > p.lost {
 				p.setback = &setback{cause: componentLost}
+			} else if p.idle == engine.Sleeps {
+				p.rests++
 			}
+			p.idle = 0
 			p.attempts, p.lost, p.begun = c.Attempts, c.Lost, false
 			p.cutOff()
 			f.release(p, true)

@@ -35,10 +35,12 @@ type pending struct {
 	cut            bool // an attempt of the present step has ended without a record
 	called         bool // it has had callees: their frames point to its
 	attempts, lost uint32
+	rests          uint32 // see engine.Delivery.Rests
 	finger         uint64 // fingerprint of a keyed request
 
 	// Its place in the list: at, and its number among those that this record has changed.
-	lanes uint8 // beside the first
+	lanes uint8       // beside the first
+	idle  engine.Idle // of the newest attempt; here to save space
 	nth   uint32
 	near  neighbours
 	far   *[lanes - 1]neighbours
@@ -71,9 +73,10 @@ type kept struct {
 	at engine.Position
 	// again: o is an error, and the step is tried again on purpose. The next call of the
 	// name is another try, with an id of its own.
-	again bool
-	doubt bool // of an action: see engine.Result.Doubt
-	kind  keptKind
+	again   bool
+	doubt   bool // of an action: see engine.Result.Doubt
+	kind    keptKind
+	failing *setback // the last failed try of an action that has no other outcome
 }
 
 // keptKind says what has a kept outcome.
@@ -93,10 +96,13 @@ func (p *pending) nested() bool { return p.req.Caller != nil }
 // giveUpErrors has the next attempt of p make those calls anew that have failed. An action in
 // doubt keeps its key. The row is touched already.
 func (p *pending) giveUpErrors() {
+	if p.idle = 0; p.setback != nil && p.setback.action != "" {
+		p.setback = nil
+	}
 	for i := range p.keeps {
 		switch k := &p.keeps[i]; {
 		case k.doubt:
-			k.o = nil
+			k.o, k.failing = nil, nil
 		case k.failed():
 			k.again = true
 		}
@@ -121,6 +127,9 @@ func (p *pending) made() (list []engine.Made) {
 		m := engine.Made{ID: p.keeps[i].id, Failed: p.keeps[i].failed(), Doubt: p.keeps[i].doubt}
 		if p.keeps[i].kind == keptAction {
 			m.Result = p.keeps[i].o
+		}
+		if s := p.keeps[i].failing; s != nil {
+			m.Tries, m.Next = s.tries, s.next
 		}
 		if p.keeps[i].again {
 			m = engine.Made{ID: m.ID.Again()}

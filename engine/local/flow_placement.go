@@ -125,6 +125,8 @@ func (f *flow) deliverNow(p *pending) {
 		Lost:     p.lost,
 		Made:     p.made(),
 		Cut:      p.cut,
+		Rests:    p.rests,
+		Wait:     f.wait(p),
 		Undos:    len(p.undos()) > 0,
 		Token:    a.token,
 		Paused:   f.still(p.req.Actor),

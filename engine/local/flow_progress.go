@@ -1,7 +1,6 @@
 package local
 
 import (
-	"fmt"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -103,19 +102,4 @@ func (f *flow) progress(x *record.ProgressOp, at engine.Position) error {
 		return p.owe(op, x, &f.names)
 	}
 	return nil
-}
-
-// result applies the op result.
-func (f *flow) result(p *pending, x *record.ProgressOp, at engine.Position) {
-	if p.setback = nil; x.Due.IsZero() || x.Doubt {
-		k := kept{id: x.ID, o: &x.Out, at: at, doubt: x.Doubt, kind: keptAction}
-		if x.Doubt && x.Out.Failure == nil {
-			k.o = nil
-		}
-		f.keep(p, k)
-	} else if x.Out.Failure != nil {
-		cause := causeOf(x.Out.Failure)
-		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
-		p.setback = &setback{cause, x.Due}
-	}
 }

@@ -171,6 +171,7 @@ func (p *taken) encode() []byte {
 		w.Flag(5, k.again)
 		w.Flag(10, k.doubt)
 		w.Uint(9, uint64(k.kind))
+		k.failing.encode(w, 11)
 		w.OutcomeBody(k.o)
 		w.Shut(at)
 	}
@@ -182,12 +183,9 @@ func (p *taken) encode() []byte {
 	}
 	w.Flag(13, p.holds)
 	w.Uint(14, uint64(p.nth-firstListed))
-	if s := p.setback; s != nil {
-		at := w.Open(15)
-		w.Failure(1, s.cause)
-		w.Time(2, s.next)
-		w.Shut(at)
-	}
+	p.setback.encode(w, 15)
+	w.Uint(17, uint64(p.rests))
+	w.Uint(18, uint64(p.idle))
 	w.Flag(16, p.attempts > 0 && !p.cut) // without it, as in rows of format 37, any attempt may have been cut off
 	for _, u := range p.undos() {
 		w.Progress(record.OpUndo, record.UndoOp(engine.ID{}, u))
@@ -259,6 +257,10 @@ func (s *savedRequest) decode(b []byte, names *record.Names) error {
 			p.setback = s
 		case 16:
 			whole = d.Num != 0
+		case 17:
+			p.rests = uint32(d.Num)
+		case 18:
+			p.idle = engine.Idle(d.Num)
 		case record.OpUndo, record.OpAsk:
 			x, err := record.DecodeProgress(d.Body)
 			d.Err = cmp.Or(err, p.owe(d.Field, x, names))
@@ -288,6 +290,8 @@ func decodeKept(b []byte) (k kept, err error) {
 			k.again = d.Num != 0
 		case 10:
 			k.doubt = d.Num != 0
+		case 11:
+			k.failing, d.Err = decodeSetback(d.Body)
 		case 9:
 			k.kind = keptKind(d.Num)
 		case 6:

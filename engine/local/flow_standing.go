@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // mostRelated bounds the callees of an invocation that are named, those that it waits for,
@@ -14,12 +13,6 @@ const (
 	mostRelated = 100
 	mostLinks   = 24
 )
-
-// setback is an attempt that has failed: why, and when the next one is due.
-type setback struct {
-	cause *engine.Failure
-	next  time.Time
-}
 
 // componentLost is the cause of an attempt that ended with its component.
 var componentLost = engine.Fail("", "its component has failed")
@@ -35,31 +28,6 @@ func causeOf(f *engine.Failure) *engine.Failure {
 		f.Message = strings.ToValidUTF8(f.Message[:mostCause], "") + "..."
 	}
 	return f
-}
-
-func decodeSetback(b []byte) (*setback, error) {
-	d, s := record.Decoder{Rest: b}, &setback{}
-	for d.Next() {
-		switch d.Field {
-		case 1:
-			f, err := record.DecodeFailure(d.Body, 0)
-			if err != nil {
-				return nil, err
-			}
-			s.cause = f
-		case 2:
-			s.next = d.Time()
-		}
-	}
-	return s, d.Err
-}
-
-// retry applies the op retry: p stays where it is, and is tried again on purpose.
-func (f *flow) retry(p *pending, attempt uint32, cause *engine.Failure, next time.Time) {
-	f.rows.touch(p)
-	p.setback = &setback{cause, next}
-	p.attempts, p.begun = max(p.attempts, attempt), false
-	p.giveUpErrors()
 }
 
 // runs reports whether code of p runs at its component.
@@ -123,14 +91,14 @@ func (p *pending) progress(in *engine.Info, now time.Time) {
 		in.Began, in.Ran = since, max(0, now.Sub(since))
 	}
 	if s := p.setback; s != nil {
-		if in.LastError = s.cause; !runs {
+		if in.LastError, in.Action, in.Tries = s.cause, s.action, s.tries; !runs || s.action != "" {
 			in.NextAttempt = s.next
 		}
 	}
 	switch {
 	case in.Attempts == 0:
 		in.Status = engine.StatusQueued
-	case p.child != nil:
+	case p.child != nil, p.idle == engine.Rests && p.setback == nil && !runs:
 		in.Status = engine.StatusWaiting
 	case p.setback != nil || !runs:
 		in.Status = engine.StatusRetrying

@@ -123,7 +123,7 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 		}
 		ef.keepNew(k.skip)
 		if ef.Progress != nil && o == nil {
-			if err := e.writeProgress(w, p, ef.Progress, &k); err != nil {
+			if err := e.writeProgress(w, p, by, ef.Progress, &k); err != nil {
 				return 0, nil, err
 			}
 		}

@@ -11,12 +11,15 @@ import (
 
 // writeProgress begins a record with the parts of g that p does not have. An answer that is
 // there already goes to k. mu is held.
-func (e *Engine) writeProgress(w *record.Encoder, p *pending, g *engine.Progress, k *known) error {
+func (e *Engine) writeProgress(w *record.Encoder, p *pending, by engine.Attempt, g *engine.Progress, k *known) error {
 	for i := range g.Results {
 		r := &g.Results[i]
 		if old := p.keptOf(r.ID); old == nil || old.doubt {
-			w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.req.ID, ID: r.ID, Name: r.Name, Out: r.Outcome, When: e.set.Now(), Due: r.Next, Ran: r.Ran, Doubt: r.Doubt})
+			w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.req.ID, ID: r.ID, Name: r.Name, Out: r.Outcome, When: e.set.Now(), Due: r.Next, Ran: r.Ran, Doubt: r.Doubt, Tries: r.Tries})
 		}
+	}
+	if g.Idle != 0 {
+		w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.req.ID, Due: e.set.Now(), Idle: g.Idle, Attempt: by.N})
 	}
 	if u := g.Undo; u != nil && p.lacksUndo(u.Undo.Of) {
 		if err := p.roomForUndo(u); err != nil {

@@ -244,6 +244,13 @@ func (a *agent) CallerGone(r *engine.Request) {
 	a.event(wire.Event{Op: wire.EventCallerGone, Request: r}, a.last())
 }
 
+// TryNow implements engine.Handler. An older component waits on.
+func (a *agent) TryNow(r *engine.Request) {
+	if a.revision > 0 {
+		a.event(wire.Event{Op: wire.EventTryNow, Request: r}, a.last())
+	}
+}
+
 // Pause implements engine.Handler.
 func (a *agent) Pause(id engine.Actor, on bool) {
 	a.event(wire.Event{Op: wire.EventPause, Actor: id, On: on}, a.last())

@@ -190,6 +190,9 @@ func (a *agent) act(c *wire.Call, r *wire.Reply) (err error) {
 	switch c.Op {
 	case wire.OpSend:
 		r.At, err = s.Send(c.By, c.Effects)
+		if g := c.Effects.Progress; g != nil && g.Idle == engine.Rests {
+			a.ends(c.By)
+		}
 	case wire.OpBegin:
 		r.At, err = s.Begin(c.By, c.Under, c.Writes)
 	case wire.OpFinish:
@@ -265,6 +268,8 @@ func (a *agent) operate(c *wire.Call) {
 		err = o.Reply(ctx, c.ID, cmp.Or(c.Outcome, &engine.Outcome{}).Value)
 	case wire.OpResume:
 		err = o.Resume(ctx, c.ID)
+	case wire.OpTryNow:
+		err = o.TryNow(ctx, c.ID)
 	case wire.OpSkip:
 		err = o.Skip(ctx, c.ID)
 	case wire.OpPause:

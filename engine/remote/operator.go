@@ -77,6 +77,11 @@ func (o operator) Resume(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpResume, ID: id})
 }
 
+// TryNow implements engine.Operator.
+func (o operator) TryNow(ctx context.Context, id engine.ID) error {
+	return o.act(ctx, &wire.Call{Op: wire.OpTryNow, ID: id})
+}
+
 // Skip implements engine.Operator.
 func (o operator) Skip(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpSkip, ID: id})

@@ -152,6 +152,8 @@ func (s *session) event(e *wire.Event) error {
 		s.admitted = true
 	case e.Op == wire.EventMembers:
 		s.roster.Change(e.Joined, e.Ended...)
+	case e.Op == wire.EventTryNow && e.Request != nil:
+		s.handler.TryNow(e.Request)
 	case e.Op == wire.EventSync:
 		s.post(&wire.Call{N: e.N, Op: wire.OpSynced})
 	default:

@@ -92,13 +92,14 @@
 //	          join has ended
 //	retry     the attempt's code has returned and asked for another attempt; its writes are dropped. Recorded with the
 //	          turn. The next begin on the instance is Fresh
+//	rest      as retry, for an attempt that has ended while its actions wait; the next one finds their errors
 //	gone      the code of an attempt has returned, but it has no effect: its Finish was refused, or its component has ended
 //	release   a result leaves the process; no crash may undo it, so it was committed before: Op is answer (a client
 //	          gets the outcome of the invocation: Hash, Code), ack (a client's request or reminder is accepted), read (the answer of a
 //	          read-only method), sync (Sync returns to the method) or operator (an operator's act returns). At is the
 //	          newest record that it rests on
 //
-// An attempt lives from begin to the outcome or park of its step, to retry, or
+// An attempt lives from begin to the outcome or park of its step, to retry or rest, or
 // until its session is over (fail, leave, epoch, open); with Forced its code may run on
 // after the outcome, as a zombie. A zombie's events still come (begin, load,
 // return, ...): their session is over, or their step has ended; only records count.

@@ -54,6 +54,7 @@ const (
 	Return  Kind = "return"
 	GoOn    Kind = "goon"
 	Retry   Kind = "retry"
+	Rest    Kind = "rest"
 	Gone    Kind = "gone"
 	Release Kind = "release"
 )
@@ -91,7 +92,7 @@ var kinds = map[Kind]need{
 
 	Open: 0, Commit: needAt, Refuse: needSession | needOp,
 	Begin: ofAttempt, Load: ofAttempt, Read: ofAttempt, Wait: ofAttempt, Return: ofAttempt, GoOn: ofAttempt,
-	Retry: ofAttempt, Gone: ofAttempt, Release: needOp,
+	Retry: ofAttempt, Rest: ofAttempt, Gone: ofAttempt, Release: needOp,
 }
 
 // Record reports whether an event of the kind is (part of) a record.

@@ -19,10 +19,17 @@ type Action struct {
 	id     engine.ID
 	name   string
 	began  time.Time
-	tries  int
+	tries  int            // that have ended without an answer
 	doubt  bool           // an earlier try may have happened
 	acting bool           // it counts in progress.acting
-	permit *engine.Permit // nil without a limit
+	ended  bool           // it has a value or a refusal
+	permit *engine.Permit // that each try needs; nil without a limit
+
+	// Guarded by Component.mu.
+	claim  *claim      // of the present try
+	timer  *time.Timer // while it waits for the next try
+	stays  bool        // its wait keeps the attempt in memory
+	closed bool
 
 	onCancel func() // guarded by Component.mu
 }
@@ -36,17 +43,30 @@ func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*
 	if err != nil {
 		return nil, err
 	}
-	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name, doubt: m.Doubt}
-	if a.Kept != nil {
+	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name, doubt: m.Doubt, tries: int(m.Tries)}
+	if a.closed = a.Kept != nil; a.closed {
 		return a, nil
 	}
 	if err := a.abandon(); err != nil {
 		return nil, err
 	}
+	try.c.mu.Lock()
+	try.progress.Load().live++
+	try.c.mu.Unlock()
+	if err := cmp.Or(a.begin(ctx, undo, m.Next), try.Check()); err != nil {
+		a.Close()
+		return nil, err
+	}
+	return a, nil
+}
+
+// begin returns when the first try of this attempt may run, which is not before next.
+func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err error) {
+	try := a.try
 	var g engine.Progress
 	if undo != nil {
 		if g.Undo, err = try.undo(ctx, a.id, *undo); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	if undo != nil || len(try.unsure()) > 0 {
@@ -57,13 +77,31 @@ func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*
 	if err == nil {
 		err = try.synced(ctx, try.c.session.Last())
 	}
+	if err == nil && time.Until(next) > 0 {
+		err = a.sleep(ctx, true)
+	}
 	if err == nil {
 		err = a.enter(ctx)
 	}
-	if err = cmp.Or(err, try.Check()); err != nil {
-		return nil, err
+	return err
+}
+
+// Close ends an action, and returns when its method may go on.
+func (a *Action) Close() {
+	a.stopListening()
+	c, g := a.try.c, a.try.progress.Load()
+	c.mu.Lock()
+	a.setActing(false)
+	again := a.closed
+	if a.closed = true; !again {
+		g.live--
+		g.unfinished = g.unfinished || !a.ended
 	}
-	return a, nil
+	c.mu.Unlock()
+	if a.permit != nil && !again {
+		a.free()
+		a.try.seat.retake()
+	}
 }
 
 // Key returns the action's idempotency key, of 26 characters. It changes only after the action
@@ -76,7 +114,10 @@ func (a *Action) Name() string { return a.name }
 // End records the outcome of the action's code. A failure is a refusal, which drops the undo. If
 // an earlier try may have happened, the undo stays, and End adds the cause ErrOutcomeUnknown to o.
 // A value is not waited for, so that it shares the commit of the attempt's next record.
-func (a *Action) End(o *engine.Outcome) error {
+func (a *Action) End(o *engine.Outcome) error { return a.end(o, 0) }
+
+// end is End. If the action is given up, tries is their number.
+func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	a.free()
 	defer a.leave()
 	try, c, g := a.try, a.try.c, a.try.progress.Load()
@@ -93,7 +134,7 @@ func (a *Action) End(o *engine.Outcome) error {
 	if err != nil {
 		return try.Fault(a.name, err)
 	}
-	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began)}
+	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Tries: tries}
 	if o.Failure = c.shortened(o.Failure); o.Failure != nil && a.doubt {
 		o.Failure, r.Doubt, r.Next = o.Failure.Doubted(), true, time.Now()
 	}
@@ -113,30 +154,11 @@ func (a *Action) End(o *engine.Outcome) error {
 		g.unsure = append(g.unsure, results...)
 	}
 	delete(g.open, a.id)
-	try.e.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt})
+	try.e.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: tries})
+	a.ended = tries == 0
 	return nil
 }
 
 func (a *Action) sendLazily(results []engine.Result) {
 	_, _ = a.try.c.session.Send(a.try.attempt(), &engine.Effects{Progress: &engine.Progress{Results: results, Lazy: true}}) // it may be lost
-}
-
-// Again tells operators why a try of the action has failed, and waits until the next one is
-// due. It returns an error if there must be none.
-func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Duration) error {
-	a.free()
-	try, now := a.try, time.Now()
-	a.doubt, cause = true, cause.Shortened(briefFailure)
-	if err := try.Check(); err != nil {
-		return err
-	}
-	if a.tries++; a.tries&(a.tries-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
-		try.c.log.Warn("an action has failed, and is repeated", "actor", try.req.Actor, "method", try.req.Method, "action", a.name,
-			"invocation", try.req.ID, "tries", a.tries, "last_error", cause.Text())
-	}
-	a.sendLazily([]engine.Result{{ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait)}})
-	if err := await(ctx, a, time.After(wait)); err != nil {
-		return err
-	}
-	return a.acquire(ctx)
 }

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -64,8 +65,13 @@ func From(ctx context.Context) *Attempt {
 	return try
 }
 
-// Deadline implements context.Context: an attempt has none.
-func (try *Attempt) Deadline() (time.Time, bool) { return time.Time{}, false }
+// Deadline implements context.Context: it is the end of the attempt's time-out.
+func (try *Attempt) Deadline() (time.Time, bool) {
+	if t := try.timeout(); t != nil {
+		return t.at, true
+	}
+	return time.Time{}, false
+}
 
 // Value implements context.Context.
 func (try *Attempt) Value(key any) any {
@@ -91,14 +97,17 @@ func (try *Attempt) Done() <-chan struct{} {
 	return try.mu.done
 }
 
-// Err implements context.Context: context.Canceled once the attempt is over.
+// Err implements context.Context: context.Canceled once the attempt is over, unless it has timed out.
 func (try *Attempt) Err() error {
 	try.mu.Lock()
 	defer try.mu.Unlock()
-	if try.mu.err != nil {
-		return context.Canceled
+	switch try.mu.err { //nolint:errorlint // one of the values below
+	case nil:
+		return nil
+	case errTimedOut:
+		return context.DeadlineExceeded
 	}
-	return nil
+	return context.Canceled
 }
 
 type afterFunc struct{ f func() }
@@ -131,6 +140,8 @@ var (
 	errEnded    error = engine.ErrEnded
 	errFenced   error = engine.ErrFenced
 	errCanceled error = engine.ErrCanceled
+	errTimedOut       = errors.New("the attempt has timed out")
+	errRests          = errors.New("the attempt rests, and the method runs again when its action may go on")
 )
 
 // close ends the attempt as a context.
@@ -159,6 +170,9 @@ func (try *Attempt) Check() error {
 	try.mu.Lock()
 	err := try.mu.err
 	try.mu.Unlock()
+	if errors.Is(err, errTimedOut) || errors.Is(err, errRests) {
+		return try.errorf(engine.ErrEnded, "%w", err)
+	}
 	return try.errorf(engine.ErrEnded, "the attempt is over (%w): its context was kept, or one of its goroutines outlives it", err)
 }
 

@@ -25,6 +25,9 @@ type Config struct {
 	Answers map[string]Answer
 	// Owner is the object that created the component. Component.Owner returns it.
 	Owner any
+	// Sleepers is the number of actions that wait in memory before further ones rest (rest.go);
+	// default 1,000, negative for none.
+	Sleepers int
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
 }
@@ -48,6 +51,7 @@ func (c *Config) validate() error {
 		c.Logger = slog.Default()
 	}
 	setDefault(&c.Depth, 1000)
+	setDefault(&c.Sleepers, 1000)
 	setDefault(&c.PayloadLimit, 4<<20)
 	setDefault(&c.OutcomeLimit, 16<<20)
 	if c.Jitter == nil {
@@ -81,6 +85,7 @@ type Type struct {
 	BusyTimeout       time.Duration // how long a call waits for its turn on an actor, see busy.go; 0: for ever
 	MaxLive           int           // instances kept while idle; 0: no limit
 	MaxAttempts       int           // attempts lost by death before parking; default 16
+	Backoff           *Backoff      // of the methods without their own; nil for none
 	PassWhileRetrying bool          // a retry goes to the end of the flow
 	Strict            bool          // a method begins, and continues after a call, only on committed records
 	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
@@ -105,6 +110,7 @@ type Method struct {
 	Name     string
 	ReadOnly bool
 	Limit    *engine.Limit // nil for none; a read-only method has none
+	Backoff  *Backoff      // nil for that of the type
 	Code     any
 }
 

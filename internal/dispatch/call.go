@@ -51,7 +51,9 @@ func (try *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait, er
 		p.eff.Progress = &engine.Progress{Undo: undo}
 	}
 	if !p.req.Once && !p.req.Keyed {
-		try.repeats.Store(true)
+		if err := try.repeat(); err != nil {
+			return nil, err
+		}
 	}
 	c.mu.Lock()
 	c.addWait(p.id, p)
@@ -122,7 +124,9 @@ func (try *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	try.c.request(p, &call, engine.KindTell)
 	try.once(p, &call)
 	if call.AtOnce || call.Immediately {
-		try.repeats.Store(true)
+		if err := try.repeat(); err != nil {
+			return engine.ID{}, err
+		}
 		if call.Immediately {
 			return p.id, try.sendWithHeld(&p.req)
 		}
@@ -224,7 +228,9 @@ func (try *Attempt) sync(ctx context.Context, withTells bool) error {
 		}
 		return try.synced(ctx, try.c.session.Last())
 	}
-	try.repeats.Store(true)
+	if err := try.repeat(); err != nil {
+		return err
+	}
 	at, err := try.record(&engine.Effects{Writes: writes, Reminders: rems, Requests: tells})
 	if err != nil {
 		try.holdAgain(tells)

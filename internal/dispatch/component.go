@@ -52,6 +52,7 @@ type Component struct {
 		boxes     []*mailbox            // free
 		running   int                   // runners not waiting in the dispatcher
 		backlog   backlog               // claimed, no runner yet
+		sleepers  int                   // actions that wait in memory
 		idle      []*runner             // without work
 		left      []outOfUse            // not deactivated yet
 		retiring  []*actor              // idle ones that the sweeper deactivates

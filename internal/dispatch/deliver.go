@@ -42,7 +42,11 @@ func (c *Component) Deliver(d engine.Delivery) {
 	if d.Lost > 0 {
 		a.box.posts.lost()
 	}
-	if d.Lost > 1 && d.Attempts > 0 {
+	switch {
+	case e.paused:
+	case d.Wait > 0 && d.Mark == nil:
+		c.backoff(e, d.Wait)
+	case d.Lost > 1 && d.Attempts > 0:
 		c.backoff(e, c.lostBackoff(d.Lost))
 	}
 	c.schedule(a)
@@ -100,7 +104,7 @@ func (c *Component) takesPlace(e *entry) bool {
 			return true
 		}
 		if old.postponing {
-			e.paused, e.retries, e.asked = old.paused, old.retries, old.asked
+			e.paused, e.delay, e.retries, e.asked = old.paused, old.delay, old.retries, old.asked
 			e.d.Attempts = max(e.d.Attempts, old.d.Attempts)
 			old.next = e // its timer goes on for e
 			e.actor.box.line.Remove(old)
@@ -297,23 +301,6 @@ func (c *Component) Begun(r *engine.Request) (since time.Time, ok bool) {
 		since = inv.began
 	}
 	return since, true
-}
-
-// backoff holds a retry back for a while. mu is held.
-func (c *Component) backoff(e *entry, d time.Duration) {
-	if d <= 0 {
-		return
-	}
-	e.paused = true
-	time.AfterFunc(d, func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if e.next != nil { // postponed, and delivered anew since
-			e = e.next
-		}
-		e.paused = false
-		c.schedule(e.actor)
-	})
 }
 
 // lostBackoff returns the delay of a request whose attempts were lost more than once.

@@ -96,7 +96,7 @@ func (c *Component) halted(e *entry) bool {
 		return false
 	}
 	g := try.progress.Load()
-	return g != nil && g.acting == 0 && g.waiting > 0 && c.halts(try)
+	return g != nil && g.acting == 0 && len(g.waiters) > 0 && c.halts(try)
 }
 
 // halts reports whether a drain keeps an attempt from beginning actions.
@@ -136,7 +136,7 @@ func (a *Action) enter(ctx context.Context) error {
 		return nil
 	}
 	a.free()
-	return await[struct{}](ctx, a, nil)
+	return a.await(ctx, nil, false)
 }
 
 // leave notes that the code of the action does not run any more.
@@ -154,25 +154,7 @@ func (a *Action) setActing(on bool) {
 	g := a.try.progress.Load()
 	if a.acting = on; on {
 		g.acting++
-	} else if g.acting--; g.waiting > 0 {
+	} else if g.acting--; len(g.waiters) > 0 {
 		a.try.c.checkDrained()
 	}
-}
-
-// await is pause for an action whose next try has not begun.
-func await[T any](ctx context.Context, a *Action, until <-chan T) error {
-	c, g := a.try.c, a.try.progress.Load()
-	c.mu.Lock()
-	a.setActing(false)
-	g.waiting++
-	c.checkDrained()
-	c.mu.Unlock()
-	err := pause(ctx, a.try, until)
-	c.mu.Lock()
-	g.waiting--
-	c.mu.Unlock()
-	if err != nil {
-		return err
-	}
-	return a.abandon()
 }

@@ -17,6 +17,13 @@ import (
 // tail-other and tail-self), or has it run again (the rule retry).
 func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 	e := try.e
+	if failed, late := try.timedOut(); late {
+		res, panicked = failed, true
+	}
+	rests := try.resting()
+	if rests {
+		res, panicked = Result{}, true
+	}
 	cancel, err := try.join()
 	res = try.afterCancel(res)
 	switch fault := try.fault(res.Failure); {
@@ -30,6 +37,8 @@ func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 		return c.record(try, cancel, true, panicked || try.ahead(res.Failure))
 	case fault != nil:
 		return c.park(try, fault)
+	case rests:
+		return c.recordRest(try)
 	case res.Retry != nil:
 		if try.confirm() != nil {
 			return c.undone(try)
@@ -184,17 +193,19 @@ func (c *Component) again(try *Attempt, r *Retry) *entry {
 	e.retries++
 	after := r.After
 	if after < 0 {
-		after = c.retryBackoff(e.retries)
+		after = c.retryBackoff(int(e.retries))
 	}
+	c.mu.Lock()
+	c.backoff(e, after) // before an operator can end it
+	c.mu.Unlock()
 	c.tellRetry(try, r.Cause, time.Now().Add(after))
 	c.mu.Lock()
-	e.begun, e.asked = false, r.asked()
+	e.begun, e.rested, e.asked = false, false, r.asked()
 	e.giveUpErrors()
 	e.inv.Store(nil)
 	e.actor.stale.Store(true)
 	e.actor.box.yield(e)
 	c.drop(e.actor)
-	c.backoff(e, after)
 	e.postponing = e.actor.typ.PassWhileRetrying && !try.req.InPlace
 	postpone := e.postponing
 	next := c.take(e.actor)
@@ -306,6 +317,7 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 	a := e.actor
 	e.begun = false
 	e.inv.Store(nil)
+	c.undelay(e)
 	if spoiled {
 		a.stale.Store(true)
 	}

@@ -63,6 +63,7 @@ func (c *Component) dropActor(a *actor) {
 	}
 	for e := range a.box.line.All {
 		e.left = true
+		c.undelay(e)
 		for _, id := range e.d.Await {
 			for p := c.mu.waits[id]; p != nil; p = p.also {
 				if p.retry == e {

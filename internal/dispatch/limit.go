@@ -52,7 +52,9 @@ func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 		return nil, c.abandon(e)
 	}
 	asked := &seat{c: c, actor: e.actor, first: l.Permit(e.d.Request.ID, e.d.Request.Labels)}
-	asked.permit = &asked.first
+	if asked.permit = &asked.first; e.rested {
+		asked.first.Priority = engine.PriorityBegun
+	}
 	if c.session.Acquire(asked.permit, func(engine.Grant) { c.admitted(e, asked) }) != engine.GrantLater {
 		return asked, nil
 	}
@@ -145,40 +147,4 @@ func (s *seat) ask() <-chan struct{} {
 		return nil
 	}
 	return granted
-}
-
-// Limit puts the action under a limit, and returns when its code may run. Each try has a permit
-// of its own, with the labels of ctx.
-func (a *Action) Limit(ctx context.Context, l *engine.Limit) error {
-	a.try.seat.leave()
-	a.permit = new(l.Permit(a.try.req.ID, a.try.labels(ctx)))
-	return a.acquire(ctx)
-}
-
-// Close ends an action, and returns when its method may go on.
-func (a *Action) Close() {
-	a.stopListening()
-	if a.leave(); a.permit != nil {
-		a.free()
-		a.permit = nil
-		a.try.seat.retake()
-	}
-}
-
-func (a *Action) acquire(ctx context.Context) error {
-	if a.permit != nil {
-		granted := make(chan struct{})
-		if a.try.c.session.Acquire(a.permit, func(engine.Grant) { close(granted) }) == engine.GrantLater {
-			if err := await(ctx, a, granted); err != nil {
-				return err
-			}
-		}
-	}
-	return a.enter(ctx)
-}
-
-func (a *Action) free() {
-	if a.permit != nil {
-		a.try.c.session.Free(a.permit)
-	}
 }

@@ -21,12 +21,15 @@ type entry struct {
 	// mark is the cancel that holds for it; see mark.go.
 	mark atomic.Pointer[engine.Mark]
 
-	seat    *seat // while it waits for a permit, and until it begins
-	await   int   // callees of earlier attempts that have not ended
-	retries int   // attempts that asked for another one
-	paused  bool  // its retry backs off
-	asked   bool  // its code has asked for that retry
-	prompt  bool  // the caller has sent it just now, and runs it
+	seat    *seat  // while it waits for a permit, and until it begins
+	delay   *delay // nil for none
+	await   int    // callees of earlier attempts that have not ended
+	retries int32  // attempts that asked for another one
+	paused  bool   // by its delay
+	rested  bool   // its last attempt has rested, so that the next one has begun already for a limit
+	lapsed  bool   // a permit for which it has rested was not used in time
+	asked   bool   // its code has asked for that retry
+	prompt  bool   // the caller has sent it just now, and runs it
 
 	// begun: an attempt has the entry, from its claim to its end. Under is the
 	// attempt below it in the chain: the one whose writes are recorded before it

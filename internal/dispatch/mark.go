@@ -20,7 +20,10 @@ func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
 		try.interrupt()
 		try.interruptActions()
 	}
-	c.refuseIfUnwanted(e)
+	if c.refuseIfUnwanted(e); e.delay != nil { // an attempt that rests runs again, and its action returns the error
+		c.undelay(e)
+		c.schedule(e.actor)
+	}
 }
 
 // refuseIfUnwanted ends a marked entry that waits for its first attempt, or for one that its code

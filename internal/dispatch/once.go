@@ -46,12 +46,12 @@ func (e *entry) note(m engine.Made) {
 }
 
 // giveUpErrors has the next attempt make those calls anew that have failed. An action in doubt
-// keeps its key.
+// keeps its key, and counts its tries anew.
 func (e *entry) giveUpErrors() {
 	for i := range e.d.Made {
 		switch m := &e.d.Made[i]; {
 		case m.Doubt:
-			m.Failed, m.Result = false, nil
+			*m = engine.Made{ID: m.ID, Doubt: true}
 		case m.Failed:
 			*m = engine.Made{ID: m.ID.Again()}
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -20,7 +21,23 @@ type progress struct {
 	open    map[engine.ID]string // the actions that have begun and have no result, with their names
 	fault   *engine.Failure      // why the invocation is parked when its code has returned
 	acting  int                  // actions whose code may run
-	waiting int                  // actions that wait for a permit, for their next try, or for the end of a drain
+	waiters []*Action            // that wait for a permit, for their next try, or for the end of a drain
+	live    int                  // actions between BeginAction and Close
+	asking  int                  // waits for answers
+
+	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
+	rests      bool                    // see rest.go
+	timeout    atomic.Pointer[timeout] // nil for none
+}
+
+// progressing returns the progress of the attempt, which it creates if necessary. Component.mu is held.
+func (try *Attempt) progressing() *progress {
+	g := try.progress.Load()
+	if g == nil {
+		g = &progress{named: map[engine.ID]bool{}, open: map[engine.ID]string{}, canceled: make(chan struct{})}
+		try.progress.Store(g)
+	}
+	return g
 }
 
 // name checks the name of an action or question. It returns the newest try of the id that is
@@ -32,11 +49,7 @@ func (try *Attempt) name(what, name string, id engine.ID) (engine.Made, error) {
 	}
 	try.c.mu.Lock()
 	defer try.c.mu.Unlock()
-	g := try.progress.Load()
-	if g == nil {
-		g = &progress{named: map[engine.ID]bool{}, open: map[engine.ID]string{}, canceled: make(chan struct{})}
-		try.progress.Store(g)
-	}
+	g := try.progressing()
 	if known := try.e.made(id); known != nil {
 		m = *known
 	}

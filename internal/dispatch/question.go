@@ -54,7 +54,13 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	p := &Wait{c: c, id: q.ask.ID, ready: make(chan struct{})}
 	c.mu.Lock()
 	c.addWait(p.id, p)
+	try.progress.Load().asking++
 	c.mu.Unlock()
+	defer func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		try.progress.Load().asking--
+	}()
 	defer c.dropWait(p)
 	if err := try.note(engine.Progress{Ask: &q.ask}); err != nil { // for an answer that is there
 		return nil, err

@@ -34,6 +34,12 @@ type Probe interface {
 	Jitter(n time.Duration) time.Duration
 }
 
+// Resting is an optional interface of a Probe.
+type Resting interface {
+	// Rests reports whether an attempt rests at every wait at which it may.
+	Rests() bool
+}
+
 // Tail is an error by which a method ends with a tail call.
 type Tail interface {
 	error

@@ -39,6 +39,11 @@ func (c *Checker) attempt(e *trace.Event) error {
 			return err
 		}
 		return c.collect(a)
+	case trace.Rest:
+		if err := c.collect(a); err != nil {
+			return err
+		}
+		return c.s.Rest(a)
 	case trace.Retry:
 		c.retried[a.ID] = a
 		return c.collect(a) // reads the responses of calls that the code has not waited for

@@ -204,6 +204,8 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(9, &m.Undos)
 	c.flag(10, &m.Cut)
 	optional(c, 11, &m.Mark, mark)
+	number(c, 12, &m.Rests)
+	number(c, 13, &m.Wait)
 }
 
 func response(c *coder, m *engine.Response) {

@@ -120,11 +120,12 @@ const (
 	OpPauseReminder
 	OpAcquire // no reply: EventGrant follows
 	OpFree    // no reply
+	OpTryNow
 )
 
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
-	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder
+	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow
 }
 
 // Unanswered reports whether a call of the op makes a record, and has no reply.
@@ -133,7 +134,7 @@ func (op Op) Unanswered() bool { return op == OpRetry || op == OpNote }
 // Records reports whether a call of the op may make a record, which must not be made twice.
 func (op Op) Records() bool {
 	return op >= OpSend && op <= OpPostpone || op.Unanswered() || op >= OpCancel && op <= OpWrite || op == OpReply ||
-		op == OpSetLimit || op == OpPauseReminder
+		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow
 }
 
 // Call is a request of a component to the server. N is the number of the event that it
@@ -224,6 +225,7 @@ const (
 	EventAsk       // answered by OpAnswered
 	EventGrant     // of the permit N
 	EventInterrupt // with the mark in What and On; from Revision 1
+	EventTryNow    // from Revision 1
 )
 
 // Event is a message of the engine to a component.

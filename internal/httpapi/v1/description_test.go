@@ -218,6 +218,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "GET", inv, held[1], ""},
 		{200, "POST", "/v1/invocations:answer", "/v1/invocations:answer", `{"ids": ["` + strings.TrimPrefix(held[2], "/v1/invocations/") + `"], "error": {"message": "no"}}`},
 		{200, "POST", "/v1/invocations:resume", "/v1/invocations:resume", `{"filter": {"type": "Box"}}`},
+		{200, "POST", "/v1/invocations:retry", "/v1/invocations:retry", `{"filter": {"type": "Box"}}`},
 		{200, "POST", "/v1/invocations:skip", "/v1/invocations:skip", `{"filter": {"type": "Box"}}`},
 		{200, "POST", "/v1/invocations:cancel", "/v1/invocations:cancel", `{"filter": {"id": "held"}, "dry_run": true}`},
 		{200, "GET", "/v1/questions", "/v1/questions?limit=1", ""},
@@ -290,6 +291,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		// These routes need a parked step, or end the component: other tests see them do it, here
 		// they refuse.
 		{409, "POST", inv + "/resume", held[3] + "/resume", ""},
+		{409, "POST", inv + "/retry", held[3] + "/retry", ""},
 		{409, "POST", inv + "/skip", held[3] + "/skip", ""},
 		{404, "POST", "/v1/components/{name}/drain", "/v1/components/nobody/drain", ""},
 	} {

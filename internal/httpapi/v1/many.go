@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
-// Many is the body of POST /v1/invocations:cancel, :resume, :skip and :answer:
+// Many is the body of POST /v1/invocations:cancel, :resume, :retry, :skip and :answer:
 // either ids, or a filter, whose fields are those of the list and may not all
 // be empty.
 type Many struct {
@@ -56,6 +56,8 @@ func notOver(s engine.Status) bool { return !s.Over() }
 
 func isParked(s engine.Status) bool { return s == engine.StatusParked }
 
+func isRetrying(s engine.Status) bool { return s == engine.StatusRetrying }
+
 var bulks = map[string]bulk{
 	"cancel": {on: notOver, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
 		err := op.Cancel(ctx, id, in.reason(), in.Force)
@@ -68,6 +70,9 @@ var bulks = map[string]bulk{
 	}},
 	"resume": {on: isParked, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
 		return op.Resume(ctx, id)
+	}},
+	"retry": {on: isRetrying, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
+		return op.TryNow(ctx, id)
 	}},
 	"skip": {on: isParked, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
 		return op.Skip(ctx, id)

@@ -44,6 +44,13 @@ func (h *Handler) resume(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
+// tryNow serves POST /v1/invocations/{inv}/retry.
+func (h *Handler) tryNow(w http.ResponseWriter, r *http.Request) error {
+	return h.act(w, r, func(ctx context.Context, op engine.Operator, id engine.ID) error {
+		return op.TryNow(ctx, id)
+	})
+}
+
 // skip serves POST /v1/invocations/{inv}/skip.
 func (h *Handler) skip(w http.ResponseWriter, r *http.Request) error {
 	return h.act(w, r, func(ctx context.Context, op engine.Operator, id engine.ID) error {

@@ -24,6 +24,8 @@ type Invocation struct {
 	Lost        int       `json:"lost,omitempty"`
 	LastError   string    `json:"last_error,omitempty"`
 	NextAttempt time.Time `json:"next_attempt,omitzero"`
+	Action      string    `json:"action,omitempty"`
+	Tries       int       `json:"tries,omitempty"`
 
 	Created time.Time     `json:"created,omitzero"`
 	Due     time.Time     `json:"due,omitzero"`
@@ -66,7 +68,7 @@ func Of(in *engine.Info) Invocation {
 	r := in.Request
 	out := Invocation{
 		ID: r.ID.String(), Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method, Status: in.Status, Why: in.Why,
-		Attempts: int(in.Attempts), Lost: int(in.Lost), NextAttempt: in.NextAttempt,
+		Attempts: int(in.Attempts), Lost: int(in.Lost), NextAttempt: in.NextAttempt, Action: in.Action, Tries: int(in.Tries),
 		Created: r.Created, Due: r.NotBefore, Began: in.Began, Ran: in.Ran, Ended: in.Ended,
 		Before: in.Before, WaitsFor: texts(in.WaitsFor), Callees: texts(in.Callees), Paused: in.Paused, Missing: in.Missing,
 		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Component, Input: JSON(r.Payload),

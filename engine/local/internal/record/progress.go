@@ -21,7 +21,14 @@ type ProgressOp struct {
 	Body       []byte // of undo: the request; ask: the example; loaded: the row
 	Actor      engine.Actor
 	Method     string
-	Doubt      bool // of result
+	Doubt      bool   // of result
+	Tries      uint32 // of result
+
+	// A result without an action says that Attempt is idle, or that an operator has made the next
+	// tries due. It has Due, so that a build of format 37 keeps nothing of it.
+	Idle    engine.Idle
+	Attempt uint32
+	TryNow  bool
 }
 
 // Progress writes an op of progress, and notes it in Progressed.
@@ -45,6 +52,10 @@ func (w *Encoder) ProgressBody(x *ProgressOp) {
 	w.Actor(12, x.Actor)
 	w.Str(14, x.Method)
 	w.Flag(15, x.Doubt)
+	w.Uint(16, uint64(x.Tries))
+	w.Uint(17, uint64(x.Idle))
+	w.Uint(18, uint64(x.Attempt))
+	w.Flag(19, x.TryNow)
 }
 
 // DecodeProgress reads an op of progress.
@@ -78,6 +89,14 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 			x.Method = string(d.Body)
 		case 15:
 			x.Doubt = d.Num != 0
+		case 16:
+			x.Tries = uint32(d.Num)
+		case 17:
+			x.Idle = engine.Idle(d.Num)
+		case 18:
+			x.Attempt = uint32(d.Num)
+		case 19:
+			x.TryNow = d.Num != 0
 		}
 	}
 	return x, d.Err

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
 // Filter selects invocations; empty fields select all.
@@ -107,6 +107,11 @@ func (c *Client) Answer(ctx context.Context, id string, in v1.Answer) (Act, erro
 // Resume puts a parked invocation back into the flow.
 func (c *Client) Resume(ctx context.Context, id string) (Act, error) {
 	return c.act(ctx, id, "resume", nil)
+}
+
+// TryNow begins the next attempt or try of a retrying invocation.
+func (c *Client) TryNow(ctx context.Context, id string) (Act, error) {
+	return c.act(ctx, id, "retry", nil)
 }
 
 // Skip drops a parked step and releases its actor.

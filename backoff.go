@@ -1,0 +1,69 @@
+package pawl
+
+import (
+	"context"
+	"time"
+
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// Backoff is a policy for retries: how many, after which waits, and for which errors.
+//
+//	var patient = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
+//
+// As an option of [Act] it applies to the tries of the action, by [Retried] to the attempts of a
+// method, and as an option of [Register] to those of all other methods of the type. The count and
+// the time of the next one are recorded, so they outlast a restart.
+type Backoff struct {
+	First time.Duration // wait after the first attempt; default 100 ms
+	Max   time.Duration // maximum of the wait, which doubles with each attempt; default 1 minute
+	// Attempts is the maximum number of attempts, after which the error is the outcome. 0 means
+	// no limit. For a method it does not apply to temporary errors of Pawl itself, such as
+	// [ErrUnavailable].
+	Attempts int
+	// Timeout ends the context of an attempt. That attempt has failed whatever its code returns,
+	// and the next one waits for that code. 0 means no limit. A method whose last attempt times
+	// out ends with [ErrExpired].
+	Timeout time.Duration
+
+	on *func(error) bool // a pointer, so that a Backoff is comparable
+}
+
+// On returns a policy that also tries again after the errors for which retry is true, unless they
+// are marked [Final]. For an action, such an error leaves it open whether the action has happened.
+func (b Backoff) On(retry func(error) bool) Backoff {
+	others := b.on
+	b.on = new(func(err error) bool { return others != nil && (*others)(err) || retry(err) })
+	return b
+}
+
+func (b Backoff) policy() dispatch.Backoff {
+	p := dispatch.Backoff{First: b.First, Max: b.Max, Attempts: b.Attempts, Timeout: b.Timeout}
+	if b.on != nil {
+		p.On = *b.on
+	}
+	return p
+}
+
+func (b Backoff) actOption(a *action) { a.backoff = b.policy() }
+
+func (b Backoff) typeOption(r *registration) {
+	if r.t.rt.Backoff = new(b.policy()); r.t.rt.Backoff.Check() != nil {
+		r.mistake("Backoff: %+v has a negative field", b)
+	}
+}
+
+// Retried gives a method a policy of its own, in place of that of its type. The method runs again
+// after a [Temporary] error, after an error that [Backoff.On] selects, and after a time-out.
+func Retried[A, In, Out any](m func(A, context.Context, In) (Out, error), b Backoff) TypeOption {
+	return typeFunc(func(r *registration) {
+		if named, ok := namedMethod(r, "Retried", m); ok {
+			if err := named.SetBackoff(b.policy()); err != nil {
+				r.mistake("Retried: %w", err)
+			}
+		}
+	})
+}
+
+// selects reports whether a policy, which may be nil, adds err to the errors that are tried again.
+func selects(b *dispatch.Backoff, err error) bool { return b != nil && b.On != nil && b.On(err) }

@@ -1,0 +1,122 @@
+package local
+
+import (
+	"fmt"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// setback is an attempt, or a try of an action, that has failed: why, and when the next one is due.
+// It is replaced and never changed, since a checkpoint may have taken it.
+type setback struct {
+	cause  *engine.Failure // nil for an action that is given up
+	next   time.Time
+	action string // "" for an attempt
+	tries  uint32 // of the action that have failed
+}
+
+func (s *setback) encode(w *record.Encoder, field protowire.Number) {
+	if s != nil {
+		at := w.Open(field)
+		w.Failure(1, s.cause)
+		w.Time(2, s.next)
+		w.Str(3, s.action)
+		w.Uint(4, uint64(s.tries))
+		w.Shut(at)
+	}
+}
+
+func decodeSetback(b []byte) (*setback, error) {
+	d, s := record.Decoder{Rest: b}, &setback{}
+	for d.Next() {
+		switch d.Field {
+		case 1:
+			s.cause, d.Err = record.DecodeFailure(d.Body, 0)
+		case 2:
+			s.next = d.Time()
+		case 3:
+			s.action = string(d.Body)
+		case 4:
+			s.tries = uint32(d.Num)
+		}
+	}
+	return s, d.Err
+}
+
+// retry applies the op retry: p stays where it is, and is tried again on purpose.
+func (f *flow) retry(p *pending, attempt uint32, cause *engine.Failure, next time.Time) {
+	f.rows.touch(p)
+	p.giveUpErrors()
+	p.setback = &setback{cause: cause, next: next}
+	p.attempts, p.begun = max(p.attempts, attempt), false
+}
+
+// result applies the op result.
+func (f *flow) result(p *pending, x *record.ProgressOp, at engine.Position) {
+	k := kept{id: x.ID, o: &x.Out, at: at, doubt: x.Doubt, kind: keptAction}
+	switch {
+	case x.TryNow:
+		p.tryNow(x.Due)
+		return
+	case x.Idle == engine.Rests:
+		p.attempts, p.begun, p.rests = max(p.attempts, x.Attempt), false, p.rests+1
+	case x.Idle != 0:
+	case x.Due.IsZero():
+		f.keep(p, k)
+	case x.Doubt:
+		if x.Out.Failure == nil {
+			k.o = nil
+		} else if x.Tries > 0 {
+			k.failing = &setback{tries: x.Tries}
+		}
+		f.keep(p, k)
+	case x.Out.Failure != nil:
+		cause := causeOf(x.Out.Failure)
+		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
+		k.o, k.doubt, k.failing = nil, true, &setback{cause, x.Due, x.Name, x.Tries}
+		f.keep(p, k)
+	}
+	p.idle, p.setback = x.Idle, p.nextTry()
+}
+
+// nextTry returns the failed try whose action is due first, or nil.
+func (p *pending) nextTry() (first *setback) {
+	for i := range p.keeps {
+		if s := p.keeps[i].failing; s != nil && s.cause != nil && (first == nil || s.next.Before(first.next)) {
+			first = s
+		}
+	}
+	return first
+}
+
+// tryNow makes the next attempt and the next tries of p due at now.
+func (p *pending) tryNow(now time.Time) {
+	hurry := func(s *setback) *setback {
+		if s == nil || !s.next.After(now) {
+			return s
+		}
+		return &setback{s.cause, now, s.action, s.tries}
+	}
+	for i := range p.keeps {
+		p.keeps[i].failing = hurry(p.keeps[i].failing)
+	}
+	p.setback = hurry(p.setback)
+}
+
+// sleeps reports whether the attempt of p only waits for a try at a time.
+func (p *pending) sleeps(at time.Time) bool {
+	return p.idle == engine.Sleeps && p.setback != nil && p.setback.next.After(at)
+}
+
+// wait returns engine.Delivery.Wait. An attempt that was cut off runs again at once, and then waits for
+// its tries: it may have had other work.
+func (f *flow) wait(p *pending) time.Duration {
+	if s := p.setback; s != nil && !p.begun && (s.action == "" || p.idle == engine.Rests) {
+		return max(0, s.next.Sub(f.now()))
+	}
+	return 0
+}

@@ -1,0 +1,69 @@
+package dispatch
+
+import (
+	"context"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Limit puts the action under a limit, and returns when its code may run. Each try has a permit
+// of its own, with the labels of ctx.
+func (a *Action) Limit(ctx context.Context, l *engine.Limit) error {
+	a.try.seat.leave()
+	a.permit = new(l.Permit(a.try.req.ID, a.try.labels(ctx)))
+	return a.acquire(ctx)
+}
+
+// acquire returns when a try that is due may run.
+func (a *Action) acquire(ctx context.Context) error {
+	if a.permit == nil {
+		return a.enter(ctx)
+	}
+	c, e := a.try.c, a.try.e
+	c.mu.Lock()
+	kept := e.takeClaim(a.id)
+	if a.claim = kept; kept == nil {
+		a.claim = &claim{Permit: *a.permit, action: a.id}
+	}
+	c.mu.Unlock()
+	if k, granted := a.claim, make(chan struct{}); kept == nil && c.session.Acquire(&k.Permit, c.granting(k, granted)) == engine.GrantLater {
+		if err := a.await(ctx, granted, false); err != nil {
+			return err
+		}
+	}
+	return a.enter(ctx)
+}
+
+// granting returns the function that takes the grant of a claim. It does not refer to the attempt,
+// which may rest.
+func (c *Component) granting(k *claim, granted chan struct{}) func(engine.Grant) {
+	return func(engine.Grant) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.grant(k)
+		close(granted)
+	}
+}
+
+// mayRestForPermit reports whether the next attempt could use the permit for which the action waits:
+// it has not let one lapse, and needs none of the same limit to begin. Component.mu is held.
+func (a *Action) mayRestForPermit() bool {
+	l := a.try.m.Limit
+	return !a.claim.granted && !a.try.e.lapsed && (l == nil || l.Name != a.claim.Limit.Name)
+}
+
+// free ends the action's permit, or the wait for it, unless its attempt rests for that.
+func (a *Action) free() {
+	if a.permit == nil {
+		return
+	}
+	c := a.try.c
+	c.mu.Lock()
+	k := a.claim
+	own := k != nil && k.resting == nil
+	a.claim = nil
+	c.mu.Unlock()
+	if own {
+		c.session.Free(&k.Permit)
+	}
+}

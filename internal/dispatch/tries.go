@@ -1,0 +1,111 @@
+package dispatch
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Each failed try of an action is recorded with its number and the time of the next one, and is
+// committed before that begins. The last one is recorded as a refusal in doubt. A retry of the method
+// or a resume drops these records, so that the count begins again.
+
+// Try returns the number of the present try, from 1. It counts over restarts.
+func (a *Action) Try() int { return a.tries + 1 }
+
+// GivenUp reports whether Kept is the failure of an action whose tries were spent.
+func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil && a.tries > 0 }
+
+// Failed takes a try that has ended without an answer, and returns when the next one may run. A
+// negative wait is that of b. If the tries of b are spent, Failed records and returns the outcome
+// of the action instead.
+func (a *Action) Failed(ctx context.Context, b *Backoff, cause *engine.Failure, wait time.Duration) (*engine.Outcome, error) {
+	if !b.spent(a.Try()) {
+		if wait < 0 {
+			wait = b.wait(a.Try(), a.try.c.cfg.Jitter)
+		}
+		return nil, a.Again(ctx, cause, wait)
+	}
+	a.tries, a.doubt, cause = a.Try(), true, cause.Shortened(briefFailure)
+	f := &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, a.tries, cause.Text()), Causes: []*engine.Failure{cause}}
+	o := &engine.Outcome{Failure: f}
+	return o, a.end(o, uint32(a.tries))
+}
+
+// Again records why a try of the action has failed, and waits until the next one is due. It returns
+// an error if there must be none.
+func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Duration) error {
+	a.free()
+	try, c, g, now := a.try, a.try.c, a.try.progress.Load(), time.Now()
+	a.doubt, cause = true, cause.Shortened(briefFailure)
+	if err := try.Check(); err != nil {
+		return err
+	}
+	if a.tries++; a.tries&(a.tries-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
+		c.log.Warn("an action has failed, and is repeated", "actor", try.req.Actor, "method", try.req.Method, "action", a.name,
+			"invocation", try.req.ID, "tries", a.tries, "last_error", cause.Text())
+	}
+	r := engine.Result{ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait), Tries: uint32(a.tries)}
+	progress := engine.Progress{Results: []engine.Result{r}}
+	c.mu.Lock()
+	a.setActing(false)
+	delete(g.open, a.id)
+	try.e.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, Next: r.Next})
+	if g.live == len(g.waiters)+1 && try.quiet() {
+		progress.Idle = engine.Sleeps
+	}
+	c.mu.Unlock()
+	if err := try.note(progress); err != nil {
+		return err
+	}
+	recorded := c.session.Last()
+	if err := a.sleep(ctx, false); err != nil {
+		return err
+	}
+	if err := c.commit(ctx, recorded); err != nil {
+		return err
+	}
+	return a.acquire(ctx)
+}
+
+// sleep waits until the next try is due. With announce it tells the engine that the attempt sleeps.
+func (a *Action) sleep(ctx context.Context, announce bool) error {
+	c, due := a.try.c, make(chan struct{})
+	c.mu.Lock()
+	timer := time.AfterFunc(time.Until(a.try.e.made(a.id).Next), func() { close(due) })
+	a.timer = timer
+	c.mu.Unlock()
+	defer func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		timer.Stop()
+		a.timer = nil
+	}()
+	return a.await(ctx, due, announce)
+}
+
+// TryNow implements engine.Handler.
+func (c *Component) TryNow(r *engine.Request) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.find(r)
+	if e == nil {
+		return
+	}
+	for i := range e.d.Made {
+		e.d.Made[i].Next = time.Time{}
+	}
+	if try := e.inv.Load(); try != nil && try.progress.Load() != nil {
+		for _, a := range try.progress.Load().waiters {
+			if a.timer != nil && a.timer.Stop() {
+				a.timer.Reset(0)
+			}
+		}
+	}
+	if e.delay != nil && e.delay.claim == nil {
+		c.undelay(e)
+		c.schedule(e.actor)
+	}
+}

@@ -1,0 +1,12 @@
+package spec
+
+// Rest is the rule rest: an attempt that only waits for a try or a permit ends without effects.
+// Unlike the rule retry it gives up no error. Package retry explores when it applies.
+func (s *State) Rest(a Attempt) error {
+	if _, err := s.acting(RuleRetry, a); err != nil {
+		return err
+	}
+	s.effect()
+	s.leave(a)
+	return nil
+}
