@@ -118,7 +118,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	a.OnCancel(func() { cancel(a.try.Canceled()) })
 	for {
 		n := a.Try()
-		v, err := a.once(inner, f)
+		v, err := a.once(a.withTurn(inner), f)
 		if err != nil {
 			if stop := a.Interrupted(); stop != nil {
 				return nil, stop

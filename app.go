@@ -17,7 +17,8 @@ import (
 	_ "github.com/pawl-go/pawl/engine/remote" // the engine of a pawl serve
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/live"
 	"github.com/pawl-go/pawl/internal/member"
 	"github.com/pawl-go/pawl/internal/probe"
 )
@@ -112,6 +113,7 @@ type App struct {
 	// comp is nil before Start.
 	comp atomic.Pointer[dispatch.Component]
 	api  v1.Relay // for Console
+	live live.Hub // for Follow and Watch
 
 	mu struct {
 		sync.Mutex

@@ -21,6 +21,7 @@ type cellSpec struct {
 	typ    reflect.Type
 	refs   bool // whether copies of a decoded value share memory
 	inMap  bool
+	log    bool // it is a map, and has a flat cell too
 	// members says that a value is JSON with structs, which may lack a recorded member.
 	members bool
 }
@@ -117,6 +118,9 @@ func (r *registration) addCell(t reflect.Type, prefix string, tag cellTag, path 
 	s := cellSpec{
 		name: prefix + tag.name, path: path, offset: offset, typ: t, inMap: cell.isMap(),
 	}
+	if _, s.log = cell.(interface{ isLog() }); s.log && len(tag.was) > 0 {
+		r.mistake("field %s: a pawl.Log has no former names: keep its state key with the tag `pawl:%q`", path, tag.was[0])
+	}
 	for _, old := range tag.was {
 		s.was = append(s.was, prefix+old)
 	}
@@ -150,7 +154,7 @@ func (r *registration) checkKeys() {
 				continue
 			}
 			owners[key] = s.path
-			if !s.inMap {
+			if !s.inMap || s.log {
 				r.t.keys[key] = keyOwner{cell: i, rank: rank}
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/fit"
+	"github.com/pawl-go/pawl/internal/live"
 )
 
 // MisfitError is the error of an [App.Check] that has found something.
@@ -85,6 +86,8 @@ func (t *actorType) judgeCell(u *report.Use) string {
 	switch {
 	case i < 0:
 		return fit.Gone("cell", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
+	case t.cells[i].log && u.Kind == report.UseCell:
+		return t.judgeValues(u, func(b []byte) error { _, err := live.ParseHead(b); return err })
 	case t.cells[i].inMap != (u.Kind == report.UseMap):
 		return fmt.Sprintf("%s.%s has changed between Value and Map, and would not find %s", t.rt.Name, u.Name, u.Where)
 	}

@@ -79,7 +79,7 @@ func (c *Map[K, V]) Get(ctx context.Context, k K) (v V, ok bool, err error) {
 	if err != nil || !ok {
 		return v, false, err
 	}
-	v, err = c.decode(string(k), rec)
+	v, err = decodeEntry[V](&c.mapCell, string(k), rec)
 	return v, err == nil, err
 }
 
@@ -127,7 +127,7 @@ func (c *Map[K, V]) From(ctx context.Context, k K) iter.Seq2[Entry[K, V], error]
 		for cell, err := range r.all(ctx, string(k)) {
 			e := Entry[K, V]{Key: K(cell.Entry)}
 			if err == nil {
-				e.Value, err = c.decode(cell.Entry, cell.Value)
+				e.Value, err = decodeEntry[V](&c.mapCell, cell.Entry, cell.Value)
 			}
 			if !yield(e, err) || err != nil {
 				return
@@ -136,7 +136,7 @@ func (c *Map[K, V]) From(ctx context.Context, k K) iter.Seq2[Entry[K, V], error]
 	}
 }
 
-func (c *Map[K, V]) decode(key string, rec []byte) (v V, err error) {
+func decodeEntry[V any](c *mapCell, key string, rec []byte) (v V, err error) {
 	if err := decode(c.inst.t.codec, rec, &v); err != nil {
 		var none V
 		return none, c.inst.badState(c.spec, len(rec), fmt.Errorf("entry %q: %w", key, err))

@@ -32,7 +32,7 @@ func (f typeFunc) typeOption(r *registration) { f(r) }
 //
 //	func (a *T) M(ctx context.Context, in In) (Out, error)
 //
-// Fields of type [Value] and [Map], also in nested structs, are the durable state. Other fields
+// Fields of type [Value], [Map] and [Log], also in nested structs, are the durable state. Other fields
 // are kept in memory only, and are lost after a failure and when the actor is idle. Three
 // methods are optional:
 //

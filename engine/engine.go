@@ -176,6 +176,14 @@ type Session interface {
 	// under way.
 	Free(p *Permit)
 
+	// Preview changes the preview of a log of an actor that is placed here. Nothing is recorded. It does
+	// not block, and may be called from a Handler. A session that continues at another engine shows its
+	// previews there again.
+	Preview(p *Preview)
+	// Changes returns when the state of an actor, or the preview of its log, differs from what a reader
+	// has seen. It may also return without a difference. Nothing is queued for a reader between two calls.
+	Changes(ctx context.Context, seen *Seen) (*Present, error)
+
 	// Members returns the living components, from memory: the engine updates its
 	// sessions when they change. In another process than the engine's, a change is
 	// visible as soon as its message has arrived; changes after the end of the session

@@ -268,6 +268,14 @@ func (c *client) Acquire(*engine.Permit, func(engine.Grant)) engine.Grant { retu
 // Free implements engine.Session.
 func (c *client) Free(*engine.Permit) {}
 
+// Preview implements engine.Session. The client runs no actions.
+func (c *client) Preview(*engine.Preview) {}
+
+// Changes implements engine.Session. After a crash its reader asks again.
+func (c *client) Changes(ctx context.Context, seen *engine.Seen) (*engine.Present, error) {
+	return c.now().Changes(ctx, seen)
+}
+
 // Ask implements engine.Session.
 func (c *client) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	return c.now().Ask(ctx, q)

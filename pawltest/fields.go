@@ -52,10 +52,10 @@ func raw(v reflect.Value) string {
 	return string(unsafe.Slice((*byte)(v.Addr().UnsafePointer()), v.Type().Size()))
 }
 
-// isCell reports whether a type is pawl.Value or pawl.Map.
+// isCell reports whether a type is pawl.Value, pawl.Map or pawl.Log.
 func isCell(t reflect.Type) bool {
 	name := t.Name()
-	return t.PkgPath() == pawlPath && (strings.HasPrefix(name, "Value[") || strings.HasPrefix(name, "Map["))
+	return t.PkgPath() == pawlPath && (strings.HasPrefix(name, "Value[") || strings.HasPrefix(name, "Map[") || strings.HasPrefix(name, "Log["))
 }
 
 // changed returns the names of the fields that differ from was.

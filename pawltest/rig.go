@@ -134,6 +134,9 @@ func (r *rig) Wait(context.Context, engine.Position) error { return nil }
 // Last implements engine.Session.
 func (r *rig) Last() engine.Position { return 0 }
 
+// Preview implements engine.Session: nobody reads it.
+func (r *rig) Preview(*engine.Preview) {}
+
 // Ask implements engine.Session: there are no components.
 func (r *rig) Ask(context.Context, *engine.Question) ([]byte, error) { return nil, engine.ErrNotFound }
 

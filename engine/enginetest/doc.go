@@ -64,6 +64,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Doubts", doubts},
 		{"Rests", rests},
 		{"Questions", questions},
+		{"Live", lives},
 	}
 	for _, s := range suites {
 		t.Run(s.name, func(t *testing.T) {

@@ -3,6 +3,7 @@ package enginetest
 import (
 	"context"
 	"maps"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -40,7 +41,8 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte)
 
 func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	for _, k := range i.order {
-		dst = append(dst, engine.Write{Key: engine.Key{Cell: k}, Value: []byte(i.dirty[k])})
+		cell, entry, inMap := strings.Cut(k, beforeEntry)
+		dst = append(dst, engine.Write{Key: engine.Key{Cell: cell, Entry: entry, InMap: inMap}, Value: []byte(i.dirty[k])})
 	}
 	return dst, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/board"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/local/internal/pace"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -61,8 +62,9 @@ type Engine struct {
 	// last is the newest applied record. It is stored under mu and read without.
 	last atomic.Uint64
 
-	limiter   *limiter   // that of the flow, for use without mu
-	gathering *gathering // nil: no session of the last epoch can resume
+	limiter   *limiter     // that of the flow, for use without mu
+	board     *board.Board // that of the flow, for use without mu
+	gathering *gathering   // nil: no session of the last epoch can resume
 
 	mu     guarded
 	roster engine.Roster // of mu.members, changed with them

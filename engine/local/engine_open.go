@@ -250,6 +250,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	}
 	e.done = completed.NewIndex(e.set.disk.Files, filepath.Join(e.set.dir, indexName), e.saver.due)
 	e.mu.f = newFlow(e.done)
+	e.board = &e.mu.f.board
 	e.mu.f.now = e.set.Now
 	e.earlier = newEarlier(e.set)
 	e.past = chronicle.Open(e.set.disk.Files, filepath.Join(e.set.dir, historyName), e.set.vault, e.log.Last().Cycle())

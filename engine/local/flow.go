@@ -5,6 +5,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/actors"
+	"github.com/pawl-go/pawl/engine/local/internal/board"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
@@ -105,6 +106,7 @@ type volatile struct {
 	names record.Names
 	spare spares // saves allocations during the replay
 
+	board   board.Board // tells readers of writes
 	meter   report.Meter
 	comings []report.Change // lists the components that have come and gone; it is only appended to
 }

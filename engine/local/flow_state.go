@@ -25,6 +25,7 @@ func (f *flow) write(a *actor, ws []engine.Write) {
 		return
 	}
 	f.indexes.write(a, ws)
+	f.board.Written(a.Actor())
 	c := f.change(a)
 	if f.live && (len(c.late) > 0 || len(ws) > perHold/2) {
 		c.late = append(c.late, ws)
@@ -61,6 +62,7 @@ func (f *flow) change(a *actor) *changes {
 // wipe drops all state of an actor.
 func (f *flow) wipe(a *actor) {
 	f.indexes.wipe(a)
+	f.board.Written(a.Actor())
 	f.change(a).wipe()
 }
 

@@ -124,6 +124,8 @@ func (a *agent) call(c *wire.Call) error {
 		a.session.Free(a.permits[c.Token])
 		delete(a.permits, c.Token)
 		return nil
+	case wire.OpPreview, wire.OpChanges:
+		return a.live(c)
 	case wire.OpRecalled:
 		a.suspects.remove(c.Actor)
 		return nil

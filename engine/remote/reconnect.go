@@ -60,7 +60,9 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 			s.server, s.epoch, s.admitted = w.Server, w.Opening, false
 			clear(s.parts)
 			s.lister.List(func(actors []engine.ListedActor, waits []engine.ListedWait) {
-				s.movePermits(func(held []wire.HeldPermit) { s.out.restart(s.newStream(w), actors, waits, held) })
+				s.movePermits(func(held []wire.HeldPermit) {
+					s.movePreviews(func() { s.out.restart(s.newStream(w), actors, waits, held) })
+				})
 			})
 		}
 		peer = w.Received

@@ -14,6 +14,8 @@ import (
 
 // session is a component's membership. It outlives connections and servers (reconnect.go).
 type session struct {
+	previews previews
+
 	c       *Client
 	handler engine.Handler
 	lister  engine.Lister // the handler; nil: the session ends with its server

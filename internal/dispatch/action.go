@@ -15,6 +15,8 @@ type Action struct {
 	// Kept is the outcome that an earlier attempt has recorded. If it is set, the code must not run.
 	Kept *engine.Outcome
 
+	showing showing
+
 	try    *Attempt
 	id     engine.ID
 	name   string

@@ -153,6 +153,7 @@ func (try *Attempt) close(why error) {
 	}
 	try.mu.err = why
 	try.over.Store(true)
+	try.endPreviews(resetBy(why))
 	if try.mu.done != nil {
 		close(try.mu.done)
 	}

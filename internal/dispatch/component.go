@@ -44,6 +44,7 @@ type Component struct {
 	sweep     chan struct{}
 	crowded   atomic.Bool // the sweeper has fallen behind; see makeRoom
 	inline    inlineCallers
+	previews  previews
 
 	mu struct {
 		sync.Mutex

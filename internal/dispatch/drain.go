@@ -151,6 +151,7 @@ func (a *Action) setActing(on bool) {
 	if a.acting == on {
 		return
 	}
+	a.tryChanged(on)
 	g := a.try.progress.Load()
 	if a.acting = on; on {
 		g.acting++

@@ -185,6 +185,7 @@ func (try *Attempt) discard() {
 // lets others pass.
 func (c *Component) again(try *Attempt, r *Retry) *entry {
 	e := try.e
+	try.endPreviews(engine.ResetRetry)
 	try.discard()
 	try.close(errEnded)
 	if c.trace != nil {

@@ -16,6 +16,7 @@ import (
 // Abilities are those of the engine.
 var Abilities = []string{
 	"need",
+	"live",
 }
 
 // can reports whether the application has named an ability in its first hello.

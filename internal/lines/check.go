@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/fit"
+	"github.com/pawl-go/pawl/internal/live"
 )
 
 // Findings is the answer to a check.
@@ -75,6 +76,11 @@ func (f *Findings) judge(typ string, t *Type, uses []*report.Use) (misfits []str
 			continue
 		}
 		for _, v := range u.Samples {
+			if u.Kind == report.UseCell && t.isLog(u.Name) {
+				if _, err := live.ParseHead(v.Value); err == nil {
+					continue
+				}
+			}
 			if s.Where, s.Value = v.Where, args.AsValue(v.Value); json.Valid(s.Value) {
 				_, s.Marks = args.CutMarks(s.Value)
 				f.Samples = append(f.Samples, s)

@@ -125,7 +125,7 @@ func (r *run) perform(m *Message, a *action) *Message {
 		r.mu.actions = map[string]*action{}
 	}
 	r.mu.actions[m.Name] = a
-	return &Message{Op: "done", N: m.N, Key: a.Key()}
+	return &Message{Op: "done", N: m.N, Key: a.Key(), Rest: Rest{Turn: a.Turn()}}
 }
 
 // acted takes the end of an action's code. An error without a code of the application leaves

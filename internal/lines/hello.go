@@ -17,6 +17,7 @@ type Type struct {
 	Methods  []string         `json:"methods"`
 	ReadOnly []string         `json:"readonly,omitempty"` // some of Methods
 	Fields   []string         `json:"fields,omitempty"`   // maps included
+	Logs     []string         `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
 	Indexes  []string         `json:"indexes,omitempty"`  // some of Fields
 	Limits   map[string]Limit `json:"limits,omitempty"`   // by method
 	// Was holds the former names of methods and fields, by their present ones.
@@ -107,6 +108,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	case d == nil || len(d.Methods) == 0:
 		return nil, errorf(engine.ErrBadMethod, "the actor type %s has no methods", name)
 	}
+	d.Fields = append(d.Fields, d.Logs...)
 	indexes, err := d.indexes(name)
 	if err != nil {
 		return nil, err

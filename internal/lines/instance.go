@@ -30,6 +30,7 @@ type instance struct {
 		known  bool // the application has the object
 		fields []engine.Write
 		maps   map[string]*overlay.Map
+		logs   map[string]*logHead // by cell
 		// Adopted has the fields that were found under their present name, and not in their cell.
 		adopted []string
 		// Writes has returned so many of fields. Entries has the writes of entries since then.
@@ -40,6 +41,10 @@ type instance struct {
 
 // Load implements dispatch.Instance.
 func (i *instance) Load(cells []engine.Cell) error {
+	cells, err := i.loadLogs(cells)
+	if err != nil {
+		return err
+	}
 	i.state = make(map[string]json.RawMessage, len(cells))
 	late := map[string]json.RawMessage{}
 	for _, c := range cells {
@@ -116,7 +121,7 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	dst = append(dst, i.mu.fields...)
+	dst = i.logWrites(append(dst, i.mu.fields...))
 	i.mu.taken, i.mu.entries = len(i.mu.fields), nil
 	if len(i.mu.maps) > 0 {
 		for _, name := range slices.Sorted(maps.Keys(i.mu.maps)) {
@@ -133,6 +138,9 @@ func (i *instance) Recorded() {
 	defer i.mu.Unlock()
 	i.mu.fields = slices.Delete(i.mu.fields, 0, i.mu.taken)
 	i.mu.taken, i.mu.maps = 0, nil
+	for _, h := range i.mu.logs {
+		h.recorded = h.taken
+	}
 	for _, w := range i.mu.entries {
 		i.overlay(w)
 	}
@@ -145,6 +153,9 @@ func (i *instance) Discard() {
 	defer i.mu.Unlock()
 	i.ahead = i.ahead || len(i.mu.fields) > 0
 	i.mu.fields, i.mu.taken, i.mu.maps, i.mu.entries = nil, 0, nil, nil
+	for _, h := range i.mu.logs {
+		h.present, h.taken = h.recorded, h.recorded
+	}
 }
 
 // Leave implements dispatch.Leaver.

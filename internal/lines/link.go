@@ -54,6 +54,8 @@ type link struct {
 	components []*dispatch.Component
 	hosted     map[string]bool
 
+	readers readers
+
 	numbers  atomic.Int64 // of runs and instances
 	requests atomic.Int64 // from outside of methods, unanswered
 	heard    atomic.Bool  // a message has come since the last ping
@@ -139,6 +141,10 @@ func (l *link) take(m *Message) error {
 	case m.Op == "leave":
 		components := l.components
 		l.wg.Go(func() { l.leave(components, cmp.Or(m.Within.Duration(), leaveWait)) })
+	case m.Op == "follow" || m.Op == "watch":
+		l.takeReader(m)
+	case m.Op == "forget":
+		l.readers.forget(m.Reader)
 	case m.Run == 0:
 		return l.outside(m)
 	default:

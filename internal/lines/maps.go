@@ -112,6 +112,12 @@ func (r *run) scan(ctx context.Context, over *overlay.Map, cell, from string, li
 }
 
 func pairs(entries []engine.Cell) (*engine.Outcome, error) {
+	list, err := entryList(entries)
+	return valued(list), err
+}
+
+// entryList returns the key, the value and the marks, if any, of each entry.
+func entryList(entries []engine.Cell) ([][]any, error) {
 	list := make([][]any, len(entries))
 	for n, c := range entries {
 		value, err := inline("the entry "+c.Entry, c.Value)
@@ -123,5 +129,5 @@ func pairs(entries []engine.Cell) (*engine.Outcome, error) {
 			list[n] = append(list[n], marks)
 		}
 	}
-	return valued(list), nil
+	return list, nil
 }

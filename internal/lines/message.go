@@ -64,6 +64,11 @@ type Rest struct {
 	Map   string `json:"map,omitempty"`
 	Limit int    `json:"limit,omitempty"`
 
+	Position int64  `json:"position,omitempty"` // in a log
+	Reader   int64  `json:"reader,omitempty"`   // numbers a follow or a watch
+	Text     string `json:"text,omitempty"`     // of a preview
+	Turn     int    `json:"turn,omitempty"`     // see dispatch.Action.Turn
+
 	Numbers bool `json:"numbers,omitempty"` // the keys of a scan are integers
 	Serving bool `json:"serving,omitempty"` // a check is that of serve
 

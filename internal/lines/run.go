@@ -113,6 +113,12 @@ func (r *run) take(m *Message) error {
 		r.post(m)
 	case "tell", "publish", "schedule", "unschedule", "subscribe", "unsubscribe", "put", "remove", "clear":
 		r.mistake = cmp.Or(r.mistake, r.hold(m))
+	case "append", "trim":
+		r.mistake = cmp.Or(r.mistake, r.inst.writeLog(m))
+	case "preview":
+		r.mistake = cmp.Or(r.mistake, r.preview(m))
+	case "entries":
+		r.answer(m, r.readLog(m))
 	case "get", "scan":
 		r.answer(m, r.readEntries(m))
 	case "attach":

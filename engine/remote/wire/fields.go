@@ -39,6 +39,8 @@ func (m *Call) fields(c *coder) {
 	nested(c, 31, &m.Override, override)
 	c.flag(32, &m.On)
 	c.rare(34, &m.Search)
+	optional(c, 35, &m.Preview, preview)
+	optional(c, 36, &m.Seen, seen)
 }
 
 func (m *Reply) fields(c *coder) {
@@ -59,6 +61,7 @@ func (m *Reply) fields(c *coder) {
 	c.rare(16, &m.Maps)
 	c.rare(17, &m.Asks)
 	c.rare(24, &m.Hits)
+	optional(c, 25, &m.Present, present)
 }
 
 func (m *Event) fields(c *coder) {

@@ -123,6 +123,12 @@ const (
 	OpTryNow
 )
 
+// The ops for live readers.
+const (
+	OpPreview Op = iota + 64 // no reply
+	OpChanges
+)
+
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
 	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow
@@ -182,6 +188,9 @@ type Call struct {
 	Name     string // of a limit or a reminder
 	Override engine.Override
 	On       bool // of OpPauseReminder
+
+	Preview *engine.Preview
+	Seen    *engine.Seen
 }
 
 // Reply answers the Call of number N. It is sent when the records on which it depends are
@@ -204,6 +213,7 @@ type Reply struct {
 	Maps      []string
 	Asks      []engine.Ask // of OpQuestions; Value is the cursor
 	Hits      *engine.Hits
+	Present   *engine.Present // nil if the server has waited long enough
 }
 
 // EventOp is the operation of an Event: a method of engine.Handler.

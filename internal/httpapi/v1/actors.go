@@ -120,14 +120,22 @@ func (h *Handler) state(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := Page[Cell]{Items: []Cell{}}
+	logs := map[string]bool{}
 	for _, c := range cells {
-		out.Items = append(out.Items, Cell{Key: c.Cell, Value: jsonOrNull(view.JSON(c.Value))})
+		item := Cell{Key: c.Cell, Value: jsonOrNull(view.JSON(c.Value))}
+		if bounds := boundsOf(c.Value); bounds != nil {
+			if item, err = h.logCell(r, c.Cell, bounds); err != nil {
+				return err
+			}
+			logs[c.Cell] = true
+		}
+		out.Items = append(out.Items, item)
 	}
 	maps, err := s.Operator().Maps(r.Context(), a)
 	if err != nil {
 		return err
 	}
-	for _, name := range maps {
+	for _, name := range slices.DeleteFunc(maps, func(name string) bool { return logs[name] }) {
 		c, err := h.scan(r, a, name, "", shownOfMap)
 		if err != nil {
 			return err
@@ -148,7 +156,8 @@ func (h *Handler) cell(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if ok {
+	bounds := boundsOf(v)
+	if ok && bounds == nil {
 		if err := h.settle(w, r); err != nil {
 			return err
 		}
@@ -159,11 +168,11 @@ func (h *Handler) cell(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	c, err := h.scan(r, a, key, r.URL.Query().Get("from"), n)
+	c, err := h.scan(r, a, key, bounds.from(r.URL.Query().Get("from")), n)
 	if err != nil {
 		return err
 	}
-	if len(c.Entries) == 0 && r.URL.Query().Get("from") == "" {
+	if c.Log = bounds; !ok && len(c.Entries) == 0 && r.URL.Query().Get("from") == "" {
 		return problem(engine.ErrNotFound, "%s has no cell %s", a, key)
 	}
 	if err := h.settle(w, r); err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/console"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/live"
 )
 
 // Runtime is the part of a component that the Handler uses. [Of] makes one from a
@@ -96,6 +97,7 @@ type Handler struct {
 	router router
 	states sync.Mutex // serialises conditional writes of state
 
+	readers live.Hub
 	answers documents
 	streams atomic.Int32 // of events, open
 }

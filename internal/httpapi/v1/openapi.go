@@ -123,6 +123,12 @@ func content(v any) object {
 			"type": "string", "contentMediaType": "application/json",
 			"contentSchema": object{"$ref": "#/components/schemas/Event"},
 		}}}
+	case updateStream:
+		return object{"text/event-stream": object{"schema": object{
+			"type": "string", "contentMediaType": "application/json", "contentSchema": schemaOf(reflect.TypeFor[Update](), 0),
+		}}}
+	case resultStream:
+		return object{"text/event-stream": object{"schema": object{"type": "string", "contentMediaType": "application/json"}}}
 	case anyJSON, result:
 		return object{"application/json": object{}, "application/octet-stream": object{}}
 	case acted:

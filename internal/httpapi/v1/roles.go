@@ -40,8 +40,9 @@ var sights = map[string]sight{
 	"/v1/actors/{type}/{id}/state": document, "/v1/actors/{type}/{id}/subscriptions": document,
 	"/v1/actors/{type}/{id}/reminders": document, "/v1/actors/{type}/{id}/reminders/{name}": document,
 
-	"/v1/invocations/{inv}/outcome":      rawPayload,
-	"/v1/actors/{type}/{id}/state/{key}": rawPayload, "/v1/actors/{type}/{id}/state/{key}/{entry}": rawPayload,
+	"/v1/actors/{type}/{id}/follow/{log}": rawPayload,
+	"/v1/invocations/{inv}/outcome":       rawPayload,
+	"/v1/actors/{type}/{id}/state/{key}":  rawPayload, "/v1/actors/{type}/{id}/state/{key}/{entry}": rawPayload,
 }
 
 // payloadMembers are the members of documents that a monitor does not see.

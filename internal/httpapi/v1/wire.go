@@ -58,6 +58,7 @@ type Cell struct {
 	Entries []Cell          `json:"entries,omitempty"`
 	Map     bool            `json:"map,omitempty"`
 	More    bool            `json:"more,omitempty"`
+	Log     *LogBounds      `json:"log,omitempty"` // the map is a log; a listing has its last entries
 }
 
 // Component is a member of the application.

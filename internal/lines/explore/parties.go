@@ -43,7 +43,7 @@ func newParties(withScenario bool) parties {
 
 // sent notes a message of the application.
 func (ps parties) sent(m *lines.Message) {
-	if s := ps.byRun[scenario]; m.Run == scenario && m.N != 0 && (s == nil || !s.busy()) {
+	if s := ps.byRun[scenario]; m.Run == scenario && m.N != 0 && m.Reader == 0 && (s == nil || !s.busy()) {
 		ps.lend(m)
 	}
 	switch p := ps.byRun[m.Run]; {

@@ -135,6 +135,8 @@ func describe(m *lines.Message) string {
 		return fmt.Sprintf("publishes %s to %s", brief(m.Input), m.Topic)
 	case "put":
 		return fmt.Sprintf("sets %s[%q] = %s", m.Map, m.Key, brief(m.Value))
+	case "append":
+		return fmt.Sprintf("appends %s to %s", brief(m.Value), m.Map)
 	case "act":
 		return fmt.Sprintf("comes to the action %q", m.Name)
 	case "acted":

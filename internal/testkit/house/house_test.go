@@ -23,7 +23,7 @@ var arrows = map[string][]string{
 	"internal/httpapi/access":  {"internal/human"},
 	"internal/httpapi/console": {},
 	"engine/trace":             {},
-	"engine/enginetest":        {"engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
+	"engine/enginetest":        {"internal/live", "internal/overlay", "engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
 	"engine/local":             {"internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/..."},
 	"engine/tape":              {"engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":             {"engine", "engine/shelf"},
@@ -57,7 +57,7 @@ var arrows = map[string][]string{
 	"internal/sys/tlsfiles":    {"internal/human", "internal/sys/tlsfiles/..."},
 	"internal/topics":          {"engine", "internal/args", "internal/dispatch"},
 	"internal/httpapi/web":     {"internal/httpapi/web/..."},
-	"internal/httpapi/v1":      {"internal/human", "engine", "engine/chain", "engine/report", "internal/httpapi/access", "internal/args", "internal/httpapi/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/topics", "internal/httpapi/v1/...", "internal/httpapi/view", "internal/httpapi/web"},
+	"internal/httpapi/v1":      {"internal/live", "internal/human", "engine", "engine/chain", "engine/report", "internal/httpapi/access", "internal/args", "internal/httpapi/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/topics", "internal/httpapi/v1/...", "internal/httpapi/view", "internal/httpapi/web"},
 	"internal/httpapi/view":    {"engine"},
 	"sidecar":                  {"engine", "internal/args", "internal/sys/ports", "internal/dispatch", "internal/member", "internal/sys/system", "internal/topics", "internal/httpapi/v1", "internal/httpapi/web", "sidecar/..."},
 	"spec":                     {"spec/..."},
@@ -84,11 +84,12 @@ var arrows = map[string][]string{
 	"mesh/soak":                {"internal/testkit/spawn", "mesh"},
 	"test/crash/hosts":         {"test/crash", "internal/sys/ports", "internal/sys/system", "queue/replica", "queue/replica/config", "queue/replica/control"}, // it is the operator
 
+	"internal/live":          {"engine", "internal/dispatch", "internal/overlay"},
 	"internal/cron":          {},
 	"internal/exactjson":     {"engine"},
 	"internal/dev":           {"engine", "internal/lines", "internal/sys/system"},
 	"internal/fit":           {"engine", "engine/report", "internal/topics"},
-	"internal/lines":         {"engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/overlay", "internal/topics"},
+	"internal/lines":         {"internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/overlay", "internal/topics"},
 	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/topics", "queue"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
 

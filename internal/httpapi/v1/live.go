@@ -1,0 +1,138 @@
+package v1
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/live"
+)
+
+// Update is a message of GET /v1/actors/{type}/{id}/follow/{log}.
+type Update = live.Update
+
+// updateStream stands for a stream of Updates in the table of routes, and resultStream for one of results.
+type (
+	updateStream struct{}
+	resultStream struct{}
+)
+
+// LogBounds marks a map as a log, whose keys are the positions from First to Next-1.
+type LogBounds struct {
+	First int64 `json:"first"`
+	Next  int64 `json:"next"`
+}
+
+// follow serves GET /v1/actors/{type}/{id}/follow/{log}.
+func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
+	f, err := h.readers.Follow(h.rt, actorOf(r), r.PathValue("log"), cmp.Or(r.Header.Get(HeaderLastEvent), r.URL.Query().Get("after")))
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	patient(w)
+	if err := f.Ready(r.Context()); err != nil {
+		return err
+	}
+	serveLive(w, r, "", func(ctx context.Context) (string, error) {
+		updates, err := f.Next(ctx)
+		var events strings.Builder
+		for _, u := range updates {
+			if u.Kind == live.Entry {
+				u.Value = jsonOrNull(view.JSON(u.Value))
+			}
+			data, _ := json.Marshal(u) // its value is JSON
+			events.WriteString(live.Event(u.Cursor, data))
+		}
+		return events.String(), err
+	})
+	return nil
+}
+
+// watch serves GET /v1/actors/{type}/{id}/watch/{method}.
+func (h *Handler) watch(w http.ResponseWriter, r *http.Request) error {
+	c := dispatch.Call{To: actorOf(r), Method: r.PathValue("method")}
+	if input := r.URL.Query().Get("input"); input != "" {
+		if c.Payload = []byte(input); !json.Valid(c.Payload) {
+			return problem(CodeBadRequest, "input=%s is not JSON", input)
+		}
+	}
+	m, err := h.methodOf(c.To.Type, c.Method)
+	if err = cmp.Or(engine.CheckNames(c.To, c.Method), err); err != nil {
+		return err
+	}
+	if m != nil && !m.ReadOnly {
+		return problem(engine.ErrNoMethod, "%s.%s is not read-only, and cannot be watched", c.To.Type, c.Method)
+	}
+	watcher, err := h.readers.Watch(r.Context(), h.rt, c, "")
+	if err != nil {
+		return err
+	}
+	defer watcher.Close()
+	patient(w)
+	next := func(ctx context.Context) (string, error) {
+		result, err := watcher.Next(ctx)
+		if err != nil {
+			return "", err
+		}
+		if result.Failure != nil {
+			return "", problemOfFailure(result.Failure)
+		}
+		data, _ := json.Marshal(jsonOrNull(view.JSON(result.Value))) // it is JSON, and gets one line
+		return live.Event("", data), nil
+	}
+	first, err := next(r.Context())
+	if err == nil {
+		serveLive(w, r, first, next)
+	}
+	return err
+}
+
+// serveLive sends events until the client goes, or next fails.
+func serveLive(w http.ResponseWriter, r *http.Request, events string, next func(context.Context) (string, error)) {
+	s := live.NewStream(w)
+	defer s.Close()
+	var err error
+	for err == nil && r.Method != http.MethodHead && s.Write(events) == nil {
+		events, err = next(r.Context())
+	}
+	if err != nil && r.Context().Err() == nil {
+		data, _ := json.Marshal(problemOf(err)) // our own struct
+		s.End(data)
+	}
+}
+
+// boundsOf returns nil unless the value of a flat cell is that of a log.
+func boundsOf(value []byte) *LogBounds {
+	h, err := live.ParseHead(value)
+	if err != nil {
+		return nil
+	}
+	return &LogBounds{h.First, h.Next}
+}
+
+// from returns the key at which a listing begins. For a log, the given one may be a position.
+func (b *LogBounds) from(key string) string {
+	if b == nil {
+		return key
+	}
+	position, _ := strconv.ParseInt(strings.TrimSuffix(key, "\x00"), 10, 64)
+	if strings.HasSuffix(key, "\x00") { // behind a key
+		position++
+	}
+	return live.Key(max(position, b.First))
+}
+
+// logCell returns a log with its last entries.
+func (h *Handler) logCell(r *http.Request, name string, bounds *LogBounds) (Cell, error) {
+	from := max(bounds.First, bounds.Next-shownOfMap)
+	c, err := h.scan(r, actorOf(r), name, live.Key(from), int(bounds.Next-from))
+	c.Log, c.More = bounds, from > bounds.First
+	return c, err
+}

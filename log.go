@@ -1,0 +1,169 @@
+package pawl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"reflect"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/live"
+)
+
+// Log is a durable list of an actor that grows at its end, such as the messages of a conversation.
+// Appending costs the same at any length, and clients read it as it grows with [Follow]. Entries
+// have positions from 1, which never change.
+//
+// The rules for [Map] also apply to a Log. It has no former names: to rename its field, keep the
+// state key in the tag.
+type Log[T any] struct {
+	_ noCopy
+	logCell
+	_ [0]func() T
+}
+
+// LogEntry is an entry of a [Log].
+type LogEntry[T any] struct {
+	Position int64
+	Value    T
+}
+
+// logCell is the part of a Log that does not depend on its type: a map, and a flat cell with its bounds.
+type logCell struct {
+	mapCell
+	head, recordedHead live.Head
+	headDirty          bool
+}
+
+func (*Log[T]) contents() []reflect.Type { return []reflect.Type{reflect.TypeFor[T]()} }
+
+// Append adds an entry, and returns its position. If v cannot be encoded or is too large, the method
+// fails when it ends.
+func (c *Log[T]) Append(ctx context.Context, v T) int64 {
+	writes := c.writer(ctx)
+	b, err := encode(c.inst.t.codec, v)
+	if err != nil {
+		c.inst.refuse(&Error{Code: ErrBadPayload, Err: fmt.Errorf("encode an entry of %v: %w", c.spec, err)})
+		return 0
+	}
+	if err := engine.CheckSize(c.spec, len(b), c.inst.t.app.cfg.Limits.Payload); err != nil {
+		c.inst.refuse(err)
+		return 0
+	}
+	return c.changedHead().Append(writes, b)
+}
+
+// Trim keeps the last n entries. It frees the space of at most 10,000 others, and each further Trim
+// that of as many more; Trim(ctx, 0) frees all.
+func (c *Log[T]) Trim(ctx context.Context, n int) {
+	writes := c.writer(ctx)
+	c.changedHead().Trim(writes, n)
+}
+
+// Len returns the number of entries, without reading them.
+func (c *Log[T]) Len(ctx context.Context) int {
+	c.reader(ctx)
+	return c.head.Len()
+}
+
+// Last returns the last n entries, the oldest first.
+func (c *Log[T]) Last(ctx context.Context, n int) ([]T, error) {
+	values := make([]T, 0, min(max(n, 0), c.Len(ctx)))
+	for e, err := range c.From(ctx, c.head.Last(n)) {
+		if err != nil {
+			return nil, err
+		}
+		values = append(values, e.Value)
+	}
+	return values, nil
+}
+
+// From iterates over the entries from a position on, up to the last one at the time of the call.
+// An error ends the iteration.
+func (c *Log[T]) From(ctx context.Context, position int64) iter.Seq2[LogEntry[T], error] {
+	r := c.reader(ctx)
+	from, end := max(position, c.head.First), c.head.Next
+	return func(yield func(LogEntry[T], error) bool) {
+		if from >= end {
+			return
+		}
+		for cell, err := range r.all(ctx, live.Key(from)) {
+			e := LogEntry[T]{Position: live.Position(cell.Entry)}
+			if err == nil && (e.Position >= end || e.Position == 0) {
+				return
+			}
+			if err == nil {
+				e.Value, err = decodeEntry[T](&c.mapCell, cell.Entry, cell.Value)
+			}
+			if !yield(e, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// Preview shows text to those who follow the log, such as the next token of a model. Call it in an
+// action, with the context of the action; otherwise it panics with [ErrNotInMethod]. It is safe for
+// concurrent use, and neither blocks nor fails.
+//
+// The text is never recorded. It is shown until the try fails or the step ends, which readers see as
+// [UpdateReset]. Beyond 1 MiB for a log, text is dropped and readers see [Update].Cut.
+func (c *Log[T]) Preview(ctx context.Context, text string) {
+	if c.self != &c.mapCell {
+		panic(misuse(ErrNotInMethod, errCopied))
+	}
+	a := actionOf(ctx)
+	if a == nil || a.try.Instance() != c.inst {
+		panic(misuse(ErrNotInMethod, fmt.Errorf("preview %v: %w", c.spec, errNeedsAction)))
+	}
+	turn, _ := ctx.Value(turnKey{}).(int)
+	a.Preview(turn, c.spec.name, text)
+}
+
+var errNeedsAction = errors.New("the context is not that of an action of its actor: call Preview inside Act")
+
+type turnKey struct{}
+
+// withTurn returns the context for the present try of an action, whose previews end with it.
+func (a *action) withTurn(ctx context.Context) context.Context {
+	if turn := a.Turn(); turn > 0 {
+		return context.WithValue(ctx, turnKey{}, turn)
+	}
+	return ctx
+}
+
+func (c *logCell) load(rec []byte, _ string) (err error) {
+	if c.head, err = live.ParseHead(rec); err != nil {
+		return c.inst.badState(c.spec, len(rec), err)
+	}
+	c.recordedHead = c.head
+	return nil
+}
+
+func (c *logCell) isLog() {}
+
+// changedHead returns the bounds to write to. They are dirty from then on.
+func (c *logCell) changedHead() *live.Head {
+	if !c.headDirty {
+		c.headDirty = true
+		c.inst.dirty = append(c.inst.dirty, pendingHead{pendingMap{&c.mapCell}, c})
+	}
+	return &c.head
+}
+
+// pendingHead is the changed bounds of a log in the list of changed cells.
+type pendingHead struct {
+	pendingMap
+	log *logCell
+}
+
+func (p pendingHead) encoded(dst []write) ([]write, []byte, error) { //nolint:unparam // as durable has it
+	if c := p.log; c.head != c.recordedHead {
+		dst = append(dst, write{Op: engine.Put, Key: engine.Key{Cell: c.spec.name}, Value: c.head.Encode()})
+	}
+	return dst, nil, nil
+}
+
+func (p pendingHead) recorded([]byte) { p.log.recordedHead, p.log.headDirty = p.log.head, false }
+func (p pendingHead) discard()        { p.log.head, p.log.headDirty = p.log.recordedHead, false }
