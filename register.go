@@ -112,6 +112,17 @@ func ParkOnPanic() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.ParkOnPanic = true })
 }
 
+// ActionsOnly declares that the methods of the type, and its Activate, touch the outside world only
+// in actions ([Act]). They may compute, change cells, call, tell and ask. A call then needs one commit
+// instead of two, since the method begins before its request is committed.
+//
+// A crash may so lose a request whose method has run, as it may lose one that has not. Its caller
+// has got no answer, and no action has begun. Methods of other types that it calls wait for the
+// commit. The option has an effect only in the process that has the engine open.
+func ActionsOnly() TypeOption {
+	return typeFunc(func(r *registration) { r.t.rt.ActionsOnly = true })
+}
+
 // WithCodec sets the codec for the state of the type. Arguments and results always use
 // [Config].Codec.
 func WithCodec(c Codec) TypeOption {

@@ -26,8 +26,9 @@
 // durability: handed to the operating system, flushed, or stored by other hosts. No
 // result leaves the process before its record is committed, and an attempt begins only
 // when its request is committed, except the first attempt of step 1 of a nested call
-// ([Delivery.StartsAtOnce]). With an engine that commits before it delivers (Kafka, a
-// server reached over a connection), Wait returns at once. A session of such an engine
+// ([Delivery.StartsAtOnce]) and one that begins early ([Type.ActionsOnly]). A server that is
+// reached over a connection commits before it delivers, but for early begins in its own
+// process. A session of such an engine
 // can be a [Poster], so that an actor need not wait for each of its outcomes.
 //
 // # Components with different methods

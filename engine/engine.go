@@ -44,6 +44,9 @@ type Type struct {
 	// implementation under the same name. An empty Identity matches any.
 	Identity string
 	Indexes  []Index
+	// ActionsOnly is true if the methods touch the outside world only in actions. The first attempt of a
+	// fresh request then begins early: before the request is committed.
+	ActionsOnly bool `cbor:",omitempty"`
 }
 
 // Closed reports whether the type has no methods but those in Methods.
@@ -275,9 +278,9 @@ type Made struct {
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for
-// the first attempt of step 1 of a nested call.
+// the first attempt of step 1 of a nested call, unless that is tentative.
 func (d *Delivery) StartsAtOnce() bool {
-	return d.Request.Caller != nil && d.Request.Step == 1 && d.Attempts == 0
+	return d.Request.Caller != nil && d.Request.Step == 1 && d.Attempts == 0 && !d.Request.Tentative
 }
 
 // Handler is the dispatcher's side of the contract. An engine may call it with its own

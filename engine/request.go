@@ -95,6 +95,13 @@ type Request struct {
 	// Keyed is true if the id is derived from an idempotency key ([Origin.KeyID]). A request
 	// with the same id and another method or payload is rejected (ErrKeyReused).
 	Keyed bool
+	// Fresh is true if a client has sent the request for the first time, or a fresh request has led to it.
+	// Only such a request begins early (Type.ActionsOnly): an attempt that ends its process before the
+	// commit is not counted, so the request must wait when it comes again. Fresh is not recorded.
+	Fresh bool
+	// Tentative is true for a nested call whose caller has begun early, and may be lost without a retry.
+	// It is not recorded.
+	Tentative bool
 	// Generation counts the earlier runs of a keyed request that have had actions, questions or calls
 	// made once, and whose key the engine has forgotten since. The engine sets it. See Scope.
 	Generation uint64
@@ -152,6 +159,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		Payload: payload,
 		Once:    r.Once,
 		Keyed:   r.Keyed,
+		Fresh:   r.Fresh,
 		Tracked: r.Tracked,
 		InPlace: keep && to == r.Actor,
 		Waiter:  r.Waiter,

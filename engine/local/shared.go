@@ -127,6 +127,13 @@ func openOnShelf(ctx context.Context, set *settings, files *shelffs.FS) (*Engine
 	return e, err
 }
 
+// Linger lets the next commit begin only when somebody waits for it, if the journal can do that.
+func (s *Shared) Linger() {
+	if j, ok := s.set.shared.(interface{ Linger() }); ok {
+		j.Linger()
+	}
+}
+
 // leaveWait bounds the last checkpoint of a keeper that closes.
 const leaveWait = 5 * time.Second
 

@@ -33,9 +33,10 @@ type agent struct {
 	delivered atomic.Pointer[engine.Request]  // the newest delivery
 	responded atomic.Pointer[engine.Response] // the newest response
 
-	revision int         // wire.Revision of the component
-	lasting  bool        // the session may continue at the next server
-	admitted atomic.Bool // the engine has made it a member
+	revision int             // wire.Revision of the component
+	lasting  bool            // the session may continue at the next server
+	early    map[string]bool // the types whose requests are delivered before their commit
+	admitted atomic.Bool     // the engine has made it a member
 
 	// serving has one slot, for the connection that is served. That one owns the fields below.
 	serving chan struct{}
@@ -61,6 +62,7 @@ var _ interface {
 
 func newAgent(s *Server, h *wire.Hello, secret []byte) *agent {
 	a := &agent{s: s, name: h.Member.Name, revision: h.Revision, secret: secret, serving: make(chan struct{}, 1), joined: make(chan struct{}), told: make(chan struct{}), begun: map[engine.ID]beginning{}}
+	a.early = earlyTypes(h)
 	a.permits = map[uint64]*engine.Permit{}
 	a.ctx, a.cancel = context.WithCancel(s.ctx)
 	a.stream = stream{silence: s.cfg.Heartbeat, wake: make(chan struct{}, 1), take: a.take}
@@ -205,6 +207,10 @@ func (a *agent) last() engine.Position {
 // Deliver implements engine.Handler.
 func (a *agent) Deliver(d engine.Delivery) {
 	a.delivered.Store(d.Request)
+	if d.Attempts == 0 && a.beginsEarly(d.Request) {
+		a.event(wire.Event{Op: wire.EventDeliver, Delivery: &d, On: true}, 0)
+		return
+	}
 	a.event(wire.Event{Op: wire.EventDeliver, Delivery: &d}, max(d.At, a.last()))
 }
 

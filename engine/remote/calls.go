@@ -24,6 +24,7 @@ func (a *agent) take(f wire.Frame) error {
 	if a.listing {
 		return a.takeListing(f)
 	}
+	again := len(a.again) > 0
 	n, recorded := a.number()
 	defer a.continueWaits()
 	switch f.Kind {
@@ -41,6 +42,9 @@ func (a *agent) take(f wire.Frame) error {
 		}
 		if c.Op != wire.OpAnswered && c.Op != wire.OpSynced {
 			c.N = n
+		}
+		if again {
+			stale(c)
 		}
 		if recorded && (!mutant.Is(mutant.SyncAgain) || c.Op != wire.OpSend || len(c.Effects.Requests) > 0) {
 			a.confirm(f.Kind, c)
@@ -177,20 +181,22 @@ func (a *agent) reply(c *wire.Call, r *wire.Reply, err error) {
 
 // outcomeFollows reports whether c's sender waits for an outcome that is still to come. That of a derived id may be
 // known already, and is then sent before the reply. A request that was delivered to the sender's own component may
-// run on the sender's goroutine, which needs the reply first.
+// run on the sender's goroutine, which needs the reply first, unless it begins early.
 func (a *agent) outcomeFollows(c *wire.Call) bool {
 	if c.Op != wire.OpSend || !c.Effects.Awaited || len(c.Effects.Requests) != 1 {
 		return false
 	}
 	id, own := c.Effects.Requests[0].ID, a.delivered.Load()
-	return !id.Derived() && (own == nil || own.ID != id)
+	return !id.Derived() && (own == nil || own.ID != id) || own == c.Effects.Requests[0] && a.beginsEarly(own)
 }
 
 // act performs the calls that the engine answers without blocking.
 func (a *agent) act(c *wire.Call, r *wire.Reply) (err error) {
 	s := a.sessionOf(c)
 	switch c.Op {
+	case wire.OpCommit: // as any reply, its reply waits for the commit
 	case wire.OpSend:
+		a.s.awaitOutcome(c.Effects)
 		r.At, err = s.Send(c.By, c.Effects)
 		if g := c.Effects.Progress; g != nil && g.Idle == engine.Rests {
 			a.ends(c.By)

@@ -13,6 +13,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -56,6 +57,7 @@ type Server struct {
 	ctx   context.Context
 	stop  context.CancelFunc
 	owned sync.WaitGroup
+	early atomic.Pointer[map[string]bool] // see noteEarly
 
 	mu struct {
 		sync.Mutex
@@ -291,6 +293,7 @@ func (s *Server) enrol(a *agent, session engine.Lasting) {
 	close(a.joined)
 	s.mu.Lock()
 	s.mu.agents[session.Number()] = a
+	s.noteEarly(a)
 	s.mu.Unlock()
 	s.owned.Go(a.watch)
 }

@@ -32,7 +32,8 @@ type session struct {
 	ids     *engine.Series
 	roster  engine.Roster
 	origin  engine.Origin
-	newest  atomic.Uint64   // record heard of
+	newest  atomic.Uint64   // committed record heard of
+	ahead   atomic.Uint64   // record of the newest early delivery
 	fenced  chan struct{}   // closed when it has ended
 	over    chan struct{}   // closed when run has returned
 	ctx     context.Context // ends with it
@@ -119,7 +120,11 @@ func (s *session) take(f wire.Frame) error {
 func (s *session) event(e *wire.Event) error {
 	switch {
 	case e.Op == wire.EventDeliver && e.Delivery != nil && e.Delivery.Request != nil:
-		s.heard(e.Delivery.At)
+		if e.On {
+			raise(&s.ahead, e.Delivery.At)
+		} else {
+			s.heard(e.Delivery.At)
+		}
 		s.handler.Deliver(*e.Delivery)
 	case e.Op == wire.EventRespond && e.Response != nil && e.Response.Outcome != nil:
 		s.heard(e.Response.At)
@@ -164,14 +169,7 @@ func (s *session) event(e *wire.Event) error {
 	return nil
 }
 
-func (s *session) heard(p engine.Position) {
-	for {
-		old := s.newest.Load()
-		if uint64(p) <= old || s.newest.CompareAndSwap(old, uint64(p)) {
-			return
-		}
-	}
-}
+func (s *session) heard(p engine.Position) { raise(&s.newest, p) }
 
 // record sends a call that appends a record, and returns its position.
 func (s *session) record(c *wire.Call) (engine.Position, error) {
@@ -239,15 +237,6 @@ func (s *session) Starting(by engine.Attempt, _ *engine.Request) error {
 	s.post(&wire.Call{Op: wire.OpStarting, By: by})
 	return nil
 }
-
-// Committed implements engine.Session: nothing is heard of before it counts.
-func (s *session) Committed(engine.Position) bool { return true }
-
-// Wait implements engine.Session.
-func (s *session) Wait(context.Context, engine.Position) error { return nil }
-
-// Last implements engine.Session: the newest record heard of.
-func (s *session) Last() engine.Position { return engine.Position(s.newest.Load()) }
 
 // Attach implements engine.Session.
 func (s *session) Attach(id engine.ID) error {

@@ -34,8 +34,18 @@ func (l *Log) Append(parts ...[]byte) (queue.Index, error) {
 	l.waiting += size
 	l.grow(b, 1, size)
 	l.announce()
-	l.work.Signal()
+	if !l.lingers {
+		l.work.Signal()
+	}
 	return b.end() - 1, nil
+}
+
+// Linger keeps the next entries back until WaitDurable waits for one of them, or the sender has other
+// work: at most for Config.Sign. They then share a frame.
+func (l *Log) Linger() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lingers = true
 }
 
 // room returns the block that takes the next entry. mu is held.

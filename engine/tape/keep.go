@@ -162,6 +162,10 @@ func (l *Log) WaitDurable(ctx context.Context, i queue.Index) error {
 		}
 		return l.err
 	}
+	if l.lingers {
+		l.lingers = false
+		l.work.Signal()
+	}
 	w := l.counting.Add(i)
 	l.mu.Unlock()
 	select {

@@ -84,6 +84,7 @@ type Log struct {
 	waiting  int           // bytes that are not safe
 	flight   []*sent       // frames whose worth is not known, in their order
 	reading  bool          // catchUp runs
+	lingers  bool          // see Linger
 	resigns  bool          // this process resigns once all is sent
 	fresh    time.Time     // when the newest of my frames that counts was sent
 	later    time.Time     // the lease begins then: until then the last keeper may have one

@@ -80,7 +80,8 @@
 //	begin     an attempt begins: it has the turn, the records that it must wait for are committed, begun is recorded; its
 //	          code has not run, and no instance was made for it. Fresh: there is no instance, a load follows. Under is the attempt on
 //	          the same actor that it re-enters. Cells are the writes in the instance that no record holds. Elsewhere
-//	          says that it was in another process, which may not have heard of the newest records
+//	          says that it was in another process, which may not have heard of the newest records. AtOnce: the type touches the
+//	          outside world only in actions, so a first attempt waits for no commit
 //	load      the attempt's new instance has the cells Cells, all of Actor's except the entries of maps: the state as of a record
 //	          between At and the newest of the trace. With Op "read" the attempt is a read-only method on a copy
 //	read      the attempt has read Cells (a Hash "" : nothing there) as recorded; the same for At

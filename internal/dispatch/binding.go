@@ -88,6 +88,7 @@ type Type struct {
 	Backoff           *Backoff      // of the methods without their own; nil for none
 	PassWhileRetrying bool          // a retry goes to the end of the flow
 	Strict            bool          // a method begins, and continues after a call, only on committed records
+	ActionsOnly       bool          // see engine.Type and early.go
 	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
 }
 

@@ -79,11 +79,12 @@ func (try *Attempt) request(p *Wait, call *Call) error {
 		kind = engine.KindCall
 	}
 	try.c.request(p, call, kind)
+	p.req.Fresh = try.req.Fresh
 	if call.Detached {
 		p.req.Waiter = try.req.ID
 		return nil
 	}
-	p.req.Caller = &try.req.Frame
+	p.req.Caller, p.req.Tentative = &try.req.Frame, try.tentative()
 	p.req.Depth = try.req.Depth + 1
 	if err := try.tooDeep(p.req.Depth); err != nil {
 		return err
@@ -122,6 +123,7 @@ func (try *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	}
 	p := &Wait{c: try.c}
 	try.c.request(p, &call, engine.KindTell)
+	p.req.Fresh = try.req.Fresh
 	try.once(p, &call)
 	if call.AtOnce || call.Immediately {
 		if err := try.repeat(); err != nil {

@@ -32,6 +32,9 @@ func (c *Component) Go(ctx context.Context, call Call) (*Wait, error) {
 	if err != nil {
 		return nil, err
 	}
+	if call.Awaited {
+		p.linger(at)
+	}
 	if err := p.acknowledged(ctx, at); err != nil {
 		return nil, err
 	}
@@ -151,6 +154,7 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 	}
 	p := &Wait{c: c, inline: inline}
 	c.request(p, &call, kind)
+	p.req.Fresh = true
 	if kind != engine.KindTell {
 		c.mu.Lock()
 		c.addWait(p.id, p)

@@ -146,7 +146,7 @@ func (c *Component) mayBegin(e *entry) bool {
 // handOver gives a claimed entry to the caller that waits for it and would run it on its
 // own goroutine, if there is one. mu is held.
 func (c *Component) handOver(e *entry) bool {
-	if e.d.Attempts > 0 {
+	if e.d.Attempts > 0 || c.poster != nil && e.early() { // that caller waits for a reply, which waits for the commit
 		return false
 	}
 	p := c.mu.waits[e.d.Request.ID]

@@ -85,7 +85,7 @@ func (e *entry) waitsForCommit() bool {
 	if mutant.Is(mutant.TellBeforeCommit) && e.d.Request.Kind == engine.KindTell {
 		return false
 	}
-	return !e.d.StartsAtOnce()
+	return !e.d.StartsAtOnce() && !e.early()
 }
 
 // prepare makes the attempt: it finds the instance, and records the beginning

@@ -29,7 +29,7 @@ func (try *Attempt) traceAgain() {
 // is: else it has begun on a refused outcome.
 func (try *Attempt) traceBegin() bool {
 	e := try.event(trace.Begin)
-	e.Fresh = try.inst == nil
+	e.Fresh, e.AtOnce = try.inst == nil, try.e.actor.typ.ActionsOnly
 	if try.inst != nil {
 		if unrecorded, err := try.inst.Writes(nil); err == nil {
 			e.Cells = engine.TraceWrites(unrecorded)

@@ -25,6 +25,7 @@ type Type struct {
 	Idle Seconds           `json:"idle,omitempty"`
 
 	ParkOnPanic bool `json:"park_on_panic,omitempty"`
+	ActionsOnly bool `json:"actions_only,omitempty"`
 
 	conflicts sync.Map // the fields whose conflict of Was has been logged
 }
@@ -114,6 +115,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 		return nil, err
 	}
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration(), ParkOnPanic: d.ParkOnPanic}
+	t.ActionsOnly = d.ActionsOnly
 	t.New = func(id string) dispatch.Instance {
 		return &instance{l: l, typ: d, actor: engine.Actor{Type: name, ID: id}, number: l.numbers.Add(1)}
 	}

@@ -61,8 +61,7 @@ func (c *Checker) begin(e *trace.Event) error {
 		return err
 	}
 	if q := c.s.Request(a.ID); q != nil {
-		atOnce := q.Kind == spec.Nested && q.Step == 1 && q.Attempts == 0
-		if rests := c.rests[a.ID]; !atOnce && !c.counts(rests) {
+		if rests := c.dependsOn(q, e.AtOnce); !c.counts(rests) {
 			return edge("attempt %s begins, but depends on record %d, which is not committed", e.Attempt, rests)
 		}
 	}

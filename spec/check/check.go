@@ -96,6 +96,7 @@ type Checker struct {
 	caller    map[spec.ID]spec.ID      // the caller of each nested invocation without an outcome
 	scheduled map[spec.ID]spec.Message // tells that are not in F yet
 	reminders map[reminder]bool        // reminders that are set, or have been due for the last time
+	early     map[spec.ID]uint64       // the record for which an early attempt has not waited
 	rests     map[spec.ID]uint64       // the record on which the next attempt depends
 	debts     map[spec.ID][]debt       // the undos of each invocation
 	decided   map[spec.ID]bool         // invocations whose outcome an operator has set
@@ -128,6 +129,7 @@ func New(o Options) *Checker {
 		caller:    map[spec.ID]spec.ID{},
 		scheduled: map[spec.ID]spec.Message{},
 		reminders: map[reminder]bool{},
+		early:     map[spec.ID]uint64{},
 		rests:     map[spec.ID]uint64{},
 		debts:     map[spec.ID][]debt{},
 		decided:   map[spec.ID]bool{},

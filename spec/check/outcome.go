@@ -161,6 +161,7 @@ func (c *Checker) ended(id spec.ID, v spec.Value) {
 	c.report.Outcomes++
 	put(c, c.outcomes, id, outcome{v})
 	take(c, c.rests, id)
+	take(c, c.early, id)
 	take(c, c.caller, id)
 	if r := c.s.Response(id); r != nil {
 		if r.Kind == spec.Call {

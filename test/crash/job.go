@@ -2,6 +2,7 @@ package crash
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -34,11 +36,14 @@ type Job struct {
 	Variant    string // defined by the application
 	Console    string // HOST:PORT at which the application serves the console, if it can; may be empty
 	StopAt     string // a point at which the child stops and waits to be killed
+
+	URL         string // of an engine on a shared system, with a parameter; it replaces Dir and Durability
+	ActionsOnly bool   // see Options
 }
 
 // Engine returns the URL of the job's engine.
 func (j Job) Engine() string {
-	engine := "local:" + j.Dir + "?durability=" + j.Durability
+	engine := cmp.Or(j.URL, "local:"+j.Dir+"?durability="+j.Durability)
 	if j.Tuning != "" {
 		engine += "&" + j.Tuning
 	}
@@ -46,6 +51,14 @@ func (j Job) Engine() string {
 		engine += "&trace=" + url.QueryEscape(j.Trace)
 	}
 	return engine
+}
+
+// Options returns the options for the types that touch nothing outside.
+func (j Job) Options() []pawl.TypeOption {
+	if j.ActionsOnly {
+		return []pawl.TypeOption{pawl.ActionsOnly()}
+	}
+	return nil
 }
 
 // App is an application that can run as a child: it opens its data, submits the units

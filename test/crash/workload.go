@@ -11,7 +11,7 @@ import (
 type Workload struct {
 	Unit     string // name of its units, in the plural
 	Units    int    // maximum number of units
-	Register func(app *pawl.App)
+	Register func(app *pawl.App, opts ...pawl.TypeOption)
 	Prepare  func(ctx context.Context) error // called before the first unit; may be nil
 	// Do submits a unit without an idempotency key, and waits for its answer.
 	Do func(ctx context.Context, unit int) error

@@ -7,19 +7,21 @@ import (
 	"log/slog"
 	"net/url"
 	"os"
+	"strconv"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
 	_ "github.com/pawl-go/pawl/engine/kafka"    // for its URLs
 	_ "github.com/pawl-go/pawl/engine/postgres" // likewise
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 var roles = spawn.Roles{"component": component}
 
 // startComponent starts a component, and waits until it has joined.
 func (r *round) startComponent(ctx context.Context, i int) (err error) {
-	cmd := spawn.Command(ctx, "component", r.servers.URL, r.name, r.runs.Name())
+	cmd := spawn.Command(ctx, "component", r.servers.URL, r.name, r.runs.Name(), strconv.FormatBool(r.plan.actionsOnly))
 	cmd.Stderr = r.log
 	if r.components[i], err = spawn.StartChild(cmd); err != nil {
 		return err
@@ -50,7 +52,7 @@ func component(args []string) error {
 		return err
 	}
 	for _, a := range applications {
-		a.Register(app)
+		a.Register(app, crash.Job{ActionsOnly: args[3] == "true"}.Options()...)
 	}
 	if err := app.Start(ctx); err != nil {
 		return err

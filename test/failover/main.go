@@ -44,6 +44,7 @@ func main() {
 	flag.IntVar(&p.rate, "rate", 20, "flights, transfers and orders per second, each")
 	flag.IntVar(&p.units, "units", 0, "least number of each in a round; the kills are spread over them")
 	flag.Uint64Var(&p.seed, "seed", rand.Uint64(), "seed of the moments of the kills")
+	flag.BoolVar(&p.actionsOnly, "actions-only", false, "give types the option ActionsOnly; only test/soak has them in the keeper's process, where they begin early")
 	flag.BoolVar(&p.verbose, "v", false, "print a line for each kill")
 	flag.StringVar(&p.pawl, "pawl", "", "path of the command pawl (default: it is built)")
 	flag.Parse()

@@ -16,10 +16,10 @@ import (
 // that one runs at every kill, and tells whose order matters.
 var orders = crash.Workload{
 	Unit: "orders", Units: math.MaxInt, Do: placeOrder, Audit: auditOrders,
-	Register: func(app *pawl.App) {
+	Register: func(app *pawl.App, opts ...pawl.TypeOption) {
 		pawl.Register[Order](app, pawl.MaxAttempts(10_000))
-		pawl.Register[Stock](app)
-		pawl.Register[Parcel](app)
+		pawl.Register[Stock](app, opts...)
+		pawl.Register[Parcel](app, opts...)
 	},
 }
 

@@ -25,7 +25,7 @@ type plan struct {
 	victims, apps             string
 	rate, units               int
 	seed                      uint64
-	verbose                   bool
+	verbose, actionsOnly      bool
 	out                       io.Writer
 }
 

@@ -2,11 +2,12 @@
 // after a number of kills: nothing may be lost or doubled. It also checks the traces of
 // the programs against the semantics.
 //
-//	go run ./test/soak [--kills 1000] [--seed N] [--app bank] [--durability disk] [--trace=false] [--limit 20m]
+//	go run ./test/soak [--kills 1000] [--seed N] [--app bank] [--durability disk] [--actions-only] [--trace=false] [--limit 20m]
 //
 // It runs in rounds, over every application and durability, each round on new data with
 // its own seed. With durability replicated it uses three hosts, and kills the active
-// one (not for the counter, which has an external store). If a round fails, the program
+// one (not for the counter, which has an external store). With postgres or kafka it starts that
+// system, and the program that it kills is the keeper. If a round fails, the program
 // prints the seed to run it alone, keeps its data, and exits with 1.
 package main
 
@@ -22,6 +23,8 @@ import (
 	"syscall"
 	"time"
 
+	_ "github.com/pawl-go/pawl/engine/kafka"    // for its URLs
+	_ "github.com/pawl-go/pawl/engine/postgres" // likewise
 	"github.com/pawl-go/pawl/test/crash"
 	"github.com/pawl-go/pawl/test/examples/bankrun"
 	"github.com/pawl-go/pawl/test/examples/counterrun"
@@ -43,7 +46,8 @@ func main() {
 	flag.IntVar(&s.round, "round", 25, "kills in a round")
 	flag.Uint64Var(&s.seed, "seed", rand.Uint64(), "seed of the first round")
 	flag.StringVar(&s.app, "app", "", "run only flights, bank or counter (default all)")
-	flag.StringVar(&s.durability, "durability", "", "run only process, disk or replicated (default all)")
+	flag.StringVar(&s.durability, "durability", "", "run only process, disk or replicated (default these three), or postgres or kafka")
+	flag.BoolVar(&s.actionsOnly, "actions-only", false, "give the bank and the flights the option ActionsOnly")
 	flag.BoolVar(&s.trace, "trace", true, "record traces, and check them against the semantics after each round")
 	flag.StringVar(&s.tuning, "journal", "", "run only large or small: size of the journal between checkpoints (default both)")
 	limit := flag.Duration("limit", 20*time.Minute, "time limit for the whole run")

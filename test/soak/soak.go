@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/testkit/servers"
 	"github.com/pawl-go/pawl/test/crash"
 	"github.com/pawl-go/pawl/test/crash/hosts"
 	"github.com/pawl-go/pawl/test/examples/bankrun"
@@ -44,6 +45,7 @@ type soak struct {
 	app, durability string // run only these; "" for all
 	tuning          string // run only "large" or "small" journals; "" for both
 	trace           bool   // record traces, and check them
+	actionsOnly     bool
 	tell            func(line string)
 }
 
@@ -86,7 +88,7 @@ func (s soak) run(ctx context.Context) (*summary, error) {
 	var failures []error
 	for sum.kills < s.kills && len(failures) < 3 && ctx.Err() == nil {
 		r := todo[sum.rounds%len(todo)]
-		r.seed, r.trace = s.seed+uint64(sum.rounds), s.trace
+		r.seed, r.trace, r.actionsOnly = s.seed+uint64(sum.rounds), s.trace, s.actionsOnly
 		r.kills = min(s.round, s.kills-sum.kills)
 		sum.rounds++
 		result, err := r.do(ctx, sum)
@@ -110,10 +112,14 @@ func (s soak) run(ctx context.Context) (*summary, error) {
 // rounds returns the kinds of rounds, which run in turn.
 func (s soak) rounds() []round {
 	var all []round
+	durabilities := []string{"process", "disk", "replicated"}
+	if shared(s.durability) {
+		durabilities = []string{s.durability}
+	}
 	for _, tuning := range tunings {
-		for _, durability := range []string{"process", "disk", "replicated"} {
+		for _, durability := range durabilities {
 			for _, w := range workloads {
-				if s.wants(w.name, durability, tuning) && !(w.alone && durability == "replicated") {
+				if s.wants(w.name, durability, tuning) && (!w.alone || durability != "replicated" && !shared(durability)) {
 					all = append(all, round{work: w, durability: durability, tuning: tuning})
 				}
 			}
@@ -121,6 +127,9 @@ func (s soak) rounds() []round {
 	}
 	return all
 }
+
+// shared reports whether a durability is the name of an engine on a shared system.
+func shared(durability string) bool { return durability == "postgres" || durability == "kafka" }
 
 // wants reports whether the flags select such a round.
 func (s soak) wants(app, durability, tuning string) bool {
@@ -130,12 +139,13 @@ func (s soak) wants(app, durability, tuning string) bool {
 
 // round is one workload on new data.
 type round struct {
-	work       workload
-	durability string
-	tuning     string
-	seed       uint64
-	kills      int
-	trace      bool
+	work        workload
+	durability  string
+	tuning      string
+	seed        uint64
+	kills       int
+	trace       bool
+	actionsOnly bool
 }
 
 // size returns the name of the tuning.
@@ -154,15 +164,23 @@ func (r round) do(ctx context.Context, sum *summary) (*crash.Result, error) {
 	}
 	result, err := r.doIn(ctx, top, sum)
 	if err != nil {
-		return result, fmt.Errorf("%w\n  data kept in %s; to repeat it: go run ./test/soak --app %s --durability %s --journal %s --seed %d --kills %d --round %d",
-			err, top, r.work.name, r.durability, r.size(), r.seed, r.kills, r.kills)
+		return result, fmt.Errorf("%w\n  data kept in %s; to repeat it: go run ./test/soak --app %s --durability %s --journal %s --seed %d --kills %d --round %d --actions-only=%v",
+			err, top, r.work.name, r.durability, r.size(), r.seed, r.kills, r.kills, r.actionsOnly)
 	}
 	return result, os.RemoveAll(top)
 }
 
 // doIn runs the round with its data in an existing directory.
 func (r round) doIn(ctx context.Context, top string, sum *summary) (result *crash.Result, err error) {
-	job := crash.Job{Dir: filepath.Join(top, r.work.name), Durability: r.durability, Tuning: r.tuning, Rate: r.work.rate}
+	job := crash.Job{Dir: filepath.Join(top, r.work.name), Durability: r.durability, Tuning: r.tuning, Rate: r.work.rate, ActionsOnly: r.actionsOnly}
+	if shared(r.durability) {
+		fleet, err := servers.StartFleet(ctx, r.durability, top, true)
+		if err != nil {
+			return nil, err
+		}
+		defer fleet.Close()
+		job.URL = fleet.URL(r.work.name)
+	}
 	if r.trace {
 		job.Trace = filepath.Join(top, "trace.jsonl")
 	}

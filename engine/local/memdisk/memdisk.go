@@ -122,6 +122,9 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options) (engine.Engin
 // has room.
 func (d *Disk) SetFull(full bool) { d.full.Store(full) }
 
+// Flushes returns the number of flushes of the journal so far.
+func (d *Disk) Flushes() int { return d.journal.Syncs() }
+
 func (d *Disk) admit() error {
 	if d.full.Load() {
 		return &queue.FullError{Path: "journal", Err: syscall.ENOSPC}

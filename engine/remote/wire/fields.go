@@ -149,6 +149,8 @@ func request(c *coder, m *engine.Request) {
 	number(c, 19, &m.Generation)
 	number(c, 20, &m.Within)
 	optional(c, 21, &m.Delegation, delegation)
+	c.flag(30, &m.Fresh)
+	c.flag(31, &m.Tentative)
 }
 
 func delegation(c *coder, m *engine.Delegation) {

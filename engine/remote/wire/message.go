@@ -121,6 +121,7 @@ const (
 	OpAcquire // no reply: EventGrant follows
 	OpFree    // no reply
 	OpTryNow
+	OpCommit // its reply says that all earlier records are committed; only after an early delivery
 )
 
 // The ops for live readers.
@@ -221,7 +222,7 @@ type EventOp uint8
 
 // The ops of events.
 const (
-	EventDeliver EventOp = iota + 1
+	EventDeliver EventOp = iota + 1 // with On: early, before the request is committed
 	EventRespond
 	EventCancel
 	EventCallerGone

@@ -44,13 +44,24 @@ func (m move) order() bank.Order {
 
 // Child is the bank as a child of a crash run. A unit is a transfer.
 func Child(ctx context.Context, job crash.Job, report *crash.Reporter) error {
-	app, err := bank.Open(ctx, job.Engine())
+	app, err := pawl.Open(ctx, job.Engine(), pawl.Config{App: "bank"})
 	if err != nil {
 		return err
+	}
+	register(app, job.Options()...)
+	if err := app.Start(ctx); err != nil {
+		return errors.Join(err, app.Close())
 	}
 	report.Ready()
 	err = serve(app.Context(ctx), job, report)
 	return errors.Join(err, app.Close())
+}
+
+// register is bank.Register with options for all types.
+func register(app *pawl.App, opts ...pawl.TypeOption) {
+	pawl.Register[bank.Account](app, append([]pawl.TypeOption{pawl.ReadOnly((*bank.Account).Statement)}, opts...)...)
+	pawl.Register[bank.Transfer](app, opts...)
+	pawl.Register[bank.Ledger](app, opts...)
 }
 
 func serve(ctx context.Context, job crash.Job, report *crash.Reporter) error {
@@ -81,7 +92,7 @@ func submit(ctx context.Context, unit int, opts ...pawl.CallOption) error {
 
 // Workload is the bank for callers that survive.
 var Workload = crash.Workload{
-	Unit: "transfers", Units: math.MaxInt, Register: bank.Register, Prepare: openAccounts,
+	Unit: "transfers", Units: math.MaxInt, Register: register, Prepare: openAccounts,
 	Do: func(ctx context.Context, unit int) error { return submit(ctx, unit) },
 	Audit: func(ctx context.Context, transfers int) ([]string, error) {
 		v, err := audit(ctx, transfers)

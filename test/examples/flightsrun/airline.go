@@ -40,30 +40,33 @@ func unitOf(flight pawl.Ref[*flights.Flight]) int {
 }
 
 // open opens the airline on an engine, and starts it.
-func open(ctx context.Context, engine string, tower *flights.Tower, logger *slog.Logger) (*pawl.App, error) {
+func open(ctx context.Context, engine string, tower *flights.Tower, logger *slog.Logger, opts ...pawl.TypeOption) (*pawl.App, error) {
 	app, err := pawl.Open(ctx, engine, pawl.Config{App: "airline", Logger: logger})
 	if err != nil {
 		return nil, fmt.Errorf("open airline: %w", err)
 	}
-	register(app, tower)
+	register(app, tower, opts...)
 	if err := app.Start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start airline: %w", err), app.Close())
 	}
 	return app, nil
 }
 
-func register(app *pawl.App, tower *flights.Tower) {
+// register gives the options to the flights only, so that they meet a type without them.
+func register(app *pawl.App, tower *flights.Tower, opts ...pawl.TypeOption) {
 	// A flight that runs when the program dies 16 times would be parked, since it could
 	// be the cause. Here the cause is known.
 	pawl.RegisterFunc(app, func(string) *flights.Flight { return &flights.Flight{Tower: tower} },
-		pawl.ReadOnly((*flights.Flight).Log), pawl.MaxAttempts(10_000))
+		append([]pawl.TypeOption{pawl.ReadOnly((*flights.Flight).Log), pawl.MaxAttempts(10_000)}, opts...)...)
 	pawl.Register[flights.Airport](app, pawl.ReadOnly((*flights.Airport).Board))
 }
 
 // Workload is the airline for callers that survive.
 var Workload = crash.Workload{
 	Unit: "flights", Units: flights.Count,
-	Register: func(app *pawl.App) { register(app, &flights.Tower{MilesPerMillisecond: 10}) },
+	Register: func(app *pawl.App, opts ...pawl.TypeOption) {
+		register(app, &flights.Tower{MilesPerMillisecond: 10}, opts...)
+	},
 	Do: func(ctx context.Context, unit int) error {
 		plans, err := flights.Schedule()
 		if err == nil {
@@ -91,7 +94,7 @@ func Child(ctx context.Context, job crash.Job, report *crash.Reporter) error {
 			report.Again(unitOf(flight))
 		}
 	}}
-	app, err := open(ctx, job.Engine(), tower, slog.Default())
+	app, err := open(ctx, job.Engine(), tower, slog.Default(), job.Options()...)
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -153,6 +154,9 @@ func (c *cluster) component(slot int) {
 func (w *world) undisturbed() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Early }) {
+		return nil // all components are in the keeper's process here, so a lost request may end their sessions
+	}
 	for _, c := range w.life.comps {
 		if !c.gone.Load() && c.Session().Number() != c.session {
 			return fmt.Errorf("%s has not failed, and has lost its session", c.name)

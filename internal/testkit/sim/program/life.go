@@ -87,6 +87,7 @@ func (c *component) host(t Type) *dispatch.Type {
 		New:               func(id string) dispatch.Instance { return newInstance(c, engine.Actor{Type: t.Name, ID: id}) },
 		IdleAfter:         5 * time.Second,
 		PassWhileRetrying: t.Pass,
+		ActionsOnly:       t.Early,
 	}
 }
 

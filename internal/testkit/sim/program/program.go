@@ -72,8 +72,9 @@ type Program struct {
 
 // Type is an actor type.
 type Type struct {
-	Name string
-	Pass bool // a retry goes to the end of the flow
+	Name  string
+	Pass  bool // a retry goes to the end of the flow
+	Early bool // it has the option ActionsOnly
 }
 
 // Script is the code of one method call.
@@ -241,6 +242,9 @@ func (p *Program) String() string {
 }
 
 func (t Type) text() string {
+	if t.Early {
+		t.Name += " (begins early)"
+	}
 	if t.Pass {
 		return t.Name + " (passes while retrying)"
 	}

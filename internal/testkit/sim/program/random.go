@@ -21,6 +21,9 @@ func Random(seed uint64) *Program {
 		g.clients()
 	}
 	g.failures()
+	for i := range g.p.Types {
+		g.p.Types[i].Early = seed%3 == 0 && g.chance(70)
+	}
 	return g.p
 }
 

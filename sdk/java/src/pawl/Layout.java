@@ -69,6 +69,7 @@ class Layout {
         .with("limits", limits.members().isEmpty() ? null : limits)
         .with("indexes", indexes.isEmpty() ? null : indexes)
         .with("park_on_panic", type.of.isAnnotationPresent(ParkOnPanic.class) ? Boolean.TRUE : null)
+        .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds());
   }
 

@@ -22,6 +22,8 @@ class Actor:
     of fields and methods by their present ones; `idle`, the time in memory without use;
     `indexes`, the fields by whose values `find` and `count` look actors up; and `park_on_panic`, which
     parks an invocation that has undos after an unexpected exception. By default the undos are sent.
+    `actions_only` declares that the methods touch the outside world only in actions; a call then
+    needs one commit instead of two.
     """
 
     id: str
@@ -36,12 +38,15 @@ class Actor:
         idle: Duration = 0,
         indexes: Sequence[str] = (),
         park_on_panic: bool = False,
+        actions_only: bool = False,
     ) -> None:
         super().__init_subclass__()
         cls.__pawl_type__ = type or cls.__name__
         cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str) else list(indexes)}
         if park_on_panic:
             cls.__pawl_options__["park_on_panic"] = True
+        if actions_only:
+            cls.__pawl_options__["actions_only"] = True
         cls.__pawl_reference__ = _reference_class(cls)
 
     if not TYPE_CHECKING:  # a type checker would accept assignments to any name

@@ -35,6 +35,7 @@ export class Type implements Hosted {
       was: of.was,
       idle: of.idle && seconds(of.idle),
       park_on_panic: of.parkOnPanic,
+      actions_only: of.actionsOnly,
     }
   }
 

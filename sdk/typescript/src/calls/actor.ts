@@ -41,6 +41,8 @@ export interface ActorClass {
   idle?: Duration
   /** Parks an invocation that has undos after an unexpected exception, and holds them. By default they are sent. */
   parkOnPanic?: boolean
+  /** Declares that the methods touch the outside world only in actions. A call then needs one commit instead of two. */
+  actionsOnly?: boolean
 }
 
 let nextId = ''
