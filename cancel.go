@@ -9,6 +9,21 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
+// Cancel cancels the invocation that holds an actor, and those that wait there for answers, as
+// [Future.Cancel] does. It does nothing if there is none. Requests that are queued behind the holder
+// still run. A method cannot cancel itself or its callers in this way.
+func Cancel[A any](ctx context.Context, of Ref[A], reason string) error {
+	o, err := originOf(ctx)
+	if err != nil {
+		return err
+	}
+	ids, err := o.caller().Holders(ctx, of.actor())
+	if err != nil {
+		return err
+	}
+	return o.caller().Stop(ctx, ids, reason)
+}
+
 // Cancel cancels the invocation, and returns when that is committed. It does not wait for the end of
 // the invocation, and does nothing if that has ended. The reason has at most 1 KiB, and becomes the
 // message of [ErrCanceled].

@@ -65,6 +65,7 @@ type caller interface {
 	Go(ctx context.Context, call dispatch.Call) (*dispatch.Wait, error)
 	Tell(ctx context.Context, call dispatch.Call) (engine.ID, error)
 	Remind(ctx context.Context, ch engine.ReminderChange) error
+	Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error)
 	Stop(ctx context.Context, ids []engine.ID, reason string) error
 }
 

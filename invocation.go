@@ -45,11 +45,12 @@ type Invocation struct {
 	Action string
 	Tries  int
 
-	Created time.Time     // time of the request
-	Due     time.Time     // time at which a delayed request begins
-	Began   time.Time     // beginning of the last attempt
-	Ran     time.Duration // duration of that attempt so far
-	Ended   time.Time
+	Created  time.Time     // time of the request
+	Due      time.Time     // time at which a delayed request begins
+	Deadline time.Time     // time at which it is cancelled, by [Within]
+	Began    time.Time     // beginning of the last attempt
+	Ran      time.Duration // duration of that attempt so far
+	Ended    time.Time
 
 	// HeldBy is the invocation for which this one waits, directly or through others, and which
 	// itself waits for none.

@@ -39,7 +39,7 @@ type Effects struct {
 	Writes    []Write // of the actor of the attempt
 	Reminders []ReminderChange
 	Requests  []*Request
-	Stops     []Stop    // they follow the requests
+	Stops     []Stop    // they come first
 	Offers    []Offer   // at most OfferLimit
 	Progress  *Progress // for Send by an attempt only; it comes first in the record
 	// Began is the time at which the attempt began, for operators; zero if it is not

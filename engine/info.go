@@ -78,6 +78,8 @@ type Info struct {
 	// HeldBy is the last invocation in the chain of those for which this one waits; nil
 	// if it waits for none.
 	HeldBy *Holder
+	// Canceled is the reason of the cancel that holds for an invocation that has not ended.
+	Canceled string
 	// Question is the open question for whose answer the next step waits; nil for none.
 	Question *Ask
 	Tally    *Tally // nil unless the next step waits for several answers, or for a delegate

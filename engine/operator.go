@@ -48,6 +48,10 @@ type Operator interface {
 	// Skip drops a parked step and releases the actor that it may hold.
 	Skip(ctx context.Context, id ID) error
 
+	// Holders returns the invocations that a cancel by actor is for: the one that holds the actor, or
+	// is about to, and those whose next step waits there for an answer. It leaves out undos.
+	Holders(ctx context.Context, a Actor) ([]ID, error)
+
 	// Questions returns a page of open questions, by actor and name, and the cursor of the next
 	// page; "" if there is none.
 	Questions(ctx context.Context, q AskQuery) (page []Ask, next string, err error)

@@ -23,8 +23,9 @@ const (
 	EventOutcome  EventKind = "outcome"  // ended with a value
 	EventFailure  EventKind = "failure"  // ended with the error Failure
 	EventTail     EventKind = "tail"     // the step has ended with a tail call: the invocation continues as ToMethod of To
-	EventCancel   EventKind = "cancel"   // ended by an operator, by a purge, or because its caller has failed
+	EventCancel   EventKind = "cancel"   // ended by a cancel, by an operator, by a purge, or because its caller has failed
 	EventOverrule EventKind = "overrule" // an operator has set the outcome, with which it ends as soon as none of its code runs
+	EventStop     EventKind = "stop"     // a cancel holds for it, with the reason Name: its waits and actions end
 	EventPark     EventKind = "park"     // given up, and kept for an operator
 	EventResume   EventKind = "resume"   // a parked invocation runs again
 	EventDrop     EventKind = "drop"     // a failed tell is deleted
@@ -46,7 +47,7 @@ const (
 // EventKinds holds all kinds, in the order of their list.
 var EventKinds = []EventKind{
 	EventEpoch, EventJoin, EventLeave, EventLost, EventSend, EventDue, EventBegin, EventRetry, EventOutcome, EventFailure,
-	EventTail, EventCancel, EventOverrule, EventPark, EventResume, EventDrop, EventPostpone, EventWrite, EventRemind,
+	EventTail, EventCancel, EventOverrule, EventStop, EventPark, EventResume, EventDrop, EventPostpone, EventWrite, EventRemind,
 	EventUnremind, EventFire, EventLimit, EventPause, EventUnpause, EventPurge, EventAction, EventTryNow, EventAsk, EventAnswer,
 }
 

@@ -143,6 +143,7 @@ func (c *client) Send(by engine.Attempt, e *engine.Effects) (engine.Position, er
 	s := c.mu.inner
 	c.mu.Unlock()
 	c.w.noteEffects(nil, e)
+	c.w.noteFutures(e)
 	at, err := s.Send(by, e)
 	if err != nil {
 		c.forget(e)

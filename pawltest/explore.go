@@ -99,7 +99,7 @@ func (e *explorer) explore() *World {
 			layer = append(layer, more...)
 		}
 	}
-	for range e.cfg.failures {
+	for range e.cfg.failures + e.cfg.cancels {
 		next, bad := e.layer(layer)
 		if bad != nil {
 			return bad
@@ -119,6 +119,10 @@ func (e *explorer) plain(seed uint64) (next []schedule, choice bool, bad *World)
 	if w.Skipped() {
 		e.skipped = true
 		e.t.Skip(strings.Join(w.said.lines, "\n"))
+	}
+	if e.cfg.cancels > 0 && len(w.mu.futures) == 0 {
+		w.Errorf("Cancels(%d) has nothing to cancel: begin an invocation with pawl.Go in the scenario", e.cfg.cancels)
+		return nil, false, w
 	}
 	return w.more(), w.mu.choice, nil
 }
@@ -158,10 +162,17 @@ func (e *explorer) try(s schedule) *World {
 	return w
 }
 
-// more returns the schedules with one failure more, after those of this run.
+// more returns the schedules with one failure or cancel more, after those of this run.
 func (w *World) more() []schedule {
 	var list []schedule
+	cancels := w.plan.cancels()
 	for _, v := range w.mu.visited[w.mu.behind:] {
+		if v.cancellable && cancels < w.cfg.cancels {
+			list = append(list, w.plan.with(failure{at: v.at, cancel: true}))
+		}
+		if len(w.plan.failures)-cancels == w.cfg.failures {
+			continue
+		}
 		list = append(list, w.plan.with(failure{at: v.at}))
 		if v.alone {
 			list = append(list, w.plan.with(failure{at: v.at, alone: true}))

@@ -19,6 +19,7 @@ type config struct {
 	app       pawl.Config
 	seed      uint64
 	failures  int
+	cancels   int
 	schedules int
 	within    time.Duration
 	keep      bool // keep instances in memory after an outcome
@@ -36,6 +37,8 @@ func newConfig(opts []Option, short bool) (config, error) {
 	switch {
 	case c.failures < 0:
 		return c, fmt.Errorf("Failures(%d): it is negative", c.failures)
+	case c.cancels < 0:
+		return c, fmt.Errorf("Cancels(%d): it is negative", c.cancels)
 	case c.schedules <= 0:
 		return c, fmt.Errorf("Schedules(%d): it is not positive", c.schedules)
 	case c.within <= 0:

@@ -12,8 +12,9 @@ import (
 
 // visit is a place of a run at which a failure can be tried.
 type visit struct {
-	at    string
-	alone bool // the component could have failed alone
+	at          string
+	alone       bool // the component could have failed alone
+	cancellable bool
 }
 
 // ready is a goroutine that waits at a place until the scheduler selects it.
@@ -243,14 +244,16 @@ func (w *World) goOn(r *ready) {
 	if p.ordinal = w.mu.ordinals[name]; p.ordinal > 1 {
 		name = p.name()
 	}
-	w.mu.visited = append(w.mu.visited, visit{name, r.alone})
-	fails, alone := w.failsAt(p, name)
+	w.mu.visited = append(w.mu.visited, visit{name, r.alone, w.cancellable(p) != nil})
+	f, fails := w.failsAt(p, name)
 	if !fails {
 		w.mu.ready = slices.DeleteFunc(w.mu.ready, func(x *ready) bool { return x == r })
 	}
 	w.mu.Unlock()
 	switch {
-	case fails && alone:
+	case f.cancel: // the goroutine stays at its place
+		w.cancel(p)
+	case f.alone:
 		w.killComponent(r.on.c, p)
 		w.restart(r.on.c)
 	case fails:
@@ -261,19 +264,19 @@ func (w *World) goOn(r *ready) {
 }
 
 // failsAt reports whether a failure is planned at a place. mu is held.
-func (w *World) failsAt(p *place, name string) (fails, alone bool) {
+func (w *World) failsAt(p *place, name string) (f failure, fails bool) {
 	if w.mu.next < len(w.plan.failures) && w.plan.failures[w.mu.next].at == name {
-		alone = w.plan.failures[w.mu.next].alone
+		f = w.plan.failures[w.mu.next]
 		w.mu.next++
 		w.mu.behind = len(w.mu.visited)
-		return true, alone
+		return f, true
 	}
 	i := slices.IndexFunc(w.mu.once, func(f nextFailure) bool { return f.fits(p) })
 	if i < 0 {
-		return false, false
+		return f, false
 	}
 	w.mu.once = slices.Delete(w.mu.once, i, i+1)
-	return true, false
+	return f, true
 }
 
 // hold blocks the calling goroutine at a place until the scheduler selects it. If

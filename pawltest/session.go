@@ -74,7 +74,7 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 		return at, err
 	}
 	s.c.w.noteEffects(run, e)
-	beforeAction := e.Progress != nil && e.Progress.Undo != nil && len(e.Requests) == 0 // that place follows
+	beforeAction := e.Progress != nil && e.Progress.Undo != nil && len(e.Requests) == 0 && e.Progress.Undo.Undo.When != engine.UndoDeferred // that place follows
 	if run != nil && !beforeAction {
 		s.c.w.hold(s, after)
 	}

@@ -98,10 +98,11 @@ type schedule struct {
 	failures []failure
 }
 
-// failure is the death of the process, or of one component alone, at a place.
+// failure is the death of the process, the death of one component alone, or a cancel, at a place.
 type failure struct {
-	at    string // place.name
-	alone bool
+	at     string // place.name
+	alone  bool
+	cancel bool
 }
 
 // with returns the schedule with another failure.
@@ -111,7 +112,8 @@ func (s schedule) with(f failure) schedule {
 }
 
 // String returns the schedule in the form of the flag:
-// "1@outcome:Counter/c.Incr/1.1". A component that fails alone is marked with "~".
+// "1@outcome:Counter/c.Incr/1.1". A component that fails alone is marked with "~", and a
+// cancel with "!".
 func (s schedule) String() string {
 	var b strings.Builder
 	b.WriteString(strconv.FormatUint(s.seed, 10))
@@ -119,6 +121,9 @@ func (s schedule) String() string {
 		b.WriteByte('@')
 		if f.alone {
 			b.WriteByte('~')
+		}
+		if f.cancel {
+			b.WriteByte('!')
 		}
 		b.WriteString(f.at)
 	}
@@ -135,12 +140,13 @@ func parseSchedule(text string) (schedule, error) {
 	s := schedule{seed: seed}
 	for _, p := range parts[1:] {
 		at, alone := strings.CutPrefix(p, "~")
+		at, cancel := strings.CutPrefix(at, "!")
 		step, rest, _ := strings.Cut(at, ":")
 		step, _, _ = strings.Cut(step, "=")
 		if steps[Step(step)] == "" || rest == "" {
 			return schedule{}, fmt.Errorf("schedule %q: %q is not a place: copy the whole line that Explore has printed", text, p)
 		}
-		s.failures = append(s.failures, failure{at, alone})
+		s.failures = append(s.failures, failure{at, alone, cancel})
 	}
 	return s, nil
 }

@@ -52,6 +52,7 @@ func (w *World) noteEffects(by *attempt, e *engine.Effects) {
 		Writes:    append([]engine.Write(nil), e.Writes...),
 		Reminders: append([]engine.ReminderChange(nil), e.Reminders...),
 		Requests:  append([]*engine.Request(nil), e.Requests...),
+		Stops:     e.Stops,
 		Progress:  e.Progress,
 	}})
 }
@@ -143,6 +144,9 @@ func (e *event) beginning() string {
 	if e.again {
 		return fmt.Sprintf("begins again (attempt %d)%s", e.by.n, argument(e.by.Payload))
 	}
+	if u := e.by.Undo; u != nil && u.When == engine.UndoDeferred {
+		return "begins as a deferred method"
+	}
 	if e.by.Undo != nil {
 		return "begins as an undo" + argument(e.by.Payload)
 	}
@@ -160,7 +164,12 @@ func (e *event) sentLines(who string) []line {
 	for _, r := range e.effects.Requests {
 		lines = append(lines, line{who: who, what: sends(r)})
 	}
-	if g := e.effects.Progress; g != nil && g.Undo != nil {
+	for range e.effects.Stops {
+		lines = append(lines, line{who: who, what: "cancels an invocation"})
+	}
+	if g := e.effects.Progress; g != nil && g.Undo != nil && g.Undo.Undo.When == engine.UndoDeferred {
+		lines = append(lines, line{who: who, what: "defers " + g.Undo.Method})
+	} else if g != nil && g.Undo != nil {
 		lines = append(lines, line{who: who, what: "keeps the undo " + call(g.Undo)})
 	} else if g != nil && g.Ask != nil {
 		lines = append(lines, line{who: who, what: fmt.Sprintf("asks %q", g.Ask.Name) + argument(g.Ask.Subject)})

@@ -59,6 +59,7 @@ type World struct {
 		ready      []*ready
 		asks       []*ask
 		answers    []*answer
+		futures    map[engine.ID]bool // the calls that Cancels is for
 		ordinals   map[string]int
 		visited    []visit // places at which a failure could be tried
 		behind     int     // index in visited of the first place after the last failure of the plan

@@ -65,6 +65,8 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Rests", rests},
 		{"Questions", questions},
 		{"Live", lives},
+		{"Stops", stops},
+		{"Defers", defers},
 	}
 	for _, s := range suites {
 		t.Run(s.name, func(t *testing.T) {

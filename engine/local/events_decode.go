@@ -187,7 +187,7 @@ func (t *telling) outcome(op protowire.Number, b []byte) error {
 	e.Time, e.Operator, e.Kept = x.Ended, x.Flags&record.FlagOperator != 0, x.Flags&record.FlagKept != 0
 	if f := x.Out.Failure; f != nil {
 		e.Kind, e.Failure = engine.EventFailure, brief(f)
-		if e.Operator && f.Code == string(engine.ErrCanceled) {
+		if (e.Operator || x.Flags&record.FlagStopped != 0) && f.Code == string(engine.ErrCanceled) {
 			e.Kind = engine.EventCancel
 		}
 	}
@@ -368,7 +368,7 @@ func (t *telling) idOp(op protowire.Number, x *record.SmallOp) {
 // progress makes the event of an op.
 func (t *telling) progress(op protowire.Number, b []byte) error {
 	x, err := record.DecodeProgress(b)
-	kind := map[protowire.Number]engine.EventKind{record.OpResult: engine.EventAction, record.OpAsk: engine.EventAsk, record.OpReply: engine.EventAnswer}[op]
+	kind := map[protowire.Number]engine.EventKind{record.OpResult: engine.EventAction, record.OpAsk: engine.EventAsk, record.OpReply: engine.EventAnswer, record.OpStop: engine.EventStop}[op]
 	if err != nil || kind == "" || x.Doubt && x.Out.Failure == nil || x.Idle != 0 {
 		return err
 	}

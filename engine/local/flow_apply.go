@@ -33,6 +33,7 @@ func (f *flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 	f.list.insert(p)
 	f.reqs[r.ID] = p
 	f.outdateKey(r.ID)
+	f.bookDeadline(r)
 	p.finger = finger
 	if later {
 		f.setAside(p, scheduled)
@@ -92,8 +93,8 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 	f.release(p, false)
 	f.reminders.forgetFiring(p)
 	f.countRun(p, false)
-	if t.Generation != p.req.Generation { // a component of format 37 has made it
-		t.Generation = p.req.Generation
+	if t.Generation != p.req.Generation || t.Within != p.req.Within { // a component of format 37 has made it
+		t.Generation, t.Within = p.req.Generation, p.req.Within
 	}
 	f.withdraw(p, t.After)
 	sleeps := t.After != nil
@@ -141,6 +142,7 @@ func (f *flow) finish(p *pending, x *record.Ending, at engine.Position) {
 	f.reminders.forgetFiring(p)
 	f.countRun(p, x.Flags&record.FlagForced != 0)
 	f.withdraw(p, nil)
+	f.forgetStops(p)
 	if x.Flags&record.FlagForced != 0 && p.component != nil && !p.component.gone {
 		p.status = ended
 		f.tally(p, inFlow, -1)

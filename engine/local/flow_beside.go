@@ -59,6 +59,7 @@ func (f *flow) settle(p *pending) {
 	f.rows.gone(p)
 	f.countRun(p, false)
 	f.withdraw(p, nil)
+	f.forgetStops(p)
 	f.takeUp(p)
 	delete(f.reqs, p.req.ID)
 	f.list.remove(p)
@@ -107,7 +108,7 @@ func independent(r *engine.Request) *engine.Request {
 	c := *r
 	c.Caller, c.Depth, c.Kind, c.Waiter, c.Once = nil, 0, engine.KindTell, engine.ID{}, false
 	if r.Undo != nil {
-		c.Undo = &engine.Undo{Of: r.Undo.Of, Rank: r.Undo.Rank}
+		c.Undo = &engine.Undo{Of: r.Undo.Of, Rank: r.Undo.Rank, When: r.Undo.When}
 	}
 	return &c
 }

@@ -54,6 +54,7 @@ type pending struct {
 	waiter  *member   // the component that waits outside of the flow
 	waiters []*member // further ones
 
+	stop   *stop           // the mark of a cancel; see flow_stop.go
 	ending *engine.Outcome // an operator's, recorded: takes the place of the outcome
 	end    *record.Ending  // how it failed or why it was parked
 	gone   chan struct{}   // closed when it leaves the flow; the first waiter creates it

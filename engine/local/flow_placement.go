@@ -128,6 +128,7 @@ func (f *flow) deliverNow(p *pending) {
 		Rests:    p.rests,
 		Wait:     f.wait(p),
 		Undos:    len(p.undos()) > 0,
+		Mark:     p.mark(),
 		Token:    a.token,
 		Paused:   f.still(p.req.Actor),
 	}

@@ -56,7 +56,7 @@ func (p *pending) owe(op protowire.Number, x *record.ProgressOp, names *record.N
 	}
 	u, err := x.Undo(names)
 	if err == nil {
-		p.owed = &owed{append(p.undos(), u), p.asks()}
+		p.addUndo(u)
 	}
 	return err
 }
@@ -85,6 +85,9 @@ func (f *flow) progress(x *record.ProgressOp, at engine.Position) error {
 		return f.load(x.Body, at)
 	case op == record.OpLapsed:
 		f.lapse(x.ID, x.Due)
+		return nil
+	case op == record.OpStop:
+		f.stop(p, x)
 		return nil
 	case p == nil:
 		return nil

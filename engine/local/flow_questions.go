@@ -23,7 +23,7 @@ const (
 	mapOpen     = "o" // question -> its op ask
 	mapByActor  = "a" // type, id, name, question -> question
 	mapAnswered = "r" // question -> digest of its answer
-	mapDue      = "d" // time, question -> the map that it leaves then
+	mapDue      = "d" // time, question -> the map that it leaves then; time, invocation -> dueStop
 	mapStored   = "s" // invocation -> its row
 	mapRecent   = "l" // place in a list of invocations, newest first, invocation -> invocation
 	mapFailed   = "f" // type, id, stored tell that has failed -> that invocation

@@ -187,6 +187,9 @@ func (p *taken) encode() []byte {
 	w.Uint(17, uint64(p.rests))
 	w.Uint(18, uint64(p.idle))
 	w.Flag(16, p.attempts > 0 && !p.cut) // without it, as in rows of format 37, any attempt may have been cut off
+	if p.stop != nil {
+		p.stop.encode(w)
+	}
 	for _, u := range p.undos() {
 		w.Progress(record.OpUndo, record.UndoOp(engine.ID{}, u))
 	}
@@ -261,6 +264,8 @@ func (s *savedRequest) decode(b []byte, names *record.Names) error {
 			p.rests = uint32(d.Num)
 		case 18:
 			p.idle = engine.Idle(d.Num)
+		case record.OpStop:
+			p.stop, d.Err = decodeStop(d.Body)
 		case record.OpUndo, record.OpAsk:
 			x, err := record.DecodeProgress(d.Body)
 			d.Err = cmp.Or(err, p.owe(d.Field, x, names))

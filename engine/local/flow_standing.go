@@ -86,6 +86,9 @@ func (p *pending) brief(now time.Time) engine.Info {
 
 // progress describes an invocation in the flow.
 func (p *pending) progress(in *engine.Info, now time.Time) {
+	if m := p.mark(); m != nil {
+		in.Canceled = m.Reason
+	}
 	since, runs := p.running()
 	if runs && !since.IsZero() {
 		in.Began, in.Ran = since, max(0, now.Sub(since))

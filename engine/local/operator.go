@@ -129,16 +129,21 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *pending, out *engine.O
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = call
+	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && (runs || p.child != nil) {
+		w.Progress(record.OpStop, stopOp(engine.Stop{ID: req.ID, Reason: causeOf(f).Message}, e.set.Now()))
+	}
 	w.Outcome(record.OpEnding, &record.Ending{ID: req.ID, Step: req.Step, Outcome: out, Ended: e.set.Now(), Flags: record.FlagOperator})
 	if at, err = e.append(w); err != nil {
 		return 0, nil, err
 	}
+	e.mu.f.applyProgress(w, at)
 	e.mu.f.overrule(p, out)
 	e.applied(at)
 	if hosted {
 		p.component.handler.Cancel(req, out, true)
 	}
 	if runs || p.child != nil {
+		e.spreadOrLeave(req.ID)
 		return at, nil, nil // when its code and its callees have ended
 	}
 	if p.gone == nil {

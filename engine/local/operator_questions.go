@@ -140,7 +140,7 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	return never, nil
 }
 
-// sweep expires the questions and forgets the answers that are due, and returns the time of
+// sweep expires the questions, forgets the answers and makes the cancels that are due, and returns the time of
 // the next one.
 func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 	o := operator{e: e}
@@ -155,6 +155,10 @@ func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 			return due, nil
 		case string(c.Value) == mapOpen:
 			_, err = o.close(idKey(id), expired)
+		case bytes.HasPrefix(c.Value, []byte(dueStop)):
+			_, err = o.locked(func(*flow) (engine.Position, error) {
+				return e.stopDue(engine.Stop{ID: id, Reason: string(c.Value[len(dueStop):])}, time.Unix(0, due))
+			})
 		default:
 			_, err = o.locked(func(*flow) (engine.Position, error) {
 				return e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: id, Due: time.Unix(0, due)})

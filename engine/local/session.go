@@ -71,6 +71,9 @@ func late(code engine.Code, by engine.Attempt) error {
 // Send implements engine.Session.
 func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position, error) {
 	e := s.e
+	if len(sent.Stops) > 0 {
+		return s.recordStops(by, sent, nil)
+	}
 	ef := new(e.effectsOf(sent))
 	if derived(sent) || sent.Progress != nil {
 		return s.record(by, ef, nil)
@@ -101,9 +104,7 @@ func (s *session) send(p *pending, by engine.Attempt, ef *effects, w *record.Enc
 	if err != nil {
 		return 0, err
 	}
-	if ef.Progress != nil {
-		s.e.mu.f.applyProgress(w, at)
-	}
+	s.e.mu.f.applyProgress(w, at)
 	s.apply(p, by, ef, at)
 	s.e.applied(at)
 	return at, nil
@@ -277,6 +278,9 @@ func (s *session) returned(by engine.Attempt) {
 // the guarantee AllOrNone.
 func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
 	e := s.e
+	if len(made.Stops) > 0 {
+		return s.recordStops(by, made, o)
+	}
 	ef := new(e.effectsOf(made))
 	if derived(made) {
 		return s.record(by, ef, o)
@@ -329,7 +333,10 @@ func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *record.E
 	if f := x.Outcome.Failure; unheard && p.req.Tracked {
 		unheard = f.Kind != engine.FailureApp || f.Code == ""
 	}
-	if unheard && x.Undos == nil { // else it must not be resumed: its results are taken back
+	if f := x.Outcome.Failure; f != nil && p.mark() != nil {
+		x.Flags |= record.FlagStopped
+		unheard = unheard && !f.Is(engine.ErrCanceled)
+	} else if unheard && x.Undos == nil { // else it must not be resumed: its results are taken back
 		x.Flags |= record.FlagKept
 	}
 	if p.finger != 0 || p.lost != 0 || x.Undos != nil { // later duplicates of a keyed one are compared with it
@@ -342,6 +349,7 @@ func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *record.E
 	if err != nil {
 		return 0, err
 	}
+	e.mu.f.applyProgress(w, at)
 	s.apply(p, by, ef, at)
 	if unheard {
 		e.logFailed(p, x)
@@ -373,8 +381,12 @@ func (s *session) overruled(p *pending, x *record.Ending, w *record.Encoder) (en
 
 func (e *Engine) logFailed(p *pending, x *record.Ending) {
 	level, text := slog.LevelWarn, "a tell has ended with an error and is parked"
-	if x.Undos != nil {
+	switch {
+	case x.Flags&record.FlagKept != 0:
+	case x.Undos != nil && x.Undos[0].Undo.When != engine.UndoDeferred:
 		level, text = slog.LevelInfo, "a tell has ended with an error and is undone"
+	default:
+		text = "a tell has ended with an error"
 	}
 	e.set.Logger.Log(context.Background(), level, text,
 		"invocation", p.req.ID.String(), "actor", p.req.Actor.String(), "method", p.req.Method, "error", x.Outcome.Failure.Message)

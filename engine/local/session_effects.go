@@ -11,7 +11,7 @@ import (
 // effects holds the effects of one record, and the decisions on how its requests enter the flow.
 type effects struct {
 	*engine.Effects
-	now  time.Time  // the present time if a request is delayed, else zero
+	now  time.Time  // the present time if a request is delayed or there are stops, else zero
 	late *lateTells // nil: the requests enter the flow at once
 
 	lateReminders *lateReminders // nil: the reminders change at once
@@ -95,9 +95,12 @@ func (ef *effects) valueBytes(o *engine.Outcome) int {
 	return n + len(o.Value)
 }
 
-// writeEffects writes the writes, reminders and requests of e.
+// writeEffects writes the stops, writes, reminders and requests of e.
 func writeEffects(w *record.Encoder, by engine.ID, e *effects) {
 	w.Person = e.Person
+	for _, x := range e.Stops {
+		w.Progress(record.OpStop, stopOp(x, e.now))
+	}
 	if e.written != nil {
 		w.Insert(e.written)
 	} else {

@@ -208,6 +208,7 @@ func (e *Engine) outliveCaller(p *pending) error {
 	}
 	again := independent(p.req)
 	again.ID, again.Step, again.InPlace = again.ID.Again(), 1, false
+	again.Undo.When = engine.UndoOnError // a deferred method keeps the failure that it has
 	_, err := e.recordProgress(nil, record.OpUndo, record.UndoOp(p.req.ID, again))
 	return err
 }

@@ -25,7 +25,12 @@ func (e *Engine) writeProgress(w *record.Encoder, p *pending, by engine.Attempt,
 		if err := p.roomForUndo(u); err != nil {
 			return err
 		}
-		w.Progress(record.OpUndo, record.UndoOp(p.req.ID, u))
+		writeUndo(w, p, u)
+	}
+	if !g.Abandoned.IsZero() {
+		if u := p.abandonedUndo(g.Abandoned); u != nil {
+			writeUndo(w, p, u)
+		}
 	}
 	if a := g.Ask; a != nil {
 		switch answer := p.keptOf(a.ID); {
@@ -36,9 +41,19 @@ func (e *Engine) writeProgress(w *record.Encoder, p *pending, by engine.Attempt,
 			return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: ask each in an invocation of its own", len(p.asks()))}
 		default:
 			w.Progress(record.OpAsk, record.AskOp(a))
+			if m := p.mark(); m != nil {
+				w.Progress(record.OpReply, e.canceledReply(a, m))
+			}
 		}
 	}
 	return nil
+}
+
+func writeUndo(w *record.Encoder, p *pending, u *engine.Request) {
+	if u.Undo.When != engine.UndoOnError {
+		w.Guard()
+	}
+	w.Progress(record.OpUndo, record.UndoOp(p.req.ID, u))
 }
 
 // recordProgress records and applies ops of one kind. mu is held.

@@ -241,6 +241,9 @@ func (x *traced) outcome(op protowire.Number, b []byte) error {
 	}
 	e.Step = o.Step
 	o.Out.Trace(&e)
+	if o.Flags&record.FlagStopped != 0 {
+		e.Op = trace.OpStopped
+	}
 	e.Forced, e.Operator, e.Kept = o.Flags&record.FlagForced != 0, o.Flags&record.FlagOperator != 0, o.Flags&record.FlagKept != 0
 	x.add(e)
 	return nil
@@ -370,6 +373,7 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 			return err
 		}
 		e.To, e.ToMethod = u.Actor.Traced(), trace.Text(u.Method)
+		e.Op = map[engine.UndoWhen]string{engine.UndoAlways: trace.OpAlways, engine.UndoDeferred: trace.OpDeferred}[u.Undo.When]
 	}
 	x.add(e)
 	return nil

@@ -128,7 +128,7 @@ func (e *Engine) endedInfo(c completed.Entry) (*engine.Info, bool, error) {
 	in.Began, in.Ran = f.Began(), f.Ran
 	switch fail := f.Outcome.Failure; {
 	case fail == nil:
-	case f.Flags&record.FlagOperator != 0 && fail.Code == string(engine.ErrCanceled):
+	case f.Flags&(record.FlagOperator|record.FlagStopped) != 0 && fail.Code == string(engine.ErrCanceled):
 		in.Status = engine.StatusCanceled
 	default:
 		in.Status = engine.StatusFailed

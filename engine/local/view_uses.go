@@ -67,7 +67,11 @@ func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
 		s.Add(report.UseMethod, r.Method, fmt.Sprintf("a request for %v", r.Actor), r.Payload)
 	}
 	for _, u := range undos {
-		if u.Actor.Type == s.typ {
+		switch {
+		case u.Actor.Type != s.typ:
+		case u.Undo.When == engine.UndoDeferred:
+			s.Add(report.UseAnswer, u.Method, fmt.Sprintf("a deferred method of %v", u.Actor), nil)
+		default:
 			s.Add(report.UseMethod, u.Method, fmt.Sprintf("an undo for %v", u.Actor), u.Payload)
 		}
 	}

@@ -268,6 +268,8 @@ func (a *agent) operate(c *wire.Call) {
 		err = o.Cancel(ctx, c.ID, c.Reason, c.Force)
 	case wire.OpAnswer:
 		err = o.Answer(ctx, c.ID, c.Outcome)
+	case wire.OpHolders:
+		r.IDs, err = o.Holders(ctx, c.Actor)
 	case wire.OpQuestions:
 		var next string
 		r.Asks, next, err = o.Questions(ctx, *cmp.Or(c.Asks, &engine.AskQuery{}))

@@ -58,6 +58,15 @@ func (o operator) Answer(ctx context.Context, id engine.ID, out *engine.Outcome)
 	return o.act(ctx, &wire.Call{Op: wire.OpAnswer, ID: id, Outcome: out})
 }
 
+// Holders implements engine.Operator.
+func (o operator) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error) {
+	r, err := o.s.ask(ctx, &wire.Call{Op: wire.OpHolders, Actor: a})
+	if err != nil {
+		return nil, err
+	}
+	return r.IDs, nil
+}
+
 // Questions implements engine.Operator.
 func (o operator) Questions(ctx context.Context, q engine.AskQuery) ([]engine.Ask, string, error) {
 	r, err := o.s.ask(ctx, &wire.Call{Op: wire.OpQuestions, Asks: &q})

@@ -253,3 +253,10 @@ func escape(s, special string) string {
 	}
 	return b.String()
 }
+
+// The values of Event.Op that belong to cancels.
+const (
+	OpAlways   = "always"   // of an undo: its action is abandoned, so every end sends it
+	OpDeferred = "deferred" // of an undo: it is a deferred method
+	OpStopped  = "stopped"  // of an outcome: an error, for which a cancel holds
+)

@@ -31,6 +31,30 @@ func (c *Component) stops(ids []engine.ID, reason string) ([]engine.Stop, error)
 	return stops, cmp.Or(c.Needs("a cancel"), engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit))
 }
 
+// Holders returns the invocations that a cancel of an actor is for: see engine.Operator.
+func (c *Component) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error) {
+	n, err := c.present(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := n.open(); err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(checkActor(a), n.Needs("a cancel")); err != nil {
+		return nil, err
+	}
+	return n.session.Operator().Holders(ctx, a)
+}
+
+// Holders is Component.Holders without the attempt's own invocation and its callers.
+func (try *Attempt) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error) {
+	if err := cmp.Or(try.writable("cancel"), try.mayAsk()); err != nil {
+		return nil, err
+	}
+	ids, err := try.c.Holders(ctx, a)
+	return slices.DeleteFunc(ids, func(id engine.ID) bool { return id == try.req.ID || try.req.NestedIn(id) }), err
+}
+
 // Stop cancels invocations from outside of methods, and returns when that is committed.
 func (c *Component) Stop(ctx context.Context, ids []engine.ID, reason string) error {
 	n, err := c.present(ctx)

@@ -17,6 +17,7 @@ import (
 var Abilities = []string{
 	"need",
 	"live",
+	abilityCancel,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -1,6 +1,7 @@
 package lines
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -32,7 +33,7 @@ func describeFlow(m *Message, r *engine.Request) {
 	if r.Labels != "" {
 		m.Labels = maps.Collect(r.Labels.All)
 	}
-	if r.Undo != nil {
+	if r.Undo != nil && r.Undo.When != engine.UndoDeferred {
 		m.Key = r.Undo.Of.String()
 	}
 	if m.Answer = r.After != nil; m.Answer && r.After.Failure != nil {
@@ -99,7 +100,7 @@ func (r *run) act(ctx context.Context, m *Message) *Message {
 	if err == nil && m.Under != nil {
 		err = m.Under.limit().Check()
 	}
-	if err != nil {
+	if err = cmp.Or(err, r.awaitDeferrals()); err != nil {
 		return done(m.N, nil, err)
 	}
 	a, err := r.try.BeginAction(m.labelled(ctx), m.Name, undo)
@@ -114,6 +115,7 @@ func (r *run) act(ctx context.Context, m *Message) *Message {
 			return done(m.N, nil, err)
 		}
 	}
+	r.interruptOnCancel(a)
 	return r.perform(m, &action{a, firstWait})
 }
 
@@ -150,6 +152,13 @@ func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 			a.Close()
 		}
 	}()
+	if m.Error != nil {
+		if err := a.Interrupted(); err != nil {
+			reply = done(m.N, nil, err)
+			reply.Unknown = true
+			return reply
+		}
+	}
 	switch {
 	case m.Error == nil:
 		o := &engine.Outcome{Value: m.Value}

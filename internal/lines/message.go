@@ -60,6 +60,9 @@ type Rest struct {
 	Zone    string    `json:"zone,omitempty"`
 	Misfire string    `json:"misfire,omitempty"`
 
+	Invs   []string `json:"invs,omitempty"`
+	Reason string   `json:"reason,omitempty"`
+
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`
 	Limit int    `json:"limit,omitempty"`

@@ -21,6 +21,7 @@ type waiter func(context.Context) (*engine.Outcome, error)
 func (l *link) outside(m *Message) error {
 	switch m.Op {
 	case "check", "call", "start", "attach", "select", "count", "find", "answer", "schedule", "unschedule", "publish", "subscribe", "unsubscribe":
+	case "holders", "stop", "status":
 	default:
 		return unknownOp(m)
 	}
@@ -117,6 +118,10 @@ func (l *link) record(m *Message, alone bool) (waiter, error) {
 		return attach(c, m), nil
 	case "select", "count":
 		return search(c, m), nil
+	case "holders", "stop":
+		return cancelRequest(c, m), nil
+	case "status":
+		return status(c, m), nil
 	case "find":
 		return findQuestion(c, m), nil
 	case "answer":
@@ -161,7 +166,7 @@ func (m *Message) request() (call dispatch.Call, err error) {
 	} else {
 		call, err = m.call()
 	}
-	call.Key, call.Tracked = m.Key, m.Op == "start"
+	call.Key, call.Tracked, call.Within = m.Key, m.Op == "start", m.Within.Duration()
 	if m.Op != "call" {
 		call.NotBefore = m.due()
 	}

@@ -3,6 +3,7 @@ package lines
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -69,7 +70,10 @@ func problemOf(f *engine.Failure) *Problem {
 // Refusal returns an error of Pawl for the application.
 func Refusal(err error) *Problem {
 	code := cmp.Or(engine.CodeOf(err), engine.ErrUnavailable)
-	return &Problem{Code: string(code), Message: strings.TrimPrefix(engine.Unprefixed(err.Error()), string(code)+": "), Pawl: true}
+	return &Problem{
+		Code: string(code), Message: strings.TrimPrefix(engine.Unprefixed(err.Error()), string(code)+": "), Pawl: true,
+		Unknown: code == engine.ErrCanceled && errors.Is(err, engine.ErrOutcomeUnknown),
+	}
 }
 
 // done returns the answer to request n. The outcome may be nil.

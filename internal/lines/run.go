@@ -29,12 +29,13 @@ type run struct {
 
 	mu struct {
 		sync.Mutex
-		inbox   []*Message
-		nudge   context.CancelFunc // interrupts the wait for a nested call
-		flushed chan *Problem      // not nil while a flush is unanswered
-		ended   bool
-		slot    *lane // nil without one
-		waits   int   // releases of the slot that no retake has followed
+		inbox     []*Message
+		nudge     context.CancelFunc // interrupts the wait for a nested call
+		flushed   chan *Problem      // not nil while a flush is unanswered
+		ended     bool
+		slot      *lane // nil without one
+		waits     int   // releases of the slot that no retake has followed
+		deferrals deferrals
 		flow
 	}
 }
@@ -126,6 +127,12 @@ func (r *run) take(m *Message) error {
 		r.answer(m, attach(r.try.Component(), m))
 	case "select", "count":
 		r.answer(m, search(r.try.Component(), m))
+	case "holders", "stop":
+		r.answer(m, cancelRequest(r.try, m))
+	case "status":
+		r.answer(m, status(r.try.Component(), m))
+	case "defer":
+		r.deferMethod(m)
 	case "find":
 		r.answer(m, findQuestion(r.try.Component(), m))
 	case "act", "acted", "ask", "await", "answer":
@@ -159,6 +166,7 @@ func (r *run) answer(m *Message, wait waiter) {
 
 // result returns the end of the run for the dispatcher.
 func (r *run) result(m *Message) dispatch.Result {
+	r.mistake = cmp.Or(r.mistake, r.awaitDeferrals())
 	switch {
 	case m.Error != nil && m.Retry:
 		res := again(m.Error)

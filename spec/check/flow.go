@@ -9,7 +9,36 @@ import (
 
 // debt is an undo on record. The checker keeps them itself, since a trace says whether an
 // operator's outcome is an error, and the rules do not.
-type debt struct{ of, to string }
+type debt struct {
+	of, to string
+	when   string // trace.OpAlways, trace.OpDeferred, or empty if only an error sends it
+}
+
+// owe adds an undo, or replaces that of an action which is abandoned.
+func (c *Checker) owe(owner spec.ID, d debt) {
+	debts := slices.Clone(c.debts[owner])
+	if at := slices.IndexFunc(debts, func(x debt) bool { return x.of == d.of }); at >= 0 && d.when == trace.OpAlways {
+		debts[at] = d
+	} else {
+		debts = append(debts, d)
+	}
+	put(c, c.debts, owner, debts)
+}
+
+// owed returns the undos that an outcome must send, the last one first.
+func (c *Checker) owed(e *trace.Event) []debt {
+	var deferred, others []debt
+	for _, d := range c.debts[spec.ID(e.ID)] {
+		switch {
+		case e.End == trace.EndTail:
+		case d.when == trace.OpDeferred:
+			deferred = append(deferred, debt{of: d.of, to: d.to})
+		case d.when == trace.OpAlways || e.End == trace.EndError:
+			others = append(others, debt{of: d.of, to: d.to})
+		}
+	}
+	return append(deferred, others...)
+}
 
 // progress applies the rules undo, result, ask and reply.
 func (c *Checker) progress(e *trace.Event) error {
@@ -19,7 +48,7 @@ func (c *Checker) progress(e *trace.Event) error {
 	}
 	switch e.Kind {
 	case trace.Undo:
-		put(c, c.debts, a.ID, append(slices.Clip(c.debts[a.ID]), debt{e.Callee, e.To}))
+		c.owe(a.ID, debt{e.Callee, e.To, e.Op})
 		return nil
 	case trace.Ask:
 		return c.s.Ask(a, i)
@@ -46,12 +75,12 @@ func (c *Checker) forgive(owner spec.ID, of string) {
 func (c *Checker) settle(e *trace.Event) error {
 	id, sends := spec.ID(e.ID), c.record.undos
 	c.record.undos = nil
-	var sent, owed []debt
+	var sent []debt
 	for _, u := range slices.Backward(sends) {
-		sent = append(sent, debt{u.Callee, u.Actor})
+		sent = append(sent, debt{of: u.Callee, to: u.Actor})
 	}
+	owed := c.owed(e)
 	if e.End == trace.EndError {
-		owed = c.debts[id]
 		c.forgive(c.caller[id], e.ID)
 	}
 	purged := slices.DeleteFunc(slices.Clone(owed), func(d debt) bool { return e.Operator && d.to == e.Actor })

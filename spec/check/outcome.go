@@ -135,7 +135,7 @@ func (c *Checker) endIdle(e *trace.Event, v spec.Value) error {
 		return nil
 	case e.End == trace.EndError && slices.Contains(refusals, e.Code):
 		return c.s.Refuse(id, v)
-	case e.Operator || q != nil && q.Decided:
+	case e.Operator || e.Op == trace.OpStopped && e.Code == "canceled" || q != nil && q.Decided:
 		return c.s.Answer(id, v)
 	case e.Code == "canceled" && c.belowDecided(id):
 		return c.s.Refuse(id, v) // an operator's cancel also ends descendants that have never begun

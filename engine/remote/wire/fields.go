@@ -62,6 +62,7 @@ func (m *Reply) fields(c *coder) {
 	c.rare(17, &m.Asks)
 	c.rare(24, &m.Hits)
 	optional(c, 25, &m.Present, present)
+	repeated(c, 26, &m.IDs, id)
 }
 
 func (m *Event) fields(c *coder) {

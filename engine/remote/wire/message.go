@@ -122,6 +122,7 @@ const (
 	OpFree    // no reply
 	OpTryNow
 	OpCommit // its reply says that all earlier records are committed; only after an early delivery
+	OpHolders
 )
 
 // The ops for live readers.
@@ -132,7 +133,7 @@ const (
 
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
-	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow
+	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow || op == OpHolders
 }
 
 // Unanswered reports whether a call of the op makes a record, and has no reply.
@@ -215,6 +216,7 @@ type Reply struct {
 	Asks      []engine.Ask // of OpQuestions; Value is the cursor
 	Hits      *engine.Hits
 	Present   *engine.Present // nil if the server has waited long enough
+	IDs       []engine.ID
 }
 
 // EventOp is the operation of an Event: a method of engine.Handler.

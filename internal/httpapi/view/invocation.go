@@ -27,11 +27,12 @@ type Invocation struct {
 	Action      string    `json:"action,omitempty"`
 	Tries       int       `json:"tries,omitempty"`
 
-	Created time.Time     `json:"created,omitzero"`
-	Due     time.Time     `json:"due,omitzero"`
-	Began   time.Time     `json:"began,omitzero"`
-	Ran     time.Duration `json:"ran_ns,omitempty"`
-	Ended   time.Time     `json:"ended,omitzero"`
+	Created  time.Time     `json:"created,omitzero"`
+	Due      time.Time     `json:"due,omitzero"`
+	Deadline time.Time     `json:"deadline,omitzero"`
+	Began    time.Time     `json:"began,omitzero"`
+	Ran      time.Duration `json:"ran_ns,omitempty"`
+	Ended    time.Time     `json:"ended,omitzero"`
 
 	HeldBy struct {
 		ID     string        `json:"id"`
@@ -69,7 +70,7 @@ func Of(in *engine.Info) Invocation {
 	out := Invocation{
 		ID: r.ID.String(), Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method, Status: in.Status, Why: in.Why,
 		Attempts: int(in.Attempts), Lost: int(in.Lost), NextAttempt: in.NextAttempt, Action: in.Action, Tries: int(in.Tries),
-		Created: r.Created, Due: r.NotBefore, Began: in.Began, Ran: in.Ran, Ended: in.Ended,
+		Created: r.Created, Due: r.NotBefore, Deadline: r.Deadline(), Began: in.Began, Ran: in.Ran, Ended: in.Ended,
 		Before: in.Before, WaitsFor: texts(in.WaitsFor), Callees: texts(in.Callees), Paused: in.Paused, Missing: in.Missing,
 		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Component, Input: JSON(r.Payload),
 	}

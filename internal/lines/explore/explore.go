@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -18,8 +17,9 @@ import (
 // Options select the runs of an exploration.
 type Options struct {
 	Failures int   // deaths in one run, at most
+	Cancels  int   // cancels in one run, at most
 	Runs     int   // runs, at most; schedules with fewer deaths come first
-	Schedule []int // if not nil, the only run: the points at which the process dies
+	Schedule []int // if not nil, the only run: the points at which the process dies, and negated those of cancels
 
 	patience time.Duration // for tests
 }
@@ -42,10 +42,11 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 		if errors.Is(err, errBlocked) { // it may never read the report
 			fmt.Fprintln(os.Stderr, report.Error.Message)
 		}
-		if o.Schedule == nil && len(w.schedule) < o.Failures {
-			for p := slices.Max(append([]int{0}, w.schedule...)) + 1; p <= w.points; p++ {
-				todo = append(todo, append(slices.Clone(w.schedule), p))
-			}
+		if o.Schedule == nil {
+			todo = append(todo, w.successors(o)...)
+		}
+		if runs == 0 && err == nil && o.Schedule == nil && o.Cancels > 0 && len(w.cancelPoints) == 0 {
+			report.Error = &lines.Problem{Message: "the option cancels has nothing to cancel: begin an invocation with start in the scenario"}
 		}
 	}
 	report.Value = fmt.Appendf(nil, `{"runs":%d,"complete":%t}`, runs, len(todo) == 0)

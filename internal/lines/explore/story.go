@@ -141,6 +141,10 @@ func describe(m *lines.Message) string {
 		return fmt.Sprintf("comes to the action %q", m.Name)
 	case "acted":
 		return fmt.Sprintf("has run the action %q: %s", m.Name, result(m))
+	case "defer":
+		return "defers " + m.Method
+	case "stop":
+		return strings.TrimSuffix("cancels: "+m.Reason, ": ")
 	case "ask":
 		return fmt.Sprintf("asks %q", m.Name)
 	case "answer":

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/memdisk"
 	"github.com/pawl-go/pawl/internal/lines"
 )
@@ -26,6 +27,8 @@ type world struct {
 	life           *life
 	story          story
 	points, deaths int
+	cancelPoints   []int           // the points at which a cancel is possible
+	started        map[string]bool // the invocations that the scenario has started, until their cancel
 
 	fromApp, toApp []*lines.Message // not passed on yet
 	parties        parties
@@ -37,7 +40,7 @@ type world struct {
 func (w *world) run() error {
 	time.Sleep(time.Until(w.start))
 	w.disk, w.alarms = memdisk.New(1), map[int64]time.Time{}
-	w.story = newStory()
+	w.story, w.started = newStory(), map[string]bool{}
 	defer func() {
 		if w.life != nil {
 			w.life.close()
@@ -45,7 +48,10 @@ func (w *world) run() error {
 	}()
 	err := w.boot("scenario")
 	for steps := 0; err == nil; steps++ {
-		w.toApp = append(w.toApp, w.life.take()...)
+		for _, m := range w.life.take() {
+			w.noteStart(m)
+			w.toApp = append(w.toApp, m)
+		}
 		switch {
 		case steps == maxSteps || time.Since(w.start) >= horizon:
 			w.story.waiting(w.parties)
@@ -136,21 +142,30 @@ func (w *world) pass() error {
 		}
 		return nil
 	}
-	repeated := w.story.sent(m)
-	if (m.Op == "end" || m.Op == "acted") && w.dies() {
-		return w.die("before that is recorded")
+	repeated, root := w.story.sent(m), w.cancellable(m.Run)
+	if m.Op == "end" || m.Op == "acted" {
+		if died, err := w.point(root, "before that is recorded"); died || err != nil {
+			return err
+		}
 	}
 	w.life.give(m)
-	if !repeated && slices.Contains([]string{"end", "call", "start", "act", "acted", "ask", "answer"}, m.Op) && w.dies() {
-		return w.die("just after that is recorded")
+	if repeated || !slices.Contains(recordedOps, m.Op) {
+		return nil
 	}
-	return nil
+	_, err := w.point(root, "just after that is recorded")
+	return err
 }
 
-// dies counts a point, and reports whether the schedule has it.
-func (w *world) dies() bool {
-	w.points++
-	return slices.Contains(w.schedule, w.points)
+// recordedOps are the ops of the application after which the process may die.
+var recordedOps = []string{"end", "call", "start", "act", "acted", "ask", "answer", "defer", "stop"}
+
+// point counts a point of an invocation, and does what the schedule has for it.
+func (w *world) point(root engine.ID, when string) (died bool, err error) {
+	err = w.cancelAtPoint(root, when)
+	if w.points++; err != nil || !slices.Contains(w.schedule, w.points) {
+		return false, err
+	}
+	return true, w.die(when)
 }
 
 func (w *world) die(when string) error {

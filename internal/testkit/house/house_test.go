@@ -89,7 +89,7 @@ var arrows = map[string][]string{
 	"internal/exactjson":     {"engine"},
 	"internal/dev":           {"engine", "internal/lines", "internal/sys/system"},
 	"internal/fit":           {"engine", "engine/report", "internal/topics"},
-	"internal/lines":         {"internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/overlay", "internal/topics"},
+	"internal/lines":         {"internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/topics"},
 	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/topics", "queue"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
 

@@ -71,6 +71,33 @@ public class Suite extends Actor {
     return SUMS.after((String) range[2]).find((Long) range[0], (Long) range[1]).findFirst().orElseThrow().ref().id();
   }
 
+  public void tidy() { ref(this).defer(Suite::tidied); }
+  public String tidied(Answer<Void> end) { return end.error() == null ? "fine" : end.error().code(); }
+  public void halt() { B.cancel("enough"); }
+
+  public String supervise() {
+    var invocation = B.target(Suite::add, 1L).within(Duration.ofMinutes(5)).start();
+    var s = invocation.status();
+    invocation.cancel("enough");
+    return String.join(" ", s.status(), s.why(), s.actor(), s.method(), s.step() + " " + s.attempts() + " " + s.deadline().getEpochSecond());
+  }
+
+  public Object linger(boolean keep) {
+    try {
+      return B.call(Suite::echo, act("work", String.class, key -> {
+        try {
+          Thread.sleep(60_000);
+        } catch (InterruptedException e) {
+          if (!keep) throw e;
+          Thread.currentThread().interrupt(); // it must not reach the method
+        }
+        return "partial";
+      }));
+    } catch (PawlError e) {
+      return B.call(Suite::echo, e.code() + ": " + e.getMessage());
+    }
+  }
+
   public void nightly() {
     ref(this).target(Suite::limited).schedule("nightly", When.cron("@daily", "Europe/Vienna").misfire(When.Misfire.NONE));
   }

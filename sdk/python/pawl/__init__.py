@@ -4,7 +4,8 @@ from ._app.app import close, connect, serve, wait
 from ._app.check import check
 from ._app.pickles import keep_module_names as _keep_module_names
 from ._calls.actor import Actor, read_only
-from ._calls.calls import Invocation, attach, call, later, once, start, tail, tell
+from ._calls.calls import Invocation, Status, attach, call, later, once, start, tail, tell
+from ._calls.cancel import cancel, defer
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, answer, ask, on_answer, undone_id
 from ._calls.schedule import Topic, schedule, unschedule
@@ -23,5 +24,6 @@ __all__ = [
     "Topic", "Undo", "act", "answer", "around", "ask", "attach", "call", "cancelled", "check", "close", "connect", "current",
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
+    "Status", "cancel", "defer",
     "Found", "Range", "Search", "acount", "count", "find",
 ]  # fmt: skip

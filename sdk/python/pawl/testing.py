@@ -40,7 +40,7 @@ class Report(NamedTuple):
 
 
 def explore(
-    classes: Sequence[type[Actor]], scenario: Callable[[], object], *, failures: int = 2, runs: int = 2000, schedule: Sequence[int] | None = None
+    classes: Sequence[type[Actor]], scenario: Callable[[], object], *, failures: int = 2, cancels: int = 0, runs: int = 2000, schedule: Sequence[int] | None = None
 ) -> Report:
     """Runs a scenario once, then with the death of the process at each point, then with each pair of deaths.
 
@@ -48,11 +48,12 @@ def explore(
     raises an AssertionError with its timeline.
 
     failures: deaths in one run, at most. With 0 the scenario runs once.
+    cancels: cancels in one run, at most. They are for the invocations that the scenario begins with `start`.
     runs: runs, at most. Those with fewer deaths come first.
     schedule: repeats the one run that a report names.
     """
     flags = ["--explore", f"--failures={failures if schedule is None else 0}", f"--runs={runs}", *(f"--schedule={p}" for p in schedule or ())]
-    link = _Exploration(flags)
+    link = _Exploration([*flags, f"--cancels={cancels}"] if cancels else flags)
     link.host([Type(cls) for cls in classes])
     with _one_at_a_time:
         Process.exploration = link

@@ -2,6 +2,7 @@
 
 import asyncio
 import sys
+import time
 from datetime import datetime, timedelta, timezone
 
 import pawl
@@ -173,6 +174,38 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
     def decided(self, answer: pawl.Answer[int]):
         return answer.error.code if answer.error else answer.value
 
+    def tidy(self):
+        pawl.defer(self.tidied)
+
+    def tidied(self, end: pawl.Answer[None]):
+        return end.error.code if end.error else "fine"
+
+    def supervise(self):
+        invocation = pawl.start(b.add, 1, within=300)
+        status = invocation.status()
+        invocation.cancel("enough")
+        return describe(status)
+
+    def halt(self):
+        pawl.cancel(b, "enough")
+
+    def linger(self, keep):
+        def wait(key):
+            while not pawl.cancelled():
+                time.sleep(0.001)
+            if not keep:
+                raise ValueError("interrupted")
+            return "partial"
+
+        try:
+            return b.echo(pawl.act("work", wait))
+        except pawl.PawlError as e:
+            return b.echo(f"{e.code}: {e}")
+
+
+def describe(status):
+    return " ".join(map(str, (*status[:6], int(status.deadline.timestamp()))))
+
 
 def work(how, key):
     match how:
@@ -228,6 +261,30 @@ class AsyncSuite(Suite, type="Suite", was={"sum": "total"}, idle=60, indexes=["s
     async def inquire(self, wait):
         question = await pawl.ask("ok", int, "subject", within=60)
         return await question.aresult() if wait else pawl.on_answer(question, self.decided)
+
+    async def supervise(self):
+        invocation = await pawl.start(b.add, 1, within=timedelta(minutes=5))
+        status = await invocation.astatus()
+        await invocation.cancel("enough")
+        return describe(status)
+
+    async def halt(self):
+        await pawl.cancel(b, "enough")
+
+    async def linger(self, keep):
+        async def wait(key):
+            try:
+                await asyncio.Event().wait()
+            except asyncio.CancelledError:
+                if not keep:
+                    raise
+            await asyncio.sleep(0.01)  # a second interrupt does not reach it
+            return "partial"
+
+        try:
+            return await pawl.call(b.echo, await pawl.act("work", wait))
+        except pawl.PawlError as e:
+            return await pawl.call(b.echo, f"{e.code}: {e}")
 
 
 async def main():

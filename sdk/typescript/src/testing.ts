@@ -14,6 +14,8 @@ import { seconds, type Duration, type Message } from './wire/messages.js'
 export interface ExploreOptions {
   /** Deaths in one run, at most. Default: 2. With 0 the scenario runs once. */
   failures?: number
+  /** Cancels in one run, at most. They are for the invocations that the scenario begins with `start`. Default: 0. */
+  cancels?: number
   /** Runs, at most. Those with fewer deaths come first. Default: 2,000. */
   runs?: number
   /** Repeats the one run that a report names. */
@@ -33,8 +35,9 @@ let previous: Promise<unknown> = Promise.resolve()
  * deaths. Each run begins with empty data. It throws the timeline of the first run that fails.
  */
 export function explore(classes: ActorClass[], scenario: () => unknown, options: ExploreOptions = {}): Promise<Report> {
-  const { failures = 2, runs = 2000, schedule } = options
+  const { failures = 2, cancels, runs = 2000, schedule } = options
   const flags = ['--explore', `--failures=${schedule ? 0 : failures}`, `--runs=${runs}`, ...(schedule ?? []).map(point => `--schedule=${point}`)]
+  if (cancels) flags.push(`--cancels=${cancels}`)
   const report = previous
     .then(() => new Promise<Report>((resolve, reject) => (exploration.link = new Exploration(flags, classes.map(c => new Type(c)), scenario, resolve, reject))))
     .finally(() => (exploration.link = clock.virtual = undefined))

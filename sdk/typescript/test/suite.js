@@ -1,5 +1,6 @@
 // The actor type for the transcripts of sdk/conform.
 
+import { setTimeout as sleep } from 'node:timers/promises'
 import * as pawl from 'pawl'
 
 class Refused extends pawl.Failure {
@@ -136,6 +137,23 @@ class Suite extends pawl.Actor {
       throw errors[how]()
     }
     return pawl.act('work', work, pawl.undo(b.add, -1))
+  }
+  tidy() { pawl.defer(this.tidied) }
+  tidied({ error }) { return error ? error.code : 'fine' }
+  halt() { return pawl.cancel(b, 'enough') }
+  async supervise() {
+    const invocation = await pawl.start(b.add, 1, { within: '5m' })
+    const { status, why, actor, method, step, attempts, deadline } = await invocation.status()
+    await invocation.cancel('enough')
+    return [status, why, actor, method, step, attempts, Math.floor(deadline / 1000)].join(' ')
+  }
+  async linger(keep) {
+    const wait = () => sleep(60_000, undefined, { signal: pawl.signal() })
+    try {
+      return await b.echo(await pawl.act('work', () => (keep ? wait().catch(() => 'partial') : wait())))
+    } catch (e) {
+      return b.echo(`${e.code}: ${e.message}`)
+    }
   }
   limited() {
     return pawl.act('charge', key => key, bank)

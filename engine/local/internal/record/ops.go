@@ -38,6 +38,7 @@ const (
 	OpOverride  protowire.Number = 27
 	OpOffer     protowire.Number = 28
 	OpBooked    protowire.Number = 29
+	OpStop      protowire.Number = 30
 	OpIndexed   protowire.Number = 37
 	OpStored    protowire.Number = 38
 	OpGuard     protowire.Number = 39
@@ -47,7 +48,12 @@ const (
 // Newest is the highest kind of op that this version writes.
 const Newest = OpPaged
 
+// Guard writes the op guard, at which a build of format 37 stops. Write it before an op with a new
+// field that a reader must not skip, since decoders ignore unknown fields, and before a new op below 37,
+// so that such a build names the right reason. Rows need none: a checkpoint names its format.
+func (w *Encoder) Guard() { w.Shut(w.Open(OpGuard)) }
+
 var ErrBad = errors.New("not a record of ours")
 
 // IsProgress reports whether an op is a ProgressOp.
-func IsProgress(op protowire.Number) bool { return op >= OpResult && op <= OpLapsed }
+func IsProgress(op protowire.Number) bool { return op >= OpResult && op <= OpLapsed || op == OpStop }

@@ -17,6 +17,7 @@ const (
 	FlagOperator             // ended by an operator, or as an orphan
 	FlagKept                 // a tell that failed, and is kept for an operator
 	flagUnbegun              // no attempt of the step has begun
+	FlagStopped              // an error of an invocation for which a cancel holds
 )
 
 // Ending is an outcome as it is recorded.

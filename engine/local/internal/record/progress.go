@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// ProgressOp is one of the ops result, undo, ask, reply, loaded and lapsed, which share a
+// ProgressOp is one of the ops result, undo, ask, reply, loaded, lapsed and stop, which share a
 // message.
 type ProgressOp struct {
 	Op         protowire.Number // set by encoder.progress and replayProgress
@@ -34,6 +34,9 @@ type ProgressOp struct {
 // Progress writes an op of progress, and notes it in Progressed.
 func (w *Encoder) Progress(op protowire.Number, x *ProgressOp) {
 	x.Op, w.Progressed = op, append(w.Progressed, x)
+	if op == OpStop {
+		w.Guard()
+	}
 	at := w.Open(op)
 	w.ProgressBody(x)
 	w.Shut(at)
@@ -131,6 +134,10 @@ func (x *ProgressOp) Undo(names *Names) (*engine.Request, error) {
 	if err := op.Decode(x.Body, names); err != nil {
 		return nil, err
 	}
-	op.Request.Undo = &engine.Undo{Of: x.ID}
+	undo := &engine.Undo{Of: x.ID}
+	if given := op.Request.Undo; given != nil {
+		undo.When = given.When
+	}
+	op.Request.Undo = undo
 	return op.Request, nil
 }

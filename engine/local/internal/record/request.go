@@ -1,6 +1,10 @@
 package record
 
-import "github.com/pawl-go/pawl/engine"
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
 
 // The bits of a request's flags.
 const (
@@ -15,8 +19,8 @@ const (
 // Request writes the op by which a request enters the flow (or the schedule).
 // Sender is the attempt that made it, kept for tells made once.
 func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
-	if r.Generation > 0 || joins(r) {
-		w.Shut(w.Open(OpGuard))
+	if r.Generation > 0 || r.Within != 0 || joins(r) {
+		w.Guard()
 	}
 	w.Timed = true
 	at := w.Open(OpRequest)
@@ -114,9 +118,11 @@ func (w *Encoder) Sequel(r *engine.Request) {
 	w.Str(22, string(r.Labels))
 	w.Str(25, r.Reminder)
 	w.Uint(26, r.Generation)
+	w.Uint(33, uint64(r.Within))
 	if u := r.Undo; u != nil {
 		at := w.Open(23)
 		w.Buf = PutUint(putID(putID(w.Buf, 1, u.Of), 3, u.Replaces), 5, uint64(u.Rank))
+		w.Uint(6, uint64(u.When))
 		w.Shut(at)
 	}
 	if a := r.After; a != nil {
@@ -187,6 +193,8 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			x.Chain = append(x.Chain, fr)
 		case 20, 21:
 			d.ID(&x.root, d.Field-20)
+		case 33:
+			r.Within = time.Duration(d.Num)
 		case 22, 23, 24, 25, 26:
 			d.sequel(r)
 		case fieldDelegation, fieldJoin, fieldAnswerName:
@@ -241,7 +249,7 @@ func (d *Decoder) sequel(r *engine.Request) {
 	}
 	var x SmallOp
 	if x, d.Err = DecodeIDOp(d.Body); d.Field == 23 {
-		r.Undo = &engine.Undo{Of: x.ID, Replaces: engine.ID{Hi: x.Nums[3], Lo: x.Nums[4]}, Rank: uint32(x.Nums[5])}
+		r.Undo = &engine.Undo{Of: x.ID, Replaces: engine.ID{Hi: x.Nums[3], Lo: x.Nums[4]}, Rank: uint32(x.Nums[5]), When: engine.UndoWhen(x.Nums[6])}
 	} else {
 		r.After = &engine.After{Question: x.ID, Failure: x.Fail}
 	}

@@ -40,6 +40,12 @@ record Context(Run run, Map<String, String> labels, String action) {
     throw new PawlError("not_in_method", use + " works only in a method of an actor, on its thread" + advice);
   }
 
+  /** Throws if the engine lacks an ability. */
+  static void need(String ability) {
+    Run run = get().run;
+    (run == null ? App.link() : run.link).need(ability);
+  }
+
   /** Sends a request, from a method or from outside. */
   static Reply request(Message m) {
     return request(m, maybeRunning(m.text("op")));

@@ -38,6 +38,12 @@ public final class Exploration {
     return this;
   }
 
+  /** Limits the cancels in one run. They are for the invocations that the scenario begins with start. Default: 0. */
+  public Exploration cancels(int most) {
+    flags.add("--cancels=" + most);
+    return this;
+  }
+
   /** Limits the runs. Those with fewer deaths come first. Default: 2,000. */
   public Exploration runs(int most) {
     flags.add("--runs=" + most);

@@ -1,7 +1,18 @@
 package pawl;
 
+import java.time.Instant;
+import java.util.List;
+
 /** An invocation that is recorded. Any process can wait for it by its id: {@link Pawl#attach}. */
 public final class Invocation<O, X extends Exception> implements Pending<O, X> {
+  /**
+   * An invocation as it is now. The status is one of scheduled, queued, running, waiting, retrying, parked, failed, done
+   * and canceled. Why explains why it has not ended, or with which error it has. The deadline may be null.
+   */
+  public record Status(String status, String why, String actor, String method, long step, long attempts, Instant deadline) {}
+
+  private record Described(String status, String why, String type, String actor, String method, long step, long attempts, Instant deadline) {}
+
   private final String id;
   private final Codec result;
   private final ActorMethod method; // or null
@@ -19,5 +30,26 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   @Override
   public O result() throws X {
     return Context.request(Message.of("attach").with("inv", id)).value(result, method);
+  }
+
+  /** Describes the invocation, without waiting for its end. */
+  public Status status() {
+    Context.need("cancel");
+    Described d = Context.request(Message.of("status").with("inv", id)).value(Codec.of(Described.class), null);
+    return new Status(d.status, d.why == null ? "" : d.why, d.type + "/" + d.actor, d.method, d.step, d.attempts, d.deadline);
+  }
+
+  /**
+   * Ends the waits and actions of the invocation and of its callees, with the error {@code canceled}, which they may catch.
+   * The thread of a running action is interrupted, and a value that it still returns is recorded. It does not wait for the
+   * end, and does nothing after it. In a method it is recorded with the outcome. The reason may be null.
+   */
+  public void cancel(String reason) {
+    stop(List.of(id), reason);
+  }
+
+  static void stop(List<String> ids, String reason) {
+    Context.need("cancel");
+    if (!ids.isEmpty()) Context.request(Message.of("stop").with("invs", ids).with("reason", reason)).await();
   }
 }

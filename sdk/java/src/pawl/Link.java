@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 class Link {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final List<String> ABILITIES = List.of(); // the newer ops that this package understands
+  private static final List<String> ABILITIES = List.of("cancel"); // the newer ops that this package understands
   private static final Set<String> KEYED = Set.of("call", "start", "publish");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -253,6 +253,7 @@ class Link {
     switch (m.text("op")) {
       case "flush" -> run.ifPresent(r -> threads.execute(r::flush));
       case "cancel" -> run.ifPresent(this::cancel);
+      case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
       case "ping" -> send(Message.of("pong"));
       case "drain" -> leave(m.has("within") ? Scalars.duration(m.get("within")) : App.GRACE);

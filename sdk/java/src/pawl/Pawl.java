@@ -191,10 +191,10 @@ public final class Pawl {
         .map(m -> new Current(String.join("/", m.<List<String>>get("to")), m.text("method"), m.text("inv"), m.number("step"), m.number("try")));
   }
 
-  /** Reports whether the running method no longer counts. Its thread is then interrupted, too. */
+  /** Reports whether the running method no longer counts, or a cancel has reached the action that asks. Its thread is then interrupted, too. */
   public static boolean cancelled() {
     Run run = Context.get().run();
-    return run != null && run.over;
+    return run != null && (run.over || run.interrupted && Context.get().action() != null);
   }
 
   /** Returns the time of the machine, and in an exploration the virtual one. */

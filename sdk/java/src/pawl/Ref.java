@@ -86,6 +86,27 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     Pawl.answer(Actions.request(Message.of("find").with("to", to()).with("name", name)).id(), value);
   }
 
+  /**
+   * Cancels the invocation that holds this actor, and those that wait here for answers: see {@link Invocation#cancel}.
+   * It does nothing if there is none. Requests that are queued behind the holder still run.
+   */
+  public void cancel(String reason) {
+    Context.need("cancel");
+    String[] ids = Context.request(Message.of("holders").with("to", to())).value(Codec.of(String[].class), null);
+    Invocation.stop(List.of(ids), reason);
+  }
+
+  /**
+   * Runs a method of the running actor once when the invocation ends, at whichever step and however it ends. The answer
+   * has the error of the invocation, or none. If the last step is on this actor, the method runs before the next request
+   * here. A cancel does not reach it.
+   */
+  public void defer(Void1<A, Answer<Void>, ?> method) {
+    Run run = Context.running("defer");
+    run.link.need("cancel");
+    run.effect(Message.of("defer").with(target(method, null).members));
+  }
+
   /** Removes a schedule of this actor. */
   public void unschedule(String name) {
     Context.change(Message.of("unschedule").with("name", name).with("to", to()));

@@ -2,6 +2,7 @@ package pawl;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 
 /** One attempt of a method, on a thread of its own. */
@@ -17,6 +18,8 @@ final class Run implements Runnable {
   Copies copies; // null until the method uses a map
   private final LineWriter writer; // of its connection
   private Thread thread; // guarded by this
+  volatile boolean interrupted; // a cancel has reached its actions
+  private Thread acting; // the thread while it runs the code of an action; guarded by this
   private Message tail;
   private boolean ended;
 
@@ -68,6 +71,29 @@ final class Run implements Runnable {
   synchronized void cancel() {
     over = true;
     if (thread != null) thread.interrupt();
+  }
+
+  /** Passes a cancel on to the action that runs, and to later ones. */
+  synchronized void interruptActions() {
+    if (interrupted) return;
+    interrupted = true;
+    if (acting != null) acting.interrupt();
+  }
+
+  /** Runs the code of an action. A cancel interrupts the thread only meanwhile. */
+  <T> T interruptible(Callable<T> code) throws Exception {
+    actsOn(Thread.currentThread());
+    try {
+      return code.call();
+    } finally {
+      actsOn(null);
+    }
+  }
+
+  private synchronized void actsOn(Thread t) {
+    acting = t;
+    if (interrupted && t != null) t.interrupt();
+    else if (interrupted && !over) Thread.interrupted();
   }
 
   private byte[] attempt() {

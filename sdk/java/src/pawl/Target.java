@@ -10,13 +10,31 @@ import java.util.Objects;
 public final class Target<O, X extends Exception> {
   private final List<String> to;
   private final ActorMethod method;
+  private final Duration within; // or null
   final Message members;
+
+  private Target(Target<O, X> other, Duration within) {
+    to = other.to;
+    method = other.method;
+    members = other.members;
+    this.within = within;
+  }
 
   Target(List<String> to, ActorMethod method, Object input) {
     this.to = to;
     this.method = method;
+    within = null;
     members = new Message().with("to", to).with("method", method.name());
     if (method.input() != null) members.with("input", method.input().write("input", input).orAbsent());
+  }
+
+  /**
+   * Returns this target with a deadline for a call, a start or a tell, counted from the end of its delay. The invocation is
+   * then cancelled: see {@link Invocation#cancel}.
+   */
+  public Target<O, X> within(Duration deadline) {
+    var shortest = Duration.ofMillis(1); // zero is no deadline
+    return new Target<>(this, deadline.compareTo(shortest) < 0 ? shortest : deadline);
   }
 
   /** Calls the method, and waits for its result. A method that runs again also calls again. */
@@ -96,7 +114,8 @@ public final class Target<O, X extends Exception> {
   }
 
   private Message message(String op) {
-    return Message.of(op).with(members);
+    if (within != null) Context.need("cancel");
+    return Message.of(op).with(members).with("within", within);
   }
 
   private Message named(String name, Target<?, ?> undo) {

@@ -1,11 +1,11 @@
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any, Generic, ParamSpec, TypeVar, overload
+from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar, overload
 
 from .._running.context import hooked, maybe_running, running
 from .._running.waiting import Done, Work, block, tracked
 from .._values.data import Codec, at, codec
-from .._wire.messages import Duration, Message, moment, text
+from .._wire.messages import Duration, Message, moment, seconds, text
 from .process import link
 from .target import Target, Undo, target_of, undo_members
 
@@ -43,24 +43,35 @@ class Remote(Target):
         return _as_declared(self, self.members(args, kwargs))
 
 
+def _deadline(within: Duration | None) -> Message:
+    if within is None:
+        return {}
+    link().need("cancel")
+    return {"within": max(seconds(within), 1e-6)}  # 0 is no deadline
+
+
+async def stop(ids: list[str], reason: str) -> None:
+    await request({"op": "stop", "invs": ids} | ({} if reason == "" else {"reason": text("a reason", reason)}))
+
+
 def _once(name: str | None, undo: Undo | None) -> Message:
     running("once", ": elsewhere use start(method, input, key=...)")
     return {"name": text("the name of a call made once", name), **undo_members(undo)}
 
 
 @overload
-def call(method: Callable[[], Work[R]], /, *, once: str | None = None, undo: Undo | None = None) -> Work[R]: ...
+def call(method: Callable[[], Work[R]], /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Work[R]: ...
 @overload
-def call(method: Callable[[], R], /, *, once: str | None = None, undo: Undo | None = None) -> Work[R]: ...
+def call(method: Callable[[], R], /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Work[R]: ...
 @overload
-def call(method: Callable[[I], Work[R]], input: I, /, *, once: str | None = None, undo: Undo | None = None) -> Work[R]: ...
+def call(method: Callable[[I], Work[R]], input: I, /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Work[R]: ...
 @overload
-def call(method: Callable[[I], R], input: I, /, *, once: str | None = None, undo: Undo | None = None) -> Work[R]: ...
-def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None = None) -> Any:
+def call(method: Callable[[I], R], input: I, /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Work[R]: ...
+def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Any:
     """Calls any method from an event loop, also a plain one: `await call(stock.reserve, 2)`."""
     target = target_of(method)
     options = _once(once, undo) if once is not None or undo else {}
-    return tracked(f"its call of {target.method.name}", _call(target, target.members(input) | options))
+    return tracked(f"its call of {target.method.name}", _call(target, target.members(input) | options | _deadline(within)))
 
 
 @overload
@@ -93,6 +104,27 @@ def later(when: Duration | datetime, method: Callable[P, object], /, *args: P.ar
     run.effect({"op": "tell", **target_of(method).members(args, kwargs), **moment(when)})
 
 
+class Status(NamedTuple):
+    """An invocation as it is now."""
+
+    status: str
+    """One of scheduled, queued, running, waiting, retrying, parked, failed, done and canceled."""
+    why: str
+    """Explains why it has not ended, or with which error it has."""
+    actor: str
+    """The actor of its current or last step, as `Type/id`."""
+    method: str
+    step: int
+    attempts: int
+    deadline: datetime | None
+
+
+async def _status(id: str) -> Status:
+    m = await request({"op": "status", "inv": id})
+    deadline = codec(datetime).decode(m["deadline"]) if "deadline" in m else None
+    return Status(m["status"], m.get("why", ""), f"{m['type']}/{m['actor']}", m["method"], m["step"], m["attempts"], deadline)
+
+
 class Invocation(Done, Generic[R]):
     """An invocation that is recorded. Any process can wait for it by its id."""
 
@@ -111,25 +143,42 @@ class Invocation(Done, Generic[R]):
     def aresult(self) -> Work[R]:
         return tracked("aresult", request({"op": "attach", "inv": self.id}, self._result))
 
+    def status(self) -> Status:
+        """Describes the invocation, without waiting for its end."""
+        return block(self.astatus(), "await invocation.astatus()")
+
+    def astatus(self) -> Work[Status]:
+        link().need("cancel")
+        return tracked("astatus", _status(self.id))
+
+    def cancel(self, reason: str = "") -> Done:
+        """Ends the waits and actions of the invocation and of its callees, with the error `canceled`, which they may catch.
+
+        It does not wait for the end, and does nothing after it. In a method it is recorded with the outcome.
+        """
+        link().need("cancel")
+        return Done("cancel", stop([self.id], reason))
+
 
 After = Duration | datetime | None
 
 
 @overload
-def start(method: Callable[[], Work[R]], /, *, key: str | None = None, after: After = None) -> Invocation[R]: ...
+def start(method: Callable[[], Work[R]], /, *, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[], R], /, *, key: str | None = None, after: After = None) -> Invocation[R]: ...
+def start(method: Callable[[], R], /, *, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[I], Work[R]], input: I, /, *, key: str | None = None, after: After = None) -> Invocation[R]: ...
+def start(method: Callable[[I], Work[R]], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[I], R], input: I, /, *, key: str | None = None, after: After = None) -> Invocation[R]: ...
-def start(method: Any, /, *input: Any, key: str | None = None, after: After = None) -> Invocation[Any]:
+def start(method: Callable[[I], R], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[R]: ...
+def start(method: Any, /, *input: Any, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[Any]:
     """Starts an invocation of its own, and returns when no failure can lose it.
 
-    Starts with the same key, for the same actor, are one invocation. After is a delay or a time.
+    Starts with the same key, for the same actor, are one invocation. After is a delay or a time. Within is a
+    deadline, counted from the end of that delay, at which the invocation is cancelled.
     """
     target = target_of(method)
-    m = {"op": "start", **target.members(input), **moment(after)}
+    m = {"op": "start", **target.members(input), **moment(after), **_deadline(within)}
     if key is not None:
         m["key"] = text("a key", key)
     return Invocation(request(m), target.method.result)

@@ -7,6 +7,7 @@ from typing import Any, Generic, TypeVar, cast, overload
 
 from .._running.context import context, hooked, running, within
 from .._running.guard import Watch
+from .._running.interrupt import interruptible
 from .._running.limit import Limit, limit_members
 from .._running.method import Answer
 from .._running.run import Run
@@ -43,6 +44,9 @@ def act(name: str, code: Callable[[str], R], undo: Undo | None = None, *, limit:
 
     After a try that may have happened, a Failure keeps the undo and the key: see `outcome_unknown`. A result that does
     not fit its type parks the invocation.
+
+    A cancel raises CancelledError in async code; plain code asks `cancelled()`. A value that the code still returns
+    is recorded. Otherwise act raises a PawlError with the code `canceled`, as all later actions do.
     """
     run, what = running("act"), f'the action "{text("the name of an action", name)}"'
     if not callable(code):
@@ -63,7 +67,7 @@ async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result:
         end: Message = {"op": "acted", "name": name}
         watch = Watch(run, name)
         try:
-            with within(context.get()._replace(action=name)), hooked("action", run.message["to"], name):
+            with within(context.get()._replace(action=name)), hooked("action", run.message["to"], name), interruptible(run):
                 with watch.step():
                     value = code(key)
                 if inspect.isawaitable(value):

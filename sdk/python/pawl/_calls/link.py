@@ -12,6 +12,7 @@ from typing import Any
 
 from .._running.context import context
 from .._running.execution import Execution, Instance
+from .._running.interrupt import interrupt_actions
 from .._running.run import Run, line_of, log
 from .._running.state import Type
 from .._running.waiting import Reply, block, running_loop
@@ -22,7 +23,7 @@ from .._wire.transport import Connection, Writer
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
-_ABILITIES: list[str] = []  # the newer ops that this package understands
+_ABILITIES = ["cancel"]  # the newer ops that this package understands
 
 
 class Link:
@@ -212,6 +213,11 @@ class Link:
             case "cancel":
                 if run := self.runs.get(m["run"]):
                     self._cancel(run)
+            case "interrupt":
+                if run := self.runs.get(m["run"]):
+                    run.interrupted = True
+                    if run.loop:
+                        self.workers.on_loop(run.loop, interrupt_actions, run)
             case "drop":
                 self._drop(m["obj"])
             case "ping":

@@ -70,8 +70,12 @@ def current() -> Current | None:
 
 
 def cancelled() -> bool:
-    """Reports whether the running method no longer counts. The task of an async method is also cancelled."""
-    return (context.get().run or running("cancelled")).over
+    """Reports whether the running method no longer counts, or a cancel has reached the action that asks.
+
+    Async code also gets a CancelledError.
+    """
+    run = context.get().run or running("cancelled")
+    return run.over or (run.interrupted and bool(context.get().action))
 
 
 def outside() -> AbstractContextManager[None]:

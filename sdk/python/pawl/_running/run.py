@@ -2,7 +2,7 @@
 
 import asyncio
 import logging
-from collections.abc import Coroutine, Mapping
+from collections.abc import Callable, Coroutine, Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol
 
@@ -55,6 +55,8 @@ class Run:
         self.link, self.writer, self.type_name, self.methods, self.message = link, writer, type_name, methods, message
         self.over = False  # it has ended, or no longer counts
         self.ended = False
+        self.interrupted = False  # a cancel has reached its actions
+        self.interrupts: list[Callable[[], None]] = []  # of the actions whose code runs
         self.hands_off = False  # its code names a way to start work on another thread
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
         self.actor: Any = None

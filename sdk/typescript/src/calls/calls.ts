@@ -1,7 +1,9 @@
 import { targetOf } from './actor.js'
 import { running } from '../running/context.js'
+import { statusOf, stop, type Status } from './cancel.js'
+import { link } from './process.js'
 import { call, request } from './request.js'
-import { moment, text, type Duration, type Fn, type Target } from '../wire/messages.js'
+import { moment, seconds, text, type Duration, type Fn, type Target } from '../wire/messages.js'
 
 /** A method of a reference or of `this`, which is named and not called. */
 export type Method<I extends unknown[], O = unknown> = (...input: I) => O
@@ -56,19 +58,35 @@ export interface StartOptions {
   key?: string
   /** A delay, or the time at which the method begins. */
   after?: Duration | Date
+  /** A deadline, counted from the end of the delay, at which the invocation is cancelled. */
+  within?: Duration
 }
 
 /** An invocation that is recorded. Any process can wait for it by its id. */
 export interface Invocation<O> {
   readonly id: string
   result(): Promise<O>
+  /** Describes the invocation, without waiting for its end. */
+  status(): Promise<Status>
+  /**
+   * Ends the waits and actions of the invocation and of its callees, with the error `canceled`, which they may catch.
+   * It does not wait for the end, and does nothing after it. In a method it is recorded with the outcome.
+   */
+  cancel(reason?: string): Promise<void>
 }
 
 /** Starts an invocation of its own. The promise resolves when no failure can lose it. */
 export function start<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [options?: StartOptions]>): Promise<Invocation<Awaited<O>>>
-export function start(method: Fn, input?: unknown, { key, after }: StartOptions = {}): Promise<Invocation<unknown>> {
-  return request({ op: 'start', ...targetOf(method, input), key: key === undefined ? key : text('a key', key), ...moment(after) }, id => attach(id as string))
+export function start(method: Fn, input?: unknown, { key, after, within }: StartOptions = {}): Promise<Invocation<unknown>> {
+  const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
+  if (deadline) link().need('cancel')
+  return request({ op: 'start', ...targetOf(method, input), key: key === undefined ? key : text('a key', key), ...moment(after), within: deadline }, id => attach(id as string))
 }
 
 /** Refers to an invocation by its id. */
-export const attach = <O = unknown>(id: string): Invocation<O> => ({ id, result: () => request({ op: 'attach', inv: text('an id', id) }) })
+export const attach = <O = unknown>(id: string): Invocation<O> => ({
+  id,
+  result: () => request({ op: 'attach', inv: text('an id', id) }),
+  status: () => statusOf(id),
+  cancel: reason => stop(id, reason),
+})

@@ -27,6 +27,9 @@ export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
  *
  * After a try that may have happened, a Failure keeps the undo and the key: see `outcomeUnknown`. A result that
  * is not data parks the invocation.
+ *
+ * A cancel aborts the `signal()` of the code. A value that the code still returns is recorded. Otherwise act throws
+ * a PawlError with the code `canceled`, as all later actions do.
  */
 export function act<T>(name: string, code: (key: string) => T, ...options: [undo?: Undo, limit?: Limit] | [limit: Limit, undo?: Undo]): Promise<Awaited<T>> {
   const run = running('act')
@@ -57,7 +60,7 @@ async function perform(run: Run, name: string, code: (key: string) => unknown, o
       else thrown = [e]
     }
     reply = await run.link.request({ op: 'acted', name, where, ...end }, run)
-    if (thrown) throw inDoubt(thrown[0], reply.unknown)
+    if (thrown && !reply.error) throw inDoubt(thrown[0], reply.unknown)
   }
   return valueOf(reply)
 }

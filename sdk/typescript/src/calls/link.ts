@@ -20,7 +20,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities: string[] = [] // the newer ops that this package understands
+const abilities = ['cancel'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -160,6 +160,8 @@ export class Link implements Receiver, Host {
         return this.runs.get(m.run)?.flush()
       case 'cancel':
         return this.#cancel(this.runs.get(m.run), new PawlError('canceled', 'this attempt no longer counts'))
+      case 'interrupt':
+        return this.runs.get(m.run)?.interrupt(new PawlError('canceled', 'the invocation is cancelled'))
       case 'drop':
         return this.#drop(m.obj!)
       case 'ping':

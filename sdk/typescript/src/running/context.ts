@@ -46,8 +46,8 @@ export function current(): Current | undefined {
   return m && { actor: m.to.join('/'), method: m.method, invocation: m.inv, step: m.step, attempt: m.try }
 }
 
-/** Returns a signal that is aborted when the running method no longer counts. */
-export const signal = (): AbortSignal => (context.getStore()?.run ?? running('signal')).signal()
+/** Returns a signal that is aborted when the running method no longer counts. In an action, a cancel aborts it too. */
+export const signal = (): AbortSignal => (context.getStore()?.run ?? running('signal')).signal(!!context.getStore()?.action)
 
 /** Runs code that belongs to no method, such as a timer that a method starts. */
 export function outside<T>(code: () => T): T {

@@ -64,6 +64,7 @@ export class Run {
   protected tails?: TailCall[]
   protected open?: Set<Work>
   #abort?: AbortController
+  #abortActions?: AbortController
 
   constructor(readonly link: Host, readonly type: Signature, readonly message: Message) {}
 
@@ -75,12 +76,18 @@ export class Run {
     return new PawlError('read_only', `${this.name} is read-only, and cannot ${deed}: remove it from readOnly`)
   }
 
-  signal(): AbortSignal {
-    return (this.#abort ??= new AbortController()).signal
+  signal(inAction: boolean): AbortSignal {
+    return (inAction ? (this.#abortActions ??= new AbortController()) : (this.#abort ??= new AbortController())).signal
+  }
+
+  /** Aborts the signal of the actions, and no other code. */
+  interrupt(reason: Error): void {
+    ;(this.#abortActions ??= new AbortController()).abort(reason)
   }
 
   cancel(reason: Error): void {
     this.over = true
+    this.interrupt(reason)
     ;(this.#abort ??= new AbortController()).abort(reason)
   }
 

@@ -1,0 +1,157 @@
+package local
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// recordStops is Send, and Finish (with o), for effects that cancel invocations.
+func (s *session) recordStops(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
+	e, open := s.e, *made
+	var err error
+	if open.Stops, err = e.stoppable(made.Stops); err != nil {
+		return 0, err
+	}
+	ef := new(e.effectsOf(&open))
+	ef.now = e.set.Now()
+	at, err := s.record(by, ef, o)
+	if err == nil {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		for _, x := range open.Stops {
+			e.spreadOrLeave(x.ID)
+		}
+	}
+	return at, err
+}
+
+// stoppable returns the stops that have an effect, and loads their invocations, so that the record
+// marks them.
+func (e *Engine) stoppable(stops []engine.Stop) (open []engine.Stop, err error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, x := range stops {
+		p, err := e.fetchOpen(x.ID)
+		if err != nil {
+			return nil, err
+		}
+		if p != nil && p.req.Undo == nil {
+			open = append(open, x)
+		}
+		e.rest()
+	}
+	return open, nil
+}
+
+// fetchOpen is fetch for an invocation that has not ended. mu is held.
+func (e *Engine) fetchOpen(id engine.ID) (*pending, error) {
+	p, err := e.find(id)
+	if p != nil && p.status != failed && err == nil {
+		p, err = e.fetch(id, engine.ID{})
+	}
+	if p == nil || p.status == failed {
+		return nil, err
+	}
+	return p, err
+}
+
+func stopOp(x engine.Stop, when time.Time) *record.ProgressOp {
+	return &record.ProgressOp{Invocation: x.ID, Name: x.Reason, When: when}
+}
+
+// spreadOrLeave spreads the cancel of an invocation. After an error the sweep does that. mu is held.
+func (e *Engine) spreadOrLeave(id engine.ID) {
+	p, err := e.fetchOpen(id)
+	if p != nil && err == nil {
+		err = e.spread(p)
+	}
+	if err != nil {
+		e.again.Warn("local engine: a cancel arrives late", "invocation", id.String(), "error", err)
+	}
+}
+
+// spread lets a cancel reach p and its callees, with rests in between. It may be repeated. mu is held.
+func (e *Engine) spread(p *pending) error {
+	m := p.mark()
+	switch {
+	case m == nil || p.status == ended:
+		return nil
+	case p.status == scheduled, p.status == parked, m.Early && !p.hosted() && p.child == nil && p.ending == nil:
+		_, err := e.conclude(p, &engine.Outcome{Failure: failureOf(p, engine.ErrCanceled, m.Reason)}, record.FlagStopped)
+		return err
+	}
+	p.interrupt()
+	if asks := p.asks(); len(asks) > 0 {
+		var replies []*record.ProgressOp
+		for i := range asks {
+			replies = append(replies, e.canceledReply(&asks[i], m))
+		}
+		if _, err := e.recordProgress(nil, record.OpReply, replies...); err != nil {
+			return err
+		}
+		e.searchDeadlock(p)
+	}
+	for c := range e.awaited(p) {
+		if c.nested() && c.req.Undo == nil {
+			if err := e.spread(c); err != nil {
+				return err
+			}
+		}
+	}
+	e.rest()
+	return nil
+}
+
+// canceledReply returns the op by which a cancel closes a question.
+func (e *Engine) canceledReply(a *engine.Ask, m *engine.Mark) *record.ProgressOp {
+	return &record.ProgressOp{
+		Invocation: a.Invocation, ID: a.ID, Name: a.Name, When: e.set.Now(), Actor: a.Actor, Method: a.Method,
+		Out: engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, m.Reason)},
+	}
+}
+
+// stopDue does the work for an entry of mapDue that is a deadline or a cancel. mu is held.
+func (e *Engine) stopDue(x engine.Stop, due time.Time) (engine.Position, error) {
+	p, err := e.fetchOpen(x.ID)
+	if p != nil && p.stop == nil && err == nil {
+		_, err = e.recordProgress(nil, record.OpStop, stopOp(x, e.set.Now()))
+	}
+	if p != nil && err == nil {
+		err = e.spread(p)
+	}
+	if err != nil {
+		return 0, err
+	}
+	return e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: x.ID, Due: due})
+}
+
+// Holders implements engine.Operator. It looks for the holder twice, since an invocation may go to
+// sleep or wake while the questions are read.
+func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID, err error) {
+	look := func(f *flow) (engine.Position, error) {
+		if id, held := f.holder(a); held {
+			ids = append(ids, id)
+		}
+		return 0, nil
+	}
+	if err := a.Check(); err != nil {
+		return nil, &engine.Error{Code: engine.ErrBadMethod, Err: err}
+	}
+	_, err = o.locked(look)
+	for q, more := (engine.AskQuery{Type: a.Type, ID: a.ID}), true; more && err == nil; more = q.From != "" {
+		var page []engine.Ask
+		page, q.From, err = o.Questions(ctx, q)
+		for i := range page {
+			ids = append(ids, page[i].Invocation)
+		}
+	}
+	if err == nil {
+		_, err = o.locked(look)
+	}
+	slices.SortFunc(ids, engine.ID.Compare)
+	return slices.Compact(ids), err
+}

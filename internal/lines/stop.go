@@ -1,0 +1,114 @@
+package lines
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
+)
+
+// abilityCancel has the ops holders, stop, status, defer and interrupt, and within in a request.
+const abilityCancel = "cancel"
+
+// canceller is a component outside of methods, and an attempt in one.
+type canceller interface {
+	Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error)
+	Stop(ctx context.Context, ids []engine.ID, reason string) error
+}
+
+// cancelRequest returns the waiter for a holders or a stop. An SDK cancels by ids, so that a line
+// which is sent again cannot meet a later invocation of the actor.
+func cancelRequest(by canceller, m *Message) waiter {
+	return func(ctx context.Context) (*engine.Outcome, error) {
+		if m.Op == "holders" {
+			ids, err := by.Holders(ctx, m.actor())
+			texts := []string{}
+			for _, id := range ids {
+				texts = append(texts, id.String())
+			}
+			return valued(texts), err
+		}
+		ids := make([]engine.ID, len(m.Invs))
+		for i, text := range m.Invs {
+			var err error
+			if ids[i], err = engine.ParseID(text); err != nil {
+				return nil, &engine.Error{Code: engine.ErrNotFound, Err: err}
+			}
+		}
+		return nil, by.Stop(ctx, ids, m.Reason)
+	}
+}
+
+// status returns the waiter for the description of an invocation. It leaves out the input and the
+// result, which only attach decodes.
+func status(c *dispatch.Component, m *Message) waiter {
+	return func(ctx context.Context) (*engine.Outcome, error) {
+		id, err := engine.ParseID(m.Inv)
+		if err != nil {
+			return nil, &engine.Error{Code: engine.ErrNotFound, Err: err}
+		}
+		info, err := c.Session().Operator().Invocation(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		inv := view.Of(&info)
+		inv.Input, inv.Value = nil, nil
+		return valued(inv), nil
+	}
+}
+
+// deferrals holds the deferred methods of a run, which are recorded beside the reader.
+type deferrals struct {
+	recorded chan struct{} // closed when the newest is; nil if there is none
+	refused  error
+}
+
+// deferMethod records a deferred method, behind the earlier ones.
+func (r *run) deferMethod(m *Message) {
+	recorded := make(chan struct{})
+	r.mu.Lock()
+	before := r.mu.deferrals.recorded
+	r.mu.deferrals.recorded = recorded
+	r.mu.Unlock()
+	r.beside(func(context.Context) {
+		defer close(recorded)
+		if before != nil {
+			<-before
+		}
+		_, err := m.call()
+		if err == nil && m.actor() != r.try.Self() {
+			err = errorf(engine.ErrBadMethod, "only a method of the same actor can be deferred: defer one that tells %v", m.actor())
+		}
+		if err == nil {
+			err = r.try.Defer(m.labelled(r.try), m.Method)
+		}
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.mu.deferrals.refused = cmp.Or(r.mu.deferrals.refused, err)
+	})
+}
+
+// awaitDeferrals returns when the deferred methods so far are recorded, or one is refused. No action
+// or call may begin without its cleanup.
+func (r *run) awaitDeferrals() error {
+	r.mu.Lock()
+	recorded := r.mu.deferrals.recorded
+	r.mu.Unlock()
+	if recorded == nil {
+		return nil
+	}
+	<-recorded
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.mu.deferrals.refused
+}
+
+// interruptOnCancel tells the application when a cancel reaches an action. An SDK without the
+// ability gets ErrCanceled at its next action.
+func (r *run) interruptOnCancel(a *dispatch.Action) {
+	if r.l.can(abilityCancel) {
+		a.OnCancel(func() { r.l.send(&Message{Op: "interrupt", Run: r.number}) })
+	}
+}

@@ -1,0 +1,54 @@
+package pawltest
+
+import "github.com/pawl-go/pawl/engine"
+
+// Cancels sets the maximum number of cancels in a schedule of [Explore]. Default 0. They are for
+// the invocations that the scenario begins with pawl.Go: each is cancelled at every step at which
+// it, or one of its callees, can fail. So prepare and check with pawl.Call, and accept both a
+// result and pawl.ErrCanceled from the future.
+func Cancels(n int) Option { return optionFunc(func(c *config) { c.cancels = n }) }
+
+// cancellable returns the invocation that a cancel at a place is for, or nil. w.mu is held.
+func (w *World) cancellable(p *place) *engine.Frame {
+	if root := p.run.Root(); w.mu.futures[root.ID] {
+		return root
+	}
+	return nil
+}
+
+// noteFutures notes the calls of the scenario that it does not wait for at once.
+func (w *World) noteFutures(e *engine.Effects) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, r := range e.Requests {
+		if r.Kind == engine.KindCall && !e.Awaited {
+			if w.mu.futures == nil {
+				w.mu.futures = map[engine.ID]bool{}
+			}
+			w.mu.futures[r.ID] = true
+		}
+	}
+}
+
+// cancel cancels the invocation of a place, while nothing runs.
+func (w *World) cancel(p *place) {
+	root := p.run.Root()
+	w.mu.Lock()
+	delete(w.mu.futures, root.ID)
+	w.mu.Unlock()
+	w.note(event{kind: started, text: "the client cancels its call, " + p.String()})
+	stop := &engine.Effects{Stops: []engine.Stop{{ID: root.ID, Reason: "cancelled by pawltest"}}}
+	if _, err := w.client.now().Send(engine.Attempt{}, stop); err != nil {
+		w.giveUp("the client cannot cancel its call to %v: %v", root.Actor, err)
+	}
+}
+
+// cancels counts the cancels of a schedule.
+func (s schedule) cancels() (n int) {
+	for _, f := range s.failures {
+		if f.cancel {
+			n++
+		}
+	}
+	return n
+}
