@@ -21,7 +21,7 @@ import (
 func (c *commands) benchCommand() *cobra.Command {
 	return cli.Noun("bench", "Measure Pawl on this machine",
 		c.benchOverhead(), c.benchCall(), c.benchSize(), c.benchReopen(), c.benchCheckpoint(), c.benchNeighbours(), c.benchMesh(),
-		c.benchQueue(), c.benchReplica(), c.benchHTTP(), c.benchServe(), c.benchRecovery(), c.benchKafka(), c.benchLanguages())
+		c.benchQueue(), c.benchReplica(), c.benchHTTP(), c.benchServe(), c.benchRecovery(), c.benchKafka(), c.benchLanguages(), c.benchLive())
 }
 
 func (c *commands) benchCall() *cobra.Command {
