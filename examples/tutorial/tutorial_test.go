@@ -119,6 +119,7 @@ func TestPages(t *testing.T) {
 		t.Errorf("docs/go.md has %d programs", n)
 	}
 	m.follow("docs/guides/order-service.md", "shop")
+	m.follow("docs/guides/live.md", "chat")
 	if len(m.steps) <= len(m.imported) {
 		t.Errorf("%d commands for %d programs: has their form changed?", len(m.steps), len(m.imported))
 	}

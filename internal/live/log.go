@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"strings"
 
 	"github.com/pawl-go/pawl/internal/overlay"
 )
@@ -33,10 +34,14 @@ var ErrNoLog = errors.New("the recorded value is not that of a log")
 
 // ParseHead is the reverse of Encode.
 func ParseHead(value []byte) (h Head, _ error) {
-	if !bytes.Contains(value, []byte(`"log"`)) || json.Unmarshal(value, &h) != nil || h.ID == "" || h.Stored < 1 || h.First < h.Stored || h.Next < h.First {
+	if !bytes.Contains(value, []byte(`"log"`)) || json.Unmarshal(value, &h) != nil || !isID(h.ID) || h.Stored < 1 || h.First < h.Stored || h.Next < h.First {
 		return Head{}, ErrNoLog
 	}
 	return h, nil
+}
+
+func isID(text string) bool {
+	return text != "" && strings.Trim(text, "0123456789abcdefghijklmnopqrstuvwxyz") == ""
 }
 
 // Encode returns the value of the cell.

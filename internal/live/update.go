@@ -65,7 +65,7 @@ func parseCursor(text string) (c cursor, err error) {
 	case len(parts) == 2:
 		c.log = parts[0]
 		c.next, _ = strconv.ParseInt(parts[1], 10, 64)
-		ok = c.next > 0 && c.String() == text && strings.Trim(c.log, "0123456789abcdefghijklmnopqrstuvwxyz") == "" && !strings.ContainsAny(c.log, "\r\n")
+		ok = c.next > 0 && c.String() == text && (c.log == "" || isID(c.log))
 	}
 	if !ok {
 		return cursor{}, &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf(

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strconv"
 	"strings"
@@ -32,6 +33,9 @@ type LogBounds struct {
 // follow serves GET /v1/actors/{type}/{id}/follow/{log}.
 func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
 	f, err := h.readers.Follow(h.rt, actorOf(r), r.PathValue("log"), cmp.Or(r.Header.Get(HeaderLastEvent), r.URL.Query().Get("after")))
+	if errors.Is(err, engine.ErrBadPayload) {
+		return problem(CodeBadRequest, "%s", errors.Unwrap(err))
+	}
 	if err != nil {
 		return err
 	}

@@ -35,6 +35,7 @@ public class Suite extends Actor {
   Instant at = Instant.EPOCH;
   byte[] raw = {};
   PawlMap<String, Integer> entries;
+  PawlLog<Integer> lines;
   transient int visits;
 
   public static void main(String[] arguments) {
@@ -66,6 +67,34 @@ public class Suite extends Actor {
   @Limited("BANK") public String limited() { return act("charge", String.class, key -> key, null, BANK); }
   public Object having(long value) { return SUMS.find(value).map(f -> List.of(f.ref().id(), f.value(), f.cursor())).toList(); }
   public Object tally() { return SUMS.count().entrySet().stream().map(e -> List.of(e.getKey(), e.getValue())).toList(); }
+
+  public Object recent(int n) { return List.of(lines.size(), lines.last(n)); }
+  public void speak() { act("speak", key -> { lines.preview("hi"); }); }
+
+  public void note(int n) {
+    lines.append(n);
+    lines.trim(5);
+  }
+
+  public List<String> observe(String how) throws Exception {
+    var seen = new java.util.concurrent.FutureTask<>(() -> {
+      var texts = new ArrayList<String>();
+      try (Feed<?> feed = how.equals("follow") ? B.follow("lines", Integer.class, "c0") : B.watch(Suite::peek, 0L)) {
+        for (var values = feed.iterator(); texts.size() < 3; ) {
+          Object u = values.next();
+          if (u instanceof Update.Entry<?> e) u = "entry " + e.cursor() + " " + e.value();
+          texts.add(u instanceof Update.Preview<?> p ? "preview " + p.cursor() + " " + p.text() : u.toString());
+        }
+      }
+      return texts;
+    });
+    new Thread(seen).start(); // which belongs to no method
+    try {
+      return seen.get();
+    } catch (java.util.concurrent.ExecutionException e) {
+      throw (Exception) e.getCause();
+    }
+  }
 
   public String between(Object[] range) {
     return SUMS.after((String) range[2]).find((Long) range[0], (Long) range[1]).findFirst().orElseThrow().ref().id();

@@ -8,10 +8,12 @@ from ._calls.calls import Invocation, Status, attach, call, later, once, start, 
 from ._calls.cancel import cancel, defer
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, answer, ask, on_answer, undone_id
+from ._calls.follow import Events, Stream, Update, follow, sse, watch
 from ._calls.schedule import Topic, schedule, unschedule
 from ._calls.target import Undo, undo
 from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
 from ._running.limit import Limit, limited
+from ._running.log import Log
 from ._running.map import Map
 from ._running.method import Answer
 from ._running.waiting import Done
@@ -26,4 +28,5 @@ __all__ = [
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
     "Status", "cancel", "defer",
     "Found", "Range", "Search", "acount", "count", "find",
+    "Events", "Log", "Stream", "Update", "follow", "sse", "watch",
 ]  # fmt: skip

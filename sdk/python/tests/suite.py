@@ -38,6 +38,7 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
     at: datetime = datetime.fromtimestamp(0, timezone.utc)
     raw: bytes = b""
     entries: pawl.Map[str, int]
+    lines: pawl.Log[int]
     _visits = 0
 
     def activate(self):
@@ -59,6 +60,22 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
     @pawl.read_only
     def peek(self, n):
         return self.add(n)
+
+    def note(self, n: int):
+        self.lines.append(n)
+        self.lines.trim(5)
+
+    def recent(self, n: int):
+        return [len(self.lines), self.lines.last(n)]
+
+    def speak(self):
+        pawl.act("speak", lambda _: self.lines.preview("hi"))
+
+    def observe(self, how: str):
+        with pawl.outside():
+            stream = pawl.follow(b.lines, "c0") if how == "follow" else pawl.watch(b.peek, 0)
+            seen = [u for _, u in zip(range(3), stream)]
+        return [f"{u.kind} {u.cursor} {u.value or u.text}" if how == "follow" else str(u) for u in seen]
 
     def push(self, item):
         self.items.append(item)

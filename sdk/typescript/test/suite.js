@@ -35,11 +35,31 @@ class Suite extends pawl.Actor {
   at = new Date(0)
   raw = new Uint8Array()
   entries = pawl.map()
+  lines = pawl.log()
   #visits = 0
 
   async activate() {
     if (this.id === 'broken') throw errors.refused()
     this.#visits += 100
+  }
+  note(n) {
+    this.lines.append(n)
+    this.lines.trim(5)
+  }
+  async recent(n) {
+    return [await this.lines.length(), await this.lines.last(n)]
+  }
+  async speak() {
+    await pawl.act('speak', () => this.lines.preview('hi'))
+  }
+  observe(how) {
+    return pawl.outside(async () => {
+      const seen = []
+      for await (const u of how === 'follow' ? pawl.follow(b.lines, 'c0') : pawl.watch(b.peek, 0)) {
+        if (seen.push(how === 'follow' ? `${u.kind} ${u.cursor} ${u.value ?? u.text}` : String(u)) === 3) break
+      }
+      return seen
+    })
   }
   async deactivate() {
     if (this.id === 'loud') await pawl.start(b.echo, 'gone')

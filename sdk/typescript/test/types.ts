@@ -1,6 +1,6 @@
 // Mistakes that the type checker must refuse. This file is checked, and never run.
 
-import { act, Actor, ask, find, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
+import { act, Actor, ask, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
 
 export class Shop extends Actor {
   seats = map<number>()
@@ -44,6 +44,20 @@ export class Shop extends Actor {
     onAnswer(await ask<number>('a'), this.decided)
     // @ts-expect-error: wrong result of the tail call
     return tail(shop.add, 1)
+  }
+}
+
+export class Talk extends Actor {
+  said = log<string>()
+
+  async speak(): Promise<number> {
+    // @ts-expect-error: wrong entry
+    this.said.append(1)
+    for await (const u of follow(Talk.ref('t').said)) if (u.kind === 'entry') return u.value.length
+    for await (const n of watch(Talk.ref('t').speak)) return n
+    // @ts-expect-error: a method is no log
+    follow(Talk.ref('t').speak)
+    return 0
   }
 }
 

@@ -16,10 +16,11 @@ final class Actions {
     Message reply = Context.request(begin).await();
     while (reply.has("key")) {
       String key = reply.text("key");
+      var ofTry = inside.inTurn(reply.number("turn"));
       var end = Message.of("acted").with("name", name);
       T value = null;
       try {
-        value = run.instance.guard.watch(run, name, () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> run.interruptible(() -> code.run(key)))));
+        value = run.instance.guard.watch(run, name, () -> ofTry.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> run.interruptible(() -> code.run(key)))));
       } catch (Throwable e) {
         if (!(e instanceof Retry) && !Network.caused(e)) throw failed(run, end, e);
         end.with(e instanceof Retry ? Errors.ending(e, null) : Errors.again(e));

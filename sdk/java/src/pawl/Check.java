@@ -70,6 +70,7 @@ final class Check {
   private static Codec codecOfField(Layout layout, Sample sample) {
     for (var cell : layout.cells) if (!sample.map && cell.name().equals(sample.field)) return cell.codec();
     for (var map : layout.maps) if (sample.map && map.field().getName().equals(sample.field)) return map.value();
-    throw new PawlError("bad_state", "only one of them is a map");
+    for (var log : layout.logs) if (sample.map && log.field().getName().equals(sample.field)) return log.entry();
+    throw new PawlError("bad_state", "only one of them is a map or a log");
   }
 }

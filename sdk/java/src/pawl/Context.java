@@ -3,10 +3,18 @@ package pawl;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** The run, labels and action of the code on a thread. Each may be null. */
-record Context(Run run, Map<String, String> labels, String action) {
+/** The run, labels and action of the code on a thread. Each may be null. The turn tells the tries of an action apart. */
+record Context(Run run, Map<String, String> labels, String action, long turn) {
   private static final Context OUTSIDE = new Context(null, null, null);
   private static final ThreadLocal<Context> CURRENT = ThreadLocal.withInitial(() -> OUTSIDE);
+
+  Context(Run run, Map<String, String> labels, String action) {
+    this(run, labels, action, 0);
+  }
+
+  Context inTurn(long turn) {
+    return new Context(run, labels, action, turn);
+  }
 
   static Context get() {
     return CURRENT.get();

@@ -26,6 +26,7 @@ final class Hosted extends Layout {
         throw new PawlError("bad_method", "the factory must make a new " + type.of.getName() + ", without a proxy: move annotations such as @Transactional to a service");
       }
       for (var map : maps) Unchecked.set(map.field(), actor, new PawlMap<>(actor, map));
+      for (var log : logs) Unchecked.set(log.field(), actor, new PawlLog<>(actor, log));
       return actor;
     } finally {
       Actor.NEXT_ID.remove();

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** The fields of a class of actors, and its description for the engine. The constructor throws a PawlError for a mistake. */
 class Layout {
-  /** A durable field that is not a map. */
+  /** A durable field that is neither a map nor a log. */
   record Cell(Field field, String path, Codec codec) {
     String name() {
       return field.getName();
@@ -29,9 +29,12 @@ class Layout {
 
   record MapCell(Field field, Codec key, Codec value) {}
 
+  record LogCell(Field field, Codec entry) {}
+
   final ActorType type;
   final List<Cell> cells = new ArrayList<>();
   final List<MapCell> maps = new ArrayList<>();
+  final List<LogCell> logs = new ArrayList<>();
   final Message description;
 
   Layout(Class<? extends Actor> of) {
@@ -46,6 +49,7 @@ class Layout {
     var shape = Shape.of(type.of).resolve(field.getGenericType());
     try {
       if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.of(shape.argument(1), path)));
+      else if (shape.raw() == PawlLog.class) logs.add(new LogCell(field, Codec.of(shape.argument(0), path)));
       else cells.add(new Cell(field, path, Codec.ofField(shape, path)));
     } catch (PawlError e) {
       throw new PawlError(e.code(), e.getMessage() + ". If the field is not state, make it transient");
@@ -64,7 +68,8 @@ class Layout {
     return new Message()
         .with("methods", type.methods.keySet())
         .with("readonly", methods.stream().filter(m -> m.isAnnotationPresent(ReadOnly.class)).map(Method::getName).toList())
-        .with("fields", fields.stream().map(Field::getName).toList())
+        .with("fields", fields.stream().filter(f -> f.getType() != PawlLog.class).map(Field::getName).toList())
+        .with("logs", logs.isEmpty() ? null : logs.stream().map(log -> log.field().getName()).toList())
         .with("was", was)
         .with("limits", limits.members().isEmpty() ? null : limits)
         .with("indexes", indexes.isEmpty() ? null : indexes)

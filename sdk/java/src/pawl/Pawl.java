@@ -213,7 +213,7 @@ public final class Pawl {
     var c = Context.get();
     var labels = new TreeMap<String, String>(c.labels() == null ? Map.of() : c.labels());
     labels.put(name, Objects.requireNonNull(value));
-    return new Context(c.run(), labels, c.action()).within(code::run);
+    return new Context(c.run(), labels, c.action(), c.turn()).within(code::run);
   }
 
   public static <X extends Exception> void withLabel(String name, String value, Block<X> code) throws X {

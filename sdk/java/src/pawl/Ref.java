@@ -107,6 +107,19 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     run.effect(Message.of("defer").with(target(method, null).members));
   }
 
+  /**
+   * Returns the entries of a {@link PawlLog}, and then each change. After is the cursor of the last update that the
+   * client has, null for all entries, or "-20" for the last 20. A cursor is valid in every process and after every
+   * failure. The feed waits while the engine is away.
+   */
+  public <V> Feed<Update<V>> follow(String log, Class<V> entries, String after) {
+    return Feed.follow(this, log, entries, after);
+  }
+
+  /** See {@link Target#watch}. */
+  public <I, O> Feed<O> watch(Method1<A, I, O, ?> method, I input) { return target(method, input).watch(); }
+  public <O> Feed<O> watch(Method0<A, O, ?> method) { return target(method).watch(); }
+
   /** Removes a schedule of this actor. */
   public void unschedule(String name) {
     Context.change(Message.of("unschedule").with("name", name).with("to", to()));

@@ -113,6 +113,14 @@ public final class Target<O, X extends Exception> {
     Context.change(message("schedule").with("name", name).with(when.members));
   }
 
+  /**
+   * Returns the results of a read-only method: now, and whenever they differ. The method runs after committed writes to
+   * its actor, at most every 50 ms, so states may be skipped. Its error ends the feed, as a Failure with its code.
+   */
+  public Feed<O> watch() {
+    return new Feed<>(message("watch"), sent -> method.result().read("the result", Feed.value(sent)));
+  }
+
   private Message message(String op) {
     if (within != null) Context.need("cancel");
     return Message.of(op).with(members).with("within", within);

@@ -63,10 +63,10 @@ def _decode_strictly(of: Type, sample: Message) -> None:
     if "method" in sample:
         method = of.methods[sample["method"]]
         kept = method.input(method.arguments({"input": value}), {}).get("input")
-    elif sample.get("map", False) != (name in of.maps):
-        raise Mismatch("only one of them is a map")
+    elif sample.get("map", False) != (name in of.maps or name in of.logs):
+        raise Mismatch("only one of them is a map or a log")
     else:
-        codec = of.maps[name][1] if name in of.maps else of.fields[name]
+        codec = of.maps[name][1] if name in of.maps else of.logs.get(name) or of.fields[name]
         kept = uncompared(name, codec, at(name, codec.decode, value))
     for path in lost(name, value, kept):
         raise Mismatch(f"{path} would be lost")

@@ -1,10 +1,12 @@
 import inspect
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeVar
 
 from .._running.context import context
 from .._running.guard import check_assignment
 from .._running.method import method_of
+from .._running.state import entry_codec, public_hints
+from .._values.codec import Codec
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import Remote
 
@@ -59,9 +61,17 @@ class Actor:
 
     @classmethod
     def ref(cls: type[A], id: str) -> A:
-        """Refers to the actor with this id, wherever it runs. It needs no creation, and has only methods."""
+        """Refers to the actor with this id, wherever it runs. It needs no creation, and has only methods, and logs for `follow`."""
         reference: A = cls.__pawl_reference__(text("the id of an actor", id))
         return reference
+
+
+class RemoteLog(NamedTuple):
+    """A log of a reference, which only `follow` takes."""
+
+    to: list[str]
+    cell: str
+    entry: Codec
 
 
 class _Reference:
@@ -69,13 +79,18 @@ class _Reference:
 
     __slots__ = ("id",)
     __pawl_type__: ClassVar[str]
-    _class: ClassVar[type]
+    _class: ClassVar[type[Actor]]
 
     def __init__(self, id: str) -> None:
         self.id = id
 
     def __getattr__(self, name: str) -> Any:
         function = None if name[0] == "_" else getattr(self._class, name, None)
+        if function is None and name[0] != "_" and (entry := entry_codec(public_hints(self._class).get(name))):
+            was: dict[str, str] = self._class.__pawl_options__["was"] or {}
+            cell = was.get(name, name)
+            setattr(type(self), name, property(lambda ref: RemoteLog([ref.__pawl_type__, ref.id], cell, entry)))
+            return getattr(self, name)
         if not inspect.isfunction(function):
             raise AttributeError(f"{name} is not a public method of the actor: to read a field, add a method that returns it")
         method = method_of(function)

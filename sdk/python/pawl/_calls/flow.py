@@ -67,7 +67,7 @@ async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result:
         end: Message = {"op": "acted", "name": name}
         watch = Watch(run, name)
         try:
-            with within(context.get()._replace(action=name)), hooked("action", run.message["to"], name), interruptible(run):
+            with within(context.get()._replace(action=name, turn=reply.get("turn", 0))), hooked("action", run.message["to"], name), interruptible(run):
                 with watch.step():
                     value = code(key)
                 if inspect.isawaitable(value):
@@ -157,7 +157,7 @@ def answer(id: str, value: object, /) -> Done: ...
 def answer(actor: Actor, name: str, value: object, /) -> Done: ...
 def answer(of: str | Actor, /, *rest: object) -> Done:
     """Answers a question: by its id, or by its actor and name. The first answer counts."""
-    run, _, action, _ = context.get()
+    run, _, action, *_ = context.get()
     if run and not action:
         raise PawlError("bad_method", "an answer counts at once, whatever becomes of the method: give it inside act")
     value = loose("the answer", rest[0 if isinstance(of, str) else 1])

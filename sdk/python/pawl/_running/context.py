@@ -18,6 +18,7 @@ class Context(NamedTuple):
     labels: dict[str, str] | None = None
     action: str = ""
     origin: "Run | None" = None  # the method that has begun this code with outside
+    turn: int = 0  # tells the tries of an action apart
 
 
 context = ContextVar("pawl", default=Context())
@@ -34,7 +35,7 @@ def within(c: Context) -> Generator[None, None, None]:
 
 def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
-    run, _, action, _ = context.get()
+    run, _, action, *_ = context.get()
     if run and run.over:
         raise PawlError("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
     if action:

@@ -14,6 +14,7 @@ from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, key_cod
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message
+from .log import Log
 from .map import Map
 from .method import method_of
 
@@ -27,6 +28,11 @@ def public_hints(cls: type) -> dict[str, Any]:
     return {name: hint for name, hint in hints.items() if (typing.get_origin(hint) or hint) not in (typing.ClassVar, typing.Final)}
 
 
+def entry_codec(hint: Any) -> Codec | None:
+    """Returns the codec of the entries, if the annotation is that of a log."""
+    return codec((*typing.get_args(hint), Any)[0]) if (typing.get_origin(hint) or hint) is Log else None
+
+
 class Type:
     """A class that this process hosts. The constructor raises an error if the class has a mistake."""
 
@@ -38,22 +44,26 @@ class Type:
         self.methods = {name: method_of(f) for name, f in public.items() if inspect.isfunction(f)}
         self.fields: dict[str, Codec] = {}
         self.maps: dict[str, tuple[Codec, Codec, bool]] = {}
+        self.logs: dict[str, Codec] = {}
         for name, hint in public_hints(cls).items():
             try:
                 if typing.get_origin(hint) is Map:
                     key, value = typing.get_args(hint)
                     self.maps[name] = key_codec(key), codec(value), has_integer_keys(key)
+                elif entry := entry_codec(hint):
+                    self.logs[name] = entry
                 else:
                     self.fields[name] = codec(hint)
             except Mismatch as e:
                 raise Mismatch(f"{self.name}.{name}{e}. If the field is not state, name it _{name}") from None
-        self.attributes = {"id", *self.fields, *self.maps}
+        self.attributes = {"id", *self.fields, *self.maps, *self.logs}
         self.blank = State(self, "blank").first
         self.description = {
             "methods": list(self.methods),
             "readonly": [name for name, m in self.methods.items() if hasattr(m.function, "__pawl_read_only__")],
             "limits": {name: limit for name, m in self.methods.items() if (limit := getattr(m.function, "__pawl_limit__", None))},
             "fields": [*self.fields, *self.maps],
+            **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
         }
 
@@ -68,6 +78,8 @@ class State:
         self._values["id"] = id
         for name, codecs in of.maps.items():
             self._values[name] = Map(self.actor, name, *codecs)
+        for name, entry in of.logs.items():
+            self._values[name] = Log(self.actor, name, entry)
         for name in of.fields:
             default: Any = getattr(of.cls, name, dataclasses.MISSING)
             if default.__class__ is dataclasses.Field:

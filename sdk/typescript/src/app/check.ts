@@ -5,6 +5,7 @@ import { link } from '../calls/process.js'
 import { Type } from './type.js'
 import { errorOf } from '../wire/errors.js'
 import type { Link } from '../calls/link.js'
+import { LogField } from '../running/log.js'
 import { Entries } from '../running/map.js'
 import { restore } from '../wire/marks.js'
 import type { Fields } from '../wire/messages.js'
@@ -69,7 +70,7 @@ async function misfit(type: Type, { field, map = false, method, value: plain, ma
   }
   const state = type.make('check')
   const first = state.object[field]
-  if (map !== first instanceof Entries) return 'only one of them is a map'
+  if (map !== (first instanceof Entries || first instanceof LogField)) return 'only one of them is a map or a log'
   if (map) return undefined
   state.load({ [field]: value })
   return value === undefined ? undefined : difference(field, first, state.object[field])

@@ -2,6 +2,7 @@ import { Actor, construct, type ActorClass } from '../calls/actor.js'
 import { nameOf } from '../calls/names.js'
 import type { Hosted } from '../running/execution.js'
 import { limitsOf } from '../running/limit.js'
+import { LogField } from '../running/log.js'
 import { State } from '../running/state.js'
 import { seconds, text, type Fields, type Fn } from '../wire/messages.js'
 
@@ -26,11 +27,15 @@ export class Type implements Hosted {
       if (!this.methods.has(name)) throw new TypeError(`readOnly or input of ${this.name} names ${name}, which is none of its methods`)
     }
     this.#blank = this.make('blank')
+    const { object } = this.#blank
+    const fields = Object.getOwnPropertyNames(object).filter(name => name !== 'id')
+    const logs = fields.filter(name => object[name] instanceof LogField)
     this.description = {
       methods: [...this.methods.keys()],
       readonly: of.readOnly,
       limits: of.limits && limitsOf(of.limits),
-      fields: Object.getOwnPropertyNames(this.#blank.object).filter(name => name !== 'id'),
+      fields: fields.filter(name => !logs.includes(name)),
+      logs: logs.length > 0 ? logs : undefined,
       indexes: of.indexes,
       was: of.was,
       idle: of.idle && seconds(of.idle),

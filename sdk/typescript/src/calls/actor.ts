@@ -1,5 +1,6 @@
 import { call } from './request.js'
 import { context } from '../running/context.js'
+import type { Log } from '../running/log.js'
 import { data } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
 import type { Limit } from '../running/limit.js'
@@ -8,9 +9,16 @@ import { text, type Duration, type Fn, type Target } from '../wire/messages.js'
 
 type Hidden = 'activate' | 'deactivate' | 'then' | `_${string}`
 
-/** An actor as others see it: each method returns a promise. */
+declare const entry: unique symbol
+
+/** A log of a reference, which only `follow` takes. */
+export interface LogRef<V> {
+  readonly [entry]: V
+}
+
+/** An actor as others see it: each method returns a promise, and each log can be followed. */
 export type Ref<A> = {
-  readonly [M in keyof A as M extends Hidden ? never : A[M] extends Fn ? M : never]: A[M] extends (...input: infer I) => infer O
+  readonly [M in keyof A as M extends Hidden ? never : A[M] extends Fn | Log<any> ? M : never]: A[M] extends Log<infer V> ? LogRef<V> : A[M] extends (...input: infer I) => infer O
     ? I extends [unknown?]
       ? (...input: I) => Promise<Awaited<O>>
       : 'a method of an actor has at most one parameter'
@@ -74,23 +82,25 @@ export function construct(of: ActorClass, id: string): Actor {
 export const self = <A extends Actor>(actor: A): Ref<A> => refer(actor.constructor, actor.id)
 
 const target = Symbol('target')
+const owner = Symbol('owner')
 
-const methods: ProxyHandler<{ to: Target['to'] }> = {
-  get({ to }, method) {
+const methods: ProxyHandler<Reference> = {
+  get({ to, of }, method) {
     if (method === target) return to
     if (typeof method === 'symbol' || method === 'then' || method === 'toJSON') return undefined
     const remote = (input?: unknown) => call({ op: 'call', to, method, input: data('input', input) })
     remote[target] = { to, method }
+    remote[owner] = of
     return remote
   },
 }
 
 class Reference {
-  constructor(readonly to: Target['to']) {}
+  constructor(readonly to: Target['to'], readonly of: Function) {}
 }
 
 /** @internal Returns a reference to an actor of a class. */
-export const refer = <A>(c: Function, id: string): Ref<A> => new Proxy(new Reference([nameOf(c), text('the id of an actor', id)]), methods) as Ref<A>
+export const refer = <A>(c: Function, id: string): Ref<A> => new Proxy(new Reference([nameOf(c), text('the id of an actor', id)], c), methods) as unknown as Ref<A>
 
 /** @internal Returns the name of an actor that is given as a reference, or as `this`. */
 export function actorOf(actor: object): Target['to'] {
@@ -107,4 +117,11 @@ export function targetOf(method: Fn, input?: unknown): Target & { input: unknown
   const run = context.getStore()?.run
   for (const [name, own] of run?.type.methods ?? []) if (own === method) return { to: run!.message.to, method: name, input }
   throw new PawlError('bad_method', 'a method of an actor is needed here, and then its input: write (Type.ref(id).method, input) or (this.method, input), without calling it. For any other function there is act')
+}
+
+/** @internal Returns the members of a message for a log of a reference. */
+export function logOf(log: object): { to: Target['to']; map: string } {
+  const { [target]: named, [owner]: of } = (log ?? {}) as { [target]?: Target; [owner]?: ActorClass }
+  if (typeof log !== 'function' || !named || !of || named.method in of.prototype) throw new TypeError('follow needs a log of a reference: write follow(Type.ref(id).field)')
+  return { to: named.to, map: of.was?.[named.method] ?? named.method }
 }

@@ -43,12 +43,12 @@ async function perform(run: Run, name: string, code: (key: string) => unknown, o
   const where = run.link.where?.()
   let reply = await run.link.request({ op: 'act', name, ...options, where }, run)
   while (reply.key) {
-    const key = reply.key
+    const { key, turn } = reply
     let end: Fields
     let thrown: [unknown] | undefined
     let happened: true | undefined
     try {
-      const inside = () => context.run({ ...context.getStore(), action: name }, () => hooked('action', run.message.to, name, () => code(key)))
+      const inside = () => context.run({ ...context.getStore(), action: name, turn }, () => hooked('action', run.message.to, name, () => code(key)))
       const value = await (run.guard?.watch(run, name, inside) ?? inside())
       happened = true
       end = { value: data(`the result of the action "${name}"`, value) }

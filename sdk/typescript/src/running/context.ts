@@ -10,6 +10,7 @@ export interface Context {
   run?: Run
   origin?: Run // the method that has begun this code with outside
   action?: string
+  turn?: number // tells the tries of an action apart
   labels?: Labels
 }
 

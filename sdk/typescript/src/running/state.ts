@@ -2,6 +2,7 @@
 
 import { data, received } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
+import { LogField } from './log.js'
 import { Entries } from './map.js'
 import { addMarks, partsOf, restore, textOf } from '../wire/marks.js'
 import type { Fields } from '../wire/messages.js'
@@ -41,7 +42,7 @@ export class State {
   /** Blank is the state of another new object of the class. */
   constructor(readonly type: string, readonly object: Fields, readonly blank?: State) {
     for (const [name, value] of Object.entries(object)) {
-      if (value instanceof Entries) {
+      if (value instanceof Entries || value instanceof LogField) {
         value.bind(object, name)
         continue
       }

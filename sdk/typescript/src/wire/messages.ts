@@ -39,6 +39,7 @@ export interface Message extends Target {
   answer?: boolean
   unknown?: boolean
   key?: string
+  turn?: number
   labels?: Labels
   can?: string[]
   within?: number

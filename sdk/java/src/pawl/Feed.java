@@ -1,0 +1,135 @@
+package pawl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/**
+ * The values of {@link Ref#follow} or {@link Target#watch}. One thread iterates over them, and waits for each; any
+ * thread may close the feed, which ends the iteration. Nothing is queued for a slow reader.
+ */
+public final class Feed<T> implements Iterable<T>, AutoCloseable {
+  private static final AtomicLong READERS = new AtomicLong();
+  private static final int HEARTBEAT = 15; // seconds
+
+  private final Link link = App.link();
+  private final Message request;
+  private final Function<Message, T> convert;
+  private final Queue<Message> unread = new ArrayDeque<>();
+  private Reply waiting; // guarded by this
+  private volatile boolean closed;
+
+  Feed(Message request, Function<Message, T> convert) {
+    if (Context.maybeRunning(request.text("op")) != null) {
+      throw new PawlError("bad_method", request.text("op") + " is for clients, and would hold the actor: subscribe to a Topic instead");
+    }
+    link.need("live");
+    this.request = request.with("reader", READERS.incrementAndGet());
+    this.convert = convert;
+  }
+
+  static <V> Feed<Update<V>> follow(Ref<?> of, String name, Class<V> entries, String after) {
+    var log = new Layout(of.type()).logs.stream().filter(cell -> cell.field().getName().equals(name)).findFirst()
+        .orElseThrow(() -> new PawlError("bad_method", of.type().getSimpleName() + " has no PawlLog " + name));
+    if (!entries.isAssignableFrom(log.entry().type)) throw new PawlError("bad_method", "the entries of " + name + " are " + log.entry().type.getName());
+    var was = log.field().getAnnotation(Was.class);
+    var request = Message.of("follow").with("to", of.to()).with("map", was == null ? name : was.value()).with("cursor", after);
+    return new Feed<>(request, u -> switch (u.text("kind")) {
+      case "entry" -> new Update.Entry<>(u.text("cursor"), u.number("position"), log.entry().<V>read("the entry " + u.number("position"), value(u)));
+      case "preview" -> new Update.Preview<>(u.text("cursor"), u.text("action"), u.number("try"), u.text("text"), u.has("cut"));
+      case "reset" -> new Update.Reset<>(u.text("cursor"), u.text("reason"));
+      default -> new Update.Gap<>(u.text("cursor"), u.number("position"));
+    });
+  }
+
+  /** Returns the value of an update or a result, with its marks. */
+  static Json value(Message sent) {
+    return sent.get("value") instanceof Json json ? new Json(json.text(), sent.text("marks")) : null;
+  }
+
+  @Override
+  public Iterator<T> iterator() {
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        while (!closed && unread.isEmpty()) unread.addAll(fetch());
+        return !closed;
+      }
+
+      @Override
+      public T next() {
+        if (unread.isEmpty() && !hasNext()) throw new NoSuchElementException();
+        return convert.apply(unread.remove());
+      }
+    };
+  }
+
+  /**
+   * Writes the values as server-sent events, to the body of a response of the type text/event-stream, and closes the
+   * feed when the client has gone. Each message has the JSON of an update or a result. Its id is the cursor, which a
+   * browser's EventSource sends as Last-Event-ID when it comes back. An error is logged, and its code sent as the
+   * event "end".
+   */
+  public void sse(OutputStream body) {
+    request.with("within", HEARTBEAT);
+    try {
+      for (String text = "retry: 1000\n\n"; ; text = events()) {
+        body.write(text.getBytes(UTF_8));
+        body.flush();
+        if (closed) return;
+      }
+    } catch (IOException gone) {
+      close();
+    }
+  }
+
+  private String events() {
+    var text = new StringBuilder();
+    try {
+      for (Message sent : fetch()) {
+        sent.members().remove("marks");
+        boolean result = sent.text("kind").equals("result");
+        Json.write(text.append(result ? "" : "id: " + sent.text("cursor") + "\n").append("data: "), result ? sent.get("value") : sent, 0);
+        text.append("\n\n");
+      }
+    } catch (Failure e) {
+      Log.warn("a stream of events ends: " + e.getMessage());
+      Json.write(text.append("event: end\ndata: "), new Message().with("code", e.code()), 0);
+      text.append("\n\n");
+    }
+    return text.isEmpty() ? ":\n\n" : text.toString();
+  }
+
+  private List<Message> fetch() {
+    try {
+      Reply reply;
+      synchronized (this) {
+        if (closed) return List.of();
+        reply = waiting = link.request(new Message().with(request), null);
+      }
+      var in = new JsonReader(reply.await().<Json>get("value").text());
+      List<Message> batch = in.list(() -> new Message(in.object(member -> member.equals("value") ? in.raw() : in.value(0))));
+      if (!batch.isEmpty()) request.with("cursor", batch.get(batch.size() - 1).text("cursor"));
+      return batch;
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (closed) return;
+    closed = true;
+    if (waiting != null) waiting.done().complete(new Message().with("value", new Json("[]")));
+    link.send(Message.of("forget").with("reader", request.number("reader")));
+  }
+}

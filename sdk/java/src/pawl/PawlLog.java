@@ -1,0 +1,120 @@
+package pawl;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * A field to which entries are appended, at the same cost at any length. Declare it without a value:
+ * {@code PawlLog<Message> messages;}. Clients read it as it grows, with {@link Ref#follow}. Entries have positions from
+ * 1, and never change.
+ */
+public final class PawlLog<V> implements Iterable<V> {
+  private static final int PAGE = 256;
+  private static final int PREVIEW_LIMIT = 1 << 20; // the engine cuts a longer text
+
+  /** An entry is its position, its value, and perhaps its marks. */
+  private record Page(long first, long next, List<List<Json>> entries) {
+    long following() {
+      return entries.isEmpty() ? next : position(entries.get(entries.size() - 1)) + 1;
+    }
+  }
+
+  private final Actor owner;
+  private final Codec codec;
+  private final String name;
+
+  PawlLog(Actor owner, Layout.LogCell cell) {
+    this.owner = owner;
+    codec = cell.entry();
+    name = cell.field().getName();
+  }
+
+  /** The value cannot be null. */
+  public void append(V value) {
+    run().effect(message("append").with("value", codec.write(name + "[...]", Objects.requireNonNull(value))));
+  }
+
+  /** Keeps the last n entries. Each call frees the space of at most 10,000 others; {@code trim(0)} frees all. */
+  public void trim(long n) {
+    run().effect(message("trim").with("limit", count(n)));
+  }
+
+  public long size() {
+    Page page = page(0, 0);
+    return page.next - page.first;
+  }
+
+  /** Returns the last n entries, the oldest first. */
+  public List<V> last(int n) {
+    return count(n) == 0 ? List.of() : from(-n).map(Map.Entry::getValue).toList();
+  }
+
+  /** Returns positions and entries, from a first position to the one that is the last now. It reads them page by page. */
+  public Stream<Map.Entry<Long, V>> entries(long first) {
+    return from(count(first));
+  }
+
+  @Override
+  public Iterator<V> iterator() {
+    return entries(1).map(Map.Entry::getValue).iterator();
+  }
+
+  /**
+   * In an action: shows text to those who follow the log, until the try fails or the step ends. The text is never
+   * recorded. Beyond 1 MiB it is dropped, and readers see {@link Update.Preview#cut}.
+   */
+  public void preview(String text) {
+    var c = Context.get();
+    if (c.action() == null || c.run().instance.actor != owner) {
+      throw new PawlError("not_in_method", "preview works only in an action of the log's actor, on its thread: call it inside act");
+    }
+    if (text.isEmpty()) return;
+    Link link = c.run().link;
+    link.need("live");
+    var m = message("preview").with("run", c.run().number).with("name", c.action()).with("turn", c.turn());
+    synchronized (link) { // so that it cannot reach the next connection
+      if (!c.run().over) link.send(m.with("text", text.substring(0, Math.min(text.length(), PREVIEW_LIMIT))));
+    }
+  }
+
+  /** A negative position counts from the end. */
+  private Stream<Map.Entry<Long, V>> from(long position) {
+    Page first = page(position, PAGE);
+    return Stream.iterate(first, Objects::nonNull, page -> page.following() < first.next ? page(page.following(), PAGE) : null)
+        .flatMap(page -> page.entries.stream()).filter(entry -> position(entry) < first.next).map(entry -> {
+          var recorded = new Json(entry.get(1).text(), entry.size() > 2 ? (String) entry.get(2).tree() : "");
+          return Map.entry(position(entry), codec.<V>read(name + "[" + position(entry) + "]", recorded));
+        });
+  }
+
+  @SuppressWarnings("unchecked")
+  private Page page(long position, int limit) {
+    Json value = Context.request(message("entries").with("position", position).with("limit", limit), run()).await().get("value");
+    var in = new JsonReader(value.text());
+    var page = new Message(in.object(member -> member.equals("entries") ? in.list(() -> in.list(in::raw)) : in.value(0)));
+    return new Page(page.number("first"), page.number("next"), (List<List<Json>>) page.get("entries"));
+  }
+
+  private static long position(List<Json> entry) {
+    return (Long) entry.get(0).tree();
+  }
+
+  private static long count(long n) {
+    if (n < 0) throw new IllegalArgumentException("a number of entries, or a position, cannot be " + n);
+    return n;
+  }
+
+  private Message message(String op) {
+    return Message.of(op).with("map", name);
+  }
+
+  private Run run() {
+    Run run = Context.running("a log");
+    if (run.instance.actor != owner) throw new PawlError("not_in_method", "a log can be used only by the methods of its actor");
+    run.link.need("live");
+    return run;
+  }
+}

@@ -1,0 +1,173 @@
+"""Clients that follow a log, or watch a read-only method."""
+
+import itertools
+import logging
+from collections.abc import AsyncGenerator, Callable, Generator
+from dataclasses import dataclass
+from typing import Any, Generic, Literal, ParamSpec, TypeVar, overload
+
+from .._running.context import maybe_running
+from .._running.log import Log
+from .._running.waiting import Work, block
+from .._values.codec import at
+from .._wire.errors import Failure, PawlError
+from .._wire.marks import restore
+from .._wire.messages import Message, dumps
+from .actor import RemoteLog
+from .link import Link
+from .process import link
+from .target import target_of
+
+T = TypeVar("T")
+P = ParamSpec("P")
+
+_HEARTBEAT = 15  # seconds
+_readers = itertools.count(1)
+
+
+@dataclass(frozen=True)
+class Update(Generic[T]):
+    """A change of a log or of its preview. The kind says what a client does with it.
+
+    entry: append `value`. It is committed, and comes once and in order.
+    preview: append `text` to the text of `action`. With `cut`, further text is dropped.
+    reset: clear the texts of all actions. Those that still hold come again, whole.
+    gap: entries were trimmed or purged before the client had them. The next one has `position`.
+    """
+
+    kind: Literal["entry", "preview", "reset", "gap"]
+    cursor: str
+    value: T
+    position: int = 0
+    action: str = ""
+    try_: int = 0
+    text: str = ""
+    cut: bool = False
+    reason: Literal["", "retry", "ended", "resumed"] = ""
+
+
+class Stream(Generic[T]):
+    """Values without end, for `for` and for `async for`. Nothing is queued for a slow reader."""
+
+    def __init__(self, request: Message, values: Callable[[list[Message]], list[T]]) -> None:
+        self.request, self._values = request, values
+
+    def _open(self) -> tuple[Link, Message]:
+        (own := link()).need("live")
+        return own, self.request | {"reader": next(_readers)}
+
+    async def _next(self, own: Link, m: Message) -> list[T]:
+        if updates := (await own.request(dict(m)))["value"]:
+            m["cursor"] = updates[-1]["cursor"]
+        return self._values(updates)
+
+    def __iter__(self) -> Generator[T, None, None]:
+        own, m = self._open()
+        try:
+            while True:
+                yield from block(self._next(own, m), "async for")
+        finally:
+            own.send({"op": "forget", "reader": m["reader"]})
+
+    async def __aiter__(self) -> AsyncGenerator[T, None]:
+        own, m = self._open()
+        try:
+            while True:
+                for value in await self._next(own, m):
+                    yield value
+        finally:
+            own.send({"op": "forget", "reader": m["reader"]})
+
+
+def _outside(what: str) -> None:
+    if maybe_running(what):
+        raise PawlError("bad_method", f"{what} is for clients, and would hold the actor: subscribe to a Topic instead")
+
+
+def _value(update: Message) -> Any:
+    return restore(update.get("value"), update.get("marks", ""))
+
+
+def follow(log: Log[T], after: str | None = None) -> Stream[Update[T]]:
+    """Yields the entries of a log, and then each change: `for update in follow(Chat.ref(id).messages)`.
+
+    After is the cursor of the last update that the client has, or "-20" for the last 20 entries. A cursor is valid in
+    every process and after every failure. The stream waits while the engine is away.
+    """
+    _outside("follow")
+    remote: object = log
+    if not isinstance(remote, RemoteLog):
+        raise TypeError("follow needs a log of a reference: write follow(Type.ref(id).field)")
+
+    def typed(u: Message) -> Update[Any]:
+        value = at(f"the entry {u['position']}", remote.entry.decode, _value(u)) if u["kind"] == "entry" else None
+        members = {name: u[name] for name in ("position", "action", "text", "cut", "reason") if name in u}
+        return Update(u["kind"], u["cursor"], value, try_=u.get("try", 0), **members)
+
+    request = {"op": "follow", "to": remote.to, "map": remote.cell, "cursor": str(after or "")}
+    return Stream(request, lambda updates: list(map(typed, updates)))
+
+
+@overload
+def watch(method: Callable[P, Work[T]], /, *args: P.args, **kwargs: P.kwargs) -> Stream[T]: ...
+@overload
+def watch(method: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Stream[T]: ...
+def watch(method: Any, /, *args: Any, **kwargs: Any) -> Stream[Any]:
+    """Yields the result of a read-only method, now and whenever it differs: `watch(Customer.ref(id).show)`.
+
+    The method runs after committed writes to its actor, at most every 50 ms, so states may be skipped. An error of
+    the method is raised, and ends the stream.
+    """
+    _outside("watch")
+    target = target_of(method)
+    decode = target.method.result.decode
+    request = {"op": "watch", **target.members(args, kwargs)}
+    return Stream(request, lambda results: [at("the result", decode, _value(r)) for r in results])
+
+
+def _event(update: Message) -> str:
+    if update["kind"] == "result":
+        return f"data: {dumps(update.get('value'))}\n\n"
+    return f"id: {update['cursor']}\ndata: {dumps({k: v for k, v in update.items() if k != 'marks'})}\n\n"
+
+
+def _end(e: Failure) -> str:
+    logging.getLogger("pawl").warning("a stream of events ends: %s", e)
+    return f"event: end\ndata: {dumps({'code': e.code})}\n\n"
+
+
+class Events:
+    """The texts of server-sent events, for `for` and for `async for`."""
+
+    _BEGIN = "retry: 1000\n\n"
+
+    def __init__(self, texts: Stream[str]) -> None:
+        self._texts = texts
+
+    def __iter__(self) -> Generator[str, None, None]:
+        yield self._BEGIN
+        try:
+            yield from self._texts
+        except Failure as e:
+            yield _end(e)
+
+    async def __aiter__(self) -> AsyncGenerator[str, None]:
+        yield self._BEGIN
+        texts = self._texts.__aiter__()
+        try:
+            async for text in texts:
+                yield text
+        except Failure as e:
+            yield _end(e)
+        finally:
+            await texts.aclose()
+
+
+def sse(stream: Stream[Any]) -> Events:
+    """Returns a stream of `follow` or `watch` as the body of a response of the type text/event-stream.
+
+    Each message has the JSON of an update or a result. Its id is the cursor, which a browser's EventSource sends
+    as Last-Event-ID when it comes back. An error is logged, and its code sent as the event `end`.
+    """
+    request = stream.request | {"within": _HEARTBEAT}
+    return Events(Stream(request, lambda updates: ["".join(map(_event, updates)) or ":\n\n"]))

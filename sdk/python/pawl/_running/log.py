@@ -1,0 +1,122 @@
+"""A field that grows at its end. The engine keeps its bounds."""
+
+from collections.abc import AsyncIterator, Iterator
+from typing import Generic, TypeVar
+
+from .._values.codec import Codec, at, to_record
+from .._wire.errors import PawlError
+from .._wire.marks import restore
+from .._wire.messages import Message
+from .context import context, running
+from .run import Run, line_of
+from .waiting import Work, block, tracked
+
+T = TypeVar("T")
+
+_PAGE = 256
+_PREVIEW_LIMIT = 1 << 20  # the engine cuts a longer text
+
+
+class Log(Generic[T]):
+    """A field to which entries are appended, at the same cost at any length: `messages: Log[Message]`.
+
+    Clients read it as it grows, with `follow`. Entries have positions from 1, and never change. Async methods read
+    with `alast`, `aitems` and `alen`.
+    """
+
+    def __init__(self, owner: object, name: str, entry: Codec) -> None:
+        self._owner, self._name, self._entry = owner, name, entry
+
+    def _run(self) -> Run:
+        run = running("a log")
+        if run.actor is not self._owner:
+            raise PawlError("not_in_method", "a log can be used only by the methods of its actor")
+        run.link.need("live")
+        return run
+
+    def append(self, value: T) -> None:
+        plain = to_record(f"{self._name}[...]", self._entry, value)
+        self._run().effect({"op": "append", "map": self._name, "value": plain})
+
+    def trim(self, n: int) -> None:
+        """Keeps the last n entries. Each call frees the space of at most 10,000 others; `trim(0)` frees all."""
+        self._run().effect({"op": "trim", "map": self._name, "limit": _count("trim", n)})
+
+    def preview(self, text: str) -> None:
+        """In an action: shows text to those who follow the log, until the try fails or the step ends.
+
+        The text is never recorded. Beyond 1 MiB it is dropped, and readers see `cut`.
+        """
+        c = context.get()
+        if not c.run or not c.action or c.run.actor is not self._owner:
+            raise PawlError("not_in_method", "preview works only in an action of the log's actor: call it inside act")
+        if not isinstance(text, str):  # pyright: ignore[reportUnnecessaryIsInstance]
+            raise TypeError(f"a preview must be a str; it is {text!r}")
+        if text and not c.run.over:
+            c.run.link.need("live")
+            m = {"op": "preview", "run": c.run.message["run"], "map": self._name, "name": c.action, "turn": c.turn}
+            c.run.writer.add(line_of(m | {"text": text[:_PREVIEW_LIMIT]}))
+            c.run.writer.flush_soon(alone=False)
+
+    async def _read(self, position: int, limit: int) -> Message:
+        m = {"op": "entries", "map": self._name, "position": position, "limit": limit}
+        page: Message = (await self._run().request(m))["value"]
+        return page
+
+    async def _page(self, position: int, end: int | None) -> tuple[list[tuple[int, T]], int | None, int]:
+        """Returns entries before end, the position of the next page if there is one, and end."""
+        page = await self._read(position, _PAGE)
+        end = end or int(page["next"])
+        found = [(p, at(f"{self._name}[{p}]", self._entry.decode, restore(*v))) for p, *v in page["entries"] if p < end]
+        return found, found[-1][0] + 1 if found and found[-1][0] + 1 < end else None, end
+
+    async def _last(self, n: int) -> list[T]:
+        values: list[T] = []
+        following, end = -_count("last", n) or None, None
+        while following is not None:
+            page, following, end = await self._page(following, end)
+            values += [value for _, value in page]
+        return values
+
+    def last(self, n: int) -> list[T]:
+        """Returns the last n entries, the oldest first."""
+        return block(self._last(n), f"await self.{self._name}.alast(n)")
+
+    def alast(self, n: int) -> Work[list[T]]:
+        return tracked(f"{self._name}.alast", self._last(n))
+
+    def items(self, first: int = 1) -> Iterator[tuple[int, T]]:
+        """Iterates over positions and entries, from first to the one that is the last when it begins."""
+        following: int | None = _count("items", first)
+        end: int | None = None
+        while following is not None:
+            instead = f"async for position, entry in self.{self._name}.aitems()"
+            page, following, end = block(self._page(following, end), instead)
+            yield from page
+
+    async def aitems(self, first: int = 1) -> AsyncIterator[tuple[int, T]]:
+        following: int | None = _count("aitems", first)
+        end: int | None = None
+        while following is not None:
+            page, following, end = await self._page(following, end)
+            for item in page:
+                yield item
+
+    def __iter__(self) -> Iterator[T]:
+        return (value for _, value in self.items())
+
+    async def _len(self) -> int:
+        page = await self._read(0, 0)
+        return int(page["next"] - page["first"])
+
+    def __len__(self) -> int:
+        return block(self._len(), f"await self.{self._name}.alen()")
+
+    def alen(self) -> Work[int]:
+        return tracked(f"{self._name}.alen", self._len())
+
+
+def _count(what: str, n: object) -> int:
+    if type(n) is not int or not 0 <= n < 2**53:
+        raise TypeError(f"{what} needs an int that is not negative; it is {n!r}")
+    return n

@@ -1,0 +1,113 @@
+// A field that grows at its end. The engine keeps its bounds.
+
+import { present, received } from '../values/data.js'
+import { PawlError } from '../wire/errors.js'
+import { restore } from '../wire/marks.js'
+import { context, running } from './context.js'
+import type { Run } from './run.js'
+
+/** A field to which entries are appended, at the same cost at any length. Entries have positions from 1, and never change. */
+export interface Log<V> extends AsyncIterable<V> {
+  append(value: V): void
+  /** Keeps the last n entries. Each call frees the space of at most 10,000 others; `trim(0)` frees all. */
+  trim(n: number): void
+  length(): Promise<number>
+  /** Returns the last n entries, the oldest first. */
+  last(n: number): Promise<V[]>
+  /** Iterates over positions and entries, up to the one that is the last when it begins. */
+  entries(from?: number): AsyncIterable<[number, V]>
+  /**
+   * In an action: shows text to those who follow the log, until the try fails or the step ends. The text is
+   * never recorded. Beyond 1 MiB it is dropped, and readers see `cut`.
+   */
+  preview(text: string): void
+}
+
+/** Declares a log, which clients read as it grows with `follow`: `messages = log<Message>()`. */
+export const log = <V>(): Log<V> => new LogField<V>()
+
+interface Page {
+  first: number
+  next: number
+  entries: [position: number, plain: unknown, marks?: string][]
+}
+
+const pageSize = 256
+const previewLimit = 1 << 20 // the engine cuts a longer text
+
+function count(what: string, n: number): number {
+  if (!Number.isSafeInteger(n) || n < 0) throw new TypeError(`${what} needs an integer that is not negative, not ${n}`)
+  return n
+}
+
+/** @internal */
+export class LogField<V> implements Log<V> {
+  #owner?: object
+  #name = ''
+
+  bind(owner: object, name: string): void {
+    this.#owner = owner
+    this.#name = name
+    Object.defineProperty(owner, name, { enumerable: false, writable: false })
+  }
+
+  #run(): Run {
+    const run = running('a log')
+    if (run.actor !== this.#owner) throw new PawlError('not_in_method', 'a log must be a public field of the actor whose method uses it')
+    run.link.need('live')
+    return run
+  }
+
+  append(value: V): void {
+    this.#run().effect({ op: 'append', map: this.#name, value: present(`an entry of ${this.#name}`, value) })
+  }
+
+  trim(n: number): void {
+    this.#run().effect({ op: 'trim', map: this.#name, limit: count('trim', n) })
+  }
+
+  preview(text: string): void {
+    const { run, action, turn } = context.getStore() ?? {}
+    if (!run || !action || run.actor !== this.#owner) throw new PawlError('not_in_method', "preview works only in an action of the log's actor: call it inside act")
+    if (typeof text !== 'string') throw new TypeError(`a preview must be a string; it is ${String(text)}`)
+    if (!text || run.over) return
+    run.link.need('live')
+    run.link.send({ op: 'preview', run: run.message.run, map: this.#name, name: action, turn, text: text.slice(0, previewLimit) })
+  }
+
+  #read(position: number, limit: number): Promise<Page> {
+    const run = this.#run()
+    return run.link.value({ op: 'entries', map: this.#name, position, limit }, run) as Promise<Page>
+  }
+
+  length(): Promise<number> {
+    return this.#run().track(`${this.#name}.length`, this.#read(0, 0).then(page => page.next - page.first))
+  }
+
+  last(n: number): Promise<V[]> {
+    const collect = async (position: number): Promise<V[]> => {
+      const values: V[] = []
+      if (position) for await (const [, value] of this.#from(position)) values.push(value)
+      return values
+    }
+    return this.#run().track(`${this.#name}.last`, collect(-count('last', n)))
+  }
+
+  entries(from = 1): AsyncGenerator<[number, V]> {
+    return this.#from(count('entries', from))
+  }
+
+  /** A negative position counts from the end. */
+  async *#from(position: number): AsyncGenerator<[number, V]> {
+    for (let end = Infinity; position < end; ) {
+      const page = await this.#run().track(`${this.#name}.entries`, this.#read(position, pageSize))
+      end = Math.min(end, page.next)
+      position = (page.entries.at(-1)?.[0] ?? end) + 1
+      for (const [at, plain, marks] of page.entries) if (at < end) yield [at, received(`${this.#name}[${at}]`, restore(plain, marks) as V)]
+    }
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<V> {
+    for await (const [, value] of this.entries()) yield value
+  }
+}
