@@ -72,7 +72,7 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 	return out, err
 }
 
-// ActOption is an option of [Act]: [Undo], a [Limit] or a [Backoff].
+// ActOption is an option of [Act]: [Undo], a [Backoff], or up to four of [Limit] and [Limit.Cost].
 type ActOption interface{ actOption(*action) }
 
 // action is a call of Act.
@@ -81,24 +81,13 @@ type action struct {
 	*dispatch.Action
 	backoff dispatch.Backoff
 	undo    *UndoOption
-	limits  []engine.Limit
-}
-
-// checkLimits returns an error unless the action has no limit, or one that is valid.
-func (a *action) checkLimits() error {
-	switch len(a.limits) {
-	case 0:
-		return nil
-	case 1:
-		return placed(a.limits[0].Check())
-	}
-	return misuse(ErrBadMethod, fmt.Errorf("the action has the limit %q, and cannot have a second one", a.limits[0].Name))
+	limits  []dispatch.Use
 }
 
 // outcome returns the recorded outcome of the action, after running f if there is none.
 func (a *action) outcome(ctx context.Context, name string, f func(context.Context) (any, error)) (*engine.Outcome, error) {
 	undo, err := a.undo.call(ctx)
-	if err = cmp.Or(err, a.checkLimits()); err != nil {
+	if err = cmp.Or(err, placed(a.try.CheckLimits(a.limits))); err != nil {
 		return nil, err
 	}
 	if a.Action, err = a.try.BeginAction(ctx, name, undo); err != nil {
@@ -108,10 +97,8 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		return a.Kept, nil
 	}
 	defer a.Close()
-	if a.limits != nil {
-		if err := a.Limit(ctx, &a.limits[0]); err != nil {
-			return nil, err
-		}
+	if err := a.Limit(ctx, a.limits...); err != nil {
+		return nil, err
 	}
 	inner, cancel := context.WithCancelCause(context.WithValue(ctx, actionKey{}, a))
 	defer cancel(nil)

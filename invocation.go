@@ -46,7 +46,7 @@ type Invocation struct {
 	Tries  int
 
 	Created  time.Time     // time of the request
-	Due      time.Time     // time at which a delayed request begins
+	Due      time.Time     // time for which a delayed request or a firing is scheduled
 	Deadline time.Time     // time at which it is cancelled, by [Within]
 	Began    time.Time     // beginning of the last attempt
 	Ran      time.Duration // duration of that attempt so far

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 // Limit bounds how many methods or actions run at once, or begin in a time, over all processes
@@ -17,6 +18,8 @@ import (
 // with priority=low last; every tenth permit is granted by age, so that none starves. A zero field
 // does not limit. [Admin.SetLimit] changes a limit while the application runs.
 //
+// An action with several limits takes their permits together, and holds none while it waits.
+//
 // The permits of a process are free when it is declared failed. If it is only cut off, the code
 // that it has begun may overlap with that of the next holders.
 type Limit struct {
@@ -26,9 +29,20 @@ type Limit struct {
 	Per    time.Duration // the default is a second
 	Share  string        // the key of a label; its values take turns
 	Each   int           // so many run at once for each value of Share
+	// RateEach is the number that begin in any period of Per for each value of Share.
+	RateEach int
 }
 
-func (l Limit) actOption(a *action) { a.limits = append(a.limits, engine.Limit(l)) }
+func (l Limit) actOption(a *action) { l.Cost(1).actOption(a) }
+
+// Cost returns the limit as an option of [Act] whose tries each count n times for Rate and RateEach,
+// such as the tokens of a request to a model. A try begins when its turn comes, and delays the next
+// one by n intervals. So one period may exceed the rate by one cost. A cost of 0 counts as 1.
+func (l Limit) Cost(n int) ActOption { return limitUse{Limit: engine.Limit(l), Cost: n} }
+
+type limitUse dispatch.Use
+
+func (u limitUse) actOption(a *action) { a.limits = append(a.limits, dispatch.Use(u)) }
 
 // Limited puts a method under a limit. A request that waits for the limit keeps its place on its
 // actor. The method gives its permit up while it waits for a call, an answer, the next try of an

@@ -9,9 +9,10 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/cron"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// When is the time or schedule of a reminder: the result of [After], [At], [Every] or [Cron].
+// When is the time or schedule of a reminder: the result of [After], [At], [Every], [Months] or [Cron].
 type When interface {
 	schedule(*engine.Reminder) error
 }
@@ -30,11 +31,12 @@ const (
 
 // Periodic is the schedule of a reminder that repeats.
 type Periodic struct {
-	every      time.Duration
-	byCron     bool
-	cron, zone string
-	from       time.Time
-	misfire    Misfire
+	every            time.Duration
+	byCron, byMonths bool
+	months           int
+	cron, zone       string
+	from             time.Time
+	misfire          Misfire
 }
 
 // Every returns a schedule with the period d, which must be positive. The first firing is after
@@ -50,7 +52,23 @@ func Cron(expression, zone string) Periodic {
 	return Periodic{byCron: true, cron: expression, zone: zone}
 }
 
-// From sets the time of the first firing of [Every], or the earliest one of [Cron]. If t is in the
+// Months returns a schedule with a period of n calendar months in a time zone; "" is UTC. The first
+// firing is after n months, or at [Periodic.From]. All are on the day and at the time of day of that
+// beginning, or on the last day of a shorter month: January 31, February 28, March 31. A change of
+// the clock counts as for [Cron].
+func Months(n int, zone string) Periodic { return Periodic{byMonths: true, months: n, zone: zone} }
+
+// Due returns the time for which the invocation of ctx was scheduled: that of a reminder's firing,
+// or of a [Delay]. It stays the same however late the invocation runs, and over its tail calls. For
+// other invocations, and outside of methods, it is the zero time.
+func Due(ctx context.Context) time.Time {
+	if try := dispatch.From(ctx); try != nil {
+		return try.Request().NotBefore.Round(0)
+	}
+	return time.Time{}
+}
+
+// From sets the time of the first firing of [Every] and [Months], or the earliest one of [Cron]. If t is in the
 // past, the firings since then count as missed.
 func (p Periodic) From(t time.Time) Periodic { p.from = t; return p }
 
@@ -61,6 +79,8 @@ func (p Periodic) schedule(r *engine.Reminder) (err error) {
 	r.Every, r.Cron, r.Zone, r.Misfire = p.every, p.cron, p.zone, engine.Misfire(p.misfire)
 	r.Declare(p.from)
 	switch {
+	case p.byMonths:
+		err = dispatch.SetMonths(r, p.months, p.from)
 	case p.byCron && p.from.IsZero():
 		r.Due, err = cron.Next(p.cron, p.zone, time.Now())
 	case p.byCron:

@@ -246,7 +246,8 @@ type Delivery struct {
 	// attempt begins when Respond was called for each.
 	Await []ID
 	// Made holds the calls made once, actions and questions whose outcome the step has, and the
-	// calls made once for which it waits.
+	// calls made once for which it waits. If the request is such a call, and its last try has failed in
+	// doubt, that outcome is here under the request's own id.
 	Made []Made
 	// Cut is true if one of those attempts has ended without a record. The actions that are not in
 	// Made are then in doubt.

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -15,6 +16,8 @@ type Limit struct {
 	Per    time.Duration `json:"per_ns,omitempty"`  // default: a second
 	Share  string        `json:"share,omitempty"`   // the key of a label whose values take turns
 	Each   int           `json:"each,omitempty"`    // so many run at once for each of those values
+	// RateEach is the rate for each of those values, in Per.
+	RateEach int `json:"rate_each,omitempty"`
 }
 
 // longestPer bounds Limit.Per.
@@ -26,13 +29,13 @@ func (l *Limit) Check() error {
 	switch {
 	case l.Name == "" || len(l.Name) > NameLimit || len(l.Share) > NameLimit:
 		why = fmt.Sprintf("needs a name, and its names have at most %d bytes", NameLimit)
-	case min(l.AtOnce, l.Rate, l.Each) < 0 || l.Per < 0:
+	case min(l.AtOnce, l.Rate, l.Each, l.RateEach) < 0 || l.Per < 0:
 		why = "has a negative number"
 	case l.Per > longestPer:
 		why = "has a period of more than a year"
-	case l.Per > 0 && l.Rate == 0:
+	case l.Per > 0 && l.Rate == 0 && l.RateEach == 0:
 		why = "has a period, but no rate"
-	case l.Each > 0 && l.Share == "":
+	case (l.Each > 0 || l.RateEach > 0) && l.Share == "":
 		why = "has a number for each share, but names no label as the share"
 	default:
 		return nil
@@ -81,6 +84,42 @@ type Permit struct {
 	// Held is true if an earlier opening of the engine has granted the permit. It then counts at
 	// once. A component that resumes acquires these before its listing.
 	Held bool
+	// Cost is the number of permits as which it counts for the rates; 0 is 1.
+	Cost int
+	// With is the permit of a further limit, which is granted and freed with this one.
+	With *Permit
+}
+
+// MostLimits is the number of limits that one action may have.
+const MostLimits = 4
+
+// Check returns ErrBadMethod unless the limits of p make sense, are few enough, and differ.
+func (p *Permit) Check() error {
+	var names []string
+	for ; p != nil; p = p.With {
+		var why error
+		switch name := p.Limit.Name; {
+		case slices.Contains(names, name):
+			why = fmt.Errorf("the action has the limit %.128q twice", name)
+		case len(names) == MostLimits:
+			why = fmt.Errorf("the action has more than %d limits", MostLimits)
+		case p.Cost < 0:
+			why = fmt.Errorf("the cost under the limit %.128q is negative", name)
+		}
+		if why != nil {
+			return &Error{Code: ErrBadMethod, Err: why}
+		}
+		if err := p.Limit.Check(); err != nil {
+			return err
+		}
+		names = append(names, p.Limit.Name)
+	}
+	return nil
+}
+
+// Under reports whether one of the limits of p has a name.
+func (p *Permit) Under(name string) bool {
+	return p != nil && (p.Limit.Name == name || p.With.Under(name))
 }
 
 // Permit returns the permit that an invocation with these labels needs.

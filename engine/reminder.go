@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -86,6 +87,9 @@ func (r *Reminder) Next() time.Time {
 
 // Repeats reports whether the reminder fires more than once.
 func (r *Reminder) Repeats() bool { return r.Every > 0 || r.Cron != "" }
+
+// ByMonths reports whether Cron counts calendar months from a time, which a build of format 37 cannot.
+func (r *Reminder) ByMonths() bool { return strings.HasPrefix(r.Cron, "@every ") }
 
 // Declare sets Declared, if the reminder repeats. from is the time of the first firing if the
 // code names one, and zero if Due is computed from the present time.

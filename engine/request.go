@@ -115,7 +115,7 @@ type Request struct {
 	// deadlock detection only; the call is not nested in it.
 	Waiter ID
 	// NotBefore is the earliest time (wall clock) at which a tell enters the flow.
-	// Zero: now.
+	// Zero: now. A firing has the time at which it was due, and a tail call keeps it.
 	NotBefore time.Time
 	// Relative is true if NotBefore is a delay from Created on, not a time of the
 	// calendar. If the clock is set back, the delay is preserved.
@@ -168,6 +168,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		Labels:  r.Labels,
 		Undo:    r.Undo,
 
+		NotBefore:  r.NotBefore,
 		Generation: r.Generation,
 		Delegation: r.Delegation,
 	}

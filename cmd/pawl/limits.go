@@ -77,6 +77,9 @@ func allowance(l engine.Limit) string {
 	if l.AtOnce > 0 {
 		parts = append(parts, fmt.Sprintf("%d at once", l.AtOnce))
 	}
+	if l.RateEach > 0 {
+		parts = append(parts, fmt.Sprintf("%d in %s for each %s", l.RateEach, cmp.Or(l.Per, time.Second), l.Share))
+	}
 	if l.Each > 0 {
 		parts = append(parts, fmt.Sprintf("%d for each %s", l.Each, cmp.Or(l.Share, "share")))
 	}

@@ -157,7 +157,7 @@ var doubts = []test{
 			for _, name := range []string{"first", "second"} {
 				a, err := s.try.BeginAction(s.try, name, nil)
 				if err == nil && a.Kept == nil {
-					if err = a.Limit(s.try, one); err == nil {
+					if err = a.Limit(s.try, dispatch.Use{Limit: *one}); err == nil {
 						s.Pass(name)
 						err = a.End(&engine.Outcome{})
 					}

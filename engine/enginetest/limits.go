@@ -34,7 +34,7 @@ func (s *Scene) actUnder(l engine.Limit, f func(*dispatch.Action)) dispatch.Resu
 	a, err := s.try.BeginAction(s.try, "act", nil)
 	if err == nil {
 		defer a.Close()
-		err = a.Limit(s.try, &l)
+		err = a.Limit(s.try, dispatch.Use{Limit: l})
 	}
 	if err != nil {
 		return failure(err.Error())

@@ -155,7 +155,7 @@ var rests = []test{
 				return failure(err.Error())
 			}
 			defer a.Close()
-			if err := a.Limit(s.try, &engine.Limit{Name: "mail", AtOnce: 1}); err != nil {
+			if err := a.Limit(s.try, dispatch.Use{Limit: engine.Limit{Name: "mail", AtOnce: 1}}); err != nil {
 				return failure(err.Error())
 			}
 			s.Pass(s.arg)

@@ -147,6 +147,7 @@ func TestEveryOpIsTold(t *testing.T) {
 		"lost by failure": func(w *record.Encoder) { w.Lost(&record.Losses{Sessions: []uint64{9}}) },
 		"reply":           func(w *record.Encoder) { w.Progress(record.OpReply, &record.ProgressOp{Name: "q"}) },
 		"unpaused":        func(w *record.Encoder) { w.Paused(engine.Actor{Type: "A"}, false) },
+		"try now":         func(w *record.Encoder) { w.Progress(record.OpResult, &record.ProgressOp{TryNow: true}) },
 	} {
 		w := &record.Encoder{}
 		write(w)

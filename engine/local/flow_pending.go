@@ -137,6 +137,11 @@ func (p *pending) made() (list []engine.Made) {
 		}
 		list = append(list, m)
 	}
+	for i := 0; p.req.Once && p.parent != nil && i < len(p.parent.keeps); i++ {
+		if k := &p.parent.keeps[i]; k.id.SameCall(p.req.ID) && k.failed() && k.o.Failure.InDoubt() {
+			list = append(list, engine.Made{ID: p.req.ID, Result: k.o})
+		}
+	}
 	for c := range p.children {
 		if !c.req.Once {
 			continue

@@ -123,7 +123,7 @@ func (r *reminder) firingID(due time.Time, o engine.Origin) engine.ID {
 func (r *reminder) firing(now time.Time, o engine.Origin) *engine.Request {
 	return &engine.Request{
 		Frame: engine.Frame{ID: r.firingID(r.Due, o), Actor: r.Actor},
-		Step:  1, Kind: engine.KindTell, Method: r.Method, Payload: r.Payload, Created: now, Labels: r.Labels, Reminder: r.Name,
+		Step:  1, Kind: engine.KindTell, Method: r.Method, Payload: r.Payload, Created: now, NotBefore: r.Due, Labels: r.Labels, Reminder: r.Name,
 	}
 }
 

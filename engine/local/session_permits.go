@@ -18,6 +18,7 @@ type limiter struct {
 
 	mu      sync.Mutex
 	limits  map[string]*limit
+	bundles permits.Bundles
 	waiters map[engine.ID][]*permits.Ticket // by invocation
 }
 
@@ -60,19 +61,35 @@ func (s *session) Acquire(p *engine.Permit, granted func(engine.Grant)) engine.G
 	if m.tickets.of == nil {
 		m.tickets.of = map[*engine.Permit]*permits.Ticket{}
 	}
-	l, now := r.limit(p.Limit.Name), r.now()
-	if d := l.declarer; d == nil || d.tickets.ended || d.number <= m.number {
-		if l.declarer = m; l.Declare(p.Limit) {
-			r.serve(l)
-		}
-	}
 	m.tickets.of[p] = t
-	g := l.Add(t, now)
+	g, l := engine.GrantLater, r.declare(m, p.Limit)
+	if p.With == nil {
+		g = l.Add(t, r.now())
+	} else {
+		l.Enrol(t)
+		tickets := []*permits.Ticket{t}
+		for x := p.With; x != nil; x = x.With {
+			tickets = append(tickets, &permits.Ticket{Permit: x})
+			r.declare(m, x.Limit).Enrol(tickets[len(tickets)-1])
+		}
+		g = r.bundles.Add(tickets, r.now())
+	}
 	if g == engine.GrantLater {
 		r.waiters[p.For] = append(r.waiters[p.For], t)
 		r.serve(l)
 	}
 	return g
+}
+
+// declare returns a limit that a component uses. The code of the newest component counts. mu is held.
+func (r *limiter) declare(m *member, code engine.Limit) *limit {
+	l := r.limit(code.Name)
+	if d := l.declarer; d == nil || d.tickets.ended || d.number <= m.number {
+		if l.declarer = m; l.Declare(code) {
+			r.serve(l)
+		}
+	}
+	return l
 }
 
 // Free implements engine.Session.
@@ -137,7 +154,7 @@ func (r *limiter) withWaiter(id engine.ID, f func(*permits.Ticket)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if list := r.waiters[id]; list != nil {
-		f(list[0])
+		f(list[0].InLine())
 	}
 }
 
@@ -161,8 +178,16 @@ func (r *limiter) limit(name string) *limit {
 	return l
 }
 
-// serve grants the permits that may run, and sets the timer for the next. mu is held.
+// serve grants the permits that may run, also under the other limits that this changes. mu is held.
 func (r *limiter) serve(l *limit) {
+	r.serveOne(l)
+	for x := r.bundles.Changed(); x != nil; x = r.bundles.Changed() {
+		r.serveOne(r.limits[x.Name()])
+	}
+}
+
+// serveOne grants the permits of a limit that may run, and sets the timer for the next.
+func (r *limiter) serveOne(l *limit) {
 	if l.timer != nil {
 		l.timer.Stop()
 		l.timer = nil
@@ -172,8 +197,8 @@ func (r *limiter) serve(l *limit) {
 	}
 	now := r.now()
 	for t := l.Next(now); t != nil; t = l.Next(now) {
-		r.unwait(t)
-		t.Granted(l.Terms(t))
+		r.unwait(t.First())
+		t.First().Granted(l.Terms(t))
 	}
 	if wait, ok := l.Due(now); ok {
 		l.timer = time.AfterFunc(wait, func() {
@@ -189,7 +214,11 @@ func (r *limiter) remove(t *permits.Ticket) *limit {
 		r.unwait(t)
 	}
 	l := r.limits[t.Limit.Name]
-	l.Remove(t)
+	if t.With == nil {
+		l.Remove(t)
+	} else {
+		r.bundles.Remove(t)
+	}
 	return l
 }
 

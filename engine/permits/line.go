@@ -36,20 +36,17 @@ type Ticket struct {
 
 	since          time.Time
 	number         uint64 // in the order of arrival
+	line           *Line
 	share          *share
+	bundle         *bundle       // nil for a permit of one limit
+	weight         int           // the permits for which it waits: see Bundles
 	inLane, inLine *list.Element // nil unless it waits
 }
 
-// Waits reports whether the ticket is in a line, and not granted.
-func (t *Ticket) Waits() bool { return t.inLine != nil }
+// Waits reports whether the ticket is added, and not granted.
+func (t *Ticket) Waits() bool { return t.inLine != nil || t.bundle != nil && t.bundle.queue != nil }
 
 func (t *Ticket) priority() engine.Priority { return min(t.Priority, engine.PriorityLow) }
-
-// share holds the tickets with one value of the limit's label.
-type share struct {
-	running, waiting int
-	lanes            *[priorities]lane // nil until a ticket waits
-}
 
 type lane struct {
 	tickets list.List
@@ -60,15 +57,19 @@ type lane struct {
 //
 // Invariants:
 //
-//	L1 A share is in shares if and only if it has tickets.
-//	L2 A lane is in turns if and only if it has tickets, and its share has room.
+//	L1 A share is in shares if and only if it has tickets or an alarm.
+//	L2 A lane is in turns if and only if it has tickets, and its share has room and is not slowed.
 type Line struct {
+	name     string
 	code     engine.Limit
 	override engine.Override
 	limit    engine.Limit // in force
 	pace     pace
 
-	running         int
+	running, size   int // permits that are granted, and that wait
+	enrolled        int // tickets of bundles
+	alarms          alarms
+	rang            time.Time // when the alarms were last looked at; zero if all are to be
 	shares          map[string]*share
 	waiting         list.List             // of tickets, the oldest first
 	turns           [priorities]list.List // of lanes, the next first
@@ -78,7 +79,7 @@ type Line struct {
 // NewLine returns a line that limits nothing. Until unknown, permits may have been granted
 // elsewhere; it is zero if none were.
 func NewLine(name string, unknown time.Time) *Line {
-	l := &Line{shares: map[string]*share{}}
+	l := &Line{name: name, shares: map[string]*share{}}
 	if !unknown.IsZero() {
 		l.pace.last = unknown.Add(mostSlack)
 	}
@@ -91,7 +92,7 @@ func (l *Line) Declare(code engine.Limit) bool {
 	if l.code == code {
 		return false
 	}
-	l.code = code
+	l.code, l.rang = code, time.Time{}
 	l.Override(l.override)
 	return true
 }
@@ -100,7 +101,7 @@ func (l *Line) Declare(code engine.Limit) bool {
 func (l *Line) Override(o engine.Override) {
 	each := l.limit.Each
 	l.override, l.limit = o, o.Apply(l.code)
-	if l.limit.Rate > 0 {
+	if l.limit.Rate > 0 || l.limit.RateEach > 0 {
 		l.limit.Per = cmp.Or(l.limit.Per, time.Second)
 	}
 	l.pace.set(l.limit.Rate, l.limit.Per)
@@ -111,30 +112,38 @@ func (l *Line) Override(o engine.Override) {
 
 // Add grants a ticket, or makes it wait.
 func (l *Line) Add(t *Ticket, now time.Time) engine.Grant {
-	s := l.shares[t.Share]
-	if s == nil {
-		s = &share{}
-		l.shares[t.Share] = s
-	}
-	t.share = s
-	if t.Held || l.room(s) && (t.Priority == engine.PriorityBegun || l.open(now) && l.candidate() == nil) {
+	admitted := l.admits(t, now) && l.candidate() == nil
+	t.line, t.share, t.since = l, l.shareOf(t), now
+	if t.Held || admitted || t.Priority == engine.PriorityBegun && l.room(t.share) {
 		l.grant(t, now)
 		return l.Terms(t)
 	}
+	l.enqueue(t)
+	return engine.GrantLater
+}
+
+// admits reports whether a ticket could begin if none waited before it.
+func (l *Line) admits(t *Ticket, now time.Time) bool {
+	l.ring(now)
+	s := l.shares[t.Share]
+	return below(l.running, l.limit.AtOnce) && l.open(now) && (s == nil || l.room(s) && !s.slowed)
+}
+
+func (l *Line) enqueue(t *Ticket) {
+	s := t.share
 	if s.lanes == nil {
 		s.lanes = new([priorities]lane)
 	}
 	l.arrived++
-	s.waiting++
-	t.since, t.number, t.inLine, t.inLane = now, l.arrived, l.waiting.PushBack(t), s.lanes[t.priority()].tickets.PushBack(t)
+	t.weigh(1)
+	t.number, t.inLine, t.inLane = l.arrived, byAge(&l.waiting, t), byAge(&s.lanes[t.priority()].tickets, t)
 	l.enlist(s)
-	return engine.GrantLater
 }
 
 // Terms returns the terms of a ticket that was granted just now.
 func (l *Line) Terms(t *Ticket) engine.Grant {
 	switch {
-	case l.limit.Rate > 0 || l.override.Paused:
+	case l.limit.Rate > 0 || l.limit.RateEach > 0 || l.override.Paused || t.bundle != nil:
 		return engine.GrantOnce
 	case l.room(t.share) && l.Waiting() == 0:
 		return engine.GrantAmple
@@ -145,47 +154,59 @@ func (l *Line) Terms(t *Ticket) engine.Grant {
 // Remove ends a ticket, granted or not.
 func (l *Line) Remove(t *Ticket) {
 	s := t.share
-	if t.Waits() {
+	if t.inLine != nil {
 		l.dequeue(t)
 	} else {
 		l.running--
 		s.running--
 	}
-	if l.enlist(s); s.running+s.waiting == 0 {
-		delete(l.shares, t.Share)
-	}
+	l.tidy(s)
 }
 
 // Next grants the next ticket that may run, or returns nil.
 func (l *Line) Next(now time.Time) *Ticket {
-	if !below(l.running, l.limit.AtOnce) {
-		return nil
-	}
-	t := l.first(engine.PriorityBegun)
-	if t == nil {
-		if t = l.candidate(); t == nil || !l.open(now) {
-			return nil
+	for l.ring(now); below(l.running, l.limit.AtOnce); {
+		t := l.first(engine.PriorityBegun)
+		if t == nil {
+			if t = l.candidate(); t == nil || !l.open(now) {
+				return nil
+			}
+			l.served++
 		}
-		l.served++
+		turns := &l.turns[t.priority()]
+		if turns.MoveToBack(turns.Front()); t.bundle == nil {
+			l.dequeue(t)
+			l.grant(t, now)
+			return t
+		}
+		if t.bundle.serve(now) {
+			return t
+		}
 	}
-	turns := &l.turns[t.priority()]
-	turns.MoveToBack(turns.Front())
-	l.dequeue(t)
-	l.grant(t, now)
-	return t
+	return nil
 }
 
-// Due returns the time until Next grants a ticket; ok is false if time alone does not suffice.
+// Due returns the time until Next may grant a ticket; ok is false if time alone does not suffice.
 func (l *Line) Due(now time.Time) (wait time.Duration, ok bool) {
-	return l.pace.wait(now), below(l.running, l.limit.AtOnce) && !l.override.Paused && l.candidate() != nil
+	if !below(l.running, l.limit.AtOnce) || l.override.Paused {
+		return 0, false
+	}
+	if wait, ok = l.pace.wait(now), l.candidate() != nil; !ok && len(l.alarms) > 0 {
+		return max(wait, l.alarms[0].alarm.Sub(now)), true
+	}
+	return wait, ok
 }
+
+// Name returns the name of the limit.
+func (l *Line) Name() string { return l.name }
 
 // Waiting returns the number of tickets that wait.
-func (l *Line) Waiting() int { return l.waiting.Len() }
+func (l *Line) Waiting() int { return l.size }
 
 // Idle reports whether a new line could replace this one.
 func (l *Line) Idle(now time.Time) bool {
-	return len(l.shares) == 0 && l.override == engine.Override{} && l.pace.rested(now)
+	l.ring(now)
+	return len(l.shares)+l.enrolled == 0 && l.override == engine.Override{} && l.pace.rested(now)
 }
 
 func (l *Line) room(s *share) bool {
@@ -219,13 +240,16 @@ func (l *Line) grant(t *Ticket, now time.Time) {
 	l.running++
 	t.share.running++
 	if !t.Held && t.Priority != engine.PriorityBegun {
-		l.pace.take(now)
+		if l.pace.take(now, t.Cost); l.limit.RateEach > 0 {
+			t.share.pace.take(now, t.Cost)
+			l.review(t.share, now)
+		}
 	}
 	l.enlist(t.share)
 }
 
 func (l *Line) dequeue(t *Ticket) {
-	t.share.waiting--
+	t.weigh(0)
 	t.share.lanes[t.priority()].tickets.Remove(t.inLane)
 	l.waiting.Remove(t.inLine)
 	t.inLane, t.inLine = nil, nil
@@ -238,7 +262,7 @@ func (l *Line) enlist(s *share) {
 	}
 	for p := range s.lanes {
 		n := &s.lanes[p]
-		switch due := n.tickets.Len() > 0 && below(s.running, l.limit.Each); {
+		switch due := n.tickets.Len() > 0 && below(s.running, l.limit.Each) && (!s.slowed || p == int(engine.PriorityBegun)); {
 		case due && n.turn == nil:
 			n.turn = l.turns[p].PushBack(n)
 		case !due && n.turn != nil:

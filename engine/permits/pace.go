@@ -11,6 +11,7 @@ const mostSlack = 20 * time.Millisecond
 type pace struct {
 	interval, slack time.Duration // 0 without a rate
 	last            time.Time     // when the last permit was due
+	cost            int           // of that permit: the number of intervals until the next
 }
 
 func (p *pace) set(rate int, per time.Duration) {
@@ -29,14 +30,20 @@ func (p *pace) wait(now time.Time) time.Duration {
 	if latest := now.Add(mostSlack); p.last.After(latest) { // the clock was set back
 		p.last = latest
 	}
-	return max(0, p.last.Add(p.interval-p.slack).Sub(now))
+	return max(0, p.end().Add(-p.slack).Sub(now))
 }
 
-func (p *pace) take(now time.Time) {
-	if p.last = p.last.Add(p.interval); p.last.Before(now) {
+// end returns when the next permit is due.
+func (p *pace) end() time.Time {
+	const longest = 100 * 365 * 24 * time.Hour // the product cannot overflow
+	return p.last.Add(p.interval * min(time.Duration(max(p.cost, 1)), longest/max(p.interval, 1)))
+}
+
+func (p *pace) take(now time.Time, cost int) {
+	if p.last, p.cost = p.end(), cost; p.last.Before(now) {
 		p.last = now
 	}
 }
 
 // rested reports whether the earlier permits no longer delay any.
-func (p *pace) rested(now time.Time) bool { return !now.Before(p.last.Add(p.interval)) }
+func (p *pace) rested(now time.Time) bool { return !now.Before(p.end()) }

@@ -23,6 +23,8 @@ func (l *Line) Why(t *Ticket) string {
 		return "an operator has paused it"
 	case !below(t.share.running, l.limit.Each):
 		return fmt.Sprintf("%d of %d run for %s=%s", t.share.running, l.limit.Each, l.limit.Share, t.Share)
+	case t.share.slowed && t.Priority != engine.PriorityBegun:
+		return fmt.Sprintf("%s=%s has used its rate of %d in %v", l.limit.Share, t.Share, l.limit.RateEach, cmp.Or(l.code.Per, time.Second))
 	case !below(l.running, l.limit.AtOnce):
 		return fmt.Sprintf("%d of %d run", l.running, l.limit.AtOnce)
 	}

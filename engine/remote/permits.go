@@ -48,9 +48,10 @@ type purpose struct {
 	limit    engine.Limit
 	share    string
 	priority engine.Priority
+	several  bool // it has further limits; such a permit serves one run
 }
 
-func purposeOf(p *engine.Permit) purpose { return purpose{p.Limit, p.Share, p.Priority} }
+func purposeOf(p *engine.Permit) purpose { return purpose{p.Limit, p.Share, p.Priority, p.With != nil} }
 
 // Acquire implements engine.Session.
 func (s *session) Acquire(p *engine.Permit, granted func(engine.Grant)) engine.Grant {
@@ -189,7 +190,7 @@ func (s *session) movePermits(restart func([]wire.HeldPermit)) {
 
 // acquire asks the engine for the component's permit with number n.
 func (a *agent) acquire(n uint64, p *engine.Permit) error {
-	if p == nil || a.permits[n] != nil || p.Limit.Check() != nil {
+	if p == nil || a.permits[n] != nil || p.Check() != nil {
 		return wire.ErrMalformed
 	}
 	a.permits[n] = p

@@ -24,7 +24,7 @@ var crontab = parser.MustNewParser(parser.Minute | parser.Hour | parser.Dom | pa
 var lastWeekday = regexp.MustCompile(`(?i)(^|,)([0-7]|[a-z]{3})L\b`)
 
 // Next returns the first time of an expression that is later than after. The expression has five
-// fields, or is a shorthand such as @daily. An empty zone is UTC.
+// fields, or is a shorthand such as @daily, or that of Months. An empty zone is UTC.
 //
 // A time that the clock skips comes when the clock jumps, and one that it shows twice comes the
 // first time. An expression for every hour, such as * or 0-23, keeps its pace through both.
@@ -33,14 +33,9 @@ func Next(expression, zone string, after time.Time) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	fields := strings.Fields(cmp.Or(shorthands[strings.ToLower(strings.TrimSpace(expression))], expression))
-	if len(fields) != 5 {
-		return time.Time{}, fmt.Errorf("%q is not a cron expression: it has the fields minute, hour, day, month and weekday", expression)
-	}
-	fields[4] = lastWeekday.ReplaceAllString(fields[4], "$1$2#L")
-	times, err := crontab.Parse("TZ=UTC " + strings.Join(fields, " "))
+	times, err := parse(expression)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("%q is not a cron expression: %w", expression, err)
+		return time.Time{}, err
 	}
 	hourly := everyHour(times)
 	// Each round searches one period in which the zone has the same offset.
@@ -58,6 +53,23 @@ func Next(expression, zone string, after time.Time) (time.Time, error) {
 		}
 		from = place.in(end)
 	}
+}
+
+// parse returns the times of an expression on a wall clock.
+func parse(expression string) (parser.Schedule, error) {
+	if byMonths(expression) {
+		return parseMonths(expression)
+	}
+	fields := strings.Fields(cmp.Or(shorthands[strings.ToLower(strings.TrimSpace(expression))], expression))
+	if len(fields) != 5 {
+		return nil, fmt.Errorf("%q is not a cron expression: it has the fields minute, hour, day, month and weekday", expression)
+	}
+	fields[4] = lastWeekday.ReplaceAllString(fields[4], "$1$2#L")
+	times, err := crontab.Parse("TZ=UTC " + strings.Join(fields, " "))
+	if err != nil {
+		return nil, fmt.Errorf("%q is not a cron expression: %w", expression, err)
+	}
+	return times, nil
 }
 
 func everyHour(times parser.Schedule) bool {

@@ -41,11 +41,17 @@ type Action struct {
 // used the name before, and ErrCanceled after a cancel. The caller must
 // call Close.
 func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*Action, error) {
-	m, err := try.name("action", name, engine.ActionID(try.req.Scope(), try.req.Step, name))
+	m, err := try.name("action", name, try.firstKey(name))
 	if err != nil {
 		return nil, err
 	}
 	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name, doubt: m.Doubt, tries: int(m.Tries)}
+	if try.req.Once && undo == nil {
+		try.c.mu.Lock()
+		g := try.progress.Load()
+		g.bare = append(g.bare, a)
+		try.c.mu.Unlock()
+	}
 	if a.closed = a.Kept != nil; a.closed {
 		return a, nil
 	}

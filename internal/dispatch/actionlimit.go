@@ -1,16 +1,45 @@
 package dispatch
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Limit puts the action under a limit, and returns when its code may run. Each try has a permit
-// of its own, with the labels of ctx.
-func (a *Action) Limit(ctx context.Context, l *engine.Limit) error {
+// Use is a limit of an action, with the cost of each try for its rates; 0 is 1.
+type Use struct {
+	engine.Limit
+	Cost int
+}
+
+// permitOf returns the permit for some limits, or nil for none.
+func permitOf(uses []Use, invocation engine.ID, labels engine.Labels) (first *engine.Permit) {
+	for _, u := range slices.Backward(uses) {
+		p := u.Permit(invocation, labels)
+		p.Cost, p.With = u.Cost, first
+		first = &p
+	}
+	return first
+}
+
+// CheckLimits returns an error unless an action can have the limits.
+func (try *Attempt) CheckLimits(uses []Use) error {
+	p := permitOf(uses, try.req.ID, "")
+	if p != nil && (p.With != nil || p.Cost > 1 || p.Limit.RateEach > 0) {
+		return cmp.Or(p.Check(), try.c.Needs("an action with several limits, a cost, or a rate for each share"))
+	}
+	return p.Check()
+}
+
+// Limit puts the action under limits that have passed CheckLimits, and returns when its code may run.
+// Each try has a permit of its own, with the labels of ctx.
+func (a *Action) Limit(ctx context.Context, uses ...Use) error {
+	if a.permit = permitOf(uses, a.try.req.ID, a.try.labels(ctx)); a.permit == nil {
+		return nil
+	}
 	a.try.seat.leave()
-	a.permit = new(l.Permit(a.try.req.ID, a.try.labels(ctx)))
 	return a.acquire(ctx)
 }
 
@@ -49,7 +78,7 @@ func (c *Component) granting(k *claim, granted chan struct{}) func(engine.Grant)
 // it has not let one lapse, and needs none of the same limit to begin. Component.mu is held.
 func (a *Action) mayRestForPermit() bool {
 	l := a.try.m.Limit
-	return !a.claim.granted && !a.try.e.lapsed && (l == nil || l.Name != a.claim.Limit.Name)
+	return !a.claim.granted && !a.try.e.lapsed && (l == nil || !a.claim.Under(l.Name))
 }
 
 // free ends the action's permit, or the wait for it, unless its attempt rests for that.

@@ -65,7 +65,7 @@ func (c *Component) record(try *Attempt, o *engine.Outcome, discard, spoiled boo
 			return c.recordError(try, f, spoiled || try.ahead(nil))
 		}
 	}
-	if f := c.shortened(o.Failure); f != o.Failure {
+	if f := try.withDoubtedKeys(c.shortened(o.Failure)); f != o.Failure {
 		o = &engine.Outcome{Failure: f}
 	}
 	if discard {

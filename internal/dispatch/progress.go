@@ -25,6 +25,10 @@ type progress struct {
 	live    int                  // actions between BeginAction and Close
 	asking  int                  // waits for answers
 
+	// Of a call made once: its actions without an undo, and see doubtcall.go.
+	bare      []*Action
+	inherited doubtedKeys
+
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
 	rests      bool                    // see rest.go
 	timeout    atomic.Pointer[timeout] // nil for none
@@ -40,17 +44,15 @@ func (try *Attempt) progressing() *progress {
 	return g
 }
 
-// name checks the name of an action or question. It returns the newest try of the id that is
-// derived from the name.
-func (try *Attempt) name(what, name string, id engine.ID) (engine.Made, error) {
-	m := engine.Made{ID: id, Doubt: try.e.d.Cut}
+// name checks the name of an action or question. It returns the newest try of m, which is the first.
+func (try *Attempt) name(what, name string, m engine.Made) (engine.Made, error) {
 	if err := cmp.Or(try.writable("have "+what+"s"), engine.CheckName("name of the "+what, name, engine.KeyLimit)); err != nil {
 		return m, err
 	}
 	try.c.mu.Lock()
 	defer try.c.mu.Unlock()
 	g := try.progressing()
-	if known := try.e.made(id); known != nil {
+	if known := try.e.made(m.ID); known != nil {
 		m = *known
 	}
 	switch _, used := g.named[m.ID]; {

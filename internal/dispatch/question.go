@@ -19,7 +19,7 @@ type Question struct {
 // positive. See engine.Ask for subject and example, and BeginAction for the errors.
 func (try *Attempt) Ask(_ context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
 	c, r := try.c, try.req
-	m, err := try.name("question", name, c.session.Origin().AskID(r.Scope(), r.Step, name))
+	m, err := try.name("question", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, name)})
 	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
 		return nil, err
 	}

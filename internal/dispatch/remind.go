@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/cron"
 )
 
 // Remind sets or removes a reminder from outside of methods, and returns when
@@ -49,6 +50,21 @@ func (c *Component) Remind(ctx context.Context, ch engine.ReminderChange) error 
 // there to its next firing.
 const earliestYear = 1900
 
+// SetMonths lets a reminder, whose other fields are set, fire every n calendar months of its zone. The
+// first firing is at from, or n months from now if that is zero.
+func SetMonths(r *engine.Reminder, n int, from time.Time) (err error) {
+	r.Every, r.Cron = 0, fmt.Sprint(n, " months")
+	r.Declare(from) // without the present time, so that the same schedule again changes nothing
+	now := time.Now()
+	if r.Cron, err = cron.Months(n, r.Zone, cmp.Or(from, now)); err != nil {
+		return err
+	}
+	if r.Due = from; from.IsZero() {
+		r.Due, err = cron.Next(r.Cron, r.Zone, now.Add(24*time.Hour))
+	}
+	return err
+}
+
 // checkReminder rejects a reminder that no engine should record. One of an earlier version can
 // be removed.
 func (c *Component) checkReminder(ch *engine.ReminderChange) error {
@@ -57,6 +73,11 @@ func (c *Component) checkReminder(ch *engine.ReminderChange) error {
 	}
 	if ch.Repeats() && ch.Due.Year() < earliestYear {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the reminder %q begins in the year %d: use a time from %d on", ch.Name, ch.Due.Year(), earliestYear)}
+	}
+	if ch.ByMonths() {
+		if err := c.Needs("a schedule by months"); err != nil {
+			return err
+		}
 	}
 	return c.check(&Call{To: ch.Actor, Method: ch.Method, Payload: ch.Payload, labels: ch.Labels})
 }

@@ -110,7 +110,7 @@ func (r *run) act(ctx context.Context, m *Message) *Message {
 	case a.Kept != nil:
 		return done(m.N, a.Kept, nil)
 	case m.Under != nil:
-		if err := a.Limit(m.labelled(ctx), m.Under.limit()); err != nil {
+		if err := a.Limit(m.labelled(ctx), dispatch.Use{Limit: *m.Under.limit()}); err != nil {
 			a.Close()
 			return done(m.N, nil, err)
 		}

@@ -231,6 +231,9 @@ func permit(c *coder, m *engine.Permit) {
 	c.text(8, &m.Share)
 	number(c, 9, &m.Priority)
 	c.flag(10, &m.Held)
+	number(c, 11, &m.Limit.RateEach)
+	number(c, 12, &m.Cost)
+	c.rare(13, &m.With)
 }
 
 func override(c *coder, m *engine.Override) {

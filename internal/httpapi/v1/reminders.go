@@ -92,7 +92,7 @@ func (h *Handler) runReminder(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	ctx := dispatch.WithLabels(r.Context(), x.Labels)
-	id, err := h.rt.Tell(ctx, dispatch.Call{To: x.Actor, Method: x.Method, Payload: x.Payload, Person: engine.PersonOf(ctx)})
+	id, err := h.rt.Tell(ctx, dispatch.Call{To: x.Actor, Method: x.Method, Payload: x.Payload, NotBefore: time.Now(), Person: engine.PersonOf(ctx)})
 	if err != nil {
 		return err
 	}

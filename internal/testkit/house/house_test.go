@@ -45,7 +45,7 @@ var arrows = map[string][]string{
 	"internal/testkit/spawn":   {"internal/sys/system"}, // it sees the program from outside, as processes
 	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system"},
 	"conformance":              {"spec/check", "internal/testkit/rig"},
-	"internal/dispatch":        {"engine", "engine/actors", "engine/chain", "engine/trace", "internal/testkit/mutant", "internal/dispatch/..."},
+	"internal/dispatch":        {"engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/testkit/mutant", "internal/dispatch/..."},
 	"internal/testkit/house":   {},
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},
