@@ -77,7 +77,7 @@ func (try *Attempt) mayRest() bool {
 	if c.mu.sleepers <= c.cfg.Sleepers || try.over.Load() || e.cancel.Load() != nil || e.mark.Load() != nil || g.fault != nil {
 		return false
 	}
-	if g.live > len(g.waiters) || !try.quiet() || try.repeats.Load() || g.unfinished || e.under != nil {
+	if g.live > len(g.waiters) || !try.quiet() || try.repeats.Load() || g.unfinished || g.stays || e.under != nil {
 		return false
 	}
 	return !slices.ContainsFunc(g.waiters, func(a *Action) bool {
@@ -97,6 +97,13 @@ func (try *Attempt) beginRest() {
 	next := func(a *Action) time.Time { return e.made(a.id).Next }
 	first := slices.MinFunc(g.waiters, func(a, b *Action) int { return next(a).Compare(next(b)) })
 	c.backoff(e, time.Until(next(first)))
+}
+
+// Stay keeps the attempt from resting. It is for code with a deadline that its context does not show.
+func (try *Attempt) Stay() {
+	try.c.mu.Lock()
+	defer try.c.mu.Unlock()
+	try.progressing().stays = true
 }
 
 // resting reports whether the attempt has ended in order to rest.

@@ -16,6 +16,7 @@ import (
 // Abilities are those of the engine.
 var Abilities = []string{
 	"need",
+	abilityRetries,
 	"live",
 	abilityCancel,
 }

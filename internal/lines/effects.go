@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/cron"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
@@ -49,6 +50,13 @@ func (m *Message) reminder() (engine.ReminderChange, error) {
 		return change, errorf(engine.ErrBadMethod, "the schedule %q: %w", m.Name, err)
 	}
 	switch {
+	case m.Months != 0:
+		change.Zone = m.Zone
+		if err = dispatch.SetMonths(&change.Reminder, m.Months, m.At); err != nil {
+			return change, errorf(engine.ErrBadMethod, "the schedule %q: %w", m.Name, err)
+		}
+		_, err = m.call()
+		return change, err
 	case m.Cron != "":
 		change.Cron, change.Zone, change.Every = m.Cron, m.Zone, 0
 		if change.Due, err = cron.Next(m.Cron, m.Zone, time.Now()); err != nil {

@@ -5,16 +5,9 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-)
-
-// The waits between the tries of an action, as in Go.
-const (
-	firstWait   = 100 * time.Millisecond
-	longestWait = time.Minute
 )
 
 // flow holds the actions of a run whose code runs, by name, and its questions, by id.
@@ -25,12 +18,12 @@ type flow struct {
 
 type action struct {
 	*dispatch.Action
-	wait time.Duration // before the next try
+	backoff dispatch.Backoff
 }
 
-// describeFlow adds the labels of a request to its run, and whether it is an undo or an answer.
+// describeFlow adds the labels and the due time of a request to its run, and whether it is an undo or an answer.
 func describeFlow(m *Message, r *engine.Request) {
-	if r.Labels != "" {
+	if m.Due = r.NotBefore.UTC(); r.Labels != "" {
 		m.Labels = maps.Collect(r.Labels.All)
 	}
 	if r.Undo != nil && r.Undo.When != engine.UndoDeferred {
@@ -97,11 +90,12 @@ func (r *run) step(ctx context.Context, m *Message) *Message {
 
 func (r *run) act(ctx context.Context, m *Message) *Message {
 	undo, err := m.undo()
-	if err == nil && m.Under != nil {
-		err = m.Under.limit().Check()
-	}
-	if err = cmp.Or(err, r.awaitDeferrals()); err != nil {
+	limits := m.limits()
+	if err = cmp.Or(err, r.try.CheckLimits(limits), r.awaitDeferrals()); err != nil {
 		return done(m.N, nil, err)
+	}
+	if m.Stay {
+		r.try.Stay()
 	}
 	a, err := r.try.BeginAction(m.labelled(ctx), m.Name, undo)
 	switch {
@@ -109,14 +103,13 @@ func (r *run) act(ctx context.Context, m *Message) *Message {
 		return done(m.N, nil, err)
 	case a.Kept != nil:
 		return done(m.N, a.Kept, nil)
-	case m.Under != nil:
-		if err := a.Limit(m.labelled(ctx), dispatch.Use{Limit: *m.Under.limit()}); err != nil {
-			a.Close()
-			return done(m.N, nil, err)
-		}
+	}
+	if err := a.Limit(m.labelled(ctx), limits...); err != nil {
+		a.Close()
+		return done(m.N, nil, err)
 	}
 	r.interruptOnCancel(a)
-	return r.perform(m, &action{a, firstWait})
+	return r.perform(m, &action{a, m.Backoff.policy()})
 }
 
 // perform returns the answer that lets the code of an action run.
@@ -164,17 +157,7 @@ func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 		o := &engine.Outcome{Value: m.Value}
 		return done(m.N, o, a.End(o))
 	case m.Retry:
-		wait := a.wait
-		if a.wait = min(2*wait, longestWait); m.After != nil {
-			wait = m.After.Duration()
-		}
-		if err := a.Again(ctx, m.Error.setback(), wait); err != nil {
-			return done(m.N, nil, err)
-		}
-		if r.method.Limit == nil { // a permit must not wait for a slot
-			r.retake(ctx)
-		}
-		return r.perform(m, a)
+		return r.tryAgain(ctx, m, a)
 	case m.Error.Code == "" || m.Error.Pawl:
 		return &Message{Op: "done", N: m.N, Rest: Rest{Unknown: true}}
 	}

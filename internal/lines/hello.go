@@ -20,6 +20,7 @@ type Type struct {
 	Logs     []string         `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
 	Indexes  []string         `json:"indexes,omitempty"`  // some of Fields
 	Limits   map[string]Limit `json:"limits,omitempty"`   // by method
+	Backoff map[string]Backoff `json:"backoff,omitempty"` // by method
 	// Was holds the former names of methods and fields, by their present ones.
 	Was  map[string]string `json:"was,omitempty"`
 	Idle Seconds           `json:"idle,omitempty"`
@@ -139,5 +140,5 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 			return nil, err
 		}
 	}
-	return t, nil
+	return t, d.setBackoffs(t)
 }

@@ -63,6 +63,12 @@ type Rest struct {
 	Invs   []string `json:"invs,omitempty"`
 	Reason string   `json:"reason,omitempty"`
 
+	Backoff *Backoff `json:"backoff,omitempty"`
+	Also []Limit `json:"also,omitempty"` // the limits of an action besides Under
+	Stay bool `json:"stay,omitempty"` // the method must not rest
+	Months int `json:"months,omitempty"`
+	Due time.Time `json:"due,omitzero"`
+
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`
 	Limit int    `json:"limit,omitempty"`
@@ -106,10 +112,12 @@ type Limit struct {
 	Per    Seconds `json:"per,omitempty"`
 	Share  string  `json:"share,omitempty"`
 	Each   int     `json:"each,omitempty"`
+	RateEach int `json:"rate_each,omitempty"`
+	Cost int `json:"cost,omitempty"` // of an action
 }
 
 func (l *Limit) limit() *engine.Limit {
-	return &engine.Limit{Name: l.Name, AtOnce: l.AtOnce, Rate: l.Rate, Per: l.Per.Duration(), Share: l.Share, Each: l.Each}
+	return &engine.Limit{Name: l.Name, AtOnce: l.AtOnce, Rate: l.Rate, Per: l.Per.Duration(), Share: l.Share, Each: l.Each, RateEach: l.RateEach}
 }
 
 // Target is a method of an actor with its input.

@@ -58,6 +58,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 	l.mu.runs[r.number] = r
 	l.mu.Unlock()
 	outer := i.top.Swap(r)
+	try.StartTimeout()
 	l.send(m)
 	end := r.attend()
 	r.release()
@@ -168,14 +169,8 @@ func (r *run) answer(m *Message, wait waiter) {
 func (r *run) result(m *Message) dispatch.Result {
 	r.mistake = cmp.Or(r.mistake, r.awaitDeferrals())
 	switch {
-	case m.Error != nil && m.Retry:
-		res := again(m.Error)
-		if m.After != nil {
-			res.Retry.After = m.After.Duration()
-		}
-		return res
 	case m.Error != nil:
-		return failed(m.Error)
+		return r.failed(m)
 	case r.mistake != nil:
 		return dispatch.Result{Failure: engine.FailureOf(r.mistake)}
 	case m.Tail != nil:

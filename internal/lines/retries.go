@@ -1,0 +1,84 @@
+package lines
+
+import (
+	"context"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// abilityRetries has the members backoff, also, cost, rate_each and months.
+const abilityRetries = "retries"
+
+// Backoff is a dispatch.Backoff on the wire. The SDK selects the errors, and times the tries of actions.
+type Backoff struct {
+	Attempts int     `json:"attempts,omitempty"`
+	First    Seconds `json:"first,omitempty"`
+	Max      Seconds `json:"max,omitempty"`
+	Timeout  Seconds `json:"timeout,omitempty"`
+}
+
+// policy returns the default policy for a nil b.
+func (b *Backoff) policy() dispatch.Backoff {
+	if b == nil {
+		return dispatch.Backoff{}
+	}
+	return dispatch.Backoff{Attempts: b.Attempts, First: b.First.Duration(), Max: b.Max.Duration(), Timeout: b.Timeout.Duration()}
+}
+
+// setBackoffs gives the methods of t their policies.
+func (d *Type) setBackoffs(t *dispatch.Type) error {
+	for method, b := range d.Backoff {
+		if t.Methods[method] == nil {
+			return errorf(engine.ErrBadMethod, "a backoff is for %s.%s, which is no method", t.Name, method)
+		}
+		if err := t.Methods[method].SetBackoff(b.policy()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// limits returns the limits of an act.
+func (m *Message) limits() (uses []dispatch.Use) {
+	if m.Under == nil {
+		return nil
+	}
+	for _, l := range append([]Limit{*m.Under}, m.Also...) {
+		uses = append(uses, dispatch.Use{Limit: *l.limit(), Cost: l.Cost})
+	}
+	return uses
+}
+
+// tryAgain takes a try that has ended without an answer. It returns the answer that lets the next one
+// run, or the error with which the action is given up.
+func (r *run) tryAgain(ctx context.Context, m *Message, a *action) *Message {
+	if last, err := a.Failed(ctx, &a.backoff, m.Error.setback(), m.wait()); last != nil || err != nil {
+		return done(m.N, last, err)
+	}
+	if r.method.Limit == nil { // a permit must not wait for a slot
+		r.retake(ctx)
+	}
+	return r.perform(m, a)
+}
+
+// failed returns the result of an end with an error. It asks for another attempt if the application
+// does and the method's policy allows one, or after a temporary error of Pawl.
+func (r *run) failed(m *Message) dispatch.Result {
+	p := m.Error
+	if temporary := p.Pawl && engine.Code(p.Code).Retryable(); m.Retry || temporary {
+		if again := r.try.Retry(&dispatch.FailureError{Failure: p.setback()}, m.wait(), !temporary); again != nil {
+			return dispatch.Result{Retry: again}
+		}
+	}
+	return dispatch.Result{Failure: p.failure()}
+}
+
+// wait returns the time before the retry that m asks for; negative for that of the policy.
+func (m *Message) wait() time.Duration {
+	if m.After == nil {
+		return -1
+	}
+	return m.After.Duration()
+}
