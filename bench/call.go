@@ -21,14 +21,16 @@ import (
 
 // CallOptions are the options of Call. Zero fields have the default.
 type CallOptions struct {
-	Clients    int           // default 1
-	Keys       int           // default 1
-	Depth      int           // nested calls in one operation; default 1
-	Durability string        // measure.Process (the default) or measure.Disk
-	Duration   time.Duration // default 5 s
-	Ops        int           // number of operations, instead of Duration
-	Engine     string        // URL of an engine without data, in place of one in Dir
-	Dir        string        // directory for the data; default a temporary directory
+	Job         string        // JobCounter (the default) or JobOrder, which ignores Keys and Depth
+	ActionsOnly bool          // the actors have the option pawl.ActionsOnly
+	Clients     int           // default 1
+	Keys        int           // default 1
+	Depth       int           // nested calls in one operation; default 1
+	Durability  string        // measure.Process (the default) or measure.Disk
+	Duration    time.Duration // default 5 s
+	Ops         int           // number of operations, instead of Duration
+	Engine      string        // URL of an engine without data, in place of one in Dir
+	Dir         string        // directory for the data; default a temporary directory
 	// Cancellable makes calls with a context that can end, as a handler of HTTP
 	// requests does. Then a method never runs on its caller's goroutine, since the
 	// caller may return earlier.
@@ -50,6 +52,12 @@ func (o *CallOptions) validate() error {
 	}
 	if o.Durability != measure.Process && o.Durability != measure.Disk {
 		return fmt.Errorf("durability %q: must be process or disk", o.Durability)
+	}
+	if o.Job = cmp.Or(o.Job, JobCounter); o.Job != JobCounter && o.Job != JobOrder {
+		return fmt.Errorf("job %q: must be counter or order", o.Job)
+	}
+	if o.Job == JobOrder { // the probe is that of a counter
+		o.Keys, o.Depth, o.NoProbe = 1, 1, true
 	}
 	if o.Duration <= 0 {
 		o.Duration = 5 * time.Second
@@ -84,7 +92,7 @@ func Call(ctx context.Context, o CallOptions) (*measure.Report, error) {
 
 func call(ctx context.Context, o *CallOptions, dir string) (*measure.Report, error) {
 	r := &measure.Report{
-		System: "pawl", Durability: o.Durability, Clients: o.Clients, Keys: o.Keys, Depth: o.Depth,
+		System: "pawl", Job: o.Job, Durability: o.Durability, Clients: o.Clients, Keys: o.Keys, Depth: o.Depth,
 	}
 	flushes, err := bareFlushes(ctx, o, dir)
 	if err != nil {
@@ -120,6 +128,11 @@ func (o *CallOptions) load(what string) measure.Load {
 	}
 }
 
+// eachKey makes a call for every key, many at a time, and shows the progress.
+func (o *CallOptions) eachKey(ctx context.Context, what string, call func(k int) error) error {
+	return eachShown(ctx, o.Keys, o.load(what).Progress, call)
+}
+
 // bareFlushes measures flushes for a tenth of the time, before and after the load.
 func bareFlushes(ctx context.Context, o *CallOptions, dir string) (*hdrhistogram.Histogram, error) {
 	if o.NoProbe {
@@ -136,7 +149,11 @@ func bareFlushes(ctx context.Context, o *CallOptions, dir string) (*hdrhistogram
 // counters runs the load and checks the sums. It also returns the number of bytes that
 // one operation wrote to the journal.
 func counters(ctx context.Context, o *CallOptions, dir string) (*measure.Result, int, error) {
-	app, err := openURL(ctx, cmp.Or(o.Engine, localURL(dir, url.Values{"durability": {o.Durability}})))
+	var opts []pawl.TypeOption
+	if o.ActionsOnly {
+		opts = append(opts, pawl.ActionsOnly())
+	}
+	app, err := openURL(ctx, cmp.Or(o.Engine, localURL(dir, url.Values{"durability": {o.Durability}})), opts...)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -146,10 +163,12 @@ func counters(ctx context.Context, o *CallOptions, dir string) (*measure.Result,
 		actx = app.Context(ctx)
 	}
 	refs, choose := keys(o.Keys), chooser(o.Clients, o.Keys)
-	for _, ref := range refs { // so that all actors are live, and their methods known
-		if _, err := pawl.Call(actx, ref, (*Counter).Add, Add{Below: o.Depth - 1}); err != nil {
-			return nil, 0, err
-		}
+	err = o.eachKey(ctx, "warm-up", func(k int) error { // so that all actors are live, and their methods known
+		_, err := pawl.Call(actx, refs[k], (*Counter).Add, Add{Below: o.Depth - 1})
+		return err
+	})
+	if err != nil {
+		return nil, 0, err
 	}
 	added := make([]atomic.Int64, o.Keys)
 	in := Add{Amount: 1, Below: o.Depth - 1}
@@ -161,7 +180,10 @@ func counters(ctx context.Context, o *CallOptions, dir string) (*measure.Result,
 		}
 		defer pprof.StopCPUProfile()
 	}
-	res, err := o.load("calls").Run(ctx, func(client, _ int) error {
+	res, err := o.load("calls").Run(ctx, func(client, nth int) error {
+		if o.Job == JobOrder {
+			return place(actx, client, nth)
+		}
 		k := choose(client)
 		n, err := pawl.Call(actx, refs[k], (*Counter).Add, in)
 		if err == nil && n <= 0 {
@@ -175,11 +197,12 @@ func counters(ctx context.Context, o *CallOptions, dir string) (*measure.Result,
 	}
 	pprof.StopCPUProfile()
 	after, more := journal(dir)
-	for k := range added {
+	err = o.eachKey(ctx, "check of the sums", func(k int) error {
 		calls.Add(added[k].Load())
-		if err := check(actx, refs[k], added[k].Load()); err != nil {
-			return nil, 0, err
-		}
+		return check(actx, refs[k], added[k].Load())
+	})
+	if err != nil {
+		return nil, 0, err
 	}
 	bytes := probeBytes * o.Depth
 	if more > entries && after > before && calls.Load() > 0 {

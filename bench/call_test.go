@@ -3,6 +3,8 @@
 package bench_test
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -25,6 +27,26 @@ func TestCallSmoke(t *testing.T) {
 			t.Errorf("%+v", r)
 		}
 		t.Logf("%s, %d clients, %d deep: %.0f/s, p50 %v us, %d bytes", o.Durability, r.Clients, r.Depth, r.OpsPerS, r.P50, r.ProbeBytes)
+	}
+}
+
+func TestOrderSmoke(t *testing.T) {
+	r, err := bench.Call(t.Context(), bench.CallOptions{Job: bench.JobOrder, ActionsOnly: true, Durability: "disk", Clients: 2, Ops: 10, Dir: t.TempDir()})
+	if err != nil || r.Ops != 10 {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
+
+func TestWarmUpShowsProgressAndEnds(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var last string
+	_, err := bench.Call(ctx, bench.CallOptions{Durability: "disk", Keys: 1_000_000, NoProbe: true, Dir: t.TempDir(), Progress: func(what string, _ float64, _ int64) {
+		last = what
+		stop()
+	}})
+	if !errors.Is(err, context.Canceled) || last != "warm-up" {
+		t.Errorf("it ends with %v during %q", err, last)
 	}
 }
 

@@ -31,7 +31,7 @@ type LanguagesOptions struct {
 
 // Languages measures applications that call their own durable counters, with 1 and with 64
 // clients that have a counter each: on the packages for TypeScript, Python and Java, on KAR's clients
-// behind pawl run, and on Restate, which always flushes. It runs in a checkout, whose directory
+// behind pawl run, and on Restate, which always flushes. Node also runs JobOrder. It runs in a checkout, whose directory
 // bench/languages has the programs.
 func Languages(ctx context.Context, o LanguagesOptions) (*rounds.Report, error) {
 	root, err := spawn.Root()
@@ -75,7 +75,7 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 		return nil, err
 	}
 	clients := []int{1, 64}
-	jobs := make([]rounds.Job, len(clients))
+	jobs, orders := make([]rounds.Job, len(clients)), make([]rounds.Job, len(clients))
 	for _, c := range contenders {
 		p, err := spawn.Start(c.name, c.env, c.command[0], c.command[1:]...)
 		if err != nil {
@@ -83,17 +83,31 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 		}
 		defer p.KillGroup()
 		for range warmUps[language] {
-			if _, err := o.round(ctx, p, slices.Max(clients)); err != nil {
+			if _, err := o.round(ctx, p, slices.Max(clients), JobCounter); err != nil {
 				return nil, err
 			}
 		}
 		for i, n := range clients {
 			jobs[i].Name = fmt.Sprintf("%s, %s, clients %d", language, durability, n)
-			jobs[i].Sides = append(jobs[i].Sides, rounds.Side{Name: c.name, Do: func(ctx context.Context) (rounds.Figure, error) { return o.round(ctx, p, n) }})
+			jobs[i].Sides = append(jobs[i].Sides, o.side(c.name, p, n, JobCounter))
+			if language == "node" && c.name != karClient {
+				orders[i].Name = jobs[i].Name + ", order"
+				orders[i].Sides = append(orders[i].Sides, o.side(c.name, p, n, JobOrder))
+			}
 		}
+	}
+	if orders[0].Sides != nil {
+		jobs = append(jobs, orders...)
 	}
 	return rounds.Run(ctx, "an application calls its own actors", jobs, o.Rounds, o.Progress)
 }
+
+func (o *LanguagesOptions) side(name string, p *spawn.Process, clients int, job string) rounds.Side {
+	return rounds.Side{Name: name, Do: func(ctx context.Context) (rounds.Figure, error) { return o.round(ctx, p, clients, job) }}
+}
+
+// karClient is the contender in Node that has no actions.
+const karClient = "kar-sdk, pawl run"
 
 // contenders installs the programs of a language, and returns them with ours first.
 func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, durability string) ([]contender, error) {
@@ -118,11 +132,14 @@ func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, 
 		return append(all, contender{"kar, pawl run", []string{"PYTHONPATH=" + packages}, append(sidecar, "python3", file("with_kar.py"))}), err
 	}
 	all := []contender{ours("pawl", "node", file("with_pawl.mjs"))}
+	if durability == measure.Disk {
+		all = append(all, ours("pawl, one commit", "node", file("with_pawl.mjs"), "actions-only"))
+	}
 	if !o.Alone {
 		if err := spawn.NPM(ctx, file("")); err != nil {
 			return nil, err
 		}
-		all = append(all, contender{"kar-sdk, pawl run", nil, append(sidecar, "node", file("with_kar.mjs"))})
+		all = append(all, contender{karClient, nil, append(sidecar, "node", file("with_kar.mjs"))})
 	}
 	if !o.Alone && durability == measure.Disk {
 		port, err := ports.Free(3)
@@ -136,7 +153,7 @@ func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, 
 }
 
 // round has a program make calls for the time of one round.
-func (o *LanguagesOptions) round(ctx context.Context, p *spawn.Process, clients int) (f rounds.Figure, err error) {
+func (o *LanguagesOptions) round(ctx context.Context, p *spawn.Process, clients int, job string) (f rounds.Figure, err error) {
 	app, err := p.Ready(ctx)
 	if err != nil {
 		return f, err
@@ -145,7 +162,11 @@ func (o *LanguagesOptions) round(ctx context.Context, p *spawn.Process, clients 
 	if err == nil {
 		defer conn.Close()
 		defer context.AfterFunc(ctx, p.KillGroup)()
-		fmt.Fprintln(conn, clients, o.Duration.Seconds())
+		if job == JobOrder {
+			fmt.Fprintln(conn, clients, o.Duration.Seconds(), job)
+		} else {
+			fmt.Fprintln(conn, clients, o.Duration.Seconds())
+		}
 		err = json.NewDecoder(conn).Decode(&f)
 	}
 	if err != nil {

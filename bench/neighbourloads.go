@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -139,7 +140,7 @@ func openNeighbourhood(ctx context.Context, dir string, o *NeighboursOptions) (_
 func (n *neighbourhood) fill(ctx context.Context) error {
 	n.wait = make([]engine.ID, n.size)
 	for i := range n.wait {
-		if err := n.tell(i); err != nil {
+		if err := cmp.Or(ctx.Err(), n.tell(i)); err != nil {
 			return err
 		}
 	}
@@ -154,7 +155,7 @@ func (n *neighbourhood) fill(ctx context.Context) error {
 	actx := n.app.Context(context.WithoutCancel(ctx))
 	for i := 0; i < n.size; i += 1000 {
 		_, err := pawl.Call(actx, pawl.Actor[*Ledger]("large"), (*Ledger).Fill, [2]int{i, min(i+1000, n.size)})
-		if err != nil {
+		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}
 	}

@@ -137,7 +137,7 @@ type counting struct {
 func (c *counting) calls(ctx context.Context, about time.Duration, clients, n int) (f rounds.Figure, err error) {
 	actx := c.app.Context(context.WithoutCancel(ctx))
 	refs, choose := keys(n), chooser(clients, n)
-	before, err := c.sum(actx, refs)
+	before, err := c.sum(ctx, refs)
 	if err != nil {
 		return f, err
 	}
@@ -153,7 +153,7 @@ func (c *counting) calls(ctx context.Context, about time.Duration, clients, n in
 	for _, n := range added {
 		before += n
 	}
-	if after, err := c.sum(actx, refs); err != nil || after != before {
+	if after, err := c.sum(ctx, refs); err != nil || after != before {
 		return f, cmp.Or(err, fmt.Errorf("the sum of the counters is %d, want %d: this is a bug of Pawl, please report it", after, before))
 	}
 	return rounds.Of(res), nil
@@ -162,8 +162,9 @@ func (c *counting) calls(ctx context.Context, about time.Duration, clients, n in
 // sum returns the sum of the counters, and activates all of them.
 func (c *counting) sum(ctx context.Context, refs []pawl.Ref[*Counter]) (sum int64, err error) {
 	var total atomic.Int64
+	actx := c.app.Context(context.WithoutCancel(ctx))
 	err = each(ctx, len(refs), func(i int) error {
-		n, err := pawl.Call(ctx, refs[i], (*Counter).Add, Add{})
+		n, err := pawl.Call(actx, refs[i], (*Counter).Add, Add{})
 		total.Add(n)
 		return err
 	})
@@ -172,8 +173,13 @@ func (c *counting) sum(ctx context.Context, refs []pawl.Ref[*Counter]) (sum int6
 
 // each makes a call for every number below n, many at a time.
 func each(ctx context.Context, n int, call func(i int) error) error {
+	return eachShown(ctx, n, nil, call)
+}
+
+// eachShown is each with the Progress of a load.
+func eachShown(ctx context.Context, n int, progress func(float64, int64), call func(i int) error) error {
 	var next atomic.Int64
-	_, err := measure.Load{Clients: min(n, 512), Ops: n, Warm: -1, Untimed: true}.Run(ctx, func(int, int) error {
+	_, err := measure.Load{Clients: min(n, 512), Ops: n, Warm: -1, Untimed: true, Progress: progress}.Run(ctx, func(int, int) error {
 		return call(int(next.Add(1) - 1))
 	})
 	return err

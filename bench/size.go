@@ -113,10 +113,9 @@ func (j *job) size(ctx context.Context, say func(line)) error {
 		return err
 	}
 	defer app.Close()
-	actx := app.Context(context.WithoutCancel(ctx))
 	say(line{Memory: memory()})
 	if j.Actors > 0 {
-		if err := j.each(actx, j.Actors, 64, func(int) int { return j.Actors }, 0, say); err != nil {
+		if err := j.each(ctx, app, j.Actors, 64, func(int) int { return j.Actors }, 0, say); err != nil {
 			return err
 		}
 		say(line{Memory: j.settled(), Done: j.Actors})
@@ -124,7 +123,7 @@ func (j *job) size(ctx context.Context, say func(line)) error {
 	}
 	done := 0
 	for _, upTo := range j.Calls {
-		if err := j.each(actx, upTo-done, 64, func(int) int { return 1000 }, done, say); err != nil {
+		if err := j.each(ctx, app, upTo-done, 64, func(int) int { return 1000 }, done, say); err != nil {
 			return err
 		}
 		done = upTo
@@ -141,15 +140,16 @@ func (j *job) settled() *Memory {
 }
 
 // each makes n calls, with the keys in turn.
-func (j *job) each(ctx context.Context, n, clients int, keys func(int) int, done int, say func(line)) error {
+func (j *job) each(ctx context.Context, app *pawl.App, n, clients int, keys func(int) int, done int, say func(line)) error {
 	var at atomic.Int64
+	actx := app.Context(context.WithoutCancel(ctx))
 	load := measure.Load{
 		Clients: clients, Ops: n, Warm: -1, Untimed: true,
 		Progress: func(_ float64, ops int64) { say(line{Done: done + int(ops)}) },
 	}
 	_, err := load.Run(ctx, func(client, _ int) error {
 		k := int(at.Add(1)-1) % keys(client)
-		_, err := pawl.Call(ctx, pawl.Actor[*Counter](fmt.Sprint(k)), (*Counter).Add, Add{Amount: 1})
+		_, err := pawl.Call(actx, pawl.Actor[*Counter](fmt.Sprint(k)), (*Counter).Add, Add{Amount: 1})
 		return err
 	})
 	return err

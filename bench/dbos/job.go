@@ -37,6 +37,7 @@ func newJob(c dbos.Context, s *store) (*job, error) {
 		return nil, fmt.Errorf("make counters: %w", err)
 	}
 	dbos.RegisterWorkflow(c, j.add)
+	dbos.RegisterWorkflow(c, order)
 	return j, nil
 }
 
@@ -59,3 +60,28 @@ func (j *job) add(c dbos.Context, in input) (int64, error) {
 }
 
 const upsert = `INSERT INTO counters (key, n) VALUES ($1, 1) ON CONFLICT (key) DO UPDATE SET n = counters.n + 1 RETURNING n`
+
+// order is a workflow of three steps that do nothing.
+func order(c dbos.Context, _ string) (receipt string, err error) {
+	for _, name := range []string{"reserve", "charge", "ship"} {
+		done, err := dbos.RunAsStep(c, func(context.Context) (string, error) { return name, nil }, dbos.WithStepName(name))
+		if err != nil {
+			return "", err
+		}
+		receipt += done
+	}
+	return receipt, nil
+}
+
+// place runs a new order to its end.
+func place(c dbos.Context) error {
+	h, err := dbos.RunWorkflow(c, order, "")
+	if err != nil {
+		return err
+	}
+	receipt, err := h.GetResult()
+	if err == nil && receipt != "reservechargeship" {
+		return fmt.Errorf("an order has the receipt %q", receipt)
+	}
+	return err
+}

@@ -1,5 +1,5 @@
 // Command dbos runs the durable-counter job of pawl bench call with DBOS Transact for
-// Go, in one process and with the same flags: it adds one to a counter by its key in a
+// Go, in one process and with the same flags, or its order of three actions. It adds one to a counter by its key in a
 // workflow that survives kill -9, and returns the new value. With --beside, it also
 // runs the job with the command pawl in turns, in a separate process.
 //
@@ -35,23 +35,24 @@ import (
 )
 
 type options struct {
-	store    string
-	dir      string
-	clients  int
-	keys     int
-	depth    int
-	rounds   int
-	duration time.Duration
-	ops      int
-	json     bool
-	beside   string
-	server   *server // nil with SQLite
+	job, store string
+	dir        string
+	clients    int
+	keys       int
+	depth      int
+	rounds     int
+	duration   time.Duration
+	ops        int
+	json       bool
+	beside     string
+	server     *server // nil with SQLite
 }
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	var o options
+	flag.StringVar(&o.job, "job", "counter", "counter, or order: a workflow of three steps")
 	flag.StringVar(&o.store, "store", "postgres", "postgres (a private server is started) or sqlite")
 	flag.StringVar(&o.beside, "beside", "", "path of the command pawl, to run the job with Pawl too, and compare")
 	flag.StringVar(&o.dir, "dir", "", "directory for the data (default a temporary one)")
@@ -71,6 +72,9 @@ func main() {
 }
 
 func run(ctx context.Context, o *options, w io.Writer) error {
+	if o.job != "counter" && o.job != "order" {
+		return fmt.Errorf("--job %s: must be counter or order", o.job)
+	}
 	if o.store == "postgres" {
 		p, err := servers.StartPostgres(ctx, o.dir)
 		if err != nil {
@@ -81,6 +85,9 @@ func run(ctx context.Context, o *options, w io.Writer) error {
 	}
 	title := fmt.Sprintf("add to a durable counter and return the new value, disk durability, %d client(s), %d key(s)", o.clients, o.keys)
 	job := rounds.Job{Name: fmt.Sprintf("%d deep", o.depth), Sides: o.sides()}
+	if o.job == "order" {
+		title, job.Name = fmt.Sprintf("an order of three actions, disk durability, %d client(s)", o.clients), o.job
+	}
 	r, err := rounds.Run(ctx, title, []rounds.Job{job}, o.rounds, nil)
 	if err != nil {
 		return err
@@ -108,10 +115,10 @@ func run(ctx context.Context, o *options, w io.Writer) error {
 func (o *options) sides() (sides []rounds.Side) {
 	s := o.server
 	if o.beside != "" && s != nil {
-		sides = append(sides, s.side("pawl/postgres", o.onPostgres))
+		sides = append(sides, s.side("pawl/postgres", o.pawl("--on", s.URL())), s.side("the same, one commit", o.pawl("--on", s.URL(), "--actions-only")))
 	}
 	if o.beside != "" {
-		sides = append(sides, rounds.Side{Name: "pawl", Do: o.embedded})
+		sides = append(sides, rounds.Side{Name: "pawl", Do: o.pawl()})
 	}
 	if s != nil {
 		return append(sides, s.side("dbos/postgres", o.dbos), s.side("two bare commits", o.commits))
@@ -168,6 +175,9 @@ func (o *options) dbos(ctx context.Context) (f rounds.Figure, err error) {
 		random[i] = rand.New(rand.NewPCG(1, uint64(i)))
 	}
 	res, err := load.Run(ctx, func(client, _ int) error {
+		if o.job == "order" {
+			return place(c)
+		}
 		key := strconv.Itoa(random[client].IntN(o.keys))
 		h, err := dbos.RunWorkflow(c, job.add, input{Key: key, Depth: o.depth})
 		if err != nil {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 func report(t *testing.T, o options) (r rounds.Report) {
 	t.Helper()
 	o.clients, o.keys, o.depth, o.ops, o.duration, o.json = 2, 3, 2, 20, time.Second, true
+	o.job = cmp.Or(o.job, "counter")
 	var out bytes.Buffer
 	if err := run(t.Context(), &o, &out); err != nil {
 		t.Fatal(err)
@@ -33,6 +35,12 @@ func TestSmoke(t *testing.T) {
 				t.Errorf("%+v", r)
 			}
 		})
+	}
+}
+
+func TestOrder(t *testing.T) {
+	if r := report(t, options{job: "order", store: "sqlite", rounds: 1}); r.Figures[0].Job != "order" || r.Figures[0].Ops != 20 {
+		t.Errorf("%+v", r)
 	}
 }
 

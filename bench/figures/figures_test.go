@@ -42,7 +42,7 @@ func TestReportsBecomeATable(t *testing.T) {
 	taken := samples{}
 	for _, p50 := range []string{"9000", "1234", "0.5"} {
 		err := taken.read("--flag", []byte(`{"p50_us": `+p50+`} {"ops_per_s": 1234567, "after": {"rss_mib": 48.04},
-			"figures": [{"job": "add", "system": "theirs", "p50_us": 0.037}], "bytes_per_op": {"theirs": {"wal": 4217}},
+			"figures": [{"job": "add", "system": "theirs", "p50_us": 0.037, "cpu_us_per_op_of": {"server": 9}}], "bytes_per_op": {"theirs": {"wal": 4217}},
 			"ratios": [{"job": "add", "system": "ours", "against": "theirs", "ops_ratio": 2.5}]}`))
 		if err != nil {
 			t.Fatal(err)
@@ -50,16 +50,16 @@ func TestReportsBecomeATable(t *testing.T) {
 	}
 	example := &table{
 		name:    "example",
-		columns: []column{p50, p99, calls, {"memory", "rss_mib"}, {"WAL", "wal"}, {"ours", "ops_ratio"}},
+		columns: []column{p50, p99, calls, {"memory", "rss_mib"}, {"WAL", "wal"}, {"ours", "ops_ratio"}, {"server", "cpu_us_of_server"}},
 		rows:    []row{{"a", "--flag"}, {"b", "--flag / after"}, {"c", "--flag / add / theirs"}},
 	}
 	figures, err := example.medians(taken)
 	got := results{"example": {Machine: "one abacus", Method: "`count`", Figures: figures}}.table(example)
-	want := `|  | p50 | calls/s | memory | WAL | ours |
-| --- | ---: | ---: | ---: | ---: | ---: |
-| a | 1.23 ms | 1,230,000 |  |  |  |
-| b |  |  | 48 MiB |  |  |
-| c | 37 ns |  |  | 4,220 B | 2.5 x |
+	want := `|  | p50 | calls/s | memory | WAL | ours | server |
+| --- | ---: | ---: | ---: | ---: | ---: | ---: |
+| a | 1.23 ms | 1,230,000 |  |  |  |  |
+| b |  |  | 48 MiB |  |  |  |
+| c | 37 ns |  |  | 4,220 B | 2.5 x | 9 us |
 
 Method: ` + "`count`. Machine: one abacus.\n"
 	if got != want || err != nil {

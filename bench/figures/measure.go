@@ -108,12 +108,23 @@ func (s samples) read(variant string, out []byte) error {
 				key := []string{variant, fmt.Sprint(figure["job"]), fmt.Sprint(figure[side])}
 				s.add(figure, key...)
 				if list == "figures" {
+					s.add(cpuParts(figure), key...)
 					s.add(written[key[2]], key...)
 				}
 			}
 		}
 	}
 	return nil
+}
+
+// cpuParts returns the processor time of each process of a figure, as measures such as "cpu_us_of_server".
+func cpuParts(figure map[string]any) map[string]any {
+	parts, _ := figure["cpu_us_per_op_of"].(map[string]any)
+	measures := map[string]any{}
+	for name, part := range parts {
+		measures["cpu_us_of_"+name] = part
+	}
+	return measures
 }
 
 // add notes the members of an object that are numbers. It ignores anything else.

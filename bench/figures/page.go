@@ -81,6 +81,9 @@ func (all results) usualMachine() string { return all[tables[0].name].Machine }
 // table returns a table with its method. It leaves out the rows and columns that have no figure on record.
 func (all results) table(t *table) string {
 	r, head := all[t.name], []string{""}
+	if r.Figures == nil {
+		return "No figures are on record: `make figures TABLES=" + t.name + "` measures them.\n"
+	}
 	columns := slices.DeleteFunc(slices.Clone(t.columns), func(c column) bool {
 		return !slices.ContainsFunc(t.rows, func(row row) bool { return r.Figures[row.key][c.measure] != 0 })
 	})
@@ -135,7 +138,7 @@ func (f figure) show(c column) string {
 		return digits(v/1e6) + " s"
 	case strings.HasSuffix(c.measure, "_mib"):
 		return digits(v) + " MiB"
-	case strings.HasSuffix(c.measure, "_ratio"):
+	case strings.HasSuffix(c.measure, "_ratio"), strings.Contains(c.measure, "_to_"):
 		return digits(v) + " x"
 	case strings.HasSuffix(c.measure, "_per_s"):
 		return digits(v)

@@ -27,11 +27,14 @@ var (
 	longest = column{"longest", "max_us"}
 	calls   = column{"calls/s", "ops_per_s"}
 	rate    = column{"per second", "ops_per_s"}
+	orders  = column{"orders/s", "ops_per_s"}
 	cpu     = column{"CPU each", "cpu_us_per_op"}
 )
 
 const (
 	many     = "--clients 64 --keys 1000"
+	most     = "--clients 1024 --keys 1000"
+	order    = "--job order"
 	oneRound = "--rounds 1 --duration 30ms"
 )
 
@@ -44,6 +47,25 @@ var tables = []*table{{
 		{"`process`, 64 clients", "--durability process " + many},
 		{"`disk`, 1 client", "--durability disk"},
 		{"`disk`, 64 clients", "--durability disk " + many},
+	},
+}, {
+	name: "commit", command: "pawl bench call --json --durability disk --duration 500ms", runs: 3, quick: "--duration 30ms",
+	variants: []string{"--clients 1", "--clients 1 --actions-only", many, many + " --actions-only", most, most + " --actions-only"},
+	columns:  []column{p50, {"of a bare flush", "p50_to_fdatasync"}, calls, {"of the probe's", "ops_to_probe"}, cpu},
+	rows: []row{
+		{"1 client", "--clients 1"},
+		{"with `ActionsOnly`", "--clients 1 --actions-only"},
+		{"64 clients", many},
+		{"with `ActionsOnly`", many + " --actions-only"},
+		{"1,024 clients", most},
+		{"with `ActionsOnly`", most + " --actions-only"},
+	},
+}, {
+	name: "keeper", command: "pawl bench serve --json --clients 1024 --keys 1000 --rounds 3 --duration 1s", quick: oneRound,
+	columns: []column{calls, {"CPU each: keeper", "cpu_us_of_server"}, {"host", "cpu_us_of_host"}, {"client", "cpu_us_of_client"}, {"together", cpu.measure}},
+	rows: []row{
+		{"`process`", "process, clients 1024, keys 1000 / pawl serve"},
+		{"`disk`", "disk, clients 1024, keys 1000 / pawl serve"},
 	},
 }, {
 	name: "server", command: "pawl bench serve --json --keys 1000 --rounds 3 --duration 400ms", quick: oneRound,
@@ -67,10 +89,38 @@ var tables = []*table{{
 	columns:  []column{p50, calls, cpu, {"WAL each", "wal"}, {"tables each", "tables"}},
 	rows: []row{
 		{"Pawl, 1 client", "--clients 1 / 1 deep / pawl/postgres"},
+		{"with `ActionsOnly`", "--clients 1 / 1 deep / the same, one commit"},
 		{"DBOS Transact, 1 client", "--clients 1 / 1 deep / dbos/postgres"},
 		{"two bare commits, 1 client", "--clients 1 / 1 deep / two bare commits"},
 		{"Pawl, 64 clients", many + " / 1 deep / pawl/postgres"},
 		{"DBOS Transact, 64 clients", many + " / 1 deep / dbos/postgres"},
+	},
+}, {
+	name: "orders", command: "bench/dbos --json --beside pawl --job order --rounds 3 --duration 1s", byName: true, quick: oneRound,
+	variants: []string{"--clients 1", "--clients 64"},
+	columns:  []column{p50, orders, cpu},
+	rows: []row{
+		{"Pawl, 1 client", "--clients 1 / order / pawl/postgres"},
+		{"DBOS Transact, 1 client", "--clients 1 / order / dbos/postgres"},
+		{"Pawl, 64 clients", "--clients 64 / order / pawl/postgres"},
+		{"DBOS Transact, 64 clients", "--clients 64 / order / dbos/postgres"},
+	},
+}, {
+	name: "temporal", command: "bench/temporal --json --beside pawl --rounds 3 --duration 2s", byName: true, quick: oneRound,
+	variants: []string{"--clients 1", many, order + " --clients 1", order + " --clients 64"},
+	columns:  []column{p50, rate, cpu},
+	rows: []row{
+		{"**the counter, 1 client:** Pawl", "--clients 1 / counter / pawl"},
+		{"with `ActionsOnly`", "--clients 1 / counter / pawl, one commit"},
+		{"Temporal", "--clients 1 / counter / temporal"},
+		{"**64 clients:** Pawl", many + " / counter / pawl"},
+		{"Temporal", many + " / counter / temporal"},
+		{"**an order, 1 client:** Pawl", order + " --clients 1 / order / pawl"},
+		{"Temporal", order + " --clients 1 / order / temporal"},
+		{"Temporal, with local activities", order + " --clients 1 / order / temporal, local"},
+		{"**64 clients:** Pawl", order + " --clients 64 / order / pawl"},
+		{"Temporal", order + " --clients 64 / order / temporal"},
+		{"Temporal, with local activities", order + " --clients 64 / order / temporal, local"},
 	},
 }, {
 	name: "kafka", command: "pawl bench kafka --json --rounds 3 --calls 3000", byName: true, quick: oneRound + " --calls 20",
@@ -97,6 +147,7 @@ var tables = []*table{{
 	columns: []column{p50, calls},
 	rows: []row{
 		{"Node, 1 client", "node, disk, clients 1 / pawl"},
+		{"with `actionsOnly`", "node, disk, clients 1 / pawl, one commit"},
 		{"Node, 64 clients", "node, disk, clients 64 / pawl"},
 		{"Python, async methods, 1 client", "python, disk, clients 1 / pawl async"},
 		{"Python, async methods, 64 clients", "python, disk, clients 64 / pawl async"},
@@ -111,6 +162,8 @@ var tables = []*table{{
 	rows: []row{
 		{"Node on Restate, 1 client", "node, disk, clients 1 / Restate"},
 		{"Node on Restate, 64 clients", "node, disk, clients 64 / Restate"},
+		{"an order of three actions on Restate, 1 client", "node, disk, clients 1, order / Restate"},
+		{"the same, 64 clients", "node, disk, clients 64, order / Restate"},
 		{"`kar-sdk` behind `pawl run`, 1 client", "node, disk, clients 1 / kar-sdk, pawl run"},
 		{"`kar-sdk` behind `pawl run`, 64 clients", "node, disk, clients 64 / kar-sdk, pawl run"},
 		{"Python's `kar` behind `pawl run`, 1 client", "python, disk, clients 1 / kar, pawl run"},

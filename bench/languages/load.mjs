@@ -1,17 +1,29 @@
-// Makes calls for pawl bench languages. A connection sends "CLIENTS SECONDS", and gets the figure of that round.
+// Makes calls for pawl bench languages. A connection sends "CLIENTS SECONDS [order]", and gets the figure of that round.
 
 import { createServer } from 'node:net'
 
 const counts = []
+let orders = 0
 
-async function round(add, clients, seconds) {
+/** The actions of an order. */
+export const steps = ['reserve', 'charge', 'ship']
+
+async function count(add, client) {
+  counts[client] = (counts[client] ?? 0) + 1
+  if ((await add(String(client))) !== counts[client]) throw new Error(`counter ${client} is wrong`)
+}
+
+async function order(place) {
+  if ((await place(String(++orders))) !== steps.join('')) throw new Error('a receipt is wrong')
+}
+
+async function round(call, clients, seconds) {
   const began = performance.now()
   const took = []
   await Promise.all(Array.from({ length: clients }, async (_, client) => {
     do {
       const before = performance.now()
-      counts[client] = (counts[client] ?? 0) + 1
-      if ((await add(String(client))) !== counts[client]) throw new Error(`counter ${client} is wrong`)
+      await call(client)
       took.push(performance.now() - before)
     } while (performance.now() - began < seconds * 1000)
   }))
@@ -20,7 +32,11 @@ async function round(add, clients, seconds) {
   return { ops: took.length, ops_per_s, p50_us: took[took.length >> 1] * 1000, p99_us: took[Math.floor(took.length * 0.99)] * 1000 }
 }
 
-export function measure(add) {
-  const server = createServer(c => c.once('data', async line => c.end(JSON.stringify(await round(add, ...String(line).split(' ').map(Number))))))
+export function measure(add, place) {
+  const server = createServer(c => c.once('data', async line => {
+    const [clients, seconds, job] = String(line).trim().split(' ')
+    const call = job === 'order' ? () => order(place) : client => count(add, client)
+    c.end(JSON.stringify(await round(call, Number(clients), Number(seconds))))
+  }))
   server.listen(0, '127.0.0.1', () => console.log('ready', JSON.stringify({ pid: process.pid, app: server.address().port })))
 }

@@ -8,7 +8,7 @@ import { createServer } from 'node:http2'
 import { createRequire } from 'node:module'
 import { setTimeout } from 'node:timers/promises'
 import * as restate from '@restatedev/restate-sdk'
-import { measure } from './load.mjs'
+import { measure, steps } from './load.mjs'
 
 // The SDK needs this function of Node 22.
 Promise.withResolvers ??= () => {
@@ -27,7 +27,18 @@ const counter = restate.object({
     },
   },
 })
-const endpoint = createServer(restate.createEndpointHandler({ services: [counter] })).listen(0, '127.0.0.1')
+const order = restate.object({
+  name: 'Order',
+  handlers: {
+    async place(ctx) {
+      let receipt = ''
+      for (const step of steps) receipt += await ctx.run(step, () => step)
+      ctx.set('receipt', receipt)
+      return receipt
+    },
+  },
+})
+const endpoint = createServer(restate.createEndpointHandler({ services: [counter, order] })).listen(0, '127.0.0.1')
 await once(endpoint, 'listening')
 
 const [node, ingress, admin] = [0, 1, 2].map(i => Number(process.argv[3]) + i)
@@ -61,4 +72,4 @@ for (let tries = 600; ; await setTimeout(100)) {
     if (--tries === 0) throw e
   }
 }
-measure(id => post(ingress, `/Counter/${id}/add`, 1))
+measure(id => post(ingress, `/Counter/${id}/add`, 1), id => post(ingress, `/Order/${id}/place`, null))

@@ -19,8 +19,7 @@ type Load struct {
 	Duration time.Duration // default 5 s
 	Ops      int           // total number of operations, instead of Duration
 	Warm     time.Duration // warm-up before the measurement; default a tenth of Duration, at most 1 s; negative: none
-	// Untimed records no latencies. Set it to measure memory: a client's histogram
-	// takes 200 KiB.
+	// Untimed records no latencies.
 	Untimed bool
 	// CPU returns the processor time of other processes that serve the load, which is
 	// added.
@@ -50,9 +49,28 @@ func NewHistogram() *hdrhistogram.Histogram {
 // client is a client of a load; other goroutines read its counter.
 type client struct {
 	ops  atomic.Int64
-	hist *hdrhistogram.Histogram // nil: untimed
+	took []time.Duration // not in the histogram yet; nil: untimed
 	err  error
 	_    [64]byte
+}
+
+// latencies is the histogram of all clients. One for each would take 200 KiB, whose page faults would count
+// as time of the operations.
+type latencies struct {
+	sync.Mutex
+	hist *hdrhistogram.Histogram
+}
+
+// batch is the number of latencies that a client collects before it records them.
+const batch = 128
+
+func (l *latencies) take(c *client) {
+	l.Lock()
+	defer l.Unlock()
+	for _, d := range c.took {
+		_ = l.hist.RecordValue(int64(d)) // values over a minute are not recorded
+	}
+	c.took = c.took[:0]
 }
 
 // Run calls op with all clients, with the number of the client and of the operation.
@@ -84,9 +102,11 @@ func (l *Load) run(ctx context.Context, op func(client, n int) error, from int) 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	clients := make([]client, l.Clients)
-	for i := range clients {
-		if !l.Untimed {
-			clients[i].hist = NewHistogram()
+	var all latencies
+	if !l.Untimed {
+		all.hist = NewHistogram()
+		for i := range clients {
+			clients[i].took = make([]time.Duration, 0, batch)
 		}
 	}
 	var stop atomic.Bool
@@ -109,9 +129,12 @@ func (l *Load) run(ctx context.Context, op func(client, n int) error, from int) 
 					cancel()
 					return
 				}
-				if c.hist != nil {
+				if c.took != nil {
 					now := time.Now()
-					_ = c.hist.RecordValue(int64(now.Sub(last))) // values over a minute are not recorded
+					if c.took = append(c.took, now.Sub(last)); len(c.took) == batch {
+						all.take(c)
+						now = time.Now()
+					}
 					last = now
 				}
 				c.ops.Store(int64(n + 1))
@@ -123,10 +146,7 @@ func (l *Load) run(ctx context.Context, op func(client, n int) error, from int) 
 	l.watch(ctx, begun, clients, ended)
 	stop.Store(true)
 	<-ended
-	r := &Result{Took: time.Since(begun)}
-	if !l.Untimed {
-		r.Latencies = NewHistogram()
-	}
+	r := &Result{Took: time.Since(begun), Latencies: all.hist}
 	after := l.usage()
 	r.CPU, r.Mallocs = after.cpu-before.cpu, after.mallocs-before.mallocs
 	if l.Parts != nil {
@@ -141,9 +161,7 @@ func (l *Load) run(ctx context.Context, op func(client, n int) error, from int) 
 			return nil, err
 		}
 		r.Ops += clients[i].ops.Load()
-		if !l.Untimed {
-			r.Latencies.Merge(clients[i].hist)
-		}
+		all.take(&clients[i])
 	}
 	return r, context.Cause(ctx)
 }

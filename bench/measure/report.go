@@ -12,6 +12,7 @@ import (
 // Report is the result of a job with calls. Times are in microseconds.
 type Report struct {
 	System     string  `json:"system"`
+	Job        string  `json:"job,omitempty"` // "order", or else the counter
 	Durability string  `json:"durability"`
 	Clients    int     `json:"clients"`
 	Keys       int     `json:"keys"`
@@ -91,8 +92,12 @@ func round(x float64) float64 {
 
 // Print writes the report as text.
 func (r *Report) Print(w io.Writer) {
-	fmt.Fprintf(w, "%s: add to a durable counter and return the new value; %s durability, %d client(s), %d key(s), %d deep\n\n",
-		r.System, r.Durability, r.Clients, r.Keys, r.Depth)
+	if r.Job == "order" {
+		fmt.Fprintf(w, "%s: an order of three actions; %s durability, %d client(s)\n\n", r.System, r.Durability, r.Clients)
+	} else {
+		fmt.Fprintf(w, "%s: add to a durable counter and return the new value; %s durability, %d client(s), %d key(s), %d deep\n\n",
+			r.System, r.Durability, r.Clients, r.Keys, r.Depth)
+	}
 	row := func(name, ours, probe, ratio string) {
 		fmt.Fprintf(w, "  %-22s %12s %12s %8s\n", name, ours, probe, ratio)
 	}

@@ -33,6 +33,8 @@ func (c *commands) benchCall() *cobra.Command {
 		Example: "  pawl bench call --clients 64 --keys 1000 --durability disk",
 	}
 	f := cmd.Flags()
+	f.StringVar(&o.Job, "job", bench.JobCounter, "counter, or order: a new actor runs three actions")
+	f.BoolVar(&o.ActionsOnly, "actions-only", false, "give the actors the option ActionsOnly, so that a call needs one commit")
 	f.IntVar(&o.Clients, "clients", 1, "clients, each of which waits for one call after the other")
 	f.IntVar(&o.Keys, "keys", 1, "counters")
 	f.IntVar(&o.Depth, "depth", 1, "calls in one operation, each nested in the one before")
@@ -50,6 +52,9 @@ func (c *commands) benchCall() *cobra.Command {
 		}
 		if o.Durability != measure.Process && o.Durability != measure.Disk {
 			return cli.Usagef("--durability %s: it is process or disk", o.Durability)
+		}
+		if o.Job != bench.JobCounter && o.Job != bench.JobOrder {
+			return cli.Usagef("--job %s: it is counter or order", o.Job)
 		}
 		if profile != "" {
 			file, err := os.Create(profile)
@@ -223,34 +228,4 @@ func (c *commands) benchResult(r interface{ Print(io.Writer) }, err error, asJSO
 	}
 	r.Print(c.Out)
 	return nil
-}
-
-// progressBar shows on a terminal how far something is.
-type progressBar struct {
-	out  io.Writer // nil: there is no terminal
-	last time.Time
-}
-
-func (c *commands) progress() *progressBar {
-	if !cli.MovesCursor(c.Errs) {
-		return &progressBar{}
-	}
-	return &progressBar{out: c.Errs}
-}
-
-func (b *progressBar) show(what string, done float64, ops int64) {
-	if b.out == nil || time.Since(b.last) < 100*time.Millisecond {
-		return
-	}
-	b.last = time.Now()
-	const width = 30
-	full := min(width, int(done*width))
-	fmt.Fprintf(b.out, "\r\x1b[K%-26s [%s%s] %3.0f%%  %d", what,
-		strings.Repeat("#", full), strings.Repeat(".", width-full), done*100, ops)
-}
-
-func (b *progressBar) end() {
-	if b.out != nil {
-		fmt.Fprint(b.out, "\r\x1b[K")
-	}
 }

@@ -1,0 +1,39 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/pawl-go/pawl"
+)
+
+// The jobs of Call.
+const (
+	JobCounter = "counter" // add to a counter, and return the new value
+	JobOrder   = "order"   // a new actor runs three actions that do nothing, and keeps their results
+)
+
+// Order is the actor of JobOrder.
+type Order struct{ receipt pawl.Value[string] }
+
+// Place runs the three actions, and returns their joined results.
+func (o *Order) Place(ctx context.Context, _ pawl.None) (receipt string, err error) {
+	for _, step := range []string{"reserve", "charge", "ship"} {
+		done, err := pawl.Act(ctx, step, func(context.Context) (string, error) { return step, nil })
+		if err != nil {
+			return "", err
+		}
+		receipt += done
+	}
+	o.receipt.Set(ctx, receipt)
+	return receipt, nil
+}
+
+// place places the nth order of a client.
+func place(ctx context.Context, client, n int) error {
+	receipt, err := pawl.Call(ctx, pawl.Actor[*Order](fmt.Sprint(client, "-", n)), (*Order).Place, pawl.None{})
+	if err == nil && receipt != "reservechargeship" {
+		return fmt.Errorf("an order has the receipt %q", receipt)
+	}
+	return err
+}
