@@ -55,6 +55,16 @@ func (d *Diary) Speak(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return pawl.None{}, err
 }
 
+// Hurry has one action with a value beside one whose first try times out.
+func (d *Diary) Hurry(ctx context.Context, _ pawl.None) (string, error) {
+	_, err := pawl.Act(ctx, "first", func(ctx context.Context) (int, error) { d.lines.Preview(ctx, "kept"); return 0, nil })
+	if err != nil {
+		return "", err
+	}
+	return pawl.Act(ctx, "speak", func(ctx context.Context) (string, error) { return d.speak(ctx, d.lines.Preview) },
+		pawl.Backoff{First: time.Minute, Max: time.Minute, Timeout: time.Hour})
+}
+
 func (d *Diary) Blurt(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	d.lines.Preview(ctx, "x")
 	return pawl.None{}, nil
@@ -168,6 +178,33 @@ func TestPreviewsOfTwoTriesDoNotMix(t *testing.T) {
 	if _, err := pawl.Call(ctx, diary, (*Diary).Blurt, pawl.None{}); !strings.Contains(fmt.Sprint(err), "inside Act") {
 		t.Errorf("a preview outside of an action: %v", err)
 	}
+}
+
+func TestATimeOutAndACancelResetOnlyTheirTries(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		w.Host(diaries(func(ctx context.Context, preview func(context.Context, string)) (string, error) {
+			preview(ctx, "slow")
+			<-ctx.Done()
+			return "", ctx.Err()
+		}, nil))
+		ctx := w.Context()
+		hurry, seen := pawl.Go(ctx, diary, (*Diary).Hurry, pawl.None{}), ""
+		for u, err := range pawl.Follow[string](ctx, diary, "lines", "") {
+			if seen += fmt.Sprintf("%s%d%s ", u.Reason, u.Try, u.Text); err == nil && u.Try == 2 {
+				err = hurry.Cancel(ctx, "enough")
+			}
+			if err != nil {
+				w.Fatal(err)
+			}
+			if u.Reason == "ended" {
+				break
+			}
+		}
+		if !strings.HasPrefix(seen, "1kept 1slow retry0 1kept 2slow ") {
+			w.Errorf("the reader has got %s", seen)
+		}
+	})
 }
 
 func TestMistakesOfReaders(t *testing.T) {

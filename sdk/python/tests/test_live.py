@@ -1,6 +1,7 @@
 """Logs and their readers on the real engine, which PAWL_BIN names."""
 
 import asyncio
+import contextlib
 import json
 import tempfile
 import unittest
@@ -58,6 +59,15 @@ class Talk(pawl.Actor, was={"messages": "said"}):
 
         self.messages.append(Said(await pawl.act("reply", reply)))
 
+    async def ramble(self) -> None:
+        async def reply(key: str) -> str:
+            with contextlib.suppress(asyncio.CancelledError):
+                self.messages.preview("so far")
+                await asyncio.Event().wait()
+            return "so far"
+
+        self.messages.append(Said(await pawl.act("reply", reply)))
+
 
 class Live(unittest.TestCase):
     def serve(self):
@@ -109,6 +119,14 @@ class Live(unittest.TestCase):
         self.assertEqual(
             asyncio.run_coroutine_threadsafe(client(), own).result(60), [1, "retry", 2, "after 0", "ended"]
         )
+
+    def test_a_cancel_keeps_the_partial_answer(self):
+        talk = self.serve()
+        pawl.start(talk.ramble)
+        updates = iter(pawl.follow(talk.messages))
+        self.assertEqual(next(updates).text, "so far")
+        pawl.cancel(talk)
+        self.assertEqual((next(updates).value, next(updates).reason), (Said("so far"), "ended"))
 
     def test_a_reader_over_deaths(self):
         async def scenario():
