@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/pawl-go/pawl/internal/httpapi/access"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 )
@@ -14,8 +14,9 @@ import (
 type ConsoleOption func(*consoleConfig)
 
 type consoleConfig struct {
-	login  bool
-	people string
+	login    bool
+	people   string
+	identify func(*http.Request) (name, role string)
 }
 
 // WithPeople admits the people in a file to the console, from any address, and nobody else. Each
@@ -25,18 +26,31 @@ func WithPeople(file string) ConsoleOption {
 	return func(c *consoleConfig) { c.login, c.people = true, file }
 }
 
+// WithLogin puts the console behind the login of the application. For each request, identify returns the
+// name of the user and a role: operator, viewer or monitor. With an empty role the answer is 403.
+// It takes the place of [WithPeople].
+func WithLogin(identify func(*http.Request) (name, role string)) ConsoleOption {
+	return func(c *consoleConfig) { c.identify = identify }
+}
+
 // Console returns a handler that serves the web console under /ui/, with the API /v1 that it uses,
 // and /metrics. It shows the whole application, not only this component.
 //
 //	mux.Handle("/pawl/", http.StripPrefix("/pawl", app.Console()))
 //
-// Without [WithPeople] it asks for no login, and therefore answers only requests for localhost that
+// Without [WithPeople] or [WithLogin] it asks for no login, and therefore answers only requests for localhost that
 // come from this machine and that no proxy has marked as forwarded. Before [App.Start] and after
 // [App.Close] its API answers with status 503.
 func (a *App) Console(opts ...ConsoleOption) http.Handler {
 	var cfg consoleConfig
 	for _, opt := range opts {
 		opt(&cfg)
+	}
+	if cfg.identify != nil {
+		return v1.Behind(&a.api, func(r *http.Request) access.Person {
+			name, role := cfg.identify(r)
+			return access.Person{Name: name, Role: access.Role(role)}
+		})
 	}
 	if !cfg.login {
 		return web.Gate(onlyLocal(&a.api), web.Config{})

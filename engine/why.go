@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -111,12 +112,16 @@ func clock(t, now time.Time) string {
 	return t.Format(time.DateTime)
 }
 
+// exception matches the message of an unexpected exception in another language, which begins with
+// the name of its class: "ValueError: ...", "java.io.IOException".
+var exception = regexp.MustCompile(`^([\w$]+\.)*[A-Z][\w$]*[a-z][\w$]*(:|$)`)
+
 // Text returns the failure in a line for people: its code, if it has one, and its
 // message.
 func (f *Failure) Text() string {
 	message, _, _ := strings.Cut(Unprefixed(f.Message), "\n")
 	switch {
-	case f.Kind == FailurePanic:
+	case f.Kind == FailurePanic && !exception.MatchString(message):
 		return "panic: " + message
 	case f.Code != "":
 		return Code(f.Code).explain(message)

@@ -19,6 +19,7 @@ var Abilities = []string{
 	abilityRetries,
 	"live",
 	abilityCancel,
+	"console",
 }
 
 // can reports whether the application has named an ability in its first hello.

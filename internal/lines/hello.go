@@ -14,13 +14,15 @@ import (
 
 // Type describes an actor type in a hello.
 type Type struct {
-	Methods  []string         `json:"methods"`
-	ReadOnly []string         `json:"readonly,omitempty"` // some of Methods
-	Fields   []string         `json:"fields,omitempty"`   // maps included
-	Logs     []string         `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
-	Indexes  []string         `json:"indexes,omitempty"`  // some of Fields
-	Limits   map[string]Limit `json:"limits,omitempty"`   // by method
-	Backoff map[string]Backoff `json:"backoff,omitempty"` // by method
+	Methods  []string           `json:"methods"`
+	ReadOnly []string           `json:"readonly,omitempty"` // some of Methods
+	Fields   []string           `json:"fields,omitempty"`   // maps included
+	Logs     []string           `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
+	Indexes  []string           `json:"indexes,omitempty"`  // some of Fields
+	Limits   map[string]Limit   `json:"limits,omitempty"`   // by method
+	Backoff  map[string]Backoff `json:"backoff,omitempty"`  // by method
+	// Inputs holds the JSON Schemas of the inputs, by method. The console makes its forms from them.
+	Inputs map[string]map[string]any `json:"inputs,omitempty"`
 	// Was holds the former names of methods and fields, by their present ones.
 	Was  map[string]string `json:"was,omitempty"`
 	Idle Seconds           `json:"idle,omitempty"`
@@ -56,7 +58,7 @@ func (l *link) hello(m *Message) error {
 	if l.client == nil {
 		l.abilities = m.Can
 	}
-	h := Hosting{SDK: m.SDK, Version: m.Build, Drain: func(grace time.Duration) {
+	h := Hosting{SDK: m.SDK, Version: m.Build, Schema: inputSchemas(m.Types), Drain: func(grace time.Duration) {
 		l.send(&Message{Op: "drain", Rest: Rest{Within: Seconds(grace.Seconds())}})
 	}}
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {

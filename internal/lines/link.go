@@ -21,6 +21,8 @@ type Config struct {
 	New func(Hosting) (*dispatch.Component, error)
 	// Hosted is called after the application has begun to host types. It may be nil.
 	Hosted func(ctx context.Context, s engine.Session, types map[string]*Type)
+	// Console answers a request for the web console, given as JSON. It may be nil.
+	Console func(ctx context.Context, request []byte) (any, error)
 	// Silence is the time after which a silent application has failed; 0: never.
 	Silence time.Duration
 	Logger  *slog.Logger
@@ -32,6 +34,8 @@ type Hosting struct {
 	Version string
 	Types   []*dispatch.Type
 	Drain   func(grace time.Duration) // asks the application to leave
+	// Schema returns the JSON Schema of the input of a method, or nil.
+	Schema func(typ, method string) (in, out map[string]any)
 }
 
 // leaveWait is the default time for running methods at a leave, and for the engine after it.

@@ -20,7 +20,7 @@ type waiter func(context.Context) (*engine.Outcome, error)
 // lane: they are recorded in the order of their lines, and then waited for side by side.
 func (l *link) outside(m *Message) error {
 	switch m.Op {
-	case "check", "call", "start", "attach", "select", "count", "find", "answer", "schedule", "unschedule", "publish", "subscribe", "unsubscribe":
+	case "check", "console", "call", "start", "attach", "select", "count", "find", "answer", "schedule", "unschedule", "publish", "subscribe", "unsubscribe":
 	case "holders", "stop", "status":
 	default:
 		return unknownOp(m)
@@ -114,6 +114,8 @@ func (l *link) record(m *Message, alone bool) (waiter, error) {
 	switch m.Op {
 	case "check":
 		return l.check(m)
+	case "console":
+		return l.console(m), nil
 	case "attach":
 		return attach(c, m), nil
 	case "select", "count":

@@ -10,7 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/lines"
 )
 
@@ -34,7 +34,7 @@ func newLinks(eng engine.Engine, of *Config, log *slog.Logger) *links {
 	ls := &links{cfg: lines.Config{Engine: eng, Hosted: of.Hosted, Logger: log}}
 	ls.ctx, ls.end = context.WithCancel(context.Background())
 	ls.cfg.New = func(h lines.Hosting) (*dispatch.Component, error) {
-		m, err := New(eng, Config{API: v1.Config{App: of.API.App}, Drain: h.Drain, guest: true, Component: dispatch.Config{
+		m, err := New(eng, Config{API: v1.Config{App: of.API.App, Schema: h.Schema}, Drain: h.Drain, guest: true, Component: dispatch.Config{
 			Name: fmt.Sprintf("%.12s-%s", h.SDK, newName()), Version: h.Version, Types: h.Types, Logger: log,
 			Depth: of.Component.Depth, PayloadLimit: of.Component.PayloadLimit, OutcomeLimit: of.Component.OutcomeLimit,
 		}})

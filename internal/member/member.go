@@ -19,7 +19,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/release"
 	"github.com/pawl-go/pawl/internal/topics"
@@ -107,7 +107,7 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	api.Runtime, api.Logger, api.PayloadLimit = v1.Of(m.Component), c.Logger, int64(c.PayloadLimit)
 	api.Archive, _ = eng.(engine.Exporter)
 	m.links = newLinks(eng, &cfg, c.Logger)
-	api.Lines = m.links.accept
+	api.Lines, m.links.cfg.Console = m.links.accept, m.relay
 	m.API = v1.New(api)
 	return m, nil
 }

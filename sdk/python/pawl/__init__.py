@@ -2,6 +2,7 @@
 
 from ._app.app import close, connect, serve, wait
 from ._app.check import check
+from ._app.console import ConsoleUser, web_console
 from ._app.pickles import keep_module_names as _keep_module_names
 from ._calls.actor import Actor, read_only
 from ._calls.calls import Invocation, Status, attach, call, later, once, start, tail, tell
@@ -27,6 +28,7 @@ __all__ = [
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
     "Status", "cancel", "defer",
+    "ConsoleUser", "web_console",
     "Found", "Range", "Search", "acount", "count", "find",
     "Events", "Log", "Stream", "Update", "follow", "sse", "watch",
 ]  # fmt: skip

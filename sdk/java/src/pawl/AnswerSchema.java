@@ -45,9 +45,7 @@ final class AnswerSchema {
   private static final ClassValue<Json> BY_CLASS = new ClassValue<>() {
     @Override
     protected Json computeValue(Class<?> c) {
-      var schema = new AnswerSchema();
-      var top = new Message().with(schema.of(Shape.of(c)));
-      return top.members().isEmpty() ? null : Json.of(top.with("$defs", schema.names.isEmpty() ? null : schema.definitions));
+      return whole(Shape.of(c));
     }
   };
 
@@ -59,6 +57,21 @@ final class AnswerSchema {
   /** Returns null for a type that takes any value, or that Jackson reads. */
   static Json of(Class<?> type) {
     return BY_CLASS.get(type);
+  }
+
+  /** Returns the schemas of the inputs of a type's methods, for the forms of the console. */
+  static Message inputs(ActorType type) {
+    var all = new Message();
+    type.methods.forEach((name, m) -> {
+      if (m.input() != null && !m.takesAnswer()) all.with(name, whole(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0])));
+    });
+    return all;
+  }
+
+  private static Json whole(Shape shape) {
+    var schema = new AnswerSchema();
+    var top = new Message().with(schema.of(shape));
+    return top.members().isEmpty() ? null : Json.of(top.with("$defs", schema.names.isEmpty() ? null : schema.definitions));
   }
 
   private static Message typed(Object type) {

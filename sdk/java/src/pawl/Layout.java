@@ -70,6 +70,7 @@ class Layout {
         .with("readonly", methods.stream().filter(m -> m.isAnnotationPresent(ReadOnly.class)).map(Method::getName).toList())
         .with("fields", fields.stream().filter(f -> f.getType() != PawlLog.class).map(Field::getName).toList())
         .with("logs", logs.isEmpty() ? null : logs.stream().map(log -> log.field().getName()).toList())
+        .with("inputs", AnswerSchema.inputs(type))
         .with("was", was)
         .with("limits", limits.members().isEmpty() ? null : limits)
         .with("indexes", indexes.isEmpty() ? null : indexes)

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import Any, Generic, TypeVar, cast
 
 from .._values.data import Codec, at, codec
+from .._values.shape import shape_of
 from .._wire.errors import Failure, error_of
 from .._wire.messages import Message
 
@@ -44,10 +45,18 @@ class Method:
         hint = hints.get(parameters[0].name, Any) if parameters else Any
         if (typing.get_origin(hint) or hint) is Answer:
             hint = (*typing.get_args(hint), Any)[0]
+        self._hint = hint
         self._input: Codec = at(f"the parameter of {self.name}", codec, hint)
         self.result: Codec = at(f"the result of {self.name}", codec, hints.get("return", Any))
         if hints.get("return") is types.NoneType:  # its last step may return anything
             self.result = Codec(self.result.encode, lambda _: None)
+
+    def schema(self) -> Message:
+        """Returns the JSON Schema of the input, for the forms of the console; empty if it is not known."""
+        try:
+            return shape_of(self._hint)
+        except (TypeError, NameError):  # a type with a codec of its own, or a hint that cannot be hashed
+            return {}
 
     def input(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Message:
         """Returns the members of a message for the arguments of a call."""

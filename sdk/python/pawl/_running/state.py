@@ -62,6 +62,7 @@ class Type:
             "methods": list(self.methods),
             "readonly": [name for name, m in self.methods.items() if hasattr(m.function, "__pawl_read_only__")],
             "limits": {name: limit for name, m in self.methods.items() if (limit := getattr(m.function, "__pawl_limit__", None))},
+            "inputs": {name: schema for name, m in self.methods.items() if (schema := m.schema())},
             "fields": [*self.fields, *self.maps],
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,

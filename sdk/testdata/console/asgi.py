@@ -1,0 +1,45 @@
+"""An application whose login is a cookie with the name of the user."""
+
+import os
+from dataclasses import dataclass
+
+import uvicorn
+from fastapi import FastAPI
+from starlette.authentication import AuthCredentials, AuthenticationBackend, SimpleUser
+from starlette.middleware.authentication import AuthenticationMiddleware
+
+import pawl
+
+
+@dataclass
+class Sale:
+    cents: int
+
+
+class Till(pawl.Actor):
+    def add(self, sale: Sale) -> int:
+        if sale.cents < 0:
+            raise ValueError("no refunds")
+        return sale.cents
+
+
+class Login(AuthenticationBackend):
+    async def authenticate(self, conn):
+        if name := conn.cookies.get("user"):
+            return AuthCredentials(["admin"] if name == "alice" else []), SimpleUser(name)
+
+
+app = FastAPI()
+app.add_middleware(AuthenticationMiddleware, backend=Login())
+
+
+def identify(scope):
+    user = scope["user"]
+    if user.is_authenticated:
+        return pawl.ConsoleUser(user.display_name, "operator" if "admin" in scope["auth"].scopes else "viewer")
+
+
+app.mount("/pawl", pawl.web_console(identify))
+
+pawl.serve(Till)
+uvicorn.run(app, port=int(os.environ["PORT"]), log_level="warning")

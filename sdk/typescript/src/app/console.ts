@@ -1,0 +1,57 @@
+// The web console, as a handler for Express or node:http.
+
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { link } from '../calls/process.js'
+
+/** A user of the console. The journal records the name with each of their acts. */
+export interface ConsoleUser {
+  name: string
+  /** An operator may do everything, a viewer may read, and a monitor may read all but inputs, results and state. */
+  role: 'operator' | 'viewer' | 'monitor'
+}
+
+type Identified = ConsoleUser | null | undefined | false
+
+const bodyLimit = 8 << 20
+const ownHeaders = /^(cookie|authorization)$/ // of the application's login
+
+/**
+ * Returns the web console as a handler: `app.use('/pawl', webConsole(request => ...))`. For each request
+ * `identify` returns the user that the application has logged in. Without one the answer is 403.
+ */
+export function webConsole<R extends IncomingMessage = IncomingMessage>(
+  identify: (request: R) => Identified | Promise<Identified>,
+): (request: R, response: ServerResponse, next?: (error: unknown) => void) => Promise<void> {
+  if (typeof identify !== 'function') throw new TypeError('webConsole needs a function that returns the name and the role of the user of a request')
+  return async (request, response, next) => {
+    try {
+      const { name, role } = (await identify(request)) || {}
+      const body = role ? await bodyOf(request) : Buffer.of()
+      if (!body) return void response.writeHead(413).end()
+      const { originalUrl: url = request.url, baseUrl: prefix } = request as { originalUrl?: string; baseUrl?: string }
+      const headers = Object.fromEntries(Object.entries(request.headers).filter(([key]) => !ownHeaders.test(key)).map(([key, text]) => [key, String(text)]))
+      const engine = link()
+      engine.need('console')
+      const value = { name: name ?? '', role: role ?? '', method: request.method, url, prefix: prefix ?? '', headers, body: body.toString('base64') }
+      const answer = (await engine.value({ op: 'console', value })) as { status: number; headers: Record<string, string>; body: string }
+      response.writeHead(answer.status, answer.headers).end(Buffer.from(answer.body, 'base64'))
+    } catch (error) {
+      if (next) return next(error)
+      console.error('pawl: a request for the console has failed:', error)
+      response.writeHead(500).end()
+    }
+  }
+}
+
+/** Returns undefined for a body that is too large. */
+async function bodyOf(request: IncomingMessage & { body?: unknown }): Promise<Buffer | undefined> {
+  if (request.readableEnded) {
+    const { body = '' } = request
+    if (typeof body === 'string' || Buffer.isBuffer(body)) return Buffer.from(body)
+    throw new Error('a body parser has read this request, and may have rounded its numbers: mount webConsole before it')
+  }
+  const parts: Buffer[] = []
+  let size = 0
+  for await (const part of request as AsyncIterable<Buffer>) if ((size += part.length) <= bodyLimit) parts.push(part)
+  return size <= bodyLimit ? Buffer.concat(parts) : undefined
+}
