@@ -29,11 +29,10 @@ else
 endif
 
 .PHONY: pictures
-pictures: ## screenshots of the console in bin/pictures, and the two of the README; needs Chromium (about 8 minutes)
+pictures: ## screenshots of the console in bin/pictures, and those of the docs; needs Chromium (about 8 minutes)
 	mkdir -p bin/pictures
 	$(GO) test -tags packages ./internal/httpapi/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 5m
-	cp bin/pictures/readme-waits.png docs/operate/console-waits.png
-	cp bin/pictures/readme-waterfall.png docs/operate/console-waterfall.png
+	cp bin/pictures/console-*.png docs/operate
 
 demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)
 	$(GO) build -o bin/airline ./examples/flights/cmd/airline

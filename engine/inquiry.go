@@ -23,6 +23,7 @@ const (
 	SubjectSearch    Subject = "search"    // Matches of the text Query.Key; with All, also among the values of indexes
 	SubjectRetention Subject = "retention" // Retention
 	SubjectIndexes   Subject = "indexes"   // Indexes
+	SubjectIndexed   Subject = "indexed"   // [][]Indexed of each of Actors, which are of Query.Type
 	SubjectActor     Subject = "actor"     // ActorHistory of Query.Type and Query.ID
 	SubjectSchedules Subject = "schedules" // Schedules of Query.Type and Query.Prefix, up to Query.Limit
 	SubjectLimits    Subject = "limits"    // Limits
@@ -36,6 +37,7 @@ type Inquiry struct {
 	Query       Query
 	Invocation  ID
 	Invocations []ID
+	Actors      [][]byte // their ids
 	At          time.Time
 	Window      time.Duration
 	From        string

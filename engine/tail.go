@@ -62,7 +62,7 @@ type Event struct {
 
 	ID      ID
 	Step    uint32
-	Attempt uint32        // of an outcome: the number of attempts of the step
+	Attempt uint32        // of an outcome: the number of attempts of the step; of an action that is repeated: its try
 	Ran     time.Duration // of an outcome or a retry: duration of the last attempt; 0: not known
 	Actor   Actor         // of the step; zero if it is no longer known
 	Method  string

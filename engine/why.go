@@ -11,8 +11,8 @@ import (
 // Explain returns a text that explains why an invocation has not ended, or how it has
 // ended if not with a value. Engines call it when all other fields of an Info are set:
 //
-//	try 12 at 14:03:22: connection refused
-//	2 before it on Order/17; waits for Order/17.Ship, which is running since 14:03:22
+//	try 12 at 14:03:22 UTC: connection refused
+//	2 before it on Order/17; waits for Order/17.Ship, which is running since 14:03:22 UTC
 //	no component has Order.GiveUp
 func (in *Info) Explain(now time.Time) string {
 	switch t := in.Tally; {
@@ -103,13 +103,13 @@ func (h *Holder) String() string {
 	return text + ": " + h.Why
 }
 
-// clock returns the time of day, with the date if it is not today.
+// clock returns the time of day and its zone, with the date if it is not today.
 func clock(t, now time.Time) string {
 	t = t.Local()
 	if y, d := now.Local().Year(), now.Local().YearDay(); t.Year() == y && t.YearDay() == d {
-		return t.Format(time.TimeOnly)
+		return t.Format(time.TimeOnly + " MST")
 	}
-	return t.Format(time.DateTime)
+	return t.Format(time.DateTime + " MST")
 }
 
 // exception matches the message of an unexpected exception in another language, which begins with

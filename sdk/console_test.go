@@ -52,7 +52,7 @@ func TestMountedConsole(t *testing.T) {
 		inGuide(t, "java", "java/spring/test/Shop.java")
 		libraries := rig.Maven(t, "java/spring")
 		rig.Java(t, "java/spring/src", libraries)
-		jvm := rig.Java(t, "java/spring/test", libraries, filepath.Join("java/spring/src", spawn.Classes))
+		jvm := rig.Java(t, "java/spring/test", libraries, filepath.Join(rig.Root(t), "sdk/java/spring/src", spawn.Classes))
 		usesConsole(t, start(t, env, append(jvm, "shop.Shop")...), "add", "java.lang.IllegalArgumentException: no refunds", true)
 	})
 }

@@ -3,11 +3,14 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
@@ -82,7 +85,26 @@ func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []stri
 	for _, one := range out.Items {
 		addInvocation(l, one.Invocation)
 	}
+	l.Note = undosNote(out.Undos)
 	return l, nil
+}
+
+// undosNote counts the undos of a dry run by method.
+func undosNote(all map[string][]report.Owed) string {
+	counts := map[string]int{}
+	for _, undos := range all {
+		for i := range undos {
+			counts[cli.Visible(undos[i].Type+"."+undos[i].Method)]++
+		}
+	}
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		parts = append(parts, fmt.Sprintf("%d %s", counts[name], name))
+	}
+	if parts == nil {
+		return ""
+	}
+	return "an end with an error sends these undos: " + strings.Join(parts, ", ")
 }
 
 // doAll goes on after an error; the first one decides on the exit code.

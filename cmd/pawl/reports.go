@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
@@ -40,17 +40,34 @@ func showReport[T any](c *commands, cmd *cobra.Command, path string, p parameter
 }
 
 func (c *commands) problemsCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "problems", Short: "Show the parked invocations by their cause", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing or are parked, by their cause", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return showReport(c, cmd, "/v1/problems", nil, func(l *cli.List, all *report.Problems) {
-			l.Head, l.Empty = []string{"CAUSE", "PARKED", "METHOD", "AGE", "ERROR"}, "nothing needs a person"
-			for _, p := range all.Items {
-				l.Add(p, p.Cause, "", p.Cause, strconv.Itoa(p.Count), p.Type+"."+p.Method, cli.Ago(p.Since), p.Error)
-				l.Note = "run them again: pawl invocations resume --cause CAUSE"
-			}
-		})
+		return showReport(c, cmd, "/v1/problems", nil, listProblems)
 	}
 	return c.Watchable(cmd)
+}
+
+func listProblems(l *cli.List, all *report.Problems) {
+	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "TRIES", "NEXT", "ERROR"}, "nothing is failing or parked"
+	add := func(p *report.Problem, status engine.Status, tries, next string) {
+		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), p.Type+"."+p.Method, cli.Ago(p.Since), tries, next, p.Error)
+	}
+	for _, p := range all.Failing {
+		next := "now"
+		if wait := time.Until(p.Next); wait > 0 {
+			next = "in " + cli.Short(wait)
+		}
+		add(p, engine.StatusRetrying, fmt.Sprint(p.Tries), next)
+	}
+	for _, p := range all.Items {
+		add(p, engine.StatusParked, "-", "-")
+	}
+	if all.Retrying > 0 {
+		l.Say("try them now: pawl invocations retry --cause CAUSE")
+	}
+	if all.Parked > 0 {
+		l.Say("run the parked ones again: pawl invocations resume --cause CAUSE")
+	}
 }
 
 func (c *commands) statsCommand() *cobra.Command {
@@ -59,10 +76,10 @@ func (c *commands) statsCommand() *cobra.Command {
 	typ := cmd.Flags().String("type", "", "of actors of this type")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/stats", parameters{"window": *window, "type": *typ}, func(l *cli.List, s *report.Stats) {
-			l.Head, l.Empty = []string{"METHOD", "STEPS", "A SECOND", "ERRORS", "MEDIAN", "P99", "ALL IN LINE", "ALL AT WORK"}, "no step has ended in this time"
+			l.Head, l.Empty = []string{"METHOD", "STEPS", "PER SECOND", "ERRORS", "FAILED TRIES", "P50", "P99", "TOTAL QUEUED", "TOTAL RUNNING"}, "no step has ended in this time"
 			for _, m := range s.Methods {
 				name := m.Type + "." + m.Method
-				l.Add(m, name, "", name, fmt.Sprint(m.Count), fmt.Sprintf("%.1f", m.Rate), fmt.Sprint(m.Errors),
+				l.Add(m, name, "", name, fmt.Sprint(m.Count), fmt.Sprintf("%.1f", m.Rate), fmt.Sprint(m.Errors), fmt.Sprint(m.FailedTries),
 					ranText(m.Whole.P50), ranText(m.Whole.P99), ranText(time.Duration(m.Line.Sum*1e9)), ranText(time.Duration(m.Work.Sum*1e9)))
 			}
 		})
@@ -102,7 +119,7 @@ func (c *commands) invocationHistory() *cobra.Command {
 }
 
 func drawHistory(l *cli.List, h *report.History) {
-	l.Head = []string{"STEP", "STATUS", "TRIES", "TOOK", "TIME (- IN LINE, # BEGUN)", "ERROR"}
+	l.Head = []string{"STEP", "STATUS", "ATTEMPTS", "TOOK", "TIME (- QUEUED, # BEGUN)", "ERROR"}
 	const width = 32
 	whole := time.Duration(1)
 	for _, s := range h.Steps {

@@ -37,10 +37,7 @@ func (c *commands) drawWaits(l *cli.List, w *report.Waits) {
 			width = max(width, utf8.RuneCountInString(groupLabel(g)))
 		}
 	}
-	l.Title = "Nobody waits."
-	if w.Waiting > 0 {
-		l.Title = fmt.Sprintf("%s holds up %d of %d waiting calls.", holderName(w.Holders[0]), w.Holders[0].Held, w.Waiting)
-	}
+	l.Title = waitsTitle(w)
 	var b strings.Builder
 	for _, h := range w.Holders {
 		l.Add(h, holderName(h), "")
@@ -57,9 +54,23 @@ func (c *commands) drawWaits(l *cli.List, w *report.Waits) {
 		fmt.Fprintf(&b, "\nand %d more actors\n", w.More)
 	}
 	if w.Waiting > 0 {
-		b.WriteString(c.Paint(cli.Dim, fmt.Sprintf("\n■ waits for an answer   □ waits for its turn   calls per mark: %d", scale)))
+		b.WriteString(c.Paint(cli.Dim, fmt.Sprintf("\n■ waits for a callee   □ queued   calls per mark: %d", scale)))
 	}
 	l.Note = b.String()
+}
+
+func waitsTitle(w *report.Waits) string {
+	var sentences []string
+	if w.Waiting > 0 {
+		sentences = append(sentences, fmt.Sprintf("%s holds up %d of %d waiting calls.", holderName(w.Holders[0]), w.Holders[0].Held, w.Waiting))
+	}
+	switch {
+	case w.Retrying == 1:
+		sentences = append(sentences, "1 call keeps failing: see pawl problems.")
+	case w.Retrying > 1:
+		sentences = append(sentences, fmt.Sprintf("%d calls keep failing: see pawl problems.", w.Retrying))
+	}
+	return cmp.Or(strings.Join(sentences, " "), "No call is held up.")
 }
 
 func holderName(h *report.Holder) string {
@@ -73,7 +84,7 @@ func groupLabel(g *report.Group) string {
 	name := cli.Visible(g.Type + "." + g.Method)
 	switch {
 	case g.Depth == 0:
-		return "in line"
+		return "queued"
 	case g.Type == "":
 		name = "others"
 	}
@@ -85,12 +96,18 @@ func holderState(h *report.Holder, w *report.Waits) string {
 	switch {
 	case h.State == report.NoHost:
 		text = "no component has it"
+	case h.State == report.Limited && h.Paused:
+		text = "is paused: pawl limits unpause " + h.Limit
 	case h.State == report.Limited:
 		text = "has no permit free: see pawl limits ls"
 	case h.State == report.Question:
 		text = "waits for the answer to a question: see pawl questions"
 	case h.State == report.Circle:
 		text = "is in a circle of calls that wait for each other; cancel " + h.ID
+	case h.Action != "" && h.NextAttempt.After(w.At):
+		text += fmt.Sprintf(", try %d in %s", h.Tries+1, cli.Short(h.NextAttempt.Sub(w.At)))
+	case h.Action != "":
+		text += fmt.Sprintf(", at try %d", h.Tries+1)
 	case h.NextAttempt.After(w.At):
 		text += fmt.Sprintf(", attempt %d in %s", h.Attempts+1, cli.Short(h.NextAttempt.Sub(w.At)))
 	case !h.Began.IsZero():

@@ -30,6 +30,13 @@ groups:
         annotations:
           summary: "{{ $value }} invocations are parked."
           description: "pawl problems lists their causes."
+      - alert: PawlKeepsFailing
+        expr: max by (job) (pawl_retrying_tries) > 2
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "An action or a method has failed {{ $value }} times in a row, and is still being tried."
+          description: "pawl problems lists the errors, and the calls that they hold up."
       - alert: PawlNobodyHosts
         expr: max by (job) (pawl_unhosted_calls) > 0
         for: 1m

@@ -380,6 +380,7 @@ func (t *telling) progress(op protowire.Number, b []byte) error {
 	}
 	e := t.about(kind, x.Invocation, 0)
 	e.Name, e.Time, e.Due, e.Ran = x.Name, x.When, x.Due, x.Ran
+	e.Attempt = x.Tries
 	if e.Method == "" { // it was in the store when the tail began
 		e.Actor, e.Method = x.Actor, x.Method
 	}

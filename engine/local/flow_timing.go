@@ -46,3 +46,10 @@ func (f *flow) noteComing(kind engine.EventKind, session uint64, when time.Time)
 		f.comings = append(f.comings[max(0, len(f.comings)-49):], report.Change{Time: when, Event: kind, Component: s.Name, Version: s.Version})
 	}
 }
+
+// measureFailedTry counts an attempt of p, or a try of its action, that has failed and is repeated.
+func (f *flow) measureFailedTry(p *pending) {
+	if f.live {
+		f.meter.ObserveFailedTry(p.req, f.now())
+	}
+}

@@ -50,6 +50,7 @@ func decodeSetback(b []byte) (*setback, error) {
 // retry applies the op retry: p stays where it is, and is tried again on purpose.
 func (f *flow) retry(p *pending, attempt uint32, cause *engine.Failure, next time.Time) {
 	f.rows.touch(p)
+	f.measureFailedTry(p)
 	p.giveUpErrors()
 	p.setback = &setback{cause: cause, next: next}
 	p.attempts, p.begun = max(p.attempts, attempt), false
@@ -75,6 +76,7 @@ func (f *flow) result(p *pending, x *record.ProgressOp, at engine.Position) {
 		}
 		f.keep(p, k)
 	case x.Out.Failure != nil:
+		f.measureFailedTry(p)
 		cause := causeOf(x.Out.Failure)
 		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
 		k.o, k.doubt, k.failing = nil, true, &setback{cause, x.Due, x.Name, x.Tries}

@@ -136,6 +136,9 @@ func (c *counter) end(x *report.Call, p *pending) {
 	f, in := c.e.mu.f, p.brief(c.At)
 	x.Status, x.Error, x.GivenUp = in.Status, in.LastError, in.GivenUp
 	s := report.Stop{State: string(in.Status), Began: in.Began, Attempts: in.Attempts, NextAttempt: in.NextAttempt}
+	if x.Status == engine.StatusRetrying {
+		s.Action, s.Tries = in.Action, failedTries(&in)
+	}
 	switch limit := f.limits.limiter.awaited(p.req.ID); {
 	case p.status == ended && f.tombs[p.req.ID] == nil: // during a rest
 		s.State = string(engine.StatusRunning)
@@ -144,7 +147,7 @@ func (c *counter) end(x *report.Call, p *pending) {
 	case p.end != nil:
 		x.Ended, s.Began = record.Nanos(in.Ended), in.Ended
 	case limit != "":
-		x.InLine, s = true, report.Stop{State: report.Limited, Limit: limit}
+		x.InLine, s = true, report.Stop{State: report.Limited, Limit: limit, Paused: f.limits.overrides[limit].Paused, Action: s.Action, Tries: s.Tries}
 	case p.status != inFlow || !in.Began.IsZero():
 	case f.paused[p.req.Actor]:
 		x.InLine, s = true, report.Stop{State: report.Paused}
@@ -157,6 +160,19 @@ func (c *counter) end(x *report.Call, p *pending) {
 		c.stop = new(s)
 	}
 	x.Stop = c.stop
+}
+
+// failedTries returns report.Stop.Tries of a retrying invocation. The death of a component is no error of it.
+func failedTries(in *engine.Info) uint32 {
+	switch {
+	case in.LastError == nil || in.LastError.Message == componentLost.Message:
+		return 0
+	case in.Action != "":
+		return max(1, in.Tries)
+	case in.Began.IsZero():
+		return max(1, in.Attempts)
+	}
+	return max(2, in.Attempts) - 1
 }
 
 // waits returns the picture of a recent census. The watch is locked.
@@ -172,6 +188,15 @@ func (e *Engine) waits() *report.Waits {
 		w.past.Add(w.waits)
 	}
 	return w.waits
+}
+
+// problems returns those of a recent census. The watch is locked.
+func (e *Engine) problems() *report.Problems {
+	w := &e.watch
+	if c := e.census(); w.problems == nil {
+		w.problems = c.Problems()
+	}
+	return w.problems
 }
 
 // keepWatching draws the waits at intervals, so that an operator can look back after an incident.

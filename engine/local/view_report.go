@@ -45,6 +45,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 			return e.actorStory(ctx, engine.Actor{Type: q.Query.Type, ID: q.Query.ID})
 		}
 		return e.historyOf(ctx, treeOf{q.Invocation, true})
+	case engine.SubjectIndexed:
+		return e.indexedCells(q.Query.Type, q.Actors)
 	case engine.SubjectUndos:
 		return e.owedBy(ctx, q.Invocations)
 	case engine.SubjectSearch:
@@ -79,15 +81,12 @@ func (e *Engine) reportCensus(q *engine.Inquiry) (any, error) {
 		}
 		return w.past.Around(picture), nil
 	case engine.SubjectTotals:
-		t := e.readMeter().Totals(e.waits())
+		t := e.readMeter().Totals(e.waits(), e.problems())
 		t.Limits = e.limits().Items
 		t.Replicated = e.set.durabilityName() == "replicated"
 		return t, nil
 	case engine.SubjectProblems:
-		if c := e.census(); w.problems == nil {
-			w.problems = c.Problems()
-		}
-		return w.problems, nil
+		return e.problems(), nil
 	case engine.SubjectActors:
 		return e.actorsWith(&q.Query, q.From), nil
 	}

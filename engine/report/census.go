@@ -1,5 +1,5 @@
 // Package report sums up an application for operators: the calls that wait and the actors that
-// hold them up, the causes of parked invocations, times by method, and histories.
+// hold them up, the causes of parked and failing invocations, times by method, and histories.
 // This package is part of Pawl's machinery, and not meant for applications.
 //
 // The package is pure. An engine feeds it from three sources, and returns the results as JSON
@@ -13,8 +13,6 @@
 package report
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -43,6 +41,9 @@ type Stop struct {
 	Began       time.Time `json:"began,omitzero"`
 	Attempts    uint32    `json:"attempts,omitempty"`
 	NextAttempt time.Time `json:"next_attempt,omitzero"`
+	Action      string    `json:"action,omitempty"` // that is tried again
+	Tries       uint32    `json:"tries,omitempty"`  // of that action, or else attempts, that have ended with an error
+	Paused      bool      `json:"paused,omitempty"` // of a limit: by an operator
 }
 
 // The states of a Stop that are not statuses.
@@ -106,52 +107,6 @@ func Count(q *engine.Query, of engine.Origin, lists ...[]Call) *Counts {
 		})
 	}
 	return n
-}
-
-// Problems are the parked invocations by their cause.
-type Problems struct {
-	Parked int        `json:"parked"`
-	Causes int        `json:"causes"`
-	Items  []*Problem `json:"items"` // the 100 largest
-}
-
-// Problem is the parked invocations that have one cause. Name and Error are those of the oldest.
-type Problem struct {
-	Name
-	Cause   string    `json:"cause"` // selects them in a filter
-	Count   int       `json:"count"`
-	GivenUp bool      `json:"given_up"` // false: tells that ended with an error
-	Error   string    `json:"error"`
-	Since   time.Time `json:"since"`
-	Actors  []string  `json:"actors"` // at most five
-}
-
-// Problems groups the parked invocations.
-func (c *Census) Problems() *Problems {
-	out, groups := &Problems{Items: []*Problem{}}, map[string]*Problem{}
-	for i := len(c.Calls) - 1; i >= 0; i-- {
-		x := &c.Calls[i]
-		if x.Status != engine.StatusParked {
-			continue
-		}
-		cause, since := engine.CauseOf(x.Request, x.Error), time.Unix(0, x.Ended)
-		g := groups[cause]
-		if g == nil {
-			g = &Problem{Cause: cause}
-			groups[cause] = g
-		}
-		if g.Count == 0 || since.Before(g.Since) {
-			g.Name, g.Error, g.Since, g.GivenUp = NameOf(x.Request), text(x.Error), since, x.GivenUp
-		}
-		if id := x.Request.Actor.ID; len(g.Actors) < 5 && !slices.Contains(g.Actors, id) {
-			g.Actors = append(g.Actors, id)
-		}
-		g.Count++
-		out.Parked++
-	}
-	out.Items, out.Causes = slices.AppendSeq(out.Items, maps.Values(groups)), len(groups)
-	out.Items = top(out.Items, 100, func(a, b *Problem) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.Cause, b.Cause)) })
-	return out
 }
 
 // top sorts a list, and returns at most its first n elements.

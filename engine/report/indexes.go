@@ -1,5 +1,7 @@
 package report
 
+import "encoding/json"
+
 // Indexes are the indexes of all types, by type and name.
 type Indexes struct {
 	Items []Index `json:"items"`
@@ -11,4 +13,10 @@ type Index struct {
 	Cell     string `json:"cell"`
 	Actors   int    `json:"actors"` // that it has so far
 	Building bool   `json:"building,omitempty"`
+}
+
+// Indexed is an indexed cell of an actor. It has no value if it is not written, or longer than 4 KiB.
+type Indexed struct {
+	Key   string          `json:"key"`
+	Value json.RawMessage `json:"value,omitempty"`
 }

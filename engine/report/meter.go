@@ -53,12 +53,14 @@ const (
 type tally[N uint32 | uint64] struct {
 	start         int64 // Unix nanoseconds
 	count, errors N
+	failedTries   N // of actions, and attempts, after which another follows
 	times         [histograms]histogram[N]
 }
 
 func (t *tally[N]) add(x *tally[uint32]) {
 	t.count += N(x.count)
 	t.errors += N(x.errors)
+	t.failedTries += N(x.failedTries)
 	for i := range t.times {
 		h, from := &t.times[i], &x.times[i]
 		h.sum, h.max = h.sum+from.sum, max(h.max, from.max)
@@ -81,7 +83,7 @@ type methodName struct{ typ, method string }
 
 // turn begins the interval of a time.
 func (m *Method) turn(at int64) {
-	if m.now.count > 0 {
+	if m.now.count > 0 || m.now.failedTries > 0 {
 		m.total.add(&m.now)
 		m.long.add(&m.now)
 		m.hour = keep(m.hour, m.now, time.Hour)
@@ -131,14 +133,24 @@ type Sample struct {
 	Crowded      bool // others are in line on its actor
 }
 
+// tallyAt returns the counts of the method of r for the interval of a time.
+func (m *Meter) tallyAt(r *engine.Request, at int64) *tally[uint32] {
+	x := m.method(methodName{r.Actor.Type, r.Method})
+	if d := time.Duration(at - x.now.start); d >= Interval || d < -Interval { // or the clock was set back
+		x.turn(at)
+	}
+	return &x.now
+}
+
+// ObserveFailedTry counts an attempt, or a try of an action, that has failed and is repeated.
+func (m *Meter) ObserveFailedTry(r *engine.Request, at time.Time) {
+	m.tallyAt(r, at.UnixNano()).failedTries++
+}
+
 // Observe counts a step.
 func (m *Meter) Observe(s *Sample) {
 	r := s.Request
-	x := m.method(methodName{r.Actor.Type, r.Method})
-	if d := time.Duration(s.Ended - x.now.start); d >= Interval || d < -Interval { // or the clock was set back
-		x.turn(s.Ended)
-	}
-	t, all := &x.now, max(time.Duration(s.Ended-s.Since), s.Ran)
+	t, all := m.tallyAt(r, s.Ended), max(time.Duration(s.Ended-s.Since), s.Ran)
 	t.count++
 	t.times[inLine].observe(all - s.Ran)
 	t.times[atWork].observe(max(0, s.Ran-s.Waited))

@@ -111,7 +111,7 @@ func TestWindows(t *testing.T) {
 			t.Errorf("%v: %+v, %+v", window, x, s.Actors)
 		}
 	}
-	if n, kept := r.Totals(&Waits{}).Methods[0].Count, len(r.Methods[0].hour)+len(r.Methods[0].day); n != seconds || kept > 650 {
+	if n, kept := r.Totals(&Waits{}, &Problems{}).Methods[0].Count, len(r.Methods[0].hour)+len(r.Methods[0].day); n != seconds || kept > 650 {
 		t.Errorf("%d steps in all, %d intervals kept", n, kept)
 	}
 	for i := range 2 * mostMethods {
@@ -119,5 +119,23 @@ func TestWindows(t *testing.T) {
 	}
 	if len(m.Methods) != mostMethods+1 {
 		t.Errorf("%d methods are counted", len(m.Methods))
+	}
+}
+
+func TestEqualFailuresAreOneProblem(t *testing.T) {
+	c := &Census{At: start}
+	for i := range 1000 {
+		c.Calls = append(c.Calls, Call{
+			Request: request("Order", fmt.Sprint(i), "Place"), Status: engine.StatusRetrying, On: -1,
+			Error: &engine.Failure{Message: fmt.Sprintf(`action "charge": request %d: 503`, 7*i)},
+			Stop:  &Stop{Action: "charge", Tries: uint32(1 + i%9), NextAttempt: start.Add(time.Duration(2000-i) * time.Second)},
+		})
+	}
+	c.Calls = append(c.Calls,
+		Call{Request: request("Cart", "a", "Buy"), On: 1001}, Call{Request: request("Order", "7", "Show"), On: 7, InLine: true},
+		Call{Request: request("Order", "x", "Place"), Status: engine.StatusRetrying, On: -1, Stop: &Stop{}}) // after a crash
+	p := c.Problems()
+	if g := p.Failing[0]; p.Retrying != 1000 || len(p.Failing) != 1 || g.Count != 1000 || g.Tries != 9 || g.Held != 2 || g.Next.Sub(start) != 1001*time.Second || c.Waits().Retrying != 1000 {
+		t.Errorf("%+v, the first is %+v", p, g)
 	}
 }

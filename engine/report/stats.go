@@ -20,24 +20,26 @@ type Stats struct {
 
 // Point sums up all methods for one interval.
 type Point struct {
-	At     time.Time     `json:"at"`
-	Count  uint64        `json:"count"`
-	Errors uint64        `json:"errors"`
-	P50    time.Duration `json:"p50_ns,omitempty"` // as in Stats.Outside
-	P99    time.Duration `json:"p99_ns,omitempty"`
+	At          time.Time     `json:"at"`
+	Count       uint64        `json:"count"`
+	Errors      uint64        `json:"errors"`
+	FailedTries uint64        `json:"failed_tries"`
+	P50         time.Duration `json:"p50_ns,omitempty"` // as in Stats.Outside
+	P99         time.Duration `json:"p99_ns,omitempty"`
 }
 
 // MethodStats describes the steps of one method.
 type MethodStats struct {
-	Type   string   `json:"type"`
-	Method string   `json:"method"`
-	Count  uint64   `json:"count"`
-	Errors uint64   `json:"errors"`
-	Rate   float64  `json:"rate"`             // steps a second
-	Line   Times    `json:"line"`             // from the request to the beginning of the last attempt
-	Work   Times    `json:"work"`             // of that attempt, without the waits for callees
-	Whole  Times    `json:"whole"`            // from the request to the outcome
-	Counts []uint32 `json:"counts,omitempty"` // for each point of the series
+	Type        string   `json:"type"`
+	Method      string   `json:"method"`
+	Count       uint64   `json:"count"`
+	Errors      uint64   `json:"errors"`
+	FailedTries uint64   `json:"failed_tries"`     // attempts and tries of actions that were repeated
+	Rate        float64  `json:"rate"`             // steps a second
+	Line        Times    `json:"line"`             // from the request to the beginning of the last attempt
+	Work        Times    `json:"work"`             // of that attempt, without the waits for callees
+	Whole       Times    `json:"whole"`            // from the request to the outcome
+	Counts      []uint32 `json:"counts,omitempty"` // for each point of the series
 }
 
 // Times is a histogram. Its quantiles are interpolated within a bucket.
@@ -68,7 +70,7 @@ func (h *histogram[N]) quantile(q float64) time.Duration {
 
 func (m *Method) stats(t *tally[uint64]) MethodStats {
 	return MethodStats{
-		Type: m.name.typ, Method: m.name.method, Count: t.count, Errors: t.errors,
+		Type: m.name.typ, Method: m.name.method, Count: t.count, Errors: t.errors, FailedTries: t.failedTries,
 		Line: timesOf(&t.times[inLine]), Work: timesOf(&t.times[atWork]), Whole: timesOf(&t.times[whole]),
 	}
 }
@@ -108,14 +110,14 @@ func (r *Reading) Stats(window time.Duration, typ string) *Stats {
 				counts[d/s.Interval] += t.count
 			}
 		}
-		if x := m.stats(&sum); x.Count > 0 {
+		if x := m.stats(&sum); x.Count > 0 || x.FailedTries > 0 {
 			x.Counts, x.Rate = counts, float64(x.Count)/max(1, r.At.Sub(s.From).Seconds())
 			s.Methods = append(s.Methods, x)
 		}
 	}
 	for i := range points {
 		t := timesOf(&points[i].times[outside])
-		s.Series = append(s.Series, Point{first.Add(time.Duration(i) * s.Interval), points[i].count, points[i].errors, t.P50, t.P99})
+		s.Series = append(s.Series, Point{first.Add(time.Duration(i) * s.Interval), points[i].count, points[i].errors, points[i].failedTries, t.P50, t.P99})
 	}
 	s.Outside = timesOf(&all.times[outside])
 	slices.SortStableFunc(s.Methods, func(a, b MethodStats) int { return cmp.Compare(b.Line.Sum+b.Work.Sum, a.Line.Sum+a.Work.Sum) })
@@ -149,14 +151,19 @@ type Totals struct {
 	Replicated bool          // another process can take the engine over
 	Methods    []MethodStats // since the engine was opened
 	Waiting    int
+	Retrying   int
+	Tries      uint32 // the most that have failed for one of those
 	Limits     []Limit
 	Unhosted   int // calls that are held up because no component has a type or method
 	Longest    time.Duration
 }
 
 // Totals returns the counts since the engine was opened, with the sums of a picture.
-func (r *Reading) Totals(w *Waits) *Totals {
-	t := &Totals{Waiting: w.Waiting, Longest: w.Longest}
+func (r *Reading) Totals(w *Waits, p *Problems) *Totals {
+	t := &Totals{Waiting: w.Waiting, Longest: w.Longest, Retrying: p.Retrying}
+	for _, g := range p.Failing {
+		t.Tries = max(t.Tries, g.Tries)
+	}
 	for _, h := range w.Holders {
 		if h.State == NoHost {
 			t.Unhosted += h.Held

@@ -10,14 +10,15 @@ import (
 
 // Waits shows each waiting call behind the one holder at the end of its chain.
 type Waits struct {
-	At      time.Time      `json:"at"`
-	Waiting int            `json:"waiting"`
-	Longest time.Duration  `json:"longest_ns"`
-	Holders []*Holder      `json:"holders"`         // circles first, then by Held
-	More    int            `json:"more"`            // number of holders that are not listed
-	Lines   map[string]int `json:"lines,omitempty"` // calls in line, by component
-	Past    []Moment       `json:"past,omitempty"`
-	Spells  []Spell        `json:"spells,omitempty"`
+	At       time.Time      `json:"at"`
+	Waiting  int            `json:"waiting"`
+	Longest  time.Duration  `json:"longest_ns"`
+	Retrying int            `json:"retrying"`        // see Problems
+	Holders  []*Holder      `json:"holders"`         // circles first, then by Held
+	More     int            `json:"more"`            // number of holders that are not listed
+	Lines    map[string]int `json:"lines,omitempty"` // calls in line, by component
+	Past     []Moment       `json:"past,omitempty"`
+	Spells   []Spell        `json:"spells,omitempty"`
 }
 
 // Holder is a call that waits for no other call, a paused actor, a limit, a type or method that no
@@ -108,9 +109,14 @@ type holderKey struct {
 // Waits draws the picture.
 func (c *Census) Waits() *Waits {
 	d := drawing{Census: c, groups: make([]*Group, len(c.Calls)), visited: make([]bool, len(c.Calls)), holders: map[holderKey]*Holder{}}
+	retrying := 0
 	for i := range c.Calls {
-		if x := &c.Calls[i]; x.On >= 0 || x.Stop != nil && (x.InLine || x.stuck(c.At)) {
+		x := &c.Calls[i]
+		if x.On >= 0 || x.Stop != nil && (x.InLine || x.stuck(c.At)) {
 			d.place(int32(i))
+		}
+		if x.failing() {
+			retrying++
 		}
 	}
 	if d.waiting <= mostNamed {
@@ -119,7 +125,7 @@ func (c *Census) Waits() *Waits {
 			slices.SortFunc(m.Calls, func(a, b Waiter) int { return a.Since.Compare(b.Since) })
 		}
 	}
-	w := &Waits{At: c.At, Waiting: d.waiting, Lines: c.Lines, Holders: []*Holder{}, More: max(0, len(d.holders)-mostHolders)}
+	w := &Waits{At: c.At, Waiting: d.waiting, Retrying: retrying, Lines: c.Lines, Holders: []*Holder{}, More: max(0, len(d.holders)-mostHolders)}
 	for _, h := range d.holders {
 		w.Holders, w.Longest = append(w.Holders, h), max(w.Longest, h.Longest)
 	}

@@ -5,7 +5,7 @@ package console_test
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
 func TestRepairFromThePage(t *testing.T) {
@@ -24,7 +24,7 @@ func TestRepairFromThePage(t *testing.T) {
 	p.Fill("textarea", `""`)
 	p.Press("Ctrl-Enter")
 	p.Shows(".state", "alice")
-	p.Click("nav a", "Needs a person")
+	p.Click("nav a", "Problems")
 	p.Click(".cause button", "Run again")
 	p.Shows("dialog", "Run 3 invocations again?")
 	picture(p, "confirm")
@@ -34,14 +34,14 @@ func TestRepairFromThePage(t *testing.T) {
 
 	p.Click(".cause a", "Mailbox.Send")
 	p.Click("tbody input", "")
-	p.Click(".bar button", "All 2 that fit")
-	p.Shows(".bar", "2 chosen")
+	p.Click(".bar button", "All 2 that match")
+	p.Shows(".bar", "2 selected")
 	picture(p, "chosen")
-	p.Click(".bar button", "Answer…")
+	p.Click(".bar button", "Set result…")
 	p.Fill("dialog textarea", `"by hand"`)
 	s.do("POST", "invocations/"+get[v1.Page[v1.Invocation]](s, "invocations?status=parked").Items[0].ID+"/skip", "")
-	p.Click("dialog button", "Answer")
-	p.Shows("dialog", "Answered 1 invocation. 1 refused")
+	p.Click("dialog button", "Set result")
+	p.Shows("dialog", "Set the result of 1 invocation. 1 refused")
 	s.until("invocations?type=Mailbox&id=otto", `"value":"by hand"`)
 
 	p.Go(s.url + "/ui/events?event=resume")
@@ -65,7 +65,7 @@ func TestCallFromAForm(t *testing.T) {
 	p.Click("dialog button", "Call")
 	p.Shows(".side", "NW-00001")
 	p.Shows(".side", "by alice")
-	p.Click("button", "Again with this input")
+	p.Click("button", "Call again with this input")
 	p.Shows(`[name="json:grams"]`, "")
 	p.Click("dialog button", "Call")
 	p.Shows(".side", "NW-00002")
@@ -101,7 +101,7 @@ func TestEditConflict(t *testing.T) {
 	p.Press("Ctrl-Enter")
 	p.Shows(".editor", "cannot hold this value")
 	p.Fill("textarea", `""`)
-	p.Click("button", "Pause, save, go on")
+	p.Click("button", "Pause, save, resume")
 	s.done(stuck)
 }
 
@@ -111,7 +111,7 @@ func TestKeyboardAlone(t *testing.T) {
 	s.set("Mailbox/ines", "bounce", "")
 	s.done(s.tell("Mailbox/jun", "Send", ""))
 	p := s.open("")
-	p.Shows(".say", "1 call needs a person")
+	p.Shows(".say", "1 call is parked")
 	p.Press("?")
 	p.Shows("dialog", "next row")
 	p.Press("Escape")
@@ -122,10 +122,10 @@ func TestKeyboardAlone(t *testing.T) {
 		p.Press(string(key))
 	}
 	p.Press("Enter")
-	p.Shows(".say", "1 invocation fits")
+	p.Shows(".say", "1 invocation matches")
 	p.Shows("tbody", bounce)
 	p.Press("j", "x")
-	p.Shows(".bar", "1 chosen")
+	p.Shows(".bar", "1 selected")
 	p.Press("Enter")
 	p.Shows(".side button", "Run again")
 	p.Press("j", "Tab", "Tab", "Tab", "Enter") // past the links to the actor and to the events
@@ -168,8 +168,9 @@ func TestSchedulesPauseAndPurge(t *testing.T) {
 	s.until("waits", `"waiting":0,`) // the firing has left with its reminder
 	s.tell("Mailbox/jun", "Send", "news")
 
-	p.Click("nav a", "Events")
-	p.Click("td button", "Go on")
+	p.Click("nav a", "Invocations")
+	p.Click(".siblings a", "Events")
+	p.Click("td button", "Resume")
 	s.until("actors/Mailbox/jun/state", `"news"`)
 	p.Click("td a", "Mailbox/jun")
 	p.Shows(".state", "news")
@@ -184,7 +185,7 @@ func TestAnswerQuestions(t *testing.T) {
 	stored, caller := s.tell("Order/1", "Refund", "the bag was torn"), s.tell("Cart/jun", "Return", "2")
 	s.until("invocations:count", `{"waiting":3}`)
 	p := s.openAs("alice", "waits")
-	p.Shows(".band", "waits for a person")
+	p.Shows(".band", "waits for an answer")
 	p.Click("a", "Its question")
 	p.Click("td button", "Answer…")
 	p.Shows("dialog pre", "stale beans")
@@ -205,6 +206,8 @@ func TestAnswerQuestions(t *testing.T) {
 	p.Shows(".notes", "answer approval by alice")
 	p.Shows(".notes", "undone by Send Mailbox/desk")
 	picture(p, "undone")
-	p.Click(".waterfall a", "Refund")
-	p.Shows(".notes", "action label")
+	p.Click(".waterfall a", "action label")
+	p.Shows(".side", "undone by Send Mailbox/desk")
+	p.Click(".side a", "Send Mailbox/desk")
+	p.Shows(".side", "an undo of Decided Order/1")
 }

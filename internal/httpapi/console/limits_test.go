@@ -20,7 +20,7 @@ func TestLimitIsChangedInAnOutage(t *testing.T) {
 		s.must(pawl.Tell(pawl.WithLabel(s.ctx, "country", country), pawl.Actor[*Carrier](fmt.Sprint("van", i)), (*Carrier).Book, ""))
 	}
 	p.Click("nav a", "Waits")
-	p.Shows(".say", "Limit carriers holds up 7 calls.")
+	p.Shows(".say", "Limit carriers is paused, and holds up 7 calls.")
 	picture(p, "waits-limit")
 	p.Click(".say a", "carriers")
 	p.Shows(".say", "7 calls wait for the limit carriers.")
@@ -33,7 +33,10 @@ func TestLimitIsChangedInAnOutage(t *testing.T) {
 	if _, text := s.send("GET", "/metrics", ""); !strings.Contains(text, `pawl_limit_waiting{limit="carriers"} 7`) {
 		t.Errorf("the metrics lack the limit: %.300s", text)
 	}
-	p.Click(".cause button", "Go on")
+	p.Click("nav a", "Overview")
+	p.Shows(".banner", "The limit carriers is paused. It holds up 7 calls")
+	p.Click(".banner button", "Resume")
+	p.Press("g", "l")
 	p.Shows(".say", "No call waits")
 	s.until("limits", `"override":{"at_once":1}`)
 	p.Click(".cause button", "Reset")

@@ -24,16 +24,12 @@ func picture(p *browser.Page, name string) {
 	}
 }
 
-// TestPictures takes each screen in four looks, and the two pictures of the README (make pictures).
+// TestPictures takes each screen in four looks, and the pictures of the docs (make pictures).
 func TestPictures(t *testing.T) {
 	if *pictures == "" {
 		t.Skip("needs -pictures DIRECTORY")
 	}
 	s := embedded(t)
-	s.set("Bank/acme", "outage", "POST https://api.acme.example/transfers: 502 Bad Gateway")
-	retried := s.tell("Cart/hana", "Checkout", Purchase{"yirgacheffe", 500, "acme", false})
-	s.until("events:latest?event=retry", `"attempts":2`)
-	s.set("Bank/acme", "outage", "")
 	for i := range int(*traffic / (3 * time.Second)) {
 		for k := range 8 + i%30 {
 			s.tell(fmt.Sprint("Cart/customer", k), "Checkout", Purchase{"sidamo", 250, "acme", false})
@@ -59,11 +55,18 @@ func TestPictures(t *testing.T) {
 	}
 	p.Size(1280, 710)
 	s.visit(p, screen{path: "waits", shows: "Wallet.Charge"})
-	picture(p, "readme-waits")
-	p.Size(1280, 630)
-	s.visit(p, screen{path: "invocations/" + retried})
-	p.Click(".waterfall a", "Transfer")
-	p.Shows(".side", "Again with")
-	p.Eval(`document.activeElement.blur()`, nil)
-	picture(p, "readme-waterfall")
+	picture(p, "console-waits")
+	picturesOfOrders(t, p)
+}
+
+func picturesOfOrders(t *testing.T, p *browser.Page) {
+	s, _ := badDayOfOrders(t, *traffic)
+	p.Size(1280, 640)
+	s.visit(p, screen{says: "keep failing", shows: "open question"})
+	work(300)
+	picture(p, "console-overview")
+	s.do("POST", "invocations:cancel", `{"filter": {"type": "Order", "id": "17"}, "reason": "the customer has called"}`)
+	p.Size(1280, 900)
+	s.visit(p, screen{path: "actors/Order/17", says: "is idle", shows: "action refund"})
+	picture(p, "console-story")
 }

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
 // The server refuses every route that changes something to both reading roles, and no answer to a
@@ -29,7 +29,7 @@ func TestReadingRoles(t *testing.T) {
 	fill := strings.NewReplacer("{type}", "Mailbox", "{id}", "jun", "{inv}", id, "{key}/{entry}", "notes/"+secret, "{key}", "last", "{name}", "r")
 	queries := map[string][]string{
 		"/v1/events": {"?after=0&follow=false", "?after=0&follow=false&values=true"}, "/v1/events:latest": {"", "?values=true"},
-		"/v1/actors": {"", "?type=Mailbox&where=last"}, "/v1/actors:count": {"?type=Mailbox&by=last"},
+		"/v1/search": {"?q=jun"}, "/v1/actors": {"", "?type=Mailbox&indexed=true", "?type=Mailbox&where=last"}, "/v1/actors:count": {"?type=Mailbox&by=last"},
 	}
 	seen, question := 0, get[v1.Page[v1.Question]](s, "questions").Items[0].ID
 	for route, methods := range get[struct{ Paths map[string]map[string]any }](s, "openapi.json").Paths {
@@ -61,6 +61,9 @@ func TestReadingRoles(t *testing.T) {
 	}
 	if resp, _ := s.send("GET", "/v1/actors?type=Mailbox&where=last:"+secret, "", "Authorization", "Bearer token-of-cy-0000"); resp.StatusCode != 403 {
 		t.Errorf("a monitor can guess values: %s", resp.Status)
+	}
+	if _, text := s.send("GET", "/v1/search?q="+secret, "", "Authorization", "Bearer token-of-cy-0000"); strings.Contains(text, "jun") || !strings.Contains(s.do("GET", "search?q="+secret, ""), "jun") {
+		t.Errorf("only a monitor must not find an actor by a value: %s", text)
 	}
 	if seen < 15 {
 		t.Errorf("a viewer has seen the payload in only %d answers", seen)

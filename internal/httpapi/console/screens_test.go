@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/testkit/browser"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
@@ -65,16 +65,16 @@ func TestFindAndHistory(t *testing.T) {
 	p.Shows("tbody", "Mailbox/bo")
 	p.Press("g", "h")
 	p.Shows(".say", "3 ended invocations are kept")
-	p.Click("td a", "those that failed")
-	p.Shows(".empty", "No invocation fits")
+	p.Click("td a", "errors")
+	p.Shows(".empty", "No invocation matches")
 }
 
 func TestEmptyScreens(t *testing.T) {
 	p := embedded(t).open("")
-	p.Shows(".say", "Nobody waits. Nothing needs a person.")
+	p.Shows(".say", "Nothing is failing, parked or held up.")
 	for key, says := range map[string]string{
-		"w": "Every call goes straight through", "n": "given up wait here", "i": "No invocation fits",
-		"q": "other questions wait here", "a": "No actor fits", "s": "delayed tells wait here", "o": "No call has ended",
+		"w": "Every call goes straight through", "p": "parked calls appear here", "i": "No invocation matches",
+		"q": "other questions wait here", "a": "No actor matches", "s": "delayed tells wait here", "o": "No call has ended",
 	} {
 		p.Press("g", key)
 		p.Shows(".empty", says)
@@ -86,7 +86,7 @@ func TestEmptyScreens(t *testing.T) {
 func TestStuckCallIsNamed(t *testing.T) {
 	s := embedded(t)
 	p := s.open("waits")
-	p.Shows(".say", "Nobody waits.")
+	p.Shows(".say", "No call is held up.")
 	p.Eval(`const send = fetch, later = setTimeout
 		window.period = Infinity
 		setTimeout = (f, ms) => (f.name === "ask" && (period = Math.min(period, ms)), later(f, ms))
@@ -102,13 +102,13 @@ func TestStuckCallIsNamed(t *testing.T) {
 	s.set("Bank/nordic", "outage", outage)
 	s.checkouts(0, 2)
 	s.until("waits", `"waiting":7,`)
-	soon("Bank/nordic holds up 7 calls. Nobody else waits.")
+	soon("Bank/nordic holds up 7 calls. No other call waits.")
 	p.Shows(".band", outage)
 
 	s.until("waits", `"waiting":7}`) // a picture is kept
 	s.set("Bank/nordic", "outage", "")
 	s.until("invocations:count?type=Cart", `"done":2`)
-	soon("Nobody waits.")
+	soon("No call is held up.")
 	p.Wait(`period <= 1500`)
 
 	for _, m := range get[report.Waits](s, "waits").Past {
@@ -118,7 +118,7 @@ func TestStuckCallIsNamed(t *testing.T) {
 		}
 	}
 	p.Click("a", "Back to now")
-	p.Shows(".say", "Nobody waits.")
+	p.Shows(".say", "No call is held up.")
 	p.Eval(`document.querySelector("[type=range]").focus()`, nil)
 	p.Press("ArrowLeft")
 	p.Shows(".say", "At ")
@@ -159,7 +159,7 @@ func TestWaterfallFolds(t *testing.T) {
 
 	s.do("POST", "actors/Carrier/northwind/pause", "")
 	p.Go(s.url + "/ui/invocations/" + s.tell("Cart/jun", "Checkout", Purchase{"sidamo", 500, "acme", false}))
-	p.Shows(".say", "of it in line for Carrier/northwind.")
+	p.Shows(".say", "of it queued for Carrier/northwind.")
 	p.Shows(".fold", "s")
 	p.Click(".waterfall a", "then Send")
 	p.Shows(".side pre", `"jun"`)
@@ -182,11 +182,11 @@ func TestHostileTextStaysText(t *testing.T) {
 	s.tell(id+"/"+id, id, evil)
 	s.until("waits", `"retrying"`)
 	p := s.open("")
-	for _, path := range []string{"", "waits", "needs", "invocations", "invocations/" + sent, "questions", "schedules", "events", "components", "actors?type=Mailbox"} {
+	for _, path := range []string{"", "waits", "problems", "invocations", "invocations/" + sent, "questions", "schedules", "events", "components", "actors?type=Mailbox"} {
 		s.visit(p, screen{path: path, shows: evil})
 		p.Wait(`!document.querySelector("main img")`)
 	}
-	p.Click(".ids a", evil)
+	p.Click("td a", evil)
 	p.Shows(".say", evil+" has 1 parked call.")
 	p.Shows(".state", evil)
 	p.Wait(`!document.querySelector("main img")`)
@@ -195,7 +195,7 @@ func TestHostileTextStaysText(t *testing.T) {
 func TestServerKilledAndBack(t *testing.T) {
 	s := served(t, false)
 	p := s.open("waits")
-	p.Shows(".say", "Nobody waits.")
+	p.Shows(".say", "No call is held up.")
 	p.Eval(`window.sameDocument = true`, nil)
 	s.server.Kill()
 	p.Shows("nav", "no answer; trying again")
@@ -225,5 +225,5 @@ func TestHosts(t *testing.T) {
 	p.Eval(`setInterval(async () => window.metrics = await (await fetch("/metrics")).text(), 200)`, nil)
 	p.Wait(`metrics.includes("\npawl_hosts_down 1\n") && metrics.includes("\npawl_candidates 1\n")`)
 	p.Press("g", "w")
-	p.Shows(".say", "Nobody waits.")
+	p.Shows(".say", "No call is held up.")
 }

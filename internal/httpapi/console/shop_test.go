@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/testkit/browser"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
@@ -226,23 +226,24 @@ func (s *shop) badDay() []screen {
 	s.tell("Invoice/17", "Settle", nil)
 	s.until("waits", `"waiting":60,`)
 	return []screen{
-		{"overview", "", "60 calls wait, most of them for Bank/nordic. 4 calls need a person.", "Carrier.Book"},
+		{"overview", "", "1 call keeps failing. 4 calls are parked. 60 calls wait, most of them for Bank/nordic.", "Carrier.Book"},
 		{"waits", "waits", "Bank/nordic holds up 51 calls. 9 others wait for 2 more actors.", "Wallet.Charge"},
-		{"waits-table", "waits?as=table", "holds up 51", "for an answer"},
-		{"needs", "needs", "4 calls are parked for 2 reasons.", bounce},
-		{"invocations", "invocations", "have not ended", "held up by Bank/nordic"},
+		{"waits-table", "waits?as=table", "holds up 51", "for a callee"},
+		{"problems", "needs", "1 call keeps failing. 4 calls are parked for 2 reasons.", "51 more calls wait for it"},
+		{"search", "search?q=guest", "10 results for guest.", "Cart/guest11"},
+		{"invocations", "invocations", "are open", "held up by Bank/nordic"},
 		{"invocation", "invocations/" + done, "Checkout for Cart/jun took", "NW-"},
 		{"invocation-stuck", "invocations/" + stuck, "Checkout for Cart/goro has taken", outage},
 		{"actors", "actors?type=Cart&prefix=guest1", "Cart has 3 actors beginning with guest1.", "guest11"},
-		{"actor", "actors/Bank/nordic?edit=outage", "nordic keeps trying Transfer, with 12 calls in line. In all 51", "Pause, save, go on"},
+		{"actor", "actors/Bank/nordic?edit=outage", "nordic keeps trying Transfer, with 12 calls queued. In all 51", "Pause, save, resume"},
 		{"find", "find", "a value in Cart.orders.", "Actors"},
-		{"history", "history", "Each stays for 7 d.", "those that failed"},
-		{"actor-map", "actors/Wallet/jun", "jun has nothing to do.", "transfer-"},
+		{"history", "history", "Each stays for 7 d.", "errors"},
+		{"actor-map", "actors/Wallet/jun", "jun is idle.", "transfer-"},
 		{"questions", "questions", "1 question waits for an answer.", "the bag was torn"},
 		{"limits", "limits", "No call waits for a limit.", "4 at once, 2 for each country"},
 		{"schedules", "schedules", "1 reminder and 1 delayed tell wait", "stocktaking"},
 		{"events", "events?type=Mailbox", "4 of the last", bounce},
-		{"components", "components", "Nobody hosts Invoice.", "shop-1 joined"},
+		{"components", "components", "No component hosts Invoice.", "shop-1 joined"},
 	}
 }
 

@@ -97,7 +97,7 @@ func TestSpeedOfThePage(t *testing.T) {
 	}
 	s := embedded(t)
 	p := s.open("waits")
-	p.Shows(".say", "Nobody waits.") // just after a poll, which is the worst moment
+	p.Shows(".say", "No call is held up.") // just after a poll, which is the worst moment
 	s.set("Bank/nordic", "outage", outage)
 	elapsed := stopwatch()
 	s.checkouts(0, 1)

@@ -42,6 +42,9 @@ func (h *Handler) listActors(w http.ResponseWriter, r *http.Request) error {
 	for _, a := range actors[:min(n, len(actors))] {
 		out.Items = append(out.Items, Actor{Type: a.Type, ID: a.ID, Path: ActorPath(a), Paused: paused[a]})
 	}
+	if err := h.addIndexed(r, out.Items); err != nil {
+		return err
+	}
 	if len(actors) > n {
 		out.Next = base64.RawURLEncoding.EncodeToString([]byte(actors[n].ID))
 	}

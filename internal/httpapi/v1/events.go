@@ -408,6 +408,11 @@ func (out *Event) tellInvocation(e *engine.Event) {
 		in.Began = e.Time.Add(-e.Ran)
 	}
 	in.Why = in.Explain(e.Time)
+	if e.Kind == engine.EventAction && e.Failure != nil {
+		if in.Why = e.Failure.Text(); e.Attempt > 0 {
+			in.Why = fmt.Sprintf("try %d has failed: %s", e.Attempt, in.Why)
+		}
+	}
 	v := view.Of(&in)
 	out.Status, out.Why, out.Attempts, out.LastError = v.Status, v.Why, v.Attempts, v.LastError
 	out.NextAttempt, out.Began, out.Ran = v.NextAttempt, v.Began, v.Ran

@@ -64,6 +64,8 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	list = append(list,
 		gauge{"pawl_waiting_calls", "Calls that wait for their turn or for an answer.", float64(t.Waiting)},
 		gauge{"pawl_longest_wait_seconds", "Age of the oldest of those calls.", t.Longest.Seconds()},
+		gauge{"pawl_retrying", "Invocations of which an attempt or a try of an action has failed, and another follows.", float64(t.Retrying)},
+		gauge{"pawl_retrying_tries", "The most tries that have failed for one of those.", float64(t.Tries)},
 		gauge{"pawl_unhosted_calls", "Calls that wait because no component has a type or method.", float64(t.Unhosted)},
 	)
 	var hosts []Keeper
@@ -77,10 +79,15 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	}
 	x.limits("running", "Methods and actions that have a permit of a limit.", t.Limits, func(l *report.Limit) any { return l.Running })
 	x.limits("waiting", "Methods and actions that wait for one.", t.Limits, func(l *report.Limit) any { return l.Waiting })
+	x.limits("paused", "1 while an operator has paused the limit.", t.Limits, func(l *report.Limit) any { return map[bool]int{true: 1}[l.Override.Paused] })
 	x.limits("longest_wait_seconds", "Age of the oldest of those waits.", t.Limits, func(l *report.Limit) any { return l.Longest.Seconds() })
 	x.family("pawl_step_errors_total", "counter", "Steps that have ended with an error.")
 	for i := range t.Methods {
 		fmt.Fprintf(&x, "pawl_step_errors_total{%s} %d\n", methodLabels(&t.Methods[i]), t.Methods[i].Errors)
+	}
+	x.family("pawl_failed_tries_total", "counter", "Attempts, and tries of actions, that have failed and are repeated.")
+	for i := range t.Methods {
+		fmt.Fprintf(&x, "pawl_failed_tries_total{%s} %d\n", methodLabels(&t.Methods[i]), t.Methods[i].FailedTries)
 	}
 	x.histograms("line", "from the request of a step to the beginning of its last attempt", t.Methods, func(m *report.MethodStats) *report.Times { return &m.Line })
 	x.histograms("work", "of the last attempt of a step, without its waits for callees", t.Methods, func(m *report.MethodStats) *report.Times { return &m.Work })

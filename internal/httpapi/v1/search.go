@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 )
 
 // Tally is a value of an indexed cell, with the number of actors that have it.
@@ -107,4 +108,20 @@ func (h *Handler) countActors(w http.ResponseWriter, r *http.Request) error {
 		out.Items = append(out.Items, Tally{hit.Value, hit.Count})
 	}
 	return respond(w, http.StatusOK, out)
+}
+
+// addIndexed sets the indexed cells of actors of one type, if the request asks for them.
+func (h *Handler) addIndexed(r *http.Request, actors []Actor) error {
+	if wanted, err := flag(r.URL.Query().Get, "indexed"); !wanted || len(actors) == 0 {
+		return err
+	}
+	q := engine.Inquiry{Subject: engine.SubjectIndexed, Query: engine.Query{Type: actors[0].Type}}
+	for i := range actors {
+		q.Actors = append(q.Actors, []byte(actors[i].ID))
+	}
+	cells, err := engine.Inquire[[][]report.Indexed](r.Context(), h.rt.Session().Operator(), q)
+	for i := range min(len(cells), len(actors)) {
+		actors[i].Indexed = cells[i]
+	}
+	return err
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
@@ -48,6 +49,8 @@ type Actor struct {
 	Path   string          `json:"path"`
 	Paused bool            `json:"paused,omitempty"`
 	Value  json.RawMessage `json:"value,omitempty"` // of the cell by which it was found
+
+	Indexed []report.Indexed `json:"indexed,omitempty"` // in a list with indexed=true
 }
 
 // Cell is a piece of an actor's state. Of a map, Entries counts the entries in the answer,

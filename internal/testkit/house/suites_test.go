@@ -16,7 +16,7 @@ var beyondGo = regexp.MustCompile(`\b(rig\.(Postgres|Kafka|Redis|Fleet|Node|NPM|
 	`stage\.(Node|NPM|PIP|Python|Java\w*|Maven|TypeScript)|browser\.Open)\(`)
 
 // foreignTests are the folders with tests in other languages, which the tests of package sdk run.
-var foreignTests = []string{"sdk/python/tests", "sdk/typescript/test", "sdk/java/test", "examples/spring/src/test"}
+var foreignTests = []string{"sdk/python/tests", "sdk/typescript/test", "sdk/java/test", "sdk/java/spring/test", "examples/spring/src/test"}
 
 var foreignTest = regexp.MustCompile(`(^test_.*\.py|\.test\.[cm]?[jt]s|Tests?\.java)$`)
 

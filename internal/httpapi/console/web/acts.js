@@ -1,19 +1,22 @@
 // The acts of an operator that several screens offer.
 import { useRef, useState } from 'preact/hooks'
-import { actorPath, go, invocationLink, segment } from './address.js'
+import { actorPath, go, invocationLink, query, segment } from './address.js'
 import { request, useLive } from './api.js'
 import { attempt, Dialog, open } from './dialog.js'
-import { Check, Field, ValueFields, valueOf } from './form.js'
+import { Check, Field, schemaOf, ValueFields, valueOf } from './form.js'
 import { many, number } from './format.js'
 import { Act, html, Json } from './parts.js'
+import { Undos } from './undos.js'
 
 const verbs = {
-  resume: { label: 'Run again', done: 'Resumed', effect: 'Each goes back in line, with the same input.' },
-  skip: { label: 'Skip', done: 'Skipped', effect: 'Each is dropped without a result, and its actor goes on.' },
+  retry: { label: 'Try now', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
+  resume: { label: 'Run again', done: 'Resumed', effect: 'Each is queued again, with the same input.' },
+  skip: { label: 'Skip', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
   answer: {
-    label: 'Answer',
-    done: 'Answered',
-    effect: 'Each ends with this outcome, in place of that of its method.',
+    label: 'Set result',
+    done: 'Set the result of',
+    effect: 'Each ends with the result that you enter here. Its method does not run again, and its caller cannot tell the difference.',
+    undos: 'An error sends',
     fields: () => html`<${ValueFields} label="Result" value=${null} /><${Field} label="Or an error" name="message" />`,
     body: fields => (fields.message ? { error: { message: fields.message } } : { value: valueOf(fields) ?? null }),
   },
@@ -21,14 +24,17 @@ const verbs = {
     label: 'Cancel',
     done: 'Canceled',
     effect: 'Each ends with the error canceled, as soon as its code has returned.',
+    undos: 'This sends',
     fields: () => html`<${Field} label="Reason" name="reason" /><${Check} label="By force: do not wait for running code" name="force" />`,
     body: ({ reason, force }) => ({ reason, force: Boolean(force) }),
   },
 }
 
+const offered = { parked: ['resume', 'skip', 'answer', 'cancel'], retrying: ['retry', 'answer', 'cancel'] }
+
 /** Asks about the invocations that a dry run has found, and acts on exactly those. */
-function Confirm({ verb, found, then }) {
-  const { label, done, effect, fields, body } = verbs[verb]
+function Confirm({ verb, found, owed, then }) {
+  const { label, done, effect, fields, body, undos } = verbs[verb]
   const [result, setResult] = useState(null)
   const names = new Map(found.map(({ id, invocation: x }) => [id, `${x.type}/${x.actor} ${x.method}`]))
   async function submit(values) {
@@ -49,35 +55,45 @@ function Confirm({ verb, found, then }) {
   }
   const count = many(found.length, 'invocation')
   return html`
-    <${Dialog} title=${verb === 'resume' ? `Run ${count} again?` : `${label} ${count}?`}
+    <${Dialog} title=${{ resume: `Run ${count} again?`, retry: `Try ${count} now?`, answer: `Set the result of ${count}?` }[verb] ?? `${label} ${count}?`}
       verb=${verb === 'cancel' ? `Cancel ${count}` : label} submit=${submit}>
       <p class="second">${effect}</p>
       <ul>
         ${[...names.values()].slice(0, 5).map(name => html`<li>${name}</li>`)}
         ${found.length > 5 && html`<li class="third">and ${number(found.length - 5)} more</li>`}
       </ul>
+      ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
     <//>`
 }
 
-/** Buttons for acts on invocations. `on` is {ids} or {filter}. */
-export function Acts({ on, then, calm, offer = Object.keys(verbs) }) {
+/** Buttons for acts on invocations. `on` is {ids} or {filter}. By default their `status` determines the buttons. */
+export function Acts({ on, then, calm, status, offer = offered[status] ?? (status ? ['answer', 'cancel'] : Object.keys(verbs)) }) {
   const begin = verb => attempt(async () => {
     const { value } = await request('POST', 'invocations:' + verb, { body: { ...on, dry_run: true } })
     if (!value.items.length) return 'None of them is in a state for that.'
-    open(html`<${Confirm} verb=${verb} found=${value.items} then=${then} />`)
+    open(html`<${Confirm} verb=${verb} found=${value.items} owed=${value.undos ?? {}} then=${then} />`)
   })
   return html`<div class="buttons">${offer.map(verb => html`
-    <${Act} look=${verb === 'resume' && !calm ? 'main' : ''} onClick=${() => begin(verb)}>
+    <${Act} look=${(verb === 'resume' || verb === 'retry') && !calm && offer.length < 5 ? 'main' : ''} onClick=${() => begin(verb)}>
       ${verbs[verb].label}${verbs[verb].fields && '…'}
     <//>`)}</div>`
+}
+
+/** The fields for an input. If the SDK knows no type for it, they have the shape of an earlier input. */
+function Input({ type, method, schema, value }) {
+  const guessed = method && !schema && value === undefined
+  const [earlier, error] = useLive(guessed && 'invocations' + query({ type, method, order: 'oldest', limit: 1 }), { every: 3600 })
+  if (guessed && !earlier && !error) return html`<${Field} label="Input" required placeholder="loading" value="" />`
+  const example = earlier?.items[0]?.input
+  return html`<${ValueFields} label="Input" schema=${schema ?? (example === undefined ? undefined : schemaOf(example))} value=${value} />`
 }
 
 /** The fields for an actor of a type, a method, and its input. */
 function Target({ type, actor, method, input }) {
   const [known, error] = useLive('types/' + segment(type), { every: 60 })
   const [chosen, choose] = useState(method)
-  if (!known && !error) return html`<${Field} label="Method" required placeholder="asking the component" value="" />`
+  if (!known && !error) return html`<${Field} label="Method" required placeholder="loading" value="" />`
   const methods = known?.methods ?? []
   const present = methods.find(m => m.name === (chosen ?? methods[0].name))
   return html`
@@ -86,7 +102,7 @@ function Target({ type, actor, method, input }) {
       ? html`<label>Method<select name="method" value=${present.name} onChange=${event => choose(event.target.value)}>
           ${methods.map(m => html`<option>${m.name}</option>`)}</select></label>`
       : html`<${Field} label="Method" name="method" required defaultValue=${method} />`}
-    <${ValueFields} key=${chosen} label="Input" schema=${present?.input} value=${chosen === method ? input : undefined} />`
+    <${Input} key=${chosen} type=${type} method=${present?.name} schema=${present?.input} value=${chosen === method ? input : undefined} />`
 }
 
 function Call(target) {
@@ -141,5 +157,5 @@ export function unremind(of) {
 
 export const PauseButton = ({ path, paused }) => html`
   <${Act} onClick=${() => attempt(() => request('POST', path + (paused ? '/unpause' : '/pause')).then(() => ''))}>
-    ${paused ? 'Go on' : 'Pause'}
+    ${paused ? 'Resume' : 'Pause'}
   <//>`

@@ -16,34 +16,39 @@ import { Find } from './screens/find.js'
 import { History } from './screens/history.js'
 import { Invocation } from './screens/invocation.js'
 import { Invocations } from './screens/invocations.js'
-import { Limits } from './screens/limits.js'
-import { Needs } from './screens/needs.js'
+import { Limits, PausedLimits } from './screens/limits.js'
 import { Overview } from './screens/overview.js'
+import { Problems } from './screens/problems.js'
 import { Questions } from './screens/questions.js'
 import { Schedules } from './screens/schedules.js'
+import { Search, SearchField } from './screens/search.js'
 import { Waits } from './screens/waits.js'
 
-// `count` names a number of the engine for the rail. The key of a screen is its first letter.
-const screens = [
-  { path: '', title: 'Overview', All: Overview },
-  { path: 'waits', title: 'Waits', All: Waits },
-  { path: 'needs', title: 'Needs a person', All: Needs, count: 'parked' },
-  { path: 'questions', title: 'Questions', All: Questions, count: 'questions' },
-  { path: 'invocations', title: 'Invocations', All: Invocations, One: Invocation },
-  { path: 'history', title: 'History', All: History },
-  { path: 'actors', title: 'Actors', All: Actors, One: Actor },
-  { path: 'find', title: 'Find', All: Find },
-  { path: 'limits', title: 'Limits', All: Limits },
-  { path: 'schedules', title: 'Schedules', All: Schedules },
-  { path: 'events', title: 'Events', All: Events },
-  { path: 'components', title: 'Components', All: Components },
+// The entries of the rail, each with its screens. The key of a screen is the first letter of its path.
+const entries = [
+  [{ path: '', title: 'Overview', All: Overview }],
+  [{ path: 'problems', title: 'Problems', All: Problems }, { path: 'needs', All: Problems }],
+  [
+    { path: 'waits', title: 'Waits', tab: 'Calls', All: Waits },
+    { path: 'questions', title: 'Questions', All: Questions },
+    { path: 'limits', title: 'Limits', All: Limits },
+  ],
+  [
+    { path: 'invocations', title: 'Invocations', tab: 'List', All: Invocations, One: Invocation },
+    { path: 'history', title: 'History', All: History },
+    { path: 'events', title: 'Events', All: Events },
+  ],
+  [{ path: 'actors', title: 'Actors', tab: 'By id', All: Actors, One: Actor }, { path: 'find', title: 'Actors by value', tab: 'By value', All: Find }],
+  [{ path: 'schedules', title: 'Schedules', All: Schedules }],
+  [{ path: 'components', title: 'Components', All: Components }],
 ]
-const keyOf = screen => screen.title[0].toLowerCase()
+const screens = [...entries.flat(), { path: 'search', All: Search }]
+const keyOf = screen => screen.path[0] ?? 'o'
 
 const showKeys = () => open(html`<${Dialog} title="Keys"><${Facts} of=${[
-  ...screens.map(s => ['g ' + keyOf(s), s.title]),
-  ['j', 'next row'], ['k', 'previous row'], ['Enter', 'open the row'], ['x', 'choose the row'],
-  ['/', 'the filter'], ['Esc', 'leave a field'], ['Ctrl Enter', 'save'], ['?', 'these keys'],
+  ...screens.filter(s => s.title).map(s => ['g ' + keyOf(s), s.title]),
+  ['j', 'next row'], ['k', 'previous row'], ['Enter', 'open the row'], ['x', 'select the row'],
+  ['s', 'search'], ['/', 'filter the list'], ['Esc', 'leave a field'], ['Ctrl Enter', 'save'], ['?', 'these keys'],
 ].map(([key, effect]) => [html`<kbd>${key}</kbd>`, effect])} /><//>`)
 
 function moveFocus(by) {
@@ -55,7 +60,8 @@ const keys = {
   j: () => moveFocus(1),
   k: () => moveFocus(-1),
   x: () => document.activeElement.closest('tr')?.querySelector('[type=checkbox]')?.click(),
-  '/': () => (document.forms[0]?.filter ? document.forms[0].filter.focus() : go(link('invocations'))),
+  s: () => document.getElementById('search').focus(),
+  '/': () => (document.getElementById('filter') ?? document.getElementById('search')).focus(),
   '?': showKeys,
 }
 
@@ -79,16 +85,18 @@ const Brand = () => html`
   </a>`
 
 function Rail({ current }) {
-  const [components] = useLive('components')
+  const [problems] = useLive('problems', { every: 5 })
+  const trouble = problems && problems.parked + (problems.retrying ?? 0)
   const { name, cookie } = session.value
   const logOut = () => attempt(() => request('DELETE', 'session').then(() => (session.value = null)))
   useEffect(() => void document.querySelector('nav [aria-current=page]')?.scrollIntoView({ block: 'nearest', inline: 'center' }), [current])
   return html`
     <nav aria-label="Screens">
       <${Brand} />
-      ${screens.map(s => html`
-        <a href=${link(s.path)} aria-current=${s === current && 'page'}>
-          ${s.title}${components?.engine[s.count] > 0 && html`<b class="plum">${number(components.engine[s.count])}</b>`}
+      <${SearchField} />
+      ${entries.map(entry => html`
+        <a href=${link(entry[0].path)} aria-current=${entry === current && 'page'}>
+          ${entry[0].title}${entry[0].All === Problems && trouble > 0 && html`<b class=${problems.parked ? 'plum' : 'amber'}>${number(trouble)}</b>`}
         </a>`)}
       <footer>
         ${name && html`<span>${name}${!mayAct() && ', may only read'}</span>`}
@@ -98,6 +106,11 @@ function Rail({ current }) {
         ${online.value ? html`<span>live</span>` : html`<span class="red">no answer; trying again</span>`}
       </footer>
     </nav>`
+}
+
+function Siblings({ entry, current }) {
+  const tabs = entry?.filter(s => s.title) ?? []
+  return tabs.length > 1 && html`<div class="siblings">${tabs.map(s => html`<a href=${link(s.path)} aria-current=${s === current}>${s.tab ?? s.title}</a>`)}</div>`
 }
 
 function Login() {
@@ -127,12 +140,15 @@ function App() {
   if (!session.value) return html`<main class="login">${offline}${error?.message}</main>`
   const [first, ...names] = address.value.pathname.slice(base.length).split('/')
   const screen = screens.find(s => s.path === first)
+  const entry = entries.find(e => e.includes(screen))
   const Shown = names[0] ? screen?.One : screen?.All
   return html`
     <a class="skip" href="#main">Skip to the content</a>
-    <${Rail} current=${screen} />
+    <${Rail} current=${entry} />
     <main id="main">
       ${offline}
+      <${PausedLimits} />
+      ${!names[0] && html`<${Siblings} entry=${entry} current=${screen} />`}
       ${Shown ? html`<${Shown} names=${names} />` : html`<${Screen} title="Not found" say="There is no such screen." />`}
       ${dialog.value}
       <div role="status">${notice.value && html`<p class="bar notice">${notice.value}</p>`}</div>

@@ -8,17 +8,30 @@ export const Check = ({ label, ...rest }) => html`<label class="check"><input ty
 
 const members = (object, of) => Object.fromEntries(Object.entries(object ?? {}).map(([name, x]) => [name, of(x)]))
 
+/** Returns the part of a schema that describes a value: without references, and the first choice that is not null. */
+function resolved(schema = {}, root = schema) {
+  if (schema.$ref) return resolved(root.$defs?.[schema.$ref.split('/').pop()], root)
+  const choices = schema.anyOf ?? schema.oneOf ?? schema.allOf
+  if (choices) return resolved(choices.find(c => c.type !== 'null'), root)
+  return { ...schema, type: [schema.type].flat().find(type => type !== 'null') }
+}
+
 /** Returns a value of a schema's shape, to be filled in. */
-function blank(schema) {
-  if (schema.type === 'object') return members(schema.properties, blank)
-  if (schema.type === 'array') return schema.items?.properties ? [blank(schema.items)] : []
-  if (schema.format === 'date-time') return new Date().toISOString()
-  return { string: '', integer: 0, number: 0, boolean: false }[schema.type] ?? null
+function blank(schema, root = schema, depth = 0) {
+  const { type, properties, items, prefixItems, format, ...rest } = resolved(schema, root)
+  const inner = part => blank(part, root, depth + 1)
+  if (depth > 4) return null // a type may contain itself
+  if (rest.enum || 'const' in rest) return rest.enum?.[0] ?? rest.const
+  if (type === 'object') return members(properties, inner)
+  if (type === 'array') return prefixItems?.map(inner) ?? (resolved(items, root).properties && depth < 2 ? [inner(items)] : [])
+  if (format === 'date-time') return new Date().toISOString()
+  return { string: '', integer: 0, number: 0, boolean: false }[type] ?? null
 }
 
 /** Returns the schema of an example. */
 export const schemaOf = x =>
-  isObject(x) && !Array.isArray(x) ? { type: 'object', properties: members(x, schemaOf) } : { type: typeof x }
+  Array.isArray(x) ? { type: 'array', items: x.length ? schemaOf(x[0]) : {} }
+    : isObject(x) ? { type: 'object', properties: members(x, schemaOf) } : { type: JSON.isRawJSON?.(x) ? 'number' : x === null ? 'null' : typeof x }
 
 // The name of a field is its kind, and after a colon the member that it is for.
 function Member({ label, suffix, value, json }) {
@@ -36,7 +49,8 @@ function Member({ label, suffix, value, json }) {
 
 export function ValueFields({ label, schema, value = schema && blank(schema) }) {
   const [whole, setWhole] = useState(null)
-  const names = schema?.properties && isObject(value) ? Object.keys({ ...schema.properties, ...value }) : []
+  const { properties } = resolved(schema)
+  const names = properties && isObject(value) ? Object.keys({ ...properties, ...value }) : []
   if (whole || !names.length) {
     const json = whole || !schema
     return html`<${Member} label=${json ? label + ', as JSON' : label} suffix="" json=${json} value=${whole ? whole.value : value} />`

@@ -1,6 +1,8 @@
 // Numbers and times as text. Durations are in milliseconds, unless a name says otherwise.
+import { now } from './api.js'
+
 const numbers = new Intl.NumberFormat('en-US')
-const times = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' })
+const times = new Intl.DateTimeFormat('en-GB', { timeStyle: 'long' })
 const days = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' })
 
 export const number = n => numbers.format(n)
@@ -28,9 +30,12 @@ export function duration(ms) {
 
 export const nanoseconds = ns => duration(ns / 1e6)
 
-/** Returns the time of day, with the date if it is not today. */
+/** Returns the time of day and its zone, with the date if it is not today. */
 export function clock(when) {
   if (!when) return '–'
   const date = new Date(when)
   return (date.toDateString() === new Date().toDateString() ? '' : days.format(date) + ' ') + times.format(date)
 }
+
+/** Says when the next try begins. Without a time in the future it is running, or about to. */
+export const nextTry = when => (time(when) > now() ? `next in ${duration(Math.ceil((time(when) - now()) / 1000) * 1000).replace('.0', '')}` : 'next now')

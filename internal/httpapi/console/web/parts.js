@@ -19,7 +19,7 @@ const shapes = {
   retrying: again,
   parked: pause,
   paused: pause,
-  question: pause,
+  question: 'M3.8 4.4a2.2 2.2 0 1 1 3.3 1.9C6.4 6.7 6 7 6 8M6 9.2v1.2',
   failed: 'm3 3 6 6M9 3 3 9',
   done: 'M2.5 6.5 5 9l4.5-5.5',
   canceled: ring + 'M3.2 8.8l5.6-5.6',
@@ -27,7 +27,7 @@ const shapes = {
   circle: again,
   limit: 'M1.5 2.5h9L7 6.5V10H5V6.5z',
 }
-const words = { queued: 'in line', no_host: 'nobody hosts it', circle: 'wait for each other', limit: 'no permit is free', question: 'waits for a person' }
+const words = { no_host: 'no host', circle: 'deadlock', limit: 'at its limit', question: 'waits for an answer' }
 
 /** A status has a shape and a word, and a colour only if it needs attention. */
 export const Status = ({ of, children }) => html`
@@ -115,7 +115,7 @@ export function Filter({ names, example }) {
     go(changed(next))
   }
   return html`
-    <form class="filter" role="search" onSubmit=${apply}>
+    <form class="filter" role="search" aria-label="This list" onSubmit=${apply}>
       <input id="filter" key=${text} aria-label="Filter" autocomplete="off" spellcheck=${false} placeholder=${example}
         defaultValue=${text} onInput=${event => event.target.setCustomValidity('')} /><kbd>/</kbd>
     </form>`

@@ -32,6 +32,7 @@ function options(element, { lines, format, logarithmic }) {
     cursor: { show: false },
     legend: { show: false },
     scales: {
+      x: { range: (_, first, last) => [Math.min(first, last - 30), last] },
       y: logarithmic
         ? { distr: 3, range: (_, low, high) => [(low ?? 1) / 4, (high ?? 100) * 4] }
         : { range: (_, __, high) => [0, Math.max(high * 1.1, 1)] },

@@ -1,31 +1,73 @@
-// One actor: its state, its history, its line and its reminders.
+// One actor: its state, its story, its queue, its questions and its reminders.
 import { Acts, call, PauseButton, remind } from '../acts.js'
 import { changed, invocationLink, link, parameters, query } from '../address.js'
 import { now, request, useLive } from '../api.js'
 import { attempt, Dialog, open } from '../dialog.js'
 import { Field } from '../form.js'
 import { clock, duration, many, number, time } from '../format.js'
-import { Act, ActorLink, html, Screen, Status, Table, useSteady } from '../parts.js'
+import { Act, ActorLink, cut, html, Screen, Short, Status, Table, useSteady } from '../parts.js'
+import { Undos } from '../undos.js'
+import { answer } from './questions.js'
 import { State } from './state.js'
+import { Story } from './story.js'
+import { axisOf, rowsOf } from './timeline.js'
 import { HolderStatus } from './waits.js'
 
 const purge = ({ path, type, actor }) => attempt(async () => {
   const dry = await request('POST', 'invocations:cancel', { body: { filter: { type, id: actor }, dry_run: true } })
+  const undos = Map.groupBy(Object.values(dry.value.undos ?? {}).flat(), u => u.type === type && u.actor === actor)
   const submit = () => request('DELETE', path).then(() => `Purged ${type}/${actor}.`)
   open(html`<${Dialog} title="Purge ${type}/${actor}?" verb="Purge" submit=${submit}>
     <p>This deletes its state, reminders and subscriptions, and cancels ${many(dry.value.items.length, 'invocation')}. It cannot be undone.</p>
+    ${undos.has(false) && html`<${Undos} title="This sends" of=${undos.get(false)} />`}
+    ${undos.has(true) && html`<${Undos} title="Unless you cancel first, this drops" of=${undos.get(true)} />`}
     <${Field} label="Type the word purge" required pattern="purge" />
   <//>`)
 })
 
-function Sentence({ actor, history: { paused, pending, parked, line: [first] = [] }, holder }) {
+function Doing({ history: { paused, parked, line: [first] = [] }, holder, questions, open }) {
+  const step = open.find(s => s.id === first?.id)
+  const failing = step?.actions?.find(a => a.status === 'retrying')
   const method = first && html`<a href=${invocationLink(first.id)}>${first.method}</a>`
-  const verb = { retrying: 'keeps trying', parked: 'is held by the parked', no_host: 'has no host for' }[holder?.state] ?? 'runs'
-  const doing = paused ? 'is paused' : first ? html`${verb} ${method}` : parked ? `has ${many(parked, 'parked call')}` : 'has nothing to do'
-  const inLine = paused ? pending : pending - 1
-  return html`${actor} ${doing}${inLine > 0 && `, with ${many(inLine, 'call')} in line`}.${' '}
-    ${holder?.actor && holder.held > inLine && html`<em>In all <a href=${link('waits')}>${many(holder.held, 'call waits', 'calls wait')}</a> for it.</em>`}`
+  if (paused) return 'is paused'
+  if (failing) return html`keeps trying the action ${failing.name} of ${method}`
+  if (first) {
+    const limited = step?.why?.includes('waits for the limit') && 'waits for a limit in'
+    return html`${{ retrying: 'keeps trying', parked: 'is held by the parked', no_host: 'has no host for' }[holder?.state] ?? (limited || 'runs')} ${method}`
+  }
+  if (parked) return `has ${many(parked, 'parked call')}`
+  if (questions.length) return questions.length > 1 ? `waits for ${questions.length} answers` : `waits for the answer to ${questions[0].name}`
+  return open.length ? html`waits in <a href=${invocationLink(open[0].id)}>${open[0].method}</a>` : 'is idle'
 }
+
+function Sentence({ actor, history, holder, questions, open, last }) {
+  const queued = history.paused ? history.pending : history.pending - 1
+  const error = open.length ? open.flatMap(s => s.actions ?? []).find(a => a.status === 'retrying')?.failures.at(-1).error : last?.error
+  const more = holder?.actor && holder.held > queued ? html`In all <a href=${link('waits')}>${many(holder.held, 'call waits', 'calls wait')}</a> for it.`
+    : error && (open.length ? cut(error, 100) : `${last.method} ${last.status === 'canceled' ? 'was canceled' : 'has failed'}: ${cut(error.replace(/^canceled: /, ''), 100)}`)
+  return html`${actor} <${Doing} history=${history} holder=${holder} questions=${questions} open=${open} />${queued > 0 && `, with ${many(queued, 'call')} queued`}.${' '}
+    ${more && html`<em>${more}</em>`}`
+}
+
+function ActorStory({ story, own }) {
+  const rows = rowsOf(story)
+  return rows.length > 0 && html`
+    <section>
+      <h2>Story${story.older && html`<span class="third">of its newest calls</span><a class="end third" href=${link('invocations', own)}>earlier ones</a>`}</h2>
+      <${Story} rows=${rows} axis=${axisOf(rows)} partial=${story.partial} />
+    </section>`
+}
+
+const Questions = ({ of }) => of.length > 0 && html`
+  <section>
+    <h2>Open questions</h2>
+    ${of.map(q => html`<div class="question-card" key="${q.invocation} ${q.name}">
+      <p class="spread"><a class="medium" href=${invocationLink(q.invocation)}>${q.name}</a><span class="second">${duration(now() - time(q.asked))} ago</span></p>
+      <p class="why"><${Short} of=${q.subject} /></p>
+      ${q.expires && html`<p class="why third">expires at ${clock(q.expires)}</p>`}
+      <div class="buttons"><${Act} onClick=${() => answer(q)}>Answer…<//><${Acts} on=${{ ids: [q.invocation] }} offer=${['cancel']} /></div>
+    </div>`)}
+  </section>`
 
 function History({ history: { steps, partial } }) {
   const [rows] = useSteady(steps, s => `${s.id} ${s.step}`)
@@ -33,11 +75,11 @@ function History({ history: { steps, partial } }) {
     <section>
       <h2>History${partial && html`<a class="end third" href=${changed({ all: 'true' })}>look further back</a>`}</h2>
       ${!rows.length ? html`<p class="second">No call has ended here in the ${partial && 'newest part of the '}journal.</p>` : html`
-        <${Table} columns=${['Ended', 'Status', 'Method', ['Asked by', 'wide'], ['Wrote', 'wide'], ['in line', 'right'], ['ran', 'right']]}>
+        <${Table} columns=${['Ended', 'Status', 'Method', ['Caller', 'wide'], ['Wrote', 'wide'], ['Queued', 'right'], ['Ran', 'right']]}>
           ${rows.map(s => html`<tr key="${s.id} ${s.step}">
             <td class="second">${clock(s.ended)}</td>
             <td><${Status} of=${s.status} /></td>
-            <td><a class="row medium" href=${invocationLink(s.id)}>${s.method}</a>${s.attempts > 1 && html`<span class="third"> ${s.attempts} tries</span>`}</td>
+            <td><a class="row medium" href=${invocationLink(s.id)}>${s.method}</a>${s.attempts > 1 && html`<span class="third"> ${s.attempts} attempts</span>`}</td>
             <td class="wide">${s.caller?.type ? html`<${ActorLink} of=${s.caller} />` : s.person ?? html`<span class="third">–</span>`}</td>
             <td class="grow wide third">${s.error ?? s.wrote?.join(', ')}</td>
             <td class="right second">${duration(time(s.began ?? s.ended) - time(s.sent))}</td>
@@ -47,12 +89,14 @@ function History({ history: { steps, partial } }) {
     </section>`
 }
 
-function Side({ owner, holder, history: { at, pending, parked, line = [] } }) {
+function Side({ owner, holder, questions, open, history: { at, pending, parked, line = [] } }) {
   const [reminders] = useLive(owner.path + '/reminders', { every: 10 })
   const own = { type: owner.type, id: owner.actor }
+  const first = open.find(s => s.id === line[0]?.id)
   return html`
     <div class="side">
-      <h2>The line${holder && html`<${HolderStatus} of=${holder} />`}</h2>
+      <${Questions} of=${questions} />
+      <h2>Queue${holder && html`<${HolderStatus} of=${holder} />`}</h2>
       ${holder?.error && html`<p class="why">${holder.error}</p>`}
       ${line.map(c => html`<p class="spread">
         <a href=${invocationLink(c.id)}>${c.method} ${c.for && html`<span class="third">for ${c.for}</span>`}</a>
@@ -60,9 +104,11 @@ function Side({ owner, holder, history: { at, pending, parked, line = [] } }) {
       </p>`)}
       ${pending > line.length && html`<a class="third" href=${link('invocations', { ...own, status: 'queued', order: 'oldest' })}>and ${number(pending - line.length)} more</a>`}
       ${!pending && html`<p class="second">It is empty.</p>`}
+      ${first?.status === 'retrying' && html`<${Acts} on=${{ ids: [first.id] }} offer=${['retry', 'cancel']} />`}
+      ${first && !['retrying', 'parked'].includes(first.status) && html`<${Acts} on=${{ ids: [first.id] }} offer=${['cancel']} />`}
       ${parked > 0 && html`<section>
         <h2><a class="plum" href=${link('invocations', { ...own, status: 'parked' })}>${number(parked)} parked</a></h2>
-        <${Acts} on=${{ filter: { ...own, status: 'parked' } }} />
+        <${Acts} on=${{ filter: { ...own, status: 'parked' } }} status="parked" />
       </section>`}
       <section>
         <h2>Reminders<${Act} look="end" onClick=${() => remind(owner)}>Add…<//></h2>
@@ -72,7 +118,7 @@ function Side({ owner, holder, history: { at, pending, parked, line = [] } }) {
         </p>`)}
         ${reminders?.items.length === 0 && html`<p class="second">It has none.</p>`}
       </section>
-      <section class="buttons">${['invocations', 'questions', 'events'].map(s => html`<a class="button quiet" href=${link(s, own)}>Its ${s}</a>`)}</section>
+      <section class="buttons">${['invocations', 'events'].map(s => html`<a class="button quiet" href=${link(s, own)}>Its ${s}</a>`)}</section>
     </div>`
 }
 
@@ -82,20 +128,29 @@ export function Actor({ names: [rawType, rawID = ''] }) {
   const path = `actors/${rawType}/${rawID}`
   const [history, error] = useLive(path + '/history' + query({ all: parameters().all }), { stale: 3 })
   const [waits] = useLive(history?.pending > 0 && 'waits', { stale: 0 })
+  const [story] = useLive(path + '/story', { stale: 3 })
+  const [asked] = useLive('questions' + query({ type, id: actor, limit: 10 }), { stale: 0 })
   const frame = { title: actor, above: html`<a href=${link('actors', { type })}>${type}</a>`, error }
   if (!history) return html`<${Screen} ...${frame} />`
   const holder = waits?.holders.find(h => h.type === type && h.state !== 'question' && (h.actor === actor || h.missing === type))
   const owner = { path, type, actor, writers: history.writers, busy: history.pending > 0 && !history.paused }
+  const here = story?.steps.filter(s => s.type === type && s.actor === actor) ?? []
+  const facts = { history, holder, questions: asked?.items ?? [], open: here.filter(s => !s.ended && s.status !== 'scheduled') }
+  const last = here.findLast(s => !s.depth)
   const tools = html`<div class="buttons">
     <${Act} look="main" onClick=${() => call({ type, actor })}>Call…<//>
     <${PauseButton} path=${path} paused=${history.paused} />
     <${Act} onClick=${() => purge(owner)}>Purge…<//>
   </div>`
   return html`
-    <${Screen} ...${frame} tools=${tools} say=${html`<${Sentence} actor=${actor} history=${history} holder=${holder} />`}>
+    <${Screen} ...${frame} tools=${tools} say=${asked && html`<${Sentence} actor=${`${type}/${actor}`} last=${last} ...${facts} />`}>
       <div class="split">
-        <div><h2>State</h2><${State} owner=${owner} /><${History} history=${history} /></div>
-        <${Side} owner=${owner} holder=${holder} history=${history} />
+        <div>
+          <h2>State</h2><${State} owner=${owner} />
+          ${story && html`<${ActorStory} story=${story} own=${{ type, id: actor }} />`}
+          <${History} history=${history} />
+        </div>
+        <${Side} owner=${owner} ...${facts} />
       </div>
     <//>`
 }

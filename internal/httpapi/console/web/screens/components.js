@@ -6,7 +6,7 @@ import { Field } from '../form.js'
 import { clock, duration, many, number, rate, sum, time } from '../format.js'
 import { Act, ActorLink, commas, Empty, Facts, html, Screen, Status, Table } from '../parts.js'
 
-const changes = { join: 'joined', leave: 'ended in order', lost: 'was lost; its calls run again' }
+const changes = { join: 'joined', leave: 'left', lost: 'was lost; its calls run again' }
 const durabilities = { process: 'the operating system has it', disk: 'it is on the disk', replicated: 'it is replicated' }
 
 function drain(component, all) {
@@ -25,7 +25,7 @@ function Sentence({ hosting, types, keepers = [] }) {
   const down = keepers.filter(k => k.role === 'down').length
   const candidates = keepers.filter(k => k.role === 'candidate').length
   return html`
-    ${missing.length > 0 && html`<span class="red">Nobody hosts ${missing.join(', ')}. </span>`}
+    ${missing.length > 0 && html`<span class="red">No component hosts ${missing.join(', ')}. </span>`}
     ${down > 0 && html`<span class="red">${many(down, 'host is', 'hosts are')} down. </span>`}
     ${many(hosting.length, 'component hosts', 'components host')} ${many(hosted.size, 'type')}.${' '}
     <em>${keepers.length ? `${many(candidates, 'host')} can take over from the keeper.` : !missing.length && hosted.size > 0 && 'Each type has a host.'}</em>`
@@ -34,7 +34,7 @@ function Sentence({ hosting, types, keepers = [] }) {
 const Hosts = ({ keepers }) => html`
   <section>
     <h2>Hosts</h2>
-    <${Table} columns=${['Host', 'Role', 'Gap to the keeper']}>
+    <${Table} columns=${['Host', 'Role', 'Lag']}>
       ${keepers.map(k => html`<tr>
         <td class="strong">${k.address ?? k.component}</td>
         <td><${Status} of=${{ keeper: 'running', candidate: 'done' }[k.role] ?? 'failed'}>${k.role}<//></td>
@@ -56,9 +56,9 @@ export function Components() {
   return html`
     <${Screen} title="Components and hosts" say=${html`<${Sentence} hosting=${hosting} types=${types.items} keepers=${keepers} />`}>
       ${!hosting.length ? html`<${Empty} title="No component hosts actors" command="pawl run --app ${all.app} --actors TYPE -- COMMAND">
-          Start a Go program that registers types, or one in another language.<//>` : html`
-        <${Table} columns=${['Component', 'Types', ['Version', 'wide'], ['actors in memory', 'right wide'], ['in line', 'right'],
-          ['calls a second to its types', 'right wide'], ['joined', 'right wide'], '']}>
+          Start a program that hosts actor types.<//>` : html`
+        <${Table} columns=${['Component', 'Types', ['Version', 'wide'], ['actors in memory', 'right wide'], ['queued', 'right'],
+          ['calls/s of its types', 'right wide'], ['joined', 'right wide'], '']}>
           ${hosting.map(c => html`<tr key=${c.name}>
             <td class="strong"><span class="name">${c.name}</span></td>
             <td class="value">${commas(c.types.map(type => html`<${ActorLink} of=${{ type }} />`))}</td>
@@ -73,7 +73,7 @@ export function Components() {
       ${keepers && html`<${Hosts} keepers=${keepers} />`}
       <div class="columns">
         <section>
-          <h2>Comings and goings</h2>
+          <h2>Joins and leaves</h2>
           <${Facts} of=${history?.items.slice(-10).reverse().map(c =>
             [clock(c.time), html`${c.component} <span class=${c.event === 'lost' ? 'red' : 'second'}>${changes[c.event]}</span>`]) ?? []} />
           ${history?.items.length === 0 && html`<p class="second">None since the engine was opened.</p>`}
@@ -81,7 +81,7 @@ export function Components() {
         <section>
           <h2>The engine</h2>
           <${Facts} of=${[
-            ['A record counts when', durabilities[engine.durability] ?? engine.durability],
+            ['A record is committed when', durabilities[engine.durability] ?? engine.durability],
             ['Journal', (engine.journal_bytes / 1e6).toFixed(1) + ' MB'],
             ['Records in it', number(engine.records)],
             ['Epoch', engine.epoch],

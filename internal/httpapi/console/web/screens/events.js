@@ -7,10 +7,12 @@ import { ActorLink, cut, Empty, Filter, html, Screen, Status, Table, Tabs, useSt
 
 const names = ['type', 'id', 'method', 'invocation', 'event']
 const trouble = ['failure', 'retry', 'park', 'lost']
+const isTrouble = e => trouble.includes(e.event) || (e.event === 'action' && Boolean(e.error))
 const kinds = [
   ['', 'All'],
-  [trouble.join(), 'Trouble'],
-  ['resume,cancel,overrule,pause,unpause,limit,purge', 'Repairs'],
+  [trouble.join(), 'Errors'],
+  ['action', 'Actions'],
+  ['resume,try_now,cancel,overrule,pause,unpause,limit,purge', 'Repairs'],
   ['write', 'Writes'],
   ['join,leave,lost,epoch', 'Components'],
 ]
@@ -40,20 +42,20 @@ export function Events() {
   const filter = pick(present, [...names, 'deep'])
   const [page, error] = useLive('events:latest' + query({ ...filter, values: seesPayloads() }), { every: present.deep ? 60 : 3 })
   const [rows, held] = useSteady(page?.items, e => e.position)
-  const bad = rows.filter(e => trouble.includes(e.event)).length
+  const bad = rows.filter(isTrouble).length
   const say = page && (rows.length
-    ? html`${bad || 'None'} of the last ${many(rows.length, 'event')} ${bad > 1 ? 'are' : 'is'} trouble.${' '}
+    ? html`${bad || 'None'} of the last ${many(rows.length, 'event')} ${bad > 1 ? 'are errors' : 'is an error'}.${' '}
       <em>The newest was ${duration(Math.max(1, now() - time(rows[0].time)))} ago.</em>`
-    : 'No recent event fits.')
+    : 'No recent event matches.')
   return html`
     <${Screen} title="Events" say=${say} error=${error}>
       <${Filter} names=${names} example="type:Order  id:17  event:failure,park" />
       <${Tabs} name="event" choices=${kinds} />
       ${rows.length > 0 && html`
-        <${Table} class="stack" columns=${['Time', 'Event', 'Actor', 'Method', held ? 'Rows stay while you use the list' : 'Detail', 'By', '']}>
+        <${Table} class="stack" columns=${['Time', 'Event', 'Actor', 'Method', held ? 'Updates are paused while you use the list' : 'Detail', 'By', '']}>
           ${rows.map(e => html`<tr key=${e.position}>
             <td class="second">${clock(e.time)}</td>
-            <td><${Status} of=${e.status ?? { lost: 'failed', pause: 'paused' }[e.event]}>${e.event}<//></td>
+            <td><${Status} of=${e.status ?? { action: e.error ? (e.due ? 'retrying' : 'failed') : 'done', lost: 'failed', pause: 'paused' }[e.event]}>${e.event}<//></td>
             <td>${e.type ? html`<${ActorLink} of=${e} />` : e.component}</td>
             <td>${e.id ? html`<a class="row medium" href=${invocationLink(e.id)}>${e.method ?? e.id}</a>` : e.method}</td>
             <td class="grow second"><${Detail} of=${e} /></td>

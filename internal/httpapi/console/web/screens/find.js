@@ -10,7 +10,7 @@ const slowly = { every: 5, stale: 30 }
 function Sentence({ index, counts, value }) {
   if (index.building) return html`The index of ${nameOf(index)} is being built. <em>It has ${many(index.actors, 'actor')} so far.</em>`
   if (value && seesPayloads()) {
-    return counts && html`${counts.next && 'More than '}${number(sum(counts.items, c => c.count))} of ${many(index.actors, 'actor')} with ${nameOf(index)} fit ${value}.`
+    return counts && html`${counts.next && 'More than '}${number(sum(counts.items, c => c.count))} of ${many(index.actors, 'actor')} with ${nameOf(index)} match ${value}.`
   }
   const top = counts && !counts.next && !parameters().cursor && most(counts.items, c => c.count)
   return html`${many(index.actors, 'actor has', 'actors have')} a value in ${nameOf(index)}.${' '}
@@ -18,7 +18,7 @@ function Sentence({ index, counts, value }) {
 }
 
 /** Writes a value as /v1 reads it: a plain word needs no quotes. */
-const written = value => (typeof value === 'string' && /^(?!true$|false$|null$)[a-z][\w-]*$/i.test(value) ? value : JSON.stringify(value))
+export const written = value => (typeof value === 'string' && /^(?!true$|false$|null$)[a-z][\w-]*$/i.test(value) ? value : JSON.stringify(value))
 
 const Counts = ({ items, all }) => html`
   <${Table} columns=${['Value', ['Actors', 'right'], ['', 'wide']]}>${items.map(({ value, count }) => html`
@@ -42,21 +42,21 @@ export function Find() {
   const [counts, error] = useLive(where && 'actors:count' + query({ type: index.type, by: where, cursor: !value && cursor }), slowly)
   const [found] = useLive(where && value && 'actors' + query({ type: index.type, where, cursor }), slowly)
   if (!index) {
-    return html`<${Screen} title="Find" say=${indexes && 'No cell has an index.'} error=${failure}>
-      ${indexes && html`<${Empty} title="Nothing to search" command=${'status pawl.Value[string] `pawl:"status,index"`'}>
-        Actors are found and counted here by the cells that their type declares with an index.<//>`}
+    return html`<${Screen} title="Actors" say=${indexes && 'No field has an index.'} error=${failure}>
+      ${indexes && html`<${Empty} title="Nothing to search" command="pawl indexes">
+        Actors are found and counted here by the fields that their type declares with an index.<//>`}
     <//>`
   }
   const page = value ? found : counts
   return html`
-    <${Screen} title="Find" say=${html`<${Sentence} index=${index} counts=${counts} value=${value} />`} error=${error}>
+    <${Screen} title="Actors" say=${html`<${Sentence} index=${index} counts=${counts} value=${value} />`} error=${error}>
       <${Filter} names=${['value']} example="a value, or a range such as 100..200" />
       <div class="tabs">${indexes.items.map(x => html`
         <a href=${changed({ index: nameOf(x), value: '', cursor: '' })} aria-current=${x === index}>${nameOf(x)}</a>`)}
       </div>
       ${page?.items.length > 0 && html`<${value ? Found : Counts} items=${page.items} all=${index.actors} />`}
-      ${page?.items.length === 0 && html`<${Empty} title="No actor fits" command="pawl actors count ${index.type} ${index.cell}">
-        An actor is found once it has written the cell.<//>`}
+      ${page?.items.length === 0 && html`<${Empty} title="No actor matches" command="pawl actors count ${index.type} ${index.cell}">
+        An actor is found once it has written the field.<//>`}
       ${!seesPayloads() && html`<p class="third">The values are hidden from your role.</p>`}
       <${Pages} next=${page?.next} />
     <//>`

@@ -18,7 +18,7 @@ function Day({ of: [since, until] }) {
   return html`
     <tr>
       <td class="grow"><a class="row name medium" href=${to()}>${dayName.format(since)}</a></td>
-      <td class="right"><a class="second" href=${to('failed,canceled')}>those that failed</a></td>
+      <td class="right"><a class="second" href=${to('failed,canceled')}>errors</a></td>
     </tr>`
 }
 

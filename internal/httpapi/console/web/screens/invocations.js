@@ -3,7 +3,7 @@ import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import { Acts } from '../acts.js'
 import { invocationLink, parameters, pick, query } from '../address.js'
 import { now, useLive } from '../api.js'
-import { clock, duration, many, number, percent, sum, time } from '../format.js'
+import { clock, duration, many, nextTry, number, sum, time } from '../format.js'
 import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
 
 const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until']
@@ -25,15 +25,16 @@ function Cells({ of }) {
     <td class="grow wide second"><${Remark} of=${of} /></td>
     <td class="right wide second">${clock(of.created)}</td>
     <td class="right">${duration(took)}</td>
-    <td class="wide"><span class="meter short"><i class="age2" style=${{ width: percent(Math.log10(took + 1) || 0, 6) }} /></span></td>
-    <td class="right wide third">${of.attempts > 1 && of.attempts + ' tries'}</td>`
+    <td class="right wide third">${of.status === 'retrying' && of.last_error
+      ? html`<span class="amber">try ${(of.tries ?? of.attempts) + (of.tries || !of.began ? 1 : 0)} ${nextTry(of.next_attempt).replace('next ', '')}</span>`
+      : of.attempts > 1 && of.attempts + ' attempts'}</td>`
 }
 
 function Row({ of, chosen, choose }) {
   const cells = useMemo(() => html`<${Cells} of=${of} />`, [of, of.ended ?? Math.floor(now() / 3000)]) // a key redraws no cell
   return html`
     <tr class=${chosen ? 'chosen' : ''}>
-      <td><input type="checkbox" aria-label="Choose ${of.method} of ${of.actor}" checked=${chosen} onChange=${choose} /></td>
+      <td><input type="checkbox" aria-label="Select ${of.method} of ${of.actor}" checked=${chosen} onChange=${choose} /></td>
       ${cells}
     </tr>`
 }
@@ -60,32 +61,34 @@ export function Invocations() {
   const partly = s => (unended.includes(s) ? s === 'waiting' && counts?.more_waiting : counts?.more)
   const bound = list => list.some(partly) && 'At least '
   const say = counts && (unfiltered
-    ? html`${bound(unended)}${many(open, 'invocation has', 'invocations have')} not ended. <em>${bound(['done'])}${many(fit - open, 'has', 'have')}.</em>`
-    : html`${bound(selected)}${many(fit, 'invocation fits', 'invocations fit')}. ${open > 0 && open < fit && html`<em>${many(open, 'has', 'have')} not ended.</em>`}`)
-  const tab = s => [s, html`<${Status} of=${s} /><span class="third">${counts && number(count([s]))}${partly(s) && '+'}</span>`]
+    ? html`${bound(unended)}${many(open, 'invocation is', 'invocations are')} open. <em>${bound(['done'])}${many(fit - open, 'has', 'have')} ended.</em>`
+    : html`${bound(selected)}${many(fit, 'invocation matches', 'invocations match')}. ${open > 0 && open < fit && html`<em>${many(open, 'is', 'are')} open.</em>`}`)
+  const tab = s => [s, html`<${Status} of=${s} /><span class="third">${counts && number(count([s]))}</span>`]
   const tools = html`
-    ${unfiltered && html`<${Tabs} name="nested" choices=${[['', 'from outside'], ['1', 'with those that calls make']]} />`}
+    ${unfiltered && html`<${Tabs} name="nested" choices=${[['', 'top level'], ['1', 'with nested calls']]} />`}
     <${Tabs} name="order" choices=${[['', 'newest'], ['oldest', 'oldest'], ['longest', 'longest']]} />`
-  const box = html`<input type="checkbox" aria-label="Choose all" checked=${ids.length === all.length} onChange=${() => setChosen(ids.length ? [] : all)} />`
+  const box = html`<input type="checkbox" aria-label="Select all" checked=${ids.length === all.length} onChange=${() => setChosen(ids.length ? [] : all)} />`
   return html`
     <${Screen} title="Invocations" say=${say} tools=${tools} error=${error}>
       <${Filter} names=${names} example="type:Order  method:Place  error:timeout  since:10m" />
       <${Tabs} name="status" choices=${[['', 'All'], ...statuses.map(tab)]} />
+      ${(counts?.more || counts?.more_waiting) && html`<p class="why third">
+        The counts cover ${[counts.more && 'the newest 2,000 that have ended', counts.more_waiting && 'the newest 1,000 that wait for an answer'].filter(Boolean).join(', and ')}.</p>`}
       ${rows.length > 0 && html`
-        <${Table} class="calls" columns=${[box, 'Status', 'Actor', 'Method', [held ? 'Rows stay while you use the list' : 'Why, or input', 'wide'],
-          ['Asked for', 'right wide'], ['Took', 'right'], ['', 'wide'], ['', 'wide']]}>
+        <${Table} class="calls" columns=${[box, 'Status', 'Actor', 'Method', [held ? 'Updates are paused while you use the list' : 'Detail', 'wide'],
+          ['Created', 'right wide'], ['Duration', 'right'], ['', 'wide']]}>
           ${rows.map(x => html`<${Row} key=${x.id} of=${x} chosen=${ids.includes(x.id)} choose=${() => flip(x.id)} />`)}
         <//>`}
-      ${page && !rows.length && html`<${Empty} title="No invocation fits" command="pawl call ${given.type ?? 'TYPE'}/ID METHOD">
+      ${page && !rows.length && html`<${Empty} title="No invocation matches" command="pawl call ${given.type ?? 'TYPE'}/ID METHOD">
         With since:7d or an id, the history is searched too. Leave out a part of the filter, or make one.<//>`}
       <${Pages} next=${page?.next} />
       ${ids.length > 0 && html`
-        <div class="bar" role="toolbar" aria-label="Acts on the chosen invocations">
-          <b>${number(chosen === 'all' ? fit : ids.length)} chosen</b>
+        <div class="bar" role="toolbar" aria-label="Acts on the selected invocations">
+          <b>${number(chosen === 'all' ? fit : ids.length)} selected</b>
           ${chosen !== 'all' && !unfiltered && fit > ids.length &&
-            html`<button class="button quiet" onClick=${() => setChosen('all')}>All ${number(fit)} that fit</button>`}
+            html`<button class="button quiet" onClick=${() => setChosen('all')}>All ${number(fit)} that match</button>`}
           <${Acts} on=${chosen === 'all' ? { filter } : { ids }} then=${() => setChosen([])} />
-          <button class="button quiet" aria-label="Choose none" onClick=${() => setChosen([])}>×</button>
+          <button class="button quiet" aria-label="Select none" onClick=${() => setChosen([])}>×</button>
         </div>`}
     <//>`
 }

@@ -1,5 +1,5 @@
 // Limits: one band for each, with the calls that wait for it.
-import { invocationLink, segment } from '../address.js'
+import { invocationLink, link, segment } from '../address.js'
 import { now, request, useLive } from '../api.js'
 import { attempt, Dialog, open } from '../dialog.js'
 import { Field } from '../form.js'
@@ -19,6 +19,21 @@ function override(limit, body) {
   return (Object.values(body).some(Boolean) ? request('PUT', path, { body }) : request('DELETE', path)).then(() => `Changed ${limit.name}.`)
 }
 
+/** Pauses or resumes a limit, and keeps the rest of its override. */
+const PauseLimit = ({ of: l, look }) => html`
+  <${Act} look=${look} onClick=${() => attempt(() => override(l, { ...l.override, paused: !l.override?.paused }))}>${l.override?.paused ? 'Resume' : 'Pause'}<//>`
+
+/** Every screen begins with the paused limits that hold something up. */
+export function PausedLimits() {
+  const [all] = useLive('limits', { stale: 0 })
+  return all?.items.filter(l => l.override?.paused && l.waiting).map(l => html`
+    <div class="banner" key=${l.name}>
+      <p><${Status} of="paused">The limit <a class="strong name" href=${link('limits')}>${l.name}</a> is paused.<//>
+        ${' '}It holds up ${many(l.waiting, 'call')}, for up to ${nanoseconds(l.longest_ns)}.</p>
+      <${PauseLimit} of=${l} look="main" />
+    </div>`)
+}
+
 function change(limit) {
   const { code, override: old = {}, per_ns = second } = limit
   const submit = ({ at_once, each = 0, rate }) =>
@@ -28,7 +43,7 @@ function change(limit) {
     <p>An empty field follows the code. Calls that run go on.</p>
     ${field('at_once', 'At once')}
     ${limit.share && field('each', `At once for each ${limit.share}`)}
-    ${field('rate', `Beginning in ${nanoseconds(per_ns)}`)}
+    ${field('rate', `Starts per ${nanoseconds(per_ns)}`)}
   <//>`)
 }
 
@@ -57,7 +72,7 @@ function Limit({ of: l }) {
       </div>
       <div class="buttons">
         <${Act} look="row" onClick=${() => change(l)}>Change…<//>
-        <${Act} onClick=${() => attempt(() => override(l, { ...l.override, paused: !paused }))}>${paused ? 'Go on' : 'Pause'}<//>
+        <${PauseLimit} of=${l} />
         ${l.override && html`<${Act} onClick=${() => attempt(() => override(l, {}))}>Reset<//>`}
       </div>
     </article>`
@@ -74,6 +89,6 @@ export function Limits() {
     <${Screen} title="Limits" say=${say} error=${error}>
       ${all?.items.map(l => html`<${Limit} key=${l.name} of=${l} />`)}
       ${all && !worst && html`<${Empty} title="Limits appear here when they are first used" command="pawl limits ls">
-        A pawl.Limit lets so many methods or actions run at once, or in a time. You can lower or pause it here in an outage.<//>`}
+        A limit lets so many methods or actions run at once, or in a time. You can lower or pause it here in an outage.<//>`}
     <//>`
 }

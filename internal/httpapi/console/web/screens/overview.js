@@ -5,14 +5,16 @@ import { useLive } from '../api.js'
 import { clock, duration, many, nanoseconds, number, percent, rate, sum, time } from '../format.js'
 import { ActorLink, Empty, html, Screen, Status, Table, Tabs, useSteady } from '../parts.js'
 import { Plot, Spark } from '../plot.js'
-import { filterOf } from './needs.js'
+import { errorOf, filterOf, ProblemLink, ProblemsSentence, Tries } from './problems.js'
 import { HolderStatus } from './waits.js'
 
-function Sentence({ waits: { waiting, holders: [first] }, problems: { parked } }) {
+function Sentence({ waits: { waiting, holders: [first] }, problems }) {
   const share = first?.held === waiting ? ' ' : first?.held > waiting / 2 ? ', most of them ' : `, ${number(first?.held)} of them `
+  const trouble = problems.parked > 0 || problems.retrying > 0
   return html`
-    ${waiting ? html`<a href=${link('waits')}>${many(waiting, 'call waits', 'calls wait')}</a>${share}for <${ActorLink} of=${first} />. ` : 'Nobody waits. '}
-    ${parked ? html`<a href=${link('needs')}>${many(parked, 'call needs', 'calls need')}</a> a person.` : html`<em>Nothing needs a person.</em>`}`
+    <${ProblemsSentence} of=${problems} to=${link('problems')} />
+    ${waiting > 0 && html`<a href=${link('waits')}>${many(waiting, 'call waits', 'calls wait')}</a>${share}for <${ActorLink} of=${first} />.${' '}`}
+    ${!trouble && (waiting ? html`<em>Nothing is failing or parked.</em>` : 'Nothing is failing, parked or held up.')}`
 }
 
 function Plots({ stats: { series, outside, from, at, interval_ns } }) {
@@ -24,27 +26,29 @@ function Plots({ stats: { series, outside, from, at, interval_ns } }) {
   return html`
     <div class="columns three">
       <div>
-        <p class="second">Calls that ended</p>
-        <p class="large">${rate(sum(recent, p => p.count) / Math.max(1, sum(recent, seconds)))}<small>a second</small></p>
+        <p class="second">Throughput</p>
+        <p class="large">${rate(sum(recent, p => p.count) / Math.max(1, sum(recent, seconds)))}<small>calls/s</small></p>
         <${Plot} times=${times} format=${number} lines=${[{ values: points.map(p => p.count / Math.max(1, seconds(p))), stroke: 'age2', fill: 'wash' }]} />
       </div>
       <div>
-        <p class="second">Errors</p>
-        <p class="large">${number(sum(series, p => p.errors))}<small>since ${clock(from)}</small></p>
-        <${Plot} times=${times} format=${number} lines=${[{ values: points.map(p => p.errors), stroke: 'red', fill: 'red-wash' }]} />
+        <p class="second">Errors since ${clock(from)}</p>
+        <p class="large">${number(sum(series, p => p.errors))}<small>failed calls</small>
+          <span class=${series.some(p => p.failed_tries) ? 'amber' : ''}>${number(sum(series, p => p.failed_tries ?? 0))}</span><small>failed tries</small></p>
+        <${Plot} times=${times} format=${number}
+          lines=${[{ values: points.map(p => p.failed_tries ?? 0), stroke: 'amber-fill' }, { values: points.map(p => p.errors), stroke: 'red', fill: 'red-wash' }]} />
       </div>
       <div>
-        <p class="second">From outside to the answer</p>
-        <p class="large">${nanoseconds(outside.p50_ns)}<small>median</small>${nanoseconds(outside.p99_ns)}<small>99 of 100</small></p>
+        <p class="second">Latency of calls from outside</p>
+        <p class="large">${nanoseconds(outside.p50_ns)}<small>p50</small>${nanoseconds(outside.p99_ns)}<small>p99</small></p>
         <${Plot} times=${times} format=${duration} logarithmic
           lines=${[{ values: took('p50_ns'), stroke: 'age2' }, { values: took('p99_ns'), stroke: 'age4', dash: [4, 3] }]} />
       </div>
     </div>`
 }
 
-const Holders = ({ waits: { holders, spells } }) => html`
+const Holders = ({ holders, spells, questions }) => html`
   <section>
-    <h2>${holders.length || !spells ? 'Holds up most' : 'Held up most'}<a class="end third" href=${link('waits')}>all</a></h2>
+    <h2>${holders.length || !spells ? 'Waits' : 'Recent waits'}<a class="end third" href=${link('waits')}>all</a></h2>
     ${holders.slice(0, 5).map(h => html`
       <div class="item">
         <span><${ActorLink} of=${h} row /> <${HolderStatus} of=${h} /></span>
@@ -55,31 +59,33 @@ const Holders = ({ waits: { holders, spells } }) => html`
       <div class="item">
         <span><${ActorLink} of=${s} row /> <span class="third">at ${clock(s.from)}</span></span>
         <span><b>${number(s.peak.waiting)}</b> <span class="third">held up, up to ${nanoseconds(s.longest_ns)}</span></span>
-      </div>`) ?? html`<p class="second">No actor keeps others waiting.</p>`)}
+      </div>`) ?? html`<p class="item second">No actor keeps others waiting.</p>`)}
+    ${questions > 0 && html`<div class="item"><a class="row" href=${link('questions')}><${Status} of="question">${many(questions, 'open question')}<//></a></div>`}
   </section>`
 
-const Problems = ({ items }) => html`
+const Problems = ({ of: { failing = [], items } }) => html`
   <section>
-    <h2>Needs a person<a class="end third" href=${link('needs')}>all</a></h2>
-    ${items.slice(0, 4).map(p => html`
-      <div class="item" key=${p.cause}>
+    <h2>Problems<a class="end third" href=${link('problems')}>all</a></h2>
+    ${[...failing.slice(0, Math.max(2, 4 - items.length)), ...items].slice(0, 4).map(p => html`
+      <div class="item" key=${p.cause + Boolean(p.tries)}>
         <div>
-          <${Status} of="parked">${number(p.count)} parked<//> <a class="row" href=${link('invocations', filterOf(p))}>${p.type}.${p.method}</a>
-          <p class="why" title=${p.error}>${p.error}</p>
+          <${Status} of=${filterOf(p).status}>${number(p.count)} ${filterOf(p).status}<//> <${ProblemLink} of=${p} />
+          <p class="why" title=${p.error}>${errorOf(p)}</p>
+          ${p.tries > 0 && html`<p class="why third"><${Tries} of=${p} /></p>`}
         </div>
-        <${Acts} on=${{ filter: filterOf(p) }} offer=${['resume']} calm />
+        <${Acts} on=${{ filter: filterOf(p) }} offer=${[p.tries ? 'retry' : 'resume']} calm />
       </div>`)}
-    ${!items.length && html`<p class="second">A call that was given up, or a tell that failed, would wait here for your decision.</p>`}
+    ${!items.length && !failing.length && html`<p class="item second">No call is failing or parked.</p>`}
   </section>`
 
 function Methods({ methods }) {
   const [rows] = useSteady(methods.slice(0, 30), m => m.type + '.' + m.method)
   const top = methods[0].line.sum_seconds + methods[0].work.sum_seconds
-  const key = html`<span class="legend">all together:<span><i class="age0" />in line</span><span><i class="age3" />at work</span></span>`
+  const key = html`<span class="legend">total time:<span><i class="age0" />queued</span><span><i class="age3" />running</span></span>`
   return html`
     <section>
       <h2>Where the time goes</h2>
-      <${Table} columns=${['Method', ['calls', 'wide'], ...['a second', 'median', '99 of 100', 'errors'].map(c => [c, 'right']), [key, 'wide share']]}>
+      <${Table} columns=${['Method', ['calls', 'wide'], ...['calls/s', 'p50', 'p99', 'errors'].map(c => [c, 'right']), ['failed tries', 'right wide'], [key, 'wide share']]}>
         ${rows.map(({ type, method, ...m }) => html`<tr key=${type + method}>
           <td><a class="row name" href=${link('invocations', { type, method })}><span class="second">${type}.</span>${method}</a></td>
           <td class="wide"><${Spark} counts=${m.counts} /></td>
@@ -87,8 +93,9 @@ function Methods({ methods }) {
           <td class="right">${nanoseconds(m.whole.p50_ns)}</td>
           <td class="right">${nanoseconds(m.whole.p99_ns)}</td>
           <td class="right ${m.errors ? 'red' : 'third'}">${number(m.errors)}</td>
+          <td class="right wide ${m.failed_tries ? 'amber' : 'third'}">${number(m.failed_tries ?? 0)}</td>
           <td class="wide share">
-            <span class="meter" role="img" title="${duration(m.line.sum_seconds * 1000)} in line, ${duration(m.work.sum_seconds * 1000)} at work">
+            <span class="meter" role="img" title="${duration(m.line.sum_seconds * 1000)} queued, ${duration(m.work.sum_seconds * 1000)} running">
               <i class="age0" style=${{ width: percent(m.line.sum_seconds, top) }} />
               <i class="age3" style=${{ width: percent(m.work.sum_seconds, top) }} />
             </span>
@@ -102,12 +109,16 @@ export function Overview() {
   const [stats, error] = useLive('stats' + query({ window: parameters().window }), { keep: true })
   const [waits] = useLive('waits', { stale: 0 })
   const [problems] = useLive('problems', { stale: 0 })
+  const [components] = useLive('components')
   const tools = html`<${Tabs} name="window" choices=${[['', '10 minutes'], ['1h', 'hour'], ['24h', 'day']]} />`
   if (!stats || !waits || !problems) return html`<${Screen} title="Overview" tools=${tools} error=${error} />`
   return html`
     <${Screen} title="Overview" tools=${tools} say=${html`<${Sentence} waits=${waits} problems=${problems} />`}>
       ${stats.methods.length > 0 && html`<${Plots} stats=${stats} />`}
-      <div class="columns"><${Holders} waits=${waits} /><${Problems} items=${problems.items} /></div>
+      <div class="columns">
+        <${Problems} of=${problems} />
+        <${Holders} holders=${waits.holders.filter(h => h.held || h.state !== 'retrying')} spells=${waits.spells} questions=${components?.engine.questions} />
+      </div>
       ${stats.methods.length ? html`<${Methods} methods=${stats.methods} />`
         : html`<${Empty} title="No call has ended since ${clock(stats.from)}" command="pawl call TYPE/ID METHOD">
             Rates, errors and times of each method appear here with the first one.<//>`}

@@ -13,7 +13,7 @@ export function scaleFor(waiting) {
   return { side, pitch, named: side === 12, calls: 10 ** Math.max(0, Math.floor(Math.log10(waiting / 2000))) }
 }
 
-export const titleOf = group => (group.depth === 0 ? 'in line' : group.type ? `${group.type}.${group.method}` : 'others')
+export const titleOf = group => (group.depth === 0 ? 'queued' : group.type ? `${group.type}.${group.method}` : 'others')
 
 export const linkOf = (group, holder) => holder.limit && !group.depth ? link('limits') : link('invocations', group.depth
   ? { type: group.type, method: group.method, status: 'waiting,queued' }
@@ -30,7 +30,7 @@ function measure(group, scale, rows) {
   const { begun, line, several } = group
   const [solid, hollow] = [begun, line].map(m => Math.ceil(m.count / scale.calls))
   const wide = n => Math.ceil(n / rows) * scale.pitch
-  const count = number(begun.count || line.count) + (solid && hollow ? ` + ${number(line.count)} in line` : '') +
+  const count = number(begun.count || line.count) + (solid && hollow ? ` + ${number(line.count)} queued` : '') +
     (several ? `, ${number(several)} with more callees` : '')
   const names = [...(begun.calls ?? []), ...(line.calls ?? [])].map(c =>
     ({ id: c.id, text: cut(group.depth ? c.actor : c.for ? 'for ' + c.for : c.method, 32) }))

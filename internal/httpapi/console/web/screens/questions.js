@@ -1,4 +1,4 @@
-// Questions: the flows that wait for the answer of a person.
+// Questions: the flows that wait for an answer from outside.
 import { Acts } from '../acts.js'
 import { invocationLink, parameters, pick, query, segment } from '../address.js'
 import { now, request, useLive } from '../api.js'
@@ -10,7 +10,7 @@ import { Act, ActorLink, Empty, Filter, html, Json, Pages, Screen, Short, Table,
 const names = ['type', 'id', 'name']
 const keyOf = q => `${q.invocation} ${q.name}` // only operators get the id
 
-function answer(q) {
+export function answer(q) {
   const submit = fields => request('POST', `questions/${segment(q.id)}/answer`, { body: valueOf(fields) ?? null }).then(() => `Answered ${q.name}.`)
   open(html`<${Dialog} title="${q.name} for ${q.type}/${q.actor}" verb="Answer" submit=${submit}>
     ${q.subject !== undefined && html`<${Json} of=${q.subject} />`}
@@ -30,7 +30,7 @@ export function Questions() {
     <${Screen} title="Questions" say=${say} error=${error}>
       <${Filter} names=${names} example="type:Order  name:approval" />
       ${rows.length > 0 && html`
-        <${Table} class="stack" columns=${['Question', 'Actor', 'About', ['Asked', 'right'], ['Expires', 'right wide'], '']}>
+        <${Table} class="stack" columns=${['Question', 'Actor', 'Subject', ['Created', 'right'], ['Expires', 'right wide'], '']}>
           ${rows.map(q => html`<tr key=${keyOf(q)}>
             <td><a class="name medium" href=${invocationLink(q.invocation)}>${q.name}</a></td>
             <td><${ActorLink} of=${q} /></td>
@@ -43,7 +43,7 @@ export function Questions() {
           </tr>`)}
         <//>`}
       ${page && !rows.length && html`<${Empty} title="Approvals and other questions wait here" command="pawl questions">
-        A method asks with pawl.Ask. Its flow goes on when you answer, even days later.<//>`}
+        A method asks, and its flow goes on when a person or a webhook answers, even days later.<//>`}
       <${Pages} next=${page?.next} />
     <//>`
 }

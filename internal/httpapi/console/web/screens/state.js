@@ -65,11 +65,11 @@ function Editor({ owner, path, name }) {
         <pre tabindex="0">${theirs.text || 'removed'}</pre>
       </div>`}
       ${error && html`<p class="red" role="alert">${error.message}</p>`}
-      ${owner.busy && html`<p class="second">The actor is at work, and a running method may write over your value.</p>`}
+      ${owner.busy && html`<p class="second">The actor is busy, and a running method may write over your value.</p>`}
       <div class="buttons">
         ${first && html`<button class="button main">${theirs ? 'Save mine over it' : 'Save'}</button>`}
-        ${first && owner.busy && html`<button class="button" name="pause">Pause, save, go on</button>`}
-        <button type="button" class="button quiet" onClick=${leave}>Leave</button>
+        ${first && owner.busy && html`<button class="button" name="pause">Pause, save, resume</button>`}
+        <button type="button" class="button quiet" onClick=${leave}>Discard</button>
       </div>
     </form>`
 }
@@ -121,7 +121,7 @@ function MapRows({ owner, cell }) {
 export function State({ owner }) {
   const [state, error] = useLive(owner.path + '/state', { stale: 0 })
   if (!state?.items.length) return html`<p class="second">${error?.message ?? (state && 'It has recorded nothing yet.')}</p>`
-  return html`<${Table} class="state" columns=${['Cell', 'Value', ['Written by', 'right']]}>
+  return html`<${Table} class="state" columns=${['Field', 'Value', ['Written by', 'right']]}>
     ${state.items.map(cell => cell.map
       ? html`<${MapRows} key="map ${cell.key}" owner=${owner} cell=${cell} />`
       : html`<${Value} key=${cell.key} owner=${owner} cell=${cell.key} value=${cell.value} />`)}

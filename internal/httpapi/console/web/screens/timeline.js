@@ -19,26 +19,54 @@ function spansOf(notes, begins, ends, last) {
     begins.includes(note.event) ? [[time(note.time), time(notes.slice(i).find(n => ends.includes(n.event))?.time) ?? last]] : [])
 }
 
-/** Returns a row for each step of a history, with its times, its callees, and the spans of its own work. */
+const piecesOf = () => ({ callees: [], below: [], notes: [], own: [], retrying: [], parked: [], setbacks: [] })
+
+function actionRow(action, of) {
+  const ended = time(action.ended)
+  const tries = (action.failures ?? []).map(t => [time(t.time) - t.ran_ns / 1e6, time(t.time)])
+  const row = { ...piecesOf(), step: of.step, action, caller: of, sent: Math.max(of.sent, time(action.began)), end: action.status === 'retrying' ? Math.max(ended, of.end) : ended }
+  row.began = row.sent
+  row.own = action.status === 'retrying' ? [] : [[Math.max(row.sent, ended - action.ran_ns / 1e6), ended]]
+  row.retrying = tries.length ? without([row.sent, row.end], row.own) : []
+  row.setbacks = tries.map(([, end]) => end)
+  return row
+}
+
+function reminderRow(reminder, of, now) {
+  const end = time(reminder.ended) ?? now
+  return { ...piecesOf(), step: of.step, reminder, caller: of, linked: true, sent: time(reminder.set), began: end, end }
+}
+
+/**
+ * Returns the rows of a story: steps, actions and reminders, each with its times and the spans of its
+ * own work. A row is `linked` if no outermost step waits for it.
+ */
 export function rowsOf({ steps, at }) {
   const path = []
   const rows = steps.map(step => {
     const end = time(step.ended) ?? time(at)
     const sent = Math.min(end, time(step.sent) ?? end)
-    const notes = step.notes ?? []
-    const row = { step, sent, end, notes, began: Math.max(sent, Math.min(end, time(step.began) ?? end)), callees: [], caller: path[step.depth - 1] }
-    row.caller?.callees.push(row)
+    const [caller, before] = [path[step.depth - 1], path[step.depth]]
+    const row = { ...piecesOf(), step, sent, end, caller, notes: step.notes ?? [], began: Math.max(sent, Math.min(end, time(step.began) ?? end)) }
+    row.chain = step.id && before?.step.id === step.id ? before.chain : row // the first step of its invocation
+    row.linked = Boolean(caller && (caller.linked || row.chain.step.link))
+    caller?.below.push(row)
+    if (!row.chain.step.link) caller?.callees.push(row)
     return (path[step.depth] = row)
   })
   for (const row of rows) {
+    const actions = row.step.actions?.map(a => Object.assign(actionRow(a, row), { linked: row.linked })) ?? []
+    row.below.push(...actions, ...(row.step.reminders?.map(r => reminderRow(r, row, time(at))) ?? []))
+    row.below.sort((a, b) => (a.chain ?? a).sent - (b.chain ?? b).sent)
     row.parked = spansOf(row.notes, ['park', 'failure'], ['resume'], row.end)
-    row.failures = row.notes.filter(n => n.event === 'retry').map(n => time(n.time))
-    row.setbacks = row.notes.filter(n => n.event === 'retry' || (n.event === 'action' && n.error)).map(n => time(n.time))
+    row.setbacks = row.notes.filter(n => n.event === 'retry').map(n => time(n.time))
     const lastBegan = row.step.ran_ns ? row.end - row.step.ran_ns / 1e6 : row.end
-    row.retrying = row.failures.length ? without([row.failures[0], lastBegan], row.parked) : []
-    row.own = without([row.began, row.end], [...row.callees.map(c => [c.sent, c.end]), ...row.parked, ...row.retrying])
+    row.retrying = row.setbacks.length ? without([row.setbacks[0], lastBegan], row.parked) : []
+    row.others = [...row.callees, ...actions].map(c => [c.sent, c.end])
+    row.own = without([row.began, row.end], [...row.others, ...row.parked, ...row.retrying])
   }
-  return rows
+  const withBelow = row => [row, ...row.below.flatMap(withBelow)]
+  return rows.filter(r => !r.caller).flatMap(withBelow)
 }
 
 /** Of over 400 rows, keeps only the longest of the callees with one method, and the chosen row. */
@@ -47,6 +75,7 @@ export function foldSiblings(rows, chosen) {
   const kept = new Set(rows.filter(r => !r.caller))
   for (let row = chosen; row; row = row.caller) kept.add(row)
   for (const row of kept) {
+    for (const other of new Set(row.below).difference(new Set(row.callees))) kept.add(other)
     for (const equal of Map.groupBy(row.callees, c => `${c.step.type}.${c.step.method}`).values()) {
       kept.add(Object.assign(most(equal, c => c.end - c.sent), { equals: equal.length }))
     }
@@ -54,12 +83,14 @@ export function foldSiblings(rows, chosen) {
   return rows.filter(r => kept.has(r))
 }
 
-/** Returns the axis: x maps a time to percent. A long while in which no step works or tries is folded. */
+/** Returns the axis: x maps a time to percent. The longest times in which nothing runs or retries are folded. */
 export function axisOf(rows) {
   const from = Math.min(...rows.map(r => r.sent))
   const to = Math.max(from + 0.001, ...rows.map(r => r.end))
   const busy = rows.flatMap(r => [...r.own, ...r.retrying])
-  const folds = length(busy) ? without([from, to], busy).filter(([a, b]) => b - a > Math.max(100, 0.3 * (to - from))) : []
+  const idle = length(without([from, to], busy))
+  const gaps = length(busy) ? without([from, to], busy).filter(gap => length([gap]) > Math.max(100, 0.43 * (to - from - idle))) : []
+  const folds = gaps.sort((a, b) => length([b]) - length([a])).slice(0, 3)
   const rest = to - from - length(folds)
   const folded = 0.25 * rest
   const saved = t => sum(folds, ([a, b]) => Math.max(0, Math.min(1, (t - a) / (b - a))) * (b - a - folded))

@@ -10,8 +10,12 @@ import { linkOf, Picture, scaleFor, titleOf } from './picture.js'
 const ages = ['1 s', '10 s', '1 min', '10 min', 'longer']
 const keyOf = h => JSON.stringify([h.type, h.actor, h.missing, h.limit, h.state === 'question'])
 
-export function HolderStatus({ of: { state, attempts, type, missing } }) {
-  const words = { retrying: `attempt ${attempts}`, no_host: `nobody hosts ${missing === type ? 'it' : missing}`, queued: 'about to begin', canceled: 'canceled, still running' }
+export function HolderStatus({ of: { state, attempts, tries, action, paused, type, missing } }) {
+  if (state === 'limit' && paused) return html`<${Status} of="paused" />`
+  const words = {
+    retrying: action ? `${action}, ${many(tries, 'failed try', 'failed tries')}` : `attempt ${attempts}`,
+    no_host: missing === type ? 'no host' : `no host has ${missing}`, queued: 'about to begin', canceled: 'canceled, still running',
+  }
   return html`<${Status} of=${state}>${words[state]}<//>`
 }
 
@@ -33,8 +37,8 @@ function useOrder(holders) {
 function Band({ holder: h, scale, at, past }) {
   const next = time(h.next_attempt) - at
   const when = next > 0 ? `next in ${duration(next)}` : h.began && duration(at - time(h.began))
-  const trend = h.grows > 6 ? `its line grows by ${number(h.grows)} a minute`
-    : h.done_in_ns > 1e9 && `its line is done in about ${nanoseconds(h.done_in_ns)}`
+  const trend = h.grows > 6 ? `its queue grows by ${number(h.grows)} a minute`
+    : h.done_in_ns > 1e9 && `its queue is done in about ${nanoseconds(h.done_in_ns)}`
   return html`
     <article class="band ${h.state}">
       <div class="holder">
@@ -51,7 +55,7 @@ function Band({ holder: h, scale, at, past }) {
         ${!past && h.state === 'paused' && html`<div class="buttons"><${PauseButton} path=${actorPath(h.type, h.actor)} paused /></div>`}
         ${h.state === 'question' && html`<div class="buttons"><a class="button" href=${link('questions', { type: h.type, id: h.actor })}>Its question</a></div>`}
         ${!past && ['parked', 'retrying', 'circle'].includes(h.state) &&
-          html`<${Acts} on=${{ ids: [h.id] }} offer=${h.state === 'parked' ? ['resume', 'skip'] : ['answer', 'cancel']} />`}
+          html`<${Acts} on=${{ ids: [h.id] }} offer=${{ parked: ['resume', 'skip'], retrying: ['retry', 'cancel'] }[h.state] ?? ['answer', 'cancel']} calm=${h.state === 'retrying'} />`}
       </div>
       <div class="gate" />
       <${Picture} holder=${h} scale=${scale} />
@@ -60,14 +64,14 @@ function Band({ holder: h, scale, at, past }) {
 
 const Legend = ({ scale }) => html`
   <div class="legend" data-calls=${scale.calls}>
-    <span><i class="age2" />waits for an answer</span>
-    <span><i class="age2 hollow" />waits for its turn</span>
+    <span><i class="age2" />waits for a callee</span>
+    <span><i class="age2 hollow" />queued</span>
     ${scale.calls > 1 && html`<b>a mark is ${number(scale.calls)} calls</b>`}
     <span class="end third">waited less than${ages.map((age, i) => html`<i class="age${i}" />${age}`)}</span>
   </div>`
 
 const AsTable = ({ holders }) => html`
-  <${Table} columns=${['Held up by', 'Calls', ['for an answer', 'right'], ['in line', 'right'],
+  <${Table} columns=${['Held up by', 'Calls', ['for a callee', 'right'], ['queued', 'right'],
     ...ages.map((age, i) => [i < 4 ? 'under ' + age : age, 'right wide'])]}>
     ${holders.flatMap(h => h.groups.map(g => html`<tr>
       <td><${ActorLink} of=${h} /></td>
@@ -119,16 +123,14 @@ const Spells = ({ spells }) => html`
     <//>
   </section>`
 
-function Sentence({ waits: { holders, waiting, more, at }, past }) {
+function Sentence({ waits: { holders, waiting, retrying, more, at }, past }) {
   const [first] = holders
   const then = past && html`<em>At ${clock(at)}:</em>${' '}`
-  if (!waiting) {
-    const state = first?.state === 'retrying' ? `is at attempt ${first.attempts} of` : 'is busy with'
-    return html`${then}Nobody waits. ${first && html`<em><${ActorLink} of=${first} /> ${state} ${first.method}.</em>`}`
-  }
+  if (!waiting && retrying) return html`${then}<a href=${link('problems')}>${many(retrying, 'call keeps', 'calls keep')} failing</a>. <em>No other call waits for ${retrying > 1 ? 'them' : 'it'}.</em>`
+  if (!waiting) return html`${then}No call is held up. ${first && html`<em><${ActorLink} of=${first} /> is running ${first.method}.</em>`}`
   const others = holders.filter(h => h.held).length - 1 + (holders.at(-1).held && more)
-  return html`${then}<${ActorLink} of=${first} /> ${first.missing && 'has no host, and '}holds up ${many(first.held, 'call')}.${' '}
-    <em>${others ? `${many(waiting - first.held, 'other waits', 'others wait')} for ${many(others, 'more actor')}.` : 'Nobody else waits.'}</em>`
+  return html`${then}<${ActorLink} of=${first} /> ${first.missing && 'has no host, and '}${first.paused && 'is paused, and '}holds up ${many(first.held, 'call')}.${' '}
+    <em>${others ? `${many(waiting - first.held, 'other waits', 'others wait')} for ${many(others, 'more actor')}.` : 'No other call waits.'}</em>`
 }
 
 export function Waits() {
@@ -139,18 +141,19 @@ export function Waits() {
   const tools = html`
     ${parameters().at && html`<a class="button" href=${link('waits')}>Back to now</a>`}
     <${Tabs} name="as" choices=${[['', 'picture'], ['table', 'as a table']]} />`
-  if (!waits) return html`<${Screen} title="Who waits for whom" tools=${tools} error=${error} />`
+  if (!waits) return html`<${Screen} title="Waits" tools=${tools} error=${error} />`
   const scale = scaleFor(waits.waiting)
   const rest = waits.holders.length + waits.more - shown.length
   return html`
-    <${Screen} title="Who waits for whom" tools=${tools} say=${html`<${Sentence} waits=${waits} past=${at} />`}>
+    <${Screen} title="Waits" tools=${tools} say=${html`<${Sentence} waits=${waits} past=${at} />`}>
       <${Past} waits=${waits} at=${at} preview=${preview} />
       ${!shown.length ? html`<${Empty} title="Every call goes straight through" command="pawl actors pause TYPE/ID">
           When one has to wait, you see here which actor it waits for, and the calls behind it. To try it, pause an actor and call it.<//>`
         : parameters().as ? html`<${AsTable} holders=${shown} />`
         : html`<${Legend} scale=${scale} />
           ${shown.map(h => html`<${Band} key=${keyOf(h)} holder=${h} scale=${scale} at=${time(waits.at)} past=${at} />`)}`}
-      ${rest > 0 && html`<p class="second">${many(rest, 'more actor holds', 'more actors hold')} up ${many(waits.waiting - sum(shown, h => h.held), 'call')}.</p>`}
+      ${rest > 0 && html`<p class="second">${many(rest, 'more actor holds', 'more actors hold')} up ${many(waits.waiting - sum(shown, h => h.held), 'call')}.
+        ${waits.retrying > 0 && html` <a class="linked" href=${link('problems')}>Problems</a> groups the ${number(waits.retrying)} that keep failing.`}</p>`}
       ${waits.spells && html`<${Spells} spells=${waits.spells} />`}
     <//>`
 }

@@ -1,0 +1,106 @@
+package report
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Problems are the parked invocations and those that keep failing, by their cause.
+type Problems struct {
+	Parked   int        `json:"parked"`
+	Causes   int        `json:"causes"`   // of the parked ones
+	Items    []*Problem `json:"items"`    // the 100 largest of those
+	Retrying int        `json:"retrying"` // an attempt or a try of an action has failed, and another follows
+	Failing  []*Problem `json:"failing"`  // the 100 largest causes of those
+}
+
+// Problem is the invocations that have one cause. Name and Error are those of the oldest.
+type Problem struct {
+	Name
+	Cause   string    `json:"cause"` // selects them in a filter
+	Count   int       `json:"count"`
+	GivenUp bool      `json:"given_up"` // of parked ones; false: tells that ended with an error
+	Error   string    `json:"error"`
+	Since   time.Time `json:"since"`          // when the oldest was parked, or its step was requested
+	Actors  []string  `json:"actors"`         // at most five
+	Held    int       `json:"held,omitempty"` // other calls that wait for them
+
+	// Only those that keep failing have these.
+	Action string    `json:"action,omitempty"` // empty if the method fails
+	Tries  uint32    `json:"tries,omitempty"`  // the most tries, or attempts, that have failed for one
+	Next   time.Time `json:"next,omitzero"`    // the earliest next try
+}
+
+// failing reports whether the call has had a failure of its own, and will try again.
+func (x *Call) failing() bool {
+	return x.Status == engine.StatusRetrying && x.Stop != nil && x.Stop.Tries > 0
+}
+
+// Problems groups the parked and the failing invocations.
+func (c *Census) Problems() *Problems {
+	out, parked, failing := &Problems{}, map[string]*Problem{}, map[string]*Problem{}
+	of := make([]*Problem, len(c.Calls))
+	for i := len(c.Calls) - 1; i >= 0; i-- {
+		switch x := &c.Calls[i]; {
+		case x.Status == engine.StatusParked:
+			out.Parked++
+			of[i] = x.join(parked, x.Ended)
+		case x.failing():
+			out.Retrying++
+			g := x.join(failing, x.Since)
+			if g.Count == 1 || x.Stop.NextAttempt.Before(g.Next) {
+				g.Next = x.Stop.NextAttempt
+			}
+			of[i], g.Action, g.Tries = g, x.Stop.Action, max(g.Tries, x.Stop.Tries)
+		}
+	}
+	c.countHeld(of)
+	out.Causes, out.Items, out.Failing = len(parked), largest(parked), largest(failing)
+	return out
+}
+
+// join adds the call to the group of its cause, and returns that.
+func (x *Call) join(groups map[string]*Problem, since int64) *Problem {
+	cause := engine.CauseOf(x.Request, x.Error)
+	g := groups[cause]
+	if g == nil {
+		g = &Problem{Cause: cause}
+		groups[cause] = g
+	}
+	if t := time.Unix(0, since); g.Count == 0 || t.Before(g.Since) {
+		g.Name, g.Error, g.Since, g.GivenUp = NameOf(x.Request), text(x.Error), t, x.GivenUp
+	}
+	if id := x.Request.Actor.ID; len(g.Actors) < 5 && !slices.Contains(g.Actors, id) {
+		g.Actors = append(g.Actors, id)
+	}
+	g.Count++
+	return g
+}
+
+// countHeld counts each waiting call for the problem at the end of its chain. of has the problem of each call, or nil.
+func (c *Census) countHeld(of []*Problem) {
+	visited := make([]bool, len(c.Calls))
+	var end func(int32) *Problem
+	end = func(i int32) *Problem {
+		if on := c.Calls[i].On; on >= 0 && !visited[i] {
+			visited[i] = true
+			if of[i] = end(on); of[i] != nil {
+				of[i].Held++
+			}
+		}
+		return of[i]
+	}
+	for i := range c.Calls {
+		end(int32(i))
+	}
+}
+
+func largest(groups map[string]*Problem) []*Problem {
+	return top(slices.AppendSeq([]*Problem{}, maps.Values(groups)), 100, func(a, b *Problem) int {
+		return cmp.Or(b.Count-a.Count, cmp.Compare(a.Cause, b.Cause))
+	})
+}

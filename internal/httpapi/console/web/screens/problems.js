@@ -1,0 +1,59 @@
+// Problems: the invocations that keep failing, and the parked ones, one band for each cause.
+import { Acts } from '../acts.js'
+import { link } from '../address.js'
+import { useLive } from '../api.js'
+import { clock, many, nextTry, number, time } from '../format.js'
+import { ActorLink, commas, Empty, html, Screen, Status } from '../parts.js'
+
+/** Returns the filter for the invocations of a problem. One that is tried again has `tries`. */
+export const filterOf = ({ type, cause, tries }) => ({ type, status: tries ? 'retrying' : 'parked', cause })
+
+export const ProblemLink = ({ of, look = '' }) => html`
+  <a class="row ${look}" href=${link('invocations', filterOf(of))}>${of.type}.${of.method}${of.action && `, action ${of.action}`}</a>`
+
+export const errorOf = ({ error, action }) => (action ? error.replace(/^action ".*?": /, '') : error)
+
+export const Tries = ({ of }) => html`${of.count > 1 && of.tries > 1 && 'up to '}${many(of.tries, 'failed try', 'failed tries')}, ${nextTry(of.next)}`
+
+const Cause = ({ of }) => html`
+  <article class="cause">
+    <p class="large ${of.tries ? 'amber' : 'plum'}">${number(of.count)}</p>
+    <div>
+      <p>
+        <${ProblemLink} of=${of} look="strong" />${' '}
+        ${of.tries ? html`<${Status} of="retrying"><${Tries} of=${of} /><//>`
+          : html`<${Status} of="parked">${of.given_up ? 'parked: given up' : 'parked: a tell has failed'}<//>`}
+        <span class="third"> since ${clock(of.since)}</span>
+      </p>
+      <pre tabindex="0">${errorOf(of)}</pre>
+      <p>
+        ${commas(of.actors.map(actor => html`<${ActorLink} of=${{ type: of.type, actor }} />`))}
+        ${of.actors.length === 5 && of.count > 5 && html`, <a class="second" href=${link('invocations', filterOf(of))}>all ${number(of.count)}</a>`}
+        ${of.held > 0 && html` · <a class="second" href=${link('waits')}>${many(of.held, 'more call waits', 'more calls wait')} for ${of.count > 1 ? 'them' : 'it'}</a>`}
+      </p>
+    </div>
+    <${Acts} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} />
+  </article>`
+
+/** The sentence about all problems. With `to`, its counts are links. */
+export function ProblemsSentence({ of: { retrying, parked, causes }, to }) {
+  const part = text => (to ? html`<a href=${to}>${text}</a>` : text)
+  return html`
+    ${retrying > 0 && html`${part(many(retrying, 'call keeps', 'calls keep') + ' failing')}.${' '}`}
+    ${parked > 0 && html`${part(many(parked, 'call is', 'calls are') + ' parked')}${!to && ` for ${many(causes, 'reason')}`}.${' '}`}`
+}
+
+export function Problems() {
+  const [all, error] = useLive('problems', { stale: 0 })
+  const bands = list => list?.toSorted((a, b) => time(a.since) - time(b.since)).map(p => html`<${Cause} key=${p.cause + Boolean(p.tries)} of=${p} />`)
+  const calm = all && !all.parked && !all.retrying
+  const say = all && (calm ? 'Nothing is failing or parked.' : html`<${ProblemsSentence} of=${all} />
+    <em>${all.parked ? 'A parked call waits for your decision.' : 'They are tried again automatically.'}</em>`)
+  return html`
+    <${Screen} title="Problems" say=${say} error=${error}>
+      ${bands(all?.failing)}${bands(all?.items)}
+      ${(all?.causes > 100 || all?.failing?.length === 100) && html`<p class="second">These are the 100 most frequent causes.</p>`}
+      ${calm && html`<${Empty} title="Failing and parked calls appear here" command="pawl problems">
+        Equal errors share one line. You can try them now, run them again, skip them, or set their result.<//>`}
+    <//>`
+}

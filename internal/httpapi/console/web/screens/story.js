@@ -1,0 +1,146 @@
+// A story as a waterfall: steps, actions, tells, undos and reminders on one axis of time.
+import { link } from '../address.js'
+import { seesPayloads } from '../api.js'
+import { clock, duration, many, nextTry, number, percent, sum, time } from '../format.js'
+import { cut, html, Status } from '../parts.js'
+import { foldSiblings, length } from './timeline.js'
+
+export const rowLink = ({ step, action }) => link('invocations/' + step.id, { step: step.step, action: action?.key })
+
+export const StepLink = ({ of, action }) => html`
+  <a class="linked" href=${link('invocations/' + of.id, { action })}>${of.method ? `${of.method} ${of.type}/${of.actor}` : of.id}</a>`
+
+/** Says how an outermost step has come about. */
+export function Origin({ of: { link: how, caller, undoes, reminder, person } }) {
+  const from = caller && html`<${StepLink} of=${caller} action=${undoes} />`
+  if (how === 'reminder') return html`fired by the reminder ${reminder}${from && html`, which ${from} has set`}`
+  if (!from) return person ? `by ${person}` : 'from outside'
+  return html`${{ tell: 'told by', undo: 'an undo of', delegate: 'a delegate of' }[how] ?? 'called by'} ${from}`
+}
+
+/** An undo has an id once it is sent. */
+export const UndoOf = ({ of }) => (of.id ? html`undone by <${StepLink} of=${of} />` : `undo: ${of.method} ${of.type}/${of.actor}`)
+
+export const resultOf = action => (!seesPayloads() ? '' : action.size ? `${number(action.size)} bytes` : JSON.stringify(action.value) ?? '')
+
+function actionFacts({ action: a, step }) {
+  const error = a.status !== 'done' && a.failures?.at(-1).error
+  return [
+    a.status === 'retrying' && !step.ended ? html`<span class="amber">${many(a.tries, 'failed try', 'failed tries')}, ${nextTry(a.next)}</span>` : many(a.tries, 'try', 'tries'),
+    html`key <span class="mono key">${a.key}</span>`,
+    error ? html`<span class="red">${cut(error, 200)}</span>` : resultOf(a) && html`result <span class="mono">${cut(resultOf(a), 80)}</span>`,
+    (a.doubt || (a.status === 'retrying' && step.ended)) && 'it may have happened',
+    a.undo && html`<${UndoOf} of=${a.undo} />`,
+  ]
+}
+
+const foldLink = ({ type, method, sent, fold }, status) =>
+  link('invocations', { type, method, status, since: sent, until: new Date(time(fold.until) + 1).toISOString() })
+
+function foldFacts(step) {
+  const { count, ended, first, trouble = [] } = step.fold
+  const open = count - sum(Object.values(ended))
+  const named = (list, look) => list.map(x => html`<a class="linked ${look}" title=${x.error} href=${link('invocations/' + x.id)}>${x.actor}</a> `)
+  return [
+    html`<b>${number(ended.done ?? 0)} of ${number(count)} done</b>`,
+    open > 0 && html`<a class="linked" href=${foldLink(step, 'scheduled,queued,running,waiting,retrying')}>${number(open)} open</a>`,
+    ...['failed', 'canceled', 'parked'].filter(s => ended[s]).map(s => html`
+      <a class="linked" href=${foldLink(step, s)}>${number(ended[s])} ${s}</a>: ${named(trouble.filter(x => x.status === s), 'red')}`),
+    html`first: ${named(first.slice(0, 3), '')}`,
+  ]
+}
+
+function stepFacts(row, rows) {
+  const { step } = row
+  const undone = row.caller && step.undoes && rows.find(r => (r.action?.key ?? r.step.id) === step.undoes && !r.reminder)
+  const explained = row.below.some(r => !r.linked && (r.action ? r.action.status === 'retrying' : !r.step.ended))
+  return [
+    !row.caller && row.chain === row && html`${clock(row.sent)}, <${Origin} of=${step} />`,
+    undone && html`takes back <a class="linked" href=${rowLink(undone)}>${undone.action?.name ?? `${undone.step.method} ${undone.step.type}/${undone.step.actor}`}</a>`,
+    step.ended ? step.error && html`<span class="red">${cut(step.error, 200)}</span>` : !explained && step.why,
+    step.undo && html`<${UndoOf} of=${step.undo} />`,
+    step.omitted_actions && `${many(step.omitted_actions, 'further action is', 'further actions are')} not shown`,
+  ]
+}
+
+/** Returns the parts of the line of a row, and the facts below it. */
+function describe(row, rows) {
+  const { step, action, reminder } = row
+  if (action) {
+    return { kind: 'action', name: action.name, status: action.status === 'retrying' && step.ended ? 'failed' : action.status, href: rowLink(row), facts: actionFacts(row) }
+  }
+  if (reminder) {
+    const { type, actor, method, due, ended } = reminder
+    return {
+      kind: 'reminder', name: reminder.reminder, where: `${method} ${type}/${actor}`, status: ended ? 'done' : 'scheduled',
+      href: link('schedules', { type, id: actor }), facts: [!ended && (due ? `due at ${clock(due)}` : 'paused')],
+    }
+  }
+  const kind = step.step > 1 ? 'then' : row.caller && (step.link === 'reminder' ? 'firing' : step.link)
+  const times = step.fold?.count ?? row.equals
+  const name = step.method + (times > 1 ? ` × ${number(times)}` : '')
+  const status = step.question && step.status === 'waiting' && !step.began ? 'question' : step.status
+  if (step.fold) return { kind, name, status, where: step.type, href: foldLink(step), facts: foldFacts(step) }
+  return { kind, name, status, where: `${step.type}/${step.actor}`, href: rowLink(row), facts: stepFacts(row, rows) }
+}
+
+const place = (x, [from, to]) => ({ left: x(from) + '%', width: x(to) - x(from) + '%' })
+
+function Bar({ row, x, status }) {
+  const pieces = (kind, spans) => spans.slice(0, 200).map(span => html`<i class=${kind} style=${place(x, span)} />`)
+  const { fold, question, began } = row.step
+  if (fold && !row.reminder) {
+    const part = (kind, ...statuses) => html`<i class=${kind} style=${{ width: percent(sum(statuses, s => fold.ended[s] ?? 0), fold.count) }} />`
+    return html`<span class="lane"><span class="progress" style=${place(x, [row.sent, row.end])}>
+      ${part('own', 'done')}${part('error', 'failed', 'canceled')}${part('person', 'parked')}
+    </span></span>`
+  }
+  return html`<span class="lane">
+    ${!row.action && pieces(question && !row.reminder ? 'person' : 'line', [[row.sent, row.began]])}
+    ${began && row.chain && pieces('others', [[row.began, row.end]])}
+    ${pieces('between', row.retrying)}
+    ${pieces(status === 'failed' ? 'error' : 'own', row.own.filter(([a, b]) => !row.others?.length || x(b) - x(a) > 0.1))}
+    ${pieces('person', row.parked)}
+    ${pieces('attempt', row.setbacks.map(t => [t, t]))}
+  </span>`
+}
+
+/** Without folds the axis has four ticks. With folds it has the length of each part. */
+function Axis({ axis: { from, to, folds, parts, x } }) {
+  const ticks = [0, 1, 2, 3].map(i => from + ((to - from) * i) / 4)
+  return html`<div class="axis" aria-hidden="true">
+    ${!folds.length && ticks.map((t, i) => html`<span class=${i % 2 ? 'tick wide' : 'tick'} style=${{ left: x(t) + '%' }}>${duration(t - from)}</span>`)}
+    ${folds.length > 0 && parts.filter(([a, b]) => x(b) - x(a) > 12).map(p => html`<span style=${place(x, p)}>${duration(length([p]))}</span>`)}
+    ${folds.map(f => html`<span class="fold" style=${place(x, f)}>${duration(length([f]))}</span>`)}
+  </div>`
+}
+
+function Row({ row, rows, axis, chosen }) {
+  const { kind, name, where, status, href, facts } = describe(row, rows)
+  const indent = { paddingLeft: 8 + Math.min(row.step.depth + (row.chain ? 0 : 1), 12) * 14 + 'px' }
+  const shown = facts.filter(Boolean)
+  return html`
+    <div class=${row === chosen ? 'entry chosen' : 'entry'}>
+      <a class="row" data-stay=${chosen && !row.linked ? '' : undefined} href=${href} aria-current=${row === chosen}>
+        <span class="step" style=${indent}>
+          ${kind && html`<span class="third">${kind} </span>`}<span class="medium">${name}</span> <span class="second">${where}</span>
+        </span>
+        <span class="right second">
+          ${status !== 'done' && html`<${Status} of=${status}><span class="unseen">${status}</span><//> `}
+          ${duration(row.end - row.sent)}
+        </span>
+        <${Bar} row=${row} x=${axis.x} status=${status} />
+      </a>
+      ${shown.length > 0 && html`<p class="facts" style=${indent}>${shown.map(fact => html`<span>${fact}</span> `)}</p>`}
+    </div>`
+}
+
+const legend = { line: 'queued', own: 'running', others: 'in a callee or an action', attempt: 'a failed try', person: 'waits for an answer, or is parked' }
+
+export const Story = ({ rows, axis, chosen, partial }) => html`
+  <div class="waterfall">
+    <${Axis} axis=${axis} />
+    ${foldSiblings(rows, chosen).map(row => html`<${Row} row=${row} rows=${rows} axis=${axis} chosen=${chosen} />`)}
+  </div>
+  <div class="legend">${Object.entries(legend).map(([kind, text]) => html`<span><i class=${kind} />${text}</span>`)}</div>
+  ${partial && html`<p class="second">Steps may be missing: there are too many, or they are no longer kept. The page of a step goes on from there.</p>`}`

@@ -1,0 +1,26 @@
+// The undos that an act will send.
+import { many, number } from './format.js'
+import { cut, html } from './parts.js'
+
+const json = value => html`<span class="mono">${cut(JSON.stringify(value), 120)}</span>`
+
+function TakenBack({ of: { action, call, deferred } }) {
+  if (deferred) return 'is deferred: it runs at every end'
+  if (call) return `takes back the call ${call.method} ${call.type}/${call.actor}`
+  if (!action) return null
+  return html`takes back the action <b>${action.name}</b>, key <span class="mono">${action.key}</span>
+    ${action.status !== 'done' ? ', which may have happened' : action.value !== undefined && html`, result ${json(action.value)}`}`
+}
+
+/** Lists up to ten undos one by one, and more of them by method. */
+export function Undos({ title, of: undos }) {
+  if (!undos.length) return html`<p class="undos">${title} no undo.</p>`
+  const hasInput = ({ input }) => input !== undefined && input !== null && JSON.stringify(input) !== '{}'
+  return html`<div class="undos">
+    <p>${title} ${many(undos.length, 'undo')}:</p>
+    <ul>${undos.length > 10
+      ? [...Map.groupBy(undos, u => `${u.type}.${u.method}`)].map(([name, all]) => html`<li><b>${name}</b> × ${number(all.length)}</li>`)
+      : undos.map(u => html`<li><b>${u.method}</b> ${u.type}/${u.actor} ${hasInput(u) && json(u.input)}<p class="second"><${TakenBack} of=${u} /></p></li>`)}
+    </ul>
+  </div>`
+}
