@@ -230,7 +230,7 @@ func (e *Engine) addFirstSteps(list []recordedStep, ids []engine.ID) []recordedS
 
 // openOn returns the invocation that holds an actor, and a few that are parked or have a question there.
 func (e *Engine) openOn(ctx context.Context, a engine.Actor) (ids []engine.ID, err error) {
-	asks, _, err := operator{e: e}.Questions(ctx, engine.AskQuery{Type: a.Type, ID: a.ID, Limit: 5})
+	asks, _, err := operator{e: e}.Questions(ctx, engine.AskQuery{Type: a.Type, ID: a.ID, Limit: 5, Joins: true})
 	for i := range asks {
 		ids = append(ids, asks[i].Invocation)
 	}

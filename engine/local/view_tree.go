@@ -120,7 +120,7 @@ func statusAfter(x *record.OutcomeOp) engine.Status {
 		return engine.StatusDone
 	case x.Flags&record.FlagKept != 0:
 		return engine.StatusParked
-	case x.Flags&record.FlagOperator != 0 && f.Code == string(engine.ErrCanceled):
+	case x.Flags&(record.FlagOperator|record.FlagStopped) != 0 && f.Code == string(engine.ErrCanceled):
 		return engine.StatusCanceled
 	}
 	return engine.StatusFailed
@@ -159,6 +159,7 @@ func (s *senders) sender() engine.ID {
 // detail describes an op request. The ops in rest follow it.
 func (s *senders) detail(op, rest []byte) (d report.Detail) {
 	var kind engine.Kind
+	var undo record.SmallOp
 	for f := (record.Decoder{Rest: op}); f.Next(); {
 		switch f.Field {
 		case 10:
@@ -168,14 +169,19 @@ func (s *senders) detail(op, rest []byte) (d report.Detail) {
 		case 17, 18:
 			f.ID(&d.Sender, f.Field-17)
 		case 23:
-			d.Key = idIn(f.Body, 1)
+			undo, _ = record.DecodeIDOp(f.Body) // the decoder of the request reports damage
 		case 25:
 			d.Reminder = string(f.Body)
+		case 30:
+			d.Link, d.Sender = report.LinkDelegate, idIn(f.Body, 1)
 		}
 	}
 	switch {
-	case !d.Key.IsZero():
-		d.Link, d.Sender = report.LinkUndo, nextOutcome(rest)
+	case d.Link != "":
+	case engine.UndoWhen(undo.Nums[6]) == engine.UndoDeferred:
+		d.Link, d.Sender = report.LinkDeferred, nextOutcome(rest)
+	case !undo.ID.IsZero():
+		d.Link, d.Sender, d.Key = report.LinkUndo, nextOutcome(rest), undo.ID
 	case d.Reminder != "":
 		d.Link = report.LinkReminder
 	case kind == engine.KindTell:

@@ -2,7 +2,6 @@ package local
 
 import (
 	"context"
-	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
@@ -24,7 +23,7 @@ func (e *Engine) owedBy(ctx context.Context, ids []engine.ID) ([][]report.Owed, 
 			return nil, err
 		}
 		for _, u := range undos {
-			all[i] = append(all[i], report.Owed{Undo: report.UndoOf(u, view.JSON(u.Payload)), Of: u.Undo.Of.String()})
+			all[i] = append(all[i], report.Owed{Undo: report.UndoOf(u, view.JSON(u.Payload)), Of: u.Undo.Of.String(), Deferred: u.Undo.When == engine.UndoDeferred})
 		}
 		if undos != nil && explained < mostExplained {
 			if h, err := e.history(ctx, id); err == nil { // else they stay without their actions
@@ -46,7 +45,5 @@ func (e *Engine) undosBelow(p *pending, list []*engine.Request) []*engine.Reques
 			list = e.undosBelow(c, list)
 		}
 	}
-	own := slices.Clone(p.undos())
-	slices.Reverse(own)
-	return append(list, own...)
+	return append(list, p.undosAt(&engine.Outcome{Failure: &engine.Failure{}})...)
 }

@@ -46,9 +46,10 @@ type Undo struct {
 // Owed is an undo that an invocation, or one of its callees, sends if it fails.
 type Owed struct {
 	Undo
-	Of     string  `json:"of"`               // the key of the action, or the id of the call
-	Action *Action `json:"action,omitempty"` // this and Call are set for the first invocations of a list
-	Call   *Name   `json:"call,omitempty"`
+	Of       string  `json:"of"`                 // the key of the action, or the id of the call
+	Deferred bool    `json:"deferred,omitempty"` // it takes nothing back, and is sent at every end
+	Action   *Action `json:"action,omitempty"`   // this and Call are set for the first invocations of a list
+	Call     *Name   `json:"call,omitempty"`
 }
 
 const (

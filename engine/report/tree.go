@@ -16,6 +16,8 @@ const (
 	LinkTell     Link = "tell"
 	LinkDetached Link = "detached" // a call that does not end with its caller
 	LinkUndo     Link = "undo"
+	LinkDeferred Link = "deferred"
+	LinkDelegate Link = "delegate"
 	LinkReminder Link = "reminder"
 )
 

@@ -37,14 +37,16 @@ function Doing({ history: { paused, parked, line: [first] = [] }, holder, questi
   }
   if (parked) return `has ${many(parked, 'parked call')}`
   if (questions.length) return questions.length > 1 ? `waits for ${questions.length} answers` : `waits for the answer to ${questions[0].name}`
-  return open.length ? html`waits in <a href=${invocationLink(open[0].id)}>${open[0].method}</a>` : 'is idle'
+  return open.length ? html`waits to run <a href=${invocationLink(open[0].id)}>${open[0].method}</a>` : 'is idle'
 }
 
 function Sentence({ actor, history, holder, questions, open, last }) {
   const queued = history.paused ? history.pending : history.pending - 1
-  const error = open.length ? open.flatMap(s => s.actions ?? []).find(a => a.status === 'retrying')?.failures.at(-1).error : last?.error
+  const failing = open.flatMap(s => s.actions ?? []).find(a => a.status === 'retrying')
+  const joined = !questions.length && open.find(s => s.question)?.why?.replace(/^waits:? /, '')
+  const error = open.length ? failing?.failures.at(-1).error ?? joined : last?.error
   const more = holder?.actor && holder.held > queued ? html`In all <a href=${link('waits')}>${many(holder.held, 'call waits', 'calls wait')}</a> for it.`
-    : error && (open.length ? cut(error, 100) : `${last.method} ${last.status === 'canceled' ? 'was canceled' : 'has failed'}: ${cut(error.replace(/^canceled: /, ''), 100)}`)
+    : error && (open.length ? '' : `Its last call has ended with an error: `) + cut(error.replace(/^canceled: (?=cancel)/, ''), 100)
   return html`${actor} <${Doing} history=${history} holder=${holder} questions=${questions} open=${open} />${queued > 0 && `, with ${many(queued, 'call')} queued`}.${' '}
     ${more && html`<em>${more}</em>`}`
 }

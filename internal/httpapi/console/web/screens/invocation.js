@@ -3,7 +3,7 @@ import { Acts, call } from '../acts.js'
 import { link, parameters } from '../address.js'
 import { useLive } from '../api.js'
 import { clock, duration, most, nanoseconds, nextTry, time } from '../format.js'
-import { Act, ActorLink, Facts, html, Json, Screen, Status } from '../parts.js'
+import { Act, ActorLink, commas, Facts, html, Json, Screen, Status } from '../parts.js'
 import { Origin, rowLink, StepLink, Story, UndoOf } from './story.js'
 import { axisOf, length, rowsOf } from './timeline.js'
 
@@ -12,7 +12,7 @@ function Sentence({ rows }) {
   const last = rows.findLast(r => !r.caller)
   const verb = { done: 'took', failed: 'failed after', canceled: 'was canceled after', parked: 'was parked after', scheduled: 'has been scheduled for' }[last.step.status]
   const [took, how, row] = most(rows.filter(r => !r.linked).flatMap(r => [
-    [r.began - r.sent, r.step.question ? 'waiting for an answer to' : 'queued for', r],
+    [r.began - r.sent, r.step.question ? 'waiting for an answer in' : 'queued for', r],
     [length(r.own), 'running in', r],
     [length(r.retrying), 'retrying in', r],
     [length(r.parked), 'parked at', r],
@@ -67,6 +67,9 @@ function ActionDetails({ row: { action: a, step } }) {
     </div>`
 }
 
+/** Names some of the questions and delegates that a step waits for. */
+const Parts = ({ of }) => commas(of.map(p => (p.delegate ? html`<a class="linked" href=${link('invocations/' + p.delegate)}>${p.name}</a>` : p.name)))
+
 function StepDetails({ row, info, first }) {
   const { step } = row
   const over = ['done', 'failed', 'canceled'].includes(info?.status)
@@ -79,6 +82,8 @@ function StepDetails({ row, info, first }) {
         ['Actor', html`<${ActorLink} of=${step} />`],
         ['Status', html`<${Status} of=${step.status} />`],
         ['Why', !step.ended && info?.why],
+        ['No answer from', asking && info?.progress?.open && html`<${Parts} of=${info.progress.open} />`],
+        ['Errors from', asking && info?.progress?.failures && html`<${Parts} of=${info.progress.failures} />`],
         ['Created', clock(row.sent) + (step.person ? ` by ${step.person}` : '')],
         ['Origin', (step.caller || step.reminder) && html`<${Origin} of=${step} />`],
         ['Deadline', !over && info?.deadline && clock(info.deadline)],
@@ -91,7 +96,8 @@ function StepDetails({ row, info, first }) {
         ['Id', html`<a class="mono" title="Its events" href=${link('events', { invocation: step.id })}>${step.id}</a>`],
       ]} />
       ${asking && html`<div class="buttons">
-        <a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Its question</a>
+        ${(!info?.progress || info.progress.open?.some(p => !p.delegate)) &&
+          html`<a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Its question</a>`}
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
       ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} />`}
@@ -104,7 +110,7 @@ function StepDetails({ row, info, first }) {
 
 export function Invocation({ names: [id] }) {
   const [story, error] = useLive(`invocations/${id}/story`, { every: 1.5, stale: 3, keep: true })
-  const [info] = useLive('invocations/' + id)
+  const [info] = useLive('invocations/' + id, { every: 1.5, stale: 3 })
   const frame = { title: id, above: html`<a href=${link('invocations')}>Invocations</a>`, error }
   const rows = story?.steps ? rowsOf(story) : []
   const own = rows.filter(r => r.chain && r.step.id === id)

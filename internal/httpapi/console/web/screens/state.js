@@ -117,12 +117,36 @@ function MapRows({ owner, cell }) {
     ${entries.map(e => html`<${Value} key=${e.key} owner=${owner} cell=${cell.key} entry=${e.key} value=${e.value} />`)}`
 }
 
+/** A log shows its newest entries, which cannot be edited. */
+function LogRows({ owner, cell }) {
+  const { map, from } = parameters()
+  const paged = map === cell.key
+  const [page] = useLive(paged && seesPayloads() && `${owner.path}/state/${segment(cell.key)}` + query({ from, limit: 20 }))
+  const { entries = [] } = page ?? cell
+  const { first, next } = cell.log
+  const oldest = Number(entries[0]?.key)
+  const begin = from => go(changed({ map: from && cell.key, from }), { replace: true })
+  return html`
+    <tr>
+      <th scope="row" class="mono">${cell.key}</th>
+      <td colspan="2"><div class="buttons third">
+        a log with ${many(next - first, 'entry', 'entries')}${!seesPayloads() && ', hidden from your role'}
+        ${oldest > first && html`<button class="button" onClick=${() => begin(Math.max(first, oldest - 20))}>Older</button>`}
+        ${paged && html`<button class="button" onClick=${() => begin('')}>Newest</button>`}
+      </div></td>
+    </tr>
+    ${entries.map(e => html`<tr key=${e.key}>
+      <th scope="row" class="mono entry">${Number(e.key)}</th>
+      <td class="value mono" colspan="2">${cut(JSON.stringify(e.value) ?? '', 400)}</td>
+    </tr>`)}`
+}
+
 /** `owner` is {path, type, actor, busy, writers}. */
 export function State({ owner }) {
   const [state, error] = useLive(owner.path + '/state', { stale: 0 })
   if (!state?.items.length) return html`<p class="second">${error?.message ?? (state && 'It has recorded nothing yet.')}</p>`
   return html`<${Table} class="state" columns=${['Field', 'Value', ['Written by', 'right']]}>
-    ${state.items.map(cell => cell.map
+    ${state.items.map(cell => cell.log ? html`<${LogRows} key="log ${cell.key}" owner=${owner} cell=${cell} />` : cell.map
       ? html`<${MapRows} key="map ${cell.key}" owner=${owner} cell=${cell} />`
       : html`<${Value} key=${cell.key} owner=${owner} cell=${cell.key} value=${cell.value} />`)}
   <//>`

@@ -15,7 +15,7 @@ export function Origin({ of: { link: how, caller, undoes, reminder, person } }) 
   const from = caller && html`<${StepLink} of=${caller} action=${undoes} />`
   if (how === 'reminder') return html`fired by the reminder ${reminder}${from && html`, which ${from} has set`}`
   if (!from) return person ? `by ${person}` : 'from outside'
-  return html`${{ tell: 'told by', undo: 'an undo of', delegate: 'a delegate of' }[how] ?? 'called by'} ${from}`
+  return html`${{ tell: 'told by', undo: 'an undo of', deferred: 'deferred by', delegate: 'a delegate of' }[how] ?? 'called by'} ${from}`
 }
 
 /** An undo has an id once it is sent. */

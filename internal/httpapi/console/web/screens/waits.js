@@ -40,7 +40,7 @@ function Band({ holder: h, scale, at, past }) {
   const trend = h.grows > 6 ? `its queue grows by ${number(h.grows)} a minute`
     : h.done_in_ns > 1e9 && `its queue is done in about ${nanoseconds(h.done_in_ns)}`
   return html`
-    <article class="band ${h.state}">
+    <article class="band ${h.paused ? 'paused' : h.state}">
       <div class="holder">
         <h2><${ActorLink} of=${h} row /></h2>
         <p>
