@@ -120,6 +120,7 @@ func TestPages(t *testing.T) {
 	}
 	m.follow("docs/guides/order-service.md", "shop")
 	m.follow("docs/guides/live.md", "chat")
+	m.follow("docs/guides/retries.md", "billing")
 	if len(m.steps) <= len(m.imported) {
 		t.Errorf("%d commands for %d programs: has their form changed?", len(m.steps), len(m.imported))
 	}

@@ -30,7 +30,7 @@ type progress struct {
 	inherited doubtedKeys
 
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
-	stays bool // see Stay
+	stays      bool                    // see Stay
 	rests      bool                    // see rest.go
 	timeout    atomic.Pointer[timeout] // nil for none
 }

@@ -63,11 +63,11 @@ type Rest struct {
 	Invs   []string `json:"invs,omitempty"`
 	Reason string   `json:"reason,omitempty"`
 
-	Backoff *Backoff `json:"backoff,omitempty"`
-	Also []Limit `json:"also,omitempty"` // the limits of an action besides Under
-	Stay bool `json:"stay,omitempty"` // the method must not rest
-	Months int `json:"months,omitempty"`
-	Due time.Time `json:"due,omitzero"`
+	Backoff *Backoff  `json:"backoff,omitempty"`
+	Also    []Limit   `json:"also,omitempty"` // the limits of an action besides Under
+	Stay    bool      `json:"stay,omitempty"` // the method must not rest
+	Months  int       `json:"months,omitempty"`
+	Due     time.Time `json:"due,omitzero"`
 
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`
@@ -106,14 +106,14 @@ func (s Seconds) Duration() time.Duration {
 
 // Limit is an engine.Limit on the wire.
 type Limit struct {
-	Name   string  `json:"name"`
-	AtOnce int     `json:"at_once,omitempty"`
-	Rate   int     `json:"rate,omitempty"`
-	Per    Seconds `json:"per,omitempty"`
-	Share  string  `json:"share,omitempty"`
-	Each   int     `json:"each,omitempty"`
-	RateEach int `json:"rate_each,omitempty"`
-	Cost int `json:"cost,omitempty"` // of an action
+	Name     string  `json:"name"`
+	AtOnce   int     `json:"at_once,omitempty"`
+	Rate     int     `json:"rate,omitempty"`
+	Per      Seconds `json:"per,omitempty"`
+	Share    string  `json:"share,omitempty"`
+	Each     int     `json:"each,omitempty"`
+	RateEach int     `json:"rate_each,omitempty"`
+	Cost     int     `json:"cost,omitempty"` // of an action
 }
 
 func (l *Limit) limit() *engine.Limit {

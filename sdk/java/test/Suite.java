@@ -28,6 +28,8 @@ public class Suite extends Actor {
   static final Ref<Suite> B = ref(Suite.class, "b");
   static final Target<Long, RuntimeException> ADD = B.target(Suite::add, 1L), UNDO = B.target(Suite::add, -1L);
   static final Limit BANK = Limit.named("bank").atOnce(2).rate(100, Duration.ofMinutes(1)).share("tenant").each(1);
+  static final Limit LLM = Limit.named("llm").share("tenant").rateEach(900, Duration.ofMinutes(1));
+  static final Backoff PATIENT = new Backoff().attempts(2).first(Duration.ofSeconds(1)).max(Duration.ofMinutes(1)).timeout(Duration.ofMillis(200)).on(Refused.class);
   static final Index<Suite, Long> SUMS = index(Suite.class, "sum", Long.class);
 
   @Indexed @Was("total") long sum;
@@ -125,6 +127,23 @@ public class Suite extends Actor {
     } catch (PawlError e) {
       return B.call(Suite::echo, e.code() + ": " + e.getMessage());
     }
+  }
+
+  public String persist(String how) {
+    try {
+      return act("work", String.class, key -> {
+        if (!how.equals("hang")) throw new Refused(3);
+        while (!cancelled()) Thread.onSpinWait();
+        return "late";
+      }, null, PATIENT, BANK, LLM.cost(30));
+    } catch (Failure e) {
+      return e.getMessage() + (outcomeUnknown(e) ? ", in doubt" : "");
+    }
+  }
+
+  public long monthly() {
+    ref(this).target(Suite::monthly).schedule("bill", When.months(3, "Europe/Vienna").from(due().orElseThrow()));
+    return due().orElseThrow().getEpochSecond();
   }
 
   public void nightly() {

@@ -10,8 +10,9 @@ from ._calls.cancel import cancel, defer
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
-from ._calls.schedule import Topic, schedule, unschedule
+from ._calls.schedule import Months, Topic, months, schedule, unschedule
 from ._calls.target import Undo, undo
+from ._running.backoff import Backoff, backoff, retried
 from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
 from ._running.limit import Limit, limited
 from ._running.log import Log
@@ -23,6 +24,7 @@ from ._wire.errors import Failure, PawlError, Retry, outcome_unknown
 _keep_module_names()
 
 __all__ = [
+    "Backoff", "Months", "backoff", "months", "retried",
     "Actor", "Answer", "Current", "Done", "Failure", "Invocation", "Limit", "Map", "Operation", "PawlError", "Question", "Retry",
     "Topic", "Undo", "act", "answer", "around", "ask", "attach", "call", "cancelled", "check", "close", "connect", "current",
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",

@@ -30,6 +30,8 @@ def error(how):
 
 
 bank = pawl.Limit("bank", at_once=2, rate=100, per=60, share="tenant", each=1)
+llm = pawl.Limit("llm", per=60, share="tenant", rate_each=900)
+patient = pawl.backoff(attempts=2, first="1s", max=60, timeout="200ms", on=Refused)
 
 
 class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
@@ -181,6 +183,21 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
     def limited(self):
         return pawl.act("charge", lambda key: key, limit=bank)
 
+    def persist(self, how):
+        def hang(key):
+            while not pawl.cancelled():
+                time.sleep(0.001)
+            return "late"
+
+        try:
+            return pawl.act("work", hang if how == "hang" else lambda key: work(how, key), patient, bank, llm.cost(30))
+        except pawl.Failure as e:
+            return f"{e}, in doubt" if pawl.outcome_unknown(e) else str(e)
+
+    def monthly(self):
+        pawl.schedule("bill", pawl.months(3, start=pawl.current().due), self.monthly, zone="Europe/Vienna")
+        return int(pawl.current().due.timestamp())
+
     def nightly(self):
         pawl.schedule("nightly", "@daily", self.limited, zone="Europe/Vienna", misfire="none")
 
@@ -274,6 +291,15 @@ class AsyncSuite(Suite, type="Suite", was={"sum": "total"}, idle=60, indexes=["s
 
     async def perform(self, how):
         return await pawl.act("work", lambda key: asyncio.to_thread(work, how, key), pawl.undo(b.add, -1))
+
+    async def persist(self, how):
+        async def code(key):
+            return await asyncio.Event().wait() if how == "hang" else work(how, key)
+
+        try:
+            return await pawl.act("work", code, patient, bank, llm.cost(30))
+        except pawl.Failure as e:
+            return f"{e}, in doubt" if pawl.outcome_unknown(e) else str(e)
 
     async def inquire(self, wait):
         question = await pawl.ask("ok", int, "subject", within=60)

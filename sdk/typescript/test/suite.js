@@ -21,6 +21,8 @@ const errors = {
 }
 
 const bank = pawl.limit('bank', { atOnce: 2, rate: 100, per: '1m', share: 'tenant', each: 1 })
+const llm = pawl.limit('llm', { per: '1m', share: 'tenant', rateEach: 900 })
+const patient = pawl.backoff({ attempts: 2, first: '1s', max: 60, timeout: '200ms', on: e => e instanceof Refused })
 
 class Suite extends pawl.Actor {
   static readOnly = ['peek']
@@ -177,6 +179,18 @@ class Suite extends pawl.Actor {
   }
   limited() {
     return pawl.act('charge', key => key, bank)
+  }
+  async persist(how) {
+    const hang = () => new Promise(resolve => pawl.signal().addEventListener('abort', () => resolve('late')))
+    try {
+      return await pawl.act('work', how === 'hang' ? hang : () => Promise.reject(errors[how]()), patient, bank, llm.cost(30))
+    } catch (e) {
+      return pawl.outcomeUnknown(e) ? `${e.message}, in doubt` : e.message
+    }
+  }
+  monthly() {
+    pawl.schedule('bill', { months: 3, zone: 'Europe/Vienna', from: pawl.current().due }, this.monthly)
+    return pawl.current().due / 1000
   }
   nightly() {
     pawl.schedule('nightly', { cron: '@daily', zone: 'Europe/Vienna', misfire: 'none' }, this.limited)

@@ -1,18 +1,30 @@
 package pawl;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs the code of actions. */
 final class Actions {
+  private static final Backoff DEFAULT = new Backoff();
+
   private Actions() {}
 
-  static <T> T perform(String name, Codec result, Pawl.Action<T> code, Target<?, ?> undo, Limit limit) {
+  static <T> T perform(String name, Codec result, Pawl.Action<T> code, Target<?, ?> undo, ActOption... options) {
     Run run = Context.running("act");
     String path = "the result of the action \"" + name + "\"";
     var inside = new Context(run, Context.get().labels(), Objects.requireNonNull(name));
-    var begin = Message.of("act").with("name", name).with("undo", undo == null ? null : undo.members).with("under", limit == null ? null : limit.members);
+    var begin = Message.of("act").with("name", name).with("undo", undo == null ? null : undo.members);
+    List<Backoff> policies = Stream.of(options).filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
+    if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Backoff");
+    Backoff policy = policies.isEmpty() ? DEFAULT : policies.get(0);
+    List<Limit> limits = Stream.of(options).filter(Limit.class::isInstance).map(Limit.class::cast).toList();
+    if (policy != DEFAULT || limits.size() > 1 || limits.stream().anyMatch(Limit::isWeighted)) Context.need("retries");
+    if (policy != DEFAULT) begin.with("backoff", policy.members);
+    if (!limits.isEmpty()) begin.with("under", limits.get(0).members);
+    if (limits.size() > 1) begin.with("also", limits.stream().skip(1).map(l -> l.members).toList());
     Message reply = Context.request(begin).await();
     while (reply.has("key")) {
       String key = reply.text("key");
@@ -20,10 +32,11 @@ final class Actions {
       var end = Message.of("acted").with("name", name);
       T value = null;
       try {
-        value = run.instance.guard.watch(run, name, () -> ofTry.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> run.interruptible(() -> code.run(key)))));
+        value = run.instance.guard.watch(run, name, () -> ofTry.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> run.interruptible(() -> policy.timed(run, () -> code.run(key))))));
       } catch (Throwable e) {
-        if (!(e instanceof Retry) && !Network.caused(e)) throw failed(run, end, e);
-        end.with(e instanceof Retry ? Errors.ending(e, null) : Errors.again(e));
+        if (e instanceof Retry || policy.selects(e)) end.with(Errors.ending(e, null)).with("retry", true);
+        else if (Network.caused(e)) end.with(Errors.again(e));
+        else throw failed(run, end, e);
       }
       T returned = value;
       if (!end.has("error")) end.with("value", convert(name, () -> result.write(path, returned).orAbsent()));

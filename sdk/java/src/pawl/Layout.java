@@ -63,6 +63,8 @@ class Layout {
     for (var m : methods) if (m.isAnnotationPresent(Was.class)) was.with(m.getName(), m.getAnnotation(Was.class).value());
     var limits = new Message();
     for (var m : methods) if (m.isAnnotationPresent(Limited.class)) limits.with(m.getName(), limit(m).members);
+    var policies = new Message();
+    for (var m : methods) if (m.isAnnotationPresent(Retried.class)) policies.with(m.getName(), policy(m).members);
     var indexes = fields.stream().filter(f -> f.isAnnotationPresent(Indexed.class)).map(Field::getName).toList();
     var idle = type.of.getAnnotation(Idle.class);
     return new Message()
@@ -73,18 +75,36 @@ class Layout {
         .with("inputs", AnswerSchema.inputs(type))
         .with("was", was)
         .with("limits", limits.members().isEmpty() ? null : limits)
+        .with("backoff", policies.members().isEmpty() ? null : policies)
         .with("indexes", indexes.isEmpty() ? null : indexes)
         .with("park_on_panic", type.of.isAnnotationPresent(ParkOnPanic.class) ? Boolean.TRUE : null)
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds());
   }
 
-  private static Limit limit(Method m) {
-    String name = m.getAnnotation(Limited.class).value();
+  /** Reports whether the type needs the ability retries of the engine. */
+  boolean needsRetries() {
+    Message limits = description.get("limits");
+    return description.has("backoff") || limits != null && limits.members().values().stream().anyMatch(l -> ((Message) l).has("rate_each"));
+  }
+
+  /** Returns the value of the static field that an annotation of a method names. */
+  private static <T> T constant(Method m, String annotation, String name, Class<T> type) {
     for (var f : m.getDeclaringClass().getDeclaredFields()) {
       boolean named = f.getName().equals(name) && Modifier.isStatic(f.getModifiers()) && f.trySetAccessible();
-      if (named && Unchecked.call(() -> f.get(null)) instanceof Limit limit) return limit;
+      if (named && type.isInstance(Unchecked.call(() -> f.get(null)))) return type.cast(Unchecked.call(() -> f.get(null)));
     }
-    throw new PawlError("bad_method", "@Limited of " + m.getName() + " needs the field static final Limit " + name + " in " + m.getDeclaringClass().getName());
+    throw new PawlError("bad_method", annotation + " of " + m.getName() + " needs the field static final " + type.getSimpleName() + " " + name + " in " + m.getDeclaringClass().getName());
+  }
+
+  private static Limit limit(Method m) {
+    var limit = constant(m, "@Limited", m.getAnnotation(Limited.class).value(), Limit.class);
+    if (limit.members.has("cost")) throw new PawlError("bad_method", "the limit of " + m.getName() + " has a cost, which only an action can have");
+    return limit;
+  }
+
+  /** Returns the policy of a method, or null. */
+  static Backoff policy(Method m) {
+    return m.isAnnotationPresent(Retried.class) ? constant(m, "@Retried", m.getAnnotation(Retried.class).value(), Backoff.class) : null;
   }
 }

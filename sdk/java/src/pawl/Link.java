@@ -68,6 +68,7 @@ class Link {
       }
     }
     hello();
+    if (more.stream().anyMatch(Layout::needsRetries)) need("retries");
   }
 
   private void hello() {

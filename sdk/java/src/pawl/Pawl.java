@@ -130,8 +130,13 @@ public final class Pawl {
     return Actions.perform(name, Codec.of(result), code, undo, limit);
   }
 
+  /** The undo may be null. The options are a {@link Backoff}, and up to four limits, for which each try waits. */
+  public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, ActOption... options) {
+    return Actions.perform(name, Codec.of(result), code, undo, options);
+  }
+
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo) {
-    return act(name, result, code, undo, null);
+    return act(name, result, code, undo, (Limit) null);
   }
 
   public static <T> T act(String name, Class<T> result, Action<T> code) {
@@ -139,14 +144,18 @@ public final class Pawl {
   }
 
   public static void act(String name, VoidAction code, Target<?, ?> undo, Limit limit) {
+    act(name, code, undo, new ActOption[] {limit});
+  }
+
+  public static void act(String name, VoidAction code, Target<?, ?> undo, ActOption... options) {
     act(name, Void.class, key -> {
       code.run(key);
       return null;
-    }, undo, limit);
+    }, undo, options);
   }
 
   public static void act(String name, VoidAction code, Target<?, ?> undo) {
-    act(name, code, undo, null);
+    act(name, code, undo, (Limit) null);
   }
 
   public static void act(String name, VoidAction code) {
@@ -191,10 +200,15 @@ public final class Pawl {
         .map(m -> new Current(String.join("/", m.<List<String>>get("to")), m.text("method"), m.text("inv"), m.number("step"), m.number("try")));
   }
 
-  /** Reports whether the running method no longer counts, or a cancel has reached the action that asks. Its thread is then interrupted, too. */
+  /** Returns the time for which the running firing or delayed request was scheduled, however late it runs. A tail call keeps it. */
+  public static Optional<Instant> due() {
+    return Optional.ofNullable(Context.get().run()).map(run -> run.message.<String>get("due")).map(Instant::parse);
+  }
+
+  /** Reports whether the running method no longer counts, or a cancel or a time-out has reached the action that asks. Its thread is then interrupted, too. */
   public static boolean cancelled() {
     Run run = Context.get().run();
-    return run != null && (run.over || run.interrupted && Context.get().action() != null);
+    return run != null && (run.over || (run.interrupted || run.late) && Context.get().action() != null);
   }
 
   /** Returns the time of the machine, and in an exploration the virtual one. */

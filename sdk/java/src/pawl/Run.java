@@ -19,6 +19,7 @@ final class Run implements Runnable {
   private final LineWriter writer; // of its connection
   private Thread thread; // guarded by this
   volatile boolean interrupted; // a cancel has reached its actions
+  volatile boolean late; // the try of its action has timed out
   private Thread acting; // the thread while it runs the code of an action; guarded by this
   private Message tail;
   private boolean ended;
@@ -90,6 +91,13 @@ final class Run implements Runnable {
     }
   }
 
+  /** Interrupts the action whose try has timed out, or with false ends that state on the thread of the action. */
+  synchronized void timeOut(boolean now) {
+    if (now) acting.interrupt();
+    else if (late && !over && !interrupted) Thread.interrupted();
+    late = now;
+  }
+
   private synchronized void actsOn(Thread t) {
     acting = t;
     if (interrupted && t != null) t.interrupt();
@@ -149,8 +157,10 @@ final class Run implements Runnable {
   private byte[] failure(Throwable e) {
     boolean noOutcome = over || e instanceof InterruptedException || e instanceof OutOfMemoryError;
     Message ending = noOutcome ? Errors.again(e) : Errors.ending(e, method);
+    Backoff policy = method == null ? null : Layout.policy(method.reflected());
+    if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own tries
     String where = link.where(e);
-    if (where == null && !(e instanceof Failure) && ending.<Message>get("error").has("stack")) {
+    if (where == null && !ending.has("retry") && !(e instanceof Failure) && ending.<Message>get("error").has("stack")) {
       Log.error(this + " has thrown, in invocation " + message.text("inv"), e);
     }
     return Message.of("end").with("run", number).with(ending).with("where", where).line();

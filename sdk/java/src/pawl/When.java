@@ -29,6 +29,20 @@ public final class When {
     return new When(new Message().with("every", period));
   }
 
+  /**
+   * Repeats after calendar months in a zone such as UTC. All firings are on the day and at the time of day of the
+   * beginning, or on the last day of a shorter month.
+   */
+  public static When months(int n, String zone) {
+    if (n < 1 || n > 1200) throw new IllegalArgumentException("the number of months must be from 1 to 1200; it is " + n);
+    return new When(new Message().with("months", n).with("zone", zone));
+  }
+
+  /** Sets the first firing of months or of a period. By default it is after one period. */
+  public When from(Instant first) {
+    return new When(new Message().with(members).with("at", first));
+  }
+
   public static When at(Instant time) {
     return new When(new Message().with("at", time));
   }

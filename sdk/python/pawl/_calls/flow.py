@@ -5,12 +5,14 @@ import typing
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar, cast, overload
 
+from .._running.backoff import Backoff, timed
 from .._running.context import context, hooked, running, within
 from .._running.guard import Watch
 from .._running.interrupt import interruptible
 from .._running.limit import Limit, limit_members
 from .._running.method import Answer
 from .._running.run import Run
+from .._running.threads import has_timer
 from .._running.waiting import Done, Work, block, running_loop, tracked
 from .._values.data import Codec, at, codec, loose
 from .._values.ending import ending
@@ -33,14 +35,17 @@ def undone_id() -> str:
     return str(run.message.get("key", "")) if run else ""
 
 
-def act(name: str, code: Callable[[str], R], undo: Undo | None = None, *, limit: Limit | None = None, returns: object = None) -> R:
+def act(
+    name: str, code: Callable[[str], R], *options: Undo | Limit | Backoff | None, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
+) -> R:
     """Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead.
 
     If the process dies in between, the code runs again with the same key. In an async method the code is async too,
     and act is awaited. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
 
     A Failure is a result too. After an error of the network or Retry, the code runs again. Any other exception is
-    passed on and not recorded, and the undo stays. With a limit, each try waits for it.
+    passed on and not recorded, and the undo stays. The options are an undo, a `backoff`, and up to four limits, for
+    which each try waits.
 
     After a try that may have happened, a Failure keeps the undo and the key: see `outcome_unknown`. A result that does
     not fit its type parks the invocation.
@@ -53,21 +58,31 @@ def act(name: str, code: Callable[[str], R], undo: Undo | None = None, *, limit:
         raise TypeError(f"{what} needs a function: write act(name, lambda key: ...)")
     if returns is None:
         returns = typing.get_type_hints(code).get("return", Any) if inspect.isroutine(code) else Any
-    begin: Message = {"op": "act", "name": name, **undo_members(undo)}
-    if limit is not None:
-        begin["under"] = limit_members(limit)
-    work = tracked(what, _perform(run, begin, code, at(f"the result of {what}", codec, returns)))
+    policies = [o for o in options if isinstance(o, Backoff)]
+    limits = [limit_members(o) for o in (*(o for o in options if isinstance(o, Limit)), limit) if o is not None]
+    undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit))]
+    if len(policies) > 1 or len(undos) > 1:
+        raise TypeError(f"{what} can have one undo(...) and one backoff(...)")
+    begin: Message = {"op": "act", "name": name, **undo_members(next(iter(undos), None))}
+    policy = next(iter(policies), None)
+    members: Message = {"backoff": policy and policy.members, "under": limits and limits[0], "also": limits[1:]}
+    begin |= {member: value for member, value in members.items() if value}
+    if policy or len(limits) > 1 or any("cost" in m or "rate_each" in m for m in limits):
+        run.link.need("retries")
+    if run.loop and has_timer(run.actor.__class__, run.message["method"]):
+        begin["stay"] = True
+    work = tracked(what, _perform(run, begin, policy, code, at(f"the result of {what}", codec, returns)))
     return cast(R, work if running_loop() else block(work))
 
 
-async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result: Codec) -> Any:
+async def _perform(run: Run, begin: Message, policy: Backoff | None, code: Callable[[str], Any], result: Codec) -> Any:
     name = begin["name"]
     reply = await run.request(begin)
     while key := reply.get("key"):
         end: Message = {"op": "acted", "name": name}
         watch = Watch(run, name)
         try:
-            with within(context.get()._replace(action=name, turn=reply.get("turn", 0))), hooked("action", run.message["to"], name), interruptible(run):
+            with within(context.get()._replace(action=name, turn=reply.get("turn", 0))), hooked("action", run.message["to"], name), interruptible(run), timed(run, policy):
                 with watch.step():
                     value = code(key)
                 if inspect.isawaitable(value):
@@ -80,7 +95,7 @@ async def _perform(run: Run, begin: Message, code: Callable[[str], Any], result:
             if watch.error:
                 await run.request(end | ending(watch.error))
                 raise watch.error from None
-            if not isinstance(e, Retry) and not of_network(e):
+            if not isinstance(e, Retry) and not of_network(e) and not (policy and policy.selects(e)):
                 set_doubt(e, False)
                 set_doubt(e, (await run.request(end | ending(e))).get("unknown"))
                 raise

@@ -60,6 +60,8 @@ class Link:
                 if self.types.setdefault(t.name, t).cls is not t.cls:
                     raise TypeError(f'two classes have the name {t.name}: declare one as class {t.name}(Actor, type="...")')
             self._hello()
+            if any("backoff" in t.description or any("rate_each" in limit for limit in t.description["limits"].values()) for t in types):
+                self.need("retries")
             if self._writer:
                 self._writer.flush()
 

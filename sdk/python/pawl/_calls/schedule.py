@@ -1,6 +1,7 @@
 """Schedules and topics. In a method, their changes are recorded with the outcome, and need no await."""
 
 from collections.abc import Callable
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Generic, Literal, TypeVar, overload
 
@@ -11,6 +12,7 @@ from .._wire.duration import is_duration
 from .._wire.messages import Duration, Message, moment, seconds, text
 from .actor import Actor
 from .calls import request
+from .process import link
 from .target import target_of
 
 E = TypeVar("E")
@@ -29,7 +31,25 @@ def _actor_or_self(what: str, actor: Actor | None) -> list[str]:
     return [of.__pawl_type__, of.id]
 
 
-When = str | Duration | datetime
+@dataclass(frozen=True)
+class Months:
+    """A period of calendar months, for `schedule`: `months(1, start=signed_up)`.
+
+    The first firing is at `start`, or else after one period. All are on the day and at the time of day of that
+    beginning in the schedule's zone, or on the last day of a shorter month.
+    """
+
+    n: int
+    start: datetime | None = None
+
+    def __post_init__(self) -> None:
+        if type(self.n) is not int or not 0 < self.n <= 1200:
+            raise TypeError(f"the number of months must be an int from 1 to 1200; it is {self.n!r}")
+
+
+months = Months
+
+When = str | Duration | datetime | Months
 Misfire = Literal["once", "all", "none"]
 
 
@@ -40,7 +60,7 @@ def schedule(name: str, when: When, method: Callable[[I], object], input: I, /, 
 def schedule(name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once") -> Done:
     """Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing.
 
-    When is a cron expression, in UTC unless a zone is named; a period; or one time. Misfire says how many of the
+    When is a cron expression, in UTC unless a zone is named; a period, also of `months`; or one time. Misfire says how many of the
     firings run that were due while the engine was down.
     """
     m = {"op": "schedule", "name": text("the name of a schedule", name), **target_of(method).members(input)}
@@ -48,6 +68,10 @@ def schedule(name: str, when: When, method: object, /, *input: object, zone: str
         m["zone"] = str(zone)
     if misfire != "once":
         m["misfire"] = str(misfire)
+    if isinstance(when, Months):
+        run = maybe_running("schedule")
+        (run.link if run else link()).need("retries")
+        return _change(m | {"months": when.n} | moment(when.start))
     if isinstance(when, str) and not is_duration(when):
         return _change(m | {"cron": when})
     return _change(m | (moment(when) if isinstance(when, datetime) else {"every": seconds(when)}))

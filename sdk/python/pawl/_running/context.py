@@ -1,12 +1,15 @@
 """The method, action and labels of the code that runs."""
 
 import contextlib
+import math
+import time
 from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from datetime import datetime, timezone
 from typing import Literal, NamedTuple
 
+from .._values.times import read_datetime
 from .._wire.errors import PawlError
 from .._wire.messages import text
 from .run import Run
@@ -22,6 +25,7 @@ class Context(NamedTuple):
 
 
 context = ContextVar("pawl", default=Context())
+deadline = ContextVar("pawl deadline", default=math.inf)  # of the try of an action, by time.monotonic
 
 
 @contextlib.contextmanager
@@ -51,14 +55,19 @@ def running(what: str, advice: str = "") -> "Run":
     return run
 
 
-class Current(NamedTuple):
-    """The method that is running, for logs."""
-
+class _Current(NamedTuple):
     actor: str
     method: str
     invocation: str
     step: int
     attempt: int
+
+
+class Current(_Current):
+    """The method that is running."""
+
+    due: datetime | None = None
+    """The time for which a firing or a delayed request was scheduled, however late it runs. A tail call keeps it."""
 
 
 def current() -> Current | None:
@@ -67,16 +76,19 @@ def current() -> Current | None:
     if run is None:
         return None
     m = run.message
-    return Current("/".join(m["to"]), m["method"], m["inv"], m["step"], m["try"])
+    about = Current("/".join(m["to"]), m["method"], m["inv"], m["step"], m["try"])
+    if "due" in m:
+        about.due = read_datetime(m["due"])
+    return about
 
 
 def cancelled() -> bool:
-    """Reports whether the running method no longer counts, or a cancel has reached the action that asks.
+    """Reports whether the running method no longer counts, or a cancel or a time-out has reached the action that asks.
 
     Async code also gets a CancelledError.
     """
     run = context.get().run or running("cancelled")
-    return run.over or (run.interrupted and bool(context.get().action))
+    return run.over or ((run.interrupted or time.monotonic() >= deadline.get()) and bool(context.get().action))
 
 
 def outside() -> AbstractContextManager[None]:

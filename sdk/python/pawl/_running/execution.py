@@ -8,9 +8,10 @@ from typing import Any, cast
 
 from .._values.data import at
 from .._values.ending import ending
-from .._wire.errors import Failure, PawlError, Retry
+from .._wire.errors import Failure, PawlError, Retry, outcome_unknown
 from .._wire.messages import Message
 from .._wire.transport import Writer
+from .backoff import policy_of
 from .context import Context, context, hooked
 from .guard import Guard
 from .run import Host, Run, TailCall, line_of, log
@@ -155,9 +156,17 @@ class Execution(Run):
         where = self.link.where(e)
         if isinstance(e, (asyncio.CancelledError, KeyboardInterrupt, SystemExit, GeneratorExit)):
             e = Retry(f"the method was interrupted by {type(e).__name__}")  # the end of a program is no outcome
+        elif self._selects(e):
+            where = where | {"retry": True}
         elif not (self.over or where or isinstance(e, (Failure, Retry))):
             log.error("%s has raised, in invocation %s", self.name, self.message["inv"], exc_info=e)
         return line_of({"op": "end", "run": self.message["run"], **ending(e), **where})
+
+    def _selects(self, e: BaseException) -> bool:
+        """Reports whether the method's policy tries an exception again. An action in doubt has had its own tries."""
+        method = self.type.methods.get(self.message["method"])
+        policy = policy_of(method and method.function)
+        return bool(policy and isinstance(e, Exception) and not outcome_unknown(e) and policy.selects(e))
 
     def flush(self) -> None:
         """Sends the changes so far: a call is about to come back to the actor."""

@@ -14,6 +14,7 @@ from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, key_cod
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message
+from .backoff import policy_of
 from .log import Log
 from .map import Map
 from .method import method_of
@@ -58,11 +59,13 @@ class Type:
                 raise Mismatch(f"{self.name}.{name}{e}. If the field is not state, name it _{name}") from None
         self.attributes = {"id", *self.fields, *self.maps, *self.logs}
         self.blank = State(self, "blank").first
-        self.description = {
+        policies = {name: policy.members for name, m in self.methods.items() if (policy := policy_of(m.function))}
+        self.description: Message = {
             "methods": list(self.methods),
             "readonly": [name for name, m in self.methods.items() if hasattr(m.function, "__pawl_read_only__")],
             "limits": {name: limit for name, m in self.methods.items() if (limit := getattr(m.function, "__pawl_limit__", None))},
             "inputs": {name: schema for name, m in self.methods.items() if (schema := m.schema())},
+            **({"backoff": policies} if policies else {}),
             "fields": [*self.fields, *self.maps],
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,

@@ -20,6 +20,7 @@ from .run import Run
 
 _HANDING_OFF = {"Thread", "Timer", "ThreadPoolExecutor", "submit", "run_in_executor", "apply_async", "map"}
 _OF_METHODS = {"act", "tell", "later", "once", "ask"}
+_TIMERS = {"timeout", "timeout_at", "wait_for", "fail_after", "move_on_after"}
 _PATIENCE = 0.2  # seconds
 
 _all: list["Threads"] = []
@@ -51,10 +52,20 @@ def _codes(cls: type, code: CodeType, seen: set[CodeType]) -> Iterator[CodeType]
                 yield from _codes(cls, inner, seen)
 
 
+def _all_codes(cls: type, method: str) -> set[CodeType]:
+    code = getattr(inspect.unwrap(getattr(cls, method, cls)), "__code__", None)
+    return set(_codes(cls, code, set())) if code else set()
+
+
+@functools.cache
+def has_timer(cls: type, method: str) -> bool:
+    """Reports whether a method names a way to bound its waits. Such a time would begin again after a rest."""
+    return any(_TIMERS.intersection(code.co_names) for code in _all_codes(cls, method))
+
+
 @functools.cache
 def threads_of(cls: type, method: str) -> Threads | None:
-    code = getattr(inspect.unwrap(getattr(cls, method, cls)), "__code__", None)
-    codes: set[CodeType] = set(_codes(cls, code, set())) if code else set()
+    codes = _all_codes(cls, method)
     names = {name for code in codes for name in code.co_names}
     if not names & _HANDING_OFF:
         return None

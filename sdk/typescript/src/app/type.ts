@@ -1,5 +1,6 @@
 import { Actor, construct, type ActorClass } from '../calls/actor.js'
 import { nameOf } from '../calls/names.js'
+import { backoffsOf } from '../running/backoff.js'
 import type { Hosted } from '../running/execution.js'
 import { limitsOf } from '../running/limit.js'
 import { LogField } from '../running/log.js'
@@ -34,6 +35,7 @@ export class Type implements Hosted {
       methods: [...this.methods.keys()],
       readonly: of.readOnly,
       limits: of.limits && limitsOf(of.limits),
+      backoff: of.retried && backoffsOf(of.retried),
       fields: fields.filter(name => !logs.includes(name)),
       logs: logs.length > 0 ? logs : undefined,
       indexes: of.indexes,

@@ -3,6 +3,7 @@ import { context } from '../running/context.js'
 import type { Log } from '../running/log.js'
 import { data } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
+import type { Backoff } from '../running/backoff.js'
 import type { Limit } from '../running/limit.js'
 import { nameOf } from './names.js'
 import { text, type Duration, type Fn, type Target } from '../wire/messages.js'
@@ -41,6 +42,8 @@ export interface ActorClass {
   indexes?: readonly string[]
   /** Limits, by method. */
   limits?: Record<string, Limit>
+  /** Policies for retries, by method. */
+  retried?: Record<string, Backoff>
   /** The former names of fields and methods, by their present ones. */
   was?: Record<string, string>
   /** Validators of input, by method. */

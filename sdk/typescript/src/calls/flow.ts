@@ -8,12 +8,13 @@ import { problemOf } from '../values/problem.js'
 import { context, hooked, running } from '../running/context.js'
 import { data, present } from '../values/data.js'
 import { Failure, PawlError, inDoubt, Retry } from '../wire/errors.js'
+import { Backoff } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
 import { valueOf } from './link.js'
 import { ofNetwork } from '../values/network.js'
 import type { Run } from '../running/run.js'
 import { parsed, shapeOf, type AnswerSchema } from '../values/shape.js'
-import { seconds, text, type Duration, type Fields } from '../wire/messages.js'
+import { seconds, text, type Duration, type Fields, type Fn } from '../wire/messages.js'
 
 /** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
@@ -23,7 +24,8 @@ export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
  * result instead. If the process dies in between, the code runs again with the same key.
  *
  * A Failure is a result too. After an error of the network or `retry`, the code runs again. Any
- * other exception is passed on and not recorded, and the undo stays. With a limit, each try waits for it.
+ * other exception is passed on and not recorded, and the undo stays. The options are an undo, a `backoff`, and up to four
+ * limits, for which each try waits.
  *
  * After a try that may have happened, a Failure keeps the undo and the key: see `outcomeUnknown`. A result that
  * is not data parks the invocation.
@@ -31,15 +33,28 @@ export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
  * A cancel aborts the `signal()` of the code. A value that the code still returns is recorded. Otherwise act throws
  * a PawlError with the code `canceled`, as all later actions do.
  */
-export function act<T>(name: string, code: (key: string) => T, ...options: [undo?: Undo, limit?: Limit] | [limit: Limit, undo?: Undo]): Promise<Awaited<T>> {
+export function act<T>(name: string, code: (key: string) => T, ...options: (Undo | Limit | Backoff | undefined)[]): Promise<Awaited<T>> {
   const run = running('act')
   if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function: write act(name, key => ...)`)
-  const [limit, undo] = (options[0] instanceof Limit ? options : [options[1], options[0]]) as [Limit?, Undo?]
-  if (options.length > 2 || undo instanceof Limit || (limit && !(limit instanceof Limit))) throw new TypeError(`the action "${name}" can have one undo(...) and one limit(...)`)
-  return run.track(`the action "${name}"`, perform(run, text('the name of an action', name), code, { undo: undoOf(undo), under: limit?.members })) as Promise<Awaited<T>>
+  const [limits, policies] = [options.filter(o => o instanceof Limit).map(l => l.members), options.filter(o => o instanceof Backoff)]
+  const undos = options.filter(o => o && !(o instanceof Limit || o instanceof Backoff)) as Undo[]
+  if (undos.length > 1 || policies.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits`)
+  if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
+  const also = limits.length > 1 ? limits.slice(1) : undefined
+  const members = { undo: undoOf(undos[0]), under: limits[0], also, backoff: policies[0]?.members, stay: hasTimer(run) || undefined }
+  return run.track(`the action "${name}"`, perform(run, text('the name of an action', name), code, members, policies[0])) as Promise<Awaited<T>>
 }
 
-async function perform(run: Run, name: string, code: (key: string) => unknown, options: Fields): Promise<unknown> {
+const racing = new WeakMap<Fn, boolean>()
+
+/** Reports whether the running method races promises, as for a time-out. Such a time would begin again after a rest. */
+function hasTimer(run: Run): boolean {
+  const method = run.type.methods.get(run.message.method)
+  if (method && !racing.has(method)) racing.set(method, /\bPromise\.(race|any)\b/.test(String(method)))
+  return !!method && racing.get(method)!
+}
+
+async function perform(run: Run, name: string, code: (key: string) => unknown, options: Fields, policy?: Backoff): Promise<unknown> {
   const where = run.link.where?.()
   let reply = await run.link.request({ op: 'act', name, ...options, where }, run)
   while (reply.key) {
@@ -48,7 +63,8 @@ async function perform(run: Run, name: string, code: (key: string) => unknown, o
     let thrown: [unknown] | undefined
     let happened: true | undefined
     try {
-      const inside = () => context.run({ ...context.getStore(), action: name, turn }, () => hooked('action', run.message.to, name, () => code(key)))
+      const once = (signal?: AbortSignal) => context.run({ ...context.getStore(), action: name, turn, signal }, () => hooked('action', run.message.to, name, () => code(key)))
+      const inside = () => (policy ? policy.timed(run.signal(true), once) : once())
       const value = await (run.guard?.watch(run, name, inside) ?? inside())
       happened = true
       end = { value: data(`the result of the action "${name}"`, value) }
@@ -57,6 +73,7 @@ async function perform(run: Run, name: string, code: (key: string) => unknown, o
       const cause = ofNetwork(e)
       if (e instanceof Retry) end = { ...end, retry: true, after: e.after }
       else if (cause) end = { error: { message: cause === e ? String(e) : `${e}: ${cause}` }, retry: true }
+      else if (!happened && policy?.selects(e)) end = { ...end, retry: true }
       else thrown = [e]
     }
     reply = await run.link.request({ op: 'acted', name, where, ...end }, run)

@@ -64,6 +64,7 @@ export class Link implements Receiver, Host {
       this.types.set(type.name, type)
     }
     if (this.connection) this.#hello()
+    if (types.some(({ of }) => of.retried || Object.values(of.limits ?? {}).some(l => l.members['rate_each']))) this.need('retries')
     return new Promise((resolve, reject) => this.#greetings.push({ resolve, reject }))
   }
 

@@ -2,6 +2,7 @@
 
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
+import { link } from './process.js'
 import { request } from './request.js'
 import { maybeRunning, running } from '../running/context.js'
 import { data } from '../values/data.js'
@@ -17,14 +18,19 @@ const actorOrSelf = (what: string, actor?: object) => (actor ? actorOf(actor) : 
 /** How many of the firings run that were due while the engine was down. Default: `once`. */
 type Missed = { misfire?: 'once' | 'all' | 'none' }
 
-/** A cron expression in UTC, one in a time zone, a period, or one time. */
-export type When = string | (Missed & ({ cron: string; zone?: string } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
+/** A cron expression in UTC, one in a time zone, a period, or one time. Calendar months keep the day and the time of `from`, which is the first firing, or else of now. */
+export type When = string | (Missed & ({ cron: string; zone?: string } | { months: number; zone?: string; from?: Date } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
 
 /** Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing. */
 export function schedule<I extends unknown[]>(name: string, when: When, method: Method<I>, ...input: Args<I>): Promise<void>
 export function schedule(name: string, when: When, method: Fn, input?: unknown): Promise<void> {
-  const w: Missed & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date } = typeof when === 'string' ? { cron: when } : when
-  const times = { cron: w.cron?.toString(), zone: w.zone?.toString(), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.after) }
+  const w: Missed & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date; months?: number; from?: Date } = typeof when === 'string' ? { cron: when } : when
+  if (w.months !== undefined) {
+    if (!Number.isInteger(w.months) || w.months < 1 || w.months > 1200) throw new TypeError(`the number of months must be an integer from 1 to 1200, not ${w.months}`)
+    if (w.from !== undefined && !(w.from instanceof Date)) throw new TypeError(`from of the schedule "${name}" must be a Date`)
+    ;(maybeRunning('schedule')?.link ?? link()).need('retries')
+  }
+  const times = { months: w.months, cron: w.cron?.toString(), zone: w.zone?.toString(), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.months ? w.from : w.after) }
   return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString() })
 }
 

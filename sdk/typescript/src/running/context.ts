@@ -11,6 +11,7 @@ export interface Context {
   origin?: Run // the method that has begun this code with outside
   action?: string
   turn?: number // tells the tries of an action apart
+  signal?: AbortSignal // of a try with a time-out
   labels?: Labels
 }
 
@@ -32,23 +33,25 @@ export function running(what: string, advice = ''): Run {
   return run
 }
 
-/** The method that is running, for logs. */
+/** The method that is running. */
 export interface Current {
   actor: string
   method: string
   invocation: string
   step: number
   attempt: number
+  /** The time for which a firing or a delayed request was scheduled, however late it runs. A tail call keeps it. */
+  due?: Date
 }
 
 /** Describes the method that is running; undefined outside of methods. */
 export function current(): Current | undefined {
   const m = context.getStore()?.run?.message
-  return m && { actor: m.to.join('/'), method: m.method, invocation: m.inv, step: m.step, attempt: m.try }
+  return m && { actor: m.to.join('/'), method: m.method, invocation: m.inv, step: m.step, attempt: m.try, ...(m.due && { due: new Date(m.due) }) }
 }
 
-/** Returns a signal that is aborted when the running method no longer counts. In an action, a cancel aborts it too. */
-export const signal = (): AbortSignal => (context.getStore()?.run ?? running('signal')).signal(!!context.getStore()?.action)
+/** Returns a signal that is aborted when the running method no longer counts. In an action, a cancel or a time-out aborts it too. */
+export const signal = (): AbortSignal => context.getStore()?.signal ?? (context.getStore()?.run ?? running('signal')).signal(!!context.getStore()?.action)
 
 /** Runs code that belongs to no method, such as a timer that a method starts. */
 export function outside<T>(code: () => T): T {

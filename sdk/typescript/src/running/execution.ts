@@ -1,10 +1,12 @@
 // Executes a run: activates the actor, calls the method, and sends its end.
 
+import type { Backoff } from './backoff.js'
 import { context, hooked } from './context.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
-import { errorOf, Failure, PawlError, Retry } from '../wire/errors.js'
+import { errorOf, Failure, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
 import { Guard } from './guard.js'
+import type { Limit } from './limit.js'
 import { problemOf } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { at } from './place.js'
@@ -25,7 +27,11 @@ interface Validated {
 
 /** A class that this process hosts. */
 export interface Hosted extends Signature {
-  readonly of: { input?: Record<string, { readonly '~standard': { readonly validate: (value: unknown) => unknown } }> }
+  readonly of: {
+    input?: Record<string, { readonly '~standard': { readonly validate: (value: unknown) => unknown } }>
+    limits?: Record<string, Limit>
+    retried?: Record<string, Backoff>
+  }
   /** For the hello. */
   readonly description: Fields
   make(id: string): State
@@ -130,7 +136,8 @@ export class Execution extends Run {
   #fail(e: unknown): void {
     if (!this.link.counts(this)) return
     this.#state?.rollBack()
-    const again = e instanceof Retry && { retry: true, after: e.after }
+    const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own tries
+    const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
     if (!again && !this.over && !(e instanceof Failure) && !this.link.where) console.error(`pawl: ${this.name} has thrown, in invocation ${this.message.inv}:`, e)
     this.link.send({ op: 'end', run: this.message.run, error: problemOf(e), where: this.link.where?.(e), ...again })
     this.link.ended(this)

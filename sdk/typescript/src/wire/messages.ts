@@ -44,6 +44,7 @@ export interface Message extends Target {
   can?: string[]
   within?: number
   at?: string
+  due?: string
 }
 
 /** Where the engine is. */

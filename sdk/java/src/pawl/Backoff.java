@@ -1,0 +1,90 @@
+package pawl;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * A policy for retries: {@code new Backoff().attempts(8).timeout(ofSeconds(10)).on(Busy.class)}. It is immutable. See
+ * {@link Retried}, and the last parameters of {@link Pawl#act}.
+ */
+public final class Backoff implements ActOption {
+  final Message members;
+  private final Duration timeout;
+  private final Predicate<Throwable> on;
+
+  /** Tries without end, after waits that double from 100 ms to a minute. */
+  public Backoff() {
+    this(new Message(), null, e -> false);
+  }
+
+  private Backoff(Message members, Duration timeout, Predicate<Throwable> on) {
+    this.members = members;
+    this.timeout = timeout;
+    this.on = on;
+  }
+
+  /** After so many attempts the error stays. */
+  public Backoff attempts(int most) {
+    if (most <= 0) throw new IllegalArgumentException("attempts of a backoff must be positive; it is " + most);
+    return new Backoff(new Message().with(members).with("attempts", most), timeout, on);
+  }
+
+  /** Sets the first wait. */
+  public Backoff first(Duration wait) {
+    return new Backoff(with("first", wait), timeout, on);
+  }
+
+  /** Sets the longest wait. */
+  public Backoff max(Duration wait) {
+    return new Backoff(with("max", wait), timeout, on);
+  }
+
+  /** Interrupts the thread of a try. That has then failed whatever it returns, and the next one waits for its code. */
+  public Backoff timeout(Duration limit) {
+    return new Backoff(with("timeout", limit), limit, on);
+  }
+
+  /** Adds exceptions to those that are tried again. */
+  public Backoff on(Predicate<Throwable> selection) {
+    return new Backoff(members, timeout, on.or(selection));
+  }
+
+  public Backoff on(Class<? extends Throwable> type) {
+    return on(type::isInstance);
+  }
+
+  private Message with(String name, Duration d) {
+    if (d.isNegative() || d.isZero()) throw new IllegalArgumentException(name + " of a backoff must be positive; it is " + d);
+    return new Message().with(members).with(name, d);
+  }
+
+  /** An error of the predicate selects nothing. */
+  boolean selects(Throwable e) {
+    try {
+      return on.test(e);
+    } catch (RuntimeException mistake) {
+      return false;
+    }
+  }
+
+  /** Runs a try of an action. One that is late throws Retry. */
+  <T> T timed(Run run, Callable<T> code) throws Exception {
+    if (timeout == null) return code.call();
+    var late = new CompletableFuture<Boolean>().completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    var interrupted = late.thenAccept(run::timeOut);
+    try {
+      T value = code.call();
+      if (late.complete(false)) return value;
+    } catch (Exception e) {
+      if (late.complete(false)) throw e;
+    } finally {
+      late.complete(false);
+      interrupted.join();
+      run.timeOut(false);
+    }
+    throw new Retry("the try has timed out after " + Scalars.seconds(timeout) + "s");
+  }
+}

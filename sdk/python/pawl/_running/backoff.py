@@ -1,0 +1,97 @@
+"""Policies for the retries of actions and methods."""
+
+import asyncio
+import contextlib
+import time
+from collections.abc import Callable, Generator
+from typing import Any, TypeVar
+
+from .._wire.errors import Retry
+from .._wire.messages import Duration, Message, seconds
+from .._wire.transport import running_loop
+from .context import deadline
+from .run import Run
+
+F = TypeVar("F", bound=Callable[..., Any])
+Selection = type[Exception] | tuple[type[Exception], ...] | Callable[[Exception], bool]
+
+
+class Backoff:
+    """A policy for retries: `patient = Backoff(attempts=8, first="1s", timeout="10s", on=Busy)`.
+
+    The wait doubles from `first` to `max`, by default from 100 ms to a minute. After `attempts` the error stays. `on`
+    names further exceptions to try again, by their classes or by a function. A try that exceeds `timeout` has failed
+    whatever it returns: async code is cancelled, and plain code asks `cancelled()`.
+    """
+
+    def __init__(
+        self, *, attempts: int | None = None, first: Duration | None = None, max: Duration | None = None,
+        timeout: Duration | None = None, on: Selection | None = None,
+    ) -> None:  # fmt: skip
+        self.members: Message = {}
+        if attempts is not None:
+            if type(attempts) is not int or not 0 < attempts < 2**31:
+                raise TypeError(f"attempts of a backoff must be a positive int; it is {attempts!r}")
+            self.members["attempts"] = attempts
+        for member, d in {"first": first, "max": max, "timeout": timeout}.items():
+            if d is not None:
+                if not 0 < seconds(d) < float("inf"):
+                    raise ValueError(f"{member} of a backoff must be positive; it is {d!r}")
+                self.members[member] = seconds(d)
+        if not (on is None or callable(on) or type(on) is tuple):
+            raise TypeError(f"on of a backoff must be a class of exceptions, a tuple of them, or a function; it is {on!r}")
+        self._on: Any = on
+
+    def selects(self, e: Exception) -> bool:
+        """Reports whether `on` names an exception. An error of that function selects nothing."""
+        if self._on is None:
+            return False
+        with contextlib.suppress(Exception):
+            return isinstance(e, self._on) if isinstance(self._on, (type, tuple)) else bool(self._on(e))  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType]
+        return False
+
+
+backoff = Backoff
+
+
+def retried(policy: Backoff) -> Callable[[F], F]:
+    """Gives a method a policy for its attempts: `@retried(patient)`."""
+    if type(policy) is not Backoff:
+        raise TypeError(f"{policy!r} is no policy: write @retried(backoff(attempts=5))")
+
+    def mark(method: F) -> F:
+        setattr(method, "__pawl_backoff__", policy)
+        return method
+
+    return mark
+
+
+def policy_of(function: object) -> Backoff | None:
+    return getattr(function, "__pawl_backoff__", None)
+
+
+@contextlib.contextmanager
+def timed(run: Run, policy: Backoff | None) -> Generator[None, None, None]:
+    """Bounds a try of an action by the time-out of its policy. One that is late raises Retry."""
+    timeout = policy.members.get("timeout") if policy else None
+    if timeout is None:
+        yield
+        return
+    loop, end = running_loop(), time.monotonic() + timeout
+    task = asyncio.current_task() if loop else None
+    fired: list[bool] = []
+    timer = loop.call_later(timeout, lambda: fired.append(task.cancel())) if loop and task else None
+    token = deadline.set(end)
+    try:
+        yield
+    except (Exception, asyncio.CancelledError):
+        if run.over or not (fired or time.monotonic() >= end):
+            raise
+    finally:
+        deadline.reset(token)
+        if timer:
+            timer.cancel()
+        if fired and (uncancel := getattr(task, "uncancel", None)):  # from Python 3.11
+            uncancel()
+    if fired or time.monotonic() >= end:
+        raise Retry(f"the try has timed out after {timeout:g}s")

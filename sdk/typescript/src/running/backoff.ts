@@ -1,0 +1,70 @@
+// Policies for the retries of actions and methods.
+
+import { Retry } from '../wire/errors.js'
+import { seconds, type Duration, type Fields } from '../wire/messages.js'
+
+/** How often, after which waits, and for which errors an action or a method is tried again. */
+export interface Policy {
+  /** After so many the error stays. Default: no limit. */
+  attempts?: number
+  /** The first wait, which doubles up to `max`. Default: 100 ms. */
+  first?: Duration
+  /** Default: a minute. */
+  max?: Duration
+  /** Aborts the `signal()` of a try. It has then failed whatever it returns, and the next one waits for its code. */
+  timeout?: Duration
+  /** Selects further errors to try again. */
+  on?: (error: unknown) => boolean
+}
+
+/** The result of `backoff`. */
+export class Backoff {
+  constructor(readonly members: { timeout?: number } & Fields, readonly on?: Policy['on']) {}
+
+  /** @internal An error of `on` selects nothing. */
+  selects(e: unknown): boolean {
+    try {
+      return !!this.on?.(e)
+    } catch {
+      return false
+    }
+  }
+
+  /** @internal Runs a try, whose signal also follows that of its action. One that is late throws Retry. */
+  async timed(outer: AbortSignal, code: (signal?: AbortSignal) => unknown): Promise<unknown> {
+    const { timeout } = this.members
+    if (timeout === undefined) return code()
+    const abort = new AbortController()
+    const follow = () => abort.abort(outer.reason)
+    const late = new Retry(`the try has timed out after ${timeout}s`)
+    const timer = setTimeout(() => abort.abort(late), Math.min(timeout * 1000, 2 ** 31 - 1))
+    if (outer.aborted) follow()
+    outer.addEventListener('abort', follow)
+    const [end] = await Promise.allSettled([(async () => code(abort.signal))()])
+    clearTimeout(timer)
+    outer.removeEventListener('abort', follow)
+    if (abort.signal.reason === late) throw late
+    if (end.status === 'rejected') throw end.reason
+    return end.value
+  }
+}
+
+/** Makes a policy, for `act` and for the `static retried` of a class: `const patient = backoff({ attempts: 8, timeout: '10s' })`. */
+export function backoff({ attempts, first, max, timeout, on, ...unknown }: Policy): Backoff {
+  for (const other in unknown) throw new TypeError(`the backoff has ${other}: use attempts, first, max, timeout and on`)
+  if (attempts !== undefined && !(Number.isSafeInteger(attempts) && attempts > 0)) throw new TypeError(`attempts of a backoff must be a positive integer, not ${attempts}`)
+  if (on !== undefined && typeof on !== 'function') throw new TypeError('on of a backoff must be a function: write on: e => e instanceof Busy')
+  const positive = (d?: Duration) => {
+    if (d !== undefined && !(seconds(d) > 0)) throw new RangeError(`the times of a backoff must be positive, not ${d}`)
+    return d === undefined ? d : seconds(d)
+  }
+  return new Backoff({ attempts, first: positive(first), max: positive(max), timeout: positive(timeout) }, on)
+}
+
+/** @internal Returns the policies of a class for the hello. */
+export function backoffsOf(retried: Record<string, Backoff>): Fields {
+  return Object.fromEntries(Object.entries(retried).map(([method, b]) => {
+    if (!(b instanceof Backoff)) throw new TypeError(`the policy of ${method} is none: write backoff({ attempts: 5 })`)
+    return [method, b.members]
+  }))
+}
