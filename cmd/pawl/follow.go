@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -84,16 +85,16 @@ func (c *commands) persist(cmd *cobra.Command, typ string, stream func(ctx conte
 	if c.Format != "" && c.Format != "json" && c.Format != "jsonl" {
 		return cli.BadFormat(c.Format)
 	}
-	ctx, away := cmd.Context(), false
+	ctx, begun, away := cmd.Context(), false, false
 	return c.With(cmd, func(cl *client.Client) error {
 		for err := cli.KnownType(ctx, cl, typ); ctx.Err() == nil; err = nil {
 			if err != nil {
 				return err
 			}
-			if err = stream(ctx, cl, func() { away = false }); ctx.Err() != nil {
+			if err = stream(ctx, cl, func() { begun, away = true, false }); ctx.Err() != nil {
 				break
 			}
-			if !broken(err) {
+			if unhosted := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrNoHost); !broken(err) && (!begun || !unhosted) {
 				return err
 			}
 			if !away {

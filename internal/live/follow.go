@@ -82,25 +82,20 @@ func (h *Hub) scanSlots() chan struct{} {
 }
 
 // Next waits for updates. Their entries have at most 1 MiB, or are one.
-func (f *Follower) Next(ctx context.Context) (updates []Update, _ error) {
+func (f *Follower) Next(ctx context.Context) ([]Update, error) { return f.next(ctx, true) }
+
+// Present is Next, but returns none instead of waiting for a change.
+func (f *Follower) Present(ctx context.Context) ([]Update, error) { return f.next(ctx, false) }
+
+func (f *Follower) next(ctx context.Context, wait bool) (updates []Update, _ error) {
 	err := f.await(ctx, func(view any) (_ bool, err error) {
-		at := f.at
-		if updates, err = f.log.updates(ctx, &at, view.(*logView)); err == nil {
+		at, v := f.at, view.(*logView)
+		if updates, err = f.log.updates(ctx, &at, v); err == nil {
 			f.at = at
 		}
-		return len(updates) > 0, err
+		return len(updates) > 0 || !wait && at.next >= v.head.Next, err
 	})
 	return updates, err
-}
-
-// Ready waits until the reader has its place in the log, which Next does too.
-func (f *Follower) Ready(ctx context.Context) error {
-	return f.await(ctx, func(view any) (bool, error) {
-		if f.at.next == 0 {
-			f.at.place(&view.(*logView).head)
-		}
-		return true, nil
-	})
 }
 
 // updates moves a cursor towards a view. Previews follow once the reader has all entries.

@@ -136,6 +136,9 @@ func TestEveryRouteTakesAnyName(t *testing.T) {
 			}
 			for _, name := range odd {
 				path := a.fill.Replace(strings.Replace(o.path, part, v1.Segment(name), 1))
+				if strings.HasSuffix(o.path, "/follow/{log}") {
+					path += "?follow=false" // it would be answered for ever
+				}
 				body := ""
 				if o.RequestBody != nil && !o.ours() {
 					body = "1"

@@ -264,6 +264,10 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "GET", "/v1/components", "/v1/components", ""},
 		{200, "GET", "/v1/types", "/v1/types?all=true", ""},
 		{200, "GET", "/v1/events", "/v1/events?after=0&follow=false", ""},
+		{200, "POST", actor + "/call/{method}", box + "/call/Note", `"x"`},
+		{200, "GET", actor + "/state", box + "/state", ""},
+		{200, "GET", actor + "/follow/{log}", box + "/follow/kept?follow=false", ""},
+		{404, "GET", actor + "/watch/{method}", box + "/watch/Add", ""}, // its answer has no end
 		{200, "GET", "/v1/types/{type}", "/v1/types/Box", ""},
 		{200, "GET", "/v1/waits", "/v1/waits", ""},
 		{200, "GET", "/v1/problems", "/v1/problems", ""},
@@ -314,6 +318,9 @@ func TestAnswersFitTheDescription(t *testing.T) {
 					d.fits(t, o.String(), "/components/schemas/Event", data)
 				}
 			}
+		case strings.HasPrefix(body, "retry: "):
+			_, data, _ := strings.Cut(body, "data: ")
+			d.fits(t, o.String(), o.at+"/responses/200/content/text~1event-stream/schema/contentSchema", data)
 		default:
 			d.answered(t, o, c.status, h, body)
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"strconv"
 	"strings"
@@ -32,8 +33,13 @@ type LogBounds struct {
 
 // follow serves GET /v1/actors/{type}/{id}/follow/{log}.
 func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
-	f, err := h.readers.Follow(h.rt, actorOf(r), r.PathValue("log"), cmp.Or(r.Header.Get(HeaderLastEvent), r.URL.Query().Get("after")))
-	if errors.Is(err, engine.ErrBadPayload) {
+	q := r.URL.Query()
+	waits := q.Get("follow") != "false"
+	if waits && q.Has("follow") && q.Get("follow") != "true" {
+		return problem(CodeBadRequest, "follow=%s: it is true or false", q.Get("follow"))
+	}
+	f, err := h.readers.Follow(h.rt, actorOf(r), r.PathValue("log"), cmp.Or(r.Header.Get(HeaderLastEvent), q.Get("after")))
+	if errors.Is(err, engine.ErrBadPayload) || errors.Is(err, engine.ErrBadMethod) {
 		return problem(CodeBadRequest, "%s", errors.Unwrap(err))
 	}
 	if err != nil {
@@ -41,22 +47,37 @@ func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer f.Close()
 	patient(w)
-	if err := f.Ready(r.Context()); err != nil {
+	first, err := f.Present(r.Context())
+	if errors.Is(err, live.ErrNoLog) {
+		return problem(engine.ErrNotFound, "the cell %s of %s is not a log", r.PathValue("log"), actorOf(r))
+	}
+	if err != nil {
 		return err
 	}
-	serveLive(w, r, "", func(ctx context.Context) (string, error) {
-		updates, err := f.Next(ctx)
-		var events strings.Builder
-		for _, u := range updates {
-			if u.Kind == live.Entry {
-				u.Value = jsonOrNull(view.JSON(u.Value))
-			}
-			data, _ := json.Marshal(u) // its value is JSON
-			events.WriteString(live.Event(u.Cursor, data))
+	next := f.Present
+	if waits {
+		next = f.Next
+	}
+	serveLive(w, r, eventsOf(first), func(ctx context.Context) (string, error) {
+		updates, err := next(ctx)
+		if err == nil && len(updates) == 0 {
+			err = io.EOF
 		}
-		return events.String(), err
+		return eventsOf(updates), err
 	})
 	return nil
+}
+
+func eventsOf(updates []live.Update) string {
+	var events strings.Builder
+	for _, u := range updates {
+		if u.Kind == live.Entry {
+			u.Value = jsonOrNull(view.JSON(u.Value))
+		}
+		data, _ := json.Marshal(u) // its value is JSON
+		events.WriteString(live.Event(u.Cursor, data))
+	}
+	return events.String()
 }
 
 // watch serves GET /v1/actors/{type}/{id}/watch/{method}.
@@ -70,6 +91,9 @@ func (h *Handler) watch(w http.ResponseWriter, r *http.Request) error {
 	m, err := h.methodOf(c.To.Type, c.Method)
 	if err = cmp.Or(engine.CheckNames(c.To, c.Method), err); err != nil {
 		return err
+	}
+	if len(h.rt.Session().Members().Hosting(c.To.Type)) == 0 {
+		return problem(engine.ErrNotFound, "no component hosts the type %q", c.To.Type)
 	}
 	if m != nil && !m.ReadOnly {
 		return problem(engine.ErrNoMethod, "%s.%s is not read-only, and cannot be watched", c.To.Type, c.Method)
@@ -98,7 +122,7 @@ func (h *Handler) watch(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// serveLive sends events until the client goes, or next fails.
+// serveLive sends events until the client goes, or next fails or returns io.EOF.
 func serveLive(w http.ResponseWriter, r *http.Request, events string, next func(context.Context) (string, error)) {
 	s := live.NewStream(w)
 	defer s.Close()
@@ -106,7 +130,7 @@ func serveLive(w http.ResponseWriter, r *http.Request, events string, next func(
 	for err == nil && r.Method != http.MethodHead && s.Write(events) == nil {
 		events, err = next(r.Context())
 	}
-	if err != nil && r.Context().Err() == nil {
+	if err != nil && !errors.Is(err, io.EOF) && r.Context().Err() == nil {
 		data, _ := json.Marshal(problemOf(err)) // our own struct
 		s.End(data)
 	}

@@ -22,6 +22,7 @@ import (
 type Box struct {
 	n     pawl.Value[int] `pawl:",index"`
 	items pawl.Map[string, string]
+	kept  pawl.Log[string]
 	calls int // in memory only
 }
 
@@ -33,6 +34,8 @@ func (b *Box) Calls(context.Context, pawl.None) (int, error) {
 func (b *Box) Add(ctx context.Context, n int) (int, error) {
 	return b.n.Update(ctx, func(have int) int { return have + n }), nil
 }
+
+func (b *Box) Note(ctx context.Context, s string) (int64, error) { return b.kept.Append(ctx, s), nil }
 
 func (b *Box) Keep(ctx context.Context, s string) (pawl.None, error) {
 	b.items.Set(ctx, s, s)

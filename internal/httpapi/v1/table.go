@@ -80,7 +80,7 @@ func (h *Handler) table() []described {
 		{"GET", actor + "/state/{key}/{entry}", h.entry, "An entry of a map", "", nil, anyJSON{}, 0},
 		{"PUT", actor + "/state/{key}/{entry}", h.putCell, "Set an entry of a map", "If-Match: If-None-Match:", anyJSON{}, nil, 204},
 		{"DELETE", actor + "/state/{key}/{entry}", h.dropCell, "Remove an entry of a map", "If-Match:", nil, nil, 204},
-		{"GET", actor + "/follow/{log}", h.follow, "The entries and previews of a log, as Server-Sent Events; resumable", "after Last-Event-ID:", nil, updateStream{}, 0},
+		{"GET", actor + "/follow/{log}", h.follow, "The entries and previews of a log, as Server-Sent Events; resumable", "after follow Last-Event-ID:", nil, updateStream{}, 0},
 		{"GET", actor + "/watch/{method}", h.watch, "The results of a read-only method as they change, as Server-Sent Events", "input", nil, resultStream{}, 0},
 		{"GET", actor + "/reminders", h.reminders, "List reminders", "", nil, Page[Reminder]{}, 0},
 		{"GET", actor + "/reminders/{name}", h.reminder, "One reminder", "", nil, Reminder{}, 0},
