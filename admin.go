@@ -77,8 +77,9 @@ func (a *Admin) Invocation(ctx context.Context, id string) (Invocation, error) {
 	return inv, err
 }
 
-// Cancel ends an invocation with [ErrCanceled]. If its method is running, the invocation ends
-// when the method returns, and its writes and result are discarded. Otherwise it ends at once.
+// Cancel ends an invocation with [ErrCanceled]. If its method is running, its actions, waits and
+// nested calls are cancelled as by [Future.Cancel]; the invocation ends when the method returns, and
+// its writes and result are discarded. Otherwise it ends at once.
 func (a *Admin) Cancel(ctx context.Context, id, reason string) error {
 	return a.on(id, "cancel", func(op engine.Operator, id engine.ID) error {
 		return op.Cancel(ctx, id, reason, false)

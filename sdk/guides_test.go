@@ -13,6 +13,7 @@ import (
 // TestGuides runs the programs of guides. examples/tutorial runs those in Go.
 func TestGuides(t *testing.T) {
 	t.Run("live", func(t *testing.T) { followGuide(t, "live", "chat", "Chat") })
+	t.Run("cancel", func(t *testing.T) { followGuide(t, "cancel", "chat", "Chat") })
 	t.Run("retries", func(t *testing.T) { followGuide(t, "retries", "billing", "Customer") })
 }
 

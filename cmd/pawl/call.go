@@ -18,7 +18,7 @@ import (
 
 func (c *commands) callCommand() *cobra.Command {
 	var key string
-	var wait time.Duration
+	var wait, within time.Duration
 	var idOnly, anyway bool
 	cmd := &cobra.Command{
 		Use:   "call TYPE/ID METHOD [JSON|@file|-]",
@@ -31,6 +31,7 @@ func (c *commands) callCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&key, "key", "", "idempotency key: requests to one actor with the same key run once")
 	waitFlag(cmd, &wait, "how long to wait for the result")
+	cmd.Flags().DurationVar(&within, "within", 0, "deadline: cancel the invocation after this time")
 	cmd.Flags().BoolVar(&idOnly, "id-only", false, "do not wait: print the id of the invocation")
 	cli.AnywayFlag(cmd, &anyway)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -38,6 +39,7 @@ func (c *commands) callCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		t.Within = within
 		if idOnly {
 			wait = 0
 		}
@@ -73,7 +75,7 @@ func waitFlag(cmd *cobra.Command, wait *time.Duration, text string) {
 
 func (c *commands) tellCommand() *cobra.Command {
 	var key string
-	var delay, wait time.Duration
+	var delay, wait, within time.Duration
 	var idOnly, anyway bool
 	cmd := &cobra.Command{
 		Use:   "tell TYPE/ID METHOD [JSON|@file|-]",
@@ -85,6 +87,7 @@ func (c *commands) tellCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&key, "key", "", "idempotency key: requests to one actor with the same key run once")
 	cmd.Flags().DurationVar(&delay, "delay", 0, "begin only after this time")
+	cmd.Flags().DurationVar(&within, "within", 0, "deadline: cancel the invocation this long after its delay")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "wait this long for the method to end")
 	cmd.Flags().BoolVar(&idOnly, "id-only", false, "print the id of the invocation, and nothing else")
 	cli.AnywayFlag(cmd, &anyway)
@@ -93,6 +96,7 @@ func (c *commands) tellCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		t.Within = within
 		if delay < 0 {
 			return cli.Usagef("--delay %s is negative", delay)
 		}

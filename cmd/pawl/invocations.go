@@ -214,6 +214,7 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("next attempt", cli.Moment(in.NextAttempt))
 	line("created", cli.Moment(in.Created))
 	line("due", cli.Moment(in.Due))
+	line("deadline", cli.Moment(in.Deadline))
 	line("began", cli.Moment(in.Began))
 	line("ran", ranText(in.Ran))
 	line("ended", cli.Moment(in.Ended))

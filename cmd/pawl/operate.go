@@ -23,6 +23,15 @@ type bulk struct {
 	ends        bool   // it ends the invocation, which running code may delay
 	do          func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error)
 	many        func() v1.Many // the body of a request for many invocations, without their ids
+	soft        *bool          // the method may catch the cancel
+}
+
+// later says that an act ends an invocation only when its running code has returned.
+func (b bulk) later() string {
+	if b.soft != nil && *b.soft {
+		return " unless its method catches that"
+	}
+	return " when its code has returned (--force does not wait for it)"
 }
 
 func (c *commands) bulkCommand(b bulk) *cobra.Command {
@@ -127,7 +136,7 @@ func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, ids []st
 		for _, one := range out.Items {
 			detail := ""
 			if b.ends && one.Status.InFlow() {
-				detail = " when its code has returned (--force does not wait for it)"
+				detail = b.later()
 			}
 			if err := p.did(one.ID, detail, one); err != nil {
 				return err
@@ -152,7 +161,9 @@ func (c *commands) acted(b bulk, id string, act *client.Act) error {
 	case c.Format != "":
 		return c.JSON(act.Invocation, "")
 	case b.ends && act.Pending && act.Status.InFlow():
-		fmt.Fprintf(c.Out, "%s: will be %s when its code has returned (--force does not wait for it)\n", id, b.done)
+		fmt.Fprintf(c.Out, "%s: will be %s%s\n", id, b.done, b.later())
+	case b.soft != nil && *b.soft && !act.Dropped:
+		fmt.Fprintf(c.Out, "%s %s\n", id, act.Status)
 	default:
 		fmt.Fprintf(c.Out, "%s %s\n", id, b.done)
 	}
@@ -167,9 +178,11 @@ func (c *commands) cancelCommand() *cobra.Command {
 			return cl.Cancel(cmd.Context(), id, in)
 		},
 		many: func() v1.Many { return v1.Many{Cancel: in} },
+		soft: &in.Soft,
 	})
 	cmd.Flags().StringVar(&in.Reason, "reason", "", "message for the callers")
 	cmd.Flags().BoolVar(&in.Force, "force", false, "do not wait for running code, its callees included: its effects are discarded; each actor stays locked until its code returns")
+	cmd.Flags().BoolVar(&in.Soft, "soft", false, "cancel as the application does: a method may catch the error, and keep its writes and result")
 	return cmd
 }
 

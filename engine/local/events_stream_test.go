@@ -146,6 +146,7 @@ func TestEveryOpIsTold(t *testing.T) {
 	for name, write := range map[string]func(*record.Encoder){
 		"lost by failure": func(w *record.Encoder) { w.Lost(&record.Losses{Sessions: []uint64{9}}) },
 		"reply":           func(w *record.Encoder) { w.Progress(record.OpReply, &record.ProgressOp{Name: "q"}) },
+		"stop":            func(w *record.Encoder) { w.Progress(record.OpStop, &record.ProgressOp{Name: "enough"}) },
 		"unpaused":        func(w *record.Encoder) { w.Paused(engine.Actor{Type: "A"}, false) },
 		"try now":         func(w *record.Encoder) { w.Progress(record.OpResult, &record.ProgressOp{TryNow: true}) },
 	} {

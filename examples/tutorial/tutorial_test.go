@@ -121,6 +121,7 @@ func TestPages(t *testing.T) {
 	m.follow("docs/guides/order-service.md", "shop")
 	m.follow("docs/guides/live.md", "chat")
 	m.follow("docs/guides/retries.md", "billing")
+	m.follow("docs/guides/cancel.md", "turns")
 	if len(m.steps) <= len(m.imported) {
 		t.Errorf("%d commands for %d programs: has their form changed?", len(m.steps), len(m.imported))
 	}

@@ -63,6 +63,9 @@ func (h *Handler) invoke(w http.ResponseWriter, r *http.Request) error {
 	if c.NotBefore, err = due(in.Delay, in.At); err != nil {
 		return err
 	}
+	if c.Within, err = within(in.Within); err != nil {
+		return err
+	}
 	switch in.Verb {
 	case "", "call":
 		if !c.NotBefore.IsZero() {
@@ -104,6 +107,9 @@ func (h *Handler) doCall(w http.ResponseWriter, r *http.Request, c dispatch.Call
 func (h *Handler) doRead(w http.ResponseWriter, r *http.Request, c dispatch.Call, wait time.Duration) error {
 	if wait == 0 {
 		wait = h.cfg.Wait
+	}
+	if c.Within > 0 {
+		wait = min(wait, c.Within)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), wait)
 	defer cancel()
@@ -214,8 +220,12 @@ func (h *Handler) callOf(r *http.Request) (dispatch.Call, error) {
 	if len(in) == 0 {
 		in = nil
 	}
+	limit, err := within(r.URL.Query().Get("within"))
+	if err != nil {
+		return dispatch.Call{}, err
+	}
 	key, err := keyOf(r)
-	return dispatch.Call{To: to, Method: r.PathValue("method"), Payload: in, Key: key}, err
+	return dispatch.Call{To: to, Method: r.PathValue("method"), Payload: in, Key: key, Within: limit}, err
 }
 
 // targetOf is actorOf for requests that would create an actor: one without an id is

@@ -214,6 +214,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "GET", inv + "/outcome", done + "/outcome", ""},
 		{202, "GET", inv + "/outcome", held[0] + "/outcome", ""},
 		{200, "POST", inv + "/cancel", held[0] + "/cancel", `{"reason": "enough"}`},
+		{200, "POST", actor + "/cancel", box + "/cancel", `{"reason": "enough"}`},
 		{200, "POST", inv + "/answer", held[1] + "/answer", `{"value": 7}`},
 		{200, "GET", inv, held[1], ""},
 		{200, "POST", "/v1/invocations:answer", "/v1/invocations:answer", `{"ids": ["` + strings.TrimPrefix(held[2], "/v1/invocations/") + `"], "error": {"message": "no"}}`},

@@ -99,6 +99,10 @@ func (f *fake) Call(_ context.Context, c dispatch.Call) (*engine.Outcome, error)
 
 func (f *fake) Remind(context.Context, engine.ReminderChange) error { return f.refuse }
 
+func (f *fake) Holders(context.Context, engine.Actor) ([]engine.ID, error) { return nil, f.refuse }
+
+func (f *fake) Stop(context.Context, []engine.ID, string) error { return f.refuse }
+
 type fakeWait struct {
 	f    *fake
 	id   engine.ID

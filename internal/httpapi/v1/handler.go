@@ -40,6 +40,10 @@ type Runtime interface {
 	Remind(ctx context.Context, ch engine.ReminderChange) error
 	// Read runs a read-only method on recorded state.
 	Read(ctx context.Context, c dispatch.Call) (*engine.Outcome, error)
+	// Holders returns the invocations that a cancel of an actor is for.
+	Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error)
+	// Stop cancels invocations as the application does, and returns when that is committed.
+	Stop(ctx context.Context, ids []engine.ID, reason string) error
 }
 
 // Wait is the wait for an invocation. A ctx that ends ends the wait only.

@@ -99,7 +99,13 @@ func (h *Handler) many(verb string) serve {
 				return err
 			}
 		}
+		if err := in.check(); err != nil {
+			return err
+		}
 		b := bulks[verb]
+		if verb == "cancel" && in.Soft {
+			b.do = h.stop
+		}
 		out := Acted{Items: []ActedOn{}, Refused: map[string]*Problem{}, DryRun: in.DryRun}
 		chosen, err := h.chosen(r.Context(), &in, &b)
 		if err != nil {

@@ -17,7 +17,13 @@ func (h *Handler) cancel(w http.ResponseWriter, r *http.Request) error {
 	if err := body(r, &in); err != nil {
 		return err
 	}
+	if err := in.check(); err != nil {
+		return err
+	}
 	return h.act(w, r, func(ctx context.Context, op engine.Operator, id engine.ID) error {
+		if in.Soft {
+			return h.stop(ctx, op, id, &Many{Cancel: in})
+		}
 		return op.Cancel(ctx, id, in.reason(), in.Force)
 	})
 }

@@ -37,8 +37,8 @@ func (h *Handler) table() []described {
 	const actor = "/v1/actors/{type}/{id}"
 	const inv = "/v1/invocations/{inv}"
 	return []described{
-		{"POST", actor + "/call/{method}", h.call, "Call a method and wait for its result", "Idempotency-Key: Prefer:", anyJSON{}, result{}, 0},
-		{"POST", actor + "/tell/{method}", h.tell, "Run a method; durable when answered", "delay at Idempotency-Key:", anyJSON{}, Accepted{}, 202},
+		{"POST", actor + "/call/{method}", h.call, "Call a method and wait for its result", "within Idempotency-Key: Prefer:", anyJSON{}, result{}, 0},
+		{"POST", actor + "/tell/{method}", h.tell, "Run a method; durable when answered", "delay at within Idempotency-Key:", anyJSON{}, Accepted{}, 202},
 		{"POST", "/v1/invocations", h.invoke, "Call or tell, with the target in the body", "Idempotency-Key: Prefer:", Request{}, result{}, 0},
 		{"GET", "/v1/invocations", h.listInvocations, "List invocations, newest first", filter + " order limit cursor", nil, Page[Invocation]{}, 0},
 		{"GET", "/v1/invocations:count", h.report(engine.SubjectCounts), "Count invocations by status and type", filter, nil, report.Counts{}, 0},
@@ -68,6 +68,7 @@ func (h *Handler) table() []described {
 		{"GET", actor, h.getActor, "One actor that has state or requests, or is paused", "", nil, Actor{}, 0},
 		{"POST", "/v1/actors:purge", h.purgeMany, "Purge many, by ids or by how long they were idle, or say which", "", PurgeMany{}, Acted{}, 0},
 		{"DELETE", actor, h.purge, "Purge: cancel pending invocations, drop state, reminders and subscriptions", "", nil, nil, 204},
+		{"POST", actor + "/cancel", h.cancelHolders, "Cancel softly the invocations that hold the actor or wait there for answers", "", Reason{}, Acted{}, 0},
 		{"POST", actor + "/pause", h.pause, "Begin nothing on the actor", "", nil, nil, 204},
 		{"POST", actor + "/unpause", h.unpause, "Let a paused actor go on", "", nil, nil, 204},
 		{"POST", actor + "/deactivate", h.deactivate, "Drop the instance in memory", "", nil, nil, 204},

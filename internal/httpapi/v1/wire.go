@@ -129,6 +129,7 @@ type Request struct {
 	Key    string          `json:"key,omitempty"`  // as Idempotency-Key
 	Delay  string          `json:"delay,omitempty"`
 	At     string          `json:"at,omitempty"`
+	Within string          `json:"within,omitempty"` // the time until its deadline
 }
 
 // Accepted is the body of an answer with status 202 to a call or a tell.
@@ -141,6 +142,8 @@ type Accepted struct {
 type Cancel struct {
 	Reason string `json:"reason,omitempty"`
 	Force  bool   `json:"force,omitempty"`
+	// Soft cancels as the application does: a method that catches the error decides the outcome.
+	Soft bool `json:"soft,omitempty"`
 }
 
 // Answer is the body of POST /v1/invocations/{inv}/answer. With neither it

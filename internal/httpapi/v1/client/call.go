@@ -29,7 +29,7 @@ func (c *Client) Call(ctx context.Context, t Target, input []byte, key string, w
 	if key != "" {
 		header.Set(v1.HeaderKey, v1.QuoteKey(key))
 	}
-	r, err := c.result(c.do(ctx, http.MethodPost, t.path("call"), nil, header, input))
+	r, err := c.result(c.do(ctx, http.MethodPost, t.path("call"), t.query(), header, input))
 	if err != nil || r.Ended || wait == 0 {
 		return r, err
 	}
@@ -47,7 +47,7 @@ const poll = 30 * time.Second
 // Tell sends a tell and returns when it cannot be lost. At is when it may
 // begin; zero: now.
 func (c *Client) Tell(ctx context.Context, t Target, input []byte, key string, at time.Time) (Result, error) {
-	header, query := http.Header{}, url.Values{}
+	header, query := http.Header{}, t.query()
 	if key != "" {
 		header.Set(v1.HeaderKey, v1.QuoteKey(key))
 	}

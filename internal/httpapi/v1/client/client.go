@@ -21,6 +21,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
@@ -192,7 +193,17 @@ func (c *Client) Close() {
 }
 
 // Target names a method of an actor.
-type Target struct{ Type, ID, Method string }
+type Target struct {
+	Type, ID, Method string
+	Within           time.Duration // until the deadline of the invocation; zero for none
+}
+
+func (t *Target) query() url.Values {
+	if t.Within == 0 {
+		return url.Values{}
+	}
+	return url.Values{"within": {t.Within.String()}}
+}
 
 func (t *Target) path(verb string) string {
 	return v1.ActorPath(engine.Actor{Type: t.Type, ID: t.ID}) + "/" + verb + "/" + v1.Segment(t.Method)

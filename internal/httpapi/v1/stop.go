@@ -1,0 +1,69 @@
+package v1
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Reason is the body of POST /v1/actors/{type}/{id}/cancel.
+type Reason struct {
+	Reason string `json:"reason,omitempty"`
+}
+
+// cancelHolders serves POST /v1/actors/{type}/{id}/cancel. The answer lists the invocations that it
+// has cancelled.
+func (h *Handler) cancelHolders(w http.ResponseWriter, r *http.Request) error {
+	var in Reason
+	a, err := targetOf(r)
+	if err = cmp.Or(err, body(r, &in)); err != nil {
+		return err
+	}
+	ids, err := h.rt.Holders(r.Context(), a)
+	if err != nil {
+		return err
+	}
+	if err := h.rt.Stop(r.Context(), ids, in.Reason); err != nil {
+		return err
+	}
+	out := Acted{Items: []ActedOn{}}
+	for _, id := range ids {
+		info, err := h.rt.Session().Operator().Invocation(r.Context(), id)
+		if err != nil && !errors.Is(err, engine.ErrNotFound) {
+			return err
+		}
+		out.Items = append(out.Items, ActedOn{ID: id.String(), Status: info.Status})
+	}
+	return respond(w, http.StatusOK, out)
+}
+
+// stop is a soft cancel. It refuses an unknown invocation, which the engine would ignore.
+func (h *Handler) stop(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
+	if _, err := op.Invocation(ctx, id); err != nil {
+		return err
+	}
+	return h.rt.Stop(ctx, []engine.ID{id}, in.reason())
+}
+
+func (c *Cancel) check() error {
+	if c.Soft && c.Force {
+		return problem(CodeBadRequest, "a cancel is either soft or by force")
+	}
+	return nil
+}
+
+// within reads the time until the deadline of an invocation; zero for none.
+func within(text string) (time.Duration, error) {
+	if text == "" {
+		return 0, nil
+	}
+	d, err := duration(text)
+	if err != nil || d == 0 {
+		return 0, problem(CodeBadRequest, "within=%s: use a duration above zero, such as 90s or 1h", text)
+	}
+	return d, nil
+}
