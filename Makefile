@@ -122,7 +122,7 @@ soak-mesh: ## MESSAGES=10000000 between two nodes whose connections are killed a
 histories: ## what CLIENTS=8 are told over KILLS=1000 times kill -9 is linearizable
 	$(GO) run ./test/histories --kills $(KILLS) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(SEED),--seed $(SEED))
 
-orders: ## an order service on three replicas: ORDERS=600 with KILLS=20 and an upgrade, then stock, money and mails are checked; ORDERS=0: try it by hand; needs PostgreSQL
+orders: ## an order service on three replicas: ORDERS=600 with KILLS=20, cancels and an upgrade, then stock, money and mails are checked; ORDERS=0: try it by hand; needs PostgreSQL
 	$(GO) run ./examples/orders/cmd/orders $(if $(ORDERS),--orders $(ORDERS)) $(if $(filter file,$(origin KILLS)),,--kills $(KILLS)) $(if $(SEED),--seed $(SEED))
 
 otel: ## one trace over two processes and a restart, as an OpenTelemetry Collector receives it; builds the collector first

@@ -11,7 +11,8 @@ import (
 )
 
 // Schema creates the shop's own table, and the outbox.
-const Schema = `CREATE TABLE orders (id text PRIMARY KEY, purchase jsonb NOT NULL, status text NOT NULL DEFAULT 'new');` + outbox.Schema
+const Schema = `CREATE TABLE orders (id text PRIMARY KEY, purchase jsonb NOT NULL,
+	status text NOT NULL DEFAULT 'new', withdrawn boolean NOT NULL DEFAULT false);` + outbox.Schema
 
 // books are the shop's rows in PostgreSQL.
 type books struct{ db *sql.DB }
@@ -36,12 +37,27 @@ func (b books) enter(ctx context.Context, id string, p Purchase) error {
 	return tx.Commit()
 }
 
+// withdraw cancels an order. The flow of a new one may still be in the outbox: it finds the flag in
+// its row when it begins.
+func (b books) withdraw(ctx context.Context, id string) error {
+	var status string
+	err := b.db.QueryRowContext(ctx, `UPDATE orders SET withdrawn = true WHERE id = $1 RETURNING status`, id).Scan(&status)
+	if err != nil || status != "accepted" {
+		return err
+	}
+	return pawl.Cancel(ctx, pawl.Actor[*Order](id), "withdrawn by the customer")
+}
+
 // Mark implements Shop.Books. All errors of the database are worth another try.
 func (b books) Mark(ctx context.Context, id, status string) (customer string, err error) {
+	var withdrawn bool
 	err = b.db.QueryRowContext(ctx, `UPDATE orders SET status = CASE WHEN status IN ('new', 'accepted') THEN $2 ELSE status END
-		WHERE id = $1 RETURNING purchase->>'customer'`, id, status).Scan(&customer)
-	if errors.Is(err, sql.ErrNoRows) {
+		WHERE id = $1 RETURNING purchase->>'customer', withdrawn`, id, status).Scan(&customer, &withdrawn)
+	switch {
+	case errors.Is(err, sql.ErrNoRows):
 		return "", fmt.Errorf("order %s has no row", id)
+	case withdrawn && status == "accepted":
+		return "", fmt.Errorf("order %s is withdrawn: %w", id, pawl.ErrCanceled)
 	}
 	return customer, pawl.Retry(err)
 }

@@ -26,6 +26,9 @@ func front(app *pawl.App, b books) http.Handler {
 		}
 		respond(w, "entered", b.enter(r.Context(), r.PathValue("id"), p))
 	})
+	mux.HandleFunc("DELETE /orders/{id}", func(w http.ResponseWriter, r *http.Request) {
+		respond(w, "a mail will say whether that was in time", b.withdraw(r.Context(), r.PathValue("id")))
+	})
 	mux.HandleFunc("GET /orders/{id}", func(w http.ResponseWriter, r *http.Request) {
 		status, err := b.status(r.Context(), r.PathValue("id"))
 		respond(w, status, err)
@@ -40,7 +43,7 @@ func list(w http.ResponseWriter, r *http.Request) {
 	status := r.FormValue("status")
 	if status == "" {
 		counts, err := pawl.Count[*Order](r.Context(), "status")
-		respond(w, fmt.Sprintf("%d waiting, %d shipped, %d refused", counts["waiting"], counts["shipped"], counts["refused"]), err)
+		respond(w, fmt.Sprintf("%d waiting, %d shipped, %d refused, %d canceled", counts["waiting"], counts["shipped"], counts["refused"], counts["canceled"]), err)
 		return
 	}
 	for order, err := range pawl.Find[*Order](r.Context(), "status", status, pawl.Page(r.FormValue("page"))) {

@@ -23,5 +23,5 @@ func (o *Office) Report(ctx context.Context, _ pawl.None) (string, error) {
 	}
 	return pawl.Act(ctx, "mail", func(ctx context.Context) (string, error) {
 		return o.shop.Partners.Post(ctx, "/mails", pawl.StepID(ctx), Mail{To: "owner", Text: fmt.Sprintf("%d orders wait", counts["waiting"])})
-	})
+	}, patient)
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -31,21 +32,25 @@ var ErrRefused = errors.New("refused by a manager")
 // bank is the load that the bank takes from all replicas together. Customers take turns.
 var bank = pawl.Limit{Name: "bank", AtOnce: 20, Share: "customer"}
 
+// patient is the policy for requests to partners: a try that hangs is given up, an order never is.
+var patient = pawl.Backoff{First: 200 * time.Millisecond, Max: 30 * time.Second, Timeout: 2 * time.Second}
+
 // Order is the actor of one order.
 type Order struct {
 	id     string
 	shop   *Shop
-	status pawl.Value[string] `pawl:"status,index"` // waiting, shipped or refused; front.go finds orders by it
+	status pawl.Value[string] `pawl:"status,index"` // waiting, shipped, refused or canceled; front.go finds orders by it
 }
 
-// Place reserves and charges. Whatever fails from here on, now or in three days, both are taken
-// back and the customer is told.
+// Place reserves and charges. If the order fails or is cancelled, now or in three days, both are
+// taken back. However it ends, the customer is told.
 func (o *Order) Place(ctx context.Context, p Purchase) (string, error) {
 	self := pawl.Self(ctx, o)
 	ctx = pawl.WithLabel(ctx, "customer", p.Customer)
+	pawl.Defer(ctx, (*Order).Close)
 	if _, err := pawl.Act(ctx, "accept", func(ctx context.Context) (string, error) {
 		return o.shop.Books.Mark(ctx, o.id, "accepted")
-	}, pawl.Undo(self, (*Order).Close, "refused")); err != nil {
+	}); err != nil {
 		return "", err
 	}
 
@@ -62,12 +67,12 @@ func (o *Order) Place(ctx context.Context, p Purchase) (string, error) {
 
 	if _, err := pawl.Act(ctx, "charge", func(ctx context.Context) (string, error) {
 		return o.shop.Partners.Post(ctx, "/charges", pawl.StepID(ctx), Charge{o.id, p.Customer, p.Amount})
-	}, bank, pawl.Undo(self, (*Order).Refund, pawl.None{})); err != nil {
+	}, bank, patient, pawl.Undo(self, (*Order).Refund, pawl.None{})); err != nil {
 		return "", err
 	}
 
 	if p.Amount < NeedsApproval {
-		return o.ship(ctx)
+		return "shipped", nil // a value drops the undos
 	}
 	approval := pawl.Ask[Decision](ctx, "approval", p, pawl.Within(o.shop.Patience))
 	if _, err := o.mail(ctx, "manager", pawl.AnswerLink(o.shop.URL+"/answers", approval.ID(), Decision{OK: true})); err != nil {
@@ -77,29 +82,30 @@ func (o *Order) Place(ctx context.Context, p Purchase) (string, error) {
 	return pawl.OnAnswer(ctx, approval, (*Order).Decided)
 }
 
-// Decided begins when the manager has answered, or the time is over. In between, the order is on
-// disk and nowhere else.
+// Decided begins when the manager has answered, the time is over, or the order is cancelled. In
+// between, the order is on disk and nowhere else.
 func (o *Order) Decided(ctx context.Context, d pawl.Result[Decision]) (string, error) {
 	if !d.Value.OK {
 		return "", cmp.Or(d.Err, ErrRefused) // money, stock and mail follow
 	}
-	return o.ship(ctx)
-}
-
-// ship ends the flow with a value, which drops the undos.
-func (o *Order) ship(ctx context.Context) (string, error) {
-	return "shipped", pawl.Tell(ctx, pawl.Self(ctx, o), (*Order).Close, "shipped")
+	return "shipped", nil
 }
 
 // Refund takes the charge back, by the key that it had.
 func (o *Order) Refund(ctx context.Context, _ pawl.None) (string, error) {
 	return pawl.Act(ctx, "refund", func(ctx context.Context) (string, error) {
 		return o.shop.Partners.Post(ctx, "/refunds", pawl.UndoneID(ctx), Charge{Order: o.id})
-	}, bank)
+	}, bank, patient)
 }
 
 // Close writes the final status into the order's row, and mails it to the customer.
-func (o *Order) Close(ctx context.Context, status string) (string, error) {
+func (o *Order) Close(ctx context.Context, end pawl.Result[pawl.None]) (string, error) {
+	status := "shipped"
+	if errors.Is(end.Err, pawl.ErrCanceled) {
+		status = "canceled"
+	} else if end.Err != nil {
+		status = "refused"
+	}
 	customer, err := pawl.Act(ctx, "mark", func(ctx context.Context) (string, error) {
 		return o.shop.Books.Mark(ctx, o.id, status)
 	})
@@ -113,7 +119,7 @@ func (o *Order) Close(ctx context.Context, status string) (string, error) {
 func (o *Order) mail(ctx context.Context, to, text string) (string, error) {
 	return pawl.Act(ctx, "mail", func(ctx context.Context) (string, error) {
 		return o.shop.Partners.Post(ctx, "/mails", pawl.StepID(ctx), Mail{o.id, to, text})
-	})
+	}, patient)
 }
 
 // screen is the action that release 2 adds in the middle of Place. Orders that release 1 has begun
@@ -124,6 +130,6 @@ func (o *Order) screen(ctx context.Context, p Purchase) error {
 	}
 	_, err := pawl.Act(ctx, "screen", func(ctx context.Context) (string, error) {
 		return o.shop.Partners.Post(ctx, "/screenings", pawl.StepID(ctx), Charge{o.id, p.Customer, p.Amount})
-	})
+	}, patient)
 	return err
 }

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -25,14 +24,12 @@ type Mail struct{ Order, To, Text string }
 // Partners is the URL of the bank and the mail service.
 type Partners string
 
-var client = &http.Client{Timeout: 2 * time.Second}
-
 // undecided are the statuses below 500 that ask for another try. With 409 a partner says that it is
 // still working on an earlier request with the key.
 var undecided = []int{http.StatusRequestTimeout, http.StatusConflict, http.StatusTooManyRequests}
 
-// Post implements Shop.Partners. It has no loop: pawl.Act tries again after an error of the
-// network, a time-out, or pawl.Retry.
+// Post implements Shop.Partners. It has no loop and no time-out: pawl.Act ends a try that takes too
+// long, and tries again after that, after an error of the network, and after pawl.Retry.
 func (p Partners) Post(ctx context.Context, path, key string, body any) (string, error) {
 	b, err := json.Marshal(body)
 	if err != nil {
@@ -43,7 +40,7 @@ func (p Partners) Post(ctx context.Context, path, key string, body any) (string,
 		return "", err
 	}
 	r.Header.Set("Idempotency-Key", key)
-	resp, err := client.Do(r)
+	resp, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return "", err
 	}

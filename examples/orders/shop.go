@@ -19,7 +19,8 @@ type Shop struct {
 	Release  int
 
 	Books interface {
-		// Mark sets the status of an order that is not closed, and returns its customer.
+		// Mark sets the status of an order that is not closed, and returns its customer. It
+		// returns pawl.ErrCanceled in place of accepting an order that is withdrawn.
 		Mark(ctx context.Context, order, status string) (string, error)
 	}
 	Partners interface {

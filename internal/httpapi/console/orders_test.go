@@ -173,11 +173,11 @@ func TestQuestionsAboutOrders(t *testing.T) {
 		o.Shows(".facts", "undone by Refund Order/17")
 		o.Shows(".waterfall .entry", "action refund")
 		o.Shows(".facts", "takes back charge")
-		o.Shows(".state", `"refused"`)
+		o.Shows(".state", `"canceled"`)
 	})
 	o.ask("list the orders", func() {
 		o.click("nav a", "Actors")
 		o.click(".tabs a", "Order")
-		o.Shows("tbody tr", "17 refused")
+		o.Shows("tbody tr", "17 canceled")
 	})
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // accounts has a row for each order, with all that the partners have done for it.
-const accounts = `(SELECT id, status, purchase, (purchase->'amount')::int AS amount, d.* FROM orders o, LATERAL (SELECT
+const accounts = `(SELECT id, status, withdrawn, purchase, (purchase->'amount')::int AS amount, d.* FROM orders o, LATERAL (SELECT
 	count(*) FILTER (WHERE what = 'charges') AS charges,
 	count(*) FILTER (WHERE what = 'refunds') AS refunds,
 	count(*) FILTER (WHERE what = 'screenings') AS screenings,
@@ -32,6 +32,8 @@ var mistakes = map[string]string{
 	"mails: the manager was asked twice":          `asked > 1`,
 	"shipped without approval":                    fmt.Sprintf(`status = 'shipped' AND amount >= %d AND (asked = 0 OR right(id, 1) > '5')`, orders.NeedsApproval),
 	"refused without a reason":                    `status = 'refused' AND asked = 0 AND purchase->>'customer' <> 'broke' AND NOT purchase->'items' ? 'pots'`,
+	"cancels: shipped after a cancel in time":     `status = 'shipped' AND id IN (SELECT id FROM in_time)`,
+	"cancels: canceled without a cancel":          `status = 'canceled' AND NOT withdrawn AND right(id, 1) <> '8'`,
 }
 
 // text returns the one value of a query; "" for NULL.
@@ -50,8 +52,10 @@ func (r *run) verdict(ctx context.Context) error {
 	if err := r.audit(ctx, left); err != nil {
 		return err
 	}
-	summary, err := r.text(ctx, `SELECT format(E'%s orders: %s shipped, %s refused, %s refunded; %s of %s approved; %s screened by release 2\nthe partners %s',
-		count(*), count(*) FILTER (WHERE paid > 0), count(*) FILTER (WHERE paid = 0), sum(refunds), sum(asked) FILTER (WHERE paid > 0), sum(asked), sum(screenings),
+	summary, err := r.text(ctx, `SELECT format(E'%s orders: %s shipped, %s refused, %s canceled, %s refunded; %s of %s approved; %s screened by release 2\ncustomers withdrew %s orders, %s of them too late\nthe partners %s',
+		count(*), count(*) FILTER (WHERE paid > 0), count(*) FILTER (WHERE status = 'refused'), count(*) FILTER (WHERE status = 'canceled'),
+		sum(refunds), sum(asked) FILTER (WHERE paid > 0), sum(asked), sum(screenings),
+		count(*) FILTER (WHERE withdrawn), count(*) FILTER (WHERE withdrawn AND status <> 'canceled'),
 		(SELECT string_agg(what || ' ' || n || ' times', ', ') FROM (SELECT what, count(*) AS n FROM mishaps GROUP BY what ORDER BY n DESC) m)) FROM `+accounts)
 	fmt.Fprintf(r.Out, "%s\ncorrect: stock, money and mails agree with the orders\n", summary)
 	if r.audited != nil {
@@ -62,7 +66,7 @@ func (r *run) verdict(ctx context.Context) error {
 
 // settled returns the stock that is left, or an error while an order or an invocation is open.
 func (r *run) settled(ctx context.Context) (map[string]int, error) {
-	closed, err := r.text(ctx, `SELECT count(*) FROM orders WHERE status IN ('shipped', 'refused')`)
+	closed, err := r.text(ctx, `SELECT count(*) FROM orders WHERE status IN ('shipped', 'refused', 'canceled')`)
 	if closed != strconv.Itoa(r.Orders) {
 		return nil, cmp.Or(err, fmt.Errorf("%s of %d orders are closed", closed, r.Orders))
 	}

@@ -11,6 +11,7 @@ import (
 	"io"
 	"log/slog"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"os/exec"
 	"sync"
@@ -83,7 +84,7 @@ func (r *run) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := r.db.ExecContext(ctx, orders.Schema+";"+partnersSchema); err != nil {
+	if _, err := r.db.ExecContext(ctx, orders.Schema+";"+partnersSchema+";"+inTimeSchema); err != nil {
 		return err
 	}
 	bank, patience := &service{addr: addrs[0]}, 10*time.Second
@@ -135,6 +136,7 @@ func (r *run) supply() map[string]int {
 func (r *run) serve(ctx context.Context) error {
 	fmt.Fprintf(r.Out, `The shop is open until Ctrl-C, and its mails appear here. Try:
   curl -X PUT -d '{"customer":"ann","items":{"tea":2},"amount":5000}' http://%s/orders/17
+  curl -X DELETE http://%[1]s/orders/17
   pawl questions --engine '%s' --app orders
 `, r.replicas[0].addr, r.engine())
 	r.readMails(ctx, func(_ context.Context, m orders.Mail) error {
@@ -144,12 +146,22 @@ func (r *run) serve(ctx context.Context) error {
 	return nil
 }
 
-// trade sends the orders in rounds. Each round ends with a kill, and the middle one with an upgrade.
+// trade sends the orders in rounds, and withdraws one in four after 1 ms to 2 s. Each round ends with a
+// kill, and the middle one with an upgrade.
 func (r *run) trade(ctx context.Context) (err error) {
+	var customers sync.WaitGroup
+	failures := make([]error, r.Orders)
+	defer func() {
+		customers.Wait()
+		err = cmp.Or(err, cmp.Or(failures...))
+	}()
 	luck, sent, rounds := rand.New(rand.NewPCG(r.Seed, 0)), 0, r.Kills+1
 	for round := 0; round < rounds && err == nil; round++ {
 		for ; sent < r.Orders*(round+1)/rounds && err == nil; sent++ {
-			err = r.order(ctx, sent, purchase(luck))
+			err = r.order(ctx, http.MethodPut, sent, purchase(luck))
+			if n, after := sent, time.Millisecond<<luck.IntN(12); luck.IntN(4) == 0 && err == nil {
+				customers.Go(func() { failures[n] = r.withdraw(ctx, n, after) })
+			}
 			pause(ctx, 10*time.Millisecond)
 		}
 		fmt.Fprintf(r.Out, "%5d orders: ", sent)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -24,11 +25,28 @@ func purchase(luck *rand.Rand) orders.Purchase {
 }
 
 // order plays a customer, who tries one replica after the other.
-func (r *run) order(ctx context.Context, n int, p orders.Purchase) error {
+func (r *run) order(ctx context.Context, method string, n int, body any) error {
 	tries := n
 	return insist(ctx, func() error {
 		tries++
-		return request(ctx, http.MethodPut, fmt.Sprintf("http://%s/orders/%d", r.replicas[tries%len(r.replicas)].addr, n), p)
+		return request(ctx, method, fmt.Sprintf("http://%s/orders/%d", r.replicas[tries%len(r.replicas)].addr, n), body)
+	})
+}
+
+// inTimeSchema lists the orders that were withdrawn while they could not yet be shipped.
+const inTimeSchema = `CREATE TABLE in_time (id text PRIMARY KEY)`
+
+// withdraw plays a customer who cancels an order after some time. The cancel is certainly in time if the
+// order is still new after it, or needs a manager who has no mail yet.
+func (r *run) withdraw(ctx context.Context, n int, after time.Duration) error {
+	pause(ctx, after)
+	if err := r.order(ctx, http.MethodDelete, n, nil); err != nil {
+		return err
+	}
+	return insist(ctx, func() error {
+		_, err := r.db.ExecContext(ctx, `INSERT INTO in_time SELECT id FROM `+accounts+`
+			WHERE id = $1 AND (status = 'new' OR amount >= $2 AND asked = 0) ON CONFLICT DO NOTHING`, strconv.Itoa(n), orders.NeedsApproval)
+		return err
 	})
 }
 
