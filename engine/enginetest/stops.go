@@ -1,6 +1,7 @@
 package enginetest
 
 import (
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -230,6 +231,27 @@ var stops = []test{
 		w.ends(err, nil)
 		w.gives(string(in.Status)+in.Canceled, "running")
 		w.gives(n.Ask("A/a", "stop", "")+w.Wait(p), "stoppedcut")
+	}},
+	{"a cancel and a deadline end the rest for a try, and the wait for a permit", func(w *World) {
+		w.sleepers = -1
+		w.Limit(engine.Limit{Name: "one", AtOnce: 1}, "A.hold")
+		w.On("A.hold", func(s *Scene) dispatch.Result { s.Pass(s.arg); return value("") })
+		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.failing("charge", hourly)) })
+		n, timed := w.Node(), parse("A/timed", "main", "")
+		timed.Within = time.Second
+		late, err := n.Component.Tell(w.ctx, timed)
+		w.ends(err, nil)
+		resting := n.Tell("A/a", "main", "")
+		n.Tell("A/first", "hold", "first")
+		w.Hear("at first")
+		limited := n.Tell("A/second", "hold", "wrong")
+		w.shown(n, limited, func(in *engine.Info) bool { return strings.Contains(in.Why, "waits for the limit") })
+		w.rested(n, resting, 1)
+		n.Cancel(resting, limited)
+		w.gives(w.Wait(n.Attach(resting))+w.Wait(n.Attach(limited)), "?canceled!canceled")
+		w.gives(w.Wait(n.Attach(late))[1:], "canceled") // under load it may not have begun
+		w.Times("try 2", 0)
+		w.Times("at wrong", 0)
 	}},
 	{"a deadline holds over a tail call, a sleep and a crash, and counts from the end of a delay", func(w *World) {
 		w.On("A.first", func(*Scene) dispatch.Result { return tail("A/a", "ask", "") })

@@ -62,6 +62,7 @@ func TestWhateverHappensACrashLeavesWhatWasThere(t *testing.T) {
 			"park": m.park, "operator": m.operate, "checkpoint": m.checkpoint, "crash": m.crashNow, "clean": m.restart, "move": func(*rapid.T) { m.move() },
 			"join": func(*rapid.T) { m.join() }, "fail": m.fail, "leave": m.leave, "clock": m.clock, "write": m.write,
 			"giveBack": m.giveBack, "act": m.act, "act2": m.act, "ask": m.ask, "ask2": m.ask, "reply": m.reply,
+			"stop": m.stop, "defer": m.deferMethod, "deadline": m.sendWithDeadline,
 			"": m.check,
 		})
 	})

@@ -137,7 +137,7 @@ func (p *pending) dumpOwed() string {
 	for _, u := range p.undos() {
 		w.Request(u, engine.ID{}, false)
 	}
-	return fmt.Sprintf(" owes %x %v", w.Buf, p.asks())
+	return fmt.Sprintf(" owes %x %v within %v mark %v", w.Buf, p.asks(), p.req.Within, p.mark())
 }
 
 func (e *Engine) dumpLedger(b *strings.Builder) {

@@ -99,6 +99,18 @@ var operatorScenes = []scene{
 		s.restart()
 		s.is(s.Wait(last), "!canceled")
 	}},
+	{"the cancel of an action is not heard of", nil, func(s *stage) {
+		s.On("A.linger", func(x *enginetest.Scene) dispatch.Result { return x.Linger("stream", "half") })
+		s.Node()
+		p := s.client.Start("A/a", "linger", "")
+		s.Hear("at stream")
+		s.mute()
+		stopped := s.act(func(engine.Operator) error { return s.client.Stop(s.Context(), []engine.ID{p.ID()}, "") })
+		s.restart()
+		stopped()
+		s.is(s.Wait(p), "half")
+		s.Times("at stream", 1)
+	}},
 	{"a cancelled method runs on", faults{mutant.EndedAtOnce}, func(s *stage) {
 		s.Node()
 		p := s.client.Start("A/a", "hold", "x")
