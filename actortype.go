@@ -109,7 +109,8 @@ func (m typedMethod[A, In, Out]) thunk() thunk {
 // has called yet.
 func reflectThunk(m reflect.Value, in reflect.Type) thunk {
 	call := typedMethod[any, reflect.Value, any](func(actor any, ctx context.Context, arg reflect.Value) (any, error) {
-		res := m.Call([]reflect.Value{reflect.ValueOf(actor), reflect.ValueOf(ctx), arg})
+		asContext := reflect.ValueOf(&ctx).Elem() // of the parameter's own type, so that Call compares no methods
+		res := m.Call([]reflect.Value{reflect.ValueOf(actor), asContext, arg})
 		err, _ := reflect.TypeAssert[error](res[1])
 		return res[0].Interface(), err
 	})

@@ -113,7 +113,7 @@ func TestRuby(t *testing.T) {
 func TestBenchLanguages(t *testing.T) {
 	var r rounds.Report
 	out := run(t, "", sources(t), rig.Pawl(t), "bench", "languages", "-json", "--alone", "--rounds=1", "--duration=20ms", "--durability=process")
-	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Figures) != 8 || r.Figures[7].Ops < 64 {
+	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Figures) != 10 || r.Figures[9].Ops < 64 {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/shelf/memshelf"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
 )
 
@@ -34,8 +35,9 @@ type site struct {
 	net    *memnet.Network
 	frames atomic.Int32
 
-	mu   sync.Mutex
-	runs []string
+	mu    sync.Mutex
+	runs  []string
+	fresh []bool // of the requests of all attempts
 }
 
 func newSite() *site {
@@ -67,6 +69,9 @@ type Till struct {
 }
 
 func (c *Till) Add(ctx context.Context, act bool) (n int, err error) {
+	c.site.mu.Lock()
+	c.site.fresh = append(c.site.fresh, dispatch.From(ctx).Request().Fresh)
+	c.site.mu.Unlock()
 	if c.site.note("method"); act {
 		_, err = pawl.Act(ctx, "ring", func(context.Context) (int, error) { c.site.note("action"); return 0, nil })
 	}
@@ -143,6 +148,24 @@ func TestEarlyRequestIsLost(t *testing.T) {
 		call.Wait()
 		if got := s.reset(); len(got) != 2 || got[1][:6] != "action" {
 			t.Errorf("at the next keeper: %v", got)
+		}
+	})
+}
+
+// A request that a session sends again may have ended the last keeper, so it does not begin early.
+func TestRequestThatComesAgainWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite()
+		defer s.start(t, "a", keeper.Yes, true).Close()
+		client := s.start(t, "b", keeper.Yes, false)
+		defer client.Close()
+		ring(t, client, false, 1)
+		s.reset()
+		s.cut("a", true)
+		defer time.AfterFunc(3*time.Second, func() { s.cut("a", false) }).Stop()
+		ring(t, client, false, 2)
+		if s.reset(); !slices.Equal(s.fresh, []bool{true, true, false}) {
+			t.Errorf("the requests of the attempts were fresh: %v", s.fresh)
 		}
 	})
 }

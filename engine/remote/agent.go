@@ -46,6 +46,7 @@ type agent struct {
 	again   []uint64                  // the numbers of the next frames, which an earlier server may have taken
 	permits map[uint64]*engine.Permit // by their numbers
 	awaited []engine.ListedWait       // for continueWaits
+	taken   received
 
 	mu    sync.Mutex
 	begun map[engine.ID]beginning // of those of which code runs there
@@ -207,17 +208,22 @@ func (a *agent) last() engine.Position {
 // Deliver implements engine.Handler.
 func (a *agent) Deliver(d engine.Delivery) {
 	a.delivered.Store(d.Request)
-	if d.Attempts == 0 && a.beginsEarly(d.Request) {
-		a.event(wire.Event{Op: wire.EventDeliver, Delivery: &d, On: true}, 0)
+	m, after := &wire.Delivered{Delivery: d, Early: d.Attempts == 0 && a.beginsEarly(d.Request)}, max(d.At, a.last())
+	if m.Early {
+		after = 0
+	}
+	if mutant.Is(mutant.AnswersFirst) {
+		a.event(wire.Event{Op: wire.EventDeliver, Delivery: &m.Delivery, On: m.Early}, after)
 		return
 	}
-	a.event(wire.Event{Op: wire.EventDeliver, Delivery: &d}, max(d.At, a.last()))
+	a.stream.post(wire.KindEvent, m, nil, after)
 }
 
 // Respond implements engine.Handler.
 func (a *agent) Respond(r engine.Response) {
-	a.responded.Store(&r)
-	a.event(wire.Event{Op: wire.EventRespond, Response: &r}, max(r.At, a.last()))
+	m := &wire.Responded{Response: r}
+	a.responded.Store(&m.Response)
+	a.stream.post(wire.KindEvent, m, nil, max(r.At, a.last()))
 }
 
 // Cancel implements engine.Handler.

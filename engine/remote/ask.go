@@ -3,6 +3,7 @@ package remote
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
@@ -10,14 +11,22 @@ import (
 
 // encode returns the body of a call.
 func (s *session) encode(c *wire.Call) ([]byte, error) {
-	if c.Op.Records() {
-		c.Settled = s.out.settled.Load()
+	copied := calls.Get().(*wire.Call)
+	if *copied = *c; c.Op.Records() {
+		copied.Settled = s.out.settled.Load()
 	}
-	return wire.Encode(c)
+	body, err := wire.Encode(copied)
+	*copied = wire.Call{}
+	calls.Put(copied)
+	return body, err
 }
+
+// calls holds copies for the encoder, so that the large originals stay on the stack.
+var calls = sync.Pool{New: func() any { return new(wire.Call) }}
 
 // post sends a call that has no reply. The caller may reuse c and its slices when post returns.
 func (s *session) post(c *wire.Call) {
+	s.reportStarts(c)
 	body, err := s.encode(c)
 	switch {
 	case err != nil:
@@ -27,7 +36,7 @@ func (s *session) post(c *wire.Call) {
 	case c.Op == wire.OpRecalled && (!s.refusing || !s.out.recalling(c.Actor)): // the first ends the suspicion
 		s.out.keep(kept{kind: wire.KindCall, op: c.Op, body: body, recalls: &wire.Suspect{Actor: c.Actor, Refused: s.refusing}})
 	default:
-		s.out.send(message{kind: wire.KindCall, body: body, lazy: c.Op == wire.OpStarting}) // see engine.Distant.Sync
+		s.out.send(message{kind: wire.KindCall, body: body})
 	}
 }
 
@@ -46,6 +55,7 @@ func (s *session) answer(n uint64, with func() (*engine.Outcome, error)) {
 
 // call sends a call. It returns the call's number, and the channel of its reply.
 func (s *session) call(c *wire.Call) (uint64, <-chan *wire.Reply, error) {
+	s.reportStarts(c)
 	body, err := s.encode(c)
 	if err != nil {
 		return 0, nil, err

@@ -36,7 +36,7 @@ func (a *agent) take(f wire.Frame) error {
 		a.trace(t.Events)
 		return nil
 	case wire.KindCall, wire.KindPost, wire.KindPostUpon:
-		c, err := decodeCall(f.Body)
+		c, err := a.taken.decode(f.Body)
 		if err != nil {
 			return err
 		}
@@ -72,13 +72,22 @@ func (a *agent) trace(events []trace.Event) {
 	}
 }
 
-func decodeCall(body []byte) (*wire.Call, error) {
-	c := &wire.Call{}
+// received is the memory into which an agent decodes calls.
+type received struct {
+	call    wire.Call
+	effects engine.Effects
+}
+
+// decode returns a call. One of OpSend or OpFinish is valid until the next decode.
+func (in *received) decode(body []byte) (*wire.Call, error) {
+	*in = received{call: wire.Call{Effects: &in.effects}}
+	c := &in.call
 	if err := wire.Decode(body, c); err != nil {
 		return nil, err
 	}
-	if c.Effects == nil {
-		c.Effects = &engine.Effects{}
+	if c.Op != wire.OpSend && c.Op != wire.OpFinish {
+		c = new(*c)
+		c.Effects = new(in.effects)
 	}
 	if c.Ran > 0 {
 		c.Effects.Began = time.Now().Add(-time.Duration(c.Ran))
@@ -97,6 +106,9 @@ func decodeCall(body []byte) (*wire.Call, error) {
 // call answers a call. Calls that cannot block are answered in order.
 func (a *agent) call(c *wire.Call) error {
 	switch c.Op {
+	case wire.OpSend:
+		a.send(c)
+		return nil
 	case wire.OpStarting:
 		a.starts(c.By)
 		return nil
@@ -167,6 +179,20 @@ func (a *agent) call(c *wire.Call) error {
 	return nil
 }
 
+// send performs a call of OpSend, and answers it.
+func (a *agent) send(c *wire.Call) {
+	a.s.awaitOutcome(c.Effects)
+	at, err := a.sessionOf(c).Send(c.By, c.Effects)
+	if g := c.Effects.Progress; g != nil && g.Idle == engine.Rests {
+		a.ends(c.By)
+	}
+	if err != nil || at == 0 {
+		a.reply(c, &wire.Reply{}, err)
+		return
+	}
+	a.stream.add(message{kind: wire.KindReply, value: &wire.Recorded{N: c.N, At: at}, after: a.session.Last(), lazy: a.outcomeFollows(c)})
+}
+
 // reply queues the answer to c. It leaves when all that it may tell of counts.
 func (a *agent) reply(c *wire.Call, r *wire.Reply, err error) {
 	if err != nil && a.interrupted() {
@@ -195,12 +221,6 @@ func (a *agent) act(c *wire.Call, r *wire.Reply) (err error) {
 	s := a.sessionOf(c)
 	switch c.Op {
 	case wire.OpCommit: // as any reply, its reply waits for the commit
-	case wire.OpSend:
-		a.s.awaitOutcome(c.Effects)
-		r.At, err = s.Send(c.By, c.Effects)
-		if g := c.Effects.Progress; g != nil && g.Idle == engine.Rests {
-			a.ends(c.By)
-		}
 	case wire.OpBegin:
 		r.At, err = s.Begin(c.By, c.Under, c.Writes)
 	case wire.OpFinish:

@@ -14,6 +14,7 @@ const maxPosted = 64 << 10
 // draft is an outcome that is ready to be posted: engine.Draft.
 type draft struct {
 	s    *session
+	by   engine.Attempt
 	body []byte
 }
 
@@ -24,11 +25,11 @@ func (s *session) Posts() bool { return s.posts }
 func (s *session) Draft(by engine.Attempt, of engine.Actor, e *engine.Effects, o *engine.Outcome) engine.Draft {
 	c := finishing(by, e, o)
 	c.Actor = of
-	body, err := s.encode(c)
+	body, err := s.encode(&c)
 	if err != nil || len(body) > maxPosted {
 		return nil
 	}
-	return &draft{s, body}
+	return &draft{s, by, body}
 }
 
 // Post implements engine.Draft.
@@ -37,6 +38,7 @@ func (d *draft) Post(upon bool, answered func(engine.Answer)) {
 	if upon {
 		kind = wire.KindPostUpon
 	}
+	d.s.starts.ended(d.by)
 	d.s.out.keep(kept{kind: kind, op: wire.OpFinish, body: d.body, answered: answered})
 }
 
@@ -101,6 +103,9 @@ func (s *suspects) suspicious(actor string) bool {
 	return false
 }
 
+// answerBodies has the byte of each answer at its place.
+var answerBodies = []byte{engine.Recorded: byte(engine.Recorded), engine.Refused: byte(engine.Refused), engine.Undone: byte(engine.Undone)}
+
 // posted records an outcome that the component does not wait for.
 func (a *agent) posted(c *wire.Call, upon bool) error {
 	if c.Op != wire.OpFinish || c.Outcome == nil {
@@ -119,7 +124,7 @@ func (a *agent) posted(c *wire.Call, upon bool) error {
 		a.suspects.add(c.Actor, true)
 	}
 	a.ends(c.By)
-	a.stream.add(message{kind: wire.KindAnswers, body: []byte{byte(answer)}, after: a.session.Last(), lazy: true})
+	a.stream.add(message{kind: wire.KindAnswers, body: answerBodies[answer : answer+1], after: a.session.Last(), lazy: true})
 	// Only a later request can wait for the answer, or a caller in the same component. A request that is delivered
 	// from now on takes the answer along.
 	r, own := a.delivered.Load(), a.responded.Load()

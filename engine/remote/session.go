@@ -27,6 +27,7 @@ type session struct {
 	link    atomic.Pointer[link]
 	out     outbox
 	permits permits
+	starts  starts
 	posts   bool          // the server takes posted outcomes
 	traced  atomic.Uint64 // the number of the newest event of the trace
 	ids     *engine.Series
@@ -45,6 +46,7 @@ type session struct {
 	admitted      bool                     // that server has made it a member
 	refusing      bool                     // the handler is being told that a posted outcome is not recorded
 	parts         map[uint64][]engine.Info // of replies that come in parts
+	incoming      incoming
 }
 
 var _ interface {
@@ -105,15 +107,32 @@ func (s *session) take(f wire.Frame) error {
 		}
 		return nil
 	case wire.KindEvent:
-		var e wire.Event
-		if err := wire.Decode(f.Body, &e); err != nil {
+		e, err := s.incoming.decode(f.Body)
+		if err != nil {
 			return err
 		}
-		return s.event(&e)
+		return s.event(e)
 	case wire.KindAnswers:
 		return s.answers(f.Body)
 	}
 	return wire.ErrMalformed
+}
+
+// incoming is the memory into which a session decodes its events.
+type incoming struct {
+	event    wire.Event
+	delivery engine.Delivery
+	response engine.Response
+}
+
+// decode returns an event. A delivery or a response is valid until the next call.
+func (in *incoming) decode(body []byte) (*wire.Event, error) {
+	*in = incoming{event: wire.Event{Delivery: &in.delivery, Response: &in.response}}
+	e := &in.event
+	if err := wire.Decode(body, e); err != nil || e.Op == wire.EventDeliver || e.Op == wire.EventRespond {
+		return e, err
+	}
+	return new(*e), nil
 }
 
 // event passes an event of the engine to the dispatcher.
@@ -205,11 +224,12 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine
 
 // Finish implements engine.Session.
 func (s *session) Finish(by engine.Attempt, e *engine.Effects, o *engine.Outcome) (engine.Position, error) {
-	return s.record(finishing(by, e, o))
+	c := finishing(by, e, o)
+	return s.record(&c)
 }
 
-func finishing(by engine.Attempt, e *engine.Effects, o *engine.Outcome) *wire.Call {
-	c := &wire.Call{Op: wire.OpFinish, By: by, Effects: e, Outcome: o}
+func finishing(by engine.Attempt, e *engine.Effects, o *engine.Outcome) wire.Call {
+	c := wire.Call{Op: wire.OpFinish, By: by, Effects: e, Outcome: o}
 	if !e.Began.IsZero() {
 		c.Ran = int64(time.Since(e.Began)) // the server has another clock
 	}
@@ -229,13 +249,6 @@ func (s *session) Retry(by engine.Attempt, cause *engine.Failure, next time.Time
 // Postpone implements engine.Session.
 func (s *session) Postpone(by engine.Attempt) (engine.Position, error) {
 	return s.record(&wire.Call{Op: wire.OpPostpone, By: by})
-}
-
-// Starting tells the server that an attempt begins, so that it can answer an
-// operator's questions. The dispatcher calls it (dispatch.Gate).
-func (s *session) Starting(by engine.Attempt, _ *engine.Request) error {
-	s.post(&wire.Call{Op: wire.OpStarting, By: by})
-	return nil
 }
 
 // Attach implements engine.Session.

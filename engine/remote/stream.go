@@ -49,13 +49,13 @@ type stream struct {
 	lingering bool
 }
 
-// message is a frame on its way. It is encoded when it is first sent.
+// message is a frame on its way. It has a body, or a value that is encoded whenever it is sent.
 type message struct {
 	seq   uint64
 	kind  wire.Kind
-	value any // nil once encoded
+	value any
 	body  []byte
-	size  int             // of body, once this connection has sent it
+	size  int             // of the body, once this connection has sent it
 	after engine.Position // the record it rests on
 	lazy  bool            // it waits for another message, at most for linger
 }

@@ -80,11 +80,11 @@ func (s *stream) gather(c net.Conn, commits *commitWait, b []byte) ([]byte, erro
 				return nil, err
 			}
 		}
-		body, err := s.encoded(m)
-		if err != nil {
+		var err error
+		if b, err = s.frame(b, &m); err != nil {
 			return nil, err
 		}
-		b, urgent = wire.Append(b, wire.Frame{Kind: m.kind, Seq: m.seq, Ack: s.ack(), Body: body}), urgent || !m.lazy
+		urgent = urgent || !m.lazy
 	}
 	return b, nil
 }
@@ -139,23 +139,21 @@ func (s *stream) pick() (message, bool) {
 	return s.queue[s.next-1], true
 }
 
-// encoded gives the body of m, which is sent next, and keeps it to be sent again.
-func (s *stream) encoded(m message) ([]byte, error) {
-	body := m.body
-	if m.value != nil {
-		var err error
-		if body, err = wire.Encode(m.value); err != nil {
-			return nil, err
-		}
+// frame appends the frame of m, which is sent next, to b.
+func (s *stream) frame(b []byte, m *message) (_ []byte, err error) {
+	f, size := wire.Frame{Kind: m.kind, Seq: m.seq, Ack: s.ack(), Body: m.body}, len(m.body)
+	if m.value == nil {
+		b = wire.Append(b, f)
+	} else if b, size, err = wire.AppendMessage(b, f, m.value); err != nil {
+		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.queue) > 0 && s.queue[0].seq <= m.seq { // not acknowledged meanwhile
-		at := &s.queue[m.seq-s.queue[0].seq]
-		at.value, at.body, at.size = nil, body, len(body)
-		s.flying += len(body)
+		s.queue[m.seq-s.queue[0].seq].size = size
+		s.flying += size
 	}
-	return body, nil
+	return b, nil
 }
 
 func (s *stream) ack() uint64 {

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"sync"
@@ -73,12 +74,35 @@ func Encode(message any) (b []byte, err error) {
 		b, err = encoding.Marshal(m)
 	}
 	if err == nil && len(b) > BodyLimit {
-		return nil, &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("a message of %d bytes, the limit is %d", len(b), BodyLimit)}
+		return nil, tooLarge(len(b))
 	}
 	return b, err
 }
 
-// Decode reads a body into the zero value that message points to. It keeps no part of b.
+// AppendMessage appends a frame whose body is a message to b. It also returns the size of the body.
+func AppendMessage(b []byte, f Frame, message any) (_ []byte, size int, err error) {
+	m, ok := message.(frequent)
+	if !ok {
+		f.Body, err = Encode(message)
+		return Append(b, f), len(f.Body), err
+	}
+	s := scratches.Get().(*scratch)
+	defer s.free()
+	s.b = Append(b, f)
+	m.fields(&s.coder)
+	if size = len(s.b) - len(b) - headerBytes; s.err == nil && size > BodyLimit {
+		return nil, 0, tooLarge(size)
+	}
+	binary.BigEndian.PutUint32(s.b[len(b):], uint32(size))
+	return s.b, size, s.err
+}
+
+func tooLarge(size int) error {
+	return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("a message of %d bytes, the limit is %d", size, BodyLimit)}
+}
+
+// Decode reads a body into the zero value that message points to. It keeps no part of b. A field that
+// points to a zero value is filled in place.
 func Decode(b []byte, message any) (err error) {
 	if m, ok := message.(frequent); ok {
 		s := scratches.Get().(*scratch)

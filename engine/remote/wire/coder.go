@@ -180,7 +180,7 @@ func optional[T any](c *coder, n protowire.Number, p **T, fields func(*coder, *T
 	if !c.begin(n, *p != nil) {
 		return false
 	}
-	if c.reading {
+	if c.reading && *p == nil {
 		*p = new(T)
 	}
 	fields(c, *p)

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -83,6 +84,13 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := s.checkFlags(cmd.Flags().Changed); err != nil {
 				return err
+			}
+			ctx, stop := context.WithCancel(cmd.Context())
+			var tuning sync.WaitGroup
+			defer tuning.Wait()
+			defer stop()
+			if c.Getenv("GOGC") == "" {
+				tuning.Go(func() { collectSeldom(ctx) })
 			}
 			return s.run(cmd.Context())
 		},

@@ -1,0 +1,68 @@
+package remote
+
+import (
+	"sync"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/remote/wire"
+)
+
+// starts holds the attempts that have begun, and of which the server has not heard. It hears of
+// them after linger, or before any call that could ask about them (engine.Distant.Sync). Most
+// attempts post their outcome sooner, and so need no message.
+type starts struct {
+	mu        sync.Mutex
+	attempts  map[engine.Attempt]struct{}
+	lingering bool // a timer runs that reports them
+}
+
+// Starting notes that an attempt begins, so that the server can answer an operator's questions.
+// The dispatcher calls it (dispatch.Gate).
+func (s *session) Starting(by engine.Attempt, _ *engine.Request) error {
+	b := &s.starts
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.attempts == nil {
+		b.attempts = map[engine.Attempt]struct{}{}
+	}
+	b.attempts[by] = struct{}{}
+	if !b.lingering {
+		b.lingering = true
+		time.AfterFunc(linger, func() {
+			b.mu.Lock()
+			defer b.mu.Unlock()
+			b.lingering = false
+			s.sendStarts(false)
+		})
+	}
+	return nil
+}
+
+// ended drops the start of an attempt whose outcome is sent next.
+func (b *starts) ended(by engine.Attempt) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	delete(b.attempts, by)
+}
+
+// reportStarts queues the starts before a call, unless that is a plain request of a client.
+func (s *session) reportStarts(before *wire.Call) {
+	if before.Op == wire.OpSend && before.By.ID.IsZero() && len(before.Effects.Stops) == 0 {
+		return
+	}
+	s.starts.mu.Lock()
+	defer s.starts.mu.Unlock()
+	s.sendStarts(true)
+}
+
+// sendStarts queues the starts. starts.mu is held, so that none follows its outcome.
+func (s *session) sendStarts(lazy bool) {
+	for by := range s.starts.attempts {
+		body, _ := s.encode(&wire.Call{Op: wire.OpStarting, By: by}) // it is small
+		s.out.send(message{kind: wire.KindCall, body: body, lazy: lazy})
+	}
+	if len(s.starts.attempts) > 0 {
+		s.starts.attempts = nil
+	}
+}
