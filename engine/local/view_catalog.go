@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -30,12 +31,14 @@ type catalog struct {
 // cycleCatalog divides one cycle into blocks, each with a filter of its keys.
 type cycleCatalog struct {
 	sync.Mutex
-	blocks []chronicle.Block // only appended to
-	first  queue.Index       // of the block that is being filled,
-	next   queue.Index       // and the first record that was not read
-	size   int
-	keys   map[chronicle.Key]struct{}
-	actors map[engine.ID]chronicle.Key // of the invocations that have not ended
+	blocks  []chronicle.Block // only appended to
+	block   chronicle.Block   // that is being filled
+	next    queue.Index       // the first record that was not read
+	size    int
+	keys    map[chronicle.Key]struct{}
+	steps   map[engine.ID]pastStep // of the invocations that have not ended
+	e       *Engine
+	lookups int // of requests in earlier cycles
 }
 
 const catalogBlock = 128 << 10 // bytes of records
@@ -50,7 +53,7 @@ func (e *Engine) blocksOf(ctx context.Context, c queue.CycleInfo, over bool) ([]
 	}
 	y := all.cycles[c.Number]
 	if y == nil {
-		y = &cycleCatalog{first: c.First, next: c.First, keys: map[chronicle.Key]struct{}{}, actors: map[engine.ID]chronicle.Key{}}
+		y = &cycleCatalog{e: e, block: chronicle.Block{First: c.First}, next: c.First, keys: map[chronicle.Key]struct{}{}, steps: map[engine.ID]pastStep{}}
 		all.cycles[c.Number] = y
 	}
 	all.Unlock()
@@ -61,10 +64,10 @@ func (e *Engine) blocksOf(ctx context.Context, c queue.CycleInfo, over bool) ([]
 	}
 	if over && y.next > c.Last {
 		y.endBlock()
-		y.keys, y.actors = nil, nil
+		y.keys, y.steps = nil, nil
 		return y.blocks, nil
 	}
-	return append(slices.Clip(y.blocks), chronicle.Block{First: y.first, Last: queue.NewIndex(c.Number, math.MaxUint32)}), nil
+	return append(slices.Clip(y.blocks), chronicle.Block{First: y.block.First, Last: queue.NewIndex(c.Number, math.MaxUint32)}), nil
 }
 
 // eachRecord calls f with the records of the journal between two places, both included.
@@ -100,9 +103,9 @@ func (y *cycleCatalog) add(at queue.Index, ops []byte) {
 }
 
 func (y *cycleCatalog) endBlock() {
-	if y.next > y.first {
-		y.blocks = append(y.blocks, chronicle.Block{First: y.first, Last: y.next - 1, Filter: chronicle.FilterOf(y.keys)})
-		y.first, y.size = y.next, 0
+	if y.next > y.block.First {
+		y.block.Last, y.block.Filter = y.next-1, chronicle.FilterOf(y.keys)
+		y.blocks, y.block, y.size = append(y.blocks, y.block), chronicle.Block{First: y.next}, 0
 		clear(y.keys)
 	}
 }
@@ -119,7 +122,7 @@ func (y *cycleCatalog) op(op protowire.Number, b []byte) {
 			y.mark(pastID(c.ID))
 		}
 		for _, id := range l.Orphans {
-			y.ended(id)
+			y.ended(id, l.When, true)
 		}
 	}
 	if op != record.OpWrites && !aboutInvocation(op) {
@@ -129,21 +132,43 @@ func (y *cycleCatalog) op(op protowire.Number, b []byte) {
 	y.mark(pastID(id))
 	switch request := requestIn(op, b); {
 	case request != nil:
-		y.actors[id] = actorIDKey(string(fieldIn(request, 4)))
+		a := actorIn(request, 3)
+		y.steps[id] = pastStep{pastNames(a.Type, a.ID, string(fieldIn(request, 5))), timeIn(request, 15)}
 		y.mark(pastID(idIn(request, 7)))
 	case op == record.OpOutcome:
-		y.ended(id)
-	case op == record.OpLoaded:
-		if r, _ := loadedRequest(b); r != nil {
-			y.actors[id] = actorIDKey(r.Actor.ID)
+		var x record.OutcomeOp
+		_ = x.Peek(b)
+		if _, known := y.steps[id]; !known && x.Asked != 0 && y.lookups < pastLookups {
+			y.lookups++
+			r, _ := y.e.readRequest(id, x.Asked) // else it is unnamed
+			y.remember(id, r)
 		}
+		y.ended(id, x.Ended, x.Out.Failure != nil)
+	case op == record.OpLoaded:
+		r, _ := loadedRequest(b)
+		y.remember(id, r)
 	}
 }
 
-func (y *cycleCatalog) ended(id engine.ID) {
-	y.mark(pastID(id))
-	y.mark(cmp.Or(y.actors[id], pastUnnamed))
-	delete(y.actors, id)
+func (y *cycleCatalog) remember(id engine.ID, r *engine.Request) {
+	if r != nil {
+		y.steps[id] = pastStep{pastNames(r.Actor.Type, r.Actor.ID, r.Method), r.Created}
+	}
+}
+
+func (y *cycleCatalog) ended(id engine.ID, when time.Time, failed bool) {
+	step, known := y.steps[id]
+	delete(y.steps, id)
+	y.block.Count(step.created, when)
+	for _, k := range [...]chronicle.Key{step.names[0], step.names[1], step.names[2], pastID(id)} {
+		y.mark(k)
+	}
+	if !known {
+		y.mark(pastUnnamed)
+	}
+	if failed {
+		y.mark(pastFailed)
+	}
 }
 
 // journalBlocks yields the blocks of the journal that a scan selects, cut to its bounds.

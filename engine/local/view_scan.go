@@ -8,6 +8,7 @@ import (
 	"iter"
 	"math"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -61,6 +62,16 @@ func fieldIn(op []byte, n protowire.Number) []byte {
 		}
 	}
 	return nil
+}
+
+// timeIn returns the time in a field of an op, or the zero time.
+func timeIn(op []byte, n protowire.Number) time.Time {
+	for d := (record.Decoder{Rest: op}); d.Next(); {
+		if d.Field == n {
+			return d.Time()
+		}
+	}
+	return time.Time{}
 }
 
 // actorIn returns the actor in the fields n and n+1 of an op.
@@ -137,32 +148,48 @@ func (e *Engine) scanRecords(ctx context.Context, scan chronicle.Scan, give func
 // history meanwhile. A further scan goes on behind the last record that was given.
 var errJournalMoved = errors.New("a part of the journal has moved into the history")
 
+// uncatalogued is the number of ended invocations that a list examines before it asks the catalog.
+// Most lists have filled their page by then.
+const uncatalogued = 300
+
 // endedInJournal yields the ended invocations of the journal that a query may select, the last ended first.
 func (e *Engine) endedInJournal(ctx context.Context, q *engine.Query) iter.Seq2[completed.Listed, error] {
-	if q.ID == "" && q.Key == "" || !q.HasEnded() {
-		return e.done.NewestFirst(q.Behind)
-	}
-	actor, key := actorIDKey(q.ID), requestKey(e.origin.KeyID(engine.Actor{}, q.Key))
-	scan := chronicle.Scan{To: queue.Index(q.Behind.At), Backward: true, Wants: func(b *chronicle.Block) bool {
-		return (q.ID == "" || b.MayHave(actor) || b.MayHave(pastUnnamed)) && (q.Key == "" || b.MayHave(key))
-	}}
+	selective := q.Type+q.ID+q.Method+q.Key+q.Error != "" || !q.HasStatus(engine.StatusDone) || !q.Since.IsZero() || !q.Until.IsZero()
 	return func(yield func(completed.Listed, error) bool) {
-		for b, err := range e.journalBlocks(ctx, scan) {
-			if err != nil {
-				yield(completed.Listed{}, err)
+		n := 0
+		for x, err := range e.done.NewestFirst(q.Behind) {
+			if !yield(x, err) || err != nil {
 				return
 			}
-			behind := engine.Cursor{At: engine.Position(b.Last), N: math.MaxInt32}
-			if behind.At == q.Behind.At {
-				behind = q.Behind
+			if n++; n == uncatalogued && selective {
+				e.endedInBlocks(ctx, q, x.Cursor(), yield)
+				return
 			}
-			for x, err := range e.done.NewestFirst(behind) {
-				if err == nil && x.At < engine.Position(b.First) {
-					break
-				}
-				if !yield(x, err) {
-					return
-				}
+		}
+	}
+}
+
+// endedInBlocks yields those behind a place in the list whose blocks the query may select.
+func (e *Engine) endedInBlocks(ctx context.Context, q *engine.Query, from engine.Cursor, yield func(completed.Listed, error) bool) {
+	fits, key := blocksFor(q), requestKey(e.origin.KeyID(engine.Actor{}, q.Key))
+	scan := chronicle.Scan{To: queue.Index(from.At), Backward: true, Wants: func(b *chronicle.Block) bool {
+		return fits(b) && (q.Key == "" || b.MayHave(key))
+	}}
+	for b, err := range e.journalBlocks(ctx, scan) {
+		if err != nil {
+			yield(completed.Listed{}, err)
+			return
+		}
+		behind := engine.Cursor{At: engine.Position(b.Last), N: math.MaxInt32}
+		if behind.At == from.At {
+			behind = from
+		}
+		for x, err := range e.done.NewestFirst(behind) {
+			if err == nil && x.At < engine.Position(b.First) {
+				break
+			}
+			if !yield(x, err) {
+				return
 			}
 		}
 	}

@@ -89,8 +89,14 @@ func TestStoryAmongOtherTraffic(t *testing.T) {
 	if quiet, busy := count(pastID(order.ID)), count(actorIDKey("1")); quiet > 5 || busy < 12 {
 		t.Errorf("%d blocks are read for the order, and %d for the busy actor", quiet, busy)
 	}
-	if list := w.paged(engine.Query{Key: "basket-4"}); len(list) != 1 {
-		t.Errorf("%d invocations have the key", len(list))
+	for q, want := range map[engine.Query]int{{Key: "basket-4"}: 1, {Type: "Mail"}: 1, {ID: "17"}: 1, {Status: engine.StatusFailed}: 0, {Type: "A"}: 8000} {
+		examined := 0
+		for range w.e.endedInJournal(bg, &q) {
+			examined++
+		}
+		if n := len(w.paged(q)); n != want || want <= 1 && examined > 3000 {
+			t.Errorf("%+v selects %d of the %d that it examines, want %d", q, n, examined, want)
+		}
 	}
 	for _, where := range []string{"journal", "history"} {
 		h, err := w.e.actorStory(bg, order.Actor)

@@ -94,6 +94,7 @@ func (t *Tree) Add(e *engine.Event, d *Detail) {
 	case e.Kind == engine.EventSend:
 	case s == nil:
 		t.Count(e.ID, e.Status(), e.Time, e.Failure)
+	case s.Status.Over(): // a later run of its key
 	case e.Step == 0 || e.Step == s.Step:
 		switch s.apply(e); e.Kind {
 		case engine.EventAction:

@@ -101,12 +101,16 @@ func (w *Writer) Mark(keys ...Key) {
 
 // Count counts a span of time, such as an invocation, that the next record ends.
 func (w *Writer) Count(from, to time.Time) {
-	b := &w.block
+	w.block.Count(from, to)
+	w.segment.Counted++
+}
+
+// Count counts a span of time that ends in the block.
+func (b *Block) Count(from, to time.Time) {
 	if b.Counted++; b.Counted == 1 {
 		b.Earliest = from.Unix()
 	}
 	b.Earliest, b.Latest = min(b.Earliest, from.Unix()), max(b.Latest, from.Unix(), to.Unix())
-	w.segment.Counted++
 }
 
 // Append adds a copy of a record. Indexes must rise.

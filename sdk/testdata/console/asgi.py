@@ -3,12 +3,11 @@
 import os
 from dataclasses import dataclass
 
+import pawl
 import uvicorn
 from fastapi import FastAPI
 from starlette.authentication import AuthCredentials, AuthenticationBackend, SimpleUser
 from starlette.middleware.authentication import AuthenticationMiddleware
-
-import pawl
 
 
 @dataclass

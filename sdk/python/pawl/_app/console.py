@@ -43,7 +43,9 @@ def web_console(
         found = identify(scope)
         user = await found if inspect.isawaitable(found) else found
         body = await _body(receive) if user else b""
-        answer: _Fields = {"status": 413, "headers": {}, "body": ""} if body is None else await _relay(scope, user, body)
+        answer: _Fields = (
+            {"status": 413, "headers": {}, "body": ""} if body is None else await _relay(scope, user, body)
+        )
         headers = [(name.encode(), value.encode()) for name, value in answer["headers"].items()]
         await send({"type": "http.response.start", "status": answer["status"], "headers": headers})
         await send({"type": "http.response.body", "body": base64.b64decode(answer["body"])})
@@ -67,7 +69,11 @@ async def _relay(scope: _Fields, user: ConsoleUser | None, body: bytes) -> _Fiel
         "method": scope["method"],
         "url": (path.partition(b"?")[0] + b"?" + scope["query_string"]).decode("latin-1"),
         "prefix": scope.get("root_path", ""),
-        "headers": {name.decode("latin-1"): value.decode("latin-1") for name, value in scope["headers"] if name not in _OWN_HEADERS},
+        "headers": {
+            name.decode("latin-1"): value.decode("latin-1")
+            for name, value in scope["headers"]
+            if name not in _OWN_HEADERS
+        },
         "body": base64.b64encode(body).decode(),
     }
     if user:
