@@ -17,10 +17,10 @@ func (e *entry) early() bool {
 }
 
 // tentative reports whether a crash may still lose the request of the attempt, or that of a
-// caller above it.
+// caller above it. The engine nests undos, and does not mark them.
 func (try *Attempt) tentative() bool {
 	r := try.req
-	return try.e.actor.typ.ActionsOnly && (!r.Nested() || r.Step > 1 || r.Tentative) && !try.c.session.Committed(try.e.d.At)
+	return try.e.actor.typ.ActionsOnly && (!r.Nested() || r.Step > 1 || r.Tentative || r.Undo != nil) && !try.c.session.Committed(try.e.d.At)
 }
 
 // lingerFor bounds the time for which the commit of a request waits for its outcome.

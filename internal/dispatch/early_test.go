@@ -2,6 +2,7 @@ package dispatch_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/url"
@@ -49,6 +50,11 @@ func (q *Quick) Do(ctx context.Context, script string) (int, error) {
 		return pawl.Call(ctx, plain, (*Plain).Touch, pawl.None{})
 	case 'T':
 		return pawl.TailCall(ctx, plain, (*Plain).Touch, pawl.None{})
+	case 'e': // the error of the callee is caught
+		_, _ = pawl.Call(ctx, other, (*Quick).Do, script[1:])
+	case 'u': // the undo is nested in the first caller
+		_, _ = pawl.Call(ctx, other, (*Quick).Do, "", pawl.Once("once"), pawl.Undo(pawl.Actor[*Quick]("first"), (*Quick).Do, script[1:]))
+		return 0, errors.New("undo it")
 	case 'a':
 		return pawl.Act(ctx, "act", func(context.Context) (int, error) { q.runs("action"); return 0, nil })
 	}
@@ -78,6 +84,7 @@ func TestFlushesOfACall(t *testing.T) {
 		{"p", "quick:0 plain:1 answer:2", "quick:1 plain:1 answer:2"},
 		{"cp", "quick:0 quick:0 plain:1 answer:2", "quick:1 quick:1 plain:1 answer:2"},
 		{"ctp", "quick:0 quick:0 quick:0 plain:1 answer:2", "quick:1 quick:1 quick:2 plain:2 answer:3"},
+		{"eup", "quick:0 quick:0 quick:0 quick:0 plain:1 answer:2", "quick:1 quick:1 quick:1 quick:1 plain:1 answer:2"},
 		{"T", "quick:0 plain:1 answer:2", "quick:1 plain:2 answer:3"},
 		{"a", "quick:0 action:1 answer:2", "quick:1 action:1 answer:2"},
 	} {
