@@ -1,6 +1,6 @@
 // Mistakes that the type checker must refuse. This file is checked, and never run.
 
-import { act, Actor, ask, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
+import { act, Actor, ask, defer, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
 
 export class Shop extends Actor {
   seats = map<number>()
@@ -59,6 +59,16 @@ export class Talk extends Actor {
     follow(Talk.ref('t').speak)
     return 0
   }
+}
+
+export class Turn extends Actor {
+  send(): void {
+    defer(this.ended)
+    // @ts-expect-error: a deferred method has no input of its own
+    defer(this.say)
+  }
+  ended(_end: Answer<void>): void {}
+  say(_text: string): void {}
 }
 
 export class Ticket extends Actor {
