@@ -91,6 +91,7 @@ func cancels() []*Program {
 		}, undo("card"), act("card"), result("card", "ok"), once("keep", "b", "add", val("k")), await(intoY), end(val("kept"))),
 		flow(&Program{
 			Name: "stop-retry", About: "a method that answers a cancel with a retry ends", Failures: 2, Operator: []Act{stop},
+			Detects: spec.StopAllowsRetry,
 			Check: func(f Final) string {
 				if f.State("a") == Canceled {
 					return "the method has run again after the cancel"

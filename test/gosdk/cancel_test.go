@@ -218,3 +218,27 @@ func TestCancelRejects(t *testing.T) {
 		}
 	})
 }
+
+// endlessTalk is a later release of Talk, which lacks the deferred method.
+type endlessTalk struct {
+	busy pawl.Value[bool]
+}
+
+func (*endlessTalk) ActorType() string { return "Talk" }
+
+func (t *endlessTalk) Heard(ctx context.Context, r pawl.Result[string]) (string, error) {
+	t.busy.Set(ctx, false)
+	return r.Get()
+}
+
+func TestCheckKnowsDeferredMethods(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		err := pawl.Tell(hostTalk(w), talk, (*Talk).Turn, "ask")
+		w.Advance(time.Hour)
+		if err := errors.Join(err, w.Check(func(app *pawl.App) { pawl.Register[Talk](app) })); err != nil {
+			w.Fatal(err)
+		}
+		wantMisfits(w, w.Check(func(app *pawl.App) { pawl.Register[endlessTalk](app) }), "Talk.Ended is gone, but is named in a deferred method")
+	})
+}
