@@ -14,7 +14,7 @@ import (
 func (w *World) view(id engine.ID, want engine.Status, why string) (in engine.Info) {
 	w.Helper()
 	op := w.nodes[len(w.nodes)-1].Session().Operator()
-	pattern := regexp.MustCompile("^" + regexp.MustCompile("@").ReplaceAllString(why, `\d\d:\d\d:\d\d`) + "$")
+	pattern := regexp.MustCompile("^" + regexp.MustCompile("@").ReplaceAllString(why, `\d\d:\d\d:\d\d [\w+-]+`) + "$")
 	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
 		var err error
 		if in, err = op.Invocation(w.ctx, id); err == nil && in.Status == want && pattern.MatchString(in.Why) {
