@@ -20,7 +20,7 @@ import (
 // Answer answers the open question of an actor that has the given name, and returns when the
 // answer is committed. It returns [ErrNotFound] if there is none, and [ErrKeyReused] if there are
 // several. A sender that may repeat its answer, such as a webhook or a web page, must use
-// [AnswerID]: by then, the name may be that of a later question.
+// [AnswerID] or [Offer]: by then, the name may be that of a later question.
 func Answer[A any](ctx context.Context, of Ref[A], name string, answer any) error {
 	op, b, err := answerer(ctx, answer)
 	if err != nil {

@@ -42,6 +42,8 @@ var decoders sync.Map
 func knowAnswerOf(argument reflect.Type) {
 	if r, ok := reflect.TypeAssert[answered](reflect.New(argument)); ok {
 		exactjson.Schema(r.answerType())
+	} else if r := resultIn(argument); r != nil {
+		exactjson.Schema(r.answerType())
 	}
 }
 

@@ -65,7 +65,7 @@ func (o AskOption) tellOption(c dispatch.Call) dispatch.Call {
 // request, or after the end of its delay. That holds over tail calls and restarts.
 func Within(d time.Duration) AskOption { return AskOption{max(d, 1)} }
 
-// Question is a question that a method has opened with [Ask]. It is valid until the method ends.
+// Question is a question that a method has opened with [Ask] or [Delegate]. It is valid until the method ends.
 type Question[T any] struct {
 	app *App
 	q   *dispatch.Question
@@ -77,6 +77,7 @@ func (q *Question[T]) Err() error { return q.err }
 
 // ID returns the id for [AnswerID] and [AnswerLink], or "" if Ask has failed. It cannot be guessed.
 // An action or a tell can give it away: the question is committed before either begins.
+// For a delegate it is the id of its invocation.
 func (q *Question[T]) ID() string {
 	if q.q == nil {
 		return ""
@@ -103,6 +104,13 @@ func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 // on disk, for seconds or months. Its callers go on waiting, and take memory: begin long flows
 // with [Tell]. The method must return the results of OnAnswer unchanged.
 func OnAnswer[A, T, Out any](ctx context.Context, q *Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
+	if q.q != nil && q.q.IsDelegate() {
+		r, wait, err := prepareJoin(ctx, "OnAnswer", []*Question[T]{q}, m)
+		if err == nil {
+			err = r.tail(ctx, None{}, wait)
+		}
+		return out, err
+	}
 	o, err := stepOrigin(ctx, "OnAnswer")
 	if err = cmp.Or(q.err, err); err != nil {
 		return out, err
@@ -114,11 +122,12 @@ func OnAnswer[A, T, Out any](ctx context.Context, q *Question[T], m func(A, cont
 	return out, err
 }
 
-// Result is the argument of the method that [OnAnswer] continues with. Err is [ErrExpired], or
-// [ErrBadPayload] for an answer that is no T.
+// Result is the argument of the method that [OnAnswer] or [OnAny] continues with. Err is [ErrExpired],
+// [ErrCanceled], the error of a delegate, or [ErrBadPayload] for an answer that is no T.
 type Result[T any] struct {
-	Value T     `json:"value"`
-	Err   error `json:"-"`
+	Value T      `json:"value"`
+	Err   error  `json:"-"`
+	Name  string `json:"name,omitempty"` // of the question or delegate
 }
 
 // Get returns both fields.
@@ -126,13 +135,16 @@ func (r Result[T]) Get() (T, error) { return r.Value, r.Err }
 
 // answered is implemented by pointers to a Result.
 type answered interface {
-	setAnswer(*App, *engine.Outcome)
+	setAnswer(app *App, name string, o *engine.Outcome)
 	answerType() reflect.Type
 }
 
 func (*Result[T]) answerType() reflect.Type { return reflect.TypeFor[T]() }
 
-func (r *Result[T]) setAnswer(app *App, o *engine.Outcome) { r.Value, r.Err = resultOf[T](app, o) }
+func (r *Result[T]) setAnswer(app *App, name string, o *engine.Outcome) {
+	r.Name = name
+	r.Value, r.Err = resultOf[T](app, o)
+}
 
 // argument decodes the argument of an attempt into the value to which in points.
 func (i *instance) argument(try *dispatch.Attempt, payload []byte, in any) error {
@@ -140,11 +152,14 @@ func (i *instance) argument(try *dispatch.Attempt, payload []byte, in any) error
 	if req.After == nil {
 		return decode(i.t.app.cfg.Codec, payload, in)
 	}
+	if j := req.After.Join; j != nil && j.All {
+		return setAnswers(i.t.app, req, in)
+	}
 	r, ok := in.(answered)
 	if !ok {
 		return errors.New("the method continues after a question, so it must take a pawl.Result")
 	}
-	r.setAnswer(i.t.app, &engine.Outcome{Value: req.Payload, Failure: req.After.Failure})
+	r.setAnswer(i.t.app, req.After.Name, &engine.Outcome{Value: req.Payload, Failure: req.After.Failure})
 	return nil
 }
 

@@ -104,6 +104,9 @@ func (t *actorType) judgeMethod(u *report.Use) string {
 	if _, ok := reflect.TypeAssert[answered](reflect.New(in)); !ok && u.Kind == report.UseAnswer {
 		return fmt.Sprintf("%s.%s must take a pawl.Result, since it is %s", t.rt.Name, u.Name, u.Where)
 	}
+	if u.Kind == report.UseAnswers && resultIn(in) == nil {
+		return fmt.Sprintf("%s.%s must take a slice of pawl.Result, since it is %s", t.rt.Name, u.Name, u.Where)
+	}
 	return t.judgeValues(u, func(b []byte) error { return decodeStrictly(t.app.cfg.Codec, args.AsValue(b), in) })
 }
 

@@ -67,6 +67,19 @@ type Invocation struct {
 	Paused   bool     // whether an operator has paused the actor
 	Missing  string   // type or method that no component has: "Order.GiveUp"
 
+	// Progress is that of a wait for several answers or for a delegate; else Total is 0.
+	Progress struct {
+		All      bool // whether it waits for all answers, or for the first
+		Total    int
+		Answered int // with a value or an error
+		Failed   int // those of them with an error
+		// Open and Failures name the questions, and up to 20 delegates each. In a list of
+		// invocations, Open has no delegates.
+		Open, Failures []Part
+	}
+	DelegateOf   string // id of the invocation that waits for this delegate, if it is one
+	DelegateName string
+
 	Form      string // "call", "nested" (a call made by a method) or "tell"
 	Step      int    // number of the step, from 1; each tail call begins a new one
 	Caller    string // id of the invocation that waits for this one, if any
@@ -86,6 +99,10 @@ type Invocation struct {
 	// Deprecated: Use Value.
 	Output json.RawMessage
 }
+
+// Part is a question or a delegate that a step waits for: its Name, and as Delegate the id of a
+// delegate's invocation.
+type Part = view.Part
 
 func invocationOf(info *engine.Info) Invocation {
 	inv := Invocation(view.Of(info)).withFormerFields(info.Request)

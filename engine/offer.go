@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"time"
 )
@@ -34,4 +35,17 @@ func (o *Offer) Check() error {
 		return &Error{Code: ErrBadMethod, Err: missing}
 	}
 	return cmp.Or(CheckNames(o.Actor, ""), CheckName("name of the offer", o.Name, KeyLimit), CheckName("key of the offer", o.Key, KeyLimit))
+}
+
+// Offers returns a page of unused offers, and the cursor of the next page; "" if there is none.
+func Offers(ctx context.Context, op Operator, q AskQuery) (page []Offer, next string, err error) {
+	q.Offers = true
+	found, next, err := op.Questions(ctx, q)
+	for i := range found {
+		if found[i].Offer == nil { // an engine of format 37, which has none
+			return nil, "", err
+		}
+		page = append(page, *found[i].Offer)
+	}
+	return page, next, err
 }

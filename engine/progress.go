@@ -86,6 +86,6 @@ func (r *Request) Replaces() ID {
 type After struct {
 	Question ID
 	Failure  *Failure // the reason why there is no answer; set by the engine
-	Name     string   // of the question or delegate that has answered; set by the engine
+	Name     string   // of the question or delegate that answers; for a Join the engine sets it
 	Join     *Join    // nil if the step waits for one question; else Question is a new id
 }

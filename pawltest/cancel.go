@@ -4,13 +4,13 @@ import "github.com/pawl-go/pawl/engine"
 
 // Cancels sets the maximum number of cancels in a schedule of [Explore]. Default 0. They are for
 // the invocations that the scenario begins with pawl.Go: each is cancelled at every step at which
-// it, or one of its callees, can fail. So prepare and check with pawl.Call, and accept both a
+// it, or one of its callees or delegates, can fail. So prepare and check with pawl.Call, and accept both a
 // result and pawl.ErrCanceled from the future.
 func Cancels(n int) Option { return optionFunc(func(c *config) { c.cancels = n }) }
 
 // cancellable returns the invocation that a cancel at a place is for, or nil. w.mu is held.
 func (w *World) cancellable(p *place) *engine.Frame {
-	if root := p.run.Root(); w.mu.futures[root.ID] {
+	if root := p.owner(); w.mu.futures[root.ID] {
 		return root
 	}
 	return nil
@@ -32,7 +32,7 @@ func (w *World) noteFutures(e *engine.Effects) {
 
 // cancel cancels the invocation of a place, while nothing runs.
 func (w *World) cancel(p *place) {
-	root := p.run.Root()
+	root := p.owner()
 	w.mu.Lock()
 	delete(w.mu.futures, root.ID)
 	w.mu.Unlock()
@@ -51,4 +51,12 @@ func (s schedule) cancels() (n int) {
 		}
 	}
 	return n
+}
+
+// owner returns the outermost caller of the invocation at a place, or the invocation whose delegate it is.
+func (p *place) owner() *engine.Frame {
+	if g := p.run.Delegation; g != nil {
+		return &engine.Frame{ID: g.For, Actor: p.run.Actor}
+	}
+	return p.run.Root()
 }

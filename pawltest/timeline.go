@@ -53,6 +53,7 @@ func (w *World) noteEffects(by *attempt, e *engine.Effects) {
 		Reminders: append([]engine.ReminderChange(nil), e.Reminders...),
 		Requests:  append([]*engine.Request(nil), e.Requests...),
 		Stops:     e.Stops,
+		Offers:    e.Offers,
 		Progress:  e.Progress,
 	}})
 }
@@ -164,6 +165,7 @@ func (e *event) sentLines(who string) []line {
 	for _, r := range e.effects.Requests {
 		lines = append(lines, line{who: who, what: sends(r)})
 	}
+	lines = append(lines, offers(who, e.effects.Offers)...)
 	for range e.effects.Stops {
 		lines = append(lines, line{who: who, what: "cancels an invocation"})
 	}
@@ -183,17 +185,35 @@ func (e *event) endLines(who string) []line {
 		lines = append(lines, line{who: who, what: sends(r)})
 	}
 	lines = append(lines, reminders(who, e.effects.Reminders)...)
+	lines = append(lines, offers(who, e.effects.Offers)...)
 	what := "returns " + result(e.outcome)
 	if t := e.outcome.Tail; t != nil {
 		what = "ends as " + call(t)
 		if t.After != nil {
-			what = "ends until the answer begins " + t.Method
+			what = "ends until " + awaited(t.After.Join) + " " + t.Method
 		}
 	}
 	if w := writes(e.effects.Writes); w != "" {
 		what += ", and records" + w
 	}
 	return append(lines, line{who: who, what: what})
+}
+
+func awaited(j *engine.Join) string {
+	switch {
+	case j == nil || j.Total == 1:
+		return "the answer begins"
+	case j.All:
+		return fmt.Sprintf("all %d answers begin", j.Total)
+	}
+	return fmt.Sprintf("the first of %d answers begins", j.Total)
+}
+
+func offers(who string, all []engine.Offer) (lines []line) {
+	for _, o := range all {
+		lines = append(lines, line{who: who, what: fmt.Sprintf("offers %q to %v%s", o.Name, o.Actor, argument(o.Value))})
+	}
+	return lines
 }
 
 func reminders(who string, changes []engine.ReminderChange) []line {
@@ -210,6 +230,9 @@ func reminders(who string, changes []engine.ReminderChange) []line {
 
 // sends returns the text for a request that was sent.
 func sends(r *engine.Request) string {
+	if r.Delegation != nil {
+		return "delegates " + call(r)
+	}
 	verb := "calls "
 	if r.Kind == engine.KindTell {
 		verb = "tells "

@@ -15,6 +15,7 @@ func TestGuides(t *testing.T) {
 	t.Run("live", func(t *testing.T) { followGuide(t, "live", "chat", "Chat") })
 	t.Run("cancel", func(t *testing.T) { followGuide(t, "cancel", "chat", "Chat") })
 	t.Run("retries", func(t *testing.T) { followGuide(t, "retries", "billing", "Customer") })
+	t.Run("many", func(t *testing.T) { followGuide(t, "many", "invoices", "Invoices") })
 }
 
 // followGuide runs a guide's script in JavaScript and Python, and its class in Java. Each must print what the guide says.

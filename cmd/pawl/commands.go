@@ -32,7 +32,7 @@ func root(shared *cli.CLI) *cobra.Command {
 		c.psCommand(), c.typesCommand(), c.eventsCommand(),
 		c.waitsCommand(), c.problemsCommand(), c.statsCommand(), c.schedulesCommand(), c.limitsCommand(),
 		c.invocationsCommand(), c.stateCommand(), c.actorsCommand(),
-		c.Watchable(c.questionsCommand()), c.replyCommand(), c.indexesCommand(), c.historyCommand(),
+		c.Watchable(c.questionsCommand()), c.replyCommand(), c.offerCommand(), c.Watchable(c.offersCommand()), c.indexesCommand(), c.historyCommand(),
 		c.drainCommand(), c.purgeCommand(), c.backupCommand(), c.restoreCommand(),
 		c.chaosCommand(), c.versionCommand(), c.manualCommand(),
 	}

@@ -223,6 +223,11 @@ func (c *commands) describe(in *v1.Invocation) {
 	}
 	line("waits for", strings.Join(in.WaitsFor, " "))
 	line("callees", strings.Join(in.Callees, " "))
+	line("unanswered", partsText(in.Progress.Open))
+	line("failed answers", partsText(in.Progress.Failures))
+	if in.DelegateOf != "" {
+		line("delegate of", in.DelegateOf+", as "+cli.Visible(in.DelegateName))
+	}
 	line("caller", in.Caller)
 	if in.Root != in.Caller {
 		line("root", in.Root)

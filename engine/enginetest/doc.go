@@ -66,6 +66,8 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Rests", rests},
 		{"Bundles", bundles},
 		{"Questions", questions},
+		{"Offers", offers},
+		{"Joins", joins},
 		{"Live", lives},
 		{"Stops", stops},
 		{"Defers", defers},

@@ -78,6 +78,8 @@ type Engine struct {
 	saver  saver
 	prover prover
 
+	askers askers // belongs to the sweep
+
 	indexer indexer
 	past    *chronicle.Chronicle // the history
 

@@ -19,6 +19,7 @@ type guarded struct {
 	f       *flow
 	members []*member     // living
 	joined  chan struct{} // closed when a component has joined; the first waiter creates it
+	swept   chan struct{} // closed when a sweep has ended; the first waiter creates it
 	seen    time.Time     // by the clock, at its last look
 	failed  error         // final
 	refused int           // length of the last record for which there was no room; 0: none since

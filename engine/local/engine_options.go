@@ -36,6 +36,8 @@ type settings struct {
 	keys            time.Duration // but for so long at least, since their idempotency keys go with them
 	bytesBoundKeys  bool          // retain_bytes was given: the default removes no key before its time
 
+	offers time.Duration // how long an offer and its key last
+
 	history      time.Duration   // after the journal, ended invocations are kept up to this age,
 	historyBytes int64           // or this size
 	vault        chronicle.Vault // nil: the history is among the files
@@ -90,6 +92,12 @@ var parameters = map[string]func(s *settings, v string) error{
 		s.keys, err = engine.ParseAge(v)
 		return err
 	},
+	"offers": func(s *settings, v string) (err error) {
+		if s.offers, err = engine.ParseAge(v); err == nil && s.offers <= 0 {
+			err = errors.New("an offer must last for some time")
+		}
+		return err
+	},
 	"retain_bytes": func(s *settings, v string) (err error) {
 		s.bytesBoundKeys = true
 		s.retainBytes, err = parseBytes(v, 0, 1<<60)
@@ -137,6 +145,7 @@ func parseURL(u *url.URL, o engine.Options) (*settings, error) {
 		cycleBytes:      32 << 20, // mapped while written; holds the largest outcome, 16 MiB
 		retain:          10 * time.Minute,
 		retainBytes:     1 << 30,
+		offers:          7 * 24 * time.Hour,
 		history:         7 * 24 * time.Hour,
 		historyBytes:    1 << 30,
 		disk:            osDisk(),

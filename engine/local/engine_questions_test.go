@@ -150,7 +150,7 @@ func (e *Engine) dumpLedger(b *strings.Builder) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if q := e.mu.f.questions; sizes[mapOpen] != q.open || sizes[mapByActor] != q.open || sizes[mapStored] != q.stored || sizes[mapRecent] != q.stored {
+	if q := e.mu.f.questions; sizes[mapOpen] != q.open+q.joins || sizes[mapByActor] != q.open+q.joins || sizes[mapStored] != q.stored || sizes[mapRecent] != q.stored {
 		panic(fmt.Sprintf("the ledger has %v, and counts %+v", sizes, q))
 	}
 }

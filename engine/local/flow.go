@@ -121,7 +121,7 @@ func newFlow(done *completed.Index) *flow {
 			paused:    map[engine.Actor]bool{},
 			tombs:     map[engine.ID]*pending{},
 			reminders: reminders{of: map[engine.Actor]map[string]*reminder{}, firings: map[reminderKey][]*pending{}},
-			questions: questions{moves: map[uint16]uint32{}, watchers: map[engine.ID][]*member{}},
+			questions: questions{moves: map[uint16]uint32{}, watchers: map[engine.ID][]*member{}, awaited: map[engine.ID]bool{}},
 			limits:    limits{overrides: map[string]engine.Override{}},
 		},
 		volatile: volatile{

@@ -96,14 +96,21 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 	if t.Generation != p.req.Generation || t.Within != p.req.Within { // a component of format 37 has made it
 		t.Generation, t.Within = p.req.Generation, p.req.Within
 	}
+	if g := p.req.Delegation; g != nil && t.Delegation == nil { // as above
+		t.Delegation = g
+	}
 	f.withdraw(p, t.After)
+	var early []kept
+	if t.After != nil && t.After.Join != nil {
+		t, early = f.openJoin(p, t)
+	}
 	sleeps := t.After != nil
 	if sleeps {
 		if k := p.keptOf(t.After.Question); k != nil && k.o != nil {
-			t, sleeps = answered(t, k.id, k.o), false
+			t, sleeps = answered(t, k.o), false
 		}
 	}
-	p.keeps, p.setback, p.begun, p.cut, p.attempts, p.lost, p.asked = nil, nil, false, false, 0, 0, at
+	p.keeps, p.setback, p.begun, p.cut, p.attempts, p.lost, p.asked = early, nil, false, false, 0, 0, at
 	p.idle, p.rests = 0, 0
 	f.list.stand(p, at)
 	f.bytes[inFlow] += len(t.Payload) - len(p.req.Payload)
@@ -252,6 +259,9 @@ func (f *flow) purge(id engine.Actor, at engine.Position) {
 	}
 	a := f.entry(id)
 	f.wipe(a)
+	if f.questions.offered {
+		f.addChore(chore{kind: actorPurged, slot: slot{actor: id}})
+	}
 	if a.component != nil && !a.component.gone {
 		a.component.handler.Forget(id)
 	}

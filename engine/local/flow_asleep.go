@@ -16,6 +16,7 @@ import (
 func (f *flow) sleep(p *pending) {
 	f.tally(p, inFlow, -1)
 	p.status, p.actor = asleep, nil
+	f.invite(p)
 	if p.nested() {
 		f.count[asleep]++
 		return

@@ -107,6 +107,7 @@ func (f *flow) park(p *pending, attempts uint32, fail *engine.Failure, when time
 func independent(r *engine.Request) *engine.Request {
 	c := *r
 	c.Caller, c.Depth, c.Kind, c.Waiter, c.Once = nil, 0, engine.KindTell, engine.ID{}, false
+	c.Delegation = nil
 	if r.Undo != nil {
 		c.Undo = &engine.Undo{Of: r.Undo.Of, Rank: r.Undo.Rank, When: r.Undo.When}
 	}

@@ -80,6 +80,9 @@ func (p *pending) callee() *pending {
 // answer sends r to the components that wait for p: its caller's component, and those
 // outside.
 func (f *flow) answer(p, parent *pending, r engine.Response) {
+	if p.req.Delegation != nil && f.importing == nil { // a copy has its result already
+		f.deliverResult(p.req, r.Outcome)
+	}
 	var told *member
 	if parent != nil && p.nested() {
 		if told = parent.component; told != nil {
@@ -139,4 +142,15 @@ func (p *pending) blockers(yield func(*pending) bool) {
 			return
 		}
 	}
+}
+
+// closed reports whether each of a cycle waits for the next, and the last for the first.
+func (f *flow) closed(cycle []*pending) bool {
+	for i, x := range cycle {
+		y := cycle[(i+1)%len(cycle)]
+		if y.parent != x && f.delegator(y) != x && !slices.Contains(slices.Collect(x.blockers), y) {
+			return false
+		}
+	}
+	return true
 }

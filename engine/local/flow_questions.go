@@ -6,8 +6,6 @@ import (
 	"encoding/binary"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -28,6 +26,13 @@ const (
 	mapRecent   = "l" // place in a list of invocations, newest first, invocation -> invocation
 	mapFailed   = "f" // type, id, stored tell that has failed -> that invocation
 	mapRuns     = "g" // invocation with a key -> generation of its next run
+
+	mapChores    = "chores"    // number -> chore
+	mapOffers    = "offers"    // type, id, name, number -> its op offer
+	mapOfferKeys = "keys"      // type, id, name, key -> number of the first offer with it
+	mapTallies   = "tallies"   // join -> joinCount
+	mapDelegates = "delegates" // join -> ids
+	mapResults   = "results"   // join, index -> name and outcome of a delegate
 )
 
 // keepAnswersFor is how long a repeated answer is recognised.
@@ -40,23 +45,54 @@ type questions struct {
 	runs         bool  // mapRuns has entries
 	due          int64 // nothing in mapDue is earlier, Unix ns; 0: it is empty
 
+	joins        int    // that are open; they do not count as questions
+	offers       int    // in mapOffers
+	offered      bool   // there has been an offer
+	done, chores uint64 // mapChores has the numbers from done to below chores
+
 	// The following fields belong to this process.
 	sweeping bool
 	added    int64                   // the earliest time that was put into mapDue since the sweep began
 	moves    map[uint16]uint32       // counts the moves of invocations into and out of the store, by stripe
 	watchers map[engine.ID][]*member // the components that wait for a stored invocation
+	awaited  map[engine.ID]bool      // the open questions for which a running attempt waits
+	nudged   []slot                  // of such questions, for the next sweep
 }
 
 func (q *questions) encode() []byte {
-	b := record.PutUint(record.PutUint(record.PutUint(nil, 3, uint64(q.open)), 4, uint64(q.stored)), 5, uint64(q.due))
-	return record.PutUint(record.PutUint(b, 6, uint64(q.failed)), 7, protowire.EncodeBool(q.runs))
+	var w record.Encoder
+	w.Uint(3, uint64(q.open))
+	w.Uint(4, uint64(q.stored))
+	w.Uint(5, uint64(q.due))
+	w.Uint(6, uint64(q.failed))
+	w.Flag(7, q.runs)
+	w.Uint(8, uint64(q.joins))
+	w.Uint(9, uint64(q.offers))
+	w.Flag(10, q.offered)
+	w.Uint(11, q.done)
+	w.Uint(12, q.chores)
+	return w.Buf
 }
 
 func (q *questions) decode(b []byte) error {
-	x, err := record.DecodeIDOp(b)
-	q.open, q.stored, q.due, q.failed = int(x.Nums[3]), int(x.Nums[4]), int64(x.Nums[5]), int(x.Nums[6])
-	q.runs = x.Nums[7] != 0
-	return err
+	var n [13]uint64
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if int(d.Field) < len(n) {
+			n[d.Field] = d.Num
+		}
+	}
+	q.open, q.stored, q.due, q.failed, q.runs = int(n[3]), int(n[4]), int64(n[5]), int(n[6]), n[7] != 0
+	q.joins, q.offers, q.offered, q.done, q.chores = int(n[8]), int(n[9]), n[10] != 0, n[11], n[12]
+	return d.Err
+}
+
+// count returns the number that an open question is among.
+func (q *questions) count(a *engine.Ask) *int {
+	if a.Name == "" {
+		return &q.joins
+	}
+	return &q.open
 }
 
 func idKey(id engine.ID) string { return numberKey(id.Hi) + numberKey(id.Lo) }
@@ -115,7 +151,7 @@ func (f *flow) openQuestion(x *record.ProgressOp) {
 	var w record.Encoder
 	w.ProgressBody(x)
 	a := x.Ask()
-	f.questions.open++
+	*f.questions.count(&a)++
 	f.book(mapOpen, idKey(a.ID), w.Buf)
 	f.book(mapByActor, byActorKey(&a), []byte(idKey(a.ID)))
 	if !a.Expires.IsZero() {
@@ -131,7 +167,10 @@ func (f *flow) closeQuestions(p *pending, which func(engine.ID) bool) {
 			rest = append(rest, a)
 			continue
 		}
-		f.questions.open--
+		*f.questions.count(&a)--
+		if delete(f.questions.awaited, a.ID); a.Name == "" {
+			f.addChore(chore{kind: joinClosed, join: a.ID})
+		}
 		f.book(mapOpen, idKey(a.ID), nil)
 		f.book(mapByActor, byActorKey(&a), nil)
 		if !a.Expires.IsZero() {
@@ -141,22 +180,29 @@ func (f *flow) closeQuestions(p *pending, which func(engine.ID) bool) {
 	p.owed = &owed{p.undos(), rest}
 }
 
-// withdraw closes the questions of a step that ends, but for one that the next step waits for.
+// withdraw closes the questions of a step that ends, but for those that the next step waits for.
 func (f *flow) withdraw(p *pending, but *engine.After) {
 	if p.owed != nil {
-		f.closeQuestions(p, func(id engine.ID) bool { return but == nil || id != but.Question })
+		f.closeQuestions(p, func(id engine.ID) bool { return !waitsFor(but, id) })
 	}
 }
 
 // reply applies the op reply: the question has an answer, or has expired.
 func (f *flow) reply(p *pending, x *record.ProgressOp, at engine.Position) {
-	f.closeQuestions(p, func(id engine.ID) bool { return id == x.ID })
-	if x.Out.Failure == nil {
+	joined := p.join() != nil && x.ID == p.req.After.Question
+	f.closeQuestions(p, func(id engine.ID) bool { return id == x.ID || joined })
+	if x.Out.Failure == nil && !joined {
 		f.book(mapAnswered, idKey(x.ID), digest(x.Out.Value))
 		f.bookDue(x.When.Add(keepAnswersFor), x.ID, mapAnswered)
 	}
+	if p.join() != nil && !joined {
+		f.answerPart(p, x, at)
+		return
+	}
 	if p.status == asleep {
-		p.req = answered(p.req, x.ID, &x.Out)
+		if p.req, p.keeps = answered(p.req, &x.Out), nil; joined {
+			p.req.After.Name = x.Name
+		}
 		p.timing.entered = record.Nanos(x.When)
 		f.rouse(p, at)
 		f.deliver(p)
@@ -169,9 +215,9 @@ func (f *flow) reply(p *pending, x *record.ProgressOp, at engine.Position) {
 }
 
 // answered returns a step that waits for a question, with the question's outcome.
-func answered(r *engine.Request, question engine.ID, o *engine.Outcome) *engine.Request {
-	c := *r
-	c.Payload, c.After = o.Value, &engine.After{Question: question, Failure: o.Failure}
+func answered(r *engine.Request, o *engine.Outcome) *engine.Request {
+	c, after := *r, *r.After
+	c.Payload, c.After, after.Failure = o.Value, &after, o.Failure
 	return &c
 }
 

@@ -51,6 +51,10 @@ func (f *flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 			f.remind(&c, at)
 		}
 		return err
+	case record.OpOffer:
+		return f.replayOffer(b)
+	case record.OpBooked:
+		return f.replayBooked(b)
 	case record.OpOverride:
 		return f.limits.replay(b)
 	case record.OpLost:
@@ -203,6 +207,8 @@ func (f *flow) replayIDOp(op protowire.Number, b []byte, at engine.Position) err
 		f.settle(p)
 	case op == record.OpStored && p.status == failed:
 		f.storeAway(p)
+	case op == record.OpStored && p.status == asleep:
+		f.sleepOn(p)
 	case op == record.OpDue && p.status == scheduled:
 		f.arrive(p, at)
 	case op == record.OpPostponed && p.status == inFlow:

@@ -73,7 +73,9 @@ func (p *pending) brief(now time.Time) engine.Info {
 		in.Status, in.GivenUp = engine.StatusParked, p.status == parked
 		in.Began, in.Ran = p.end.Began(), p.end.Ran
 	case asleep:
-		if in.Status = engine.StatusWaiting; len(p.asks()) > 0 {
+		if in.Status = engine.StatusWaiting; p.join() != nil {
+			in.Tally = p.tally()
+		} else if len(p.asks()) > 0 {
 			in.Question = &p.asks()[0]
 		}
 	case ended:

@@ -31,6 +31,9 @@ const pageBytes = 4 << 20
 
 // Questions implements engine.Operator.
 func (o operator) Questions(ctx context.Context, q engine.AskQuery) (page []engine.Ask, next string, err error) {
+	if q.Offers {
+		return o.e.listOffers(ctx, &q)
+	}
 	if !q.Question.IsZero() {
 		a, err := o.e.question(idKey(q.Question))
 		if a == nil || !q.Selects(a) {
@@ -61,6 +64,9 @@ func (o operator) Questions(ctx context.Context, q engine.AskQuery) (page []engi
 func (o operator) Reply(ctx context.Context, id engine.ID, answer []byte) error {
 	o, answer = o.as(ctx), bytes.Clone(answer) // the flow keeps the answer
 	at, err := o.close(idKey(id), func(a *engine.Ask) (engine.Outcome, error) {
+		if a.Name == "" { // only the sweep answers a join
+			return engine.Outcome{}, engine.NoQuestion(id.String())
+		}
 		return engine.Outcome{Value: answer}, a.Check(answer)
 	})
 	if err != nil {
@@ -110,31 +116,38 @@ func expired(a *engine.Ask) (engine.Outcome, error) {
 	return engine.Outcome{Failure: fail}, nil
 }
 
-// sweepIfDue begins a sweep if a question or an answer is due. The sweep has a goroutine of
+// sweepIfDue begins a sweep if there are chores, or a question or an answer is due. The sweep has a goroutine of
 // its own, since the store may be in another system. mu is held.
 func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	q := &e.mu.f.questions
-	if q.due == 0 || q.sweeping || e.mu.closing {
+	if q.due == 0 && !q.hasChores() || q.sweeping || e.mu.closing {
 		return never, nil
 	}
-	if wait := time.Duration(q.due - record.Nanos(now)); wait > 0 {
+	if wait := time.Duration(q.due - record.Nanos(now)); wait > 0 && !q.hasChores() {
 		return wait, nil
 	}
 	q.sweeping, q.added = true, 0
 	from := q.due
 	e.owned.Go(func() {
-		next, err := e.sweep(from, now)
+		next, err := from, e.doChores() // first, so that an offer which has come in time counts
+		if err == nil && from != 0 && from <= record.Nanos(now) {
+			next, err = e.sweep(from, now)
+		}
 		if err != nil {
 			next = from
 			select {
 			case <-e.quit:
 			case <-time.After(lookEvery):
-				e.again.Warn("local engine: questions expire late", "dir", e.set.dir, "error", err)
+				e.again.Warn("local engine: offers, waits for many and the expiry of questions are late", "dir", e.set.dir, "error", err)
 			}
 		}
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		q.sweeping, q.due = false, sooner(next, q.added)
+		if e.mu.swept != nil {
+			close(e.mu.swept)
+			e.mu.swept = nil
+		}
 		e.wakeClock()
 	})
 	return never, nil
@@ -159,6 +172,8 @@ func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 			_, err = o.locked(func(*flow) (engine.Position, error) {
 				return e.stopDue(engine.Stop{ID: id, Reason: string(c.Value[len(dueStop):])}, time.Unix(0, due))
 			})
+		case namesOffer(c.Value):
+			err = sweeper{o}.lapseOffer(c, id.Lo)
 		default:
 			_, err = o.locked(func(*flow) (engine.Position, error) {
 				return e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: id, Due: time.Unix(0, due)})
@@ -174,7 +189,7 @@ func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 // purgeAsleep cancels the invocations whose next step waits for an answer on an actor. mu is
 // held, and released meanwhile.
 func (e *Engine) purgeAsleep(ctx context.Context, id engine.Actor) error {
-	for q := (engine.AskQuery{Type: id.Type, ID: id.ID}); e.mu.f.questions.open > 0 && id.Check() == nil; {
+	for q := (engine.AskQuery{Type: id.Type, ID: id.ID, Joins: true}); e.mu.f.questions.open+e.mu.f.questions.joins > 0 && id.Check() == nil; {
 		e.mu.Unlock()
 		page, next, err := operator{e: e}.Questions(ctx, q)
 		e.mu.Lock()

@@ -112,6 +112,23 @@ func goldenRecords() map[string][]byte {
 		w.Advanced(caller.Actor, "r", when, when)
 	})
 	add("paused", func(w *record.Encoder) { w.Paused(caller.Actor, true) })
+	add("offer", func(w *record.Encoder) {
+		w.Offer(&engine.Offer{Actor: caller.Actor, Name: "q", Key: "k", Value: []byte("v"), Made: when, Expires: when})
+	})
+	add("booked", func(w *record.Encoder) {
+		c := chore{kind: delegateEnded, slot: slot{caller.Actor, "q"}, join: caller.ID, delegate: full.ID, index: 3, failed: true, text: "n"}
+		w.Booked(&record.BookedOp{Entries: []record.Entry{{Map: "m", Key: "k", Value: []byte("v")}, {Map: "m", Key: "gone"}}, Done: 2, Chore: c.encode()})
+	})
+	add("request delegate", func(w *record.Encoder) {
+		r := *caller
+		r.Delegation = &engine.Delegation{For: full.ID, Join: caller.ID, Name: "n", Index: 3}
+		w.Request(&r, engine.ID{}, false)
+	})
+	add("outcome join", func(w *record.Encoder) {
+		next := caller.Tail(caller.Actor, "Next", nil, false)
+		next.After = &engine.After{Question: full.ID, Name: "n", Join: &engine.Join{All: true, Total: 2, Questions: []engine.Part{{ID: full.ID, Name: "q", Index: 1}}, Delegates: []engine.ID{full.ID}}}
+		w.Outcome(record.OpOutcome, &record.Ending{ID: caller.ID, Step: 1, Outcome: &engine.Outcome{Tail: next}, Ended: when})
+	})
 	add("purged", func(w *record.Encoder) { w.Purged(caller.Actor) })
 	return records
 }

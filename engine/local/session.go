@@ -173,7 +173,7 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*pending, error
 			return nil, overloaded(r, a.line.Len(), s.e.set.Mailbox, "for the actor")
 		}
 	}
-	return nil, s.e.roomFor(ef.Requests)
+	return nil, cmp.Or(s.e.roomFor(ef.Requests), s.e.roomForOffers(ef.Offers))
 }
 
 func overloaded(r *engine.Request, n, limit int, where string) error {
@@ -199,6 +199,9 @@ func (s *session) apply(p *pending, by engine.Attempt, ef *effects, at engine.Po
 			f.seen++
 			f.remind(&ef.Reminders[i], at)
 		}
+	}
+	for i := range ef.Offers {
+		f.offer(&ef.Offers[i])
 	}
 	if ef.late != nil {
 		f.putOff(ef.late, at)
@@ -329,7 +332,7 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*pending, erro
 func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *record.Ending, w *record.Encoder) (engine.Position, error) {
 	e := s.e
 	takeBack(x, p, true)
-	unheard := x.Outcome.Failure != nil && (p.req.Kind == engine.KindTell || p.req.Undo != nil)
+	unheard := x.Outcome.Failure != nil && (p.req.Kind == engine.KindTell || p.req.Undo != nil) && p.req.Delegation == nil
 	if f := x.Outcome.Failure; unheard && p.req.Tracked {
 		unheard = f.Kind != engine.FailureApp || f.Code == ""
 	}
@@ -471,6 +474,9 @@ func (s *session) Detach(id engine.ID) {
 	p := s.e.mu.f.reqs[id]
 	if p == nil || s.m.gone {
 		s.e.mu.f.questions.unwatch(id, s.m)
+		if !s.m.gone {
+			delete(s.e.mu.f.questions.awaited, id)
+		}
 		return
 	}
 	p.unwait(s.m)

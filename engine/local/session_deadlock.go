@@ -13,6 +13,8 @@ import (
 //
 //   - from each caller in the flow to its callees in the flow, and from an
 //     invocation to the detached calls that it waits for (pending.child);
+//   - from a step in memory that cannot go on without a delegate to that delegate, if it is
+//     the new request or waits for it;
 //   - from each request to those that hold its actor and are not its ancestors.
 //
 // A request in the rest of a line is behind those that hold the actor, and all
@@ -26,7 +28,7 @@ import (
 // request at step 1 that has not begun is answered ErrDeadlock; if there is
 // none, the youngest later step is parked. mu is held.
 func (e *Engine) searchDeadlock(p *pending) {
-	if p.parent == nil || p.status != inFlow {
+	if p.parent == nil && p.req.Delegation == nil || p.status != inFlow {
 		return
 	}
 	if top, ok := p.actor.line.Top(); ok && top == p {
@@ -95,7 +97,7 @@ func (e *Engine) cycle(p *pending) []*pending {
 		if c == nil {
 			return nil
 		}
-		if e.mu.awaitLate(); closed(c) {
+		if e.mu.awaitLate(); e.mu.f.closed(c) {
 			return c
 		}
 	}
@@ -109,8 +111,9 @@ func (e *Engine) search(p *pending) []*pending {
 		from int // the step that waits for it
 	}
 	steps, seen := []step{{p, -1}}, map[*pending]bool{}
+	delegates := e.mu.f.delegatesAbove(p)
 	for i := 0; i < len(steps); i++ {
-		for y := range e.waitsFor(steps[i].pending) {
+		for y := range e.waitsFor(steps[i].pending, delegates[steps[i].pending]) {
 			if y == p {
 				var cycle []*pending
 				for ; i >= 0; i = steps[i].from {
@@ -128,20 +131,13 @@ func (e *Engine) search(p *pending) []*pending {
 	return nil
 }
 
-// closed reports whether each of a cycle waits for the next, and the last for the first.
-func closed(cycle []*pending) bool {
-	for i, x := range cycle {
-		y := cycle[(i+1)%len(cycle)]
-		if y.parent != x && !slices.Contains(slices.Collect(x.blockers), y) {
-			return false
-		}
-	}
-	return true
-}
-
-// waitsFor yields the requests that p waits for, with rests in between. mu is held.
-func (e *Engine) waitsFor(p *pending) iter.Seq[*pending] {
+// waitsFor yields the requests that p waits for, with rests in between, and first its delegate unless that is
+// nil. mu is held.
+func (e *Engine) waitsFor(p, delegate *pending) iter.Seq[*pending] {
 	return func(yield func(*pending) bool) {
+		if delegate != nil && !yield(delegate) {
+			return
+		}
 		for b := range p.blockers {
 			if !yield(b) {
 				return

@@ -23,6 +23,9 @@ type effects struct {
 }
 
 func (e *Engine) effectsOf(ef *engine.Effects) effects {
+	if len(ef.Offers) > 0 {
+		ef = e.stampOffers(ef)
+	}
 	x := effects{Effects: ef, fingers: fingerprintsOf(ef.Requests)}
 	if slices.ContainsFunc(ef.Requests, func(r *engine.Request) bool { return !r.NotBefore.IsZero() }) {
 		x.now = e.set.Now()
@@ -72,6 +75,9 @@ func (ef *effects) valueBytes(o *engine.Outcome) int {
 	for i := range ef.Reminders {
 		n += len(ef.Reminders[i].Payload)
 	}
+	for i := range ef.Offers {
+		n += len(ef.Offers[i].Value)
+	}
 	for _, r := range ef.Requests {
 		n += len(r.Payload)
 	}
@@ -108,6 +114,9 @@ func writeEffects(w *record.Encoder, by engine.ID, e *effects) {
 	}
 	for i := range e.Reminders {
 		w.Reminder(&e.Reminders[i])
+	}
+	for i := range e.Offers {
+		w.Offer(&e.Offers[i])
 	}
 	for _, r := range e.Requests {
 		w.Request(r, by, isScheduled(r, e.now))

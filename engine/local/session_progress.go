@@ -37,6 +37,9 @@ func (e *Engine) writeProgress(w *record.Encoder, p *pending, by engine.Attempt,
 		case answer != nil:
 			k.answers = append(k.answers, engine.Response{ID: a.ID, Outcome: answer.o, At: answer.at})
 		case p.openAsk(a.ID) != nil:
+			if g.Waits {
+				e.mu.f.await(a)
+			}
 		case len(p.asks()) >= engine.OpenLimit:
 			return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: ask each in an invocation of its own", len(p.asks()))}
 		default:

@@ -98,6 +98,9 @@ func (s *session) Await(waits []engine.ListedWait) error {
 		if w.Nested && s.answerParked(w.ID) || mutant.Is(mutant.WaitsForgotten) {
 			continue
 		}
+		if err := s.e.awaitAnswer(w.ID); err != nil {
+			return err
+		}
 		if err := s.Attach(w.ID); err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return err
 		} else if err != nil && mutant.Is(mutant.NotFoundAtOnce) {

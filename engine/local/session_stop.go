@@ -85,11 +85,18 @@ func (e *Engine) spread(p *pending) error {
 		return err
 	}
 	p.interrupt()
-	if asks := p.asks(); len(asks) > 0 {
-		var replies []*record.ProgressOp
-		for i := range asks {
-			replies = append(replies, e.canceledReply(&asks[i], m))
+	if p.join() != nil {
+		if err := e.stopJoin(p, m.Reason); err != nil {
+			return err
 		}
+	}
+	var replies []*record.ProgressOp
+	for _, a := range p.asks() {
+		if a.Name != "" { // a join waits for the answers of the cancelled
+			replies = append(replies, e.canceledReply(&a, m))
+		}
+	}
+	if replies != nil {
 		if _, err := e.recordProgress(nil, record.OpReply, replies...); err != nil {
 			return err
 		}
@@ -142,7 +149,7 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 		return nil, &engine.Error{Code: engine.ErrBadMethod, Err: err}
 	}
 	_, err = o.locked(look)
-	for q, more := (engine.AskQuery{Type: a.Type, ID: a.ID}), true; more && err == nil; more = q.From != "" {
+	for q, more := (engine.AskQuery{Type: a.Type, ID: a.ID, Joins: true}), true; more && err == nil; more = q.From != "" {
 		var page []engine.Ask
 		page, q.From, err = o.Questions(ctx, q)
 		for i := range page {

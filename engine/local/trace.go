@@ -132,7 +132,7 @@ func (x *traced) op(op protowire.Number, b []byte) error {
 		}
 		x.add(e)
 		return nil
-	case record.OpIndexed, record.OpStored, record.OpGuard:
+	case record.OpIndexed, record.OpStored, record.OpGuard, record.OpOffer, record.OpBooked:
 		return nil
 	case record.OpSession:
 		var s record.SessionOp
@@ -234,6 +234,11 @@ func (x *traced) outcome(op protowire.Number, b []byte) error {
 			return err
 		}
 		o.Out.Tail = t.Request
+		if after := t.Request.After; after != nil && after.Join != nil { // to the rules, a join is one question
+			ask := x.about(trace.Ask, o.ID)
+			ask.Callee = after.Question.String()
+			x.add(ask)
+		}
 	}
 	e := x.about(trace.Outcome, o.ID)
 	if op == record.OpEnding {
@@ -361,6 +366,9 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 	}
 	if kind == "" || op == record.OpResult && !p.Due.IsZero() {
 		kind = trace.Note
+	}
+	if by := x.f.reqs[p.Invocation]; op == record.OpReply && by != nil && by.join() != nil && by.req.After.Question != p.ID {
+		kind = trace.Note // of a question of the join
 	}
 	e := x.about(kind, p.Invocation)
 	e.Callee, e.Name = p.ID.String(), trace.Text(p.Name)

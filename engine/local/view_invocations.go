@@ -19,6 +19,11 @@ func (o operator) Invocations(ctx context.Context, q engine.Query) iter.Seq2[eng
 	return func(yield func(engine.Info, error) bool) {
 		left, more := q.Limit, true
 		err := o.e.eachWithStored(ctx, &q, func(in *engine.Info) bool {
+			if err := o.e.addDelegates(in, false); err != nil {
+				yield(engine.Info{}, err)
+				more = false
+				return false
+			}
 			left--
 			more = yield(*in, nil) && left != 0
 			return more
@@ -74,6 +79,9 @@ func (e *Engine) each(ctx context.Context, q *engine.Query, give func(*engine.In
 func (o operator) Invocation(_ context.Context, id engine.ID) (engine.Info, error) {
 	e := o.e
 	if in, ok, err := e.knownOne(id); ok || err != nil {
+		if err == nil {
+			err = e.addDelegates(&in, true)
+		}
 		return in, err
 	}
 	at, err := e.findEnded(id)

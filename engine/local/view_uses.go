@@ -61,6 +61,8 @@ func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
 			s.Add(report.UseType, x.Actor.Type, "", nil)
 		}
 	case r.Actor.Type != s.typ || engine.Method{Name: r.Method}.Internal():
+	case r.After != nil && r.After.Join != nil && r.After.Join.All:
+		s.Add(report.UseAnswers, r.Method, fmt.Sprintf("the step after a wait for many of %v", r.Actor), nil)
 	case r.After != nil:
 		s.Add(report.UseAnswer, r.Method, fmt.Sprintf("the step after a question of %v", r.Actor), nil)
 	default:

@@ -15,6 +15,7 @@ func TestResumeFlows(t *testing.T) {
 			t.Run("undo/"+loss+"/"+ending, func(t *testing.T) { perform(t, ending, undoOverRestart(lose)) })
 		}
 		t.Run("answer/"+ending, func(t *testing.T) { perform(t, ending, answerOverRestart) })
+		t.Run("offer/"+ending, func(t *testing.T) { perform(t, ending, offerOverRestart) })
 	}
 }
 
@@ -46,6 +47,19 @@ func answerOverRestart(s *stage) {
 	op, _ := s.operator()
 	s.must(engine.ReplyByName(s.Context(), op, actorA, "q", []byte("yes")))
 	s.restart()
+	s.is(s.Wait(p), "yes")
+	s.Expect("asked")
+}
+
+// The next server learns from the listing that a method waits, so its question takes an offer.
+func offerOverRestart(s *stage) {
+	s.On("A.wait", enginetest.AwaitAnswer)
+	s.Node()
+	p := s.client.Start("A/a", "wait", "")
+	s.Hear("asked")
+	s.settle()
+	s.restart()
+	s.client.Offer("yes", "")
 	s.is(s.Wait(p), "yes")
 	s.Expect("asked")
 }

@@ -14,11 +14,12 @@ type UseKind string
 
 // The kinds of names.
 const (
-	UseCell   UseKind = "cell"
-	UseMap    UseKind = "map"
-	UseMethod UseKind = "method"
-	UseAnswer UseKind = "answer" // a method that continues after a question
-	UseType   UseKind = "type"
+	UseCell    UseKind = "cell"
+	UseMap     UseKind = "map"
+	UseMethod  UseKind = "method"
+	UseAnswer  UseKind = "answer"  // a method that continues after a question
+	UseAnswers UseKind = "answers" // a method that continues with all answers of a wait for many
+	UseType    UseKind = "type"
 )
 
 // Use is a name in the recorded data of an actor type, with some of its values.

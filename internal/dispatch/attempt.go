@@ -40,6 +40,8 @@ type Attempt struct {
 		last  map[*engine.Request]bool // those of them with Call.WithOutcome
 		stops []engine.Stop            // they leave with the outcome too
 		rems  []engine.ReminderChange  // recorded with the outcome, or at Sync
+
+		extras *extras // nil for none
 	}
 	over     atomic.Bool              // mu.err is set
 	repeats  atomic.Bool              // it has recorded something that another attempt would do again

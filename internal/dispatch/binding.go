@@ -171,6 +171,7 @@ type Tail struct {
 	// After is a question of the attempt. The next step, on the same actor, has its answer as the
 	// payload, and the actor is free until then.
 	After  engine.ID
+	Join   *Join          // is After for several questions, or for delegates
 	Labels *engine.Labels // nil: those of the present step
 }
 

@@ -138,6 +138,9 @@ func (try *Attempt) collect(o *engine.Outcome) *engine.Failure {
 	try.mu.Lock()
 	defer try.mu.Unlock()
 	try.eff = engine.Effects{Writes: writes, Reminders: try.mu.rems, Requests: try.mu.held, Stops: try.mu.stops}
+	if f := try.collectExtras(); f != nil {
+		return f
+	}
 	return try.checkSize(o)
 }
 
@@ -159,6 +162,9 @@ func (try *Attempt) checkSize(o *engine.Outcome) *engine.Failure {
 	}
 	for _, r := range try.eff.Requests {
 		total += len(r.Payload)
+	}
+	for i := range try.eff.Offers {
+		total += len(try.eff.Offers[i].Value)
 	}
 	for i := range try.eff.Reminders {
 		total += len(try.eff.Reminders[i].Payload)

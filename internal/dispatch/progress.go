@@ -11,8 +11,9 @@ import (
 
 // progress is the state of an attempt that has actions or questions. Component.mu guards it.
 type progress struct {
-	named map[engine.ID]bool // the actions and questions so far; true for a question that is recorded
-	size  int                // of the results
+	named map[engine.ID]bool   // the actions and questions so far
+	asked map[engine.ID]string // the questions that are recorded, with their names
+	size  int                  // of the results
 	// unsure holds the results that were sent lazily, and may not be recorded.
 	unsure    []engine.Result
 	canceled  chan struct{} // closed by a cancel, and when an operator has ended the invocation
@@ -68,7 +69,7 @@ func (try *Attempt) name(what, name string, m engine.Made) (engine.Made, error) 
 	case m.Result != nil:
 		g.size += len(m.Result.Value)
 	}
-	g.named[m.ID] = false
+	g.named[m.ID] = true
 	return m, try.overruled()
 }
 

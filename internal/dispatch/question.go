@@ -11,8 +11,9 @@ import (
 // Question is a question that an attempt has asked: the rule ask. The step waits for the answer
 // with Wait, or ends with a Tail that has After set.
 type Question struct {
-	try *Attempt
-	ask engine.Ask
+	try      *Attempt
+	ask      engine.Ask
+	delegate *engine.Request // nil unless it is one: then ask has only its id and name
 }
 
 // Ask records a question, unless an earlier attempt has. It expires after within, if that is
@@ -23,7 +24,7 @@ func (try *Attempt) Ask(_ context.Context, name string, subject, example []byte,
 	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
 		return nil, err
 	}
-	q := &Question{try, engine.Ask{
+	q := &Question{try: try, ask: engine.Ask{
 		ID: m.ID, Name: name, Invocation: r.ID, Actor: r.Actor, Method: r.Method, Subject: subject, Example: example, Asked: time.Now(),
 	}}
 	if within > 0 {
@@ -34,7 +35,11 @@ func (try *Attempt) Ask(_ context.Context, name string, subject, example []byte,
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	try.progress.Load().named[m.ID] = true
+	g := try.progress.Load()
+	if g.asked == nil {
+		g.asked = map[engine.ID]string{}
+	}
+	g.asked[m.ID] = name
 	return q, nil
 }
 
@@ -46,6 +51,10 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	try, c := q.try, q.try.c
 	if err := try.Check(); err != nil {
 		return nil, err
+	}
+	if q.IsDelegate() {
+		return nil, try.errorf(engine.ErrDeadlock, "the method waits for the delegate %q, which leaves only when the method ends: "+
+			"continue in another method when the answer is there, or make a call", q.ask.Name)
 	}
 	if held := try.Held(); len(held) > 0 {
 		return nil, try.errorf(engine.ErrDeadlock, "the method waits for the answer to %q, but its tell to %v.%s leaves only when it ends: "+
@@ -61,8 +70,12 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 		defer c.mu.Unlock()
 		try.progress.Load().asking--
 	}()
-	defer c.dropWait(p)
-	if err := try.note(engine.Progress{Ask: &q.ask}); err != nil { // for an answer that is there
+	defer func() {
+		if c.dropWait(p); !p.settled.Load() {
+			c.session.Detach(p.id) // it takes no more offers
+		}
+	}()
+	if err := try.note(engine.Progress{Ask: &q.ask, Waits: true}); err != nil { // for an answer that is there
 		return nil, err
 	}
 	if err := pause(ctx, try, p.ready); err != nil {
@@ -81,17 +94,26 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 
 // tail returns the request of the attempt's next step.
 func (try *Attempt) tail(t *Tail) (*engine.Request, error) {
-	r := try.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero())
+	r := try.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
 	if t.Labels != nil {
 		r.Labels = *t.Labels
+	}
+	if t.Join != nil {
+		if t.To != try.req.Actor {
+			return nil, try.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor")
+		}
+		var err error
+		r.After, err = try.after(t.Join)
+		return r, cmp.Or(err, checkLabels(r.Labels))
 	}
 	if !t.After.IsZero() {
 		try.c.mu.Lock()
 		defer try.c.mu.Unlock()
-		if g := try.progress.Load(); g == nil || !g.named[t.After] || t.To != try.req.Actor {
+		g := try.progress.Load()
+		if g == nil || g.asked[t.After] == "" || t.To != try.req.Actor {
 			return nil, try.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor, for a question that this attempt has asked")
 		}
-		r.After = &engine.After{Question: t.After}
+		r.After = &engine.After{Question: t.After, Name: g.asked[t.After]}
 	}
 	return r, cmp.Or(checkActor(t.To), checkLabels(r.Labels))
 }

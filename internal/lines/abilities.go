@@ -20,6 +20,7 @@ var Abilities = []string{
 	"live",
 	abilityCancel,
 	"console",
+	abilityOffers,
 }
 
 // can reports whether the application has named an ability in its first hello.

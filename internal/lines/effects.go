@@ -15,6 +15,10 @@ func (r *run) hold(m *Message) error {
 	switch m.Op {
 	case "put", "remove", "clear":
 		return r.inst.writeEntry(m)
+	case "offer":
+		return r.try.Offer(r.try, m.offer())
+	case "delegate":
+		return r.delegate(m)
 	case "schedule", "unschedule":
 		change, err := m.reminder()
 		if err != nil {

@@ -14,6 +14,7 @@ import (
 type flow struct {
 	actions   map[string]*action
 	questions map[string]*dispatch.Question
+	delegates []*dispatch.Question // in their order
 }
 
 type action struct {
@@ -54,10 +55,13 @@ func (m *Message) undo() (*dispatch.Call, error) {
 	return &call, err
 }
 
-// tail returns the tail call of an end. With inv, it waits for the answer to that question.
+// tail returns the tail call of an end. With inv, it waits for the answer to that question; with all or any, for many.
 func (r *run) tail(m *Message) (*dispatch.Tail, error) {
 	c, err := m.Tail.call()
 	t := &dispatch.Tail{To: c.To, Method: c.Method, Payload: c.Payload, Labels: new(dispatch.LabelsOf(m.labelled(r.try)))}
+	if err == nil {
+		t.Join, err = r.join(m)
+	}
 	if err == nil && m.Inv != "" {
 		if t.After, err = engine.ParseID(m.Inv); err != nil {
 			err = engine.NoQuestion(m.Inv)

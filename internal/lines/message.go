@@ -63,11 +63,14 @@ type Rest struct {
 	Invs   []string `json:"invs,omitempty"`
 	Reason string   `json:"reason,omitempty"`
 
-	Backoff *Backoff  `json:"backoff,omitempty"`
-	Also    []Limit   `json:"also,omitempty"` // the limits of an action besides Under
-	Stay    bool      `json:"stay,omitempty"` // the method must not rest
-	Months  int       `json:"months,omitempty"`
-	Due     time.Time `json:"due,omitzero"`
+	Backoff *Backoff          `json:"backoff,omitempty"`
+	Also    []Limit           `json:"also,omitempty"` // the limits of an action besides Under
+	Stay    bool              `json:"stay,omitempty"` // the method must not rest
+	Months  int               `json:"months,omitempty"`
+	Due     time.Time         `json:"due,omitzero"`
+	All     []json.RawMessage `json:"all,omitzero"`
+	Any     []json.RawMessage `json:"any,omitzero"`
+	Answers []Answered        `json:"answers,omitzero"`
 
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`

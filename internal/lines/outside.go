@@ -20,7 +20,7 @@ type waiter func(context.Context) (*engine.Outcome, error)
 // lane: they are recorded in the order of their lines, and then waited for side by side.
 func (l *link) outside(m *Message) error {
 	switch m.Op {
-	case "check", "console", "call", "start", "attach", "select", "count", "find", "answer", "schedule", "unschedule", "publish", "subscribe", "unsubscribe":
+	case "check", "console", "call", "start", "attach", "select", "count", "find", "answer", "offer", "schedule", "unschedule", "publish", "subscribe", "unsubscribe":
 	case "holders", "stop", "status":
 	default:
 		return unknownOp(m)
@@ -128,6 +128,9 @@ func (l *link) record(m *Message, alone bool) (waiter, error) {
 		return findQuestion(c, m), nil
 	case "answer":
 		return nil, answerQuestion(l.ctx, c, m)
+	case "offer":
+		committed, err := c.SendOffer(l.ctx, m.offer())
+		return func(ctx context.Context) (*engine.Outcome, error) { return nil, committed(ctx) }, err
 	case "schedule", "unschedule":
 		change, err := m.reminder()
 		if err != nil {

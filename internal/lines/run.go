@@ -85,6 +85,11 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	m = &Message{Op: "run", Run: r.number, Inv: try.ID().String(), Step: int64(try.Step()), Try: int64(try.Number())}
 	m.To, m.Method, m.Read = [2]string{self.Type, self.ID}, method.Name, method.ReadOnly
 	describeFlow(m, try.Request())
+	if all, err := describeJoin(m, try.Request()); err != nil {
+		return nil, err
+	} else if all {
+		payload = nil
+	}
 	if m.Input, err = inline("the input", args.AsValue(payload)); err != nil {
 		return nil, err
 	}
@@ -113,7 +118,7 @@ func (r *run) take(m *Message) error {
 	case "call", "start":
 		r.release()
 		r.post(m)
-	case "tell", "publish", "schedule", "unschedule", "subscribe", "unsubscribe", "put", "remove", "clear":
+	case "tell", "offer", "delegate", "publish", "schedule", "unschedule", "subscribe", "unsubscribe", "put", "remove", "clear":
 		r.mistake = cmp.Or(r.mistake, r.hold(m))
 	case "append", "trim":
 		r.mistake = cmp.Or(r.mistake, r.inst.writeLog(m))

@@ -304,3 +304,5 @@ func (f *fake) Reply(_ context.Context, id engine.ID, _ []byte) error {
 }
 
 func (f *fake) Report(context.Context, engine.Inquiry) ([]byte, error) { return []byte("{}"), nil }
+
+func (*fake) Offer(context.Context, engine.Offer) error { return nil }

@@ -61,6 +61,8 @@ func (h *Handler) table() []described {
 		{"POST", "/v1/questions/{question}/answer", h.replyToQuestion, "Answer a question; the first answer counts, and may be repeated", "", anyJSON{}, nil, 204},
 		{"POST", actor + "/answers/{name}", h.replyToQuestion, "Answer the actor's one open question of that name", "", anyJSON{}, nil, 204},
 		{"GET", "/v1/actors", h.listActors, "List the actors of a type, or find them by an indexed cell", "type prefix state where indexed limit cursor", nil, Page[Actor]{}, 0},
+		{"POST", actor + "/offers/{name}", h.offer, "Give an answer that waits for its question; of those with one key the first counts", "Idempotency-Key:", anyJSON{}, nil, 204},
+		{"GET", "/v1/offers", h.listOffers, "List the offers that no question has taken yet", "type id name limit cursor", nil, Page[Offer]{}, 0},
 		{"GET", "/v1/actors:count", h.countActors, "Count the actors of a type by the values of an indexed cell", "type by limit cursor", nil, Page[Tally]{}, 0},
 		{"GET", "/v1/history", h.report(engine.SubjectRetention), "How far back ended invocations are kept", "", nil, report.Retention{}, 0},
 		{"GET", "/v1/indexes", h.report(engine.SubjectIndexes), "The indexed cells", "", nil, report.Indexes{}, 0},

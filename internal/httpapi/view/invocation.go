@@ -47,6 +47,17 @@ type Invocation struct {
 	Paused   bool     `json:"paused,omitempty"`
 	Missing  string   `json:"missing,omitempty"`
 
+	Progress struct {
+		All      bool   `json:"all"`
+		Total    int    `json:"total"`
+		Answered int    `json:"answered"`
+		Failed   int    `json:"failed"`
+		Open     []Part `json:"open,omitempty"`
+		Failures []Part `json:"failures,omitempty"`
+	} `json:"progress,omitzero"`
+	DelegateOf   string `json:"delegate_of,omitempty"`
+	DelegateName string `json:"delegate_name,omitempty"`
+
 	Form      string `json:"form"`
 	Step      int    `json:"step"`
 	Caller    string `json:"caller,omitempty"`
@@ -74,6 +85,7 @@ func Of(in *engine.Info) Invocation {
 		Before: in.Before, WaitsFor: texts(in.WaitsFor), Callees: texts(in.Callees), Paused: in.Paused, Missing: in.Missing,
 		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Component, Input: JSON(r.Payload),
 	}
+	out.addProgress(in)
 	if in.LastError != nil {
 		out.LastError = in.LastError.Text()
 	}

@@ -27,6 +27,9 @@ func (w *world) cancellable(run int64) engine.ID {
 	}
 	id, _ := engine.ParseID(r.Inv) // the engine has sent it
 	in, err := w.life.client.Session().Operator().Invocation(w.life.ctx, id)
+	if err == nil && in.Request.Delegation != nil && w.started[in.Request.Delegation.For.String()] {
+		return in.Request.Delegation.For
+	}
 	if err != nil || !w.started[in.Request.Root().ID.String()] {
 		return engine.ID{}
 	}

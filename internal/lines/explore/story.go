@@ -122,7 +122,7 @@ func (s *story) received(m *lines.Message) {
 
 func describe(m *lines.Message) string {
 	switch m.Op {
-	case "call", "tell", "start", "schedule":
+	case "call", "tell", "start", "schedule", "delegate":
 		text := m.Op + "s " + call(&m.Target)
 		if m.After != nil {
 			text += fmt.Sprint(" in ", m.After.Duration())
@@ -147,6 +147,8 @@ func describe(m *lines.Message) string {
 		return strings.TrimSuffix("cancels: "+m.Reason, ": ")
 	case "ask":
 		return fmt.Sprintf("asks %q", m.Name)
+	case "offer":
+		return fmt.Sprintf("offers %q to %s/%s: %s", m.Name, m.To[0], m.To[1], brief(m.Value))
 	case "answer":
 		return "answers with " + brief(m.Value)
 	case "end":
@@ -160,6 +162,10 @@ func ending(m *lines.Message) string {
 	switch {
 	case m.Retry:
 		parts[0] = "asks for another attempt, after " + result(m)
+	case m.Tail != nil && m.All != nil:
+		parts[0] = fmt.Sprintf("leaves all %d answers to %s", len(m.All), name(m.Tail))
+	case m.Tail != nil && m.Any != nil:
+		parts[0] = "leaves the first answer to " + name(m.Tail)
 	case m.Tail != nil && m.Inv != "":
 		parts[0] = "leaves the answer to " + name(m.Tail)
 	case m.Tail != nil:

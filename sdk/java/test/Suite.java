@@ -65,6 +65,18 @@ public class Suite extends Actor {
   public List<String> scan() { return entries.entries().map(Object::toString).toList(); }
   public long launch() { return ADD.start("k", Duration.ofSeconds(1)).result(); }
   public long book() { return ADD.once("book", UNDO); }
+  public void propose() { ref(Suite.class, "b").offer("paid", 5, "evt"); }
+  public Object gathered(List<Result<Long>> results) { return results.stream().map(this::won).toList(); }
+  public Object won(Result<Long> r) { return r.name() + "=" + (r.error() == null ? r.value() : r.error().code()); }
+
+  public Object spread(String how) {
+    var b = ref(Suite.class, "b");
+    Question<Long> x = b.delegate("x", Suite::add, 1L);
+    if (how.equals("one")) return ref(this).onAnswer(x, Suite::decided);
+    var parts = List.of(b.target(Suite::add, 2L).within(Duration.ofMinutes(1)).delegate("y"), ask("ok", Long.class, null, null), x);
+    return how.equals("all") ? ref(this).onAll(parts, Suite::gathered) : ref(this).onAny(parts, Suite::won);
+  }
+
   public Object decided(Answer<Long> answer) { return answer.error() == null ? answer.value() : answer.error().code(); }
   @Limited("BANK") public String limited() { return act("charge", String.class, key -> key, null, BANK); }
   public Object having(long value) { return SUMS.find(value).map(f -> List.of(f.ref().id(), f.value(), f.cursor())).toList(); }

@@ -10,6 +10,7 @@ from ._calls.cancel import cancel, defer
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
+from ._calls.many import delegate, offer, on_all, on_any
 from ._calls.schedule import Months, Topic, months, schedule, unschedule
 from ._calls.target import Undo, undo
 from ._running.backoff import Backoff, backoff, retried
@@ -31,6 +32,7 @@ __all__ = [
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
     "Status", "cancel", "defer",
     "ConsoleUser", "web_console",
+    "delegate", "offer", "on_all", "on_any",
     "Found", "Range", "Search", "acount", "count", "find",
     "Events", "Log", "Stream", "Update", "follow", "sse", "watch",
 ]  # fmt: skip

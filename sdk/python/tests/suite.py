@@ -205,6 +205,23 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
         question = pawl.ask("ok", int, "subject", within=60)
         return question.wait() if wait else pawl.on_answer(question, self.decided)
 
+    def propose(self):
+        pawl.offer(Suite.ref("b"), "paid", 5, key="evt")
+
+    def spread(self, how: str):
+        x = pawl.delegate("x", Suite.ref("b").add, 1)
+        if how == "one":
+            return pawl.on_answer(x, self.decided)
+        y = pawl.delegate("y", Suite.ref("b").add, 2, within=60)
+        parts = [y, pawl.ask("ok", int), x]
+        return pawl.on_all(parts, self.gathered) if how == "all" else pawl.on_any(parts, self.won)
+
+    def gathered(self, answers: list[pawl.Answer[int]]):
+        return [f"{a.name}={a.error.code if a.error else a.value}" for a in answers]
+
+    def won(self, a: pawl.Answer[int]):
+        return f"{a.name}={a.error.code if a.error else a.value}"
+
     def decided(self, answer: pawl.Answer[int]):
         return answer.error.code if answer.error else answer.value
 

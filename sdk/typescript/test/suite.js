@@ -84,6 +84,17 @@ class Suite extends pawl.Actor {
   visit() { return ++this.#visits }
   fetch(key) { return this.entries.get(key) }
   book() { return pawl.once('book', b.add, 1, pawl.undo(b.add, -1)) }
+  propose() { pawl.offer(Suite.ref('b'), 'paid', 5, { key: 'evt' }) }
+  gathered(results) { return results.map(r => `${r.name}=${r.error ? r.error.code : r.value}`) }
+  won(r) { return `${r.name}=${r.error ? r.error.code : r.value}` }
+
+  async spread(how) {
+    const x = pawl.delegate('x', Suite.ref('b').add, 1)
+    if (how === 'one') return pawl.onAnswer(x, this.decided)
+    const parts = [pawl.delegate('y', Suite.ref('b').add, 2, { within: '1m' }), await pawl.ask('ok'), x]
+    return how === 'all' ? pawl.onAll(parts, this.gathered) : pawl.onAny(parts, this.won)
+  }
+
   decided({ value, error }) { return error ? error.code : value }
 
   about() {

@@ -51,6 +51,7 @@ func DecodeOffer(b []byte) (o engine.Offer, err error) {
 type BookedOp struct {
 	Entries []Entry
 	Done    uint64 // the number of items that leave the sweep's queue
+	Chore   []byte // an item for the end of that queue; nil for none
 }
 
 // Entry is a change of an entry of the ledger. A nil value removes it.
@@ -75,6 +76,7 @@ func (w *Encoder) Booked(x *BookedOp) {
 		w.Shut(from)
 	}
 	w.Uint(2, x.Done)
+	w.Bytes(3, x.Chore)
 	w.Shut(at)
 }
 
@@ -99,6 +101,8 @@ func (x *BookedOp) Decode(b []byte) error {
 			x.Entries, d.Err = append(x.Entries, e), in.Err
 		case 2:
 			x.Done = d.Num
+		case 3:
+			x.Chore = d.Bytes()
 		}
 	}
 	return d.Err

@@ -29,3 +29,22 @@ func (c *Client) ReplyByName(ctx context.Context, a engine.Actor, name string, a
 	_, _, err := c.do(ctx, http.MethodPost, v1.ActorPath(a)+"/answers/"+v1.Segment(name), nil, nil, answer)
 	return err
 }
+
+// Offer gives an answer that waits for its question. The key may be empty.
+func (c *Client) Offer(ctx context.Context, a engine.Actor, name, key string, value []byte) error {
+	header := http.Header{}
+	if key != "" {
+		header.Set(v1.HeaderKey, v1.QuoteKey(key))
+	}
+	_, _, err := c.do(ctx, http.MethodPost, v1.ActorPath(a)+"/offers/"+v1.Segment(name), nil, header, value)
+	return err
+}
+
+// Offers lists at most most unused offers; 0: all. Empty names select all.
+func (c *Client) Offers(ctx context.Context, a engine.Actor, name string, most int) iter.Seq2[v1.Offer, error] {
+	q := valuesOf(Filter{Type: a.Type, ID: a.ID}.Fields())
+	if name != "" {
+		q.Set("name", name)
+	}
+	return pages[v1.Offer](ctx, c, "/v1/offers", q, most)
+}

@@ -3,17 +3,25 @@ package pawl;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A public method of an actor. The input is null without a parameter. The errors are those of its throws, by code. */
-record ActorMethod(ActorType owner, Method reflected, Codec input, boolean takesAnswer, Codec result, Map<String, Class<?>> errors) {
+/**
+ * A public method of an actor. The input is null without a parameter.
+ * The wrapper is Answer, Result or List for a method that continues after a wait, else null.
+ * The errors are those of its throws, by code.
+ */
+record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrapper, Codec result, Map<String, Class<?>> errors) {
   static ActorMethod of(ActorType owner, Method m) {
     String name = owner.name + "." + m.getName();
     if (m.getParameterCount() > 1) throw new PawlError("bad_method", name + " has several parameters: take a record, or remove public from a helper");
     m.setAccessible(true);
     Shape shape = Shape.of(owner.of), parameter = m.getParameterCount() == 0 ? null : shape.resolve(m.getGenericParameterTypes()[0]);
-    boolean takesAnswer = parameter != null && parameter.raw() == Answer.class;
+    Class<?> raw = parameter == null ? null : parameter.raw();
+    boolean many = raw == List.class && parameter.argument(0).raw() == Result.class;
+    Class<?> wrapper = many || raw == Answer.class || raw == Result.class ? raw : null;
+    if (wrapper != null) parameter = (many ? parameter.argument(0) : parameter).argument(0);
     var errors = new HashMap<String, Class<?>>();
     Stream.of(m.getExceptionTypes()).filter(c -> !Shape.ofJdk(c) && Exception.class.isAssignableFrom(c) && c != Failure.class)
         .flatMap(Structs::family).forEach(c -> errors.put(Shape.nameOf(c), c));
@@ -22,8 +30,8 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, boolean takes
         throw new PawlError("bad_method", name + " throws the abstract " + c.getName() + ", whose subclasses a caller cannot find: make it sealed");
       }
     }
-    Codec input = parameter == null ? null : Codec.of(takesAnswer ? parameter.argument(0) : parameter, "the input of " + name);
-    return new ActorMethod(owner, m, input, takesAnswer, Codec.of(shape.resolve(m.getGenericReturnType()), "the result of " + name), errors);
+    Codec input = parameter == null ? null : Codec.of(parameter, "the input of " + name);
+    return new ActorMethod(owner, m, input, wrapper, Codec.of(shape.resolve(m.getGenericReturnType()), "the result of " + name), errors);
   }
 
   String name() {
@@ -35,9 +43,22 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, boolean takes
   }
 
   private Object argument(Message run) {
+    if (run.has("answers") != (wrapper == List.class)) throw new PawlError("bad_payload", name() + " must take a List<Result<...>> if, and only if, it continues after onAll");
+    if (wrapper == List.class) return run.<List<Message>>get("answers").stream().map(one -> result(one, "value")).toList();
+    if (wrapper == Result.class) return result(run, "input");
     if (run.has("error")) return new Answer<>(null, (Failure) Errors.exception(run.get("error"), null));
     Object value = input.read("input", run.get("input"));
-    return takesAnswer ? new Answer<>(value, null) : value;
+    return wrapper == Answer.class ? new Answer<>(value, null) : value;
+  }
+
+  /** Decodes one of many answers. One that does not fit must not hide the others. */
+  private Result<Object> result(Message one, String member) {
+    if (one.has("error")) return new Result<>(one.text("name"), null, (Failure) Errors.exception(one.get("error"), null));
+    try {
+      return new Result<>(one.text("name"), input.read("the answer", one.get(member)), null);
+    } catch (PawlError e) {
+      return new Result<>(one.text("name"), null, e);
+    }
   }
 
   /** Returns the nearest class of an exception that the method declares, or null. */

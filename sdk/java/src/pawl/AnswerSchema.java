@@ -63,7 +63,7 @@ final class AnswerSchema {
   static Message inputs(ActorType type) {
     var all = new Message();
     type.methods.forEach((name, m) -> {
-      if (m.input() != null && !m.takesAnswer()) all.with(name, whole(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0])));
+      if (m.input() != null && m.wrapper() == null) all.with(name, whole(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0])));
     });
     return all;
   }

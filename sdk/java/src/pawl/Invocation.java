@@ -7,11 +7,15 @@ import java.util.List;
 public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   /**
    * An invocation as it is now. The status is one of scheduled, queued, running, waiting, retrying, parked, failed, done
-   * and canceled. Why explains why it has not ended, or with which error it has. The deadline may be null.
+   * and canceled. Why explains why it has not ended, or with which error it has. The deadline may be null. The progress is null
+   * unless it waits for many.
    */
-  public record Status(String status, String why, String actor, String method, long step, long attempts, Instant deadline) {}
+  public record Status(String status, String why, String actor, String method, long step, long attempts, Instant deadline, Progress progress) {}
 
-  private record Described(String status, String why, String type, String actor, String method, long step, long attempts, Instant deadline) {}
+  /** How many of the answers that an invocation waits for are there, and how many of those are errors. */
+  public record Progress(long answered, long failed, long total) {}
+
+  private record Described(String status, String why, String type, String actor, String method, long step, long attempts, Instant deadline, Progress progress) {}
 
   private final String id;
   private final Codec result;
@@ -36,7 +40,7 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   public Status status() {
     Context.need("cancel");
     Described d = Context.request(Message.of("status").with("inv", id)).value(Codec.of(Described.class), null);
-    return new Status(d.status, d.why == null ? "" : d.why, d.type + "/" + d.actor, d.method, d.step, d.attempts, d.deadline);
+    return new Status(d.status, d.why == null ? "" : d.why, d.type + "/" + d.actor, d.method, d.step, d.attempts, d.deadline, d.progress);
   }
 
   /**

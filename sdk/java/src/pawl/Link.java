@@ -27,7 +27,7 @@ import java.util.function.Function;
 class Link {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final List<String> ABILITIES = List.of("cancel"); // the newer ops that this package understands
-  private static final Set<String> KEYED = Set.of("call", "start", "publish");
+  private static final Set<String> KEYED = Set.of("call", "start", "publish", "offer");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();
   volatile PawlError failure; // why the link has ended

@@ -81,6 +81,43 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     target(method, null).onAnswer(question);
   }
 
+  /** See {@link Target#delegate(String)}. */
+  public <I, O> Question<O> delegate(String name, Method1<A, I, O, ?> method, I input) { return target(method, input).delegate(name); }
+  public <O> Question<O> delegate(String name, Method0<A, O, ?> method) { return target(method).delegate(name); }
+  public <I> Question<Void> delegate(String name, Void1<A, I, ?> method, I input) { return target(method, input).delegate(name); }
+  public Question<Void> delegate(String name, Void0<A, ?> method) { return target(method).delegate(name); }
+
+  /**
+   * A tail call that begins with all answers, in the given order. Meanwhile the running actor is free, and the invocation is on
+   * disk. After a cancel it begins when the delegates have ended; those that had not finished have the error {@code canceled}.
+   */
+  public <T, O, X extends Exception> O onAll(List<Question<T>> questions, Method1<A, List<Result<T>>, O, X> method) throws X {
+    return target(method, null).waitFor("all", questions);
+  }
+
+  public <T, X extends Exception> void onAll(List<Question<T>> questions, Void1<A, List<Result<T>>, X> method) throws X {
+    target(method, null).waitFor("all", questions);
+  }
+
+  /** A tail call that begins with the first answer, which may be an error. The other questions are withdrawn, and the other delegates are cancelled. */
+  public <T, O, X extends Exception> O onAny(List<Question<T>> questions, Method1<A, Result<T>, O, X> method) throws X {
+    return target(method, null).waitFor("any", questions);
+  }
+
+  public <T, X extends Exception> void onAny(List<Question<T>> questions, Void1<A, Result<T>, X> method) throws X {
+    target(method, null).waitFor("any", questions);
+  }
+
+  /**
+   * Gives an answer that waits for its question, as a webhook needs: it may come early, or twice. The offers to one actor and
+   * name are used in order, each once, by the oldest question that a step waits for. Of those with one key the first counts; the
+   * key may be null. Offers and keys last 7 days. In a method, an offer leaves with the outcome.
+   */
+  public void offer(String name, Object value, String key) {
+    Context.need("offers");
+    Context.change(Message.of("offer").with("to", to()).with("name", name).with("value", Codec.loose("the offer", value)).with("key", key));
+  }
+
   /** Answers the open question of this actor that has a name. See {@link Pawl#answer}. */
   public void answer(String name, Object value) {
     Pawl.answer(Actions.request(Message.of("find").with("to", to()).with("name", name)).id(), value);

@@ -15,6 +15,7 @@ final class Run implements Runnable {
   volatile boolean over; // it has ended, or no longer counts
   volatile PawlError mistake; // it fails the method, even if that catches it
   ActorMethod method;
+  int delegates; // so far
   Copies copies; // null until the method uses a map
   private final LineWriter writer; // of its connection
   private Thread thread; // guarded by this

@@ -72,7 +72,31 @@ public final class Target<O, X extends Exception> {
 
   /** See {@link Ref#onAnswer}. */
   public O onAnswer(Question<?> question) throws X {
-    return tail(new Message().with("inv", question.id()));
+    return question.isDelegate() ? waitFor("any", List.of(question)) : tail(new Message().with("inv", question.id()));
+  }
+
+  /**
+   * Makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the running method, which
+   * must end with {@link Ref#onAll}, {@link Ref#onAny} or {@link Ref#onAnswer} for all its delegates. An error of a delegate is
+   * its answer. A step has at most 10,000 delegates.
+   */
+  public Question<O> delegate(String name) {
+    return delegate(name, null);
+  }
+
+  /** A delegate that begins after a delay, which may be null. */
+  public Question<O> delegate(String name, Duration after) {
+    Run run = Context.running("delegate");
+    run.link.need("offers");
+    run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after));
+    return new Question<>(null, method.result(), run, run.delegates++);
+  }
+
+  /** Ends the running method with a wait for all or any of some questions and delegates. */
+  O waitFor(String member, List<? extends Question<?>> questions) {
+    Run run = Context.running("a wait for many");
+    run.link.need("offers");
+    return tail(new Message().with(member, questions.stream().map(q -> q.part(run)).toList()));
   }
 
   /** Runs the method exactly once if the running one succeeds, without waiting for it. */

@@ -43,7 +43,7 @@ class Remote(Target):
         return _as_declared(self, self.members(args, kwargs))
 
 
-def _deadline(within: Duration | None) -> Message:
+def deadline_members(within: Duration | None) -> Message:
     if within is None:
         return {}
     link().need("cancel")
@@ -71,7 +71,7 @@ def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None
     """Calls any method from an event loop, also a plain one: `await call(stock.reserve, 2)`."""
     target = target_of(method)
     options = _once(once, undo) if once is not None or undo else {}
-    return tracked(f"its call of {target.method.name}", _call(target, target.members(input) | options | _deadline(within)))
+    return tracked(f"its call of {target.method.name}", _call(target, target.members(input) | options | deadline_members(within)))
 
 
 @overload
@@ -117,12 +117,16 @@ class Status(NamedTuple):
     step: int
     attempts: int
     deadline: datetime | None
+    answered: int = 0
+    """While it waits for many: how many of the total have their answer."""
+    total: int = 0
 
 
 async def _status(id: str) -> Status:
     m = await request({"op": "status", "inv": id})
     deadline = codec(datetime).decode(m["deadline"]) if "deadline" in m else None
-    return Status(m["status"], m.get("why", ""), f"{m['type']}/{m['actor']}", m["method"], m["step"], m["attempts"], deadline)
+    progress = m.get("progress", {})
+    return Status(m["status"], m.get("why", ""), f"{m['type']}/{m['actor']}", m["method"], m["step"], m["attempts"], deadline, progress.get("answered", 0), progress.get("total", 0))
 
 
 class Invocation(Done, Generic[R]):
@@ -178,7 +182,7 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     deadline, counted from the end of that delay, at which the invocation is cancelled.
     """
     target = target_of(method)
-    m = {"op": "start", **target.members(input), **moment(after), **_deadline(within)}
+    m = {"op": "start", **target.members(input), **moment(after), **deadline_members(within)}
     if key is not None:
         m["key"] = text("a key", key)
     return Invocation(request(m), target.method.result)

@@ -2,7 +2,7 @@
 
 import inspect
 import typing
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any, Generic, TypeVar, cast, overload
 
 from .._running.backoff import Backoff, timed
@@ -119,7 +119,7 @@ async def _convert(run: Run, name: str, convert: Callable[[Any], Any], value: An
 class Question(Done, Generic[T]):
     """An open question, whose answer is a T."""
 
-    def __init__(self, id: Work[str], answer: Codec) -> None:
+    def __init__(self, id: Work[str] | None, answer: Codec) -> None:
         super().__init__("ask", id)
         self._answer = answer
 
@@ -136,6 +136,31 @@ class Question(Done, Generic[T]):
         """Is `wait` for async methods."""
         running("wait")
         return tracked("aresult", request({"op": "await", "inv": self.id}, self._answer))
+
+
+class Delegated(Question[T]):
+    """The question that a delegate answers. The end of its run names it by its number."""
+
+    def __init__(self, run: Run, number: int, answer: Codec) -> None:
+        super().__init__(None, answer)
+        self.run, self.number = run, number
+
+    @property
+    def id(self) -> str:
+        raise PawlError("bad_method", "a delegate leaves when the method ends: wait for it with on_all, on_any or on_answer")
+
+
+def wait_for(what: str, member: str, questions: Iterable[object], method: object) -> Any:
+    """Ends the method with a wait for all or any of some questions and delegates."""
+    run, parts = running(what), list[int | str]()
+    run.link.need("offers")
+    for q in questions:
+        if not isinstance(q, Question):
+            raise TypeError(f"{what} needs the results of ask and delegate, and has a {type(q).__name__}")
+        if isinstance(q, Delegated) and q.run is not run:
+            raise PawlError("tail_misuse", f"{what} has a delegate of another attempt")
+        parts.append(q.number if isinstance(q, Delegated) else q.id)
+    return run.tail({"tail": target_of(method).named(), member: parts})
 
 
 def ask(name: str, answer: type[T], subject: object = None, *, within: Duration | None = None, example: T | None = None) -> Question[T]:
@@ -163,6 +188,8 @@ def on_answer(question: Question[T], method: Callable[[Answer[T]], Work[R]]) -> 
 def on_answer(question: Question[T], method: Callable[[Answer[T]], R]) -> R: ...
 def on_answer(question: Question[T], method: object) -> Any:
     """Ends this method, and begins another with the answer. The actor is free meanwhile: `return on_answer(q, self.decided)`."""
+    if isinstance(question, Delegated):
+        return wait_for("on_answer", "any", [question], method)
     return running("on_answer").tail({"tail": target_of(method).named(), "inv": question.id})
 
 

@@ -109,7 +109,7 @@ class Link:
     async def request(self, m: Message, run: Run | None = None) -> Message:
         """Sends a request, and returns its answer or raises its error."""
         n = m["n"] = next(self._numbers)
-        if not run and m["op"] in ("call", "start", "publish") and "key" not in m:
+        if not run and m["op"] in ("call", "start", "publish", "offer") and "key" not in m:
             m["key"] = f"{self._keys}{n}"  # so it counts once, however often it is sent
         line = line_of(self.addressed(m, run))
         reply = Reply(None if run else line)

@@ -4,22 +4,25 @@ import functools
 import inspect
 import types
 import typing
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, Generic, TypeVar, cast
 
 from .._values.data import Codec, at, codec
 from .._values.shape import shape_of
-from .._wire.errors import Failure, error_of
+from .._wire.errors import Failure, Mismatch, PawlError, error_of
+from .._wire.marks import restored
 from .._wire.messages import Message
 
 T = TypeVar("T")
 
 
 class Answer(Generic[T]):
-    """The input of the method that `on_answer` names."""
+    """The input of the method that `on_answer` or `on_any` names. That of `on_all` takes a list of them."""
 
-    def __init__(self, value: T | None = None, error: Failure | None = None) -> None:
+    def __init__(self, value: T | None = None, error: Failure | None = None, name: str = "") -> None:
         self._value = value
+        self.name = name
+        """After `on_all` and `on_any`, the name of the question or delegate."""
         self.error = error
         """Without an answer in time, a PawlError with the code `expired`."""
 
@@ -29,6 +32,10 @@ class Answer(Generic[T]):
         if self.error:
             raise self.error
         return cast(T, self._value)
+
+
+def _is_answer(hint: object) -> bool:
+    return (typing.get_origin(hint) or hint) is Answer
 
 
 class Method:
@@ -41,9 +48,14 @@ class Method:
         if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
             raise TypeError(f"{self.name} may have one positional parameter: take a dataclass, or name a helper _{function.__name__}")
         self._parameter = parameters[0] if parameters else None
+        self._takes_answers = True
         hints = typing.get_type_hints(function)
         hint = hints.get(parameters[0].name, Any) if parameters else Any
-        if (typing.get_origin(hint) or hint) is Answer:
+        if typing.get_origin(hint) in (list, Sequence) and _is_answer((*typing.get_args(hint), Any)[0]):
+            hint = typing.get_args(hint)[0]
+        elif hint is not Any and not _is_answer(hint):
+            self._takes_answers = False
+        if _is_answer(hint):
             hint = (*typing.get_args(hint), Any)[0]
         self._hint = hint
         self._input: Codec = at(f"the parameter of {self.name}", codec, hint)
@@ -69,12 +81,25 @@ class Method:
 
     def arguments(self, run: Message) -> tuple[Any, ...]:
         p = self._parameter
+        if p and "answers" in run:
+            if not self._takes_answers:
+                raise PawlError("bad_payload", f"{self.name} continues after on_all, so it must take a list[Answer[...]]")
+            return ([self._answer(restored(one)) for one in run["answers"]],)
         if p and "error" in run:
-            return (Answer[Any](error=error_of(run["error"])),)
+            return (Answer[Any](error=error_of(run["error"]), name=run.get("name", "")),)
         if p is None or "input" not in run and p.default is not p.empty:
             return ()
         value = at("input", self._input.decode, run.get("input"))
-        return (Answer(value) if "answer" in run else value,)
+        return (Answer(value, name=run.get("name", "")) if "answer" in run else value,)
+
+    def _answer(self, one: Message) -> Answer[Any]:
+        """Decodes one of many answers. One that does not fit must not hide the others."""
+        if "error" in one:
+            return Answer[Any](error=error_of(one["error"]), name=one["name"])
+        try:
+            return Answer(at("the answer", self._input.decode, one.get("value")), name=one["name"])
+        except Mismatch as e:
+            return Answer[Any](error=PawlError("bad_payload", str(e)), name=one["name"])
 
 
 method_of = functools.cache(Method)

@@ -61,6 +61,7 @@ class Run:
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
         self.actor: Any = None
         self.copies: Copies | None = None  # once the method uses a map
+        self.delegates = 0  # so far
         self.requests: list[int] = []
         self.awaitables: list[tuple[str, str, Coroutine[Any, Any, Any]]] = []  # with their descriptions and places
         self.loop: asyncio.AbstractEventLoop | None = None  # of an async method

@@ -18,6 +18,8 @@ export interface Status {
   step: number
   attempts: number
   deadline?: Date
+  /** While it waits for many: how many of them have their answer. */
+  progress?: { answered: number; failed: number; total: number }
 }
 
 const reasonOf = (reason?: string): string | undefined => (reason === undefined || reason === '' ? undefined : text('a reason', reason))
@@ -32,8 +34,8 @@ export function stop(id: string, reason?: string): Promise<void> {
 export function statusOf(id: string): Promise<Status> {
   link().need('cancel')
   return request({ op: 'status', inv: text('an id', id) }, value => {
-    const { status, why = '', type, actor, method, step, attempts, deadline } = value as Fields
-    return { status, why, actor: `${type}/${actor}`, method, step, attempts, deadline: deadline && new Date(deadline as string) } as Status
+    const { status, why = '', type, actor, method, step, attempts, deadline, progress } = value as Fields
+    return { status, why, actor: `${type}/${actor}`, method, step, attempts, deadline: deadline && new Date(deadline as string), ...(progress ? { progress } : {}) } as Status
   })
 }
 

@@ -90,6 +90,32 @@ export interface Question<T> {
   wait(): Promise<T>
 }
 
+/** @internal The question that a delegate answers. The end of its run names it by its number. */
+export class Delegated implements Question<never> {
+  constructor(readonly run: Run, readonly number: number) {}
+
+  get id(): never {
+    throw new PawlError('bad_method', 'a delegate leaves when the method ends: wait for it with onAll, onAny or onAnswer')
+  }
+
+  wait(): never {
+    return this.id
+  }
+}
+
+/** @internal Ends the method with a wait for all or any of some questions and delegates. */
+export function waitFor(what: string, member: 'all' | 'any', questions: Iterable<Question<unknown>>, method: Fn): unknown {
+  const run = running(what)
+  run.link.need('offers')
+  const parts = Array.from(questions, q => {
+    if (q instanceof Delegated && q.run !== run) throw new PawlError('tail_misuse', `${what} has a delegate of another attempt`)
+    if (q instanceof Delegated) return q.number
+    if (!q?.id) throw new TypeError(`${what} needs the results of delegate(...) and of await ask(...)`)
+    return q.id
+  })
+  return run.tail({ tail: targetOf(method), [member]: parts })
+}
+
 /** The input of the method that `onAnswer` names. Without an answer in time, the error has the code `expired`. */
 export type Answer<T> = { value: T; error?: undefined } | { value?: undefined; error: Failure }
 
@@ -103,6 +129,7 @@ export function ask<T>(name: string, subject?: unknown, options: { within?: Dura
 
 /** Ends this method, and begins another with the answer. The actor is free meanwhile: `return onAnswer(question, this.decided)`. */
 export function onAnswer<T, O>(question: Question<T>, method: (answer: Answer<T>) => O): Awaited<O> {
+  if (question instanceof Delegated) return waitFor('onAnswer', 'any', [question], method) as Awaited<O>
   if (!question?.id) throw new TypeError('onAnswer needs a question: write onAnswer(await ask(...), this.method)')
   return running('onAnswer').tail({ tail: targetOf(method), inv: question.id }) as Awaited<O>
 }

@@ -133,7 +133,7 @@ export class Link implements Receiver, Host {
       if (this.failure || run?.over) throw this.failure ?? new PawlError('ended', `this attempt of ${run!.name} has ended`)
       const n = (m['n'] = ++this.#last)
       if (run) m['run'] = run.message.run
-      else if (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish') m['key'] ??= this.#keys + n
+      else if (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish' || m['op'] === 'offer') m['key'] ??= this.#keys + n
       m['labels'] = this.labels()
       if (this.where) m['where'] ??= this.where()
       this.waits.set(n, { run, background: !!context.getStore()?.origin, line: this.send(m), resolve, reject })

@@ -11,6 +11,7 @@ import { problemOf } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { at } from './place.js'
 import type { State } from './state.js'
+import { restored } from '../wire/marks.js'
 import type { Fields, Fn, Message } from '../wire/messages.js'
 
 /** An actor in memory. */
@@ -79,13 +80,30 @@ export class Execution extends Run {
 
   #validate(): unknown {
     const m = this.message
-    if (m.error) return this.#invoke({ error: errorOf(m.error) })
-    const invoke = (value: unknown) => this.#invoke(m.answer ? { value } : value)
-    const schema = this.type.of.input?.[m.method]?.['~standard']
-    received('input', m.input)
-    if (!schema) return invoke(m.input)
-    return Promise.resolve(schema.validate(m.input) as Validated).then(({ value, issues }) => {
-      if (!issues) return invoke(value)
+    const named = m.name === undefined ? undefined : { name: m.name }
+    if (m.answers) return Promise.all(m.answers.map(one => this.#result(restored(one)))).then(results => this.#invoke(results))
+    if (m.error) return this.#invoke({ ...named, error: errorOf(m.error) })
+    return this.#checked(m.input, value => this.#invoke(m.answer ? { ...named, value } : value))
+  }
+
+  /** Returns one of many answers. One that does not fit must not hide the others. */
+  async #result({ name, value, error }: Message): Promise<Fields> {
+    if (error) return { name, error: errorOf(error) }
+    try {
+      return (await this.#checked(value, valid => ({ name, value: valid }))) as Fields
+    } catch (e) {
+      if (e instanceof PawlError) return { name, error: e }
+      throw e
+    }
+  }
+
+  /** Passes an input on, after the validator of the method if it has one. */
+  #checked(input: unknown, use: (value: unknown) => unknown): unknown {
+    const schema = this.type.of.input?.[this.message.method]?.['~standard']
+    received('input', input)
+    if (!schema) return use(input)
+    return Promise.resolve(schema.validate(input) as Validated).then(({ value, issues }) => {
+      if (!issues) return use(value)
       const list = issues.map(i => `${['input', ...(i.path ?? [])].map(p => String(typeof p === 'object' ? p.key : p)).join('.')}: ${i.message}`)
       throw new PawlError('bad_payload', list.join('; '))
     })

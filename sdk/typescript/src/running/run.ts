@@ -58,6 +58,7 @@ export class Run {
   readonly requests: number[] = []
   over = false // it has ended, or no longer counts
   ended = false
+  delegates = 0 // so far
   actor?: Fields
   guard?: Guarding
   mistake?: PawlError // it fails the method, even if that catches it

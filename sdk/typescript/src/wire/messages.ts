@@ -37,6 +37,8 @@ export interface Message extends Target {
   error?: Problem
   read?: boolean
   answer?: boolean
+  name?: string
+  answers?: Message[] // each with a name, and a value or an error
   unknown?: boolean
   key?: string
   turn?: number

@@ -1,0 +1,124 @@
+package pawl
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"reflect"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// Delegate makes a tell whose outcome is the answer to the question that it returns. The method must then end with
+// [OnAll], [OnAny] or [OnAnswer] for all its delegates:
+//
+//	var bills []*pawl.Question[Total]
+//	for _, c := range customers {
+//		bills = append(bills, pawl.Delegate(ctx, c.ID, c, (*Customer).Bill, month))
+//	}
+//	return pawl.OnAll(ctx, bills, (*Run).Billed)
+//
+// The delegates leave with the outcome of the method, all or none, and each runs once. The name comes back as
+// Result.Name. An error of a delegate is its answer, and is not parked; if its attempts are given up, the answer is
+// [ErrParked]. A cancel of the invocation reaches its delegates.
+//
+// The options are [Within], [After] and [At]. A limit on m paces the delegates. A step has at most 10,000; a larger
+// run continues page by page. An error of Delegate is returned by the wait, and by [Question.Err]. It is
+// [ErrDeadlock] for an actor that a caller of the method holds.
+func Delegate[A, In, Out any](
+	ctx context.Context, name string, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TellOption,
+) *Question[Out] {
+	if _, err := stepOrigin(ctx, "Delegate"); err != nil {
+		return &Question[Out]{err: err}
+	}
+	r, err := prepare(ctx, to, m)
+	if err == nil {
+		err = cmp.Or(r.inFlow(), r.encode(in), r.applyTell(opts))
+	}
+	if err != nil {
+		return &Question[Out]{err: err}
+	}
+	q, err := r.delegate(ctx, name)
+	return &Question[Out]{r.app, q, placed(err)}
+}
+
+func (r *request) delegate(ctx context.Context, name string) (*dispatch.Question, error) {
+	if r.hooks != nil {
+		return hooked(ctx, *r, OpSend, func(r *request, ctx context.Context) (*dispatch.Question, error) { return r.delegate(ctx, name) })
+	}
+	return r.try.Delegate(ctx, name, r.call)
+}
+
+// OnAll ends the method as [OnAnswer] does, and continues with m when all the questions and delegates have their
+// answers. m gets them in the given order, each with its value or its error. Until then the invocation is on disk,
+// and [Future.Status] shows how many are answered.
+//
+// After a cancel, m runs when the delegates have ended: those that had not finished have [ErrCanceled]. Answers
+// beyond 4 MiB in all become [ErrTooLarge]. A step has at most 32 open questions.
+func OnAll[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, []Result[T]) (Out, error)) (out Out, err error) {
+	r, wait, err := prepareJoin(ctx, "OnAll", qs, m)
+	if err == nil {
+		err = r.tail(ctx, None{}, wait)
+	}
+	return out, err
+}
+
+// OnAny ends the method as [OnAnswer] does, and continues with m at the first answer, which may be an error.
+// Result.Name says whose it is. The other questions are withdrawn, and the other delegates are cancelled; one that
+// succeeds all the same keeps its effects.
+func OnAny[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
+	r, wait, err := prepareJoin(ctx, "OnAny", qs, m)
+	if err == nil {
+		err = r.tail(ctx, None{}, wait)
+	}
+	return out, err
+}
+
+// prepareJoin returns the request of the next step, and the option by which it waits.
+func prepareJoin[A, T, In, Out any](
+	ctx context.Context, what string, qs []*Question[T], m func(A, context.Context, In) (Out, error),
+) (request, []TailOption, error) {
+	o, err := stepOrigin(ctx, what)
+	if err != nil {
+		return request{}, nil, err
+	}
+	join := &dispatch.Join{All: what == "OnAll", Parts: make([]*dispatch.Question, len(qs))}
+	for i, q := range qs {
+		if q == nil || q.q == nil && q.err == nil {
+			return request{}, nil, misuse(ErrTailMisuse, errors.New(what+" has a question that comes from neither Ask nor Delegate"))
+		}
+		if join.Parts[i] = q.q; q.err != nil {
+			return request{}, nil, q.err
+		}
+	}
+	r, err := prepare(ctx, Ref[A](o.try.Self()), m)
+	return r, []TailOption{tailFunc(func(t dispatch.Tail) dispatch.Tail { t.Join, t.Payload = join, nil; return t })}, err
+}
+
+// resultIn returns a new Result of the type in a slice, or nil if t is no slice of results.
+func resultIn(t reflect.Type) answered {
+	if t.Kind() != reflect.Slice {
+		return nil
+	}
+	r, _ := reflect.TypeAssert[answered](reflect.New(t.Elem()))
+	return r
+}
+
+// setAnswers decodes the argument of a step after OnAll into the value to which in points.
+func setAnswers(app *App, req *engine.Request, in any) error {
+	results := reflect.ValueOf(in).Elem()
+	if resultIn(results.Type()) == nil {
+		return errors.New("the method continues after OnAll, so it must take a slice of pawl.Result")
+	}
+	if f := req.After.Failure; f != nil {
+		return errorOf(f)
+	}
+	all, err := engine.DecodeAnswers(req.Payload)
+	results.Set(reflect.MakeSlice(results.Type(), len(all), len(all)))
+	for i := range all {
+		r, _ := reflect.TypeAssert[answered](results.Index(i).Addr())
+		r.setAnswer(app, all[i].Name, &all[i].Outcome)
+	}
+	return err
+}

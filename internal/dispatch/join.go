@@ -1,0 +1,89 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"unicode/utf8"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Join is the wait of a Tail for several questions and delegates: see engine.Join.
+type Join struct {
+	All   bool
+	Parts []*Question
+}
+
+// Delegate makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the
+// attempt, which must be a Tail with the question in its Join.
+func (try *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
+	c := try.c
+	call.labels = try.labels(ctx)
+	if err := cmp.Or(try.writable("delegate"), c.check(&call), c.Needs("a delegate"), try.checkDelegate(name, &call)); err != nil {
+		return nil, err
+	}
+	p := &Wait{c: c}
+	c.request(p, &call, engine.KindTell)
+	r := new(p.req) // 10,000 of them do not keep their Waits alive
+	r.Delegation = &engine.Delegation{For: try.req.ID, Name: name}
+	try.mu.Lock()
+	defer try.mu.Unlock()
+	x := try.extras()
+	if len(x.delegates) >= engine.DelegateLimit {
+		return nil, try.errorf(engine.ErrTooLarge, "the step has %d delegates, which is the limit: delegate the next page in the method that gets these results", len(x.delegates))
+	}
+	if try.mu.last == nil {
+		try.mu.last = map[*engine.Request]bool{}
+	}
+	x.delegates, try.mu.held, try.mu.last[r] = append(x.delegates, r), append(try.mu.held, r), true
+	return &Question{try: try, ask: engine.Ask{ID: r.ID, Name: name}, delegate: r}, nil
+}
+
+func (try *Attempt) checkDelegate(name string, call *Call) error {
+	switch {
+	case name == "" || !utf8.ValidString(name):
+		return try.errorf(engine.ErrBadMethod, "a delegate needs a name in UTF-8, such as the id of its item, and has %q", name)
+	case call.Key != "" || call.Once != "" || call.AtOnce || call.Immediately:
+		return try.errorf(engine.ErrBadMethod, "the delegate %q leaves with the outcome, exactly once: it takes no key and no name of a call made once", name)
+	}
+	for above := try.req.Caller; above != nil; above = above.Caller {
+		if above.Actor == call.To {
+			return try.errorf(engine.ErrDeadlock, "the delegate %q would wait for %v, which a caller holds until the delegate has ended: "+
+				"make a nested call instead, or begin this flow with a tell", name, call.To)
+		}
+	}
+	return engine.CheckName("name of the delegate", name, engine.KeyLimit)
+}
+
+// IsDelegate reports whether the question is answered by a delegate.
+func (q *Question) IsDelegate() bool { return q.delegate != nil }
+
+// Name returns the name of the question or delegate.
+func (q *Question) Name() string { return q.ask.Name }
+
+// after returns the engine's form of a join, and links its delegates to it.
+func (try *Attempt) after(j *Join) (*engine.After, error) {
+	if err := try.c.Needs("a wait for many"); err != nil {
+		return nil, err
+	}
+	if len(j.Parts) == 0 && !j.All {
+		return nil, try.errorf(engine.ErrTailMisuse, "the method waits for the first of no answers, which would never come")
+	}
+	id, join := try.c.session.NewID(), &engine.Join{All: j.All, Total: len(j.Parts)}
+	seen := make(map[engine.ID]bool, len(j.Parts))
+	for i, q := range j.Parts {
+		switch {
+		case q.try != try:
+			return nil, try.errorf(engine.ErrTailMisuse, "the next step can only wait for the questions and delegates of this attempt, and %q is not one", q.Name())
+		case seen[q.ID()]:
+			return nil, try.errorf(engine.ErrTailMisuse, "the method waits for %q twice", q.Name())
+		case q.IsDelegate():
+			q.delegate.Delegation.Join, q.delegate.Delegation.Index = id, i
+			join.Delegates = append(join.Delegates, q.ID())
+		default:
+			join.Questions = append(join.Questions, engine.Part{ID: q.ID(), Name: q.Name(), Index: i})
+		}
+		seen[q.ID()] = true
+	}
+	return &engine.After{Question: id, Join: join}, nil
+}

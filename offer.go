@@ -1,0 +1,78 @@
+package pawl
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"iter"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
+)
+
+// Offer gives an answer that waits for its question, as a webhook needs: it may come before the question, or twice.
+//
+//	err := pawl.Offer(ctx, invoice, "paid/"+event.Charge, event, pawl.Key(event.ID))
+//
+// The offers to one actor and name are used in order, each once, by the oldest question of that name that a step
+// waits for ([OnAnswer], [OnAll], [OnAny], [Question.Wait]). An offer of another shape than the question expects is
+// passed over. Put the provider's id into the name, so that a late event cannot answer the next question.
+//
+// The only option is [Key]. Of the offers with one actor, name and key the first counts, whatever its value; the
+// others are no error. Offers and their keys last 7 days (the engine's parameter offers). [Admin.Offers] lists the
+// unused ones.
+//
+// Outside of methods, Offer returns when the offer is committed, or [ErrOverloaded] while [Limits] Pending offers are
+// unused. In a method the offer leaves with the outcome, like a tell; a step has at most 100.
+func Offer[A any](ctx context.Context, to Ref[A], name string, answer any, opts ...TellOption) error {
+	o, err := originOf(ctx)
+	if err != nil {
+		return err
+	}
+	var call dispatch.Call
+	for _, opt := range opts {
+		if call = opt.tellOption(call); call.Once != "" || call.Within != 0 || !call.NotBefore.IsZero() {
+			return misuse(ErrBadMethod, errors.New("the only option of an offer is Key"))
+		}
+	}
+	value, err := encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer)
+	if err != nil {
+		return badPayload("encode", "offer", answer, err)
+	}
+	return o.caller().Offer(ctx, engine.Offer{Actor: to.actor(), Name: name, Key: call.Key, Value: value})
+}
+
+// UnusedOffer describes an offer that no question has taken yet. The HTTP API and the command line show the same fields.
+type UnusedOffer struct {
+	Type    string // type of the actor
+	Actor   string // id of the actor
+	Name    string
+	Key     string
+	Value   json.RawMessage // {"base64": "..."} if it is not JSON
+	Made    time.Time
+	Expires time.Time
+}
+
+// Offers iterates over the selected unused offers, by actor and name, and then in their order. An error ends the iteration.
+func (a *Admin) Offers(ctx context.Context, q QuestionQuery) iter.Seq2[UnusedOffer, error] {
+	return func(yield func(UnusedOffer, error) bool) {
+		op, err := a.operator()
+		for query := (engine.AskQuery{Type: q.Type, ID: q.ID, Name: q.Name}); err == nil; {
+			var page []engine.Offer
+			page, query.From, err = engine.Offers(ctx, op, query)
+			for i := range page {
+				if !yield(UnusedOffer(view.OfferOf(&page[i])), nil) {
+					return
+				}
+			}
+			if err == nil && query.From == "" {
+				return
+			}
+		}
+		yield(UnusedOffer{}, fmt.Errorf("list offers: %w", err))
+	}
+}

@@ -1,0 +1,94 @@
+"""Answers that come early, and waits for many."""
+
+from collections.abc import Callable, Iterable
+from typing import Any, TypeVar, overload
+
+from .._running.context import maybe_running, running
+from .._running.method import Answer
+from .._running.waiting import Done, Work
+from .._values.data import loose
+from .._wire.messages import Duration, Message, moment, text
+from .actor import Actor
+from .calls import After, deadline_members, request
+from .flow import Delegated, Question, wait_for
+from .process import link
+from .target import target_of
+
+I = TypeVar("I")
+T = TypeVar("T")
+R = TypeVar("R")
+
+
+def offer(actor: Actor, name: str, value: object, *, key: str | None = None) -> Done:
+    """Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
+
+    The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of
+    those with one key the first counts. Offers and keys last 7 days. In a method, an offer leaves with the outcome.
+    """
+    m: Message = {"op": "offer", "to": [actor.__pawl_type__, actor.id], "name": text("the name of an offer", name)}
+    m["value"] = loose("the offer", value)
+    if key is not None:
+        m["key"] = text("a key", key)
+    run = maybe_running("offer")
+    (run.link if run else link()).need("offers")
+    if not run:
+        return Done("offer", request(m))
+    run.effect(m)
+    return Done()
+
+
+@overload
+def delegate(
+    name: str, method: Callable[[], Work[R]], /, *, after: After = None, within: Duration | None = None
+) -> Question[R]: ...
+@overload
+def delegate(
+    name: str, method: Callable[[], R], /, *, after: After = None, within: Duration | None = None
+) -> Question[R]: ...
+@overload
+def delegate(
+    name: str, method: Callable[[I], Work[R]], input: I, /, *, after: After = None, within: Duration | None = None
+) -> Question[R]: ...
+@overload
+def delegate(
+    name: str, method: Callable[[I], R], input: I, /, *, after: After = None, within: Duration | None = None
+) -> Question[R]: ...
+def delegate(
+    name: str, method: Any, /, *input: Any, after: After = None, within: Duration | None = None
+) -> Question[Any]:
+    """Makes a tell whose outcome answers the question that it returns. It needs no await.
+
+    It leaves with the outcome of this method, which must end with `on_all`, `on_any` or `on_answer` for all its
+    delegates. An error of a delegate is its answer. Within is its deadline. A step has at most 10,000 delegates.
+    """
+    run, target = running("delegate"), target_of(method)
+    run.link.need("offers")
+    m = {"op": "delegate", "name": text("the name of a delegate", name), **target.members(input)}
+    run.effect(m | moment(after) | deadline_members(within))
+    run.delegates += 1
+    return Delegated(run, run.delegates - 1, target.method.result)
+
+
+@overload
+def on_all(questions: Iterable[Question[T]], method: Callable[[list[Answer[T]]], Work[R]]) -> R: ...
+@overload
+def on_all(questions: Iterable[Question[T]], method: Callable[[list[Answer[T]]], R]) -> R: ...
+def on_all(questions: Iterable[Question[T]], method: object) -> Any:
+    """Ends this method, and begins another with all answers, in the given order: `return on_all(bills, self.billed)`.
+
+    Meanwhile the actor is free, and the invocation is on disk. After a cancel, the method runs when the delegates
+    have ended; those that had not finished have the error `canceled`.
+    """
+    return wait_for("on_all", "all", questions, method)
+
+
+@overload
+def on_any(questions: Iterable[Question[T]], method: Callable[[Answer[T]], Work[R]]) -> R: ...
+@overload
+def on_any(questions: Iterable[Question[T]], method: Callable[[Answer[T]], R]) -> R: ...
+def on_any(questions: Iterable[Question[T]], method: object) -> Any:
+    """Ends this method, and begins another with the first answer, which may be an error. Its name says whose it is.
+
+    The other questions are withdrawn, and the other delegates are cancelled.
+    """
+    return wait_for("on_any", "any", questions, method)

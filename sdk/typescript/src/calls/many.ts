@@ -1,0 +1,59 @@
+// Answers that come early, and waits for many.
+
+import { maybeRunning, running } from '../running/context.js'
+import { present } from '../values/data.js'
+import { moment, seconds, text, type Fn } from '../wire/messages.js'
+import { actorOf, targetOf } from './actor.js'
+import type { Args, Method, StartOptions } from './calls.js'
+import { Delegated, waitFor, type Answer, type Question } from './flow.js'
+import { link } from './process.js'
+import { request } from './request.js'
+
+/** An answer with the name of its question or delegate. */
+export type Result<T> = Answer<T> & { name: string }
+
+/**
+ * Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
+ *
+ * The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of those
+ * with one key the first counts. Offers and keys last 7 days. In a method, an offer leaves with the outcome.
+ */
+export function offer(actor: object, name: string, value: unknown, { key }: { key?: string } = {}): Promise<void> {
+  const m = { op: 'offer', to: actorOf(actor), name: text('the name of an offer', name), value: present('the offer', value), key: key === undefined ? key : text('a key', key) }
+  const run = maybeRunning('offer')
+  ;(run?.link ?? link()).need('offers')
+  return run ? Promise.resolve(run.effect(m)) : request(m, () => {})
+}
+
+/**
+ * Makes a tell whose outcome answers the question that it returns. It needs no await.
+ *
+ * It leaves with the outcome of this method, which must end with `onAll`, `onAny` or `onAnswer` for all its delegates.
+ * An error of a delegate is its answer. A step has at most 10,000 delegates.
+ */
+export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: Omit<StartOptions, 'key'>]>): Question<Awaited<O>>
+export function delegate(name: string, method: Fn, input?: unknown, { after, within }: StartOptions = {}): Question<unknown> {
+  const run = running('delegate')
+  run.link.need('offers')
+  const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
+  run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline })
+  return new Delegated(run, run.delegates++)
+}
+
+/**
+ * Ends this method, and begins another with all answers, in the given order: `return onAll(bills, this.billed)`.
+ *
+ * Meanwhile the actor is free, and the invocation is on disk. After a cancel, the method runs when the delegates have
+ * ended; those that had not finished have the error `canceled`.
+ */
+export function onAll<T, O>(questions: Iterable<Question<T>>, method: (results: Result<T>[]) => O): Awaited<O> {
+  return waitFor('onAll', 'all', questions, method) as Awaited<O>
+}
+
+/**
+ * Ends this method, and begins another with the first answer, which may be an error. The other questions are withdrawn,
+ * and the other delegates are cancelled.
+ */
+export function onAny<T, O>(questions: Iterable<Question<T>>, method: (result: Result<T>) => O): Awaited<O> {
+  return waitFor('onAny', 'any', questions, method) as Awaited<O>
+}
