@@ -100,8 +100,9 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	if err := a.Limit(ctx, a.limits...); err != nil {
 		return nil, err
 	}
-	inner, cancel := context.WithCancelCause(context.WithValue(ctx, actionKey{}, a))
+	inner, cancel := context.WithCancelCause(ctx) // directly on an attempt, it needs no goroutine
 	defer cancel(nil)
+	inner = context.WithValue(inner, actionKey{}, a)
 	a.OnCancel(func() { cancel(a.try.Canceled()) })
 	for {
 		n := a.Try()

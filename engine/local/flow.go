@@ -85,6 +85,7 @@ type volatile struct {
 	placement placement
 	lateWork
 	drafts []*draft
+	lastCause *engine.Failure // see sharedCause
 	// decided have an operator's outcome, and their callees have ended. If they are at no
 	// component, the engine ends them (Engine.applied).
 	decided []*pending

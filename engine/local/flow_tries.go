@@ -52,7 +52,7 @@ func (f *flow) retry(p *pending, attempt uint32, cause *engine.Failure, next tim
 	f.rows.touch(p)
 	f.measureFailedTry(p)
 	p.giveUpErrors()
-	p.setback = &setback{cause: cause, next: next}
+	p.setback = &setback{cause: f.sharedCause(cause), next: next}
 	p.attempts, p.begun = max(p.attempts, attempt), false
 }
 
@@ -79,10 +79,18 @@ func (f *flow) result(p *pending, x *record.ProgressOp, at engine.Position) {
 		f.measureFailedTry(p)
 		cause := causeOf(x.Out.Failure)
 		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
-		k.o, k.doubt, k.failing = nil, true, &setback{cause, x.Due, x.Name, x.Tries}
+		k.o, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries}
 		f.keep(p, k)
 	}
 	p.idle, p.setback = x.Idle, p.nextTry()
+}
+
+// sharedCause returns an equal cause in place of a new one, if it can: in an outage most are the same.
+func (f *flow) sharedCause(c *engine.Failure) *engine.Failure {
+	if last := f.lastCause; c == nil || last == nil || last.Kind != c.Kind || last.Code != c.Code || last.Message != c.Message {
+		f.lastCause = c
+	}
+	return f.lastCause
 }
 
 // nextTry returns the failed try whose action is due first, or nil.

@@ -22,7 +22,7 @@ const errors = {
 
 const bank = pawl.limit('bank', { atOnce: 2, rate: 100, per: '1m', share: 'tenant', each: 1 })
 const llm = pawl.limit('llm', { per: '1m', share: 'tenant', rateEach: 900 })
-const patient = pawl.backoff({ attempts: 2, first: '1s', max: 60, timeout: '200ms', on: e => e instanceof Refused })
+const patient = pawl.backoff({ attempts: 2, first: '1s', max: '1m', timeout: '200ms', on: e => e instanceof Refused })
 
 class Suite extends pawl.Actor {
   static readOnly = ['peek']
