@@ -137,6 +137,20 @@ var rests = []test{
 		w.Times("called", 1)
 		w.Before("try 3", "behind")
 	}},
+	{"a cancel ends a rest, and the method can catch it", func(w *World) {
+		w.sleepers = -1
+		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.failing("charge", hourly)) })
+		n := w.Node()
+		ids := []engine.ID{n.Tell("A/a", "main", ""), n.Tell("A/b", "main", "")}
+		for i, id := range ids {
+			if w.rested(n, id, 1); i == 1 {
+				n = w.restart(n)
+			}
+			n.Cancel(id)
+			w.gives(w.Wait(n.Attach(id)), "?canceled")
+		}
+		w.Times("try 2", 0)
+	}},
 	{"an attempt that has made a plain call stays in memory", func(w *World) {
 		w.sleepers = -1
 		w.On("B.say", sayArg)

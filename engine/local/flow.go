@@ -84,7 +84,7 @@ type volatile struct {
 	live      bool // the journal is applied: requests are delivered
 	placement placement
 	lateWork
-	drafts []*draft
+	drafts    []*draft
 	lastCause *engine.Failure // see sharedCause
 	// decided have an operator's outcome, and their callees have ended. If they are at no
 	// component, the engine ends them (Engine.applied).

@@ -94,7 +94,7 @@ func (c *Component) undelay(e *entry) {
 	if e.delay, e.paused = nil, false; x.timer != nil {
 		x.timer.Stop()
 	}
-	if k := x.claim; k != nil {
+	if k := x.claim; k != nil && !c.mu.stopped { // permits end with their session
 		c.wg.Go(func() { c.session.Free(&k.Permit) })
 	}
 }

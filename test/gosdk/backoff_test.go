@@ -3,7 +3,9 @@ package gosdk
 import (
 	"context"
 	"errors"
+	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -91,5 +93,37 @@ func TestTriesOverFailures(t *testing.T) {
 				}
 			}, append(opts, pawltest.Failures(1))...)
 		})
+	}
+}
+
+// Each opening of the directory finds the count and the time in its checkpoint.
+func TestTriesOverRestarts(t *testing.T) {
+	t.Parallel()
+	dir, id := t.TempDir(), ""
+	var requests atomic.Int32
+	charge := func(ctx context.Context) (string, error) {
+		return pawl.Act(ctx, "charge", func(context.Context) (string, error) {
+			requests.Add(1)
+			return "", pawl.RetryAfter(errBusy, time.Hour)
+		}, pawl.Backoff{Attempts: 3})
+	}
+	for opening := 1; opening <= 3; opening++ {
+		app, ctx := openIn(t, dir, pawl.Config{}, func(app *pawl.App) { pawl.RegisterFunc(app, func(string) *job { return &job{charge} }) })
+		if id == "" {
+			id = pawl.Go(ctx, aJob, (*job).Run, pawl.None{}).ID()
+		} else if err := app.Admin().TryNow(ctx, id); err != nil {
+			t.Fatal(err)
+		}
+		var in pawl.Invocation
+		for in.Tries != opening && in.Status != pawl.StatusFailed && t.Context().Err() == nil {
+			runtime.Gosched()
+			in, _ = app.Admin().Invocation(ctx, id)
+		}
+		if n := int(requests.Load()); n != opening || (in.Action == "charge") != (opening < 3) {
+			t.Fatalf("%d requests in %d openings: %+v", n, opening, in)
+		}
+		if err := app.Close(); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 type Options struct {
 	Failures int   // deaths in one run, at most
 	Cancels  int   // cancels in one run, at most
+	Rests    bool  // a method rests whenever its action waits
 	Runs     int   // runs, at most; schedules with fewer deaths come first
 	Schedule []int // if not nil, the only run: the points at which the process dies, and negated those of cancels
 
@@ -33,7 +34,7 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 	report := &lines.Message{Op: "report"}
 	runs, todo := 0, [][]int{o.Schedule}
 	for ; len(todo) > 0 && runs < o.Runs && report.Error == nil; runs, todo = runs+1, todo[1:] {
-		w := &world{app: app, schedule: todo[0], start: start}
+		w := &world{app: app, schedule: todo[0], start: start, rests: o.Rests}
 		var err error
 		synctest.Test(t, func(*testing.T) { err = w.run() })
 		if err != nil {

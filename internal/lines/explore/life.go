@@ -33,7 +33,11 @@ type life struct {
 	out []*lines.Message
 }
 
-func newLife(disk *memdisk.Disk) (*life, error) {
+func newLife(disk *memdisk.Disk, rests bool) (*life, error) {
+	sleepers := 0
+	if rests {
+		sleepers = -1
+	}
 	log := slog.New(slog.DiscardHandler)
 	eng, err := disk.Open(queue.Process, engine.Options{App: "test", Logger: log})
 	if err != nil {
@@ -43,7 +47,7 @@ func newLife(disk *memdisk.Disk) (*life, error) {
 	l.ctx, l.end = context.WithCancel(context.Background())
 	cfg := lines.Config{Engine: eng, Logger: log, New: func(h lines.Hosting) (_ *dispatch.Component, err error) {
 		l.client, err = dispatch.New(dispatch.Config{
-			Name: "test", Types: append(h.Types, topics.Types(0)...), Logger: log,
+			Name: "test", Types: append(h.Types, topics.Types(0)...), Logger: log, Sleepers: sleepers,
 			Jitter: func(time.Duration) time.Duration { return 0 },
 		})
 		return l.client, err

@@ -22,6 +22,7 @@ type world struct {
 	app      *application
 	schedule []int
 	start    time.Time
+	rests    bool
 
 	disk           *memdisk.Disk
 	life           *life
@@ -76,7 +77,7 @@ func (w *world) run() error {
 
 // boot opens the engine, and has the application connect to it.
 func (w *world) boot(op string) (err error) {
-	if w.life, err = newLife(w.disk); err != nil {
+	if w.life, err = newLife(w.disk, w.rests); err != nil {
 		return err
 	}
 	// The application repeats its requests, but not its verdict.

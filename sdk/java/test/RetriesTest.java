@@ -4,10 +4,7 @@ import static pawl.Pawl.*;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
@@ -29,33 +26,26 @@ class RetriesTest {
     public String pay() {
       paid++;
       act("charge", key -> {
-        if (TRIES.merge(key, 1, Integer::sum) == 1) throw new Retry("503", Duration.ofSeconds(6));
+        if (TRIES.merge(key, 1, Integer::sum) < 3) throw new Retry("503", Duration.ofMinutes(1));
       });
       return "paid " + paid + " in attempt " + current().orElseThrow().attempt();
     }
   }
 
-  @BeforeAll
-  static void open(@TempDir Path data) {
-    connect(new Options().engine("local:" + data + "?durability=process"));
-    serve(Payer.class);
-  }
-
-  @AfterAll
-  static void end() {
-    close();
-  }
-
   @Test
-  void aMethodThatHangsTimesOut() {
-    assertEquals("expired", assertThrows(PawlError.class, () -> ref(Payer.class, "a").call(Payer::hang)).code());
+  void aMethodThatHangsTimesOut(@TempDir Path data) {
+    connect(new Options().engine("local:" + data + "?durability=process"));
+    try {
+      serve(Payer.class);
+      assertEquals("expired", assertThrows(PawlError.class, () -> ref(Payer.class, "a").call(Payer::hang)).code());
+    } finally {
+      close();
+    }
     assertEquals(2, TRIES.get("hang"));
   }
 
   @Test
-  void beyondAThousandWaitingActionsMethodsRest() {
-    var started = IntStream.range(0, 1200).mapToObj(i -> ref(Payer.class, "p" + i).target(Payer::pay).start()).toList();
-    assertEquals(Set.of("paid 1 in attempt 1", "paid 1 in attempt 2"), started.stream().map(Invocation::result).collect(Collectors.toSet()));
-    assertEquals(Set.of(2), Set.copyOf(TRIES.values()));
+  void aMethodRestsWithoutEffects() {
+    Exploration.of(Payer.class).failures(0).rests().explore(() -> assertEquals("paid 1 in attempt 3", ref(Payer.class, "a").call(Payer::pay)));
   }
 }

@@ -6,8 +6,15 @@ import unittest
 from collections import Counter
 
 import pawl
+from pawl.testing import explore
 
 tries = Counter()
+
+
+def charge(key):
+    tries[key] += 1
+    if tries[key] < 3:
+        raise pawl.Retry("503", after=60)
 
 
 class Payer(pawl.Actor):
@@ -18,35 +25,37 @@ class Payer(pawl.Actor):
         tries["hang"] += 1
         await asyncio.Event().wait()
 
-    async def pay(self):
-        def charge(key):
-            tries[key] += 1
-            if tries[key] == 1:
-                raise pawl.Retry("503", after=4)
+    def pay(self):
+        self.paid += 1
+        pawl.act("charge", charge)
+        return [self.paid, pawl.current().attempt]
 
+    async def pay_async(self):
         self.paid += 1
         await pawl.act("charge", charge)
         return [self.paid, pawl.current().attempt]
 
+    async def pay_in_time(self):
+        await asyncio.wait_for(pawl.act("charge", charge), 1000)
+        return pawl.current().attempt
+
 
 class Retries(unittest.TestCase):
-    def setUp(self):
-        data = tempfile.TemporaryDirectory()
-        self.addCleanup(data.cleanup)
-        self.addCleanup(pawl.close)
-        pawl.connect(f"local:{data.name}?durability=process")
-        pawl.serve(Payer)
-        tries.clear()
-
     def test_a_method_that_hangs_times_out(self):
-        with self.assertRaises(pawl.PawlError) as caught:
-            pawl.start(Payer.ref("a").hang).result()
+        with tempfile.TemporaryDirectory() as data:
+            pawl.connect(f"local:{data}?durability=process")
+            try:
+                pawl.serve(Payer)
+                with self.assertRaises(pawl.PawlError) as caught:
+                    pawl.start(Payer.ref("a").hang).result()
+            finally:
+                pawl.close()
         self.assertEqual((caught.exception.code, tries["hang"]), ("expired", 2))
 
-    def test_beyond_a_thousand_waiting_actions_methods_rest(self):
-        async def pay_all():
-            return await asyncio.gather(*(pawl.call(Payer.ref(str(i)).pay) for i in range(1200)))
+    def test_a_method_rests_without_effects_unless_it_has_a_timer(self):
+        def scenario():
+            payer = Payer.ref("a")
+            ends = [pawl.start(method).result() for method in (payer.pay, payer.pay_async, payer.pay_in_time)]
+            self.assertEqual(ends, [[1, 3], [2, 3], 1])
 
-        ends = Counter(map(tuple, asyncio.run(pay_all())))
-        self.assertEqual(set(tries.values()), {2})
-        self.assertEqual(set(ends), {(1, 1), (1, 2)})
+        explore([Payer], scenario, failures=0, rests=True)

@@ -16,6 +16,8 @@ export interface ExploreOptions {
   failures?: number
   /** Cancels in one run, at most. They are for the invocations that the scenario begins with `start`. Default: 0. */
   cancels?: number
+  /** A method rests whenever its action waits, as in production beyond 1,000 waiting actions. */
+  rests?: boolean
   /** Runs, at most. Those with fewer deaths come first. Default: 2,000. */
   runs?: number
   /** Repeats the one run that a report names. */
@@ -37,6 +39,7 @@ let previous: Promise<unknown> = Promise.resolve()
 export function explore(classes: ActorClass[], scenario: () => unknown, options: ExploreOptions = {}): Promise<Report> {
   const { failures = 2, cancels, runs = 2000, schedule } = options
   const flags = ['--explore', `--failures=${schedule ? 0 : failures}`, `--runs=${runs}`, ...(schedule ?? []).map(point => `--schedule=${point}`)]
+  if (options.rests) flags.push('--rests')
   if (cancels) flags.push(`--cancels=${cancels}`)
   const report = previous
     .then(() => new Promise<Report>((resolve, reject) => (exploration.link = new Exploration(flags, classes.map(c => new Type(c)), scenario, resolve, reject))))

@@ -5,12 +5,16 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { after, before, test } from 'node:test'
+import { test } from 'node:test'
 import * as pawl from 'pawl'
+import { explore } from 'pawl/testing'
 
 const tries = new Map()
 const count = key => tries.set(key, (tries.get(key) ?? 0) + 1).get(key)
-const data = mkdtempSync(join(tmpdir(), 'pawl-'))
+
+function charge(key) {
+  if (count(key) < 3) throw pawl.retry('503', '1m')
+}
 
 class Payer extends pawl.Actor {
   static retried = { hang: pawl.backoff({ attempts: 2, first: '1ms', timeout: '50ms' }) }
@@ -23,26 +27,26 @@ class Payer extends pawl.Actor {
   }
   async pay() {
     this.paid++
-    await pawl.act('charge', key => {
-      if (count(key) === 1) throw pawl.retry('503', '4s')
-    })
+    await pawl.act('charge', charge)
     return `paid ${this.paid} in attempt ${pawl.current().attempt}`
+  }
+  async payInTime() {
+    await Promise.race([pawl.act('charge', charge)])
+    return pawl.current().attempt
   }
 }
 
-before(() => {
+test('a method that hangs times out', async t => {
+  const data = mkdtempSync(join(tmpdir(), 'pawl-'))
+  t.after(() => pawl.close().then(() => rmSync(data, { recursive: true })))
   pawl.connect({ engine: `local:${data}?durability=process` })
-  return pawl.serve(Payer)
-})
-after(() => pawl.close().then(() => rmSync(data, { recursive: true })))
-
-test('a method that hangs times out', async () => {
+  await pawl.serve(Payer)
   await assert.rejects(Payer.ref('a').hang(), { code: 'expired' })
   assert.equal(tries.get('hang'), 2)
 })
 
-test('beyond a thousand waiting actions, methods rest', async () => {
-  const ends = await Promise.all(Array.from({ length: 1200 }, (_, i) => Payer.ref(String(i)).pay()))
-  assert.deepEqual(new Set(tries.values()), new Set([2]))
-  assert.deepEqual(new Set(ends), new Set(['paid 1 in attempt 1', 'paid 1 in attempt 2']))
-})
+test('a method rests without effects, unless it has a timer', () =>
+  explore([Payer], async () => {
+    assert.equal(await Payer.ref('a').pay(), 'paid 1 in attempt 3')
+    assert.equal(await Payer.ref('a').payInTime(), 1)
+  }, { failures: 0, rests: true }))

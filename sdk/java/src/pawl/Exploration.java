@@ -44,6 +44,12 @@ public final class Exploration {
     return this;
   }
 
+  /** Lets a method rest whenever its action waits, as in production beyond 1,000 waiting actions. */
+  public Exploration rests() {
+    flags.add("--rests");
+    return this;
+  }
+
   /** Limits the runs. Those with fewer deaths come first. Default: 2,000. */
   public Exploration runs(int most) {
     flags.add("--runs=" + most);
