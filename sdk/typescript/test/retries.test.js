@@ -31,7 +31,7 @@ class Payer extends pawl.Actor {
     return `paid ${this.paid} in attempt ${pawl.current().attempt}`
   }
   async payInTime() {
-    await Promise.race([pawl.act('charge', charge)])
+    await Promise.race([pawl.act('charge', charge), new Promise(() => {})])
     return pawl.current().attempt
   }
 }

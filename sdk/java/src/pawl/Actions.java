@@ -12,15 +12,16 @@ final class Actions {
 
   private Actions() {}
 
-  static <T> T perform(String name, Codec result, Pawl.Action<T> code, Target<?, ?> undo, ActOption... options) {
+  static <T> T perform(String name, Codec result, Pawl.Action<T> code, Target<?, ?> undo, ActOption option, ActOption... more) {
     Run run = Context.running("act");
     String path = "the result of the action \"" + name + "\"";
     var inside = new Context(run, Context.get().labels(), Objects.requireNonNull(name));
     var begin = Message.of("act").with("name", name).with("undo", undo == null ? null : undo.members);
-    List<Backoff> policies = Stream.of(options).filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
+    List<ActOption> options = Stream.concat(Stream.ofNullable(option), Stream.of(more)).toList();
+    List<Backoff> policies = options.stream().filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
     if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Backoff");
     Backoff policy = policies.isEmpty() ? DEFAULT : policies.get(0);
-    List<Limit> limits = Stream.of(options).filter(Limit.class::isInstance).map(Limit.class::cast).toList();
+    List<Limit> limits = options.stream().filter(Limit.class::isInstance).map(Limit.class::cast).toList();
     if (policy != DEFAULT || limits.size() > 1 || limits.stream().anyMatch(Limit::isWeighted)) Context.need("retries");
     if (policy != DEFAULT) begin.with("backoff", policy.members);
     if (!limits.isEmpty()) begin.with("under", limits.get(0).members);

@@ -131,12 +131,12 @@ public final class Pawl {
   }
 
   /** The undo may be null. The options are a {@link Backoff}, and up to four limits, for which each try waits. */
-  public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, ActOption... options) {
-    return Actions.perform(name, Codec.of(result), code, undo, options);
+  public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, ActOption option, ActOption... more) {
+    return Actions.perform(name, Codec.of(result), code, undo, option, more);
   }
 
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo) {
-    return act(name, result, code, undo, (Limit) null);
+    return act(name, result, code, undo, null);
   }
 
   public static <T> T act(String name, Class<T> result, Action<T> code) {
@@ -144,18 +144,18 @@ public final class Pawl {
   }
 
   public static void act(String name, VoidAction code, Target<?, ?> undo, Limit limit) {
-    act(name, code, undo, new ActOption[] {limit});
+    act(name, code, undo, limit, new ActOption[0]);
   }
 
-  public static void act(String name, VoidAction code, Target<?, ?> undo, ActOption... options) {
+  public static void act(String name, VoidAction code, Target<?, ?> undo, ActOption option, ActOption... more) {
     act(name, Void.class, key -> {
       code.run(key);
       return null;
-    }, undo, options);
+    }, undo, option, more);
   }
 
   public static void act(String name, VoidAction code, Target<?, ?> undo) {
-    act(name, code, undo, (Limit) null);
+    act(name, code, undo, null);
   }
 
   public static void act(String name, VoidAction code) {

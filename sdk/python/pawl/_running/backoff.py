@@ -39,7 +39,9 @@ class Backoff:
                     raise ValueError(f"{member} of a backoff must be positive; it is {d!r}")
                 self.members[member] = seconds(d)
         if not (on is None or callable(on) or type(on) is tuple):
-            raise TypeError(f"on of a backoff must be a class of exceptions, a tuple of them, or a function; it is {on!r}")
+            raise TypeError(
+                f"on of a backoff must be a class of exceptions, a tuple of them, or a function; it is {on!r}"
+            )
         self._on: Any = on
 
     def selects(self, e: Exception) -> bool:
