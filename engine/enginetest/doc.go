@@ -51,6 +51,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Effects", effects},
 		{"Identity", identity},
 		{"Retries", retries},
+		{"Suspects", suspects},
 		{"Operator", operators},
 		{"Indexes", indexes},
 		{"Views", views},

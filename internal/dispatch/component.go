@@ -58,6 +58,7 @@ type Component struct {
 		left      []outOfUse            // not deactivated yet
 		retiring  []*actor              // idle ones that the sweeper deactivates
 		releasing map[engine.Actor]bool // those of them that it releases: nothing begins there
+		suspects  suspects
 		draining  bool
 		closing   bool          // half of the drain's time is over
 		stopped   bool          // nothing begins any more

@@ -47,7 +47,7 @@ func (c *Component) Deliver(d engine.Delivery) {
 	case d.Wait > 0 && d.Mark == nil:
 		c.backoff(e, d.Wait)
 	case d.Lost > 1 && d.Attempts > 0:
-		c.backoff(e, c.lostBackoff(d.Lost))
+		c.delayLost(e)
 	}
 	c.schedule(a)
 	c.queue(e)
@@ -323,6 +323,9 @@ func (c *Component) newBox() *mailbox {
 // leaveLine takes an entry out of its actor's line when its step has ended,
 // and puts the actor among the idle if it was the last. mu is held.
 func (c *Component) leaveLine(e *entry) {
+	if e.d.Lost >= leastSuspect {
+		c.endSuspect(e)
+	}
 	a := e.actor
 	if a.box == nil {
 		return
