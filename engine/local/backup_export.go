@@ -233,6 +233,10 @@ func (x *exporter) flow(f *flow) {
 		x.w.Imported(importQuestions, counts)
 		x.next()
 	}
+	if counts := f.encodeBacklog(); counts != nil {
+		x.w.Imported(importBacklog, counts)
+		x.next()
+	}
 	for _, p := range slices.SortedFunc(maps.Values(f.reqs), byPlace) {
 		row := p.taken()
 		x.w.Imported(importRow, row.encode())

@@ -11,13 +11,14 @@ import (
 )
 
 // The steps of an import: its first record, the row of an invocation that has not ended,
-// its last record, the row of a reminder, and the counts of the ledger.
+// its last record, the row of a reminder, and the counts of the ledger and of the backlog.
 const (
 	importBegin = iota + 1
 	importRow
 	importEnd
 	importReminder
 	importQuestions
+	importBacklog
 )
 
 // importAhead is how many bytes an import appends before it waits until they are committed.

@@ -99,7 +99,7 @@ func (e *Engine) saveIsDue(least int64) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	i := e.mu.f.importing
-	return e.mu.failed == nil && e.saver.bytes >= least && (i == nil || i.rows == nil) // rows are read again as a whole
+	return e.mu.failed == nil && (e.saver.bytes >= least || e.mu.f.pages.unsaved >= mostUnsaved) && (i == nil || i.rows == nil) // rows are read again as a whole
 }
 
 // lastCheckpoint makes the next opening a quick one.
@@ -187,7 +187,7 @@ func (e *Engine) beginCheckpoint() *checkpointing {
 	defer e.mu.Unlock()
 	f := e.mu.f
 	c := &checkpointing{marker: f.last, actors: f.dirty, bytes: e.saver.bytes}
-	f.dirty = nil
+	f.dirty, f.pages.unsaved = nil, 0
 	e.saver.bytes = 0
 	e.st.empty = false
 	if e.copied != nil {

@@ -17,4 +17,9 @@ func TestConformance(t *testing.T) {
 	}
 }
 
+// TestConformanceWithBacklog runs the suite with every tell and timer on disk that may be there.
+func TestConformanceWithBacklog(t *testing.T) {
+	enginetest.Run(t, func(*testing.T) enginetest.Harness { return localtest.New("process&in_memory=1") })
+}
+
 func TestFlushesOfActions(t *testing.T) { enginetest.Flushes(t, localtest.New("disk")) }

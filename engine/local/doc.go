@@ -16,6 +16,8 @@
 //	checkpoint    journal between two checkpoints; bounds the time to open
 //	checkpoint_every   the longest time between two checkpoints; no limit by default
 //	cycle         size of one file of the journal; bounds the largest record
+//	in_memory     requests, and timers, above which tells that cannot begin soon and far timers
+//	              wait on disk (10000)
 //	retain, retain_bytes   how long ended invocations are kept, for duplicates
 //	              and for looking back: up to a time or a size, whichever is less. Unless
 //	              retain_bytes is given, one with an idempotency key is kept for the whole time
@@ -102,6 +104,6 @@
 // when the directory is deleted or moved. Closing takes a minute at most, whatever the disk
 // does.
 //
-// Memory use depends on the pending requests and on the actors that are live or have
+// Memory use depends on the pending requests that are not in the backlog, and on the actors that are live or have
 // changed since the last checkpoint, not on the number of calls.
 package local

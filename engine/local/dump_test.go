@@ -231,7 +231,7 @@ func (f *flow) validLines() error {
 		if a.component == nil && a.line.Len() == 0 && a.changes == nil {
 			return fmt.Errorf("F6: entry of %v", id)
 		}
-		if f.live && a.stranded() && !f.noted(a) {
+		if f.live && a.stranded() && !f.noted(a) && a.next().paging != leaving {
 			return fmt.Errorf("F8: %v is stranded, and nothing would free it", id)
 		}
 	}

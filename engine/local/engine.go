@@ -75,6 +75,7 @@ type Engine struct {
 	owned  sync.WaitGroup
 	reads  sync.WaitGroup // of the store; added to under mu while not closing
 	opened time.Time
+	pager  pager
 	saver  saver
 	prover prover
 

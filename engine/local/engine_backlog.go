@@ -16,16 +16,17 @@ func standardPendingBytes() int { return int(max(1, min(256<<20, debug.SetMemory
 // backlog takes any send. mu is held.
 func (e *Engine) roomFor(requests []*engine.Request) error {
 	f, limit := e.mu.f, e.set.PendingBytes
-	bytes := f.bytes
+	pending := [...]int{inFlow: f.bytes[inFlow] + f.backlog.bytes[inFlow], scheduled: f.bytes[scheduled] + f.backlog.bytes[scheduled]}
+	bytes := pending
 	for _, r := range requests {
 		s, kind := inFlow, "pending"
 		if !r.NotBefore.IsZero() && r.NotBefore.After(e.set.Now()) {
 			s, kind = scheduled, "delayed"
 		}
-		if bytes[s] += len(r.Payload); bytes[s] > limit && f.bytes[s] > 0 {
+		if bytes[s] += len(r.Payload); bytes[s] > limit && pending[s] > 0 {
 			return &engine.Error{
 				Code: engine.ErrOverloaded, Actor: r.Actor.String(), Method: r.Method,
-				Err: fmt.Errorf("the arguments of the %s requests have %d bytes, the limit is %d: send again later, or raise Limits.PendingBytes (pawl serve --pending-bytes)", kind, f.bytes[s], limit),
+				Err: fmt.Errorf("the arguments of the %s requests have %d bytes, the limit is %d: send again later, or raise Limits.PendingBytes (pawl serve --pending-bytes)", kind, pending[s], limit),
 			}
 		}
 	}

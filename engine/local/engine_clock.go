@@ -89,6 +89,10 @@ func (e *Engine) followClock(now time.Time) error {
 	if !seen.IsZero() && seen.Sub(wall) < lookEvery {
 		return nil
 	}
+	if b := &e.mu.f.backlog; b.due != 0 && time.Duration(b.clock-record.Nanos(wall)) >= lookEvery {
+		e.mu.f.pages.setBack = true
+		e.mu.f.pages.rouse()
+	}
 	e.mu.f.due.shorten(now)
 	w := record.NewEncoder()
 	defer w.Free()
@@ -124,6 +128,10 @@ func (e *Engine) fireDue(now time.Time) (time.Duration, error) {
 		}
 		if wait := it.when.Sub(now); wait > 0 {
 			return wait, nil
+		}
+		if stored := e.mu.f.backlog.due; stored != 0 && stored < record.Nanos(it.when) { // earlier ones are being loaded
+			e.mu.f.pages.rouse()
+			return lookEvery, nil
 		}
 		w.Reset()
 		var err error

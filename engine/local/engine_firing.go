@@ -84,6 +84,11 @@ func (e *Engine) fireOverdue(r *reminder, now time.Time) (err error) {
 
 // PauseReminder implements engine.Operator.
 func (o operator) PauseReminder(ctx context.Context, a engine.Actor, name string, on bool) error {
+	release, err := o.e.holdReminders([]engine.ReminderChange{{Reminder: engine.Reminder{Actor: a, Name: name}}})
+	defer release()
+	if err != nil {
+		return err
+	}
 	return o.act(ctx, func(f *flow) (engine.Position, error) {
 		r := f.reminders.get(a, name)
 		switch {

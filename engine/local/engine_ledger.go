@@ -1,6 +1,7 @@
 package local
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/binary"
@@ -36,6 +37,9 @@ func (e *Engine) find(id engine.ID) (*pending, error) {
 
 func (e *Engine) readStored(key string) (*pending, error) {
 	row, err := e.booked(mapStored, key)
+	if place, queued := bytes.CutPrefix(row, []byte(queuedMark)); queued {
+		row, err = e.booked(mapQueued, string(place))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +123,7 @@ func (e *Engine) fetchParked(id engine.ID) (*pending, error) {
 
 // purgeFailed ends the stored failed tells of an actor. mu is held, and released while the store is read.
 func (e *Engine) purgeFailed(ctx context.Context, a engine.Actor) error {
-	for prefix := failedPrefix(a); e.mu.f.questions.failed > 0 && ctx.Err() == nil; {
+	for prefix := actorPrefix(a); e.mu.f.questions.failed > 0 && ctx.Err() == nil; {
 		e.mu.Unlock()
 		next, err := e.scan(ledger, mapFailed, prefix, 1)
 		var p *pending

@@ -304,6 +304,7 @@ func (e *Engine) run(ctx context.Context) error {
 	if e.mu.f.indexes.wake = e.indexer.due; len(e.mu.f.indexes.of) > 0 {
 		e.indexer.due()
 	}
+	e.startPager()
 	e.owned.Go(e.keepIndexing)
 	log := e.log // tests replace the field
 	e.owned.Go(func() { e.watchJournal(log) })

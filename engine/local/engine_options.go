@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"net/url"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -27,6 +29,7 @@ type settings struct {
 	engine.Options
 	dir             string // absolute
 	durability      queue.Durability
+	inMemory        int           // requests, and timers, above which more go to the backlog
 	checkpointBytes int64         // of journal between two checkpoints
 	checkpointEvery time.Duration // the longest time between two checkpoints; 0: no limit
 	unsavedBytes    int64         // of journal since a checkpoint, above which requests from outside are rejected; 0: no limit
@@ -76,6 +79,12 @@ var parameters = map[string]func(s *settings, v string) error{
 	"checkpoint_every": func(s *settings, v string) (err error) {
 		s.checkpointEvery, err = engine.ParseAge(v)
 		return err
+	},
+	"in_memory": func(s *settings, v string) (err error) {
+		if s.inMemory, err = strconv.Atoi(v); err != nil || s.inMemory < 1 || s.inMemory > math.MaxInt32 {
+			return fmt.Errorf("%q is not a number from 1 to %d", v, math.MaxInt32)
+		}
+		return nil
 	},
 	"cycle": func(s *settings, v string) (err error) {
 		s.cycleBytes, err = parseBytes(v, queue.MinCycleBytes, queue.MaxCycleBytes)
@@ -141,6 +150,7 @@ func parseURL(u *url.URL, o engine.Options) (*settings, error) {
 	s := &settings{
 		Options:         o,
 		durability:      queue.Disk,
+		inMemory:        10_000,
 		checkpointBytes: 32 << 20, // opening reads back so much: about a quarter of a second
 		cycleBytes:      32 << 20, // mapped while written; holds the largest outcome, 16 MiB
 		retain:          10 * time.Minute,

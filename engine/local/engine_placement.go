@@ -9,6 +9,7 @@ import (
 // placeWaiting delivers the requests that have waited for a host like m. mu is held.
 func (e *Engine) placeWaiting(m *member) {
 	f := e.mu.f
+	f.pages.rouse()
 	var waiting batches[turn]
 	for _, a := range f.placement.found(m) {
 		if a.stranded() {

@@ -142,7 +142,7 @@ func (p *pending) dumpOwed() string {
 
 func (e *Engine) dumpLedger(b *strings.Builder) {
 	sizes := map[string]int{}
-	for _, cell := range []string{mapOpen, mapByActor, mapAnswered, mapDue, mapStored, mapRecent} {
+	for _, cell := range []string{mapOpen, mapByActor, mapAnswered, mapDue, mapStored, mapRecent, mapQueued, mapDelayed, mapReminders, mapTimers} {
 		for c, err := range e.entries(bg, cell, "") {
 			sizes[cell]++
 			fmt.Fprintf(b, "ledger %s %x %x %v\n", cell, c.Entry, c.Value, err)
@@ -152,6 +152,9 @@ func (e *Engine) dumpLedger(b *strings.Builder) {
 	defer e.mu.Unlock()
 	if q := e.mu.f.questions; sizes[mapOpen] != q.open+q.joins || sizes[mapByActor] != q.open+q.joins || sizes[mapStored] != q.stored || sizes[mapRecent] != q.stored {
 		panic(fmt.Sprintf("the ledger has %v, and counts %+v", sizes, q))
+	}
+	if n := e.mu.f.backlog; sizes[mapQueued] != n.count[inFlow] || sizes[mapDelayed] != n.count[scheduled] || sizes[mapReminders] != n.reminders {
+		panic(fmt.Sprintf("the ledger has %v, and counts %v and %d reminders", sizes, n.count, n.reminders))
 	}
 }
 

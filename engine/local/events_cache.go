@@ -170,7 +170,7 @@ func (e *Engine) askedOf(id engine.ID, at engine.Position) engine.Position {
 		if d.Field == record.OpOutcome && x.Peek(d.Body) == nil && x.ID == id {
 			return x.Asked
 		}
-		if d.Field != record.OpLoaded {
+		if d.Field != record.OpLoaded || idIn(d.Body, 1) != id {
 			continue
 		}
 		if loaded, err := record.DecodeProgress(d.Body); err == nil {

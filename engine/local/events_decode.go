@@ -89,7 +89,7 @@ func (t *telling) op(op protowire.Number, b []byte) error {
 		return t.joined(b)
 	case record.OpImported: // of invocations that have not ended: their later records yield events
 		return nil
-	case record.OpSession, record.OpIndexed, record.OpStored, record.OpGuard, record.OpOffer, record.OpBooked:
+	case record.OpSession, record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpOffer, record.OpBooked:
 		return nil
 	case record.OpOverride:
 		name, _, err := record.DecodeOverride(b)

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"math"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -37,6 +38,7 @@ import (
 //	F7 What is in reqs and not in the flow is asleep, or listed in beside under its actor.
 //	F8 An actor with requests and without a host is in missing, under what the next
 //	   of them needs.
+//	F9 No request is delivered while a tell of its actor with a lower place is in the backlog.
 type flow struct {
 	recorded
 	volatile
@@ -74,6 +76,7 @@ type recorded struct {
 
 	reminders reminders
 	questions questions
+	backlog   backlog
 	limits    limits
 	indexes   indexes
 	importing *importing // nil unless a copy is being put in
@@ -83,6 +86,7 @@ type recorded struct {
 type volatile struct {
 	live      bool // the journal is applied: requests are delivered
 	placement placement
+	pages     pages
 	lateWork
 	drafts    []*draft
 	lastCause *engine.Failure // see sharedCause
@@ -127,6 +131,7 @@ func newFlow(done *completed.Index) *flow {
 		},
 		volatile: volatile{
 			placement: placement{hosts: map[string][]hosting{}, missing: map[need]*absence{}},
+			pages:     pages{limit: math.MaxInt32, gates: map[engine.Actor]*gate{}, open: map[string]int{}, unswept: map[string]*sweep{}},
 			held:      map[*actor]uint64{},
 			purging:   map[engine.Actor]int{},
 			rows:      &rowTracker{},

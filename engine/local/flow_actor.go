@@ -57,6 +57,7 @@ func (f *flow) entry(id engine.Actor) *actor {
 
 // tidy drops the entry of an actor of which nothing is known (F6).
 func (f *flow) tidy(a *actor) {
+	f.tendLine(a)
 	if a.component == nil && a.line.Len() == 0 && a.changes == nil {
 		f.actors.Remove(a)
 	}

@@ -38,7 +38,7 @@ func (f *flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 	if later {
 		f.setAside(p, scheduled)
 		f.due.push(r.NotBefore, p, nil)
-		f.alarm()
+		f.timerAdded()
 		return p
 	}
 	f.enter(p)

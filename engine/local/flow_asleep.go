@@ -28,9 +28,10 @@ func (f *flow) sleep(p *pending) {
 }
 
 // store moves p from memory to the ledger.
-func (f *flow) store(p *pending) {
-	id, row := p.req.ID, p.taken()
-	f.book(mapStored, idKey(id), row.encode())
+func (f *flow) store(p *pending) (row []byte) {
+	id, taken := p.req.ID, p.taken()
+	row = taken.encode()
+	f.book(mapStored, idKey(id), row)
 	f.book(mapRecent, recentKey(p.cursor())+idKey(id), []byte(idKey(id)))
 	f.questions.moved(id, 1)
 	if p.waiter != nil {
@@ -39,6 +40,7 @@ func (f *flow) store(p *pending) {
 	f.rows.gone(p)
 	f.list.remove(p)
 	delete(f.reqs, id)
+	return row
 }
 
 func recentKey(c engine.Cursor) string { return numberKey(^uint64(c.At)) + numberKey(^uint64(c.N)) }
@@ -59,8 +61,8 @@ func decodeStored(row []byte) (*pending, error) {
 	if err := s.decode(row, &record.Names{}); err != nil {
 		return nil, err
 	}
-	if s.p.status != failed {
-		s.p.status = asleep
+	if r := s.p.req; s.p.status == inFlow { // a tell of the backlog is in no line
+		s.p.actor = &actor{typ: &r.Actor.Type, id: r.Actor.ID}
 	}
 	return s.p, nil
 }
@@ -71,6 +73,12 @@ func (f *flow) load(row []byte, at engine.Position) error {
 	if p == nil || f.reqs[p.req.ID] != nil {
 		return err
 	}
+	f.takeIn(p, at)
+	return nil
+}
+
+// takeIn moves an invocation from the ledger to memory.
+func (f *flow) takeIn(p *pending, at engine.Position) {
 	id := p.req.ID
 	f.book(mapStored, idKey(id), nil)
 	f.book(mapRecent, recentKey(p.cursor())+idKey(id), nil)
@@ -82,12 +90,14 @@ func (f *flow) load(row []byte, at engine.Position) error {
 	p.asked, p.req.Waiter = at, engine.ID{}
 	f.rows.add(p)
 	f.list.stand(p, at)
-	if f.reqs[id] = p; p.status == failed {
+	switch f.reqs[id] = p; p.status {
+	case failed:
 		f.loadFailed(p)
-	} else {
+	case asleep:
 		f.count[asleep]++
+	default:
+		f.pageIn(p)
 	}
-	return nil
 }
 
 // rouse puts p, which is asleep in memory, at the end of the flow, and does not deliver it.

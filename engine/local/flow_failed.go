@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -40,11 +39,7 @@ func (f *flow) addFailed(p *pending) {
 
 func (f *flow) hasFailed(p *pending) bool { return p.status == failed && f.reqs[p.req.ID] == p }
 
-func failedKey(r *engine.Request) string { return failedPrefix(r.Actor) + idKey(r.ID) }
-
-func failedPrefix(a engine.Actor) string {
-	return string(keys.AppendPart(keys.AppendPart(nil, a.Type), a.ID))
-}
+func failedKey(r *engine.Request) string { return actorPrefix(r.Actor) + idKey(r.ID) }
 
 // storeAway applies the op stored.
 func (f *flow) storeAway(p *pending) {

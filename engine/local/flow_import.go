@@ -39,6 +39,8 @@ func (f *flow) replayImported(b []byte, at engine.Position) error {
 		f.schedule(r)
 	case step == importQuestions && f.importing != nil:
 		return f.questions.decode(row)
+	case step == importBacklog && f.importing != nil:
+		return f.decodeBacklog(row)
 	case step == importEnd && f.importing != nil:
 		rows := f.importing.rows
 		f.importing = nil

@@ -29,6 +29,7 @@ type pending struct {
 	actor     *actor
 	component *member
 	status    status
+	paging    paging
 
 	// begun: a beginning was recorded since the last failure or presumption.
 	begun          bool

@@ -98,6 +98,9 @@ func (f *flow) deliverNow(p *pending) {
 	if !f.live || a.holder != nil {
 		return // until the parked step is resumed or dropped, see hold
 	}
+	if f.setsAside(p) {
+		return
+	}
 	if f.may != nil && (a.component == nil || !a.component.distant && !p.req.InPlace && p.req.Undo == nil) && f.holdBack(p) {
 		return
 	}
@@ -113,7 +116,7 @@ func (f *flow) deliverNow(p *pending) {
 		f.deliverLine(a)
 		return
 	}
-	if a.component.gone {
+	if a.component.gone || f.gated(p) {
 		return
 	}
 	p.component = a.component

@@ -66,7 +66,7 @@ func (f *flow) remind(c *engine.ReminderChange, at engine.Position) {
 func (f *flow) schedule(r *reminder) {
 	f.reminders.add(r)
 	f.due.push(r.when(), nil, r)
-	f.alarm()
+	f.timerAdded()
 	f.reminderChanged(r)
 }
 

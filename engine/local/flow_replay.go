@@ -80,6 +80,8 @@ func (f *flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		return nil
 	case record.OpGuard:
 		return nil
+	case record.OpPaged:
+		return f.replayPaged(b)
 	case record.OpIndexed:
 		return f.indexes.replay(b)
 	case record.OpSession:

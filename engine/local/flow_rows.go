@@ -65,6 +65,7 @@ func (f *flow) encodeMarker() []byte {
 	}
 	w.Uint(11, uint64(f.edits.dropped))
 	w.Bytes(13, f.questions.encode())
+	w.Bytes(record.OpPaged, f.encodeBacklog())
 	for _, n := range f.keyedCycles {
 		w.Uint(14, uint64(n))
 	}
@@ -120,6 +121,8 @@ func (f *flow) decodeMarker(b []byte) error {
 			f.edits.add(x.Actor, engine.Position(x.Nums[3]))
 		case 13:
 			d.Err = f.questions.decode(d.Body)
+		case record.OpPaged:
+			d.Err = f.decodeBacklog(d.Body)
 		case 14:
 			f.keyedCycles = append(f.keyedCycles, uint32(d.Num))
 		case record.OpOverride:

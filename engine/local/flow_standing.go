@@ -213,7 +213,7 @@ func (f *flow) heldUpBy(p *pending) *pending {
 	case p.actor.holder != nil:
 		return p.actor.holder
 	}
-	if top := p.actor.next(); top != p && !p.req.NestedIn(top.req.ID) {
+	if top := p.actor.next(); top != nil && top != p && !p.req.NestedIn(top.req.ID) {
 		return top
 	}
 	return nil

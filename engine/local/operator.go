@@ -308,8 +308,9 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 	defer e.mu.Unlock()
 	f := e.mu.f
 	s := engine.Stats{
-		InFlow: f.count[inFlow], Scheduled: f.count[scheduled], Parked: f.count[parked] + f.count[failed] + f.questions.failed,
-		Reminders: len(f.due.items) - f.count[scheduled],
+		InFlow: f.count[inFlow] + f.backlog.count[inFlow], Scheduled: f.count[scheduled] + f.backlog.count[scheduled],
+		Parked:    f.count[parked] + f.count[failed] + f.questions.failed,
+		Reminders: len(f.due.items) - f.count[scheduled] + f.backlog.reminders,
 		Paused:    paused, Questions: f.questions.open,
 		Last: engine.Position(e.last.Load()), Committed: e.commitIndex(),
 		Epoch: f.epoch, JournalBytes: bytes, Records: records, Durability: e.set.durabilityName(),

@@ -39,6 +39,9 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 	if err := e.purgeFailed(ctx, id); err != nil {
 		return 0, err
 	}
+	if err := e.purgeBacklog(ctx, id); err != nil {
+		return 0, err
+	}
 	for done := false; !done; e.rest() {
 		if at, done, err = e.purgeSome(call, id); err != nil {
 			return 0, err

@@ -127,6 +127,7 @@ func (s *session) follow(written *actor, calls []*engine.Request, moved *pending
 	if moved != nil {
 		s.e.searchDeadlock(moved)
 	}
+	s.e.keepPace(written == nil)
 }
 
 // encoder gives an encoder for a record that an attempt has made.
@@ -163,14 +164,19 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*pending, error
 				return nil, err
 			}
 		}
-		if f.count[inFlow] >= s.e.set.Pending {
-			return nil, overloaded(r, f.count[inFlow], s.e.set.Pending, "in the application")
+		all := f.count[inFlow] + f.backlog.count[inFlow]
+		if all >= s.e.set.Pending {
+			return nil, overloaded(r, all, s.e.set.Pending, "in the application")
 		}
-		if f.count[inFlow] < s.e.set.Mailbox {
+		if all < s.e.set.Mailbox {
 			continue // no line is that long
 		}
-		if a := f.actors.Get(r.Actor); a != nil && a.line.Len() >= s.e.set.Mailbox {
-			return nil, overloaded(r, a.line.Len(), s.e.set.Mailbox, "for the actor")
+		n := f.backlog.about(r.Actor)
+		if a := f.actors.Get(r.Actor); a != nil {
+			n += a.line.Len()
+		}
+		if n >= s.e.set.Mailbox {
+			return nil, overloaded(r, n, s.e.set.Mailbox, "for the actor")
 		}
 	}
 	return nil, cmp.Or(s.e.roomFor(ef.Requests), s.e.roomForOffers(ef.Offers))
@@ -502,9 +508,20 @@ func (s *session) Scan(_ context.Context, a engine.Actor, cell, from string, lim
 
 // Reminders implements engine.Session.
 func (s *session) Reminders(_ context.Context, a engine.Actor) ([]engine.Reminder, error) {
-	list := s.e.remindersOf(a)
-	slices.SortFunc(list, func(x, y engine.Reminder) int { return cmp.Compare(x.Name, y.Name) })
-	return list, nil
+	paged := s.e.pager.pin(a, 1)
+	defer s.e.pager.pin(a, -1)
+	var stored []engine.Reminder // are read first, since they may be loaded meanwhile
+	if paged {
+		for it, err := range s.e.storedReminders(actorPrefix(a)) {
+			if err != nil {
+				return nil, err
+			}
+			stored = append(stored, it.r.Reminder)
+		}
+	}
+	list := append(s.e.remindersOf(a), stored...)
+	slices.SortStableFunc(list, func(x, y engine.Reminder) int { return cmp.Compare(x.Name, y.Name) })
+	return slices.CompactFunc(list, func(x, y engine.Reminder) bool { return x.Name == y.Name }), nil
 }
 
 func (e *Engine) remindersOf(a engine.Actor) []engine.Reminder {

@@ -67,6 +67,13 @@ type known struct {
 func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (engine.Position, error) {
 	w := s.encoder(by)
 	defer w.Free()
+	if len(ef.Reminders) > 0 {
+		release, err := s.e.holdReminders(ef.Reminders)
+		defer release()
+		if err != nil {
+			return 0, err
+		}
+	}
 	ef.encodeWrites(by.ID)
 	looked := map[engine.ID]*found{}
 	for outdated := 0; ; w.Reset() {

@@ -121,7 +121,7 @@ func (e *Engine) applyUntil(ctx context.Context, marker engine.Position) error {
 		if err := e.replayOne(b, engine.Position(i)); err != nil {
 			return err
 		}
-		if e.saver.bytes >= due {
+		if e.saver.bytes >= due || e.mu.f.pages.unsaved >= mostUnsaved {
 			e.last.Store(uint64(i))
 			due = e.set.checkpointBytes + e.saveStandby()
 		}

@@ -96,17 +96,23 @@ type glance struct {
 	e      *Engine
 	actor  engine.Actor
 	part   engine.Key       // without an entry
+	end    string           // the name before which a read ends; "": none
 	newest *changes         // of the actor; nil if there are others
 	layers []overlay.Map    // newest first
 	snap   *pebble.Snapshot // nil: nothing in the store counts
 }
 
 // read reads up to limit cells of a part of an actor's state, from a name on.
-func (e *Engine) read(a engine.Actor, part engine.Key, from string, limit int) (_ []engine.Cell, err error) {
+func (e *Engine) read(a engine.Actor, part engine.Key, from string, limit int) ([]engine.Cell, error) {
+	g := glance{e: e, actor: a, part: part}
+	return g.scan(from, limit)
+}
+
+// scan takes the glance, reads, and closes it.
+func (g *glance) scan(from string, limit int) (_ []engine.Cell, err error) {
 	if limit <= 0 {
 		return nil, nil
 	}
-	g := glance{e: e, actor: a, part: part}
 	if err := g.take(); err != nil {
 		return nil, err
 	}
@@ -178,6 +184,9 @@ func (g *glance) changed(from string, limit int) []engine.Cell {
 		cells = slices.Grow(cells, min(limit, g.layers[i].Len()))
 		n := 0
 		for name, value := range g.layers[i].Puts(from) {
+			if g.end != "" && name >= g.end {
+				break
+			}
 			if hides(g.layers[:i], name) {
 				continue
 			}

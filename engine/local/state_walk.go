@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -29,8 +30,12 @@ const manyPassed = 64
 
 func (g *glance) walk(from string) (*walk, error) {
 	w := &walk{g: g, prefix: keys.AppendPrefix(keys.Actor(g.actor), &g.part), begin: from}
+	end := keys.After(w.prefix)
+	if g.end != "" {
+		end = append(slices.Clip(w.prefix), g.end...)
+	}
 	var err error
-	w.it, err = g.snap.NewIter(&pebble.IterOptions{LowerBound: w.prefix, UpperBound: keys.After(w.prefix)})
+	w.it, err = g.snap.NewIter(&pebble.IterOptions{LowerBound: w.prefix, UpperBound: end})
 	if err == nil {
 		w.seek(from)
 	}
@@ -85,7 +90,7 @@ func (w *walk) next() {
 
 // note records the skipped entries in the actor's changes, if these still hide them.
 func (w *walk) note() {
-	begin, end := w.begin, overlay.End
+	begin, end := w.begin, cmp.Or(w.g.end, overlay.End)
 	if w.past {
 		begin += "\x00"
 	}

@@ -3,6 +3,7 @@ package local
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -21,6 +22,15 @@ func (o operator) Types(context.Context) (types []string, err error) {
 	set := o.e.typesInMemory()
 	if err := o.e.st.types(set); err != nil {
 		return nil, err
+	}
+	for _, cell := range []string{mapQueued, mapDelayed, mapReminders} {
+		stored, err := o.e.partsBooked(cell, "", "", math.MaxInt)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range stored {
+			set[t] = true
+		}
 	}
 	delete(set, ledger.Type)
 	for t := range set {
@@ -116,7 +126,11 @@ func (o operator) Actors(ctx context.Context, typ, from string, limit int) (_ []
 func (e *Engine) actorsFrom(typ, from string, limit int) ([]string, error) {
 	ids := e.actorsInMemory(typ, from, limit)
 	more, err := e.st.actors(typ, from, limit)
-	return least(append(ids, more...), limit), err
+	if err != nil {
+		return nil, err
+	}
+	queued, err := e.partsBooked(mapQueued, partsKey(typ), from, limit)
+	return least(slices.Concat(ids, more, queued), limit), err
 }
 
 // least gives the first so many ids, each once.
@@ -177,8 +191,11 @@ func (e *Engine) exists(id engine.Actor) (bool, error) {
 	if err != nil || len(cells) > 0 {
 		return len(cells) > 0, err
 	}
-	maps, err := e.maps(id, 1)
-	return len(maps) > 0, err
+	if maps, err := e.maps(id, 1); err != nil || len(maps) > 0 {
+		return len(maps) > 0, err
+	}
+	queued, err := e.scanBooked(mapQueued, actorPrefix(id), "", 1)
+	return len(queued) > 0, err
 }
 
 // busy reports whether an actor has requests.

@@ -110,7 +110,10 @@ func (e *Engine) knownOne(id engine.ID) (in engine.Info, ok bool, err error) {
 	now := e.set.Now()
 	in = p.brief(now)
 	e.mu.f.relate(p, &in, now)
-	return in, true, nil
+	if p.status == inFlow && e.mu.f.backlog.atMost(p.req.Actor) > 0 {
+		err = e.relateToBacklog(p, &in, now)
+	}
+	return in, true, err
 }
 
 // endedInfo reads an ended invocation from the journal; ok is false if it is
@@ -181,7 +184,7 @@ func (e *Engine) readRequest(id engine.ID, at engine.Position) (*engine.Request,
 	}
 	d := record.Decoder{Rest: b}
 	for d.Next() {
-		if d.Field == record.OpLoaded {
+		if d.Field == record.OpLoaded && idIn(d.Body, 1) == id {
 			return loadedRequest(d.Body)
 		}
 		body := d.Body

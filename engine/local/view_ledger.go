@@ -73,8 +73,9 @@ func (e *Engine) storedInfos(ctx context.Context, behind engine.Cursor) iter.Seq
 func (e *Engine) mayBeStored(q *engine.Query) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	n := &e.mu.f.questions
-	return n.stored > n.failed && q.HasStatus(engine.StatusWaiting) || n.failed > 0 && q.HasStatus(engine.StatusParked)
+	n, queued, delayed := &e.mu.f.questions, e.mu.f.backlog.count[inFlow], e.mu.f.backlog.count[scheduled]
+	return n.stored > n.failed+queued+delayed && q.HasStatus(engine.StatusWaiting) || n.failed > 0 && q.HasStatus(engine.StatusParked) ||
+		queued > 0 && q.HasStatus(engine.StatusQueued) || delayed > 0 && q.HasStatus(engine.StatusScheduled)
 }
 
 // eachWithStored is each, merged with the stored invocations.

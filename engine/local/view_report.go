@@ -54,7 +54,7 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 	case engine.SubjectActor:
 		return e.actorHistory(ctx, engine.Actor{Type: q.Query.Type, ID: q.Query.ID}, q.All)
 	case engine.SubjectSchedules:
-		return e.schedules(&q.Query, q.Reminders), nil
+		return e.schedules(&q.Query, q.Reminders)
 	case engine.SubjectLimits:
 		return e.limits(), nil
 	case engine.SubjectUses:
@@ -170,7 +170,7 @@ func (e *Engine) eachInOrder(ctx context.Context, q *engine.Query, give func(*en
 
 // schedules lists the reminders and delayed tells that are due next. One that moves in the heap
 // during a rest may be missed, or counted twice.
-func (e *Engine) schedules(q *engine.Query, onlyReminders bool) *report.Schedules {
+func (e *Engine) schedules(q *engine.Query, onlyReminders bool) (*report.Schedules, error) {
 	out := &report.Schedules{Items: []report.Schedule{}}
 	limit := max(1, q.Limit)
 	var end time.Time // if set, limit of them are not later
@@ -180,9 +180,8 @@ func (e *Engine) schedules(q *engine.Query, onlyReminders bool) *report.Schedule
 			out.Items, end = out.Items[:limit], out.Items[limit-1].Due
 		}
 	}
-	e.mu.Lock()
-	for i := 0; i < len(e.mu.f.due.items); i++ {
-		it, count := e.mu.f.due.items[i], &out.Tells
+	add := func(it dueItem) {
+		count := &out.Tells
 		if it.r != nil {
 			count = &out.Reminders
 		}
@@ -191,7 +190,19 @@ func (e *Engine) schedules(q *engine.Query, onlyReminders bool) *report.Schedule
 				out.Items = append(out.Items, it.schedule())
 			}
 		}
-		if len(out.Items) == 2*limit {
+	}
+	tells, reminders, err := e.storedTimers(q, onlyReminders, func(it dueItem) {
+		if add(it); len(out.Items) == 2*limit {
+			trim()
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	out.Tells, out.Reminders = out.Tells+tells, out.Reminders+reminders
+	e.mu.Lock()
+	for i := 0; i < len(e.mu.f.due.items); i++ {
+		if add(e.mu.f.due.items[i]); len(out.Items) == 2*limit {
 			e.mu.Unlock()
 			trim()
 			e.mu.Lock()
@@ -206,7 +217,7 @@ func (e *Engine) schedules(q *engine.Query, onlyReminders bool) *report.Schedule
 			s.Due = time.Time{}
 		}
 	}
-	return out
+	return out, nil
 }
 
 func (it dueItem) actor() engine.Actor {

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -21,8 +22,7 @@ func (e *Engine) uses(ctx context.Context, typ string) ([]*report.Use, error) {
 	s.flow()
 	err := s.stored(ctx)
 	if err == nil && typ != "" {
-		s.reminders()
-		err = s.state(ctx)
+		err = cmp.Or(s.reminders(), s.state(ctx))
 	}
 	return s.All(), err
 }
@@ -39,17 +39,22 @@ func (s *survey) flow() {
 	}
 }
 
-// stored reads the invocations that wait for answers in the store.
+// stored reads the invocations that wait in the store.
 func (s *survey) stored(ctx context.Context) error {
-	for c, err := range s.e.entries(ctx, mapStored, "") {
-		if err != nil {
-			return err
+	for _, cell := range []string{mapStored, mapQueued} {
+		for c, err := range s.e.entries(ctx, cell, "") {
+			if err != nil {
+				return err
+			}
+			if bytes.HasPrefix(c.Value, []byte(queuedMark)) {
+				continue
+			}
+			p, err := decodeStored(c.Value)
+			if err != nil {
+				return err
+			}
+			s.invocation(p.req, p.undos())
 		}
-		p, err := decodeStored(c.Value)
-		if err != nil {
-			return err
-		}
-		s.invocation(p.req, p.undos())
 	}
 	return nil
 }
@@ -79,20 +84,31 @@ func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
 	}
 }
 
-func (s *survey) reminders() {
+func (s *survey) reminders() error {
+	for it, err := range s.e.storedReminders(partsKey(s.typ)) {
+		if err != nil {
+			return err
+		}
+		s.reminder(&it.r.Reminder)
+	}
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
 	for a, byName := range s.e.mu.f.reminders.of {
 		if s.e.rest(); a.Type != s.typ {
 			continue
 		}
-		for name, r := range byName {
-			method, payload := r.Method, r.Payload
+		for _, r := range byName {
+			now := r.Reminder
 			s.e.mu.Unlock()
-			s.Add(report.UseMethod, method, fmt.Sprintf("the schedule %q of %v", name, a), payload)
+			s.reminder(&now)
 			s.e.mu.Lock()
 		}
 	}
+	return nil
+}
+
+func (s *survey) reminder(r *engine.Reminder) {
+	s.Add(report.UseMethod, r.Method, fmt.Sprintf("the schedule %q of %v", r.Name, r.Actor), r.Payload)
 }
 
 // surveyPage is large, since each page of ids costs a walk over the actors in memory.

@@ -241,13 +241,18 @@ func (c *Component) tellRetry(try *Attempt, err error, next time.Time) {
 }
 
 func (c *Component) postpone(try *Attempt) {
-	if _, err := c.session.Postpone(try.attempt()); err != nil {
+	_, err := c.session.Postpone(try.attempt())
+	if err != nil {
 		c.log.Warn("cannot let others pass", "invocation", try.req.ID, "error", err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	try.e.postponing = false
-	if try.e.next == nil { // it stays
+	switch {
+	case try.e.next != nil:
+	case err == nil: // the engine delivers it later, behind tells that are on disk
+		c.leaveLine(try.e)
+	default: // it stays
 		c.refuseIfCancelled(try.e)
 	}
 	c.schedule(try.e.actor)

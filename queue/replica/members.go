@@ -101,6 +101,13 @@ func (m *members) roster() core.Roster {
 	return m.mu.Roster
 }
 
+// HasOlderHosts reports whether a host has never shown the id of its directory, as one of a release
+// without Config.Identify. Without that option it is false.
+func (q *Queue) HasOlderHosts() bool {
+	m := q.host.members
+	return m != nil && slices.ContainsFunc(m.roster().Disks, func(d core.Disk) bool { return d.ID == 0 })
+}
+
 // learn records the roster of another host.
 func (m *members) learn(theirs core.Roster) error {
 	m.mu.Lock()

@@ -32,11 +32,17 @@ func TestHostsGetIDsOneAtATime(t *testing.T) {
 	for _, id := range []replica.HostID{1, 2} {
 		c.awaitSource(1)
 		c.awaitAll(c.append(1, "mixed"))
+		if !c.queue(3).HasOlderHosts() {
+			t.Errorf("host %d is not known as an older one", id)
+		}
 		c.close(id)
 		c.open(id)
 	}
 	c.awaitSource(1)
 	c.same(c.append(1, "upgraded"))
+	if c.queue(1).HasOlderHosts() {
+		t.Error("a host is still known as an older one")
+	}
 
 	c.close(3)
 	if err := os.RemoveAll(c.queueDir(3)); err != nil {

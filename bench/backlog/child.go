@@ -1,0 +1,127 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"math"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	_ "github.com/pawl-go/pawl/engine/kafka"    // for --engine
+	_ "github.com/pawl-go/pawl/engine/postgres" // likewise
+)
+
+// Sink is the type for which the work waits.
+type Sink struct{ taken pawl.Value[int] }
+
+var taken atomic.Int64
+
+// Take counts a tell.
+func (s *Sink) Take(ctx context.Context, _ string) (pawl.None, error) {
+	s.taken.Set(ctx, s.taken.Get(ctx)+1)
+	taken.Add(1)
+	return pawl.None{}, nil
+}
+
+// child makes a role of a job. The process stays until it is killed.
+func child(job func(context.Context, load) (result, error)) func([]string) error {
+	return func(args []string) error {
+		var l load
+		if err := json.Unmarshal([]byte(args[0]), &l); err != nil {
+			return err
+		}
+		r, err := job(context.Background(), l)
+		if err != nil {
+			return err
+		}
+		r.PeakMiB = peak()
+		if err := json.NewEncoder(os.Stdout).Encode(r); err != nil {
+			return err
+		}
+		_, _ = os.Stdin.Read(make([]byte, 1)) // it ends with its parent
+		return nil
+	}
+}
+
+func start(ctx context.Context, l load, hosts bool) (context.Context, error) {
+	app, err := pawl.Open(ctx, l.Engine, pawl.Config{
+		App: "backlog", Limits: pawl.Limits{Pending: math.MaxInt32, PendingBytes: math.MaxInt},
+		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
+	})
+	if err != nil {
+		return nil, err
+	}
+	if hosts {
+		pawl.Register[Sink](app, pawl.MaxLive(10_000))
+	}
+	return app.Context(ctx), app.Start(ctx)
+}
+
+func fill(ctx context.Context, l load) (result, error) {
+	ctx, err := start(ctx, l, false)
+	if err != nil {
+		return result{}, err
+	}
+	var next atomic.Int64
+	var senders sync.WaitGroup
+	errs := make([]error, 256)
+	text := strings.Repeat("x", 98)
+	for i := range errs {
+		senders.Go(func() {
+			var err error
+			for n := int(next.Add(1)); n <= l.Count && err == nil; n = int(next.Add(1)) {
+				if to := pawl.Actor[*Sink](strconv.Itoa(n % l.Actors)); l.Timers {
+					err = pawl.Schedule(ctx, to, "renew", (*Sink).Take, text, pawl.After(24*time.Hour))
+				} else {
+					err = pawl.Tell(ctx, to, (*Sink).Take, text)
+				}
+			}
+			errs[i] = err
+		})
+	}
+	senders.Wait()
+	return result{}, cmp.Or(errs...)
+}
+
+func drain(ctx context.Context, l load) (r result, err error) {
+	ctx, err = start(ctx, l, true)
+	if err != nil {
+		return r, err
+	}
+	var calls []time.Duration
+	began := time.Now()
+	for len(calls) == 0 || !l.Timers && int(taken.Load())-len(calls) < l.Count {
+		sent := time.Now()
+		if _, err := pawl.Call(ctx, pawl.Actor[*Sink]("unrelated"), (*Sink).Take, ""); err != nil {
+			return r, err
+		}
+		if calls = append(calls, time.Since(sent)); len(calls) == 1 {
+			fmt.Println()
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
+	if !l.Timers {
+		slices.Sort(calls)
+		r.PerS = float64(l.Count) / time.Since(began).Seconds()
+		r.Quiet, r.Longest = float64(calls[len(calls)*99/100].Microseconds()), float64(calls[len(calls)-1].Microseconds())
+	}
+	return r, nil
+}
+
+// peak returns the most resident memory that this process has had, in MiB; 0 on other systems than Linux.
+func peak() float64 {
+	status, _ := os.ReadFile("/proc/self/status")
+	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	var kib float64
+	_, _ = fmt.Sscan(rest, &kib)
+	return kib / 1024
+}
