@@ -125,6 +125,10 @@ histories: ## what CLIENTS=8 are told over KILLS=1000 times kill -9 is lineariza
 orders: ## an order service on three replicas: ORDERS=600 with KILLS=20, cancels and an upgrade, then stock, money and mails are checked; ORDERS=0: try it by hand; needs PostgreSQL
 	$(GO) run ./examples/orders/cmd/orders $(if $(ORDERS),--orders $(ORDERS)) $(if $(filter file,$(origin KILLS)),,--kills $(KILLS)) $(if $(SEED),--seed $(SEED))
 
+.PHONY: agent
+agent: ## an AI agent in Python at http://127.0.0.1:8096, started again whenever you kill it; needs python3
+	$(GO) run ./test/examples/agentrun
+
 otel: ## one trace over two processes and a restart, as an OpenTelemetry Collector receives it; builds the collector first
 	cd tools/collector && $(GO) build -o $(CURDIR)/bin/collector .
 	cd otelpawl && $(GO) test -count=1 -v -run TestOneTrace . -collector $(CURDIR)/bin/collector

@@ -122,6 +122,7 @@ func TestPages(t *testing.T) {
 	m.follow("docs/guides/live.md", "chat")
 	m.follow("docs/guides/retries.md", "billing")
 	m.follow("docs/guides/cancel.md", "turns")
+	m.follow("docs/guides/agents.md", "agent")
 	m.follow("docs/guides/many.md", "invoices")
 	if len(m.steps) <= len(m.imported) {
 		t.Errorf("%d commands for %d programs: has their form changed?", len(m.steps), len(m.imported))
