@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/sys/ports"
@@ -41,8 +42,17 @@ func init() { pawl.RegisterErrorType[*stopped]("Stopped") }
 
 type Go struct{}
 
+var lingers = make(chan bool, 1)
+
 func (*Go) PassOn(ctx context.Context, route []string) (pawl.None, error) {
 	var err error = &stopped{}
+	if slices.Equal(route, []string{"linger"}) {
+		return pawl.Act(ctx, "linger", func(ctx context.Context) (pawl.None, error) {
+			lingers <- true
+			<-ctx.Done()
+			return pawl.None{}, ctx.Err()
+		})
+	}
 	if len(route) > 0 {
 		rest, _ := json.Marshal(route[1:])
 		_, err = pawl.CallRaw(ctx, route[0], "a", "PassOn", rest)
@@ -54,7 +64,8 @@ func (*Go) PassOn(ctx context.Context, route []string) (pawl.None, error) {
 }
 
 // TestFourLanguages: a Go program accepts all SDKs. Each language calls each other one by its
-// own spelling, also back into actors that wait, and catches their errors by class.
+// own spelling, also back into actors that wait, and catches their errors by class. A cancel
+// passes through all of them.
 func TestFourLanguages(t *testing.T) {
 	dir, err := os.MkdirTemp("", "pawl") //nolint:usetesting // a socket's path is short
 	if err != nil {
@@ -80,6 +91,18 @@ func TestFourLanguages(t *testing.T) {
 	_, err = pawl.Call(ctx, pawl.Actor[*Go]("a"), (*Go).PassOn, strings.Fields("Node Python Go Python Node Go Java Node Java Python Java Go"))
 	if e, ok := errors.AsType[*stopped](err); !ok || e.Path != "GJPJNJGNPGPNG" {
 		t.Errorf("%#v, %v", e, err)
+	}
+
+	chain := pawl.Go(ctx, pawl.Actor[*Go]("b"), (*Go).PassOn, strings.Fields("Node Python Java Go linger"))
+	<-lingers
+	began := time.Now()
+	if err := chain.Cancel(ctx, "enough"); err != nil {
+		t.Fatal(err)
+	}
+	_, err = chain.Wait(ctx)
+	t.Logf("the chain has ended %v after its cancel", time.Since(began))
+	if status, _ := chain.Status(ctx); !errors.Is(err, pawl.ErrCanceled) || status.Status != pawl.StatusCanceled {
+		t.Errorf("after a cancel it is %s: %v", status.Status, err)
 	}
 }
 
