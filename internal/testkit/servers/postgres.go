@@ -85,6 +85,9 @@ func (p *Postgres) Addr() string { return p.addr }
 // URL is that of the database postgres, for the superuser. It has no parameters.
 func (p *Postgres) URL() string { return "postgres://postgres@" + p.addr + "/postgres" }
 
+// PID is that of the server's first process. The module bench/dbos uses it.
+func (p *Postgres) PID() int { return p.running.PID() }
+
 // Start starts a server that does not run, and waits until it accepts connections.
 func (p *Postgres) Start(ctx context.Context) error {
 	host, port, err := net.SplitHostPort(p.addr)
