@@ -87,13 +87,17 @@ func (p *pending) cleansUp() bool {
 }
 
 // holder returns the id of the invocation that holds an actor or is about to, but for undos.
-func (f *flow) holder(id engine.Actor) (engine.ID, bool) {
+// Stored is the actor's first tell in the backlog, or nil.
+func (f *flow) holder(id engine.Actor, stored *pending) (engine.ID, bool) {
 	if a := f.actors.Get(id); a != nil {
 		for p := range a.line.All {
-			if p.status != ended && !p.cleansUp() {
+			if p.status != ended && !p.cleansUp() && (stored == nil || p.hosted() || p.place < stored.place) {
 				return p.req.ID, true
 			}
 		}
+	}
+	if stored != nil {
+		return stored.req.ID, true
 	}
 	return engine.ID{}, false
 }

@@ -139,8 +139,9 @@ func (e *Engine) stopDue(x engine.Stop, due time.Time) (engine.Position, error) 
 // Holders implements engine.Operator. It looks for the holder twice, since an invocation may go to
 // sleep or wake while the questions are read.
 func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID, err error) {
+	var stored *pending
 	look := func(f *flow) (engine.Position, error) {
-		if id, held := f.holder(a); held {
+		if id, held := f.holder(a, stored); held {
 			ids = append(ids, id)
 		}
 		return 0, nil
@@ -148,7 +149,9 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 	if err := a.Check(); err != nil {
 		return nil, &engine.Error{Code: engine.ErrBadMethod, Err: err}
 	}
-	_, err = o.locked(look)
+	if stored, err = o.e.firstStored(a); err == nil {
+		_, err = o.locked(look)
+	}
 	for q, more := (engine.AskQuery{Type: a.Type, ID: a.ID, Joins: true}), true; more && err == nil; more = q.From != "" {
 		var page []engine.Ask
 		page, q.From, err = o.Questions(ctx, q)
@@ -161,4 +164,13 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 	}
 	slices.SortFunc(ids, engine.ID.Compare)
 	return slices.Compact(ids), err
+}
+
+// firstStored returns the oldest tell of an actor in the backlog, or nil.
+func (e *Engine) firstStored(a engine.Actor) (*pending, error) {
+	page, err := e.scanBooked(mapQueued, actorPrefix(a), "", 1)
+	if len(page) == 0 {
+		return nil, err
+	}
+	return decodeStored(page[0].Value)
 }
