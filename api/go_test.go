@@ -34,7 +34,7 @@ var forUsers = []string{
 func isMachinery(dir, name string) bool {
 	parts := strings.Split(dir, "/")
 	return name != "main" && !slices.Contains(forUsers, dir) && !slices.Contains(parts, "internal") &&
-		!slices.Contains([]string{"api", "examples"}, parts[0])
+		!slices.Contains([]string{"api", "examples", "test"}, parts[0])
 }
 
 func TestNamesInGo(t *testing.T) {

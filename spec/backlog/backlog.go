@@ -7,15 +7,15 @@
 // a new keeper knows only that the actor may have stored tells.
 package backlog
 
-import "github.com/pawl-go/pawl/spec/retry"
+import "github.com/pawl-go/pawl/spec/model"
 
 // The mutants.
 const (
-	GateWhenStored retry.Mutant = "the gate closes only when a tell is stored"
-	OpenAtStart    retry.Mutant = "an actor without a gate has no stored tells"
-	ReadIsFinal    retry.Mutant = "a page ignores the tells that were set aside while it was read"
-	ReadEarly      retry.Mutant = "a page is read while tells are not stored yet"
-	StalePage      retry.Mutant = "a page counts although an operator has fetched one of its tells"
+	GateWhenStored model.Mutant = "the gate closes only when a tell is stored"
+	OpenAtStart    model.Mutant = "an actor without a gate has no stored tells"
+	ReadIsFinal    model.Mutant = "a page ignores the tells that were set aside while it was read"
+	ReadEarly      model.Mutant = "a page is read while tells are not stored yet"
+	StalePage      model.Mutant = "a page counts although an operator has fetched one of its tells"
 )
 
 // where says where a request is.
@@ -68,7 +68,7 @@ func (s Line) first(from int8, is ...where) int8 {
 }
 
 // gate makes the gate if the actor has none.
-func (s *Line) gate(m retry.Mutant) {
+func (s *Line) gate(m model.Mutant) {
 	if s.gated {
 		return
 	}
@@ -79,14 +79,9 @@ func (s *Line) gate(m retry.Mutant) {
 
 func (s *Line) close(i int8) { s.floor, s.added = min(s.floor, i), min(s.added, i) }
 
-// Steps implements retry.Model.
-func (s Line) Steps(m retry.Mutant, step func(string, Line)) {
-	rule := func(name string, applies bool, effect func(*Line)) {
-		if next := s; applies {
-			effect(&next)
-			step(name, next)
-		}
-	}
+// Steps implements model.Model.
+func (s Line) Steps(m model.Mutant, step func(string, Line)) {
+	rule := model.Rules(s, step)
 	next, head := s.first(0, waiting), s.first(0, delivered)
 	rule("send", s.first(0, unsent) != none, func(s *Line) { s.at[s.first(0, unsent)] = waiting })
 	rule("make the gate", !s.gated, func(s *Line) { s.gate(m) })
@@ -117,7 +112,7 @@ func (s Line) Steps(m retry.Mutant, step func(string, Line)) {
 	})
 }
 
-func (s Line) reads(m retry.Mutant, rule func(string, bool, func(*Line))) {
+func (s Line) reads(m model.Mutant, rule func(string, bool, func(*Line))) {
 	rule("begin a read", s.reading == idle && s.gated && s.floor != none && (s.first(0, leaving) == none || m == ReadEarly), func(s *Line) {
 		s.reading, s.added, s.fetched, s.page[0] = begun, none, false, max(0, s.floor)
 	})
@@ -148,7 +143,7 @@ func (s *Line) fail(from ...where) {
 	}
 }
 
-// Violation implements retry.Model.
+// Violation implements model.Model.
 func (s Line) Violation() string {
 	if s.wrong == "" && s.gated && s.first(0, stored) < s.floor {
 		return "a stored tell is left behind"
@@ -156,5 +151,5 @@ func (s Line) Violation() string {
 	return s.wrong
 }
 
-// Done implements retry.Model.
+// Done implements model.Model.
 func (s Line) Done() bool { return s.first(0, unsent, waiting, leaving, stored, delivered) == none }

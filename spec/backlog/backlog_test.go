@@ -3,17 +3,17 @@ package backlog
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/spec/retry"
+	"github.com/pawl-go/pawl/spec/model"
 )
 
 func TestBacklog(t *testing.T) {
-	states, err := retry.Explore(Line{}, "")
+	states, err := model.Explore(Line{}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("%d states", states)
-	for _, m := range []retry.Mutant{GateWhenStored, OpenAtStart, ReadIsFinal, ReadEarly, StalePage} {
-		_, err := retry.Explore(Line{}, m)
+	for _, m := range []model.Mutant{GateWhenStored, OpenAtStart, ReadIsFinal, ReadEarly, StalePage} {
+		_, err := model.Explore(Line{}, m)
 		if t.Logf("%s: %v", m, err); err == nil {
 			t.Errorf("%s: not refuted", m)
 		}

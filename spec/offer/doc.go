@@ -12,13 +12,3 @@ package offer
 
 // mostCrashes bounds the crashes on a path.
 const mostCrashes = 2
-
-// rules returns a function that offers a rule: if it applies, its effect changes a copy of s.
-func rules[S any](s S, step func(string, S)) func(rule string, applies bool, effect func(*S)) {
-	return func(rule string, applies bool, effect func(*S)) {
-		if next := s; applies {
-			effect(&next)
-			step(rule, next)
-		}
-	}
-}

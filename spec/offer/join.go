@@ -3,19 +3,19 @@ package offer
 import (
 	"fmt"
 
-	"github.com/pawl-go/pawl/spec/retry"
+	"github.com/pawl-go/pawl/spec/model"
 )
 
 // The mutants of Join.
 const (
-	ResumedAnswers  retry.Mutant = "a delegate that was parked answers again when it is resumed"
-	ParkedIsSilent  retry.Mutant = "a delegate that is parked gives no answer"
-	CountedApart    retry.Mutant = "the count and the end of its item are two records"
-	QuestionSkipped retry.Mutant = "OnAll continues when the delegates have ended"
-	DelegateWins    retry.Mutant = "an ended delegate wins over an answer that was accepted"
-	CancelInMemory  retry.Mutant = "the item of a cancel is done before its delegates are cancelled"
-	LosersRun       retry.Mutant = "the end of a wait does not cancel its delegates"
-	LateResultStays retry.Mutant = "the result of a delegate whose wait is over is kept"
+	ResumedAnswers  model.Mutant = "a delegate that was parked answers again when it is resumed"
+	ParkedIsSilent  model.Mutant = "a delegate that is parked gives no answer"
+	CountedApart    model.Mutant = "the count and the end of its item are two records"
+	QuestionSkipped model.Mutant = "OnAll continues when the delegates have ended"
+	DelegateWins    model.Mutant = "an ended delegate wins over an answer that was accepted"
+	CancelInMemory  model.Mutant = "the item of a cancel is done before its delegates are cancelled"
+	LosersRun       model.Mutant = "the end of a wait does not cancel its delegates"
+	LateResultStays model.Mutant = "the result of a delegate whose wait is over is kept"
 )
 
 // The items of the queue, beside the digit of a delegate that has ended.
@@ -47,9 +47,9 @@ type Join struct {
 	broken  string
 }
 
-// Steps implements retry.Model.
-func (s Join) Steps(m retry.Mutant, step func(string, Join)) {
-	rule := rules(s, step)
+// Steps implements model.Model.
+func (s Join) Steps(m model.Mutant, step func(string, Join)) {
+	rule := model.Rules(s, step)
 	for i, d := range s.delegates {
 		answer := func(s *Join) { s.delegates[i].result, s.queue = true, s.queue+fmt.Sprint(i) }
 		rule(fmt.Sprint("end ", i), !d.ended, func(s *Join) {
@@ -76,7 +76,7 @@ func (s Join) Steps(m retry.Mutant, step func(string, Join)) {
 func (s *Join) close() { s.over, s.closed, s.queue = true, true, s.queue+itemClosed }
 
 // work makes one record for the first item.
-func (s *Join) work(m retry.Mutant) {
+func (s *Join) work(m model.Mutant) {
 	item, step := s.queue[:1], s.step
 	s.step++
 	switch {
@@ -104,7 +104,7 @@ func (s *Join) work(m retry.Mutant) {
 }
 
 // finish continues the step if it has its answers.
-func (s *Join) finish(m retry.Mutant, count int, byDelegate bool) {
+func (s *Join) finish(m model.Mutant, count int, byDelegate bool) {
 	switch {
 	case s.over:
 		return
@@ -118,7 +118,7 @@ func (s *Join) finish(m retry.Mutant, count int, byDelegate bool) {
 	s.close()
 }
 
-// Violation implements retry.Model.
+// Violation implements model.Model.
 func (s Join) Violation() string {
 	if s.broken != "" || s.queue != "" || s.memory {
 		return s.broken
@@ -140,5 +140,5 @@ func (s Join) Violation() string {
 	return ""
 }
 
-// Done implements retry.Model.
+// Done implements model.Model.
 func (s Join) Done() bool { return s.over && s.queue == "" }

@@ -4,19 +4,19 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/spec/retry"
+	"github.com/pawl-go/pawl/spec/model"
 )
 
 // explored requires that a model has no violation, and that each mutant has the one that is named.
-func explored[S retry.Model[S]](t *testing.T, start S, mutants map[retry.Mutant]string) {
+func explored[S model.Model[S]](t *testing.T, start S, mutants map[model.Mutant]string) {
 	t.Helper()
-	states, err := retry.Explore(start, "")
+	states, err := model.Explore(start, "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("%d states", states)
 	for m, want := range mutants {
-		if _, err := retry.Explore(start, m); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := model.Explore(start, m); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", m, err, want)
 		}
 	}
@@ -24,18 +24,18 @@ func explored[S retry.Model[S]](t *testing.T, start S, mutants map[retry.Mutant]
 
 func TestOffers(t *testing.T) {
 	t.Parallel()
-	explored(t, Offers{}, map[retry.Mutant]string{
+	explored(t, Offers{}, map[model.Mutant]string{
 		CountedLate: "wait for each other", WaitsUnseen: "wait for each other", DeletedLater: "twice", KeyGoesWithUse: "twice",
 		MatchesAhead: "twice", OpenTakes: "is lost", ReadIsTrusted: "is lost", ExpiryOvertakes: "came in time",
 	})
-	explored(t, Offers{Any: true}, map[retry.Mutant]string{AnyKeepsAsking: "is lost"})
+	explored(t, Offers{Any: true}, map[model.Mutant]string{AnyKeepsAsking: "is lost"})
 }
 
 func TestJoin(t *testing.T) {
 	t.Parallel()
-	explored(t, Join{}, map[retry.Mutant]string{
+	explored(t, Join{}, map[model.Mutant]string{
 		ResumedAnswers: "without all results", ParkedIsSilent: "waits for ever", CountedApart: "without all results",
 		QuestionSkipped: "without all results", CancelInMemory: "not cancelled", LateResultStays: "result stays",
 	})
-	explored(t, Join{Any: true}, map[retry.Mutant]string{DelegateWins: "answer is lost", LosersRun: "not cancelled"})
+	explored(t, Join{Any: true}, map[model.Mutant]string{DelegateWins: "answer is lost", LosersRun: "not cancelled"})
 }

@@ -4,20 +4,20 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/pawl-go/pawl/spec/retry"
+	"github.com/pawl-go/pawl/spec/model"
 )
 
 // The mutants of Offers.
 const (
-	CountedLate     retry.Mutant = "an offer counts as present only when the worker has seen it"
-	WaitsUnseen     retry.Mutant = "a new wait adds no item"
-	DeletedLater    retry.Mutant = "the answer and the removal of its offer are two records"
-	KeyGoesWithUse  retry.Mutant = "the key of an offer is forgotten when the offer is used"
-	MatchesAhead    retry.Mutant = "the worker uses offers whose items it has not reached"
-	OpenTakes       retry.Mutant = "a question takes an offer before its step waits"
-	ReadIsTrusted   retry.Mutant = "the worker does not look at the question again when it records"
-	AnyKeepsAsking  retry.Mutant = "the first answer of OnAny leaves the other question open"
-	ExpiryOvertakes retry.Mutant = "a question expires before earlier items are done"
+	CountedLate     model.Mutant = "an offer counts as present only when the worker has seen it"
+	WaitsUnseen     model.Mutant = "a new wait adds no item"
+	DeletedLater    model.Mutant = "the answer and the removal of its offer are two records"
+	KeyGoesWithUse  model.Mutant = "the key of an offer is forgotten when the offer is used"
+	MatchesAhead    model.Mutant = "the worker uses offers whose items it has not reached"
+	OpenTakes       model.Mutant = "a question takes an offer before its step waits"
+	ReadIsTrusted   model.Mutant = "the worker does not look at the question again when it records"
+	AnyKeepsAsking  model.Mutant = "the first answer of OnAny leaves the other question open"
+	ExpiryOvertakes model.Mutant = "a question expires before earlier items are done"
 )
 
 type stage uint8
@@ -53,9 +53,9 @@ type Offers struct {
 	broken string
 }
 
-// Steps implements retry.Model.
-func (s Offers) Steps(m retry.Mutant, step func(string, Offers)) {
-	rule := rules(s, step)
+// Steps implements model.Model.
+func (s Offers) Steps(m model.Mutant, step func(string, Offers)) {
+	rule := model.Rules(s, step)
 	rule("offer", s.sent < len(s.stored), func(s *Offers) {
 		s.stored[s.sent], s.queue = true, s.queue+"o"
 		s.sent++
@@ -81,7 +81,7 @@ func (s Offers) Steps(m retry.Mutant, step func(string, Offers)) {
 	rule("crash", !idle && s.crashes < mostCrashes, func(s *Offers) { s.read, s.remove, s.crashes = false, 0, s.crashes+1 })
 }
 
-func (s *Offers) wait(m retry.Mutant, q int) {
+func (s *Offers) wait(m model.Mutant, q int) {
 	present := s.stored[:]
 	if m == CountedLate {
 		present = present[:s.checked]
@@ -95,7 +95,7 @@ func (s *Offers) wait(m retry.Mutant, q int) {
 }
 
 // choose checks the key of a new offer, or picks the oldest offer and the oldest question; -1 for none.
-func (s *Offers) choose(m retry.Mutant) {
+func (s *Offers) choose(m model.Mutant) {
 	if s.queue[0] == 'o' {
 		if s.checked < 2 {
 			s.stored[s.checked], s.keySeen = s.stored[s.checked] && !s.keySeen, true
@@ -114,7 +114,7 @@ func (s *Offers) choose(m retry.Mutant) {
 }
 
 // record answers the chosen question. Without a pair, the item is done.
-func (s *Offers) record(m retry.Mutant) {
+func (s *Offers) record(m model.Mutant) {
 	o, q := s.pair[0], s.pair[1]
 	if s.read, s.pair = false, [2]int{}; o < 0 || q < 0 {
 		s.queue, s.ahead = s.queue[1:], [2]int{max(s.ahead[0]-1, 0), max(s.ahead[1]-1, 0)}
@@ -142,7 +142,7 @@ func (s *Offers) check(holds bool, violation string) {
 	}
 }
 
-// Violation implements retry.Model.
+// Violation implements model.Model.
 func (s Offers) Violation() string {
 	if s.broken == "" && s.queue == "" && slices.Contains(s.stored[:], true) && slices.Contains(s.question[:], waiting) {
 		return "an offer and a question wait for each other"
@@ -150,5 +150,5 @@ func (s Offers) Violation() string {
 	return s.broken
 }
 
-// Done implements retry.Model.
+// Done implements model.Model.
 func (s Offers) Done() bool { return s.queue == "" }

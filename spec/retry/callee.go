@@ -1,13 +1,17 @@
 package retry
 
-import "math/bits"
+import (
+	"math/bits"
+
+	"github.com/pawl-go/pawl/spec/model"
+)
 
 // The mutants of [Callee].
 const (
-	CallChangesKey  Mutant = "call-changes-key"  // a call that is made again after an error in doubt has new keys
-	UndoneKeyStays  Mutant = "undone-key-stays"  // an action that its undo has taken back keeps its key in such a call
-	RefusalEndsCall Mutant = "refusal-ends-call" // a refusal in such a call ends the doubt
-	CallUndoStays   Mutant = "call-undo-stays"   // the caller's undo stays after an error in doubt
+	CallChangesKey  model.Mutant = "call-changes-key"  // a call that is made again after an error in doubt has new keys
+	UndoneKeyStays  model.Mutant = "undone-key-stays"  // an action that its undo has taken back keeps its key in such a call
+	RefusalEndsCall model.Mutant = "refusal-ends-call" // a refusal in such a call ends the doubt
+	CallUndoStays   model.Mutant = "call-undo-stays"   // the caller's undo stays after an error in doubt
 )
 
 const mostCalls = 3
@@ -27,9 +31,9 @@ type Callee struct {
 	booked            int8
 }
 
-// Steps implements [Model].
-func (c Callee) Steps(m Mutant, step func(string, Callee)) {
-	rule, open := rules(c, step), c.result == 0 && c.calls < mostCalls
+// Steps implements [model.Model].
+func (c Callee) Steps(m model.Mutant, step func(string, Callee)) {
+	rule, open := model.Rules(c, step), c.result == 0 && c.calls < mostCalls
 	n := c.calls + 1
 	key := uint8(1) << n
 	if c.keys != 0 && (!c.Undo || m == UndoneKeyStays) {
@@ -58,7 +62,7 @@ func (c Callee) Steps(m Mutant, step func(string, Callee)) {
 	})
 }
 
-// Violation implements [Model].
+// Violation implements [model.Model].
 func (c Callee) Violation() string {
 	switch paid := bits.OnesCount8(c.charged &^ c.canceled); {
 	case paid > 1:
@@ -73,5 +77,5 @@ func (c Callee) Violation() string {
 	return ""
 }
 
-// Done implements [Model].
+// Done implements [model.Model].
 func (c Callee) Done() bool { return c.result != 0 }

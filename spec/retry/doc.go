@@ -1,10 +1,10 @@
 // Package retry holds three small models of retries, for the parts that package spec leaves out:
-// counts, time, and permits that outlast an attempt. [Explore] takes every path of a model.
+// counts, time, and permits that outlast an attempt. [model.Explore] takes every path of a model.
 // This package is part of Pawl's machinery, and not meant for applications.
 //
 //	Tries    an action with a bound on its tries, in a method that rests, times out and is killed
 //	Permits  two attempts with crosswise limits, which rest while they wait for permits
 //	Callee   a call made once whose action is in doubt, and a caller that retries it
 //
-// Each rule has a [Mutant] that breaks it, and for which Explore finds a violation.
+// Each rule has a [model.Mutant] that breaks it, and for which Explore finds a violation.
 package retry

@@ -1,11 +1,13 @@
 package retry
 
+import "github.com/pawl-go/pawl/spec/model"
+
 // The mutants of [Permits].
 const (
-	OneByOne       Mutant = "one-by-one"      // an action holds one limit while it waits for the next
-	KeptForEver    Mutant = "kept-for-ever"   // the permit that a resting attempt was granted never lapses
-	RestsAgain     Mutant = "rests-again"     // an attempt whose permit has lapsed rests for the next one too
-	WakesUncounted Mutant = "wakes-uncounted" // an attempt that has rested runs without the permit of its method
+	OneByOne       model.Mutant = "one-by-one"      // an action holds one limit while it waits for the next
+	KeptForEver    model.Mutant = "kept-for-ever"   // the permit that a resting attempt was granted never lapses
+	RestsAgain     model.Mutant = "rests-again"     // an attempt whose permit has lapsed rests for the next one too
+	WakesUncounted model.Mutant = "wakes-uncounted" // an attempt that has rested runs without the permit of its method
 )
 
 // The places of an attempt in [Permits].
@@ -34,9 +36,9 @@ type Permits struct {
 	}
 }
 
-// Steps implements [Model].
-func (p Permits) Steps(m Mutant, step func(string, Permits)) {
-	rule := rules(p, step)
+// Steps implements [model.Model].
+func (p Permits) Steps(m model.Mutant, step func(string, Permits)) {
+	rule := model.Rules(p, step)
 	taken := p.of[0].seat | p.of[0].permit | p.of[1].seat | p.of[1].permit
 	for i, name := range []string{"a", "b"} {
 		x, own, other := p.of[i], limits(1<<i), limits(2>>i)
@@ -63,7 +65,7 @@ func (p Permits) Steps(m Mutant, step func(string, Permits)) {
 	}
 }
 
-// Violation implements [Model].
+// Violation implements [model.Model].
 func (p Permits) Violation() string {
 	var running limits
 	for i, x := range p.of {
@@ -85,5 +87,5 @@ func (p Permits) Violation() string {
 	return ""
 }
 
-// Done implements [Model].
+// Done implements [model.Model].
 func (p Permits) Done() bool { return p.of[0].place == over && p.of[1].place == over }

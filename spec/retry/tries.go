@@ -1,17 +1,19 @@
 package retry
 
+import "github.com/pawl-go/pawl/spec/model"
+
 // The mutants of [Tries].
 const (
-	CountInMemory     Mutant = "count-in-memory"     // a new attempt counts the tries from 0
-	TimeInMemory      Mutant = "time-in-memory"      // a new attempt does not wait for the next try
-	GivingUpForgotten Mutant = "giving-up-forgotten" // the last failed try is not recorded
-	RestIsRetry       Mutant = "rest-is-retry"       // a rest gives refused actions new keys
-	RestCounts        Mutant = "rest-counts"         // a rest counts for the bound on the method's attempts
-	RestRepeats       Mutant = "rest-repeats"        // an attempt rests after a call that is not made once
-	RestBesideAction  Mutant = "rest-beside-action"  // an attempt rests while another of its actions runs
-	RestIsCaught      Mutant = "rest-is-caught"      // the outcome of a method that catches its rest counts
-	SleeperIsLost     Mutant = "sleeper-is-lost"     // a kill counts against an attempt that only waits for a try
-	TriesOverlap      Mutant = "tries-overlap"       // the next try does not wait for the code of one that has timed out
+	CountInMemory     model.Mutant = "count-in-memory"     // a new attempt counts the tries from 0
+	TimeInMemory      model.Mutant = "time-in-memory"      // a new attempt does not wait for the next try
+	GivingUpForgotten model.Mutant = "giving-up-forgotten" // the last failed try is not recorded
+	RestIsRetry       model.Mutant = "rest-is-retry"       // a rest gives refused actions new keys
+	RestCounts        model.Mutant = "rest-counts"         // a rest counts for the bound on the method's attempts
+	RestRepeats       model.Mutant = "rest-repeats"        // an attempt rests after a call that is not made once
+	RestBesideAction  model.Mutant = "rest-beside-action"  // an attempt rests while another of its actions runs
+	RestIsCaught      model.Mutant = "rest-is-caught"      // the outcome of a method that catches its rest counts
+	SleeperIsLost     model.Mutant = "sleeper-is-lost"     // a kill counts against an attempt that only waits for a try
+	TriesOverlap      model.Mutant = "tries-overlap"       // the next try does not wait for the code of one that has timed out
 )
 
 const (
@@ -56,9 +58,9 @@ type Tries struct {
 	triedEarly, endedWithoutItsOutcome bool
 }
 
-// Steps implements [Model].
-func (t Tries) Steps(m Mutant, step func(string, Tries)) {
-	rule := rules(t, step)
+// Steps implements [model.Model].
+func (t Tries) Steps(m model.Mutant, step func(string, Tries)) {
+	rule := model.Rules(t, step)
 	rule("begin", t.place == absent, func(t *Tries) {
 		t.place, t.known, t.waits, t.repeats = checking, t.count, t.early && m != TimeInMemory, false
 		if m == CountInMemory {
@@ -79,7 +81,7 @@ func (t Tries) Steps(m Mutant, step func(string, Tries)) {
 	t.restSteps(m, rule)
 }
 
-func (t Tries) trySteps(m Mutant, rule func(string, bool, func(*Tries))) {
+func (t Tries) trySteps(m model.Mutant, rule func(string, bool, func(*Tries))) {
 	fail := func(t *Tries) {
 		t.failed, t.known = t.failed+1, t.known+1
 		switch {
@@ -101,7 +103,7 @@ func (t Tries) trySteps(m Mutant, rule func(string, bool, func(*Tries))) {
 	})
 }
 
-func (t Tries) restSteps(m Mutant, rule func(string, bool, func(*Tries))) {
+func (t Tries) restSteps(m model.Mutant, rule func(string, bool, func(*Tries))) {
 	sleeps := t.place == waiting && t.waits
 	may := (!t.repeats || m == RestRepeats) && (!t.beside || m == RestBesideAction)
 	rule("rest", sleeps && may && t.rests < mostRests, func(t *Tries) { t.place, t.beside, t.rests = unwinding, false, t.rests+1 })
@@ -123,7 +125,7 @@ func (t Tries) restSteps(m Mutant, rule func(string, bool, func(*Tries))) {
 	})
 }
 
-// Violation implements [Model].
+// Violation implements [model.Model].
 func (t Tries) Violation() string {
 	switch {
 	case t.failed > mostTries:
@@ -144,5 +146,5 @@ func (t Tries) Violation() string {
 	return ""
 }
 
-// Done implements [Model].
+// Done implements [model.Model].
 func (t Tries) Done() bool { return t.place == ended }

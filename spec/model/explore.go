@@ -1,4 +1,7 @@
-package retry
+// Package model takes every path of a small model, for the rules that package spec leaves out.
+// Its siblings retry, offer and backlog are such models.
+// This package is part of Pawl's machinery, and not meant for applications.
+package model
 
 import (
 	"fmt"
@@ -43,8 +46,8 @@ func Explore[S Model[S]](start S, m Mutant) (states int, err error) {
 	return len(paths), nil
 }
 
-// rules returns a function that offers a rule: if it applies, its effect changes a copy of s.
-func rules[S any](s S, step func(string, S)) func(rule string, applies bool, effect func(*S)) {
+// Rules returns a function that offers a rule: if it applies, its effect changes a copy of s.
+func Rules[S any](s S, step func(string, S)) func(rule string, applies bool, effect func(*S)) {
 	return func(rule string, applies bool, effect func(*S)) {
 		if next := s; applies {
 			effect(&next)
