@@ -1,6 +1,5 @@
 // The web console, as a handler for Express or node:http.
 
-import type { IncomingMessage, ServerResponse } from 'node:http'
 import { link } from '../calls/process.js'
 
 /** A user of the console. The journal records the name with each of their acts. */
@@ -8,6 +7,20 @@ export interface ConsoleUser {
   name: string
   /** An operator may do everything, a viewer may read, and a monitor may read all but inputs, results and state. */
   role: 'operator' | 'viewer' | 'monitor'
+}
+
+/** The part of Node's IncomingMessage that the console uses. The declarations of the package do not need those of Node. */
+interface IncomingMessage extends AsyncIterable<unknown> {
+  readonly method?: string | undefined
+  readonly url?: string | undefined
+  readonly headers: Record<string, string | string[] | undefined>
+  readonly readableEnded: boolean
+}
+
+/** The part of Node's ServerResponse that the console uses. */
+interface ServerResponse {
+  writeHead(status: number, headers?: Record<string, string>): this
+  end(body?: Uint8Array): unknown
 }
 
 type Identified = ConsoleUser | null | undefined | false
