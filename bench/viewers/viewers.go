@@ -34,13 +34,13 @@ func (c *Crowd) screens() [][]poll {
 	actor, invocation := "actors/"+c.Actor, "invocations/"+c.Invocation
 	return [][]poll{
 		waits,
-		{{"stats", 3, 15}, {"waits", 3, 0}, {"problems", 3, 0}},
+		{{"stats", 3, 15}, {"waits", 3, 0}, {"problems", 3, 0}, {"components", 3, 15}},
 		{{"problems", 3, 0}},
 		{{"invocations?form=call%2Ctell", 3, 15}, {"invocations:count", 3, 15}},
-		{{invocation + "/history", 1.5, 3}, {invocation, 3, 15}},
+		{{invocation + "/story", 1.5, 3}, {invocation, 1.5, 3}},
 		waits,
-		{{"types", 10, 60}, {"actors?type=" + c.Type, 10, 60}},
-		{{actor + "/history", 3, 3}, {actor + "/state", 3, 0}, {actor + "/reminders", 10, 15}, {"waits", 3, 0}},
+		{{"types", 10, 60}, {"actors?indexed=true&type=" + c.Type, 10, 60}},
+		{{actor + "/history", 3, 3}, {actor + "/story", 3, 3}, {actor + "/state", 3, 0}, {actor + "/reminders", 10, 15}, {"waits", 3, 0}},
 		{{"events:latest?values=true", 3, 15}},
 		{{"schedules", 3, 15}},
 	}
@@ -56,7 +56,7 @@ func (c *Crowd) Watch(ctx context.Context) error {
 	var all sync.WaitGroup
 	for i := range viewers {
 		screens := c.screens()
-		for _, p := range append(screens[i%len(screens)], poll{"components", 3, 15}) {
+		for _, p := range append(screens[i%len(screens)], poll{"problems", 5, 15}, poll{"limits", 3, 0}) {
 			all.Go(func() { fail(c.repeat(polling, client, p, time.Duration(i)*75*time.Millisecond)) })
 		}
 	}

@@ -7,7 +7,7 @@ import { Field } from '../form.js'
 import { clock, duration, many, number, time } from '../format.js'
 import { Act, ActorLink, cut, html, Screen, Short, Status, Table, useSteady } from '../parts.js'
 import { Undos } from '../undos.js'
-import { answer } from './questions.js'
+import { answer, Offers } from './questions.js'
 import { State } from './state.js'
 import { Story } from './story.js'
 import { axisOf, rowsOf } from './timeline.js'
@@ -94,6 +94,7 @@ function History({ history: { steps, partial } }) {
 function Side({ owner, holder, questions, open, history: { at, pending, parked, line = [] } }) {
   const [reminders] = useLive(owner.path + '/reminders', { every: 10 })
   const own = { type: owner.type, id: owner.actor }
+  const [offers] = useLive('offers' + query({ ...own, limit: 10 }), { every: 10 })
   const first = open.find(s => s.id === line[0]?.id)
   return html`
     <div class="side">
@@ -112,6 +113,7 @@ function Side({ owner, holder, questions, open, history: { at, pending, parked, 
         <h2><a class="plum" href=${link('invocations', { ...own, status: 'parked' })}>${number(parked)} parked</a></h2>
         <${Acts} on=${{ filter: { ...own, status: 'parked' } }} status="parked" />
       </section>`}
+      <${Offers} of=${offers?.items} />
       <section>
         <h2>Reminders<${Act} look="end" onClick=${() => remind(owner)}>Add…<//></h2>
         ${reminders?.items.slice(0, 20).map(r => html`<p class="spread">

@@ -18,7 +18,21 @@ export function answer(q) {
   <//>`)
 }
 
+/** Answers that have come before their questions. */
+export const Offers = ({ of, named }) => of?.length > 0 && html`
+  <section>
+    <h2>Unused offers</h2>
+    ${named && html`<p class="second">Each is an answer that waits for a question of its name.</p>`}
+    ${of.map(o => html`<div class="item">
+      <span><span class="medium name">${o.name}</span> ${named && html`<${ActorLink} of=${o} />`}</span>
+      <span class="second">${duration(now() - time(o.made))} ago</span>
+      <p class="why"><${Short} of=${o.value} /> ${o.key && html`<span class="third">key</span> ${o.key}`}</p>
+      <p class="why third">lapses in ${duration(time(o.expires) - now())}</p>
+    </div>`)}
+  </section>`
+
 export function Questions() {
+  const [offers] = useLive('offers' + query({ ...pick(parameters(), names), limit: 20 }), { every: 10 })
   const [page, error] = useLive('questions' + query(pick(parameters(), [...names, 'cursor'])))
   const [rows] = useSteady(page?.items, keyOf)
   const oldest = most(page?.items ?? [], q => -time(q.asked))
@@ -45,5 +59,7 @@ export function Questions() {
       ${page && !rows.length && html`<${Empty} title="Approvals and other questions wait here" command="pawl questions">
         A method asks, and its flow goes on when a person or a webhook answers, even days later.<//>`}
       <${Pages} next=${page?.next} />
+      <${Offers} of=${offers?.items} named />
+      ${offers?.next && html`<p class="second">These are the first 20. The filter finds the others.</p>`}
     <//>`
 }

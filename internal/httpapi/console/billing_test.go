@@ -1,0 +1,121 @@
+//go:build packages
+
+package console_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/pawl-go/pawl"
+)
+
+// Run bills a month.
+type Run struct{ notes pawl.Log[string] }
+
+// Announce tells many customers, of whom one has no address.
+func (r *Run) Announce(ctx context.Context, n int) (int, error) {
+	for i := range n {
+		pawl.Tell(ctx, pawl.Actor[*Customer](fmt.Sprint("c", i)), (*Customer).Notify, i)
+	}
+	for i := range 30 {
+		r.notes.Append(ctx, fmt.Sprint("region ", i+1, " is told"))
+	}
+	return n, nil
+}
+
+func (*Run) Bill(ctx context.Context, n int) (int, error) {
+	pawl.Defer(ctx, (*Run).Ended)
+	var bills []*pawl.Question[int]
+	for i := range n {
+		bills = append(bills, pawl.Delegate(ctx, fmt.Sprint("c", i), pawl.Actor[*Customer](fmt.Sprint("c", i)), (*Customer).Bill, i))
+	}
+	return pawl.OnAll(ctx, bills, (*Run).Billed)
+}
+
+func (*Run) Billed(_ context.Context, all []pawl.Result[int]) (int, error) { return len(all), nil }
+func (*Run) Ended(context.Context, pawl.Result[pawl.None]) (int, error)    { return 0, nil }
+
+type Customer struct{}
+
+func (*Customer) Notify(_ context.Context, i int) (int, error) {
+	if i == 77 {
+		panic("no address")
+	}
+	return i, nil
+}
+
+// Bill waits for the payment of customer 3, and fails for customer 5.
+func (*Customer) Bill(ctx context.Context, i int) (int, error) {
+	switch i {
+	case 3:
+		return pawl.Ask[int](ctx, "paid", nil).Wait(ctx)
+	case 5:
+		return 0, errors.New("the card has expired")
+	}
+	return i, nil
+}
+
+func billing(t *testing.T) *shop {
+	s := &shop{T: t}
+	app, err := pawl.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", pawl.Config{App: "billing", Logger: slog.New(slog.DiscardHandler)})
+	s.must(err)
+	t.Cleanup(func() { app.Close() })
+	pawl.Register[Run](app)
+	pawl.Register[Customer](app)
+	s.must(app.Start(t.Context()))
+	server := httptest.NewServer(app.Console())
+	t.Cleanup(server.Close)
+	s.url = server.URL
+	return s
+}
+
+func TestStoryOfABillingRun(t *testing.T) {
+	s := billing(t)
+	s.do("POST", "actors/Customer/c4000/pause", "")
+	announced := s.done(s.tell("Run/may", "Announce", 5000))
+	s.until("invocations/"+announced+"/story", `"done":4998`)
+	p := s.open("invocations/" + announced)
+	p.Shows(".waterfall .entry", "tell Notify × 5,000")
+	p.Shows(".facts", "4,998 of 5,000 done 1 open 1 parked: c77")
+	picture(p, "billing-tells")
+	p.Click(".facts a", "1 open")
+	p.Shows("tbody", "Customer/c4000")
+	p.Go(s.url + "/ui/invocations/" + announced)
+	p.Click(".facts a", "c77")
+	p.Shows(".trace", "billing_test.go")
+	p.Wait(`document.querySelector(".trace").offsetWidth === document.querySelector(".split").offsetWidth`)
+	p.Shows(".side", "told by Announce Run/may")
+	picture(p, "billing-trace")
+
+	billed := s.tell("Run/may", "Bill", 40)
+	s.until("invocations/"+billed, `"answered":39`)
+	s.do("POST", "actors/Run/may/offers/audit", `{"ok": true}`)
+	p.Go(s.url + "/ui/actors/Run/may")
+	p.Shows(".say", "39 of 40 answered, 1 with an error")
+	p.Shows(".side", "Unused offers audit")
+	p.Shows(".state", `a log with 30 entries`)
+	p.Shows(".state tr", `30 "region 30 is told"`)
+	p.Shows(".waterfall .entry", "delegate Bill × 40")
+	picture(p, "billing-actor")
+	p.Click(".state button", "Older")
+	p.Shows(".state tr", `1 "region 1 is told"`)
+
+	p.Click(".waterfall a", "then Billed")
+	p.Shows(".side", "No answer from c3 Errors from c5")
+	p.Click(".side a", "c3")
+	p.Shows(".side", "a delegate of Bill Run/may")
+	p.Go(s.url + "/ui/invocations/" + billed)
+	p.Click(".side button", "Cancel…")
+	p.Shows("dialog", "Ended Run/may is deferred")
+	p.Click("dialog button", "Cancel 1 invocation")
+	p.Shows(".waterfall .entry", "deferred Ended")
+	p.Click(".facts a", "c3")
+	p.Shows(".notes", "cancel requested")
+	picture(p, "billing-canceled")
+	p.Press("g", "q")
+	p.Shows("section", "audit Run/may")
+}
