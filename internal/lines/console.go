@@ -2,6 +2,7 @@ package lines
 
 import (
 	"context"
+	"encoding/json"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -21,8 +22,8 @@ func (l *link) console(m *Message) waiter {
 func inputSchemas(types map[string]*Type) func(typ, method string) (in, out map[string]any) {
 	return func(typ, method string) (in, out map[string]any) {
 		if t := types[typ]; t != nil {
-			return t.Inputs[method], nil
+			_ = json.Unmarshal(t.Inputs[method], &in) // the form does without the parts that cannot be read
 		}
-		return nil, nil
+		return in, nil
 	}
 }

@@ -2,6 +2,7 @@ package lines
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
@@ -22,7 +23,7 @@ type Type struct {
 	Limits   map[string]Limit   `json:"limits,omitempty"`   // by method
 	Backoff  map[string]Backoff `json:"backoff,omitempty"`  // by method
 	// Inputs holds the JSON Schemas of the inputs, by method. The console makes its forms from them.
-	Inputs map[string]map[string]any `json:"inputs,omitempty"`
+	Inputs map[string]json.RawMessage `json:"inputs,omitempty"`
 	// Was holds the former names of methods and fields, by their present ones.
 	Was  map[string]string `json:"was,omitempty"`
 	Idle Seconds           `json:"idle,omitempty"`

@@ -39,6 +39,9 @@ func (*Run) Bill(ctx context.Context, n int) (int, error) {
 func (*Run) Billed(_ context.Context, all []pawl.Result[int]) (int, error) { return len(all), nil }
 func (*Run) Ended(context.Context, pawl.Result[pawl.None]) (int, error)    { return 0, nil }
 
+// Adjust takes any input.
+func (*Run) Adjust(_ context.Context, in any) (any, error) { return in, nil }
+
 type Customer struct{}
 
 func (*Customer) Notify(_ context.Context, i int) (int, error) {
@@ -79,6 +82,7 @@ func TestStoryOfABillingRun(t *testing.T) {
 	announced := s.done(s.tell("Run/may", "Announce", 5000))
 	s.until("invocations/"+announced+"/story", `"done":4998`)
 	p := s.open("invocations/" + announced)
+	p.Shows(".say", "4,998 of its 5,000 tells are done.")
 	p.Shows(".waterfall .entry", "tell Notify × 5,000")
 	p.Shows(".facts", "4,998 of 5,000 done 1 open 1 parked: c77")
 	picture(p, "billing-tells")
@@ -118,4 +122,24 @@ func TestStoryOfABillingRun(t *testing.T) {
 	picture(p, "billing-canceled")
 	p.Press("g", "q")
 	p.Shows("section", "audit Run/may")
+}
+
+// A form has the fields of an earlier input, or of a schema as Python and Java send it.
+func TestFormWithoutAGoType(t *testing.T) {
+	s := billing(t)
+	s.done(s.tell("Run/may", "Adjust", map[string]any{"reason": "storm", "cents": 5}))
+	p := s.open("actors/Run/june")
+	p.Click("button", "Call…")
+	p.Fill(`[name="text:reason"]`, "flood")
+	p.Click("dialog button", "Call")
+	s.until("invocations?type=Run&id=june", `"value":{"cents":0,"reason":"flood"}`)
+
+	p.Go(s.url + "/ui/actors/Run/july")
+	p.Eval(`const send = fetch, input = {$ref: "#/$defs/t0", $defs: {t0: {type: "object", properties: {
+			plan: {enum: ["basic", "pro"]}, note: {anyOf: [{type: "null"}, {type: "string"}]}, seats: {type: ["array", "null"], items: {type: "integer"}}}}}}
+		fetch = (url, how) => url.endsWith("/types/Run") ? Response.json({methods: [{name: "Adjust", input}]}) : send(url, how)`, nil)
+	p.Click("button", "Call…")
+	p.Fill(`[name="text:note"]`, "trial")
+	p.Click("dialog button", "Call")
+	s.until("invocations?type=Run&id=july", `"value":{"note":"trial","plan":"basic","seats":[]}`)
 }

@@ -230,7 +230,7 @@ func (s *shop) badDay() []screen {
 		{"waits", "waits", "Bank/nordic holds up 51 calls. 9 others wait for 2 more actors.", "Wallet.Charge"},
 		{"waits-table", "waits?as=table", "holds up 51", "for a callee"},
 		{"problems", "needs", "1 call keeps failing. 4 calls are parked for 2 reasons.", "51 more calls wait for it"},
-		{"search", "search?q=guest", "10 results for guest.", "Cart/guest11"},
+		{"search", "search?q=Cart/guest", "10 results for Cart/guest.", "Cart/guest11"},
 		{"invocations", "invocations", "are open", "held up by Bank/nordic"},
 		{"invocation", "invocations/" + done, "Checkout for Cart/jun took", "NW-"},
 		{"invocation-stuck", "invocations/" + stuck, "Checkout for Cart/goro has taken", outage},

@@ -81,7 +81,8 @@ export function Acts({ on, then, calm, status, offer = offered[status] ?? (statu
 }
 
 /** The fields for an input. If the SDK knows no type for it, they have the shape of an earlier input. */
-function Input({ type, method, schema, value }) {
+function Input({ type, method, schema: declared = {}, value }) {
+  const schema = Object.keys(declared).length ? declared : undefined
   const guessed = method && !schema && value === undefined
   const [earlier, error] = useLive(guessed && 'invocations' + query({ type, method, order: 'oldest', limit: 1 }), { every: 3600 })
   if (guessed && !earlier && !error) return html`<${Field} label="Input" required placeholder="loading" value="" />`

@@ -2,8 +2,10 @@
 
 import functools
 import inspect
+import json
 import types
 import typing
+import warnings
 from collections.abc import Callable, Sequence
 from typing import Any, Generic, TypeVar, cast
 
@@ -66,9 +68,13 @@ class Method:
     def schema(self) -> Message:
         """Returns the JSON Schema of the input, for the forms of the console; empty if it is not known."""
         try:
-            return shape_of(self._hint)
-        except (TypeError, NameError):  # a type with a codec of its own, or a hint that cannot be hashed
+            with warnings.catch_warnings():
+                warnings.simplefilter("ignore")  # pydantic warns of defaults that it cannot describe
+                shape = shape_of(self._hint)
+            json.dumps(shape, allow_nan=False, ensure_ascii=False).encode()
+        except Exception:  # a form is no reason not to host the method
             return {}
+        return shape
 
     def input(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Message:
         """Returns the members of a message for the arguments of a call."""

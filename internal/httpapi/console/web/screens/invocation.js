@@ -2,7 +2,7 @@
 import { Acts, call } from '../acts.js'
 import { link, parameters } from '../address.js'
 import { useLive } from '../api.js'
-import { clock, duration, most, nanoseconds, nextTry, time } from '../format.js'
+import { clock, duration, most, nanoseconds, nextTry, number, time } from '../format.js'
 import { Act, ActorLink, commas, Facts, html, Json, Screen, Status } from '../parts.js'
 import { Origin, rowLink, StepLink, Story, UndoOf } from './story.js'
 import { axisOf, length, rowsOf } from './timeline.js'
@@ -17,10 +17,10 @@ function Sentence({ rows }) {
     [length(r.retrying), 'retrying in', r],
     [length(r.parked), 'parked at', r],
   ]), ([ms]) => ms)
-  const fold = rows.find(r => r.step.fold && !r.step.ended)?.step.fold
+  const { fold, link: kind } = rows.find(r => r.step.fold && r.step.status !== 'done')?.step ?? {}
   const where = row.action ? html`the action <a href=${rowLink(row)}>${row.action.name}</a>` : html`<${ActorLink} of=${row.step} />`
   return html`${step.method} for <${ActorLink} of=${step} /> ${verb ?? 'has taken'} ${duration(last.end - sent)}.${' '}
-    ${fold && last.step.ended ? html`<em>Not all that it has sent have ended.</em>`
+    ${fold ? html`<em>${number(fold.ended.done ?? 0)} of its ${number(fold.count)} ${kind === 'reminder' ? 'firing' : kind}s are done.</em>`
       : last.step.status !== 'scheduled' && html`<em>${duration(took)} of it ${how} ${where}.</em>`}`
 }
 
@@ -120,7 +120,7 @@ export function Invocation({ names: [id] }) {
     || (own.find(r => r.step.step === Number(step)) ?? own.find(r => r.step.status !== 'done') ?? own[0])
   return html`
     <${Screen} ...${frame} say=${html`<${Sentence} rows=${rows} />`}>
-      ${info?.error && html`<pre class="red trace" tabindex="0" aria-label="Error">${info.error.detail}${info.error.stack && '\n\n' + info.error.stack}</pre>`}
+      ${info?.error && html`<pre class="trace" tabindex="0"><span class="red">${info.error.detail}</span>${info.error.stack && '\n\n' + info.error.stack}</pre>`}
       <div class="split">
         <div><${Story} rows=${rows} axis=${axisOf(rows)} chosen=${chosen} partial=${story.partial} /></div>
         ${chosen.action ? html`<${ActionDetails} row=${chosen} />`
