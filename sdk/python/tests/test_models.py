@@ -121,3 +121,16 @@ class Models(OnEngine):
             return question.wait()
 
         self.assertEqual(inside("ask", ask)[0].at.hour, 9)
+
+    def test_a_method_is_hosted_whatever_the_schema_of_its_input(self):
+        pawl.serve(Gauge)
+        self.assertEqual(Gauge.ref("a").read(Range(most=2)), 2)
+
+
+class Range(BaseModel):
+    most: float = float("inf")
+
+
+class Gauge(pawl.Actor):
+    def read(self, of: Range) -> float:
+        return of.most
