@@ -65,7 +65,7 @@ func (f *flow) openJoin(p *pending, t *engine.Request) (_ *engine.Request, early
 		f.addChore(chore{kind: joinStopped, join: id, text: m.Reason})
 	}
 	for _, k := range p.keeps {
-		if k.kind == keptAnswer && partOf(&j, k.id) != nil {
+		if k.kind == keptAnswer && k.o != nil && partOf(&j, k.id) != nil {
 			early = keepPart(early, k)
 		}
 	}

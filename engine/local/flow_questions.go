@@ -216,7 +216,7 @@ func (f *flow) reply(p *pending, x *record.ProgressOp, at engine.Position) {
 
 // answered returns a step that waits for a question, with the question's outcome.
 func answered(r *engine.Request, o *engine.Outcome) *engine.Request {
-	c, after := *r, *r.After
+	c, after := *r, *cmp.Or(r.After, &engine.After{})
 	c.Payload, c.After, after.Failure = o.Value, &after, o.Failure
 	return &c
 }

@@ -40,6 +40,7 @@ type serveCLI struct {
 	clients                                 string
 	hosts                                   web.Hosts
 	heartbeat, grace, gather, missing, keys time.Duration
+	offers                                  string
 	log                                     *slog.Logger
 
 	history, historyBytes string
@@ -120,6 +121,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "the size of that history at most")
 	f.Func("pending-bytes", "the `size` of the arguments of pending requests at which senders get overloaded (default: 256MiB, or a quarter of GOMEMLIMIT if that is less)", s.setPendingBytes)
 	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
+	f.StringVar(&s.offers, "offers", "", "how long an unused offer, and the key of any offer, lasts (default: 7d)")
 	return cmd
 }
 
@@ -145,7 +147,7 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 			return cli.Usagef("--%s has no effect with --engine: leave one of them out", flag)
 		}
 	}
-	if s.isRelay() && slices.ContainsFunc([]string{"keys", "history", "history-bytes", "pending-bytes", "trace", "resume-timeout", "missing-timeout"}, given) {
+	if s.isRelay() && slices.ContainsFunc([]string{"keys", "offers", "history", "history-bytes", "pending-bytes", "trace", "resume-timeout", "missing-timeout"}, given) {
 		return cli.Usagef("a relay keeps no engine: give --keys, --history, --pending-bytes, --trace and the time-outs to the server")
 	}
 	switch several := given("hosts"); {
@@ -244,6 +246,9 @@ const standardHistory, standardHistoryBytes = "7d", "1GiB"
 // localURL returns the URL of the engine in the data directory.
 func (s *serveCLI) localURL(durability string) *url.URL {
 	q := url.Values{"durability": {durability}, "keys": {s.keys.String()}, "history": {s.history}, "history_bytes": {s.historyBytes}}
+	if s.offers != "" {
+		q.Set("offers", s.offers)
+	}
 	if s.trace != "" {
 		q.Set("trace", s.trace)
 	}

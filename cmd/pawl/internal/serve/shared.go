@@ -27,6 +27,9 @@ func (s *serveCLI) engineURL() string {
 	if s.trace != "" {
 		u = withDefault(u, "trace", s.trace)
 	}
+	if s.offers != "" {
+		u = withDefault(u, "offers", s.offers)
+	}
 	if s.keys > 0 {
 		u = withDefault(u, "keys", s.keys.String())
 	}

@@ -50,13 +50,12 @@ class Method:
         if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
             raise TypeError(f"{self.name} may have one positional parameter: take a dataclass, or name a helper _{function.__name__}")
         self._parameter = parameters[0] if parameters else None
-        self._takes_answers = True
         hints = typing.get_type_hints(function)
         hint = hints.get(parameters[0].name, Any) if parameters else Any
-        if typing.get_origin(hint) in (list, Sequence) and _is_answer((*typing.get_args(hint), Any)[0]):
+        many = typing.get_origin(hint) in (list, Sequence) and _is_answer((*typing.get_args(hint), Any)[0])
+        self._takes_answers = many or hint is Any
+        if many:
             hint = typing.get_args(hint)[0]
-        elif hint is not Any and not _is_answer(hint):
-            self._takes_answers = False
         if _is_answer(hint):
             hint = (*typing.get_args(hint), Any)[0]
         self._hint = hint
