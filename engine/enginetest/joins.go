@@ -134,11 +134,11 @@ var joins = []test{
 		n.reaches(loser, engine.StatusCanceled)
 		n.open(0)
 	}},
-	{"a wait for any takes one offer", func(w *World) {
+	{"a wait for any takes one offer, the oldest", func(w *World) {
 		n := joiner(w)
 		n.offerTo("paid", "1", "")
 		n.offerTo("refused", "2", "")
-		w.gives(n.Ask("A/a", "any", "paid refused"), "paid=1")
+		w.gives(n.Ask("A/a", "any", "refused paid"), "paid=1")
 		n.unused("2")
 	}},
 	{"a cancel reaches questions and delegates, and the step gets what there is", func(w *World) {
@@ -152,6 +152,16 @@ var joins = []test{
 		n = w.Node()
 		w.gives(w.Wait(n.Attach(id)), "x=x y=!canceled boss=!canceled legal=!canceled")
 		n.open(0)
+	}},
+	{"a cancel ends the delegates that wait in a line, and lets the running one end", func(w *World) {
+		n := joiner(w)
+		p := n.Start("A/a", "all", strings.Repeat("B/x.work ", 12))
+		w.Hear("at x")
+		n.Joining(p.ID(), 0)
+		n.Cancel(p.ID())
+		n.Joining(p.ID(), 11)
+		w.Open("x")
+		w.gives(w.Wait(p), "x=x"+strings.Repeat(" x=!canceled", 11))
 	}},
 	{"a cancel that comes before the wait reaches its delegates", func(w *World) {
 		n := joiner(w)

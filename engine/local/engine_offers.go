@@ -192,7 +192,10 @@ func (s sweeper) firstOffer(at slot, end uint64, a *engine.Ask) (*booking, error
 // give answers a question with its first offer, if a step waits for it. It reports whether the question is closed.
 func (s sweeper) give(a *engine.Ask, end uint64, last *record.BookedOp) (closed bool, err error) {
 	b, err := s.firstOffer(slotOf(a), end, a)
-	if b == nil {
+	if b != nil {
+		a, b, err = s.earliest(a, b)
+	}
+	if b == nil || err != nil {
 		return false, err
 	}
 	s.e.awaitRoom(len(b.Value))
@@ -207,4 +210,25 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *record.BookedOp) (closed 
 		return s.reply(p, a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: b.Value}}, x.Entries)
 	})
 	return closed, err
+}
+
+// earliest returns a question and its offer, or an older offer with its question if a step waits for any of both.
+func (s sweeper) earliest(a *engine.Ask, b *booking) (*engine.Ask, *booking, error) {
+	var rivals []engine.Part
+	err := s.look(a.Invocation, func(p *pending) {
+		if j := p.join(); j != nil && !j.All && partOf(j, a.ID) != nil {
+			rivals = j.Questions
+		}
+	})
+	for i := 0; i < len(rivals) && err == nil; i++ {
+		var rival *engine.Ask
+		var older *booking
+		if rival, err = s.e.question(idKey(rivals[i].ID)); rival != nil {
+			older, err = s.firstOffer(slotOf(rival), b.number, rival)
+		}
+		if older != nil {
+			a, b = rival, older
+		}
+	}
+	return a, b, err
 }
