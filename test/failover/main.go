@@ -45,6 +45,7 @@ func main() {
 	flag.IntVar(&p.units, "units", 0, "least number of each in a round; the kills are spread over them")
 	flag.Uint64Var(&p.seed, "seed", rand.Uint64(), "seed of the moments of the kills")
 	flag.BoolVar(&p.actionsOnly, "actions-only", false, "give types the option ActionsOnly; only test/soak has them in the keeper's process, where they begin early")
+	flag.BoolVar(&p.backlog, "backlog", false, "let every tell wait on disk that may")
 	flag.BoolVar(&p.verbose, "v", false, "print a line for each kill")
 	flag.StringVar(&p.pawl, "pawl", "", "path of the command pawl (default: it is built)")
 	flag.Parse()
@@ -73,6 +74,9 @@ func run(p plan, name string, small bool) (err error) {
 		return err
 	}
 	defer p.engine.Close()
+	if p.backlog {
+		p.engine.Flags = []string{"--in-memory", "1"}
+	}
 	if p.pawl == "" {
 		if p.pawl, err = spawn.Pawl(ctx, p.dir); err != nil {
 			return err

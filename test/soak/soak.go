@@ -35,8 +35,8 @@ var workloads = []workload{
 }
 
 // tunings are the engine parameters of the rounds: the defaults, and a journal so small
-// between checkpoints that kills also hit those.
-var tunings = []string{"", "checkpoint=512KiB&cycle=256KiB"}
+// between checkpoints that kills also hit those, with a backlog on disk.
+var tunings = []string{"", "checkpoint=512KiB&cycle=256KiB&in_memory=2"}
 
 // soak is a number of rounds.
 type soak struct {

@@ -11,6 +11,8 @@ import (
 
 // Fleet is the running systems on which an engine stands.
 type Fleet struct {
+	// Flags are further flags of pawl serve.
+	Flags []string
 	// URL returns that of an application, with at least one parameter. It is nil if the servers
 	// have the data themselves.
 	URL   func(app string) string

@@ -45,7 +45,7 @@ func (e *Fleet) Layout(app, dir string) (Layout, error) {
 		if e.URL != nil { // with many checkpoints, so that a short run depends on the state too
 			where = []string{"--listen", addr, "--engine", e.URL(app) + "&checkpoint=256KiB&listen=" + l.doors[i]}
 		}
-		l.Args[i] = append([]string{"serve", "--app", app, "--trace", l.Trace}, where...)
+		l.Args[i] = slices.Concat([]string{"serve", "--app", app, "--trace", l.Trace}, where, e.Flags)
 	}
 	return l, nil
 }

@@ -26,7 +26,7 @@ import (
 
 // devCommand runs an application while its author edits it.
 func (c *commands) devCommand() *cobra.Command {
-	s := &serveCLI{commands: c, durability: "process", history: standardHistory, historyBytes: standardHistoryBytes}
+	s := &serveCLI{commands: c, durability: "process", history: standardHistory, historyBytes: standardHistoryBytes, inMemory: standardInMemory}
 	loop := dev.Loop{Out: c.Out, Errs: c.Errs}
 	cmd := &cobra.Command{
 		Use: "dev [flags] -- COMMAND [ARGS]", Short: "Run an application with engine and console, and restart it on every save", Args: cli.Args(1, -1),

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -44,6 +45,7 @@ type serveCLI struct {
 	log                                     *slog.Logger
 
 	history, historyBytes string
+	inMemory              int
 	pendingBytes          int
 
 	alsoTokens string
@@ -118,6 +120,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.DurationVar(&s.missing, "missing-timeout", 2*time.Minute, "how long a request waits for a component that hosts its type")
 	f.DurationVar(&s.gather, "resume-timeout", time.Second, "how long a new server waits for the components of the last one")
 	f.StringVar(&s.history, "history", standardHistory, "how long ended invocations can be looked up; 0: only while the journal has them")
+	f.IntVar(&s.inMemory, "in-memory", standardInMemory, "requests, and timers, above which tells that cannot begin soon and far timers wait on disk")
 	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "the size of that history at most")
 	f.Func("pending-bytes", "the `size` of the arguments of pending requests at which senders get overloaded (default: 256MiB, or a quarter of GOMEMLIMIT if that is less)", s.setPendingBytes)
 	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
@@ -147,8 +150,8 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 			return cli.Usagef("--%s has no effect with --engine: leave one of them out", flag)
 		}
 	}
-	if s.isRelay() && slices.ContainsFunc([]string{"keys", "offers", "history", "history-bytes", "pending-bytes", "trace", "resume-timeout", "missing-timeout"}, given) {
-		return cli.Usagef("a relay keeps no engine: give --keys, --history, --pending-bytes, --trace and the time-outs to the server")
+	if s.isRelay() && slices.ContainsFunc([]string{"keys", "offers", "history", "history-bytes", "in-memory", "pending-bytes", "trace", "resume-timeout", "missing-timeout"}, given) {
+		return cli.Usagef("a relay keeps no engine: give --keys, --history, --in-memory, --pending-bytes, --trace and the time-outs to the server")
 	}
 	switch several := given("hosts"); {
 	case s.Engine != "" && !cli.Shared(s.Engine) && !s.isRelay():
@@ -243,9 +246,13 @@ func (s *serveCLI) serverConfig() remote.ServerConfig {
 // The bounds of the history, unless flags set others.
 const standardHistory, standardHistoryBytes = "7d", "1GiB"
 
+// standardInMemory is the default of the engine's parameter in_memory.
+const standardInMemory = 10_000
+
 // localURL returns the URL of the engine in the data directory.
 func (s *serveCLI) localURL(durability string) *url.URL {
 	q := url.Values{"durability": {durability}, "keys": {s.keys.String()}, "history": {s.history}, "history_bytes": {s.historyBytes}}
+	q.Set("in_memory", strconv.Itoa(s.inMemory))
 	if s.offers != "" {
 		q.Set("offers", s.offers)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
@@ -24,6 +25,7 @@ func (s *serveCLI) engineURL() string {
 	u := withDefault(s.Engine, "keeper", "prefer")
 	u = withDefault(u, "resume_timeout", s.gather.String())
 	u = withDefault(withDefault(u, "history", s.history), "history_bytes", s.historyBytes)
+	u = withDefault(u, "in_memory", strconv.Itoa(s.inMemory))
 	if s.trace != "" {
 		u = withDefault(u, "trace", s.trace)
 	}
