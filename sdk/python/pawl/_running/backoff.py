@@ -12,6 +12,8 @@ from .._wire.transport import running_loop
 from .context import deadline
 from .run import Run
 
+_POLICY = "__pawl_backoff__"  # the attribute of a method
+
 F = TypeVar("F", bound=Callable[..., Any])
 Selection = type[Exception] | tuple[type[Exception], ...] | Callable[[Exception], bool]
 
@@ -62,14 +64,14 @@ def retried(policy: Backoff) -> Callable[[F], F]:
         raise TypeError(f"{policy!r} is no policy: write @retried(backoff(attempts=5))")
 
     def mark(method: F) -> F:
-        setattr(method, "__pawl_backoff__", policy)
+        vars(method)[_POLICY] = policy
         return method
 
     return mark
 
 
 def policy_of(function: object) -> Backoff | None:
-    return getattr(function, "__pawl_backoff__", None)
+    return getattr(function, _POLICY, None)
 
 
 @contextlib.contextmanager
