@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -48,8 +49,17 @@ func (c *Component) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	if err != nil {
 		return engine.ID{}, err
 	}
-	return p.id, p.acknowledged(ctx, at)
+	id, err := p.id, p.acknowledged(ctx, at)
+	if err == nil && p.reqs[0] != nil { // trySend has made it, and nothing refers to it any more
+		*p = Wait{}
+		tellWaits.Put(p)
+	}
+	return id, err
 }
+
+// tellWaits holds spare Waits for tells from outside. Their requests have allocations of their own,
+// since a request may stay in the flow for long, and needs half the memory without its Wait.
+var tellWaits = sync.Pool{New: func() any { return new(Wait) }}
 
 // SendCall is Go without the wait for the commit, which the outcome includes. A sender can so
 // record many requests in order, and share one commit among them. The caller must call Outcome
@@ -152,10 +162,17 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 	if err := c.admitCall(ctx, &call); err != nil {
 		return nil, 0, err
 	}
-	p := &Wait{c: c, inline: inline}
+	var p *Wait
+	if kind == engine.KindTell {
+		p = tellWaits.Get().(*Wait)
+	} else {
+		p = new(Wait)
+	}
+	p.c, p.inline = c, inline
 	c.request(p, &call, kind)
-	p.req.Fresh = true
-	if kind != engine.KindTell {
+	if p.req.Fresh = true; kind == engine.KindTell {
+		p.reqs[0] = new(p.req)
+	} else {
 		c.mu.Lock()
 		c.addWait(p.id, p)
 		c.mu.Unlock()

@@ -51,7 +51,7 @@ class Backoff:
         if self._on is None:
             return False
         with contextlib.suppress(Exception):
-            return isinstance(e, self._on) if isinstance(self._on, (type, tuple)) else bool(self._on(e))  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType]
+            return isinstance(e, self._on) if isinstance(self._on, (type, tuple)) else bool(self._on(e))  # pyright: ignore[reportUnknownMemberType]
         return False
 
 
