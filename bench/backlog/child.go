@@ -99,7 +99,7 @@ func drain(ctx context.Context, l load) (r result, err error) {
 	}
 	var calls []time.Duration
 	began := time.Now()
-	for len(calls) == 0 || !l.Timers && int(taken.Load())-len(calls) < l.Count {
+	for len(calls) == 0 || int(taken.Load())-len(calls) < l.Drain {
 		sent := time.Now()
 		if _, err := pawl.Call(ctx, pawl.Actor[*Sink]("unrelated"), (*Sink).Take, ""); err != nil {
 			return r, err
@@ -111,7 +111,7 @@ func drain(ctx context.Context, l load) (r result, err error) {
 	}
 	if !l.Timers {
 		slices.Sort(calls)
-		r.PerS = float64(l.Count) / time.Since(began).Seconds()
+		r.PerS = float64(l.Drain) / time.Since(began).Seconds()
 		r.Quiet, r.Longest = float64(calls[len(calls)*99/100].Microseconds()), float64(calls[len(calls)-1].Microseconds())
 	}
 	return r, nil

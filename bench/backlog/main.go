@@ -27,6 +27,7 @@ type load struct {
 	Engine string `json:"engine"`
 	Count  int    `json:"count"`
 	Actors int    `json:"actors"`
+	Drain  int    `json:"drain"`  // so many tells are worked off
 	Timers bool   `json:"timers"` // they are reminders for tomorrow, not tells
 }
 
@@ -43,15 +44,16 @@ func main() {
 	spawn.Main(spawn.Roles{"fill": child(fill), "drain": child(drain)})
 	tells := flag.Int("tells", 990_000, "tells of 100 bytes")
 	timers := flag.Int("timers", 300_000, "reminders")
+	times := flag.Int("times", 1, "multiplies both; no more than --tells are worked off")
 	engine := flag.String("engine", "", "URL of the engine, with %s for a name of the load; default: a temporary directory")
 	compare := flag.Bool("compare", false, "also measure with all of the work in memory")
 	asJSON := flag.Bool("json", false, "print JSON")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, *engine, *compare, *asJSON, []load{
-		{Name: "lines", Count: *tells, Actors: 1 + *tells/9_900},
-		{Name: "actors", Count: *tells, Actors: *tells},
-		{Name: "timers", Count: *timers, Actors: *timers, Timers: true},
+		{Name: "lines", Count: *tells * *times, Actors: 1 + *tells**times/9_900, Drain: *tells},
+		{Name: "actors", Count: *tells * *times, Actors: *tells * *times, Drain: *tells},
+		{Name: "timers", Count: *timers * *times, Actors: *timers * *times, Timers: true},
 	})
 	if stop(); err != nil {
 		fmt.Fprintln(os.Stderr, "backlog:", err)

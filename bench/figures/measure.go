@@ -53,10 +53,10 @@ func (t *table) measure(ctx context.Context, quick bool) (result, error) {
 	return r, err
 }
 
-// build compiles pawl, and the module that a command begins with. It puts their paths into the command.
+// build compiles pawl, and the program below bench that a command begins with. It puts their paths into the command.
 func build(ctx context.Context, words []string) error {
 	sources := map[string]string{"pawl": "cmd/pawl"}
-	if _, err := os.Stat(filepath.Join(words[0], "go.mod")); err == nil {
+	if _, err := os.Stat(filepath.Join(words[0], "main.go")); err == nil {
 		sources[words[0]] = words[0]
 	}
 	for i, word := range words {

@@ -246,6 +246,21 @@ var tables = []*table{{
 		{"bare HTTP", "counter disk 64 / bare HTTP"},
 	},
 }, {
+	name: "backlog", command: "bench/backlog --json", byName: true, quick: "--tells 100 --timers 100",
+	variants: []string{"--compare", "--times 10"},
+	columns:  []column{{"peak memory", "peak_mib"}, {"take-over", "take_over_us"}, {"tells/s", "ops_per_s"}, {"other calls: p99", "p99_us"}, longest},
+	rows: []row{
+		{"990,000 tells for 101 actors", "--compare / lines"},
+		{"the same, all in memory", "--compare / lines_in_memory"},
+		{"ten times as many", "--times 10 / lines"},
+		{"990,000 tells for as many actors", "--compare / actors"},
+		{"the same, all in memory", "--compare / actors_in_memory"},
+		{"ten times as many", "--times 10 / actors"},
+		{"300,000 timers", "--compare / timers"},
+		{"the same, all in memory", "--compare / timers_in_memory"},
+		{"ten times as many", "--times 10 / timers"},
+	},
+}, {
 	name: "memory", command: "pawl bench size --json", byName: true, quick: "--few 100 --many 1000 --actors 1000 --live 100",
 	columns: []column{{"resident", "rss_mib"}, {"Go heap", "heap_mib"}},
 	rows: []row{

@@ -142,14 +142,17 @@ func (e *Engine) saveMoves() {
 	}
 }
 
-// keepPace makes a client that has sent requests wait for the pager and, briefly, for the checkpoint, which
-// it would outrun otherwise. After an error the pager tries again. mu is held, and released meanwhile.
+// keepPace makes a sender do a part of the pager's work, and a client wait briefly for the checkpoint, since
+// they would outrun both otherwise. After an error the pager tries again. mu is held, and released meanwhile.
 func (e *Engine) keepPace(client bool) {
 	pg := &e.mu.f.pages
 	_ = e.storeLeaving(4 * pagedAtOnce)
-	if client && pg.unsaved > 2*mostUnsaved && (len(pg.leaving) > 0 || len(e.mu.f.due.items) > pg.limit) {
+	if len(e.mu.f.due.items)-pg.limit > perHold && !pg.allNear {
+		_, _ = e.storeTimers(e.set.Now())
+	}
+	if over := pg.unsaved / mostUnsaved; client && over > 1 && (len(pg.leaving) > 0 || len(e.mu.f.due.items) > pg.limit) {
 		e.mu.Unlock()
-		time.Sleep(firePause)
+		time.Sleep(firePause << min(2*(over-2), 4))
 		e.mu.Lock()
 	}
 }

@@ -126,7 +126,7 @@ func (e *Engine) storeTimers(now time.Time) (time.Duration, error) {
 				out = append(out, record.PagedOp{Tell: it.tell.req.ID, Now: record.Nanos(now)})
 			}
 		}
-		if len(out) == 0 {
+		if f.pages.allNear = len(out) == 0; f.pages.allNear {
 			return nearTimer, nil
 		}
 		if err := cmp.Or(e.usable(), e.recordPaged(out)); err != nil {

@@ -24,6 +24,7 @@ type pages struct {
 	fetched uint64 // counts the tells that others have loaded: a page that was read before may have them too
 	added   int64  // the earliest time that was put into mapTimers since the pager began to read it
 	unsaved int    // counts the moves since the last checkpoint began, whose entries of the ledger are in memory
+	allNear bool   // the last look for far timers has found none
 	setBack bool   // the clock is behind backlog.clock: stored timers may have to be brought forward
 	wake    func() // of the pager; nil while there is none
 }
@@ -57,7 +58,7 @@ const (
 	bytesPerRequest = 4 << 10 // of arguments, that pages.limit allows for each request
 	keptInLine      = 4       // requests of an actor that are never set aside
 	largestPage     = 256
-	mostUnsaved     = 40_000 // moves that make a checkpoint due
+	mostUnsaved     = 20_000 // moves that make a checkpoint due
 )
 
 func (pg *pages) rouse() {
