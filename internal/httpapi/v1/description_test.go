@@ -226,6 +226,8 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "GET", "/v1/questions/{question}", question, ""},
 		{204, "POST", "/v1/questions/{question}/answer", question + "/answer", "1"},
 		{204, "POST", actor + "/answers/{name}", "/v1/actors/Box/two/answers/size", "1"},
+		{204, "POST", actor + "/offers/{name}", "/v1/actors/Box/two/offers/early", "1"},
+		{200, "GET", "/v1/offers", "/v1/offers?limit=1", ""},
 		{200, "GET", "/v1/actors", "/v1/actors?type=Box&limit=1", ""},
 		{200, "GET", "/v1/actors", "/v1/actors?type=Box&where=n:1..", ""},
 		{200, "GET", "/v1/actors:count", "/v1/actors:count?type=Box&by=n", ""},

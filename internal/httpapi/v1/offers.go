@@ -20,6 +20,9 @@ func (h *Handler) offer(w http.ResponseWriter, r *http.Request) error {
 	value, err := h.valueOf(r)
 	key, badKey := keyOf(r)
 	o := engine.Offer{Actor: actorOf(r), Name: r.PathValue("name"), Key: key, Value: compact(value)}
+	if o.Actor.Check() != nil || o.Name == "" {
+		return problem(CodeBadRequest, "an offer needs the type and the id of an actor, and a name")
+	}
 	if err = cmp.Or(err, badKey); err == nil {
 		err = h.rt.Offer(r.Context(), o)
 	}
