@@ -66,7 +66,7 @@ func picturesOfOrders(t *testing.T, p *browser.Page) {
 	work(300)
 	picture(p, "console-overview")
 	s.do("POST", "invocations:cancel", `{"filter": {"type": "Order", "id": "17"}, "reason": "the customer has called"}`)
-	p.Size(1280, 900)
+	p.Size(1280, 880)
 	s.visit(p, screen{path: "actors/Order/17", says: "is idle", shows: "action refund"})
 	picture(p, "console-story")
 }

@@ -180,7 +180,7 @@ func TestHostileTextStaysText(t *testing.T) {
 	s.set("Bank/"+id, "outage", evil)
 	s.tell("Cart/"+id, "Checkout", Purchase{Bank: evil})
 	s.tell(id+"/"+id, id, evil)
-	s.until("waits", `"retrying"`)
+	s.until("waits", `"state":"retrying"`)
 	p := s.open("")
 	for _, path := range []string{"", "waits", "problems", "invocations", "invocations/" + sent, "questions", "schedules", "events", "components", "actors?type=Mailbox"} {
 		s.visit(p, screen{path: path, shows: evil})

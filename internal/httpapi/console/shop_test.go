@@ -216,7 +216,7 @@ func (s *shop) badDay() []screen {
 	s.tell("Mailbox/jun", "Send?delay=72h", "How was your coffee?")
 	s.set("Bank/nordic", "outage", outage)
 	stuck := s.tell("Cart/goro", "Checkout", Purchase{"tarrazu", 250, "nordic", false})
-	s.until("waits", `"retrying"`)
+	s.until("waits", `"state":"retrying"`)
 	s.checkouts(0, 12)
 	s.do("POST", "actors/Stock/kona/pause", "")
 	for _, customer := range []string{"dana", "emil", "dana", "dana"} {

@@ -37,5 +37,7 @@ export function clock(when) {
   return (date.toDateString() === new Date().toDateString() ? '' : days.format(date) + ' ') + times.format(date)
 }
 
-/** Says when the next try begins. Without a time in the future it is running, or about to. */
-export const nextTry = when => (time(when) > now() ? `next in ${duration(Math.ceil((time(when) - now()) / 1000) * 1000).replace('.0', '')}` : 'next now')
+/** Returns "in 8 s" for a time in the future, and else "now". */
+export const whenNext = when => (time(when) > now() ? 'in ' + duration(Math.ceil((time(when) - now()) / 1000) * 1000).replace('.0', '') : 'now')
+
+export const nextTry = when => (time(when) > now() ? 'next ' + whenNext(when) : 'the next is due')

@@ -40,13 +40,16 @@ function Doing({ history: { paused, parked, line: [first] = [] }, holder, questi
   return open.length ? html`waits to run <a href=${invocationLink(open[0].id)}>${open[0].method}</a>` : 'is idle'
 }
 
+const lastWords = ({ status, error }) =>
+  (status === 'canceled' ? 'Its last call was canceled' + error.replace(/^canceled(: cancell?ed(?= by))?/, '') : 'Its last call has failed: ' + error)
+
 function Sentence({ actor, history, holder, questions, open, last }) {
   const queued = history.paused ? history.pending : history.pending - 1
   const failing = open.flatMap(s => s.actions ?? []).find(a => a.status === 'retrying')
   const joined = !questions.length && open.find(s => s.question)?.why?.replace(/^waits:? /, '')
   const error = open.length ? failing?.failures.at(-1).error ?? joined : last?.error
   const more = holder?.actor && holder.held > queued ? html`In all <a href=${link('waits')}>${many(holder.held, 'call waits', 'calls wait')}</a> for it.`
-    : error && (open.length ? '' : `Its last call has ended with an error: `) + cut(error.replace(/^canceled: (?=cancel)/, ''), 100)
+    : error && cut(open.length ? error : lastWords(last), 120)
   return html`${actor} <${Doing} history=${history} holder=${holder} questions=${questions} open=${open} />${queued > 0 && `, with ${many(queued, 'call')} queued`}.${' '}
     ${more && html`<em>${more}</em>`}`
 }
@@ -101,14 +104,14 @@ function Side({ owner, holder, questions, open, history: { at, pending, parked, 
       <${Questions} of=${questions} />
       <h2>Queue${holder && html`<${HolderStatus} of=${holder} />`}</h2>
       ${holder?.error && html`<p class="why">${holder.error}</p>`}
-      ${line.map(c => html`<p class="spread">
+      ${line.map((c, i) => html`<p class="spread">
         <a href=${invocationLink(c.id)}>${c.method} ${c.for && html`<span class="third">for ${c.for}</span>`}</a>
         <span class="second">${duration(time(at) - time(c.since))}</span>
-      </p>`)}
+      </p>
+      ${i === 0 && first && first.status !== 'parked' &&
+        html`<div class="first-acts"><${Acts} on=${{ ids: [first.id] }} offer=${first.status === 'retrying' ? ['retry', 'cancel'] : ['cancel']} /></div>`}`)}
       ${pending > line.length && html`<a class="third" href=${link('invocations', { ...own, status: 'queued', order: 'oldest' })}>and ${number(pending - line.length)} more</a>`}
       ${!pending && html`<p class="second">It is empty.</p>`}
-      ${first?.status === 'retrying' && html`<${Acts} on=${{ ids: [first.id] }} offer=${['retry', 'cancel']} />`}
-      ${first && !['retrying', 'parked'].includes(first.status) && html`<${Acts} on=${{ ids: [first.id] }} offer=${['cancel']} />`}
       ${parked > 0 && html`<section>
         <h2><a class="plum" href=${link('invocations', { ...own, status: 'parked' })}>${number(parked)} parked</a></h2>
         <${Acts} on=${{ filter: { ...own, status: 'parked' } }} status="parked" />

@@ -3,7 +3,7 @@ import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import { Acts } from '../acts.js'
 import { invocationLink, parameters, pick, query } from '../address.js'
 import { now, useLive } from '../api.js'
-import { clock, duration, many, nextTry, number, sum, time } from '../format.js'
+import { clock, duration, many, number, sum, time, whenNext } from '../format.js'
 import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
 
 const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until']
@@ -26,7 +26,7 @@ function Cells({ of }) {
     <td class="right wide second">${clock(of.created)}</td>
     <td class="right">${duration(took)}</td>
     <td class="right wide third">${of.status === 'retrying' && of.last_error
-      ? html`<span class="amber">try ${(of.tries ?? of.attempts) + (of.tries || !of.began ? 1 : 0)} ${nextTry(of.next_attempt).replace('next ', '')}</span>`
+      ? html`<span class="amber">try ${(of.tries ?? of.attempts) + (of.tries || !of.began ? 1 : 0)} ${whenNext(of.next_attempt)}</span>`
       : of.attempts > 1 && of.attempts + ' attempts'}</td>`
 }
 

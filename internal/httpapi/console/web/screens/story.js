@@ -50,6 +50,10 @@ function foldFacts(step) {
   ]
 }
 
+/** Reports whether a step is queued behind one whose own row says why. */
+const behindAnother = (step, rows) => step.status === 'queued' &&
+  rows.some(({ step: s }) => s.type === step.type && s.actor === step.actor && s.began && !s.ended)
+
 function stepFacts(row, rows) {
   const { step } = row
   const undone = row.caller && step.undoes && rows.find(r => (r.action?.key ?? r.step.id) === step.undoes && !r.reminder)
@@ -57,7 +61,7 @@ function stepFacts(row, rows) {
   return [
     !row.caller && row.chain === row && html`${clock(row.sent)}, <${Origin} of=${step} />`,
     undone && html`takes back <a class="linked" href=${rowLink(undone)}>${undone.action?.name ?? `${undone.step.method} ${undone.step.type}/${undone.step.actor}`}</a>`,
-    step.ended ? step.error && html`<span class="red">${cut(step.error, 200)}</span>` : !explained && step.why,
+    step.ended ? step.error && html`<span class="red">${cut(step.error, 200)}</span>` : !explained && (behindAnother(step, rows) ? step.why?.split(';')[0] : step.why),
     step.undo && html`<${UndoOf} of=${step.undo} />`,
     step.omitted_actions && `${many(step.omitted_actions, 'further action is', 'further actions are')} not shown`,
   ]
