@@ -29,7 +29,8 @@ func TestReadingRoles(t *testing.T) {
 	fill := strings.NewReplacer("{type}", "Mailbox", "{id}", "jun", "{inv}", id, "{key}/{entry}", "notes/"+secret, "{key}", "last", "{name}", "r")
 	queries := map[string][]string{
 		"/v1/events": {"?after=0&follow=false", "?after=0&follow=false&values=true"}, "/v1/events:latest": {"", "?values=true"},
-		"/v1/search": {"?q=jun"}, "/v1/actors": {"", "?type=Mailbox&indexed=true", "?type=Mailbox&where=last"}, "/v1/actors:count": {"?type=Mailbox&by=last"},
+		"/v1/actors/{type}/{id}/follow/{log}": {"?follow=false"},
+		"/v1/search":                          {"?q=jun"}, "/v1/actors": {"", "?type=Mailbox&indexed=true", "?type=Mailbox&where=last"}, "/v1/actors:count": {"?type=Mailbox&by=last"},
 	}
 	seen, question := 0, get[v1.Page[v1.Question]](s, "questions").Items[0].ID
 	for route, methods := range get[struct{ Paths map[string]map[string]any }](s, "openapi.json").Paths {
@@ -47,7 +48,7 @@ func TestReadingRoles(t *testing.T) {
 				}
 				for _, person := range []string{"bo", "cy"} { // in this order, so that a shared answer would leak
 					resp, text := s.send(strings.ToUpper(method), path+query, "{}", "Authorization", "Bearer token-of-"+person+"-0000", "Cache-Control", "max-age=60")
-					closed := method != "get" || route == "/v1/backup" || route == "/v1/lines"
+					closed := method != "get" || route == "/v1/backup" || route == "/v1/lines" || strings.Contains(route, "/watch/") // it runs a method
 					switch has := strings.Contains(text, secret); {
 					case closed && (resp.StatusCode != 403 || !strings.Contains(text, `"read_only"`)), !closed && person == "bo" && resp.StatusCode == 403,
 						has && person == "cy", strings.Contains(text, question):
