@@ -101,6 +101,9 @@ linters:
       # So do those of the engine on systems that several hosts share.
       - path: ^engine/(tape|keeper|kafka|postgres)/[a-z_]+_test\.go$
         linters: [forbidigo]
+      # These run on the virtual time of pawltest or synctest.
+      - path: ^(test/gosdk/(backoff|cancel|due)|engine/local/internal/board/board)_test\.go$
+        linters: [forbidigo]
       # A runnable example prints; that is its output.
       - path: example(|s|_.*)_test\.go$
         linters: [forbidigo]

@@ -158,7 +158,7 @@ type pendingHead struct {
 	log *logCell
 }
 
-func (p pendingHead) encoded(dst []write) ([]write, []byte, error) { //nolint:unparam // as durable has it
+func (p pendingHead) encoded(dst []write) ([]write, []byte, error) {
 	if c := p.log; c.head != c.recordedHead {
 		dst = append(dst, write{Op: engine.Put, Key: engine.Key{Cell: c.spec.name}, Value: c.head.Encode()})
 	}

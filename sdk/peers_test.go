@@ -95,12 +95,12 @@ func TestFourLanguages(t *testing.T) {
 
 	chain := pawl.Go(ctx, pawl.Actor[*Go]("b"), (*Go).PassOn, strings.Fields("Node Python Java Go linger"))
 	<-lingers
-	began := time.Now()
+	began := time.Now() //nolint:forbidigo // it is logged
 	if err := chain.Cancel(ctx, "enough"); err != nil {
 		t.Fatal(err)
 	}
 	_, err = chain.Wait(ctx)
-	t.Logf("the chain has ended %v after its cancel", time.Since(began))
+	t.Logf("the chain has ended %v after its cancel", time.Since(began)) //nolint:forbidigo // it is logged
 	if status, _ := chain.Status(ctx); !errors.Is(err, pawl.ErrCanceled) || status.Status != pawl.StatusCanceled {
 		t.Errorf("after a cancel it is %s: %v", status.Status, err)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/live"
 )
@@ -106,7 +106,7 @@ func (c *commands) persist(cmd *cobra.Command, typ string, stream func(ctx conte
 			case <-ctx.Done():
 			}
 		}
-		return nil
+		return nil //nolint:nilerr // the user has ended it
 	})
 }
 

@@ -11,7 +11,7 @@ var bundles = []test{
 	{"an action with two limits holds neither while it waits", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			var uses []dispatch.Use
-			for _, name := range strings.Split(s.arg, "") {
+			for name := range strings.SplitSeq(s.arg, "") {
 				uses = append(uses, dispatch.Use{Limit: engine.Limit{Name: name, AtOnce: 1}})
 			}
 			a, err := s.try.BeginAction(s.try, "act", nil)

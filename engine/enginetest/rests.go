@@ -12,8 +12,8 @@ import (
 var hourly = &dispatch.Backoff{First: time.Hour, Max: time.Hour, Attempts: 3}
 
 // failing runs an action whose tries get no answer, and returns its error.
-func (s *Scene) failing(name string, b *dispatch.Backoff) string {
-	a, err := s.try.BeginAction(s.try, name, nil)
+func (s *Scene) failing(b *dispatch.Backoff) string {
+	a, err := s.try.BeginAction(s.try, "charge", nil)
 	if err != nil {
 		return "?" + string(engine.CodeOf(err))
 	}
@@ -62,7 +62,7 @@ func (w *World) tryNow(n *Node, id engine.ID) {
 var rests = []test{
 	{"the count and the time of an action's tries outlast crashes, and so does giving up", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			got := s.failing("charge", hourly)
+			got := s.failing(hourly)
 			s.Sync()
 			s.Pass("given up")
 			return value(got)
@@ -113,7 +113,7 @@ var rests = []test{
 		w.On("B.refuse", func(s *Scene) dispatch.Result { s.Say("called"); return failure("no") })
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			s.Set("n", s.Get("n")+"+")
-			got := s.Act("check", s.says("no")) + s.CallOnce("call", "B/b", "refuse", "") + s.failing("charge", hourly)
+			got := s.Act("check", s.says("no")) + s.CallOnce("call", "B/b", "refuse", "") + s.failing(hourly)
 			if s.try.Retry(nil, -1, true) == nil {
 				return failure("the attempts are spent")
 			}
@@ -139,7 +139,7 @@ var rests = []test{
 	}},
 	{"a cancel ends a rest, and the method can catch it", func(w *World) {
 		w.sleepers = -1
-		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.failing("charge", hourly)) })
+		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.failing(hourly)) })
 		n := w.Node()
 		ids := []engine.ID{n.Tell("A/a", "main", ""), n.Tell("A/b", "main", "")}
 		for i, id := range ids {
@@ -156,7 +156,7 @@ var rests = []test{
 		w.On("B.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			s.Call("B/b", "say", "called")
-			return value(s.failing("charge", &dispatch.Backoff{First: 40 * time.Millisecond, Attempts: 2}))
+			return value(s.failing(&dispatch.Backoff{First: 40 * time.Millisecond, Attempts: 2}))
 		})
 		w.Node().Ask("A/a", "main", "")
 		w.Expect("called", "try 1", "try 2")

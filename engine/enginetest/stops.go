@@ -236,7 +236,7 @@ var stops = []test{
 		w.sleepers = -1
 		w.Limit(engine.Limit{Name: "one", AtOnce: 1}, "A.hold")
 		w.On("A.hold", func(s *Scene) dispatch.Result { s.Pass(s.arg); return value("") })
-		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.failing("charge", hourly)) })
+		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.failing(hourly)) })
 		n, timed := w.Node(), parse("A/timed", "main", "")
 		timed.Within = time.Second
 		late, err := n.Component.Tell(w.ctx, timed)

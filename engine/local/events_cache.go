@@ -123,8 +123,8 @@ type recordedStep struct {
 }
 
 // stepsOf returns the steps of an invocation as far as they are kept, the newest first and at
-// most mostRelated, and the record of its outcome, or 0 if it has not ended.
-func (e *Engine) stepsOf(id engine.ID) (steps []recordedStep, end engine.Position, err error) {
+// most mostRelated.
+func (e *Engine) stepsOf(id engine.ID) (steps []recordedStep, err error) {
 	var newest recordedStep
 	e.mu.Lock()
 	p, err := e.find(id)
@@ -133,18 +133,19 @@ func (e *Engine) stepsOf(id engine.ID) (steps []recordedStep, end engine.Positio
 	}
 	e.mu.Unlock()
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	if newest.Request == nil {
-		if end, err = e.findEnded(id); end == 0 || err != nil {
-			return nil, 0, err
+		end, err := e.findEnded(id)
+		if end == 0 || err != nil {
+			return nil, err
 		}
 		newest.at = e.askedOf(id, end)
 	}
 	for at := newest.at; at != 0 && len(steps) < mostRelated; at = e.askedOf(id, at) {
 		r, err := e.readRequest(id, at)
 		if err != nil {
-			return nil, 0, err
+			return nil, err
 		}
 		if r == nil {
 			break
@@ -159,7 +160,7 @@ func (e *Engine) stepsOf(id engine.ID) (steps []recordedStep, end engine.Positio
 	if steps == nil && newest.Request != nil {
 		steps = append(steps, recordedStep{Request: newest.Request})
 	}
-	return steps, end, nil
+	return steps, nil
 }
 
 // askedOf returns the record with the request of the step that the record at a position ends or loads, or 0.

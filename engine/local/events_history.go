@@ -21,13 +21,13 @@ func (e *Engine) history(ctx context.Context, id engine.ID) (*report.History, er
 
 // historyOf is history, or with its story the same for all that the outermost caller has caused.
 func (e *Engine) historyOf(ctx context.Context, of treeOf) (*report.History, error) {
-	own, _, err := e.stepsOf(of.id)
+	own, err := e.stepsOf(of.id)
 	if err != nil || own == nil {
 		return nil, cmp.Or(err, notFound(of.id))
 	}
 	first := own[len(own)-1]
 	if first.Nested() {
-		above, _, err := e.stepsOf(first.Root().ID)
+		above, err := e.stepsOf(first.Root().ID)
 		if err != nil {
 			return nil, err
 		}
@@ -114,7 +114,7 @@ func (e *Engine) nameCaller(s *report.Step) {
 		return
 	}
 	s.Caller = &report.Name{ID: s.CallerID.String()}
-	steps, _, _ := e.stepsOf(s.CallerID) // without them the id must do
+	steps, _ := e.stepsOf(s.CallerID) // without them the id must do
 	for _, c := range steps {
 		if c.at <= s.Asked {
 			*s.Caller = report.NameOf(c.Request)

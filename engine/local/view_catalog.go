@@ -77,7 +77,8 @@ func (e *Engine) eachRecord(ctx context.Context, from, to queue.Index, f func(qu
 	}
 	t := e.log.NewTailer(from)
 	defer t.Close()
-	for p := (pace.Pacer{}); ctx.Err() == nil; p.Step() {
+	var p pace.Pacer
+	for ; ctx.Err() == nil; p.Step() {
 		i, b, ok, err := t.TryNext()
 		if _, lost := errors.AsType[*queue.LostError](err); lost {
 			continue

@@ -220,7 +220,7 @@ func (e *Engine) addFirstSteps(list []recordedStep, ids []engine.ID) []recordedS
 		if slices.ContainsFunc(list, func(s recordedStep) bool { return s.ID == id }) {
 			continue
 		}
-		if steps, _, _ := e.stepsOf(id); steps != nil { // else the story does without it
+		if steps, _ := e.stepsOf(id); steps != nil { // else the story does without it
 			first := *steps[len(steps)-1].Request
 			first.Payload = nil
 			list = append(list, recordedStep{&first, steps[len(steps)-1].at})

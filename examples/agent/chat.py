@@ -5,8 +5,8 @@ from functools import partial
 
 import model
 import pawl
-import tools
 from model import Call, Message
+from shop_tools import DANGEROUS, OFFERED, run
 
 PATIENT = pawl.Backoff(attempts=8, first="500ms", timeout="2m", on=model.TEMPORARY)
 TOKENS = pawl.Limit("model", share="tenant", rate_each=600_000, per="1m")
@@ -30,7 +30,7 @@ class Chat(pawl.Actor):
     messages: pawl.Log[Message]
     working: bool = False
     round: int = 0  # counts the calls of the model in this turn
-    calls: list[Call] = []  # of the model's last message, until they have their results
+    calls: tuple[Call, ...] = ()  # of the model's last message, until they have their results
     approval: str = ""  # the id of the open question
 
     async def send(self, prompt: str) -> None:
@@ -47,12 +47,12 @@ class Chat(pawl.Actor):
         if self.round > MOST_ROUNDS or await budget.left() <= 0:
             raise pawl.Failure("the budget is used up")
         history = await self.messages.alast(40)
-        complete = partial(model.complete, history, tools.OFFERED, self.messages.preview)
+        complete = partial(model.complete, history, OFFERED, self.messages.preview)
         reply = await pawl.act("model", complete, PATIENT, TOKENS.cost(model.estimate(history)), returns=Message)
         self.messages.append(reply)
         pawl.tell(budget.spend, reply.tokens)
-        self.calls = reply.calls
-        if dangerous := [call for call in reply.calls if call.name in tools.DANGEROUS]:
+        self.calls = tuple(reply.calls)
+        if dangerous := [call for call in reply.calls if call.name in DANGEROUS]:
             question = await pawl.ask("approval", bool, dangerous, within="24h")
             self.approval = question.id
             return pawl.on_answer(question, self.decided)
@@ -65,9 +65,9 @@ class Chat(pawl.Actor):
 
     async def use_tools(self, approved: bool) -> None:
         async def use(n: int, call: Call) -> str:
-            if call.name in tools.DANGEROUS and not approved:
+            if call.name in DANGEROUS and not approved:
                 return "the user has refused this"
-            return await pawl.act(f"tool {n}", partial(tools.run, call), PATIENT, returns=str)
+            return await pawl.act(f"tool {n}", partial(run, call), PATIENT, returns=str)
 
         results = await asyncio.gather(*(use(n, call) for n, call in enumerate(self.calls)), return_exceptions=True)
         self._answer_calls([r if isinstance(r, str) else f"failed: {r}" for r in results])
@@ -77,7 +77,8 @@ class Chat(pawl.Actor):
         """Runs once after each turn, however that has ended."""
         self._answer_calls(["not run"] * len(self.calls))
         if end.error:
-            self.messages.append(Message("note", "Stopped." if end.error.code == "canceled" else f"Failed: {end.error}"))
+            stopped = end.error.code == "canceled"
+            self.messages.append(Message("note", "Stopped." if stopped else f"Failed: {end.error}"))
         self.working, self.approval = False, ""
 
     @pawl.read_only
@@ -87,4 +88,4 @@ class Chat(pawl.Actor):
     def _answer_calls(self, results: list[str]) -> None:
         for call, result in zip(self.calls, results, strict=True):
             self.messages.append(Message("tool", result, call=call.id))
-        self.calls = []
+        self.calls = ()

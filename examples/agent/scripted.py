@@ -12,6 +12,10 @@ from typing import Any
 
 Json = dict[str, Any]
 
+GREETING = (
+    "I am a scripted model, so I know one conversation. Ask me about an order by its number, such as 17. "
+    "While I answer, press Stop, reload the page, or kill the server, and see what remains of my words."
+)
 _requests = itertools.count(1)
 
 
@@ -27,17 +31,20 @@ def script(messages: list[Json]) -> tuple[str, list[str], int]:
     prompt = next((m["content"] for m in reversed(messages) if m["role"] == "user"), "")
     number, last = re.search(r"\d{1,9}", prompt), messages[-1]
     if not number:
-        return (
-            "I am a scripted model, so I know one conversation. Ask me about an order by its number, such as 17. "
-            "While I answer, press Stop, reload the page, or kill the server, and see what remains of my words.",
-            [],
-            0,
-        )
+        return GREETING, [], 0
     order = int(number[0])
     if last["role"] == "user":
-        return f"Let me look up order {order}, and ask the carrier about its parcel.", ["find_order", "track_parcel"], order
+        return (
+            f"Let me look up order {order}, and ask the carrier about its parcel.",
+            ["find_order", "track_parcel"],
+            order,
+        )
     if "damaged" in last["content"]:
-        return "The teapot was damaged in transit. I am sorry about that, and would like to refund it in full.", ["refund"], order
+        return (
+            "The teapot was damaged in transit. I am sorry about that, and would like to refund it in full.",
+            ["refund"],
+            order,
+        )
     if "refunded" in last["content"]:
         return "The $24.00 are on their way back to your card, and should arrive within three working days.", [], order
     return "I have not refunded anything. Tell me if you change your mind.", [], order

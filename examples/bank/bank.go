@@ -21,6 +21,7 @@ func Open(ctx context.Context, engine string) (*pawl.App, error) {
 	return app, nil
 }
 
+// Register registers the types of the bank.
 func Register(app *pawl.App) {
 	pawl.Register[Account](app, pawl.ReadOnly((*Account).Statement))
 	pawl.Register[Transfer](app)

@@ -23,7 +23,7 @@ func TestMonths(t *testing.T) {
 		at, _ := time.Parse(time.RFC3339, c.from)
 		expression, err := Months(c.n, c.zone, at)
 		var got []string
-		for range strings.Fields(want) {
+		for range strings.FieldsSeq(want) {
 			if err == nil {
 				at, err = Next(expression, c.zone, at)
 			}

@@ -103,10 +103,10 @@ func (try *Attempt) Done() <-chan struct{} {
 func (try *Attempt) Err() error {
 	try.mu.Lock()
 	defer try.mu.Unlock()
-	switch try.mu.err { //nolint:errorlint // one of the values below
-	case nil:
+	switch err := try.mu.err; {
+	case err == nil:
 		return nil
-	case errTimedOut:
+	case errors.Is(err, errTimedOut):
 		return context.DeadlineExceeded
 	}
 	return context.Canceled

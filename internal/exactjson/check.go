@@ -27,6 +27,7 @@ func Mistakes(t reflect.Type) []error {
 	return c.mistakes
 }
 
+// TypeLabel names a type in a message.
 func TypeLabel(t reflect.Type) string {
 	if t.Name() != "" {
 		return t.Name()

@@ -4,8 +4,10 @@ package exactjson
 // path for plain values, and returns an error where encoding/json changes a value silently.
 type Codec struct{}
 
+// ContentType names the format.
 func (Codec) ContentType() string { return "application/json" }
 
+// Marshal encodes a value that is decoded into its own type later.
 func (Codec) Marshal(v any) ([]byte, error) {
 	if b := MarshalPlain(v); b != nil {
 		return b, nil
@@ -13,6 +15,7 @@ func (Codec) Marshal(v any) ([]byte, error) {
 	return Marshal(v, SameType)
 }
 
+// Unmarshal decodes b into the value to which v points.
 func (Codec) Unmarshal(b []byte, v any) error {
 	if UnmarshalPlain(b, v) || unmarshalFlat(b, v) {
 		return nil

@@ -27,19 +27,6 @@ func (b *Backoff) policy() dispatch.Backoff {
 	return dispatch.Backoff{Attempts: b.Attempts, First: b.First.Duration(), Max: b.Max.Duration(), Timeout: b.Timeout.Duration()}
 }
 
-// setBackoffs gives the methods of t their policies.
-func (d *Type) setBackoffs(t *dispatch.Type) error {
-	for method, b := range d.Backoff {
-		if t.Methods[method] == nil {
-			return errorf(engine.ErrBadMethod, "a backoff is for %s.%s, which is no method", t.Name, method)
-		}
-		if err := t.Methods[method].SetBackoff(b.policy()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // limits returns the limits of an act.
 func (m *Message) limits() (uses []dispatch.Use) {
 	if m.Under == nil {
@@ -81,4 +68,17 @@ func (m *Message) wait() time.Duration {
 		return -1
 	}
 	return m.After.Duration()
+}
+
+// setBackoffs gives the methods of to their policies.
+func (t *Type) setBackoffs(to *dispatch.Type) error {
+	for method, b := range t.Backoff {
+		if to.Methods[method] == nil {
+			return errorf(engine.ErrBadMethod, "a backoff is for %s.%s, which is no method", to.Name, method)
+		}
+		if err := to.Methods[method].SetBackoff(b.policy()); err != nil {
+			return err
+		}
+	}
+	return nil
 }

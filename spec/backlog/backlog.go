@@ -7,7 +7,11 @@
 // a new keeper knows only that the actor may have stored tells.
 package backlog
 
-import "github.com/pawl-go/pawl/spec/model"
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/spec/model"
+)
 
 // The mutants.
 const (
@@ -58,10 +62,8 @@ const (
 
 func (s Line) first(from int8, is ...where) int8 {
 	for i := from; i < requests; i++ {
-		for _, w := range is {
-			if s.at[i] == w {
-				return i
-			}
+		if slices.Contains(is, s.at[i]) {
+			return i
 		}
 	}
 	return none

@@ -17,7 +17,9 @@ import (
 // Payer is billed at once, or after its payment.
 type Payer struct{}
 
-func (*Payer) Bill(_ context.Context, size int) (string, error) { return strings.Repeat("x", size), nil }
+func (*Payer) Bill(_ context.Context, size int) (string, error) {
+	return strings.Repeat("x", size), nil
+}
 
 func (*Payer) Await(ctx context.Context, _ int) (string, error) {
 	return pawl.OnAnswer(ctx, pawl.Ask[string](ctx, "paid", nil), (*Payer).Paid)
@@ -128,7 +130,7 @@ func TestAnswersBeyondTheLimit(t *testing.T) {
 }
 
 // waitFor returns when so many delegates of a run have answered.
-func waitFor(t testing.TB, ctx context.Context, run *pawl.Future[map[string]int], answered int) {
+func waitFor(ctx context.Context, t testing.TB, run *pawl.Future[map[string]int], answered int) {
 	for {
 		in, err := run.Status(ctx)
 		if err != nil || in.Status.Over() {
@@ -142,7 +144,7 @@ func waitFor(t testing.TB, ctx context.Context, run *pawl.Future[map[string]int]
 }
 
 // payHalfAndCancel has a run wait for n payments, offers half of them, and cancels it.
-func payHalfAndCancel(t testing.TB, ctx context.Context, b batch) {
+func payHalfAndCancel(ctx context.Context, t testing.TB, b batch) {
 	run := pawl.Go(ctx, may, (*Batch).Run, b)
 	for i := range b.Payers / 2 {
 		if b.OneActor {
@@ -152,7 +154,7 @@ func payHalfAndCancel(t testing.TB, ctx context.Context, b batch) {
 			t.Fatal(err)
 		}
 	}
-	waitFor(t, ctx, run, b.Payers/2)
+	waitFor(ctx, t, run, b.Payers/2)
 	if err := run.Cancel(ctx, "enough"); err != nil {
 		t.Fatal(err)
 	}
@@ -177,7 +179,7 @@ func BenchmarkInvoiceRun(b *testing.B) {
 				runtime.ReadMemStats(&before)
 				for b.Loop() {
 					if kind != "plain" {
-						payHalfAndCancel(b, ctx, batch{Payers: n, Await: true, OneActor: kind == "one-actor"})
+						payHalfAndCancel(ctx, b, batch{Payers: n, Await: true, OneActor: kind == "one-actor"})
 					} else if got, err := pawl.Call(ctx, may, (*Batch).Run, batch{Payers: n}); got[""] != n {
 						b.Fatal(got, err)
 					}

@@ -33,7 +33,7 @@ func BenchmarkOutage(b *testing.B) {
 				pawl.Register[counter](app)
 				pawl.RegisterFunc(app, func(string) *job { return &job{charge} })
 			})
-			before := quietP99(b, ctx)
+			before := quietP99(ctx, b)
 			for i := range n {
 				if err := pawl.Tell(ctx, pawl.Actor[*job](strconv.Itoa(i)), (*job).Run, pawl.None{}); err != nil {
 					b.Fatal(err)
@@ -42,7 +42,7 @@ func BenchmarkOutage(b *testing.B) {
 			for tries.Load() < int64(n+n/10) {
 				time.Sleep(10 * time.Millisecond) //nolint:forbidigo // the outage takes real time
 			}
-			during := quietP99(b, ctx)
+			during := quietP99(ctx, b)
 			var m runtime.MemStats
 			runtime.ReadMemStats(&m)
 			b.ReportMetric(float64(m.Sys-m.HeapReleased)/(1<<20), "MiB")
@@ -58,15 +58,15 @@ func BenchmarkOutage(b *testing.B) {
 }
 
 // quietP99 calls an actor every millisecond, 5,000 times.
-func quietP99(b *testing.B, ctx context.Context) time.Duration {
+func quietP99(ctx context.Context, b *testing.B) time.Duration {
 	took := make([]time.Duration, 5000)
 	for i := range took {
 		time.Sleep(time.Millisecond) //nolint:forbidigo // the pace of the calls
-		began := time.Now()
+		began := time.Now()          //nolint:forbidigo // it is measured
 		if _, err := pawl.Call(ctx, pawl.Actor[*counter]("quiet"), (*counter).Add, 1); err != nil {
 			b.Fatal(err)
 		}
-		took[i] = time.Since(began)
+		took[i] = time.Since(began) //nolint:forbidigo // it is measured
 	}
 	slices.Sort(took)
 	return took[len(took)*99/100]

@@ -79,7 +79,7 @@ func (e *Fleet) Serve(pawl, app, dir string) (*Servers, error) {
 // HTTP returns the URL at which a server has /v1 and the console.
 func (s *Servers) HTTP(i int) string { return "http://" + s.Addrs[i] }
 
-// StartFleet starts a server that does not run.
+// Start starts a server that does not run.
 func (s *Servers) Start(i int) (err error) {
 	s.newest = i
 	s.running[i], err = spawn.Start(fmt.Sprint("server ", i+1), nil, s.pawl, s.Args[i]...)

@@ -83,7 +83,7 @@ func Publish(dir string, n int, seed uint64, log *slog.Logger) error {
 func publish(q *queue.Queue, r *rand.Rand, from, upTo int) error {
 	p := service.NewPublisher(q, service.PublisherConfig{})
 	for id := from + 1; id <= upTo; id++ {
-		if _, err := p.Publish(billing.Order{id, items[r.IntN(len(items))], 1 + r.IntN(5)}); err != nil {
+		if _, err := p.Publish(billing.Order{ID: id, Item: items[r.IntN(len(items))], Count: 1 + r.IntN(5)}); err != nil {
 			return err
 		}
 	}

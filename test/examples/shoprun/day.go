@@ -175,7 +175,7 @@ func (d *Day) buy(ctx context.Context, c *counter, n int, customer string) (sold
 		due:   shop.Purchase{Customer: customer, City: cities[n%len(cities)], Amount: 1 + n%9},
 	}
 	if n%10 == 0 {
-		_, err := c.order(ctx, o.order+" in gold", shop.Purchase{customer, o.due.City, 5000})
+		_, err := c.order(ctx, o.order+" in gold", shop.Purchase{Customer: customer, City: o.due.City, Amount: 5000})
 		if !errors.Is(err, errDeclined) || !strings.HasSuffix(err.Error(), ": 4000 too much") { // from the fields of two errors
 			return o, errors.Join(fmt.Errorf("%s in gold was not declined", o.order), err)
 		}

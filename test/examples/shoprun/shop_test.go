@@ -23,9 +23,9 @@ func TestDayRefusesWhatItCannotDo(t *testing.T) {
 // TestBooks checks correct books, and books with each kind of error.
 func TestBooks(t *testing.T) {
 	orders := []sold{
-		{"1", shop.Purchase{"ann", "Oslo", 5}, shop.Receipt{"1", 5, "Oslo", 1}},
-		{"2", shop.Purchase{"ann", "Oslo", 3}, shop.Receipt{"2", 3, "Oslo", 2}},
-		{"3", shop.Purchase{"bob", "Lima", 7}, shop.Receipt{"3", 7, "Lima", 1}},
+		{"1", shop.Purchase{Customer: "ann", City: "Oslo", Amount: 5}, shop.Receipt{Order: "1", Paid: 5, City: "Oslo", Parcel: 1}},
+		{"2", shop.Purchase{Customer: "ann", City: "Oslo", Amount: 3}, shop.Receipt{Order: "2", Paid: 3, City: "Oslo", Parcel: 2}},
+		{"3", shop.Purchase{Customer: "bob", City: "Lima", Amount: 7}, shop.Receipt{Order: "3", Paid: 7, City: "Lima", Parcel: 1}},
 	}
 	right := func() *books {
 		return &books{

@@ -12,6 +12,7 @@ type Bar struct {
 	last time.Time
 }
 
+// Bar returns a bar on standard error.
 func (c *CLI) Bar() *Bar {
 	if MovesCursor(c.Errs) {
 		return &Bar{Out: c.Errs}
@@ -28,18 +29,21 @@ func (b *Bar) due() bool {
 	return true
 }
 
+// Show shows the progress as a percentage.
 func (b *Bar) Show(what string, done, total int64) {
 	if total > 0 && b.due() {
 		_, _ = fmt.Fprintf(b.Out, "\r\x1b[K%s %3d%%", what, done*100/total)
 	}
 }
 
+// Count shows the progress of work whose total is not known.
 func (b *Bar) Count(what string, n int64) {
 	if b.due() {
 		_, _ = fmt.Fprintf(b.Out, "\r\x1b[K%s %d", what, n)
 	}
 }
 
+// End removes the bar.
 func (b *Bar) End() {
 	if b.Out != nil {
 		_, _ = fmt.Fprint(b.Out, "\r\x1b[K")

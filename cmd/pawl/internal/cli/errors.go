@@ -25,6 +25,7 @@ type Failure struct {
 
 func (f *Failure) Error() string { return f.Text }
 
+// Usagef returns the error for a command that was used wrongly.
 func Usagef(format string, args ...any) error {
 	return &Failure{Exit: v1.ExitUsage, Text: fmt.Sprintf(format, args...)}
 }
@@ -70,6 +71,7 @@ func (c *CLI) Explain(err error) v1.Exit {
 	return exit
 }
 
+// Meaning returns the exit code of an error, and the advice that goes with it.
 func (c *CLI) Meaning(err error) (exit v1.Exit, next string) {
 	if f, ok := errors.AsType[*Failure](err); ok {
 		return f.Exit, f.Next

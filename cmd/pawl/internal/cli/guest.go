@@ -38,6 +38,7 @@ func Join(ctx context.Context, eng engine.Engine, app string, log *slog.Logger) 
 	return m, m.Join(ctx)
 }
 
+// GuestOptions returns the options with which a command opens an engine that another process keeps.
 func (c *CLI) GuestOptions() engine.Options {
 	return engine.Options{App: cmp.Or(c.App, c.Getenv("PAWL_APP"), "main"), Logger: slog.New(slog.DiscardHandler), Guest: true}
 }

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// A colour of a terminal.
+// Colour is a colour of a terminal.
 type Colour string
 
 const (
@@ -66,6 +66,7 @@ type row struct {
 	colour Colour // of the cell under STATUS, or of all
 }
 
+// Add adds an item, with its id and its row in the table.
 func (l *List) Add(item any, id string, with Colour, cells ...string) {
 	l.Rows = append(l.Rows, row{cells: cells, ID: id, colour: with})
 	l.Items = append(l.Items, item)
@@ -120,6 +121,7 @@ func (c *CLI) Show(l *List) error {
 	return BadFormat(c.Format)
 }
 
+// BadFormat returns the error for an unknown value of --output.
 func BadFormat(format string) error {
 	return Usagef("-o %s: it is table, json, jsonl or id", format)
 }
@@ -149,6 +151,7 @@ func (c *CLI) Did(done, id string) error {
 	return c.Show(l)
 }
 
+// JSON prints a value; with an empty indent, on one line.
 func (c *CLI) JSON(v any, indent string) error {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
@@ -202,6 +205,7 @@ func (c *CLI) Table(l *List) {
 	}
 }
 
+// Line prints a row of a table, with the width and the colour of each column.
 func (c *CLI) Line(cells []string, width []int, with func(int) Colour) {
 	var b strings.Builder
 	for i, cell := range cells {
@@ -234,6 +238,7 @@ func Ago(t time.Time) string {
 	return Short(time.Since(t))
 }
 
+// Short rounds a duration for a table.
 func Short(d time.Duration) string {
 	switch {
 	case d < 0:
@@ -246,6 +251,7 @@ func Short(d time.Duration) string {
 	return fmt.Sprintf("%dd", int(d.Hours()/24))
 }
 
+// BytesText returns a size with its unit.
 func BytesText(n int64) string {
 	const unit = 1024
 	if n < unit {

@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
+// Version names this build, and the version of Go that made it.
 func Version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

@@ -6,6 +6,7 @@ package board
 import (
 	"context"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -164,7 +165,7 @@ func (b *Board) Wait(ctx context.Context, s Session, seen *engine.Seen) (*engine
 func (a *actor) since(seen *engine.Seen) *engine.Present {
 	c := engine.Present{Writes: a.writes, Reset: engine.ResetResumed}
 	if p := a.previews[seen.Log]; p != nil {
-		c.Preview, c.Reset, c.Data = p.number, p.reset, p.data[:len(p.data):len(p.data)]
+		c.Preview, c.Reset, c.Data = p.number, p.reset, slices.Clip(p.data)
 	}
 	if c.Preview == seen.Preview {
 		c.Data = c.Data[min(max(seen.Offset, 0), len(c.Data)):]

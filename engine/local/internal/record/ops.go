@@ -53,6 +53,7 @@ const Newest = OpPaged
 // so that such a build names the right reason. Rows need none: a checkpoint names its format.
 func (w *Encoder) Guard() { w.Shut(w.Open(OpGuard)) }
 
+// ErrBad is the error for bytes that cannot be decoded.
 var ErrBad = errors.New("not a record of ours")
 
 // IsProgress reports whether an op is a ProgressOp.
