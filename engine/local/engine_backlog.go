@@ -32,3 +32,19 @@ func (e *Engine) roomFor(requests []*engine.Request) error {
 	}
 	return nil
 }
+
+// behindBacklog reports whether p is first in its line only because the requests before it are on disk, so
+// that it cannot have begun. It looks only at requests that a loss concerns. mu is held, and may be released meanwhile.
+func (e *Engine) behindBacklog(p *pending, lost func(*pending) bool) (behind bool, err error) {
+	if p.status != inFlow || p.attempts > 0 || p.component != nil || e.mu.f.backlog.atMost(p.req.Actor) == 0 ||
+		!p.actor.line.Holds(p) || !lost(p) && !p.orphaned(lost) {
+		return false, nil
+	}
+	prefix, key := actorPrefix(p.req.Actor), queuedKey(p)
+	err = e.unlocked(func() error {
+		first, err := e.scanBooked(mapQueued, prefix, "", 1)
+		behind = len(first) > 0 && first[0].Entry < key
+		return err
+	})
+	return behind && p.component == nil, err
+}

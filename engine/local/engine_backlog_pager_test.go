@@ -223,3 +223,29 @@ func TestBacklogIsSeen(t *testing.T) {
 		t.Errorf("after its end: %+v, %v", in, err)
 	}
 }
+
+// A request that is first in memory, behind tells on disk, has not begun.
+func TestCrashCountsNoAttemptBehindTheBacklog(t *testing.T) {
+	t.Parallel()
+	d := newDrainer(t, "in_memory=1")
+	d.host()
+	for range 5 {
+		d.put(tell(d.client, "A", "1"))
+	}
+	last := call(d.client, "A", "1")
+	d.put(last)
+	d.inMemory()
+	d.e.pager.busy <- struct{}{} // nothing is loaded from here on
+	for d.inMemory() > 1 {
+		d.run()
+	}
+	d.e.mu.Lock()
+	d.e.mu.closing = true
+	d.e.mu.Unlock()
+	<-d.e.pager.busy
+	d.crash()
+	d.rejoin()
+	if in, err := d.client.Operator().Invocation(bg, last.ID); err != nil || in.Attempts != 0 || in.Lost != 0 {
+		t.Errorf("%d attempts, %d of them lost; %v", in.Attempts, in.Lost, err)
+	}
+}

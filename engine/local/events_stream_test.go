@@ -157,7 +157,7 @@ func TestEveryOpIsTold(t *testing.T) {
 	var kinds []engine.EventKind
 	for name, record := range records {
 		events, err := told.record(nil, record, 1)
-		silent := name == "session call" || name == "session resumed" || name == "undo" // they change nothing that a user sees
+		silent := slices.Contains([]string{"session call", "session resumed", "undo", "offer", "booked"}, name) // they change nothing that a user sees
 		if err != nil || (len(events) == 0) != silent {
 			t.Errorf("%s: told %v, %v", name, events, err)
 		}

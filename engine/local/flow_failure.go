@@ -9,7 +9,7 @@ import (
 )
 
 // lose decides the fate of p, if lost holds for it or its caller: their attempts, if any,
-// are gone.
+// are gone. behind says that p has a tell of the backlog before it.
 //
 //   - A request that is in held(a) may have begun: it counts as begun once. The attempt is
 //     a lost one if it was recorded as begun since the last time, or if it is presumed.
@@ -17,11 +17,11 @@ import (
 //     that may have begun. A request that waits for a limit has not caused the failure.
 //   - The rule cancel: a nested request that was not in held(a), at step 1, not
 //     made once, never begun, whose sender's attempt is lost too, is removed.
-func lose(l *record.Losses, p *pending, lost func(*pending) bool, limits *limiter) {
+func lose(l *record.Losses, p *pending, lost func(*pending) bool, behind bool, limits *limiter) {
 	if p.status != inFlow {
 		return
 	}
-	held := p.actor.line.Holds(p)
+	held := p.actor.line.Holds(p) && !behind
 	if held && lost(p) {
 		c := record.Count{ID: p.req.ID, Attempts: max(1, p.attempts), Lost: p.lost}
 		if !l.Left && (p.attempts == 0 || p.begun) && !p.sleeps(l.When) && limits.awaited(p.req.ID) == "" {

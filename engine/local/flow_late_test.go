@@ -378,7 +378,7 @@ func TestLateTellsWithKnownKeys(t *testing.T) {
 
 // Senders, checkpoints and lists run concurrently. Deliveries are in the order of the journal.
 func TestLateTellsBesideOthers(t *testing.T) {
-	w := newWorld(t, "durability=process")
+	w := newWorld(t, "durability=process&in_memory=20000")
 	s, h := w.join("c", "A")
 	var all sync.WaitGroup
 	run := func(n int, do func(i int) error) {

@@ -163,7 +163,11 @@ func (e *Engine) recordLosses(l record.Losses, lost func(*pending) bool) (abando
 	f := e.mu.f
 	part := record.Losses{Failing: l.Sessions, Left: l.Left, When: l.When}
 	for _, p := range f.reqs {
-		lose(&part, p, lost, e.limiter)
+		behind, err := e.behindBacklog(p, lost)
+		if err != nil {
+			return nil, 0, err
+		}
+		lose(&part, p, lost, behind, e.limiter)
 		if p.abandoned(lost) {
 			abandoned = append(abandoned, p.req.ID)
 		}

@@ -165,8 +165,8 @@ func payHalfAndCancel(ctx context.Context, t testing.TB, b batch) {
 
 func TestProgressAndCancelOfARun(t *testing.T) {
 	t.Parallel()
-	payHalfAndCancel(t, batches(t), batch{Payers: 200, Await: true})
-	payHalfAndCancel(t, batches(t), batch{Payers: 200, Await: true, OneActor: true})
+	payHalfAndCancel(batches(t), t, batch{Payers: 200, Await: true})
+	payHalfAndCancel(batches(t), t, batch{Payers: 200, Await: true, OneActor: true})
 }
 
 // BenchmarkInvoiceRun shows that the time and the memory for each delegate do not depend on their number.
