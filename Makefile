@@ -31,7 +31,7 @@ endif
 .PHONY: pictures
 pictures: ## screenshots of the console in bin/pictures, and those of the docs; needs Chromium (about 8 minutes)
 	mkdir -p bin/pictures
-	$(GO) test -tags packages ./internal/httpapi/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 5m
+	$(GO) test -tags packages ./internal/httpapi/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 2m
 	cp bin/pictures/console-*.png docs/operate
 
 demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)

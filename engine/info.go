@@ -69,7 +69,7 @@ type Info struct {
 	// code has ended.
 	Missing string
 	// Limit describes the limit for which the method or one of its actions waits:
-	// "bank: 10 of 10 run, 143 in line".
+	// "bank: 10 of 10 run, 143 queued".
 	Limit string
 	// Behind is a call ("Order/17.Ship") that waits for this invocation, which has run
 	// for over a second in a component that itself waits for that call. The method may

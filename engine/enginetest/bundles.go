@@ -29,7 +29,7 @@ var bundles = []test{
 		w.Hear("at y")
 		id := n.Tell("A/xy", "main", "xy")
 		waitsFor := func(name string) {
-			w.shown(n, id, func(in *engine.Info) bool { return strings.HasPrefix(in.Limit, name+": 1 of 1 run, 1 in line") })
+			w.shown(n, id, func(in *engine.Info) bool { return strings.HasPrefix(in.Limit, name+": 1 of 1 run, 1 queued") })
 		}
 		waitsFor("y")
 		n.Tell("A/x", "main", "x")

@@ -50,7 +50,7 @@ var limits = []test{
 		b.Tell("A/1", "hold", "1")
 		w.Hear("at 1")
 		second := b.Tell("B/2", "hold", "2")
-		w.view(second, engine.StatusQueued, "waits for the limit l: 1 of 1 run, 1 in line")
+		w.view(second, engine.StatusQueued, "waits for the limit l: 1 of 1 run, 1 queued")
 		third := b.Tell("A/3", "hold", "3")
 		b.Permits(1, 2)
 		w.Expect("at 1")
@@ -174,6 +174,6 @@ var limits = []test{
 		w.Open("x")
 		w.Node().Ask("A/1", "hold", "x")
 		w.Crash()
-		w.view(w.Node().Tell("A/2", "hold", "x"), engine.StatusQueued, "waits for the limit l: at most 1 begin in 1h0m0s, 1 in line")
+		w.view(w.Node().Tell("A/2", "hold", "x"), engine.StatusQueued, "waits for the limit l: at most 1 begin in 1h0m0s, 1 queued")
 	}},
 }

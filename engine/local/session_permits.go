@@ -142,7 +142,7 @@ func (r *limiter) awaited(id engine.ID) (name string) {
 func (r *limiter) explain(id engine.ID) (text string) {
 	r.withWaiter(id, func(t *permits.Ticket) {
 		l := r.limits[t.Limit.Name]
-		text = fmt.Sprintf("%s: %s, %d in line", t.Limit.Name, l.Why(t), l.Waiting())
+		text = fmt.Sprintf("%s: %s, %d queued", t.Limit.Name, l.Why(t), l.Waiting())
 	})
 	return text
 }

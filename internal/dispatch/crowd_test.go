@@ -92,7 +92,7 @@ func TestManyMethods(t *testing.T) {
 					}
 				}
 				n.Close(context.Background())
-				if err != nil || strings.Contains(in.Why, "slots of n: 10000 of 10000 run, 1 in line") != c.full {
+				if err != nil || strings.Contains(in.Why, "slots of n: 10000 of 10000 run, 1 queued") != c.full {
 					t.Errorf("%q, %v", in.Why, err)
 				}
 				if strings.Contains(logged.String(), "slots=10000 waiting=1") != c.full {

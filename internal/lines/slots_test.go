@@ -89,7 +89,7 @@ func TestFullSlotsAreShownAndStopNoOtherMethod(t *testing.T) {
 		if got := waits(); got.Waiting != 2 || !strings.HasPrefix(got.Holders[0].Limit, "slots of ") {
 			t.Errorf("%+v", got)
 		}
-		if why := w.why(next); !strings.Contains(why, "slots of ") || !strings.Contains(why, "1 of 1 run, 2 in line") {
+		if why := w.why(next); !strings.Contains(why, "slots of ") || !strings.Contains(why, "1 of 1 run, 2 queued") {
 			t.Error(why)
 		}
 		op.Cancel(w.Context(), canceled.ID(), "", true)
