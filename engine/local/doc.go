@@ -33,7 +33,7 @@
 // # The files
 //
 //	flow_*         the core: the effect of each record, placement, deliveries; no clock, goroutine or I/O
-//	engine_*       the shell around it: opening, the mutex, appending, the clock
+//	engine_*       the shell around it: opening, the mutex, appending, the clock, the backlog on disk
 //	session_*      the calls of components; operator_*, the acts of operators
 //	view_*         the queries of operators; state_*, reads of an actor's state; index_*, actors by value
 //	checkpoint_*   saving the flow and the state into the store (store_*), and deleting old journal files

@@ -13,6 +13,9 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
+// example is the folder with the shop's parts in other languages.
+const example = "../../../examples/shop"
+
 func TestMain(m *testing.M) {
 	code := m.Run()
 	rig.Clean()
@@ -23,7 +26,7 @@ func TestMain(m *testing.M) {
 func TestDay(t *testing.T) {
 	rig.Node(t)
 	rig.Python(t)
-	rig.Java(t, ".")
+	rig.Java(t, example)
 	dir, err := os.MkdirTemp("", "pawl") //nolint:usetesting // a socket's path is short
 	if err != nil {
 		t.Fatal(err)
@@ -47,11 +50,11 @@ func TestDay(t *testing.T) {
 // own name, with or without a browser. The rest of the shop is not running here.
 func TestFrontTakesNoOrdersOfPages(t *testing.T) {
 	rig.Node(t)
-	if _, err := spawn.TypeScript(t.Context(), "."); err != nil {
+	if _, err := spawn.TypeScript(t.Context(), example); err != nil {
 		t.Fatal(err)
 	}
 	env := []string{"PAWL_BIN=" + rig.Pawl(t), "PAWL_ENGINE=" + t.TempDir(), "PORT=0"}
-	front := rig.Start(t, "front", env, "node", "front.mjs").Ready().URL()
+	front := rig.Start(t, "front", env, "node", example+"/front.mjs").Ready().URL()
 	for _, c := range []struct {
 		host, origin string
 		want         int
