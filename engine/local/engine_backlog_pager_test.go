@@ -249,3 +249,24 @@ func TestCrashCountsNoAttemptBehindTheBacklog(t *testing.T) {
 		t.Errorf("%d attempts, %d of them lost; %v", in.Attempts, in.Lost, err)
 	}
 }
+
+// Some of 2,000 long lines share both of their counts in the sketch.
+func TestLongLinesAreNeverCountedTooLong(t *testing.T) {
+	t.Parallel()
+	f, shared := newFlow(nil), 0
+	for i := range 2000 * 50 {
+		f.bookTell(&pending{req: call0("A", fmt.Sprint(i%2000))}, 1)
+	}
+	for i := range 2000 {
+		a := engine.Actor{Type: "A", ID: fmt.Sprint(i)}
+		if n := f.backlog.long[a]; n > 50 || n < 40 {
+			t.Errorf("%v has 50 tells, and %d are counted", a, n)
+		}
+		if f.backlog.atMost(a) > 50 {
+			shared++
+		}
+	}
+	if shared == 0 {
+		t.Error("the sketch is exact for all of them")
+	}
+}

@@ -36,10 +36,11 @@ type backlog struct {
 	count     [scheduled + 1]int // of tells, by status
 	bytes     [scheduled + 1]int // of their arguments
 	reminders int
-	types     map[string]int // counts the queued tells by the type of their actor
-	lines     *lineCounts    // nil until a tell is queued
-	due       int64          // nothing in mapTimers is earlier, Unix ns; 0: it is empty
-	clock     int64          // the latest time at which a timer has left memory, Unix ns
+	types     map[string]int       // counts the queued tells by the type of their actor
+	lines     *lineCounts          // nil until a tell is queued
+	long      map[engine.Actor]int // counts them for long lines: never too many, and at most 0.01 % of all too few
+	due       int64                // nothing in mapTimers is earlier, Unix ns; 0: it is empty
+	clock     int64                // the latest time at which a timer has left memory, Unix ns
 }
 
 // lineCounts counts the queued tells by actor in a fixed space, as a count-min sketch. It may
@@ -62,13 +63,16 @@ func (b *backlog) atMost(a engine.Actor) int {
 	return int(min(*x, *y))
 }
 
-// about estimates the queued tells of an actor. It leaves out as many as other actors may have added.
-func (b *backlog) about(a engine.Actor) int {
-	n := b.atMost(a)
-	if n < 16 && b.count[inFlow] > n {
-		return 0
+// countLine keeps long in step with a queued tell that is added (by = 1) or taken away (by = -1). It begins
+// to count when the sketch has more for an actor than the others explain, so long stays small.
+func (b *backlog) countLine(a engine.Actor, by int) {
+	n, counted := b.long[a]
+	switch most := b.atMost(a); {
+	case counted && n+by == 0:
+		delete(b.long, a)
+	case counted, by > 0 && most > 3*(b.count[inFlow]-most)/len(b.lines[0]):
+		b.long[a] = n + by
 	}
-	return max(0, n-3*(b.count[inFlow]-n)/len(lineCounts{}[0]))
 }
 
 // actorPrefix begins the keys of the ledger that are sorted by actor.
@@ -128,13 +132,14 @@ func (f *flow) bookTell(p *pending, by int) {
 		return
 	}
 	if b.lines == nil {
-		b.lines, b.types = &lineCounts{}, map[string]int{}
+		b.lines, b.types, b.long = &lineCounts{}, map[string]int{}, map[engine.Actor]int{}
 	}
 	x, y := b.lines.of(r.Actor)
 	*x, *y = *x+uint32(by), *y+uint32(by)
 	if b.types[r.Actor.Type] += by; b.types[r.Actor.Type] == 0 {
 		delete(b.types, r.Actor.Type)
 	}
+	b.countLine(r.Actor, by)
 }
 
 // entered returns the value of an entry that is added (by = 1), and nil for one that is removed.
@@ -209,6 +214,12 @@ func (f *flow) encodeBacklog() []byte {
 	for typ, n := range b.types {
 		w.Bytes(9, append(binary.AppendUvarint(nil, uint64(n)), typ...))
 	}
+	for a, n := range b.long {
+		at := w.Open(12)
+		w.Actor(1, a)
+		w.Uint(3, uint64(n))
+		w.Shut(at)
+	}
 	for i := 0; i < len(lineCounts{}) && len(b.types) > 0; i++ {
 		var counts []byte
 		for _, n := range &b.lines[i] {
@@ -221,7 +232,7 @@ func (f *flow) encodeBacklog() []byte {
 
 func (f *flow) decodeBacklog(row []byte) error {
 	b, d := &f.backlog, record.Decoder{Rest: row}
-	b.lines, b.types = &lineCounts{}, map[string]int{}
+	b.lines, b.types, b.long = &lineCounts{}, map[string]int{}, map[engine.Actor]int{}
 	for d.Next() {
 		switch d.Field {
 		case 1, 2:
@@ -242,6 +253,9 @@ func (f *flow) decodeBacklog(row []byte) error {
 				return record.ErrBad
 			}
 			b.types[string(d.Body[size:])] = int(n)
+		case 12:
+			x, err := record.DecodeActorOp(d.Body)
+			b.long[x.Actor], d.Err = int(x.Nums[3]), err
 		case 10, 11:
 			for i, rest := 0, d.Body; i < len(b.lines[0]); i++ {
 				n, size := binary.Uvarint(rest)

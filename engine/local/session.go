@@ -171,7 +171,7 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*pending, error
 		if all < s.e.set.Mailbox {
 			continue // no line is that long
 		}
-		n := f.backlog.about(r.Actor)
+		n := f.backlog.long[r.Actor]
 		if a := f.actors.Get(r.Actor); a != nil {
 			n += a.line.Len()
 		}
