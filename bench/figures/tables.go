@@ -246,7 +246,7 @@ var tables = []*table{{
 		{"bare HTTP", "counter disk 64 / bare HTTP"},
 	},
 }, {
-	name: "backlog", command: "bench/backlog --json", byName: true, quick: "--tells 100 --timers 100",
+	name: "backlog", command: "bench/backlog --json --timers 0", byName: true, quick: "--tells 100",
 	variants: []string{"--compare", "--times 10"},
 	columns:  []column{{"peak memory", "peak_mib"}, {"take-over", "take_over_us"}, {"tells/s", "ops_per_s"}, {"other calls: p99", "p99_us"}, longest},
 	rows: []row{
@@ -256,7 +256,13 @@ var tables = []*table{{
 		{"990,000 tells for as many actors", "--compare / actors"},
 		{"the same, all in memory", "--compare / actors_in_memory"},
 		{"ten times as many", "--times 10 / actors"},
-		{"300,000 timers", "--compare / timers"},
+	},
+}, {
+	name: "timers", command: "bench/backlog --json --tells 0", byName: true, quick: "--timers 100",
+	variants: []string{"--compare", "--times 10"},
+	columns:  []column{{"peak memory", "peak_mib"}, {"take-over", "take_over_us"}},
+	rows: []row{
+		{"300,000 reminders for tomorrow", "--compare / timers"},
 		{"the same, all in memory", "--compare / timers_in_memory"},
 		{"ten times as many", "--times 10 / timers"},
 	},

@@ -117,13 +117,14 @@ func (e *Engine) storeTimers(now time.Time) (time.Duration, error) {
 			return never, nil
 		}
 		var out []record.PagedOp
-		for i := len(items) - 1; i >= max(0, len(items)-perHold/4) && len(out) < min(over, pagedAtOnce); i-- {
+		for i, near := len(items)-1, 0; i >= 0 && near < perHold/4 && len(out) < min(over, pagedAtOnce); i-- {
 			switch it := items[i]; {
-			case it.when.Sub(now) <= nearTimer || f.purging[it.actor()] > 0 || it.waitsTooLong(now):
-			case it.r != nil && e.pager.mayStore(it.r.Actor):
-				out = append(out, record.PagedOp{Out: it.r.encode(), Now: record.Nanos(now)})
-			case it.tell != nil && f.mayLeave(it.tell):
+			case it.when.Sub(now) <= nearTimer || f.purging[it.actor()] > 0 || it.waitsTooLong(now) || it.tell != nil && !f.mayLeave(it.tell):
+				near++
+			case it.tell != nil:
 				out = append(out, record.PagedOp{Tell: it.tell.req.ID, Now: record.Nanos(now)})
+			case e.pager.mayStore(it.r.Actor): // the newest are mostly held by their senders
+				out = append(out, record.PagedOp{Out: it.r.encode(), Now: record.Nanos(now)})
 			}
 		}
 		if f.pages.allNear = len(out) == 0; f.pages.allNear {

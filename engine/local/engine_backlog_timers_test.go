@@ -142,3 +142,25 @@ func TestPurgeTakesStoredTimers(t *testing.T) {
 		t.Errorf("%d tells and %d reminders are left", s.Scheduled, s.Reminders)
 	}
 }
+
+// Each sender holds its actor's reminders in memory, and those are the last in the heap.
+func TestTimersLeaveBesideManySenders(t *testing.T) {
+	t.Parallel()
+	w := newPaged(t)
+	remind := func(n int) {
+		r := engine.Reminder{Actor: engine.Actor{Type: "A", ID: fmt.Sprint(n)}, Name: "r", Method: "r", Due: w.start.Add(time.Duration(n+1) * time.Hour)}
+		w.e.pager.pin(r.Actor, 1)
+		if _, err := w.s.Send(engine.Attempt{}, &engine.Effects{Reminders: []engine.ReminderChange{{Reminder: r}}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for n := range 200 {
+		remind(n)
+	}
+	for n := range 100 {
+		w.e.pager.pin(engine.Actor{Type: "A", ID: fmt.Sprint(n)}, -1)
+	}
+	if n := w.settle(); n != 100 {
+		t.Errorf("%d timers are in memory, want the 100 that are held", n)
+	}
+}
