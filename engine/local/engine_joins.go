@@ -3,7 +3,6 @@ package local
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -138,7 +137,7 @@ func (s sweeper) answerAll(a *engine.Ask) error {
 		if err != nil {
 			return err
 		}
-		set(int(binary.BigEndian.Uint64([]byte(c.Entry[len(c.Entry)-8:]))), x)
+		set(int(keyNumber(c.Entry[len(c.Entry)-8:])), x)
 	}
 	return s.answerJoin(a, engine.Answered{Outcome: engine.Outcome{Value: engine.EncodeAnswers(all)}})
 }

@@ -3,7 +3,6 @@ package local
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"iter"
 	"slices"
 	"strings"
@@ -33,7 +32,7 @@ func decodeBooking(entry string, value []byte) (*booking, error) {
 	if err != nil || len(entry) < 8 {
 		return nil, cmp.Or(err, record.ErrBad)
 	}
-	return &booking{o, binary.BigEndian.Uint64([]byte(entry[len(entry)-8:]))}, nil
+	return &booking{o, keyNumber(entry[len(entry)-8:])}, nil
 }
 
 // offer returns the offer with an entry, or nil.

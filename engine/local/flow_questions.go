@@ -99,6 +99,11 @@ func idKey(id engine.ID) string { return numberKey(id.Hi) + numberKey(id.Lo) }
 
 func numberKey(n uint64) string { return string(binary.BigEndian.AppendUint64(nil, n)) }
 
+// keyNumber and keyID read the beginning of a key that numberKey or idKey has made.
+func keyNumber(key string) uint64 { return binary.BigEndian.Uint64([]byte(key[:8])) }
+
+func keyID(key string) engine.ID { return engine.ID{Hi: keyNumber(key), Lo: keyNumber(key[8:])} }
+
 func dueKey(t time.Time, id engine.ID) string { return numberKey(uint64(record.Nanos(t))) + idKey(id) }
 
 // partsKey returns the key of the parts before the first empty one.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/binary"
 	"fmt"
 	"strings"
 	"time"
@@ -161,8 +160,7 @@ func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 		if err != nil || len(c.Entry) != 24 {
 			return 0, cmp.Or(err, record.ErrBad)
 		}
-		number := func(i int) uint64 { return binary.BigEndian.Uint64([]byte(c.Entry[8*i:])) }
-		due, id := int64(number(0)), engine.ID{Hi: number(1), Lo: number(2)}
+		due, id := int64(keyNumber(c.Entry)), keyID(c.Entry[8:])
 		switch {
 		case due > record.Nanos(now):
 			return due, nil

@@ -1,7 +1,6 @@
 package local
 
 import (
-	"encoding/binary"
 	"iter"
 	"time"
 
@@ -9,10 +8,6 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
-
-func keyNumber(key string) uint64 { return binary.BigEndian.Uint64([]byte(key[:8])) }
-
-func keyID(key string) engine.ID { return engine.ID{Hi: keyNumber(key), Lo: keyNumber(key[8:])} }
 
 // scanBooked reads entries of a map of the ledger that have a prefix, from the rest of a key on. It
 // does not pass the removed entries of other prefixes.
@@ -26,24 +21,9 @@ func (e *Engine) scanBooked(cell, prefix, from string, limit int) ([]engine.Cell
 
 // allBooked yields the entries of a map of the ledger that have a prefix. An error ends them.
 func (e *Engine) allBooked(cell, prefix string) iter.Seq2[engine.Cell, error] {
-	return func(yield func(engine.Cell, error) bool) {
-		for from := ""; ; {
-			page, err := e.scanBooked(cell, prefix, from, largestPage)
-			if err != nil {
-				yield(engine.Cell{}, err)
-				return
-			}
-			for _, c := range page {
-				if !yield(c, nil) {
-					return
-				}
-				from = c.Entry[len(prefix):] + "\x00"
-			}
-			if len(page) < largestPage {
-				return
-			}
-		}
-	}
+	return inPages(prefix, largestPage, func(from string, limit int) ([]engine.Cell, error) {
+		return e.scanBooked(cell, prefix, from[len(prefix):], limit)
+	})
 }
 
 // partsBooked lists the parts that follow a prefix in the keys of a map of the ledger, from one on: types, or ids.

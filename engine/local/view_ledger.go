@@ -21,10 +21,18 @@ func (e *Engine) entries(ctx context.Context, cell, from string) iter.Seq2[engin
 
 // entriesOf is entries for a map of any actor.
 func (e *Engine) entriesOf(ctx context.Context, a engine.Actor, cell, from string) iter.Seq2[engine.Cell, error] {
+	return inPages(from, ledgerPage, func(from string, limit int) ([]engine.Cell, error) {
+		page, err := e.scan(a, cell, from, limit)
+		return page, cmp.Or(err, ctx.Err())
+	})
+}
+
+// inPages yields the entries that scan reads from a key on, in pages of a size. An error ends them.
+func inPages(first string, size int, scan func(from string, limit int) ([]engine.Cell, error)) iter.Seq2[engine.Cell, error] {
 	return func(yield func(engine.Cell, error) bool) {
-		for {
-			page, err := e.scan(a, cell, from, ledgerPage)
-			if err = cmp.Or(err, ctx.Err()); err != nil {
+		for from := first; ; {
+			page, err := scan(from, size)
+			if err != nil {
 				yield(engine.Cell{}, err)
 				return
 			}
@@ -34,7 +42,7 @@ func (e *Engine) entriesOf(ctx context.Context, a engine.Actor, cell, from strin
 				}
 				from = c.Entry + "\x00"
 			}
-			if len(page) < ledgerPage {
+			if len(page) < size {
 				return
 			}
 		}
