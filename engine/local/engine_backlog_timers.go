@@ -1,7 +1,6 @@
 package local
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -130,7 +129,10 @@ func (e *Engine) storeTimers(now time.Time) (time.Duration, error) {
 		if f.pages.allNear = len(out) == 0; f.pages.allNear {
 			return nearTimer, nil
 		}
-		if err := cmp.Or(e.usable(), e.recordPaged(out)); err != nil {
+		if err := e.usable(); err != nil {
+			return 0, err
+		}
+		if err := e.recordPaged(out); err != nil {
 			return 0, err
 		}
 		e.rest()

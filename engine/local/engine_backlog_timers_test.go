@@ -164,3 +164,18 @@ func TestTimersLeaveBesideManySenders(t *testing.T) {
 		t.Errorf("%d timers are in memory, want the 100 that are held", n)
 	}
 }
+
+func TestClosingEngineStoresNoTimers(t *testing.T) {
+	t.Parallel()
+	w := newTimed(t)
+	w.delay("later", time.Hour)
+	w.e.mu.Lock()
+	defer w.e.mu.Unlock()
+	f := w.e.mu.f
+	last, limit := f.last, f.pages.limit
+	w.e.mu.closing, f.pages.limit = true, 0
+	_, err := w.e.storeTimers(w.start)
+	if w.e.mu.closing, f.pages.limit = false, limit; err == nil || f.last != last {
+		t.Errorf("the journal went from %v to %v; error %v", last, f.last, err)
+	}
+}
