@@ -130,7 +130,7 @@ type Result[T any] struct {
 	Name  string `json:"name,omitempty"` // of the question or delegate
 }
 
-// Get returns both fields.
+// Get returns Value and Err.
 func (r Result[T]) Get() (T, error) { return r.Value, r.Err }
 
 // answered is implemented by pointers to a Result.

@@ -134,7 +134,7 @@ func (r *rig) Wait(context.Context, engine.Position) error { return nil }
 // Last implements engine.Session.
 func (r *rig) Last() engine.Position { return 0 }
 
-// Preview implements engine.Session: nobody reads it.
+// Preview implements engine.Session. It drops the text, since the rig has no readers.
 func (r *rig) Preview(*engine.Preview) {}
 
 // Ask implements engine.Session: there are no components.

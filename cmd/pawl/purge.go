@@ -136,7 +136,7 @@ func (p *progress) did(id, detail string, item any) error {
 	case "":
 		fmt.Fprintf(p.c.Out, "%s %s%s\n", cli.Visible(id), p.verb, detail)
 	case "id":
-		_ = p.c.Verbatim(id) // the purge goes on if nobody reads
+		_ = p.c.Verbatim(id) // the purge continues if standard output is closed
 	default:
 		return p.c.JSON(item, "")
 	}

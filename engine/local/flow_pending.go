@@ -81,7 +81,7 @@ type kept struct {
 	failing *setback // the last failed try of an action that has no other outcome
 }
 
-// keptKind says what has a kept outcome.
+// keptKind says whether a kept outcome is that of a call, an action or a question.
 type keptKind uint8
 
 const (

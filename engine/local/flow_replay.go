@@ -248,8 +248,8 @@ func (s *spares) pending() *pending {
 	return &pending{}
 }
 
-// give takes an ended request back during a replay: nobody was told of it, and
-// nothing points to it if it never called.
+// give keeps an ended request for reuse. A replay delivers it to no component, and no
+// frame points to it unless it has made a call.
 func (s *spares) give(p *pending) {
 	if p.called || p.row.saved || len(s.pendings) > 1000 {
 		return

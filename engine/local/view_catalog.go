@@ -21,8 +21,8 @@ import (
 )
 
 // catalog lets a reader skip the parts of the journal that are not about its subject, as the filters
-// of the history do. It is in memory only. The first reader of a cycle makes its part, so an engine
-// that nobody asks pays nothing.
+// of the history do. It is in memory only. The first reader of a cycle makes its part, so it costs
+// nothing until the first query.
 type catalog struct {
 	sync.Mutex
 	cycles map[uint32]*cycleCatalog

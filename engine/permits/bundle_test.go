@@ -25,7 +25,7 @@ func lineOf(limit engine.Limit) *Line {
 	return l
 }
 
-// serveAll grants what may run, as an engine does.
+// serveAll grants the tickets that the limits allow, as an engine does.
 func serveAll(bs *Bundles, now time.Time, lines ...*Line) (granted []*Ticket) {
 	for len(lines) > 0 {
 		for t := lines[0].Next(now); t != nil; t = lines[0].Next(now) {

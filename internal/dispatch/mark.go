@@ -36,7 +36,7 @@ func (c *Component) refuseIfUnwanted(e *entry) {
 }
 
 // dropIfUnwanted gives such an entry its outcome. The caller has claimed the entry, or holds mu
-// while nobody has.
+// while the entry is unclaimed.
 func (e *entry) dropIfUnwanted() {
 	if m := e.mark.Load(); m != nil && (m.Early && e.d.Attempts == 0 || e.asked) {
 		e.cancel.CompareAndSwap(nil, &engine.Outcome{Failure: canceledBy(m, e.d.Request)})

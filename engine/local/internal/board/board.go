@@ -34,7 +34,7 @@ type Board struct {
 type actor struct {
 	writes   uint64
 	previews map[string]*preview
-	changed  chan struct{} // nil while nobody waits
+	changed  chan struct{} // nil while no reader waits
 	waiters  int
 	idle     *time.Timer
 }
