@@ -82,6 +82,7 @@ func bequeath(t *testing.T, engineURL, id string) {
 	shows(id, "actors ls Estate --where worth=1")
 	shows("", "actors pause "+e)
 	shows("", "tell "+e+" Add 4000")
+	bequeathVoyages(t, engineURL, id)
 }
 
 // inherit finishes the work that bequeath has left.
@@ -100,5 +101,8 @@ func inherit(t *testing.T, engineURL string, ids ...string) {
 		shows("", "invocations resume --yes --status parked --type Estate --id "+id)
 		shows("", "answer "+e+" consent false")
 		shows("4321", "state get "+e+" worth")
+	}
+	if !strings.Contains(t.Name(), "7d67aab") { // that release has left no voyages
+		inheritVoyages(t, engineURL, ids...)
 	}
 }

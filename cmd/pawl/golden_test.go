@@ -20,6 +20,9 @@ import (
 
 var golden = flag.String("golden", "", "write the golden data of this release, such as v0.1.0")
 
+// goldenFlags make a server keep keys and offers for as long as golden data last, and move a small backlog to disk.
+var goldenFlags = []string{"--keys", century.String(), "--offers", century.String(), "--in-memory", "4"}
+
 // TestGoldenData continues the work that each release has left in testdata/golden:
 //
 //	server/       the directory of a killed server, with one estate in a checkpoint and one behind it
@@ -104,12 +107,12 @@ func writeGolden(t *testing.T, dir string) {
 }
 
 func goldenServer(t *testing.T, data string) (p *rig.Process, addr string) {
-	p = rig.Start(t, data, nil, "pawl", "serve", "--app", "orders", "--data", data, "--listen", "127.0.0.1:0", "--keys", century.String())
+	p = rig.Start(t, data, nil, "pawl", append([]string{"serve", "--app", "orders", "--data", data, "--listen", "127.0.0.1:0"}, goldenFlags...)...)
 	return p, p.Line(" tcp=")
 }
 
 func goldenHosts(t *testing.T, dir string) *trio {
-	h := newTrio(t, "", "--keys", century.String())
+	h := newTrio(t, "", goldenFlags...)
 	h.dir = dir + "/hosts"
 	h.start(0, 1, 2)
 	h.keeper(2)

@@ -57,7 +57,7 @@ func TestGoldenSystems(t *testing.T) {
 
 // goldenKeeper starts pawl serve on a URL that ends with ? or &. It stops if anything is missing.
 func goldenKeeper(t *testing.T, url string) *rig.Process {
-	p := rig.Start(t, "keeper", nil, "pawl", "serve", "--app", "orders", "--engine", url+"lost=stop", "--listen", "127.0.0.1:0", "--keys", century.String())
+	p := rig.Start(t, "keeper", nil, "pawl", append([]string{"serve", "--app", "orders", "--engine", url + "lost=stop", "--listen", "127.0.0.1:0"}, goldenFlags...)...)
 	p.Line("/ui/ tcp=")
 	return p
 }

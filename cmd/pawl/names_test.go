@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"os"
 	"testing"
 
@@ -13,6 +14,8 @@ import (
 
 // TestNamesOfCommands checks that each released command, alias and flag is still accepted.
 func TestNamesOfCommands(t *testing.T) {
+	listed, err := os.ReadFile("../../api/commands.txt")
+	succeeds(t, err)
 	var lines []string
 	var visit func(path string, cmd *cobra.Command)
 	visit = func(path string, cmd *cobra.Command) {
@@ -23,9 +26,11 @@ func TestNamesOfCommands(t *testing.T) {
 			}
 		}
 		cmd.LocalFlags().VisitAll(add)
-		if *golden == "" { // a flag may move up to a parent
-			cmd.InheritedFlags().VisitAll(add)
-		}
+		cmd.InheritedFlags().VisitAll(func(f *pflag.Flag) { // a flag may move up to a parent
+			if bytes.Contains(listed, []byte(path+" --"+f.Name+"\n")) {
+				add(f)
+			}
+		})
 		for _, sub := range cmd.Commands() {
 			for _, name := range append([]string{sub.Name()}, sub.Aliases...) {
 				visit(path+" "+name, sub)

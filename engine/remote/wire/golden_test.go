@@ -40,7 +40,7 @@ func TestGoldenMessages(t *testing.T) {
 	if *golden != "" {
 		writeGolden(t, filepath.Join("testdata", *golden+".json.gz"))
 	}
-	files, _ := filepath.Glob("testdata/v*.json.gz")
+	files, _ := filepath.Glob("testdata/*.json.gz")
 	if len(files) == 0 {
 		t.Fatal("there are no golden messages")
 	}
