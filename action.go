@@ -28,6 +28,10 @@ import (
 // context, f cannot change cells, call or tell ([ErrReadOnly]). The method keeps its actor
 // meanwhile, and may run several actions side by side on goroutines.
 //
+// A step ends after its open actions. When the method returns, their contexts end and no further try
+// begins. Its outcome is recorded, and its undos are sent, only when each f has returned. The result of
+// such an f is not recorded, since it may be incomplete, and Act returns [ErrEnded].
+//
 // The name has at most 1 KiB and says what is done, such as "ship/"+sku. The order of actions
 // does not matter. A name that is used twice in one attempt is [ErrKeyReused].
 //
@@ -36,7 +40,7 @@ import (
 // unless a [Backoff] says otherwise. If Act gives up, the action is in doubt.
 // Any other error, and one marked [Final], is a refusal: it is recorded like a result, and Act
 // returns it as an [AppError]. If the method then returns [Retry], the action runs again with a
-// new key.
+// new key. No error is a refusal once ctx has ended, as it does in an errgroup: Act then gives up.
 //
 // The action is in doubt once a try has ended without an answer, or an attempt that may have begun
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
@@ -87,11 +91,16 @@ type action struct {
 // outcome returns the recorded outcome of the action, after running f if there is none.
 func (a *action) outcome(ctx context.Context, name string, f func(context.Context) (any, error)) (*engine.Outcome, error) {
 	undo, err := a.undo.call(ctx)
-	if err = cmp.Or(err, placed(a.try.CheckLimits(a.limits))); err != nil {
+	if err = cmp.Or(err, a.app.placed(a.try.CheckLimits(a.limits))); err != nil {
 		return nil, err
 	}
+	ctx, done, err := a.try.OpenAction(ctx)
+	if err != nil {
+		return nil, a.app.logged(err)
+	}
+	defer done()
 	if a.Action, err = a.try.BeginAction(ctx, name, undo); err != nil {
-		return nil, placed(err)
+		return nil, a.app.placed(err)
 	}
 	if a.Kept != nil {
 		return a.Kept, nil
@@ -105,6 +114,9 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	inner = context.WithValue(inner, actionKey{}, a)
 	a.OnCancel(func() { cancel(a.try.Canceled()) })
 	for {
+		if err := a.try.Returned(); err != nil {
+			return nil, err
+		}
 		n := a.Try()
 		v, err := a.once(a.withTurn(inner), f)
 		if err != nil {
@@ -112,8 +124,12 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 				return nil, stop
 			}
 		}
+		if stop := a.try.Returned(); stop != nil {
+			return nil, stop
+		}
+		// Many clients report the end of their context with an error of their own, which looks like a refusal.
 		wait, open := undecidedBy(err, &a.backoff)
-		if !open {
+		if !open && (err == nil || ctx.Err() == nil) {
 			return a.end(v, err)
 		}
 		if ctx.Err() == nil {
@@ -189,8 +205,8 @@ func actionOf(ctx context.Context) *action {
 }
 
 // refuse returns the error for something that the code of an action must not do.
-func (a *action) refuse(what string) *Error {
-	return misuse(ErrReadOnly, fmt.Errorf("the action %q cannot %s, since a retry of the method skips it: do that after Act, with the result", a.Name(), what))
+func (a *action) refuse(what string) error {
+	return a.app.logged(misuse(ErrReadOnly, fmt.Errorf("the action %q cannot %s, since a retry of the method skips it: do that after Act, with the result", a.Name(), what)))
 }
 
 // stepOrigin is originOf for a function that only methods may call.
@@ -202,10 +218,21 @@ func stepOrigin(ctx context.Context, what string) (origin, error) {
 	return o, err
 }
 
-// placed adds the caller's file and line to an error about a name.
-func placed(err error) error {
+// placed adds the caller's file and line to an error about a name, and logs that.
+func (a *App) placed(err error) error {
 	if e, ok := errors.AsType[*Error](err); ok && (e.Code == ErrKeyReused || e.Code == ErrBadMethod) {
 		e.Err = at(callerPlace(), e.Err)
+		return a.logged(err)
+	}
+	return err
+}
+
+// logged logs a misuse, once for each line of the application, and returns it. The error alone would go
+// unnoticed on a goroutine that nobody waits for, or in a library that swallows the errors of its callbacks.
+func (a *App) logged(err error) error {
+	place := callerPlace()
+	if _, known := a.misuses.LoadOrStore(place, true); !known {
+		a.cfg.Logger.Warn("a method misuses Pawl", "at", place, "error", err)
 	}
 	return err
 }

@@ -47,20 +47,29 @@ func AnswerID(ctx context.Context, id string, answer any) error {
 
 // answerer returns the operator for ctx, and the encoded answer.
 func answerer(ctx context.Context, answer any) (engine.Operator, []byte, error) {
-	o, err := originOf(ctx)
-	switch a := actionOf(ctx); {
-	case a != nil && errors.Is(err, ErrReadOnly):
-		o = a.origin
-	case err != nil:
+	o, err := answerOrigin(ctx)
+	if err != nil {
 		return nil, nil, err
-	case o.try != nil:
-		return nil, nil, misuse(ErrBadMethod, errors.New("an answer counts at once, whatever becomes of the method: give it inside Act"))
 	}
 	b, err := encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer)
 	if err != nil {
 		return nil, nil, badPayload("encode", "answer", answer, err)
 	}
 	return engine.Answering(o.comp.Session()), b, engine.CheckSize("the answer", len(b), o.app.cfg.Limits.Payload)
+}
+
+// answerOrigin is originOf for an answer, which a method gives inside an action and nowhere else.
+func answerOrigin(ctx context.Context) (origin, error) {
+	if a := actionOf(ctx); a != nil {
+		if app, other := ctx.Value(appKey{}).(*App); !other || app == a.app {
+			return a.origin, nil
+		}
+	}
+	o, err := originOf(ctx)
+	if err == nil && o.try != nil {
+		err = misuse(ErrBadMethod, errors.New("an answer counts at once, whatever becomes of the method: give it inside Act"))
+	}
+	return o, err
 }
 
 // OpenQuestion describes a question that has no answer yet. The HTTP API and the command line show

@@ -100,6 +100,8 @@ var revision = sync.OnceValue(func() (commit string) {
 // App is one component of an application. It hosts actors in this process, and calls actors
 // that other components host. Its methods are safe for concurrent use, but [Register] is not.
 type App struct {
+	misuses sync.Map // the lines of the application whose misuse has been logged
+
 	cfg   Config
 	eng   engine.Engine
 	reg   registry

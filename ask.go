@@ -18,9 +18,9 @@ import (
 //	approval := pawl.Ask[Decision](ctx, "approval", purchase, pawl.Within(72*time.Hour))
 //	return pawl.OnAnswer(ctx, approval, (*Order).Decided)
 //
-// An answer that does not decode into a T, or has a misspelt member, is refused, and the question
-// stays open. A member may be left out only if its field is a pointer or an interface, or has
-// omitempty or omitzero. A type that decodes itself is checked only while a component hosts the actor.
+// An answer is refused, and the question stays open, if it does not decode into a T, has a misspelt
+// member, or has none of T's members. Fields whose members are left out stay zero. A type that decodes
+// itself is checked only while a component hosts the actor.
 //
 // The name is as for [Act]: if the method runs again, it finds its question, and the answer if
 // there is one. Questions that are open when the method ends are withdrawn, except that of
@@ -45,7 +45,7 @@ func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption
 		return &Question[T]{err: err}
 	}
 	q, err := o.try.Ask(ctx, name, about, expected, within)
-	return &Question[T]{o.app, q, placed(err)}
+	return &Question[T]{o.app, q, o.app.placed(err)}
 }
 
 // AskOption is an option of [Ask], and a [SendOption].
@@ -59,7 +59,7 @@ func (o AskOption) tellOption(c dispatch.Call) dispatch.Call {
 }
 
 // Within lets a question end with [ErrExpired] if it has no answer after d, by the wall clock.
-// Without it, a question stays open for ever.
+// With a d of 0 or less it expires at once. Without Within, a question stays open for ever.
 //
 // For a call or a tell it is a deadline: the invocation is cancelled ([Future.Cancel]) d after the
 // request, or after the end of its delay. That holds over tail calls and restarts.

@@ -188,7 +188,7 @@ func (c *Value[T]) load(rec []byte, key string) error {
 	if err := c.decode(); err != nil {
 		return err
 	}
-	warnOfLost(c.inst, c.spec, rec, &c.v)
+	noteUnknownMembers(c.inst, c.spec, rec, &c.v)
 	return nil
 }
 
@@ -200,6 +200,11 @@ func (c *Value[T]) bytes() ([]byte, error) {
 	b, err := encode(c.inst.t.codec, c.v)
 	if err != nil {
 		return nil, &Error{Code: ErrBadPayload, Err: fmt.Errorf("encode %v: %w", c.spec, err)}
+	}
+	if c.is(hasRec) && c.inst.t.keepsUnknownMembers(c.spec) {
+		if b, err = withUnknownMembers[T](c.inst.t, c.spec, c.rec, b); err != nil {
+			return nil, err
+		}
 	}
 	return b, engine.CheckSize(c.spec, len(b), c.inst.t.app.cfg.Limits.Payload)
 }

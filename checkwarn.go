@@ -1,10 +1,8 @@
 package pawl
 
 import (
-	"bytes"
 	"context"
 	"os"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -27,7 +25,7 @@ func (a *App) checkInBackground(ctx context.Context) (stop func()) {
 // warnOfMisfits logs the recorded data that a started app does not understand, as [App.Check]
 // finds them. PAWL_CHECK_IGNORE lists the names that it leaves out, or is * for all.
 func (a *App) warnOfMisfits(ctx context.Context) {
-	ignore := strings.FieldsFunc(os.Getenv("PAWL_CHECK_IGNORE"), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+	ignore := changedOnPurpose()
 	build := fit.Build{Judge: a.reg.judge, Ignore: ignore, Serving: true, Logger: a.cfg.Logger}
 	for name := range a.reg.byName {
 		build.Types = append(build.Types, name)
@@ -45,36 +43,9 @@ func (a *App) warnOfMisfits(ctx context.Context) {
 	}
 }
 
-// warnOfLost logs, once for each cell, that v lacks a member of the recorded value from which it
-// was decoded.
-func warnOfLost[T any](i *instance, s *cellSpec, rec []byte, v *T) {
-	if !s.members || len(rec) == 0 {
-		return
-	}
-	if _, known := i.t.orphans.Load(s); known {
-		return
-	}
-	if b, err := encode(i.t.codec, *v); err == nil && bytes.Equal(b, rec) {
-		return
-	}
-	if err := decodeStrictly(i.t.codec, rec, reflect.TypeFor[T]()); err != nil {
-		i.t.orphans.Store(s, true)
-		i.t.app.cfg.Logger.Warn("a recorded value has a member that its type lacks: the next write of the value erases it",
-			"type", i.t.rt.Name, "key", s.name, "first_seen_at", i.id, "error", err)
-	}
-}
-
-// hasMembers reports whether the values of a type can contain structs.
-func hasMembers(t reflect.Type) bool {
-	for range 8 { // a type such as []T may contain itself
-		switch t.Kind() {
-		case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-			t = t.Elem()
-		default:
-			return t.Kind() == reflect.Struct && t.PkgPath() != "time"
-		}
-	}
-	return true
+// changedOnPurpose returns the names in PAWL_CHECK_IGNORE.
+func changedOnPurpose() []string {
+	return strings.FieldsFunc(os.Getenv("PAWL_CHECK_IGNORE"), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 }
 
 // conflict logs, once for each key, that a cell has values under two of its names.

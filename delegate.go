@@ -40,7 +40,7 @@ func Delegate[A, In, Out any](
 		return &Question[Out]{err: err}
 	}
 	q, err := r.delegate(ctx, name)
-	return &Question[Out]{r.app, q, placed(err)}
+	return &Question[Out]{r.app, q, r.app.placed(err)}
 }
 
 func (r *request) delegate(ctx context.Context, name string) (*dispatch.Question, error) {

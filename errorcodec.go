@@ -1,7 +1,6 @@
 package pawl
 
 import (
-	"encoding/json"
 	"errors"
 	"strings"
 
@@ -53,7 +52,7 @@ func significant(err error, depth int) *engine.Failure {
 	if r.typ != nil {
 		// An error cannot be refused. One that does not encode still has its code and message.
 		if f.Detail, _ = exactjson.Marshal(err, exactjson.AnyCaller); f.Detail == nil {
-			f.Detail, _ = json.Marshal(err)
+			f.Detail, _ = exactjson.Show(err)
 		}
 	}
 	return f

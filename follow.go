@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/live"
 )
 
@@ -52,7 +53,7 @@ func (u Update[T]) MarshalJSON() (_ []byte, err error) {
 		Action: u.Action, Try: u.Try, Text: u.Text, Cut: u.Cut, Reason: engine.Reset(u.Reason),
 	}
 	if u.Form == UpdateEntry {
-		if out.Value, err = json.Marshal(u.Value); err != nil {
+		if out.Value, err = exactjson.Show(u.Value); err != nil {
 			return nil, err
 		}
 	}
@@ -199,7 +200,7 @@ func SSE[T any](w http.ResponseWriter, values iter.Seq2[T, error]) error {
 			id = u.eventID()
 		}
 		if err == nil {
-			data, err = json.Marshal(v)
+			data, err = exactjson.Show(v)
 		}
 		switch {
 		case errors.Is(err, context.Canceled):

@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -92,11 +93,23 @@ func (c *Map[K, V]) Set(ctx context.Context, k K, v V) {
 		c.inst.refuse(&Error{Code: ErrBadPayload, Err: fmt.Errorf("encode entry %q of %v: %w", k, c.spec, err)})
 		return
 	}
-	if err := c.inst.checkEntry(c.spec, string(k), b); err != nil {
+	if c.inst.t.keepsUnknownMembers(c.spec) {
+		b, err = c.withUnknownMembers(ctx, k, b)
+	}
+	if err = cmp.Or(err, c.inst.checkEntry(c.spec, string(k), b)); err != nil {
 		c.inst.refuse(err)
 		return
 	}
 	o.Set(string(k), b)
+}
+
+// withUnknownMembers returns the next value of an entry, with the members of its present one that V lacks.
+func (c *Map[K, V]) withUnknownMembers(ctx context.Context, k K, next []byte) ([]byte, error) {
+	rec, ok, err := c.reader(ctx).get(ctx, string(k))
+	if err != nil || !ok {
+		return next, err
+	}
+	return withUnknownMembers[V](c.inst.t, c.spec, rec, next)
 }
 
 // Delete removes k. It does nothing if k has no value.
@@ -141,7 +154,7 @@ func decodeEntry[V any](c *mapCell, key string, rec []byte) (v V, err error) {
 		var none V
 		return none, c.inst.badState(c.spec, len(rec), fmt.Errorf("entry %q: %w", key, err))
 	}
-	warnOfLost(c.inst, c.spec, rec, &v)
+	noteUnknownMembers(c.inst, c.spec, rec, &v)
 	return v, nil
 }
 

@@ -2,7 +2,6 @@ package pawltest
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -14,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/probe"
 )
 
@@ -185,14 +185,14 @@ func decode(b []byte, v any) error {
 	if _, none := v.(*pawl.None); none || len(b) == 0 {
 		return nil
 	}
-	return json.Unmarshal(b, v)
+	return exactjson.Unmarshal(b, v)
 }
 
 func encode(v any) ([]byte, error) {
 	if _, none := v.(pawl.None); none {
 		return nil, nil
 	}
-	return json.Marshal(v)
+	return exactjson.Show(v)
 }
 
 // Begins implements probe.Probe. The test runs in place of the method that was

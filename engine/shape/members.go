@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -45,7 +46,7 @@ func (c *checker) checkObject(s *Shape, v *value) *misfit {
 	if guess && v == c.root && len(unlisted) == len(v.names) {
 		return because("there is no such member: want one of %q", s.names).at(memberStep(unlisted[0]))
 	}
-	return nil
+	return s.checkRange(strconv.Itoa(len(v.names)), "minProperties", "maxProperties", " members")
 }
 
 // beside names the member that may have been meant for a missing one.

@@ -126,7 +126,7 @@ func (p *parser) keyword(s *Shape, keyword string, v *value) {
 		if list := p.shapes(keyword, v); len(list) > 0 {
 			s.anyOf = append(s.anyOf, list)
 		}
-	case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "minLength", "maxLength", "minItems", "maxItems":
+	case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties":
 		if p.is(keyword, v, kindInteger, kindNumber) {
 			s.bounds[keyword] = json.Number(v.text)
 		}

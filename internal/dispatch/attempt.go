@@ -47,6 +47,7 @@ type Attempt struct {
 	repeats  atomic.Bool              // it has recorded something that another attempt would do again
 	host     atomic.Pointer[any]      // of SetLocal
 	progress atomic.Pointer[progress] // nil before its first action or question
+	open     openActions
 
 	// Guarded by Component.mu.
 	out     atomic.Int32  // nested calls without an outcome yet; changed under the lock

@@ -17,6 +17,7 @@ import (
 // tail-other and tail-self), or has it run again (the rule retry).
 func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 	e := try.e
+	try.awaitActions()
 	if failed, late := try.timedOut(); late {
 		res, panicked = failed, true
 	}

@@ -44,6 +44,19 @@ func Marshal(v any, r Reader) ([]byte, error) {
 	return b, nil
 }
 
+// Show is like json.Marshal, but also calls the encoders that have a pointer receiver, such as that of
+// big.Int. Unlike [Marshal] it accepts a value that loses a part, such as an unexported field.
+func Show(v any) ([]byte, error) {
+	x := reflect.ValueOf(v)
+	if !x.IsValid() || !codingOf(x.Type()).byAddress {
+		return json.Marshal(v)
+	}
+	if b, err := Marshal(v, SameType); err == nil {
+		return b, nil
+	}
+	return json.Marshal(addressable(x).Addr().Interface())
+}
+
 // marshalWhole encodes v, which is x or points to it, and returns an error for a loss.
 func marshalWhole(v any, x reflect.Value, r Reader) ([]byte, error) {
 	b, err := marshalText(v)

@@ -6,15 +6,19 @@ import (
 	"math"
 	"math/big"
 	"reflect"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 )
 
 // Schema returns the JSON Schema of the texts that encoding/json decodes into a type without an
-// error and without leaving a field out. opaque reports that only decoding can tell.
+// error. If the type is a struct, a text needs one of its members, unless all are optional. opaque reports that only decoding can tell.
 func Schema(t reflect.Type) (text []byte, opaque bool) {
 	m := shapeMaker{names: map[reflect.Type]string{}, made: schema{}}
 	root := m.inline(t)
+	if needsMember(t) {
+		root["minProperties"] = 1
+	}
 	if len(m.made) > 0 {
 		root["$defs"] = m.made
 	}
@@ -109,10 +113,25 @@ func scalarShape(t reflect.Type) schema {
 	}
 }
 
-// object returns the schema of a struct. A member may be absent or null if its field is a pointer
-// or an interface, or is omitted when it is empty.
+// needsMember reports whether a type is a struct, or points to one, with a field that is not optional.
+func needsMember(t reflect.Type) bool {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t.Kind() == reflect.Struct && !ownUnmarshaler(t) &&
+		slices.ContainsFunc(jsonFields(t), func(f jsonField) bool { return !f.dropped && !f.optional() })
+}
+
+// optional reports whether a field is a pointer or an interface, or is omitted when it is empty.
+func (f *jsonField) optional() bool {
+	k := f.Type.Kind()
+	return f.omitEmpty || f.omitZero || f.behindPointer || k == reflect.Pointer || k == reflect.Interface
+}
+
+// object returns the schema of a struct. Each member may be absent. It may also be null, unless that
+// would become false or 0 in a field that is not optional.
 func (m *shapeMaker) object(t reflect.Type) schema {
-	properties, required := schema{}, []string{}
+	properties := schema{}
 	for _, f := range jsonFields(t) {
 		if f.dropped {
 			continue
@@ -121,17 +140,19 @@ func (m *shapeMaker) object(t reflect.Type) schema {
 		if f.quoted {
 			s = schema{"type": "string", "contentSchema": s}
 		}
-		if k := f.Type.Kind(); f.omitEmpty || f.omitZero || f.behindPointer || k == reflect.Pointer || k == reflect.Interface {
+		if f.optional() {
 			s = orNull(s)
-		} else {
-			required = append(required, f.member)
+		} else if s["type"] == "string" && !f.quoted {
+			s["type"] = []string{"string", "null"}
+		} else if s["$ref"] != nil || s["type"] == "object" {
+			s = schema{"anyOf": []schema{s, {"type": "null"}}}
 		}
 		properties[f.member] = s
 	}
 	if len(properties) == 0 {
 		return schema{"type": "object"}
 	}
-	return schema{"type": "object", "properties": properties, "required": required, "ignoreCase": true}
+	return schema{"type": "object", "properties": properties, "ignoreCase": true}
 }
 
 // orNull returns a schema that also accepts null. Null comes first, so that it is the example.

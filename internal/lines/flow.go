@@ -176,7 +176,7 @@ func (r *run) ask(ctx context.Context, m *Message) *Message {
 	if err != nil {
 		return done(m.N, nil, err)
 	}
-	q, err := r.try.Ask(ctx, m.Name, m.Input, expected, m.Within.Duration())
+	q, err := r.try.Ask(ctx, m.Name, m.Input, expected, m.Within.deadline())
 	if err != nil {
 		return done(m.N, nil, err)
 	}

@@ -60,7 +60,11 @@ func (l *link) hello(m *Message) error {
 		l.abilities = m.Can
 	}
 	h := Hosting{SDK: m.SDK, Version: m.Build, Schema: inputSchemas(m.Types), Drain: func(grace time.Duration) {
-		l.send(&Message{Op: "drain", Rest: Rest{Within: Seconds(grace.Seconds())}})
+		drain := &Message{Op: "drain"}
+		if grace != 0 {
+			drain.Within = new(Within(grace.Seconds()))
+		}
+		l.send(drain)
 	}}
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
 		if l.hosted[name] {

@@ -55,7 +55,7 @@ type Rest struct {
 	After   *Seconds  `json:"after,omitempty"`
 	At      time.Time `json:"at,omitzero"`
 	Every   Seconds   `json:"every,omitempty"`
-	Within  Seconds   `json:"within,omitempty"`
+	Within  *Within   `json:"within,omitempty"`
 	Cron    string    `json:"cron,omitempty"`
 	Zone    string    `json:"zone,omitempty"`
 	Misfire string    `json:"misfire,omitempty"`
@@ -105,6 +105,25 @@ type Seconds float64
 // Duration returns s, within 0 and 200 years.
 func (s Seconds) Duration() time.Duration {
 	return time.Duration(min(max(s, 0), 200*365*86400) * Seconds(time.Second))
+}
+
+// Within is the member within, whose absence differs from 0.
+type Within Seconds
+
+// Duration returns w as Seconds.Duration does, and 0 if it is absent.
+func (w *Within) Duration() time.Duration {
+	if w == nil {
+		return 0
+	}
+	return Seconds(*w).Duration()
+}
+
+// deadline returns the time until a question or an invocation expires. It is 0, for never, only if w is absent.
+func (w *Within) deadline() time.Duration {
+	if w == nil {
+		return 0
+	}
+	return max(w.Duration(), 1)
 }
 
 // Limit is an engine.Limit on the wire.

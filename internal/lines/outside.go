@@ -171,7 +171,7 @@ func (m *Message) request() (call dispatch.Call, err error) {
 	} else {
 		call, err = m.call()
 	}
-	call.Key, call.Tracked, call.Within = m.Key, m.Op == "start", m.Within.Duration()
+	call.Key, call.Tracked, call.Within = m.Key, m.Op == "start", m.Within.deadline()
 	if m.Op != "call" {
 		call.NotBefore = m.due()
 	}

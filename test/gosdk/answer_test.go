@@ -59,7 +59,7 @@ func TestAnswerByLink(t *testing.T) {
 		{"GET", "/answers/0-0", "", 404, "no question"},
 		{"PUT", link, "", 405, ""},
 		{"POST", link, `{"okk":true}`, 400, "okk: there is no such member"},
-		{"POST", link, `{"by":"ann"}`, 400, "ok: it is missing"},
+		{"POST", link, `{}`, 400, "want at least 1 members"},
 		{"POST", link, `{"ok":true,"cents":12.50}`, 400, "cents: want an integer or null, not 12.50"},
 		{"POST", link, "answer=" + url.QueryEscape(`{"ok":true,"by":"ann"}`), 200, "is recorded"},
 		{"POST", link, `{ "ok": true, "by": "ann" }`, 204, ""},

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"math/big"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -319,5 +320,17 @@ func TestServerSentEvents(t *testing.T) {
 	_, bad := first("nonsense")
 	if want := `{"kind":"entry","cursor":"","position":1,"value":"a\nb"} {"kind":"entry","cursor":"","position":2,"value":""} {"code":"bad_payload"}`; one+" "+two+" "+bad != want {
 		t.Error(one, two, bad)
+	}
+}
+
+func TestServerSentEventsShowABigInt(t *testing.T) {
+	t.Parallel()
+	type balance struct{ Wei big.Int }
+	w, v := httptest.NewRecorder(), balance{*big.NewInt(12)}
+	must(t, pawl.SSE(w, func(yield func(any, error) bool) {
+		_ = yield(v, nil) && yield(pawl.Update[balance]{Form: pawl.UpdateEntry, Value: v}, nil)
+	}))
+	if strings.Count(w.Body.String(), `{"Wei":12}`) != 2 {
+		t.Error(w.Body)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -56,14 +57,19 @@ func (c *Cancel) check() error {
 	return nil
 }
 
-// within reads the time until the deadline of an invocation; zero for none.
+// within reads the time until the deadline of an invocation; zero for none. A text of 0 or less is a
+// deadline that passes at once.
 func within(text string) (time.Duration, error) {
 	if text == "" {
 		return 0, nil
 	}
-	d, err := duration(text)
-	if err != nil || d == 0 {
-		return 0, problem(CodeBadRequest, "within=%s: use a duration above zero, such as 90s or 1h", text)
+	unsigned, past := strings.CutPrefix(text, "-")
+	d, err := duration(unsigned)
+	switch {
+	case err != nil:
+		return 0, problem(CodeBadRequest, "within=%s: use a duration, such as 90s or 1h", text)
+	case past || d == 0:
+		return time.Nanosecond, nil
 	}
 	return d, nil
 }

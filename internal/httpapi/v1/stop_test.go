@@ -62,8 +62,8 @@ func TestDeadlinesOverREST(t *testing.T) {
 	t.Parallel()
 	do := boxes(t)
 	do(204, "POST", "/v1/actors/Box/a/pause", "")
-	for _, bad := range []string{"0", "-1s", "soon"} {
-		do(400, "POST", "/v1/actors/Box/a/call/Add?within="+bad, "1")
+	for within, status := range map[string]int{"0": 409, "-1s": 409, "soon": 400, "-": 400} {
+		do(status, "POST", "/v1/actors/Box/a/call/Add?within="+within, "1")
 	}
 	do(409, "POST", "/v1/actors/Box/a/call/Add?within=10ms", "1")
 	do(409, "POST", "/v1/invocations", `{"type": "Box", "id": "a", "method": "Add", "input": 1, "within": "10ms"}`)

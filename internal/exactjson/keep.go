@@ -1,0 +1,161 @@
+package exactjson
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+)
+
+// ErrElementsChanged is the error of [Keep] for an array whose elements it cannot tell apart.
+var ErrElementsChanged = errors.New("several neighbouring elements of a list have changed, so it is unknown which element the member belongs to")
+
+// Keep returns next with the members of recorded that a type lacks. known is recorded after it was
+// decoded into that type and encoded again, and next is a later value of the type. All are valid JSON.
+//
+// A member stays with its object, and goes when that is removed. An element of an array is recognized
+// if it is unchanged, or if it is the only changed one between unchanged ones.
+func Keep(recorded, known, next []byte) ([]byte, error) {
+	if bytes.Equal(recorded, known) {
+		return next, nil
+	}
+	switch kind := kindOf(recorded); {
+	case kind != kindOf(known) || kind != kindOf(next):
+		return next, nil
+	case kind == '{':
+		return keepMembers(membersOf(recorded), membersOf(known), membersOf(next))
+	case kind == '[':
+		return keepElements(elementsOf(recorded), elementsOf(known), elementsOf(next))
+	}
+	return next, nil
+}
+
+func kindOf(text []byte) byte {
+	if text = bytes.TrimSpace(text); len(text) == 0 {
+		return 0
+	}
+	return text[0]
+}
+
+// object holds the members of a JSON object in their order.
+type object struct {
+	names  []string
+	values map[string]json.RawMessage
+	folded map[string]json.RawMessage // by names in lower case
+}
+
+func membersOf(text []byte) object {
+	o := object{values: map[string]json.RawMessage{}, folded: map[string]json.RawMessage{}}
+	d := json.NewDecoder(bytes.NewReader(text))
+	_, _ = d.Token() // the opening brace
+	for d.More() {
+		token, _ := d.Token()
+		name, _ := token.(string)
+		var value json.RawMessage
+		if d.Decode(&value) != nil {
+			break
+		}
+		o.names, o.values[name], o.folded[strings.ToLower(name)] = append(o.names, name), value, value
+	}
+	return o
+}
+
+// get returns the value of a member, or nil. Like encoding/json, it falls back to a name in another case.
+func (o object) get(name string) []byte {
+	if value, exact := o.values[name]; exact {
+		return value
+	}
+	return o.folded[strings.ToLower(name)]
+}
+
+func keepMembers(recorded, known, next object) ([]byte, error) {
+	var members [][]byte
+	add := func(name string, value []byte) {
+		key, _ := json.Marshal(name) // a string always encodes
+		members = append(members, slices.Concat(key, []byte(":"), value))
+	}
+	for _, name := range next.names {
+		value, err := Keep(recorded.get(name), known.values[name], next.values[name])
+		if err != nil {
+			return nil, err
+		}
+		add(name, value)
+	}
+	for _, name := range recorded.names {
+		if known.get(name) == nil && next.get(name) == nil {
+			add(name, recorded.values[name])
+		}
+	}
+	return enclosed("{", members, "}"), nil
+}
+
+func elementsOf(text []byte) [][]byte {
+	var raw []json.RawMessage
+	_ = json.Unmarshal(text, &raw) // it is a valid array
+	elements := make([][]byte, len(raw))
+	for i := range raw {
+		elements[i] = raw[i]
+	}
+	return elements
+}
+
+func keepElements(recorded, known, next [][]byte) ([]byte, error) {
+	if len(recorded) != len(known) { // the type's own decoder has changed the array
+		return enclosed("[", next, "]"), nil
+	}
+	unmatched := map[string][]int{}
+	for i, text := range known {
+		unmatched[string(text)] = append(unmatched[string(text)], i)
+	}
+	// added holds the indexes of new or changed elements, by the index in known behind the last unchanged one.
+	stays, added, gap := make([]bool, len(known)), map[int][]int{}, 0
+	for j, text := range next {
+		if same := unmatched[string(text)]; len(same) > 0 {
+			unmatched[string(text)], next[j], stays[same[0]], gap = same[1:], recorded[same[0]], true, same[0]+1
+		} else {
+			added[gap] = append(added[gap], j)
+		}
+	}
+	for from, changed := range added {
+		to := from
+		for to < len(known) && !stays[to] {
+			to++
+		}
+		if to-from == 1 && len(changed) == 1 {
+			var err error
+			if next[changed[0]], err = Keep(recorded[from], known[from], next[changed[0]]); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		for i := from; i < to; i++ {
+			if lacks(recorded[i], known[i]) {
+				return nil, ErrElementsChanged
+			}
+		}
+	}
+	return enclosed("[", next, "]"), nil
+}
+
+// lacks reports whether recorded has a member, at any depth, that known has not.
+func lacks(recorded, known []byte) bool {
+	switch kind := kindOf(recorded); {
+	case kind != kindOf(known):
+	case kind == '{':
+		r, k := membersOf(recorded), membersOf(known)
+		return slices.ContainsFunc(r.names, func(name string) bool { return k.get(name) == nil || lacks(r.values[name], k.get(name)) })
+	case kind == '[':
+		r, k := elementsOf(recorded), elementsOf(known)
+		for i := range min(len(r), len(k)) {
+			if lacks(r[i], k[i]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func enclosed(open string, parts [][]byte, closing string) []byte {
+	return slices.Concat([]byte(open), bytes.Join(parts, []byte(",")), []byte(closing))
+}
