@@ -71,3 +71,14 @@ func testJars(t *testing.T, packages string) {
 	dev.Apply(system.Terminate)
 	dev.Wait()
 }
+
+func TestSpringBeansAreNoState(t *testing.T) {
+	t.Parallel()
+	libraries := rig.Maven(t, "java/spring")
+	rig.Java(t, "java/spring/src", libraries)
+	jvm := rig.Java(t, "java/spring/test", libraries, filepath.Join(rig.Root(t), "sdk/java/spring/src", spawn.Classes))
+	got := run(t, "", []string{"PAWL_BIN=" + rig.Pawl(t), "PAWL_ENGINE=" + t.TempDir()}, append(jvm, "billing.Billing")...)
+	if got != "bad_payload old old old old 9 []\nbad_payload new new new new 8 []\n" {
+		t.Errorf("the program prints\n%s", got)
+	}
+}

@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +79,34 @@ class MoneyTest {
   void theRefusalOfAFirstTryIsCertain() {
     var ended = fails(Payment.class, undo -> act("charge", key -> { throw new Declined("402"); }, undo));
     assertEquals(List.of(false, 0), List.of(outcomeUnknown(ended.error), ended.refunds));
+  }
+
+  @Test
+  void aRefusalAndARetryMeanTheSameInTheExceptionOfAFuture() {
+    var tries = new AtomicInteger();
+    var ended = fails(Payment.class, undo -> act("charge", key -> {
+      if (tries.incrementAndGet() == 1) CompletableFuture.failedFuture(new Retry("503", Duration.ZERO)).get();
+      CompletableFuture.failedFuture(new Declined("402")).join();
+    }, undo));
+    assertEquals(List.of("Declined", 2, true), List.of(ended.error.code(), tries.get(), outcomeUnknown(new CompletionException(ended.error))));
+    ended = fails(Payment.class, undo -> act("charge", key -> CompletableFuture.failedFuture(new Declined("402")).get(), undo));
+    assertEquals(List.of("Declined", 0), List.of(ended.error.code(), ended.refunds));
+    ended = fails(HeldPayment.class, undo -> {
+      act("charge", key -> {}, undo);
+      CompletableFuture.failedFuture(current().get().attempt() == 1 ? new Retry("busy", Duration.ZERO) : new Declined("sold out")).join();
+    });
+    assertEquals(List.of("Declined", 1), List.of(ended.error.code(), ended.refunds));
+  }
+
+  @Test
+  void aStrayInterruptIsAFailedTry() {
+    var tries = new AtomicInteger();
+    var ended = fails(Payment.class, undo -> act("write", String.class, key -> {
+      if (tries.incrementAndGet() == 1) throw new InterruptedException();
+      Thread.currentThread().interrupt();
+      return "half of the text";
+    }, undo, new Backoff().attempts(2).first(Duration.ofMillis(1))));
+    assertEquals(List.of(2, true, 1), List.of(tries.get(), outcomeUnknown(ended.error), ended.refunds));
   }
 
   @Test

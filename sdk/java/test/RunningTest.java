@@ -17,8 +17,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.*;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
@@ -42,10 +42,8 @@ class RunningTest {
 
     public void handOff() {
       items.add(1);
-      CompletableFuture.runAsync(() -> act("a", key -> {}));
+      CompletableFuture.runAsync(() -> act("a", key -> items.add(2))).exceptionally(e -> null).join();
     }
-
-    public int compute() { return CompletableFuture.supplyAsync(() -> 7).join(); }
   }
 
   static Ref<Case> of(String id) {
@@ -56,11 +54,6 @@ class RunningTest {
     String name = UUID.randomUUID().toString();
     SCRIPTS.put(name, script);
     return of(id).target(Case::run, name);
-  }
-
-  static void fails(String pattern, Executable code) {
-    String message = assertThrows(PawlError.class, code).getMessage();
-    assertTrue(message.matches(".*" + pattern + ".*"), message);
   }
 
   @BeforeAll
@@ -81,21 +74,54 @@ class RunningTest {
     assertEquals(List.of(), of("down 0").call(Case::peek));
   }
 
-  @Test
-  void aMethodThatEndsWithWorkOpenFailsAndSaysWhere() throws Exception {
-    for (int i = 0; i < 2; i++) fails("act is used on another thread \\(RunningTest.java:\\d+\\)", () -> of("open").call(Case::handOff));
-    inside("open", self -> of("begun").target(Case::push, 1).go() == null).call(); // the engine waits for it
-    assertEquals(List.of(1), of("begun").call(Case::peek));
-    assertEquals(List.of(), of("open").call(Case::peek));
-    assertEquals(7, of("open").call(Case::compute));
+  /** Returns what Pawl logs while code runs. */
+  static String logged(Block<Exception> code) throws Exception {
+    var said = new StringBuffer();
+    var logger = Logger.getLogger("pawl");
+    logger.setFilter(line -> said.append(line.getMessage()).isEmpty());
+    try {
+      code.run();
+    } finally {
+      logger.setFilter(null);
+    }
+    return said.toString();
+  }
+
+  static void failsAnExploration(String text, Block<?> scenario) {
+    String report = assertThrows(AssertionError.class, () -> Exploration.of(Case.class).failures(0).explore(scenario)).getMessage();
+    assertTrue(report.contains(text), report);
   }
 
   @Test
-  void anActionCannotChangeAField() {
+  void aMethodEndsAfterItsOpenCall() throws Exception {
+    inside("open", self -> of("begun").target(Case::push, 1).go() == null).call();
+    assertEquals(List.of(1), of("begun").call(Case::peek));
+  }
+
+  @Test
+  void aSwallowedMisuseIsLoggedAndFailsAnExploration() throws Exception {
+    String said = logged(() -> of("handing").call(Case::handOff));
+    assertTrue(said.matches("act works only in a method of an actor, on its thread \\(RunningTest.java:\\d+\\)"), said);
+    assertEquals(List.of(1), of("handing").call(Case::peek));
+    failsAnExploration("on its thread", () -> of("handing").call(Case::handOff));
+    said = logged(inside("nesting", self -> act("model", String.class, key -> assertThrows(PawlError.class, () -> act("tool", k -> {})).code()))::call);
+    assertTrue(said.contains("act is used inside the action \"model\""), said);
+  }
+
+  @Test
+  void anActionThatChangesAFieldIsLoggedAndFailsAnExploration() throws Exception {
     Script pushing = self -> act("a", Boolean.class, key -> self.push(1));
-    fails("the action \"a\" changes Case.items", inside("acting", pushing)::call);
-    fails("the action \"a\" changes Case.items", inside("acting", self -> assertThrows(PawlError.class, () -> pushing.run(self)).code())::call);
-    assertEquals(List.of(), of("acting").call(Case::peek));
+    assertTrue(logged(inside("acting", pushing)::call).contains("the action \"a\" changes Case.items"));
+    assertEquals(List.of(1), of("acting").call(Case::peek));
+    failsAnExploration("changes Case.items", inside("acting", self -> assertThrows(PawlError.class, () -> pushing.run(self)).code())::call);
+  }
+
+  @Test
+  void aQuestionWithoutTimeExpiresAtOnce() {
+    for (var within : List.of(Duration.ZERO, Duration.ofDays(-1))) {
+      var asking = inside("late", self -> ask("ok", Boolean.class, null, within).await()).within(Duration.ofSeconds(30));
+      assertEquals("expired", assertThrows(PawlError.class, asking::call).code());
+    }
   }
 
   @Test

@@ -26,7 +26,7 @@ final class Actions {
     if (policy != DEFAULT) begin.with("backoff", policy.members);
     if (!limits.isEmpty()) begin.with("under", limits.get(0).members);
     if (limits.size() > 1) begin.with("also", limits.stream().skip(1).map(l -> l.members).toList());
-    Message reply = Context.request(begin).await();
+    Message reply = open(begin);
     while (reply.has("key")) {
       String key = reply.text("key");
       var ofTry = inside.inTurn(reply.number("turn"));
@@ -34,8 +34,11 @@ final class Actions {
       T value = null;
       try {
         value = run.instance.guard.watch(run, name, () -> ofTry.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> run.interruptible(() -> policy.timed(run, () -> code.run(key))))));
-      } catch (Throwable e) {
-        if (e instanceof Retry || policy.selects(e)) end.with(Errors.ending(e, null)).with("retry", true);
+        if (strayInterrupt(run)) throw new InterruptedException("the thread was interrupted, so the result may be incomplete");
+      } catch (Throwable thrown) {
+        Throwable e = Errors.unwrapped(thrown, null);
+        if (strayInterrupt(run) || e instanceof InterruptedException && !run.interrupted) end.with(Errors.again(e));
+        else if (e instanceof Retry || policy.selects(thrown)) end.with(Errors.ending(e, null)).with("retry", true);
         else if (Network.caused(e)) end.with(Errors.again(e));
         else throw failed(run, end, e);
       }
@@ -45,6 +48,20 @@ final class Actions {
     }
     Message last = reply;
     return convert(name, () -> result.read(path, last.get("value")));
+  }
+
+  /** Clears and reports an interrupt that is not Pawl's. Those of a cancel and a time-out end with the code of the action. */
+  private static boolean strayInterrupt(Run run) {
+    return !run.over && Thread.interrupted();
+  }
+
+  /** Sends the request that begins an action. */
+  private static Message open(Message act) {
+    try {
+      return Context.request(act).await();
+    } catch (PawlError e) {
+      throw e.code().equals("key_reused") ? Misuse.refused(e) : e;
+    }
   }
 
   /** Encodes or decodes the result of an action. An error parks the invocation, since the action has happened. */

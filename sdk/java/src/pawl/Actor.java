@@ -1,13 +1,18 @@
 package pawl;
 
 /**
- * The base of actors. Fields are durable state, and transient ones are memory. Public methods have at most one
+ * The base of actors. Fields are durable state, except transient ones and injected beans. Public methods have at most one
  * parameter, and run one at a time. An abstract subclass describes a type that another process hosts.
  */
 public abstract class Actor {
   /** Makes the objects of actors, for classes whose constructors have parameters. It must return a new one each time. */
   public interface Factory {
     Actor make(Class<? extends Actor> type) throws Exception;
+
+    /** Reports whether the first value of a field is a service that this factory has injected. Such a field is not state. */
+    default boolean isService(Object value) {
+      return false;
+    }
 
     /** Uses the constructor without parameters. */
     Factory PLAIN = type -> {

@@ -46,7 +46,11 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
     if (run.has("answers") != (wrapper == List.class)) throw new PawlError("bad_payload", name() + " must take a List<Result<...>> if, and only if, it continues after onAll");
     if (wrapper == List.class) return run.<List<Message>>get("answers").stream().map(one -> result(one, "value")).toList();
     if (wrapper == Result.class) return result(run, "input");
-    if (run.has("error")) return new Answer<>(null, (Failure) Errors.exception(run.get("error"), null));
+    if (run.has("error")) {
+      var error = (Failure) Errors.exception(run.get("error"), null);
+      if (wrapper == null) throw error;
+      return new Answer<>(null, error);
+    }
     Object value = input.read("input", run.get("input"));
     return wrapper == Answer.class ? new Answer<>(value, null) : value;
   }

@@ -45,7 +45,7 @@ final class AnswerSchema {
   private static final ClassValue<Json> BY_CLASS = new ClassValue<>() {
     @Override
     protected Json computeValue(Class<?> c) {
-      return whole(Shape.of(c));
+      return ofAnswer(Shape.of(c));
     }
   };
 
@@ -59,18 +59,24 @@ final class AnswerSchema {
     return BY_CLASS.get(type);
   }
 
+  /** An answer may leave members out. That of a record with a primitive component needs at least one, or it would be a "no". */
+  static Json ofAnswer(Shape shape) {
+    boolean needsMember = shape.raw().isRecord() && !Jackson.converts(shape.raw()) && shape.fields().stream().anyMatch(f -> f.getType().isPrimitive());
+    return whole(shape, new Message().with("minProperties", needsMember ? 1 : null));
+  }
+
   /** Returns the schemas of the inputs of a type's methods, for the forms of the console. */
   static Message inputs(ActorType type) {
     var all = new Message();
     type.methods.forEach((name, m) -> {
-      if (m.input() != null && m.wrapper() == null) all.with(name, whole(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0])));
+      if (m.input() != null && m.wrapper() == null) all.with(name, whole(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0]), new Message()));
     });
     return all;
   }
 
-  private static Json whole(Shape shape) {
+  private static Json whole(Shape shape, Message top) {
     var schema = new AnswerSchema();
-    var top = new Message().with(schema.of(shape));
+    top.with(schema.of(shape));
     return top.members().isEmpty() ? null : Json.of(top.with("$defs", schema.names.isEmpty() ? null : schema.definitions));
   }
 
@@ -106,7 +112,7 @@ final class AnswerSchema {
     if (Modifier.isAbstract(type.getModifiers())) {
       var kinds = Structs.family(type).filter(c -> !Modifier.isAbstract(c.getModifiers())).distinct().map(c -> {
         var tag = new Message().with(Structs.TAG, new Message().with("const", Shape.nameOf(c)));
-        return struct(Shape.of(c), tag);
+        return struct(shape.subtype(c), tag);
       });
       return defined(shape, () -> new Message().with("anyOf", kinds.toList()));
     }
@@ -119,13 +125,10 @@ final class AnswerSchema {
     return new Message().with("$ref", "#/$defs/" + names.get(shape));
   }
 
-  /** The given properties are required, and so are the primitive components of a record, which have no default. */
+  /** The given properties are required. */
   private Message struct(Shape shape, Message properties) {
     var required = new ArrayList<>(properties.members().keySet());
-    for (var field : shape.fields()) {
-      properties.with(field.getName(), part(shape.resolve(field.getGenericType())));
-      if (shape.raw().isRecord() && field.getType().isPrimitive()) required.add(field.getName());
-    }
+    for (var field : shape.fields()) properties.with(field.getName(), part(shape.resolve(field.getGenericType())));
     return typed("object").with("properties", properties).with("required", required);
   }
 }

@@ -3,6 +3,8 @@ package pawl;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -61,10 +63,10 @@ public final class Backoff implements ActOption {
     return new Message().with(members).with(name, d);
   }
 
-  /** An error of the predicate selects nothing. */
+  /** The exception of a future is also selected by its cause. An error of the predicate selects nothing. */
   boolean selects(Throwable e) {
     try {
-      return on.test(e);
+      return on.test(e) || (e instanceof CompletionException || e instanceof ExecutionException) && e.getCause() != null && selects(e.getCause());
     } catch (RuntimeException mistake) {
       return false;
     }

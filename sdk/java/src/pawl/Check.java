@@ -16,12 +16,18 @@ final class Check {
   private Check() {}
 
   static List<String> of(Collection<Class<? extends Actor>> classes, List<String> ignore) {
-    return misfits(App.link(), classes.stream().map(Layout::new).toList(), ignore, Message.of("check"));
+    Link link = App.link();
+    return misfits(link, classes.stream().map(link::layoutOf).toList(), ignore, Message.of("check"));
+  }
+
+  /** Returns the names in PAWL_CHECK_IGNORE. */
+  static List<String> changedOnPurpose() {
+    return Stream.of(System.getenv().getOrDefault("PAWL_CHECK_IGNORE", "").split("[\\s,]+")).filter(name -> !name.isEmpty()).toList();
   }
 
   /** Logs the misfits of types that a link has begun to host. After a second it goes on in the background. */
   static void warn(Link link, List<? extends Layout> hosted) {
-    var ignore = Stream.of(System.getenv().getOrDefault("PAWL_CHECK_IGNORE", "").split("[\\s,]+")).filter(name -> !name.isEmpty()).toList();
+    var ignore = changedOnPurpose();
     if (hosted.isEmpty() || ignore.contains("*")) return;
     var thread = new Thread(() -> {
       try {
@@ -60,9 +66,9 @@ final class Check {
   private static void decodeStrictly(Layout layout, Sample sample) {
     String path = Objects.requireNonNullElse(sample.field, "input");
     Codec codec = sample.field == null ? layout.type.named(sample.method).input() : codecOfField(layout, sample);
-    Json kept = codec == null ? Json.of(Map.of()) : codec.writeUncompared(path, codec.read(path, sample.value));
+    Json kept = codec == null ? Json.of(Map.of()) : codec.recode(path, sample.value);
     if (sample.value == null) return;
-    Difference.lost(path, sample.value.tree(), kept.tree(), member -> {
+    UnknownMembers.find(path, sample.value.tree(), kept.tree(), member -> {
       throw new PawlError("bad_state", member + " would be lost");
     });
   }

@@ -76,6 +76,11 @@ final class Codec {
     }
   }
 
+  /** Returns a recorded value as this type writes it. */
+  Json recode(String path, Json recorded) {
+    return writeUncompared(path, read(path, recorded));
+  }
+
   /** Encodes a value that has no declared type, by the classes of its parts. */
   static Json loose(String path, Object value) {
     return text(path, () -> byClass(value), false);

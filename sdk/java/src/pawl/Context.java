@@ -34,7 +34,7 @@ record Context(Run run, Map<String, String> labels, String action, long turn) {
   static Run maybeRunning(String use) {
     var c = get();
     if (c.action != null) {
-      throw new PawlError("read_only", use + " is used inside the action \"" + c.action + "\", which a later attempt may skip: move it behind the action");
+      throw Misuse.refused(new PawlError("read_only", use + " is used inside the action \"" + c.action + "\", which a later attempt may skip: move it behind the action"));
     }
     if (c.run != null) c.run.check();
     return c.run;
@@ -43,9 +43,11 @@ record Context(Run run, Map<String, String> labels, String action, long turn) {
   static Run running(String use) {
     Run run = maybeRunning(use);
     if (run != null) return run;
-    Handoff.blame(use);
     String advice = use.equals("tell") || use.equals("once") ? ": elsewhere use target(method, input).start(key)" : "";
-    throw new PawlError("not_in_method", use + " works only in a method of an actor, on its thread" + advice);
+    var error = Misuse.refused(new PawlError("not_in_method", use + " works only in a method of an actor, on its thread" + advice));
+    var exploring = App.exploring;
+    if (exploring != null) exploring.strayed(error);
+    throw error;
   }
 
   /** Throws if the engine lacks an ability. */

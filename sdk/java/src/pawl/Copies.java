@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** The values of PawlMaps that one run holds. They are copies, so a method that changes one and does not put it again fails. */
+/** The values of PawlMaps that one run holds. They are copies, so the change of one is lost unless the method puts it again. */
 final class Copies {
   /** So many unchanged copies are watched, so that an iteration needs no more memory than a few pages. */
   private static final int WATCHED = 1024;
@@ -45,10 +45,12 @@ final class Copies {
     }
   }
 
-  /** Throws if a copy has changed after the last write of its entry. */
-  synchronized void check() {
+  /** Reports the copies that have changed after the last write of their entries. */
+  synchronized void check(Run run) {
     for (var copy : all.values()) {
-      if (lost(copy)) throw new PawlError("bad_payload", copy.map + "[" + copy.key + "] is a copy, and its change would be lost: put it again, or change a copy of your own");
+      if (!lost(copy)) continue;
+      Misuse.suspected(run, run + copy.map, new PawlError("bad_payload",
+          copy.map + "[" + copy.key + "] is a copy, and its change is not recorded: put it again, or change a copy of your own"));
     }
   }
 }

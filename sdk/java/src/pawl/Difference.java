@@ -11,16 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Finds the parts of a value that would not come back. */
 final class Difference {
   /** Whether an encoder that runs foreign code reads its result back, and compares it with the value. */
   static final ThreadLocal<Boolean> COMPARING = ThreadLocal.withInitial(() -> true);
-
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
   private Difference() {}
 
@@ -87,26 +83,5 @@ final class Difference {
 
   private static Mismatch changed(Object back) {
     return new Mismatch(" would come back as %.60s: let Jackson write and read it, as with @JsonProperty, or make it transient".formatted(back));
-  }
-
-  /** Passes on the path of each member of a recorded tree that is missing after that was decoded and encoded. */
-  static void lost(String path, Object recorded, Object kept, Consumer<String> found) {
-    if (recorded instanceof Map<?, ?> before && kept instanceof Map<?, ?> after) {
-      before.forEach((name, member) -> {
-        if (after.containsKey(name)) lost(path + "." + name, member, after.get(name), found);
-        else found.accept(path + "." + name);
-      });
-    } else if (recorded instanceof List<?> before && kept instanceof List<?> after) {
-      for (int i = 0; i < Math.min(before.size(), after.size()); i++) lost(path + "[" + i + "]", before.get(i), after.get(i), found);
-    }
-  }
-
-  /** Logs the members of a field's recorded value that its type lacks, once for each name. */
-  static void warnOfLost(String field, String id, Json recorded, Json kept) {
-    if (recorded == null || recorded.equals(kept)) return;
-    lost(field, recorded.tree(), kept.tree(), path -> {
-      if (WARNED.size() >= 1000 || !WARNED.add(field + path.substring(path.lastIndexOf('.')))) return;
-      Log.warn(path + " is recorded for the actor \"" + id + "\", but its type lacks that member: the next write of the value erases it");
-    });
   }
 }

@@ -9,6 +9,8 @@ import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 
 /** Converts exceptions to the errors of the protocol, and back. */
@@ -41,6 +43,14 @@ final class Errors {
     if (unknown) DOUBTED.add(e);
     else DOUBTED.remove(e);
     return e;
+  }
+
+  /** Returns the cause of a future's exception if that means something to Pawl, and otherwise the exception. The method may be null. */
+  static Throwable unwrapped(Throwable e, ActorMethod method) {
+    Throwable cause = e;
+    while ((cause instanceof CompletionException || cause instanceof ExecutionException) && cause.getCause() != null) cause = cause.getCause();
+    boolean known = cause instanceof Failure || cause instanceof Retry || cause instanceof InterruptedException || method != null && method.declared(cause) != null;
+    return known ? cause : e;
   }
 
   /** Returns the members of an end for an exception. The method may be null. */

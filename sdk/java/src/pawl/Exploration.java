@@ -70,7 +70,7 @@ public final class Exploration {
    */
   public Report explore(Pawl.Block<?> scenario) {
     var link = new ExploringLink(flags);
-    link.host(classes.stream().map(c -> new Hosted(c, factory)).toList());
+    link.host(classes.stream().map(c -> Hosted.of(c, factory)).toList());
     synchronized (Exploration.class) {
       App.exploring = link;
       try {

@@ -20,6 +20,7 @@ final class ExploringLink extends Link {
   private int scenarios; // begun, and without a verdict
   private Thread playing; // while the scenario runs
   private boolean reported;
+  private PawlError stray; // a misuse on a thread that is neither the scenario nor a method
 
   ExploringLink(List<String> flags) {
     super(() -> Dialer.child(flags, Map.of()), new Options());
@@ -34,6 +35,7 @@ final class ExploringLink extends Link {
       var verdict = Message.of("verdict");
       try {
         if (plays()) scenario.run();
+        failIfStrayed();
       } catch (Throwable e) {
         thrown = e;
         verdict.with("error", new Message().with("message", e.getClass().getSimpleName() + ": " + e.getMessage())).with("where", where(e));
@@ -52,7 +54,17 @@ final class ExploringLink extends Link {
 
   private synchronized boolean plays() {
     playing = Thread.currentThread();
+    stray = null;
     return !reported;
+  }
+
+  /** Fails the scenario after a misuse on another thread, whose future may swallow the error. */
+  synchronized void strayed(PawlError error) {
+    if (Thread.currentThread() != playing) stray = error;
+  }
+
+  private synchronized void failIfStrayed() {
+    if (stray != null) throw stray;
   }
 
   /** Interrupts a scenario that has not ended, since it may wait for something other than Pawl. */

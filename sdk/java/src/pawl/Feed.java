@@ -37,7 +37,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
   }
 
   static <V> Feed<Update<V>> follow(Ref<?> of, String name, Class<V> entries, String after) {
-    var log = new Layout(of.type()).logs.stream().filter(cell -> cell.field().getName().equals(name)).findFirst()
+    var log = new Layout(of.type(), field -> field.getType() != PawlLog.class).logs.stream().filter(cell -> cell.field().getName().equals(name)).findFirst()
         .orElseThrow(() -> new PawlError("bad_method", of.type().getSimpleName() + " has no PawlLog " + name));
     if (!entries.isAssignableFrom(log.entry().type)) throw new PawlError("bad_method", "the entries of " + name + " are " + log.entry().type.getName());
     var was = log.field().getAnnotation(Was.class);

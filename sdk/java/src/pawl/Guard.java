@@ -1,17 +1,13 @@
 package pawl;
 
 import java.util.Arrays;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Only methods may change fields. Other changes are found by comparing: around the code of an action, and before a
  * method begins. The turn of the actor is held for all of this.
  */
 final class Guard {
-  private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
-
   private final Instance instance;
   private int runs;
   private long begun;
@@ -33,14 +29,14 @@ final class Guard {
     if (name == null) return;
     instance.rollBack();
     String field = instance.hosted.type.name + "." + name;
-    if (LOGGED.add(field)) Log.warn(field + " was changed while no method ran. Such changes are dropped: change it in a method, and use later for a timer");
+    Misuse.logOnce(field, field + " was changed while no method ran. Such changes are dropped: change it in a method, and use later for a timer");
   }
 
   void leave() {
     runs--;
   }
 
-  /** Runs the code of an action, and throws if it has changed a field. */
+  /** Runs the code of an action, and reports if it has changed a field. The change counts as one of the method. */
   <T> T watch(Run run, String action, Callable<T> code) {
     Json[] before = texts();
     long alone = begun;
@@ -50,8 +46,9 @@ final class Guard {
       Json[] after = before == null || begun != alone ? null : texts();
       int i = after == null ? -1 : Arrays.mismatch(before, after);
       if (i >= 0) {
-        throw run.mistake = new PawlError("read_only", "the action \"" + action + "\" changes " + instance.hosted.cells.get(i).path()
-            + ", and a later attempt may skip it: return the value, and assign it behind the action");
+        String field = instance.hosted.cells.get(i).path();
+        Misuse.suspected(run, field, new PawlError("read_only", "the action \"" + action + "\" changes " + field
+            + ", and a later attempt may skip it: return the value, and assign it behind the action"));
       }
     }
   }

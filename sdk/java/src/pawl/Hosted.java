@@ -1,6 +1,7 @@
 package pawl;
 
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** A class that this process hosts, with the factory of its objects. */
@@ -9,28 +10,42 @@ final class Hosted extends Layout {
   final boolean deactivates; // the class has that hook, so each of its objects needs a thread at its end
   private final Actor.Factory factory;
 
-  Hosted(Class<? extends Actor> of, Actor.Factory factory) {
-    super(of);
+  static Hosted of(Class<? extends Actor> of, Actor.Factory factory) {
     if (Modifier.isAbstract(of.getModifiers())) throw new PawlError("bad_method", of.getName() + " is abstract, so it can be called but not hosted");
+    return new Hosted(of, factory, create(of, factory, "blank"));
+  }
+
+  private Hosted(Class<? extends Actor> of, Actor.Factory factory, Actor sample) {
+    super(of, field -> Unchecked.call(() -> field.get(sample) != null && factory.isService(field.get(sample))));
     this.factory = factory;
-    blank = encode(make("blank"));
+    blank = encode(sample);
     deactivates = Stream.<Class<?>>iterate(of, c -> c != Actor.class, Class::getSuperclass)
         .flatMap(c -> Stream.of(c.getDeclaredMethods())).anyMatch(m -> m.getName().equals("deactivate"));
   }
 
   Actor make(String id) {
+    Actor actor = create(type.of, factory, id);
+    for (var map : maps) Unchecked.set(map.field(), actor, new PawlMap<>(actor, map));
+    for (var log : logs) Unchecked.set(log.field(), actor, new PawlLog<>(actor, log));
+    return actor;
+  }
+
+  private static Actor create(Class<? extends Actor> of, Actor.Factory factory, String id) {
     Actor.NEXT_ID.set(id);
     try {
-      Actor actor = Unchecked.call(() -> factory.make(type.of));
-      if (actor.getClass() != type.of || !id.equals(actor.id())) {
-        throw new PawlError("bad_method", "the factory must make a new " + type.of.getName() + ", without a proxy: move annotations such as @Transactional to a service");
+      Actor actor = Unchecked.call(() -> factory.make(of));
+      if (actor.getClass() != of || !id.equals(actor.id())) {
+        throw new PawlError("bad_method", "the factory must make a new " + of.getName() + ", without a proxy: move annotations such as @Transactional to a service");
       }
-      for (var map : maps) Unchecked.set(map.field(), actor, new PawlMap<>(actor, map));
-      for (var log : logs) Unchecked.set(log.field(), actor, new PawlLog<>(actor, log));
       return actor;
     } finally {
       Actor.NEXT_ID.remove();
     }
+  }
+
+  /** Returns the values of the fields that hold services. */
+  List<Object> services(Actor actor) {
+    return services.isEmpty() ? List.of() : services.stream().map(field -> Unchecked.call(() -> field.get(actor))).toList();
   }
 
   Json[] encode(Actor actor) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,8 @@ final class Instance {
   private Json[] first, texts;
   private final Set<String> unrecorded = new HashSet<>();
   private final BitSet inexact = new BitSet(0); // the fields whose recorded values would be refused; they pass while unchanged
+  private final Map<Integer, Json> fuller = new HashMap<>(0); // the recorded values that have members which their types lack, by field
+  private List<Object> services; // as the factory has injected them
 
   Instance(Hosted hosted, String id) {
     this.hosted = hosted;
@@ -37,6 +40,7 @@ final class Instance {
   void refresh() {
     if (first == null) {
       actor = hosted.make(id);
+      services = hosted.services(actor);
       first = texts = hosted.encode(actor);
     }
     var state = incoming.get();
@@ -49,6 +53,7 @@ final class Instance {
         if (!state.containsKey(cell.name())) unrecorded.add(cell.name());
       }
       inexact.clear();
+      fuller.clear();
       var loaded = new Json[first.length];
       Arrays.setAll(loaded, i -> loaded(i, state));
       texts = loaded;
@@ -67,7 +72,7 @@ final class Instance {
       text = cell.getUncompared(actor);
       inexact.set(i);
     }
-    Difference.warnOfLost(cell.path(), id, state.get(cell.name()), text);
+    if (UnknownMembers.noted(cell.path(), id, state.get(cell.name()), text)) fuller.put(i, state.get(cell.name()));
     return text;
   }
 
@@ -93,21 +98,34 @@ final class Instance {
    * the first change, or at once if they differ from object to object.
    */
   byte[] commit(Message m) {
+    refuseReplacedServices();
     Json[] now = encode();
     var set = new Message();
     boolean due = false;
     for (int i = 0; i < now.length; i++) {
-      String name = hosted.cells.get(i).name();
+      var cell = hosted.cells.get(i);
       boolean changed = !now[i].equals(texts[i]);
-      if (!changed && !unrecorded.contains(name)) continue;
-      set.with(name, now[i]);
+      if (!changed && (cell.setting() || !unrecorded.contains(cell.name()))) continue;
+      set.with(cell.name(), fuller.containsKey(i) ? UnknownMembers.keep(cell.path(), cell.codec(), fuller.get(i), now[i]) : now[i]);
       due |= changed || !now[i].equals(hosted.blank[i]);
     }
     if (!due) return m.line();
     byte[] line = m.with("set", set).line();
     texts = now;
-    unrecorded.clear();
+    unrecorded.removeAll(set.members().keySet());
+    fuller.replaceAll((i, before) -> set.get(hosted.cells.get(i).name()) instanceof Json after ? after : before);
     return line;
+  }
+
+  /** Throws if a method has assigned a field that holds a service, since that change would be lost. It puts the service back. */
+  private void refuseReplacedServices() {
+    List<Object> now = hosted.services(actor);
+    for (int i = 0; i < now.size(); i++) {
+      if (now.get(i) == services.get(i)) continue;
+      var field = hosted.services.get(i);
+      Unchecked.set(field, actor, services.get(i));
+      throw new PawlError("bad_payload", hosted.type.name + "." + field.getName() + " holds an injected bean, and is not state: keep the new value in another field");
+    }
   }
 
   /** Undoes the changes since the last commit. Unchanged fields keep their objects, which a waiting method may use. */
@@ -116,7 +134,7 @@ final class Instance {
       for (int i = 0; texts != null && i < texts.length; i++) if (!holds(i)) hosted.cells.get(i).set(actor, texts[i]);
     } catch (RuntimeException | Error e) { // no method may go on with a part of the changes
       var state = new HashMap<String, Json>();
-      for (int i = 0; i < texts.length; i++) state.put(hosted.cells.get(i).name(), texts[i]);
+      for (int i = 0; i < texts.length; i++) state.put(hosted.cells.get(i).name(), fuller.getOrDefault(i, texts[i]));
       state.keySet().removeAll(unrecorded);
       incoming.compareAndSet(null, state);
     }

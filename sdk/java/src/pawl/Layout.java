@@ -5,11 +5,13 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** The fields of a class of actors, and its description for the engine. The constructor throws a PawlError for a mistake. */
 class Layout {
-  /** A durable field that is neither a map nor a log. */
-  record Cell(Field field, String path, Codec codec) {
+  /** A durable field that is neither a map nor a log. A setting is recorded only when a method changes it. */
+  record Cell(Field field, String path, Codec codec, boolean setting) {
     String name() {
       return field.getName();
     }
@@ -27,7 +29,8 @@ class Layout {
     }
   }
 
-  record MapCell(Field field, Codec key, Codec value) {}
+  /** The flag is set once an entry has had members that its type lacks. */
+  record MapCell(Field field, Codec key, Codec value, AtomicBoolean unknownMembers) {}
 
   record LogCell(Field field, Codec entry) {}
 
@@ -35,11 +38,14 @@ class Layout {
   final List<Cell> cells = new ArrayList<>();
   final List<MapCell> maps = new ArrayList<>();
   final List<LogCell> logs = new ArrayList<>();
+  final List<Field> services; // they are injected, and no state
   final Message description;
 
-  Layout(Class<? extends Actor> of) {
+  Layout(Class<? extends Actor> of, Predicate<Field> leftOut) {
     type = ActorType.of(of);
     var fields = Shape.of(of).fields();
+    services = fields.stream().filter(leftOut.or(Injection::isBean)).toList();
+    fields.removeAll(services);
     fields.forEach(this::add);
     description = describe(fields);
   }
@@ -48,9 +54,9 @@ class Layout {
     String path = type.name + "." + field.getName();
     var shape = Shape.of(type.of).resolve(field.getGenericType());
     try {
-      if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.of(shape.argument(1), path)));
+      if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.of(shape.argument(1), path), new AtomicBoolean()));
       else if (shape.raw() == PawlLog.class) logs.add(new LogCell(field, Codec.of(shape.argument(0), path)));
-      else cells.add(new Cell(field, path, Codec.ofField(shape, path)));
+      else cells.add(new Cell(field, path, Codec.ofField(shape, path), Injection.isSetting(field)));
     } catch (PawlError e) {
       throw new PawlError(e.code(), e.getMessage() + ". If the field is not state, make it transient");
     }

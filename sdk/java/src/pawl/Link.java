@@ -71,6 +71,12 @@ class Link {
     if (more.stream().anyMatch(Layout::needsRetries)) need("retries");
   }
 
+  /** Returns the layout of a class. That of a hosted one leaves out the services that its factory knows. */
+  synchronized Layout layoutOf(Class<? extends Actor> c) {
+    Hosted hosted = types.get(Shape.nameOf(c));
+    return hosted != null && hosted.type.of == c ? hosted : new Layout(c, field -> false);
+  }
+
   private void hello() {
     var descriptions = new Message();
     types.forEach((name, hosted) -> descriptions.with(name, hosted.description));

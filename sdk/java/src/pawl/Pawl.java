@@ -62,7 +62,7 @@ public final class Pawl {
 
   /** Hosts actors whose objects a factory makes. It makes one of each class at once, to check its fields. */
   public static void serve(Actor.Factory factory, Collection<Class<? extends Actor>> classes) {
-    App.serve(classes.stream().map(c -> new Hosted(c, factory)).toList());
+    App.serve(classes.stream().map(c -> Hosted.of(c, factory)).toList());
   }
 
   /** Waits for SIGTERM, Ctrl-C, close or pawl drain. It throws a PawlError if the engine is lost for good. */
@@ -114,6 +114,10 @@ public final class Pawl {
     return new Invocation<>(id, Codec.of(result), null);
   }
 
+  public static <O> Invocation<O, RuntimeException> attach(String id, TypeOf<O> result) {
+    return new Invocation<>(id, result.codec(), null);
+  }
+
   /**
    * Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead. If
    * the process dies in between, the code runs again with the same key. The undo is sent if the invocation ends with an
@@ -121,7 +125,8 @@ public final class Pawl {
    *
    * <p>A {@link Failure} is a result too, and drops the undo. After an error of the network or a {@link Retry}, the code
    * runs again. Any other exception is passed on and not recorded; a checked one that the method does not declare is
-   * wrapped in a CompletionException.
+   * wrapped in a CompletionException. A Failure or a Retry means the same as the cause of a future's exception. A try whose
+   * thread is interrupted, other than by a cancel, has failed whatever it returns, and runs again.
    *
    * <p>After a try that may have happened, a Failure keeps the undo and the key: see {@link #outcomeUnknown}. A result
    * that does not fit its type parks the invocation.
@@ -140,6 +145,15 @@ public final class Pawl {
   }
 
   public static <T> T act(String name, Class<T> result, Action<T> code) {
+    return act(name, result, code, null);
+  }
+
+  /** The result has a generic type: {@code new TypeOf<List<Receipt>>() {}}. The undo may be null. */
+  public static <T> T act(String name, TypeOf<T> result, Action<T> code, Target<?, ?> undo, ActOption... options) {
+    return Actions.perform(name, result.codec(), code, undo, null, options);
+  }
+
+  public static <T> T act(String name, TypeOf<T> result, Action<T> code) {
     return act(name, result, code, null);
   }
 
@@ -163,8 +177,9 @@ public final class Pawl {
   }
 
   /** Tells whether the action or request that has failed with this exception may still have happened. */
-  public static boolean outcomeUnknown(Throwable e) {
-    return Errors.doubted(e) || e instanceof PawlError error && (error.code().equals("outcome_unknown") || error.code().equals("fenced"));
+  public static boolean outcomeUnknown(Throwable thrown) {
+    Throwable e = Errors.unwrapped(thrown, null);
+    return Errors.doubted(thrown) || Errors.doubted(e) || e instanceof PawlError error && (error.code().equals("outcome_unknown") || error.code().equals("fenced"));
   }
 
   /** In a method that runs as an undo, it returns the key of the action that is taken back. Otherwise it returns "". */
@@ -175,7 +190,7 @@ public final class Pawl {
 
   /**
    * Asks a person or another system. The engine refuses answers that do not fit the type. The subject is shown with the
-   * question. Subject and time limit may be null.
+   * question. Subject and time limit may be null. With a time limit of zero or less, the question expires at once.
    */
   public static <T> Question<T> ask(String name, Class<T> answer, Object subject, Duration within) {
     return ask(name, answer, subject, within, null);
@@ -183,10 +198,12 @@ public final class Pawl {
 
   /** The console offers the example as an answer. For a class that Jackson reads, answers must have its shape. */
   public static <T> Question<T> ask(String name, Class<T> answer, Object subject, Duration within, T example) {
-    var m = Message.of("ask").with("name", name).with("within", within)
-        .with("input", Codec.loose("the subject", subject).orAbsent())
-        .with("value", Codec.of(answer).write("the example", example).orAbsent()).with("shape", AnswerSchema.of(answer));
-    return new Question<>(Context.request(m, Context.running("ask")).id(), Codec.of(answer));
+    return Question.ask(name, Codec.of(answer), AnswerSchema.of(answer), subject, within, example);
+  }
+
+  /** The answer has a generic type: {@code new TypeOf<List<Seat>>() {}}. */
+  public static <T> Question<T> ask(String name, TypeOf<T> answer, Object subject, Duration within) {
+    return Question.ask(name, answer.codec(), AnswerSchema.ofAnswer(answer.shape()), subject, within, null);
   }
 
   /** Answers a question by its id. The first answer counts. A method gives it inside an action. */

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * A field whose entries are read and written one by one, so it can be larger than memory. Declare it without a value:
- * {@code PawlMap<String, Seat> seats;}. A read returns a copy: after changing it, put it again, or the method fails.
+ * {@code PawlMap<String, Seat> seats;}. A read returns a copy: after changing it, put it again.
  */
 public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   private static final int PAGE = 256;
@@ -42,7 +42,8 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   /** The value cannot be null. */
   public void put(K key, V value) {
     Json json = cell.value().write(path(key), Objects.requireNonNull(value));
-    Message put = about("put", key).with("value", json);
+    Json recorded = cell.unknownMembers().get() ? request(about("get", key)) : null;
+    Message put = about("put", key).with("value", recorded == null ? json : UnknownMembers.keep(field(), cell.value(), recorded, json));
     write(put);
     copies().watch(name, put.text("key"), cell.value(), value, json);
   }
@@ -86,7 +87,7 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     V value = cell.value().read(path(key), recorded);
     if (recorded.hasParts() || value instanceof byte[]) {
       Json kept = cell.value().writeUncompared(path(key), value);
-      Difference.warnOfLost(run().type().name + "." + name + "[...]", owner.id(), recorded, kept);
+      if (UnknownMembers.noted(field(), owner.id(), recorded, kept)) cell.unknownMembers().set(true);
       copies().watch(name, key, cell.value(), value, kept);
     }
     return value;
@@ -113,6 +114,10 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     } catch (Mismatch e) {
       throw e.at("a key of " + name);
     }
+  }
+
+  private String field() {
+    return run().type().name + "." + name;
   }
 
   private String path(Object key) {

@@ -1,5 +1,7 @@
 package pawl;
 
+import java.time.Duration;
+
 /** An open question, whose answer is a T. See {@link Pawl#ask} and {@link Target#delegate}. */
 public final class Question<T> {
   private final String id; // null for a delegate
@@ -16,6 +18,12 @@ public final class Question<T> {
     this.answer = answer;
     this.run = run;
     this.number = number;
+  }
+
+  static <T> Question<T> ask(String name, Codec answer, Json schema, Object subject, Duration within, T example) {
+    var m = Message.of("ask").with("name", name).with("within", within).with("input", Codec.loose("the subject", subject).orAbsent())
+        .with("value", answer.write("the example", example).orAbsent()).with("shape", schema);
+    return new Question<>(Context.request(m, Context.running("ask")).id(), answer);
   }
 
   /** Identifies the question for {@link Pawl#answer}, in a link or for a webhook. A delegate has no id. */

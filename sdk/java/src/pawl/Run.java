@@ -106,23 +106,19 @@ final class Run implements Runnable {
   }
 
   private byte[] attempt() {
-    Handoff handoff = null;
     try {
       instance.guard.enter();
       check();
       method = type().named(message.text("method"));
-      if ((handoff = Handoff.of(method.reflected())) != null) handoff.runs.add(this);
       instance.refresh();
       if (!instance.active && message.has("obj")) activate();
       Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), () -> method.invoke(instance.actor, message));
-      if (handoff != null) handoff.settle(this);
       return success(value);
     } catch (Throwable e) {
       instance.rollBack();
-      return failure(e);
+      return failure(Errors.unwrapped(e, method));
     } finally {
       instance.guard.leave();
-      if (handoff != null) handoff.runs.remove(this);
     }
   }
 
@@ -140,7 +136,7 @@ final class Run implements Runnable {
     if (over) throw cancellation();
     if (mistake != null) throw mistake;
     if (instance.incoming.get() != null) throw new Retry("the state was replaced while the method ran");
-    if (copies != null && !message.has("read")) copies.check();
+    if (copies != null && !message.has("read")) copies.check(this);
     var end = Message.of("end").with("run", number);
     if (tail == null) return commit(end.with("value", method.result().write("the result", value).orAbsent()));
     boolean placeholder = value == null || value.equals(false) || value.equals('\0') || value instanceof Number n && n.doubleValue() == 0;

@@ -9,7 +9,9 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** A type without variables. The one argument of an array is the type of its elements. */
@@ -39,6 +41,25 @@ record Shape(Class<?> raw, List<Shape> arguments) {
     if (i >= 0) return argument(i);
     boolean inherited = ((TypeVariable<?>) type).getGenericDeclaration() instanceof Class<?> c && !c.isInterface() && c.isAssignableFrom(raw);
     return inherited ? resolve(raw.getGenericSuperclass()).resolve(type) : ANY;
+  }
+
+  /** Returns the shape of a subclass with the arguments of this one, such as {@code Ok<Receipt>} for {@code Outcome<Receipt>}. */
+  Shape subtype(Class<?> sub) {
+    if (sub == raw) return this;
+    var bound = new HashMap<Type, Shape>();
+    for (Type parent : Stream.concat(Stream.ofNullable(sub.getGenericSuperclass()), Stream.of(sub.getGenericInterfaces())).toList()) {
+      if (parent instanceof ParameterizedType p && p.getRawType() instanceof Class<?> c && raw.isAssignableFrom(c)) subtype(c).bind(p, bound);
+    }
+    return new Shape(sub, Stream.of(sub.getTypeParameters()).map(variable -> bound.getOrDefault(variable, ANY)).toList());
+  }
+
+  /** Notes which part of this shape each variable of a type stands for. */
+  private void bind(Type type, Map<Type, Shape> bound) {
+    if (type instanceof TypeVariable<?>) bound.put(type, this);
+    if (type instanceof GenericArrayType a) argument(0).bind(a.getGenericComponentType(), bound);
+    if (type instanceof ParameterizedType p && p.getRawType() == raw) {
+      for (int i = 0; i < p.getActualTypeArguments().length; i++) argument(i).bind(p.getActualTypeArguments()[i], bound);
+    }
   }
 
   /** Returns the fields that hold data, with the inherited ones first, and without those of the JDK's classes. */

@@ -2,14 +2,20 @@ package pawl;
 
 import static pawl.Mismatch.expect;
 
+import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,6 +30,22 @@ final class Structs {
       return field.getName();
     }
 
+    /** Returns this part of a value. A container is a shallow copy, since a constructor may change it in place. */
+    Object copy(Object owner) throws IllegalAccessException {
+      Object member = field.get(owner);
+      Class<?> type = field.getType();
+      if (member == null) return null;
+      if (type.isArray()) {
+        Object array = Array.newInstance(type.componentType(), Array.getLength(member));
+        System.arraycopy(member, 0, array, 0, Array.getLength(member));
+        return array;
+      }
+      if (type == List.class || type == Collection.class) return new ArrayList<>((Collection<?>) member);
+      if (type == Set.class) return new LinkedHashSet<>((Set<?>) member);
+      if (type == Map.class) return new LinkedHashMap<>((Map<?, ?>) member);
+      return member instanceof Collection || member instanceof Map ? codec.decode(Json.of(codec.encode(member), true).tree()) : member;
+    }
+
     Object read(Map<?, ?> members) {
       if (field.getType().isPrimitive() && !members.containsKey(name())) return Shape.zero(field.getType());
       return in(name(), () -> codec.decode(members.get(name())));
@@ -35,7 +57,7 @@ final class Structs {
   static Optional<Pair> of(Shape shape, Function<Shape, Codec> codecs) {
     Class<?> type = shape.raw();
     if (Shape.ofJdk(type) || Actor.class.isAssignableFrom(type) || type == PawlMap.class) return Optional.empty();
-    if (Modifier.isAbstract(type.getModifiers())) return type.isSealed() ? Optional.of(sealed(type, codecs)) : Optional.empty();
+    if (Modifier.isAbstract(type.getModifiers())) return type.isSealed() ? Optional.of(sealed(shape, codecs)) : Optional.empty();
     boolean tagged = false;
     for (Class<?> c = type; c != Object.class && c != Record.class; c = c.getSuperclass()) {
       if (Shape.ofJdk(c)) return Optional.empty(); // its fields cannot be read
@@ -48,10 +70,16 @@ final class Structs {
     }
     if (parts.isEmpty() && !type.isRecord() && !tagged) return Optional.empty(); // such as a service without fields
     String tag = tagged ? Shape.nameOf(type) : null;
-    return decoder(type, parts).map(decoder -> new Pair(value -> encode(type, tag, parts, value), decoder));
+    var passed = passed(type, parts);
+    var canonical = passed.isEmpty() ? null : constructor(type, parameters(passed)).orElse(null);
+    return decoder(type, parts, passed).map(decoder -> new Pair(value -> {
+      Map<String, Object> members = encode(type, tag, parts, value);
+      if (canonical != null) refuseConversion(canonical, passed, value, members);
+      return members;
+    }, decoder));
   }
 
-  private static Object encode(Class<?> type, String tag, List<Part> parts, Object value) throws IllegalAccessException {
+  private static Map<String, Object> encode(Class<?> type, String tag, List<Part> parts, Object value) throws IllegalAccessException {
     if (value.getClass() != type) throw new Mismatch(" is a " + value.getClass().getName() + ", and would come back as its superclass: use a sealed type");
     var members = new LinkedHashMap<String, Object>();
     if (tag != null) members.put(TAG, tag);
@@ -62,12 +90,40 @@ final class Structs {
     return members;
   }
 
+  /**
+   * Rejects a value that its constructor would change. Decoding cannot bypass the constructor of a record, so one that adds a
+   * tax would add it at each decoding. One that trims, rounds or copies gives the same value again.
+   */
+  private static void refuseConversion(Constructor<?> canonical, List<Part> passed, Object value, Map<String, Object> members) throws ReflectiveOperationException {
+    var arguments = new Object[passed.size()];
+    for (int i = 0; i < arguments.length; i++) arguments[i] = passed.get(i).copy(value);
+    Object again;
+    try {
+      again = canonical.newInstance(arguments);
+    } catch (InvocationTargetException e) {
+      return; // decoding reports that, so it is no silent change
+    }
+    for (var part : passed) {
+      Object back = part.field.get(again);
+      if (Objects.deepEquals(part.field.get(value), back) || Objects.equals(members.get(part.name()), part.codec.encode(back))) continue;
+      throw new Mismatch(".%s would come back as %.60s, since the constructor of %s converts it: move the conversion to a static method"
+          .formatted(part.name(), back, value.getClass().getSimpleName()));
+    }
+  }
+
   /** The first fields that a record or a data class declares are the parameters of its constructor. */
-  private static Optional<Codec.Conversion> decoder(Class<?> type, List<Part> parts) {
+  private static List<Part> passed(Class<?> type, List<Part> parts) {
     long components = type.isRecord() ? parts.size() : Stream.of(type.getDeclaredMethods()).filter(m -> m.getName().matches("component\\d+")).count();
-    var passed = parts.stream().filter(part -> part.field.getDeclaringClass() == type).limit(components).toList();
+    return parts.stream().filter(part -> part.field.getDeclaringClass() == type).limit(components).toList();
+  }
+
+  private static List<String> parameters(List<Part> passed) {
+    return passed.stream().map(part -> part.field.getType().getName()).toList();
+  }
+
+  private static Optional<Codec.Conversion> decoder(Class<?> type, List<Part> parts, List<Part> passed) {
     var assigned = parts.stream().filter(part -> !passed.contains(part)).toList();
-    var parameters = passed.stream().map(part -> part.field.getType().getName()).toList();
+    var parameters = parameters(passed);
     // If parameters have defaults, Kotlin adds a constructor with a bit for each one that is left out.
     var defaults = constructor(type, Stream.concat(parameters.stream(), Stream.of("int", "kotlin.jvm.internal.DefaultConstructorMarker")).toList());
     return defaults.or(() -> constructor(type, parameters)).map(constructor -> tree -> {
@@ -90,10 +146,10 @@ final class Structs {
         .filter(c -> Stream.of(c.getParameterTypes()).map(Class::getName).toList().equals(parameters) && c.trySetAccessible()).findAny();
   }
 
-  private static Pair sealed(Class<?> type, Function<Shape, Codec> codecs) {
+  private static Pair sealed(Shape shape, Function<Shape, Codec> codecs) {
     var kinds = new LinkedHashMap<String, Codec>();
-    family(type).filter(c -> !Modifier.isAbstract(c.getModifiers())).distinct().forEach(c -> {
-      if (c.isEnum() || Jackson.converts(c) || kinds.put(Shape.nameOf(c), codecs.apply(Shape.of(c))) != null) {
+    family(shape.raw()).filter(c -> !Modifier.isAbstract(c.getModifiers())).distinct().forEach(c -> {
+      if (c.isEnum() || Jackson.converts(c) || kinds.put(Shape.nameOf(c), codecs.apply(shape.subtype(c))) != null) {
         throw new Mismatch(" permits " + c.getName() + ", which needs to be a plain record or class with a name of its own");
       }
     });

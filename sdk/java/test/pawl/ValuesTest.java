@@ -49,6 +49,22 @@ class ValuesTest {
   record Cash(int cents) implements Payment {}
   record Decision(boolean ok, Colour colour, Map<Integer, Payment> payments, Decision former) {}
 
+  sealed interface Outcome<T> {}
+  sealed interface Good<G> extends Outcome<G> {}
+  record Done<V>(V value) implements Good<V> {}
+  record Refused<V>(String reason) implements Outcome<V> {}
+
+  record Gross(long cents) {
+    Gross { cents = cents * 120 / 100; }
+  }
+
+  record Tidy(String name, List<Seat> seats) {
+    Tidy {
+      name = name.strip();
+      seats = List.copyOf(seats);
+    }
+  }
+
   static final List<Function<Store, Object>> SCRIPTS = new CopyOnWriteArrayList<>();
   static volatile Object result;
   static String socket;
@@ -60,6 +76,9 @@ class ValuesTest {
     Map<String, Object> any;
     NavigableMap<Integer, String> sorted;
     Seat seat;
+    List<Seat> row;
+    Gross gross;
+    Outcome<Cash> outcome;
     User user;
     Cart cart;
     Session session;
@@ -184,12 +203,20 @@ class ValuesTest {
   }
 
   @Test
-  void integerKeysIterateAsNumbersAndChangedCopiesAreRefused() {
+  void integerKeysIterateAsNumbersAndChangedCopiesFailAnExploration() {
     var keys = IntStream.range(-300, 3000).boxed().toList();
     inside("map", s -> keys.stream().peek(n -> s.seats.put(n, new Seat())).toList());
     assertEquals(keys, inside("map", s -> s.seats.entries().map(Map.Entry::getKey).toList()));
-    refused("seats[1] is a copy", () -> inside("map", s -> s.seats.get(1).n = 5));
-    refused("seats[1] is a copy", () -> inside("map", s -> s.seats.entries().filter(e -> e.getKey() == 1).map(e -> e.getValue().n = 5).toList()));
+    assertEquals(5, inside("map", s -> s.seats.get(1).n = 5));
+    assertEquals(0, inside("map", s -> s.seats.get(1).n));
+    List<Function<Store, Object>> changes = List.of(s -> s.seats.get(1).n = 5, s -> s.seats.entries().map(e -> e.getValue().n = 5).toList());
+    for (var change : changes) {
+      var report = assertThrows(AssertionError.class, () -> Exploration.of(Store.class).failures(0).explore(() -> {
+        inside("map", s -> Stream.of(1).peek(n -> s.seats.put(n, new Seat())).toList());
+        inside("map", change);
+      }));
+      assertTrue(report.getMessage().contains("seats[1] is a copy"), report::getMessage);
+    }
     assertEquals(5, inside("map", s -> {
       Seat seat = s.seats.get(1);
       seat.n = 5;
@@ -210,6 +237,61 @@ class ValuesTest {
     for (var thread : Thread.getAllStackTraces().keySet()) if (thread.getName().equals("pawl check")) thread.join();
     logger.setFilter(null);
     for (String says : List.of("Store.sum is gone", "seat.number would be lost", "Store.seat.number is recorded")) assertTrue(said.indexOf(says) >= 0, said::toString);
+  }
+
+  @Test
+  void aWriteKeepsTheMembersThatATypeLacks() throws Exception {
+    cli("state", "set", "Store/newer", "seat", "{\"n\":1,\"tax\":11}");
+    cli("state", "set", "Store/newer", "seats", "7", "{\"n\":2,\"tax\":12}");
+    cli("state", "set", "Store/newer", "row", "[{\"n\":3,\"tax\":13},{\"n\":4,\"tax\":14},{\"n\":5,\"tax\":15}]");
+    for (int i = 0; i < 2; i++) {
+      inside("newer", s -> {
+        Seat entry = s.seats.get(7);
+        entry.n += 10;
+        s.seats.put(7, entry);
+        s.row.get(1).n += 10;
+        return s.seat.n += 10;
+      });
+    }
+    inside("newer", s -> s.row.remove(0));
+    String state = (cli("state", "get", "Store/newer", "seat") + cli("state", "get", "Store/newer", "seats", "7") + cli("state", "get", "Store/newer", "row")).replaceAll("[\\s\"]", "");
+    assertEquals("{n:21,tax:11}{n:22,tax:12}[{n:24,tax:14},{n:5,tax:15}]", state);
+    var parked = assertThrows(PawlError.class, () -> inside("newer", s -> s.row.get(0).n++ + s.row.get(1).n++));
+    assertTrue(parked.code().equals("parked") && parked.getMessage().contains("PAWL_CHECK_IGNORE=Store.row"), parked::toString);
+  }
+
+  @Test
+  void aRecordThatItsConstructorWouldChangeIsRefused() throws Exception {
+    refused("Store.gross.cents would come back as 1440", () -> inside("gross", s -> s.gross = new Gross(1000)));
+    assertEquals("a", inside("gross", s -> act("a", Tidy.class, key -> new Tidy(" a ", List.of(new Seat()))).name));
+    cli("state", "set", "Store/taxed", "gross", "{\"cents\":1200}");
+    assertEquals("parked", assertThrows(PawlError.class, () -> inside("taxed", s -> s.gross)).code());
+  }
+
+  @Test
+  void genericTypesKeepTheirArguments() {
+    var done = new Done<>(new Cash(5));
+    assertEquals(List.of(List.of(new Cash(1)), done), inside("generic", s -> {
+      s.outcome = done;
+      var question = ask("q", new TypeOf<Outcome<Cash>>() {}, null, null);
+      act("answer", key -> {
+        assertThrows(PawlError.class, () -> answer(question.id(), Map.of("type", "Done", "value", 5)));
+        answer(question.id(), Map.of("type", "Done", "value", new Cash(5)));
+      });
+      return List.of(act("a", new TypeOf<List<Cash>>() {}, key -> List.of(new Cash(1))), question.await());
+    }));
+    restart();
+    assertEquals(done, inside("generic", s -> s.outcome));
+  }
+
+  @Test
+  void anAnswerMayLeaveMembersOut() {
+    record Approval(boolean ok, int amount, String note) {}
+    assertEquals(new Approval(true, 0, null), inside("short", s -> {
+      var question = ask("approval", Approval.class, null, null);
+      act("answer", key -> answer(question.id(), Map.of("ok", true)));
+      return question.await();
+    }));
   }
 
   @Test

@@ -49,7 +49,7 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
   public void start() {
     connect();
     observing = Pawl.around(new Observer(beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP)));
-    Pawl.serve(beans::createBean, properties.host() ? actors() : List.of());
+    Pawl.serve(new ActorFactory(beans), properties.host() ? actors() : List.of());
     if (properties.host()) keepAlive();
   }
 

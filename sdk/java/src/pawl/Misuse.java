@@ -1,0 +1,32 @@
+package pawl;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Reports the mistakes of the application's code. Each is logged once, since a future or a library may swallow its exception. */
+final class Misuse {
+  private static final int MAX_LOGGED = 1000;
+  private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+
+  private Misuse() {}
+
+  /** Logs the error for something that does not run, and returns it. */
+  static PawlError refused(PawlError error) {
+    String place = Place.at(error);
+    logOnce(error.code() + place, error.getMessage() + place);
+    return error;
+  }
+
+  /**
+   * Reports a habit that is often, but not always, a mistake. In an exploration it fails the method, even if that catches the
+   * error. Otherwise it is logged once for each subject.
+   */
+  static void suspected(Run run, String subject, PawlError error) {
+    if (run.link instanceof ExploringLink) throw run.mistake = error;
+    logOnce(error.code() + subject, "in " + run + ", " + error.getMessage());
+  }
+
+  static void logOnce(String key, String text) {
+    if (LOGGED.size() < MAX_LOGGED && LOGGED.add(key)) Log.warn(text);
+  }
+}
