@@ -76,6 +76,7 @@ class ValuesTest {
     Map<String, Object> any;
     NavigableMap<Integer, String> sorted;
     Seat seat;
+    Seat spare;
     List<Seat> row;
     Gross gross;
     Outcome<Cash> outcome;
@@ -241,7 +242,7 @@ class ValuesTest {
 
   @Test
   void aWriteKeepsTheMembersThatATypeLacks() throws Exception {
-    cli("state", "set", "Store/newer", "seat", "{\"n\":1,\"tax\":11}");
+    cli("state", "set", "Store/newer", "spare", "{\"n\":1,\"tax\":11}");
     cli("state", "set", "Store/newer", "seats", "7", "{\"n\":2,\"tax\":12}");
     cli("state", "set", "Store/newer", "row", "[{\"n\":3,\"tax\":13},{\"n\":4,\"tax\":14},{\"n\":5,\"tax\":15}]");
     for (int i = 0; i < 2; i++) {
@@ -250,11 +251,11 @@ class ValuesTest {
         entry.n += 10;
         s.seats.put(7, entry);
         s.row.get(1).n += 10;
-        return s.seat.n += 10;
+        return s.spare.n += 10;
       });
     }
     inside("newer", s -> s.row.remove(0));
-    String state = (cli("state", "get", "Store/newer", "seat") + cli("state", "get", "Store/newer", "seats", "7") + cli("state", "get", "Store/newer", "row")).replaceAll("[\\s\"]", "");
+    String state = (cli("state", "get", "Store/newer", "spare") + cli("state", "get", "Store/newer", "seats", "7") + cli("state", "get", "Store/newer", "row")).replaceAll("[\\s\"]", "");
     assertEquals("{n:21,tax:11}{n:22,tax:12}[{n:24,tax:14},{n:5,tax:15}]", state);
     var parked = assertThrows(PawlError.class, () -> inside("newer", s -> s.row.get(0).n++ + s.row.get(1).n++));
     assertTrue(parked.code().equals("parked") && parked.getMessage().contains("PAWL_CHECK_IGNORE=Store.row"), parked::toString);
