@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/args"
 )
 
 // fingerprint tells apart the requests that come with one idempotency key.
@@ -23,6 +24,18 @@ func fingerprint(r *engine.Request) uint64 {
 	}
 	h.Write(r.Payload)
 	return max(1, binary.BigEndian.Uint64(h.Sum(nil)))
+}
+
+// sameRequest reports whether r, whose fingerprint is finger, repeats the request with the fingerprint first.
+// That request may lack the marks of r, such as a time zone, since the SDKs of 7d67aab send none.
+func sameRequest(r *engine.Request, finger, first uint64) bool {
+	if finger == first {
+		return true
+	}
+	plain, marks := args.CutMarks(r.Payload)
+	var bare engine.Request
+	bare.Actor, bare.Method, bare.Payload = r.Actor, r.Method, plain
+	return marks != "" && fingerprint(&bare) == first
 }
 
 // fingerprints maps the keyed requests of a record to their fingerprints. It is filled before the mutex is locked.
@@ -248,7 +261,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		return nil
 	}
 	k.skip[i] = true
-	if l.Finger != finger {
+	if !sameRequest(r, finger, l.Finger) {
 		return keyReused(r)
 	}
 	k.answer(r, l.Outcome, l.at)
@@ -257,7 +270,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 
 // join handles a request whose invocation has not ended, or is kept.
 func (k *known) join(p *pending, r *engine.Request, finger uint64, sender *pending) error {
-	if r.Keyed && p.finger != finger {
+	if r.Keyed && !sameRequest(r, finger, p.finger) {
 		return keyReused(r)
 	}
 	switch {
