@@ -3,6 +3,7 @@ package dispatch
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -14,6 +15,13 @@ import (
 
 // Try returns the number of the present try, from 1. It counts over restarts.
 func (a *Action) Try() int { return a.tries + 1 }
+
+// Retrying reports whether an action of the step has failed tries, and no outcome yet.
+func (try *Attempt) Retrying() bool {
+	try.c.mu.Lock()
+	defer try.c.mu.Unlock()
+	return slices.ContainsFunc(try.e.d.Made, func(m engine.Made) bool { return m.Tries > 0 && m.Result == nil })
+}
 
 // GivenUp reports whether Kept is the failure of an action whose tries were spent.
 func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil && a.tries > 0 }

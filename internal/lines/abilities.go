@@ -21,6 +21,7 @@ var Abilities = []string{
 	abilityCancel,
 	"console",
 	abilityOffers,
+	abilityDecode,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -66,6 +66,7 @@ func (l *link) hello(m *Message) error {
 		}
 		l.send(drain)
 	}}
+	h.Answers = map[string]dispatch.Answer{engine.InquiryAnswer: l.tryAnswer}
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
 		if l.hosted[name] {
 			continue

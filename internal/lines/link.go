@@ -33,7 +33,8 @@ type Hosting struct {
 	SDK     string // the language, for the name of the component
 	Version string
 	Types   []*dispatch.Type
-	Drain   func(grace time.Duration) // asks the application to leave
+	Drain   func(grace time.Duration)  // asks the application to leave
+	Answers map[string]dispatch.Answer // for dispatch.Config
 	// Schema returns the JSON Schema of the input of a method, or nil.
 	Schema func(typ, method string) (in, out map[string]any)
 }
@@ -59,6 +60,7 @@ type link struct {
 	hosted     map[string]bool
 
 	readers readers
+	decodes sync.Map // see tryAnswer
 
 	numbers  atomic.Int64 // of runs and instances
 	requests atomic.Int64 // from outside of methods, unanswered
@@ -149,6 +151,8 @@ func (l *link) take(m *Message) error {
 		l.takeReader(m)
 	case m.Op == "forget":
 		l.readers.forget(m.Reader)
+	case m.Op == "decoded":
+		l.decoded(m)
 	case m.Run == 0:
 		return l.outside(m)
 	default:

@@ -52,6 +52,9 @@ type Rest struct {
 	Unknown  bool `json:"unknown,omitempty"`  // the action whose error was reported may have happened
 	Happened bool `json:"happened,omitempty"` // the error is about the result of the action
 
+	Deferred bool `json:"deferred,omitempty"` // the run is that of a deferred method
+	Retrying bool `json:"retrying,omitempty"` // an action of the run may have to wait for its next try
+
 	After   *Seconds  `json:"after,omitempty"`
 	At      time.Time `json:"at,omitzero"`
 	Every   Seconds   `json:"every,omitempty"`

@@ -35,7 +35,7 @@ func newLinks(eng engine.Engine, of *Config, log *slog.Logger) *links {
 	ls.ctx, ls.end = context.WithCancel(context.Background())
 	ls.cfg.New = func(h lines.Hosting) (*dispatch.Component, error) {
 		m, err := New(eng, Config{API: v1.Config{App: of.API.App, Schema: h.Schema}, Drain: h.Drain, guest: true, Component: dispatch.Config{
-			Name: fmt.Sprintf("%.12s-%s", h.SDK, newName()), Version: h.Version, Types: h.Types, Logger: log,
+			Name: fmt.Sprintf("%.12s-%s", h.SDK, newName()), Version: h.Version, Types: h.Types, Answers: h.Answers, Logger: log,
 			Depth: of.Component.Depth, PayloadLimit: of.Component.PayloadLimit, OutcomeLimit: of.Component.OutcomeLimit,
 		}})
 		if err != nil {

@@ -47,7 +47,7 @@ func newLife(disk *memdisk.Disk, rests bool) (*life, error) {
 	l.ctx, l.end = context.WithCancel(context.Background())
 	cfg := lines.Config{Engine: eng, Logger: log, New: func(h lines.Hosting) (_ *dispatch.Component, err error) {
 		l.client, err = dispatch.New(dispatch.Config{
-			Name: "test", Types: append(h.Types, topics.Types(0)...), Logger: log, Sleepers: sleepers,
+			Name: "test", Answers: h.Answers, Types: append(h.Types, topics.Types(0)...), Logger: log, Sleepers: sleepers,
 			Jitter: func(time.Duration) time.Duration { return 0 },
 		})
 		return l.client, err

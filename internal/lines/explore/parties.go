@@ -47,7 +47,7 @@ func (ps parties) sent(m *lines.Message) {
 		ps.lend(m)
 	}
 	switch p := ps.byRun[m.Run]; {
-	case m.Op == "end" || m.Op == "verdict":
+	case m.Op == "end" || m.Op == "decoded" || m.Op == "verdict":
 		delete(ps.byRun, m.Run)
 	case p != nil && m.N != 0:
 		ps.byRequest[m.N], p.stalled, p.awaits = p, false, false
@@ -80,7 +80,7 @@ func (ps parties) received(m *lines.Message) {
 		}
 	}
 	switch p := ps.byRequest[m.N]; {
-	case m.Op == "run":
+	case m.Op == "run" || m.Op == "decode":
 		ps.byRun[m.Run] = &party{}
 	case p != nil:
 		p.requests--
