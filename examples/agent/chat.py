@@ -48,7 +48,7 @@ class Chat(pawl.Actor):
             raise pawl.Failure("the budget is used up")
         history = await self.messages.alast(40)
         complete = partial(model.complete, history, OFFERED, self.messages.preview)
-        reply = await pawl.act("model", complete, PATIENT, TOKENS.cost(model.estimate(history)), returns=Message)
+        reply = await pawl.act(self, "model", complete, PATIENT, TOKENS.cost(model.estimate(history)), returns=Message)
         self.messages.append(reply)
         pawl.tell(budget.spend, reply.tokens)
         self.calls = tuple(reply.calls)
@@ -67,7 +67,7 @@ class Chat(pawl.Actor):
         async def use(n: int, call: Call) -> str:
             if call.name in DANGEROUS and not approved:
                 return "the user has refused this"
-            return await pawl.act(f"tool {n}", partial(run, call), PATIENT, returns=str)
+            return await pawl.act(self, f"tool {n}", partial(run, call), PATIENT, returns=str)
 
         results = await asyncio.gather(*(use(n, call) for n, call in enumerate(self.calls)), return_exceptions=True)
         self._answer_calls([r if isinstance(r, str) else f"failed: {r}" for r in results])

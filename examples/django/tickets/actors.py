@@ -43,7 +43,7 @@ class Show(pawl.Actor):
         if seat not in self.seats:
             raise Conflict(f"{seat} is not held")
         if self.seats[seat] == "held":
-            pawl.act("record", lambda key: record_sale(key, self.id, seat))
+            pawl.act(self, "record", lambda key: record_sale(key, self.id, seat))
             self.seats[seat] = "paid"
 
     def expire(self, seat: str) -> None:

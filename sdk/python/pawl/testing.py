@@ -30,7 +30,7 @@ __all__ = ["Report", "advance", "explore"]
 _one_at_a_time = threading.Lock()
 _LIBRARIES = (os.path.dirname(__file__) + os.sep, sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"))
 _STUCK_SECONDS = 2
-_TURNS = 8  # of the event loop, after which the tasks of a gather have all sent their requests
+_TURNS = 16  # of the event loop, after which the tasks of a gather have all sent their requests
 
 
 class Report(NamedTuple):
@@ -77,6 +77,8 @@ def advance(by: Duration = 0) -> Done:
 
 
 class _Exploration(Link):
+    explores = True
+
     def __init__(self, flags: list[str]) -> None:
         super().__init__(lambda: child(flags))
         self._cues: queue.SimpleQueue[Message | None] = queue.SimpleQueue()

@@ -1,16 +1,32 @@
 """Models of pydantic come back equal or are refused."""
 
+import itertools
+import json
 import unittest
+from collections.abc import Iterable
 from datetime import datetime
-from typing import Any
+from ipaddress import IPv4Address
+from typing import Annotated, Any
+from zoneinfo import ZoneInfo
 
 import pawl
+from pawl._values.data import codec
 from test_values import VIENNA, OnEngine, Store, inside
 
 try:
-    from pydantic import AliasPath, BaseModel, Field, SecretStr, field_serializer, field_validator
+    from openai.types.chat import ChatCompletionMessageParam
+    from pydantic import (
+        AliasPath,
+        BaseModel,
+        Field,
+        SecretStr,
+        TypeAdapter,
+        computed_field,
+        field_serializer,
+        field_validator,
+    )
 except ImportError:
-    raise unittest.SkipTest("pydantic is not installed") from None
+    raise unittest.SkipTest("pydantic or openai is not installed") from None
 
 
 class Message(BaseModel):
@@ -122,9 +138,87 @@ class Models(OnEngine):
 
         self.assertEqual(inside("ask", ask)[0].at.hour, 9)
 
+    def test_a_computed_field_is_no_write(self):
+        pawl.serve(Shop)
+        self.cli("state", "set", "Shop/a", "offer", '{"price":1,"age":0}')  # as earlier releases have recorded it
+        shop = Shop.ref("a")
+        shop.stock()
+        pawl.testing.explore([Shop], lambda: (shop.stock(), shop.look(), shop.peek()), failures=0)
+        self.assertEqual(shop.peek().price, 2)
+        self.assertEqual(json.loads(self.cli("state", "get", "Shop/a", "offer")), {"price": 2})
+        self.assertIn("age", json.loads(self.cli("call", "Shop/a", "peek")))
+
+    def test_the_types_of_an_adapter_are_stored(self):
+        call = {"id": "1", "type": "function", "function": {"name": "look", "arguments": "{}"}}
+        said = [
+            {"role": "user", "content": [{"type": "text", "text": "hi"}]},
+            {"role": "assistant", "content": None, "tool_calls": [call]},
+            {"role": "tool", "content": "found", "tool_call_id": "1"},
+        ]
+        pawl.serve(Talk)
+        Talk.ref("a").say(said)
+        self.restart()
+        pawl.serve(Talk)
+        self.assertEqual(Talk.ref("a").read(), (said, said, said, IPv4Address("10.0.0.1"), [1]))
+        self.assertRaisesRegex(pawl.PawlError, "greater than 0", Talk.ref("a").count, [0])
+
+    def test_a_time_with_a_zone_has_the_text_of_the_release_7d67aab(self):
+        chat = Chat(at=datetime(2026, 1, 2, tzinfo=ZoneInfo("Europe/London")))
+        self.assertEqual(codec(Chat).encode(chat)["at"], chat.model_dump(mode="json")["at"])
+
     def test_a_method_is_hosted_whatever_the_schema_of_its_input(self):
         pawl.serve(Gauge)
         self.assertEqual(Gauge.ref("a").read(Range(most=2)), 2)
+
+
+ticks = itertools.count(1)
+
+
+class Offer(BaseModel):
+    price: int = 1
+
+    @computed_field
+    def age(self) -> int:
+        return next(ticks)
+
+
+class Shop(pawl.Actor):
+    offer: Offer = Offer()
+    offers: pawl.Map[str, Offer]
+
+    def stock(self) -> None:
+        self.offer.price = 2
+        self.offers["a"] = Offer()
+
+    def look(self) -> int:
+        return pawl.act(self, "look", len) + self.offers["a"].price
+
+    @pawl.read_only
+    def peek(self) -> Offer:
+        return self.offer
+
+
+HISTORY = TypeAdapter(list[ChatCompletionMessageParam])
+COUNTS = TypeAdapter(Iterable[Annotated[int, Field(gt=0)]])
+
+
+class Talk(pawl.Actor):
+    lines: pawl.Log[ChatCompletionMessageParam]
+    history: list[ChatCompletionMessageParam] = []  # noqa: RUF012 - each actor gets a copy
+    adapted: Annotated[list[Any], HISTORY] = []  # noqa: RUF012
+    host: IPv4Address = IPv4Address("10.0.0.1")
+    counts: Annotated[list[int], COUNTS] = [1]  # noqa: RUF012
+
+    def say(self, said: list[ChatCompletionMessageParam]) -> None:
+        self.history = self.adapted = pawl.act(self, "model", lambda key: said, returns=HISTORY)
+        for message in said:
+            self.lines.append(message)
+
+    def count(self, counts: list[int]) -> None:
+        self.counts = counts
+
+    def read(self) -> tuple[list[Any], list[Any], list[Any], IPv4Address, list[int]]:
+        return list(self.lines), self.history, self.adapted, self.host, self.counts
 
 
 class Range(BaseModel):

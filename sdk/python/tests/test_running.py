@@ -41,10 +41,6 @@ class Case(pawl.Actor):
         self.n += n
         return self.n
 
-    def hand_off(self):
-        self.n += 1
-        pool.submit(lambda: act("a", len))
-
     def add_in_thread(self):
         return pool.submit(self.add, 1).result()
 
@@ -86,21 +82,6 @@ class Running(unittest.TestCase):
         with mock.patch.object(workers, "in_thread", lambda job: refusals.pop() if refusals else in_thread(job)):
             self.assertEqual(inside("later", lambda _: pawl.current().attempt), 2)
 
-    def test_a_method_that_ends_with_work_open_fails_and_says_where(self):
-        async def acting():
-            await act("a", lambda key: asyncio.sleep(0))
-
-        async def script(case):
-            case.n += 1
-            asyncio.create_task(acting())
-
-        with self.assertRaisesRegex(pawl.PawlError, r'ends while the action "a" is open \(\S*test_running.py:\d+\)'):
-            inside("open", script)
-        for _ in range(2):
-            with self.assertRaisesRegex(pawl.PawlError, r"act is used on the thread .*test_running.py:\d+"):
-                Case.ref("open").hand_off()
-        self.assertEqual(Case.ref("open").peek(), [0, []])
-
     def test_a_method_ends_only_after_its_calls_and_the_tasks_that_await_them(self):
         async def calling(case):
             case.n = await pawl.call(Case.ref("callee").add, 5)
@@ -111,7 +92,7 @@ class Running(unittest.TestCase):
         inside("waits", script)
         self.assertEqual(Case.ref("waits").peek(), [5, []])
 
-    def test_an_action_cannot_change_a_field(self):
+    def test_an_action_that_changes_a_field_is_a_warning_and_an_error_in_explore(self):
         def caught(case):
             with contextlib.suppress(pawl.PawlError):
                 act("a", lambda key: case.add(1))
@@ -126,10 +107,18 @@ class Running(unittest.TestCase):
         async def threaded(case):
             await act("a", lambda key: asyncio.to_thread(case.add, 1))
 
-        for script in caught, appending, threaded, lambda case: act("a", lambda key: case.items.append(1)):
-            with self.assertRaisesRegex(pawl.PawlError, r'the action "[ab]" changes Case\.'):
+        def scenario():
+            for script in changing:
+                with self.assertRaisesRegex(pawl.PawlError, r'the action "[ab]" changes Case\.'):
+                    inside("acting", script)
+
+        changing = caught, appending, threaded, lambda case: act("a", lambda key: case.items.append(1))
+        explore([Case], scenario, failures=0)
+        with self.assertLogs("pawl", "WARNING") as logs:
+            for script in changing:
                 inside("acting", script)
-        self.assertEqual(Case.ref("acting").peek(), [0, []])
+        self.assertEqual(Case.ref("acting").peek(), [2, [1, 1, 1]])
+        self.assertIn("an action of Case.run changes Case.n", logs.output[0])
 
     def test_a_method_changes_its_fields_beside_its_actions_and_in_its_threads(self):
         async def script(case):
@@ -155,7 +144,8 @@ class Running(unittest.TestCase):
         inside("timer", kept.append)
         with self.assertLogs("pawl") as logs:
             kept[0].items.append(1)
-            inside("timer", lambda _: self.assertIsInstance(pool.submit(kept[0].add, 1).exception(), pawl.PawlError))
+            inside("timer", lambda _: None)
+            self.assertIsInstance(pool.submit(kept[0].add, 1).exception(), pawl.PawlError)
         self.assertEqual(Case.ref("timer").peek(), [0, []])
         self.assertRegex(str(logs.output), "Case.items is changed while no method runs.*Case.n is changed by a thread")
 

@@ -13,11 +13,13 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from typing import Any, Literal, NamedTuple
+from unittest import mock
 from zoneinfo import ZoneInfo
 
 import pawl
 from pawl._values.data import codec
 from pawl._wire.marks import from_text, text_of
+from pawl.testing import explore
 
 VIENNA = ZoneInfo("Europe/Vienna")
 SEED = int(os.environ.get("SEED", "1"))
@@ -56,6 +58,8 @@ class Store(pawl.Actor):
     prices: dict[int, Decimal] = field(default_factory=dict)
     seats: pawl.Map[int, Seat]
     points: pawl.Map[str, Point]
+    row: list[Seat] = field(default_factory=list)
+    lines: pawl.Log[str]
 
     def run(self, index: int) -> None:
         results.append(scripts[index](self))
@@ -228,19 +232,86 @@ class Values(OnEngine):
         got = inside("keys", lambda s: (s.seats.__delitem__(0), list(s.seats), [k for k, _ in s.seats.items(999)]))
         self.assertEqual(got[1:], ([n for n in range(-300, 1200) if n], list(range(999, 1200))))
 
-    def test_a_change_of_an_entry_that_is_not_assigned_again_fails(self):
+    def test_a_change_of_an_entry_that_is_not_assigned_again_is_a_warning_and_an_error_in_explore(self):
         def moved(store):
             seat = store.seats[1]
             seat.n = 5
             store.seats[2] = seat
 
-        inside("copies", lambda s: [s.seats.__setitem__(n, Seat()) for n in range(3000)])
-        for script in (
-            lambda s: setattr(s.seats[1], "n", 5),
-            lambda s: [setattr(seat, "n", 5) for n, seat in s.seats.items() if n == 1],
-        ):
-            self.assertRaisesRegex(pawl.PawlError, r"seats\['1'\] is a copy", inside, "copies", script)
-        inside("copies", moved)
+        def scenario():
+            for first in range(0, 2500, 500):
+                inside("copies", lambda s, at=first: [s.seats.__setitem__(n, Seat()) for n in range(at, at + 500)])
+            for script in (
+                lambda s: setattr(s.seats[1], "n", 5),
+                lambda s: [setattr(seat, "n", 5) for n, seat in s.seats.items() if n == 1],
+            ):
+                self.assertRaisesRegex(pawl.PawlError, r"seats\['1'\] is a copy", inside, "copies", script)
+            inside("copies", moved)
+
+        explore([Store], scenario, failures=0)
+        inside("copy", lambda s: s.seats.__setitem__(1, Seat()))
+        with self.assertLogs("pawl", "WARNING") as logs:
+            inside("copy", lambda s: setattr(s.seats[1], "n", 5))
+        self.assertIn("seats[...] is a copy", str(logs.output))
+
+    def test_a_request_of_the_release_7d67aab_is_repeated_with_its_zone(self):
+        at = datetime(2026, 1, 2, 9, tzinfo=VIENNA)
+        echo = Store.ref("keyed").echo
+        for key, after in ("ended", None), ("pending", 3600):
+            first = pawl.start(echo, Point(1, at.astimezone(timezone.utc)), key=key, after=after)  # it has no marks
+            if not after:
+                first.result()
+            self.assertEqual(pawl.start(echo, Point(1, at), key=key).id, first.id)
+            with self.assertRaisesRegex(pawl.PawlError, "idempotency key"):
+                pawl.start(echo, Point(2, at), key=key)
+
+    def test_a_log_and_a_map_are_cleared_and_never_assigned(self):
+        for name in "lines", "seats":
+            with self.assertRaisesRegex(pawl.PawlError, f"call self.{name}.clear"):
+                inside("log", lambda s, name=name: setattr(s, name, []))
+        inside("log", lambda s: [s.lines.append("old"), s.lines.clear(), s.lines.append("new")])
+        self.assertEqual(inside("log", lambda s: list(s.lines.items())), [(2, "new")])
+
+    def test_a_write_keeps_the_members_that_the_type_lacks(self):
+        def write(id, recorded, script):
+            self.cli("state", "set", f"Store/{id}", "row", json.dumps(recorded))
+            inside(id, script)
+            return json.loads(self.cli("state", "get", f"Store/{id}", "row"))
+
+        def seat(n, **more):
+            return {"n": n, "below": None, **more}
+
+        row = [seat(1, aisle=True), seat(2, aisle=False)]
+        self.assertEqual(write("moved", row, lambda s: s.row.reverse()), row[::-1])
+        self.assertEqual(write("changed", row, lambda s: setattr(s.row[1], "n", 3)), [row[0], seat(3, aisle=False)])
+        self.assertEqual(write("slid", row, lambda s: setattr(s, "row", [s.row[1], Seat(3)])), [row[1], seat(3)])
+        inside("changed", lambda s: setattr(s.row[1], "n", 4))
+        self.assertEqual(json.loads(self.cli("state", "get", "Store/changed", "row"))[1], seat(4, aisle=False))
+        with self.assertRaisesRegex(pawl.PawlError, "PAWL_CHECK_IGNORE=Store.row") as caught:
+            write("unclear", row, lambda s: setattr(s, "row", [Seat(8), Seat(9)]))
+        self.assertEqual(caught.exception.code, "parked")
+        with mock.patch.dict(os.environ, PAWL_CHECK_IGNORE="Store.row"):
+            self.assertEqual(write("dropped", row, lambda s: s.row.pop()), [seat(1)])
+
+    def test_a_write_of_an_entry_keeps_them_too(self):
+        class Newer(pawl.Actor, type="Store"):
+            seats: pawl.Map[int, dict[str, Any]]
+
+            def swap(self, seat: dict[str, Any]):
+                self.seats[1], old = seat, self.seats.get(1)
+                return old
+
+        def swap():
+            pawl.close()
+            pawl.serve(Newer)
+            try:
+                return Newer.ref("entry").swap({"n": 1, "aisle": True})
+            finally:
+                self.restart()
+
+        swap()
+        inside("entry", lambda s: s.seats.__setitem__(1, Seat(s.seats[1].n + 1)))
+        self.assertEqual(swap(), {"n": 2, "below": None, "aisle": True})
 
     def test_serve_and_a_load_log_what_they_do_not_understand(self):
         self.cli("state", "set", "Store/renamed", "seat", '{"number":7}')

@@ -30,6 +30,9 @@ export interface Report {
   complete: boolean
 }
 
+/** Of the event loop, after which a method that has given up its open actions has sent its end. */
+const turns = 4
+
 let previous: Promise<unknown> = Promise.resolve()
 
 /**
@@ -77,10 +80,17 @@ class Exploration extends Link {
         return void this.#play()
       case 'died':
         return this.#restart()
+      case 'ping':
+        return this.#pong(turns)
       case 'report':
         return m.error ? this.reject(new Error(m.error.message, this.#thrown ? { cause: this.#thrown } : {})) : this.resolve(m.value as Report)
     }
     super.take(m)
+  }
+
+  #pong(left: number): void {
+    if (left > 0) setImmediate(() => this.#pong(left - 1))
+    else this.send({ op: 'pong' })
   }
 
   /** The methods of a dead process never go on, not even in a catch or a finally. */

@@ -51,16 +51,6 @@ test('actions that wait for their next try stop no other call', async () => {
   while (tried.length < 8) await tick()
 })
 
-test('a method that ends with work open fails, and says where', async () => {
-  const each = work => inside('open', async box => {
-    box.n++
-    ;['a', 'b'].forEach(async name => void (await work(name)))
-  })
-  await assert.rejects(each(name => act(name, tick)), /ends while the action "a" is open \(\S*running.test.js:\d+\)/)
-  await assert.rejects(inside('open', () => new Promise(end => act('late', () => (end(), tick())).then(() => {}))), /"late" is open/)
-  assert.deepEqual(await Box.ref('open').peek(), [0, []])
-})
-
 test('a method ends only after its calls, and the code that awaits them', async () => {
   await inside('waits', async box => [1, 2].forEach(async n => box.list.push(await Box.ref(`callee ${n}`).add(n))))
   assert.deepEqual((await Box.ref('waits').peek())[1].sort(), [1, 2])
@@ -68,15 +58,20 @@ test('a method ends only after its calls, and the code that awaits them', async 
   assert.equal(await inside('waits', () => pawl.ask('never').then(q => Promise.race([q.wait(), tick().then(() => 'late')]))), 'late')
 })
 
-test('an action cannot change a field', async () => {
+test('an action that changes a field is a warning, and an error in explore', async t => {
+  const warned = t.mock.method(console, 'warn', () => {})
   for (const script of [
     box => act('a', () => void box.n++),
     box => act('a', () => void box.n++).catch(() => {}),
     box => act('a', () => void (box.more = 1)),
     ({ list }) => act('a', () => tick().then(() => list.push(1))),
     box => Promise.all(['a', 'b'].map(name => act(name, () => tick().then(() => box.list.push(name))))),
-  ]) await assert.rejects(inside('acting', script), { code: 'read_only', message: /the action "[ab]" changes Box\./ })
-  assert.deepEqual(await Box.ref('acting').peek(), [0, []])
+  ]) {
+    await inside('acting', script)
+    await explore([Box], () => assert.rejects(inside('acting', script), { code: 'read_only', message: /the action "[ab]" changes Box\./ }), { failures: 0 })
+  }
+  assert.deepEqual((await Box.ref('acting').peek())[0], 2)
+  assert.match(warned.mock.calls[0].arguments[0], /an action of Box.run changes Box.n \(\S*running.test.js:\d+\)/)
 })
 
 test('a method changes its fields beside its actions', async () => {

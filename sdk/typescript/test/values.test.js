@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { buildSync } from 'esbuild'
 import * as pawl from 'pawl'
+import { explore } from 'pawl/testing'
 
 /** Runs functions of the test as its methods. */
 class Box extends pawl.Actor {
@@ -21,6 +22,7 @@ class Box extends pawl.Actor {
   raw = new Uint8Array()
   big = 0n
   entries = pawl.map()
+  lines = pawl.log()
 
   run(index) { return scripts[index](this) }
   echo(value) { return value }
@@ -136,8 +138,16 @@ test('deep nesting and huge numbers fail their own call only', async () => {
   assert.equal(await Box.ref('huge').echo(1), 1)
 })
 
-test('a change of an entry that is not set again fails the method', async () => {
-  await inside('copies', box => { for (let i = 0; i < 5000; i++) box.entries.set(`${i}`, { n: 1 }) })
+test('a change of an entry that is not set again is a warning', async t => {
+  const warned = t.mock.method(console, 'warn', () => {})
+  await inside('copy', box => box.entries.set('a', { n: 1 }))
+  assert.deepEqual(await inside('copy', async box => Object.assign(await box.entries.get('a'), { n: 2 })), { n: 2 })
+  assert.deepEqual(await inside('copy', box => box.entries.get('a')), { n: 1 })
+  assert.match(warned.mock.calls.map(call => call.arguments).join(), /Box.entries\[...\] is a copy/)
+})
+
+test('in explore such a change fails the method', () => explore([Box], async () => {
+  for (let at = 0; at < 2500; at += 500) await inside('copies', box => { for (let i = at; i < at + 500; i++) box.entries.set(`${i}`, { n: 1 }) })
   for (const script of [
     async box => void ((await box.entries.get('0')).n = 5),
     async box => { for await (const [key, entry] of box.entries) if (key === '0') entry.n = 5 },
@@ -150,6 +160,13 @@ test('a change of an entry that is not set again fails the method', async () => 
     box.entries.set('other', b)
     box.entries.delete('3')
   })
+}, { failures: 0 }))
+
+test('a log is cleared, and never assigned', async t => {
+  t.mock.method(console, 'error', () => {})
+  await assert.rejects(inside('log', box => void (box.lines = [])), /read only property 'lines'/)
+  await inside('log', ({ lines }) => void (lines.append('old'), lines.clear(), lines.append('new')))
+  assert.deepEqual(await inside('log', box => box.lines.last(5)), ['new'])
 })
 
 test('an answer must fit the schema of its question', async () => {

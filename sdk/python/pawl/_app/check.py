@@ -1,6 +1,5 @@
 """The check before a deployment, which serve also makes."""
 
-import os
 import threading
 from collections.abc import Sequence
 
@@ -13,6 +12,7 @@ from .._running.waiting import block
 from .._values.codec import uncompared
 from .._values.compare import lost
 from .._values.data import Mismatch, at
+from .._values.unknown import changed_on_purpose
 from .._wire.marks import restore
 from .._wire.messages import Message
 
@@ -29,7 +29,7 @@ def check(*classes: "type[Actor]", ignore: Sequence[str] = ()) -> list[str]:
 
 def warn_of_misfits(own: Link, hosted: list[Type]) -> None:
     """Logs the misfits of types that a link has begun to host."""
-    ignore = os.environ.get("PAWL_CHECK_IGNORE", "").replace(",", " ").split()
+    ignore = changed_on_purpose()
 
     def warn() -> None:
         try:
@@ -67,6 +67,6 @@ def _decode_strictly(of: Type, sample: Message) -> None:
         raise Mismatch("only one of them is a map or a log")
     else:
         codec = of.maps[name][1] if name in of.maps else of.logs.get(name) or of.fields[name]
-        kept = uncompared(name, codec, at(name, codec.decode, value))
+        kept = uncompared(name, codec.whole or codec, at(name, codec.decode, value))
     for path in lost(name, value, kept):
         raise Mismatch(f"{path} would be lost")

@@ -4,7 +4,10 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeVar
 
 from .._running.context import context
 from .._running.guard import check_assignment
+from .._running.log import Log
+from .._running.map import Map
 from .._running.method import method_of
+from .._running.misuse import misuse
 from .._running.state import entry_codec, public_hints
 from .._values.codec import Codec
 from .._wire.messages import Duration, Message, seconds, text
@@ -54,6 +57,9 @@ class Actor:
     if not TYPE_CHECKING:  # a type checker would accept assignments to any name
 
         def __setattr__(self, name, value):
+            if (old := self.__dict__.get(name)).__class__ in (Log, Map) and old is not value and name[0] != "_":
+                field = f"{self.__pawl_type__}.{name} is a {old.__class__.__name__}"
+                raise misuse("bad_payload", f"{field}, which cannot be assigned: to empty it, call self.{name}.clear()")
             c = context.get()
             if (c.run is None or c.action or c.run.ended) and name[0] != "_":
                 check_assignment(self, name, c)

@@ -5,6 +5,7 @@ from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar, overload
 from .._running.context import hooked, maybe_running, running
 from .._running.waiting import Done, Work, block, tracked
 from .._values.data import Codec, at, codec
+from .._values.models import Adapter
 from .._wire.messages import Duration, Message, moment, seconds, text
 from .process import link
 from .target import Target, Undo, target_of, undo_members
@@ -55,8 +56,8 @@ async def stop(ids: list[str], reason: str) -> None:
 
 
 def _once(name: str | None, undo: Undo | None) -> Message:
-    running("once", ": elsewhere use start(method, input, key=...)")
-    return {"name": text("the name of a call made once", name), **undo_members(undo)}
+    run = running("once", ": elsewhere use start(method, input, key=...)")
+    return {"name": text("the name of a call made once", name), **undo_members(run, undo)}
 
 
 @overload
@@ -100,6 +101,8 @@ def tell(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> N
 
 def later(when: Duration | datetime, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None:
     """A tell after a delay, or at a time. It survives every restart: `later(timedelta(minutes=15), self.expire)`."""
+    if when is None:  # pyright: ignore[reportUnnecessaryComparison]
+        raise TypeError("later needs a delay or a datetime, and has None")
     run = running("later", ": elsewhere use start(method, input, after=...)")
     run.effect({"op": "tell", **target_of(method).members(args, kwargs), **moment(when)})
 
@@ -188,6 +191,6 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     return Invocation(request(m), target.method.result)
 
 
-def attach(id: str, returns: type[R]) -> Invocation[R]:
+def attach(id: str, returns: type[R] | Adapter[R]) -> Invocation[R]:
     """Refers to an invocation by its id. With `object` as the type, the result is plain JSON."""
     return Invocation(text("an id", id), at("the result", codec, returns))

@@ -1,24 +1,24 @@
 """Flows from top to bottom: actions and questions."""
 
 import inspect
-import typing
 from collections.abc import Callable, Iterable
 from typing import Any, Generic, TypeVar, cast, overload
 
-from .._running.backoff import Backoff, timed
-from .._running.context import context, hooked, running, within
-from .._running.guard import Watch
-from .._running.interrupt import interruptible
+from .._running.action import Action
+from .._running.backoff import Backoff
+from .._running.context import context, running, within
+from .._running.guard import context_of
 from .._running.limit import Limit, limit_members
 from .._running.method import Answer
+from .._running.misuse import misuse
 from .._running.run import Run
-from .._running.threads import has_timer
+from .._running.timers import has_timer
 from .._running.waiting import Done, Work, block, running_loop, tracked
-from .._values.data import Codec, at, codec, loose
-from .._values.ending import ending
-from .._values.network import of_network
+from .._values.data import Codec, at, codec, hints_of, loose
+from .._values.models import Adapter
+from .._values.decoders import decoder_of
 from .._values.shape import shape_of
-from .._wire.errors import PawlError, Retry, set_doubt
+from .._wire.errors import PawlError
 from .._wire.messages import Duration, Message, seconds, text
 from .actor import Actor
 from .calls import request
@@ -35,9 +35,16 @@ def undone_id() -> str:
     return str(run.message.get("key", "")) if run else ""
 
 
+Option = Undo | Limit | Backoff | None
+
+
+@overload
 def act(
-    name: str, code: Callable[[str], R], *options: Undo | Limit | Backoff | None, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
-) -> R:
+    actor: Actor, name: str, code: Callable[[str], R], /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
+) -> R: ...
+@overload
+def act(name: str, code: Callable[[str], R], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+def act(*args: Any, **keywords: Any) -> Any:
     """Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead.
 
     If the process dies in between, the code runs again with the same key. In an async method the code is async too,
@@ -52,18 +59,31 @@ def act(
 
     A cancel raises CancelledError in async code; plain code asks `cancelled()`. A value that the code still returns
     is recorded. Otherwise act raises a PawlError with the code `canceled`, as all later actions do.
+
+    A step ends after its open actions. Once the method has returned or failed, no further try begins. After a failure,
+    or if the task that awaits act is cancelled, the running try is stopped in the same way, and records no value.
+
+    The first argument, `self`, ties the action to the method that holds this actor, also on another thread or behind a
+    shared queue. Without it, the action belongs to the method in whose context act is called.
     """
+    if not args or not isinstance(args[0], Actor):
+        return _act(*args, **keywords)
+    with within(context_of(args[0], "act", context.get())):
+        return _act(*args[1:], **keywords)
+
+
+def _act(name: str, code: Callable[[str], Any], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
     run, what = running("act"), f'the action "{text("the name of an action", name)}"'
     if not callable(code):
-        raise TypeError(f"{what} needs a function: write act(name, lambda key: ...)")
+        raise TypeError(f"{what} needs a function: write act(self, name, lambda key: ...)")
     if returns is None:
-        returns = typing.get_type_hints(code).get("return", Any) if inspect.isroutine(code) else Any
+        returns = hints_of(code).get("return", Any) if inspect.isroutine(code) else Any
     policies = [o for o in options if isinstance(o, Backoff)]
     limits = [limit_members(o) for o in (*(o for o in options if isinstance(o, Limit)), limit) if o is not None]
     undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit))]
     if len(policies) > 1 or len(undos) > 1:
         raise TypeError(f"{what} can have one undo(...) and one backoff(...)")
-    begin: Message = {"op": "act", "name": name, **undo_members(next(iter(undos), None))}
+    begin: Message = {"op": "act", "name": name, **undo_members(run, next(iter(undos), None))}
     policy = next(iter(policies), None)
     members: Message = {"backoff": policy and policy.members, "under": limits and limits[0], "also": limits[1:]}
     begin |= {member: value for member, value in members.items() if value}
@@ -71,49 +91,8 @@ def act(
         run.link.need("retries")
     if run.loop and has_timer(run.actor.__class__, run.message["method"]):
         begin["stay"] = True
-    work = tracked(what, _perform(run, begin, policy, code, at(f"the result of {what}", codec, returns)))
-    return cast(R, work if running_loop() else block(work))
-
-
-async def _perform(run: Run, begin: Message, policy: Backoff | None, code: Callable[[str], Any], result: Codec) -> Any:
-    name = begin["name"]
-    reply = await run.request(begin)
-    while key := reply.get("key"):
-        end: Message = {"op": "acted", "name": name}
-        watch = Watch(run, name)
-        try:
-            with within(context.get()._replace(action=name, turn=reply.get("turn", 0))), hooked("action", run.message["to"], name), interruptible(run), timed(run, policy):
-                with watch.step():
-                    value = code(key)
-                if inspect.isawaitable(value):
-                    if not running_loop():
-                        raise PawlError("bad_method", f'the action "{name}" is async: make {run.name} async, and await act')
-                    value = await watch.steps(value)
-                if watch.error:
-                    raise watch.error
-        except Exception as e:
-            if watch.error:
-                await run.request(end | ending(watch.error))
-                raise watch.error from None
-            if not isinstance(e, Retry) and not of_network(e) and not (policy and policy.selects(e)):
-                set_doubt(e, False)
-                set_doubt(e, (await run.request(end | ending(e))).get("unknown"))
-                raise
-            end |= ending(e) | {"retry": True}
-        else:
-            if (value := await _convert(run, name, result.encode, value)) is not None:
-                end["value"] = value
-        reply = await run.request(end)
-    return await _convert(run, name, result.decode, reply.get("value"))
-
-
-async def _convert(run: Run, name: str, convert: Callable[[Any], Any], value: Any) -> Any:
-    """Encodes or decodes the result of an action. An error parks the invocation, since the action has happened."""
-    try:
-        return at(f'the result of the action "{name}"', convert, value)
-    except Exception as e:
-        await run.request({"op": "acted", "name": name, "happened": True} | ending(e))
-        raise
+    work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
+    return tracked(what, work) if running_loop() else block(work)
 
 
 class Question(Done, Generic[T]):
@@ -163,20 +142,20 @@ def wait_for(what: str, member: str, questions: Iterable[object], method: object
     return run.tail({"tail": target_of(method).named(), member: parts})
 
 
-def ask(name: str, answer: type[T], subject: object = None, *, within: Duration | None = None, example: T | None = None) -> Question[T]:
+def ask(name: str, answer: type[T] | Adapter[T], subject: object = None, *, within: Duration | None = None, example: T | None = None) -> Question[T]:
     """Asks a person or another system for an answer of a type. The subject is shown with the question.
 
-    The engine refuses answers that do not fit the type. The console offers the example as an answer.
+    An answer that does not fit the type, or that a validator of it rejects, is refused. The console offers the example as an answer.
     """
     running("ask")
     kind: Codec = at("the answer", codec, answer)
     m: Message = {"op": "ask", "name": text("the name of a question", name)}
     if shape := shape_of(cast(Any, answer)):
-        m["shape"] = shape
+        m["shape"] = shape | {"decoder": decoder_of(answer)} if "$defs" in shape else shape  # a class may validate
     if subject is not None:
         m["input"] = loose("the subject", subject)
     if within is not None:
-        m["within"] = seconds(within)
+        m["within"] = max(seconds(within), 1e-6)  # an older engine takes 0 for no limit
     if example is not None:
         m["value"] = at("the example", kind.encode, example)
     return Question(request(m), kind)
@@ -186,8 +165,16 @@ def ask(name: str, answer: type[T], subject: object = None, *, within: Duration 
 def on_answer(question: Question[T], method: Callable[[Answer[T]], Work[R]]) -> R: ...
 @overload
 def on_answer(question: Question[T], method: Callable[[Answer[T]], R]) -> R: ...
+@overload
+def on_answer(question: Question[T], method: Callable[[T], Work[R]]) -> R: ...
+@overload
+def on_answer(question: Question[T], method: Callable[[T], R]) -> R: ...
 def on_answer(question: Question[T], method: object) -> Any:
-    """Ends this method, and begins another with the answer. The actor is free meanwhile: `return on_answer(q, self.decided)`."""
+    """Ends this method, and begins another with the answer. The actor is free meanwhile: `return on_answer(q, self.decided)`.
+
+    A parameter of the type `Answer[T]` also gets the error, such as an expiry. One of the type T gets the value, and
+    an error fails the step.
+    """
     if isinstance(question, Delegated):
         return wait_for("on_answer", "any", [question], method)
     return running("on_answer").tail({"tail": target_of(method).named(), "inv": question.id})
@@ -201,7 +188,7 @@ def answer(of: str | Actor, /, *rest: object) -> Done:
     """Answers a question: by its id, or by its actor and name. The first answer counts."""
     run, _, action, *_ = context.get()
     if run and not action:
-        raise PawlError("bad_method", "an answer counts at once, whatever becomes of the method: give it inside act")
+        raise misuse("bad_method", "an answer counts at once, whatever becomes of the method: give it inside act")
     value = loose("the answer", rest[0 if isinstance(of, str) else 1])
 
     async def work() -> None:

@@ -2,8 +2,10 @@
 
 import asyncio
 import contextlib
+import functools
 import inspect
 import itertools
+import logging
 import os
 import threading
 import time
@@ -12,22 +14,26 @@ from typing import Any
 
 from .._running.context import context
 from .._running.execution import Execution, Instance
-from .._running.interrupt import interrupt_actions
+from .._running.misuse import log_once
 from .._running.run import Run, line_of, log
 from .._running.state import Type
 from .._running.waiting import Reply, block, running_loop
 from .._running.workers import Workers
+from .._values.decoders import verdict
 from .._wire.errors import PawlError, error_of
 from .._wire.messages import Message
 from .._wire.transport import Connection, Writer
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
-_ABILITIES = ["cancel"]  # the newer ops that this package understands
+_ABILITIES = ["cancel", "decode"]  # the newer ops that this package understands
+_UNTRACKED = ("await", "attach", "act", "acted")  # a step does not wait for answers, and actions track themselves
 
 
 class Link:
     """One thread connects and reads, and runs no code of the application. Any thread may send."""
+
+    explores = False
 
     def __init__(self, dial: Callable[[], Connection], max_runs: int | None = None, version: str = "") -> None:
         self.workers = Workers()
@@ -125,9 +131,19 @@ class Link:
                 writer.add(line)
         if writer:
             writer.flush_soon(alone=len(self._waits) == 1)
-        answer = await reply
+        if run and m["op"] not in _UNTRACKED:
+            run.work.add(n)
+            try:
+                answer = await reply
+            finally:
+                run.work.remove(n)
+        else:
+            answer = await reply
         if "error" in answer:
-            raise error_of(answer["error"])
+            error = error_of(answer["error"])
+            if run and error.code == "key_reused":  # a misuse, such as two actions with one name
+                log_once(logging.ERROR, str(error))
+            raise error
         return answer
 
     def _live(self) -> None:
@@ -218,8 +234,10 @@ class Link:
             case "interrupt":
                 if run := self.runs.get(m["run"]):
                     run.interrupted = True
-                    if run.loop:
-                        self.workers.on_loop(run.loop, interrupt_actions, run)
+                    run.work.notify()
+            case "decode":
+                assert self._writer
+                self.workers.in_thread(functools.partial(self._decode, m, self._writer))
             case "drop":
                 self._drop(m["obj"])
             case "ping":
@@ -246,6 +264,11 @@ class Link:
                 self._instances[m["obj"]] = instance
         run = self.runs[m["run"]] = Execution(self, self._writer, self.types[m["to"][0]], instance, m)
         run.begin()
+
+    def _decode(self, m: Message, writer: Writer) -> None:
+        """Tries an answer before it counts."""
+        writer.add(line_of({"op": "decoded", "run": m["run"]} | verdict(m["name"], m.get("value"))))
+        writer.flush()
 
     def _settle(self, n: int, answer: Message | BaseException) -> None:
         if reply := self._waits.pop(n, None):

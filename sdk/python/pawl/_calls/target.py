@@ -6,8 +6,10 @@ from dataclasses import dataclass
 from typing import Any, ParamSpec
 
 from .._running.context import context
-from .._running.method import Method
-from .._wire.errors import Mismatch, PawlError
+from .._running.method import Method, method_of
+from .._running.misuse import misuse
+from .._running.run import Run
+from .._wire.errors import Mismatch
 from .._wire.messages import Message
 
 P = ParamSpec("P")
@@ -36,7 +38,7 @@ def target_of(method: object) -> Target:
     own = method.__name__ if run and isinstance(method, types.MethodType) and method.__self__ is run.actor else ""
     if run and own in run.methods:
         return Target(run.message["to"], own, run.methods[own])
-    raise PawlError(
+    raise misuse(
         "bad_method",
         "a method of an actor is needed here, and then its input: write (Type.ref(id).method, input) or (self.method, input), "
         "without calling it. For any other function there is act",
@@ -48,14 +50,30 @@ class Undo:
     """The result of `undo`."""
 
     members: Message
+    actor: object = None  # if it was given as self.method
 
 
 def undo(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Undo:
     """An option of `act` and `once`: the method that takes it back if the invocation ends with an error."""
+    actor: Any = method.__self__ if isinstance(method, types.MethodType) else None
+    name = getattr(method, "__name__", "_")
+    if (
+        not isinstance(actor, type)
+        and hasattr(actor, "__pawl_type__")
+        and name[0] != "_"
+        and name not in ("activate", "deactivate")
+    ):
+        target = Target([actor.__pawl_type__, actor.id], name, method_of(getattr(actor.__class__, name)))
+        return Undo(target.members(args, kwargs), actor)  # the context may be that of a shared queue
     return Undo(target_of(method).members(args, kwargs))
 
 
-def undo_members(option: object) -> Message:
-    if option is not None and not isinstance(option, Undo):
+def undo_members(run: Run, option: object) -> Message:
+    if option is None:
+        return {}
+    if not isinstance(option, Undo):
         raise Mismatch("an undo is a method of an actor: write undo(self.refund, input)")
-    return {"undo": option.members} if option else {}
+    if option.actor is not None and option.actor is not run.actor:
+        text = f"an undo of another actor is used in the context of {run.name}, as happens behind a shared queue"
+        raise misuse("bad_method", f"{text}: write act(self, name, ...)")
+    return {"undo": option.members}

@@ -1,16 +1,11 @@
 """Policies for the retries of actions and methods."""
 
-import asyncio
 import contextlib
-import time
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from typing import Any, TypeVar
 
-from .._wire.errors import Retry
+from .._wire.errors import members_of
 from .._wire.messages import Duration, Message, seconds
-from .._wire.transport import running_loop
-from .context import deadline
-from .run import Run
 
 _POLICY = "__pawl_backoff__"  # the attribute of a method
 
@@ -47,9 +42,14 @@ class Backoff:
         self._on: Any = on
 
     def selects(self, e: Exception) -> bool:
-        """Reports whether `on` names an exception. An error of that function selects nothing."""
+        """Reports whether `on` names an exception, or all members of a group."""
         if self._on is None:
             return False
+        members = members_of(e)
+        return self._names(e) or (members != [e] and all(map(self._names, members)))
+
+    def _names(self, e: BaseException) -> bool:
+        """An error of the function `on` selects nothing."""
         with contextlib.suppress(Exception):
             return isinstance(e, self._on) if isinstance(self._on, (type, tuple)) else bool(self._on(e))  # pyright: ignore[reportUnknownMemberType]
         return False
@@ -72,30 +72,3 @@ def retried(policy: Backoff) -> Callable[[F], F]:
 
 def policy_of(function: object) -> Backoff | None:
     return getattr(function, _POLICY, None)
-
-
-@contextlib.contextmanager
-def timed(run: Run, policy: Backoff | None) -> Generator[None, None, None]:
-    """Bounds a try of an action by the time-out of its policy. One that is late raises Retry."""
-    timeout = policy.members.get("timeout") if policy else None
-    if timeout is None:
-        yield
-        return
-    loop, end = running_loop(), time.monotonic() + timeout
-    task = asyncio.current_task() if loop else None
-    fired: list[bool] = []
-    timer = loop.call_later(timeout, lambda: fired.append(task.cancel())) if loop and task else None
-    token = deadline.set(end)
-    try:
-        yield
-    except (Exception, asyncio.CancelledError):
-        if run.over or not (fired or time.monotonic() >= end):
-            raise
-    finally:
-        deadline.reset(token)
-        if timer:
-            timer.cancel()
-        if fired and (uncancel := getattr(task, "uncancel", None)):  # from Python 3.11
-            uncancel()
-    if fired or time.monotonic() >= end:
-        raise Retry(f"the try has timed out after {timeout:g}s")

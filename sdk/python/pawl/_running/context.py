@@ -6,14 +6,24 @@ import time
 from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager
 from contextvars import ContextVar
+from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Literal, NamedTuple
 
 from .._values.times import read_datetime
-from .._wire.errors import PawlError
 from .._wire.messages import text
+from .misuse import misuse
 from .run import Run
-from .threads import blame
+
+
+@dataclass
+class Try:
+    """One try of an action."""
+
+    turn: int  # tells the tries of an action apart
+    deadline: float = math.inf  # by time.monotonic
+    stop: bool = False  # its code is told to stop
+    stopped: bool = False  # its code has learnt of that, or of the deadline
 
 
 class Context(NamedTuple):
@@ -21,11 +31,10 @@ class Context(NamedTuple):
     labels: dict[str, str] | None = None
     action: str = ""
     origin: "Run | None" = None  # the method that has begun this code with outside
-    turn: int = 0  # tells the tries of an action apart
+    own: Try | None = None  # of the action
 
 
 context = ContextVar("pawl", default=Context())
-deadline = ContextVar("pawl deadline", default=math.inf)  # of the try of an action, by time.monotonic
 
 
 @contextlib.contextmanager
@@ -40,18 +49,17 @@ def within(c: Context) -> Generator[None, None, None]:
 def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
     run, _, action, *_ = context.get()
-    if run and run.over:
-        raise PawlError("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
+    if run and (run.over or run.failed):
+        raise misuse("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
     if action:
-        raise PawlError("read_only", f'{what} is used inside the action "{action}", which a later attempt may skip: move it behind the action')
+        raise misuse("read_only", f'{what} is used inside the action "{action}", which a later attempt may skip: move it behind the action')
     return run
 
 
 def running(what: str, advice: str = "") -> "Run":
     run = maybe_running(what)
     if run is None:
-        blame(what)
-        raise PawlError("not_in_method", f"{what} works only in a method of an actor{advice}")
+        raise misuse("not_in_method", f"{what} works only in a method of an actor{advice}")
     return run
 
 
@@ -83,12 +91,15 @@ def current() -> Current | None:
 
 
 def cancelled() -> bool:
-    """Reports whether the running method no longer counts, or a cancel or a time-out has reached the action that asks.
+    """Reports whether the running method no longer counts, or the action that asks is told to stop.
 
-    Async code also gets a CancelledError.
+    A cancel, a time-out and a failure of the method stop an action. Async code also gets a CancelledError.
     """
     run = context.get().run or running("cancelled")
-    return run.over or ((run.interrupted or time.monotonic() >= deadline.get()) and bool(context.get().action))
+    if (own := context.get().own) and (own.stop or run.interrupted or time.monotonic() >= own.deadline):
+        own.stopped = True
+        return True
+    return run.over
 
 
 def outside() -> AbstractContextManager[None]:

@@ -1,14 +1,14 @@
 """Executes a run: activates the actor, calls the method, and sends its end."""
 
 import asyncio
+import contextlib
 import contextvars
 import inspect
 from dataclasses import dataclass
-from typing import Any, cast
 
 from .._values.data import at
 from .._values.ending import ending
-from .._wire.errors import Failure, PawlError, Retry, outcome_unknown
+from .._wire.errors import Failure, PawlError, Retry, meaning_of, outcome_unknown
 from .._wire.messages import Message
 from .._wire.transport import Writer
 from .backoff import policy_of
@@ -16,7 +16,6 @@ from .context import Context, context, hooked
 from .guard import Guard
 from .run import Host, Run, TailCall, line_of, log
 from .state import State, Type
-from .threads import threads_of
 from .waiting import block, running_loop
 
 
@@ -34,8 +33,6 @@ class Execution(Run):
         super().__init__(link, writer, of.name, of.methods, message)
         self.type, self.instance = of, instance
         self.guard: Guard | None = None
-        self.threads = threads_of(cast(Any, of.cls), message["method"])
-        self.hands_off = self.threads is not None
         self._task: asyncio.Task[None] | None = None
         self._begun = False
 
@@ -60,8 +57,6 @@ class Execution(Run):
         try:
             if self.over:
                 raise asyncio.CancelledError
-            if self.threads:
-                self.threads.runs.add(self)
             if self.instance.state and self.instance.guard:
                 self.guard = self.instance.guard
                 self.guard.enter(self)
@@ -75,11 +70,11 @@ class Execution(Run):
                 value = method.function(self.actor, *method.arguments(m))
                 if method.is_async:
                     value = await value
-                    await asyncio.sleep(0)  # tasks that it has left behind begin their work, which _check finds
-                    while self._has_open_request():  # the task that awaits it is a part of the method
-                        await asyncio.sleep(0.002)
-                if self.threads:
-                    await self.threads.settle(self)
+                    await asyncio.sleep(0)  # tasks that it has left behind begin their work
+                self._check(value)
+                await self.work.close("returned")  # the code that awaits an action or a request is a part of the method
+            if self.copies and "read" not in m:
+                self.copies.check(self.complain)
             self._check(value)
             end = {"op": "end", "run": m["run"]}
             if isinstance(value, TailCall):
@@ -88,18 +83,23 @@ class Execution(Run):
                 end["value"] = value
             line = self._commit(end)
         except BaseException as e:
-            self._end(self._failure(e), at_once=True)  # the loop may be about to stop
+            await self._stop_actions(e)
+            self._end(self._failure(meaning_of(e)), at_once=True)  # the loop may be about to stop
             if not isinstance(e, Exception) and self.loop:
                 raise
         else:
             self._end(line, at_once=len(self.link.runs) == 1)
 
+    async def _stop_actions(self, e: BaseException) -> None:
+        """Waits for the open actions of a method that has failed, unless the program ends."""
+        while not isinstance(e, (KeyboardInterrupt, SystemExit, GeneratorExit)):
+            with contextlib.suppress(asyncio.CancelledError):  # an undo must not overtake its action
+                return await self.work.close("failed")
+
     def _end(self, line: bytes, at_once: bool) -> None:
         self.ended = True
         if self.guard:
             self.guard.runs.remove(self)
-        if self.threads:
-            self.threads.runs.discard(self)
         self.link.ended(self)  # first, so that no line of this run can follow its end
         self.writer.add(line)
         self.writer.flush_soon(at_once)
@@ -123,25 +123,16 @@ class Execution(Run):
                 instance.state = None
                 raise
 
-    def _has_open_request(self) -> bool:
-        """Reports whether a task waits for a call or another request, and none for an action."""
-        begun = [what for what, _, work in self.awaitables if inspect.getcoroutinestate(work) == inspect.CORO_SUSPENDED]
-        return any(what != "aresult" for what in begun) and not any(what.startswith("the action ") for what in begun)
-
     def _check(self, value: object) -> None:
         if self.mistake:
             raise self.mistake
-        if self.copies and "read" not in self.message:
-            self.copies.check()
         for tail in self._tails:
             if tail is not value:
                 raise PawlError("tail_misuse", f"{self.name} makes a tail call and does not return it: write return tail(...) or return on_answer(...)")
         for what, place, work in self.awaitables:
-            if (state := inspect.getcoroutinestate(work)) == inspect.CORO_CREATED:
+            if inspect.getcoroutinestate(work) == inspect.CORO_CREATED:
                 remedy = "add await" if running_loop() else "make the method async and add await"
                 raise PawlError("bad_method", f"{self.name} does not await {what}: {remedy}, or use tell for a call that nobody waits for ({place})")
-            if state != inspect.CORO_CLOSED and what != "aresult":  # a wait for an answer may be given up
-                raise PawlError("bad_method", f"{self.name} ends while {what} is open ({place}): await all of its tasks, as with asyncio.gather")
 
     def _commit(self, m: Message) -> bytes:
         if "read" in self.message:

@@ -1,19 +1,20 @@
-"""Only methods may change fields.
+"""Only methods should change fields.
 
-An assignment is refused as it happens. A change inside a value is found by comparing: around the code of an action,
+An assignment is noticed as it happens. A change inside a value is found by comparing: around the code of an action,
 and before a method begins.
 """
 
+import asyncio
 import contextlib
-import logging
 import threading
 import time
 import weakref
 from collections.abc import Awaitable, Generator
-from typing import Any
+from typing import Any, cast
 
 from .._wire.errors import PawlError
 from .context import Context
+from .misuse import misuse
 from .run import Run
 from .state import State
 
@@ -21,7 +22,6 @@ _BUDGET = 0.02  # seconds for the comparisons of one try, which may take thousan
 _SCALARS = {int, float, str, bool, type(None)}  # they change only by an assignment, and need no comparison
 
 _guards: "weakref.WeakValueDictionary[int, Guard]" = weakref.WeakValueDictionary()  # by the id of the object
-_logged: set[str] = set()
 
 
 class Guard:
@@ -56,22 +56,18 @@ class Guard:
             if origin.ended:
                 raise self._refusal(name, f"after the end of {origin.name}")
             if c.action:
-                raise self.in_action(origin, c.action, name)
-        elif isinstance(threading.current_thread(), threading.Timer) or not any(run.hands_off for run in self.runs):
+                self.in_action(origin, c.action, name)
+        elif isinstance(threading.current_thread(), threading.Timer) or not self.runs:
             raise self._refusal(name, "by a thread or task that belongs to no method")
 
     def _refusal(self, name: str, when: str) -> PawlError:
-        field = f"{self._type}.{name}"
-        text = f"{field} is changed {when}. Such changes are dropped: change it in a method, and use later for a timer"
-        if field not in _logged:  # a future may swallow the error
-            _logged.add(field)
-            logging.getLogger("pawl").error("%s", text)
-        return PawlError("not_in_method", text)
+        advice = "Such changes are dropped: change it in a method, and use later for a timer"
+        return misuse("not_in_method", f"{self._type}.{name} is changed {when}. {advice}")
 
-    def in_action(self, run: "Run", action: str, name: str) -> PawlError:
-        text = f'the action "{action}" changes {self._type}.{name}, and a later attempt may skip it'
-        run.mistake = run.mistake or PawlError("read_only", f"{text}: return the value, and assign it behind act")
-        return run.mistake
+    def in_action(self, run: "Run", action: str, name: str) -> None:
+        advice = "return the value, and assign it behind act"
+        change = f"changes {self._type}.{name}, and a later attempt may skip it: {advice}"
+        run.complain("read_only", f'the action "{action}" {change}', f"an action of {run.name} {change}")
 
     def texts(self) -> dict[str, str] | None:
         """Returns the texts of the fields, unless another method may change them, or one is not data for now."""
@@ -86,17 +82,35 @@ def check_assignment(actor: object, name: str, c: Context) -> None:
         guard.check(name, c)
 
 
+def context_of(actor: object, what: str, here: Context) -> Context:
+    """Returns the context of the method that holds an actor.
+
+    A shared queue or pool runs its jobs in a context of its own or of another method, so the present one counts only
+    if it is of this actor. Code that a failed method has left behind keeps its context, and is refused.
+    """
+    if here.run and here.run.actor is actor and (here.run.failed or not here.run.ended):
+        return here
+    guard = _guards.get(id(actor))
+    runs = list(guard.runs) if guard else []
+    if not runs:
+        raise misuse("ended", f"{what} is used while no method of its actor runs: wait for it in the method")
+    if len(runs) > 1:
+        text = f"{what} may belong to {runs[0].name} or to its nested call {runs[1].name}"
+        raise misuse("not_in_method", f"{text}: run the job in contextvars.copy_context()")
+    return Context(runs[0], runs[0].message.get("labels"))
+
+
 class Watch:
     """Finds the changes of one try of an action. Other tasks of the method may change fields between its steps."""
 
     def __init__(self, run: "Run", action: str) -> None:
         self._run, self._action, self._spent = run, action, 0.0
-        self.error: PawlError | None = None
+        self.awaited: object = None  # the future for which the code waits
 
     @contextlib.contextmanager
     def step(self) -> Generator[None, None, None]:
         guard, began = _guards.get(id(self._run.actor)), time.thread_time()
-        before = guard.texts() if guard and self._spent < _BUDGET and not self.error else None
+        before = guard.texts() if guard and self._spent < _BUDGET else None
         begun = guard and guard.begun
         self._spent += 2 * (time.thread_time() - began)
         try:
@@ -105,10 +119,21 @@ class Watch:
             if guard and before is not None and guard.begun == begun:
                 for name, text in (guard.texts() or {}).items():
                     if text != before[name]:
-                        self.error = guard.in_action(self._run, self._action, name)
+                        guard.in_action(self._run, self._action, name)
 
     def steps(self, work: Awaitable[Any]) -> Awaitable[Any]:
         return _Steps(self, work)
+
+    def awaited_thread(self) -> "asyncio.Future[Any] | None":
+        """Returns the future of `asyncio.to_thread` or `run_in_executor` for which the code waits.
+
+        Only the callback that passes a cancellation on to the executor tells such a future from others.
+        """
+        future: Any = self.awaited
+        for callback, _ in getattr(future, "_callbacks", None) or ():
+            if getattr(callback, "__qualname__", "").startswith("_chain_future."):
+                return cast("asyncio.Future[Any]", future)
+        return None
 
 
 class _Steps:
@@ -130,6 +155,7 @@ class _Steps:
                     yielded = work.send(sent) if thrown is None else work.throw(thrown)
                 except StopIteration as end:
                     return end.value
+            self._watch.awaited = yielded
             try:
                 sent, thrown = (yield yielded), None
             except BaseException as e:  # noqa: BLE001 - it is passed on

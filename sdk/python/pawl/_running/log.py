@@ -4,10 +4,10 @@ from collections.abc import AsyncIterator, Iterator
 from typing import Generic, TypeVar
 
 from .._values.codec import Codec, at, to_record
-from .._wire.errors import PawlError
 from .._wire.marks import restore
 from .._wire.messages import Message
 from .context import context, running
+from .misuse import misuse
 from .run import Run, line_of
 from .waiting import Work, block, tracked
 
@@ -30,7 +30,7 @@ class Log(Generic[T]):
     def _run(self) -> Run:
         run = running("a log")
         if run.actor is not self._owner:
-            raise PawlError("not_in_method", "a log can be used only by the methods of its actor")
+            raise misuse("not_in_method", "a log can be used only by the methods of its actor")
         run.link.need("live")
         return run
 
@@ -42,19 +42,23 @@ class Log(Generic[T]):
         """Keeps the last n entries. Each call frees the space of at most 10,000 others; `trim(0)` frees all."""
         self._run().effect({"op": "trim", "map": self._name, "limit": _count("trim", n)})
 
+    def clear(self) -> None:
+        """Removes all entries, as `trim(0)` does. Later entries continue the positions."""
+        self.trim(0)
+
     def preview(self, text: str) -> None:
         """In an action: shows text to those who follow the log, until the try fails or the step ends.
 
         The text is never recorded. Beyond 1 MiB it is dropped, and readers see `cut`.
         """
         c = context.get()
-        if not c.run or not c.action or c.run.actor is not self._owner:
-            raise PawlError("not_in_method", "preview works only in an action of the log's actor: call it inside act")
+        if not c.run or not c.own or c.run.actor is not self._owner:
+            raise misuse("not_in_method", "preview works only in an action of the log's actor: call it inside act")
         if not isinstance(text, str):  # pyright: ignore[reportUnnecessaryIsInstance]
             raise TypeError(f"a preview must be a str; it is {text!r}")
         if text and not c.run.over:
             c.run.link.need("live")
-            m = {"op": "preview", "run": c.run.message["run"], "map": self._name, "name": c.action, "turn": c.turn}
+            m = {"op": "preview", "run": c.run.message["run"], "map": self._name, "name": c.action, "turn": c.own.turn}
             c.run.writer.add(line_of(m | {"text": text[:_PREVIEW_LIMIT]}))
             c.run.writer.flush_soon(alone=False)
 

@@ -2,13 +2,13 @@ from collections.abc import AsyncIterator, Iterator
 from typing import Any, Generic, TypeVar, cast, overload
 
 from .._values.codec import to_record, uncompared
-from .._values.compare import warn_of_lost
 from .._values.copies import Copies
 from .._values.data import Codec, at
-from .._wire.errors import PawlError
+from .._values.unknown import unknown_of
 from .._wire.marks import restore
 from .._wire.messages import Message, text
 from .context import running
+from .misuse import misuse
 from .run import Run
 from .waiting import Work, block, tracked
 
@@ -23,7 +23,7 @@ _ABSENT = object()
 class Map(Generic[K, V]):
     """A field whose entries are read and written one by one, so it can be larger than memory: `seats: Map[str, Seat]`.
 
-    A read returns a copy: after changing it, assign it again, or the method fails. Async methods read with `aget` and `aitems`.
+    A read returns a copy: after changing it, assign it again. Async methods read with `aget` and `aitems`.
     """
 
     def __init__(self, owner: object, name: str, key: Codec, value: Codec, numbers: bool) -> None:
@@ -32,18 +32,21 @@ class Map(Generic[K, V]):
     def _run(self) -> "Run":
         run = running("a map")
         if run.actor is not self._owner:
-            raise PawlError("not_in_method", "a map can be used only by the methods of its actor")
+            raise misuse("not_in_method", "a map can be used only by the methods of its actor")
         return run
 
     def _about(self, op: str, key: K) -> Message:
         return {"op": op, "map": self._name, "key": text("a key", at("the key", self._key.encode, key))}
 
     def __setitem__(self, key: K, value: V) -> None:
-        m = self._about("put", key) | {"value": to_record(f"{self._name}[{key!r}]", self._value, value)}
-        self._write(m).watch(self._name, m["key"], self._value, value, m["value"])
+        m, plain = self._about("put", key), to_record(f"{self._name}[{key!r}]", self._value, value)
+        unknown = self._copies().unknown.get((self._name, m["key"]))
+        m["value"] = unknown.kept_in(plain) if unknown else plain
+        self._write(m).watch(self._name, m["key"], self._value, value, plain)
 
     def __delitem__(self, key: K) -> None:
-        self._write(self._about("remove", key))
+        m = self._about("remove", key)
+        self._write(m).unknown.pop((self._name, m["key"]), None)
 
     def clear(self) -> None:
         self._write({"op": "clear", "map": self._name})
@@ -63,7 +66,8 @@ class Map(Generic[K, V]):
         value = at(path, self._value.decode, recorded)
         if recorded.__class__ in (list, dict):
             plain = uncompared(path, self._value, value)
-            warn_of_lost(f"{run.type_name}.{self._name}[...]", run.actor.id, recorded, plain)
+            if unknown := unknown_of(f"{run.type_name}.{self._name}", run.actor.id, self._value, value, recorded, plain):
+                self._copies().unknown[self._name, key] = unknown
             self._copies().watch(self._name, key, self._value, value, plain)
         return value
 

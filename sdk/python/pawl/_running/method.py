@@ -7,9 +7,10 @@ import types
 import typing
 import warnings
 from collections.abc import Callable, Sequence
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, Generic, NoReturn, TypeVar, cast
 
-from .._values.data import Codec, at, codec
+from .._values.data import Codec, at, codec, hints_of
+from .._values.decoders import decoder_of
 from .._values.shape import shape_of
 from .._wire.errors import Failure, Mismatch, PawlError, error_of
 from .._wire.marks import restored
@@ -35,6 +36,9 @@ class Answer(Generic[T]):
             raise self.error
         return cast(T, self._value)
 
+    def __bool__(self) -> NoReturn:
+        raise TypeError("an Answer has no truth value: test its value, which raises the error if there is one")
+
 
 def _is_answer(hint: object) -> bool:
     return (typing.get_origin(hint) or hint) is Answer
@@ -50,15 +54,18 @@ class Method:
         if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
             raise TypeError(f"{self.name} may have one positional parameter: take a dataclass, or name a helper _{function.__name__}")
         self._parameter = parameters[0] if parameters else None
-        hints = typing.get_type_hints(function)
+        hints = hints_of(function)
         hint = hints.get(parameters[0].name, Any) if parameters else Any
-        many = typing.get_origin(hint) in (list, Sequence) and _is_answer((*typing.get_args(hint), Any)[0])
-        self._takes_answers = many or hint is Any
-        if many:
+        is_list = typing.get_origin(hint) in (list, Sequence)
+        self._takes_many = is_list or hint is Any
+        if is_list and _is_answer((*typing.get_args(hint), Any)[0]):
             hint = typing.get_args(hint)[0]
+        self._plain = not (_is_answer(hint) or hint in (Any, object))  # it takes the values of answers, and no errors
         if _is_answer(hint):
             hint = (*typing.get_args(hint), Any)[0]
         self._hint = hint
+        for answer in (hint, *typing.get_args(hint)) if is_list else (hint,):  # for questions of earlier processes
+            decoder_of(answer)
         self._input: Codec = at(f"the parameter of {self.name}", codec, hint)
         self.result: Codec = at(f"the result of {self.name}", codec, hints.get("return", Any))
         if hints.get("return") is types.NoneType:  # its last step may return anything
@@ -86,16 +93,29 @@ class Method:
 
     def arguments(self, run: Message) -> tuple[Any, ...]:
         p = self._parameter
-        if p and "answers" in run:
-            if not self._takes_answers:
-                raise PawlError("bad_payload", f"{self.name} continues after on_all, so it must take a list[Answer[...]]")
-            return ([self._answer(restored(one)) for one in run["answers"]],)
-        if p and "error" in run:
-            return (Answer[Any](error=error_of(run["error"]), name=run.get("name", "")),)
-        if p is None or "input" not in run and p.default is not p.empty:
+        if p is None:
+            return ()
+        error, name = error_of(run["error"]) if "error" in run else None, run.get("name", "")
+        if "answers" in run:
+            return (self._answers([restored(one) for one in run["answers"]]),)
+        if "deferred" in run or (error and not self._plain):
+            return (Answer[Any](error=error, name=name),)
+        if error:
+            raise error
+        if "input" not in run and p.default is not p.empty:
             return ()
         value = at("input", self._input.decode, run.get("input"))
-        return (Answer(value, name=run.get("name", "")) if "answer" in run else value,)
+        return (Answer(value, name=name) if "answer" in run and not self._plain else value,)
+
+    def _answers(self, answers: list[Message]) -> Any:
+        if not self._takes_many:
+            raise PawlError("bad_payload", f"{self.name} continues after on_all, so it must take a list")
+        if not self._plain:
+            return [self._answer(one) for one in answers]
+        for one in answers:
+            if "error" in one:
+                raise error_of(one["error"])
+        return at("the answers", self._input.decode, [one.get("value") for one in answers])
 
     def _answer(self, one: Message) -> Answer[Any]:
         """Decodes one of many answers. One that does not fit must not hide the others."""

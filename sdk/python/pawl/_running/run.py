@@ -2,7 +2,7 @@
 
 import asyncio
 import logging
-from collections.abc import Callable, Coroutine, Mapping
+from collections.abc import Coroutine, Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol
 
@@ -12,6 +12,8 @@ from .._wire.marks import with_marks
 from .._wire.messages import Message, dumps
 from .._wire.transport import Writer
 from .method import Method
+from .misuse import log_once, misuse
+from .open_work import OpenWork
 from .workers import Workers
 
 log = logging.getLogger("pawl")
@@ -37,6 +39,7 @@ class Host(Protocol):
     """The part of a link that its runs use."""
 
     workers: Workers
+    explores: bool
 
     @property
     def runs(self) -> Mapping[int, "Run"]: ...
@@ -56,8 +59,7 @@ class Run:
         self.over = False  # it has ended, or no longer counts
         self.ended = False
         self.interrupted = False  # a cancel has reached its actions
-        self.interrupts: list[Callable[[], None]] = []  # of the actions whose code runs
-        self.hands_off = False  # its code names a way to start work on another thread
+        self.work = OpenWork()
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
         self.actor: Any = None
         self.copies: Copies | None = None  # once the method uses a map
@@ -71,8 +73,20 @@ class Run:
     def name(self) -> str:
         return f"{self.type_name}.{self.message['method']}"
 
+    @property
+    def failed(self) -> bool:
+        """Reports whether the method has failed. The step may still wait for open actions."""
+        return self.work.stage == "failed"
+
+    def complain(self, code: str, text: str, warning: str = "") -> None:
+        """Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning."""
+        if self.link.explores:
+            self.mistake = self.mistake or PawlError(code, text)
+        else:
+            log_once(logging.WARNING, warning or text)
+
     def _read_only(self, deed: str) -> PawlError:
-        return PawlError("read_only", f"{self.name} is read-only, and cannot {deed}: remove @read_only")
+        return misuse("read_only", f"{self.name} is read-only, and cannot {deed}: remove @read_only")
 
     def tail(self, members: Message) -> Any:
         self._tails.append(TailCall(self.link.addressed(members, self)))

@@ -8,9 +8,9 @@ import typing
 from collections.abc import Callable
 from typing import Any
 
-from .._values.codec import to_record, uncompared
-from .._values.compare import warn_of_lost
-from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, key_codec
+from .._values.codec import as_state, to_record, uncompared
+from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, hints_of, key_codec
+from .._values.unknown import Unknown, unknown_of
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message
@@ -25,7 +25,7 @@ def public_hints(cls: type) -> dict[str, Any]:
     hints: dict[str, Any] = {}
     for base in reversed(cls.__mro__):
         public = {name: hint for name, hint in inspect.get_annotations(base).items() if name[0] != "_" and name != "id"}
-        hints |= typing.get_type_hints(type("Fields", (), {"__annotations__": public}), vars(sys.modules[base.__module__]))
+        hints |= hints_of(type("Fields", (), {"__annotations__": public}), vars(sys.modules[base.__module__]))
     return {name: hint for name, hint in hints.items() if (typing.get_origin(hint) or hint) not in (typing.ClassVar, typing.Final)}
 
 
@@ -50,11 +50,11 @@ class Type:
             try:
                 if typing.get_origin(hint) is Map:
                     key, value = typing.get_args(hint)
-                    self.maps[name] = key_codec(key), codec(value), has_integer_keys(key)
+                    self.maps[name] = key_codec(key), as_state(codec(value)), has_integer_keys(key)
                 elif entry := entry_codec(hint):
                     self.logs[name] = entry
                 else:
-                    self.fields[name] = codec(hint)
+                    self.fields[name] = as_state(codec(hint))
             except Mismatch as e:
                 raise Mismatch(f"{self.name}.{name}{e}. If the field is not state, name it _{name}") from None
         self.attributes = {"id", *self.fields, *self.maps, *self.logs}
@@ -92,6 +92,7 @@ class State:
                 self._values[name] = copy.deepcopy(default)
         of.cls.__init__(self.actor)
         self._inexact: set[str] = set()  # fields whose recorded values would be refused; they pass while unchanged
+        self._unknown: dict[str, Unknown] = {}  # the fields with recorded members that their types lack
         self.first = self._texts = self._encode_all()
         self._unrecorded = set(of.fields)
 
@@ -116,6 +117,7 @@ class State:
         """Replaces the fields by the recorded ones."""
         try:
             self._inexact.clear()
+            self._unknown.clear()
             self._texts = {name: self._load(name, state) for name in self._type.fields}
         except Mismatch as e:
             raise PawlError("bad_state", f"the recorded {e}") from None
@@ -130,7 +132,8 @@ class State:
         except Mismatch:
             plain = uncompared(path, field, value)
             self._inexact.add(name)
-        warn_of_lost(path, self._values["id"], recorded, plain)
+        if unknown := unknown_of(path, self._values["id"], field, value, recorded, plain):
+            self._unknown[name] = unknown
         return text_of(plain)
 
     def texts(self) -> dict[str, str]:
@@ -148,14 +151,19 @@ class State:
         if texts == self._texts and all(texts[name] == self._type.blank[name] for name in self._unrecorded):
             return line_of(m, "")
         changes: list[str] = []
+        unknown = dict(self._unknown)
         for name, text in texts.items():
             if text != self._texts[name] or name in self._unrecorded:
+                if name in unknown:
+                    known = from_text(text)
+                    unknown[name] = unknown[name]._replace(recorded=unknown[name].kept_in(known), known=known)
+                    text = text_of(unknown[name].recorded)
                 plain, _, marks = text.partition("\n")
                 changes.append(f'"{name}":{plain}')
                 if marks:
                     m = m | {"marks": m.get("marks", {}) | {f".{name}": marks}}
         line = line_of(m, f',"set":{{{",".join(changes)}}}')
-        self._texts = texts
+        self._texts, self._unknown = texts, unknown
         self._unrecorded.clear()
         return line
 

@@ -15,6 +15,7 @@ from .._wire.errors import PawlError
 from .._wire.messages import Message
 from .._wire.transport import running_loop as running_loop
 from .context import context
+from .misuse import misuse
 
 T = TypeVar("T")
 D = TypeVar("D", bound="Done")
@@ -67,7 +68,7 @@ def block(work: Work[T], instead: str = "") -> T:
     """Runs work in this thread. On an event loop it raises an error that names the way to await it."""
     if running_loop():
         work.close()
-        raise PawlError("bad_method", f"this would block the event loop: write {instead}")
+        raise misuse("bad_method", f"this would block the event loop: write {instead}")
     try:
         work.send(None)
     except StopIteration as end:
@@ -77,7 +78,7 @@ def block(work: Work[T], instead: str = "") -> T:
 
 
 def tracked(what: str, work: Work[T]) -> Work[T]:
-    """Returns work, and fails the running method if it ends before the work does."""
+    """Returns work, and fails the running method if that never awaits it."""
     if run := context.get().run:
         frame = sys._getframe(1)  # pyright: ignore[reportPrivateUsage]
         while frame.f_back and frame.f_code.co_filename.startswith(_OWN_FILES):

@@ -16,6 +16,7 @@ SIMPLE = frozenset((str, int, float, bool, bytes, type(None)))
 class Codec:
     encode: Convert
     decode: Convert
+    whole: "Codec | None" = None  # see as_state
 
 
 FAULTS = (ValueError, TypeError, ArithmeticError, RecursionError, LookupError)
@@ -54,6 +55,25 @@ def to_record(path: str, codec: Codec, value: Any, spare: int = 24) -> Any:
 
 comparing = ContextVar("comparing", default=True)
 """Whether an encoder that runs foreign code reads its result back, and compares it with the value."""
+
+
+storing = ContextVar("storing", default=False)
+"""Whether the value is state, which lacks the computed fields of pydantic: they may differ without a write."""
+
+
+def as_state(whole: Codec) -> Codec:
+    """Returns the codec of a field or an entry of a map, from that of its type."""
+
+    def encode(value: Any) -> Any:
+        if value.__class__ in SIMPLE:
+            return whole.encode(value)
+        token = storing.set(True)
+        try:
+            return whole.encode(value)
+        finally:
+            storing.reset(token)
+
+    return Codec(encode, whole.decode, whole)
 
 
 def uncompared(path: str, codec: Codec, value: Any) -> Any:

@@ -83,7 +83,5 @@ def warn_of_lost(field: str, id: str, recorded: Any, kept: Any) -> None:
     for path in lost(field, recorded, kept) if recorded != kept else ():
         if (key := (field, path.rpartition(".")[2])) not in _warned and len(_warned) < 1000:
             _warned.add(key)
-            text = (
-                "%s is recorded for the actor %r, but its type lacks that member: the next write of the value erases it"
-            )
-            logging.getLogger("pawl").warning(text, path, id)
+            text = "%s is recorded for the actor %r, but its type lacks that member. Writes keep it, unless PAWL_CHECK_IGNORE names %s"
+            logging.getLogger("pawl").warning(text, path, id, field)

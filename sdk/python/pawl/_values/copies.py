@@ -1,9 +1,11 @@
-"""A read of a Map returns a copy. A method that changes one and does not assign it again fails."""
+"""A read of a Map returns a copy. A change of a copy that is not assigned again is reported."""
 
 import itertools
+from collections.abc import Callable
 from typing import Any, NamedTuple
 
 from .codec import Codec, Mismatch, uncompared
+from .unknown import Unknown
 
 _WATCHED = 1024  # so many unchanged copies are watched, so that an iteration needs the memory of a few pages
 
@@ -21,6 +23,7 @@ class Copies:
     """The values of maps that one run holds."""
 
     def __init__(self) -> None:
+        self.unknown: dict[tuple[str, str], Unknown] = {}  # the entries read with members that their type lacks
         self._all: dict[int, _Copy] = {}
         self._written: dict[tuple[str, str | None], int] = {}  # when an entry was written, or its map cleared
         self._clock = itertools.count(1)
@@ -28,6 +31,8 @@ class Copies:
 
     def write(self, map: str, key: str | None) -> None:
         self._written[map, key] = next(self._clock)
+        if key is None:
+            self.unknown = {entry: unknown for entry, unknown in self.unknown.items() if entry[0] != map}
 
     def watch(self, map: str, key: str, codec: Codec, value: Any, plain: Any) -> None:
         """Watches a value, which an entry has now."""
@@ -48,8 +53,8 @@ class Copies:
         except Mismatch:
             return True
 
-    def check(self) -> None:
-        """Raises Mismatch if a copy has changed after the last write of its entry."""
+    def check(self, complain: Callable[[str, str, str], None]) -> None:
+        """Complains of each copy that has changed after the last write of its entry."""
         for copy in filter(self._lost, list(self._all.values())):
-            advice = "assign it again, or change a deepcopy"
-            raise Mismatch(f"{copy.map}[{copy.key!r}] is a copy, and its change would be lost: {advice}")
+            text = "is a copy, and its change is not recorded: assign it again, or change a deepcopy"
+            complain("bad_payload", f"{copy.map}[{copy.key!r}] {text}", f"{copy.map}[...] {text}")

@@ -20,7 +20,7 @@ from .codec import FAULTS, Convert, expect, placed
 from .codec import Codec as Codec
 from .codec import Mismatch as Mismatch
 from .codec import at as at
-from .models import model_codec
+from .models import adapter_codec, adapter_for, is_adapter, model_codec
 from .times import TIMES
 
 _MAX_DEPTH = 350  # of a value without a type
@@ -128,6 +128,8 @@ _codecs: dict[Any, Codec] = {
 
 def codec(hint: Any) -> Codec:
     """Returns the codec of a type. It raises Mismatch for a type that is not data."""
+    if is_adapter(hint):
+        return adapter_codec(hint)
     with _building:
         if hint not in _codecs:
             # A type may contain itself.
@@ -140,19 +142,27 @@ def codec(hint: Any) -> Codec:
         return _codecs[hint]
 
 
+def unwrapped(hint: Any) -> Any:
+    """Returns the adapter in an Annotated, or else the type in it or in a qualifier of a TypedDict."""
+    kind, args = typing.get_origin(hint), typing.get_args(hint)
+    if kind is typing.Annotated:
+        return next(filter(is_adapter, args[1:]), args[0])
+    return args[0] if getattr(kind, "_name", "") in ("Required", "NotRequired", "ReadOnly") else hint
+
+
 def _build(hint: Any) -> Codec:
     kind: Any = typing.get_origin(hint) or hint
     args = typing.get_args(hint)
-    if kind is typing.Annotated:
-        return codec(args[0])
+    if (inner := unwrapped(hint)) is not hint:
+        return codec(inner)
     if kind is typing.Union or kind is types.UnionType:
         return containers.union(hint, [codec(a) for a in args if a is not types.NoneType])
     if kind is typing.Literal:
         return _choice(args, [_loose(a) for a in args])
     if kind is tuple and args and args[-1] is not ...:
         return containers.fixed_tuple(tuple, [codec(a) for a in args])
-    if kind in (list, tuple, set, frozenset, collections.deque, abc.Sequence):
-        return containers.collection(list if kind is abc.Sequence else kind, codec(args[0] if args else Any))
+    if kind in (list, tuple, set, frozenset, collections.deque, abc.Sequence, abc.Iterable):
+        return containers.collection(list if kind in (abc.Sequence, abc.Iterable) else kind, codec(args[0] if args else Any))
     if kind in (dict, collections.OrderedDict, collections.Counter, abc.Mapping):
         key, item = (*args, int)[:2] if args else (str, Any)  # a Counter has one argument
         return containers.mapping(dict if kind is abc.Mapping else kind, key_codec(key), codec(item))
@@ -168,11 +178,23 @@ def _build(hint: Any) -> Codec:
         return containers.typed_dict(hint, _fields(hint, typing.get_type_hints(hint)), ANY)
     if hasattr(hint, "__dataclass_fields__"):
         return containers.dataclass(hint, _fields(hint, [f.name for f in dataclasses.fields(hint)]))
+    if adapter := adapter_for(hint):
+        return adapter_codec(adapter)
     raise Mismatch(f" has the type {getattr(hint, '__name__', hint)}, which is not data: use a dataclass, a list or a dict")
 
 
+def hints_of(owner: Any, names: dict[str, Any] | None = None) -> dict[str, Any]:
+    """Returns the annotations of a class or a function. Of the extras in Annotated, only an adapter counts."""
+    plain, whole = typing.get_type_hints(owner, names), typing.get_type_hints(owner, names, include_extras=True)
+    return {name: whole[name] if _has_adapter(whole[name]) else hint for name, hint in plain.items()}
+
+
+def _has_adapter(hint: Any) -> bool:
+    return is_adapter(hint) or any(map(_has_adapter, typing.get_args(hint)))
+
+
 def _fields(cls: Any, names: abc.Iterable[str]) -> dict[str, Codec]:
-    hints = typing.get_type_hints(cls)
+    hints = hints_of(cls)
     return {name: at(f".{name}", codec, hints.get(name, Any)) for name in names}
 
 

@@ -1,41 +1,92 @@
-"""The codec of pydantic's models. Pydantic converts them, and each result is read back and compared."""
+"""The codec of pydantic's models and type adapters. Pydantic converts them, and each result is read back and compared."""
 
 import base64
 import functools
 import importlib
 import math
 import typing
+import weakref
 from datetime import datetime
-from typing import Any
+from typing import Any, Protocol, TypeVar
 
 from .._wire.marks import Marked, marked, marks_of
 from .._wire.messages import dumps
-from .codec import Codec, Mismatch, at, comparing, expect
+from .codec import Codec, Mismatch, at, comparing, expect, storing
 from .compare import difference, is_dict, is_sequence
 from .times import read_datetime, zone_of, zoned
 
+T = TypeVar("T", covariant=True)  # noqa: PLC0105
+
+
+class Adapter(Protocol[T]):
+    """A TypeAdapter of pydantic."""
+
+    def validate_json(self, data: str, /) -> T: ...
+
+
+def is_adapter(hint: Any) -> bool:
+    return hasattr(hint, "dump_python") and not isinstance(hint, type)
+
+
+def adapter_for(hint: Any) -> Any:
+    """Returns an adapter for a type that has no codec, or None if pydantic is not installed or has none either."""
+    try:
+        return importlib.import_module("pydantic").TypeAdapter(hint)
+    except Exception:  # noqa: BLE001 - the caller names the type
+        return None
+
 
 def model_codec(model: Any) -> Codec:
+    def dump(value: Any, **options: Any) -> Any:
+        return expect(value, model).model_dump(**options)
+
+    return _codec(model, dump, model.model_validate, model.model_validate_json)
+
+
+_of_adapters = weakref.WeakKeyDictionary[Any, Codec]()  # an adapter may be made for one use
+
+
+def adapter_codec(adapter: Any) -> Codec:
+    if adapter not in _of_adapters:
+        validator, serializer = adapter.validator, adapter.serializer
+        if (schema := _with_lists(adapter.core_schema)) != adapter.core_schema:
+            core = importlib.import_module("pydantic_core")
+            validator, serializer = core.SchemaValidator(schema), core.SchemaSerializer(schema)
+        dump = functools.partial(serializer.to_python, warnings=False)  # reading back finds a wrong value
+        _of_adapters[adapter] = _codec(
+            getattr(adapter, "_type", Any), dump, validator.validate_python, validator.validate_json
+        )
+    return _of_adapters[adapter]
+
+
+def _with_lists(schema: Any) -> Any:
+    """Pydantic reads an Iterable as an iterator, which is checked late and can be used once. It becomes a list."""
+    if schema.__class__ is dict:
+        copy = {name: _with_lists(part) for name, part in schema.items()}
+        return copy | {"type": "list"} if copy.get("type") == "generator" else copy
+    return schema.__class__(map(_with_lists, schema)) if schema.__class__ in (list, tuple) else schema
+
+
+def _codec(hint: Any, dump: Any, validate: Any, validate_json: Any) -> Codec:
     def decode(plain: Any, may_have_marks: bool = True) -> Any:
-        if _has_one_way_alias(model):
-            plain = _for_input(model, plain)
+        if _has_one_way_alias(hint):
+            plain = _for_input(hint, plain)
         if may_have_marks and marks_of(plain):
             try:
-                return model.model_validate(_unmarked(plain), strict=False)
+                return validate(_unmarked(plain), strict=False)
             except ValueError:
                 pass  # the receiver takes the text
-        return model.model_validate_json(dumps(plain))
+        return validate_json(dumps(plain))
 
     def encode(value: Any) -> Any:
-        expect(value, model)
-        plain = None
+        plain, options = None, {"by_alias": True, "round_trip": storing.get()}
         try:
-            plain = value.model_dump(mode="json", by_alias=True)
+            plain = dump(value, mode="json", **options)
             if comparing.get() and not difference(value, decode(plain, False)):
                 return plain
         except ValueError:
             pass  # the second way keeps the value, or names the member
-        plain = _marked(value.model_dump(by_alias=True), plain)
+        plain = _marked(dump(value, **options), plain)
         if comparing.get() and (found := difference(value, at(" would not come back", decode, plain))):
             raise Mismatch(found)
         return plain
@@ -60,7 +111,7 @@ def _marked(value: Any, plain: Any) -> Any:
     elif isinstance(value, float) and not math.isfinite(value) and not isinstance(plain, str):
         raise Mismatch(f" is {value}, which JSON does not have: use None")
     elif isinstance(value, datetime) and zone_of(value):
-        return zoned(value.isoformat(), value) if plain is None or _jsonable(value) == plain else plain
+        return zoned(_jsonable(value), value) if plain is None or _jsonable(value) == plain else plain
     elif isinstance(value, bytes) and plain is None:
         try:
             return value.decode()  # as pydantic writes them

@@ -2,7 +2,7 @@
 
 import errno
 
-from .._wire.errors import Failure
+from .._wire.errors import Failure, members_of
 
 # By package and name, since the clients need not be installed. Subclasses count too.
 _CLASSES = {
@@ -33,6 +33,6 @@ def of_network(e: BaseException | None, depth: int = 0) -> bool:
         return True
     if isinstance(e, OSError) and e.errno in _UNREACHABLE:
         return True
-    if any(c.__name__ == "BaseExceptionGroup" for c in type(e).__mro__):  # Python 3.10 has only a backport
-        return all(of_network(part, depth + 1) for part in getattr(e, "exceptions", ()))
+    if (members := members_of(e)) != [e]:
+        return all(of_network(member, depth + 1) for member in members)
     return of_network(e.__cause__ or e.__context__, depth + 1)

@@ -13,7 +13,8 @@ from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from .._wire.messages import Message
-from .data import codec, has_integer_keys
+from .data import codec, has_integer_keys, hints_of, unwrapped
+from .models import adapter_for, is_adapter
 
 _SCALARS: dict[Any, Message] = {
     Any: {},
@@ -35,7 +36,7 @@ _SCALARS: dict[Any, Message] = {
 }
 
 
-@functools.cache
+@functools.lru_cache(1024)
 def shape_of(hint: Any) -> Message:
     """Returns the schema of a type that has a codec."""
     schemas = _Schemas()
@@ -53,8 +54,8 @@ class _Schemas:
         args = typing.get_args(hint)
         if hint in _SCALARS:
             return _SCALARS[hint]
-        if kind is typing.Annotated:
-            return self.of(args[0])
+        if (inner := unwrapped(hint)) is not hint:
+            return self.of(inner)
         if kind is typing.Union or kind is types.UnionType:
             return {"anyOf": [self.of(a) for a in args]}
         if enum.Flag in getattr(hint, "__mro__", ()):
@@ -63,7 +64,8 @@ class _Schemas:
             return {"enum": [codec(hint).encode(choice) for choice in args or hint]}
         if kind is tuple and args and args[-1] is not ...:
             return self._tuple(args, len(args))
-        if getattr(kind, "__module__", "") in ("builtins", "collections", "collections.abc"):
+        is_standard = getattr(kind, "__module__", "") in ("builtins", "collections", "collections.abc")
+        if is_standard and hasattr(kind, "__iter__"):
             return self._container(kind, args)
         if hint not in self._names:  # a type may contain itself
             self._names[hint] = name = f"t{len(self._names)}"
@@ -85,8 +87,10 @@ class _Schemas:
         if hasattr(hint, "__supertype__") or hasattr(hint, "__value__"):
             return self.of(getattr(hint, "__supertype__", None) or hint.__value__)
         if hasattr(hint, "model_json_schema"):
-            return self._model(hint, name)
-        hints = typing.get_type_hints(hint)
+            return self._model(hint.model_json_schema, name)
+        if not any(hasattr(hint, mark) for mark in ("_fields", "__required_keys__", "__dataclass_fields__")):
+            return self._model((hint if is_adapter(hint) else adapter_for(hint)).json_schema, name)
+        hints = hints_of(hint)
         if hasattr(hint, "_fields"):
             return self._tuple([hints.get(f, Any) for f in hint._fields], len(hint._fields) - len(hint._field_defaults))
         if hasattr(hint, "__required_keys__"):
@@ -97,9 +101,9 @@ class _Schemas:
             required = [f.name for f in fields if f.init and f.default is f.default_factory is dataclasses.MISSING]
         return {"type": "object", "properties": {n: self.of(h) for n, h in hints.items()}, "required": required}
 
-    def _model(self, model: Any, name: str) -> Message:
+    def _model(self, json_schema: Any, name: str) -> Message:
         try:
-            schema: Message = _with_local_times(model.model_json_schema(ref_template=f"#/$defs/{name}_{{model}}"))
+            schema: Message = _with_local_times(json_schema(ref_template=f"#/$defs/{name}_{{model}}"))
         except (TypeError, RuntimeError):  # pydantic has no schema for one of its fields
             return {}
         self.definitions |= {f"{name}_{inner}": part for inner, part in schema.pop("$defs", {}).items()}

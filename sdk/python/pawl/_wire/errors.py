@@ -1,3 +1,4 @@
+import asyncio
 from typing import Any, cast
 
 from .messages import Duration, Message, seconds
@@ -50,7 +51,31 @@ class Mismatch(TypeError):
 
 def outcome_unknown(e: BaseException) -> bool:
     """Tells whether the action or request that has failed with this exception may still have happened."""
-    return bool(vars(e).get(DOUBT)) or isinstance(e, PawlError) and e.code in ("outcome_unknown", "fenced")
+    return DOUBT in vars(e) or any(DOUBT in vars(m) or _has_code(m, "outcome_unknown", "fenced") for m in members_of(e))
+
+
+def _has_code(e: BaseException, *codes: str) -> bool:
+    return isinstance(e, PawlError) and e.code in codes
+
+
+def members_of(e: BaseException) -> list[BaseException]:
+    """Returns the exceptions in a group, at any depth. Any other exception is its own only member."""
+    if not any(c.__name__ == "BaseExceptionGroup" for c in type(e).__mro__):  # Python 3.10 has only a backport
+        return [e]
+    return [member for part in getattr(e, "exceptions", ()) for member in members_of(part)]
+
+
+def meaning_of(e: BaseException) -> BaseException:
+    """Returns the exception that a group stands for: a cancel in it, or else a Retry, or else a Failure if it has nothing else.
+
+    Of several Failures, those of Pawl and those in doubt come first.
+    """
+    members = members_of(e)
+    ranked = [m for m in members if _has_code(m, "canceled")]
+    ranked += [m for m in members if isinstance(m, (asyncio.CancelledError, Retry))]
+    if all(isinstance(m, Failure) for m in members):
+        ranked += sorted(members, key=lambda m: (not isinstance(m, PawlError), not outcome_unknown(m)))
+    return ranked[0] if ranked else e
 
 
 def set_doubt(e: BaseException, unknown: object) -> None:

@@ -2,7 +2,8 @@ import { call } from './request.js'
 import { context } from '../running/context.js'
 import type { Log } from '../running/log.js'
 import { data } from '../values/data.js'
-import { PawlError } from '../wire/errors.js'
+import type { Schema } from '../values/shape.js'
+import { misuse } from '../running/misuse.js'
 import type { Backoff } from '../running/backoff.js'
 import type { Limit } from '../running/limit.js'
 import { nameOf } from './names.js'
@@ -24,11 +25,6 @@ export type Ref<A> = {
       ? (...input: I) => Promise<Awaited<O>>
       : 'a method of an actor has at most one parameter'
     : never
-}
-
-/** A validator of Zod, Valibot, ArkType or another library that follows Standard Schema. */
-interface Schema {
-  readonly '~standard': { readonly validate: (value: unknown) => unknown }
 }
 
 /** A class of actors, with the static members that it may declare. */
@@ -82,28 +78,30 @@ export function construct(of: ActorClass, id: string): Actor {
 }
 
 /** Refers to the actor itself, for linters that reject `later('1h', this.expire)`. */
-export const self = <A extends Actor>(actor: A): Ref<A> => refer(actor.constructor, actor.id)
+export const self = <A extends Actor>(actor: A): Ref<A> => refer(actor.constructor, actor.id, actor)
 
 const target = Symbol('target')
 const owner = Symbol('owner')
+const origin = Symbol('origin')
 
 const methods: ProxyHandler<Reference> = {
-  get({ to, of }, method) {
+  get({ to, of, object }, method) {
     if (method === target) return to
     if (typeof method === 'symbol' || method === 'then' || method === 'toJSON') return undefined
     const remote = (input?: unknown) => call({ op: 'call', to, method, input: data('input', input) })
     remote[target] = { to, method }
     remote[owner] = of
+    remote[origin] = object
     return remote
   },
 }
 
 class Reference {
-  constructor(readonly to: Target['to'], readonly of: Function) {}
+  constructor(readonly to: Target['to'], readonly of: Function, readonly object?: Actor) {}
 }
 
 /** @internal Returns a reference to an actor of a class. */
-export const refer = <A>(c: Function, id: string): Ref<A> => new Proxy(new Reference([nameOf(c), text('the id of an actor', id)], c), methods) as unknown as Ref<A>
+export const refer = <A>(c: Function, id: string, object?: Actor): Ref<A> => new Proxy(new Reference([nameOf(c), text('the id of an actor', id)], c, object), methods) as unknown as Ref<A>
 
 /** @internal Returns the name of an actor that is given as a reference, or as `this`. */
 export function actorOf(actor: object): Target['to'] {
@@ -119,7 +117,13 @@ export function targetOf(method: Fn, input?: unknown): Target & { input: unknown
   if (remote && typeof method === 'function') return { ...remote, input }
   const run = context.getStore()?.run
   for (const [name, own] of run?.type.methods ?? []) if (own === method) return { to: run!.message.to, method: name, input }
-  throw new PawlError('bad_method', 'a method of an actor is needed here, and then its input: write (Type.ref(id).method, input) or (this.method, input), without calling it. For any other function there is act')
+  throw misuse('bad_method', 'a method of an actor is needed here, and then its input: write (Type.ref(id).method, input) or (this.method, input), without calling it. For any other function there is act')
+}
+
+/** @internal Returns the object whose own method this is: for `self(this).method` that one, and for `this.method` the given one. */
+export function objectOf(method: Fn, running: object | undefined): object | undefined {
+  const remote = method as { [target]?: Target; [origin]?: Actor }
+  return remote[target] ? remote[origin] : running
 }
 
 /** @internal Returns the members of a message for a log of a reference. */

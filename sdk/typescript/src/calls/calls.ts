@@ -1,5 +1,8 @@
-import { targetOf } from './actor.js'
-import { running } from '../running/context.js'
+import { objectOf, targetOf } from './actor.js'
+import { context, running } from '../running/context.js'
+import { misuse } from '../running/misuse.js'
+import type { Run } from '../running/run.js'
+import { data } from '../values/data.js'
 import { statusOf, stop, type Status } from './cancel.js'
 import { link } from './process.js'
 import { call, request } from './request.js'
@@ -26,31 +29,38 @@ export function tell(method: Fn, input?: unknown): void {
 /** A tell after a delay, or at a time. It survives every restart: `later('15m', this.expire)`. */
 export function later<I extends unknown[]>(when: Duration | Date, method: Method<I>, ...input: Args<I>): void
 export function later(when: Duration | Date, method: Fn, input?: unknown): void {
+  if (when === undefined) throw new TypeError("later needs a delay or a Date, and has undefined: write later('15m', method)")
   running('later', ': elsewhere use await start(method, input, { after })').effect({ op: 'tell', ...targetOf(method, input), ...moment(when) })
 }
 
 /** The result of `undo`. */
 export class Undo {
-  constructor(readonly target: Target) {}
+  /** The actor is that of the code which has made the undo. */
+  constructor(readonly method: Fn, readonly input: unknown, readonly actor: object | undefined) {}
 }
 
 /** An option of `act` and `once`: the method that takes it back if the invocation ends with an error. */
 export function undo<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
 export function undo(method: Fn, input?: unknown): Undo {
-  return new Undo(targetOf(method, input))
+  if (typeof method !== 'function') targetOf(method) // throws
+  return new Undo(method, data('input', input), context.getStore()?.run?.actor)
 }
 
-/** @internal */
-export function undoOf(option?: Undo): Target | undefined {
-  if (option !== undefined && !(option instanceof Undo)) throw new TypeError('an undo is a method of an actor: write undo(this.refund, input)')
-  return option?.target
+/** @internal Returns the target of an undo for the running method. With bound, the caller has named the actor. */
+export function undoOf(run: Run, option?: Undo, bound = false): Target | undefined {
+  if (option === undefined) return undefined
+  if (!(option instanceof Undo)) throw new TypeError('an undo is a method of an actor: write undo(this.refund, input)')
+  if ((objectOf(option.method, bound ? undefined : option.actor) ?? run.actor) !== run.actor) {
+    throw misuse('bad_method', `an undo of another actor is used in the context of ${run.name}, as happens behind a shared queue: write act(this, name, ...)`)
+  }
+  return { ...targetOf(option.method), input: option.input } as Target
 }
 
 /** Makes a call once over all attempts of this method. A later attempt finds it by its name. */
 export function once<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [undo?: Undo]>): Promise<Awaited<O>>
 export function once(name: string, method: Fn, input?: unknown, undo?: Undo): Promise<unknown> {
-  running('once', ': elsewhere use start(method, input, { key })')
-  return call({ op: 'call', ...targetOf(method, input), name: text('the name of a call', name), undo: undoOf(undo) })
+  const run = running('once', ': elsewhere use start(method, input, { key })')
+  return call({ op: 'call', ...targetOf(method, input), name: text('the name of a call', name), undo: undoOf(run, undo) })
 }
 
 export interface StartOptions {

@@ -6,7 +6,11 @@ import { received } from '../values/data.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { mark, restored } from '../wire/marks.js'
 import { Execution, type Hosted, type Instance } from '../running/execution.js'
+import { logOnce } from '../running/misuse.js'
 import type { Host, Run } from '../running/run.js'
+import { schemaOf } from '../running/schemas.js'
+import { problemOf } from '../values/problem.js'
+import { parsed } from '../values/shape.js'
 import type { Connection, Dial, Receiver } from '../wire/transport.js'
 import type { Fields, Fn, Labels, Message } from '../wire/messages.js'
 
@@ -20,7 +24,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel'] // the newer ops that this package understands
+const abilities = ['cancel', 'decode'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -31,7 +35,7 @@ export class Link implements Receiver, Host {
   protected readonly waits = new Map<number, Wait>()
   protected readonly runs = new Map<number, Execution>()
   protected readonly instances = new Map<number, Instance>()
-  protected readonly types = new Map<string, Hosted>()
+  readonly types = new Map<string, Hosted>()
   protected connection?: Connection
 
   readonly #keys = randomUUID()
@@ -163,6 +167,8 @@ export class Link implements Receiver, Host {
         return this.#cancel(this.runs.get(m.run), new PawlError('canceled', 'this attempt no longer counts'))
       case 'interrupt':
         return this.runs.get(m.run)?.interrupt(new PawlError('canceled', 'the invocation is cancelled'))
+      case 'decode':
+        return void this.#decode(m)
       case 'drop':
         return this.#drop(m.obj!)
       case 'ping':
@@ -193,10 +199,18 @@ export class Link implements Receiver, Host {
     run.begin()
   }
 
+  /** Tries an answer before it counts. */
+  async #decode({ run, name, value }: Message): Promise<void> {
+    const [schema, connection] = [schemaOf(this.types, name!), this.connection]
+    const error = await parsed('the answer', schema, value).then(() => undefined, problemOf)
+    if (connection === this.connection) this.send({ op: 'decoded', run, error, unknown: !schema })
+  }
+
   #done(m: Message): void {
     const wait = this.waits.get(m.n)
     if (!wait) return
     this.waits.delete(m.n)
+    if (wait.run && m.error?.pawl && m.error.code === 'key_reused') logOnce('error', m.error.message) // a misuse, such as two actions with one name
     if (m.state) (wait.run as Execution | undefined)?.instance.state?.load(m.state)
     wait.resolve(m)
     this.#hold()
@@ -209,7 +223,7 @@ export class Link implements Receiver, Host {
 
   ended(run: Run): void {
     run.over = run.ended = true
-    run.guard?.leave()
+    run.guard?.leave(run)
     this.runs.delete(run.message.run)
     for (const n of run.requests) this.waits.delete(n)
   }

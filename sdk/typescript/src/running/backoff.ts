@@ -1,6 +1,6 @@
 // Policies for the retries of actions and methods.
 
-import { Retry } from '../wire/errors.js'
+import { membersOf, Retry } from '../wire/errors.js'
 import { seconds, type Duration, type Fields } from '../wire/messages.js'
 
 /** How often, after which waits, and for which errors an action or a method is tried again. */
@@ -21,10 +21,10 @@ export interface Policy {
 export class Backoff {
   constructor(readonly members: { timeout?: number } & Fields, readonly on?: Policy['on']) {}
 
-  /** @internal An error of `on` selects nothing. */
+  /** @internal An AggregateError is also selected if all of its members are. An error of `on` selects nothing. */
   selects(e: unknown): boolean {
     try {
-      return !!this.on?.(e)
+      return !!this.on && (!!this.on(e) || (e instanceof AggregateError && membersOf(e).every(member => this.on!(member))))
     } catch {
       return false
     }

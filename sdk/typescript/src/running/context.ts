@@ -1,17 +1,23 @@
 // The method, action and labels of the code that runs. They follow the code through every await.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { PawlError } from '../wire/errors.js'
-import type { Run } from './run.js'
+import { misuse } from './misuse.js'
+import { runsOfActors, type Run } from './run.js'
 import { text, type Labels } from '../wire/messages.js'
+
+/** @internal One try of an action. */
+export interface Try {
+  turn?: number // tells the tries of an action apart
+  signal?: AbortSignal // if it has a time-out
+  listens?: boolean // its code has taken the signal
+}
 
 /** @internal */
 export interface Context {
   run?: Run
   origin?: Run // the method that has begun this code with outside
   action?: string
-  turn?: number // tells the tries of an action apart
-  signal?: AbortSignal // of a try with a time-out
+  try?: Try
   labels?: Labels
 }
 
@@ -21,16 +27,30 @@ export const context = new AsyncLocalStorage<Context>()
 /** @internal Returns the run of the calling code, if it is part of a method. */
 export function maybeRunning(what: string): Run | undefined {
   const c = context.getStore()
-  if (c?.run?.over) throw new PawlError('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
-  if (c?.action) throw new PawlError('read_only', `${what} is used inside the action "${c.action}", which a later attempt may skip: move it behind the action`)
+  if (c?.run?.over || c?.run?.failed) throw misuse('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
+  if (c?.action) throw misuse('read_only', `${what} is used inside the action "${c.action}", which a later attempt may skip: move it behind the action`)
   return c?.run
 }
 
 /** @internal */
 export function running(what: string, advice = ''): Run {
   const run = maybeRunning(what)
-  if (!run) throw new PawlError('not_in_method', `${what} works only in a method of an actor${advice}`)
+  if (!run) throw misuse('not_in_method', `${what} works only in a method of an actor${advice}`)
   return run
+}
+
+/**
+ * @internal Runs code as a part of the method that holds an actor. A shared queue or pool calls its tasks in the context
+ * of whichever method has woken it, so the present context counts only if it is of this actor. Code that a failed
+ * method has left behind keeps its context, and is refused.
+ */
+export function inMethodOf<T>(actor: object, what: string, code: () => T): T {
+  const here = context.getStore()?.run
+  if (here?.actor === actor && (!here.ended || here.failed)) return code()
+  const [run, nested] = runsOfActors.get(actor) ?? []
+  if (!run) throw misuse('ended', `${what} is used while no method of its actor runs: await it in the method`)
+  if (nested) throw misuse('not_in_method', `${what} may belong to ${run.name} or to its nested call ${nested.name}: wrap the task in AsyncResource.bind`)
+  return context.run({ run, labels: run.message.labels }, code)
 }
 
 /** The method that is running. */
@@ -50,8 +70,15 @@ export function current(): Current | undefined {
   return m && { actor: m.to.join('/'), method: m.method, invocation: m.inv, step: m.step, attempt: m.try, ...(m.due && { due: new Date(m.due) }) }
 }
 
-/** Returns a signal that is aborted when the running method no longer counts. In an action, a cancel or a time-out aborts it too. */
-export const signal = (): AbortSignal => context.getStore()?.signal ?? (context.getStore()?.run ?? running('signal')).signal(!!context.getStore()?.action)
+/**
+ * Returns a signal that is aborted when the running method no longer counts. In an action, a cancel, a time-out and a
+ * failure of the method abort it too.
+ */
+export function signal(): AbortSignal {
+  const { run = running('signal'), try: own } = context.getStore() ?? {}
+  if (own) own.listens = true
+  return own?.signal ?? run.signal(!!own)
+}
 
 /** Runs code that belongs to no method, such as a timer that a method starts. */
 export function outside<T>(code: () => T): T {

@@ -1,7 +1,6 @@
-// A read of a large map returns a copy. A method that changes one and does not set it again fails.
+// A read of a large map returns a copy. A change of a copy that is not set again is reported.
 
 import { data } from '../values/data.js'
-import { PawlError } from '../wire/errors.js'
 import { textOf } from '../wire/marks.js'
 import type { Run } from './run.js'
 
@@ -37,13 +36,14 @@ export class Copies {
     return ofRuns.get(run)!
   }
 
-  /** Throws if the run has changed a copy after the last write of its entry. */
+  /** Complains if the run has changed a copy after the last write of its entry. */
   static check(run: Run): void {
     const copies = ofRuns.get(run)
     if (!copies || run.message.read) return
     for (const [value, copy] of copies.#all) {
       if (!copies.#lost(value, copy)) continue
-      throw new PawlError('bad_payload', `${run.type.name}.${copy.map}[${copy.key}] is a copy, and its change would be lost: set it again, or change a clone`)
+      const text = (key: string) => `${run.type.name}.${copy.map}[${key}] is a copy, and its change in ${run.name} is not recorded: set it again, or change a clone`
+      run.complain('bad_payload', text(copy.key), text('...'))
     }
   }
 

@@ -4,11 +4,13 @@ import type { Backoff } from './backoff.js'
 import { context, hooked } from './context.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
-import { errorOf, Failure, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { errorOf, Failure, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
 import { Guard } from './guard.js'
 import type { Limit } from './limit.js'
 import { problemOf } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
+import { handedOver, ownLabels } from './schemas.js'
+import { parsed, type Schema } from '../values/shape.js'
 import { at } from './place.js'
 import type { State } from './state.js'
 import { restored } from '../wire/marks.js'
@@ -21,15 +23,10 @@ export interface Instance {
   recorded: Fields // the state for another try, if activate has failed
 }
 
-interface Validated {
-  value?: unknown
-  issues?: { message: string; path?: (PropertyKey | { key: PropertyKey })[] }[]
-}
-
 /** A class that this process hosts. */
 export interface Hosted extends Signature {
   readonly of: {
-    input?: Record<string, { readonly '~standard': { readonly validate: (value: unknown) => unknown } }>
+    input?: Record<string, Schema>
     limits?: Record<string, Limit>
     retried?: Record<string, Backoff>
   }
@@ -50,7 +47,7 @@ export class Execution extends Run {
   /** Runs the method, and sends its end. */
   begin(): void {
     try {
-      const result = context.run({ run: this, labels: this.message.labels }, () => this.#activate())
+      const result = context.run({ run: this, labels: ownLabels(this.message) }, () => this.#activate())
       if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') return this.#end(result)
       Promise.resolve(result).then(value => this.#end(value), e => this.#fail(e))
     } catch (e) {
@@ -61,9 +58,9 @@ export class Execution extends Run {
   #activate(): unknown {
     const { instance, message: m } = this
     const state = instance.state ?? this.type.make(m.to[1])
-    if (instance.state) (this.guard = instance.guard)?.enter()
+    if (instance.state) (this.guard = instance.guard)?.enter(this)
     if (m.state || !instance.state) state.load(m.state ?? instance.recorded)
-    if (!instance.state && m.obj) (this.guard = instance.guard = new Guard(state)).enter()
+    if (!instance.state && m.obj) (this.guard = instance.guard = new Guard(state)).enter(this)
     this.#state = state
     this.actor = state.object
     const activate = !instance.state && m.obj && (this.actor['activate'] as Fn | undefined)
@@ -83,30 +80,27 @@ export class Execution extends Run {
     const named = m.name === undefined ? undefined : { name: m.name }
     if (m.answers) return Promise.all(m.answers.map(one => this.#result(restored(one)))).then(results => this.#invoke(results))
     if (m.error) return this.#invoke({ ...named, error: errorOf(m.error) })
-    return this.#checked(m.input, value => this.#invoke(m.answer ? { ...named, value } : value))
+    if (m.deferred) return this.#invoke({ value: undefined })
+    return this.#checked(m.input, m.name, value => this.#invoke(m.answer ? { ...named, value } : value))
   }
 
   /** Returns one of many answers. One that does not fit must not hide the others. */
   async #result({ name, value, error }: Message): Promise<Fields> {
     if (error) return { name, error: errorOf(error) }
     try {
-      return (await this.#checked(value, valid => ({ name, value: valid }))) as Fields
+      return (await this.#checked(value, name, valid => ({ name, value: valid }))) as Fields
     } catch (e) {
-      if (e instanceof PawlError) return { name, error: e }
+      if (e instanceof PawlError && e.code === 'bad_payload') return { name, error: e }
       throw e
     }
   }
 
-  /** Passes an input on, after the validator of the method if it has one. */
-  #checked(input: unknown, use: (value: unknown) => unknown): unknown {
-    const schema = this.type.of.input?.[this.message.method]?.['~standard']
+  /** Passes an input on, after the validator of the method or of the question, if there is one. */
+  #checked(input: unknown, name: string | undefined, use: (value: unknown) => unknown): unknown {
+    const m = this.message
+    const schema = this.type.of.input?.[m.method] ?? (m.answer || m.answers ? handedOver(m, name) : undefined)
     received('input', input)
-    if (!schema) return use(input)
-    return Promise.resolve(schema.validate(input) as Validated).then(({ value, issues }) => {
-      if (!issues) return use(value)
-      const list = issues.map(i => `${['input', ...(i.path ?? [])].map(p => String(typeof p === 'object' ? p.key : p)).join('.')}: ${i.message}`)
-      throw new PawlError('bad_payload', list.join('; '))
-    })
+    return schema ? parsed('input', schema, input).then(use) : use(input)
   }
 
   #invoke(input: unknown): unknown {
@@ -123,12 +117,12 @@ export class Execution extends Run {
         throw new PawlError('tail_misuse', `${this.name} makes a tail call and does not return it: write return tail(...) or return onAnswer(...)`)
       }
       if (this.mistake) throw this.mistake
-      for (const work of this.open ?? []) if (!work.awaited || work.what.startsWith('the action ')) throw this.#leftOpen(work)
-      for (const { what, done } of this.open ?? []) {
-        // The code that awaits a request is a part of the method. A wait for an answer may be given up.
-        if (what !== 'await' && what !== 'attach') return void done.then(() => setImmediate(() => this.#end(value)))
-      }
+      for (const work of this.open ?? []) if (!work.awaited) throw this.#notAwaited(work)
+      this.reach('returned')
+      // The code that awaits an action or a request is a part of the method. A wait for an answer may be given up.
+      if (this.#waitsFor(({ what }) => what !== 'await' && what !== 'attach', () => this.#end(value))) return
       Copies.check(this)
+      if (this.mistake) throw this.mistake
       const run = this.message.run
       this.#commit(value instanceof TailCall ? { op: 'end', run, ...value.members } : { op: 'end', run, value: data('the result', value) })
       this.link.ended(this)
@@ -137,11 +131,16 @@ export class Execution extends Run {
     }
   }
 
-  #leftOpen({ what, begun, awaited }: Work): Error {
-    const text = awaited
-      ? `ends while ${what} is open${at(begun)}: await all of its work, with for...of, Promise.all or Promise.allSettled instead of forEach`
-      : `does not await ${what}: add await, or use tell for a call that nobody waits for. An async callback of forEach is not awaited${at(begun)}`
-    return new PawlError('bad_method', `${this.name} ${text}`)
+  /** Reports whether some selected work is open. If so, it calls next when that work and the code that awaits it have run. */
+  #waitsFor(selects: (work: Work) => boolean, next: () => void): boolean {
+    const open = this.open?.size ? [...this.open].filter(work => !work.settled && selects(work)) : []
+    if (open.length > 0) void Promise.all(open.map(work => work.done)).then(() => setImmediate(next))
+    return open.length > 0
+  }
+
+  #notAwaited({ what, begun }: Work): Error {
+    const advice = 'add await, or use tell for a call that nobody waits for. An async callback of forEach is not awaited'
+    return new PawlError('bad_method', `${this.name} does not await ${what}: ${advice}${at(begun)}`)
   }
 
   #commit(m: Fields): void {
@@ -151,8 +150,11 @@ export class Execution extends Run {
     this.link.send(m)
   }
 
-  #fail(e: unknown): void {
+  #fail(thrown: unknown): void {
     if (!this.link.counts(this)) return
+    this.reach('failed')
+    if (this.#waitsFor(work => work.action, () => this.#fail(thrown))) return this.interrupt(new PawlError('ended', `${this.name} has failed`))
+    const e = meaningOf(thrown)
     this.#state?.rollBack()
     const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own tries
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }

@@ -1,17 +1,15 @@
-// Only methods may change fields. An assignment is refused as it happens. A change inside a value
+// Only methods should change fields. An assignment is noticed as it happens. A change inside a value
 // is found by comparing: after the code of an action, and before a method begins.
 
 import { executionAsyncResource } from 'node:async_hooks'
 import { inspect } from 'node:util'
 import { context } from './context.js'
 import { data } from '../values/data.js'
-import { PawlError } from '../wire/errors.js'
 import { textOf } from '../wire/marks.js'
+import { logOnce } from './misuse.js'
 import { at } from './place.js'
-import type { Run } from './run.js'
+import { runsOfActors, type Run } from './run.js'
 import type { State } from './state.js'
-
-const logged = new Set<string>()
 
 /** The callbacks of a connection have the context of the method that opened it, whichever method waits for them. */
 function inCallbackOfConnection(): boolean {
@@ -27,7 +25,7 @@ function inspected(this: object): object {
 
 /** Guards the fields of an actor in memory. */
 export class Guard {
-  #runs = 0
+  readonly #runs: Run[] = []
   #actions = 0
   #turns = 0 // grows when code of a method may have run beside an action
   #comparing = false
@@ -35,6 +33,7 @@ export class Guard {
   #plain = true // its fields have held no objects, and only methods have assigned them
 
   constructor(readonly state: State) {
+    runsOfActors.set(state.object, this.#runs)
     for (const name of Object.keys(state.object)) this.#intercept(name)
     if (!(inspect.custom in state.object)) Object.defineProperty(state.object, inspect.custom, { value: inspected })
   }
@@ -54,7 +53,7 @@ export class Guard {
       set: (next: unknown) => {
         if (!this.#allows(name)) return
         value = next
-        this.#plain &&= this.#runs > 0 && !isObject(next)
+        this.#plain &&= this.#runs.length > 0 && !isObject(next)
       },
     })
   }
@@ -62,30 +61,30 @@ export class Guard {
   #allows(name: string): boolean {
     const { run, origin = run, action } = context.getStore() ?? {}
     if (origin?.actor === this.state.object && (origin.ended || action) && !inCallbackOfConnection()) {
-      if (!origin.ended) throw this.#inAction(origin, action!, name, at(new Error()))
-      this.#log(name, `after the end of ${origin.name}${at(new Error())}`)
-      return false
+      if (origin.ended) {
+        this.#log(name, `after the end of ${origin.name}${at(new Error())}`)
+        return false
+      }
+      this.#inAction(origin, action!, name, at(new Error()))
+      this.#turns++ // the comparison need not find it again
     }
     if (!action) this.#turns++
     return true
   }
 
-  #inAction(run: Run, action: string, name: string, place = ''): PawlError {
-    const text = `the action "${action}" changes ${this.state.type}.${name}${place}, and a later attempt may skip it: return the value, and assign it behind the action`
-    return (run.mistake ??= new PawlError('read_only', text))
+  #inAction(run: Run, action: string, name: string, place = ''): void {
+    const change = `changes ${this.state.type}.${name}${place}, and a later attempt may skip it: return the value, and assign it behind the action`
+    run.complain('read_only', `the action "${action}" ${change}`, `an action of ${run.name} ${change}`)
   }
 
   #log(name: string, when: string): void {
-    const field = `${this.state.type}.${name}`
-    if (logged.has(field)) return
-    logged.add(field)
-    console.error(`pawl: ${field} was changed ${when}. Such changes are dropped: change it in a method, and use later for a timer`)
+    logOnce('error', `${this.state.type}.${name} was changed ${when}. Such changes are dropped: change it in a method, and use later for a timer`)
   }
 
   /** Notes that a method begins. It drops the changes since the last one has ended. */
-  enter(): void {
+  enter(run: Run): void {
     this.#turns++
-    if (this.#runs++ > 0 || (this.#plain && Object.keys(this.state.object).length === this.#intercepted)) return
+    if (this.#runs.push(run) > 1 || (this.#plain && Object.keys(this.state.object).length === this.#intercepted)) return
     let name: string | undefined
     try {
       name = this.state.changed()
@@ -97,8 +96,8 @@ export class Guard {
     this.#log(name, 'while no method ran')
   }
 
-  leave(): void {
-    this.#runs--
+  leave(run: Run): void {
+    this.#runs.splice(this.#runs.indexOf(run), 1)
   }
 
   /** Notes that code of a method goes on. */
@@ -106,15 +105,15 @@ export class Guard {
     this.#turns++
   }
 
-  /** Runs the code of an action, and throws if it has changed a field. */
+  /** Runs the code of an action, and complains if it has changed a field. */
   async watch<T>(run: Run, action: string, code: () => T): Promise<Awaited<T>> {
     const before = this.#texts()
-    const turns = this.#runs > 1 ? -1 : this.#turns
+    const turns = this.#runs.length > 1 ? -1 : this.#turns
     this.#actions++
     const [outcome] = await Promise.allSettled([(async () => code())()])
     this.#actions--
     for (const [name, text] of turns === this.#turns ? this.#texts() : []) {
-      if (text !== before.get(name)) throw this.#inAction(run, action, name)
+      if (text !== before.get(name)) this.#inAction(run, action, name)
     }
     if (outcome.status === 'rejected') throw outcome.reason
     return outcome.value as Awaited<T>

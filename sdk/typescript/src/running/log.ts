@@ -1,9 +1,9 @@
 // A field that grows at its end. The engine keeps its bounds.
 
 import { present, received } from '../values/data.js'
-import { PawlError } from '../wire/errors.js'
 import { restore } from '../wire/marks.js'
 import { context, running } from './context.js'
+import { misuse } from './misuse.js'
 import type { Run } from './run.js'
 
 /** A field to which entries are appended, at the same cost at any length. Entries have positions from 1, and never change. */
@@ -11,6 +11,8 @@ export interface Log<V> extends AsyncIterable<V> {
   append(value: V): void
   /** Keeps the last n entries. Each call frees the space of at most 10,000 others; `trim(0)` frees all. */
   trim(n: number): void
+  /** Removes all entries, as `trim(0)` does. Later entries continue the positions. */
+  clear(): void
   length(): Promise<number>
   /** Returns the last n entries, the oldest first. */
   last(n: number): Promise<V[]>
@@ -53,7 +55,7 @@ export class LogField<V> implements Log<V> {
 
   #run(): Run {
     const run = running('a log')
-    if (run.actor !== this.#owner) throw new PawlError('not_in_method', 'a log must be a public field of the actor whose method uses it')
+    if (run.actor !== this.#owner) throw misuse('not_in_method', 'a log must be a public field of the actor whose method uses it')
     run.link.need('live')
     return run
   }
@@ -66,13 +68,17 @@ export class LogField<V> implements Log<V> {
     this.#run().effect({ op: 'trim', map: this.#name, limit: count('trim', n) })
   }
 
+  clear(): void {
+    this.trim(0)
+  }
+
   preview(text: string): void {
-    const { run, action, turn } = context.getStore() ?? {}
-    if (!run || !action || run.actor !== this.#owner) throw new PawlError('not_in_method', "preview works only in an action of the log's actor: call it inside act")
+    const { run, action, try: own } = context.getStore() ?? {}
+    if (!run || !action || run.actor !== this.#owner) throw misuse('not_in_method', "preview works only in an action of the log's actor: call it inside act")
     if (typeof text !== 'string') throw new TypeError(`a preview must be a string; it is ${String(text)}`)
     if (!text || run.over) return
     run.link.need('live')
-    run.link.send({ op: 'preview', run: run.message.run, map: this.#name, name: action, turn, text: text.slice(0, previewLimit) })
+    run.link.send({ op: 'preview', run: run.message.run, map: this.#name, name: action, turn: own?.turn, text: text.slice(0, previewLimit) })
   }
 
   #read(position: number, limit: number): Promise<Page> {

@@ -1,14 +1,15 @@
 import { running } from './context.js'
 import { Copies } from './copies.js'
 import { present, received } from '../values/data.js'
-import { errorOf, PawlError } from '../wire/errors.js'
+import { errorOf } from '../wire/errors.js'
 import { restore } from '../wire/marks.js'
+import { misuse } from './misuse.js'
 import type { Run } from './run.js'
 import { text } from '../wire/messages.js'
 
 /** A field whose entries are read and written one by one, so it can be larger than memory. */
 export interface LargeMap<V> extends AsyncIterable<[string, V]> {
-  /** Returns a copy of a value: after changing it, set it again, or the method fails. */
+  /** Returns a copy of a value: after changing it, set it again. */
   get(key: string): Promise<V | undefined>
   has(key: string): Promise<boolean>
   set(key: string, value: V): void
@@ -36,7 +37,7 @@ export class Entries<V> implements LargeMap<V> {
 
   #run(): Run {
     const run = running('a map')
-    if (run.actor !== this.#owner) throw new PawlError('not_in_method', 'a map must be a public field of the actor whose method uses it')
+    if (run.actor !== this.#owner) throw misuse('not_in_method', 'a map must be a public field of the actor whose method uses it')
     return run
   }
 

@@ -1,10 +1,14 @@
 // One attempt of a method, as the code of that method uses it.
 
+import type { Schema } from '../values/shape.js'
 import { PawlError } from '../wire/errors.js'
 import type { Fields, Fn, Labels, Message } from '../wire/messages.js'
+import { logOnce, misuse } from './misuse.js'
+import { ifUnhandled } from './unhandled.js'
 
 /** The part of a link that its runs use. */
 export interface Host {
+  readonly types: ReadonlyMap<string, Signature>
   where?: (error?: unknown) => string | undefined
   send(m: Fields, members?: string): string
   need(ability: string): void
@@ -17,6 +21,7 @@ export interface Host {
 
 /** The name and the methods of a type of actors. */
 export interface Signature {
+  readonly of: { input?: Record<string, Schema> }
   readonly name: string
   readonly methods: Map<string, Fn>
 }
@@ -24,7 +29,7 @@ export interface Signature {
 /** The part of a guard that the runs of its actor use. */
 interface Guarding {
   turn(): void
-  leave(): void
+  leave(run: Run): void
   watch<T>(run: Run, action: string, code: () => T): Promise<Awaited<T>>
 }
 
@@ -50,20 +55,27 @@ export interface Work {
   what: string
   begun: Error // for its stack
   done: Promise<unknown> // never rejects
+  action: boolean
   awaited?: boolean
   settled?: boolean
 }
+
+/** The runs of each actor in memory, the outermost first. */
+export const runsOfActors = new WeakMap<object, readonly Run[]>()
 
 export class Run {
   readonly requests: number[] = []
   over = false // it has ended, or no longer counts
   ended = false
+  /** How far the code of the method is. After its return or failure, the step still waits for open actions. */
+  stage: 'running' | 'returned' | 'failed' = 'running'
   delegates = 0 // so far
   actor?: Fields
   guard?: Guarding
-  mistake?: PawlError // it fails the method, even if that catches it
+  mistake?: unknown // it fails the method, even if that catches it
   protected tails?: TailCall[]
   protected open?: Set<Work>
+  #onStage?: Set<() => void>
   #abort?: AbortController
   #abortActions?: AbortController
 
@@ -73,8 +85,28 @@ export class Run {
     return `${this.type.name}.${this.message.method}`
   }
 
+  get failed(): boolean {
+    return this.stage === 'failed'
+  }
+
+  /** The functions that are called when the stage changes. */
+  get onStage(): Set<() => void> {
+    return (this.#onStage ??= new Set())
+  }
+
+  protected reach(stage: 'returned' | 'failed'): void {
+    this.stage = stage
+    this.#onStage?.forEach(f => f())
+  }
+
+  /** Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning. */
+  complain(code: string, text: string, warning = text): void {
+    if (this.link.where) this.mistake ??= new PawlError(code, text)
+    else logOnce('warn', warning)
+  }
+
   protected readOnly(deed: string): Error {
-    return new PawlError('read_only', `${this.name} is read-only, and cannot ${deed}: remove it from readOnly`)
+    return misuse('read_only', `${this.name} is read-only, and cannot ${deed}: remove it from readOnly`)
   }
 
   signal(inAction: boolean): AbortSignal {
@@ -93,7 +125,7 @@ export class Run {
   }
 
   tail(members: Fields): TailCall {
-    const tail = new TailCall({ ...members, where: this.link.where?.(), labels: this.link.labels() })
+    const tail = new TailCall({ ...members, where: this.link.where?.(), labels: members['labels'] ?? this.link.labels() })
     ;(this.tails ??= []).push(tail)
     return tail
   }
@@ -109,9 +141,9 @@ export class Run {
     return this.track(String(m['op']), this.link.value(m, this))
   }
 
-  /** Returns a promise that fails the method unless it is awaited, for an action to its end. After the end of the method it never settles. */
-  track<T>(what: string, promise: Promise<T>): Promise<T> {
-    const work: Work = { what, begun: new Error(), done: promise.catch(() => {}) }
+  /** Returns a promise that fails the method unless it is awaited. After the end of the step it never settles. */
+  track<T>(what: string, promise: Promise<T>, action = false): Promise<T> {
+    const work: Work = { what, action, begun: new Error(), done: promise.catch(() => {}) }
     const open = (this.open ??= new Set()).add(work)
     const advance = (step: 'awaited' | 'settled') => {
       work[step] = true
@@ -121,9 +153,13 @@ export class Run {
     const watched = new Watched<T>((resolve, reject) => {
       const settle = <V>(pass: (v: V) => void) => (v: V) => {
         advance('settled')
-        if (!this.ended) pass(v)
+        if (!this.ended && (action || !this.failed)) pass(v)
       }
-      promise.then(settle(resolve), settle(reject))
+      const fail = (e: unknown) => {
+        if (this.stage !== 'running') ifUnhandled(e, () => (this.mistake ??= e))
+        reject(e)
+      }
+      promise.then(settle(resolve), settle(fail))
     })
     watched.catch(() => {}) // the method reports the missing await; the process must not end
     watched.awaited = () => advance('awaited')

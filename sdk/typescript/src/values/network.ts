@@ -16,5 +16,6 @@ export function ofNetwork(e: unknown, depth = 0): object | undefined {
   if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return undefined
   const { name, code, message, cause } = e as Fields
   if (codes.test(String(code)) || classes.test(String(name)) || classes.test(e.constructor?.name) || messages.test(String(message))) return e
+  if (e instanceof AggregateError && e.errors?.length > 0 && e.errors.every(member => ofNetwork(member, depth + 1))) return ofNetwork(e.errors[0], depth + 1)
   return ofNetwork(cause, depth + 1)
 }

@@ -7,24 +7,49 @@ export type AnswerSchema<T> =
   | { readonly '~standard': { readonly types?: { readonly output: T } | undefined } }
   | { readonly '~standard'?: undefined; readonly [keyword: string]: unknown }
 
-interface Standard {
-  validate?: (value: unknown) => unknown
-  jsonSchema?: { input(options: { target: string }): unknown }
+/** A validator of Zod, Valibot, ArkType or another library that follows Standard Schema. */
+export interface Schema {
+  readonly '~standard': { readonly validate: (value: unknown) => unknown }
 }
+
+interface Validated {
+  value?: unknown
+  issues?: { message: string; path?: (PropertyKey | { key: PropertyKey })[] }[]
+}
+
+type Writer = (options: { target: string }) => object
+
+const target = { target: 'draft-2020-12' }
+const writersOf = (schema: unknown) => (schema as { '~standard': { jsonSchema?: { input: Writer; output: Writer } } })['~standard'].jsonSchema
+
+/** @internal Returns the schema if it has a validator of its own. */
+export const validatorOf = (schema: AnswerSchema<unknown> | undefined): Schema | undefined =>
+  (schema as Partial<Schema> | undefined)?.['~standard']?.validate ? (schema as Schema) : undefined
 
 /** @internal Returns the JSON Schema of the answers that a schema accepts. */
-export function shapeOf(schema: AnswerSchema<unknown> | undefined): unknown {
-  const standard = schema?.['~standard'] as Standard | undefined
-  if (!standard) return schema
-  if (!standard.jsonSchema) throw new TypeError('this schema cannot write itself as JSON Schema: convert it with its library, and pass the result')
-  return standard.jsonSchema.input({ target: 'draft-2020-12' })
+export function shapeOf(schema: AnswerSchema<unknown> | undefined): object | undefined {
+  if (!schema?.['~standard']) return schema
+  const writers = writersOf(schema)
+  if (!writers) throw new TypeError('this schema cannot write itself as JSON Schema: convert it with its library, and pass the result')
+  return writers.input(target)
 }
 
-/** @internal Returns an answer as the schema's library makes it, with its defaults and transformations. */
-export async function parsed(schema: AnswerSchema<unknown> | undefined, answer: unknown): Promise<unknown> {
-  const standard = schema?.['~standard'] as Standard | undefined
-  if (!standard?.validate) return answer
-  const { value, issues } = (await standard.validate(answer)) as { value?: unknown; issues?: { message: string }[] }
-  if (issues) throw new PawlError('bad_payload', `the answer: ${issues.map(i => i.message).join('; ')}`)
-  return value
+/** @internal Reports whether a schema returns other values than it accepts, as with a transformation or a default. */
+export function converts(schema: Schema): boolean {
+  const text = (shape: object) => JSON.stringify(shape, (name, member) => (name === 'additionalProperties' && member === false ? undefined : member))
+  try {
+    const { input, output } = writersOf(schema)!
+    return text(input(target)) !== text(output(target))
+  } catch {
+    return true // its output has no JSON Schema
+  }
+}
+
+/** @internal Returns a value as its validator makes it, with defaults and transformations. */
+export async function parsed(what: string, schema: Schema | undefined, input: unknown): Promise<unknown> {
+  if (!schema) return input
+  const { value, issues } = (await schema['~standard'].validate(input)) as Validated
+  if (!issues) return value
+  const list = issues.map(i => `${[what, ...(i.path ?? [])].map(p => String(typeof p === 'object' ? p.key : p)).join('.')}: ${i.message}`)
+  throw new PawlError('bad_payload', list.join('; '))
 }

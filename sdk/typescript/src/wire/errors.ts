@@ -60,7 +60,25 @@ export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
 
 /** Tells whether the action or request that has failed with this error may still have happened. */
 export const outcomeUnknown = (e: unknown): boolean =>
-  doubted.has(e as object) || (inherits(e, PawlError) && ['outcome_unknown', 'fenced'].includes((e as PawlError).code))
+  doubted.has(e as object) || membersOf(e).some(member => doubted.has(member as object) || hasCode(member, 'outcome_unknown', 'fenced'))
+
+const hasCode = (e: unknown, ...codes: string[]): boolean => inherits(e, PawlError) && codes.includes((e as PawlError).code)
+
+/** Returns the errors in an AggregateError, at any depth. Any other error is its own only member. */
+export function membersOf(e: unknown, depth = 0): unknown[] {
+  return e instanceof AggregateError && e.errors?.length > 0 && depth < 8 ? e.errors.flatMap(member => membersOf(member, depth + 1)) : [e]
+}
+
+/**
+ * Returns the error that an AggregateError stands for: a cancel in it, or else a retry, or else a Failure if it
+ * has nothing else. Of several Failures, those of Pawl and those in doubt come first.
+ */
+export function meaningOf(e: unknown): unknown {
+  const members = membersOf(e)
+  const urgent = members.find(m => hasCode(m, 'canceled')) ?? members.find(m => m instanceof Retry)
+  if (urgent || !members.every(m => inherits(m, Failure))) return urgent ?? e
+  return members.find(m => inherits(m, PawlError)) ?? members.find(outcomeUnknown) ?? members[0]
+}
 
 export function errorOf(p: Problem): Failure {
   if (p.pawl) return inDoubt(new PawlError(p.code!, p.message), p.unknown)

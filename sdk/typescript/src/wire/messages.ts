@@ -37,6 +37,8 @@ export interface Message extends Target {
   error?: Problem
   read?: boolean
   answer?: boolean
+  deferred?: boolean
+  retrying?: boolean
   name?: string
   answers?: Message[] // each with a name, and a value or an error
   unknown?: boolean

@@ -1,0 +1,207 @@
+"""Performs an action: asks the engine for each try, runs the code, and reports its end."""
+
+import asyncio
+import inspect
+import time
+from collections.abc import Callable
+from typing import Any
+
+from .._values.data import Codec, at
+from .._values.ending import ending
+from .._values.network import of_network
+from .._wire.errors import PawlError, Retry, meaning_of, set_doubt
+from .._wire.messages import Message
+from .._wire.transport import running_loop
+from .backoff import Backoff
+from .context import Try, context, hooked, within
+from .guard import Watch
+from .misuse import misuse
+from .run import Run
+
+_tasks: set["asyncio.Task[None]"] = set()  # a loop refers to its tasks only weakly
+
+
+class Action:
+    """On an event loop an action has a task of its own, which outlasts a cancellation of the task that awaits it."""
+
+    def __init__(self, run: Run, begin: Message, code: Callable[[str], Any], policy: Backoff | None, result: Codec):
+        self._run, self._begin, self._code, self._policy, self._result = run, begin, code, policy, result
+        self._name: str = begin["name"]
+        self._about: Message = {"name": self._name} | run.link.where()
+        self._context = context.get()
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._task: asyncio.Task[None] | None = None
+        self._outcome: asyncio.Future[Any] | None = None  # on a loop; it is cancelled with the task that awaits it
+        self._try: Try | None = None  # while the code runs
+        self._watch = Watch(run, self._name)
+        self._waiting = False  # for the engine to allow a try
+        self._tried = False
+
+    async def perform(self) -> Any:
+        run, self._loop = self._run, running_loop()
+        if run.work.add(self, self._notice) != "running":
+            run.work.remove(self)
+            raise self._error() if run.failed else misuse("bad_method", str(self._error()))
+        with within(self._context):
+            if not self._loop:
+                try:
+                    return await self._tries()
+                finally:
+                    run.work.remove(self)
+            self._outcome = self._loop.create_future()
+            self._task = self._loop.create_task(self._deliver(self._outcome))
+        _tasks.add(self._task)
+        self._task.add_done_callback(self._finished)
+        try:
+            return await self._outcome
+        except asyncio.CancelledError:
+            self._react()
+            raise
+
+    async def _deliver(self, outcome: "asyncio.Future[Any]") -> None:
+        try:
+            value = await self._tries()
+        except Exception as e:  # noqa: BLE001 - it is passed on
+            if not outcome.done():
+                outcome.set_exception(e)
+        else:
+            if not outcome.done():
+                outcome.set_result(value)
+
+    def _finished(self, task: "asyncio.Task[None]") -> None:
+        assert self._outcome
+        _tasks.discard(task)
+        self._outcome.cancel()  # unless it is done
+        self._run.work.remove(self)
+
+    def _notice(self) -> None:
+        """Any thread calls it after a change of the run."""
+        if not self._loop:
+            self._react()
+        elif not self._loop.is_closed():
+            self._loop.call_soon_threadsafe(self._react)
+
+    def _unwanted(self) -> bool:
+        """Reports whether the method has failed, or has cancelled its wait for the action."""
+        return self._run.failed or self._run.over or bool(self._outcome and self._outcome.cancelled())
+
+    def _may_try(self) -> bool:
+        """After the return of the method, only a first try that waits for no limit and no time still begins."""
+        prompt = not self._tried and "under" not in self._begin and "retrying" not in self._run.message
+        return not self._unwanted() and (prompt or self._run.work.stage == "running")
+
+    def _error(self) -> PawlError:
+        if self._unwanted():
+            error = PawlError("ended", f'the action "{self._name}" is stopped: {self._run.name} waits for it no more')
+        else:
+            text = f'{self._run.name} has returned before a try of the action "{self._name}"'
+            error = PawlError("bad_method", f"{text}: await all of its tasks and threads, as with asyncio.gather")
+        set_doubt(error, self._tried)
+        return error
+
+    def _react(self) -> None:
+        """Gives up a wait for a try that must not begin, or tells the code of a try to stop."""
+        if self._waiting and not self._may_try():
+            if self._outcome and not self._outcome.done():
+                self._outcome.set_exception(self._error())
+            self._run.work.remove(self)
+        elif (own := self._try) and not own.stop and (self._unwanted() or self._run.interrupted):
+            own.stop = True
+            if not self._run.interrupted and (thread := self._watch.awaited_thread()):  # it would outlive its try
+                thread.add_done_callback(lambda _: self._cancel(own))
+            else:
+                self._cancel(own)
+
+    def _cancel(self, own: Try) -> None:
+        """Raises CancelledError in the async code of a try."""
+        if self._task and self._try is own:
+            own.stopped = self._task.cancel()
+
+    async def _tries(self) -> Any:
+        reply = await self._next_try(self._begin)
+        while reply.get("key"):
+            self._tried = True
+            try:
+                value = await self._one_try(reply["key"], Try(reply.get("turn", 0)))
+            except Exception as e:
+                if not (isinstance(e, Retry) or of_network(e) or (self._policy and self._policy.selects(e))):
+                    set_doubt(e, False)
+                    set_doubt(e, (await self._acted(ending(e))).get("unknown"))
+                    raise
+                failed = ending(e)
+            else:
+                value = await self._convert(self._result.encode, value)
+                reply = await self._acted({} if value is None else {"value": value})
+                continue
+            reply = await self._next_try({"op": "acted", **failed, "retry": True})
+        if self._run.failed:  # the code behind the action must not go on
+            raise self._error()
+        return await self._convert(self._result.decode, reply.get("value"))
+
+    async def _acted(self, members: Message) -> Message:
+        return await self._run.request({"op": "acted"} | self._about | members)
+
+    async def _next_try(self, m: Message) -> Message:
+        """Sends a request whose answer may allow a try. The step does not wait for it unless that try may begin."""
+        self._waiting = True
+        if self._tried:
+            self._react()
+        reply = await self._run.request(self._about | m)
+        self._waiting = False
+        if reply.get("key") and not self._may_try():
+            await self._acted(ending(self._error()))  # it frees the permit
+            raise self._error()
+        return reply
+
+    async def _one_try(self, key: str, own: Try) -> Any:
+        """Runs the code once. Only after a cancel of the invocation does the result of stopped code count."""
+        run, timeout = self._run, self._policy and self._policy.members.get("timeout")
+        timer = self._loop.call_later(timeout, self._cancel, own) if self._loop and timeout else None
+        if timeout:
+            own.deadline = time.monotonic() + timeout
+        self._try, value, error = own, None, None
+        if run.interrupted or self._unwanted():
+            self._notice()
+        try:
+            inside = context.get()._replace(action=self._name, own=own)
+            with within(inside), hooked("action", run.message["to"], self._name):
+                value = await self._call(key)
+        except BaseException as e:
+            if not isinstance(error := meaning_of(e), (Exception, asyncio.CancelledError)):
+                raise
+        finally:
+            self._try = None
+            if timer:
+                timer.cancel()
+            while self._task and getattr(self._task, "uncancel", int)():  # from Python 3.11
+                pass
+        if (own.stopped and self._unwanted()) or (self._outcome and self._outcome.cancelled()):
+            raise self._error()
+        if timeout and (time.monotonic() >= own.deadline or (own.stopped and not own.stop)):
+            raise Retry(f"the try has timed out after {timeout:g}s")
+        if isinstance(error, asyncio.CancelledError):
+            stray = Retry("the code of the action has raised CancelledError")
+            raise PawlError("canceled", "the action was interrupted") if run.interrupted else stray
+        if error:
+            raise error
+        return value
+
+    async def _call(self, key: str) -> Any:
+        self._watch = Watch(self._run, self._name)
+        with self._watch.step():
+            value = self._code(key)
+        if not inspect.isawaitable(value):
+            return value
+        if not self._loop:
+            raise misuse(
+                "bad_method", f'the action "{self._name}" is async: make {self._run.name} async, and await act'
+            )
+        return await self._watch.steps(value)
+
+    async def _convert(self, convert: Callable[[Any], Any], value: Any) -> Any:
+        """Encodes or decodes the result. An error parks the invocation, since the action has happened."""
+        try:
+            return at(f'the result of the action "{self._name}"', convert, value)
+        except Exception as e:
+            await self._acted({"happened": True} | ending(e))
+            raise
