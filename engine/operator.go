@@ -119,4 +119,5 @@ type Stats struct {
 	JournalBytes, Records                int64
 	Durability                           string
 	Live                                 map[uint64]int // actors placed at the member of each session
+	Findings                             []Finding      // conditions of the engine that need an operator
 }

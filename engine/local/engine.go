@@ -116,6 +116,9 @@ func (e *Engine) usable() error {
 // failed flush never.
 func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 	e.stamp(w)
+	if err := e.checkReadable(w); err != nil {
+		return 0, unavailable(err)
+	}
 	size := w.Size()
 	i, err := e.log.Append(w.Parts()...)
 	if err == nil {

@@ -64,10 +64,9 @@ func (e *Engine) page() (time.Duration, error) {
 	return next, nil
 }
 
-// inMemory returns the value of pages.limit, and when to ask again. During an upgrade nothing leaves memory,
-// since the op paged would end the hosts that are not upgraded yet.
+// inMemory returns the value of pages.limit, and when to ask again. During an upgrade nothing leaves memory.
 func (e *Engine) inMemory() (limit int, again time.Duration) {
-	if e.copied != nil && e.copied.q.HasOlderHosts() {
+	if !e.mayWrite(record.OpPaged) {
 		return math.MaxInt32, lookEvery
 	}
 	return e.set.inMemory, never

@@ -89,6 +89,9 @@ func (e *Engine) generationOf(id engine.ID) (uint64, error) {
 // storeFailed moves the failed tells that are too many from memory to the ledger. mu is held.
 func (e *Engine) storeFailed(time.Time) (time.Duration, error) {
 	f := e.mu.f
+	if f.count[failed] > failedInMemory && !e.mayWrite(record.OpStored) {
+		return lookEvery, nil
+	}
 	w := record.NewEncoder()
 	defer w.Free()
 	for n := 0; f.count[failed] > failedInMemory; n++ {

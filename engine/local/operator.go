@@ -129,7 +129,7 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *pending, out *engine.O
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = call
-	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && (runs || p.child != nil) {
+	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && (runs || p.child != nil) && e.mayWrite(record.OpStop) {
 		w.Progress(record.OpStop, stopOp(engine.Stop{ID: req.ID, Reason: causeOf(f).Message}, e.set.Now()))
 	}
 	w.Outcome(record.OpEnding, &record.Ending{ID: req.ID, Step: req.Step, Outcome: out, Ended: e.set.Now(), Flags: record.FlagOperator})
@@ -303,7 +303,7 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 	for _, c := range e.log.Cycles() {
 		bytes, records = bytes+c.Bytes, records+int64(c.Entries)
 	}
-	paused := e.pausedActors()
+	paused, found := e.pausedActors(), e.examineFormats()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	f := e.mu.f
@@ -314,7 +314,7 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 		Paused:    paused, Questions: f.questions.open,
 		Last: engine.Position(e.last.Load()), Committed: e.commitIndex(),
 		Epoch: f.epoch, JournalBytes: bytes, Records: records, Durability: e.set.durabilityName(),
-		Live: map[uint64]int{},
+		Live: map[uint64]int{}, Findings: found,
 	}
 	for _, m := range e.mu.members {
 		s.Live[m.number] = m.live

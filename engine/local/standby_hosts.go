@@ -32,7 +32,7 @@ func OpenReplicated(ctx context.Context, u *url.URL, host replica.Config, o engi
 		return nil, err
 	}
 	interrupted, interrupt := context.WithCancelCause(context.Background())
-	s.interrupt, host.OnEvent = interrupt, s.watchForLoss(&host)
+	s.interrupt, host.OnEvent, host.Format = interrupt, s.watchForLoss(&host), Format
 	s.durability, s.copies = queue.Disk, copies{on: true, standby: "wait", given: &host}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -70,6 +70,9 @@ type Config struct {
 	// length or order is then rejected, and so is a directory that has been replaced (see core.Roster).
 	// It needs one queue on all Peers, whose ids are 1, 2, 3 and so on.
 	Identify bool
+	// Format is a positive number for the newest kind of message that the application on this host reads. With
+	// Identify, the hosts tell each other theirs (Queue.Formats).
+	Format int
 
 	// Logger hears of all events; nil means slog.Default.
 	Logger *slog.Logger

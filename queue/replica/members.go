@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/binary"
 	"encoding/json"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/handshake"
@@ -30,12 +32,20 @@ var errRosterChanged = errors.New("a host has been added to the record of data d
 type membership struct {
 	Addresses []string    `json:"addresses"` // by host id, from 1
 	Roster    core.Roster `json:"roster"`
+	Formats   []int       `json:"formats,omitempty"` // Config.Format of each host; 0: not known
+}
+
+// introduction is the message of a host in the exchange of rosters.
+type introduction struct {
+	core.Roster
+	Formats []int `json:"formats,omitempty"` // as in membership; nil from a release that states none
 }
 
 // members keeps the membership by the rules of core.Roster.
 type members struct {
-	q  *Queue
-	mu struct {
+	q       *Queue
+	formats atomic.Pointer[[]HostFormat]
+	mu      struct {
 		sync.Mutex // is taken before that of a link
 		membership
 	}
@@ -65,8 +75,14 @@ func (q *Queue) loadMembers(hard core.Hard, last queue.Index) error {
 	if m.Roster.Replaced() {
 		return replaced(cfg.Self)
 	}
+	m.Formats = make([]int, len(m.Addresses))
+	if stored != nil && len(stored.Formats) == len(m.Formats) {
+		copy(m.Formats, stored.Formats)
+	}
+	m.Formats[cfg.Self-1] = cmp.Or(cfg.Format, FormatUnstated)
 	q.host.members = &members{q: q}
 	q.host.members.mu.membership = m
+	q.host.members.publishFormats()
 	q.promises.mu.hard = hard
 	return q.promises.storeMembers(m)
 }
@@ -101,11 +117,21 @@ func (m *members) roster() core.Roster {
 	return m.mu.Roster
 }
 
-// HasOlderHosts reports whether a host has never shown the id of its directory, as one of a release
-// without Config.Identify. Without that option it is false.
-func (q *Queue) HasOlderHosts() bool {
-	m := q.host.members
-	return m != nil && slices.ContainsFunc(m.roster().Disks, func(d core.Disk) bool { return d.ID == 0 })
+func (m *members) introduction() introduction {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return introduction{m.mu.Roster, m.mu.Formats}
+}
+
+// store makes a membership the present one, once it is on the disk. mu is held.
+func (m *members) store(next membership) error {
+	if err := m.q.promises.storeMembers(next); err != nil {
+		m.q.giveUp(err)
+		return err
+	}
+	m.mu.membership = next
+	m.publishFormats()
+	return nil
 }
 
 // learn records the roster of another host.
@@ -117,16 +143,15 @@ func (m *members) learn(theirs core.Roster) error {
 	if slices.Equal(next.Roster.Disks, m.mu.Roster.Disks) {
 		return nil
 	}
-	if err := m.q.promises.storeMembers(next); err != nil {
-		m.q.giveUp(err)
+	before := m.mu.Roster
+	if err := m.store(next); err != nil {
 		return err
 	}
-	for k, old := range m.mu.Roster.Disks {
+	for k, old := range before.Disks {
 		if old.Rank != 0 && old != next.Roster.Disks[k] {
 			h.tell.tell(Event{Kind: EventReplaced, Peer: HostID(k + 1), Text: "the host has a new data directory; its old one is refused from now on"})
 		}
 	}
-	m.mu.membership = next
 	h.dropQueue()
 	if next.Roster.Replaced() {
 		m.q.giveUp(replaced(h.cfg.Self))
@@ -155,15 +180,15 @@ func (m *meeting) identify(s *handshake.Handshake, dialled bool) error {
 		if m.roster = all.roster(); m.roster.Disks[m.theirs.From-1].New() {
 			return fmt.Errorf("%w: it runs an earlier release, and another data directory has replaced it: switch it off", wire.ErrIdentity)
 		}
-		return nil
+		return all.learnFormats(m.theirs.From, FormatUnidentified, nil)
 	}
-	var theirs core.Roster
+	var theirs introduction
 	for turn := range 4 {
 		var err error
 		if (turn%2 == 0) == dialled {
-			err = sayRoster(s, all.roster())
+			err = sayRoster(s, all.introduction())
 		} else if theirs, err = m.hearRoster(s); err == nil {
-			err = all.learn(theirs)
+			err = all.learn(theirs.Roster)
 		}
 		if err != nil {
 			return err
@@ -172,13 +197,15 @@ func (m *meeting) identify(s *handshake.Handshake, dialled bool) error {
 	switch m.roster = all.roster(); {
 	case theirs.Replaced():
 		return fmt.Errorf("%w: another data directory has replaced that of this peer: switch it off", wire.ErrIdentity)
-	case !m.roster.Agrees(theirs):
+	case !m.roster.Agrees(theirs.Roster):
 		return errRosterChanged
+	case theirs.Formats == nil:
+		return all.learnFormats(theirs.Self, FormatUnstated, nil)
 	}
-	return nil
+	return all.learnFormats(theirs.Self, theirs.Formats[theirs.Self-1], theirs.Formats)
 }
 
-func sayRoster(s *handshake.Handshake, r core.Roster) error {
+func sayRoster(s *handshake.Handshake, r introduction) error {
 	b, err := json.Marshal(r)
 	if err != nil {
 		return err
@@ -186,13 +213,13 @@ func sayRoster(s *handshake.Handshake, r core.Roster) error {
 	return s.Say(b)
 }
 
-func (m *meeting) hearRoster(s *handshake.Handshake) (r core.Roster, err error) {
+func (m *meeting) hearRoster(s *handshake.Handshake) (r introduction, err error) {
 	b, err := s.Hear(wire.MaxGreeting)
 	if err != nil {
 		return r, err
 	}
 	switch err := json.Unmarshal(b, &r); {
-	case err != nil || r.Self != m.theirs.From:
+	case err != nil || r.Self != m.theirs.From || r.Formats != nil && len(r.Formats) != len(r.Disks):
 		return r, fmt.Errorf("read roster: %w", errors.Join(wire.ErrGreeting, err))
 	case len(r.Disks) != len(m.h.cfg.Peers):
 		return r, fmt.Errorf("%w: its list has %d hosts, this one %d", wire.ErrIdentity, len(r.Disks), len(m.h.cfg.Peers))

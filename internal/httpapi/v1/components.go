@@ -24,6 +24,9 @@ func (h *Handler) components(w http.ResponseWriter, r *http.Request) error {
 		InFlow: st.InFlow, FormerInFlow: st.InFlow, Scheduled: st.Scheduled, Parked: st.Parked,
 		Reminders: st.Reminders, Questions: st.Questions, Paused: len(st.Paused), JournalBytes: st.JournalBytes, Records: st.Records,
 	}}
+	for _, f := range st.Findings {
+		out.Engine.Findings = append(out.Engine.Findings, EngineFinding{Check: f.Check, Says: f.Says})
+	}
 	if st.Durability == "replicated" {
 		out.Keepers = keepers(r.Context(), s)
 	}

@@ -83,6 +83,12 @@ type Components struct {
 	Engine  Stats       `json:"engine"`
 }
 
+// EngineFinding is a condition of the engine that needs an operator, such as an unfinished upgrade.
+type EngineFinding struct {
+	Check string `json:"check"`
+	Says  string `json:"says"`
+}
+
 // Stats are the counts of the engine.
 type Stats struct {
 	Durability   string `json:"durability"`
@@ -97,6 +103,8 @@ type Stats struct {
 	Paused       int    `json:"paused"`
 	JournalBytes int64  `json:"journal_bytes"`
 	Records      int64  `json:"records"` // in the journal
+
+	Findings []EngineFinding `json:"findings,omitempty"`
 
 	FormerInFlow int `json:"pending"` // deprecated: in_flow
 	FormerFailed int `json:"failed"`  // deprecated, and 0: parked counts the tells that have failed

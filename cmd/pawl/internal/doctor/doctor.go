@@ -118,6 +118,9 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 		out = append(out, finding{f.Check, f.Level == engine.Fine, f.Says})
 	}
 	st := all.Engine
+	for _, f := range st.Findings {
+		out = append(out, finding{f.Check, false, f.Says})
+	}
 	out = append(out, finding{
 		"components", len(all.Items) > 0,
 		fmt.Sprintf("%d, application %s, durability %s", len(all.Items), all.App, st.Durability),

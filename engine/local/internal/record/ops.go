@@ -53,6 +53,23 @@ const Newest = OpPaged
 // so that such a build names the right reason. Rows need none: a checkpoint names its format.
 func (w *Encoder) Guard() { w.Shut(w.Open(OpGuard)) }
 
+// FormatOf returns the oldest format whose builds read a kind of op. That is its number, except for three
+// kinds that format 40 has added in a gap.
+func FormatOf(op protowire.Number) int {
+	if op >= OpOffer && op <= OpStop {
+		return int(OpPaged)
+	}
+	return int(op)
+}
+
+// Format returns the oldest format whose builds read the record. It copies the record.
+func (w *Encoder) Format() (format int) {
+	for d := (Decoder{Rest: w.Whole()}); d.Next(); {
+		format = max(format, FormatOf(d.Field))
+	}
+	return format
+}
+
 // ErrBad is the error for bytes that cannot be decoded.
 var ErrBad = errors.New("not a record of ours")
 
