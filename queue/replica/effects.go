@@ -60,6 +60,8 @@ func (q *Queue) do(e core.Effect, pieces []piece) core.Event {
 	case core.Closed:
 		q.tellNews(0)
 		q.end(queue.ErrClosed)
+	case core.CaughtUp:
+		q.owned.Go(func() { _ = q.host.members.rank(e.Source) }) // an error ends the replica
 	case core.Notice:
 		q.notice(e)
 	}
@@ -290,6 +292,9 @@ func (q *Queue) notice(n core.Notice) {
 			q.mu.appends.FailAbove(0, errNoLonger)
 		}
 		n.Text = "this host is a " + n.Text
+	}
+	if n.Kind == core.NoticeRefused {
+		q.mu.refused = n.Peer
 	}
 	q.broadcast()
 	holds := holdsOf(n.Reports)

@@ -75,6 +75,9 @@ func (q *Queue) keep() {
 			return
 		}
 		last := list[len(list)-1]
+		if m := q.host.members; m != nil && last.Hard.Trust != core.Lost && m.rank(0) != nil {
+			return
+		}
 		if err := q.promises.store(last.Hard); err != nil {
 			// The content of the file is not known, so nothing may be promised.
 			q.giveUp(err)

@@ -93,7 +93,8 @@ func (l *link) step(ev core.LinkEvent) {
 				l.mu.up, l.mu.why = nil, "the connection was dropped: "+e.Why
 			}
 		case core.TellUp:
-			c.shared(func(q *Queue) { q.deliver(core.PeerUp{Peer: l.peer.ID, Conn: e.Conn}) })
+			up := core.PeerUp{Peer: l.peer.ID, Conn: e.Conn, Provisional: l.h.members != nil && c.roster.Provisional()}
+			c.shared(func(q *Queue) { q.deliver(up) })
 		case core.TellDown:
 			for _, q := range l.h.queues {
 				q.deliver(core.PeerDown{Peer: l.peer.ID, Conn: e.Conn})

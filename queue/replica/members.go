@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,10 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/wire"
 )
 
 // ErrReplaced ends a host whose directory has a successor.
@@ -48,6 +46,7 @@ type members struct {
 	mu      struct {
 		sync.Mutex // is taken before that of a link
 		membership
+		heard map[HostID]core.Roster // while the directory is provisional: the last roster of each host
 	}
 }
 
@@ -72,6 +71,9 @@ func (q *Queue) loadMembers(hard core.Hard, last queue.Index) error {
 		}
 		m.Roster = core.NewRoster(cfg.Self, len(m.Addresses), own)
 	}
+	if voter && m.Roster.Provisional() { // of a release that took its rank from other hosts, and has met none
+		m.Roster = m.Roster.Ranked(rankNow())
+	}
 	if m.Roster.Replaced() {
 		return replaced(cfg.Self)
 	}
@@ -81,7 +83,7 @@ func (q *Queue) loadMembers(hard core.Hard, last queue.Index) error {
 	}
 	m.Formats[cfg.Self-1] = cmp.Or(cfg.Format, FormatUnstated)
 	q.host.members = &members{q: q}
-	q.host.members.mu.membership = m
+	q.host.members.mu.membership, q.host.members.mu.heard = m, map[HostID]core.Roster{}
 	q.host.members.publishFormats()
 	q.promises.mu.hard = hard
 	return q.promises.storeMembers(m)
@@ -138,9 +140,34 @@ func (m *members) store(next membership) error {
 func (m *members) learn(theirs core.Roster) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.mu.Roster.Provisional() {
+		m.mu.heard[theirs.Self] = theirs
+	}
+	return m.change(m.mu.Roster.Meet(theirs))
+}
+
+// rank ends the time in which the directory is provisional. source is the host that has filled it, or 0.
+func (m *members) rank(source HostID) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !m.mu.Roster.Provisional() {
+		return nil
+	}
+	var heard []core.Roster
+	for _, id := range append([]HostID{source}, slices.Sorted(maps.Keys(m.mu.heard))...) {
+		if theirs, ok := m.mu.heard[id]; ok {
+			heard = append(heard, theirs)
+		}
+	}
+	return m.change(m.mu.Roster.Ranked(rankNow(), heard...))
+}
+
+func rankNow() uint64 { return uint64(max(0, time.Now().UnixMilli())) }
+
+// change stores a roster, and ends all connections if it is new. mu is held.
+func (m *members) change(r core.Roster) error {
 	next, h := m.mu.membership, m.q.host
-	next.Roster = next.Roster.Meet(theirs, uint64(max(0, time.Now().UnixMilli())))
-	if slices.Equal(next.Roster.Disks, m.mu.Roster.Disks) {
+	if next.Roster = r; slices.Equal(r.Disks, m.mu.Roster.Disks) {
 		return nil
 	}
 	before := m.mu.Roster
@@ -171,62 +198,6 @@ func (h *Host) stand(c *conn) error {
 	}
 	h.links[c.peer].stand(c)
 	return nil
-}
-
-// identify exchanges the rosters. It takes two rounds, since a new directory takes its rank in the first.
-func (m *meeting) identify(s *handshake.Handshake, dialled bool) error {
-	all := m.h.members
-	if s.Version() < identifying.Version {
-		if m.roster = all.roster(); m.roster.Disks[m.theirs.From-1].New() {
-			return fmt.Errorf("%w: it runs an earlier release, and another data directory has replaced it: switch it off", wire.ErrIdentity)
-		}
-		return all.learnFormats(m.theirs.From, FormatUnidentified, nil)
-	}
-	var theirs introduction
-	for turn := range 4 {
-		var err error
-		if (turn%2 == 0) == dialled {
-			err = sayRoster(s, all.introduction())
-		} else if theirs, err = m.hearRoster(s); err == nil {
-			err = all.learn(theirs.Roster)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	switch m.roster = all.roster(); {
-	case theirs.Replaced():
-		return fmt.Errorf("%w: another data directory has replaced that of this peer: switch it off", wire.ErrIdentity)
-	case !m.roster.Agrees(theirs.Roster):
-		return errRosterChanged
-	case theirs.Formats == nil:
-		return all.learnFormats(theirs.Self, FormatUnstated, nil)
-	}
-	return all.learnFormats(theirs.Self, theirs.Formats[theirs.Self-1], theirs.Formats)
-}
-
-func sayRoster(s *handshake.Handshake, r introduction) error {
-	b, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
-	return s.Say(b)
-}
-
-func (m *meeting) hearRoster(s *handshake.Handshake) (r introduction, err error) {
-	b, err := s.Hear(wire.MaxGreeting)
-	if err != nil {
-		return r, err
-	}
-	switch err := json.Unmarshal(b, &r); {
-	case err != nil || r.Self != m.theirs.From || r.Formats != nil && len(r.Formats) != len(r.Disks):
-		return r, fmt.Errorf("read roster: %w", errors.Join(wire.ErrGreeting, err))
-	case len(r.Disks) != len(m.h.cfg.Peers):
-		return r, fmt.Errorf("%w: its list has %d hosts, this one %d", wire.ErrIdentity, len(r.Disks), len(m.h.cfg.Peers))
-	case r.Own.Rank == 0 && m.h.links[r.Self].connected():
-		return r, fmt.Errorf("%w: it has a new data directory, but host %d is connected with its present one: stop one of the two", wire.ErrIdentity, r.Self)
-	}
-	return r, nil
 }
 
 // StoredHosts returns the addresses that are stored with the queue in dir; nil if there are none. Its error

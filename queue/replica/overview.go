@@ -44,6 +44,8 @@ type HostOverview struct {
 	WaitsFor []int  `json:"waitsFor,omitempty"`
 	Failed   string `json:"failed,omitempty"` // why its replica has ended
 	Trust    string `json:"trust,omitempty"`
+	LastIn   string `json:"lastEpoch,omitempty"` // the epoch of its last entry
+	Refused  HostID `json:"refused,omitempty"`   // see Stats
 
 	State    string       `json:"state,omitempty"`    // of a sink, as the source says: see SinkStats
 	Sent     *queue.Index `json:"sent,omitempty"`     // by the source
@@ -139,6 +141,7 @@ func (o *Overview) row(id HostID) *HostOverview {
 // itself fills in what the host says of itself.
 func (h *HostOverview) itself(r *Report) {
 	h.Role, h.Epoch, h.Failed, h.Trust = r.Role, r.Epoch, r.Failed, r.Trust
+	h.LastIn, h.Refused = r.LastIn, r.Refused
 	if r.Source != r.Host {
 		h.Follows = r.Source
 	}
@@ -196,6 +199,8 @@ func (o *Overview) warn(told []Report) {
 		switch {
 		case r.Failed != "":
 			say("the replica at host %d has ended: %s", r.Host, r.Failed)
+		case r.Refused != 0:
+			say("host %d has entries that count, and that host %d lacked as the source: keep the data of host %d", r.Host, r.Refused, r.Host)
 		case r.Role == core.Source.String() && r.Host != o.Source:
 			say("host %d takes itself for the source too, in the older epoch %s: nothing that it appends can count", r.Host, r.Epoch)
 		case r.Source != 0 && r.Source != o.Source && o.Source != 0:

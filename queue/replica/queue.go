@@ -65,7 +65,8 @@ type Queue struct {
 		// entries are set aside.
 		life     uint64
 		role     core.Role
-		unlocked bool // by the core
+		refused  HostID // see Stats
+		unlocked bool   // by the core
 		tenure   *Tenure
 		barred   bool  // the queue is
 		fresh    []run // appended, and not told to the core yet

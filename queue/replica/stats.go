@@ -29,6 +29,9 @@ type Stats struct {
 	Promises int         `json:"promises"`  // hosts that must promise a take-over
 	Sinks    []SinkStats `json:"sinks,omitempty"`
 	Failed   string      `json:"failed,omitempty"` // why the replica has ended
+	// Refused is a source that this host has not followed, since that source lacks entries that count here.
+	// It is 0 again when there is a source.
+	Refused HostID `json:"refused,omitempty"`
 }
 
 // SinkStats is the status of a sink, as the source knows it.
@@ -53,7 +56,10 @@ func (q *Queue) Stats() Stats {
 		Locked: s.Why, Last: s.Last.Index, LastIn: s.Last.Epoch.String(), Counted: s.Counted,
 		Flushed: s.Flushed, Gap: s.Gap, Trust: s.Trust.String(), Single: s.Single, Need: s.Need, Promises: s.Promises,
 	}
-	if q.mu.fail != nil {
+	if s.Source != 0 {
+		q.mu.refused = 0
+	}
+	if st.Refused = q.mu.refused; q.mu.fail != nil {
 		st.Failed = q.mu.fail.Error()
 	}
 	for _, id := range s.WaitsFor {

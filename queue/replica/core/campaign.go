@@ -83,6 +83,11 @@ func (r *Replica) takeOver(ev TakeOver) {
 	case r.source != nil && r.source.start != 0 && r.handing == nil:
 		r.emit(Result{ID: ev.ID})
 		return
+	case r.handing == nil && r.campaign != nil && r.campaign.elected && !ev.Elected:
+		r.emit(Result{r.campaign.command, ErrCanceled}) // a person's command takes the place of the election's
+		if r.campaign.stage == asking {                 // the hosts were asked without its force
+			r.retryCampaign()
+		}
 	case r.handing != nil, r.campaign != nil && r.campaign.command != 0:
 		r.emit(Result{ev.ID, ErrBusy})
 		return

@@ -46,6 +46,10 @@ type Hard struct {
 	Counted queue.Index
 }
 
+// CaughtUp says that a provisional directory holds, on its disk, all that its source had when it came.
+// The shell gives the directory its rank (see Roster).
+type CaughtUp struct{ Source HostID }
+
 // Trust says whether a host may promise.
 type Trust uint8
 
@@ -233,6 +237,7 @@ func (Stream) effect()        {}
 func (Unlocked) effect()      {}
 func (Locked) effect()        {}
 func (Counted) effect()       {}
+func (CaughtUp) effect()      {}
 func (Lease) effect()         {}
 func (Drop) effect()          {}
 func (Result) effect()        {}

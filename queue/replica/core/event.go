@@ -14,6 +14,8 @@ type Event interface{ event() }
 type PeerUp struct {
 	Peer HostID
 	Conn uint64
+	// Provisional: this host's directory had no rank when the connection was made (see Roster).
+	Provisional bool
 }
 
 // PeerDown says that a connection is gone. Nothing more comes from it.

@@ -333,6 +333,11 @@ func (r *Replica) settleTrust() {
 		r.flush(fo.trusted)
 		return
 	}
+	if r.peer(fo.peer).provisional { // the hosts that have confirmed the source have not recorded this directory
+		fo.trusted = 0
+		r.emit(CaughtUp{fo.peer})
+		return
+	}
 	h := r.hard
 	h.Trust = Whole
 	r.write(h)

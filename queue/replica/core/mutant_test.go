@@ -36,7 +36,8 @@ var mutants = []struct {
 	{"scenario: does not wait for as many hosts as may have promised", "campaign.go", "away := len(r.cfg.Hosts)-reachable >= r.q", "away := false"},
 	{"reign: promises itself first", "campaign.go", "c.asked, c.answers = map[HostID]uint64{}, map[HostID]*Message{}\n", "c.asked, c.answers = map[HostID]uint64{}, map[HostID]*Message{}\n\tr.promise(c.epoch)\n"},
 	{"scenario: counts what a host holds that lost its promises", "source.go", "f.stage == feedCopying && f.trust != Lost", "f.stage == feedCopying"},
-	{"roster: connects a directory that is replaced", "roster.go", "r.Own.Rank != 0 && !r.Replaced()", "r.Own.Rank != 0"},
+	{"roster: connects a directory that is replaced", "roster.go", "if r.Replaced() || theirs.Replaced() {", "if false {"},
+	{"roster: bars the old directory before the new one has caught up", "follow.go", "\tfo := r.follow\n\tif fo == nil || fo.trusted == 0 ||", "\tfo := r.follow\n\tif fo != nil && r.peer(fo.peer).provisional {\n\t\tr.emit(CaughtUp{fo.peer})\n\t}\n\tif fo == nil || fo.trusted == 0 ||"},
 	{"roster: keeps the first directory of a host", "roster.go", "if d.outranks(r.Disks[k]) {", "if r.Disks[k].Rank == 0 {"},
 	{"roster: trusts a new directory that only the source has recorded", "feed.go", "f.trust == Lost && !r.confirmedWithout(p)", "false"},
 }

@@ -96,6 +96,8 @@ type peer struct {
 	notBefore time.Time
 	mismatch  bool // told
 	toldState SinkState
+
+	provisional bool // see PeerUp
 }
 
 // grant is the promise that was given last to a candidate, who is taken to live for
@@ -281,7 +283,7 @@ func (r *Replica) peerUp(ev PeerUp) {
 	if p.conn != 0 {
 		r.lose(p)
 	}
-	p.conn = ev.Conn
+	p.conn, p.provisional = ev.Conn, ev.Provisional
 	r.send(p, r.stateMessage())
 }
 

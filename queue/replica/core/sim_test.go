@@ -66,6 +66,8 @@ type simConn struct {
 	down   [2]bool     // the end has been told that it is over
 	queue  [2][][]byte // to ends[k]
 	broken bool
+
+	provisional [2]bool // the directory of the end had no rank
 }
 
 func (c *simConn) has(id HostID) bool { return c.ends[0] == id || c.ends[1] == id }
@@ -167,7 +169,7 @@ func (s *sim) dial(a, b *simHost) {
 		return
 	}
 	s.serial++
-	s.conns = append(s.conns, &simConn{sim: s, id: s.serial, ends: [2]HostID{a.id, b.id}})
+	s.conns = append(s.conns, &simConn{sim: s, id: s.serial, ends: [2]HostID{a.id, b.id}, provisional: [2]bool{a.provisional(), b.provisional()}})
 }
 
 // carry moves a connection on at one end: the news that it is up, a message, or
@@ -185,7 +187,7 @@ func (s *sim) carry(c *simConn, k int) bool {
 	case !c.up[k] && !c.broken:
 		c.up[k] = true
 		s.trace("%d: up %d (%d)", h.id, other.id, c.id)
-		h.step(PeerUp{other.id, c.id})
+		h.step(PeerUp{other.id, c.id, c.provisional[k]})
 	case len(c.queue[k]) > 0 && c.up[k]:
 		if s.blocked[[2]HostID{other.id, h.id}] {
 			return false
@@ -375,7 +377,7 @@ func (s *sim) split() {
 func (s *sim) swarm() {
 	s.acts = acts()
 	if s.opts.replaces {
-		s.acts = append(s.acts, act{6, (*sim).replace}, act{12, (*sim).revive}, act{8, (*sim).calm})
+		s.acts = append(s.acts, act{6, (*sim).replace}, act{12, (*sim).revive}, act{8, (*sim).calm}, act{8, (*sim).remount})
 	}
 	for k := range s.acts {
 		s.acts[k].weight = s.acts[k].weight * []int{1, 2, 2, 2, 6}[s.rand.IntN(5)]

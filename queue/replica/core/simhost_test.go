@@ -28,8 +28,9 @@ type simHost struct {
 	boot     int
 
 	roster Roster
-	other  *simDisk // the machine that is off, of a host that was replaced
-	old    bool     // the replaced machine is the one that runs
+	heard  map[HostID]Roster // since the start
+	other  *simDisk          // the machine that is off, of a host that was replaced
+	old    bool              // the replaced machine is the one that runs
 
 	life    int      // counts starts, so that jobs of an earlier life are dropped
 	jobs    []func() // flushes and answers that are under way, in order of asking
@@ -66,7 +67,7 @@ func (h *simHost) start() {
 		return
 	}
 	h.life++
-	h.jobs, h.closed = nil, false
+	h.jobs, h.closed, h.heard = nil, false, map[HostID]Roster{}
 	start := Start{Hard: h.hard, Now: h.sim.now, Survived: h.haveHard && h.hardBoot == h.boot}
 	if !h.haveHard {
 		start.Hard = Hard{Trust: Lost}
@@ -200,9 +201,14 @@ func (h *simHost) do(e Effect) Event {
 		return h.change(e)
 	case WriteHard:
 		h.later(func() {
+			if e.Hard.Trust != Lost {
+				h.rank(0)
+			}
 			h.hard, h.haveHard, h.hardBoot = e.Hard, true, h.boot
 			h.step(HardWritten{e.Seq})
 		})
+	case CaughtUp:
+		h.later(func() { h.rank(e.Source) })
 	case Flush:
 		h.later(func() { h.flush(h.position(e.Through)) })
 	case AskSum:

@@ -13,6 +13,7 @@ type simDisk struct {
 	hard   Hard
 	have   bool
 	roster Roster
+	barred bool // a successor has taken a rank
 }
 
 // newRoster gives a host a directory that has met nobody.
@@ -31,8 +32,8 @@ func (s *sim) meet(a, b *simHost) bool {
 		if s.crashing && s.rand.IntN(30) == 0 {
 			return false
 		}
-		s.serial++
-		next := b.roster.Meet(a.roster, s.serial)
+		b.heard[a.id] = a.roster
+		next := b.roster.Meet(a.roster)
 		changed := !slices.Equal(next.Disks, b.roster.Disks)
 		if b.roster = next; changed {
 			b.hangUp()
@@ -40,6 +41,48 @@ func (s *sim) meet(a, b *simHost) bool {
 		a, b = b, a
 	}
 	return a.r != nil && b.r != nil && a.roster.Agrees(b.roster)
+}
+
+func (h *simHost) provisional() bool { return h.sim.opts.replaces && h.roster.Provisional() }
+
+// rank gives a provisional directory its rank. The directory bars its predecessor from then on, so it
+// must have on its disk all committed entries that the predecessor has.
+func (h *simHost) rank(source HostID) {
+	if !h.provisional() {
+		return
+	}
+	s := h.sim
+	if old := h.other; old != nil && !h.old && !s.forced {
+		has := int(h.base.Count) + h.flushed
+		for k, e := range old.log {
+			if k += int(old.base.Count); k >= has && k < len(s.truth) && same(s.truth[k], e) {
+				s.fail("the new directory of host %d bars the old one, which has the committed entry %v that the new one lacks", h.id, e.Index)
+			}
+		}
+	}
+	var heard []Roster
+	for _, id := range append([]HostID{source}, h.cfg.Hosts...) {
+		if theirs, ok := h.heard[id]; ok {
+			heard = append(heard, theirs)
+		}
+	}
+	if s.serial++; h.other != nil {
+		h.other.barred = true
+	}
+	h.roster = h.roster.Ranked(s.serial, heard...)
+	h.hangUp()
+}
+
+// remount starts a host on its real directory again, after it has run on an empty one that has no rank yet.
+// The host is then as good as before.
+func (s *sim) remount() {
+	h := s.any()
+	if h.other == nil || h.old || h.other.barred {
+		return
+	}
+	h.swap()
+	h.other, h.old = nil, false
+	h.start()
 }
 
 // hangUp ends all connections of a host, which takes nothing more from them.
@@ -57,7 +100,7 @@ func (h *simHost) hangUp() {
 func (h *simHost) swap() {
 	h.power()
 	d := h.other
-	h.other = &simDisk{h.base, h.log, h.hard, h.haveHard, h.roster}
+	h.other = &simDisk{h.base, h.log, h.hard, h.haveHard, h.roster, d.barred}
 	h.base, h.log, h.flushed, h.hard, h.haveHard, h.roster = d.base, d.log, len(d.log), d.hard, d.have, d.roster
 	h.old = !h.old
 }
@@ -69,7 +112,7 @@ func (s *sim) replace() {
 		return
 	}
 	h.power()
-	h.other = &simDisk{h.base, h.log, h.hard, h.haveHard, h.roster}
+	h.other = &simDisk{h.base, h.log, h.hard, h.haveHard, h.roster, false}
 	h.wipe()
 	h.start()
 }
@@ -132,11 +175,32 @@ func TestReplacedMachines(t *testing.T) {
 func TestRosterOrder(t *testing.T) {
 	upgraded := NewRoster(3, 3, Disk{ID: 9, Rank: 1 << 60, Upgraded: true})
 	witness := NewRoster(1, 3, Disk{ID: 1, Rank: 1})
-	successor := NewRoster(3, 3, Disk{ID: 2}).Meet(witness, 100)
-	if witness = witness.Meet(successor, 0); !upgraded.Meet(witness, 0).Replaced() {
+	successor := NewRoster(3, 3, Disk{ID: 2}).Ranked(100, witness)
+	if witness = witness.Meet(successor); !upgraded.Meet(witness).Replaced() {
 		t.Error("a directory that got its id at the upgrade outranks a new one")
 	}
-	if next := NewRoster(3, 3, Disk{ID: 1}).Meet(witness, 5); !successor.Meet(next, 0).Replaced() {
+	if next := NewRoster(3, 3, Disk{ID: 1}).Ranked(5, witness); !successor.Meet(next).Replaced() {
 		t.Error("a directory whose clock is behind does not replace its predecessor")
+	}
+}
+
+// All hosts start on empty directories, and begin a second queue. Then the real directories come back one by one.
+func TestRostersOfTwoQueues(t *testing.T) {
+	born := func(now uint64) (all []Roster) {
+		for id := range HostID(3) {
+			all = append(all, NewRoster(id+1, 3, Disk{ID: now + uint64(id)}).Ranked(now, all...))
+		}
+		return []Roster{all[0].Meet(all[2]), all[1].Meet(all[2]), all[2]}
+	}
+	first, second := born(100), born(200)
+	for _, a := range first {
+		for _, b := range second {
+			if !a.Foreign(b) || a.Meet(b).Replaced() || b.Meet(a).Replaced() || a.Meet(b).Agrees(b.Meet(a)) {
+				t.Errorf("%+v and %+v bar each other, or connect", a, b)
+			}
+		}
+	}
+	if filled := NewRoster(1, 3, Disk{ID: 7}).Ranked(300, second[1], first[2]); !filled.Foreign(first[0]) {
+		t.Errorf("a directory that the second queue has filled bars one of the first: %+v", filled)
 	}
 }
