@@ -3,6 +3,7 @@ package engine
 import (
 	"crypto/rand"
 	"encoding/binary"
+	"errors"
 	"sync/atomic"
 )
 
@@ -66,3 +67,6 @@ func (o Origin) KeyID(a Actor, key string) ID {
 func (o Origin) HasKey(id ID, key string) bool {
 	return id.Derived() && id.Lo&keyBits == o.Derive("key", key).Lo&keyBits
 }
+
+// ErrOtherData is matched when a component refuses an engine, since its origin is not the one that the component has known.
+var ErrOtherData = errors.New("the engine has other data than those that this component has worked with")

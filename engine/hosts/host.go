@@ -24,7 +24,8 @@ type Host struct {
 // New returns a host, which takes part from Run on. The hosts in cfg have been checked by Find.
 func New(cfg Config) *Host {
 	h := &Host{cfg: cfg, lobby: remote.NewLobby(cfg.Options.App, cfg.Token)}
-	h.lobby.Tokens = cfg.Server.Tokens
+	h.cfg.Server.Last = func() (engine.Position, error) { return local.LastRecord(cfg.Engine, cfg.Options) }
+	h.lobby.Tokens, h.lobby.Last = cfg.Server.Tokens, h.cfg.Server.Last
 	return h
 }
 

@@ -59,6 +59,8 @@ type Engine struct {
 	again   *slog.Logger  // for errors that may repeat
 	origin  engine.Origin // set before anyone joins
 
+	strangers strangers
+
 	// last is the newest applied record. It is stored under mu and read without.
 	last atomic.Uint64
 

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -53,6 +54,9 @@ type Client struct {
 	rejoin        time.Duration
 	random        func() uint64
 	noWait        bool
+
+	origin    atomic.Pointer[engine.Origin] // nil before the first join
+	refusedAt atomic.Int64                  // when it last logged that a server has other data, Unix ns
 
 	mu       sync.Mutex
 	closed   bool
@@ -194,7 +198,7 @@ func (c *Client) secure(authority tlsfiles.Authority, own tlsfiles.Pair) error {
 
 // greet connects, says hello and reads the answer.
 func (c *Client) greet(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Reader, *wire.Welcome, error) {
-	h.App = c.app
+	h.App, h.Known = c.app, c.origin.Load()
 	body, err := wire.Encode(h)
 	if err != nil {
 		return nil, nil, nil, err
@@ -205,7 +209,7 @@ func (c *Client) greet(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 	}
 	r := bufio.NewReaderSize(socket.Quick(conn), 64<<10)
 	w, err := c.hello(ctx, conn, r, token, body)
-	if err != nil {
+	if err = c.checkOrigin(&h, w, err); err != nil {
 		_ = conn.Close()
 		return nil, nil, nil, err
 	}
@@ -269,7 +273,10 @@ func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, toke
 		if err := wire.Decode(f.Body, &x); err != nil {
 			return nil, unavailable("%w", err)
 		}
-		return nil, &refused{server: x.Server, later: x.Later, err: x.Error.Err()}
+		if x.OtherData {
+			return nil, errOtherData
+		}
+		return nil, &refused{server: x.Server, later: x.Later, last: x.Last, err: x.Error.Err()}
 	}
 	return nil, unavailable("the server answers a hello with a frame of kind %d", f.Kind)
 }
@@ -297,7 +304,8 @@ func (c *Client) shake(conn net.Conn, token string, hello []byte) error {
 // refused is the error of a server that does not take a component.
 type refused struct {
 	server uint64
-	later  bool // it may take it later
+	later  bool             // it may take it later
+	last   *engine.Position // answers a survey
 	err    error
 }
 

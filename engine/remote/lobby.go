@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
 )
 
@@ -15,8 +16,9 @@ const holdProbe = helloTimeout - time.Second
 // Lobby receives the components at a host that is the keeper at times, and a standby at
 // others. It is safe for concurrent use.
 type Lobby struct {
-	// Tokens is as in ServerConfig. It is set before the lobby is used.
+	// Tokens and Last are as in ServerConfig. They are set before the lobby is used.
 	Tokens func() []string
+	Last   func() (engine.Position, error)
 
 	app, token string
 
@@ -54,6 +56,10 @@ func (l *Lobby) Receive(ctx context.Context, c net.Conn) {
 	hello, err := hearHello(c, l.token, l.Tokens)
 	if err != nil {
 		return // the other side reports it
+	}
+	if hello.Survey {
+		answerSurvey(c, l.Last)
+		return
 	}
 	if hello.App != l.app {
 		_ = send(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(otherApp(l.app, hello.App))})

@@ -42,6 +42,8 @@ type ServerConfig struct {
 
 	// Tokens, unless it is nil, returns the present tokens, which replace the one of a listener that has one.
 	Tokens func() []string
+	// Last, on one of several hosts, returns the last record on its disk: see Survey.
+	Last func() (engine.Position, error)
 }
 
 // helloTimeout bounds the handshake.
@@ -193,8 +195,14 @@ func (s *Server) connection(c net.Conn, token string) {
 	}
 	r, later := bufio.NewReaderSize(socket.Quick(c), 64<<10), false
 	switch {
+	case hello.Survey:
+		answerSurvey(c, s.cfg.Last)
+		return
 	case hello.App != s.cfg.App:
 		err = otherApp(s.cfg.App, hello.App)
+	case s.isStranger(hello):
+		_ = send(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(errOtherData), Server: s.id, Later: true, OtherData: true})
+		return
 	case hello.Export:
 		err = s.export(c)
 	case hello.Probe:

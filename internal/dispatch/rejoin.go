@@ -148,6 +148,9 @@ func (c *Component) rejoin(limit time.Duration) bool {
 			case <-ctx.Done():
 			}
 		}
+		if c.life.ctx.Err() == nil && errors.Is(err, engine.ErrOtherData) {
+			return c.rejoin(limit) // a process that ended would be restarted, and would then join those data
+		}
 		if c.life.ctx.Err() == nil {
 			log.Error("could not join again: the component has ended", "after", time.Since(began), "error", err)
 		}

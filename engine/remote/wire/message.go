@@ -36,6 +36,11 @@ type Hello struct {
 	Heard    engine.Position `cbor:"11,keyasint,omitempty"`
 	Recorded uint64          `cbor:"12,keyasint,omitempty"`
 	Joined   time.Time       `cbor:"13,keyasint,omitzero"`
+
+	// Known is the Origin of the first Welcome of the component's process. A server with other data refuses it.
+	Known *engine.Origin `cbor:"21,keyasint,omitempty"`
+	// Survey, with Probe, asks one of several hosts for a Refusal with Last, whatever App is.
+	Survey bool `cbor:"22,keyasint,omitempty"`
 }
 
 // Welcome answers a Hello.
@@ -61,6 +66,9 @@ type Refusal struct {
 	Error  Error  `cbor:"1,keyasint"`
 	Server uint64 `cbor:"2,keyasint,omitempty"` // as in Welcome
 	Later  bool   `cbor:"3,keyasint,omitempty"` // the same Hello may be taken later
+
+	OtherData bool             `cbor:"4,keyasint,omitempty"` // Hello.Known is not the origin of the server's data
+	Last      *engine.Position `cbor:"5,keyasint,omitempty"` // answers Hello.Survey: the last record on the host's disk
 }
 
 // Fenced says why a session has ended. An empty body is a zero Fenced.
