@@ -65,6 +65,8 @@ type Component struct {
 		asleep    bool          // the sweeper: it has nothing to look after
 		drained   chan struct{} // closed when draining and nothing runs
 		before    *Component    // the incarnation before, until it holds nothing any more
+
+		blocked []*engine.Frame // nested calls for which a drain does not wait
 	}
 }
 

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -15,8 +16,8 @@ import (
 // attempt with one of these, or nested in one, begins actions during the first half of the time.
 
 // Drain lets the running attempts and their nested calls end, and begins no others. It returns when
-// the only attempts left are halted or wait for a method that this component lacks, or with the cause
-// of ctx.
+// the only attempts left are halted, or wait for a blocked call (blocked.go) or for a method that this
+// component lacks, or with the cause of ctx.
 func (c *Component) Drain(ctx context.Context) error {
 	c = c.life.close()
 	c.mu.Lock()
@@ -30,6 +31,11 @@ func (c *Component) Drain(ctx context.Context) error {
 	if end, ok := ctx.Deadline(); ok {
 		defer time.AfterFunc(time.Until(end)/2, c.haltAll).Stop()
 	}
+	ctx, stop := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	defer stop()
+	watching.Go(func() { c.watchBlocked(ctx) })
 	select {
 	case <-drained:
 		return nil
@@ -52,7 +58,7 @@ func (c *Component) checkDrained() {
 	if !c.mu.draining || c.mu.drained == nil {
 		return
 	}
-	stuck := c.stuck()
+	stuck := append(c.stuck(), c.mu.blocked...)
 	for a := range c.mu.actors.All {
 		if a.box != nil && (!a.box.quiet() && !a.box.awaits(stuck, c.halted) || a.box.posts.away()) {
 			return

@@ -87,6 +87,9 @@ var _ engine.Handler = handler{}
 
 // Ask implements engine.Handler.
 func (h handler) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
+	if q.Name == questionBlocked {
+		return h.answerBlocked()
+	}
 	answer := h.cfg.Answers[q.Name]
 	if answer == nil {
 		return nil, &engine.Error{Code: engine.ErrNoMethod, Err: fmt.Errorf("component %s has no answer to %q", h.cfg.Name, q.Name)}
