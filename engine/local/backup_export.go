@@ -33,12 +33,12 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 		return err
 	}
 	defer e.reads.Done()
-	m, err := e.moment()
+	m, err := e.moment(ctx)
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
 	defer func() { err = errors.Join(err, m.snap.Close()) }()
-	if err := e.wait(ctx, m.f.last); err != nil {
+	if err := e.awaitCommit(ctx, m.f.last); err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
 	x := &exporter{w: &record.Encoder{}, give: func(b []byte) error {
@@ -72,8 +72,12 @@ type moment struct {
 
 // moment looks at the newest checkpoint and replays the journal behind it, as an
 // opening would.
-func (e *Engine) moment() (m *moment, err error) {
-	defer e.saver.exclude()()
+func (e *Engine) moment(ctx context.Context) (m *moment, err error) {
+	end, err := e.excludeCheckpoints(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
 	m = &moment{f: newFlow(completed.NewIndex(nil, "", func() {})), snap: e.st.db.NewSnapshot()}
 	defer func() {
 		if err != nil {
