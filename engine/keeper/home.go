@@ -19,6 +19,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // home says how to reach a keeper. It stands in the claim, so whoever may read the log may join.
@@ -96,7 +97,7 @@ func openDoor(ctx context.Context, n Network, listen, advertise string) (_ *door
 	if err != nil {
 		return nil, fmt.Errorf("listen for components: %w", err)
 	}
-	outer = tls.NewListener(outer, &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}})
+	outer = tls.NewListener(socket.Intact(outer), &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}})
 	inner, err := n.Listen(ctx, within)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("listen for components: %w", err), outer.Close())

@@ -56,6 +56,7 @@ type Client struct {
 	noWait        bool
 
 	origin    atomic.Pointer[engine.Origin] // nil before the first join
+	anyOrigin bool                          // origin stays nil
 	refusedAt atomic.Int64                  // when it last logged that a server has other data, Unix ns
 
 	mu       sync.Mutex

@@ -38,4 +38,7 @@
 // session there (reconnect.go, resume.go): it sends a listing, and then the calls that have
 // no answer (outbox.go). If that fails the session ends, and the dispatcher may let the
 // component join again under another one (session.Rejoin). With rejoin=0 it does neither.
+//
+// A component joins only the data that it has joined first (identity.go). While the server has others,
+// it waits without a time limit.
 package remote

@@ -57,7 +57,8 @@ func openHosts(ctx context.Context, u *url.URL, o engine.Options) (*Client, erro
 }
 
 // ConnectHosts is Connect for several hosts of which one is the keeper, each with a dialer
-// of its own.
+// of its own. It is for the process of one of these hosts, whose client joins whichever data the keeper has: the
+// first keeper that it meets may be one of hosts on the wrong directories.
 func ConnectHosts(ctx context.Context, hosts []Dialer, o engine.Options) (*Client, error) {
 	var clients []*Client
 	for _, d := range hosts {
@@ -65,7 +66,11 @@ func ConnectHosts(ctx context.Context, hosts []Dialer, o engine.Options) (*Clien
 		c.dialer, c.addr = d, d.String()
 		clients = append(clients, c)
 	}
-	return find(ctx, clients, o)
+	c, err := find(ctx, clients, o)
+	if err == nil {
+		c.anyOrigin = true
+	}
+	return c, err
 }
 
 // find returns a client of the keeper among the servers of clients.

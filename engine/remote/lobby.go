@@ -62,7 +62,7 @@ func (l *Lobby) Receive(ctx context.Context, c net.Conn) {
 		return
 	}
 	if hello.App != l.app {
-		_ = send(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(otherApp(l.app, hello.App))})
+		_ = answer(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(otherApp(l.app, hello.App))})
 		return
 	}
 	if hello.Probe { // its sender asks again as soon as it has the answer
@@ -73,7 +73,7 @@ func (l *Lobby) Receive(ctx context.Context, c net.Conn) {
 		}
 	}
 	err = unavailable("this host is a standby; a URL with all hosts finds the keeper: pawl://H1:7070,H2:7070,H3:7070")
-	_ = send(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(err), Later: true})
+	_ = answer(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(err), Later: true})
 }
 
 func otherApp(own, asked string) error {

@@ -201,7 +201,7 @@ func (s *Server) connection(c net.Conn, token string) {
 	case hello.App != s.cfg.App:
 		err = otherApp(s.cfg.App, hello.App)
 	case s.isStranger(hello):
-		_ = send(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(errOtherData), Server: s.id, Later: true, OtherData: true})
+		_ = answer(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(errOtherData), Server: s.id, Later: true, OtherData: true})
 		return
 	case hello.Export:
 		err = s.export(c)
@@ -223,7 +223,7 @@ func (s *Server) connection(c net.Conn, token string) {
 			level = slog.LevelDebug
 		}
 		s.cfg.Logger.Log(s.ctx, level, "engine server: a component was refused", "component", hello.Member.Name, "error", err)
-		_ = send(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(err), Server: s.id, Later: later})
+		_ = answer(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(err), Server: s.id, Later: later})
 	}
 }
 
@@ -257,7 +257,15 @@ func unavailable(format string, args ...any) error {
 func (s *Server) welcome(c net.Conn, w wire.Welcome) error {
 	w.Heartbeat, w.Traced, w.Server, w.Posts = int64(s.cfg.Heartbeat), s.trace != nil, s.id, true
 	w.Revision = wire.Revision
-	return send(c, wire.KindWelcome, w)
+	return answer(c, wire.KindWelcome, w)
+}
+
+// answer sends the answer to a Hello. It has its own deadline, since a join may have used up that of the handshake.
+func answer(c net.Conn, kind wire.Kind, message any) error {
+	if err := c.SetWriteDeadline(time.Now().Add(helloTimeout)); err != nil {
+		return err
+	}
+	return send(c, kind, message)
 }
 
 func send(w io.Writer, kind wire.Kind, message any) error {
@@ -282,7 +290,7 @@ func (s *Server) join(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 	if err != nil {
 		a.cancel()
 		if ctx.Err() != nil { // the component tries again
-			return unavailable("join: %w", err)
+			return unavailable("the engine has not committed the join within %v, since its disk or database is slow or away: %v", helloTimeout, err)
 		}
 		return err
 	}

@@ -55,11 +55,11 @@ func surveyHost(ctx context.Context, u *url.URL, o engine.Options) (engine.Posit
 
 // answerSurvey sends the result of last, which may be nil.
 func answerSurvey(c net.Conn, last func() (engine.Position, error)) {
-	answer := wire.Refusal{Error: *wire.ErrorOf(unavailable("a survey joins nothing"))}
+	refusal := wire.Refusal{Error: *wire.ErrorOf(unavailable("a survey joins nothing"))}
 	if last != nil {
 		if at, err := last(); err == nil {
-			answer.Last = &at
+			refusal.Last = &at
 		}
 	}
-	_ = send(c, wire.KindRefusal, answer) // the other side reports it
+	_ = answer(c, wire.KindRefusal, refusal) // the other side reports it
 }

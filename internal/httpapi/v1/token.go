@@ -12,6 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/sys/secret"
+	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
 // CodeUnauthorized: the request carries no token, or another one.
@@ -35,7 +36,7 @@ func ListenTCP(ctx context.Context, address, token string, secure *tls.Config) (
 		return nil, fmt.Errorf("listen on %s: %w", address, err)
 	}
 	if secure != nil {
-		l = tls.NewListener(l, secure)
+		l = tls.NewListener(socket.Intact(l), secure)
 	}
 	return l, nil
 }

@@ -1,0 +1,52 @@
+package remote_test
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/localtest"
+	"github.com/pawl-go/pawl/engine/remote"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
+	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
+)
+
+// uncommitting is an engine whose commits take longer than a join may.
+type uncommitting struct{ remote.Host }
+
+func (uncommitting) JoinLasting(ctx context.Context, _ engine.Claim, _ engine.Handler) (engine.Lasting, error) {
+	<-ctx.Done()
+	return nil, context.Cause(ctx)
+}
+
+// A refusal that was written after the deadline of the handshake reached the component as "tls: bad record MAC".
+func TestSlowJoinIsRefusedOverTLS(t *testing.T) {
+	t.Parallel()
+	ca := tlstest.New(t, "ours")
+	own := ca.Pair(t, "node")
+	cfg, err := tlsfiles.Server(own, ca.Authority())
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := remote.NewServer(uncommitting{localtest.New("process").Open(t, engine.Options{App: "world"}).(remote.Host)}, remote.ServerConfig{App: "world"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Serve(tls.NewListener(l, cfg), "")
+	eng, err := engine.Open(t.Context(), "pawl://"+l.Addr().String()+parameters(ca.Authority(), own), engine.Options{App: "world", NoWait: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer eng.Close()
+	if _, err := eng.Join(t.Context(), engine.Component{Name: "a"}, newSink()); err == nil || !strings.Contains(err.Error(), "has not committed the join") {
+		t.Errorf("the join ends with %v", err)
+	}
+}
