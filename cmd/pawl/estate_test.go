@@ -67,8 +67,14 @@ func hostEstates(t *testing.T, engineURL string, heir bool) (*pawl.App, func(tex
 	}
 }
 
-// bequeath leaves an actor with state and unfinished work. Each kind of work adds one digit to its worth.
+// bequeath leaves unfinished work of every kind.
 func bequeath(t *testing.T, engineURL, id string) {
+	bequeathEstate(t, engineURL, id)
+	bequeathVoyages(t, engineURL, id)
+}
+
+// bequeathEstate leaves an actor with state and unfinished work. Each kind of work adds one digit to its worth.
+func bequeathEstate(t *testing.T, engineURL, id string) {
 	app, shows := hostEstates(t, engineURL, false)
 	defer app.Close()
 	e := "Estate/" + id
@@ -82,7 +88,6 @@ func bequeath(t *testing.T, engineURL, id string) {
 	shows(id, "actors ls Estate --where worth=1")
 	shows("", "actors pause "+e)
 	shows("", "tell "+e+" Add 4000")
-	bequeathVoyages(t, engineURL, id)
 }
 
 // inherit finishes the work that bequeath has left.

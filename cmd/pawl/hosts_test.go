@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -34,6 +35,8 @@ type trio struct {
 	query string // of URLs
 	args  []string
 	hosts [3]*rig.Process
+
+	program string // that start runs; empty: this build
 }
 
 func newTrio(t *testing.T, query string, args ...string) *trio {
@@ -52,7 +55,7 @@ func (h *trio) data(i int) string { return filepath.Join(h.dir, strconv.Itoa(i))
 func (h *trio) start(which ...int) {
 	for _, i := range which {
 		args := []string{"serve", "--app", "orders", "--data", h.data(i), "--hosts", strings.Join(h.addrs, ","), "--host", h.addrs[i]}
-		h.hosts[i] = rig.Start(h.t, h.addrs[i], nil, "pawl", append(args, h.args...)...)
+		h.hosts[i] = rig.Start(h.t, h.addrs[i], nil, cmp.Or(h.program, "pawl"), append(args, h.args...)...)
 	}
 }
 

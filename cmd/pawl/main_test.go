@@ -26,7 +26,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"pawl": main, "narrator": narrator, "bank": bank, "node": node, "clerk": clerk, "shelf": shelf, "till": till, "depot": depot})
+	testscript.Main(m, map[string]func(){"pawl": main, "narrator": narrator, "bank": bank, "node": node, "clerk": clerk, "shelf": shelf, "store": store, "till": till, "depot": depot})
 }
 
 // TestScripts runs testdata/script/*.txtar: the command line against the

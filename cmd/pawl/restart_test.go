@@ -65,6 +65,14 @@ func shelf() {
 	component(func(app *pawl.App) { pawl.Register[Stock](app, pawl.ReadOnly((*Stock).Out)) })
 }
 
+// store is a clerk and a shelf in one.
+func store() {
+	component(func(app *pawl.App) {
+		pawl.Register[Order](app)
+		pawl.Register[Stock](app)
+	})
+}
+
 func component(register func(*pawl.App)) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -15,6 +15,9 @@ import (
 	"github.com/pawl-go/pawl/queue/replica/control"
 )
 
+// HostSocketName is the control socket of the replication in the data directory of one of several hosts.
+const HostSocketName = "host.sock"
+
 // copies say where the copies of the journal are.
 type copies struct {
 	on      bool
@@ -92,7 +95,7 @@ func openCopied(ctx context.Context, s *settings, dir string, cfg queue.Config) 
 // hostConfig returns the configuration of this host, and the path of its control socket.
 func (s *settings) hostConfig() (hc replica.Config, controlPath string, err error) {
 	if s.copies.given != nil {
-		return *s.copies.given, filepath.Join(s.dir, "host.sock"), nil
+		return *s.copies.given, filepath.Join(s.dir, HostSocketName), nil
 	}
 	file, err := config.Load(s.copies.file)
 	if err != nil {

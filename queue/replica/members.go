@@ -110,7 +110,7 @@ func (m *membership) admits(addresses []string) error {
 }
 
 func replaced(self HostID) error {
-	return fmt.Errorf("%w as host %d, so it takes no part any more: leave this machine off, or stop its successor and run `pawl hosts replace` here", ErrReplaced, self)
+	return fmt.Errorf("%w as host %d, so it takes no part any more: leave this machine off, or stop its successor and run `pawl hosts replace` here, which asks if the other hosts lack records of this directory", ErrReplaced, self)
 }
 
 func (m *members) roster() core.Roster {
@@ -212,7 +212,7 @@ func StoredHosts(dir string) ([]string, error) {
 	case !ok || f.Members == nil:
 		return nil, err
 	case f.Members.Roster.Replaced():
-		return nil, replaced(f.Host)
+		return f.Members.Addresses, replaced(f.Host)
 	}
 	return f.Members.Addresses, nil
 }

@@ -1,11 +1,14 @@
 package rig
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // Keeps fails the test for each line of a list in the folder api that is not among the names of
@@ -33,4 +36,18 @@ func Keeps(t testing.TB, list string, today []string, record bool) {
 			t.Errorf("api/%s: released programs may use this, and it is gone or has changed: %s", list, line)
 		}
 	}
+}
+
+// Released is spawn.Released, for a test. Without the history of the repository the test is skipped, except in
+// continuous integration.
+func Released(t testing.TB, commit string) string {
+	t.Helper()
+	name, err := spawn.Released(t.Context(), commit)
+	if errors.Is(err, spawn.ErrNoHistory) && os.Getenv("CI") == "" {
+		t.Skip(err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return name
 }

@@ -31,3 +31,13 @@ func (c *CLI) Confirm(question string) error {
 	}
 	return &Failure{Exit: v1.ExitRefused, Text: "not done"}
 }
+
+// Caution is Confirm for a risk that the command cannot rule out, and has no evidence of. Without a
+// terminal it prints the facts, and lets the command go on.
+func (c *CLI) Caution(facts, question string) error {
+	if IsTerminal(c.In) {
+		return c.Confirm(facts + " " + question)
+	}
+	fmt.Fprintln(c.Errs, VisibleLines(strings.TrimSpace(facts)))
+	return nil
+}

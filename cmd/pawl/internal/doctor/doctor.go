@@ -171,6 +171,9 @@ func examineVersion(mine, its string) finding {
 
 // advice returns the text of an error, followed by the next step for the user.
 func (c *commands) advice(err error) string {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return noKeeper + "; " + noKeeperAdvice
+	}
 	if _, next := c.Meaning(err); next != "" {
 		return err.Error() + "; " + next
 	}
@@ -212,6 +215,7 @@ func examineData(ctx context.Context, dir string) []finding {
 	}
 	out = append(out, examineJournal(dir)...)
 	out = append(out, examineContent(ctx, dir)...)
+	out = append(out, examinePeers(ctx, dir)...)
 	d, err := flushTime(dir)
 	if err != nil {
 		return append(out, finding{"disk", false, err.Error()})

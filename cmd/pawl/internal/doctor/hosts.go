@@ -22,11 +22,11 @@ import (
 const replacedPrefix = "replaced-"
 
 func (c *commands) hostsCommand() *cobra.Command {
-	onData := func(cmd *cobra.Command, do func(dir string) (string, error), done string) *cobra.Command {
+	onData := func(cmd *cobra.Command, do func(ctx context.Context, dir string) (string, error), done string) *cobra.Command {
 		dir := cmd.Flags().String("data", cli.StandardData, "the data directory of the host")
 		cmd.Args = cli.Args(0, 0)
-		cmd.RunE = func(*cobra.Command, []string) error {
-			path, err := do(*dir)
+		cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+			path, err := do(cmd.Context(), *dir)
 			if err == nil {
 				fmt.Fprintf(c.Out, done+"\n", path)
 			}
@@ -34,38 +34,57 @@ func (c *commands) hostsCommand() *cobra.Command {
 		}
 		return cmd
 	}
-	return cli.Noun("hosts", "Repair one of the hosts of pawl serve --hosts",
-		onData(&cobra.Command{
-			Use: "replace", Short: "Set the data of a stopped host aside, so that it gets those of the keeper",
-			Long: `Set the data of a stopped host aside, so that it gets those of the keeper.
+	replace := &cobra.Command{
+		Use: "replace", Short: "Set the data of a stopped host aside, so that it gets those of the keeper",
+		Long: `Set the data of a stopped host aside, so that it gets those of the keeper.
 
 Use it for damaged data, and always after a disk snapshot was restored. Nothing is deleted.
-At its next start the host is filled while the keeper answers, and the others refuse its old data.`,
-			Example: `  systemctl stop pawl@h2 && pawl hosts replace --data /var/lib/pawl/h2/data && systemctl start pawl@h2 && pawl ready`,
-		}, setDataAside, "The old data are in %s. Start the host, and delete them when pawl ready succeeds."),
+If the host has more records than the other hosts that answer, it names that number and asks.
+It reaches them with the token and the certificates of --engine, --token-file or the environment.
+At its next start the host is filled while the keeper answers. Then the others refuse its old data.`,
+		Example: `  systemctl stop pawl@h2 && pawl hosts replace --data /var/lib/pawl/h2/data && systemctl start pawl@h2 && pawl ready`,
+	}
+	yes := replace.Flags().BoolP("yes", "y", false, "do not ask, even if the other hosts lack records of this one")
+	return cli.Noun("hosts", "Repair one of the hosts of pawl serve --hosts",
+		onData(replace, func(ctx context.Context, dir string) (string, error) {
+			err := checkStoppedHost(dir)
+			if err == nil && !*yes {
+				err = c.ConfirmSetAside(ctx, dir)
+			}
+			if err != nil {
+				return "", err
+			}
+			return setDataAside(dir)
+		}, "The old data are in %s. Start the host, and delete them when pawl ready succeeds."),
 		onData(&cobra.Command{
 			Use: "accept-loss", Short: "Let a host go on that has stopped because acknowledged records are missing",
-		}, local.AcceptLoss, "The loss is recorded in %s. Start the host."),
+		}, func(_ context.Context, dir string) (string, error) { return local.AcceptLoss(dir) }, "The loss is recorded in %s. Start the host."),
 	)
+}
+
+// checkStoppedHost returns an error unless dir has the data of one of several hosts, which does not run.
+func checkStoppedHost(dir string) error {
+	journal := filepath.Join(dir, "journal")
+	if _, err := os.Stat(filepath.Join(journal, queue.CopyMark)); errors.Is(err, fs.ErrNotExist) {
+		return cli.Usagef("%s has no data of one of several hosts: name them with --data. A host with an empty directory only needs to be started", dir)
+	}
+	d, err := queue.OS().OpenDir(journal, false)
+	if err != nil {
+		return err
+	}
+	held, _, err := d.Locked("lock")
+	if err = errors.Join(err, d.Close()); err == nil && held {
+		return fmt.Errorf("the host of %s runs: stop it first", dir)
+	}
+	return err
 }
 
 // setDataAside moves the content of a host's data directory into a directory inside it, since it may be a mount point.
 func setDataAside(dir string) (string, error) {
+	if err := checkStoppedHost(dir); err != nil { // it may have started while a person was asked
+		return "", err
+	}
 	journal := filepath.Join(dir, "journal")
-	if _, err := os.Stat(filepath.Join(journal, queue.CopyMark)); errors.Is(err, fs.ErrNotExist) {
-		return "", cli.Usagef("%s has no data of one of several hosts: name them with --data. A host with an empty directory only needs to be started", dir)
-	}
-	d, err := queue.OS().OpenDir(journal, false)
-	if err != nil {
-		return "", err
-	}
-	held, _, err := d.Locked("lock")
-	if err = errors.Join(err, d.Close()); err != nil {
-		return "", err
-	}
-	if held {
-		return "", fmt.Errorf("the host of %s runs: stop it first", dir)
-	}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return "", err

@@ -52,8 +52,7 @@ If the time is over, it says what is missing.`,
 			}
 			since = time.Time{}
 			if errors.Is(err, context.DeadlineExceeded) {
-				err = &cli.Failure{Exit: v1.ExitNobody, Text: "no keeper answers", Next: "start more than half of the hosts, or run pawl doctor --data on each. " +
-					"If most have lost their data: pawl queue replication takeover journal --force --socket DATA/host.sock, on one that has them"}
+				err = &cli.Failure{Exit: v1.ExitNobody, Text: noKeeper, Next: noKeeperAdvice}
 			}
 			if !c.mayPass(err) || cmd.Context().Err() != nil || time.Now().After(end) {
 				return err

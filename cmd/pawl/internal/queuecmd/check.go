@@ -3,6 +3,7 @@ package queuecmd
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -129,7 +130,7 @@ func repairList(r *queue.RepairReport, dry bool) *cli.List {
 }
 
 func (q *queues) replicationRepair() *cobra.Command {
-	var always bool
+	var always, yes bool
 	c := &cobra.Command{
 		Use:   "repair DIR",
 		Short: "Make a stopped host copy a damaged queue again from the other hosts",
@@ -139,7 +140,12 @@ func (q *queues) replicationRepair() *cobra.Command {
 			"shows that the host is whole. Named tailers of the copy start again too. Make sure that the others\n" +
 			"have all entries that count: if this host is the only one left, use `pawl queue repair` instead.",
 		Args: cli.Args(1, 1),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if hosts, _ := replica.StoredHosts(args[0]); hosts != nil && always && !yes { // the journal of pawl serve --hosts
+				if err := q.ConfirmSetAside(cmd.Context(), filepath.Dir(filepath.Clean(args[0]))); err != nil {
+					return err
+				}
+			}
 			b := q.Bar()
 			aside, r, err := replica.PutAside(args[0], always, q.check(b, "verify"))
 			b.End()
@@ -157,6 +163,7 @@ func (q *queues) replicationRepair() *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&always, "always", false, "also put aside a copy without damage")
+	c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask, even if the other hosts of an engine lack records of this journal")
 	return c
 }
 

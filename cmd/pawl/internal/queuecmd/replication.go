@@ -67,18 +67,24 @@ type switched struct {
 func (q *queues) replicationTakeOver() *cobra.Command {
 	var w where
 	var limit time.Duration
-	var force bool
+	var force, yes bool
 	c := &cobra.Command{
 		Use:   "takeover QUEUE",
 		Short: "Make a running host the source of a queue whose source has failed",
 		Long: "Make the running host the source of a queue: it waits for the promises of enough hosts, and copies\n" +
 			"the entries that it lacks from them. With --force it continues with the hosts that it can reach:\n" +
-			"entries that counted and that only other hosts have are lost. The state of each host is printed.",
+			"entries that counted and that only other hosts have are lost. The state of each host is printed.\n" +
+			"If that would overrule a host with more entries, it names their number and asks.",
 		Args: cli.Args(1, 1),
 		RunE: func(c *cobra.Command, args []string) error {
 			client, err := w.client()
 			if err != nil {
 				return err
+			}
+			if force && !yes {
+				if err := q.confirmForce(c.Context(), client, args[0]); err != nil {
+					return err
+				}
 			}
 			t, err := client.TakeOver(c.Context(), args[0], force, limit)
 			if err != nil {
@@ -90,6 +96,7 @@ func (q *queues) replicationTakeOver() *cobra.Command {
 	w.add(c)
 	addLimit(c, &limit)
 	c.Flags().BoolVar(&force, "force", false, "continue without enough promises: entries that only other hosts have are lost")
+	c.Flags().BoolVarP(&yes, "yes", "y", false, "with --force: do not ask")
 	return c
 }
 

@@ -1,0 +1,55 @@
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/queue/replica"
+	"github.com/pawl-go/pawl/queue/replica/control"
+	"github.com/pawl-go/pawl/queue/replica/core"
+)
+
+// These replace the error of a command that has waited for the engine in vain.
+const (
+	noKeeper       = "no keeper answers"
+	noKeeperAdvice = "start the server, or more than half of the hosts; pawl doctor --data DIR on each of them names the cause"
+)
+
+// examinePeers asks the running host of a data directory why there is no keeper. It reports nothing if no host
+// runs there, or if the host has a keeper.
+func examinePeers(ctx context.Context, dir string) (out []finding) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	all, err := control.NewClient(filepath.Join(dir, local.HostSocketName)).Overview(ctx, 0)
+	if err != nil || len(all.Queues) != 1 {
+		return nil
+	}
+	o := all.Queues[0]
+	own := o.Hosts[slices.IndexFunc(o.Hosts, func(h replica.HostOverview) bool { return h.Host == o.Asked })]
+	var voters int
+	var others []string
+	for _, h := range o.Hosts {
+		switch {
+		case !h.Reached:
+			others = append(others, fmt.Sprintf("%s is not connected (%s)", h.Name, h.Why))
+		case h.Trust != core.Whole.String():
+			others = append(others, h.Name+" has a new data directory or has not caught up, so it cannot vote: if its disk is not mounted, stop it, mount the disk and start it again")
+		default:
+			voters++
+		}
+		if h.Host == own.Refused {
+			out = append(out, finding{"loss", false, fmt.Sprintf("this host has acknowledged records that %s lacked as the keeper, so that host has stopped: keep the data of this host. "+
+				"Run pawl doctor --data on the other hosts, which says how to go on", h.Name)})
+		}
+	}
+	if o.Source == 0 || voters < o.Promises {
+		out = append(out, finding{"keeper", false, fmt.Sprintf("there is none; %d hosts must vote, and %d can: %s. Run pawl doctor --data on the hosts that are not connected",
+			o.Promises, voters, strings.Join(others, "; "))})
+	}
+	return out
+}

@@ -1,0 +1,64 @@
+package queuecmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/queue/replica"
+	"github.com/pawl-go/pawl/queue/replica/control"
+	"github.com/pawl-go/pawl/queue/replica/core"
+)
+
+// confirmForce asks before a take-over by force overrules a host that has, or may have, more entries.
+func (q *queues) confirmForce(ctx context.Context, client *control.Client, name string) error {
+	all, err := client.Overview(ctx, 0)
+	k := slices.IndexFunc(all.Queues, func(o replica.Overview) bool { return o.Queue == name })
+	if err != nil || k < 0 {
+		return err // the take-over reports an unknown queue
+	}
+	overruled, unknown := weighForce(&all.Queues[k])
+	switch {
+	case overruled != "":
+		return q.Confirm(overruled + " Take over?")
+	case unknown != "":
+		return q.Caution(unknown, "Take over?")
+	}
+	return nil
+}
+
+// weighForce describes the hosts with more entries than the history that a take-over by force would continue,
+// which is the one that ends in the newest epoch, and the hosts that cannot be compared.
+func weighForce(o *replica.Overview) (overruled, unknown string) {
+	var best core.Mark
+	var away []string
+	for _, h := range o.Hosts {
+		if !h.Reached {
+			away = append(away, h.Name)
+			continue
+		}
+		epoch, _ := core.ParseEpoch(h.LastIn) // a host of an earlier release does not tell it
+		if end := (core.Mark{Epoch: epoch, Index: *h.Appended}); best.Compare(end) < 0 {
+			best = end
+		}
+	}
+	for _, h := range o.Hosts {
+		if h.Reached && *h.Appended > best.Index {
+			overruled += fmt.Sprintf("%s has %s entries more than the history that would go on, and would set them aside. ", h.Name, surplus(*h.Appended, best.Index))
+		}
+	}
+	if len(away) > 0 {
+		unknown = fmt.Sprintf("The queue would go on behind entry %v. Later entries on %s, which cannot be reached, would be lost.", best.Index, strings.Join(away, " and "))
+	}
+	return strings.TrimSpace(overruled), unknown
+}
+
+// surplus returns the number of entries up to last that lie behind another index. The sizes of earlier cycles are not known.
+func surplus(last, behind queue.Index) string {
+	if last.Cycle() == behind.Cycle() {
+		return fmt.Sprint(uint64(last - behind))
+	}
+	return fmt.Sprint("at least ", last.Seq()+1)
+}
