@@ -16,6 +16,9 @@ class Shop(Actor):
     def decided(self, answer: Answer[bool]) -> str:
         return on_answer(ask("a", bool), self.decided)
 
+    def counted(self, n: int) -> int:
+        return on_answer(ask("a", int), self.counted) + act(self, "a", len, undo(self.add, n))
+
     async def mistakes(self) -> str:
         shop = Shop.ref("a")
         shop.add("1")  # type: ignore

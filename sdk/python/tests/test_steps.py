@@ -137,6 +137,22 @@ class Steps(unittest.TestCase):
             for state in books, charging, refused:
                 state.clear()
 
+    def test_with_a_death_at_every_point_no_charge_stays_and_none_follows_its_refund(self):
+        async def charge(key):
+            await asyncio.sleep(0)
+            books.append("charge")
+
+        async def script(order):
+            reserve = act(order, "reserve", lambda key: throw(OutOfStock()))
+            await asyncio.gather(act(order, "charge", charge, undo(order.refund)), reserve)
+
+        def scenario():
+            books.clear()
+            self.assertIsInstance(inside(script), OutOfStock)
+            self.assertRegex(",".join(books), "^(charge,)*(refund a,?)+$")
+
+        explore([Purchase], scenario, failures=1)
+
     def test_only_a_cancel_of_the_invocation_keeps_the_text_so_far(self):
         async def fails(order):
             reply = Speaker()

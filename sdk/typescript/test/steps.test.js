@@ -71,16 +71,25 @@ test('a refund follows the charge that was open when its method failed', async (
   assert.deepEqual([error instanceof Declined, books], [true, ['charge', 'refund all']])
 })
 
+test('with a death at every point, no charge stays and none follows its refund', () => explore([Order], async () => {
+  books = []
+  const charge = () => tick().then(tick).then(() => void books.push('charge'))
+  await inside('a', order => Promise.all([act(order, 'charge', charge, undo(order.refund)), act(order, 'reserve', () => raise(new Declined()))]))
+  assert.match(books.join(), /^(charge,)*(refund a,?)+$/)
+}, { failures: 1 }))
+
 test('a failure stops the running tries, and what they still return is not recorded', async () => {
+  books = []
   const speaking = gate()
   const reply = async () => {
-    if (pawl.current().attempt > 1) return 'whole'
+    if (pawl.current().attempt > 1) return `whole after ${books}`
     speaking.open()
     await once(pawl.signal(), 'abort')
+    books.push('the stop')
     return 'half'
   }
   const busy = () => pawl.current().attempt === 1 && speaking.then(() => raise(pawl.retry('busy', 0)))
-  assert.deepEqual(await inside('stop', order => Promise.all([act(order, 'reply', reply), busy()])), ['whole', false])
+  assert.deepEqual(await inside('stop', order => Promise.all([act(order, 'reply', reply), busy()])), ['whole after the stop', false])
 })
 
 test('any, race and a caught all end with their value, after their running tries', async () => {

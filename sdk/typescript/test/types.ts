@@ -32,6 +32,8 @@ export class Shop extends Actor {
     await once('a', shop.add, '1')
     // @ts-expect-error: wrong input of the undo
     await act('a', key => key, undo(shop.add, '1'))
+    // @ts-expect-error: a number is no string
+    ;(await act(this, 'a', key => key.length, undo(shop.add, 1))) satisfies string
     // @ts-expect-error: wrong input
     await start(shop.add, '1', { key: 'k' })
     // @ts-expect-error: wrong input
