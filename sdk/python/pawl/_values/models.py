@@ -64,7 +64,8 @@ def _with_lists(schema: Any) -> Any:
     if schema.__class__ is dict:
         copy = {name: _with_lists(part) for name, part in schema.items()}
         return copy | {"type": "list"} if copy.get("type") == "generator" else copy
-    return schema.__class__(map(_with_lists, schema)) if schema.__class__ in (list, tuple) else schema
+    kind: Any = schema.__class__
+    return kind(map(_with_lists, schema)) if is_sequence(schema) else schema
 
 
 def _codec(hint: Any, dump: Any, validate: Any, validate_json: Any) -> Codec:
