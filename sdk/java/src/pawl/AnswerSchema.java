@@ -62,22 +62,26 @@ final class AnswerSchema {
   /** An answer may leave members out. That of a record with a primitive component needs at least one, or it would be a "no". */
   static Json ofAnswer(Shape shape) {
     boolean needsMember = shape.raw().isRecord() && !Jackson.converts(shape.raw()) && shape.fields().stream().anyMatch(f -> f.getType().isPrimitive());
-    return whole(shape, new Message().with("minProperties", needsMember ? 1 : null));
+    var schema = new AnswerSchema();
+    var top = new Message().with(schema.of(shape)).with("minProperties", needsMember ? 1 : null);
+    boolean constructs = !schema.names.isEmpty();
+    return schema.whole(top.with("decoder", constructs ? AnswerDecoders.register(shape) : null));
   }
 
   /** Returns the schemas of the inputs of a type's methods, for the forms of the console. */
   static Message inputs(ActorType type) {
     var all = new Message();
     type.methods.forEach((name, m) -> {
-      if (m.input() != null && m.wrapper() == null) all.with(name, whole(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0]), new Message()));
+      if (m.input() == null || m.wrapper() != null) return;
+      var schema = new AnswerSchema();
+      all.with(name, schema.whole(new Message().with(schema.of(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0])))));
     });
     return all;
   }
 
-  private static Json whole(Shape shape, Message top) {
-    var schema = new AnswerSchema();
-    top.with(schema.of(shape));
-    return top.members().isEmpty() ? null : Json.of(top.with("$defs", schema.names.isEmpty() ? null : schema.definitions));
+  /** Adds the definitions to the outermost schema. */
+  private Json whole(Message top) {
+    return top.members().isEmpty() ? null : Json.of(top.with("$defs", names.isEmpty() ? null : definitions));
   }
 
   private static Message typed(Object type) {

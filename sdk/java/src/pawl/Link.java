@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 class Link {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final List<String> ABILITIES = List.of("cancel"); // the newer ops that this package understands
+  private static final List<String> ABILITIES = List.of("cancel", "decode"); // the newer ops that this package understands
   private static final Set<String> KEYED = Set.of("call", "start", "publish", "offer");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -261,6 +261,7 @@ class Link {
       case "flush" -> run.ifPresent(r -> threads.execute(r::flush));
       case "cancel" -> run.ifPresent(this::cancel);
       case "interrupt" -> run.ifPresent(Run::interruptActions);
+      case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
       case "ping" -> send(Message.of("pong"));
       case "drain" -> leave(m.has("within") ? Scalars.duration(m.get("within")) : App.GRACE);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A type without variables. The one argument of an array is the type of its elements. */
@@ -76,6 +77,11 @@ record Shape(Class<?> raw, List<Shape> arguments) {
       fields.add(field);
     }
     return fields;
+  }
+
+  @Override
+  public String toString() {
+    return raw.getTypeName() + (arguments.isEmpty() || raw.isArray() ? "" : arguments.stream().map(Shape::toString).collect(Collectors.joining(",", "<", ">")));
   }
 
   static boolean ofJdk(Class<?> c) {

@@ -286,6 +286,23 @@ class ValuesTest {
   }
 
   @Test
+  void anAnswerThatAConstructorRefusesLeavesTheQuestionOpen() {
+    record Discount(int percent) {
+      Discount {
+        if (percent < 0) throw new IllegalArgumentException("it is negative");
+      }
+    }
+    assertEquals(new Discount(5), inside("discount", s -> {
+      var question = ask("discount", Discount.class, null, null);
+      act("answer", key -> {
+        refused("it is negative", () -> answer(question.id(), Map.of("percent", -5)));
+        answer(question.id(), Map.of("percent", 5));
+      });
+      return question.await();
+    }));
+  }
+
+  @Test
   void anAnswerMayLeaveMembersOut() {
     record Approval(boolean ok, int amount, String note) {}
     assertEquals(new Approval(true, 0, null), inside("short", s -> {
