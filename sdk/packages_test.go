@@ -103,11 +103,9 @@ func (p *project) copy(files ...string) {
 
 var block = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")
 
-// follow saves the programs of a guide, and compares the output of its commands. The README
-// of the package may show only parts of the guide.
-func (p *project) follow(language string) {
-	guide, programs := p.read("../docs/"+language+".md"), 0
-	for _, b := range block.FindAllStringSubmatch(guide, -1) {
+// followPage saves the programs of a page, and compares the output of its commands. It returns the number of programs.
+func (p *project) followPage(file string) (programs int) {
+	for _, b := range block.FindAllStringSubmatch(p.read(file), -1) {
 		switch b[1] {
 		case "js", "ts", "python", "java":
 			programs++
@@ -121,6 +119,13 @@ func (p *project) follow(language string) {
 			}
 		}
 	}
+	return programs
+}
+
+// follow follows the guide of a language. The README of the package may show only parts of the guide.
+func (p *project) follow(language string) {
+	file := "../docs/" + language + ".md"
+	guide, programs := p.read(file), p.followPage(file)
 	if programs != 10 {
 		p.Errorf("the guide has %d programs", programs)
 	}

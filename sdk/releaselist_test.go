@@ -1,0 +1,40 @@
+//go:build packages
+
+package sdk
+
+// releases lists the released commits for TestReleases, with the reason for each test that is left out.
+var releases = []release{
+	{commit: "aaaa089", goTests: ".", converted: []string{"inv.Status != status", "string(inv.Status) != status"}, leftOut: map[string][]string{
+		"go": {
+			"TestAdmin", "TestAdminOfWhatHasFailed", "ExampleApp_Admin", // the statuses that docs/compatibility.md lists as renamed
+			"TestRegistrationMistakes", "TestConfigMistakes", // the wording of errors
+		},
+	}},
+	{commit: "7d67aab", goTests: ".", leftOut: map[string][]string{
+		"go": {
+			"frozendisk_test.go", "fulldisk_test.go", "report_test.go", // they import internal packages that have moved
+		},
+		"typescript": {"mistakes say what to do"}, // it wants a refusal of a Date, which is data now
+	}},
+	{commit: "624c154e", goTests: "test/gosdk", leftOut: map[string][]string{
+		"go": {
+			"test/gosdk/frozendisk_test.go", "test/gosdk/fulldisk_test.go", "test/gosdk/report_test.go", "test/gosdk/story_test.go", // internal packages
+			"TestAnswerByLink",     // it wants a refusal of an answer that leaves a member out, which 7d67aab accepts
+			"TestMisfitsAreLogged", // the log says that a write erases an unknown member
+		},
+		// The following assert errors for work that a method leaves open, for a change of a field in an action, and for a
+		// changed copy of an entry. Such programs had right results in 7d67aab, and work again.
+		"typescript": {
+			"a method that ends with work open fails, and says where", "an action cannot change a field",
+			"a change of an entry that is not set again fails the method",
+		},
+		"python": {
+			"test_a_method_that_ends_with_work_open_fails_and_says_where", "test_an_action_cannot_change_a_field",
+			"test_a_change_of_an_entry_that_is_not_assigned_again_fails",
+			"test_the_changes_of_other_threads_are_dropped_and_logged", // it wants a refusal of a change by a thread that the method waits for
+		},
+		"java": {
+			"aMethodThatEndsWithWorkOpenFailsAndSaysWhere", "anActionCannotChangeAField", "integerKeysIterateAsNumbersAndChangedCopiesAreRefused",
+		},
+	}},
+}
