@@ -44,7 +44,7 @@ func wantEvents(t *testing.T, run func(ctx context.Context, undo *pawl.UndoOptio
 		if _, err := pawl.Call(w.Context(), aCheckout, (*checkout).Note, "next"); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(time.Hour) // of virtual time
+		time.Sleep(time.Hour) //nolint:forbidigo // virtual time
 		var got []string
 		for len(events) > 0 {
 			got = append(got, <-events)
@@ -71,7 +71,7 @@ func TestAStepEndsAfterItsOpenActions(t *testing.T) {
 				go pawl.Act(ctx, "charge", func(ctx context.Context) (int, error) {
 					close(begun)
 					<-ctx.Done()
-					time.Sleep(time.Second) // the bank has the request already
+					time.Sleep(time.Second) //nolint:forbidigo // virtual time, in which the bank has the request already
 					events <- "charge"
 					return 0, pawl.Retry(errBusy)
 				}, undo)
@@ -89,7 +89,7 @@ func TestAnActionThatWaitsForItsNextTryDoesNotHoldTheStep(t *testing.T) {
 			events <- "try"
 			return 0, pawl.RetryAfter(errBusy, time.Minute)
 		}, undo)
-		time.Sleep(time.Second)
+		time.Sleep(time.Second) //nolint:forbidigo // virtual time
 		return errSoldOut
 	}, "try", "refund", "next")
 }
@@ -120,7 +120,7 @@ func TestTheTextOfAnActionThatOutlivesItsMethodIsNotFinal(t *testing.T) {
 			<-ctx.Done()
 			return "half", nil
 		})
-		time.Sleep(time.Second)
+		time.Sleep(time.Second) //nolint:forbidigo // virtual time
 		return errors.Join(errSoldOut, pawl.Retry(errBusy))
 	}, "whole", "next")
 }
