@@ -28,6 +28,7 @@ func WithPeople(file string) ConsoleOption {
 
 // WithLogin puts the console behind the login of the application. For each request, identify returns the
 // name of the user and a role: operator, viewer or monitor. With an empty role the answer is 403.
+// It is called again each second while a request is open, and another answer ends that request.
 // It takes the place of [WithPeople].
 func WithLogin(identify func(*http.Request) (name, role string)) ConsoleOption {
 	return func(c *consoleConfig) { c.identify = identify }

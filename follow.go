@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -60,7 +61,7 @@ func (u Update[T]) MarshalJSON() (_ []byte, err error) {
 	return json.Marshal(out)
 }
 
-func (u Update[T]) eventID() string { return u.Cursor }
+func (u Update[T]) event() (id string, form UpdateForm) { return u.Cursor, u.Form }
 
 // Follow yields the entries of a [Log], given by its state key, and then each change until ctx ends:
 //
@@ -72,8 +73,16 @@ func (u Update[T]) eventID() string { return u.Cursor }
 //
 // Follow waits while the engine is away. Nothing is queued for a slow reader, so it delays nobody. An
 // error ends the iteration: the cause of ctx, [ErrBadPayload] for a malformed cursor, or [ErrOverloaded]
-// beyond 10,000 readers in an App. Methods cannot follow.
+// beyond 10,000 readers in an App, or while stalled readers hold 128 MiB of updates. Methods cannot follow.
 func Follow[T, A any](ctx context.Context, of Ref[A], log, after string) iter.Seq2[Update[T], error] {
+	return follow[T](ctx, of, log, after, false)
+}
+
+// updatePlace is the form of an update that has only a cursor. Applications do not see it.
+const updatePlace UpdateForm = "place"
+
+// follow is Follow. With place, a reader that has no cursor and no update gets an updatePlace at once.
+func follow[T, A any](ctx context.Context, of Ref[A], log, after string, place bool) iter.Seq2[Update[T], error] {
 	return endingWithError(func(yield func(Update[T]) bool) error {
 		o, err := readerOrigin(ctx, "Follow")
 		if err != nil {
@@ -89,9 +98,16 @@ func Follow[T, A any](ctx context.Context, of Ref[A], log, after string) iter.Se
 		}
 		defer f.Close()
 		for {
-			updates, err := f.Next(ctx)
+			next := f.Next
+			if place && !f.Placed() {
+				next = f.Present
+			}
+			updates, err := next(ctx)
 			if err != nil {
 				return err
+			}
+			if len(updates) == 0 {
+				updates = []live.Update{{Kind: string(updatePlace), Cursor: f.Cursor()}}
 			}
 			for i := range updates {
 				if u, err := typedUpdate[T](codec, &updates[i]); err != nil || !yield(u) {
@@ -183,9 +199,19 @@ func endingWithError[T any](produce func(yield func(T) bool) error) iter.Seq2[T,
 	}
 }
 
-// SSE answers an HTTP request with the values of [Follow] or [Watch] as server-sent events:
+// FollowSSE answers an HTTP request with the updates of a log, as [SSE] does for [Follow]:
 //
-//	pawl.SSE(w, pawl.Follow[Message](r.Context(), chat, "messages", r.Header.Get("Last-Event-ID")))
+//	pawl.FollowSSE[Message](w, r, chat, "messages", r.FormValue("after"))
+//
+// The header Last-Event-ID takes the place of after. The client gets a cursor at once, so one that has
+// begun with "-0" misses nothing if it connects again before its first update.
+func FollowSSE[T, A any](w http.ResponseWriter, r *http.Request, of Ref[A], log, after string) error {
+	return SSE(w, follow[T](r.Context(), of, log, cmp.Or(r.Header.Get("Last-Event-ID"), after), true))
+}
+
+// SSE answers an HTTP request with the values of [Watch] or [Follow] as server-sent events. For a whole log, use [FollowSSE].
+//
+//	pawl.SSE(w, pawl.Watch(r.Context(), customer, (*Customer).Show, pawl.None{}))
 //
 // Each message has the JSON of a value, and the cursor of an update as its id, so a browser's EventSource
 // continues by itself after a failure. SSE returns nil when the request is canceled. Otherwise it returns the error
@@ -196,8 +222,9 @@ func SSE[T any](w http.ResponseWriter, values iter.Seq2[T, error]) error {
 	for v, err := range values {
 		var id string
 		var data []byte
-		if u, ok := any(v).(interface{ eventID() string }); ok {
-			id = u.eventID()
+		var form UpdateForm
+		if u, ok := any(v).(interface{ event() (string, UpdateForm) }); ok {
+			id, form = u.event()
 		}
 		if err == nil {
 			data, err = exactjson.Show(v)
@@ -210,7 +237,11 @@ func SSE[T any](w http.ResponseWriter, values iter.Seq2[T, error]) error {
 			s.End(data)
 			return err
 		}
-		if err := s.Write(live.Event(id, data)); err != nil {
+		text := live.Event(id, data)
+		if form == updatePlace {
+			text = live.Place(id)
+		}
+		if err := s.Write(text); err != nil {
 			return err
 		}
 	}

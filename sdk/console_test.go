@@ -37,23 +37,33 @@ func TestMountedConsole(t *testing.T) {
 	}
 	t.Run("go", func(t *testing.T) {
 		inGuide(t, "go", "console_test.go")
-		usesConsole(t, goShop(t), "Add", "no refunds", true)
+		base := goShop(t)
+		usesConsole(t, base, "Add", "no refunds", true)
+		followsBehindNginx(t, base, "Say", "Go", "console_test.go")
 	})
 	t.Run("express", func(t *testing.T) {
 		inGuide(t, "js", "testdata/console/express.mjs")
-		usesConsole(t, start(t, env, "node", "testdata/console/express.mjs"), "add", "RangeError: no refunds", false)
+		base := start(t, env, "node", "testdata/console/express.mjs")
+		usesConsole(t, base, "add", "RangeError: no refunds", false)
+		followsBehindNginx(t, base, "say", "Express", "testdata/console/express.mjs")
 	})
 	t.Run("asgi", func(t *testing.T) {
 		inGuide(t, "python", "testdata/console/asgi.py")
 		path := rig.PIP(t, filepath.Join(rig.Root(t), "sdk", "python")) + ":python"
-		usesConsole(t, start(t, append(env, path), rig.Python(t), "testdata/console/asgi.py"), "add", "ValueError: no refunds", true)
+		for _, root := range []string{"", "/api/v2"} { // a proxy has removed the second one from the path
+			base := start(t, append(env, path, "ROOT_PATH="+root), rig.Python(t), "testdata/console/asgi.py")
+			usesConsole(t, base, "add", "ValueError: no refunds", true)
+			followsBehindNginx(t, base, "say", "FastAPI", "testdata/console/asgi.py")
+		}
 	})
 	t.Run("spring", func(t *testing.T) {
 		inGuide(t, "java", "java/spring/test/Shop.java")
 		libraries := rig.Maven(t, "java/spring")
 		rig.Java(t, "java/spring/src", libraries)
 		jvm := rig.Java(t, "java/spring/test", libraries, filepath.Join(rig.Root(t), "sdk/java/spring/src", spawn.Classes))
-		usesConsole(t, start(t, env, append(jvm, "shop.Shop")...), "add", "java.lang.IllegalArgumentException: no refunds", true)
+		base := start(t, env, append(jvm, "shop.Shop")...)
+		usesConsole(t, base, "add", "java.lang.IllegalArgumentException: no refunds", true)
+		followsBehindNginx(t, base, "say", "Java", "java/spring/test/Shop.java")
 	})
 }
 
@@ -89,6 +99,7 @@ func goShop(t *testing.T) string {
 	}
 	t.Cleanup(func() { app.Close() })
 	pawl.Register[Till](app)
+	pawl.Register[Chat](app)
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -101,6 +112,10 @@ func goShop(t *testing.T) string {
 		user := userOf(r)
 		return user.Name, user.Role
 	}))))
+	chat := pawl.Actor[*Chat]("ann")
+	mux.Handle("/events", app.Middleware(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_ = pawl.FollowSSE[string](w, r, chat, "messages", r.FormValue("after"))
+	})))
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
 	return server.URL

@@ -42,23 +42,17 @@ async def approve(question: str, approved: Annotated[bool, Body(embed=True)]) ->
     await pawl.answer(question, approved)
 
 
-@app.get("/chats/{tenant}/{chat}/messages")
-async def messages(tenant: str, chat: str, last_event_id: Annotated[str | None, Header()] = None) -> StreamingResponse:
-    return events(pawl.sse(pawl.follow(Chat.ref(f"{tenant}/{chat}").messages, last_event_id)))
-
-
-@app.get("/chats/{tenant}/{chat}/state")
-async def state(tenant: str, chat: str) -> StreamingResponse:
-    return events(pawl.sse(pawl.watch(Chat.ref(f"{tenant}/{chat}").state)))
-
-
-@app.get("/budgets/{tenant}")
-async def budget(tenant: str) -> StreamingResponse:
-    return events(pawl.sse(pawl.watch(Budget.ref(tenant).left)))
-
-
-def events(body: pawl.Events) -> StreamingResponse:
-    return StreamingResponse(body, media_type="text/event-stream")
+@app.get("/chats/{tenant}/{chat}/events")
+async def events(
+    tenant: str, chat: str, after: str = "", last_event_id: Annotated[str, Header()] = ""
+) -> StreamingResponse:
+    actor = Chat.ref(f"{tenant}/{chat}")
+    body = pawl.sse(
+        pawl.follow(actor.messages, last_event_id or after),
+        state=pawl.watch(actor.state),
+        budget=pawl.watch(Budget.ref(tenant).left),
+    )
+    return StreamingResponse(body, headers=pawl.Events.HEADERS)
 
 
 @app.exception_handler(pawl.Failure)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"unicode/utf8"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -45,6 +46,13 @@ type showing struct {
 	turn  atomic.Int32 // the number of its tries that have ended in this attempt
 	try   atomic.Int64 // the number of the present one, over all attempts
 	shown atomic.Bool
+	begun map[shownIn]string // the first bytes of a character with which a text has ended; guarded by previews.mu
+}
+
+// shownIn is a log during one try of an action.
+type shownIn struct {
+	log  string
+	turn int
 }
 
 // Turn identifies the present try of the action for Preview. It is 0 for the first one in an attempt.
@@ -61,6 +69,9 @@ func (a *Action) Preview(turn int, log, text string) {
 	if text == "" || turn != a.Turn() || a.try.over.Load() {
 		return
 	}
+	if text = a.showing.wholeCharacters(shownIn{log, turn}, text); text == "" {
+		return
+	}
 	p := ps.of(id, log)
 	if p.cut {
 		return
@@ -75,6 +86,25 @@ func (a *Action) Preview(turn int, log, text string) {
 	last := &p.parts[len(p.parts)-1]
 	last.data, p.size = append(last.data, piece...), p.size+len(piece)
 	a.try.c.session.Preview(&engine.Preview{Actor: id, Log: log, Data: piece})
+}
+
+// wholeCharacters returns a text behind the bytes that the one before has left, and keeps back a character that
+// is not complete yet: the tokens of a model may end inside one.
+func (s *showing) wholeCharacters(in shownIn, text string) string {
+	text = s.begun[in] + text
+	delete(s.begun, in)
+	last := len(text) - 1
+	for last > max(len(text)-utf8.UTFMax, 0) && !utf8.RuneStart(text[last]) {
+		last--
+	}
+	if utf8.FullRuneInString(text[last:]) {
+		return text
+	}
+	if s.begun == nil {
+		s.begun = map[shownIn]string{}
+	}
+	s.begun[in] = text[last:]
+	return text[:last]
 }
 
 func valid(text string) string { return strings.ToValidUTF8(text, "\uFFFD") }

@@ -121,7 +121,7 @@ func (r *run) readLog(m *Message) waiter {
 			from = h.Last(int(-m.Position))
 		}
 		var found []engine.Cell
-		if limit := min(int64(m.Limit), int64(h.Page()), h.Next-from); err == nil && limit > 0 {
+		if limit := min(int64(m.Limit), int64(h.Page(from)), h.Next-from); err == nil && limit > 0 {
 			found, err = r.scan(ctx, &over, cell, live.Key(from), int(limit))
 		}
 		if err != nil {

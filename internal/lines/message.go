@@ -91,6 +91,7 @@ type Rest struct {
 	From   json.RawMessage `json:"from,omitempty"`
 	Below  json.RawMessage `json:"below,omitempty"`
 	Cursor string          `json:"cursor,omitempty"`
+	Place  bool            `json:"place,omitempty"` // of a follow: a reader without a position gets its cursor at once
 
 	V      int              `json:"v,omitempty"`
 	SDK    string           `json:"sdk,omitempty"`

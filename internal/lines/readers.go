@@ -42,6 +42,7 @@ func (l *link) takeReader(m *Message) {
 	l.work(func() {
 		o, err := r.within(m.Within.Duration())
 		if r.ctx.Err() != nil {
+			r.close() // again, for the room that the request has taken since
 			o, err = nil, errorf(engine.ErrCanceled, "the reader was forgotten")
 		}
 		l.readers.rest(m.Reader, r, err != nil || o.Failure != nil)
@@ -141,8 +142,16 @@ func (l *link) follow(m *Message) (*reader, error) {
 	if err != nil {
 		return nil, err
 	}
+	place := m.Place
 	return &reader{close: f.Close, next: func(ctx context.Context) (*engine.Outcome, error) {
-		updates, err := f.Next(ctx)
+		next := f.Next
+		if place && !f.Placed() {
+			next = f.Present
+		}
+		updates, err := next(ctx)
+		if err == nil && len(updates) == 0 {
+			updates = []live.Update{{Kind: "place", Cursor: f.Cursor()}}
+		}
 		list := make([]update, len(updates))
 		for n := 0; n < len(list) && err == nil; n++ {
 			list[n].Update = updates[n]

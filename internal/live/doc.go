@@ -5,6 +5,7 @@
 //	feed.go      one goroutine for each subject, which waits for the engine and publishes views
 //	follow.go    the feed of a log, and its readers; update.go, their updates and cursors
 //	watch.go     the feed of a method, and its readers
+//	budget.go    the bytes that readers and feeds may hold
 //	sse.go       server-sent events
 //
 // Readers pull. Each compares its cursor with the newest view, so nothing is queued for it, and all

@@ -26,7 +26,16 @@ type Hub struct {
 	mu      sync.Mutex
 	feeds   map[subject]*feed
 	readers int
-	scans   chan struct{}
+
+	once           sync.Once
+	scans          chan struct{} // bounds the reads of readers that are behind, so that they do not crowd out the engine's other work
+	updates, tails *budget
+}
+
+func (h *Hub) init() {
+	h.once.Do(func() {
+		h.scans, h.updates, h.tails = make(chan struct{}, 8), newBudget(ReaderBytes), newBudget(tailBytes)
+	})
 }
 
 // subject is a log, or a method with its input.
@@ -37,8 +46,8 @@ type subject struct {
 }
 
 // round waits for a change, and returns the next view. After the end of wait it returns at once, with
-// a view that is not older than its call.
-type round func(ctx, wait context.Context) (view any, err error)
+// a view that is not older than its call. Kept is the feed's claim for the view.
+type round func(ctx, wait context.Context, kept *claim) (view any, err error)
 
 // feed runs the rounds of a subject while that has readers.
 type feed struct {
@@ -66,11 +75,13 @@ type edition struct {
 // reader is one reader of a feed. It is for one goroutine at a time.
 type reader struct {
 	feed *feed
-	from int // the first round that it may see, which has begun after it has joined
+	from int   // the first round that it may see, which has begun after it has joined
+	room claim // for the updates that it has last returned
 	left sync.Once
 }
 
 func (h *Hub) join(src Source, s subject, next round, pause func(int) time.Duration) (*reader, error) {
+	h.init()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.readers >= ReaderLimit {
@@ -92,11 +103,12 @@ func (h *Hub) join(src Source, s subject, next round, pause func(int) time.Durat
 	defer f.mu.Unlock()
 	f.wanted = f.begun + 1
 	f.nudge()
-	return &reader{feed: f, from: f.wanted}, nil
+	return &reader{feed: f, from: f.wanted, room: claim{of: h.updates}}, nil
 }
 
 // Close ends the reader.
 func (r *reader) Close() {
+	r.room.shrink(0)
 	r.left.Do(func() {
 		f, h := r.feed, r.feed.hub
 		h.mu.Lock()
@@ -117,6 +129,7 @@ func (f *feed) end() {
 
 // await calls take with the present view and with later ones, until that reports true or fails.
 func (r *reader) await(ctx context.Context, take func(view any) (bool, error)) error {
+	r.room.shrink(0)
 	for ctx.Err() == nil {
 		r.feed.mu.Lock()
 		e := r.feed.present
@@ -138,6 +151,8 @@ func (r *reader) await(ctx context.Context, take func(view any) (bool, error)) e
 }
 
 func (f *feed) run(ctx context.Context, src Source, next round) {
+	kept := &claim{of: f.hub.tails}
+	defer kept.shrink(0)
 	for {
 		e := &edition{outdated: make(chan struct{})}
 		e.err = insist(ctx, src, func() (err error) {
@@ -149,7 +164,7 @@ func (f *feed) run(ctx context.Context, src Source, next round) {
 			}
 			f.begun++
 			f.mu.Unlock()
-			e.view, err = next(ctx, wait)
+			e.view, err = next(ctx, wait, kept)
 			return err
 		})
 		f.hub.mu.Lock()

@@ -52,9 +52,10 @@ func (h *Hub) Follow(src Source, a engine.Actor, name, after string) (*Follower,
 	if name == "" || a.Check() != nil {
 		return nil, &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("follow the log %q of %v: a name is empty", name, a)}
 	}
-	l, v := log{src, a, name, h.scanSlots()}, &logView{}
-	r, err := h.join(src, subject{actor: a, log: name}, func(ctx, wait context.Context) (any, error) {
-		next, err := l.after(ctx, wait, *v)
+	h.init()
+	l, v := log{src, a, name, h.scans}, &logView{}
+	r, err := h.join(src, subject{actor: a, log: name}, func(ctx, wait context.Context, kept *claim) (any, error) {
+		next, err := l.after(ctx, wait, *v, kept)
 		if err == nil {
 			v = next
 		}
@@ -71,15 +72,12 @@ func (h *Hub) Follow(src Source, a engine.Actor, name, after string) (*Follower,
 	return &Follower{r, l, at}, nil
 }
 
-// scanSlots bounds the reads of readers that are behind, so that they do not crowd out the engine's other work.
-func (h *Hub) scanSlots() chan struct{} {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.scans == nil {
-		h.scans = make(chan struct{}, 8)
-	}
-	return h.scans
-}
+// Placed reports whether the follower has a position. One that began without a cursor gets its position
+// with its first Next or Present.
+func (f *Follower) Placed() bool { return f.at.next != 0 }
+
+// Cursor returns the cursor with which another follower continues where this one, which is placed, is.
+func (f *Follower) Cursor() string { return f.at.String() }
 
 // Next waits for updates. Their entries have at most 1 MiB, or are one.
 func (f *Follower) Next(ctx context.Context) ([]Update, error) { return f.next(ctx, true) }
@@ -90,25 +88,63 @@ func (f *Follower) Present(ctx context.Context) ([]Update, error) { return f.nex
 func (f *Follower) next(ctx context.Context, wait bool) (updates []Update, _ error) {
 	err := f.await(ctx, func(view any) (_ bool, err error) {
 		at, v := f.at, view.(*logView)
-		if updates, err = f.log.updates(ctx, &at, v); err == nil {
+		if updates, err = f.log.updates(ctx, &at, v, &f.room); err == nil {
 			f.at = at
+		} else {
+			updates = nil
 		}
+		f.room.shrink(sizeOf(updates))
 		return len(updates) > 0 || !wait && at.next >= v.head.Next, err
 	})
 	return updates, err
 }
 
+func sizeOf(updates []Update) (size int) {
+	for i := range updates {
+		size += len(updates[i].Value) + len(updates[i].Text)
+	}
+	return size
+}
+
+// reserve claims the room for the next updates of a reader, and returns the number of entries that they may have.
+// While room is scarce, that is as many as fit into the bytes that do not count, or one.
+func reserve(ctx context.Context, room *claim, at *cursor, v *logView) (entries int, _ error) {
+	missing := at.missing(v)
+	size := func(entries int) (size int) {
+		if missing > len(v.tail) {
+			size = entries * v.head.largestFrom(at.next)
+		} else {
+			for _, e := range v.tail[len(v.tail)-missing:][:entries] {
+				size += len(e.Value)
+			}
+		}
+		if entries == missing {
+			size += at.unseen(v)
+		}
+		return size
+	}
+	if entries = min(missing, v.head.Page(at.next)); room.try(size(entries)) {
+		return entries, nil
+	}
+	entries = min(entries, max(freeBytes/v.head.largestFrom(at.next), 1))
+	return entries, room.take(ctx, size(entries))
+}
+
 // updates moves a cursor towards a view. Previews follow once the reader has all entries.
-func (l *log) updates(ctx context.Context, at *cursor, v *logView) (updates []Update, err error) {
+func (l *log) updates(ctx context.Context, at *cursor, v *logView, room *claim) (updates []Update, err error) {
 	if at.place(&v.head) {
 		updates = append(updates, at.update(Update{Kind: Gap, Position: at.next}))
 	}
+	missing := at.missing(v)
+	most, err := reserve(ctx, room, at, v)
 	var entries []engine.Cell
-	switch missing := int(v.head.Next - at.next); {
-	case missing <= 0:
+	switch {
+	case err != nil:
+		return nil, err
+	case missing == 0:
 		return at.previews(updates, v), nil
 	case missing <= len(v.tail):
-		entries = v.tail[len(v.tail)-missing:]
+		entries = v.tail[len(v.tail)-missing:][:most]
 	default:
 		err = insist(ctx, l.src, func() (err error) {
 			select {
@@ -117,7 +153,7 @@ func (l *log) updates(ctx context.Context, at *cursor, v *logView) (updates []Up
 			case <-ctx.Done():
 				return context.Cause(ctx)
 			}
-			entries, err = l.entries(ctx, l.src.Session(), &v.head, at.next)
+			entries, err = l.entries(ctx, l.src.Session(), &v.head, at.next, most)
 			return err
 		})
 	}
@@ -148,7 +184,7 @@ func (l *log) intact(ctx context.Context, h *Head, position int64) bool {
 }
 
 // after returns the view that follows v.
-func (l *log) after(ctx, wait context.Context, v logView) (*logView, error) {
+func (l *log) after(ctx, wait context.Context, v logView, kept *claim) (*logView, error) {
 	s := l.src.Session()
 	c, err := changes(ctx, wait, s, engine.Seen{Actor: l.actor, Log: l.name, Writes: v.writes, Preview: v.preview, Offset: len(v.shown)})
 	if err != nil {
@@ -160,7 +196,7 @@ func (l *log) after(ctx, wait context.Context, v logView) (*logView, error) {
 	written := c.Writes != v.writes
 	v.writes, v.preview, v.reset = c.Writes, c.Preview, c.Reset
 	if written {
-		err = l.read(ctx, s, &v)
+		err = l.read(ctx, s, &v, kept)
 	}
 	if err == nil {
 		v.shown = append(v.shown, c.Data...) // beyond the end of every earlier view
@@ -168,20 +204,23 @@ func (l *log) after(ctx, wait context.Context, v logView) (*logView, error) {
 	return &v, err
 }
 
-// read brings the head and the tail of a view up to date, and waits until they are committed.
-func (l *log) read(ctx context.Context, s engine.Session, v *logView) error {
+// read brings the head and the tail of a view up to date, and waits until they are committed. Without
+// room the view has no tail, and its readers read the entries themselves.
+func (l *log) read(ctx context.Context, s engine.Session, v *logView, room *claim) error {
 	h, err := l.head(ctx, s)
 	if err != nil || h == v.head {
 		return err
 	}
-	from := h.Last(h.Page())
-	if kept := int(v.head.Next - from); h.ID == v.head.ID && kept >= 0 && v.head.Next <= h.Next {
+	from := h.lastPage()
+	if !room.try(int(h.Next-from) * h.largestFrom(from)) {
+		v.tail, from = nil, h.Next
+	} else if kept := int(v.head.Next - from); h.ID == v.head.ID && kept >= 0 && v.head.Next <= h.Next {
 		v.tail, from = v.tail[max(len(v.tail)-kept, 0):], v.head.Next
 	} else {
 		v.tail = nil
 	}
 	if from < h.Next {
-		added, err := l.entries(ctx, s, &h, from)
+		added, err := l.entries(ctx, s, &h, from, int(h.Next-from))
 		if err != nil {
 			return err
 		}
@@ -205,9 +244,9 @@ func (l *log) head(ctx context.Context, s engine.Session) (Head, error) {
 	return h, nil
 }
 
-// entries reads a page of the entries that h has. It returns none if they were trimmed or purged meanwhile.
-func (l *log) entries(ctx context.Context, s engine.Session, h *Head, from int64) ([]engine.Cell, error) {
-	cells, err := s.Scan(ctx, l.actor, l.name, Key(from), min(h.Page(), int(h.Next-from)))
+// entries reads up to limit of the entries that h has. It returns none if they were trimmed or purged meanwhile.
+func (l *log) entries(ctx context.Context, s engine.Session, h *Head, from int64, limit int) ([]engine.Cell, error) {
+	cells, err := s.Scan(ctx, l.actor, l.name, Key(from), limit)
 	if err != nil {
 		return nil, err
 	}

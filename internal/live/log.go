@@ -27,6 +27,10 @@ type Head struct {
 	Next    int64  `json:"next"`    // the position of the next entry
 	Stored  int64  `json:"stored"`  // the entries from here to First are trimmed, but still in the map
 	Largest int    `json:"largest"` // no entry has more bytes
+
+	// These let Largest shrink when its entry is trimmed.
+	LargestAt int64 `json:"largest_at"` // a position
+	Later     int   `json:"later"`      // no entry behind LargestAt has more bytes
 }
 
 // ErrNoLog is the error for a value that is not a Head.
@@ -37,6 +41,9 @@ func ParseHead(value []byte) (h Head, _ error) {
 	if !bytes.Contains(value, []byte(`"log"`)) || json.Unmarshal(value, &h) != nil || !isID(h.ID) || h.Stored < 1 || h.First < h.Stored || h.Next < h.First {
 		return Head{}, ErrNoLog
 	}
+	if h.LargestAt < 1 || h.LargestAt >= h.Next { // a release without the field has written the head
+		h.LargestAt, h.Later = h.Next-1, 0
+	}
 	return h, nil
 }
 
@@ -46,7 +53,8 @@ func isID(text string) bool {
 
 // Encode returns the value of the cell.
 func (h *Head) Encode() []byte {
-	return fmt.Appendf(nil, `{"log":%q,"first":%d,"next":%d,"stored":%d,"largest":%d}`, h.ID, h.First, h.Next, h.Stored, h.Largest)
+	return fmt.Appendf(nil, `{"log":%q,"first":%d,"next":%d,"stored":%d,"largest":%d,"largest_at":%d,"later":%d}`,
+		h.ID, h.First, h.Next, h.Stored, h.Largest, h.LargestAt, h.Later)
 }
 
 // Key returns the key of the entry at a position. Keys have the order of their positions.
@@ -67,8 +75,21 @@ func (h *Head) Len() int { return int(h.Next - h.First) }
 // Last returns the position at which the last n entries begin.
 func (h *Head) Last(n int) int64 { return h.Next - int64(min(max(n, 0), h.Len())) }
 
-// Page returns how many entries are read at once: at most 1 MiB, or one.
-func (h *Head) Page() int { return min(max(pageBytes/max(h.Largest, 1), 1), pageEntries) }
+// largestFrom returns a size above 0 that no entry from a position on exceeds.
+func (h *Head) largestFrom(position int64) int {
+	if position > h.LargestAt {
+		return max(h.Later, 1)
+	}
+	return max(h.Largest, 1)
+}
+
+// Page returns how many entries are read at once from a position on: at most 1 MiB, or one.
+func (h *Head) Page(from int64) int { return min(max(pageBytes/h.largestFrom(from), 1), pageEntries) }
+
+// lastPage returns the position from which one page reaches the end of the log.
+func (h *Head) lastPage() int64 {
+	return min(h.Last(h.Page(h.First)), max(h.Last(h.Page(h.Next)), h.LargestAt+1))
+}
 
 // Append adds an entry to the writes of the map, and returns its position.
 func (h *Head) Append(writes *overlay.Map, value []byte) int64 {
@@ -76,7 +97,10 @@ func (h *Head) Append(writes *overlay.Map, value []byte) int64 {
 		*h = Head{ID: strconv.FormatUint(rand.Uint64(), 36), First: 1, Next: 1, Stored: 1}
 	}
 	writes.Set(Key(h.Next), value)
-	h.Next, h.Largest = h.Next+1, max(h.Largest, len(value))
+	if h.Later = max(h.Later, len(value)); len(value) >= h.Largest {
+		h.Largest, h.LargestAt, h.Later = len(value), h.Next, 0
+	}
+	h.Next++
 	return h.Next - 1
 }
 
@@ -85,7 +109,10 @@ func (h *Head) Append(writes *overlay.Map, value []byte) int64 {
 func (h *Head) Trim(writes *overlay.Map, n int) {
 	if h.First = h.Last(n); h.First == h.Next && h.Stored < h.Next {
 		writes.Clear()
-		h.Stored, h.Largest = h.Next, 0
+		h.Stored, h.Later = h.Next, 0
+	}
+	if h.First > h.LargestAt && h.ID != "" {
+		h.Largest, h.LargestAt, h.Later = h.Later, h.Next-1, 0
 	}
 	for end := min(h.First, h.Stored+trimmedAtOnce); h.Stored < end; h.Stored++ {
 		writes.Delete(Key(h.Stored))

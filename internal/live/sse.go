@@ -21,13 +21,18 @@ type Stream struct {
 	ended error
 }
 
+// SetHeaders sets the headers of server-sent events. They keep proxies and middleware from holding events back.
+func SetHeaders(h http.Header) {
+	h.Set("Content-Type", "text/event-stream")
+	h.Set("Cache-Control", "no-store, no-transform") // for middleware that compresses
+	h.Set("X-Accel-Buffering", "no")                 // for nginx
+}
+
 // NewStream sends the header of a response.
 func NewStream(w http.ResponseWriter) *Stream {
 	s := &Stream{w: w, rc: http.NewResponseController(w)}
 	_ = s.rc.SetReadDeadline(time.Time{}) // it would end the request's context; not every writer has one
-	w.Header().Set("Content-Type", "text/event-stream")
-	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("X-Accel-Buffering", "no") // for nginx
+	SetHeaders(w.Header())
 	s.mu.Lock()
 	s.beat = time.AfterFunc(heartbeat, func() { _ = s.Write(":\n\n") })
 	s.mu.Unlock()
@@ -42,6 +47,9 @@ func Event(id string, data []byte) string {
 	}
 	return id + "data: " + string(data) + "\n\n"
 }
+
+// Place returns the text that gives a client a cursor without a message. A browser keeps the id, and dispatches nothing.
+func Place(cursor string) string { return "id: " + cursor + "\n\n" }
 
 // End writes the event "end", which says why no more will come.
 func (s *Stream) End(problem []byte) { _ = s.Write("event: end\n" + Event("", problem)) }

@@ -95,6 +95,17 @@ func (c *cursor) place(h *Head) (gap bool) {
 	return gap
 }
 
+// missing returns the number of a view's entries that a placed reader lacks.
+func (c *cursor) missing(v *logView) int { return int(max(v.head.Next-c.next, 0)) }
+
+// unseen returns the bytes of a view's preview that a reader lacks.
+func (c *cursor) unseen(v *logView) int {
+	if c.preview != v.preview || c.offset > len(v.shown) {
+		return len(v.shown)
+	}
+	return len(v.shown) - c.offset
+}
+
 // previews appends the updates that bring a reader to the end of a view's preview.
 func (c *cursor) previews(updates []Update, v *logView) []Update {
 	if c.offset > 0 && (c.preview != v.preview || c.offset > len(v.shown) || v.shown[c.offset-1] != dispatch.AfterPiece[0]) {

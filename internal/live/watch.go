@@ -31,7 +31,7 @@ func (h *Hub) Watch(ctx context.Context, src Source, call dispatch.Call, after s
 	labels := dispatch.LabelsOf(ctx).With("traceparent", "").With("tracestate", "")
 	seen := engine.Seen{Actor: call.To}
 	s := subject{actor: call.To, method: call.Method, input: string(call.Payload), labels: labels}
-	r, err := h.join(src, s, func(ctx, wait context.Context) (any, error) {
+	r, err := h.join(src, s, func(ctx, wait context.Context, _ *claim) (any, error) {
 		c, err := changes(ctx, wait, src.Session(), seen)
 		if err != nil {
 			return nil, err
@@ -54,7 +54,10 @@ func (h *Hub) Watch(ctx context.Context, src Source, call dispatch.Call, after s
 func (w *Watcher) Next(ctx context.Context) (r *Result, _ error) {
 	err := w.await(ctx, func(view any) (bool, error) {
 		r = view.(*Result)
-		return r.Cursor != w.cursor || r.Failure != nil, nil
+		if r.Cursor == w.cursor && r.Failure == nil {
+			return false, nil
+		}
+		return true, w.room.take(ctx, len(r.Value))
 	})
 	if err != nil {
 		return nil, err

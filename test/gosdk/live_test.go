@@ -334,3 +334,29 @@ func TestServerSentEventsShowABigInt(t *testing.T) {
 		t.Error(w.Body)
 	}
 }
+
+func TestAPreviewMayEndInsideACharacter(t *testing.T) {
+	t.Parallel()
+	_, ctx := open(t, diaries(func(ctx context.Context, preview func(context.Context, string)) (string, error) {
+		for _, b := range []byte("é🙂!") {
+			preview(ctx, string([]byte{b}))
+		}
+		select {
+		case <-ctx.Done():
+		case <-t.Context().Done():
+		}
+		return "", nil
+	}, nil))
+	if err := pawl.Tell(ctx, diary, (*Diary).Speak, pawl.None{}); err != nil {
+		t.Fatal(err)
+	}
+	text := ""
+	for u, err := range pawl.Follow[string](ctx, diary, "lines", "") {
+		if text += u.Text; err != nil || strings.HasSuffix(text, "!") {
+			break
+		}
+	}
+	if text != "é🙂!" {
+		t.Errorf("the preview is %q", text)
+	}
+}

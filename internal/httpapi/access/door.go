@@ -24,8 +24,9 @@ const HeaderUser = "X-Forwarded-User"
 
 const (
 	loginLasts  = 12 * time.Hour
-	mostLogins  = 100 // with one token; the oldest ends
-	wrongTokens = 5   // a minute, from one address
+	mostLogins  = 100                    // with one token; the oldest ends
+	reread      = 500 * time.Millisecond // the age of the file of people at which it is read again
+	wrongTokens = 5                      // a minute, from one address
 )
 
 // The errors of Login.
@@ -70,7 +71,7 @@ func NewDoor(token, file string, log *slog.Logger) (*Door, error) {
 }
 
 func (d *Door) load() error {
-	if d.file == "" && d.token != "" || time.Since(d.read) < time.Second {
+	if d.file == "" && d.token != "" || time.Since(d.read) < reread {
 		return nil
 	}
 	d.people, d.read = people{}, time.Now()

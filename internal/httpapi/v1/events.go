@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/access"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/live"
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
@@ -108,8 +109,7 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) error {
 	defer s.tail.Close()
 	s.w, s.rc = w, http.NewResponseController(w)
 	patient(w)
-	w.Header().Set("Content-Type", "text/event-stream")
-	w.Header().Set("Cache-Control", "no-store")
+	live.SetHeaders(w.Header())
 	w.WriteHeader(http.StatusOK)
 	if r.Method == http.MethodHead {
 		return nil

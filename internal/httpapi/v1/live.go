@@ -47,6 +47,7 @@ func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer f.Close()
 	patient(w)
+	placed := f.Placed()
 	first, err := f.Present(r.Context())
 	if errors.Is(err, live.ErrNoLog) {
 		return problem(engine.ErrNotFound, "the cell %s of %s is not a log", r.PathValue("log"), actorOf(r))
@@ -58,7 +59,11 @@ func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
 	if waits {
 		next = f.Next
 	}
-	serveLive(w, r, eventsOf(first), func(ctx context.Context) (string, error) {
+	events := eventsOf(first)
+	if events == "" && !placed { // a client that connects again must not be placed anew
+		events = live.Place(f.Cursor())
+	}
+	serveLive(w, r, events, func(ctx context.Context) (string, error) {
 		updates, err := next(ctx)
 		if err == nil && len(updates) == 0 {
 			err = io.EOF
@@ -130,7 +135,7 @@ func serveLive(w http.ResponseWriter, r *http.Request, events string, next func(
 	for err == nil && r.Method != http.MethodHead && s.Write(events) == nil {
 		events, err = next(r.Context())
 	}
-	if err != nil && !errors.Is(err, io.EOF) && r.Context().Err() == nil {
+	if _, told := errors.AsType[*Problem](err); told || err != nil && !errors.Is(err, io.EOF) && r.Context().Err() == nil {
 		data, _ := json.Marshal(problemOf(err)) // our own struct
 		s.End(data)
 	}

@@ -9,7 +9,6 @@ import (
 	"path"
 	"strings"
 
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/access"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
 )
@@ -20,7 +19,7 @@ func Behind(h http.Handler, identify func(*http.Request) access.Person) http.Han
 	return web.Gate(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch v := (visitor{Person: identify(r)}); v.Role {
 		case access.Operator, access.Viewer, access.Monitor:
-			h.ServeHTTP(w, r.WithContext(engine.WithPerson(context.WithValue(r.Context(), visitorKey{}, v), v.Name)))
+			serveWhileKnown(h, w, r, v, loginRecheck, identify)
 		case "":
 			http.Error(w, "log in to the application as a user that may use its console", http.StatusForbidden)
 		default:
@@ -79,9 +78,12 @@ func (in *Relayed) request(ctx context.Context) (*http.Request, error) {
 	if err != nil {
 		return nil, err
 	}
-	if prefix := strings.TrimSuffix(in.Prefix, "/"); strings.HasPrefix(u.Path+"/", prefix+"/") { // else a proxy or a router has removed it
-		u.Path, u.RawPath = u.Path[len(prefix):], strings.TrimPrefix(u.RawPath, (&url.URL{Path: prefix}).EscapedPath())
+	prefix := strings.TrimSuffix(in.Prefix, "/")
+	for prefix != "" && !strings.HasPrefix(u.Path+"/", prefix+"/") { // a proxy or a router has removed its first segments
+		_, rest, _ := strings.Cut(prefix[1:], "/")
+		prefix = strings.TrimSuffix("/"+rest, "/")
 	}
+	u.Path, u.RawPath = u.Path[len(prefix):], strings.TrimPrefix(u.RawPath, (&url.URL{Path: prefix}).EscapedPath())
 	r, err := http.NewRequestWithContext(ctx, in.Method, "/", bytes.NewReader(in.Body))
 	if err != nil {
 		return nil, err

@@ -1,7 +1,6 @@
 package v1
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"strings"
@@ -44,7 +43,10 @@ func Guard(h http.Handler, door *access.Door) http.Handler {
 		v.Person, v.cookie = door.Identify(r)
 		login := r.URL.Path == "/v1/session" && r.Method == http.MethodPost
 		if v.Role != "" || login || strings.HasPrefix(r.URL.Path, "/v1/health/") || console.Serves(r) {
-			h.ServeHTTP(w, r.WithContext(engine.WithPerson(context.WithValue(r.Context(), visitorKey{}, v), v.Name)))
+			serveWhileKnown(h, w, r, v, doorRecheck, func(r *http.Request) access.Person {
+				p, _ := door.Identify(r)
+				return p
+			})
 			return
 		}
 		p := problem(CodeUnauthorized, "give the token: Authorization: Bearer TOKEN (PAWL_TOKEN of the command line)")

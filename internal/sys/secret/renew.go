@@ -24,7 +24,7 @@ func (t Token) Renewing(also string) func() []string {
 	return func() []string {
 		mu.Lock()
 		defer mu.Unlock()
-		if time.Since(read) < time.Second {
+		if time.Since(read) < time.Second/2 {
 			return all
 		}
 		var now Token

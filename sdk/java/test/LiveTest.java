@@ -31,6 +31,14 @@ class LiveTest {
       return messages.last(300);
     }
 
+    public void halves() {
+      act("reply", String.class, key -> {
+        for (char half : "\ud83d\ude42!".toCharArray()) messages.preview(String.valueOf(half));
+        SEEN.acquire();
+        return "";
+      });
+    }
+
     public void answer(boolean slowly) {
       messages.append(new Said(act("reply", String.class, key -> {
         String text = "t" + TRIES.incrementAndGet();
@@ -51,6 +59,19 @@ class LiveTest {
   @AfterAll
   static void end() {
     close();
+  }
+
+  @Test
+  void aPreviewMayEndInsideACharacter() {
+    var talk = ref(Talk.class, "halves");
+    talk.tell(Talk::halves);
+    var text = new StringBuilder();
+    try (var updates = talk.follow("messages", Said.class, null)) {
+      for (var it = updates.iterator(); text.indexOf("!") < 0; ) text.append(((Update.Preview<Said>) it.next()).text());
+    }
+    SEEN.release();
+    talk.call(Talk::add, 0);
+    assertEquals("\ud83d\ude42!", text.toString());
   }
 
   @Test

@@ -1,8 +1,9 @@
 // An application whose login is a cookie with the name of the user.
 import { createRequire } from 'node:module'
-import { Actor, serve, webConsole } from 'pawl'
+import { Actor, follow, log, serve, sse, webConsole } from 'pawl'
 
-const express = createRequire(new URL('../../typescript/', import.meta.url))('express')
+const require = createRequire(new URL('../../typescript/', import.meta.url))
+const [express, compression] = ['express', 'compression'].map(name => require(name))
 
 class Till extends Actor {
   add(sale) {
@@ -10,9 +11,14 @@ class Till extends Actor {
     return sale.cents
   }
 }
-await serve(Till)
+class Chat extends Actor {
+  messages = log()
+  say(text) { this.messages.append(text) }
+}
+await serve(Till, Chat)
 
 const app = express()
+app.use(compression())
 app.use(express.json())
 app.use((request, _, next) => {
   const name = request.headers.cookie?.slice('user='.length)
@@ -20,4 +26,8 @@ app.use((request, _, next) => {
   next()
 })
 app.use('/pawl', webConsole(request => request.user && { name: request.user.name, role: request.user.admin ? 'operator' : 'viewer' }))
+app.get('/events', (req, res) => {
+  const chat = Chat.ref('ann'), cursor = req.get('Last-Event-ID') ?? req.query.after
+  sse(follow(chat.messages, cursor), res)
+})
 app.listen(process.env.PORT, '127.0.0.1')

@@ -87,6 +87,19 @@ test('the text of a failed try is reset, and its timer shows nothing', async () 
   await Promise.all([answered, updates.return(), sizes.return()])
 })
 
+test('a preview may end inside a character', async () => {
+  const talk = Talk.ref('halves')
+  let resolve
+  const promise = new Promise(open => (resolve = open))
+  speak = log => ('🙂!'.split('').forEach(half => log.preview(half)), promise)
+  const answered = talk.answer()
+  let text = ''
+  for await (const u of pawl.follow(talk.messages)) if ((text += u.text).endsWith('!')) break
+  resolve('')
+  await answered
+  assert.equal(text, '🙂!')
+})
+
 test('server-sent events, for Node and as a Response', async () => {
   const talk = Talk.ref('events')
   await talk.add(1)

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"net/http"
@@ -17,12 +18,11 @@ func (c *Client) Follow(ctx context.Context, a engine.Actor, log string, after *
 	if *after != "" {
 		q.Set("after", *after)
 	}
-	return c.live(ctx, v1.ActorPath(a)+"/follow/"+v1.Segment(log), q, func(data []byte) error {
+	return c.live(ctx, v1.ActorPath(a)+"/follow/"+v1.Segment(log), q, after, func(data []byte) error {
 		var u v1.Update
 		if err := decode(data, &u); err != nil {
 			return err
 		}
-		*after = u.Cursor
 		return take(&u)
 	})
 }
@@ -33,10 +33,11 @@ func (c *Client) Watch(ctx context.Context, t Target, input []byte, take func(re
 	if len(input) > 0 {
 		q.Set("input", string(input))
 	}
-	return c.live(ctx, t.path("watch"), q, take)
+	return c.live(ctx, t.path("watch"), q, new(string), take)
 }
 
-func (c *Client) live(ctx context.Context, path string, q url.Values, take func(data []byte) error) error {
+// live reads a stream, and keeps the last id in cursor.
+func (c *Client) live(ctx context.Context, path string, q url.Values, cursor *string, take func(data []byte) error) error {
 	resp, err := c.send(ctx, http.MethodGet, path, q, http.Header{"Accept": {"text/event-stream"}}, nil)
 	if err != nil {
 		return c.broke(ctx, err)
@@ -50,7 +51,7 @@ func (c *Client) live(ctx context.Context, path string, q url.Values, take func(
 		return problemIn(resp, b)
 	}
 	for m, err := range messages(resp.Body) {
-		switch {
+		switch *cursor = cmp.Or(m.id, *cursor); {
 		case err != nil:
 			return c.broke(ctx, err)
 		case m.event == v1.EventEnd:

@@ -1,14 +1,20 @@
 package shop;
 
 import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Objects;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import pawl.Actor;
+import pawl.Feed;
 import pawl.Pawl;
+import pawl.PawlLog;
 import pawl.WebConsole;
 import pawl.WebConsole.Role;
 import pawl.spring.ConsoleServlet;
@@ -25,9 +31,32 @@ public class Shop {
     }
   }
 
+  public static class Chat extends Actor {
+    PawlLog<String> messages;
+
+    public void say(String text) {
+      messages.append(text);
+    }
+  }
+
   public static void main(String[] arguments) {
-    Pawl.serve(Till.class);
+    Pawl.serve(Till.class, Chat.class);
     SpringApplication.run(Shop.class, "--server.address=127.0.0.1", "--server.port=" + System.getenv("PORT"));
+  }
+
+  @Bean
+  ServletRegistrationBean<HttpServlet> events() {
+    return new ServletRegistrationBean<>(new HttpServlet() {
+      private static final long serialVersionUID = 1;
+
+      @Override
+      protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        var chat = Pawl.ref(Chat.class, "ann");
+        var cursor = Objects.toString(request.getHeader("Last-Event-ID"), request.getParameter("after"));
+        Feed.HEADERS.forEach(response::setHeader);
+        chat.follow("messages", String.class, cursor).sse(response.getOutputStream());
+      }
+    }, "/events");
   }
 
   @Bean

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +18,10 @@ import java.util.function.Function;
  * thread may close the feed, which ends the iteration. Nothing is queued for a slow reader.
  */
 public final class Feed<T> implements Iterable<T>, AutoCloseable {
+  /** The headers of a response for {@link #sse}. They keep proxies and filters from holding events back. */
+  public static final Map<String, String> HEADERS =
+      Map.of("Content-Type", "text/event-stream", "Cache-Control", "no-store, no-transform", "X-Accel-Buffering", "no");
+
   private static final AtomicLong READERS = new AtomicLong();
   private static final int HEARTBEAT = 15; // seconds
 
@@ -41,13 +46,18 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
         .orElseThrow(() -> new PawlError("bad_method", of.type().getSimpleName() + " has no PawlLog " + name));
     if (!entries.isAssignableFrom(log.entry().type)) throw new PawlError("bad_method", "the entries of " + name + " are " + log.entry().type.getName());
     var was = log.field().getAnnotation(Was.class);
-    var request = Message.of("follow").with("to", of.to()).with("map", was == null ? name : was.value()).with("cursor", after);
+    var request = Message.of("follow").with("to", of.to()).with("map", was == null ? name : was.value()).with("cursor", after).with("place", true);
     return new Feed<>(request, u -> switch (u.text("kind")) {
       case "entry" -> new Update.Entry<>(u.text("cursor"), u.number("position"), log.entry().<V>read("the entry " + u.number("position"), value(u)));
       case "preview" -> new Update.Preview<>(u.text("cursor"), u.text("action"), u.number("try"), u.text("text"), u.has("cut"));
       case "reset" -> new Update.Reset<>(u.text("cursor"), u.text("reason"));
       default -> new Update.Gap<>(u.text("cursor"), u.number("position"));
     });
+  }
+
+  /** Reports whether an item only gives the reader its cursor. */
+  private static boolean isPlace(Message sent) {
+    return sent.text("kind").equals("place");
   }
 
   /** Returns the value of an update or a result, with its marks. */
@@ -60,7 +70,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
-        while (!closed && unread.isEmpty()) unread.addAll(fetch());
+        while (!closed && unread.isEmpty()) fetch().stream().filter(sent -> !isPlace(sent)).forEach(unread::add);
         return !closed;
       }
 
@@ -73,7 +83,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
   }
 
   /**
-   * Writes the values as server-sent events, to the body of a response of the type text/event-stream, and closes the
+   * Writes the values as server-sent events, to the body of a response with the {@link #HEADERS}, and closes the
    * feed when the client has gone. Each message has the JSON of an update or a result. Its id is the cursor, which a
    * browser's EventSource sends as Last-Event-ID when it comes back. An error is logged, and its code sent as the
    * event "end".
@@ -95,6 +105,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
     var text = new StringBuilder();
     try {
       for (Message sent : fetch()) {
+        if (isPlace(sent)) return "id: " + sent.text("cursor") + "\n\n"; // a browser keeps the id, and dispatches nothing
         sent.members().remove("marks");
         boolean result = sent.text("kind").equals("result");
         Json.write(text.append(result ? "" : "id: " + sent.text("cursor") + "\n").append("data: "), result ? sent.get("value") : sent, 0);

@@ -1,5 +1,6 @@
 package pawl;
 
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 public final class PawlLog<V> implements Iterable<V> {
   private static final int PAGE = 256;
   private static final int PREVIEW_LIMIT = 1 << 20; // the engine cuts a longer text
+
+  /** For each try whose text ends inside a character, the first half of that character. Guarded by the link. */
+  private final Map<String, Character> halves = new HashMap<>();
 
   /** An entry is its position, its value, and perhaps its marks. */
   private record Page(long first, long next, List<List<Json>> entries) {
@@ -75,8 +79,12 @@ public final class PawlLog<V> implements Iterable<V> {
     Link link = c.run().link;
     link.need("live");
     var m = message("preview").with("run", c.run().number).with("name", c.action()).with("turn", c.turn());
+    String key = c.run().number + " " + c.turn() + " " + c.action();
     synchronized (link) { // so that it cannot reach the next connection
-      if (!c.run().over) link.send(m.with("text", text.substring(0, Math.min(text.length(), PREVIEW_LIMIT))));
+      String whole = Objects.toString(halves.remove(key), "") + text.substring(0, Math.min(text.length(), PREVIEW_LIMIT));
+      int end = whole.length();
+      if (Character.isHighSurrogate(whole.charAt(end - 1))) halves.put(key, whole.charAt(--end));
+      if (end > 0 && !c.run().over) link.send(m.with("text", whole.substring(0, end)));
     }
   }
 

@@ -1,10 +1,12 @@
 """Clients that follow a log, or watch a read-only method."""
 
+import asyncio
 import itertools
 import logging
-from collections.abc import AsyncGenerator, Callable, Generator
+from collections.abc import AsyncGenerator, Callable, Generator, Mapping
 from dataclasses import dataclass
-from typing import Any, Generic, Literal, ParamSpec, TypeVar, overload
+from types import MappingProxyType
+from typing import Any, ClassVar, Generic, Literal, ParamSpec, TypeVar, overload
 
 from .._running.context import maybe_running
 from .._running.log import Log
@@ -104,8 +106,8 @@ def follow(log: Log[T], after: str | None = None) -> Stream[Update[T]]:
         members = {name: u[name] for name in ("position", "action", "text", "cut", "reason") if name in u}
         return Update(u["kind"], u["cursor"], value, try_=u.get("try", 0), **members)
 
-    request = {"op": "follow", "to": remote.to, "map": remote.cell, "cursor": str(after or "")}
-    return Stream(request, lambda updates: list(map(typed, updates)))
+    request = {"op": "follow", "to": remote.to, "map": remote.cell, "cursor": str(after or ""), "place": True}
+    return Stream(request, lambda updates: [typed(u) for u in updates if u["kind"] != "place"])
 
 
 @overload
@@ -126,6 +128,8 @@ def watch(method: Any, /, *args: Any, **kwargs: Any) -> Stream[Any]:
 
 
 def _event(update: Message) -> str:
+    if update["kind"] == "place":  # a browser keeps the id, and dispatches nothing
+        return f"id: {update['cursor']}\n\n"
     if update["kind"] == "result":
         return f"data: {dumps(update.get('value'))}\n\n"
     return f"id: {update['cursor']}\ndata: {dumps({k: v for k, v in update.items() if k != 'marks'})}\n\n"
@@ -136,15 +140,37 @@ def _end(e: Failure) -> str:
     return f"event: end\ndata: {dumps({'code': e.code})}\n\n"
 
 
+async def _merged(streams: list[Stream[str]]) -> AsyncGenerator[str, None]:
+    """Yields the texts of all streams as they come. Each stream is at most one text ahead of the reader."""
+    waits = {asyncio.ensure_future(anext(texts)): texts for texts in (s.__aiter__() for s in streams)}
+    try:
+        while True:
+            done, _ = await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
+            for wait in done:
+                yield wait.result()
+                texts = waits.pop(wait)
+                waits[asyncio.ensure_future(anext(texts))] = texts
+    finally:
+        for wait in waits:
+            wait.cancel()  # ends its stream; one that is not waiting is closed with its last reference
+
+
 class Events:
     """The texts of server-sent events, for `for` and for `async for`."""
 
+    HEADERS: ClassVar[Mapping[str, str]] = MappingProxyType(
+        {"Content-Type": "text/event-stream", "Cache-Control": "no-store, no-transform", "X-Accel-Buffering": "no"}
+    )
+    """The headers of the response. They keep proxies and middleware from holding events back."""
+
     _BEGIN = "retry: 1000\n\n"
 
-    def __init__(self, texts: Stream[str]) -> None:
-        self._texts = texts
+    def __init__(self, texts: Stream[str], *others: Stream[str]) -> None:
+        self._texts, self._others = texts, others
 
     def __iter__(self) -> Generator[str, None, None]:
+        if self._others:
+            raise TypeError("events of several streams need `async for`")
         yield self._BEGIN
         try:
             yield from self._texts
@@ -153,7 +179,7 @@ class Events:
 
     async def __aiter__(self) -> AsyncGenerator[str, None]:
         yield self._BEGIN
-        texts = self._texts.__aiter__()
+        texts = _merged([self._texts, *self._others]) if self._others else self._texts.__aiter__()
         try:
             async for text in texts:
                 yield text
@@ -163,11 +189,21 @@ class Events:
             await texts.aclose()
 
 
-def sse(stream: Stream[Any]) -> Events:
-    """Returns a stream of `follow` or `watch` as the body of a response of the type text/event-stream.
+def sse(stream: Stream[Any], **watches: Stream[Any]) -> Events:
+    """Returns a stream of `follow` or `watch` as the body of a response with the headers `Events.HEADERS`.
 
     Each message has the JSON of an update or a result. Its id is the cursor, which a browser's EventSource sends
     as Last-Event-ID when it comes back. An error is logged, and its code sent as the event `end`.
+
+    The results of further watches join the stream as events with the names of their keywords, so that a page
+    needs one connection.
     """
+    if any(other.request["op"] != "watch" for other in watches.values()):
+        raise TypeError("only watches can join a stream of events, since it has one cursor")
+
+    def named(name: str, other: Stream[Any]) -> Stream[str]:
+        return Stream(other.request, lambda results: [f"event: {name}\n{_event(r)}" for r in results])
+
     request = stream.request | {"within": _HEARTBEAT}
-    return Events(Stream(request, lambda updates: ["".join(map(_event, updates)) or ":\n\n"]))
+    texts = Stream(request, lambda updates: ["".join(map(_event, updates)) or ":\n\n"])
+    return Events(texts, *itertools.starmap(named, watches.items()))

@@ -78,7 +78,7 @@ export class Stream<T> implements AsyncIterable<T> {
     const convert = this.convert
     const values = (async function* () {
       try {
-        for (let batch; (batch = await reader.next()); ) for (const sent of batch) yield convert(sent)
+        for (let batch; (batch = await reader.next()); ) for (const sent of batch) if (sent.kind !== 'place') yield convert(sent)
         return undefined
       } finally {
         reader.close()
@@ -94,7 +94,7 @@ export class Stream<T> implements AsyncIterable<T> {
  * in every process and after every failure. The stream waits while the engine is away.
  */
 export function follow<V>(log: LogRef<V>, after?: string | null): Stream<Update<V>> {
-  return new Stream({ op: 'follow', ...logOf(log), cursor: String(after ?? '') }, ({ marks, ...sent }) => {
+  return new Stream({ op: 'follow', ...logOf(log), cursor: String(after ?? ''), place: true }, ({ marks, ...sent }) => {
     if (sent.kind === 'entry') sent.value = received('the entry', restore(sent.value, marks))
     return (sent.kind === 'preview' ? { action: '', try: 0, text: '', ...sent } : sent) as Update<V>
   })
@@ -115,15 +115,21 @@ export interface ServerResponse {
   writeHead(status: number, headers: Record<string, string>): this
   write(text: string): boolean
   end(): unknown
+  destroy?(): unknown
   on(event: 'close' | 'drain', listener: () => void): this
   off(event: 'close' | 'drain', listener: () => void): this
 }
 
 const heartbeat = 15 // seconds
-const headers = { 'content-type': 'text/event-stream', 'cache-control': 'no-store', 'x-accel-buffering': 'no' }
+const patience = 30_000 // milliseconds, with a client that does not read
+// These keep proxies, and middleware that compresses, from holding events back.
+const headers = { 'content-type': 'text/event-stream', 'cache-control': 'no-store, no-transform', 'x-accel-buffering': 'no' }
 
-const eventOf = (sent: Sent): string =>
-  sent.kind === 'result' ? `data: ${JSON.stringify(sent.value ?? null)}\n\n` : `id: ${sent.cursor}\ndata: ${JSON.stringify({ ...sent, marks: undefined })}\n\n`
+function eventOf(sent: Sent): string {
+  if (sent.kind === 'result') return `data: ${JSON.stringify(sent.value ?? null)}\n\n`
+  if (sent.kind === 'place') return `id: ${sent.cursor}\n\n` // a browser keeps the id, and dispatches nothing
+  return `id: ${sent.cursor}\ndata: ${JSON.stringify({ ...sent, marks: undefined })}\n\n`
+}
 
 async function* events(reader: Reader): AsyncGenerator<string> {
   yield 'retry: 1000\n\n'
@@ -162,7 +168,8 @@ async function write(texts: AsyncIterable<string>, to: ServerResponse): Promise<
     if (to.destroyed) break
     if (to.write(text)) continue
     await new Promise<void>(resolve => {
-      const go = () => (to.off('drain', go).off('close', go), resolve())
+      const late = setTimeout(() => to.destroy?.(), patience)
+      const go = () => (clearTimeout(late), to.off('drain', go).off('close', go), resolve())
       to.on('drain', go).on('close', go)
     })
   }

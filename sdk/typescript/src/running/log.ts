@@ -72,13 +72,23 @@ export class LogField<V> implements Log<V> {
     this.trim(0)
   }
 
+  /** For each try whose text ends inside a character, the first half of that character. */
+  readonly #halves = new Map<string, string>()
+
   preview(text: string): void {
     const { run, action, try: own } = context.getStore() ?? {}
     if (!run || !action || run.actor !== this.#owner) throw misuse('not_in_method', "preview works only in an action of the log's actor: call it inside act")
     if (typeof text !== 'string') throw new TypeError(`a preview must be a string; it is ${String(text)}`)
     if (!text || run.over) return
     run.link.need('live')
-    run.link.send({ op: 'preview', run: run.message.run, map: this.#name, name: action, turn: own?.turn, text: text.slice(0, previewLimit) })
+    const key = `${String(run.message.run)} ${own?.turn} ${action}`
+    let whole = (this.#halves.get(key) ?? '') + text.slice(0, previewLimit)
+    this.#halves.delete(key)
+    if (/[\ud800-\udbff]/.test(whole.slice(-1))) {
+      this.#halves.set(key, whole.slice(-1))
+      whole = whole.slice(0, -1)
+    }
+    if (whole) run.link.send({ op: 'preview', run: run.message.run, map: this.#name, name: action, turn: own?.turn, text: whole })
   }
 
   #read(position: number, limit: number): Promise<Page> {
