@@ -20,6 +20,7 @@ const (
 	SubjectHistory   Subject = "history"   // History of Invocation
 	SubjectStory     Subject = "story"     // History of Invocation, or of Query.Type and Query.ID, with all that it has caused
 	SubjectUndos     Subject = "undos"     // [][]Owed: for each of Invocations, the undos that its failure would send
+	SubjectReach     Subject = "reach"     // Reach of all Invocations
 	SubjectSearch    Subject = "search"    // Matches of the text Query.Key; with All, also among the values of indexes
 	SubjectRetention Subject = "retention" // Retention
 	SubjectIndexes   Subject = "indexes"   // Indexes

@@ -3,7 +3,9 @@ package engine
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"time"
 )
 
@@ -25,7 +27,7 @@ type Offer struct {
 // OfferLimit bounds the offers of one record.
 const OfferLimit = 100
 
-// Check returns an error if a name of the offer is missing or too long.
+// Check returns an error if a name of the offer is missing or too long, or its value is JSON that is too deep.
 func (o *Offer) Check() error {
 	missing := o.Actor.Check()
 	if o.Name == "" {
@@ -33,6 +35,9 @@ func (o *Offer) Check() error {
 	}
 	if missing != nil {
 		return &Error{Code: ErrBadMethod, Err: missing}
+	}
+	if TooDeep(o.Value) && json.Valid(o.Value) {
+		return &Error{Code: ErrTooLarge, Err: fmt.Errorf("the value of the offer is nested more than %d levels deep", DepthLimit)}
 	}
 	return cmp.Or(CheckNames(o.Actor, ""), CheckName("name of the offer", o.Name, KeyLimit), CheckName("key of the offer", o.Key, KeyLimit))
 }

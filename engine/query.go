@@ -2,9 +2,7 @@ package engine
 
 import (
 	"fmt"
-	"hash/fnv"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -86,22 +84,4 @@ func (q *Query) Selects(in *Info, of Origin) bool {
 		return false
 	}
 	return true
-}
-
-// CauseOf returns an opaque name for the reason of a failure. Failures of one method have the
-// same cause if their texts differ only in the actor's id, and in words that contain a digit.
-func CauseOf(r *Request, f *Failure) string {
-	b := append(make([]byte, 0, 256), r.Actor.Type+"."+r.Method...)
-	if f != nil {
-		between := func(c rune) bool { return c < '0' || c > '9' && c < 'A' }
-		own := strings.FieldsFunc(r.Actor.ID, between)
-		for word := range strings.FieldsFuncSeq(f.Text(), between) {
-			if !strings.ContainsAny(word, "0123456789") && !slices.Contains(own, word) {
-				b = append(append(b, ' '), word...)
-			}
-		}
-	}
-	h := fnv.New64a()
-	h.Write(b)
-	return strconv.FormatUint(h.Sum64(), 36)
 }

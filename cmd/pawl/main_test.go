@@ -26,7 +26,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"pawl": main, "narrator": narrator, "bank": bank, "node": node, "clerk": clerk, "shelf": shelf, "store": store, "till": till, "depot": depot})
+	testscript.Main(m, map[string]func(){"pawl": main, "narrator": narrator, "bank": bank, "node": node, "clerk": clerk, "shelf": shelf, "store": store, "till": till, "depot": depot, "biller": biller})
 }
 
 // TestScripts runs testdata/script/*.txtar: the command line against the
@@ -37,7 +37,7 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"ready": ready, "exits": exits, "sees": sees, "readnode": readnode, "port": port, "certificates": certificates,
-			"hosted": hosted, "settles": settles, "requests": requests, "keep": keep,
+			"hosted": hosted, "settles": settles, "requests": requests, "keep": keep, "shows": shows,
 		},
 	})
 }
@@ -79,6 +79,17 @@ func settles(ts *testscript.TestScript, _ bool, args []string) {
 		time.Sleep(100 * time.Millisecond) //nolint:forbidigo // another process
 	}
 	ts.Fatalf("%s is never %s: %s", args[0], args[1], ts.ReadFile("stdout"))
+}
+
+// shows runs a command until its output has a text: shows '3 queued' pawl waits.
+func shows(ts *testscript.TestScript, _ bool, args []string) {
+	for range 600 {
+		if ts.Exec(args[1], args[2:]...) == nil && strings.Contains(ts.ReadFile("stdout"), args[0]) {
+			return
+		}
+		time.Sleep(100 * time.Millisecond) //nolint:forbidigo // another process
+	}
+	ts.Fatalf("never %q: %s", args[0], ts.ReadFile("stdout"))
 }
 
 // port puts a free port of the loopback into a variable.

@@ -94,8 +94,20 @@ func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []stri
 	for _, one := range out.Items {
 		addInvocation(l, one.Invocation)
 	}
-	l.Note = undosNote(out.Undos)
+	l.Note = strings.TrimSpace(reachNote(out.Reach) + undosNote(out.Undos))
 	return l, nil
+}
+
+// reachNote shows the callees and the delegates of a dry run as a tree with counts.
+func reachNote(reach report.Reach) (text string) {
+	for _, path := range slices.Sorted(maps.Keys(reach)) {
+		levels := strings.Split(path, "\n")
+		text += fmt.Sprintf("%s%d %s\n", strings.Repeat("  ", len(levels)), reach[path], cli.Visible(levels[len(levels)-1]))
+	}
+	if text == "" {
+		return ""
+	}
+	return "these are canceled too:\n" + text
 }
 
 // undosNote counts the undos of a dry run by method.

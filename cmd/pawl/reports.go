@@ -40,7 +40,7 @@ func showReport[T any](c *commands, cmd *cobra.Command, path string, p parameter
 }
 
 func (c *commands) problemsCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing or are parked, by their cause", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing, are parked or may end their process, by their cause", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/problems", nil, listProblems)
 	}
@@ -52,6 +52,12 @@ func listProblems(l *cli.List, all *report.Problems) {
 	add := func(p *report.Problem, status engine.Status, tries, next string) {
 		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), p.Type+"."+p.Method, cli.Ago(p.Since), tries, next, p.Error)
 	}
+	if all.Dying || all.OnDisk > 0 {
+		l.Empty = ""
+	}
+	for _, p := range all.Suspects {
+		add(p, "suspect", fmt.Sprint(p.Deaths), "-")
+	}
 	for _, p := range all.Failing {
 		next := "now"
 		if wait := time.Until(p.Next); wait > 0 {
@@ -61,6 +67,12 @@ func listProblems(l *cli.List, all *report.Problems) {
 	}
 	for _, p := range all.Items {
 		add(p, engine.StatusParked, "-", "-")
+	}
+	if all.Dying {
+		l.Say("%s", all.DeathsText())
+	}
+	if all.OnDisk > 0 {
+		l.Say("%d more failed tells are parked on disk, and not grouped here: pawl invocations ls --status parked", all.OnDisk)
 	}
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")
@@ -96,11 +108,15 @@ func (c *commands) invocationsCount() *cobra.Command {
 			l.Head, l.Empty = []string{"STATUS", "COUNT"}, "there are no such invocations"
 			for _, s := range engine.Statuses {
 				if count := n.ByStatus[s]; count > 0 {
-					l.Add(map[string]any{"status": s, "count": count}, string(s), statusColour(s), string(s), strconv.Itoa(count))
+					item, text := map[string]any{"status": s, "count": count}, strconv.Itoa(count)
+					if s.Over() && n.More || !s.Over() && n.MoreWaiting {
+						item["at_least"], text = true, "at least "+text
+					}
+					l.Add(item, string(s), statusColour(s), string(s), text)
 				}
 			}
 			if n.MoreWaiting {
-				l.Say("of those that wait for the answer to a question, only the newest 1,000 were examined")
+				l.Say("of those that wait on disk, only 100,000 were examined")
 			}
 			if n.More {
 				l.Say("of those that have ended, only the newest 2,000 of the journal were examined")
@@ -137,6 +153,9 @@ func drawHistory(l *cli.List, h *report.History) {
 		}
 		l.Add(s, s.ID, statusColour(s.Status), strings.Repeat("  ", s.Depth)+s.Type+"/"+s.Actor+" "+s.Method,
 			string(s.Status), fmt.Sprint(s.Attempts), ranText(end.Sub(s.Sent)), bar, s.Error)
+		for _, a := range s.Answers {
+			l.Say("%s has the answer to %q: %s", s.Method, a.Name, cmp.Or(a.Error, cli.Brief(a.Value, 80)))
+		}
 	}
 	if h.Partial {
 		l.Say("steps may be missing: there are too many, or the journal no longer has them")

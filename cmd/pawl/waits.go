@@ -70,6 +70,9 @@ func waitsTitle(w *report.Waits) string {
 	case w.Retrying > 1:
 		sentences = append(sentences, fmt.Sprintf("%d calls keep failing: see pawl problems.", w.Retrying))
 	}
+	if w.Backlog > 0 {
+		sentences = append(sentences, fmt.Sprintf("%d more tells are queued on disk.", w.Backlog))
+	}
 	return cmp.Or(strings.Join(sentences, " "), "No call is held up.")
 }
 
@@ -99,7 +102,7 @@ func holderState(h *report.Holder, w *report.Waits) string {
 	case h.State == report.Limited && h.Paused:
 		text = "is paused: pawl limits unpause " + h.Limit
 	case h.State == report.Limited:
-		text = "has no permit free: see pawl limits ls"
+		text = cmp.Or(h.Why, "has no permit free") + ": see pawl limits ls"
 	case h.State == report.Question:
 		text = "waits for the answer to a question: see pawl questions"
 	case h.State == report.Circle:

@@ -37,6 +37,12 @@ groups:
         annotations:
           summary: "An action or a method has failed {{ $value }} times in a row, and is still being tried."
           description: "pawl problems lists the errors, and the calls that they hold up."
+      - alert: PawlKeepsDying
+        expr: max by (job) (pawl_dying) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Processes of {{ $labels.job }} die repeatedly."
+          description: "pawl problems names the requests that have run during the deaths."
       - alert: PawlNobodyHosts
         expr: max by (job) (pawl_unhosted_calls) > 0
         for: 1m

@@ -24,6 +24,7 @@
 //	keys          how long idempotency keys are kept at least, whatever retain and retain_bytes
 //	              say (0s). The journal of that time is kept for it: mind the disk
 //	offers        how long an unused offer, and the key of any offer, lasts (7d)
+//	offers_bytes  the size of all unused offers at which those from outside are refused (1GiB)
 //	history, history_bytes   how long ended invocations can be looked up after they have left
 //	              the journal: up to a time (7d) or a size (1GiB), whichever is less; 0: not at all
 //	trace         a file into which all that happens is recorded, to be checked or

@@ -81,7 +81,10 @@ type Engine struct {
 	saver  saver
 	prover prover
 
-	askers askers // belongs to the sweep
+	// These belong to the sweep.
+	askers     askers
+	passed     passedOver
+	offerBytes offerBytes
 
 	indexer indexer
 	past    *chronicle.Chronicle // the history

@@ -25,6 +25,9 @@ func (e *Engine) doChores() (err error) {
 	q.nudged = nil
 	e.mu.Unlock()
 	s := sweeper{operator{e: e}}
+	if next < end {
+		err = e.countOffers(next)
+	}
 	for next < end && err == nil {
 		var page []engine.Cell
 		if page, err = e.scan(ledger, mapChores, numberKey(next), int(min(end-next, bookedAtOnce))); err == nil {
@@ -36,6 +39,9 @@ func (e *Engine) doChores() (err error) {
 		if err = s.match(nudged[0], end, &record.BookedOp{}); err == nil {
 			nudged = nudged[1:]
 		}
+	}
+	if err != nil {
+		e.offerBytes.known = false // a removal may be counted, and not recorded
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -24,6 +24,7 @@ func (s sweeper) lapseOffer(due engine.Cell, number uint64) error {
 	case cell == mapOffers && value != nil:
 		o, _ := record.DecodeOffer(value) // it is only logged
 		s.e.again.Warn("an offer has lapsed: no question has taken it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "made", o.Made)
+		s.e.offerBytes.drop(&booking{o, number})
 		x.Set(cell, entry, nil)
 	case cell == mapOfferKeys && string(value) == numberKey(number): // else it has come again after a purge
 		x.Set(cell, entry, nil)
@@ -36,7 +37,7 @@ func (s sweeper) dropOffers(of slot, end uint64) error {
 	x := &record.BookedOp{}
 	for b, err := range s.e.offers(context.Background(), of.prefix(), "") {
 		if err == nil && b.number < end {
-			b.remove(x)
+			s.remove(b, x)
 			err = s.bookIfFull(x)
 		}
 		if err != nil {
@@ -113,11 +114,15 @@ func (e *Engine) stampOffers(ef *engine.Effects) *engine.Effects {
 	return &stamped
 }
 
-// roomForOffers refuses offers from outside while too many are unused. mu is held.
+// roomForOffers refuses offers from outside while too many, or too many bytes, are unused. mu is held.
 func (e *Engine) roomForOffers(offers []engine.Offer) error {
 	if n := e.mu.f.questions.offers; len(offers) > 0 && n >= e.set.Pending {
 		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
 			"%d offers are unused, the limit is %d: see `pawl offers`", n, e.set.Pending)}
+	}
+	if n := e.offerBytes.sum.Load(); len(offers) > 0 && n >= e.set.offersBytes {
+		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
+			"the unused offers have %d bytes, the limit is %d (offers_bytes): see `pawl offers`", n, e.set.offersBytes)}
 	}
 	return nil
 }

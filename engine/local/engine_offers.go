@@ -45,7 +45,8 @@ func (e *Engine) offer(entry string) (*booking, error) {
 }
 
 // remove adds the removal of an offer to x. Its key stays.
-func (b *booking) remove(x *record.BookedOp) {
+func (s sweeper) remove(b *booking, x *record.BookedOp) {
+	s.e.offerBytes.drop(b)
 	x.Set(mapOffers, b.entry(), nil)
 	x.Set(mapDue, dueKey(b.Expires, b.due()), nil)
 }
@@ -53,10 +54,13 @@ func (b *booking) remove(x *record.BookedOp) {
 // admit drops the offer with the number n if its key is known, and else looks for its question.
 func (s sweeper) admit(at slot, n uint64, last *record.BookedOp) error {
 	b, err := s.e.offer(at.prefix() + numberKey(n))
+	if b != nil {
+		s.e.offerBytes.add(b)
+	}
 	if b != nil && b.Key != "" {
 		var first []byte
 		if first, err = s.e.booked(mapOfferKeys, b.keyEntry()); first != nil && string(first) != numberKey(n) {
-			b.remove(last)
+			s.remove(b, last)
 			last.Set(mapDue, dueKey(b.Expires, b.keyDue()), nil)
 			return nil
 		}
@@ -170,21 +174,39 @@ func (s sweeper) look(id engine.ID, see func(*pending)) error {
 	return err
 }
 
+// nextOffer returns the first offer of a slot whose entry, without the slot's prefix, is not below from; or nil.
+func (e *Engine) nextOffer(at slot, from string) (*booking, error) {
+	next, err := e.scan(ledger, mapOffers, at.prefix()+from, 1)
+	if len(next) == 0 || !strings.HasPrefix(next[0].Entry, at.prefix()) {
+		return nil, err
+	}
+	return decodeBooking(next[0].Entry, next[0].Value)
+}
+
 // firstOffer returns the oldest offer of a slot below end that fits a question, or any if that is nil; or nil.
 func (s sweeper) firstOffer(at slot, end uint64, a *engine.Ask) (*booking, error) {
-	for from := at.prefix(); ; {
-		next, err := s.e.scan(ledger, mapOffers, from, 1)
-		if len(next) == 0 || !strings.HasPrefix(next[0].Entry, at.prefix()) {
-			return nil, err
+	var shape shapeIn
+	if a != nil {
+		shape = shapeOf(a)
+	}
+	for {
+		from := ""
+		if last, ok := s.e.passed[shape]; ok {
+			from = numberKey(last + 1)
 		}
-		b, err := decodeBooking(next[0].Entry, next[0].Value)
+		b, err := s.e.nextOffer(at, from)
 		switch {
-		case err != nil || b.number >= end:
+		case b == nil || b.number >= end:
 			return nil, err
-		case a == nil || a.Check(b.Value) == nil:
+		case a == nil:
 			return b, nil
 		}
-		from = next[0].Entry + "\x00"
+		reason := misfit(a, b)
+		if reason == "" {
+			return b, nil
+		}
+		s.e.passed.note(shape, b.number)
+		s.e.again.Warn("an offer is passed over: it does not fit its question", "actor", b.Actor.String(), "name", b.Name, "key", b.Key, "reason", reason)
 	}
 }
 
@@ -204,7 +226,7 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *record.BookedOp) (closed 
 			return 0, err
 		}
 		x := record.BookedOp{Entries: last.Entries}
-		b.remove(&x)
+		s.remove(b, &x)
 		closed, last.Entries = true, nil
 		return s.reply(p, a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: b.Value}}, x.Entries)
 	})

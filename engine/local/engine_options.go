@@ -39,7 +39,8 @@ type settings struct {
 	keys            time.Duration // but for so long at least, since their idempotency keys go with them
 	bytesBoundKeys  bool          // retain_bytes was given: the default removes no key before its time
 
-	offers time.Duration // how long an offer and its key last
+	offers      time.Duration // how long an offer and its key last
+	offersBytes int64         // of all unused offers
 
 	history      time.Duration   // after the journal, ended invocations are kept up to this age,
 	historyBytes int64           // or this size
@@ -116,6 +117,10 @@ var parameters = map[string]func(s *settings, v string) error{
 		s.history, err = engine.ParseAge(v)
 		return err
 	},
+	"offers_bytes": func(s *settings, v string) (err error) {
+		s.offersBytes, err = parseBytes(v, 1, 1<<60)
+		return err
+	},
 	"history_bytes": func(s *settings, v string) (err error) {
 		s.historyBytes, err = parseBytes(v, 0, 1<<60)
 		return err
@@ -157,6 +162,7 @@ func parseURL(u *url.URL, o engine.Options) (*settings, error) {
 		retainBytes:     1 << 30,
 		offers:          7 * 24 * time.Hour,
 		history:         7 * 24 * time.Hour,
+		offersBytes:     1 << 30,
 		historyBytes:    1 << 30,
 		disk:            osDisk(),
 		closeWait:       time.Minute,

@@ -147,6 +147,12 @@ func (r *limiter) explain(id engine.ID) (text string) {
 	return text
 }
 
+// why returns the part of a limit that holds an invocation back, such as "2 of 2 run for tenant=acme", or "".
+func (r *limiter) why(id engine.ID) (text string) {
+	r.withWaiter(id, func(t *permits.Ticket) { text = r.limits[t.Limit.Name].Why(t) })
+	return text
+}
+
 func (r *limiter) withWaiter(id engine.ID, f func(*permits.Ticket)) {
 	if r == nil {
 		return

@@ -37,7 +37,7 @@ type Shared struct {
 }
 
 // SharedParameters are the parameters of a URL that OpenShared accepts.
-var SharedParameters = []string{"checkpoint", "checkpoint_every", "cycle", "in_memory", "retain", "retain_bytes", "keys", "offers", "history", "history_bytes", "trace"}
+var SharedParameters = []string{"checkpoint", "checkpoint_every", "cycle", "in_memory", "retain", "retain_bytes", "keys", "offers", "offers_bytes", "history", "history_bytes", "trace"}
 
 // CheckShared checks parameters before OpenShared needs them. It returns the size that they set for a cycle of
 // the journal.

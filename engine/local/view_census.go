@@ -50,6 +50,7 @@ func (e *Engine) census() *report.Census {
 	c.At, c.Calls, c.Lines = e.set.Now(), c.Calls[:0], map[string]int{}
 	w.acts, w.waits, w.problems = acts, nil, nil
 	(&counter{e: e, Census: c}).walk()
+	e.addDelegators(c)
 	return c
 }
 
@@ -67,6 +68,7 @@ func (c *counter) walk() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	list := &e.mu.f.list
+	c.Backlog, c.ParkedOnDisk, c.Changes = e.mu.f.backlog.count[inFlow], e.mu.f.questions.failed, e.mu.f.comings
 	for p := list.behind(engine.Cursor{}); p != nil; {
 		place, hold := p.cursor(), e.mu.sofar.n
 		c.follow(p)
@@ -87,7 +89,7 @@ func (c *counter) has(p *pending) bool {
 func (c *counter) follow(p *pending) {
 	for n := 1; !c.has(p); n++ {
 		p.counted = int32(len(c.Calls))
-		c.Calls = append(c.Calls, report.Call{Request: p.req, Since: cmp.Or(p.since(), c.At.UnixNano()), On: -1})
+		c.Calls = append(c.Calls, report.Call{Request: p.req, Since: cmp.Or(p.since(), c.At.UnixNano()), On: -1, Lost: p.lost})
 		x := &c.Calls[p.counted]
 		if p = c.describe(x, p); p == nil {
 			return
@@ -183,6 +185,9 @@ func (e *Engine) waits() *report.Waits {
 		e.mu.Lock()
 		for _, h := range w.waits.Holders {
 			e.mu.f.meter.Estimate(h)
+			if h.State == report.Limited {
+				h.Why = e.limiter.why(h.Waiter)
+			}
 		}
 		e.mu.Unlock()
 		w.past.Add(w.waits)

@@ -19,7 +19,7 @@ func (o operator) Invocations(ctx context.Context, q engine.Query) iter.Seq2[eng
 	return func(yield func(engine.Info, error) bool) {
 		left, more := q.Limit, true
 		err := o.e.eachWithStored(ctx, &q, func(in *engine.Info) bool {
-			if err := o.e.addDelegates(in, false); err != nil {
+			if err := o.e.addWaits(in, false); err != nil {
 				yield(engine.Info{}, err)
 				more = false
 				return false
@@ -80,7 +80,7 @@ func (o operator) Invocation(_ context.Context, id engine.ID) (engine.Info, erro
 	e := o.e
 	if in, ok, err := e.knownOne(id); ok || err != nil {
 		if err == nil {
-			err = e.addDelegates(&in, true)
+			err = e.addWaits(&in, true)
 		}
 		return in, err
 	}

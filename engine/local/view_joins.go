@@ -9,6 +9,14 @@ import (
 
 const idBytes = 16
 
+// addWaits adds the facts about the wait of an invocation that are in the ledger. mu is not held.
+func (e *Engine) addWaits(in *engine.Info, links bool) error {
+	if err := e.addDelegates(in, links); err != nil {
+		return err
+	}
+	return e.addPassedOver(in)
+}
+
 // addDelegates adds the delegates to the tally of an invocation that waits for many. With links it names some
 // that have not ended, for which it may have to look at all. mu is not held.
 func (e *Engine) addDelegates(in *engine.Info, links bool) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -111,16 +112,25 @@ func (e *Engine) eachWithStored(ctx context.Context, q *engine.Query, give func(
 	return cmp.Or(err, failed)
 }
 
-// newestStored returns the newest 1,000 stored invocations, if q may select such, and whether there are more.
-func (e *Engine) newestStored(ctx context.Context, q *engine.Query) (calls []report.Call, more bool, err error) {
+// storedCalls returns the stored invocations, up to report.MostStored, if q may select such; and whether there are more.
+func (e *Engine) storedCalls(ctx context.Context, q *engine.Query) (calls []report.Call, more bool, err error) {
 	if !e.mayBeStored(q) {
 		return nil, false, nil
 	}
-	for in, err := range e.storedInfos(ctx, engine.Cursor{}) {
-		if err != nil || len(calls) == 1000 {
+	now, examined := e.set.Now(), 0
+	for c, err := range e.allBooked(mapStored, "") {
+		var p *pending
+		if err = cmp.Or(err, ctx.Err()); err == nil {
+			p, err = decodeStored(c.Value)
+		}
+		if examined++; err != nil || examined > report.MostStored {
 			return calls, true, err
 		}
-		calls = append(calls, report.Call{Request: in.Request, Status: in.Status, Error: in.LastError})
+		if in := p.brief(now); q.Selects(&in, e.origin) {
+			r := *p.req
+			r.Payload, r.After = nil, nil
+			calls = append(calls, report.Call{Request: &r, Status: in.Status, Error: in.LastError, Ended: record.Nanos(in.Ended)})
+		}
 	}
 	return calls, false, nil
 }

@@ -49,6 +49,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.indexedCells(q.Query.Type, q.Actors)
 	case engine.SubjectUndos:
 		return e.owedBy(ctx, q.Invocations)
+	case engine.SubjectReach:
+		return e.reachOf(q.Invocations)
 	case engine.SubjectSearch:
 		return e.searchAll(ctx, q.Query.Key, q.All)
 	case engine.SubjectActor:
@@ -94,7 +96,7 @@ func (e *Engine) reportCensus(q *engine.Inquiry) (any, error) {
 }
 
 func (e *Engine) count(ctx context.Context, q *engine.Query) (*report.Counts, error) {
-	stored, more, err := e.newestStored(ctx, q)
+	stored, more, err := e.storedCalls(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +130,7 @@ type ranked struct {
 }
 
 func (e *Engine) rank(ctx context.Context, q *engine.Query) (list []ranked, err error) {
-	stored, _, err := e.newestStored(ctx, q)
+	stored, _, err := e.storedCalls(ctx, q)
 	if err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func (e *Engine) readTree(ctx context.Context, root recordedStep, story bool) (*
 	}
 	h := t.History(e.set.Now(), func(id engine.ID) (engine.Info, bool) {
 		in, ok, _ := e.knownOne(id) // else the step stays as the journal has it
-		ok = ok && e.addDelegates(&in, false) == nil
+		ok = ok && e.addWaits(&in, false) == nil
 		for _, callee := range in.Callees {
 			if req, at := e.presentStep(callee); req != nil && at < r.next {
 				t.Seed(req, at)

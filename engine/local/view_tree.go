@@ -68,7 +68,7 @@ func (t *treeReader) examine(op protowire.Number, b []byte, s *senders, rest []b
 	case t.Counts(id):
 		return d, false, t.count(id, op, b)
 	case !t.Follows(id):
-	case op == record.OpResult:
+	case op == record.OpResult, op == record.OpReply:
 		x, err := record.DecodeProgress(b)
 		return report.Detail{Key: x.ID, Value: view.JSON(x.Out.Value), Doubt: x.Doubt}, true, err
 	case op == record.OpUndo:

@@ -14,6 +14,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -30,6 +31,8 @@ type Call struct {
 	InLine  bool            // it waits for its turn, not for an answer
 	Several bool            // it waits for further callees
 	GivenUp bool            // see engine.Info
+	Lost    uint32          // attempts that have ended with their process
+	Stored  bool            // it is on disk, and in the census only since it waits for a delegate there
 	Stop    *Stop           // of a call in a line that waits for no other
 }
 
@@ -60,6 +63,9 @@ type Census struct {
 	At    time.Time
 	Calls []Call
 	Lines map[string]int // number of calls in line, by component
+	// The numbers of the queued tells and of the parked ones that are on disk, and so not in Calls.
+	Backlog, ParkedOnDisk int
+	Changes               []Change // the newest ones
 }
 
 // Name identifies an invocation for people.
@@ -79,11 +85,14 @@ func Select(calls []Call, q *engine.Query, of engine.Origin, found func(int)) {
 	for i := range calls {
 		c := &calls[i]
 		in.Request, in.Status, in.LastError, in.Ended = c.Request, c.Status, c.Error, time.Unix(0, c.Ended)
-		if q.Selects(&in, of) {
+		if !c.Stored && q.Selects(&in, of) {
 			found(i)
 		}
 	}
 }
+
+// MostStored is the number of invocations on disk that a count, or a list in an order, examines.
+const MostStored = 100_000
 
 // Counts are numbers of invocations.
 type Counts struct {
@@ -92,7 +101,8 @@ type Counts struct {
 	ByType   map[string]int        `json:"by_type"`
 	// More is true if older invocations have ended that were not counted.
 	More bool `json:"more,omitempty"`
-	// MoreWaiting is the same for invocations that wait on disk for the answer to a question.
+	// MoreWaiting is true if more than MostStored invocations are on disk. The counts of all statuses that are not
+	// over may then be too low.
 	MoreWaiting bool `json:"more_waiting,omitempty"`
 }
 
@@ -123,7 +133,10 @@ func text(f *engine.Failure) string {
 		return ""
 	}
 	s := f.Text()
-	return s[:min(len(s), 2048)]
+	if len(s) > 2048 {
+		return strings.ToValidUTF8(s[:2048], "")
+	}
+	return s
 }
 
 // Change says that a component has joined, has left or was lost.

@@ -31,6 +31,7 @@ type Step struct {
 
 	Why       string     `json:"why,omitempty"` // it has not ended
 	Actions   []Action   `json:"actions,omitempty"`
+	Answers   []Answer   `json:"answers,omitempty"` // to its questions: the first 50
 	Omitted   int        `json:"omitted_actions,omitempty"`
 	Undo      *Undo      `json:"undo,omitempty"` // of a call made once
 	Reminders []Reminder `json:"reminders,omitempty"`
@@ -46,6 +47,28 @@ type Step struct {
 	next       *Step
 	hops       int               // number of links above it
 	sent       map[foldKey]*sent // the invocations that it has sent
+}
+
+// Answer is the outcome of a question. It has an error if the question has expired or was withdrawn.
+type Answer struct {
+	Name   string          `json:"name"`
+	Time   time.Time       `json:"time"`
+	Value  json.RawMessage `json:"value,omitempty"` // absent if it is longer than 4 KiB
+	Size   int             `json:"size,omitempty"`  // of such a value
+	Error  string          `json:"error,omitempty"`
+	Person string          `json:"person,omitempty"`
+}
+
+// answered takes an answer. That of a wait for all has no name, and that of a wait for any may repeat an earlier one.
+func (s *Step) answered(e *engine.Event, d *Detail) {
+	if e.Name == "" || len(s.Answers) == mostNotes || slices.ContainsFunc(s.Answers, func(a Answer) bool { return a.Name == e.Name }) {
+		return
+	}
+	a := Answer{Name: e.Name, Time: e.Time, Value: Short(d.Value), Error: text(e.Failure), Person: e.Person}
+	if a.Value == nil {
+		a.Size = len(d.Value)
+	}
+	s.Answers = append(s.Answers, a)
 }
 
 // Note is an event of a step.

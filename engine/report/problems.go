@@ -12,10 +12,15 @@ import (
 // Problems are the parked invocations and those that keep failing, by their cause.
 type Problems struct {
 	Parked   int        `json:"parked"`
-	Causes   int        `json:"causes"`   // of the parked ones
-	Items    []*Problem `json:"items"`    // the 100 largest of those
-	Retrying int        `json:"retrying"` // an attempt or a try of an action has failed, and another follows
-	Failing  []*Problem `json:"failing"`  // the 100 largest causes of those
+	Causes   int        `json:"causes"`            // of the parked ones
+	Items    []*Problem `json:"items"`             // the 100 largest of those
+	Retrying int        `json:"retrying"`          // an attempt or a try of an action has failed, and another follows
+	Failing  []*Problem `json:"failing"`           // the 100 largest causes of those
+	OnDisk   int        `json:"on_disk,omitempty"` // further failed tells, which are parked on disk and in no group
+
+	Dying    bool       `json:"dying"`    // processes die repeatedly
+	Deaths   int        `json:"deaths"`   // in the last 10 minutes
+	Suspects []*Problem `json:"suspects"` // by method, the invocations that have run during three deaths or more
 }
 
 // Problem is the invocations that have one cause. Name and Error are those of the oldest.
@@ -33,6 +38,8 @@ type Problem struct {
 	Action string    `json:"action,omitempty"` // empty if the method fails
 	Tries  uint32    `json:"tries,omitempty"`  // the most tries, or attempts, that have failed for one
 	Next   time.Time `json:"next,omitzero"`    // the earliest next try
+
+	Deaths uint32 `json:"deaths,omitempty"` // of suspects: the most that one has run during
 }
 
 // failing reports whether the call has had a failure of its own, and will try again.
@@ -42,7 +49,7 @@ func (x *Call) failing() bool {
 
 // Problems groups the parked and the failing invocations.
 func (c *Census) Problems() *Problems {
-	out, parked, failing := &Problems{}, map[string]*Problem{}, map[string]*Problem{}
+	out, parked, failing := &Problems{OnDisk: c.ParkedOnDisk}, map[string]*Problem{}, map[string]*Problem{}
 	of := make([]*Problem, len(c.Calls))
 	for i := len(c.Calls) - 1; i >= 0; i-- {
 		switch x := &c.Calls[i]; {
@@ -59,6 +66,7 @@ func (c *Census) Problems() *Problems {
 		}
 	}
 	c.countHeld(of)
+	c.countDeaths(out)
 	out.Causes, out.Items, out.Failing = len(parked), largest(parked), largest(failing)
 	return out
 }

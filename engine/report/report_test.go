@@ -139,3 +139,35 @@ func TestEqualFailuresAreOneProblem(t *testing.T) {
 		t.Errorf("%+v, the first is %+v", p, g)
 	}
 }
+
+func TestIDsOfRequestsMakeNoCauses(t *testing.T) {
+	cause := func(text string) string {
+		return engine.CauseOf(request("Order", "7", "Pay"), &engine.Failure{Message: text})
+	}
+	for one, other := range map[string]string{
+		"503 for 3f2a9c1e-abcd-4e5f-beef-0123456789ab": "503 for 77aa00bb-12cd-4e5f-9a0b-abcdefabcdef",
+		"declined (req_XkqPzLmNaaaaaa)":                "declined (req_9fK2mQ7xLp0aZs)",
+		"throttled, Request ID: deadbeef":              "throttled, Request ID: Qm9v+abc/def=",
+		"no charge ch_aXbYcZdWeVfU":                    "no charge ch_3MtwBw",
+	} {
+		if cause(one) != cause(other) {
+			t.Errorf("%q and %q have two causes", one, other)
+		}
+	}
+	if cause("NullPointerException") == cause("IndexOutOfBoundsException") || cause("user id missing") == cause("user id invalid") {
+		t.Error("different errors have one cause")
+	}
+}
+
+func TestDeathsWithoutASuspect(t *testing.T) {
+	c := &Census{At: start.Add(time.Minute)}
+	for i := range 10 {
+		if p := c.Problems(); p.Deaths != (i+1)/2 || p.Dying != (i == 9) {
+			t.Errorf("after %d failures, of which two have one cause: %+v", i, p)
+		}
+		c.Changes = append(c.Changes, Change{Time: start.Add(time.Duration(i/2) * 5 * time.Second), Event: engine.EventLost})
+	}
+	if c.At = start.Add(time.Hour); c.Problems().Dying {
+		t.Error("old deaths are a problem")
+	}
+}

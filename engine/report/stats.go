@@ -153,6 +153,7 @@ type Totals struct {
 	Waiting    int
 	Retrying   int
 	Tries      uint32 // the most that have failed for one of those
+	Dying      bool   // see Problems
 	Limits     []Limit
 	Unhosted   int // calls that are held up because no component has a type or method
 	Longest    time.Duration
@@ -160,7 +161,7 @@ type Totals struct {
 
 // Totals returns the counts since the engine was opened, with the sums of a picture.
 func (r *Reading) Totals(w *Waits, p *Problems) *Totals {
-	t := &Totals{Waiting: w.Waiting, Longest: w.Longest, Retrying: p.Retrying}
+	t := &Totals{Waiting: w.Waiting, Longest: w.Longest, Retrying: p.Retrying, Dying: p.Dying}
 	for _, g := range p.Failing {
 		t.Tries = max(t.Tries, g.Tries)
 	}

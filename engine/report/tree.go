@@ -99,6 +99,8 @@ func (t *Tree) Add(e *engine.Event, d *Detail) {
 		switch s.apply(e); e.Kind {
 		case engine.EventAction:
 			s.acted(e, d)
+		case engine.EventAnswer:
+			s.answered(e, d)
 		case engine.EventTail:
 			s.next = t.grow(e, s.hops)
 		}
@@ -184,6 +186,7 @@ func (t *Tree) History(now time.Time, present func(engine.ID) (engine.Info, bool
 
 func (t *Tree) copyOf(s *Step) Step {
 	x := *s
+	x.Answers = slices.Clone(s.Answers)
 	x.Notes, x.Actions, x.Reminders, x.Undo = slices.Clone(s.Notes), slices.Clone(s.Actions), slices.Clone(s.Reminders), t.undoOf(s.Invocation)
 	for i := range x.Actions {
 		a := &x.Actions[i]

@@ -13,10 +13,11 @@ type Waits struct {
 	At       time.Time      `json:"at"`
 	Waiting  int            `json:"waiting"`
 	Longest  time.Duration  `json:"longest_ns"`
-	Retrying int            `json:"retrying"`        // see Problems
-	Holders  []*Holder      `json:"holders"`         // circles first, then by Held
-	More     int            `json:"more"`            // number of holders that are not listed
-	Lines    map[string]int `json:"lines,omitempty"` // calls in line, by component
+	Retrying int            `json:"retrying"`          // see Problems
+	Holders  []*Holder      `json:"holders"`           // circles first, then by Held
+	More     int            `json:"more"`              // number of holders that are not listed
+	Lines    map[string]int `json:"lines,omitempty"`   // calls in line, by component
+	Backlog  int            `json:"backlog,omitempty"` // further queued tells, which are on disk
 	Past     []Moment       `json:"past,omitempty"`
 	Spells   []Spell        `json:"spells,omitempty"`
 }
@@ -27,8 +28,10 @@ type Holder struct {
 	Name
 	Stop
 	Error   string        `json:"error,omitempty"`
-	Held    int           `json:"held"`    // the calls of all its groups
-	Outside int           `json:"outside"` // those of them that are not nested in another
+	Why     string        `json:"why,omitempty"` // of a limit: the part that holds Waiter back, which may be a rate or the share of a tenant
+	Waiter  engine.ID     `json:"-"`             // of a limit: the call that has waited longest
+	Held    int           `json:"held"`          // the calls of all its groups
+	Outside int           `json:"outside"`       // those of them that are not nested in another
 	Longest time.Duration `json:"longest_ns"`
 	Grows   int           `json:"grows,omitempty"`      // change of its line, in calls a minute
 	DoneIn  time.Duration `json:"done_in_ns,omitempty"` // its line times its mean run
@@ -125,7 +128,7 @@ func (c *Census) Waits() *Waits {
 			slices.SortFunc(m.Calls, func(a, b Waiter) int { return a.Since.Compare(b.Since) })
 		}
 	}
-	w := &Waits{At: c.At, Waiting: d.waiting, Retrying: retrying, Lines: c.Lines, Holders: []*Holder{}, More: max(0, len(d.holders)-mostHolders)}
+	w := &Waits{At: c.At, Waiting: d.waiting, Retrying: retrying, Lines: c.Lines, Backlog: c.Backlog, Holders: []*Holder{}, More: max(0, len(d.holders)-mostHolders)}
 	for _, h := range d.holders {
 		w.Holders, w.Longest = append(w.Holders, h), max(w.Longest, h.Longest)
 	}
@@ -175,7 +178,7 @@ func (d *drawing) holder(x *Call, s *Stop) *Holder {
 		h = &Holder{}
 		h.root.holder, d.holders[key] = h, h
 	}
-	if h.call == nil || s.State == Paused { // a method may still run on a paused actor
+	if h.call == nil || s.State == Paused || s.State == Limited && x.Since < h.call.Since { // a method may still run on a paused actor
 		h.call, h.Stop = x, *s
 	}
 	return h
@@ -236,7 +239,7 @@ func (h *Holder) finish() {
 	h.Name, h.Error = NameOf(h.call.Request), text(h.call.Error)
 	switch h.State {
 	case NoHost, Limited:
-		h.Name = Name{Type: h.Type}
+		h.Name, h.Waiter = Name{Type: h.Type}, h.call.Request.ID
 	case Paused:
 		h.Name = Name{Type: h.Type, Actor: h.Actor}
 	}

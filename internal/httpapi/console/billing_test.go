@@ -115,6 +115,8 @@ func TestStoryOfABillingRun(t *testing.T) {
 	p.Go(s.url + "/ui/invocations/" + billed)
 	p.Click(".side button", "Cancel…")
 	p.Shows("dialog", "Ended Run/may is deferred")
+	p.Shows("dialog .reach", "delegate Customer.Bill × 1")
+	p.Wait(`[...document.querySelectorAll("*")].every(x => getComputedStyle(x).fontVariantLigatures === "none")`)
 	p.Click("dialog button", "Cancel 1 invocation")
 	p.Shows(".waterfall .entry", "deferred Ended")
 	p.Click(".facts a", "c3")

@@ -32,6 +32,8 @@ type Acted struct {
 	DryRun  bool                `json:"dry_run,omitempty"`
 	// Undos are those that each invocation of a dry run sends if the act makes it fail, by its id.
 	Undos map[string][]report.Owed `json:"undos,omitempty"`
+	// Reach counts the callees and the delegates that are canceled with the invocations of a dry run.
+	Reach report.Reach `json:"reach,omitempty"`
 }
 
 // ActedOn is one of them: an invocation with its status after the act (before
@@ -115,7 +117,7 @@ func (h *Handler) many(verb string) serve {
 		if !in.DryRun {
 			h.actOnAll(r.Context(), chosen, refusals, &in, &b)
 		} else if verb == "cancel" || verb == "skip" || verb == "answer" {
-			if out.Undos, err = h.undosOf(r.Context(), chosen); err != nil {
+			if out.Undos, out.Reach, err = h.undosOf(r.Context(), chosen); err != nil {
 				return err
 			}
 		}

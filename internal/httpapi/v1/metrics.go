@@ -61,11 +61,16 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	var dying float64
+	if t.Dying {
+		dying = 1
+	}
 	list = append(list,
 		gauge{"pawl_waiting_calls", "Calls that wait for their turn or for an answer.", float64(t.Waiting)},
 		gauge{"pawl_longest_wait_seconds", "Age of the oldest of those calls.", t.Longest.Seconds()},
 		gauge{"pawl_retrying", "Invocations of which an attempt or a try of an action has failed, and another follows.", float64(t.Retrying)},
 		gauge{"pawl_retrying_tries", "The most tries that have failed for one of those.", float64(t.Tries)},
+		gauge{"pawl_dying", "1 if processes die repeatedly: three times during one request, or five times in 10 minutes.", dying},
 		gauge{"pawl_unhosted_calls", "Calls that wait because no component has a type or method.", float64(t.Unhosted)},
 	)
 	var hosts []Keeper

@@ -2,10 +2,12 @@ package v1_test
 
 import (
 	"context"
+	"encoding/json"
 	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
 )
 
 func (b *Box) Survey(ctx context.Context, _ pawl.None) (string, error) {
@@ -49,5 +51,37 @@ func TestDelegatesOverREST(t *testing.T) {
 	do(204, "POST", "/v1/actors/Box/in/offers/size", "3")
 	if got, _ := do(200, "GET", inv+"/outcome?wait=30s", ""); got != `"3 map[]"` {
 		t.Error(got)
+	}
+}
+
+func TestADeepValueBreaksNoList(t *testing.T) {
+	do, c := boxesWithClient(t)
+	nested := func(levels int) string { return strings.Repeat("[", levels) + strings.Repeat("]", levels) }
+	do(413, "POST", "/v1/actors/Box/a/offers/size", nested(10_000))
+	do(204, "POST", "/v1/actors/Box/a/offers/size", nested(engine.DepthLimit))
+	for _, err := range c.Offers(t.Context(), engine.Actor{}, "", 0) {
+		if err != nil {
+			t.Error(err)
+		}
+	}
+	do(202, "POST", "/v1/actors/Box/a/tell/Calls?delay=1h", nested(10_000))
+	if got, _ := do(200, "GET", "/v1/invocations", ""); !json.Valid([]byte(got)) {
+		t.Errorf("the invocations cannot be decoded: %.100s", got)
+	}
+}
+
+// Allocations stand for the work, since they do not depend on the load of the machine.
+func TestOffersThatDoNotFitCostLinearWork(t *testing.T) {
+	do := boxes(t)
+	do(202, "POST", "/v1/actors/Box/a/tell/Measure", "")
+	do(200, "POST", "/v1/actors/Box/a/call/Calls", "") // runs after it
+	allocations := func() float64 {
+		return testing.AllocsPerRun(200, func() {
+			do(204, "POST", "/v1/actors/Box/a/offers/size", `"no number"`)
+			do(200, "GET", "/v1/offers?type=None", "") // waits for the sweep
+		})
+	}
+	if first, later := allocations(), allocations(); later > 1.5*first {
+		t.Errorf("each of the first offers takes %.0f allocations, and each later one %.0f", first, later)
 	}
 }

@@ -89,16 +89,23 @@ func (h *Handler) comings(w http.ResponseWriter, r *http.Request) error {
 }
 
 // undosOf returns the undos of the invocations that a dry run has selected.
-func (h *Handler) undosOf(ctx context.Context, all []ActedOn) (map[string][]report.Owed, error) {
-	byID := map[string][]report.Owed{}
+func (h *Handler) undosOf(ctx context.Context, all []ActedOn) (map[string][]report.Owed, report.Reach, error) {
+	byID, reach := map[string][]report.Owed{}, report.Reach{}
 	for list := range slices.Chunk(all, 1000) {
 		q := engine.Inquiry{Subject: engine.SubjectUndos, Invocations: make([]engine.ID, len(list))}
 		for i := range list {
 			q.Invocations[i], _ = engine.ParseID(list[i].ID) // the engine has made the text
 		}
 		undos, err := engine.Inquire[[][]report.Owed](ctx, h.rt.Session().Operator(), q)
+		var below report.Reach
+		if q.Subject = engine.SubjectReach; err == nil {
+			below, err = engine.Inquire[report.Reach](ctx, h.rt.Session().Operator(), q)
+		}
 		if err != nil && !errors.Is(err, engine.ErrNoMethod) { // an older engine has no such report
-			return nil, err
+			return nil, nil, err
+		}
+		for path, n := range below {
+			reach[path] += n
 		}
 		for i := range min(len(list), len(undos)) {
 			if undos[i] != nil {
@@ -106,5 +113,5 @@ func (h *Handler) undosOf(ctx context.Context, all []ActedOn) (map[string][]repo
 			}
 		}
 	}
-	return byID, nil
+	return byID, reach, nil
 }

@@ -48,7 +48,15 @@ func (h *Handler) tree(w http.ResponseWriter, r *http.Request) error {
 
 func grow(ctx context.Context, op engine.Operator, in *engine.Info, asked engine.ID, left *int) (Tree, error) {
 	t := Tree{Invocation: invocationOf(in), Asked: in.Request.ID == asked}
-	for _, id := range in.Callees {
+	below := in.Callees
+	if in.Tally != nil {
+		for _, l := range in.Tally.Open {
+			if !l.Delegate.IsZero() {
+				below = append(below, l.Delegate)
+			}
+		}
+	}
+	for _, id := range below {
 		if *left--; *left <= 0 {
 			break
 		}

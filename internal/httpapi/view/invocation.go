@@ -126,7 +126,7 @@ func JSON(b []byte) json.RawMessage {
 	if len(b) == 0 {
 		return nil
 	}
-	if json.Valid(b) {
+	if json.Valid(b) && !engine.TooDeep(b) { // else the document around it could not be decoded
 		return b
 	}
 	out, err := json.Marshal(map[string]string{"base64": base64.StdEncoding.EncodeToString(b)})

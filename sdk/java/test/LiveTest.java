@@ -64,7 +64,7 @@ class LiveTest {
   @Test
   void aPreviewMayEndInsideACharacter() {
     var talk = ref(Talk.class, "halves");
-    talk.tell(Talk::halves);
+    talk.target(Talk::halves).start();
     var text = new StringBuilder();
     try (var updates = talk.follow("messages", Said.class, null)) {
       for (var it = updates.iterator(); text.indexOf("!") < 0; ) text.append(((Update.Preview<Said>) it.next()).text());

@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
+	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/cron"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/release"
@@ -130,6 +131,10 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 		says = fmt.Sprintf("%d parked, %d actors paused: pawl invocations ls --status parked", st.Parked, st.Paused)
 	}
 	out = append(out, finding{"operator", st.Parked == 0, says})
+	var problems report.Problems
+	if cl.Report(ctx, "/v1/problems", nil, &problems) == nil && problems.Dying { // an older engine has no such report
+		out = append(out, finding{"deaths", false, problems.DeathsText()})
+	}
 	types, err := cl.Types(ctx)
 	if err != nil {
 		return append(out, finding{"types", false, err.Error()})

@@ -6,7 +6,7 @@ import { attempt, Dialog, open } from './dialog.js'
 import { Check, Field, schemaOf, ValueFields, valueOf } from './form.js'
 import { many, number } from './format.js'
 import { Act, html, Json } from './parts.js'
-import { Undos } from './undos.js'
+import { Reach, Undos } from './undos.js'
 
 const verbs = {
   retry: { label: 'Try now', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
@@ -33,7 +33,7 @@ const verbs = {
 const offered = { parked: ['resume', 'skip', 'answer', 'cancel'], retrying: ['retry', 'answer', 'cancel'] }
 
 /** Asks about the invocations that a dry run has found, and acts on exactly those. */
-function Confirm({ verb, found, owed, then }) {
+function Confirm({ verb, found, owed, reach, then }) {
   const { label, done, effect, fields, body, undos } = verbs[verb]
   const [result, setResult] = useState(null)
   const names = new Map(found.map(({ id, invocation: x }) => [id, `${x.type}/${x.actor} ${x.method}`]))
@@ -62,6 +62,7 @@ function Confirm({ verb, found, owed, then }) {
         ${[...names.values()].slice(0, 5).map(name => html`<li>${name}</li>`)}
         ${found.length > 5 && html`<li class="third">and ${number(found.length - 5)} more</li>`}
       </ul>
+      <${Reach} of=${reach} />
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
     <//>`
@@ -72,7 +73,7 @@ export function Acts({ on, then, calm, status, offer = offered[status] ?? (statu
   const begin = verb => attempt(async () => {
     const { value } = await request('POST', 'invocations:' + verb, { body: { ...on, dry_run: true } })
     if (!value.items.length) return 'None of them is in a state for that.'
-    open(html`<${Confirm} verb=${verb} found=${value.items} owed=${value.undos ?? {}} then=${then} />`)
+    open(html`<${Confirm} verb=${verb} found=${value.items} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
   })
   return html`<div class="buttons">${offer.map(verb => html`
     <${Act} look=${(verb === 'resume' || verb === 'retry') && !calm && offer.length < 5 ? 'main' : ''} onClick=${() => begin(verb)}>

@@ -1,5 +1,5 @@
-// The undos that an act will send.
-import { many, number } from './format.js'
+// The undos that an act will send, and the invocations that it cancels too.
+import { many, number, sum } from './format.js'
 import { cut, html } from './parts.js'
 
 const json = value => html`<span class="mono">${cut(JSON.stringify(value), 120)}</span>`
@@ -22,5 +22,15 @@ export function Undos({ title, of: undos }) {
       ? [...Map.groupBy(undos, u => `${u.type}.${u.method}`)].map(([name, all]) => html`<li><b>${name}</b> × ${number(all.length)}</li>`)
       : undos.map(u => html`<li><b>${u.method}</b> ${u.type}/${u.actor} ${hasInput(u) && json(u.input)}<p class="second"><${TakenBack} of=${u} /></p></li>`)}
     </ul>
+  </div>`
+}
+
+/** Shows the callees and the delegates that an act cancels too, as a tree with counts. */
+export function Reach({ of: reach }) {
+  const paths = Object.keys(reach).sort()
+  const row = (levels, count) => html`<li style=${{ marginLeft: 14 * (levels.length - 1) + 'px' }}>${levels.at(-1)} × ${number(count)}</li>`
+  return paths.length > 0 && html`<div class="undos reach">
+    <p>This also cancels ${many(sum(Object.values(reach)), 'invocation')}:</p>
+    <ul>${paths.map(path => row(path.split('\n'), reach[path]))}</ul>
   </div>`
 }

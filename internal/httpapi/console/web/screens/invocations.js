@@ -58,12 +58,12 @@ export function Invocations() {
   const selected = given.status?.split(',') ?? statuses
   const fit = Math.max(count(selected), counts?.more ? rows.length : 0) // the history is not counted
   const open = count(selected.filter(s => unended.includes(s)))
-  const partly = s => (unended.includes(s) ? s === 'waiting' && counts?.more_waiting : counts?.more)
+  const partly = s => (unended.includes(s) ? counts?.more_waiting : counts?.more)
   const bound = list => list.some(partly) && 'At least '
   const say = counts && (unfiltered
     ? html`${bound(unended)}${many(open, 'invocation is', 'invocations are')} open. <em>${bound(['done'])}${many(fit - open, 'has', 'have')} ended.</em>`
     : html`${bound(selected)}${many(fit, 'invocation matches', 'invocations match')}. ${open > 0 && open < fit && html`<em>${many(open, 'is', 'are')} open.</em>`}`)
-  const tab = s => [s, html`<${Status} of=${s} /><span class="third">${counts && number(count([s]))}</span>`]
+  const tab = s => [s, html`<${Status} of=${s} /><span class="third">${counts && number(count([s])) + (partly(s) && count([s]) ? '+' : '')}</span>`]
   const tools = html`
     ${unfiltered && html`<${Tabs} name="nested" choices=${[['', 'top level'], ['1', 'with nested calls']]} />`}
     <${Tabs} name="order" choices=${[['', 'newest'], ['oldest', 'oldest'], ['longest', 'longest']]} />`
@@ -73,7 +73,7 @@ export function Invocations() {
       <${Filter} names=${names} example="type:Order  method:Place  error:timeout  since:10m" />
       <${Tabs} name="status" choices=${[['', 'All'], ...statuses.map(tab)]} />
       ${(counts?.more || counts?.more_waiting) && html`<p class="why third">
-        The counts cover ${[counts.more && 'the newest 2,000 that have ended', counts.more_waiting && 'the newest 1,000 that wait for an answer'].filter(Boolean).join(', and ')}.</p>`}
+        The counts cover ${[counts.more && 'the newest 2,000 that have ended', counts.more_waiting && '100,000 of those that wait on disk'].filter(Boolean).join(', and ')}.</p>`}
       ${rows.length > 0 && html`
         <${Table} class="calls" columns=${[box, 'Status', 'Actor', 'Method', [held ? 'Updates are paused while you use the list' : 'Detail', 'wide'],
           ['Created', 'right wide'], ['Duration', 'right'], ['', 'wide']]}>

@@ -62,6 +62,8 @@ function stepFacts(row, rows) {
     !row.caller && row.chain === row && html`${clock(row.sent)}, <${Origin} of=${step} />`,
     undone && html`takes back <a class="linked" href=${rowLink(undone)}>${undone.action?.name ?? `${undone.step.method} ${undone.step.type}/${undone.step.actor}`}</a>`,
     step.ended ? step.error && html`<span class="red">${cut(step.error, 200)}</span>` : !explained && (behindAnother(step, rows) ? step.why?.split(';')[0] : step.why),
+    ...(step.answers ?? []).map(a => html`answer to <b>${a.name}</b>${a.person && ` by ${a.person}`}${' '}
+      ${a.error ? html`<span class="red">${cut(a.error, 200)}</span>` : html`<span class="mono">${cut(resultOf(a), 120)}</span>`}`),
     step.undo && html`<${UndoOf} of=${step.undo} />`,
     step.omitted_actions && `${many(step.omitted_actions, 'further action is', 'further actions are')} not shown`,
   ]

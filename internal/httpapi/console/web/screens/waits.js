@@ -47,6 +47,7 @@ function Band({ holder: h, scale, at, past }) {
           ${h.id && html`<a href=${invocationLink(h.id)}>${h.method}</a> `}<${HolderStatus} of=${h} />
           ${when && html`<span class="second"> · ${when}</span>`}
         </p>
+        ${h.why && !h.paused && html`<p class="second">${h.why}</p>`}
         ${h.error && html`<p class="why" title=${h.error}>${h.error}</p>`}
         ${h.circle && html`<p>${h.circle.map(c => html`<a href=${invocationLink(c.id)}>${c.type}/${c.actor}</a> → `)}the first. Cancel one of them.</p>`}
         <p class="second held">${h.held ? html`<b>${number(h.held)}</b> held up, up to ${nanoseconds(h.longest_ns)}` : 'holds up no other call'}</p>
@@ -154,6 +155,7 @@ export function Waits() {
           ${shown.map(h => html`<${Band} key=${keyOf(h)} holder=${h} scale=${scale} at=${time(waits.at)} past=${at} />`)}`}
       ${rest > 0 && html`<p class="second">${many(rest, 'more actor holds', 'more actors hold')} up ${many(waits.waiting - sum(shown, h => h.held), 'call')}.
         ${waits.retrying > 0 && html` <a class="linked" href=${link('problems')}>Problems</a> groups the ${number(waits.retrying)} that keep failing.`}</p>`}
+      ${waits.backlog > 0 && html`<p class="second">${many(waits.backlog, 'more tell is', 'more tells are')} queued on disk.</p>`}
       ${waits.spells && html`<${Spells} spells=${waits.spells} />`}
     <//>`
 }
