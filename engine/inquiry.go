@@ -21,6 +21,7 @@ const (
 	SubjectStory     Subject = "story"     // History of Invocation, or of Query.Type and Query.ID, with all that it has caused
 	SubjectUndos     Subject = "undos"     // [][]Owed: for each of Invocations, the undos that its failure would send
 	SubjectReach     Subject = "reach"     // Reach of all Invocations
+	SubjectErasure   Subject = "erasure"   // Erasure of Query.Type and Actors[0]: see Erase. No other subject changes anything
 	SubjectSearch    Subject = "search"    // Matches of the text Query.Key; with All, also among the values of indexes
 	SubjectRetention Subject = "retention" // Retention
 	SubjectIndexes   Subject = "indexes"   // Indexes

@@ -48,7 +48,7 @@ func (c *commands) actorsCommand() *cobra.Command {
 		c.actorAct("pause", "Begin nothing on the actors until they are unpaused", "paused", (*client.Client).Pause),
 		c.actorAct("unpause", "Let paused actors continue", "unpaused", (*client.Client).Unpause),
 		c.actorAct("deactivate", "Drop the actors from memory; their state stays", "deactivated", (*client.Client).Deactivate),
-		c.purgeCommand(),
+		c.purgeCommand(), c.eraseCommand(),
 	)
 }
 

@@ -91,3 +91,11 @@ func biller() {
 		log.Fatal(err)
 	}
 }
+
+// Leak puts a text into all that an invocation records.
+func (v *Invoice) Leak(ctx context.Context, text string) (pawl.None, error) {
+	if _, err := pawl.Act(ctx, "look up", func(context.Context) (string, error) { return text, nil }); err != nil {
+		return pawl.None{}, err
+	}
+	return pawl.None{}, errors.New(text)
+}

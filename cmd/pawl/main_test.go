@@ -37,7 +37,7 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"ready": ready, "exits": exits, "sees": sees, "readnode": readnode, "port": port, "certificates": certificates,
-			"hosted": hosted, "settles": settles, "requests": requests, "keep": keep, "shows": shows,
+			"hosted": hosted, "settles": settles, "requests": requests, "keep": keep, "shows": shows, "random": random, "files": files,
 		},
 	})
 }

@@ -187,6 +187,9 @@ func (x *exporter) state(snap *pebble.Snapshot) {
 			x.err = readFailed(record.ErrBad)
 			break
 		}
+		if a == ledger && key.Cell == mapErased {
+			continue
+		}
 		if a != actor {
 			flush()
 			actor = a
@@ -209,7 +212,7 @@ func (x *exporter) changes(f *flow) {
 		if a.changes.wiped {
 			x.w.Purged(a.Actor())
 		}
-		x.w.Writes(engine.ID{}, a.Actor(), a.changes.writes())
+		x.w.Writes(engine.ID{}, a.Actor(), slices.DeleteFunc(a.changes.writes(), func(w engine.Write) bool { return a.Actor() == ledger && w.Cell == mapErased }))
 		x.next()
 	}
 }

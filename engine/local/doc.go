@@ -39,6 +39,7 @@
 //	view_*         the queries of operators; state_*, reads of an actor's state; index_*, actors by value
 //	checkpoint_*   saving the flow and the state into the store (store_*), and deleting old journal files
 //	events_*       the journal read as events; history_*, its excerpts after deletion; trace_*, traces
+//	erase*         erasing an actor from all views, later backups and the files
 //	backup_*       export and import
 //	standby_*      a journal with copies on other hosts; shared_*, one in another system
 //	internal/      record, the format of the journal; completed, the index of outcomes; keys and storefs,

@@ -54,6 +54,7 @@ type Engine struct {
 	lease   lease
 	st      *store
 	done    *completed.Index
+	erased  erased
 	earlier *earlier      // keeps two earlier states for copies of the directory
 	trace   *tracer       // nil: off
 	again   *slog.Logger  // for errors that may repeat

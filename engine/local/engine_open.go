@@ -293,6 +293,9 @@ func (e *Engine) run(ctx context.Context) error {
 	if err := e.commitWithin(ctx, at); err != nil {
 		return err
 	}
+	if err := e.loadErased(); err != nil {
+		return err
+	}
 	if e.lease.Tenure != nil {
 		e.holdDeliveries()
 		e.owned.Go(e.resumeDeliveries)
@@ -312,6 +315,7 @@ func (e *Engine) run(ctx context.Context) error {
 		e.owned.Go(e.watchState)
 	}
 	e.owned.Go(e.keepTime)
+	e.owned.Go(e.keepErasing)
 	e.owned.Go(e.keepSaving)
 	e.owned.Go(e.keepProving)
 	if !e.set.disk.Steady { // a simulation skips months

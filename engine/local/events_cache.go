@@ -85,7 +85,7 @@ func (r *reading) readTo(ctx context.Context, last engine.Position) error {
 		if !ok {
 			break
 		}
-		if err := r.read(b, engine.Position(i)); err != nil {
+		if err := r.read(r.told.e.erased.strip(b, engine.Position(i)), engine.Position(i)); err != nil {
 			return err
 		}
 	}

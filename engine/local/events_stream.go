@@ -159,7 +159,7 @@ func (t *tail) take(ctx context.Context, i queue.Index, b []byte, err error) err
 		t.read = u
 		return nil
 	}
-	if t.events, err = t.told.record(t.events, b, engine.Position(i)); err != nil {
+	if t.events, err = t.told.record(t.events, t.e.erased.strip(b, engine.Position(i)), engine.Position(i)); err != nil {
 		return unavailable(err)
 	}
 	t.read = engine.Position(i)

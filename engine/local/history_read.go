@@ -21,6 +21,12 @@ import (
 func (e *Engine) pastBlocks(ctx context.Context, scan chronicle.Scan) iter.Seq[[]chronicle.Record] {
 	return func(yield func([]chronicle.Record) bool) {
 		for records, err := range e.past.Blocks(ctx, scan) {
+			if len(records) > 0 && uint64(records[0].At) <= e.erased.last.Load() {
+				records = slices.Clone(records)
+				for i, r := range records {
+					records[i].Data = e.erased.strip(r.Data, engine.Position(r.At))
+				}
+			}
 			if ctx.Err() != nil || err == nil && !yield(records) {
 				return
 			}
@@ -37,7 +43,7 @@ func (e *Engine) readRecord(at engine.Position) ([]byte, error) {
 	i := queue.Index(at)
 	b, err := e.log.Read(i)
 	if at == 0 || !errors.Is(err, queue.ErrReleased) {
-		return b, err
+		return e.erased.strip(b, at), err
 	}
 	for records := range e.pastBlocks(e.lease.patience, chronicle.Scan{From: i, To: i}) {
 		if k, ok := sort.Find(len(records), func(k int) int { return cmp.Compare(i, records[k].At) }); ok {

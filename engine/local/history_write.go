@@ -102,7 +102,7 @@ func (e *Engine) addPast(c queue.CycleInfo) error {
 		if !ok || i > c.Last {
 			return e.past.Add(e.lease.patience, x.Writer)
 		}
-		if err := x.record(i, b); err != nil {
+		if err := x.record(i, e.erased.strip(b, engine.Position(i))); err != nil {
 			return fmt.Errorf("read record %v: %w", i, err)
 		}
 	}

@@ -89,7 +89,7 @@ func (e *Engine) eachRecord(ctx context.Context, from, to queue.Index, f func(qu
 		if err != nil {
 			return unavailable(err)
 		}
-		f(i, b)
+		f(i, e.erased.strip(b, engine.Position(i)))
 	}
 	return context.Cause(ctx)
 }

@@ -120,7 +120,7 @@ func (e *Engine) knownOne(id engine.ID) (in engine.Info, ok bool, err error) {
 // no longer kept.
 func (e *Engine) endedInfo(c completed.Entry) (*engine.Info, bool, error) {
 	f, err := e.readOutcome(c.ID, c.At)
-	if err != nil || f.at == 0 {
+	if err != nil || f.at == 0 || isErased(f.Outcome.Failure) {
 		return nil, false, err
 	}
 	if f.Flags&record.FlagKept != 0 {
@@ -166,7 +166,7 @@ func (e *Engine) isLast(c completed.Entry) (bool, error) {
 func (e *Engine) requestOf(id engine.ID, f *found) (*engine.Request, error) {
 	r, err := e.readRequest(id, cmp.Or(f.asked, f.at))
 	if r == nil && err == nil {
-		r = &engine.Request{Frame: engine.Frame{ID: id}, Step: max(1, f.Step)}
+		r = &engine.Request{Frame: engine.Frame{ID: id}, Step: max(1, f.Step), Keyed: f.Finger != 0}
 	}
 	return r, err
 }

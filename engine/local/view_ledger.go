@@ -1,6 +1,7 @@
 package local
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"iter"
@@ -112,13 +113,24 @@ func (e *Engine) eachWithStored(ctx context.Context, q *engine.Query, give func(
 	return cmp.Or(err, failed)
 }
 
+// storedRows yields the rows of all stored invocations. An error ends them.
+func (e *Engine) storedRows(yield func(engine.Cell, error) bool) {
+	for _, cell := range []string{mapStored, mapQueued} {
+		for c, err := range e.allBooked(cell, "") {
+			if !bytes.HasPrefix(c.Value, []byte(queuedMark)) && !yield(c, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
 // storedCalls returns the stored invocations, up to report.MostStored, if q may select such; and whether there are more.
 func (e *Engine) storedCalls(ctx context.Context, q *engine.Query) (calls []report.Call, more bool, err error) {
 	if !e.mayBeStored(q) {
 		return nil, false, nil
 	}
 	now, examined := e.set.Now(), 0
-	for c, err := range e.allBooked(mapStored, "") {
+	for c, err := range e.storedRows {
 		var p *pending
 		if err = cmp.Or(err, ctx.Err()); err == nil {
 			p, err = decodeStored(c.Value)

@@ -51,6 +51,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.owedBy(ctx, q.Invocations)
 	case engine.SubjectReach:
 		return e.reachOf(q.Invocations)
+	case engine.SubjectErasure:
+		return e.erase(ctx, q)
 	case engine.SubjectSearch:
 		return e.searchAll(ctx, q.Query.Key, q.All)
 	case engine.SubjectActor:

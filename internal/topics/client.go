@@ -214,3 +214,17 @@ func EachOfType(ctx context.Context, s engine.Session, typ string, do func(Subsc
 		}
 	}
 }
+
+// Erase is Purge followed by [engine.Erase], also for the actor that keeps its subscriptions.
+func (c Client) Erase(ctx context.Context, a engine.Actor) (engine.Erasure, error) {
+	if err := c.Purge(ctx, a); err != nil {
+		return engine.Erasure{}, err
+	}
+	op := c.c.Session().Operator()
+	done, err := engine.Erase(ctx, op, a)
+	if err != nil {
+		return done, err
+	}
+	_, err = engine.Erase(ctx, op, subscriberActor(a))
+	return done, err
+}

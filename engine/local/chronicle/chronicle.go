@@ -2,7 +2,7 @@
 // their old indexes, compressed and bounded by age and size. It does not interpret them.
 // This package is part of Pawl's machinery, and not meant for applications.
 //
-// Each cycle of the journal becomes a segment, which is written once and deleted as a whole:
+// Each cycle of the journal becomes a segment, which is written and deleted as a whole:
 //
 //	block ... block | table     each is one frame of Zstandard, with a checksum
 //	block: (distance to the index before, length, record) ...
@@ -75,7 +75,7 @@ func Open(fs vfs.FS, dir string, vault Vault, unfinished uint32) *Chronicle {
 	slices.Sort(names)
 	var list []Segment
 	for _, name := range names {
-		if s, ok := ParseName(name); ok && s.Cycle < unfinished {
+		if s, ok := ParseName(name); ok && s.Cycle < unfinished && (list == nil || list[len(list)-1].Cycle != s.Cycle) { // else Rewrite was interrupted
 			list = append(list, s)
 		} else if ok {
 			_ = fs.Remove(c.path(s)) // else the next opening tries again

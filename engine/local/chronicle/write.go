@@ -115,11 +115,14 @@ func (b *Block) Count(from, to time.Time) {
 
 // Append adds a copy of a record. Indexes must rise.
 func (w *Writer) Append(at queue.Index, record []byte) {
-	w.records = protowire.AppendBytes(protowire.AppendVarint(w.records, uint64(at-w.block.Last)), record)
-	w.block.First, w.block.Last = cmp.Or(w.block.First, at), at
-	if len(w.records) >= blockBytes {
+	if w.add(at, record); len(w.records) >= blockBytes {
 		w.endBlock()
 	}
+}
+
+func (w *Writer) add(at queue.Index, record []byte) {
+	w.records = protowire.AppendBytes(protowire.AppendVarint(w.records, uint64(at-w.block.Last)), record)
+	w.block.First, w.block.Last = cmp.Or(w.block.First, at), at
 }
 
 func (w *Writer) endBlock() {

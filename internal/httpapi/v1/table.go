@@ -70,6 +70,7 @@ func (h *Handler) table() []described {
 		{"GET", actor, h.getActor, "One actor that has state or requests, or is paused", "", nil, Actor{}, 0},
 		{"POST", "/v1/actors:purge", h.purgeMany, "Purge many, by ids or by how long they were idle, or say which", "", PurgeMany{}, Acted{}, 0},
 		{"DELETE", actor, h.purge, "Purge: cancel pending invocations, drop state, reminders and subscriptions", "", nil, nil, 204},
+		{"POST", actor + "/erase", h.erase, "Purge, and remove the actor's invocations from lists, history, later backups and the files", "", nil, engine.Erasure{}, 0},
 		{"POST", actor + "/cancel", h.cancelHolders, "Cancel softly the invocations that hold the actor or wait there for answers", "", Reason{}, Acted{}, 0},
 		{"POST", actor + "/pause", h.pause, "Begin nothing on the actor", "", nil, nil, 204},
 		{"POST", actor + "/unpause", h.unpause, "Let a paused actor go on", "", nil, nil, 204},

@@ -183,10 +183,10 @@ func TestAgentBehindNginx(t *testing.T) {
 	a.Page.Go(rig.Nginx(t, fmt.Sprint("http://127.0.0.1:", a.port)))
 	a.Shows("#budget", "tokens left")
 	a.Eval(`for (let i = 0; i < 3; i++) document.body.append(Object.assign(document.createElement('iframe'), { src: '/', hidden: true }))`, nil) // as further tabs
-	a.Eval(`window.opened = 0; window.EventSource = class extends EventSource { constructor(url) { super(url); document.title = 'opened ' + ++opened } }`, nil)
+	a.Eval(`window.opened = 0; window.EventSource = class extends EventSource { constructor(url) { super(url); opened++ } }`, nil)
 	a.server.KillGroup()
 	<-a.server.Silent()
-	a.Shows("title", "opened")
+	a.Wait(`opened > 0`)
 	a.start()
 	a.say("Where is my order 17?")
 	a.Shows("#approval", "refund")

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
@@ -45,4 +46,13 @@ func (c *Client) Drain(ctx context.Context, component string, grace time.Duratio
 	}
 	_, _, err = c.do(ctx, http.MethodPost, "/v1/components/"+v1.Segment(component)+"/drain", nil, nil, b)
 	return err
+}
+
+// Erase erases an actor.
+func (c *Client) Erase(ctx context.Context, a engine.Actor) (out engine.Erasure, err error) {
+	_, b, err := c.do(ctx, http.MethodPost, v1.ActorPath(a)+"/erase", nil, nil, nil)
+	if err != nil {
+		return out, err
+	}
+	return out, decode(b, &out)
 }
