@@ -234,6 +234,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "GET", "/v1/indexes", "/v1/indexes", ""},
 		{200, "GET", "/v1/history", "/v1/history", ""},
 		{200, "GET", actor, box, ""},
+		{200, "POST", actor + "/erase", "/v1/actors/Box/gone/erase", ""},
 		{204, "POST", actor + "/pause", box + "/pause", ""},
 		{204, "POST", actor + "/unpause", box + "/unpause", ""},
 		{204, "POST", actor + "/deactivate", box + "/deactivate", ""},

@@ -43,7 +43,7 @@ var arrows = map[string][]string{
 	"internal/overlay":         {"engine", "internal/ordered"},
 	"internal/sys/ports":       {},
 	"internal/testkit/spawn":   {"internal/sys/system"}, // it sees the program from outside, as processes
-	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system"},
+	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system", "internal/sys/ports"},
 	"conformance":              {"spec/check", "internal/testkit/rig"},
 	"internal/dispatch":        {"engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/testkit/mutant", "internal/dispatch/..."},
 	"internal/testkit/house":   {},

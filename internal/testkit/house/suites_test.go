@@ -12,7 +12,7 @@ import (
 )
 
 // beyondGo matches the calls by which a test starts a server, a browser or another language.
-var beyondGo = regexp.MustCompile(`\b(rig\.(Postgres|Kafka|Redis|Fleet|Node|NPM|PIP|Python|Java|Maven)|servers\.Start\w+|` +
+var beyondGo = regexp.MustCompile(`\b(rig\.(Postgres|Kafka|Redis|Fleet|Nginx|Node|NPM|PIP|Python|Java|Maven)|servers\.Start\w+|` +
 	`stage\.(Node|NPM|PIP|Python|Java\w*|Maven|TypeScript)|browser\.Open)\(`)
 
 // foreignTests are the folders with tests in other languages, which the tests of package sdk run.
