@@ -1,12 +1,12 @@
 package live
 
 import (
+	"container/list"
 	"context"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/semaphore"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -25,15 +25,77 @@ const (
 // roomPatience is how long a reader waits for room while no other reader returns any.
 const roomPatience = 5 * time.Second
 
-// budget is a number of bytes that claims share.
+// budget is a number of bytes that claims share. Those that wait get room in their order.
 type budget struct {
 	size     int
-	room     *semaphore.Weighted
 	returned atomic.Uint64 // counts the returns of room
+
+	mu      sync.Mutex
+	used    int64
+	waiting list.List // of *waiter
 }
 
-func newBudget(size int) *budget {
-	return &budget{size: size, room: semaphore.NewWeighted(int64(size))}
+type waiter struct {
+	bytes   int64
+	granted chan struct{}
+}
+
+func newBudget(size int) *budget { return &budget{size: size} }
+
+// try takes room if there is some now, and nobody waits.
+func (b *budget) try(bytes int64) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.waiting.Len() > 0 || b.used+bytes > int64(b.size) {
+		return false
+	}
+	b.used += bytes
+	return true
+}
+
+// await takes room, and reports false if ctx ends first.
+func (b *budget) await(ctx context.Context, bytes int64) bool {
+	w := &waiter{bytes, make(chan struct{})}
+	b.mu.Lock()
+	place := b.waiting.PushBack(w)
+	b.grant()
+	b.mu.Unlock()
+	select {
+	case <-w.granted:
+		return true
+	case <-ctx.Done():
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	select {
+	case <-w.granted:
+		return true
+	default:
+		b.waiting.Remove(place)
+		b.grant()
+		return false
+	}
+}
+
+func (b *budget) release(bytes int64) {
+	b.returned.Add(1)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.used -= bytes
+	b.grant()
+}
+
+// grant serves the first waiters, as far as there is room. mu is held.
+func (b *budget) grant() {
+	for first := b.waiting.Front(); first != nil; first = b.waiting.Front() {
+		w := first.Value.(*waiter)
+		if b.used+w.bytes > int64(b.size) {
+			return
+		}
+		b.used += w.bytes
+		b.waiting.Remove(first)
+		close(w.granted)
+	}
 }
 
 // claim is the part of a budget that one reader or feed holds. One goroutine at a time may grow it.
@@ -49,7 +111,7 @@ func (c *claim) cost(n int) int64 { return int64(min(max(n-freeBytes, 0), c.of.s
 func (c *claim) try(n int) bool {
 	c.shrink(0)
 	if cost := c.cost(n); cost > 0 {
-		if !c.of.room.TryAcquire(cost) {
+		if !c.of.try(cost) {
 			return false
 		}
 		c.held.Add(cost)
@@ -62,9 +124,9 @@ func (c *claim) take(ctx context.Context, n int) error {
 	for !c.try(n) {
 		returned := c.of.returned.Load()
 		wait, cancel := context.WithTimeout(ctx, roomPatience)
-		err := c.of.room.Acquire(wait, c.cost(n))
+		granted := c.of.await(wait, c.cost(n))
 		switch cancel(); {
-		case err == nil:
+		case granted:
 			c.held.Add(c.cost(n))
 			return nil
 		case ctx.Err() != nil:
@@ -80,7 +142,6 @@ func (c *claim) take(ctx context.Context, n int) error {
 // shrink returns what the claim holds beyond n bytes.
 func (c *claim) shrink(n int) {
 	if held, cost := c.held.Load(), c.cost(n); held > cost && c.held.CompareAndSwap(held, cost) {
-		c.of.returned.Add(1)
-		c.of.room.Release(held - cost)
+		c.of.release(held - cost)
 	}
 }
