@@ -163,7 +163,8 @@ func TestEmptyDirectoryBarsNothing(t *testing.T) {
 	prints(t, v1.ExitUsage, "records more than "+h.addrs[2], "hosts", "replace", "--data", h.data(1))
 	prints(t, v1.ExitUsage, "records more than "+h.addrs[2], "queue", "replication", "repair", "--always", filepath.Join(h.data(1), "journal"))
 	h.start(1)
-	comesToPrint(t, "7", "state", "get", "Stock/a", "out", "--engine", h.url())
+	h.keeper(1)
+	prints(t, v1.ExitDone, "7", "state", "get", "Stock/a", "out", "--engine", h.url())
 }
 
 // The third host is elected, and cannot get the promises of the others, whose disks are lost.

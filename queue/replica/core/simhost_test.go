@@ -203,6 +203,7 @@ func (h *simHost) do(e Effect) Event {
 		h.later(func() {
 			if e.Hard.Trust != Lost {
 				h.rank(0)
+				h.checkRecorded()
 			}
 			h.hard, h.haveHard, h.hardBoot = e.Hard, true, h.boot
 			h.step(HardWritten{e.Seq})

@@ -73,6 +73,22 @@ func (h *simHost) rank(source HostID) {
 	h.hangUp()
 }
 
+// checkRecorded sees that a new directory gets its vote only when the old one can be in no majority any more.
+func (h *simHost) checkRecorded() {
+	if h.other == nil || h.old || h.haveHard && h.hard.Trust != Lost || len(h.sim.truth) == 0 {
+		return
+	}
+	withOld := 1
+	for _, x := range h.sim.hosts {
+		if x != h && x.trusted() && x.roster.Disks[h.id-1] != h.roster.Own {
+			withOld++
+		}
+	}
+	if withOld >= h.cfg.promising() {
+		h.sim.fail("the new directory of host %d may vote, and the old one could still be among %d hosts that vote", h.id, withOld)
+	}
+}
+
 // remount starts a host on its real directory again, after it has run on an empty one that has no rank yet.
 // The host is then as good as before.
 func (s *sim) remount() {
