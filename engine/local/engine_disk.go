@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -31,6 +32,10 @@ type Disk struct {
 	// Steady says that the wall clock is never set, as in a simulation: the engine sleeps
 	// until the next thing is due, and does not look whether the time has jumped.
 	Steady bool
+
+	// SweepDelay holds back each sweep of offers, deadlines and delegates. A simulation shows with it
+	// that no rule depends on a quick sweep.
+	SweepDelay time.Duration
 }
 
 // alone is a journal on this host alone.

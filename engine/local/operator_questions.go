@@ -128,6 +128,12 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	q.sweeping, q.added = true, 0
 	from := q.due
 	e.owned.Go(func() {
+		if d := e.set.disk.SweepDelay; d > 0 {
+			select {
+			case <-e.quit:
+			case <-time.After(d):
+			}
+		}
 		next, err := from, e.doChores() // first, so that an offer which has come in time counts
 		if err == nil && from != 0 && from <= record.Nanos(now) {
 			next, err = e.sweep(from, now)

@@ -22,6 +22,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -39,7 +40,10 @@ type Disk struct {
 	journal *memfs.FS
 	files   *vfs.MemFS
 	full    atomic.Bool
-	draws   struct { // the source of ids
+
+	sweepDelay time.Duration // guarded by mu
+
+	draws struct { // the source of ids
 		sync.Mutex
 		rand *rand.Rand
 	}
@@ -88,12 +92,15 @@ const (
 
 // Open opens the engine whose data are on the disk. One can be open on a disk at a time;
 // the caller closes it, also after a crash. Only the durabilities Process and Disk are
-// those of an engine.
+// those of an engine. The settings are further parameters of its URL, such as "in_memory=1".
 //
 // If o.Trace is a *trace.Life it ends with the crash of the disk, and an engine
 // opened with one on a later disk records into the life that follows.
-func (d *Disk) Open(durability queue.Durability, o engine.Options) (engine.Engine, error) {
+func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...string) (engine.Engine, error) {
 	u := &url.URL{Scheme: "local", Path: "/data", RawQuery: fmt.Sprintf("durability=%v&cycle=%d&checkpoint=%d", durability, cycleBytes, checkpointBytes)}
+	for _, s := range settings {
+		u.RawQuery += "&" + s
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if life, ok := o.Trace.(*trace.Life); ok {
@@ -108,13 +115,20 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options) (engine.Engin
 	eng, err := local.OpenOn(local.Disk{
 		Journal: d.journal, Files: roomy{d.files},
 		Buffer: bufferBytes, Cache: cacheBytes, Ballast: ballastBytes,
-		Admit: d.admit, Steady: o.Now == nil,
+		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay,
 	}, u, o)
 	if err != nil {
 		return nil, err
 	}
 	d.mu.eng, d.mu.durability = eng.(mortal), durability
 	return eng, nil
+}
+
+// DelaySweeps sets local.Disk.SweepDelay for the engine that is opened next.
+func (d *Disk) DelaySweeps(by time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.sweepDelay = by
 }
 
 // SetFull makes the disk one that has no room for a further record, or gives it room again:

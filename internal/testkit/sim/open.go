@@ -23,13 +23,15 @@ type Options struct {
 	engine.Options // App is needed
 	// Durability is queue.Process (the default) or queue.Disk.
 	Durability queue.Durability
+	// Settings are further parameters of the engine's URL, such as "in_memory=1".
+	Settings []string
 }
 
 // Open opens the engine whose data are on the disk, and lets [Fail] end its components. The
 // caller closes it, also after a crash: a goroutine that still runs then would keep a
 // bubble from ending.
 func Open(d *Disk, o Options) (engine.Engine, error) {
-	eng, err := d.Open(o.Durability, o.Options)
+	eng, err := d.Open(o.Durability, o.Options, o.Settings...)
 	if err != nil {
 		return nil, err
 	}
@@ -58,3 +60,6 @@ func Fail(eng engine.Engine, s engine.Session) error {
 	}
 	return f.Fail(s)
 }
+
+// Archive returns the side of an engine of [Open] that makes and restores backups.
+func Archive(eng engine.Engine) engine.Archive { return eng.(*opened).Engine.(engine.Archive) }

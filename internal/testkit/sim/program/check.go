@@ -21,6 +21,9 @@ type checker struct {
 	where  map[string]engine.Actor
 	fired  map[string]int // firings, by cause and script
 	errs   []error
+
+	failures     map[engine.ID]*engine.Failure // of the invocations that have ended with one
+	failed, done map[string]bool               // the ids of those, and of the others
 }
 
 func (w *world) check() error {
@@ -42,6 +45,16 @@ func (w *world) check() error {
 	for key, s := range c.stamps {
 		c.step(key, s)
 	}
+	if w.p.Bank {
+		var err error
+		w.res.seen, err = c.visible()
+		if err = errors.Join(err, c.readOutcomes()); err != nil {
+			return err
+		}
+		c.checkBooks()
+		c.errs = append(c.errs, w.state())
+		c.errs = slices.DeleteFunc(c.errs, func(err error) bool { return err == nil })
+	}
 	slices.SortFunc(c.errs, func(x, y error) int { return strings.Compare(x.Error(), y.Error()) })
 	return errors.Join(c.errs...)
 }
@@ -56,7 +69,7 @@ func (w *world) nothingLeft() error {
 	if err != nil {
 		return err
 	}
-	if left := w.life.pending(); st.InFlow+st.Scheduled+st.Reminders > 0 || left != "" && w.p.Ordered {
+	if left := w.life.pending(); st.InFlow+st.Scheduled+st.Reminders > 0 || left != "" && w.p.Ordered && !w.p.Bank {
 		return fmt.Errorf("left: %d pending, %d scheduled, %d reminders: %s", st.InFlow, st.Scheduled, st.Reminders, left)
 	}
 	return nil
@@ -93,12 +106,27 @@ func (c *checker) read(a engine.Actor) error {
 			c.wrong("%v: step %s has no mark", a, s.Key)
 		}
 	}
+	if err := c.readJournal(a); err != nil {
+		return err
+	}
 	for _, m := range marks {
 		if s := c.stamps[m.Entry]; s == nil || c.where[m.Entry] != a {
 			c.wrong("%v: a mark of step %s, which is not in the log", a, m.Entry)
 		}
 	}
 	return nil
+}
+
+// readJournal checks that a step which counts has its entry in the journal of its actor, if it appends.
+func (c *checker) readJournal(a engine.Actor) error {
+	entries, err := c.life.checker.Scan(context.Background(), a, cellJournal, "", 1<<20)
+	for key, s := range c.stamps {
+		appends := slices.ContainsFunc(c.p.Scripts[s.Script].Acts, func(a Act) bool { return a.Verb == Append })
+		if c.where[key] == a && appends != slices.ContainsFunc(entries, func(x engine.Cell) bool { return x.Entry == key }) {
+			c.wrong("%v: step %s appends: %v, and its entry says otherwise", a, key, appends)
+		}
+	}
+	return err
 }
 
 // stamp takes a line of a log: no step is there twice.

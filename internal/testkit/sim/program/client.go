@@ -68,7 +68,7 @@ func (a *asking) ask() bool {
 
 // try sends the request, or attaches to it if it was sent before.
 func (a *asking) try(ctx context.Context, c *dispatch.Component) (*engine.Outcome, error) {
-	call := dispatch.Call{To: a.w.actorOf(a.Script), Method: "run", Payload: payload(a.Script, ""), Key: a.Key}
+	call := dispatch.Call{To: a.w.actorOf(a.Script), Method: "run", Payload: payload(a.Script, ""), Key: a.Key, Within: a.Within}
 	if a.id != "" {
 		id, err := engine.ParseID(a.id)
 		if err != nil {

@@ -36,6 +36,7 @@ type component struct {
 	session uint64      // its first
 	process *process    // nil without Keepers
 	gone    atomic.Bool // it has died or was declared failed
+	drains  atomic.Bool
 }
 
 // join has a component join for a slot. The caller makes room first.
@@ -64,7 +65,14 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	} else {
 		c.name = fmt.Sprintf("client%d-%d", slot-len(w.p.Components)+1, number)
 	}
-	rc, err := dispatch.New(dispatch.Config{Name: c.name, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number)})
+	cfg := dispatch.Config{Name: c.name, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number)}
+	if w.p.Rests {
+		cfg.Sleepers = -1
+	}
+	if w.p.Calm {
+		cfg.Jitter = func(time.Duration) time.Duration { return 0 }
+	}
+	rc, err := dispatch.New(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -81,14 +89,27 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 }
 
 func (c *component) host(t Type) *dispatch.Type {
-	return &dispatch.Type{
+	hosted := &dispatch.Type{
 		Name:              t.Name,
 		Methods:           map[string]*dispatch.Method{"run": {Name: "run"}},
 		New:               func(id string) dispatch.Instance { return newInstance(c, engine.Actor{Type: t.Name, ID: id}) },
 		IdleAfter:         5 * time.Second,
 		PassWhileRetrying: t.Pass,
 		ActionsOnly:       t.Early,
+		ParkOnPanic:       t.Parks,
 	}
+	if !c.life.w.p.Bank {
+		return hosted
+	}
+	script := &dispatch.Method{Name: "run", Backoff: &dispatch.Backoff{Attempts: 3, First: time.Second, Timeout: t.Timeout}}
+	if t.Limit {
+		script.Limit = &methodLimit
+	}
+	hosted.Any, hosted.Methods["run"] = script, script
+	for _, name := range cleanUpMethods {
+		hosted.Methods[name] = &dispatch.Method{Name: name}
+	}
+	return hosted
 }
 
 // jitter draws the backoffs of a component.

@@ -34,6 +34,15 @@
 // outcome is in the log. A program that does not end within a number of
 // steps and a span of virtual time is an error that says how far it got.
 //
+// # The books
+//
+// A program of [RandomBooks] also has actions, undos, policies, limits, questions, offers, delegates,
+// deferred methods, deadlines and cancels. Its actions charge a bank, which refuses, loses answers and
+// answers late by the seed. The bank knows which charges stand, and the run is checked against it by the
+// rules in docs/internals/books.md. [RunTwins] makes two runs of one such program, with and without restarts
+// at moments when every invocation waits: nobody may see a difference. A feature of Pawl is not done until it
+// is a verb of these programs.
+//
 // # Several processes
 //
 // A program of [RandomKeepers] runs on package keeper, with a log, a shelf and a network in
@@ -44,9 +53,7 @@
 package program
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -68,6 +75,21 @@ type Program struct {
 	Failures   []Failure // by step
 	Keepers    bool      // it runs on several processes: see RandomKeepers
 	LastCrash  bool      // the process dies once more when all has drained
+
+	Bank    bool     // the scripts use all features: see RandomBooks
+	Calm    bool     // the schedule takes no time, and has a fixed order: see RunTwins
+	Rests   bool     // an attempt rests whenever its action waits
+	Pages   bool     // tells and timers go to disk as soon as there are two
+	Moments []Moment // the troubles that happen at a time
+}
+
+// Moment is a trouble that happens at a time, once nothing runs.
+type Moment struct {
+	At time.Duration // from the beginning of the run
+	Trouble
+	Down time.Duration // the time for which a restart or a crash keeps the process down
+
+	do func() error // takes the place of the trouble
 }
 
 // Type is an actor type.
@@ -75,6 +97,10 @@ type Type struct {
 	Name  string
 	Pass  bool // a retry goes to the end of the flow
 	Early bool // it has the option ActionsOnly
+	Limit bool // its scripts are under methodLimit
+	Parks bool // it has the option ParkOnPanic
+
+	Timeout time.Duration // of an attempt; 0 for none
 }
 
 // Script is the code of one method call.
@@ -101,6 +127,22 @@ const (
 	Tell    Verb = "tell"     // held
 	TellNow Verb = "tell now" // whatever becomes of the attempt
 	Remind  Verb = "remind"   // a reminder of the actor of the script, recorded with the outcome
+
+	Charge   Verb = "charge"   // an action on the bank
+	Ask      Verb = "ask"      // a question for which the end All or Any waits
+	Await    Verb = "await"    // a question for which the method waits
+	Delegate Verb = "delegate" // for the end All or Any
+	Defer    Verb = "defer"    // a deferred method
+	Append   Verb = "append"   // an entry of a log, which is a map to the engine
+)
+
+// Reaction is what a script does with the error of an act, other than to go on or to fail.
+type Reaction string
+
+// The reactions.
+const (
+	SecondCard Reaction = "second card" // another action follows a refusal
+	Retry      Reaction = "retry"       // the method asks for another attempt
 )
 
 // Act is one act of a script. Script is the script that is called, told or reminded of.
@@ -108,7 +150,14 @@ type Act struct {
 	Verb   Verb
 	Script int
 	Pass   bool          // a failure of the callee is one of the caller
-	After  time.Duration // of a reminder
+	After  time.Duration // the delay of a reminder, tell or delegate; the first wait of an action
+
+	Catch   Reaction
+	Undo    bool          // the action, call or delegate has an undo
+	Limit   bool          // the action is under actionLimit
+	Tries   int           // bounds the tries of the action; 0 for no bound
+	Within  time.Duration // the deadline of the request, or the time after which the question expires
+	Offered bool          // an offer is made before the question is asked
 }
 
 // End is how a script ends.
@@ -121,13 +170,17 @@ const (
 	Panic   End = "panic"   //
 	Tail    End = "tail"    // to Next; in place if it is the same actor
 	Release End = "release" // to Next, giving the lock up although it is the same actor
+	All     End = "all"     // to Next, when all questions and delegates have answered
+	Any     End = "any"     // to Next, at the first answer
+	Stumble End = "stumble" // a panic the first time, as of a release that is then corrected; later a value
 )
 
 // Request is a request of a client.
 type Request struct {
 	Verb   Verb // Call, Go (and wait), Tell
 	Script int
-	Key    string // idempotency key
+	Key    string        // idempotency key
+	Within time.Duration // its deadline; 0 for none
 }
 
 // Trouble is a kind of failure.
@@ -151,10 +204,14 @@ type Failure struct {
 	Trouble
 	Notice int // steps until a death is noticed
 	Back   int // steps until the component is there again, the disk has room, the actor goes on
+
+	Down time.Duration // see Moment
 }
 
 // ofComponent reports whether a failure is one of the component whose turn it is.
-func (f Failure) ofComponent() bool { return f.Trouble == Death || f.Trouble == Suspicion }
+func (f Failure) ofComponent() bool {
+	return f.Trouble == Death || f.Trouble == Suspicion || f.Trouble == Drain
+}
 
 // fails reports whether a chain that begins with a script ends with a failure,
 // if nothing but the script itself makes it.
@@ -172,10 +229,12 @@ func (p *Program) stepFails(script int) bool {
 	if s.End == Fail || s.End == Panic {
 		return true
 	}
-	return slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Pass && p.fails(a.Script) })
+	return slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Pass && a.has() && p.fails(a.Script) })
 }
 
-func (s *Script) tails() bool { return s.End == Tail || s.End == Release }
+func (s *Script) tails() bool { return s.End == Tail || s.End == Release || s.joins() }
+
+func (s *Script) joins() bool { return s.End == All || s.End == Any }
 
 // loose reports whether a step's own writes may be recorded ahead of its
 // outcome: it is held at its end by a call that calls back to its actor.
@@ -208,89 +267,6 @@ func (p *Program) touches(script, actor int) bool {
 
 func (a Act) nests() bool { return a.Verb == Call || a.Verb == Once || a.Verb == Go }
 
-func (a Act) has() bool { return a.Verb != Write && a.Verb != Sync && a.Verb != Wait }
-
-// String gives the program as text for people.
-func (p *Program) String() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "durability %v, schedule %d\n", p.Durability, p.Seed)
-	for i, hosts := range p.Components {
-		fmt.Fprintf(&b, "component c%d hosts", i+1)
-		for _, t := range hosts {
-			fmt.Fprintf(&b, " %s", p.Types[t].text())
-		}
-		b.WriteString("\n")
-	}
-	for i, calls := range p.Clients {
-		fmt.Fprintf(&b, "client %d\n", i+1)
-		for _, c := range calls {
-			key := ""
-			if c.Key != "" {
-				key = " with key " + c.Key
-			}
-			fmt.Fprintf(&b, "  %s%s ", c.Verb, key)
-			p.write(&b, c.Script, "  ")
-		}
-	}
-	for _, f := range p.Failures {
-		fmt.Fprintf(&b, "at step %d: %s\n", f.Step, f)
-	}
-	if p.LastCrash {
-		b.WriteString("at the end: crash\n")
-	}
-	return b.String()
-}
-
-func (t Type) text() string {
-	if t.Early {
-		t.Name += " (begins early)"
-	}
-	if t.Pass {
-		return t.Name + " (passes while retrying)"
-	}
-	return t.Name
-}
-
-func (p *Program) write(b *strings.Builder, script int, indent string) {
-	s := &p.Scripts[script]
-	fmt.Fprintf(b, "%v [%d]\n", p.Actors[s.Actor], script)
-	if s.Again > 0 {
-		fmt.Fprintf(b, "%s  %d times again after %v, at the end\n", indent, s.Again, s.After)
-	}
-	for _, a := range s.Acts {
-		pass := ""
-		if a.Pass {
-			pass = " or fail"
-		}
-		if a.Verb == Remind {
-			pass = fmt.Sprintf(" in %v of", a.After)
-		}
-		fmt.Fprintf(b, "%s  %s%s", indent, a.Verb, pass)
-		if a.has() {
-			b.WriteString(" ")
-			p.write(b, a.Script, indent+"  ")
-		} else {
-			b.WriteString("\n")
-		}
-	}
-	fmt.Fprintf(b, "%s  %s", indent, s.End)
-	if s.tails() {
-		b.WriteString(" ")
-		p.write(b, s.Next, indent+"  ")
-	} else {
-		b.WriteString("\n")
-	}
-}
-
-// String describes the failure.
-func (f Failure) String() string {
-	switch f.Trouble {
-	case Death:
-		return fmt.Sprintf("death of the component whose turn it is, noticed %d steps later, back %d after that", f.Notice, f.Back)
-	case Suspicion:
-		return fmt.Sprintf("the component whose turn it is is declared failed and goes on as a zombie; another one in its place %d steps later", f.Back)
-	case Crash:
-		return "the process dies"
-	}
-	return string(f.Trouble)
+func (a Act) has() bool {
+	return a.nests() || a.Verb == Tell || a.Verb == TellNow || a.Verb == Remind || a.Verb == Delegate
 }

@@ -20,6 +20,8 @@ var (
 	seed     = flag.Uint64("seed", 0, "run the program of this seed only, and tell of it")
 	programs = flag.Int("programs", 300, "how many programs to run")
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
+	shrinks  = flag.Int("shrinks", 2000, "how many runs may be used to make a failing program smaller")
+	survey   = flag.Bool("survey", false, "go on after a failure, and give each one line")
 )
 
 // progressEvery is how many programs are run between two lines of progress.
@@ -65,8 +67,28 @@ func (c *tally) String() string {
 //
 //	go test ./internal/testkit/sim/program -run TestPrograms -seed 42 -v
 func TestPrograms(t *testing.T) {
+	runAll(t, *programs, program.Random, program.Record)
+}
+
+// TestBooks runs random programs that use every feature, against a bank. It takes the flags of TestPrograms.
+func TestBooks(t *testing.T) { runAll(t, *programs, program.RandomBooks, program.Record) }
+
+// TestTwins runs such programs with and without restarts, restores, rests and paging, and compares them.
+func TestTwins(t *testing.T) {
+	runAll(t, *programs/2, program.RandomTwin, program.RunTwins)
+}
+
+// runAll runs the programs of so many seeds, or that of the flag seed.
+func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) {
+	name := t.Name()
 	if *seed != 0 {
-		tell(t, *seed)
+		p := random(*seed)
+		r := run(t, p)
+		if r.Err != nil {
+			report(t, name, p, r, run)
+			return
+		}
+		t.Logf("seed %d is allowed: %d points in %d lives\n%v\n%s", *seed, r.Steps, r.Lives, p, strings.Join(r.Points, "\n"))
 		return
 	}
 	c := &tally{began: time.Now()} //nolint:forbidigo // see tally.String
@@ -75,11 +97,15 @@ func TestPrograms(t *testing.T) {
 		for w := range workers {
 			t.Run(fmt.Sprint(w), func(t *testing.T) {
 				t.Parallel()
-				for i := w; i < *programs && !c.stop(); i += workers {
-					s := *from + uint64(i)
-					r := program.Run(t, program.Random(s))
-					if c.add(r); r.Err != nil {
-						report(t, s, program.Random(s), r)
+				for i := w; i < n && (*survey || !c.stop()); i += workers {
+					p := random(*from + uint64(i))
+					r := run(t, p)
+					switch c.add(r); {
+					case r.Err == nil:
+					case *survey:
+						t.Errorf("seed %d: %s", p.Seed, strings.ReplaceAll(r.Err.Error(), "\n", " | "))
+					default:
+						report(t, name, p, r, run)
 					}
 				}
 			})
@@ -88,27 +114,19 @@ func TestPrograms(t *testing.T) {
 	fmt.Fprintln(os.Stderr, c)
 }
 
-// tell runs one program and shows it, with its schedule.
-func tell(t *testing.T, s uint64) {
-	p := program.Random(s)
-	r := program.Record(t, p)
-	if r.Err != nil {
-		report(t, s, p, r)
-		return
-	}
-	t.Logf("seed %d is allowed: %d points in %d lives\n%v\n%s", s, r.Steps, r.Lives, p, strings.Join(r.Points, "\n"))
-}
-
-// mostTries bounds the making smaller.
-const mostTries = 2000
+type runner func(*testing.T, *program.Program) *program.Result
 
 // report fails the test with a program made as small as possible.
-func report(t *testing.T, s uint64, p *program.Program, r *program.Result) {
+func report(t *testing.T, test string, p *program.Program, r *program.Result, run runner) {
 	t.Helper()
-	small := program.Shrink(p, mostTries, func(p *program.Program) bool { return program.Run(t, p).Err != nil })
-	again := program.Record(t, small)
-	t.Errorf("seed %d fails: %v\n\nMade smaller:\n\n%v\nIts run:\n\n%s\n\nWhat is wrong with it: %v\n\nAgain: go test ./internal/testkit/sim/program -run TestPrograms -seed %d -v",
-		s, r.Err, small, strings.Join(again.Points, "\n"), again.Err, s)
+	kind := r.Err.Error()[:min(6, len(r.Err.Error()))] // such as "rule 3"
+	small := program.Shrink(p, *shrinks, func(p *program.Program) bool {
+		err := run(t, p).Err
+		return err != nil && strings.HasPrefix(err.Error(), kind)
+	})
+	again := run(t, small)
+	t.Errorf("seed %d fails: %v\n\nMade smaller:\n\n%v\nIts run:\n\n%s\n\nWhat is wrong with it: %v\n\nAgain: go test ./internal/testkit/sim/program -run %s -seed %[1]d -v",
+		p.Seed, r.Err, small, strings.Join(again.Points, "\n"), again.Err, test)
 }
 
 // TestRepeats: a seed gives the same run every time: the same points and, to the

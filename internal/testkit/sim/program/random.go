@@ -47,7 +47,7 @@ func (g *generator) world() {
 		p.Types = append(p.Types, Type{Name: string(rune('A' + i)), Pass: g.chance(15)})
 	}
 	for i := range 3 + g.IntN(3) {
-		p.Actors = append(p.Actors, engine.Actor{Type: p.Types[i%len(p.Types)].Name, ID: fmt.Sprint(i)})
+		p.Actors = append(p.Actors, actorOfType(p.Types[i%len(p.Types)], i))
 	}
 	p.Components = make([][]int, 1+g.IntN(3))
 	for t := range p.Types {
@@ -225,4 +225,8 @@ func (g *generator) failures() {
 		p.Failures = append(p.Failures, f)
 	}
 	slices.SortFunc(p.Failures, func(x, y Failure) int { return cmp.Compare(x.Step, y.Step) })
+}
+
+func actorOfType(t Type, number int) engine.Actor {
+	return engine.Actor{Type: t.Name, ID: fmt.Sprint(number)}
 }

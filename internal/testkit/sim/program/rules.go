@@ -23,8 +23,11 @@ func (r *run) text() string {
 func (w *world) begins(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !r.counts() {
+	if r.invocation = w.meet(r.try, r.stamp.Script); !r.counts() {
 		return
+	}
+	if w.p.Bank {
+		w.attemptBegins(r)
 	}
 	for o := range w.running {
 		switch {
@@ -95,6 +98,10 @@ func (w *world) someCanceled() bool {
 // expectFailure checks that a failure is one that the script makes.
 func (w *world) expectFailure(script int, f *engine.Failure, who string) {
 	switch {
+	case w.p.Bank: // the books check these
+		if id, err := engine.ParseID(f.Invocation); err == nil && f.Is(engine.ErrParked) {
+			w.outcomeSeen(id, f)
+		}
 	case f.Code == "" && (w.p.fails(script) || !w.p.Ordered || w.someCanceled()):
 	case f.Code == string(engine.ErrCanceled) && w.someCanceled():
 	case (f.Code == string(engine.ErrDeadlock) || f.Code == string(engine.ErrParked)) && !w.p.Ordered:

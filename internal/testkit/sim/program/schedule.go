@@ -1,9 +1,11 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing/synctest"
 	"time"
 
@@ -33,7 +35,6 @@ func (w *world) note(format string, args ...any) {
 
 // schedule lets one goroutine after the other go on, until all has drained.
 func (w *world) schedule() error {
-	began := time.Now()
 	for {
 		synctest.Wait()
 		if err := w.state(); err != nil {
@@ -48,16 +49,21 @@ func (w *world) schedule() error {
 		case did:
 			continue
 		case idle:
-			if done, err := w.drained(); done || err != nil {
+			if done, err := w.drained(); done && !slices.ContainsFunc(w.moments, func(m Moment) bool { return m.do != nil }) || err != nil {
 				return err
 			}
-			if err := w.sleep(began); err != nil {
+			if err := w.sleep(); err != nil {
 				return err
 			}
 			continue
 		}
 		if w.res.Steps++; w.res.Steps > mostSteps {
 			return fmt.Errorf("no end after %d steps; next %v", mostSteps, held[0].Point)
+		}
+		if w.p.Calm {
+			w.note("%v", w.first(held).Point)
+			w.life.gates.Open(w.first(held), nil)
+			continue
 		}
 		if w.pick.IntN(50) == 0 {
 			time.Sleep(time.Duration(w.pick.Int64N(int64(2 * time.Second)))) // those that are held take long
@@ -67,6 +73,13 @@ func (w *world) schedule() error {
 			return err
 		}
 	}
+}
+
+// first returns the goroutine that goes on in a calm program: that of the first actor.
+func (w *world) first(held []*sim.Held) *sim.Held {
+	return slices.MinFunc(held, func(x, y *sim.Held) int {
+		return cmp.Or(slices.Index(w.p.Actors, x.Actor)-slices.Index(w.p.Actors, y.Actor), cmp.Compare(x.Client, y.Client))
+	})
 }
 
 // step opens one gate, or lets the failure happen that is due there.
@@ -86,16 +99,46 @@ func (w *world) step(h *sim.Held) error {
 	return nil
 }
 
-// sleep lets time pass until a goroutine comes to a gate.
-func (w *world) sleep(began time.Time) error {
-	limit := time.NewTimer(mostTime - time.Since(began))
+// sleep lets time pass until a goroutine comes to a gate, or the next moment is there.
+func (w *world) sleep() error {
+	until := mostTime
+	if len(w.moments) > 0 {
+		until = w.moments[0].At
+	}
+	if w.p.Bank { // the engine ends some invocations by itself
+		until = min(until, time.Since(w.began)+longWait)
+	}
+	limit := time.NewTimer(until - time.Since(w.began))
 	defer limit.Stop()
 	select {
 	case <-w.life.gates.Arrived():
-		return nil
 	case <-limit.C:
+	}
+	if time.Since(w.began) >= mostTime {
 		return fmt.Errorf("no end after %v of virtual time: %s", mostTime, w.life.pending())
 	}
+	return nil
+}
+
+// schedules adds moments to those that are to come.
+func (w *world) schedules(moments ...Moment) {
+	w.moments = append(w.moments, moments...)
+	slices.SortStableFunc(w.moments, func(x, y Moment) int { return cmp.Compare(x.At, y.At) })
+}
+
+// moment lets the trouble of the next moment happen.
+func (w *world) moment() error {
+	m := w.moments[0]
+	if w.moments = w.moments[1:]; m.do != nil {
+		return m.do()
+	}
+	w.note("after %v: %s", m.At, m.Trouble)
+	if w.p.Calm { // a record is flushed within a moment, and this one is long
+		if err := w.life.checker.Wait(context.Background(), w.life.checker.Last()); err != nil {
+			return err
+		}
+	}
+	return w.trouble(Failure{Trouble: m.Trouble, Down: m.Down}, nil, nil)
 }
 
 // settle does the due work: all of it if the program is idle.
@@ -106,6 +149,9 @@ func (w *world) settle(idle bool) (did bool, err error) {
 			w.note("%s", d.what)
 			return true, d.do()
 		}
+	}
+	if len(w.moments) > 0 && w.moments[0].At <= time.Since(w.began) && (idle || w.moments[0].At == 0) {
+		return true, w.moment()
 	}
 	return false, nil
 }
@@ -119,15 +165,32 @@ func (w *world) drained() (bool, error) {
 		return false, nil
 	}
 	st, err := w.life.checker.Operator().Stats(context.Background())
-	return st.InFlow+st.Scheduled+st.Reminders == 0, err
+	if st.InFlow+st.Scheduled+st.Reminders > 0 || err != nil || !w.p.Bank {
+		return st.InFlow+st.Scheduled+st.Reminders == 0, err
+	}
+	open, err := w.open()
+	if slices.ContainsFunc(open, func(in engine.Info) bool { return in.Status != engine.StatusParked }) || err != nil {
+		return false, err
+	}
+	time.Sleep(3 * sweepDelay)
+	synctest.Wait()
+	after, err := w.life.checker.Operator().Stats(context.Background())
+	return after.Last == st.Last, err
 }
 
 // trouble lets a failure happen where a goroutine is held.
 func (w *world) trouble(f Failure, c *component, h *sim.Held) error {
 	w.res.Failures++
+	w.mu.Lock()
+	w.cutOff = w.cutOff || !w.p.Calm && slices.Contains([]Trouble{Crash, Death, Suspicion, Restore}, f.Trouble)
+	w.mu.Unlock()
 	switch f.Trouble {
 	case Crash:
-		return w.crash(h.Point.String())
+		where := "while all wait"
+		if h != nil {
+			where = h.Point.String()
+		}
+		return w.reopen(where, f.Down, w.disk.Crash)
 	case Death:
 		w.note("%s dies %v", c.name, h.Point)
 		w.isGone(c)
@@ -148,6 +211,8 @@ func (w *world) trouble(f Failure, c *component, h *sim.Held) error {
 		return w.operate(f)
 	case Purge:
 		return w.purge()
+	default:
+		return w.intervene(f, c)
 	}
 	return nil
 }
@@ -196,22 +261,15 @@ func (w *world) operate(f Failure) error {
 		w.later(f.Back, fmt.Sprintf("%v goes on", a), w.unpause)
 		return op.Pause(ctx, a)
 	}
-	var ids []engine.ID
-	for i, err := range op.Invocations(ctx, engine.Query{}) {
-		if err != nil {
-			return err
-		}
-		if i.Ended.IsZero() {
-			ids = append(ids, i.Request.ID)
-		}
+	open, err := w.open()
+	open = slices.DeleteFunc(open, func(in engine.Info) bool { return !in.Ended.IsZero() || w.p.Bank && cleansUp(in.Request.Method) })
+	if len(open) == 0 || err != nil {
+		return err
 	}
-	if len(ids) == 0 {
-		return nil
-	}
-	id, force := ids[w.pick.IntN(len(ids))], f.Trouble == Force
+	id, force := open[w.choose.IntN(len(open))].Request.ID, f.Trouble == Force
 	w.note("an operator cancels %v, by force: %v", id, force)
 	w.mu.Lock()
-	w.canceled = true
+	w.canceled, w.invocation(id).forced = true, true
 	w.mu.Unlock()
 	go func() {
 		switch err := op.Cancel(ctx, id, "", force); { // it waits for the code of the invocation

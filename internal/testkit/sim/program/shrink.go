@@ -72,6 +72,11 @@ func (s *shrinker) failures() (did bool) {
 	if s.p.LastCrash && s.try(func(p *Program) { p.LastCrash = false }) {
 		did = true
 	}
+	for i := len(s.p.Moments) - 1; i >= 0; i-- {
+		did = s.try(func(p *Program) { p.Moments = slices.Delete(p.Moments, i, i+1) }) || did
+	}
+	did = s.p.Rests && s.try(func(p *Program) { p.Rests = false }) || did
+	did = s.p.Pages && s.try(func(p *Program) { p.Pages = false }) || did
 	for i := len(s.p.Failures) - 1; i >= 0; i-- {
 		if s.try(func(p *Program) { p.Failures = slices.Delete(p.Failures, i, i+1) }) {
 			did = true
@@ -109,7 +114,7 @@ func (s *shrinker) scripts() (did bool) {
 
 func (s *shrinker) world() (did bool) {
 	for i := range s.p.Types {
-		if t := s.p.Types[i]; t.Pass && s.try(func(p *Program) { p.Types[i].Pass = false }) {
+		if plain := (Type{Name: s.p.Types[i].Name}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
 			did = true
 		}
 	}
@@ -156,7 +161,7 @@ func (p *Program) clone() *Program {
 	c := *p
 	c.Types = slices.Clone(p.Types)
 	c.Actors = slices.Clone(p.Actors)
-	c.Failures = slices.Clone(p.Failures)
+	c.Failures, c.Moments = slices.Clone(p.Failures), slices.Clone(p.Moments)
 	c.Components, c.Clients, c.Scripts = nil, nil, slices.Clone(p.Scripts)
 	for _, hosts := range p.Components {
 		c.Components = append(c.Components, slices.Clone(hosts))

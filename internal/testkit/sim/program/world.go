@@ -9,9 +9,11 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 	"github.com/pawl-go/pawl/spec/check"
 )
@@ -26,6 +28,9 @@ type Result struct {
 	// steps, and the failures between them, if they were asked for (Record).
 	Points []string
 	Trace  []trace.Event // of all lives
+
+	restored bool     // a life has begun with a backup, which ends the trace
+	seen     []string // see checker.visible
 }
 
 // world is a program being run.
@@ -33,14 +38,18 @@ type world struct {
 	p      *Program
 	disk   *sim.Disk
 	life   *life
-	pick   *rand.Rand
+	pick   *rand.Rand // draws the schedule
+	choose *rand.Rand // draws the targets of troubles
+	began  time.Time
 	record bool
 	trace  *trace.Memory
 	traced *trace.Life
 	res    *Result
 
-	failures []Failure // still to come
-	due      []due     // the pending consequences of failures
+	failures []Failure          // still to come
+	due      []due              // the pending consequences of failures
+	moments  []Moment           // still to come, the next one first
+	resumed  map[engine.ID]bool // by an operator
 	names    int
 	paused   []engine.Actor // by an operator
 
@@ -58,6 +67,18 @@ type world struct {
 	filled   bool                      // it was, at any time
 	canceled bool                      // an operator has cancelled something
 	purged   map[engine.Actor][]string // by an operator: the steps and firings that were not to come any more
+
+	// The rest is for programs with a bank.
+	bank        bank
+	cutOff      bool                             // a failure may have cut off running attempts
+	invocations map[string]*invocation           // by id
+	runs        map[int]int                      // counts the invocations of each script that have names of their own
+	happened    map[string]int                   // see run.happens
+	lastTry     map[string]time.Time             // of each key
+	offered     map[string]bool                  // by invocation and question: its offer is committed
+	reported    map[string]bool                  // the keys and delegates that Pawl has reported to operators
+	deferring   map[engine.Actor]*invocation     // the invocation whose deferred method is next on the actor
+	cleaning    map[*dispatch.Attempt]*component // the running attempts that clean up
 }
 
 // answer is how a request of a client ended.
@@ -77,6 +98,9 @@ func Record(t *testing.T, p *Program) *Result { return runProgram(t, p, true) }
 func runProgram(t *testing.T, p *Program, record bool) *Result {
 	res := &Result{}
 	inBubble(t, p, record, res)
+	if res.restored {
+		return res
+	}
 	if _, err := check.Slice(res.Trace, check.Options{Settled: res.Err == nil}); err != nil {
 		res.Err = errors.Join(res.Err, err)
 	}
@@ -94,6 +118,10 @@ func inBubble(t *testing.T, p *Program, record bool, res *Result) {
 			p: p, disk: sim.NewDisk(p.Seed), pick: rand.New(rand.NewPCG(p.Seed, 1)), record: record, res: res,
 			failures: p.Failures, changed: make(chan struct{}),
 			answers: map[string]answer{}, purged: map[engine.Actor][]string{}, trace: &trace.Memory{},
+			choose: rand.New(rand.NewPCG(p.Seed, 2)), began: time.Now(), resumed: map[engine.ID]bool{}, canceled: p.Bank, cutOff: p.Keepers,
+			bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
+			invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
+			offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
 		}
 		w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}
 		w.traced = w.trace.Life()
@@ -113,13 +141,20 @@ func (w *world) run() error {
 	if err := w.begin(); err != nil {
 		return err
 	}
+	w.schedules(w.p.Moments...)
 	w.clients = len(w.p.Clients)
 	for i := range w.p.Clients {
 		go w.client(i)
 	}
 	err := w.schedule()
+	for resumed := -1; err == nil && w.p.Bank && resumed < len(w.resumed); { // until nothing more is parked
+		resumed = len(w.resumed)
+		if err = w.resume(-1); err == nil {
+			err = w.schedule()
+		}
+	}
 	if err == nil && w.p.LastCrash {
-		if err = w.crash("all has drained"); err == nil {
+		if err = w.reopen("all has drained", 0, w.disk.Crash); err == nil {
 			err = w.schedule()
 		}
 	}
@@ -161,12 +196,15 @@ func (w *world) state() error {
 	return w.wrong
 }
 
-// crash lets the process die and begins the next life.
-func (w *world) crash(where string) error {
+// reopen lets the process die, and begins the next life after some time. Die ends the disk, and returns the next one.
+func (w *world) reopen(where string, down time.Duration, die func() *sim.Disk) error {
 	w.note("the process dies: %s", where)
 	w.due = nil
 	old := w.life
-	w.disk = w.disk.Crash()
+	next := die()
+	w.mu.Lock()
+	w.disk, w.full = next, false
+	w.mu.Unlock()
 	for _, c := range old.comps {
 		w.isGone(c)
 	}
@@ -175,6 +213,9 @@ func (w *world) crash(where string) error {
 	}
 	for _, a := range w.paused {
 		w.later(0, fmt.Sprintf("%v goes on", a), w.unpause)
+	}
+	if down > 0 {
+		time.Sleep(down)
 	}
 	return w.begin()
 }
@@ -187,10 +228,20 @@ func (w *world) begin() error {
 	l := &life{w: w, gates: &sim.Gates{}}
 	l.at = l.gates.At
 	w.res.Lives++
-	eng, err := sim.Open(w.disk, sim.Options{
-		Options:    engine.Options{App: "program", Logger: quiet, MissingTimeout: mostTime, Trace: w.traced},
-		Durability: w.p.Durability,
-	})
+	o := sim.Options{Options: engine.Options{App: "program", Logger: quiet, MissingTimeout: mostTime}, Durability: w.p.Durability}
+	if w.traced != nil {
+		o.Trace = w.traced
+	}
+	if w.p.Bank {
+		o.Settings = []string{"retain=" + mostTime.String()}
+	}
+	if w.p.Pages {
+		o.Settings = append(o.Settings, "in_memory=1")
+	}
+	if w.p.Bank && !w.p.Calm {
+		w.disk.DelaySweeps(sweepDelay)
+	}
+	eng, err := sim.Open(w.disk, o)
 	if err != nil {
 		return fmt.Errorf("open in life %d: %w", w.res.Lives, err)
 	}
@@ -210,3 +261,6 @@ func (w *world) begin() error {
 }
 
 func (w *world) actorOf(script int) engine.Actor { return w.p.Actors[w.p.Scripts[script].Actor] }
+
+// sweepDelay is the time by which the engine's work in the background lags behind, as on a busy machine.
+const sweepDelay = 3100 * time.Millisecond

@@ -1,0 +1,137 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"hash/fnv"
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// bank is the world outside of Pawl. It honours idempotency keys, and knows which charges stand.
+// The seed decides how it treats each request. world.mu guards it.
+type bank struct {
+	seed     uint64
+	charges  map[string]*charge // by key
+	requests map[string]int     // counts the requests for each name
+	busy     int                // counts the requests that have no answer yet
+}
+
+// charge is what the bank knows of one key.
+type charge struct {
+	key      string
+	name     string        // of the action; empty if the bank has seen only a refund
+	by       []*invocation // have sent the key
+	undo     bool          // the action has an undo
+	paid     bool
+	refunded bool // the key is cancelled, also for later requests
+}
+
+func (c *charge) stands() bool { return c.paid && !c.refunded }
+
+// treatment is how the bank treats one request.
+type treatment int
+
+const (
+	pays        treatment = iota
+	refuses               // this request has no effect; the bank does not remember that
+	losesAnswer           // it pays, and the answer is lost
+	isDown                // it does nothing, and there is no answer
+	answersLate           // it pays, and answers after lateBy
+)
+
+const (
+	lateBy = 5 * time.Second
+	// mostRequests is the number of requests for one name after which the bank always answers.
+	mostRequests = 5
+)
+
+var (
+	errRefused  = errors.New("the bank refuses")
+	errNoAnswer = errors.New("the bank does not answer")
+)
+
+func (b *bank) of(key string) *charge {
+	if b.charges[key] == nil {
+		b.charges[key] = &charge{key: key}
+	}
+	return b.charges[key]
+}
+
+// treat draws the treatment of the next request for a name. It depends on nothing but the name and
+// the number of its earlier requests, so that twins meet the same bank.
+func (b *bank) treat(name string) treatment {
+	b.requests[name]++
+	if b.requests[name] > mostRequests {
+		return pays
+	}
+	h := fnv.New64a()
+	h.Write([]byte(name))
+	choices := []treatment{pays, pays, pays, refuses, refuses, refuses, losesAnswer, losesAnswer, isDown, answersLate}
+	return choices[rand.New(rand.NewPCG(b.seed+uint64(b.requests[name]), h.Sum64())).IntN(len(choices))]
+}
+
+// charge sends one request to the bank. It returns nil, errRefused or errNoAnswer.
+func (w *world) charge(ctx context.Context, by *invocation, name, key string, undo bool) error {
+	w.mu.Lock()
+	c, t := w.bank.of(key), w.bank.treat(name)
+	if c.name != "" && c.name != name {
+		w.failLocked("the key %s is sent for %s and for %s", key, c.name, name)
+	}
+	c.name, c.undo = name, undo
+	if !slices.Contains(c.by, by) {
+		c.by = append(c.by, by)
+	}
+	if c.refunded {
+		t = refuses
+	}
+	c.paid = c.paid || t != refuses && t != isDown
+	w.note("the bank gets %s with the key %s: %s", name, key, [...]string{"pays", "refuses", "loses its answer", "is down", "answers late"}[t])
+	w.mu.Unlock()
+	switch t {
+	case refuses:
+		return errRefused
+	case losesAnswer, isDown:
+		return errNoAnswer
+	case answersLate:
+		return w.linger(ctx, lateBy)
+	}
+	return nil
+}
+
+// linger waits as a slow request does. It returns errNoAnswer if ctx ends first.
+func (w *world) linger(ctx context.Context, d time.Duration) error {
+	w.mu.Lock()
+	w.bank.busy++
+	w.mu.Unlock()
+	defer func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.bank.busy--
+	}()
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return errNoAnswer
+	}
+}
+
+// refund cancels the key of an action, or all keys that a call or a delegate with that id has sent.
+func (w *world) refund(of string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.note("the bank cancels %s", of)
+	whole := w.invocations[of]
+	if whole == nil {
+		w.bank.of(of).refunded = true
+		return
+	}
+	whole.undone = true
+	for _, c := range w.bank.charges {
+		if slices.ContainsFunc(c.by, func(v *invocation) bool { return v.calledBy(whole) }) {
+			c.refunded = true
+		}
+	}
+}

@@ -1,0 +1,295 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// This file checks the first four rules of the books (docs/internals/books.md) against the bank.
+// Each violation begins with the number of its rule. twins.go checks the fifth.
+
+// attemptBegins checks that a cancel has not ended the invocation. mu is held.
+func (w *world) attemptBegins(r *run) {
+	v := r.invocation
+	waited := !v.began && r.try.Step() == 1 || v.retries
+	switch {
+	case !waited || w.cutOff:
+	case v.dropped:
+		w.failLocked("rule 4: %s begins, although it was cancelled while it waited to begin", r.text())
+	case !v.deadline.IsZero() && time.Since(v.deadline) > 0 && !v.parked:
+		w.failLocked("rule 4: %s begins, although its deadline has passed while it waited to begin", r.text())
+	}
+	if owner := w.deferring[r.inst.id]; owner != nil && !w.cutOff && !v.within(owner) && !owner.parked {
+		w.failLocked("rule 4: %s begins before the deferred method of %s", r.text(), owner.name)
+	}
+	v.began, v.retries = true, false
+}
+
+// attemptFails notes an attempt that asks for another one, and checks that a policy counts nothing else.
+func (w *world) attemptFails(r *run, repeated bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !r.counts() {
+		return
+	}
+	v, policy := r.invocation, r.try.Backoff()
+	v.failures[r.stamp.Script]++
+	if n := v.failures[r.stamp.Script]; !repeated && policy.Timeout == 0 && n < policy.Attempts {
+		w.failLocked("rule 5: %s is given up after %d failures, and its policy allows %d", r.text(), n, policy.Attempts)
+	}
+	v.retries = repeated
+}
+
+// deferred notes that nothing else may begin on the actor of r before its deferred method.
+func (w *world) deferred(r *run) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	passes := slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Name == r.inst.id.Type && (t.Pass || t.Parks) })
+	if r.counts() && !r.try.Request().Nested() && !r.script.tails() && !passes {
+		w.deferring[r.inst.id] = r.invocation
+	}
+}
+
+// cleanUpBegins notes an attempt of a method that cleans up, until end is called.
+func (w *world) cleanUpBegins(i *instance, try *dispatch.Attempt) (end func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.meet(try, -1)
+	if try.Method() == methodEnded {
+		delete(w.deferring, i.id)
+	}
+	w.cleaning[try] = i.c
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		delete(w.cleaning, try)
+	}
+}
+
+// tryBegins checks that a try of an action may begin now.
+func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !r.counts() {
+		return
+	}
+	if why := r.invocation.stopped(); why != "" && !w.p.Keepers {
+		w.failLocked("rule 4: %s begins the action %s, although %s", r.text(), action.Name(), why)
+	}
+	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && !w.cutOff && time.Since(last) < a.After*9/10 {
+		w.failLocked("rule 5: %s tries the action %s again after %v, and its policy says %v", r.text(), action.Name(), time.Since(last), a.After)
+	}
+	w.lastTry[action.Key()] = time.Now()
+}
+
+// tryEnded notes the answer that a try has got.
+func (w *world) tryEnded(r *run, key string, answer error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	v := r.invocation
+	switch {
+	case errors.Is(answer, errNoAnswer):
+		if v.doubted = true; r.counts() {
+			v.open = append(v.open, key)
+		}
+	case !r.counts(): // the answer is not recorded
+		v.doubted = true
+	case answer == nil:
+		for _, x := range w.invocations {
+			x.open = slices.DeleteFunc(x.open, func(k string) bool { return k == key })
+		}
+	}
+}
+
+// actionEnded checks the error of an action, if it has one.
+func (w *world) actionEnded(r *run, name string, f *engine.Failure) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if f == nil || !r.counts() || !f.InDoubt() || w.mayDoubt(r.invocation) {
+		return
+	}
+	for _, c := range w.bank.charges {
+		if c.name == r.invocation.name+":"+name && c.paid { // in an earlier repetition of the call
+			return
+		}
+	}
+	w.failLocked("rule 3: the action %s of %s is in doubt, although all its tries have had answers", name, r.text())
+}
+
+// mayDoubt reports whether an action of v, or below it, may have been left without an answer. mu is held.
+func (w *world) mayDoubt(v *invocation) bool {
+	if w.cutOff {
+		return true
+	}
+	for _, x := range w.invocations {
+		if (x.within(v) || v.under(x.name)) && (x.doubted || x.forced) || x.forced && v.within(x) {
+			return true
+		}
+	}
+	for _, c := range w.bank.charges {
+		if c.paid && len(c.by) > 1 && (v.under(c.name) || c.by[0].within(v)) { // a repetition may have been refused
+			return true
+		}
+	}
+	return false
+}
+
+// checkDoubt checks the failure with which an invocation has ended. mu is held.
+func (w *world) checkDoubt(id engine.ID, f *engine.Failure) {
+	v := w.invocation(id)
+	if f.InDoubt() {
+		if !w.mayDoubt(v) {
+			w.failLocked("rule 3: %s (%s) ends in doubt, although all its actions have had answers: %s", v.id, v.name, f.Text())
+		}
+		return
+	}
+	for _, x := range w.invocations {
+		for _, key := range x.open {
+			if c := w.bank.of(key); x.calledBy(v) && (x == v || !c.undo && !c.refunded) && !x.parked && !w.p.Keepers {
+				w.failLocked("rule 3: %s (%s) ends without doubt, although %s has had no answer: %s", v.id, v.name, c.name, f.Text())
+			}
+		}
+	}
+}
+
+// outcomeSeen checks an outcome that a caller has got.
+func (w *world) outcomeSeen(id engine.ID, f *engine.Failure) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if f.Is(engine.ErrParked) {
+		w.invocation(id).parked = true
+	}
+	w.checkDoubt(id, f)
+}
+
+// answerSeen checks the answer of a question or a delegate.
+func (w *world) answerSeen(r *run, a engine.Answered) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if f := a.Failure; f != nil && f.Is(engine.ErrExpired) && w.offered[r.invocation.id+a.Name] && r.counts() && w.askedOnce(a.Name) {
+		w.failLocked("rule 2: the question %s of %s has expired, although an offer was there before it", a.Name, r.text())
+	}
+}
+
+// askedOnce reports whether the script of a question has run in one invocation, and has not asked anew. mu is held.
+func (w *world) askedOnce(name string) bool {
+	script, _ := strconv.Atoi(name[1:strings.Index(name, ".")])
+	ids := map[string]bool{}
+	for _, r := range w.begun {
+		if r.stamp.Script == script {
+			ids[r.invocation.id] = true
+		}
+	}
+	return len(ids) == 1
+}
+
+// offerFrom makes the offer for a question that a script is about to ask, as a webhook would that comes early.
+func (w *world) offerFrom(r *run, name string) {
+	err := r.inst.c.Offer(r.try, engine.Offer{Actor: r.inst.id, Name: name, Key: r.invocation.id, Value: []byte("1")})
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if _, known := w.offered[r.invocation.id+name]; !known {
+		w.offered[r.invocation.id+name] = err == nil
+	}
+}
+
+// checkBooks checks the bank at the end of a run.
+func (c *checker) checkBooks() {
+	standing := map[string][]*charge{}
+	for _, key := range slices.Sorted(maps.Keys(c.bank.charges)) {
+		if x := c.bank.charges[key]; x.stands() {
+			standing[x.name] = append(standing[x.name], x)
+		}
+	}
+	for name, list := range standing {
+		if len(list) > 1 && !slices.ContainsFunc(list, (*charge).wasParked) {
+			c.wrong("rule 1: %d charges stand for %s", len(list), name)
+		}
+		first, second := strings.CutSuffix(name, secondCard)
+		if x := list[0]; second && standing[first] != nil && !c.excused(x) && !c.excused(standing[first][0]) {
+			c.wrong("rule 2: both cards stand for %s, and neither is reported", first)
+		}
+		for _, x := range list {
+			if last := x.by[len(x.by)-1]; x.undo && c.failed[last.id] && !x.wasParked() {
+				c.wrong("rule 2: %s stands, although it has an undo and %s has failed", name, last.id)
+			}
+		}
+	}
+	for _, s := range c.stamps {
+		c.checkUsed(s)
+	}
+	for id, f := range c.failures {
+		c.checkDoubt(id, f)
+	}
+}
+
+func (c *charge) wasParked() bool {
+	return slices.ContainsFunc(c.by, func(v *invocation) bool { return v.parked })
+}
+
+// excused reports whether Pawl has told somebody of a charge: by a report, or by the failure of its invocation.
+func (c *checker) excused(x *charge) bool {
+	last := x.by[len(x.by)-1]
+	return c.reported[x.key] || c.failed[last.id] || last.parked
+}
+
+// checkUsed checks that nothing is taken back on which a completed step relies, and that no
+// delegate of it has succeeded unnoticed.
+func (c *checker) checkUsed(s *stamp) {
+	id, step, _ := strings.Cut(s.Key, "/")
+	v := c.invocations[id]
+	if c.p.loose(s.Script) {
+		return
+	}
+	for _, key := range s.Paid {
+		x := c.bank.of(key)
+		undone := slices.ContainsFunc(x.by, func(by *invocation) bool {
+			for above := by; above != nil; above = above.above {
+				if above.undone || above.parked {
+					return true
+				}
+			}
+			return c.failed[by.id]
+		})
+		if !x.stands() && !undone {
+			c.wrong("rule 2: %s has used %s, which was taken back", v.name, x.name)
+		}
+	}
+	n, _ := strconv.Atoi(step)
+	next := c.stamps[fmt.Sprintf("%s/%d", id, n+1)]
+	for _, d := range s.Delegates {
+		by := c.invocations[d.ID]
+		if next == nil || by == nil || !c.done[d.ID] || by.parked || by.undone || c.reported[d.ID] {
+			continue
+		}
+		if !slices.ContainsFunc(next.Won, func(key string) bool { return strings.HasPrefix(key, d.ID+"/") }) {
+			c.wrong("rule 2: the delegate %s has succeeded, and is neither used, undone nor reported", by.name)
+		}
+	}
+}
+
+// readOutcomes reads how the invocations have ended, and the reports of effects.
+func (c *checker) readOutcomes() error {
+	c.failures, c.failed, c.done = map[engine.ID]*engine.Failure{}, map[string]bool{}, map[string]bool{}
+	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{}) {
+		switch {
+		case err != nil:
+			return err
+		case in.Outcome == nil:
+		case in.Outcome.Failure == nil:
+			c.done[in.Request.ID.String()] = true
+		case in.Request.Undo == nil:
+			c.failures[in.Request.ID], c.failed[in.Request.ID.String()] = in.Outcome.Failure, true
+		}
+	}
+	return nil
+}

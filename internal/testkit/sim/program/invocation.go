@@ -1,0 +1,96 @@
+package program
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// invocation is what the world has seen of an invocation, over all its steps, attempts and lives.
+// world.mu guards it.
+type invocation struct {
+	id string
+	// name is the same for all repetitions of a call made once, and in the twin of a run. The names
+	// of the invocation's actions begin with it.
+	name     string
+	above    *invocation // the caller, or the step that has delegated it; nil for none
+	nested   bool        // above is its caller
+	cleansUp bool        // it is an undo or a deferred method, or is below one
+	deadline time.Time   // zero for none
+
+	began    bool        // code of it has run
+	retries  bool        // its last attempt has asked for another one, which has not begun
+	canceled bool        // a cancel of it has returned
+	dropped  bool        // that cancel has found it before its first attempt or between two
+	forced   bool        // an operator has cancelled it, so its attempts may be cut off
+	undone   bool        // the bank has got the undo of this call or delegate
+	parked   bool        // it was given up once
+	doubted  bool        // a try of an action of it has ended without an answer
+	open     []string    // the keys of such tries that have had no answer since
+	failures map[int]int // counts the failed attempts of each script
+}
+
+// calledBy reports whether v is above, or is nested in it.
+func (v *invocation) calledBy(above *invocation) bool {
+	return v == above || v.nested && v.above != nil && v.above.calledBy(above)
+}
+
+// within reports whether v is above, or a callee or delegate below it.
+func (v *invocation) within(above *invocation) bool {
+	return v == above || v.above != nil && v.above.within(above)
+}
+
+// stopped returns why no action may begin in v now, or "".
+func (v *invocation) stopped() string {
+	for x := v; x != nil && !x.parked; x = x.above {
+		switch {
+		case x.canceled:
+			return "the cancel of " + x.name + " has returned"
+		case !x.deadline.IsZero() && time.Now().After(x.deadline):
+			return "the deadline of " + x.name + " has passed"
+		}
+	}
+	return ""
+}
+
+// invocation finds or makes the entry of an id. mu is held.
+func (w *world) invocation(id engine.ID) *invocation {
+	v := w.invocations[id.String()]
+	if v == nil {
+		v = &invocation{id: id.String(), failures: map[int]int{}}
+		w.invocations[v.id] = v
+	}
+	return v
+}
+
+// meet returns the entry of the invocation whose attempt begins. mu is held.
+func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
+	req := try.Request()
+	v := w.invocation(req.ID)
+	if v.name != "" {
+		return v
+	}
+	switch {
+	case req.Undo != nil:
+	case req.Caller != nil:
+		v.above, v.nested = w.invocation(req.Caller.ID), true
+	case req.Delegation != nil:
+		v.above = w.invocation(req.Delegation.For)
+	}
+	v.cleansUp, v.deadline = req.Undo != nil || v.above != nil && v.above.cleansUp, req.Deadline()
+	if v.nested && req.Once {
+		v.name = fmt.Sprintf("%s/%d", v.above.name, script)
+		return v
+	}
+	w.runs[script]++
+	v.name = fmt.Sprintf("%d#%d", script, w.runs[script])
+	return v
+}
+
+// under reports whether a name is that of v, or of an action or a call made once below it.
+func (v *invocation) under(name string) bool {
+	return name == v.name || strings.HasPrefix(name, v.name+"/") || strings.HasPrefix(name, v.name+":")
+}

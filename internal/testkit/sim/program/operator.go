@@ -1,0 +1,249 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
+)
+
+// The troubles of programs with a bank, beside those of all programs.
+const (
+	Drain      Trouble = "drain"       // the component whose turn it is drains and leaves, and another takes its place
+	Restart    Trouble = "restart"     // all components drain and leave, and the engine is opened again
+	Restore    Trouble = "restore"     // the process dies, and the next one opens a restored backup
+	Stop       Trouble = "stop"        // the application cancels an invocation, twice
+	StopActor  Trouble = "stop actor"  // the application cancels an actor, twice
+	Resume     Trouble = "resume"      // an operator resumes a parked invocation
+	PauseLimit Trouble = "pause limit" // an operator pauses the limits for longWait
+)
+
+// drainTime is the time that a drain may take.
+const drainTime = 30 * time.Second
+
+// intervene lets a trouble of programs with a bank happen. c is the component whose turn it is, or nil.
+func (w *world) intervene(f Failure, c *component) error {
+	switch f.Trouble {
+	case Drain:
+		w.drain([]*component{c}, func() error { return w.life.join(c.slot) })
+	case Restart:
+		hosts := slices.DeleteFunc(slices.Clone(w.life.comps), func(c *component) bool { return c.gone.Load() || c.slot >= len(w.p.Components) })
+		w.drain(hosts, func() error { return w.reopen("it has drained", f.Down, w.disk.Kill) })
+	case Restore:
+		return w.restore()
+	case Stop, StopActor:
+		return w.stop(f.Trouble)
+	case Resume:
+		return w.resume(1)
+	case PauseLimit:
+		return w.pauseLimits(true)
+	}
+	return nil
+}
+
+// drain has components drain and leave, while the others go on. Then the schedule calls next.
+func (w *world) drain(leaving []*component, next func() error) {
+	l, left := w.life, len(leaving)
+	for _, c := range leaving {
+		if c.drains.Swap(true) {
+			return
+		}
+	}
+	for _, c := range leaving {
+		w.note("%s drains", c.name)
+		w.aside(func() {
+			ctx, cancel := context.WithTimeout(context.Background(), drainTime)
+			defer cancel()
+			err := c.Drain(ctx)
+			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil || c.gone.Load() {
+				return
+			}
+			w.setFull(false)
+			w.mu.Lock()
+			w.cutOff = w.cutOff || err != nil || w.filled
+			w.mu.Unlock()
+			w.isGone(c)
+			_ = c.Close(context.Background()) // it fails if the process dies meanwhile
+			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil {
+				return
+			}
+			if left--; left == 0 {
+				w.later(0, c.name+" has left", next)
+			}
+		})
+	}
+}
+
+// aside runs f on a goroutine that the program waits for, as for a client.
+func (w *world) aside(f func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.clients++
+	go func() {
+		f()
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.clients--
+	}()
+}
+
+// restore makes a backup, lets the process die, and begins the next life on a new disk with that backup.
+func (w *world) restore() error {
+	ctx := context.Background()
+	var records [][]byte
+	err := sim.Archive(w.life.inner).Export(ctx, func(b []byte) error {
+		records = append(records, slices.Clone(b))
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	fresh := sim.NewDisk(w.pick.Uint64())
+	eng, err := sim.Open(fresh, sim.Options{Options: engine.Options{App: "program", Logger: quiet}, Durability: w.p.Durability})
+	if err != nil {
+		return err
+	}
+	err = sim.Archive(eng).Import(ctx, func(yield func([]byte, error) bool) {
+		for i := 0; i < len(records) && yield(records[i], nil); i++ {
+		}
+	})
+	if err = errors.Join(err, eng.Close()); err != nil {
+		return err
+	}
+	return w.reopen("a backup is restored", 0, func() *sim.Disk {
+		w.disk.Kill()
+		w.traced, w.res.restored = nil, true
+		return fresh
+	})
+}
+
+// open returns the invocations that have not ended, in an order that is the same for twins.
+func (w *world) open() (list []engine.Info, err error) {
+	for in, err := range w.life.checker.Operator().Invocations(context.Background(), engine.Query{}) {
+		if err != nil {
+			return nil, err
+		}
+		if !in.Status.Over() {
+			list = append(list, in)
+		}
+	}
+	slices.SortStableFunc(list, func(x, y engine.Info) int { return scriptOf(x.Request) - scriptOf(y.Request) })
+	return list, nil
+}
+
+// stop cancels an invocation or an actor as the application does, and then again.
+func (w *world) stop(t Trouble) error {
+	open, err := w.open()
+	open = slices.DeleteFunc(open, func(in engine.Info) bool {
+		return in.Status == engine.StatusParked || t == Stop && cleansUp(in.Request.Method)
+	})
+	if len(open) == 0 || err != nil {
+		return err
+	}
+	w.setFull(false)
+	target := open[w.choose.IntN(len(open))].Request
+	for range 2 {
+		ids := []engine.ID{target.ID}
+		if t == StopActor {
+			if ids, err = w.life.checker.Operator().Holders(context.Background(), target.Actor); err != nil {
+				return err
+			}
+			w.checkHolders(target.Actor, ids, open)
+		}
+		if err := w.cancel(ids); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// cancel cancels invocations, and notes when that has returned.
+func (w *world) cancel(ids []engine.ID) error {
+	var stops []engine.Stop
+	var waiting []engine.ID
+	for _, id := range ids {
+		w.note("the application cancels %v", id)
+		stops = append(stops, engine.Stop{ID: id, Reason: "cancelled by the program"})
+		in, err := w.life.checker.Operator().Invocation(context.Background(), id)
+		if err == nil && in.Began.IsZero() {
+			waiting = append(waiting, id)
+		}
+	}
+	if len(stops) == 0 {
+		return nil
+	}
+	at, err := w.life.checker.Send(engine.Attempt{}, &engine.Effects{Stops: stops})
+	if err == nil {
+		err = w.life.checker.Wait(context.Background(), at)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, id := range ids {
+		v := w.invocation(id)
+		v.canceled, v.dropped = err == nil, v.dropped || slices.Contains(waiting, id) && (!v.began || v.retries)
+	}
+	return err
+}
+
+// checkHolders checks that a cancel of an actor spares its clean-up, and the requests behind that.
+func (w *world) checkHolders(a engine.Actor, ids []engine.ID, open []engine.Info) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	cleans := false
+	for try, c := range w.cleaning {
+		cleans = cleans || try.Self() == a && !try.Request().Nested() && try.Check() == nil && !c.gone.Load()
+	}
+	for _, in := range open {
+		switch {
+		case !slices.Contains(ids, in.Request.ID):
+		case cleansUp(in.Request.Method):
+			w.failLocked("rule 4: a cancel of %v is for %v, which cleans up", a, in.Request.ID)
+		case cleans && in.Status == engine.StatusQueued:
+			w.failLocked("rule 4: a cancel of %v passes on to %v, while an undo runs there", a, in.Request.ID)
+		}
+	}
+}
+
+// resume has an operator resume up to so many parked invocations, each once.
+func (w *world) resume(most int) error {
+	open, err := w.open()
+	for _, in := range open {
+		id := in.Request.ID
+		if in.Status != engine.StatusParked || most == 0 || w.resumed[id] || err != nil {
+			continue
+		}
+		w.setFull(false)
+		w.mu.Lock()
+		if u := in.Request.Undo; u != nil && !in.GivenUp { // a report, which stays
+			w.reported[u.Of.String()] = true
+			w.mu.Unlock()
+			continue
+		}
+		v := w.invocation(id)
+		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero() || v.canceled, nil, map[int]int{}
+		w.mu.Unlock()
+		w.note("an operator resumes %v", id)
+		w.resumed[id], most = true, most-1
+		err = w.life.checker.Operator().Resume(context.Background(), id)
+	}
+	return err
+}
+
+// pauseLimits pauses the limits until longWait has passed, or lets them go on.
+func (w *world) pauseLimits(on bool) error {
+	w.setFull(false)
+	if on {
+		w.schedules(Moment{At: time.Since(w.began) + longWait, do: func() error { return w.pauseLimits(false) }})
+	}
+	w.note("the limits are paused: %v", on)
+	for _, l := range []engine.Limit{actionLimit, methodLimit} {
+		if err := w.life.checker.Operator().SetLimit(context.Background(), l.Name, engine.Override{Paused: on}); err != nil {
+			return fmt.Errorf("pause the limit %s: %w", l.Name, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,240 @@
+package program
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
+)
+
+// run is one attempt of one step.
+type run struct {
+	w      *world
+	try    *dispatch.Attempt
+	inst   *instance
+	script *Script
+	stamp  stamp
+	out    []beside
+
+	invocation *invocation
+	parts      []*dispatch.Question // the questions and delegates for which its end waits
+}
+
+// beside is a call that runs beside the method.
+type beside struct {
+	*dispatch.Wait
+	script int
+}
+
+func failed(message string) dispatch.Result {
+	return dispatch.Result{Failure: &engine.Failure{Message: message}}
+}
+
+// again is how an attempt ends that cannot go on: its component has failed, or
+// the call did not leave.
+func again(after time.Duration) dispatch.Result {
+	return dispatch.Result{Retry: &dispatch.Retry{After: after, Cause: fmt.Errorf("asked for")}}
+}
+
+// do runs the acts and ends. The stamp is the last thing written, and all of
+// it is there or nothing.
+func (r *run) do() dispatch.Result {
+	for i, a := range r.script.Acts {
+		if res := r.act(i, a); res != nil {
+			return *res
+		}
+	}
+	switch {
+	case !r.w.p.Bank && r.stamp.Attempt <= r.script.Again:
+		return again(r.script.After)
+	case r.w.p.Bank && r.happens("again", r.script.Again):
+		return r.retry(&engine.Failure{Message: "asked for"}, r.script.After)
+	}
+	switch r.script.End {
+	case Stumble:
+		if r.happens("panic", 1) {
+			panic("stumbled " + r.stamp.Key)
+		}
+	case Fail:
+		return failed("failed " + r.stamp.Key)
+	case Panic:
+		panic("panicked " + r.stamp.Key)
+	}
+	if err := r.sign(); err != nil {
+		return failed(err.Error())
+	}
+	if r.script.tails() {
+		return dispatch.Result{Tail: r.tail()}
+	}
+	return dispatch.Result{Value: []byte(r.stamp.Key)}
+}
+
+// happens reports whether something happens to the script once more, of so many times in all.
+func (r *run) happens(what string, times int) bool {
+	w, key := r.w, fmt.Sprint(r.invocation.name, " ", r.stamp.Script, " ", what)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.happened[key]++
+	return w.happened[key] <= times
+}
+
+// sign writes the stamp.
+func (r *run) sign() error {
+	b, err := json.Marshal(&r.stamp)
+	if err != nil {
+		return err
+	}
+	i := r.inst
+	i.add(cellLog, string(b))
+	i.dirty[cellCount] = strconv.Itoa(strings.Count(i.get(cellLog), "\n"))
+	i.marks = append(i.marks, r.stamp.Key)
+	return nil
+}
+
+// act does one act; a result ends the method.
+func (r *run) act(index int, a Act) *dispatch.Result {
+	switch a.Verb {
+	case Charge:
+		return r.buy(index, a)
+	case Ask, Await:
+		return r.ask(index, a)
+	case Delegate:
+		return r.delegate(a)
+	case Defer:
+		if err := r.try.Defer(r.try, methodEnded); err != nil {
+			return r.broken(err)
+		}
+		r.w.deferred(r)
+	case Append:
+		r.inst.entries = append(r.inst.entries, r.stamp.Key)
+	case Write:
+		r.stamp.Early++
+		r.inst.add(cellEarly, fmt.Sprintf("%s#%d", r.stamp.Key, r.stamp.Attempt))
+	case Sync:
+		return r.wait(func() error { return r.try.Sync(r.try) })
+	case Call, Once:
+		return r.call(a)
+	case Go:
+		p, err := r.try.Go(r.try, r.request(a))
+		if err != nil {
+			return r.broken(err)
+		}
+		r.out = append(r.out, beside{p, a.Script})
+	case Wait:
+		return r.join()
+	case Tell, TellNow:
+		c := r.request(a)
+		c.AtOnce = a.Verb == TellNow
+		id, err := r.try.Tell(r.try, c)
+		if err != nil {
+			return r.broken(err)
+		}
+		r.stamp.Told = append(r.stamp.Told, told{id.String(), a.Script})
+	case Remind:
+		err := r.try.Remind(r.try, engine.ReminderChange{Reminder: engine.Reminder{
+			Actor: r.inst.id, Name: fmt.Sprintf("%s-%d", r.stamp.Key, a.Script), Method: "run",
+			Payload: payload(a.Script, r.stamp.Key), Due: time.Now().Add(a.After),
+		}})
+		if err != nil {
+			return r.broken(err)
+		}
+		r.stamp.Set = append(r.stamp.Set, a.Script)
+	}
+	return nil
+}
+
+func (r *run) request(a Act) dispatch.Call {
+	c := dispatch.Call{To: r.w.actorOf(a.Script), Method: "run", Payload: payload(a.Script, "")}
+	if a.Verb == Once {
+		c.Once = fmt.Sprint(a.Script)
+	}
+	if a.After > 0 {
+		c.NotBefore = time.Now().Add(a.After)
+	}
+	c.Within, c.Undo = a.Within, r.undo(a)
+	return c
+}
+
+// call makes a nested call and waits for it.
+func (r *run) call(a Act) *dispatch.Result {
+	var o *engine.Outcome
+	res := r.wait(func() (err error) { o, err = r.try.Call(r.try, r.request(a)); return err })
+	if res != nil {
+		return res
+	}
+	return r.answered(a, o)
+}
+
+// join waits for the concurrent calls.
+func (r *run) join() *dispatch.Result {
+	out := r.out
+	r.out = nil
+	for _, b := range out {
+		var o *engine.Outcome
+		if res := r.wait(func() (err error) { o, err = b.Outcome(r.try); return err }); res != nil {
+			return res
+		}
+		if res := r.answered(Act{Script: b.script}, o); res != nil {
+			return res
+		}
+	}
+	return nil
+}
+
+// answered notes how a call has ended.
+func (r *run) answered(a Act, o *engine.Outcome) *dispatch.Result {
+	c := called{Script: a.Script, Value: string(o.Value)}
+	if o.Failure != nil {
+		c.Failed, c.InDoubt = failureText(o.Failure), o.Failure.InDoubt()
+		if r.counts() {
+			r.w.expectFailure(a.Script, o.Failure, "a nested call")
+		}
+	}
+	r.stamp.Calls = append(r.stamp.Calls, c)
+	return r.caught(a, o.Failure)
+}
+
+func failureText(f *engine.Failure) string {
+	if f.Code != "" {
+		return f.Code
+	}
+	return f.Message
+}
+
+// wait calls a function that may give the turn up, and stops at a gate behind it.
+func (r *run) wait(do func() error) *dispatch.Result {
+	r.w.leaves(r)
+	err := do()
+	if stop := r.inst.c.pass(returned, r.try); stop != nil {
+		err = stop
+	}
+	r.w.enters(r)
+	if err != nil {
+		return r.broken(err)
+	}
+	return nil
+}
+
+// broken ends an attempt that an error of the runtime has broken off.
+func (r *run) broken(err error) *dispatch.Result {
+	r.w.brokenOff(r, err)
+	res := again(-1)
+	return &res
+}
+
+// returned is the point at which a method has got the result that it has waited for, and
+// the turn.
+const returned sim.Kind = "return"
+
+// pass is at a point of a method's own.
+func (c *component) pass(k sim.Kind, try *dispatch.Attempt) error {
+	return c.life.at(sim.Point{
+		Kind: k, Component: c.name, Session: c.Session().Number(), Actor: try.Self(), Method: try.Method(),
+		Attempt: engine.Attempt{ID: try.ID(), Step: try.Step(), N: uint32(try.Number())},
+	})
+}

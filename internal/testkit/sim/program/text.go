@@ -1,0 +1,97 @@
+package program
+
+import (
+	"fmt"
+	"strings"
+)
+
+// String gives the program as text for people.
+func (p *Program) String() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "durability %v, schedule %d\n", p.Durability, p.Seed)
+	for i, hosts := range p.Components {
+		fmt.Fprintf(&b, "component c%d hosts", i+1)
+		for _, t := range hosts {
+			fmt.Fprintf(&b, " %s", p.Types[t].text())
+		}
+		b.WriteString("\n")
+	}
+	for i, calls := range p.Clients {
+		fmt.Fprintf(&b, "client %d\n", i+1)
+		for _, c := range calls {
+			key := ""
+			if c.Key != "" {
+				key = " with key " + c.Key
+			}
+			fmt.Fprintf(&b, "  %s%s ", c.Verb, key+when(c.Within > 0, " within %v", c.Within))
+			p.write(&b, c.Script, "  ")
+		}
+	}
+	for _, f := range p.Failures {
+		fmt.Fprintf(&b, "at step %d: %s\n", f.Step, f)
+	}
+	for _, m := range p.Moments {
+		fmt.Fprintf(&b, "after %v: %s%s\n", m.At, m.Trouble, when(m.Down > 0, " for %v", m.Down))
+	}
+	b.WriteString(when(p.Rests, "attempts rest\n") + when(p.Pages, "tells go to disk\n"))
+	if p.LastCrash {
+		b.WriteString("at the end: crash\n")
+	}
+	return b.String()
+}
+
+// when formats a text if a condition holds.
+func when(holds bool, format string, args ...any) string {
+	if !holds {
+		return ""
+	}
+	return fmt.Sprintf(format, args...)
+}
+
+func (t Type) text() string {
+	return t.Name + when(t.Early, " (begins early)") + when(t.Pass, " (passes while retrying)") + when(t.Limit, " (limited)") +
+		when(t.Parks, " (parks on panic)") + when(t.Timeout > 0, " (times out after %v)", t.Timeout)
+}
+
+func (a Act) text() string {
+	return string(a.Verb) + when(a.Undo, " with undo") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
+		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +
+		when(a.Pass, " or fail") + when(a.Catch != "", " or %s", a.Catch)
+}
+
+func (p *Program) write(b *strings.Builder, script int, indent string) {
+	s := &p.Scripts[script]
+	fmt.Fprintf(b, "%v [%d]\n", p.Actors[s.Actor], script)
+	if s.Again > 0 {
+		fmt.Fprintf(b, "%s  %d times again after %v, at the end\n", indent, s.Again, s.After)
+	}
+	for _, a := range s.Acts {
+		fmt.Fprintf(b, "%s  %s", indent, a.text())
+		if a.has() {
+			b.WriteString(" ")
+			p.write(b, a.Script, indent+"  ")
+		} else {
+			b.WriteString("\n")
+		}
+	}
+	fmt.Fprintf(b, "%s  %s", indent, s.End)
+	if s.tails() {
+		b.WriteString(" ")
+		p.write(b, s.Next, indent+"  ")
+	} else {
+		b.WriteString("\n")
+	}
+}
+
+// String describes the failure.
+func (f Failure) String() string {
+	switch f.Trouble {
+	case Death:
+		return fmt.Sprintf("death of the component whose turn it is, noticed %d steps later, back %d after that", f.Notice, f.Back)
+	case Suspicion:
+		return fmt.Sprintf("the component whose turn it is is declared failed and goes on as a zombie; another one in its place %d steps later", f.Back)
+	case Crash:
+		return "the process dies"
+	}
+	return string(f.Trouble)
+}
