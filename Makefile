@@ -154,7 +154,7 @@ evaluation-all: ## all 6,100 failures of docs/reference/evaluation.md (4 hours);
 	$(SHIPPING) publish --from chaos-results
 
 sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; SEED=42 tells of one program
-	$(GO) test ./internal/testkit/sim/program -count=1 -timeout 60m -v -run 'TestPrograms$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
+	$(GO) test ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test(Programs|Books|Twins)$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
 
 CLUSTERS ?= 1000
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time

@@ -99,16 +99,13 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		return nil, a.app.logged(err)
 	}
 	defer done()
-	if a.Action, err = a.try.BeginAction(ctx, name, undo); err != nil {
+	if a.Action, err = a.try.BeginAction(ctx, name, undo, a.limits...); err != nil {
 		return nil, a.app.placed(err)
 	}
 	if a.Kept != nil {
 		return a.Kept, nil
 	}
 	defer a.Close()
-	if err := a.Limit(ctx, a.limits...); err != nil {
-		return nil, err
-	}
 	inner, cancel := context.WithCancelCause(ctx) // directly on an attempt, it needs no goroutine
 	defer cancel(nil)
 	inner = context.WithValue(inner, actionKey{}, a)

@@ -16,8 +16,8 @@ import (
 // the time of the next one are recorded, so they outlast a restart.
 type Backoff struct {
 	First time.Duration // wait after the first attempt; default 100 ms
-	Max   time.Duration // maximum of the wait, which doubles with each attempt; default 1 minute
-	// Attempts is the maximum number of attempts, after which the error is the outcome. 0 means
+	Max   time.Duration // maximum of the wait, which doubles with each attempt; default 1 minute, or First if that is longer
+	// Attempts is the maximum number of failures, after which the error is the outcome. 0 means
 	// no limit. For a method it does not apply to temporary errors of Pawl itself, such as
 	// [ErrUnavailable].
 	Attempts int

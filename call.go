@@ -171,6 +171,9 @@ func (r *request) applyTell(opts []TellOption) error {
 	for _, o := range opts {
 		r.call = o.tellOption(r.call)
 	}
+	if r.call.Undo != nil {
+		return r.about(misuse(ErrBadMethod, errors.New("a tell cannot have an undo, since nobody learns its outcome: use Delegate, or Call with Once")))
+	}
 	return r.checkOptions()
 }
 

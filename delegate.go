@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -23,7 +24,7 @@ import (
 // Result.Name. An error of a delegate is its answer, and is not parked; if its attempts are given up, the answer is
 // [ErrParked]. A cancel of the invocation reaches its delegates.
 //
-// The options are [Within], [After] and [At]. A limit on m paces the delegates. A step has at most 10,000; a larger
+// The options are [Within], [After], [At] and [Undo]. A limit on m paces the delegates. A step has at most 10,000; a larger
 // run continues page by page. An error of Delegate is returned by the wait, and by [Question.Err]. It is
 // [ErrDeadlock] for an actor that a caller of the method holds.
 func Delegate[A, In, Out any](
@@ -32,9 +33,18 @@ func Delegate[A, In, Out any](
 	if _, err := stepOrigin(ctx, "Delegate"); err != nil {
 		return &Question[Out]{err: err}
 	}
+	var undo *UndoOption
+	opts = slices.DeleteFunc(slices.Clone(opts), func(o TellOption) bool {
+		u, is := o.(*UndoOption)
+		undo = cmp.Or(u, undo)
+		return is
+	})
 	r, err := prepare(ctx, to, m)
 	if err == nil {
 		err = cmp.Or(r.inFlow(), r.encode(in), r.applyTell(opts))
+	}
+	if err == nil {
+		r.call.Undo, err = undo.call(ctx)
 	}
 	if err != nil {
 		return &Question[Out]{err: err}
@@ -54,8 +64,9 @@ func (r *request) delegate(ctx context.Context, name string) (*dispatch.Question
 // answers. m gets them in the given order, each with its value or its error. Until then the invocation is on disk,
 // and [Future.Status] shows how many are answered.
 //
-// After a cancel, m runs when the delegates have ended: those that had not finished have [ErrCanceled]. Answers
-// beyond 4 MiB in all become [ErrTooLarge]. A step has at most 32 open questions.
+// After a cancel, m runs when the delegates have ended: those that had not finished have [ErrCanceled]. The answers
+// have 4 MiB in all. Long errors are shortened to fit; a value that still has no room becomes [ErrTooLarge], for which
+// [OutcomeUnknown] is true. A step has at most 32 open questions.
 func OnAll[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, []Result[T]) (Out, error)) (out Out, err error) {
 	r, wait, err := prepareJoin(ctx, "OnAll", qs, m)
 	if err == nil {
@@ -66,7 +77,7 @@ func OnAll[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, cont
 
 // OnAny ends the method as [OnAnswer] does, and continues with m at the first answer, which may be an error.
 // Result.Name says whose it is. The other questions are withdrawn, and the other delegates are cancelled; one that
-// succeeds all the same keeps its effects.
+// succeeds all the same is taken back by its [Undo], or else reported to operators.
 func OnAny[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
 	r, wait, err := prepareJoin(ctx, "OnAny", qs, m)
 	if err == nil {

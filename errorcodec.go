@@ -120,7 +120,11 @@ func errorOf(f *engine.Failure) error {
 			Err: causeOf(f),
 		}
 	case engine.FailurePanic:
-		return &PanicError{Value: f.Message, Stack: string(f.Detail)}
+		var err error = &PanicError{Value: f.Message, Stack: string(f.Detail)}
+		if f.InDoubt() {
+			err = &AppError{Message: err.Error(), causes: []error{err, ErrOutcomeUnknown}}
+		}
+		return err
 	case engine.FailureApp:
 	}
 	e := &AppError{Code: f.Code, Message: f.Message, Detail: f.Detail, causes: errorsOf(f.Causes)}

@@ -35,7 +35,7 @@ func Offer[A any](ctx context.Context, to Ref[A], name string, answer any, opts 
 	}
 	var call dispatch.Call
 	for _, opt := range opts {
-		if call = opt.tellOption(call); call.Once != "" || call.Within != 0 || !call.NotBefore.IsZero() {
+		if call = opt.tellOption(call); call.Once != "" || call.Within != 0 || call.Undo != nil || !call.NotBefore.IsZero() {
 			return misuse(ErrBadMethod, errors.New("the only option of an offer is Key"))
 		}
 	}

@@ -23,7 +23,7 @@ func (e *finalError) Unwrap() error { return e.err }
 // Retry marks an error so that the method that returns it runs again. The writes and tells of
 // the current attempt are discarded, and the actor stays locked. By default the wait between
 // attempts grows from 10 ms to 10 s, without a limit on their number; a [Backoff] changes that.
-// Calls that were made with [Once] are not repeated, unless they have failed. Retry(nil)
+// Refused actions, and failed calls with [Once], are made anew; the others keep their results. Retry(nil)
 // returns nil.
 func Retry(err error) error { return retryIn(err, -1) }
 
@@ -57,7 +57,8 @@ func Temporary(err error) bool {
 }
 
 // OutcomeUnknown reports whether a request or an action ([Act]) that failed with err may still have
-// had effects.
+// had effects. For the error of an invocation it is true exactly if an action of that invocation, or of a callee or
+// delegate, may have happened without an answer, however the invocation has ended.
 func OutcomeUnknown(err error) bool {
 	return errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, ErrFenced)
 }

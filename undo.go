@@ -8,19 +8,22 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// UndoOption is the result of [Undo]: an [ActOption] and a [CallOption].
+// UndoOption is the result of [Undo]: an [ActOption], a [CallOption], and an option of [Delegate].
 type UndoOption struct {
 	to     engine.Actor
 	method *methodRef
 	in     any
 }
 
-// Undo says how an action, or a call with [Once], is taken back: by a tell to the method m. It is
+// Undo says how an action, a call with [Once] or a [Delegate] is taken back: by a tell to the method m. It is
 // recorded before the action or call begins, and stays with the invocation over tail calls,
 // questions and restarts. If the invocation ends with an error, each of its undos is sent once,
 // the last one first. That includes an operator's cancel or skip, and a panic unless the type has
 // [ParkOnPanic]. An undo is dropped if the invocation ends with a value, if its own call ends with an
 // error, or if its own action is refused and no earlier try may have happened.
+//
+// An undo is also sent, at once, if the invocation goes on without the effect: for a delegate that succeeds after [OnAny]
+// has had its answer, and for a second card once a [Retry] has let the first card pay.
 //
 // Undos for different actors run side by side, and the caller does not wait for them. Those for
 // the actor on which the method has failed run before the next request there. An undo that
@@ -37,6 +40,12 @@ func (u *UndoOption) actOption(a *action) { a.undo = u }
 // callOption changes nothing: request.applyCall makes the undo, which needs a context.
 func (u *UndoOption) callOption(c dispatch.Call) dispatch.Call { return c }
 
+// tellOption marks the request, which request.applyTell refuses. Delegate takes the option out before.
+func (u *UndoOption) tellOption(c dispatch.Call) dispatch.Call {
+	c.Undo = &dispatch.Call{}
+	return c
+}
+
 // call returns the tell; nil for no undo.
 func (u *UndoOption) call(ctx context.Context) (*dispatch.Call, error) {
 	if u == nil {
@@ -50,7 +59,7 @@ func (u *UndoOption) call(ctx context.Context) (*dispatch.Call, error) {
 }
 
 // UndoneID returns, in an invocation that [Undo] has sent, the [StepID] that the action had, or the
-// [InvocationID] of the call. Elsewhere it returns "".
+// [InvocationID] of the call or delegate. Elsewhere it returns "".
 func UndoneID(ctx context.Context) string {
 	if try := dispatch.From(ctx); try != nil && try.Request().Undo != nil && try.Request().Undo.When != engine.UndoDeferred {
 		return try.Request().Undo.Of.String()

@@ -42,6 +42,14 @@ type Effects struct {
 	Stops     []Stop    // they come first
 	Offers    []Offer   // at most OfferLimit
 	Progress  *Progress // for Send by an attempt only; it comes first in the record
+	// Announces is true if the record has all that the attempt has begun so far, and the attempt will record
+	// each further action before it begins. A crash then leaves only those actions in doubt that are on
+	// record without an answer. With attempt number 0 it says that the first attempt has not begun, and
+	// will be recorded by Session.Begin. It is for Send only.
+	Announces bool
+	// Unreached holds the actions and calls made once of earlier attempts that the attempt has not
+	// reached. The engine undoes or reports those that may have had an effect. It is for Finish only.
+	Unreached []ID
 	// Began is the time at which the attempt began, for operators; zero if it is not
 	// known. In a record with an outcome the engine stores how long the attempt took.
 	Began time.Time
@@ -55,7 +63,7 @@ type Effects struct {
 
 // Empty reports whether there is nothing to record.
 func (e *Effects) Empty() bool {
-	return len(e.Writes) == 0 && len(e.Reminders) == 0 && len(e.Requests) == 0 && len(e.Stops) == 0 && len(e.Offers) == 0 && e.Progress == nil
+	return len(e.Writes) == 0 && len(e.Reminders) == 0 && len(e.Requests) == 0 && len(e.Stops) == 0 && len(e.Offers) == 0 && e.Progress == nil && !e.Announces
 }
 
 // Outcome is the end of a step: a value, an error, or a tail call. At most one of

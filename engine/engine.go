@@ -113,10 +113,10 @@ type Session interface {
 	// instead.
 	Park(by Attempt, f *Failure) (Position, error)
 
-	// Retry records the cause of by's failure, and when the next attempt is due. By's
+	// Retry records the failure of an attempt, and when the next one is due. By's
 	// request stays where it is. The record may be written after Retry returns; if it
 	// is lost, so is the attempt.
-	Retry(by Attempt, cause *Failure, next time.Time)
+	Retry(by Attempt, s Setback)
 
 	// Postpone moves by's request to the end of the flow (PassWhileRetrying), and
 	// delivers it again. It returns an error for a step that was entered in place.
@@ -246,11 +246,12 @@ type Delivery struct {
 	// attempt begins when Respond was called for each.
 	Await []ID
 	// Made holds the calls made once, actions and questions whose outcome the step has, and the
-	// calls made once for which it waits. If the request is such a call, and its last try has failed in
-	// doubt, that outcome is here under the request's own id.
+	// calls made once for which it waits. For a repetition of such a call it also holds the present
+	// keys of the actions of the earlier repetitions. If the last of these has failed in doubt, that
+	// outcome is here under the request's own id, for the keys that format 40 has listed in it.
 	Made []Made
-	// Cut is true if one of those attempts has ended without a record. The actions that are not in
-	// Made are then in doubt.
+	// Cut is true if an earlier attempt was cut off before it had announced its actions
+	// (Effects.Announces). The actions that are not in Made are then in doubt.
 	Cut bool
 	// Undos is true if the invocation has undos on record. Its outcome must not be posted, since
 	// they may take its place in the line.
@@ -260,6 +261,13 @@ type Delivery struct {
 	Paused bool
 	// Rests is the number of the earlier attempts that count for no bound: see [Idle].
 	Rests uint32
+	// Failures is the number of the earlier attempts that have ended with Session.Retry, and NamedWaits the
+	// number of those with Setback.NamedWait.
+	Failures, NamedWaits uint32
+	// Retrying is true if the request waits for its next attempt, so that a cancel ends it without one.
+	Retrying bool
+	// Within is the time until the first deadline of the invocation and those above it; 0 for none.
+	Within time.Duration
 	// Wait is the time until the next attempt is due, after Session.Retry or a rest.
 	Wait time.Duration
 	// Mark is the cancel that holds for the invocation; nil for none.
@@ -272,10 +280,13 @@ type Delivery struct {
 type Made struct {
 	ID     ID
 	Failed bool      // it has ended with an error
-	Result *Outcome  // of an action
+	Result *Outcome  // the outcome of an action
 	Doubt  bool      // see Result.Doubt
 	Tries  uint32    // see Result.Tries
-	Next   time.Time // of the next try
+	Next   time.Time // when the next try is due
+
+	NamedWaits uint32 `cbor:",omitempty"` // see Result.NamedWaits
+	Temporary  bool   `cbor:",omitempty"` // the error of the call is a temporary one of Pawl
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for

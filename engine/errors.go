@@ -58,6 +58,9 @@ const (
 	ErrAnswered       Code = "answered"
 )
 
+// CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].
+const CodeUnusedEffect = "unused_effect"
+
 // Retryable reports whether a method that returns an error of this code, unwrapped, is
 // run again: the error is not caused by the request itself.
 func (c Code) Retryable() bool {

@@ -38,13 +38,19 @@ func Fail(code Code, message string) *Failure {
 // Is reports whether f is an error of Pawl with a code.
 func (f *Failure) Is(code Code) bool { return f.Kind == FailurePawl && f.Code == string(code) }
 
+// Temporary reports whether f is an error of Pawl that the request itself has not caused.
+func (f *Failure) Temporary() bool { return f.Kind == FailurePawl && Code(f.Code).Retryable() }
+
 // InDoubt reports whether a cause of f says that the failed action or request may have happened.
 func (f *Failure) InDoubt() bool {
 	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(ErrOutcomeUnknown) || c.InDoubt() })
 }
 
-// Doubted returns a copy of f for which InDoubt is true.
+// Doubted returns f, or a copy of it, for which InDoubt is true.
 func (f *Failure) Doubted() *Failure {
+	if f.InDoubt() {
+		return f
+	}
 	doubted := *f
 	doubted.Causes = append(slices.Clip(f.Causes), Fail(ErrOutcomeUnknown, "a try of an action may have happened"))
 	return &doubted

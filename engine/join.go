@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // Join is the wait of a step for several answers, or for a delegate: see [After]. The engine keeps it as one
@@ -35,12 +36,23 @@ type Delegation struct {
 	Join  ID // its After.Question
 	Name  string
 	Index int // as in Part
+	// Any is true if the step waits for the first answer only. A success that comes later is unused.
+	Any bool
+	// Undo takes a success of the delegate back; nil for none. It is sent if that success is unused,
+	// and otherwise becomes an undo of the invocation that waits. An unused success without an
+	// undo is reported.
+	Undo *Request
+	// The engine sets Above and Deadline, by which a cancel reaches the delegate at once. Above holds the
+	// joins that the invocation For is itself part of, the nearest first. Deadline is the first one of For and
+	// of those above it; zero for none.
+	Above    []ID
+	Deadline time.Time
 }
 
 // Limits of a Join.
 const (
 	DelegateLimit = 10_000  // of a step
-	AnswersLimit  = 4 << 20 // bytes of all answers; those beyond it become ErrTooLarge
+	AnswersLimit  = 4 << 20 // bytes of all answers: see FitAnswers
 )
 
 // Tally is the progress of a Join.
@@ -86,6 +98,39 @@ func thousands(n int) string {
 type Answered struct {
 	Name string
 	Outcome
+}
+
+// leastFailure is the size below which FitAnswers shortens no error.
+const leastFailure = 400
+
+// FitAnswers makes answers fit into about AnswersLimit. It shortens the errors first. A value for which there
+// is still no room becomes [DroppedValue].
+func FitAnswers(all []Answered) {
+	room, errs := AnswersLimit, 0
+	for i := range all {
+		switch a := &all[i]; {
+		case a.Failure != nil:
+			errs++
+		case len(a.Value) > room:
+			a.Outcome = Outcome{Failure: DroppedValue}
+		default:
+			room -= len(a.Value)
+		}
+	}
+	for i := range all {
+		if a := &all[i]; a.Failure != nil && a.Failure != DroppedValue {
+			a.Failure = a.Failure.Shortened(max(leastFailure, room/errs))
+			room, errs = room-a.Failure.Size(), errs-1
+		}
+	}
+}
+
+// DroppedValue takes the place of a value for which the answers of a join have no room. It is in doubt, so that
+// nobody takes it for a refusal.
+var DroppedValue = &Failure{
+	Kind: FailurePawl, Code: string(ErrTooLarge),
+	Message: fmt.Sprintf("it has succeeded, but its value is dropped: the answers have more than %d bytes in all", AnswersLimit),
+	Causes:  []*Failure{Fail(ErrOutcomeUnknown, "")},
 }
 
 // answerJSON is an Answered in a payload. Operators see it, so a value that is JSON stays readable.

@@ -48,10 +48,31 @@ type Result struct {
 	// Tries is the number of tries that have ended without an answer, if this is one of them. With Doubt
 	// it is the last one, and its failure is the outcome.
 	Tries uint32
+	// NamedWaits is the number of those tries after which the provider has named the wait.
+	NamedWaits uint32
 	// Doubt is true if a try without an answer may have happened, so that the action keeps its undo
 	// and its key. The outcome is the refusal of a later try, or empty. Next is set too, for engines
 	// that do not know Doubt.
+	//
+	// An action is announced as a result in doubt without an outcome, which its answer replaces.
 	Doubt bool
+	// Withdrawn takes that announcement back: the try has not begun after all. Next is set too.
+	Withdrawn bool
+}
+
+// Setback is a failed attempt after which the step runs again.
+type Setback struct {
+	Cause *Failure
+	Next  time.Time // when the next attempt is due
+	// KeepsRefusals is true unless the method itself has asked for the retry. The next attempt then finds
+	// its refused actions and failed calls as they are, apart from calls with a temporary error of Pawl.
+	KeepsRefusals bool
+	// Unseen lists the questions whose errors the attempt has not seen, if they have any. These are not asked anew.
+	Unseen []ID
+	// NamedWait is true if the method has chosen Next. Such a wait does not double the next one.
+	NamedWait bool
+	// CleansUp is true if the attempt has seen a cancel. The cancel then does not end the wait for the next attempt.
+	CleansUp bool
 }
 
 // ActionID returns the id of the action with a name in a step. It is the action's idempotency
@@ -62,15 +83,21 @@ func ActionID(of ID, step uint32, name string) ID {
 
 // Undo marks an invocation that takes back an action, or a call made once.
 //
-// If a component ends the failed invocation, no other request comes between the error and
-// the undo where that could be observed: an undo for an actor on which a caller above waits is
-// nested in that caller, and one for the failed step's own actor takes that step's place in
-// the line. All other undos go to the end of the flow.
+// No other request comes between the error and the undo where that could be observed. An undo for
+// the failed step's own actor takes that step's place in the line. If a component ends the failed
+// invocation, an undo for an actor on which a caller above waits is nested in that caller. All other
+// undos go to the end of the flow.
 type Undo struct {
 	Of       ID     // the action or call
 	Replaces ID     // the invocation whose place it takes; zero for none
 	Rank     uint32 // among the undos that take one place, from 1
 	When     UndoWhen
+}
+
+// IsReport reports whether r stands for an effect that its invocation has neither used nor undone. The engine
+// keeps such a request as a failed tell, with the explanation in After.Failure.
+func (r *Request) IsReport() bool {
+	return r.Undo != nil && (r.Undo.When == UndoHeld || r.Undo.When == UndoNone)
 }
 
 // Replaces returns the invocation whose place in the line r takes, or the zero ID.

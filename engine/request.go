@@ -105,6 +105,12 @@ type Request struct {
 	// Generation counts the earlier runs of a keyed request that have had actions, questions or calls
 	// made once, and whose key the engine has forgotten since. The engine sets it. See Scope.
 	Generation uint64
+	// KeyScope is set by the engine for a repetition of a call made once, so that its actions keep
+	// their idempotency keys. See Keys.
+	KeyScope uint64
+	// CleansUp is true for the calls and delegates of an undo or a deferred method, at any depth. A
+	// cancel of their actor spares them.
+	CleansUp bool
 	// Tracked is true for a tell whose sender can ask for its outcome. An error with a code of
 	// the application is then an answer, and is not parked.
 	Tracked bool
@@ -138,7 +144,16 @@ type Request struct {
 // Nested reports whether an invocation waits for this one.
 func (r *Request) Nested() bool { return r.Caller != nil }
 
-// Scope returns the id from which those of the invocation's actions, questions and calls made once
+// Keys returns the id from which the idempotency keys of the invocation's actions are derived. All
+// repetitions of a call made once have the same, until the undo of that call is sent.
+func (r *Request) Keys() ID {
+	if r.KeyScope == 0 {
+		return r.Scope()
+	}
+	return ID{Hi: r.ID.Hi, Lo: r.KeyScope}
+}
+
+// Scope returns the id from which the ids of the invocation's questions and calls made once
 // are derived. Each run of a key has its own, and a copy of the data gives a run the same one.
 func (r *Request) Scope() ID {
 	if r.Generation == 0 {
@@ -170,6 +185,8 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 
 		NotBefore:  r.NotBefore,
 		Generation: r.Generation,
+		KeyScope:   r.KeyScope,
+		CleansUp:   r.CleansUp,
 		Delegation: r.Delegation,
 	}
 }

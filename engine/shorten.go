@@ -16,7 +16,7 @@ func (f *Failure) Size() int {
 
 // Shortened returns f if it has at most size bytes, or else a copy of about that size. The copy has
 // the beginnings of the texts and the first causes. It lacks a detail that does not fit, since a part
-// of one cannot be decoded.
+// of one cannot be decoded. It is in doubt if f is.
 func (f *Failure) Shortened(size int) *Failure {
 	if f.Size() <= size {
 		return f
@@ -35,6 +35,9 @@ func (f *Failure) Shortened(size int) *Failure {
 		}
 		c = c.Shortened(left / 2)
 		short.Causes, left = append(short.Causes, c), left-c.Size()
+	}
+	if f.InDoubt() {
+		return short.Doubted()
 	}
 	return &short
 }

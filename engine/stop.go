@@ -3,11 +3,11 @@ package engine
 import "time"
 
 // Stop is a cancel by the application: the rule stop. It puts a mark on an invocation, which holds
-// for its later steps and its callees, but not for tells and undos. The mark ends waits and actions,
+// for its later steps, its callees and its delegates, but not for tells and undos. The mark ends waits and actions,
 // and no other code:
 //
-//   - An invocation that has not begun its first step, is scheduled or parked, or waits for an
-//     attempt that its code has asked for, ends with ErrCanceled. So do such callees, except those
+//   - An invocation that has not begun its first step, is scheduled or parked, or waits for its
+//     next attempt, ends with ErrCanceled. So do such callees, except those
 //     that are called after the cancel.
 //   - Its questions get the failure ErrCanceled, also later ones.
 //   - Its dispatcher ends its actions, and begins no others ([Handler.Interrupt]).
@@ -20,6 +20,9 @@ type Stop struct {
 
 // ReasonLimit bounds the reason of a Stop, in bytes.
 const ReasonLimit = 1 << 10
+
+// DeadlineReason is the reason of the cancel that a deadline makes.
+const DeadlineReason = "its deadline has passed"
 
 // Mark is the cancel that holds for an invocation.
 type Mark struct {
@@ -49,6 +52,12 @@ const (
 	// UndoDeferred: every end, behind the other undos. It has no action, and its first step has After
 	// with the failure of that end.
 	UndoDeferred
+	// UndoUnused: at once, since the invocation goes on without the effect.
+	UndoUnused
+	// UndoHeld: when an operator resumes it. It is a report: see Request.IsReport.
+	UndoHeld
+	// UndoNone: never. It is the report of an effect that has no undo.
+	UndoNone
 )
 
 // DeferredID returns Undo.Of for a deferred method of the invocation with a scope.

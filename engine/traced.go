@@ -36,6 +36,11 @@ func TraceSend(r *Request, by Attempt, scheduled bool) trace.Event {
 	}
 	if r.Undo != nil {
 		e.Callee, e.InPlace = r.Undo.Of.traced(), !r.Replaces().IsZero()
+		if r.IsReport() {
+			e.Op = trace.OpReport
+		} else if r.Undo.When == UndoUnused {
+			e.Op = trace.OpUnused
+		}
 	}
 	if r.Caller != nil {
 		e.Caller = r.Caller.ID.traced()

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
@@ -223,7 +222,7 @@ func (c *client) Park(engine.Attempt, *engine.Failure) (engine.Position, error) 
 }
 
 // Retry implements engine.Session.
-func (c *client) Retry(engine.Attempt, *engine.Failure, time.Time) {}
+func (c *client) Retry(engine.Attempt, engine.Setback) {}
 
 // Postpone implements engine.Session.
 func (c *client) Postpone(engine.Attempt) (engine.Position, error) { return 0, engine.ErrFenced }

@@ -2,6 +2,7 @@ package pawltest
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -59,8 +60,8 @@ func (s *session) reach(step Step, run *attempt) {
 func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, error) {
 	run := s.run(by)
 	after := place{step: AfterSend, run: run}
-	if g := e.Progress; run != nil && g != nil && len(g.Results) > 0 && !unanswered(&g.Results[0]) {
-		r := g.Results[0]
+	if g := e.Progress; run != nil && g != nil && slices.ContainsFunc(g.Results, answers) {
+		r := g.Results[slices.IndexFunc(g.Results, answers)]
 		s.c.w.note(event{kind: acted, by: run, text: r.Name, outcome: &r.Outcome})
 		s.c.w.hold(s, place{step: BeforeResult, what: r.Name, run: run})
 		after.step, after.what = AfterResult, r.Name
@@ -74,15 +75,21 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 		return at, err
 	}
 	s.c.w.noteEffects(run, e)
-	beforeAction := e.Progress != nil && e.Progress.Undo != nil && len(e.Requests) == 0 && e.Progress.Undo.Undo.When != engine.UndoDeferred // that place follows
-	if run != nil && !beforeAction {
+	if run != nil && (after.step != AfterSend || !onlyAnnounces(e)) {
 		s.c.w.hold(s, after)
 	}
 	return at, nil
 }
 
-// unanswered reports whether r only notes that its action is in doubt.
-func unanswered(r *engine.Result) bool { return r.Doubt && r.Outcome.Failure == nil }
+// answers reports whether r is the end of a try, and not only says that it begins.
+func answers(r engine.Result) bool { return !r.Withdrawn && (!r.Doubt || r.Outcome.Failure != nil) }
+
+// onlyAnnounces reports whether effects without results say only that an action is about to begin, or that something
+// waits. The place of that action follows.
+func onlyAnnounces(e *engine.Effects) bool {
+	g := e.Progress
+	return g != nil && len(e.Requests) == 0 && g.Ask == nil && g.Idle == 0 && g.Abandoned.IsZero() && (g.Undo == nil || g.Undo.Undo.When != engine.UndoDeferred)
+}
 
 // Begin implements engine.Session.
 func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine.Position, error) {

@@ -14,14 +14,12 @@ var bundles = []test{
 			for name := range strings.SplitSeq(s.arg, "") {
 				uses = append(uses, dispatch.Use{Limit: engine.Limit{Name: name, AtOnce: 1}})
 			}
-			a, err := s.try.BeginAction(s.try, "act", nil)
+			a, err := s.try.BeginAction(s.try, "act", nil, uses...)
 			if err != nil {
 				return failure(err.Error())
 			}
 			defer a.Close()
-			if a.Limit(s.try, uses...) == nil {
-				s.Pass(s.arg)
-			}
+			s.Pass(s.arg)
 			return value("")
 		})
 		n := w.Node()

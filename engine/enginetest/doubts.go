@@ -155,12 +155,10 @@ var doubts = []test{
 		one := &engine.Limit{Name: "mail", AtOnce: 1}
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			for _, name := range []string{"first", "second"} {
-				a, err := s.try.BeginAction(s.try, name, nil)
+				a, err := s.try.BeginAction(s.try, name, nil, dispatch.Use{Limit: *one})
 				if err == nil && a.Kept == nil {
-					if err = a.Limit(s.try, dispatch.Use{Limit: *one}); err == nil {
-						s.Pass(name)
-						err = a.End(&engine.Outcome{})
-					}
+					s.Pass(name)
+					err = a.End(&engine.Outcome{})
 					a.Close()
 				}
 				if err != nil {

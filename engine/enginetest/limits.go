@@ -31,14 +31,11 @@ func (w *World) holders(l engine.Limit) {
 
 // actUnder runs f as an action with a limit.
 func (s *Scene) actUnder(l engine.Limit, f func(*dispatch.Action)) dispatch.Result {
-	a, err := s.try.BeginAction(s.try, "act", nil)
-	if err == nil {
-		defer a.Close()
-		err = a.Limit(s.try, dispatch.Use{Limit: l})
-	}
+	a, err := s.try.BeginAction(s.try, "act", nil, dispatch.Use{Limit: l})
 	if err != nil {
 		return failure(err.Error())
 	}
+	defer a.Close()
 	f(a)
 	return value("acted")
 }

@@ -164,14 +164,11 @@ var rests = []test{
 	{"attempts that rest for a permit keep their order", func(w *World) {
 		w.sleepers = -1
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			a, err := s.try.BeginAction(s.try, "mail", nil)
+			a, err := s.try.BeginAction(s.try, "mail", nil, dispatch.Use{Limit: engine.Limit{Name: "mail", AtOnce: 1}})
 			if err != nil {
 				return failure(err.Error())
 			}
 			defer a.Close()
-			if err := a.Limit(s.try, dispatch.Use{Limit: engine.Limit{Name: "mail", AtOnce: 1}}); err != nil {
-				return failure(err.Error())
-			}
 			s.Pass(s.arg)
 			_ = a.End(&engine.Outcome{})
 			return value("")

@@ -2,6 +2,7 @@ package local
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -14,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -27,7 +29,7 @@ import (
 //	imported{reminder}              with its generation: its firings keep their ids
 //	paused, indexed, joined
 //	imported{row}                   an invocation that has not ended
-//	imported{end}
+//	imported{end}                   with the newest place
 func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (err error) {
 	if err := e.enterRead(); err != nil {
 		return err
@@ -143,15 +145,15 @@ func (x *exporter) ended(e *Engine, upto engine.Position) {
 			x.err = err
 			return
 		}
-		if f.at == 0 {
-			continue // let go of meanwhile
+		if f.at == 0 || f.Flags&record.FlagKept != 0 && !mutant.Is(mutant.ImportedUnnamed) {
+			continue // it was let go of meanwhile, or is a failed tell, which has a row or a later outcome
 		}
 		r, err := e.requestOf(c.ID, f)
 		if err != nil {
 			x.err = err
 			return
 		}
-		f.ID, f.Flags = c.ID, f.Flags&^(record.FlagKept|record.FlagForced) // one that is kept has a row
+		f.ID, f.Flags = c.ID, f.Flags&^(record.FlagKept|record.FlagForced)
 		x.w.Request(r, engine.ID{}, false)
 		x.w.Outcome(record.OpOutcome, &f.Ending)
 		x.next()
@@ -250,7 +252,7 @@ func (x *exporter) flow(f *flow) {
 		x.next()
 	}
 	x.w.Overrides(f.limits.overrides)
-	x.w.Imported(importEnd, nil)
+	x.w.Imported(importEnd, binary.AppendUvarint(nil, f.places))
 	x.next()
 }
 

@@ -122,6 +122,9 @@ func (e *Engine) usable() error {
 // failed flush never.
 func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 	e.stamp(w)
+	if w.Books && e.mayWrite(record.OpBooks) {
+		w.GuardBooks()
+	}
 	if err := e.checkReadable(w); err != nil {
 		return 0, unavailable(err)
 	}

@@ -115,18 +115,25 @@ func (s sweeper) bookIfFull(x *record.BookedOp) error {
 
 // reply records the outcome of an open question of p, in one record with changes of the ledger. mu is held.
 func (s sweeper) reply(p *pending, a *engine.Ask, answer engine.Answered, changes []record.Entry) (engine.Position, error) {
-	e, x := s.e, &record.BookedOp{Entries: changes}
 	w := record.NewEncoder()
 	defer w.Free()
-	w.Progress(record.OpReply, &record.ProgressOp{
-		Invocation: a.Invocation, ID: a.ID, Name: answer.Name, Out: answer.Outcome, When: e.set.Now(), Actor: a.Actor, Method: a.Method,
-	})
-	if changes != nil {
-		w.Booked(x)
+	return s.recordReply(w, p, s.replyOp(a, answer), &record.BookedOp{Entries: changes})
+}
+
+func (s sweeper) replyOp(a *engine.Ask, answer engine.Answered) *record.ProgressOp {
+	return &record.ProgressOp{Invocation: a.Invocation, ID: a.ID, Name: answer.Name, Out: answer.Outcome, When: s.e.set.Now(), Actor: a.Actor, Method: a.Method}
+}
+
+// recordReply ends the record in w with a reply and changes of the ledger. mu is held.
+func (s sweeper) recordReply(w *record.Encoder, p *pending, reply *record.ProgressOp, changes *record.BookedOp) (engine.Position, error) {
+	e := s.e
+	w.Progress(record.OpReply, reply)
+	if changes.Entries != nil {
+		w.Booked(changes)
 	}
 	at, err := e.recordOp(w, func(at engine.Position) {
 		e.mu.f.applyProgress(w, at)
-		e.mu.f.booked(x)
+		e.mu.f.booked(changes)
 	})
 	e.searchDeadlock(p)
 	return at, err

@@ -201,7 +201,7 @@ func (e *Engine) concludeFor(call *record.SessionOp, p *pending, o *engine.Outco
 		ID: p.req.ID, Step: p.req.Step, Outcome: o, Ended: e.set.Now(), Flags: flags | record.Unbegun(attempts), Finger: p.finger,
 		Earlier: max(attempts, 1) - 1, Lost: p.lost,
 	}
-	takeBack(x, p, false)
+	balance(x, p, false)
 	w.Outcome(record.OpOutcome, x)
 	w.Patch(p.asked, x.Flags)
 	at, err := e.append(w)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // tallyOf returns the count of a join; nil if the sweep has dropped the join.
@@ -39,7 +40,9 @@ func (s sweeper) count(chores []chore, last *record.BookedOp) error {
 		switch {
 		case c.kind != delegateEnded:
 		case t == nil:
-			last.Set(mapResults, resultKey(join, c.index), nil)
+			if err := s.dropLate(resultKey(join, c.index), last); err != nil {
+				return err
+			}
 		default:
 			if t.add(&c); first < 0 {
 				first = c.index
@@ -95,52 +98,71 @@ func (t *joinCount) add(c *chore) {
 	}
 }
 
-func decodeResult(b []byte) (engine.Answered, error) {
-	x, err := record.DecodeProgress(b)
-	return engine.Answered{Name: x.Name, Outcome: x.Out}, err
+// answers are the answers with which the step after a join begins.
+type answers struct {
+	all   []engine.Answered
+	undos []*engine.Request // take back the successes of delegates among them
+	used  string            // the value of the join's entry with usedMark: usedAll, or the key of one result
+}
+
+// usedMark ends the key under which mapTallies says which results of a join its step has got.
+const (
+	usedMark = "u"
+	usedAll  = "all"
+)
+
+// setResult puts the result of a delegate, as the ledger has it, at an index.
+func (a *answers) setResult(index int, result []byte) error {
+	x, err := record.DecodeProgress(result)
+	if err != nil || index >= len(a.all) {
+		return err
+	}
+	a.all[index] = engine.Answered{Name: x.Name, Outcome: x.Out}
+	if x.Body == nil {
+		return nil
+	}
+	u, err := record.DecodeUndo(x.Body)
+	if err == nil && !u.IsReport() {
+		a.undos = append(a.undos, sentAs(u, engine.UndoOnError))
+	}
+	return err
 }
 
 // answerAll answers a join whose delegates have ended, unless a question of it is open.
 func (s sweeper) answerAll(a *engine.Ask) error {
-	var all []engine.Answered
-	room := engine.AnswersLimit
-	set := func(index int, x engine.Answered) {
-		size := len(x.Value)
-		if x.Failure != nil {
-			size = x.Failure.Size()
-		}
-		if size > room {
-			x.Outcome, size = engine.Outcome{Failure: tooManyBytes}, 0
-		}
-		if room -= size; index < len(all) {
-			all[index] = x
-		}
-	}
+	got := answers{used: usedAll}
 	err := s.look(a.Invocation, func(p *pending) {
 		if p.openAsk(a.ID) == nil || len(p.asks()) > 1 {
 			return
 		}
-		all = make([]engine.Answered, p.join().Total)
+		got.all = make([]engine.Answered, p.join().Total)
 		for _, k := range p.keeps {
 			q := partOf(p.join(), k.id)
-			set(q.Index, engine.Answered{Name: q.Name, Outcome: *k.o})
+			got.all[q.Index] = engine.Answered{Name: q.Name, Outcome: *k.o}
 		}
 	})
-	if all == nil {
+	if got.all == nil {
 		return err
 	}
+	size := 0
 	for c, err := range s.e.under(context.Background(), mapResults, idKey(a.ID), "") {
-		var x engine.Answered
 		if err == nil {
-			x, err = decodeResult(c.Value)
+			err = got.setResult(int(keyNumber(c.Entry[len(c.Entry)-8:])), c.Value)
 		}
 		if err != nil {
 			return err
 		}
-		set(int(keyNumber(c.Entry[len(c.Entry)-8:])), x)
+		if size += len(c.Value); size > mostUnfitted {
+			engine.FitAnswers(got.all)
+			size = 0
+		}
 	}
-	return s.answerJoin(a, engine.Answered{Outcome: engine.Outcome{Value: engine.EncodeAnswers(all)}})
+	engine.FitAnswers(got.all)
+	return s.answerJoin(a, engine.Answered{Outcome: engine.Outcome{Value: engine.EncodeAnswers(got.all)}}, got)
 }
+
+// mostUnfitted bounds the bytes of results that answerAll holds in memory at their full size.
+const mostUnfitted = 8 * engine.AnswersLimit
 
 // answerAny answers a join with the result of the delegate at an index, if that is not negative, or with the answer
 // to one of its questions.
@@ -150,22 +172,22 @@ func (s sweeper) answerAny(a *engine.Ask, index int) error {
 		if err := s.look(a.Invocation, func(p *pending) { answered = len(p.keeps) > 0 }); !answered {
 			return err
 		}
-		return s.answerJoin(a, engine.Answered{})
+		return s.answerJoin(a, engine.Answered{}, answers{})
 	}
 	b, err := s.e.booked(mapResults, resultKey(a.ID, index))
 	if err != nil {
 		return err
 	}
-	x, err := decodeResult(b)
-	if err != nil {
+	got := answers{all: make([]engine.Answered, 1), used: resultKey(a.ID, index)}
+	if err := got.setResult(0, b); err != nil {
 		return err
 	}
-	return s.answerJoin(a, x)
+	return s.answerJoin(a, got.all[0], got)
 }
 
 // answerJoin records the answer to a join that is still open. In a wait for any, an answer to a question goes
 // first: its sender was told that it counts.
-func (s sweeper) answerJoin(a *engine.Ask, x engine.Answered) error {
+func (s sweeper) answerJoin(a *engine.Ask, x engine.Answered, got answers) error {
 	s.e.awaitRoom(len(x.Value))
 	_, err := s.locked(func(*flow) (engine.Position, error) {
 		p, err := s.e.fetch(a.Invocation, a.ID)
@@ -173,16 +195,34 @@ func (s sweeper) answerJoin(a *engine.Ask, x engine.Answered) error {
 			return 0, err
 		}
 		if j := p.join(); !j.All && len(p.keeps) > 0 {
-			x = engine.Answered{Name: partOf(j, p.keeps[0].id).Name, Outcome: *p.keeps[0].o}
+			x, got = engine.Answered{Name: partOf(j, p.keeps[0].id).Name, Outcome: *p.keeps[0].o}, answers{}
 		}
-		at, err := s.reply(p, a, x, nil)
+		at, err := s.replyToJoin(p, a, x, got)
 		if errors.Is(err, engine.ErrTooLarge) { // for the journal; the queue must go on
-			x.Outcome = engine.Outcome{Failure: engine.Fail(engine.ErrTooLarge, fmt.Sprintf("the answers have %d bytes, which is more than a record takes", len(x.Value)))}
-			return s.reply(p, a, x, nil)
+			x.Outcome = engine.Outcome{Failure: engine.Fail(engine.ErrTooLarge, fmt.Sprintf("the answers have %d bytes, which is more than a record takes", len(x.Value))).Doubted()}
+			return s.replyToJoin(p, a, x, got)
 		}
 		return at, err
 	})
 	return err
+}
+
+// replyToJoin records the answer to a join. The same record makes the undos of the delegates those of p, and
+// says which results are used. mu is held.
+func (s sweeper) replyToJoin(p *pending, a *engine.Ask, x engine.Answered, got answers) (engine.Position, error) {
+	w := record.NewEncoder()
+	defer w.Free()
+	for _, u := range got.undos {
+		w.Progress(record.OpUndo, record.UndoOp(p.req.ID, u))
+	}
+	reply, changes := s.replyOp(a, x), &record.BookedOp{}
+	if slices.ContainsFunc(got.all, func(x engine.Answered) bool { return x.Failure != nil && x.Failure.InDoubt() }) {
+		reply.Kind = record.FailedInDoubt
+	}
+	if got.used != "" {
+		changes.Set(mapTallies, idKey(a.ID)+usedMark, []byte(got.used))
+	}
+	return s.recordReply(w, p, reply, changes)
 }
 
 // passOnStop cancels the delegates of an invocation that is cancelled, and goes on waiting for them.
@@ -241,12 +281,22 @@ func (e *Engine) stopJoin(p *pending, reason string) error {
 
 // dropJoin cancels the delegates of a join that is over, and removes it from the ledger.
 func (s sweeper) dropJoin(join engine.ID, last *record.BookedOp) error {
-	if err := s.stopDelegates(join, "the step that has delegated it waits no longer"); err != nil {
+	if err := s.stopDelegates(join, unwantedReason); err != nil {
+		return err
+	}
+	used, err := s.e.booked(mapTallies, idKey(join)+usedMark)
+	if err != nil {
 		return err
 	}
 	for c, err := range s.e.under(context.Background(), mapResults, idKey(join), "") {
-		if err == nil {
+		switch {
+		case err != nil:
+		case string(used) == usedAll || string(used) == c.Entry:
 			last.Set(mapResults, c.Entry, nil)
+		default:
+			err = s.dropUnused(c.Entry, c.Value, last)
+		}
+		if err == nil {
 			err = s.bookIfFull(last)
 		}
 		if err != nil {
@@ -254,6 +304,45 @@ func (s sweeper) dropJoin(join engine.ID, last *record.BookedOp) error {
 		}
 	}
 	last.Set(mapTallies, idKey(join), nil)
+	last.Set(mapTallies, idKey(join)+usedMark, nil)
 	last.Set(mapDelegates, idKey(join), nil)
 	return nil
+}
+
+// dropLate is dropUnused for a result that has come after the end of its join, unless dropJoin has found it.
+func (s sweeper) dropLate(key string, last *record.BookedOp) error {
+	result, err := s.e.booked(mapResults, key)
+	if result == nil {
+		return err
+	}
+	return s.dropUnused(key, result, last)
+}
+
+// dropUnused removes a result that no step has got. A success is undone or reported in the record that removes it.
+func (s sweeper) dropUnused(key string, result []byte, last *record.BookedOp) error {
+	x, err := record.DecodeProgress(result)
+	if err != nil || x.Body == nil || mutant.Is(mutant.LosersStay) {
+		last.Set(mapResults, key, nil)
+		return err
+	}
+	r, err := record.DecodeUndo(x.Body)
+	if err != nil {
+		return err
+	}
+	removal := &record.BookedOp{}
+	removal.Set(mapResults, key, nil)
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Booked(removal)
+	_, err = s.locked(func(f *flow) (engine.Position, error) {
+		sent := s.e.sendable([]*engine.Request{r}, s.e.set.Now())
+		for _, r := range sent {
+			w.Request(r, engine.ID{}, false)
+		}
+		return s.e.recordOp(w, func(at engine.Position) {
+			f.booked(removal)
+			f.sendUndos(&record.Ending{Undos: sent}, at)
+		})
+	})
+	return err
 }

@@ -89,7 +89,7 @@ func (t *telling) op(op protowire.Number, b []byte) error {
 		return t.joined(b)
 	case record.OpImported: // of invocations that have not ended: their later records yield events
 		return nil
-	case record.OpSession, record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpOffer, record.OpBooked:
+	case record.OpSession, record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpBooks, record.OpOffer, record.OpBooked:
 		return nil
 	case record.OpOverride:
 		name, _, err := record.DecodeOverride(b)
@@ -169,6 +169,11 @@ func (t *telling) send(b []byte) error {
 		e.Due = r.NotBefore
 	}
 	t.add(e)
+	if r.IsReport() && r.After != nil && r.After.Failure != nil { // it has failed from the beginning
+		e = t.about(engine.EventFailure, r.ID, r.Step)
+		e.Time, e.Kept, e.Failure = r.Created, true, brief(r.After.Failure)
+		t.add(e)
+	}
 	return nil
 }
 
@@ -369,14 +374,19 @@ func (t *telling) idOp(op protowire.Number, x *record.SmallOp) {
 func (t *telling) progress(op protowire.Number, b []byte) error {
 	x, err := record.DecodeProgress(b)
 	kind := map[protowire.Number]engine.EventKind{record.OpResult: engine.EventAction, record.OpAsk: engine.EventAsk, record.OpReply: engine.EventAnswer, record.OpStop: engine.EventStop}[op]
-	if err != nil || kind == "" || x.Doubt && x.Out.Failure == nil || x.Idle != 0 {
+	if err != nil || kind == "" {
 		return err
 	}
-	if x.TryNow {
-		kind, x.Due = engine.EventTryNow, time.Time{}
-	}
-	if x.Doubt {
-		x.Due = time.Time{} // no try follows
+	if op == record.OpResult {
+		switch x.Kind {
+		case record.Answered, record.TryFailed:
+		case record.TriesNow:
+			kind, x.Due = engine.EventTryNow, time.Time{}
+		case record.FailedInDoubt:
+			x.Due = time.Time{} // no try follows
+		default:
+			return nil
+		}
 	}
 	e := t.about(kind, x.Invocation, 0)
 	e.Name, e.Time, e.Due, e.Ran = x.Name, x.When, x.Due, x.Ran

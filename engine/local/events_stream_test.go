@@ -148,7 +148,7 @@ func TestEveryOpIsTold(t *testing.T) {
 		"reply":           func(w *record.Encoder) { w.Progress(record.OpReply, &record.ProgressOp{Name: "q"}) },
 		"stop":            func(w *record.Encoder) { w.Progress(record.OpStop, &record.ProgressOp{Name: "enough"}) },
 		"unpaused":        func(w *record.Encoder) { w.Paused(engine.Actor{Type: "A"}, false) },
-		"try now":         func(w *record.Encoder) { w.Progress(record.OpResult, &record.ProgressOp{TryNow: true}) },
+		"try now":         func(w *record.Encoder) { w.Progress(record.OpResult, &record.ProgressOp{Kind: record.TriesNow}) },
 	} {
 		w := &record.Encoder{}
 		write(w)

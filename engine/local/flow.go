@@ -100,7 +100,7 @@ type volatile struct {
 	purging map[engine.Actor]int // how many purges go on: nothing begins there
 
 	wake func()           // makes the clock check for due work; nil while there is no clock
-	now  func() time.Time // is used only for vigils, which are not recorded
+	now  func() time.Time // is used only for vigils and deliveries, which are not recorded
 	// seen and copied are the entries that were looked at in this hold of the mutex, and the
 	// bytes that went into records, see guarded.
 	seen, copied int
@@ -126,7 +126,7 @@ func newFlow(done *completed.Index) *flow {
 			paused:    map[engine.Actor]bool{},
 			tombs:     map[engine.ID]*pending{},
 			reminders: reminders{of: map[engine.Actor]map[string]*reminder{}, firings: map[reminderKey][]*pending{}},
-			questions: questions{moves: map[uint16]uint32{}, watchers: map[engine.ID][]*member{}, awaited: map[engine.ID]bool{}},
+			questions: questions{moves: map[uint16]uint32{}, watchers: map[engine.ID][]*member{}, awaited: map[engine.ID]bool{}, stopped: map[engine.ID]*stop{}},
 			limits:    limits{overrides: map[string]engine.Override{}},
 		},
 		volatile: volatile{

@@ -1,8 +1,6 @@
 package local
 
 import (
-	"slices"
-
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
@@ -35,6 +33,10 @@ func (f *flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 	f.outdateKey(r.ID)
 	f.bookDeadline(r)
 	p.finger = finger
+	if r.IsReport() {
+		f.keepReport(p)
+		return p
+	}
 	if later {
 		f.setAside(p, scheduled)
 		f.due.push(r.NotBefore, p, nil)
@@ -56,22 +58,13 @@ func (f *flow) enter(p *pending) {
 	f.deliver(p)
 }
 
-// keep keeps the outcome of a call made once: that of its newest try.
-func (f *flow) keep(p *pending, k kept) {
-	f.rows.touch(p)
-	p.keeps = slices.DeleteFunc(p.keeps, func(old kept) bool { return old.id.SameCall(k.id) })
-	p.keeps = append(p.keeps, k)
-	if p.owed != nil && k.failed() && !k.doubt {
-		p.dropUndo(k.id)
-	}
-}
-
 // begin applies the op begin: an attempt after the first, or one that
 // re-enters, begins.
 func (f *flow) begin(id engine.ID, n uint32) {
 	if p := f.reqs[id]; p != nil && p.status == inFlow {
 		f.rows.touch(p)
 		p.attempts, p.begun, p.idle, p.timing.waited = n, true, 0, 0
+		p.announced, p.retrying = 0, false
 		f.release(p, true)
 	}
 }
@@ -79,11 +72,11 @@ func (f *flow) begin(id engine.ID, n uint32) {
 // outcome applies the op outcome: the rules end, tail-other and tail-self.
 func (f *flow) outcome(p *pending, x *record.Ending, at engine.Position) {
 	f.measure(p, x)
+	f.sendUndos(x, at)
 	if x.Outcome.Tail != nil {
 		f.tail(p, x.Outcome.Tail, at)
 		return
 	}
-	f.sendUndos(x, at)
 	f.finish(p, x, at)
 }
 
@@ -99,6 +92,8 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 	if g := p.req.Delegation; g != nil && t.Delegation == nil { // as above
 		t.Delegation = g
 	}
+	t.KeyScope, t.CleansUp = p.req.KeyScope, p.req.CleansUp // a component of format 40 does not know these
+	p.closeStep()
 	f.withdraw(p, t.After)
 	var early []kept
 	if t.After != nil && t.After.Join != nil {
@@ -111,7 +106,7 @@ func (f *flow) tail(p *pending, t *engine.Request, at engine.Position) {
 		}
 	}
 	p.keeps, p.setback, p.begun, p.cut, p.attempts, p.lost, p.asked = early, nil, false, false, 0, 0, at
-	p.idle, p.rests = 0, 0
+	p.idle, p.rests, p.failures, p.namedWaits, p.announced, p.retrying = 0, 0, 0, 0, 0, false
 	f.list.stand(p, at)
 	f.bytes[inFlow] += len(t.Payload) - len(p.req.Payload)
 	if t.InPlace {
@@ -144,6 +139,7 @@ func (f *flow) moveIn(p *pending) {
 // NoRetryAfterSuccess), and delivers its outcome to all that wait for it.
 func (f *flow) finish(p *pending, x *record.Ending, at engine.Position) {
 	parent := p.parent
+	f.bequeath(p, x, p.undosAt(x.Outcome))
 	f.rows.gone(p)
 	f.release(p, false)
 	f.reminders.forgetFiring(p)
@@ -163,7 +159,7 @@ func (f *flow) finish(p *pending, x *record.Ending, at engine.Position) {
 	f.list.remove(p)
 	f.calleeLeft(parent)
 	if parent != nil && p.nested() && p.req.Once {
-		f.keep(parent, kept{id: p.req.ID, o: x.Outcome, at: at})
+		f.keep(parent, kept{id: p.req.ID, name: p.req.Method, o: x.Outcome, at: at})
 	}
 	f.answer(p, parent, engine.Response{ID: p.req.ID, Outcome: x.Outcome, At: at})
 	f.complete(p.req, at)
@@ -204,7 +200,9 @@ func (f *flow) leave(p *pending) {
 func (f *flow) postpone(p *pending, attempt uint32, at engine.Position) {
 	f.rows.touch(p)
 	p.attempts, p.begun = max(p.attempts, attempt, 1), false
-	p.giveUpErrors()
+	if !p.retrying && p.failures == 0 { // the op retry is missing
+		p.renew(func(*kept) bool { return true })
+	}
 	p.actor.line.Remove(p)
 	f.places++
 	p.place = f.places

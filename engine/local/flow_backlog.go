@@ -152,6 +152,9 @@ func entered(value string, by int) []byte {
 
 func (f *flow) noteTimer(when time.Time, now int64) {
 	b, due := &f.backlog, record.Nanos(when)
+	if b.due == 0 || due < b.due { // the pager may have planned its sleep already
+		f.pages.rouse()
+	}
 	b.due, b.clock, f.pages.added = sooner(b.due, due), max(b.clock, now), sooner(f.pages.added, due)
 }
 

@@ -2,6 +2,7 @@ package local
 
 import (
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -78,6 +79,7 @@ func (f *flow) park(p *pending, attempts uint32, fail *engine.Failure, when time
 	o := &engine.Outcome{Failure: engine.Parked(p.req, fail)}
 	parent := p.parent
 	f.rows.touch(p)
+	f.bequeathParked(p, o)
 	f.release(p, false)
 	f.reminders.forgetFiring(p)
 	if p.req.InPlace {
@@ -91,7 +93,7 @@ func (f *flow) park(p *pending, attempts uint32, fail *engine.Failure, when time
 	}
 	f.setAside(p, parked)
 	if parent != nil && p.nested() && p.req.Once {
-		f.keep(parent, kept{id: p.req.ID, o: o, at: at})
+		f.keep(parent, kept{id: p.req.ID, name: p.req.Method, o: o, at: at})
 	}
 	f.answer(p, parent, engine.Response{ID: p.req.ID, Outcome: o, At: at})
 	p.end = &record.Ending{ID: p.req.ID, Step: p.req.Step, Outcome: &engine.Outcome{Failure: fail}, Ended: when}
@@ -115,14 +117,20 @@ func independent(r *engine.Request) *engine.Request {
 }
 
 // resume applies the op resumed: p enters the flow at its end, or goes on in
-// the place that it has held.
-func (f *flow) resume(p *pending, at engine.Position) {
+// the place that it has held. Its failed actions, calls and questions are made anew, except those in stay.
+func (f *flow) resume(p *pending, stay []engine.ID, at engine.Position) {
 	f.rows.touch(p)
 	f.takeUp(p)
 	p.end, p.lost, p.attempts = nil, 0, max(1, p.attempts)
-	p.giveUpErrors()
+	p.failures, p.namedWaits, p.retrying, p.announced = 0, 0, false, 0
+	p.renew(func(k *kept) bool { return !slices.Contains(stay, k.id) })
 	f.list.stand(p, at)
-	p.req = independent(p.req)
+	if p.req = independent(p.req); p.status == failed {
+		p.req.Within = 0 // its deadline has ended with it
+	}
+	if p.req.IsReport() {
+		p.req.After, p.req.Undo.When = nil, engine.UndoOnError
+	}
 	if p.actor != nil && p.actor.holder == p {
 		p.status = inFlow
 		f.tally(p, inFlow, 1)

@@ -78,11 +78,15 @@ func decodeChore(b []byte) (c chore, err error) {
 }
 
 // addChore puts a chore at the end of the queue.
-func (f *flow) addChore(c chore) { f.enqueue(c.encode()) }
-
-func (f *flow) enqueue(encoded []byte) {
+func (f *flow) addChore(c chore) {
+	switch c.kind {
+	case joinStopped:
+		f.stopDelegates(c.join, c.text)
+	case joinClosed:
+		f.stopDelegates(c.join, unwantedReason)
+	}
 	q := &f.questions
-	f.book(mapChores, numberKey(q.chores), encoded)
+	f.book(mapChores, numberKey(q.chores), c.encode())
 	if q.chores++; !q.sweeping {
 		f.alarm()
 	}
@@ -95,12 +99,17 @@ func (q *questions) hasChores() bool { return q.done < q.chores || len(q.nudged)
 func (f *flow) booked(x *record.BookedOp) {
 	q := &f.questions
 	for _, e := range x.Entries {
-		if f.book(e.Map, e.Key, e.Value); e.Map == mapOffers {
+		f.book(e.Map, e.Key, e.Value)
+		switch {
+		case e.Map == mapOffers:
 			q.offers--
+		case e.Map == mapDelegates && len(e.Key) == idKeySize:
+			delete(q.stopped, keyID(e.Key))
 		}
 	}
 	if x.Chore != nil {
-		f.enqueue(x.Chore)
+		c, _ := decodeChore(x.Chore) // the sweep reports a chore that has no kind
+		f.addChore(c)
 	}
 	for end := min(q.done+x.Done, q.chores); q.done < end; q.done++ {
 		f.book(mapChores, numberKey(q.done), nil)

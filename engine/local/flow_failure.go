@@ -14,7 +14,8 @@ import (
 //   - A request that is in held(a) may have begun: it counts as begun once. The attempt is
 //     a lost one if it was recorded as begun since the last time, or if it is presumed.
 //     After a drain nothing was lost, but the next attempt must not reuse the number of one
-//     that may have begun. A request that waits for a limit has not caused the failure.
+//     that may have begun. A request that waits for a limit has not caused the failure. A request
+//     whose component has recorded that it has not begun counts no attempt.
 //   - The rule cancel: a nested request that was not in held(a), at step 1, not
 //     made once, never begun, whose sender's attempt is lost too, is removed.
 func lose(l *record.Losses, p *pending, lost func(*pending) bool, behind bool, limits *limiter) {
@@ -22,7 +23,11 @@ func lose(l *record.Losses, p *pending, lost func(*pending) bool, behind bool, l
 		return
 	}
 	held := p.actor.line.Holds(p) && !behind
-	if held && lost(p) {
+	switch {
+	case !held || !lost(p):
+	case p.announced == beginAnnounced: // the next component has to say that again
+		l.Counted = append(l.Counted, record.Count{ID: p.req.ID})
+	default:
 		c := record.Count{ID: p.req.ID, Attempts: max(1, p.attempts), Lost: p.lost}
 		if !l.Left && (p.attempts == 0 || p.begun) && !p.sleeps(l.When) && limits.awaited(p.req.ID) == "" {
 			c.Lost++
@@ -68,9 +73,10 @@ func (f *flow) lost(l *record.Losses, at engine.Position) {
 			} else if p.idle == engine.Sleeps {
 				p.rests++
 			}
-			p.idle = 0
-			p.attempts, p.lost, p.begun = c.Attempts, c.Lost, false
-			p.cutOff()
+			if p.announced == 0 {
+				p.cutOff()
+			}
+			p.attempts, p.lost, p.begun, p.idle, p.announced = c.Attempts, c.Lost, false, 0, 0
 			f.release(p, true)
 		}
 	}

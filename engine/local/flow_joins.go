@@ -2,7 +2,6 @@ package local
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -84,12 +83,10 @@ func keepPart(keeps []kept, k kept) []kept {
 		size += len(old.o.Value)
 	}
 	if size > engine.AnswersLimit && keeps != nil {
-		k.o = &engine.Outcome{Failure: tooManyBytes}
+		k.o = &engine.Outcome{Failure: engine.DroppedValue}
 	}
 	return append(keeps, k)
 }
-
-var tooManyBytes = engine.Fail(engine.ErrTooLarge, fmt.Sprintf("the answers have more than %d bytes in all", engine.AnswersLimit))
 
 // answerPart applies the op reply for a question of the join of p. The first answer of a wait for any withdraws the
 // other questions at once, so that they take no offer. The row is touched already.
@@ -108,11 +105,18 @@ func (f *flow) sleepOn(p *pending) {
 	f.store(p)
 }
 
-// deliverResult books the outcome of a delegate for its join, whether or not that is still open.
+// deliverResult books the outcome of a delegate for its join, whether or not that is still open. The body
+// of a success is the request for the case that it is unused.
 func (f *flow) deliverResult(r *engine.Request, o *engine.Outcome) {
 	g := r.Delegation
+	result := &record.ProgressOp{ID: r.ID, Name: g.Name, Out: *o}
+	if o.Failure == nil {
+		if u := ifUnused(r); u != nil {
+			result.Body = record.UndoOp(g.For, u).Body
+		}
+	}
 	var w record.Encoder
-	w.ProgressBody(&record.ProgressOp{ID: r.ID, Name: g.Name, Out: *o})
+	w.ProgressBody(result)
 	f.book(mapResults, resultKey(g.Join, g.Index), w.Buf)
 	f.addChore(chore{kind: delegateEnded, join: g.Join, delegate: r.ID, index: g.Index, failed: o.Failure != nil, text: g.Name})
 }

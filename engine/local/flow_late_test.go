@@ -29,7 +29,7 @@ func keyedTell(s engine.Session, typ, id, key string) *engine.Request {
 // finishLate is Finish up to the end of the record's hold: the tells have not entered the flow.
 func (w *world) finishLate(s engine.Session, r *engine.Request, made *engine.Effects, o *engine.Outcome) {
 	w.t.Helper()
-	by, ef, own := attempt(r, 1), w.e.effectsOf(made), s.(*session)
+	by, ef, own := attempt(r, 1), w.e.effectsOf(engine.Attempt{}, made), s.(*session)
 	x, rec := endingOf(by, made, o, w.e.set.Now()), own.encoder(by)
 	writeEffects(rec, by.ID, &ef)
 	rec.Outcome(record.OpOutcome, &x)

@@ -63,6 +63,9 @@ func (f *flow) replayOffer(b []byte) error {
 
 // invite lets the open questions of p, which falls asleep, take offers.
 func (f *flow) invite(p *pending) {
+	for _, a := range p.asks() {
+		f.expireAgain(&a)
+	}
 	if f.questions.offers == 0 {
 		return
 	}
@@ -77,6 +80,7 @@ func (f *flow) invite(p *pending) {
 // it again, and so does a component that resumes.
 func (f *flow) await(a *engine.Ask) {
 	q := &f.questions
+	f.expireAgain(a)
 	if q.awaited[a.ID] = true; q.offers > 0 {
 		q.nudged = append(q.nudged, slotOf(a))
 		f.alarm()
@@ -92,4 +96,12 @@ func (f *flow) takesOffers(p *pending, question engine.ID) bool {
 func namesOffer(due []byte) bool {
 	cell, _, _ := strings.Cut(string(due), beforeEntry)
 	return cell == mapOffers || cell == mapOfferKeys
+}
+
+// expireAgain makes the sweep look again at the expiry of a question for which a step begins to wait. The
+// sweep has passed it over if an offer was there.
+func (f *flow) expireAgain(a *engine.Ask) {
+	if !a.Expires.IsZero() {
+		f.sweepAt(a.Expires)
+	}
 }

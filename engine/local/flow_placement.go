@@ -121,19 +121,24 @@ func (f *flow) deliverNow(p *pending) {
 	}
 	p.component = a.component
 	f.seen++
+	mark, within := f.cancelOf(p)
 	d := engine.Delivery{
-		Request:  p.req,
-		At:       p.at,
-		Attempts: p.attempts,
-		Lost:     p.lost,
-		Made:     p.made(),
-		Cut:      p.cut,
-		Rests:    p.rests,
-		Wait:     f.wait(p),
-		Undos:    len(p.undos()) > 0,
-		Mark:     p.mark(),
-		Token:    a.token,
-		Paused:   f.still(p.req.Actor),
+		Request:    p.req,
+		At:         p.at,
+		Attempts:   p.attempts,
+		Lost:       p.lost,
+		Made:       p.made(),
+		Cut:        p.wasCut(),
+		Failures:   p.failures,
+		NamedWaits: uint32(p.namedWaits),
+		Retrying:   p.retrying && !mutant.Is(mutant.RetryForgotten),
+		Within:     within,
+		Rests:      p.rests,
+		Wait:       f.wait(p),
+		Undos:      len(p.undos()) > 0,
+		Mark:       mark,
+		Token:      a.token,
+		Paused:     f.still(p.req.Actor),
 	}
 	if p.child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.children {

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -9,11 +10,18 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// owed holds the undos and the open questions of an invocation. It is replaced and never
+// owed holds the undos, the open questions and the known keys of an invocation. It is replaced and never
 // changed, since a checkpoint may have taken it.
 type owed struct {
 	undos []*engine.Request // in the order in which they were given
 	asks  []engine.Ask      // without subjects and examples
+	keys  []keyFact         // see flow_keys.go
+}
+
+// owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.
+func (p *pending) owing() *owed {
+	p.owed = new(*cmp.Or(p.owed, &owed{}))
+	return p.owed
 }
 
 func (p *pending) undos() []*engine.Request {
@@ -38,20 +46,13 @@ func (p *pending) openAsk(id engine.ID) *engine.Ask {
 	return nil
 }
 
-// keptOf returns an outcome that is kept for p's step, or nil.
-func (p *pending) keptOf(id engine.ID) *kept {
-	if i := slices.IndexFunc(p.keeps, func(k kept) bool { return k.id == id }); i >= 0 {
-		return &p.keeps[i]
-	}
-	return nil
-}
-
 // owe adds the undo or the question of an op.
 func (p *pending) owe(op protowire.Number, x *record.ProgressOp, names *record.Names) error {
 	if op == record.OpAsk {
 		a := x.Ask()
 		a.Subject, a.Example = nil, nil
-		p.owed = &owed{p.undos(), append(p.asks(), a)}
+		asks := append(p.asks(), a)
+		p.owing().asks = asks
 		return nil
 	}
 	u, err := x.Undo(names)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -30,7 +32,7 @@ const (
 	mapChores    = "chores"    // number -> chore
 	mapOffers    = "offers"    // type, id, name, number -> its op offer
 	mapOfferKeys = "keys"      // type, id, name, key -> number of the first offer with it
-	mapTallies   = "tallies"   // join -> joinCount
+	mapTallies   = "tallies"   // join -> joinCount; join and usedMark -> the answers that its step has got
 	mapDelegates = "delegates" // join -> ids
 	mapResults   = "results"   // join, index -> name and outcome of a delegate
 )
@@ -49,6 +51,8 @@ type questions struct {
 	offers       int    // in mapOffers
 	offered      bool   // there has been an offer
 	done, chores uint64 // mapChores has the numbers from done to below chores
+	// stopped holds the joins whose delegates are cancelled, until the sweep has dropped the join.
+	stopped map[engine.ID]*stop
 
 	// The following fields belong to this process.
 	sweeping bool
@@ -71,6 +75,12 @@ func (q *questions) encode() []byte {
 	w.Flag(10, q.offered)
 	w.Uint(11, q.done)
 	w.Uint(12, q.chores)
+	for _, join := range slices.SortedFunc(maps.Keys(q.stopped), engine.ID.Compare) {
+		at := w.Open(fieldStopped)
+		w.ID(join)
+		q.stopped[join].encode(&w)
+		w.Shut(at)
+	}
 	return w.Buf
 }
 
@@ -80,10 +90,29 @@ func (q *questions) decode(b []byte) error {
 	for d.Next() {
 		if int(d.Field) < len(n) {
 			n[d.Field] = d.Num
+		} else if d.Field == fieldStopped {
+			d.Err = q.decodeStopped(d.Body)
 		}
 	}
 	q.open, q.stored, q.due, q.failed, q.runs = int(n[3]), int(n[4]), int64(n[5]), int(n[6]), n[7] != 0
 	q.joins, q.offers, q.offered, q.done, q.chores = int(n[8]), int(n[9]), n[10] != 0, n[11], n[12]
+	return d.Err
+}
+
+// fieldStopped is the field of questions.encode for an entry of stopped.
+const fieldStopped = 13
+
+func (q *questions) decodeStopped(b []byte) error {
+	var join engine.ID
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
+		case 1, 2:
+			d.ID(&join, d.Field-1)
+		case record.OpStop:
+			q.stopped[join], d.Err = decodeStop(d.Body)
+		}
+	}
 	return d.Err
 }
 
@@ -94,6 +123,8 @@ func (q *questions) count(a *engine.Ask) *int {
 	}
 	return &q.open
 }
+
+const idKeySize = 16
 
 func idKey(id engine.ID) string { return numberKey(id.Hi) + numberKey(id.Lo) }
 
@@ -140,6 +171,11 @@ func (f *flow) book(cell, entry string, value []byte) {
 // bookDue notes when a question leaves a map.
 func (f *flow) bookDue(t time.Time, id engine.ID, cell string) {
 	f.book(mapDue, dueKey(t, id), []byte(cell))
+	f.sweepAt(t)
+}
+
+// sweepAt makes the sweep look at the entries of mapDue from a time on.
+func (f *flow) sweepAt(t time.Time) {
 	q := &f.questions
 	q.added = sooner(q.added, record.Nanos(t))
 	if due := sooner(q.due, record.Nanos(t)); due != q.due {
@@ -182,7 +218,7 @@ func (f *flow) closeQuestions(p *pending, which func(engine.ID) bool) {
 			f.book(mapDue, dueKey(a.Expires, a.ID), nil)
 		}
 	}
-	p.owed = &owed{p.undos(), rest}
+	p.owing().asks = rest
 }
 
 // withdraw closes the questions of a step that ends, but for those that the next step waits for.
@@ -207,6 +243,9 @@ func (f *flow) reply(p *pending, x *record.ProgressOp, at engine.Position) {
 	if p.status == asleep {
 		if p.req, p.keeps = answered(p.req, &x.Out), nil; joined {
 			p.req.After.Name = x.Name
+		}
+		if x.Kind.InDoubt() {
+			p.learn(doubtBelow)
 		}
 		p.timing.entered = record.Nanos(x.When)
 		f.rouse(p, at)

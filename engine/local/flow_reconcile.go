@@ -68,7 +68,7 @@ func (f *flow) cancelListed(m *member, a engine.Actor, q engine.ListedRequest) {
 	switch p := f.atStep(q); {
 	case p != nil && p.component == m:
 		p.repeatAnswers()
-		p.interrupt()
+		f.interrupt(p)
 		if p.ending != nil && !mutant.Is(mutant.CancelNotTold) {
 			m.handler.Cancel(p.req, p.ending, true)
 		}

@@ -78,7 +78,7 @@ func (f *flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		}
 		f.join(x)
 		return nil
-	case record.OpGuard:
+	case record.OpGuard, record.OpBooks:
 		return nil
 	case record.OpPaged:
 		return f.replayPaged(b)
@@ -204,7 +204,7 @@ func (f *flow) replayIDOp(op protowire.Number, b []byte, at engine.Position) err
 	case op == record.OpParked && p.status == inFlow:
 		f.park(p, uint32(x.Nums[5]), x.Fail, x.Time, at)
 	case op == record.OpResumed && (p.status == parked || p.status == failed):
-		f.resume(p, at)
+		f.resume(p, x.Stay, at)
 	case op == record.OpSettled && p.status != inFlow && p.status != asleep:
 		f.settle(p)
 	case op == record.OpStored && p.status == failed:
@@ -216,7 +216,7 @@ func (f *flow) replayIDOp(op protowire.Number, b []byte, at engine.Position) err
 	case op == record.OpPostponed && p.status == inFlow:
 		f.postpone(p, uint32(x.Nums[4]), at)
 	case op == record.OpRetry && p.status == inFlow:
-		f.retry(p, uint32(x.Nums[5]), x.Fail, x.Time)
+		f.retry(p, uint32(x.Nums[5]), x.Setback())
 	}
 	return nil
 }

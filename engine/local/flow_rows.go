@@ -166,17 +166,7 @@ func (p *taken) encode() []byte {
 	w.Flag(8, p.begun)
 	w.Uint(9, p.finger)
 	for i := range p.keeps {
-		k := &p.keeps[i]
-		at := w.Open(10)
-		w.ID(k.id)
-		w.Uint(3, uint64(k.at))
-		w.Flag(4, k.o != nil)
-		w.Flag(5, k.again)
-		w.Flag(10, k.doubt)
-		w.Uint(9, uint64(k.kind))
-		k.failing.encode(w, 11)
-		w.OutcomeBody(k.o)
-		w.Shut(at)
+		p.keeps[i].encode(w)
 	}
 	if p.ending != nil {
 		w.Outcome(11, &record.Ending{ID: p.req.ID, Outcome: p.ending})
@@ -190,6 +180,13 @@ func (p *taken) encode() []byte {
 	w.Uint(17, uint64(p.rests))
 	w.Uint(18, uint64(p.idle))
 	w.Flag(16, p.attempts > 0 && !p.cut) // without it, as in rows of format 37, any attempt may have been cut off
+	if p.attempts > 0 {
+		w.Uint(19, uint64(p.failures)+1) // without it, as in rows of format 40, they are estimated
+	}
+	w.Uint(20, uint64(p.namedWaits))
+	w.Flag(31, p.retrying)
+	w.Uint(32, uint64(p.announced))
+	encodeKeys(w, fieldKey, p.ownKeys())
 	if p.stop != nil {
 		p.stop.encode(w)
 	}
@@ -212,7 +209,7 @@ type savedRequest struct {
 func (s *savedRequest) decode(b []byte, names *record.Names) error {
 	d, p := record.Decoder{Rest: b}, &pending{}
 	s.p = p
-	whole := false
+	whole, counted := false, false
 	for d.Next() {
 		switch d.Field {
 		case 1:
@@ -267,6 +264,18 @@ func (s *savedRequest) decode(b []byte, names *record.Names) error {
 			p.rests = uint32(d.Num)
 		case 18:
 			p.idle = engine.Idle(d.Num)
+		case 19:
+			p.failures, counted = uint32(d.Num-1), true
+		case 20:
+			p.namedWaits = uint16(d.Num)
+		case 31:
+			p.retrying = d.Num != 0
+		case 32:
+			p.announced = announced(d.Num)
+		case fieldKey:
+			x, err := decodeKey(d.Body, 0)
+			keys := append(p.ownKeys(), x)
+			p.owing().keys, d.Err = keys, err
 		case record.OpStop:
 			p.stop, d.Err = decodeStop(d.Body)
 		case record.OpUndo, record.OpAsk:
@@ -278,42 +287,12 @@ func (s *savedRequest) decode(b []byte, names *record.Names) error {
 		return record.ErrBad
 	}
 	p.req, p.cut = s.op.Request, p.attempts > 0 && !whole
+	if b := p.setback; !counted && b != nil && b.action == "" && !b.next.IsZero() && b.cause != nil && p.attempts > 0 {
+		p.failures, p.retrying = p.attempts-min(p.attempts-1, p.lost+p.rests), !p.begun && !b.cause.Temporary()
+	}
 	p.row.saved = true
 	p.nth += firstListed
 	return d.Err
-}
-
-func decodeKept(b []byte) (k kept, err error) {
-	d := record.Decoder{Rest: b}
-	o, has := &engine.Outcome{}, false
-	for d.Next() {
-		switch d.Field {
-		case 1, 2:
-			d.ID(&k.id, d.Field-1)
-		case 3:
-			k.at = engine.Position(d.Num)
-		case 4:
-			has = d.Num != 0
-		case 5:
-			k.again = d.Num != 0
-		case 10:
-			k.doubt = d.Num != 0
-		case 11:
-			k.failing, d.Err = decodeSetback(d.Body)
-		case 9:
-			k.kind = keptKind(d.Num)
-		case 6:
-			o.Value = d.Bytes()
-		case 7:
-			if o.Failure, err = record.DecodeFailure(d.Body, 0); err != nil {
-				return k, err
-			}
-		}
-	}
-	if has {
-		k.o = o
-	}
-	return k, d.Err
 }
 
 func (r *reminder) encode() []byte {

@@ -2,6 +2,8 @@ package local
 
 import (
 	"fmt"
+	"math"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -13,10 +15,11 @@ import (
 // setback is an attempt, or a try of an action, that has failed: why, and when the next one is due.
 // It is replaced and never changed, since a checkpoint may have taken it.
 type setback struct {
-	cause  *engine.Failure // nil for an action that is given up
-	next   time.Time
-	action string // "" for an attempt
-	tries  uint32 // of the action that have failed
+	cause      *engine.Failure // nil for an action that is given up
+	next       time.Time
+	action     string // "" for an attempt
+	tries      uint32 // of the action that have failed
+	namedWaits uint32 // see engine.Result.NamedWaits
 }
 
 func (s *setback) encode(w *record.Encoder, field protowire.Number) {
@@ -26,6 +29,7 @@ func (s *setback) encode(w *record.Encoder, field protowire.Number) {
 		w.Time(2, s.next)
 		w.Str(3, s.action)
 		w.Uint(4, uint64(s.tries))
+		w.Uint(5, uint64(s.namedWaits))
 		w.Shut(at)
 	}
 }
@@ -42,47 +46,63 @@ func decodeSetback(b []byte) (*setback, error) {
 			s.action = string(d.Body)
 		case 4:
 			s.tries = uint32(d.Num)
+		case 5:
+			s.namedWaits = uint32(d.Num)
 		}
 	}
 	return s, d.Err
 }
 
 // retry applies the op retry: p stays where it is, and is tried again on purpose.
-func (f *flow) retry(p *pending, attempt uint32, cause *engine.Failure, next time.Time) {
+func (f *flow) retry(p *pending, attempt uint32, s engine.Setback) {
 	f.rows.touch(p)
 	f.measureFailedTry(p)
-	p.giveUpErrors()
-	p.setback = &setback{cause: f.sharedCause(cause), next: next}
-	p.attempts, p.begun = max(p.attempts, attempt), false
+	p.renew(func(k *kept) bool { return !s.KeepsRefusals && !slices.Contains(s.Unseen, k.id) || k.temporary() })
+	p.setback = &setback{cause: f.sharedCause(s.Cause), next: s.Next}
+	p.attempts, p.begun, p.announced, p.retrying = max(p.attempts, attempt), false, 0, !s.CleansUp
+	if p.failures++; s.NamedWait && p.namedWaits < math.MaxUint16 {
+		p.namedWaits++
+	}
 }
 
 // result applies the op result.
 func (f *flow) result(p *pending, x *record.ProgressOp, at engine.Position) {
-	k := kept{id: x.ID, o: &x.Out, at: at, doubt: x.Doubt, kind: keptAction}
-	switch {
-	case x.TryNow:
+	k := kept{id: x.ID, name: x.Name, o: &x.Out, at: at, doubt: x.Kind.InDoubt(), kind: keptAction}
+	switch x.Kind {
+	case record.TriesNow:
 		p.tryNow(x.Due)
 		return
-	case x.Idle == engine.Rests:
-		p.attempts, p.begun, p.rests = max(p.attempts, x.Attempt), false, p.rests+1
-	case x.Idle != 0:
-	case x.Due.IsZero():
+	case record.Announces:
+		p.announced = actionsAnnounced
+		if x.Attempt == 0 {
+			p.announced = beginAnnounced
+		}
+		return
+	}
+	p.idle = 0
+	switch x.Kind {
+	case record.Sleeps:
+		p.idle = engine.Sleeps
+	case record.Rests:
+		p.idle, p.attempts, p.begun, p.announced, p.rests = engine.Rests, max(p.attempts, x.Attempt), false, 0, p.rests+1
+	case record.Answered:
 		f.keep(p, k)
-	case x.Doubt:
-		if x.Out.Failure == nil {
-			k.o = nil
-		} else if x.Tries > 0 {
+	case record.Unanswered, record.Withdrawn:
+		k.o = nil
+		f.keep(p, k)
+	case record.FailedInDoubt:
+		if x.Tries > 0 {
 			k.failing = &setback{tries: x.Tries}
 		}
 		f.keep(p, k)
-	case x.Out.Failure != nil:
+	case record.TryFailed:
 		f.measureFailedTry(p)
 		cause := causeOf(x.Out.Failure)
 		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
-		k.o, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries}
+		k.o, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits}
 		f.keep(p, k)
 	}
-	p.idle, p.setback = x.Idle, p.nextTry()
+	p.setback = p.nextTry()
 }
 
 // sharedCause returns an equal cause in place of a new one, if it can: in an outage most are the same.
@@ -109,7 +129,7 @@ func (p *pending) tryNow(now time.Time) {
 		if s == nil || !s.next.After(now) {
 			return s
 		}
-		return &setback{s.cause, now, s.action, s.tries}
+		return &setback{s.cause, now, s.action, s.tries, s.namedWaits}
 	}
 	for i := range p.keeps {
 		p.keeps[i].failing = hurry(p.keeps[i].failing)

@@ -7,32 +7,56 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
-// lacksUndo reports whether an action or call of p has no undo yet, and has not failed.
+// lacksUndo reports whether an action or call of p has no undo yet, and has not failed. An action needs none if an
+// earlier repetition of p has succeeded with its effect: the writes of that repetition rely on it.
 func (p *pending) lacksUndo(of engine.ID) bool {
+	if before := p.earlier(); before != nil {
+		if x := findKey(before.below, of); x != nil && !x.call && x.state == keyStands {
+			return false
+		}
+	}
 	k := p.keptOf(of)
-	return (k == nil || !k.failed()) && !slices.ContainsFunc(p.undos(), undoing(of))
+	return (k == nil || !k.failed()) && p.undoOf(of) == nil
+}
+
+// undoOf returns the undo of an action or call of p, or nil.
+func (p *pending) undoOf(of engine.ID) *engine.Request {
+	if i := slices.IndexFunc(p.undos(), undoing(of)); i >= 0 {
+		return p.undos()[i]
+	}
+	return nil
 }
 
 func undoing(of engine.ID) func(*engine.Request) bool {
 	return func(u *engine.Request) bool { return u.Undo.Of == of }
 }
 
-// roomForUndo returns ErrTooLarge if p's undos, with u, would be too much for one record.
-func (p *pending) roomForUndo(u *engine.Request) error {
-	if len(p.undos()) >= engine.ProgressLimit {
-		return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the invocation has %d undos, which is the limit: divide the work among several invocations", len(p.undos()))}
+// roomForUndos returns ErrTooLarge if p's undos, with more, would be too much for one record.
+func (p *pending) roomForUndos(more ...*engine.Request) error {
+	if len(p.undos())+len(more) > engine.ProgressLimit {
+		return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the invocation may have %d undos, and needs more: divide the work among several invocations", engine.ProgressLimit)}
 	}
-	size := len(u.Payload)
+	size := 0
+	for _, u := range more {
+		size += len(u.Payload)
+	}
 	for _, r := range p.undos() {
 		size += len(r.Payload) + len(r.Labels) + len(r.Actor.ID)
 	}
 	return engine.CheckSize("the list of the invocation's undos", size, engine.UndoLimit)
 }
 
-// addUndo adds an undo. That of an abandoned action replaces its first form. The row is touched already.
+// addUndo adds an undo. That of an abandoned action replaces its first form, and that of an unused
+// effect leaves with this record. The row is touched already.
 func (p *pending) addUndo(u *engine.Request) {
+	if u.Undo.When == engine.UndoUnused {
+		p.dropUndo(u.Undo.Of)
+		p.spend(u.Undo.Of)
+		return
+	}
 	undos := append(p.undos(), u)
 	if u.Undo.When == engine.UndoAlways {
 		if i := slices.IndexFunc(p.undos(), undoing(u.Undo.Of)); i >= 0 {
@@ -40,19 +64,16 @@ func (p *pending) addUndo(u *engine.Request) {
 			undos[i] = u
 		}
 	}
-	p.owed = &owed{undos, p.asks()}
+	p.owing().undos = undos
 }
 
 // abandonedUndo returns the undo of an action in the form that every end sends; nil if it has that
 // form, or there is none.
 func (p *pending) abandonedUndo(of engine.ID) *engine.Request {
-	i := slices.IndexFunc(p.undos(), undoing(of))
-	if i < 0 || p.undos()[i].Undo.When != engine.UndoOnError {
-		return nil
+	if u := p.undoOf(of); u != nil && u.Undo.When == engine.UndoOnError {
+		return sentAs(u, engine.UndoAlways)
 	}
-	u := *p.undos()[i]
-	u.Undo = &engine.Undo{Of: of, When: engine.UndoAlways}
-	return &u
+	return nil
 }
 
 // undosAt returns the undos that an outcome of p sends, in that order: the last one first, and
@@ -75,13 +96,17 @@ const deferredFailure = 16 << 10
 
 // dropUndo drops the undo of an action or call that has failed. The row is touched already.
 func (p *pending) dropUndo(of engine.ID) {
-	p.owed = &owed{slices.DeleteFunc(slices.Clone(p.undos()), undoing(of)), p.asks()}
+	undos := slices.DeleteFunc(slices.Clone(p.undos()), undoing(of))
+	p.owing().undos = undos
 }
 
-// takeBack adds the undos of p that its ending sends. Near is
-// true if p's component ends it: only then is it known that no later request has begun, so that
-// the undos can go before those (engine.Undo).
-func takeBack(x *record.Ending, p *pending, near bool) {
+// balance completes an ending of p from the record, whoever makes it: an error gets the doubt of p, and the ending
+// gets the undos that it sends. Near is true if p's component ends it, so that the callers above still wait, and
+// an undo can be nested in them (engine.Undo).
+func balance(x *record.Ending, p *pending, near bool) {
+	if f := x.Outcome.Failure; f != nil && p.inDoubt(x) && !mutant.Is(mutant.DoubtFromCode) {
+		x.Outcome = &engine.Outcome{Failure: f.Doubted()}
+	}
 	if p.owed == nil || x.Outcome.Tail != nil {
 		return
 	}
@@ -94,7 +119,7 @@ func takeBack(x *record.Ending, p *pending, near bool) {
 			}
 		}
 		switch above := p.callerOn(u.Actor); {
-		case !near:
+		case !near && (above != nil || p.status != inFlow || mutant.Is(mutant.ForcedUndoLast)):
 		case above != nil:
 			u.Kind, u.Caller, u.Depth, u.Once = engine.KindNested, &above.req.Frame, above.req.Depth+1, true
 		case u.Actor == p.req.Actor && p.req.Undo == nil:

@@ -105,7 +105,11 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*pending) 
 // channel if p has not begun and ends at once, by its handler. mu is held.
 func (e *Engine) endByOperator(call *record.SessionOp, p *pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
 	if p.status != inFlow {
+		joins := p.join() != nil
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
+		if err == nil && joins {
+			_ = e.interruptDelegates(p.req.After.Question) // after an error the sweep reaches them
+		}
 		return at, nil, err
 	}
 	if p.ending != nil { // the first decision stands
@@ -221,13 +225,18 @@ func (o operator) Resume(ctx context.Context, id engine.ID) error {
 		if p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
 		}
+		if p.req.IsReport() && p.req.Undo.When == engine.UndoNone {
+			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New(
+				"it reports an effect that has no undo: take the effect back by hand if it is not wanted, and skip the report")}
+		}
+		stay := p.stayAtResume()
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
-		w.IDOp(record.OpResumed, id)
+		w.Resumed(id, stay)
 		return o.e.recordOp(w, func(at engine.Position) {
 			p.timing = timing{entered: record.Nanos(o.e.set.Now())}
-			f.resume(p, at)
+			f.resume(p, stay, at)
 		})
 	})
 }

@@ -142,7 +142,7 @@ func (x *purgedPart) take(f *flow, id engine.Actor) error {
 func (x *purgedPart) add(p *pending) {
 	end := canceled(p, "its actor was purged by an operator", x.when)
 	end.Finger = p.finger
-	takeBack(end, p, false)
+	balance(end, p, false)
 	end.Undos = slices.DeleteFunc(end.Undos, func(u *engine.Request) bool { return u.Actor == p.req.Actor })
 	x.requests, x.ends, x.owing = append(x.requests, p), append(x.ends, end), p.owed != nil
 }

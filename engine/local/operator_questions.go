@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // question returns an open question by its key, or nil.
@@ -110,6 +111,27 @@ func (o operator) close(key string, outcome func(*engine.Ask) (engine.Outcome, e
 	})
 }
 
+// expire closes a question whose time is over. An offer that has come in time counts instead, even if the step
+// does not wait for the question yet: the question then stays open until it does.
+func (s sweeper) expire(question engine.ID) error {
+	a, err := s.e.question(idKey(question))
+	if a == nil {
+		return err
+	}
+	s.e.mu.Lock()
+	end := s.e.mu.f.questions.done
+	s.e.mu.Unlock()
+	b, err := s.firstOffer(slotOf(a), end, a)
+	switch {
+	case err != nil:
+	case b != nil && !b.Made.After(a.Expires) && !mutant.Is(mutant.OfferExpires):
+		_, err = s.give(a, end, &record.BookedOp{})
+	default:
+		_, err = s.close(idKey(question), expired)
+	}
+	return err
+}
+
 func expired(a *engine.Ask) (engine.Outcome, error) {
 	fail := engine.Fail(engine.ErrExpired, fmt.Sprintf("the question %q had no answer within %v", a.Name, a.Expires.Sub(a.Asked)))
 	return engine.Outcome{Failure: fail}, nil
@@ -171,7 +193,7 @@ func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 		case due > record.Nanos(now):
 			return due, nil
 		case string(c.Value) == mapOpen:
-			_, err = o.close(idKey(id), expired)
+			err = sweeper{o}.expire(id)
 		case bytes.HasPrefix(c.Value, []byte(dueStop)):
 			_, err = o.locked(func(*flow) (engine.Position, error) {
 				return e.stopDue(engine.Stop{ID: id, Reason: string(c.Value[len(dueStop):])}, time.Unix(0, due))

@@ -16,7 +16,7 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 		if p == nil || p.status != inFlow || p.setback == nil {
 			return 0, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying has this id")}
 		}
-		at, err := o.e.recordProgress(o.as(ctx).call, record.OpResult, &record.ProgressOp{Invocation: id, When: now, Due: now, TryNow: true})
+		at, err := o.e.recordProgress(o.as(ctx).call, record.OpResult, &record.ProgressOp{Invocation: id, When: now, Due: now, Kind: record.TriesNow})
 		if err == nil && p.hosted() {
 			p.component.handler.TryNow(p.req)
 		}

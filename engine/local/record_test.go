@@ -94,7 +94,9 @@ func goldenRecords() map[string][]byte {
 	add("begin", func(w *record.Encoder) { w.Begin(engine.Attempt{ID: full.ID, Step: 2, N: 3}) })
 	add("parked", func(w *record.Encoder) { w.Parked(full.ID, 0, fail, when) }) // without the attempts, as it was written once
 	add("parked attempts", func(w *record.Encoder) { w.Parked(full.ID, 3, fail, when) })
-	add("retry", func(w *record.Encoder) { w.Retry(engine.Attempt{ID: full.ID, Step: 2, N: 3}, fail, when, 0) })
+	add("retry", func(w *record.Encoder) {
+		w.Retry(engine.Attempt{ID: full.ID, Step: 2, N: 3}, engine.Setback{Cause: fail, Next: when}, 0)
+	})
 	add("outcome attempts", func(w *record.Encoder) {
 		w.Outcome(record.OpOutcome, &record.Ending{ID: full.ID, Step: 2, Outcome: value("v"), Ended: when, Earlier: 2, Lost: 1, Ran: 1500 * time.Microsecond})
 	})

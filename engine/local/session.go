@@ -74,7 +74,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	if len(sent.Stops) > 0 {
 		return s.recordStops(by, sent, nil)
 	}
-	ef := new(e.effectsOf(sent))
+	ef := new(e.effectsOf(by, sent))
 	if derived(sent) || sent.Progress != nil {
 		return s.record(by, ef, nil)
 	}
@@ -106,6 +106,9 @@ func (s *session) send(p *pending, by engine.Attempt, ef *effects, w *record.Enc
 	}
 	s.e.mu.f.applyProgress(w, at)
 	s.apply(p, by, ef, at)
+	if p != nil && ef.Progress != nil {
+		s.e.mu.f.interrupt(p) // an action that is announced now must see a cancel that the sweep has not brought yet
+	}
 	s.e.applied(at)
 	return at, nil
 }
@@ -146,7 +149,7 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*pending, error
 	if !by.ID.IsZero() {
 		return s.current(by)
 	}
-	if len(ef.Writes) > 0 || ef.Progress != nil {
+	if len(ef.Writes) > 0 || ef.Progress != nil || ef.Announces {
 		return nil, fmt.Errorf("send: writes without an attempt")
 	}
 	if l := &s.e.lease; !l.valid() {
@@ -251,6 +254,9 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine
 	}
 	written := p.actor
 	e.mu.f.write(written, writes)
+	if p.req.ID == by.ID {
+		e.mu.f.interrupt(p) // as in send
+	}
 	e.mu.f.begin(by.ID, by.N)
 	e.applied(at)
 	e.catchUp(written)
@@ -287,10 +293,15 @@ func (s *session) returned(by engine.Attempt) {
 // the guarantee AllOrNone.
 func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
 	e := s.e
+	if t := o.Tail; t != nil && t.After != nil && t.After.Join != nil {
+		if err := e.placeDelegates(by, made); err != nil {
+			return 0, err
+		}
+	}
 	if len(made.Stops) > 0 {
 		return s.recordStops(by, made, o)
 	}
-	ef := new(e.effectsOf(made))
+	ef := new(e.effectsOf(by, made))
 	if derived(made) {
 		return s.record(by, ef, o)
 	}
@@ -336,20 +347,21 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*pending, erro
 // finish records and applies effects and outcome. The tells enter the flow before the answer
 // or the next step: the guarantee TellsFirst. mu is held.
 func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *record.Ending, w *record.Encoder) (engine.Position, error) {
-	e := s.e
-	takeBack(x, p, true)
+	e, given := s.e, x.Outcome
+	balance(x, p, true)
 	unheard := x.Outcome.Failure != nil && (p.req.Kind == engine.KindTell || p.req.Undo != nil) && p.req.Delegation == nil
 	if f := x.Outcome.Failure; unheard && p.req.Tracked {
 		unheard = f.Kind != engine.FailureApp || f.Code == ""
 	}
-	if f := x.Outcome.Failure; f != nil && p.mark() != nil {
+	if f := x.Outcome.Failure; f != nil && e.mu.f.canceled(p) != nil {
 		x.Flags |= record.FlagStopped
 		unheard = unheard && !f.Is(engine.ErrCanceled)
 	} else if unheard && x.Undos == nil { // else it must not be resumed: its results are taken back
 		x.Flags |= record.FlagKept
 	}
-	if p.finger != 0 || p.lost != 0 || x.Undos != nil { // later duplicates of a keyed one are compared with it
-		x.Finger, x.Lost = p.finger, p.lost
+	undone := x.Undos != nil && x.Undos[0].Undo.When != engine.UndoDeferred
+	if e.writeUnused(w, p, ef.Unreached, x) || p.finger != 0 || p.lost != 0 || x.Undos != nil || x.Outcome != given {
+		x.Finger, x.Lost = p.finger, p.lost // later duplicates of a keyed one are compared with it
 		w.DropOutcome()
 		w.Outcome(record.OpOutcome, x)
 	}
@@ -361,7 +373,7 @@ func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *record.E
 	e.mu.f.applyProgress(w, at)
 	s.apply(p, by, ef, at)
 	if unheard {
-		e.logFailed(p, x)
+		e.logFailed(p, x, undone)
 	}
 	e.mu.f.outcome(p, x, at)
 	e.applied(at)
@@ -372,7 +384,7 @@ func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *record.E
 // code are discarded, which the error says. mu is held.
 func (s *session) overruled(p *pending, x *record.Ending, w *record.Encoder) (engine.Position, error) {
 	x.Outcome, x.Flags, x.Finger, x.Lost = p.ending, x.Flags|record.FlagOperator, p.finger, p.lost
-	takeBack(x, p, true)
+	balance(x, p, true)
 	if !mutant.Is(mutant.LookTrusted) {
 		w.Call = nil // the call has failed, and fails again if it is sent again
 	}
@@ -388,11 +400,11 @@ func (s *session) overruled(p *pending, x *record.Ending, w *record.Encoder) (en
 	return at, &engine.Error{Code: engine.ErrCanceled, Invocation: x.ID.String(), Err: fmt.Errorf("an operator has given it another outcome, which is recorded")}
 }
 
-func (e *Engine) logFailed(p *pending, x *record.Ending) {
+func (e *Engine) logFailed(p *pending, x *record.Ending, undone bool) {
 	level, text := slog.LevelWarn, "a tell has ended with an error and is parked"
 	switch {
 	case x.Flags&record.FlagKept != 0:
-	case x.Undos != nil && x.Undos[0].Undo.When != engine.UndoDeferred:
+	case undone:
 		level, text = slog.LevelInfo, "a tell has ended with an error and is undone"
 	default:
 		text = "a tell has ended with an error"
@@ -407,12 +419,15 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 	var x *record.Ending // an operator was first
 	return s.change("park", by, func(w *record.Encoder, p *pending) error {
 		if p.ending == nil {
+			if p.inDoubt(parkedAfter(fail)) {
+				fail = fail.Doubted()
+			}
 			w.Parked(by.ID, by.N, fail, when)
 			return nil
 		}
 		x = new(endingOf(by, &engine.Effects{}, p.ending, when))
 		x.Flags, x.Finger, x.Lost = x.Flags|record.FlagOperator, p.finger, p.lost
-		takeBack(x, p, true)
+		balance(x, p, true)
 		w.Outcome(record.OpOutcome, x)
 		w.Patch(p.asked, x.Flags)
 		return nil
@@ -425,13 +440,22 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 	})
 }
 
+// parkedAfter returns as much of an ending as inDoubt needs, for a request that is parked with a failure. Its
+// code has just run, unless its attempts have died too often.
+func parkedAfter(fail *engine.Failure) *record.Ending {
+	if fail.Is(engine.ErrParked) {
+		return &record.Ending{}
+	}
+	return &record.Ending{Ran: 1}
+}
+
 // Retry implements engine.Session.
-func (s *session) Retry(by engine.Attempt, cause *engine.Failure, next time.Time) {
-	cause = causeOf(cause)
+func (s *session) Retry(by engine.Attempt, x engine.Setback) {
+	x.Cause = causeOf(x.Cause)
 	_, _ = s.change("retry", by, func(w *record.Encoder, p *pending) error { // the record is informational and may be lost
-		w.Retry(by, cause, next, p.brief(s.e.set.Now()).Ran)
+		w.Retry(by, x, p.brief(s.e.set.Now()).Ran)
 		return nil
-	}, func(p *pending, _ engine.Position) { s.e.mu.f.retry(p, by.N, cause, next) })
+	}, func(p *pending, _ engine.Position) { s.e.mu.f.retry(p, by.N, x) })
 }
 
 // Postpone implements engine.Session.

@@ -199,6 +199,12 @@ func (s *session) check(p *pending, ef *effects, looked map[engine.ID]*found, be
 		if err := s.classify(&k, i, r, ef.fingers[r], p, looked); err != nil {
 			return known{}, err
 		}
+		// A component that announces nothing is of format 40, and would not use the keys.
+		if !k.skip[i] && r.Once && r.Nested() && p != nil && (ef.Announces || p.announced != 0) {
+			if scope := p.keyScope(r); scope != 0 { // only then: the sender may be reading r
+				r.KeyScope = scope
+			}
+		}
 	}
 	if len(k.missing) == 0 {
 		ef.Effects, err = s.e.resolveReminders(p, ef.Effects, between)

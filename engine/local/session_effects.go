@@ -18,11 +18,12 @@ type effects struct {
 
 	removed *purgedPart // firings that end with their reminders; may be nil
 
-	fingers fingerprints
-	written []byte // the op writes; nil if it is encoded with the rest
+	announces *record.ProgressOp // the op for Effects.Announces, or nil
+	fingers   fingerprints
+	written   []byte // the op writes; nil if it is encoded with the rest
 }
 
-func (e *Engine) effectsOf(ef *engine.Effects) effects {
+func (e *Engine) effectsOf(by engine.Attempt, ef *engine.Effects) effects {
 	if len(ef.Offers) > 0 {
 		ef = e.stampOffers(ef)
 	}
@@ -30,9 +31,15 @@ func (e *Engine) effectsOf(ef *engine.Effects) effects {
 	if slices.ContainsFunc(ef.Requests, func(r *engine.Request) bool { return !r.NotBefore.IsZero() }) {
 		x.now = e.set.Now()
 	}
+	if ef.Announces {
+		x.announces = record.StepOp(record.Announces, by, anyTime)
+	}
 	x.late = newLateTells(&x)
 	return x
 }
+
+// anyTime is for a field that only has to be set. It is short in a record.
+var anyTime = time.Unix(0, 1)
 
 // isLarge reports whether the requests and reminders are too many for one hold.
 func (ef *effects) isLarge() bool { return len(ef.Requests)+len(ef.Reminders) > fewTells }
@@ -104,6 +111,9 @@ func (ef *effects) valueBytes(o *engine.Outcome) int {
 // writeEffects writes the stops, writes, reminders and requests of e.
 func writeEffects(w *record.Encoder, by engine.ID, e *effects) {
 	w.Person = e.Person
+	if e.announces != nil {
+		w.Progress(record.OpResult, e.announces)
+	}
 	for _, x := range e.Stops {
 		w.Progress(record.OpStop, stopOp(x, e.now))
 	}

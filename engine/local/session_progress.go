@@ -14,15 +14,18 @@ import (
 func (e *Engine) writeProgress(w *record.Encoder, p *pending, by engine.Attempt, g *engine.Progress, k *known) error {
 	for i := range g.Results {
 		r := &g.Results[i]
-		if old := p.keptOf(r.ID); old == nil || old.doubt {
-			w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.req.ID, ID: r.ID, Name: r.Name, Out: r.Outcome, When: e.set.Now(), Due: r.Next, Ran: r.Ran, Doubt: r.Doubt, Tries: r.Tries})
+		if x := record.ResultOp(p.req.ID, r, e.set.Now()); isNews(p.keptOf(r.ID), x.Kind) {
+			w.Progress(record.OpResult, x)
 		}
 	}
-	if g.Idle != 0 {
-		w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.req.ID, Due: e.set.Now(), Idle: g.Idle, Attempt: by.N})
+	switch g.Idle {
+	case engine.Sleeps:
+		w.Progress(record.OpResult, record.StepOp(record.Sleeps, by, e.set.Now()))
+	case engine.Rests:
+		w.Progress(record.OpResult, record.StepOp(record.Rests, by, e.set.Now()))
 	}
 	if u := g.Undo; u != nil && p.lacksUndo(u.Undo.Of) {
-		if err := p.roomForUndo(u); err != nil {
+		if err := p.roomForUndos(u); err != nil {
 			return err
 		}
 		writeUndo(w, p, u)
@@ -44,12 +47,23 @@ func (e *Engine) writeProgress(w *record.Encoder, p *pending, by engine.Attempt,
 			return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: ask each in an invocation of its own", len(p.asks()))}
 		default:
 			w.Progress(record.OpAsk, record.AskOp(a))
-			if m := p.mark(); m != nil {
+			if m := e.mu.f.canceled(p); m != nil {
 				w.Progress(record.OpReply, e.canceledReply(a, m))
 			}
 		}
 	}
 	return nil
+}
+
+// isNews reports whether a result of a kind adds to what is kept of its action, which may be nil.
+func isNews(old *kept, kind record.ResultKind) bool {
+	switch {
+	case old == nil:
+		return true
+	case kind == record.Unanswered:
+		return !old.doubt && old.o == nil
+	}
+	return old.doubt || old.o == nil
 }
 
 func writeUndo(w *record.Encoder, p *pending, u *engine.Request) {

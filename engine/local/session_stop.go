@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -16,7 +17,7 @@ func (s *session) recordStops(by engine.Attempt, made *engine.Effects, o *engine
 	if open.Stops, err = e.stoppable(made.Stops); err != nil {
 		return 0, err
 	}
-	ef := new(e.effectsOf(&open))
+	ef := new(e.effectsOf(by, &open))
 	ef.now = e.set.Now()
 	at, err := s.record(by, ef, o)
 	if err == nil {
@@ -76,18 +77,22 @@ func (e *Engine) spreadOrLeave(id engine.ID) {
 
 // spread lets a cancel reach p and its callees, with rests in between. It may be repeated. mu is held.
 func (e *Engine) spread(p *pending) error {
-	m := p.mark()
+	m := e.mu.f.canceled(p)
 	switch {
 	case m == nil || p.status == ended:
 		return nil
-	case p.status == scheduled, p.status == parked, m.Early && !p.hosted() && p.child == nil && p.ending == nil:
+	case p.status == scheduled, p.status == parked, (m.Early || p.retrying) && !p.hosted() && p.child == nil && p.ending == nil:
 		_, err := e.conclude(p, &engine.Outcome{Failure: failureOf(p, engine.ErrCanceled, m.Reason)}, record.FlagStopped)
 		return err
 	}
-	p.interrupt()
+	e.mu.f.interrupt(p)
 	if p.join() != nil {
-		if err := e.stopJoin(p, m.Reason); err != nil {
+		join := p.req.After.Question
+		if err := cmp.Or(e.stopJoin(p, m.Reason), e.interruptDelegates(join)); err != nil {
 			return err
+		}
+		if e.mu.f.reqs[p.req.ID] != p { // it has ended meanwhile, or is stored again
+			return nil
 		}
 	}
 	var replies []*record.ProgressOp
@@ -110,6 +115,45 @@ func (e *Engine) spread(p *pending) error {
 		}
 	}
 	e.rest()
+	return nil
+}
+
+// interruptDelegates tells the components of the cancel that holds for the delegates of a join, and for all below
+// them. So none of them begins an action after the cancel has returned, however far the sweep lags. mu is held, and
+// released meanwhile.
+func (e *Engine) interruptDelegates(join engine.ID) error {
+	e.mu.Unlock()
+	packed, err := e.booked(mapDelegates, idKey(join))
+	e.mu.Lock()
+	// The last ones first: a delegate that ends would else let the next one begin.
+	for _, id := range slices.Backward(record.UnpackIDs(packed)) {
+		var p *pending
+		if err == nil {
+			p, err = e.find(id)
+		}
+		if p != nil && p.req.Delegation != nil {
+			err = e.interruptTree(p)
+		}
+		e.rest()
+	}
+	return err
+}
+
+// interruptTree is interruptDelegates for one invocation. mu is held, and released meanwhile.
+func (e *Engine) interruptTree(p *pending) error {
+	if p.status == inFlow {
+		e.mu.f.interrupt(p)
+	}
+	if p.join() != nil {
+		return e.interruptDelegates(p.req.After.Question)
+	}
+	for c := range e.awaited(p) {
+		if c.nested() && c.req.Undo == nil {
+			if err := e.interruptTree(c); err != nil {
+				return err
+			}
+		}
+	}
 	return nil
 }
 
@@ -156,7 +200,9 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 		var page []engine.Ask
 		page, q.From, err = o.Questions(ctx, q)
 		for i := range page {
-			ids = append(ids, page[i].Invocation)
+			if err == nil {
+				ids, err = o.addAsker(ids, page[i].Invocation)
+			}
 		}
 	}
 	if err == nil {
@@ -164,6 +210,16 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 	}
 	slices.SortFunc(ids, engine.ID.Compare)
 	return slices.Compact(ids), err
+}
+
+// addAsker adds an invocation that has an open question to ids, unless it cleans up.
+func (o operator) addAsker(ids []engine.ID, asker engine.ID) ([]engine.ID, error) {
+	err := sweeper{o}.look(asker, func(p *pending) {
+		if !p.cleansUp() {
+			ids = append(ids, asker)
+		}
+	})
+	return ids, err
 }
 
 // firstStored returns the oldest tell of an actor in the backlog, or nil.

@@ -132,7 +132,7 @@ func (x *traced) op(op protowire.Number, b []byte) error {
 		}
 		x.add(e)
 		return nil
-	case record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpOffer, record.OpBooked:
+	case record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpBooks, record.OpOffer, record.OpBooked:
 		return nil
 	case record.OpSession:
 		var s record.SessionOp
@@ -364,7 +364,7 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 	if err != nil {
 		return err
 	}
-	if kind == "" || op == record.OpResult && !p.Due.IsZero() {
+	if kind == "" || op == record.OpResult && p.Kind != record.Answered {
 		kind = trace.Note
 	}
 	if by := x.f.reqs[p.Invocation]; op == record.OpReply && by != nil && by.join() != nil && by.req.After.Question != p.ID {
@@ -381,7 +381,7 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 			return err
 		}
 		e.To, e.ToMethod = u.Actor.Traced(), trace.Text(u.Method)
-		e.Op = map[engine.UndoWhen]string{engine.UndoAlways: trace.OpAlways, engine.UndoDeferred: trace.OpDeferred}[u.Undo.When]
+		e.Op = map[engine.UndoWhen]string{engine.UndoAlways: trace.OpAlways, engine.UndoDeferred: trace.OpDeferred, engine.UndoUnused: trace.OpUnused}[u.Undo.When]
 	}
 	x.add(e)
 	return nil

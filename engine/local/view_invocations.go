@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -186,6 +187,9 @@ func (e *Engine) readRequest(id engine.ID, at engine.Position) (*engine.Request,
 	for d.Next() {
 		if d.Field == record.OpLoaded && idIn(d.Body, 1) == id {
 			return loadedRequest(d.Body)
+		}
+		if d.Field == record.OpImported && !mutant.Is(mutant.ImportedUnnamed) {
+			return importedRequest(d.Body, id)
 		}
 		body := d.Body
 		if d.Field == record.OpOutcome {

@@ -70,7 +70,7 @@ func (t *treeReader) examine(op protowire.Number, b []byte, s *senders, rest []b
 	case !t.Follows(id):
 	case op == record.OpResult, op == record.OpReply:
 		x, err := record.DecodeProgress(b)
-		return report.Detail{Key: x.ID, Value: view.JSON(x.Out.Value), Doubt: x.Doubt}, true, err
+		return report.Detail{Key: x.ID, Value: view.JSON(x.Out.Value), Doubt: x.Kind.InDoubt()}, true, err
 	case op == record.OpUndo:
 		return d, false, t.owe(b)
 	default:

@@ -96,7 +96,7 @@ func (in *received) decode(body []byte) (*wire.Call, error) {
 		return nil, wire.ErrMalformed
 	}
 	for _, r := range c.Effects.Requests {
-		if r == nil {
+		if r == nil || r.Delegation != nil && r.Delegation.Undo != nil && r.Delegation.Undo.Undo == nil {
 			return nil, wire.ErrMalformed
 		}
 	}
@@ -116,7 +116,10 @@ func (a *agent) call(c *wire.Call) error {
 		if c.Failure == nil {
 			return wire.ErrMalformed
 		}
-		a.sessionOf(c).Retry(c.By, c.Failure, time.Now().Add(time.Duration(c.Wait)))
+		a.sessionOf(c).Retry(c.By, engine.Setback{
+			Cause: c.Failure, Next: time.Now().Add(time.Duration(c.Wait)),
+			Unseen: c.Unseen, KeepsRefusals: c.KeepsRefusals, NamedWait: c.NamedWait, CleansUp: c.CleansUp,
+		})
 		a.ends(c.By)
 		return nil
 	case wire.OpNote:

@@ -242,8 +242,11 @@ func (s *session) Park(by engine.Attempt, f *engine.Failure) (engine.Position, e
 }
 
 // Retry implements engine.Session.
-func (s *session) Retry(by engine.Attempt, cause *engine.Failure, next time.Time) {
-	s.post(&wire.Call{Op: wire.OpRetry, By: by, Failure: cause, Wait: int64(time.Until(next))})
+func (s *session) Retry(by engine.Attempt, x engine.Setback) {
+	s.post(&wire.Call{
+		Op: wire.OpRetry, By: by, Failure: x.Cause, Wait: int64(time.Until(x.Next)),
+		Unseen: x.Unseen, KeepsRefusals: x.KeepsRefusals, NamedWait: x.NamedWait, CleansUp: x.CleansUp,
+	})
 }
 
 // Postpone implements engine.Session.

@@ -259,4 +259,6 @@ const (
 	OpAlways   = "always"   // of an undo: its action is abandoned, so every end sends it
 	OpDeferred = "deferred" // of an undo: it is a deferred method
 	OpStopped  = "stopped"  // of an outcome: an error, for which a cancel holds
+	OpUnused   = "unused"   // of an undo, or its send: it is sent at once, since its effect is not used
+	OpReport   = "report"   // of a send: it is the report of such an effect
 )

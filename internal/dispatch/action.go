@@ -22,6 +22,7 @@ type Action struct {
 	name   string
 	began  time.Time
 	tries  int            // that have ended without an answer
+	named  int            // those of them after which the provider has named the wait
 	doubt  bool           // an earlier try may have happened
 	acting bool           // it counts in progress.acting
 	ended  bool           // it has a value or a refusal
@@ -36,22 +37,16 @@ type Action struct {
 	onCancel func() // guarded by Component.mu
 }
 
-// BeginAction returns when the code of the named action may run: all that the attempt has seen
-// is committed, and so is the undo, if there is one. It returns ErrKeyReused if the attempt has
+// BeginAction returns when the code of the named action may run: it has a permit of the limits, which have passed
+// CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns ErrKeyReused if the attempt has
 // used the name before, and ErrCanceled after a cancel. The caller must
 // call Close.
-func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*Action, error) {
+func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call, limits ...Use) (*Action, error) {
 	m, err := try.name("action", name, try.firstKey(name))
 	if err != nil {
 		return nil, err
 	}
-	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name, doubt: m.Doubt, tries: int(m.Tries)}
-	if try.req.Once && undo == nil {
-		try.c.mu.Lock()
-		g := try.progress.Load()
-		g.bare = append(g.bare, a)
-		try.c.mu.Unlock()
-	}
+	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name, doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits)}
 	if a.closed = a.Kept != nil; a.closed {
 		return a, nil
 	}
@@ -61,6 +56,10 @@ func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call) (*
 	try.c.mu.Lock()
 	try.progress.Load().live++
 	try.c.mu.Unlock()
+	if len(limits) > 0 {
+		a.permit = permitOf(limits, try.req.ID, try.labels(ctx))
+		try.seat.leave()
+	}
 	if err := cmp.Or(a.begin(ctx, undo, m.Next), try.Check()); err != nil {
 		a.Close()
 		return nil, err
@@ -77,7 +76,15 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 			return err
 		}
 	}
-	if undo != nil || len(try.unsure()) > 0 {
+	if time.Until(next) > 0 {
+		if err := a.sleep(ctx, true); err != nil {
+			return err
+		}
+	}
+	if err := a.acquire(ctx); err != nil {
+		return err
+	}
+	if unsure, _ := try.unrecorded(); undo != nil || len(unsure) > 0 || try.announcing.Load() != 0 {
 		err = try.note(g)
 	} else {
 		err = try.confirm()
@@ -85,13 +92,22 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if err == nil {
 		err = try.synced(ctx, try.c.session.Last())
 	}
-	if err == nil && time.Until(next) > 0 {
-		err = a.sleep(ctx, true)
+	if err = cmp.Or(err, try.Check(), a.abandon()); err != nil {
+		a.withdraw()
 	}
-	if err == nil {
-		err = a.enter(ctx)
-	}
+	a.began = time.Now()
 	return err
+}
+
+// withdraw takes back the announcement of a first try that does not begin after all.
+func (a *Action) withdraw() {
+	try, g := a.try, a.try.progress.Load()
+	try.c.mu.Lock()
+	delete(g.open, a.id)
+	try.c.mu.Unlock()
+	if !a.doubt && try.announcing.Load() != 0 { // if the record is refused, the action stays in doubt
+		_ = try.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Next: time.Now(), Withdrawn: true}}})
+	}
 }
 
 // Close ends an action, and returns when its method may go on.
@@ -112,8 +128,8 @@ func (a *Action) Close() {
 	}
 }
 
-// Key returns the action's idempotency key, of 26 characters. It changes only after the action
-// was refused, is not in doubt, and the method has asked for another attempt.
+// Key returns the action's idempotency key, of 26 characters. It changes only when the record shows that
+// the old key has no standing effect: the action was refused without doubt, or its undo was sent.
 func (a *Action) Key() string { return a.id.String() }
 
 // Name returns the action's name.
@@ -162,7 +178,7 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 		g.unsure = append(g.unsure, results...)
 	}
 	delete(g.open, a.id)
-	try.e.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: tries})
+	try.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: tries})
 	a.ended = tries == 0
 	return nil
 }

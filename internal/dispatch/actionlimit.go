@@ -33,16 +33,6 @@ func (try *Attempt) CheckLimits(uses []Use) error {
 	return p.Check()
 }
 
-// Limit puts the action under limits that have passed CheckLimits, and returns when its code may run.
-// Each try has a permit of its own, with the labels of ctx.
-func (a *Action) Limit(ctx context.Context, uses ...Use) error {
-	if a.permit = permitOf(uses, a.try.req.ID, a.try.labels(ctx)); a.permit == nil {
-		return nil
-	}
-	a.try.seat.leave()
-	return a.acquire(ctx)
-}
-
 // acquire returns when a try that is due may run.
 func (a *Action) acquire(ctx context.Context) error {
 	if a.permit == nil {
@@ -78,7 +68,7 @@ func (c *Component) granting(k *claim, granted chan struct{}) func(engine.Grant)
 // it has not let one lapse, and needs none of the same limit to begin. Component.mu is held.
 func (a *Action) mayRestForPermit() bool {
 	l := a.try.m.Limit
-	return !a.claim.granted && !a.try.e.lapsed && (l == nil || !a.claim.Under(l.Name))
+	return !a.claim.granted && !a.try.e.permitLapsed && (l == nil || !a.claim.Under(l.Name))
 }
 
 // free ends the action's permit, or the wait for it, unless its attempt rests for that.

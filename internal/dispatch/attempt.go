@@ -43,11 +43,12 @@ type Attempt struct {
 
 		extras *extras // nil for none
 	}
-	over     atomic.Bool              // mu.err is set
-	repeats  atomic.Bool              // it has recorded something that another attempt would do again
-	host     atomic.Pointer[any]      // of SetLocal
-	progress atomic.Pointer[progress] // nil before its first action or question
-	open     openActions
+	over       atomic.Bool              // mu.err is set
+	repeats    atomic.Bool              // it has recorded something that another attempt would do again
+	announcing atomic.Uint32            // see announce.go
+	host       atomic.Pointer[any]      // of SetLocal
+	progress   atomic.Pointer[progress] // nil before its first action or question
+	open       openActions
 
 	// Guarded by Component.mu.
 	out     atomic.Int32  // nested calls without an outcome yet; changed under the lock

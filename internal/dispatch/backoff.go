@@ -6,16 +6,43 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // Backoff is the policy for the attempts of a method or the tries of an action. A zero field has
 // its default.
 type Backoff struct {
-	First, Max time.Duration // of the wait, which doubles; default 100 ms and 1 minute
+	First, Max time.Duration // of the wait, which doubles; default 100 ms, and 1 minute or First
 	Timeout    time.Duration // of one attempt or try; default none
 	Attempts   int           // default no limit
 	// On selects further errors to try again. The binding evaluates it.
 	On func(error) bool
+
+	halved bool // the random part of a wait is up to a half of it, not a tenth
+}
+
+// The policies of the dispatcher itself.
+var (
+	// withoutPolicy is for the attempts of a method that has no Backoff.
+	withoutPolicy = Backoff{First: 10 * time.Millisecond, Max: 10 * time.Second, halved: true}
+	// afterDeaths is for a request whose attempts were lost more than once. The waits differ widely, so that
+	// requests which merely ran beside a crashing invocation can end in between.
+	afterDeaths = Backoff{First: 15 * time.Millisecond, Max: 30 * time.Second, halved: true}
+	// untilRoom is for a record that the engine cannot take now.
+	untilRoom = Backoff{First: 10 * time.Millisecond, Max: time.Second}
+)
+
+// LogMistake is the key of a log attribute that describes a mistake of the application which Pawl tolerates, since a
+// release has accepted it. A test world fails on such an entry.
+const LogMistake = "mistake"
+
+// backoffWait returns the wait of a policy after failure n. It warns once of a maximum below the first wait.
+func (c *Component) backoffWait(b *Backoff, n int) time.Duration {
+	if b.Max > 0 && b.Max < b.First && !c.warnedOfMax.Swap(true) {
+		c.log.Warn("a retry policy contradicts itself", LogMistake,
+			fmt.Sprintf("its maximum of %v is below its first wait of %v, so each wait is %[1]v: raise the maximum, or leave it out", b.Max, b.First))
+	}
+	return b.wait(n, c.cfg.Jitter)
 }
 
 // Check returns ErrBadMethod for a policy that makes no sense.
@@ -32,12 +59,20 @@ func (b *Backoff) spent(n int) bool { return b.Attempts > 0 && n >= b.Attempts }
 // wait returns the time between failure n, counted from 1, and the next attempt. It is shortened by
 // a random part of up to a tenth, so that requests which failed together do not return together.
 func (b *Backoff) wait(n int, jitter func(time.Duration) time.Duration) time.Duration {
-	d, most := cmp.Or(max(b.First, 0), 100*time.Millisecond), cmp.Or(max(b.Max, 0), time.Minute)
+	d, part := cmp.Or(max(b.First, 0), 100*time.Millisecond), time.Duration(10)
+	most := cmp.Or(max(b.Max, 0), max(time.Minute, d))
+	if mutant.Is(mutant.FirstBelowMax) {
+		most = cmp.Or(b.Max, time.Minute)
+	}
+	if b.halved {
+		part = 2
+	}
 	for i := 1; i < n && d < most; i++ {
 		d += min(d, most-d)
 	}
-	if d = min(d, most); d >= 10 {
-		d -= jitter(d / 10)
+	d = min(d, most)
+	if d >= part {
+		d -= jitter(d / part)
 	}
 	return d
 }
@@ -60,17 +95,26 @@ func (try *Attempt) Backoff() *Backoff {
 }
 
 // Retry returns the request for another attempt by the policy of the method. A negative after is
-// the policy's wait. If bounded is set and the attempts are spent, Retry returns nil.
-func (try *Attempt) Retry(cause error, after time.Duration, bounded bool) *Retry {
-	b, n := try.Backoff(), int(try.n-min(try.e.d.Rests, try.n-1))
-	switch {
-	case b == nil:
-	case bounded && b.spent(n):
-		return nil
-	case after < 0:
-		after = b.wait(n, try.c.cfg.Jitter)
+// the policy's wait. Asked is false for a temporary error of Pawl, which no policy bounds. Otherwise Retry returns nil
+// if the attempts are spent. A policy counts failures, and not attempts that a restart or a rest has ended.
+func (try *Attempt) Retry(cause error, after time.Duration, asked bool) *Retry {
+	failures := int(try.e.d.Failures) + 1
+	if mutant.Is(mutant.RestartsAreFailures) {
+		failures = int(try.n - try.e.d.Rests)
 	}
-	return &Retry{Cause: cause, After: after}
+	if b := try.Backoff(); b != nil && asked && b.spent(failures) {
+		return nil
+	}
+	return &Retry{Cause: cause, After: after, NamedWait: after >= 0, Unasked: !asked}
+}
+
+// wait returns the time until the attempt that r asks for.
+func (try *Attempt) wait(r *Retry) time.Duration {
+	if r.After >= 0 {
+		return r.After
+	}
+	d := &try.e.d
+	return try.c.backoffWait(cmp.Or(try.Backoff(), &withoutPolicy), int(d.Failures-min(d.NamedWaits, d.Failures))+1)
 }
 
 // timeout ends an attempt as a context.
@@ -96,20 +140,16 @@ func (try *Attempt) timeout() *timeout {
 	return nil
 }
 
-// timedOut stops the time-out of an attempt whose code has returned. If it is too late, timedOut
+// stopTimeout stops the time-out of an attempt whose code has returned. If it is too late, stopTimeout
 // returns the result that replaces that of the code.
-func (try *Attempt) timedOut() (_ Result, late bool) {
+func (try *Attempt) stopTimeout() (_ Result, late bool) {
 	if t := try.timeout(); t == nil || t.timer.Stop() {
 		return Result{}, false
 	}
 	f := engine.Fail(engine.ErrExpired, fmt.Sprintf("the attempt has timed out after %v", try.Backoff().Timeout))
 	if r := try.Retry(&FailureError{f}, -1, true); r != nil {
+		r.Unasked = !mutant.Is(mutant.AnyRetryRenews)
 		return Result{Retry: r}, true
-	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	if g := try.progress.Load(); len(g.open) > 0 || g.unfinished {
-		f = f.Doubted()
 	}
 	return Result{Failure: f}, true
 }

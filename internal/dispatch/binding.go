@@ -179,6 +179,12 @@ type Tail struct {
 type Retry struct {
 	Cause error
 	After time.Duration // negative: the dispatcher's own backoff
+
+	// NamedWait is true if the method has chosen After.
+	NamedWait bool
+	// Unasked is true if the method has not asked for the retry: its attempt has timed out, or Pawl has had a temporary
+	// error. The next attempt then finds the refusals of this one.
+	Unasked bool
 }
 
 // Call is a request to make, from a method or from outside.
@@ -189,7 +195,7 @@ type Call struct {
 
 	Key  string // idempotency key
 	Once string // the nested call is made once under this name
-	Undo *Call  // the tell that takes back a call made once; only To, Method and Payload count
+	Undo *Call  // the tell that takes back a call made once, or a delegate; only To, Method and Payload count
 	// NotBefore delays a tell. With a monotonic reading, as time.Now().Add has, it is a
 	// delay that goes back with the clock.
 	NotBefore time.Time

@@ -18,7 +18,7 @@ import (
 // queue notes an entry that has to wait for its turn. mu is held.
 func (c *Component) queue(e *entry) {
 	r, k := e.d.Request, e.actor.typ
-	if k.BusyTimeout <= 0 || e.begun || e.d.Attempts > 0 || r.Step > 1 || r.Kind == engine.KindTell || r.Undo != nil {
+	if k.BusyTimeout <= 0 || e.claimed() || e.d.Attempts > 0 || r.Step > 1 || r.Kind == engine.KindTell || r.Undo != nil {
 		return
 	}
 	e.since = time.Now().UnixNano()
@@ -42,7 +42,7 @@ func (c *Component) sweepBusy() {
 func (c *Component) waitsOn(e *entry, now int64) bool {
 	a := e.actor
 	switch {
-	case e.begun || e.left || e.d.Attempts > 0 || e.cancel.Load() != nil:
+	case e.claimed() || e.phase == left || e.d.Attempts > 0 || e.cancel.Load() != nil:
 		return false
 	case a.paused || c.mu.draining:
 		e.since = now

@@ -79,7 +79,7 @@ func (try *Attempt) request(p *Wait, call *Call) error {
 		kind = engine.KindCall
 	}
 	try.c.request(p, call, kind)
-	p.req.Fresh = try.req.Fresh
+	p.req.Fresh, p.req.CleansUp = try.req.Fresh, try.cleansUp()
 	if call.Detached {
 		p.req.Waiter = try.req.ID
 		return nil
@@ -98,17 +98,6 @@ func (try *Attempt) tooDeep(depth int32) error {
 		return nil
 	}
 	return try.errorf(engine.ErrTooDeep, "a call of depth %d, the limit is %d", depth, try.c.cfg.Depth)
-}
-
-// record records effects of the attempt before its outcome.
-func (try *Attempt) record(e *engine.Effects) (engine.Position, error) {
-	if err := try.confirm(); err != nil {
-		return 0, err
-	}
-	if results := try.unsure(); len(results) > 0 {
-		return try.recordAfter(results, e)
-	}
-	return try.c.session.Send(try.attempt(), e)
 }
 
 // Tell makes a request whose outcome nobody waits for. It leaves with the outcome

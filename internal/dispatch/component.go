@@ -32,9 +32,11 @@ type Component struct {
 	resuming Resuming       // nil: the session ends with its engine
 	trace    trace.Recorder // the engine's; nil: off
 	joined   chan struct{}  // closed when session is set
-	ended    chan struct{}  // closed when the component leaves or is fenced
-	end      sync.Once
-	leaving  atomic.Bool
+
+	warnedOfMax atomic.Bool   // see backoffWait
+	ended       chan struct{} // closed when the component leaves or is fenced
+	end         sync.Once
+	leaving     atomic.Bool
 	// returning: another incarnation is to follow; followed is closed when it does.
 	// Heir is the one that tries to.
 	returning atomic.Bool
@@ -233,6 +235,7 @@ func (c *Component) quit(ctx context.Context, leave func(engine.Session, context
 	c = c.life.close()
 	select {
 	case <-c.joined:
+		c.announceUnbegun(ctx)
 		c.leaving.Store(true)
 		err = leave(c.session, ctx)
 		if errors.Is(err, engine.ErrFenced) {

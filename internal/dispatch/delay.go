@@ -10,7 +10,7 @@ import (
 // keeps limits free of deadlocks, whatever that attempt waits for.
 const keepPermit = time.Second
 
-// delay is the reason why an entry is paused: a time, or the permit of an action. After the grant it
+// delay is the reason why an entry waits: a time, the permit of an action, or with neither its turn among the suspects. After the grant it
 // keeps the permit for the next attempt. Component.mu guards it, and is held for the functions here.
 type delay struct {
 	timer *time.Timer
@@ -31,7 +31,7 @@ func (c *Component) backoff(e *entry, d time.Duration) {
 		return
 	}
 	x := &delay{}
-	e.delay, e.paused = x, true
+	e.delay = x
 	x.timer = time.AfterFunc(d, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -48,7 +48,7 @@ func (c *Component) backoff(e *entry, d time.Duration) {
 // delayUntilGrant holds the next attempt of an entry back until a claim is granted.
 func (c *Component) delayUntilGrant(e *entry, k *claim) {
 	c.undelay(e)
-	e.delay, e.paused, k.resting = &delay{claim: k}, true, e
+	e.delay, k.resting = &delay{claim: k}, e
 }
 
 // grant notes that a claim is granted. If its attempt rests, the next one begins. If something else
@@ -59,8 +59,7 @@ func (c *Component) grant(k *claim) {
 		return
 	}
 	x := e.delay
-	e.paused = false
-	if c.schedule(e.actor); !e.begun {
+	if c.schedule(e.actor); !e.claimed() {
 		c.undelay(e)
 		return
 	}
@@ -69,7 +68,7 @@ func (c *Component) grant(k *claim) {
 		defer c.mu.Unlock()
 		if e.delay == x {
 			c.undelay(e)
-			e.lapsed = true
+			e.permitLapsed = true
 		}
 	})
 }
@@ -91,7 +90,8 @@ func (c *Component) undelay(e *entry) {
 	if x == nil {
 		return
 	}
-	if e.delay, e.paused = nil, false; x.timer != nil {
+	e.delay = nil
+	if x.timer != nil {
 		x.timer.Stop()
 	}
 	if k := x.claim; k != nil && !c.mu.stopped { // permits end with their session

@@ -20,7 +20,7 @@ func (c *Component) Deliver(d engine.Delivery) {
 	if a == nil {
 		return
 	}
-	e := &entry{actor: a, d: d, await: len(d.Await)}
+	e := newEntry(a, &d)
 	for _, id := range d.Await {
 		c.addWait(id, &Wait{c: c, id: id, retry: e})
 	}
@@ -43,7 +43,7 @@ func (c *Component) Deliver(d engine.Delivery) {
 		a.box.posts.lost()
 	}
 	switch {
-	case e.paused:
+	case e.delayed():
 	case d.Wait > 0 && d.Mark == nil:
 		c.backoff(e, d.Wait)
 	case d.Lost > 1 && d.Attempts > 0:
@@ -96,15 +96,15 @@ func (c *Component) takesPlace(e *entry) bool {
 			continue
 		}
 		if r.InPlace && old.d.Request.Step+1 == r.Step && !mutant.Is(mutant.ReleaseOnTailSelf) {
-			old.next, e.behind = e, true
+			old.next, e.phase = e, behind
 			return true
 		}
-		if r.InPlace && old.parking { // parked, and resumed already: it keeps the actor
-			old.next, e.behind = e, true
+		if r.InPlace && old.phase == parking { // parked, and resumed already: it keeps the actor
+			old.next, e.phase = e, behind
 			return true
 		}
-		if old.postponing {
-			e.paused, e.delay, e.retries, e.asked = old.paused, old.delay, old.retries, old.asked
+		if old.phase == postponing {
+			e.delay = old.delay
 			e.d.Attempts = max(e.d.Attempts, old.d.Attempts)
 			old.next = e // its timer goes on for e
 			e.actor.box.line.Remove(old)
@@ -153,7 +153,7 @@ func (c *Component) handOver(e *entry) bool {
 	if p == nil || !p.inline {
 		return false
 	}
-	p.inline, e.prompt = false, true
+	p.inline, e.last = false, justSent
 	p.claimed.Store(e)
 	c.mu.running++
 	return true
@@ -176,8 +176,8 @@ func (c *Component) Respond(r engine.Response) {
 // settle ends one wait. mu is held.
 func (c *Component) settle(p *Wait, r engine.Response) {
 	if e := p.retry; e != nil {
-		if m := e.made(r.ID); m != nil {
-			m.Failed = r.Outcome.Failure != nil
+		if e.history.find(r.ID) != nil {
+			e.history.ended(r.ID, r.Outcome.Failure)
 		}
 		e.await--
 		if e.await == 0 {
@@ -192,8 +192,8 @@ func (c *Component) settle(p *Wait, r engine.Response) {
 		close(p.ready)
 	}
 	if p.try != nil && p.nested {
-		if p.req.Once && r.Outcome.Failure != nil {
-			p.try.e.failed(r.ID)
+		if p.req.Once {
+			p.try.e.history.ended(r.ID, r.Outcome.Failure)
 		}
 		p.try.returned()
 	}
@@ -204,7 +204,7 @@ func (c *Component) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
-	if e == nil || !begun && (e.begun || e.d.Attempts > 0) {
+	if e == nil || !begun && (e.claimed() || e.d.Attempts > 0) {
 		return
 	}
 	e.cancel.Store(o)
@@ -232,7 +232,7 @@ func (c *Component) CallerGone(r *engine.Request) {
 	case e == nil:
 	case e.inv.Load() != nil:
 		e.inv.Load().callerGone()
-	case !e.begun && e.d.Attempts == 0 && r.Step == 1 && !r.Once:
+	case !e.claimed() && e.d.Attempts == 0 && r.Step == 1 && !r.Once:
 		e.cancel.Store(&engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "its caller has failed")})
 		c.refuseIfCancelled(e)
 	}
@@ -242,10 +242,10 @@ func (c *Component) CallerGone(r *engine.Request) {
 // awaited, and that is neither about to be delivered anew nor still behind the step
 // before it. mu is held.
 func (c *Component) refuseIfCancelled(e *entry) {
-	if e.cancel.Load() == nil || e.begun || e.posted || e.behind || e.await > 0 || e.postponing || c.mu.stopped || e.actor.leaving {
+	if e.cancel.Load() == nil || e.phase != waiting || e.post == posted || e.await > 0 || c.mu.stopped || e.actor.leaving {
 		return
 	}
-	e.begun, e.refused = true, true // nobody else claims it
+	e.phase = refusing
 	c.mu.running++
 	c.runOn(e)
 }
@@ -294,21 +294,13 @@ func (c *Component) Begun(r *engine.Request) (since time.Time, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
-	if e == nil || !e.begun {
+	if e == nil || !e.claimed() {
 		return since, false
 	}
 	if inv := e.inv.Load(); inv != nil {
 		since = inv.began
 	}
 	return since, true
-}
-
-// lostBackoff returns the delay of a request whose attempts were lost more than once.
-// Delays differ, so that requests that merely ran beside a crashing invocation can end in
-// between.
-func (c *Component) lostBackoff(lost uint32) time.Duration {
-	d := 10 * time.Millisecond << min(lost-2, 11) // up to 20 s
-	return d/2 + c.cfg.Jitter(d)
 }
 
 func (c *Component) newBox() *mailbox {
@@ -332,7 +324,7 @@ func (c *Component) leaveLine(e *entry) {
 	}
 	a.box.yield(e)
 	a.box.line.Remove(e)
-	e.left = true
+	e.phase = left
 	c.restore(a)
 	c.drop(a)
 	c.settleDown(a)

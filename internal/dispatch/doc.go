@@ -8,12 +8,13 @@
 //	deliver.go           Component.Deliver: into the actor's mailbox
 //	mailbox.go           mailbox.next: which request may run (pure)
 //	run.go               Component.run: activate, begin, invoke
-//	finish.go            Component.finish: record the outcome, or retry
+//	finish.go            Component.finish: record the outcome, or retry (retry.go)
 //	post.go, posts.go    Component.post: the same, without waiting for an engine elsewhere
 //	deliver.go           Component.Respond: to whoever waits
 //	wait.go              Wait.Outcome: the waiting call goes on
 //
-// Actions are in action.go, questions in question.go, and undos in progress.go.
+// Actions are in action.go, questions in question.go, and undos in progress.go. history.go has what the attempts
+// of a step have made, announce.go how doubt gets on record, and mark.go how a cancel ends an invocation.
 //
 // # The actor lock, turns and goroutines
 //

@@ -135,7 +135,7 @@ func (a *Action) enter(ctx context.Context) error {
 	halts := c.halts(a.try)
 	if !halts {
 		a.setActing(true)
-		g.open[a.id] = a.name
+		g.open[a.id] = openAction{name: a.name, recorded: a.tries > 0}
 	}
 	c.mu.Unlock()
 	if a.began = time.Now(); !halts {

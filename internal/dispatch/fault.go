@@ -57,7 +57,7 @@ func (c *Component) recordError(try *Attempt, f *engine.Failure, spoiled bool) *
 	if fault := try.fault(f); fault != nil {
 		return c.park(try, fault)
 	}
-	return c.record(try, &engine.Outcome{Failure: f}, true, spoiled)
+	return c.record(try, verdict{Outcome: &engine.Outcome{Failure: f}, discards: true, spoils: spoiled})
 }
 
 // park parks the invocation of an attempt whose code has returned.

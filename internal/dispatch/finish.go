@@ -2,43 +2,64 @@ package dispatch
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
 )
 
+// ending is how the code of an attempt has ended.
+type ending struct {
+	Result
+	how how
+}
+
+// how says whether the result of an ending is that of the method.
+type how uint8
+
+const (
+	returned how = iota
+	broke        // the method has panicked or ended its goroutine, or the instance could not be made
+	timedOut     // the result is that of the policy's Timeout
+	rests        // the attempt has ended in order to rest, and has no result
+)
+
+// verdict is the outcome with which a step is about to end.
+type verdict struct {
+	*engine.Outcome
+	// discards is true if the writes, tells and reminders of the attempt do not count.
+	discards bool
+	// spoils is true if the instance in memory cannot be trusted any more.
+	spoils bool
+}
+
 // finish ends an attempt whose code has returned: it waits for the nested
 // calls still out, records effects and outcome in one step (the rules end,
 // tail-other and tail-self), or has it run again (the rule retry).
-func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
-	e := try.e
+func (c *Component) finish(try *Attempt, end ending) *entry {
 	try.awaitActions()
-	if failed, late := try.timedOut(); late {
-		res, panicked = failed, true
+	if res, late := try.stopTimeout(); late {
+		end = ending{Result: res, how: timedOut}
 	}
-	rests := try.resting()
-	if rests {
-		res, panicked = Result{}, true
+	if try.resting() {
+		end = ending{how: rests}
 	}
-	cancel, err := try.join()
-	res = try.afterCancel(res)
+	overruling, err := try.join()
+	res := try.afterCancel(end)
+	spoils := end.how != returned || try.ahead(res.Failure)
 	switch fault := try.fault(res.Failure); {
 	case err != nil:
 		try.close(errFenced)
 		if c.trace != nil {
 			try.traceKind(trace.Gone)
 		}
-		return c.abandon(e)
-	case cancel != nil:
-		return c.record(try, cancel, true, panicked || try.ahead(res.Failure))
+		return c.abandon(try.e)
+	case overruling != nil:
+		return c.record(try, verdict{Outcome: overruling, discards: true, spoils: spoils})
 	case fault != nil:
 		return c.park(try, fault)
-	case rests:
+	case end.how == rests:
 		return c.recordRest(try)
 	case res.Retry != nil:
 		if try.confirm() != nil {
@@ -47,44 +68,61 @@ func (c *Component) finish(try *Attempt, res Result, panicked bool) *entry {
 		try.noteProgress()
 		return c.again(try, res.Retry)
 	case res.Failure != nil:
-		return c.record(try, &engine.Outcome{Failure: res.Failure}, true, panicked || try.ahead(res.Failure))
+		return c.record(try, verdict{Outcome: &engine.Outcome{Failure: res.Failure}, discards: true, spoils: spoils})
 	case res.Tail != nil:
 		tail, err := try.tail(res.Tail)
 		if err != nil {
 			return c.recordError(try, failureOf(err), try.ahead(nil))
 		}
-		return c.record(try, &engine.Outcome{Tail: tail}, false, false)
+		return c.record(try, verdict{Outcome: &engine.Outcome{Tail: tail}})
 	}
-	return c.record(try, &engine.Outcome{Value: res.Value}, false, false)
+	return c.record(try, verdict{Outcome: &engine.Outcome{Value: res.Value}})
 }
 
-// record records the outcome. With discard its writes, tells and reminders are
-// not; spoiled says that the instance in memory cannot be trusted any more.
-func (c *Component) record(try *Attempt, o *engine.Outcome, discard, spoiled bool) *entry {
-	if !discard {
-		if f := try.collect(o); f != nil {
-			return c.recordError(try, f, spoiled || try.ahead(nil))
+// record records the outcome of a step.
+func (c *Component) record(try *Attempt, v verdict) *entry {
+	if !v.discards {
+		if f := try.collect(v.Outcome); f != nil {
+			return c.recordError(try, f, try.ahead(nil))
 		}
 	}
-	if f := try.withDoubtedKeys(c.shortened(o.Failure)); f != o.Failure {
-		o = &engine.Outcome{Failure: f}
+	if f := try.withReleasedKeys(c.shortened(v.Failure)); f != v.Failure {
+		v.Outcome = &engine.Outcome{Failure: f}
 	}
-	if discard {
-		try.noteProgress() // an operator may resume it
+	if v.discards || try.leavesDoubt(v.Outcome) {
+		try.noteProgress()
+	}
+	if v.discards {
 		try.eff = engine.Effects{}
 		try.discard()
 	}
 	try.eff.Began = try.began
+	if try.n > 1 {
+		c.mu.Lock()
+		try.eff.Unreached = try.e.history.unreached()
+		c.mu.Unlock()
+	}
 	if c.poster != nil {
-		if next, over := c.post(try, o, discard, spoiled); over {
+		if next, over := c.post(try, v); over {
 			return next
 		}
 	}
-	return c.conclude(try, o, discard, spoiled)
+	return c.conclude(try, v)
+}
+
+// leavesDoubt reports whether a step that succeeds has an action without an answer, of which its later steps or its
+// caller have to know.
+func (try *Attempt) leavesDoubt(o *engine.Outcome) bool {
+	if o.Tail == nil && !try.req.Nested() {
+		return false
+	}
+	_, open := try.unrecorded()
+	return len(open) > 0
 }
 
 // conclude records an outcome and its effects, and waits for that.
-func (c *Component) conclude(try *Attempt, o *engine.Outcome, discard, spoiled bool) *entry {
+func (c *Component) conclude(try *Attempt, v verdict) *entry {
+	o := v.Outcome
 	_, err := c.session.Finish(try.attempt(), &try.eff, o)
 	if errors.Is(err, engine.ErrUnavailable) {
 		err = c.insist(func() error {
@@ -94,10 +132,11 @@ func (c *Component) conclude(try *Attempt, o *engine.Outcome, discard, spoiled b
 	}
 	switch { // about the engine's own limit: nothing was recorded
 	case !errors.Is(err, engine.ErrTooLarge):
-	case !discard:
-		return c.recordError(try, try.tooLarge(err), spoiled || try.ahead(nil))
+	case !v.discards:
+		return c.recordError(try, try.tooLarge(err), v.spoils || try.ahead(nil))
 	case o.Failure != nil && o.Failure.Size() > 2*briefFailure:
-		return c.conclude(try, &engine.Outcome{Failure: o.Failure.Shortened(briefFailure)}, true, spoiled)
+		v.Outcome = &engine.Outcome{Failure: o.Failure.Shortened(briefFailure)}
+		return c.conclude(try, v)
 	default: // by its undos
 		return c.unable(try.e, try.tooLarge(err))
 	}
@@ -106,17 +145,17 @@ func (c *Component) conclude(try *Attempt, o *engine.Outcome, discard, spoiled b
 	case err != nil:
 		// The attempt does not count: fenced, or ended by an operator.
 		try.discard()
-		spoiled = true
+		v.spoils = true
 		if c.trace != nil {
 			try.traceKind(trace.Gone)
 		}
-	case try.inst != nil && !discard:
+	case try.inst != nil && !v.discards:
 		try.inst.Recorded()
 	}
 	if try.inst != nil && try.e.under == nil {
 		try.inst.Settle()
 	}
-	return c.leave(try.e, spoiled)
+	return c.leave(try.e, v.spoils)
 }
 
 // ahead reports whether an object in another process may hold unrecorded state, which
@@ -188,83 +227,6 @@ func (try *Attempt) discard() {
 	}
 }
 
-// again has the step run again later. The lock is kept, but for a type that
-// lets others pass.
-func (c *Component) again(try *Attempt, r *Retry) *entry {
-	e := try.e
-	try.endPreviews(engine.ResetRetry)
-	try.discard()
-	try.close(errEnded)
-	if c.trace != nil {
-		try.traceAgain()
-	}
-	e.retries++
-	after := r.After
-	if after < 0 {
-		after = c.retryBackoff(int(e.retries))
-	}
-	c.mu.Lock()
-	c.backoff(e, after) // before an operator can end it
-	c.mu.Unlock()
-	c.tellRetry(try, r.Cause, time.Now().Add(after))
-	c.mu.Lock()
-	e.begun, e.rested, e.asked = false, false, r.asked()
-	e.giveUpErrors()
-	e.inv.Store(nil)
-	e.actor.stale.Store(true)
-	e.actor.box.yield(e)
-	c.drop(e.actor)
-	e.postponing = e.actor.typ.PassWhileRetrying && !try.req.InPlace
-	postpone := e.postponing
-	next := c.take(e.actor)
-	c.refuseIfUnwanted(e)
-	c.checkDrained()
-	c.mu.Unlock()
-	if postpone {
-		c.postpone(try)
-	}
-	return next
-}
-
-// tellRetry tells operators why an attempt has failed, and when the next one is due.
-func (c *Component) tellRetry(try *Attempt, err error, next time.Time) {
-	cause := engine.Fail("", "the method asks for another attempt")
-	if err != nil {
-		cause = failureOf(err).Shortened(briefFailure)
-	}
-	level := slog.LevelWarn
-	if try.n&(try.n-1) != 0 {
-		level = slog.LevelDebug // attempts 1, 2, 4, 8 and so on are enough in a log
-	}
-	c.log.Log(context.Background(), level, "an attempt has failed, and is repeated", "actor", try.req.Actor, "method", try.req.Method,
-		"invocation", try.req.ID, "attempts", try.n, "next_attempt", next, "last_error", cause.Text())
-	c.session.Retry(try.attempt(), cause, next)
-}
-
-func (c *Component) postpone(try *Attempt) {
-	_, err := c.session.Postpone(try.attempt())
-	if err != nil {
-		c.log.Warn("cannot let others pass", "invocation", try.req.ID, "error", err)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	try.e.postponing = false
-	switch {
-	case try.e.next != nil:
-	case err == nil: // the engine delivers it later, behind tells that are on disk
-		c.leaveLine(try.e)
-	default: // it stays
-		c.refuseIfCancelled(try.e)
-	}
-	c.schedule(try.e.actor)
-}
-
-// retryBackoff grows from 10 ms to 10 s, with jitter.
-func (c *Component) retryBackoff(n int) time.Duration {
-	d := min(10*time.Millisecond<<min(n-1, 10), 10*time.Second)
-	return d/2 + c.cfg.Jitter(d/2)
-}
-
 // unable parks a request that cannot be run.
 func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	r := e.d.Request
@@ -272,7 +234,7 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	f.Actor, f.Method = r.Actor.String(), r.Method
 	by := engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts}
 	c.mu.Lock()
-	e.parking = true
+	e.phase = parking
 	c.mu.Unlock()
 	c.log.Error("invocation is parked", "actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message)
 	err := c.insist(func() error {
@@ -309,7 +271,7 @@ func (c *Component) abandon(e *entry) *entry {
 	c.mu.Lock()
 	try, stopped := e.inv.Load(), c.mu.stopped
 	if stopped {
-		e.begun = false
+		e.phase = waiting
 		c.rest()
 	}
 	c.mu.Unlock()
@@ -328,7 +290,7 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	a := e.actor
-	e.begun = false
+	e.phase = waiting
 	e.inv.Store(nil)
 	c.undelay(e)
 	if spoiled {
@@ -342,7 +304,7 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 	if e.next != nil {
 		a.box.yield(e)
 		a.box.line.Replace(e, e.next)
-		e.next.behind = false
+		e.next.phase = waiting
 		c.refuseIfCancelled(e.next)
 		c.drop(a)
 		c.checkDrained()

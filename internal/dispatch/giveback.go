@@ -4,7 +4,7 @@ package dispatch
 // method, nor elsewhere, since an attempt that waits for it runs on its actor here. It
 // begins where that is run again, when this component has ended.
 func (e *entry) astray() bool {
-	return e.under != nil && !e.begun && e.actor.typ.method(e.d.Request) == nil
+	return e.under != nil && !e.claimed() && e.actor.typ.method(e.d.Request) == nil
 }
 
 // giveBack ends the turn of a claimed entry whose method this component lacks, and
@@ -13,7 +13,7 @@ func (e *entry) astray() bool {
 func (c *Component) giveBack(e *entry) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e.begun = false
+	e.phase = waiting
 	e.actor.box.yield(e)
 	e.actor.misplaced = true
 	return c.take(e.actor)
@@ -62,7 +62,7 @@ func (c *Component) dropActor(a *actor) {
 		return
 	}
 	for e := range a.box.line.All {
-		e.left = true
+		e.phase = left
 		c.undelay(e)
 		for _, id := range e.d.Await {
 			for p := c.mu.waits[id]; p != nil; p = p.also {

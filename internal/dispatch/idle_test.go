@@ -33,7 +33,7 @@ func TestCrowdedByIdleActors(t *testing.T) {
 		if crowded := i > maxLive+sweptAtOnce; c.crowded.Load() != crowded {
 			t.Fatalf("with %d idle actors: crowded is %v", i, !crowded)
 		}
-		e := newEntry(uint64(i), nil)
+		e := testEntry(uint64(i), nil)
 		e.d.Request.Actor = engine.Actor{Type: "A", ID: fmt.Sprint(i)}
 		e.actor = c.place(&e.d)
 		e.actor.box.line.Add(e)

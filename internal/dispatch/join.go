@@ -15,7 +15,7 @@ type Join struct {
 }
 
 // Delegate makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the
-// attempt, which must be a Tail with the question in its Join.
+// attempt, which must be a Tail with the question in its Join. For call.Undo see engine.Delegation.
 func (try *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
 	c := try.c
 	call.labels = try.labels(ctx)
@@ -26,6 +26,14 @@ func (try *Attempt) Delegate(ctx context.Context, name string, call Call) (*Ques
 	c.request(p, &call, engine.KindTell)
 	r := new(p.req) // 10,000 of them do not keep their Waits alive
 	r.Delegation = &engine.Delegation{For: try.req.ID, Name: name}
+	r.CleansUp = try.cleansUp()
+	if call.Undo != nil {
+		undo, err := try.undo(ctx, r.ID, *call.Undo)
+		if err != nil {
+			return nil, err
+		}
+		r.Delegation.Undo = undo
+	}
 	try.mu.Lock()
 	defer try.mu.Unlock()
 	x := try.extras()
@@ -78,7 +86,8 @@ func (try *Attempt) after(j *Join) (*engine.After, error) {
 		case seen[q.ID()]:
 			return nil, try.errorf(engine.ErrTailMisuse, "the method waits for %q twice", q.Name())
 		case q.IsDelegate():
-			q.delegate.Delegation.Join, q.delegate.Delegation.Index = id, i
+			g := q.delegate.Delegation
+			g.Join, g.Index, g.Any = id, i, !j.All
 			join.Delegates = append(join.Delegates, q.ID())
 		default:
 			join.Questions = append(join.Questions, engine.Part{ID: q.ID(), Name: q.Name(), Index: i})

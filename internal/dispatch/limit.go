@@ -52,7 +52,8 @@ func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 		return nil, c.abandon(e)
 	}
 	asked := &seat{c: c, actor: e.actor, first: l.Permit(e.d.Request.ID, e.d.Request.Labels)}
-	if asked.permit = &asked.first; e.rested {
+	asked.permit = &asked.first
+	if e.last == rested {
 		asked.first.Priority = engine.PriorityBegun
 	}
 	if c.session.Acquire(asked.permit, func(engine.Grant) { c.admitted(e, asked) }) != engine.GrantLater {
@@ -60,10 +61,18 @@ func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if e.promiseBegin() {
+		c.mu.Unlock()
+		c.announceWaiting(e.d.Request)
+		c.mu.Lock()
+	}
 	if asked.granted {
 		return asked, nil
 	}
-	e.seat, e.prompt = asked, false
+	e.seat = asked
+	if e.last == justSent {
+		e.last = 0
+	}
 	return nil, c.unclaim(e)
 }
 
@@ -75,7 +84,7 @@ func (c *Component) admitted(e *entry, s *seat) {
 	if s.granted = true; e.seat != s || c.mu.stopped {
 		return
 	}
-	if c.schedule(e.actor); !e.begun {
+	if c.schedule(e.actor); !e.claimed() {
 		e.seat = nil
 		c.wg.Go(s.close)
 	}

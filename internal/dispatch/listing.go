@@ -81,7 +81,7 @@ func (a *actor) listed() engine.ListedActor {
 		for ; e != nil; e = e.next {
 			l.Requests = append(l.Requests, engine.ListedRequest{
 				ID: e.d.Request.ID, Step: e.d.Request.Step, At: e.d.At,
-				Running: e.begun && !e.refused || e.posted, Postponing: e.postponing,
+				Running: e.claimed() && e.phase != refusing || e.post == posted, Postponing: e.phase == postponing,
 			})
 		}
 		return true

@@ -2,69 +2,11 @@ package dispatch
 
 import (
 	"slices"
-	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/chain"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
-
-// entry is a request delivered here, from Deliver until its step has ended or
-// its actor is gone.
-type entry struct {
-	actor *actor
-	d     engine.Delivery
-	// inv is the attempt of which code runs or waits; nil for none.
-	inv atomic.Pointer[Attempt]
-	// cancel takes the place of its outcome.
-	cancel atomic.Pointer[engine.Outcome]
-	// mark is the cancel that holds for it; see mark.go.
-	mark atomic.Pointer[engine.Mark]
-
-	seat    *seat  // while it waits for a permit, and until it begins
-	delay   *delay // nil for none
-	await   int    // callees of earlier attempts that have not ended
-	retries int32  // attempts that asked for another one
-	paused  bool   // by its delay
-	rested  bool   // its last attempt has rested, so that the next one has begun already for a limit
-	lapsed  bool   // a permit for which it has rested was not used in time
-	asked   bool   // its code has asked for that retry
-	prompt  bool   // the caller has sent it just now, and runs it
-
-	// begun: an attempt has the entry, from its claim to its end. Under is the
-	// attempt below it in the chain: the one whose writes are recorded before it
-	// begins.
-	begun bool
-	under *entry
-	since int64 // when it began to wait for its turn, Unix ns; see busy.go
-	left  bool  // it is out of the line
-	// refused: it was claimed to end it with cancel, not to run it.
-	refused bool
-	// wants: its attempt waits to take the turn back; wake is signalled then.
-	wants bool
-	wake  chan struct{}
-
-	next   *entry // the step entered in place, delivered during Finish
-	behind bool   // it is such a next, and has not taken the place yet
-	// postponing: the engine is being asked to deliver it anew, at the end. Until
-	// it has answered this one must not begin: both would run.
-	postponing bool
-	// parking: the engine is being asked to park it. An operator may resume it
-	// before the engine's answer is here.
-	parking bool
-	// posted: its outcome is on its way, or was rejected and the entry is not in the line
-	// yet. Void: its attempt has begun on an outcome that was rejected. See posts.
-	posted, void bool
-	// again records the outcome that it has: it was refused when it was posted.
-	again func() *entry
-}
-
-// Link makes an entry an item of a chain.Line.
-func (e *entry) Link() *engine.Frame { return &e.d.Request.Frame }
-
-// started reports whether an attempt of the entry's step has begun here or
-// before, or the step has its actor from the step before.
-func (e *entry) started() bool { return e.d.Attempts > 0 || e.d.Request.InPlace }
 
 // mailbox is the pure part of an actor: the line of its requests and the turn.
 //
@@ -74,7 +16,7 @@ func (e *entry) started() bool { return e.d.Attempts > 0 || e.d.Request.InPlace 
 //	M2 turn is nil or a begun entry; at most one attempt runs code: that one.
 //	M3 above a begun entry that has the turn no entry is begun, and none has
 //	   started and waits for its next attempt: the rule return.
-//	M4 an entry with await > 0, paused, postponing or cancelled is not claimed to run.
+//	M4 an entry with await > 0, a delay, an overruling outcome or another phase than waiting is not claimed to run.
 //	M5 while the actor is recalled nobody gets the turn.
 type mailbox struct {
 	line  chain.Line[*entry]
@@ -100,14 +42,14 @@ func (m *mailbox) next(may func(*entry) bool) (e *entry, resumed bool) {
 	var begin, innermost *entry
 	open := false // something above the innermost has begun, and will go on
 	for h := range m.line.Held {
-		if h.begun {
+		if h.claimed() {
 			// The requests below it wait, even if it was ended by force: its code still runs.
 			innermost, open, begin = h, false, nil
 			continue
 		}
 		open = open || h.started()
 		h.under = innermost
-		if h.await == 0 && !h.paused && !h.postponing && may(h) {
+		if h.await == 0 && !h.delayed() && h.phase != postponing && may(h) {
 			begin = h
 		}
 	}
@@ -115,12 +57,12 @@ func (m *mailbox) next(may func(*entry) bool) (e *entry, resumed bool) {
 		begin = m.reachable(begin, innermost, may)
 	}
 	switch {
-	case innermost != nil && innermost.wants && !open:
-		innermost.wants = false
+	case innermost != nil && innermost.phase == returning && !open:
+		innermost.phase = running
 		m.turn = innermost
 		return innermost, true
 	case begin != nil:
-		begin.begun = true
+		begin.phase = running
 		m.turn = begin
 		return begin, false
 	}
@@ -132,7 +74,7 @@ func (m *mailbox) next(may func(*entry) bool) (e *entry, resumed bool) {
 func (m *mailbox) reachable(begin, innermost *entry, may func(*entry) bool) *entry {
 	root, _ := m.line.Root()
 	for e := range m.line.All {
-		if begin == nil && e.Link().NestedIn(root.Link().ID) && !e.begun && e.await == 0 && !e.paused && may(e) {
+		if begin == nil && e.Link().NestedIn(root.Link().ID) && !e.claimed() && e.await == 0 && !e.delayed() && may(e) {
 			begin, e.under = e, innermost
 		}
 	}
@@ -153,7 +95,7 @@ func (m *mailbox) retake(e *entry) bool {
 	}
 	inside := false
 	for h := range m.line.Held {
-		if inside && (h.begun || h.started()) {
+		if inside && (h.claimed() || h.started()) {
 			return false
 		}
 		inside = inside || h == e
@@ -166,13 +108,13 @@ func (m *mailbox) retake(e *entry) bool {
 // not in the line (parked, and now resumed): it goes ahead of those that waited.
 func (m *mailbox) comesBack(e *entry) bool {
 	root, ok := m.line.Root()
-	return ok && e.d.Request.InPlace && !root.begun && !e.Link().Within(root.Link())
+	return ok && e.d.Request.InPlace && !root.claimed() && !e.Link().Within(root.Link())
 }
 
 // quiet reports whether no attempt has anything on the instance.
 func (m *mailbox) quiet() bool {
 	for h := range m.line.Held {
-		if h.begun {
+		if h.claimed() {
 			return false
 		}
 	}
@@ -182,7 +124,7 @@ func (m *mailbox) quiet() bool {
 // awaits reports whether all that has begun is halted, or waits for requests of a list.
 func (m *mailbox) awaits(list []*engine.Frame, halted func(*entry) bool) bool {
 	for h := range m.line.Held {
-		if h.begun && !halted(h) && !slices.ContainsFunc(list, func(f *engine.Frame) bool { return f.NestedIn(h.d.Request.ID) }) {
+		if h.claimed() && !halted(h) && !slices.ContainsFunc(list, func(f *engine.Frame) bool { return f.NestedIn(h.d.Request.ID) }) {
 			return false
 		}
 	}
@@ -192,7 +134,7 @@ func (m *mailbox) awaits(list []*engine.Frame, halted func(*entry) bool) bool {
 // busy reports whether any entry is claimed: to run, or to be ended.
 func (m *mailbox) busy() bool {
 	for e := range m.line.All {
-		if e.begun {
+		if e.claimed() {
 			return true
 		}
 	}

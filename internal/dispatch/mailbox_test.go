@@ -10,7 +10,7 @@ import (
 
 func anyBegins(*entry) bool { return true }
 
-func newEntry(id uint64, caller *engine.Frame) *entry {
+func testEntry(id uint64, caller *engine.Frame) *entry {
 	return &entry{d: engine.Delivery{Request: &engine.Request{
 		Frame: engine.Frame{ID: engine.ID{Hi: 1, Lo: id}, Caller: caller}, Step: 1,
 	}}}
@@ -25,7 +25,7 @@ func (m *mailbox) wantNext(t *testing.T, want *entry, resumed bool) {
 
 func TestNextBeginsTheOldest(t *testing.T) {
 	var m mailbox
-	one, two := newEntry(1, nil), newEntry(2, nil)
+	one, two := testEntry(1, nil), testEntry(2, nil)
 	m.line.Add(one)
 	m.line.Add(two)
 	m.wantNext(t, one, false)
@@ -42,11 +42,11 @@ func TestNextBeginsTheOldest(t *testing.T) {
 
 func TestCallbackRunsInTheTurnOfItsAncestor(t *testing.T) {
 	var m mailbox
-	outer, other := newEntry(1, nil), newEntry(2, nil)
+	outer, other := testEntry(1, nil), testEntry(2, nil)
 	m.line.Add(outer)
 	m.wantNext(t, outer, false)
 	m.line.Add(other)
-	back := newEntry(3, outer.Link())
+	back := testEntry(3, outer.Link())
 	m.line.Add(back)
 	m.wantNext(t, nil, false) // outer runs
 	m.yield(outer)
@@ -58,7 +58,7 @@ func TestCallbackRunsInTheTurnOfItsAncestor(t *testing.T) {
 	if m.retake(outer) {
 		t.Fatal("the rule return: not while a callback has begun")
 	}
-	outer.wants = true
+	outer.phase = returning
 	m.wantNext(t, nil, false)
 	m.line.Remove(back)
 	m.wantNext(t, outer, true)
@@ -66,11 +66,11 @@ func TestCallbackRunsInTheTurnOfItsAncestor(t *testing.T) {
 
 func TestRetryWaitsForItsCalleesButTheirCallbacksRun(t *testing.T) {
 	var m mailbox
-	outer := newEntry(1, nil)
+	outer := testEntry(1, nil)
 	outer.await = 1
 	m.line.Add(outer)
 	m.wantNext(t, nil, false)
-	back := newEntry(2, outer.Link())
+	back := testEntry(2, outer.Link())
 	m.line.Add(back)
 	m.wantNext(t, back, false)
 	m.yield(back)
@@ -84,10 +84,10 @@ func TestRetryWaitsForItsCalleesButTheirCallbacksRun(t *testing.T) {
 // is still there.
 func TestRetryWaitsForCodeEndedByForce(t *testing.T) {
 	var m mailbox
-	outer := newEntry(1, nil)
+	outer := testEntry(1, nil)
 	outer.await = 1
 	m.line.Add(outer)
-	back := newEntry(2, outer.Link())
+	back := testEntry(2, outer.Link())
 	m.line.Add(back)
 	m.wantNext(t, back, false)
 	m.yield(back)
@@ -107,16 +107,16 @@ func TestInvariants(t *testing.T) {
 			switch rapid.IntRange(0, 5).Draw(t, "what") {
 			case 0:
 				next++
-				e := newEntry(next, nil)
+				e := testEntry(next, nil)
 				e.await = rapid.IntRange(0, 1).Draw(t, "await")
 				m.line.Add(e)
 				all = append(all, e)
 			case 1:
 				if m.turn == nil && len(all) > 0 {
 					for h := range m.line.Held {
-						if h.begun && rapid.Bool().Draw(t, "calls back") {
+						if h.claimed() && rapid.Bool().Draw(t, "calls back") {
 							next++
-							e := newEntry(next, h.Link())
+							e := testEntry(next, h.Link())
 							m.line.Add(e)
 							all = append(all, e)
 							break
@@ -131,14 +131,17 @@ func TestInvariants(t *testing.T) {
 				if e := m.turn; e != nil {
 					if top, _ := m.line.Top(); top == e {
 						m.yield(e)
-						e.begun = false
+						e.phase = waiting
 						m.line.Remove(e)
 					}
 				}
 			case 4:
 				for h := range m.line.Held {
-					if h.begun && h != m.turn {
-						h.wants = !m.retake(h)
+					if h.claimed() && h != m.turn {
+						h.phase = running
+						if !m.retake(h) {
+							h.phase = returning
+						}
 						break
 					}
 				}
@@ -147,7 +150,7 @@ func TestInvariants(t *testing.T) {
 					e.await = 0
 				}
 			}
-			if e, resumed := m.next(anyBegins); e != nil && !resumed && (e.await > 0 || e.paused) {
+			if e, resumed := m.next(anyBegins); e != nil && !resumed && (e.await > 0 || e.delayed()) {
 				t.Fatal("M4: claimed although held back")
 			}
 			checkMailbox(t, &m, all)
@@ -157,16 +160,16 @@ func TestInvariants(t *testing.T) {
 
 func checkMailbox(t *rapid.T, m *mailbox, all []*entry) {
 	for _, e := range all {
-		if e.begun && !m.line.Holds(e) {
+		if e.claimed() && !m.line.Holds(e) {
 			t.Fatal("M1: begun, and not in the chain")
 		}
 	}
-	if m.turn != nil && !m.turn.begun {
+	if m.turn != nil && !m.turn.claimed() {
 		t.Fatal("M2: the turn is with one that has not begun")
 	}
 	above := false
 	for h := range m.line.Held {
-		if above && h.begun {
+		if above && h.claimed() {
 			t.Fatal("M3: one has the turn under one that has begun")
 		}
 		above = above || h == m.turn

@@ -26,10 +26,10 @@ func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
 	}
 }
 
-// refuseIfUnwanted ends a marked entry that waits for its first attempt, or for one that its code
-// has asked for. mu is held.
+// refuseIfUnwanted ends a marked entry that waits for its first attempt, or for
+// the next one after a failure. mu is held.
 func (c *Component) refuseIfUnwanted(e *entry) {
-	if !e.begun && !e.posted {
+	if !e.claimed() && e.post != posted {
 		e.dropIfUnwanted()
 		c.refuseIfCancelled(e)
 	}
@@ -38,9 +38,19 @@ func (c *Component) refuseIfUnwanted(e *entry) {
 // dropIfUnwanted gives such an entry its outcome. The caller has claimed the entry, or holds mu
 // while the entry is unclaimed.
 func (e *entry) dropIfUnwanted() {
-	if m := e.mark.Load(); m != nil && (m.Early && e.d.Attempts == 0 || e.asked) {
+	if m := e.marked(); m != nil && (m.Early && e.d.Attempts == 0 || e.last == failed) {
 		e.cancel.CompareAndSwap(nil, &engine.Outcome{Failure: canceledBy(m, e.d.Request)})
 	}
+}
+
+// marked returns the cancel that holds for an entry, or nil. A deadline that has passed is one, whether or not the
+// engine has said so yet.
+func (e *entry) marked() *engine.Mark {
+	m := e.mark.Load()
+	if m == nil && e.deadline != 0 && sinceStart() >= e.deadline {
+		return &engine.Mark{Reason: engine.DeadlineReason, Early: e.d.Request.Step == 1}
+	}
+	return m
 }
 
 func canceledBy(m *engine.Mark, r *engine.Request) *engine.Failure {
@@ -49,23 +59,13 @@ func canceledBy(m *engine.Mark, r *engine.Request) *engine.Failure {
 	return f
 }
 
-// asked reports whether the code has asked for the retry. Otherwise its cause is a temporary error
-// of Pawl, after which a marked invocation runs again too.
-func (r *Retry) asked() bool { return r.Cause == nil || !temporary(failureOf(r.Cause)) }
-
-func temporary(f *engine.Failure) bool {
-	if f.Kind == engine.FailurePawl {
-		return engine.Code(f.Code).Retryable()
-	}
-	return slices.ContainsFunc(f.Causes, temporary)
-}
-
 // afterCancel returns the result that counts for a marked attempt. A request for another attempt
-// ends the invocation, and an error that only wraps ErrCanceled gets that code.
-func (try *Attempt) afterCancel(res Result) Result {
-	switch m, f := try.e.mark.Load(), res.Failure; {
+// ends the invocation, unless a temporary error of Pawl has interrupted its clean-up. An error that only wraps ErrCanceled gets that code.
+func (try *Attempt) afterCancel(end ending) Result {
+	res := end.Result
+	switch m, f := try.e.marked(), res.Failure; {
 	case m == nil:
-	case res.Retry != nil && res.Retry.asked():
+	case res.Retry != nil && (!res.Retry.Unasked || end.how == timedOut):
 		return Result{Failure: canceledBy(m, try.req)}
 	case f != nil && f.Kind == engine.FailureApp && f.Code == "" && slices.ContainsFunc(f.Causes, isCanceled):
 		wrapped := *f
@@ -83,7 +83,7 @@ func isCanceled(f *engine.Failure) bool {
 func (try *Attempt) Canceled() error { return try.canceled(false) }
 
 func (try *Attempt) canceled(doubt bool) error {
-	m := try.e.mark.Load()
+	m := try.e.marked()
 	if m == nil {
 		return nil
 	}
@@ -105,7 +105,7 @@ func (a *Action) OnCancel(f func()) {
 	c, g := a.try.c, a.try.progress.Load()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if a.try.e.mark.Load() != nil {
+	if a.try.e.marked() != nil {
 		f()
 		return
 	}
@@ -134,7 +134,7 @@ func (try *Attempt) interruptActions() {
 // returns the error for the method, and the caller records nothing: whatever the code says, the
 // cancel may have cut it off after its effect.
 func (a *Action) Interrupted() error {
-	if a.try.e.mark.Load() == nil {
+	if a.try.e.marked() == nil {
 		return nil
 	}
 	a.doubt = true

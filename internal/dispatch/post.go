@@ -19,10 +19,10 @@ func (e *entry) goesAhead() bool {
 
 // post sends an outcome that need not be waited for, and gives the turn on. Else it returns
 // when all that the attempt rests on is answered. Over says that the attempt has ended.
-func (c *Component) post(try *Attempt, o *engine.Outcome, discard, spoiled bool) (next *entry, over bool) {
-	e := try.e
+func (c *Component) post(try *Attempt, v verdict) (next *entry, over bool) {
+	e, o := try.e, v.Outcome
 	var draft engine.Draft
-	if c.mayPost(e) && !spoiled && (o.Tail == nil || !o.Tail.InPlace) {
+	if c.mayPost(e) && !v.spoils && (o.Tail == nil || !o.Tail.InPlace) {
 		draft = c.poster.Draft(try.attempt(), try.req.Actor, &try.eff, o)
 	}
 	c.mu.Lock()
@@ -38,10 +38,10 @@ func (c *Component) post(try *Attempt, o *engine.Outcome, discard, spoiled bool)
 		c.mu.Unlock()
 		return nil, false
 	}
-	draft.Post(e.actor.box.post(e), func(a engine.Answer) { c.answered(try, o, discard, a) })
+	draft.Post(e.actor.box.post(e), func(a engine.Answer) { c.answered(try, v, a) })
 	c.mu.Unlock()
 	try.close(errEnded)
-	if !discard {
+	if !v.discards {
 		try.inst.Recorded()
 	}
 	try.inst.Settle()
@@ -70,7 +70,7 @@ func (c *Component) mayPost(e *entry) bool {
 // component has ended. It reports whether e's attempt still counts. Component.mu is held,
 // and given up meanwhile.
 func (c *Component) wait(e *entry, room int) bool {
-	for p := &e.actor.box.posts; !e.void && len(p.unanswered) >= room && !c.mu.stopped; {
+	for p := &e.actor.box.posts; e.post != void && len(p.unanswered) >= room && !c.mu.stopped; {
 		if p.settled == nil {
 			p.settled = make(chan struct{})
 		}
@@ -82,7 +82,7 @@ func (c *Component) wait(e *entry, room int) bool {
 		}
 		c.mu.Lock()
 	}
-	return !e.void
+	return e.post != void
 }
 
 // confirm returns when every outcome that the attempt rests on is answered. It is called
@@ -103,7 +103,7 @@ func (try *Attempt) confirm() error {
 // answered takes the answer to a posted outcome. One that was refused is sent again when
 // the requests before it have ended, and then waited for; one that rests on it is run
 // again.
-func (c *Component) answered(try *Attempt, o *engine.Outcome, discard bool, answer engine.Answer) {
+func (c *Component) answered(try *Attempt, v verdict, answer engine.Answer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.stopped {
@@ -116,7 +116,7 @@ func (c *Component) answered(try *Attempt, o *engine.Outcome, discard bool, answ
 	}
 	switch {
 	case answer == engine.Refused:
-		try.e.again = func() *entry { return c.conclude(try, o, discard, false) }
+		try.e.again = func() *entry { return c.conclude(try, v) }
 	case answer == engine.Undone && c.trace != nil:
 		try.traceAgain()
 	}
@@ -127,7 +127,7 @@ func (c *Component) answered(try *Attempt, o *engine.Outcome, discard bool, answ
 func (c *Component) recall(a *actor) {
 	a.box.recall()
 	for h := range a.box.line.Held {
-		if try := h.inv.Load(); h.void && try != nil {
+		if try := h.inv.Load(); h.post == void && try != nil {
 			try.close(errFenced)
 		}
 	}
@@ -146,7 +146,7 @@ func (c *Component) undone(try *Attempt) *entry {
 
 // unclaim lets a claimed entry wait again, and returns the next one for this goroutine. mu is held.
 func (c *Component) unclaim(e *entry) *entry {
-	e.begun, e.void = false, false
+	e.phase, e.post = waiting, 0
 	e.inv.Store(nil)
 	e.actor.box.yield(e)
 	c.restore(e.actor)

@@ -54,7 +54,7 @@ func (p *posts) lost() { p.careful = maxPosts }
 // reports whether it rests on others of them.
 func (m *mailbox) post(e *entry) (upon bool) {
 	upon = len(m.posts.unanswered) > 0
-	e.posted = true
+	e.post = posted
 	m.posts.unanswered = append(m.posts.unanswered, e)
 	return upon
 }
@@ -63,7 +63,9 @@ func (m *mailbox) post(e *entry) (upon bool) {
 func (m *mailbox) answered(recorded bool) *entry {
 	p := &m.posts
 	e := p.unanswered[0]
-	e.posted = !recorded
+	if recorded {
+		e.post = 0
+	}
 	p.unanswered = p.unanswered[1:]
 	if !recorded {
 		p.rejected = append(p.rejected, e)
@@ -80,7 +82,9 @@ func (m *mailbox) answered(recorded bool) *entry {
 func (m *mailbox) recall() {
 	m.posts.recalled = true
 	for h := range m.line.Held {
-		h.void = h.begun && !h.refused && !h.posted
+		if h.claimed() && h.phase != refusing && h.post != posted {
+			h.post = void
+		}
 	}
 	m.posts.wake()
 }
@@ -102,7 +106,7 @@ func (m *mailbox) restore() bool {
 	line := m.line
 	m.line = chain.Line[*entry]{}
 	for _, e := range p.rejected {
-		e.posted, e.left = false, false
+		e.post, e.phase = 0, waiting
 		m.line.Add(e)
 	}
 	for e := range line.All {

@@ -151,7 +151,7 @@ func (w *postWalk) id(e *entry) int { return int(e.d.Request.ID.Lo) }
 func (w *postWalk) send(f postFrame) { w.toServer = append(slices.Clone(w.toServer), f) }
 
 // confirmed: all that runs rests on is answered, and it counts.
-func (w *postWalk) confirmed() bool { return len(w.box.posts.unanswered) == 0 && !w.run.void }
+func (w *postWalk) confirmed() bool { return len(w.box.posts.unanswered) == 0 && w.run.post != void }
 
 // serve takes a frame at the server.
 func (w *postWalk) serve(full bool) {
@@ -212,7 +212,7 @@ func (w *postWalk) take() {
 	w.component = w.component[1:]
 	switch e.kind {
 	case "deliver":
-		x := newEntry(uint64(e.id), nil)
+		x := testEntry(uint64(e.id), nil)
 		w.all[e.id] = x
 		w.box.line.Add(x)
 	case "cancel":
@@ -243,7 +243,7 @@ func (w *postWalk) take() {
 func (w *postWalk) recall() {
 	w.box.recall()
 	if w.fault == neverVoid && w.run != nil {
-		w.run.void = false
+		w.run.post = 0
 	}
 }
 
@@ -276,7 +276,7 @@ func (w *postWalk) begin() {
 		return
 	}
 	id := w.id(e)
-	w.run, w.called, e.void = e, false, false
+	w.run, w.called, e.post = e, false, 0
 	switch {
 	case w.again[id] != nil:
 		w.waiting, w.wrote = "finish", w.again[id]
@@ -326,8 +326,8 @@ func (w *postWalk) replied(e postEvent) {
 func (w *postWalk) end() {
 	e := w.run
 	switch {
-	case e.void:
-		w.run, e.begun, e.void = nil, false, false
+	case e.post == void:
+		w.run, e.phase, e.post = nil, waiting, 0
 		w.box.yield(e)
 		w.restore()
 	case e.d.Attempts > 1 || e.cancel.Load() != nil:
@@ -346,7 +346,7 @@ func (w *postWalk) end() {
 
 func (w *postWalk) leave(spoiled bool) {
 	e := w.run
-	w.run, w.waiting, e.begun = nil, "", false
+	w.run, w.waiting, e.phase = nil, "", waiting
 	w.stale = w.stale || spoiled
 	w.box.yield(e)
 	w.box.line.Remove(e)
@@ -358,7 +358,7 @@ func (w *postWalk) key() string {
 	var b strings.Builder
 	list := func(es []*entry) {
 		for _, e := range es {
-			fmt.Fprintf(&b, "%d/%d/%v/%v/%v ", w.id(e), e.d.Attempts, e.void, e.begun, e.cancel.Load() != nil)
+			fmt.Fprintf(&b, "%d/%d/%v/%v/%v ", w.id(e), e.d.Attempts, e.post == void, e.claimed(), e.cancel.Load() != nil)
 		}
 		b.WriteByte('|')
 	}
@@ -388,7 +388,7 @@ func (w *postWalk) clone() *postWalk {
 	c := *w
 	c.all, c.again, c.box = map[int]*entry{}, maps.Clone(w.again), &mailbox{}
 	for id, e := range w.all {
-		x := &entry{d: e.d, begun: e.begun, posted: e.posted, void: e.void}
+		x := &entry{d: e.d, phase: e.phase, post: e.post}
 		x.cancel.Store(e.cancel.Load())
 		c.all[id] = x
 	}

@@ -132,7 +132,7 @@ func (a *Action) tryChanged(begins bool) {
 	if a.showing.turn.Add(1); !a.showing.shown.Load() {
 		return
 	}
-	if m := a.try.e.made(a.id); m == nil || m.Result == nil || m.Failed {
+	if m := a.try.e.history.find(a.id); m == nil || m.Result == nil || m.Failed {
 		a.try.removePreviews(engine.ResetRetry, func(by *Action) bool { return by == a })
 	}
 }

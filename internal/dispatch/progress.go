@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // progress is the state of an attempt that has actions or questions. Component.mu guards it.
@@ -19,16 +20,12 @@ type progress struct {
 	canceled  chan struct{} // closed by a cancel, and when an operator has ended the invocation
 	listening []*Action     // see OnCancel
 
-	open    map[engine.ID]string // the actions that have begun and have no result, with their names
-	fault   *engine.Failure      // why the invocation is parked when its code has returned
-	acting  int                  // actions whose code may run
-	waiters []*Action            // that wait for a permit, for their next try, or for the end of a drain
-	live    int                  // actions between BeginAction and Close
-	asking  int                  // waits for answers
-
-	// Of a call made once: its actions without an undo, and see doubtcall.go.
-	bare      []*Action
-	inherited doubtedKeys
+	open    map[engine.ID]openAction
+	fault   *engine.Failure // why the invocation is parked when its code has returned
+	acting  int             // actions whose code may run
+	waiters []*Action       // that wait for a permit, for their next try, or for the end of a drain
+	live    int             // actions between BeginAction and Close
+	asking  int             // waits for answers
 
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
 	stays      bool                    // see Stay
@@ -40,7 +37,7 @@ type progress struct {
 func (try *Attempt) progressing() *progress {
 	g := try.progress.Load()
 	if g == nil {
-		g = &progress{named: map[engine.ID]bool{}, open: map[engine.ID]string{}, canceled: make(chan struct{})}
+		g = &progress{named: map[engine.ID]bool{}, open: map[engine.ID]openAction{}, canceled: make(chan struct{})}
 		try.progress.Store(g)
 	}
 	return g
@@ -54,8 +51,8 @@ func (try *Attempt) name(what, name string, m engine.Made) (engine.Made, error) 
 	try.c.mu.Lock()
 	defer try.c.mu.Unlock()
 	g := try.progressing()
-	if known := try.e.made(m.ID); known != nil {
-		m = *known
+	if known := try.e.history.reach(m.ID); known != nil {
+		m = known.Made
 	}
 	switch _, used := g.named[m.ID]; {
 	case g.fault != nil:
@@ -120,31 +117,6 @@ func (c *Component) idly(a *actor, wait func()) {
 	c.mu.Unlock()
 }
 
-// unsure returns the results that the next record has to repeat.
-func (try *Attempt) unsure() []engine.Result {
-	g := try.progress.Load()
-	if g == nil {
-		return nil
-	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	return slices.Clone(g.unsure)
-}
-
-// recordAfter records e behind results that may not be recorded yet.
-func (try *Attempt) recordAfter(results []engine.Result, e *engine.Effects) (engine.Position, error) {
-	e.Progress = cmp.Or(e.Progress, &engine.Progress{})
-	e.Progress.Results = append(results, e.Progress.Results...)
-	at, err := try.c.session.Send(try.attempt(), e)
-	if err == nil {
-		g, last := try.progress.Load(), results[len(results)-1].ID
-		try.c.mu.Lock()
-		defer try.c.mu.Unlock()
-		g.unsure = g.unsure[1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last }):]
-	}
-	return at, err
-}
-
 // note records progress. A full disk delays it.
 func (try *Attempt) note(g engine.Progress) error {
 	return try.c.insist(func() error {
@@ -153,7 +125,7 @@ func (try *Attempt) note(g engine.Progress) error {
 	})
 }
 
-// undo returns the request that takes back an action or a call.
+// undo returns the request that takes back an action, a call or a delegate.
 func (try *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*engine.Request, error) {
 	call.labels = try.labels(ctx)
 	if err := cmp.Or(try.c.check(&call), try.overruled()); err != nil {
@@ -168,11 +140,16 @@ func (try *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*engine.
 	}, nil
 }
 
+// cleansUp returns engine.Request.CleansUp for the calls and delegates of the attempt.
+func (try *Attempt) cleansUp() bool {
+	return (try.req.Undo != nil || try.req.CleansUp) && !mutant.Is(mutant.CancelPassesOn)
+}
+
 // addUndo puts the first step of an undo into the line, as engine.Undo describes. A caller in
 // which it is nested does not end, or begin again, before it. mu is held.
 func (c *Component) addUndo(e *entry) {
 	r, line := e.d.Request, &e.actor.box.line
-	if id := r.Replaces(); !id.IsZero() && e.d.Attempts == 0 && e.actor.box.ends(id) {
+	if id := r.Replaces(); !id.IsZero() && e.d.Attempts == 0 && e.actor.box.has(id) {
 		line.AddBehind(e, func(x *entry) bool { return x.d.Request.ID == id || x.d.Request.Replaces() == id })
 		return
 	}
@@ -191,11 +168,10 @@ func (c *Component) addUndo(e *entry) {
 	line.Add(e)
 }
 
-// ends reports whether an invocation is in the line and claimed, as it is while its outcome is
-// being recorded.
-func (m *mailbox) ends(id engine.ID) bool {
+// has reports whether an invocation is in the line.
+func (m *mailbox) has(id engine.ID) bool {
 	for e := range m.line.All {
-		if e.begun && e.d.Request.ID == id {
+		if e.d.Request.ID == id {
 			return true
 		}
 	}

@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -87,9 +88,22 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	if p.resp.Outcome.Failure != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		try.e.failed(p.id)
+		try.e.history.note(engine.Made{ID: p.id, Failed: true})
 	}
 	return p.resp.Outcome, nil
+}
+
+// unseenQuestions returns engine.Setback.Unseen. Component.mu is held.
+func (try *Attempt) unseenQuestions() (ids []engine.ID) {
+	if g := try.progress.Load(); g != nil {
+		for id := range g.asked {
+			if m := try.e.history.find(id); m == nil || !m.Failed {
+				ids = append(ids, id)
+			}
+		}
+	}
+	slices.SortFunc(ids, engine.ID.Compare)
+	return ids
 }
 
 // tail returns the request of the attempt's next step.

@@ -112,7 +112,7 @@ func (h handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, 
 		return &engine.Outcome{Failure: f}, nil
 	}
 	defer try.close(errEnded)
-	res, _ := try.invoke()
+	res := try.invoke().Result
 	switch {
 	case res.Failure != nil && h.open() != nil: // the engine asks another component
 		return nil, h.open()

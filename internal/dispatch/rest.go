@@ -21,6 +21,9 @@ const restAfter = 10 * time.Millisecond
 // await is pause for an action whose next try has not begun. For announce, see sleep.
 func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool) error {
 	try, c, g := a.try, a.try.c, a.try.progress.Load()
+	if err := try.announce(); err != nil {
+		return err
+	}
 	_, deadline := ctx.Deadline()
 	c.mu.Lock()
 	a.setActing(false)
@@ -74,7 +77,7 @@ func (try *Attempt) quiet() bool {
 
 func (try *Attempt) mayRest() bool {
 	c, e, g := try.c, try.e, try.progress.Load()
-	if c.mu.sleepers <= c.cfg.Sleepers || try.over.Load() || e.cancel.Load() != nil || e.mark.Load() != nil || g.fault != nil {
+	if c.mu.sleepers <= c.cfg.Sleepers || try.over.Load() || e.cancel.Load() != nil || e.marked() != nil || g.fault != nil {
 		return false
 	}
 	if g.live > len(g.waiters) || !try.quiet() || try.repeats.Load() || g.unfinished || g.stays || e.under != nil {
@@ -94,7 +97,7 @@ func (try *Attempt) beginRest() {
 		c.delayUntilGrant(e, a.claim)
 		return
 	}
-	next := func(a *Action) time.Time { return e.made(a.id).Next }
+	next := func(a *Action) time.Time { return e.history.find(a.id).Next }
 	first := slices.MinFunc(g.waiters, func(a, b *Action) int { return next(a).Compare(next(b)) })
 	c.backoff(e, time.Until(next(first)))
 }
@@ -140,9 +143,9 @@ func (c *Component) recordRest(try *Attempt) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.d.Rests++
-	e.rested = true
+	e.last = rested
 	e.actor.stale.Store(true)
-	e.begun = false
+	e.phase = waiting
 	c.drop(e.actor)
 	return c.unclaim(e)
 }

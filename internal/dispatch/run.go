@@ -57,6 +57,7 @@ func (c *Component) attemptIn(s *seat, e *entry) *entry {
 			return c.abandon(e)
 		}
 	}
+	e.dropIfUnwanted() // a cancel may have come during the wait
 	if e.cancel.Load() != nil {
 		return c.refuse(e)
 	}
@@ -74,9 +75,9 @@ func (c *Component) attemptIn(s *seat, e *entry) *entry {
 		return c.undone(try)
 	}
 	try.seat = s
-	res, panicked := try.invoke()
+	end := try.invoke()
 	s.close()
-	return c.finish(try, res, panicked)
+	return c.finish(try, end)
 }
 
 // waitsForCommit reports whether an attempt begins only when its request is
@@ -102,10 +103,14 @@ func (c *Component) prepare(e *entry) (*Attempt, *engine.Failure) {
 		c.mu.Unlock()
 	}
 	try := &Attempt{c: c, e: e, req: r, n: e.d.Attempts + 1, m: k.method(r), inst: e.actor.inst, began: r.Created}
-	if !e.prompt {
+	if e.last != justSent {
 		try.began = time.Now()
 	}
-	e.prompt, e.asked = false, false
+	if e.history != nil {
+		c.mu.Lock()
+		e.history.begin()
+		c.mu.Unlock()
+	}
 	e.inv.Store(try)
 	select {
 	case <-c.ended: // before inv was there to be closed
@@ -134,7 +139,8 @@ func (c *Component) begin(try *Attempt) error {
 		}
 		under = try.e.under.inv.Load().attempt()
 	}
-	if try.n > 1 || len(writes) > 0 {
+	if try.n > 1 || len(writes) > 0 || try.e.recordsBegin {
+		try.announcing.Store(announcing) // its actions wait for the commit of this record anyway
 		err := c.insist(func() error {
 			_, err := c.session.Begin(try.attempt(), under, writes)
 			return err
@@ -147,7 +153,8 @@ func (c *Component) begin(try *Attempt) error {
 			try.inst.Recorded()
 		}
 	}
-	try.e.d.Attempts = try.n
+	try.e.dropIfUnwanted() // the engine tells of a cancel before it records the beginning
+	try.e.d.Attempts, try.e.last = try.n, 0
 	return nil
 }
 
@@ -159,8 +166,7 @@ func (c *Component) fail(e *entry, err error) {
 // insist calls record until it succeeds: a full disk delays work and does not lose it. It
 // gives up when the error is another, or the component has ended.
 func (c *Component) insist(record func() error) error {
-	wait := 10 * time.Millisecond
-	for {
+	for n := 1; ; n++ {
 		err := record()
 		if err == nil || !errors.Is(err, engine.ErrUnavailable) {
 			return err
@@ -168,42 +174,38 @@ func (c *Component) insist(record func() error) error {
 		select {
 		case <-c.ended:
 			return err
-		case <-time.After(wait):
-		}
-		if wait < time.Second {
-			wait *= 2
+		case <-time.After(untilRoom.wait(n, c.cfg.Jitter)):
 		}
 		c.log.Warn("cannot record, trying again", "component", c.cfg.Name, "error", err)
 	}
 }
 
 // invoke activates the instance if need be and runs the method.
-func (try *Attempt) invoke() (res Result, panicked bool) {
-	returned := false
+func (try *Attempt) invoke() (end ending) {
+	end.how = broke
 	defer func() {
-		if returned {
+		if end.how != broke || end.Failure != nil || end.Retry != nil {
 			return
 		}
 		if v := recover(); v != nil {
-			res, panicked = try.panicked(v), true
+			end.Result = try.panicked(v)
 			return
 		}
 		try.exited()
 	}()
 	if err := try.awaitCommitted(); err != nil {
-		returned = true
-		return Result{Retry: &Retry{Cause: err, After: -1}}, false
+		return ending{Result: Result{Retry: unasked(err)}}
 	}
 	if try.inst == nil {
 		if r, ok := try.activate(); !ok {
-			returned = true
-			return r, true // the half-made instance must go
+			return ending{Result: r, how: broke}
 		}
 	}
-	res = try.inst.Invoke(try, try.m, try.req.Payload)
-	returned = true
-	return res, false
+	return ending{Result: try.inst.Invoke(try, try.m, try.req.Payload)}
 }
+
+// unasked returns the request for another attempt after an error of Pawl.
+func unasked(cause error) *Retry { return &Retry{Cause: cause, After: -1, Unasked: true} }
 
 // panicked makes the outcome of a panic.
 func (try *Attempt) panicked(v any) Result {
@@ -237,7 +239,7 @@ func (try *Attempt) exited() {
 				return
 			}
 		}
-		c.drain(c.finish(try, res, true))
+		c.drain(c.finish(try, ending{Result: res, how: broke}))
 		if c.returning.Load() {
 			c.vacate(try.e.actor)
 		}
@@ -250,7 +252,7 @@ func (try *Attempt) activate() (Result, bool) {
 	since := c.since()
 	cells, err := try.Load(try)
 	if err != nil {
-		return Result{Retry: &Retry{Cause: fmt.Errorf("load state: %w", err), After: -1}}, false
+		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
 	}
 	if c.trace != nil {
 		try.traceCells(trace.Load, since, engine.TraceCells(cells))

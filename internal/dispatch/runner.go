@@ -57,7 +57,7 @@ func (c *Component) rests(r *runner) bool {
 // stay on one goroutine.
 func (c *Component) drain(e *entry) {
 	for e != nil {
-		if e.refused {
+		if e.phase == refusing {
 			e = c.refuse(e)
 		} else {
 			e = c.run(e)

@@ -30,13 +30,13 @@ const (
 
 // delayLost delays a request whose attempts were lost more than once. mu is held.
 func (c *Component) delayLost(e *entry) {
-	lost, most, delay := int(e.d.Lost), e.actor.typ.MaxAttempts, c.lostBackoff(e.d.Lost)
+	lost, most, wait := int(e.d.Lost), e.actor.typ.MaxAttempts, afterDeaths.wait(int(e.d.Lost)-1, c.cfg.Jitter)
 	if lost < max(leastSuspect, most/2) || lost >= most {
-		c.backoff(e, delay)
+		c.backoff(e, wait)
 		return
 	}
 	s := &c.mu.suspects
-	e.paused, s.waiting = true, append(s.waiting, suspect{e, time.Now().Add(delay)})
+	e.delay, s.waiting = &delay{}, append(s.waiting, suspect{e, time.Now().Add(wait)})
 	c.later(suspectWait, func() {
 		if i := slices.IndexFunc(s.waiting, func(x suspect) bool { return x.entry == e }); i >= 0 {
 			c.releaseSuspect(i)

@@ -40,7 +40,7 @@ func (try *Attempt) traceBegin() bool {
 	}
 	try.c.mu.Lock()
 	defer try.c.mu.Unlock()
-	if try.e.void {
+	if try.e.post == void {
 		return false
 	}
 	try.c.trace.Record(e)

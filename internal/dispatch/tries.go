@@ -32,7 +32,9 @@ func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil 
 func (a *Action) Failed(ctx context.Context, b *Backoff, cause *engine.Failure, wait time.Duration) (*engine.Outcome, error) {
 	if !b.spent(a.Try()) {
 		if wait < 0 {
-			wait = b.wait(a.Try(), a.try.c.cfg.Jitter)
+			wait = a.try.c.backoffWait(b, a.Try()-a.named)
+		} else {
+			a.named++
 		}
 		return nil, a.Again(ctx, cause, wait)
 	}
@@ -55,12 +57,12 @@ func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Dur
 		c.log.Warn("an action has failed, and is repeated", "actor", try.req.Actor, "method", try.req.Method, "action", a.name,
 			"invocation", try.req.ID, "tries", a.tries, "last_error", cause.Text())
 	}
-	r := engine.Result{ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait), Tries: uint32(a.tries)}
+	r := engine.Result{ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait), Tries: uint32(a.tries), NamedWaits: uint32(a.named)}
 	progress := engine.Progress{Results: []engine.Result{r}}
 	c.mu.Lock()
 	a.setActing(false)
 	delete(g.open, a.id)
-	try.e.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, Next: r.Next})
+	try.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Next: r.Next})
 	if g.live == len(g.waiters)+1 && try.quiet() {
 		progress.Idle = engine.Sleeps
 	}
@@ -82,7 +84,7 @@ func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Dur
 func (a *Action) sleep(ctx context.Context, announce bool) error {
 	c, due := a.try.c, make(chan struct{})
 	c.mu.Lock()
-	timer := time.AfterFunc(time.Until(a.try.e.made(a.id).Next), func() { close(due) })
+	timer := time.AfterFunc(time.Until(a.try.e.history.find(a.id).Next), func() { close(due) })
 	a.timer = timer
 	c.mu.Unlock()
 	defer func() {
@@ -102,8 +104,8 @@ func (c *Component) TryNow(r *engine.Request) {
 	if e == nil {
 		return
 	}
-	for i := range e.d.Made {
-		e.d.Made[i].Next = time.Time{}
+	for _, m := range e.history {
+		m.Next = time.Time{}
 	}
 	if try := e.inv.Load(); try != nil && try.progress.Load() != nil {
 		for _, a := range try.progress.Load().waiters {
@@ -112,7 +114,7 @@ func (c *Component) TryNow(r *engine.Request) {
 			}
 		}
 	}
-	if e.delay != nil && e.delay.claim == nil {
+	if e.delay != nil && e.delay.timer != nil && e.delay.claim == nil {
 		c.undelay(e)
 		c.schedule(e.actor)
 	}

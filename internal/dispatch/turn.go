@@ -143,7 +143,7 @@ func (try *Attempt) takeBack() error {
 	c, e := try.c, try.e
 	c.mu.Lock()
 	if !e.actor.box.retake(e) {
-		e.wants, e.wake = true, make(chan struct{}, 1)
+		e.phase, e.wake = returning, make(chan struct{}, 1)
 		wake := e.wake
 		c.mu.Unlock()
 		select {

@@ -102,16 +102,12 @@ func (r *run) act(ctx context.Context, m *Message) *Message {
 	if m.Stay {
 		r.try.Stay()
 	}
-	a, err := r.try.BeginAction(m.labelled(ctx), m.Name, undo)
+	a, err := r.try.BeginAction(m.labelled(ctx), m.Name, undo, limits...)
 	switch {
 	case err != nil:
 		return done(m.N, nil, err)
 	case a.Kept != nil:
 		return done(m.N, a.Kept, nil)
-	}
-	if err := a.Limit(m.labelled(ctx), limits...); err != nil {
-		a.Close()
-		return done(m.N, nil, err)
 	}
 	r.interruptOnCancel(a)
 	return r.perform(m, &action{a, m.Backoff.policy()})

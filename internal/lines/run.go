@@ -198,5 +198,5 @@ func failed(p *Problem) dispatch.Result {
 }
 
 func again(p *Problem) dispatch.Result {
-	return dispatch.Result{Retry: &dispatch.Retry{Cause: &dispatch.FailureError{Failure: p.setback()}, After: -1}}
+	return dispatch.Result{Retry: &dispatch.Retry{Cause: &dispatch.FailureError{Failure: p.setback()}, After: -1, Unasked: true}}
 }

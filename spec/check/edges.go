@@ -127,6 +127,7 @@ func (c *Checker) release(e *trace.Event) error {
 	}
 	o, known := c.outcomes[spec.ID(e.ID)]
 	switch {
+	case slices.Contains(c.resumed[spec.ID(e.ID)], outcome{valueOf(e)}):
 	case !known:
 		return broken(12, "a client gets an answer of %s, which has no outcome", e.ID)
 	case o.value != valueOf(e):

@@ -48,6 +48,10 @@ func (c *Checker) progress(e *trace.Event) error {
 	}
 	switch e.Kind {
 	case trace.Undo:
+		if e.Op == trace.OpUnused {
+			c.forgive(a.ID, e.Callee)
+			return nil
+		}
 		c.owe(a.ID, debt{e.Callee, e.To, e.Op})
 		return nil
 	case trace.Ask:
@@ -101,4 +105,17 @@ func (c *Checker) settle(e *trace.Event) error {
 		c.s.SendUndo(m, spec.ID(u.Caller), replaces)
 	}
 	return nil
+}
+
+// unused adds the undo of an effect that is not used, which is a tell to the rules, or its report, which is a
+// failed tell. Package spec/books has the rules for these.
+func (c *Checker) unused(e *trace.Event) error {
+	m := spec.Message{ID: spec.ID(e.ID), Actor: spec.Actor(e.Actor), Method: e.Method, Arg: spec.Value(e.Hash), Step: 1}
+	if e.Op == trace.OpReport {
+		m.Kind = spec.Tell
+		c.s.Parked = append(slices.Clip(c.s.Parked), m)
+		return nil
+	}
+	put(c, c.rests, m.ID, e.At)
+	return c.outside(m)
 }

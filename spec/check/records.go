@@ -91,6 +91,9 @@ func (c *Checker) apply(e *trace.Event) error {
 
 // send applies the rules call, call once and tell, or adds a request from outside.
 func (c *Checker) send(e *trace.Event) error {
+	if e.Op == trace.OpReport || e.Op == trace.OpUnused {
+		return c.unused(e)
+	}
 	if e.Callee != "" {
 		c.record.undos = append(c.record.undos, *e)
 		return nil
@@ -264,6 +267,7 @@ func (c *Checker) park(e *trace.Event) error {
 // resume applies an operator's resume of a parked invocation or a failed tell.
 func (c *Checker) resume(e *trace.Event) error {
 	id := spec.ID(e.ID)
+	put(c, c.resumed, id, append(slices.Clip(c.resumed[id]), c.outcomes[id]))
 	take(c, c.outcomes, id)
 	put(c, c.rests, id, e.At)
 	return c.s.Resume(id)

@@ -19,6 +19,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/url"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -97,10 +99,12 @@ const (
 // If o.Trace is a *trace.Life it ends with the crash of the disk, and an engine
 // opened with one on a later disk records into the life that follows.
 func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...string) (engine.Engine, error) {
-	u := &url.URL{Scheme: "local", Path: "/data", RawQuery: fmt.Sprintf("durability=%v&cycle=%d&checkpoint=%d", durability, cycleBytes, checkpointBytes)}
+	query := url.Values{"durability": {fmt.Sprint(durability)}, "cycle": {strconv.Itoa(cycleBytes)}, "checkpoint": {strconv.Itoa(checkpointBytes)}}
 	for _, s := range settings {
-		u.RawQuery += "&" + s
+		name, value, _ := strings.Cut(s, "=")
+		query.Set(name, value)
 	}
+	u := &url.URL{Scheme: "local", Path: "/data", RawQuery: query.Encode()}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if life, ok := o.Trace.(*trace.Life); ok {

@@ -41,6 +41,10 @@ func (m *Call) fields(c *coder) {
 	c.rare(34, &m.Search)
 	optional(c, 35, &m.Preview, preview)
 	optional(c, 36, &m.Seen, seen)
+	c.flag(40, &m.KeepsRefusals)
+	c.flag(41, &m.NamedWait)
+	c.flag(42, &m.CleansUp)
+	repeated(c, 43, &m.Unseen, id)
 }
 
 func (m *Reply) fields(c *coder) {
@@ -152,6 +156,8 @@ func request(c *coder, m *engine.Request) {
 	optional(c, 21, &m.Delegation, delegation)
 	c.flag(30, &m.Fresh)
 	c.flag(31, &m.Tentative)
+	number(c, 32, &m.KeyScope)
+	c.flag(33, &m.CleansUp)
 }
 
 func delegation(c *coder, m *engine.Delegation) {
@@ -159,6 +165,10 @@ func delegation(c *coder, m *engine.Delegation) {
 	nested(c, 2, &m.Join, id)
 	c.text(3, &m.Name)
 	number(c, 4, &m.Index)
+	c.flag(5, &m.Any)
+	c.rare(6, &m.Undo)
+	repeated(c, 7, &m.Above, id)
+	c.time(8, &m.Deadline)
 }
 
 // effects leaves out Began, which is a time of the sender's clock: see Call.Ran.
@@ -171,6 +181,8 @@ func effects(c *coder, m *engine.Effects) {
 	c.text(6, &m.Person)
 	repeated(c, 7, &m.Stops, stop)
 	repeated(c, 8, &m.Offers, offer)
+	c.flag(9, &m.Announces)
+	repeated(c, 10, &m.Unreached, id)
 }
 
 func offer(c *coder, m *engine.Offer) {
@@ -212,6 +224,10 @@ func delivery(c *coder, m *engine.Delivery) {
 	optional(c, 11, &m.Mark, mark)
 	number(c, 12, &m.Rests)
 	number(c, 13, &m.Wait)
+	number(c, 14, &m.Failures)
+	number(c, 15, &m.NamedWaits)
+	c.flag(16, &m.Retrying)
+	number(c, 17, &m.Within)
 }
 
 func response(c *coder, m *engine.Response) {

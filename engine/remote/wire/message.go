@@ -201,6 +201,10 @@ type Call struct {
 
 	Preview *engine.Preview
 	Seen    *engine.Seen
+
+	// OpRetry has these fields of engine.Setback.
+	KeepsRefusals, NamedWait, CleansUp bool
+	Unseen                             []engine.ID
 }
 
 // Reply answers the Call of number N. It is sent when the records on which it depends are

@@ -52,6 +52,8 @@ type bulk struct {
 	// atOnce is how many are acted on side by side, so that they share flushes; 0: one, for
 	// acts of which the order matters.
 	atOnce int
+	// namedReports is true if a filter selects no reports of unused effects, so that an operator has to name them.
+	namedReports bool
 }
 
 func notOver(s engine.Status) bool { return !s.Over() }
@@ -70,7 +72,7 @@ var bulks = map[string]bulk{
 		}
 		return err
 	}},
-	"resume": {on: isParked, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
+	"resume": {on: isParked, namedReports: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
 		return op.Resume(ctx, id)
 	}},
 	"retry": {on: isRetrying, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
@@ -151,7 +153,7 @@ func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) (list []ActedOn
 		if err != nil {
 			return nil, err
 		}
-		if q.Status != "" || b.on(info.Status) {
+		if (q.Status != "" || b.on(info.Status)) && !(b.namedReports && info.Request.IsReport()) {
 			list = append(list, in.selects(&info))
 		}
 	}

@@ -48,6 +48,25 @@ const (
 	CompletionForgotten
 	FencedWriteAccepted
 
+	// Faults against the rules of the books. The programs with a bank, or their twins, refute them.
+	AnyRetryRenews       // a time-out and a resume give refused actions new keys
+	UnreachedStays       // an effect that the step has not reached again is neither undone nor reported
+	RepetitionHasNewKeys // the actions of a repeated call have new keys
+	UndoneKeyStays       // a repeated call sends a key whose undo was sent
+	DoubtFromCode        // an error is in doubt only if the code says so
+	DelegatesBySweep     // a cancel holds for a delegate only when the sweep has reached it
+	WaitersUnannounced   // a restart cuts off requests and actions that only wait
+	LosersStay           // a delegate that succeeds after the first answer is neither undone nor reported
+	CancelPassesOn       // a cancel of an actor that cleans up is for the next in line
+	RetryForgotten       // after a restart, a cancel lets a request that waits for its next attempt run
+	PlacesForgotten      // after a restore, a call of a method that has caught a cancel is refused
+	ImportedUnnamed      // a restored request is listed without actor and method once it has ended
+	FirstBelowMax        // the default of Backoff.Max cuts a longer First
+	RestartsAreFailures  // a policy counts attempts that a restart has ended
+	OfferExpires         // a question expires although an offer has come in time
+	ForcedUndoLast       // after an operator's cancel, the undos go to the end of the line
+	DeadlineBySweep      // a deadline holds only when the sweep has seen it
+
 	// Faults of sessions that outlive their server. The scenes of package remote refute them.
 
 	PlaceAtOnce       // the next engine does not wait for the sessions
@@ -83,6 +102,9 @@ var names = [end]string{
 	"none", "papers-cancel", "reachable-without-chain", "end-without-join", "no-flush-at-reentry",
 	"tell-before-commit", "failure-before-record", "wait-for-one-callee", "release-on-tail-self",
 	"completion-forgotten", "fenced-write-accepted",
+	"any-retry-renews", "unreached-stays", "repetition-has-new-keys", "undone-key-stays", "doubt-from-code", "delegates-by-sweep",
+	"waiters-unannounced", "losers-stay", "cancel-passes-on", "retry-forgotten", "places-forgotten", "imported-unnamed",
+	"first-below-max", "restarts-are-failures", "offer-expires", "forced-undo-last", "deadline-by-sweep",
 
 	"place-at-once", "list-ignored", "listed-by-name", "listing-twice", "late-session", "lost-not-counted",
 	"no-await", "orphans-undecided", "ended-at-once", "answers-first", "forget-last", "no-forget",
@@ -95,7 +117,10 @@ var names = [end]string{
 func (f Fault) String() string { return names[f] }
 
 // All lists the mutants of one process, without None.
-func All() []Fault { return between(None+1, PlaceAtOnce) }
+func All() []Fault { return between(None+1, AnyRetryRenews) }
+
+// OfBooks lists the mutants of the rules of the books.
+func OfBooks() []Fault { return between(AnyRetryRenews, PlaceAtOnce) }
 
 // OfSessions lists the mutants of sessions that outlive their server.
 func OfSessions() []Fault { return between(PlaceAtOnce, end) }

@@ -27,6 +27,10 @@ type Encoder struct {
 	pieces  [][]byte // the result of Parts
 
 	Progressed []*ProgressOp // the ops of progress, to be applied
+
+	// Books is true if the record has a field of format 41 that applications get without using a new feature. A build
+	// of format 40 ignores the field, and acts as its release did. The engine adds GuardBooks once all hosts read it.
+	Books bool
 }
 
 var encoders = sync.Pool{New: func() any { return &Encoder{Buf: make([]byte, 0, 512), refers: true} }}
@@ -54,6 +58,7 @@ func (w *Encoder) Reset() {
 		w.inserts = w.inserts[:0]
 	}
 	w.Buf, w.Asked, w.Timed, w.Person, w.Progressed = w.Buf[:0], 0, false, "", nil
+	w.Books = false
 }
 
 // Empty reports whether the record has no op.

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"encoding/binary"
 
 	"github.com/pawl-go/pawl/engine"
@@ -126,6 +127,14 @@ func (w *Encoder) joinFields(r *engine.Request) {
 		at := w.Open(fieldDelegation)
 		w.part(engine.Part{ID: g.For, Name: g.Name, Index: g.Index})
 		w.Buf = putID(w.Buf, 5, g.Join)
+		w.Flag(7, g.Any)
+		if g.Undo != nil {
+			undo := w.Open(8)
+			w.RequestBody(g.Undo, engine.ID{}, false)
+			w.Shut(undo)
+		}
+		w.Bytes(9, PackIDs(g.Above))
+		w.Time(10, g.Deadline)
 		w.Shut(at)
 	}
 	if r.After == nil {
@@ -156,8 +165,7 @@ func (w *Encoder) part(p engine.Part) {
 func (d *Decoder) joinField(r *engine.Request) {
 	switch {
 	case d.Field == fieldDelegation:
-		p, join := d.part()
-		r.Delegation = &engine.Delegation{For: p.ID, Join: join, Name: p.Name, Index: p.Index}
+		r.Delegation, d.Err = decodeDelegation(d.Body)
 	case r.After == nil:
 		d.Err = ErrBad
 	case d.Field == fieldAnswerName:
@@ -167,23 +175,53 @@ func (d *Decoder) joinField(r *engine.Request) {
 	}
 }
 
-// part reads the current field as a part, or as a delegation with the id of its join.
-func (d *Decoder) part() (p engine.Part, join engine.ID) {
-	in := Decoder{Rest: d.Body}
-	for in.Next() {
-		switch in.Field {
-		case 1, 2:
-			in.ID(&p.ID, in.Field-1)
-		case 3:
-			p.Name = string(in.Body)
-		case 4:
-			p.Index = int(uint32(in.Num))
+// part reads the current field if it is one of a part.
+func (d *Decoder) part(p *engine.Part) {
+	switch d.Field {
+	case 1, 2:
+		d.ID(&p.ID, d.Field-1)
+	case 3:
+		p.Name = string(d.Body)
+	case 4:
+		p.Index = int(uint32(d.Num))
+	}
+}
+
+func decodeDelegation(b []byte) (*engine.Delegation, error) {
+	d, g := Decoder{Rest: b}, &engine.Delegation{}
+	var p engine.Part
+	for d.Next() {
+		switch d.Field {
 		case 5, 6:
-			in.ID(&join, in.Field-5)
+			d.ID(&g.Join, d.Field-5)
+		case 7:
+			g.Any = d.Num != 0
+		case 8:
+			g.Undo, d.Err = DecodeUndo(d.Body)
+		case 9:
+			g.Above = UnpackIDs(d.Body)
+		case 10:
+			g.Deadline = d.Time()
+		default:
+			d.part(&p)
 		}
 	}
-	d.Err = in.Err
-	return p, join
+	g.For, g.Name, g.Index = p.ID, p.Name, p.Index
+	return g, d.Err
+}
+
+// DecodeUndo reads the body of a request that is an undo or a report.
+func DecodeUndo(b []byte) (*engine.Request, error) {
+	for d := (Decoder{Rest: b}); d.Next(); {
+		if d.Field == fieldDelegation { // it could nest without end
+			return nil, ErrBad
+		}
+	}
+	var op RequestOp
+	if err := op.Decode(b, nil); err != nil || op.Request.Undo == nil {
+		return nil, cmp.Or(err, ErrBad)
+	}
+	return op.Request, nil
 }
 
 func decodeJoin(b []byte) (*engine.Join, error) {
@@ -195,8 +233,12 @@ func decodeJoin(b []byte) (*engine.Join, error) {
 		case 2:
 			j.Total = int(uint32(d.Num))
 		case 3:
-			p, _ := d.part()
-			j.Questions = append(j.Questions, p)
+			var p engine.Part
+			in := Decoder{Rest: d.Body}
+			for in.Next() {
+				in.part(&p)
+			}
+			j.Questions, d.Err = append(j.Questions, p), in.Err
 		case 4:
 			j.Delegates = UnpackIDs(d.Body)
 		}

@@ -43,10 +43,11 @@ const (
 	OpStored    protowire.Number = 38
 	OpGuard     protowire.Number = 39
 	OpPaged     protowire.Number = 40
+	OpBooks     protowire.Number = 41
 )
 
 // Newest is the highest kind of op that this version writes.
-const Newest = OpPaged
+const Newest = OpBooks
 
 // Guard writes the op guard, at which a build of format 37 stops. Write it before an op with a new
 // field that a reader must not skip, since decoders ignore unknown fields, and before a new op below 37,
@@ -69,6 +70,9 @@ func (w *Encoder) Format() (format int) {
 	}
 	return format
 }
+
+// GuardBooks writes the op books, at which a build of format 40 stops. See Encoder.Books.
+func (w *Encoder) GuardBooks() { w.Shut(w.Open(OpBooks)) }
 
 // ErrBad is the error for bytes that cannot be decoded.
 var ErrBad = errors.New("not a record of ours")

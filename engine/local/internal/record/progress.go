@@ -21,14 +21,12 @@ type ProgressOp struct {
 	Body       []byte // of undo: the request; ask: the example; loaded: the row
 	Actor      engine.Actor
 	Method     string
-	Doubt      bool   // of result
-	Tries      uint32 // of result
 
-	// A result without an action says that Attempt is idle, or that an operator has made the next
-	// tries due. It has Due, so that a build of format 37 keeps nothing of it.
-	Idle    engine.Idle
-	Attempt uint32
-	TryNow  bool
+	// The remaining fields belong to the op result.
+	Kind       ResultKind
+	Tries      uint32 // see engine.Result, as for NamedWaits
+	NamedWaits uint32
+	Attempt    uint32 // the attempt that sleeps, rests or announces
 }
 
 // Progress writes an op of progress, and notes it in Progressed.
@@ -54,16 +52,13 @@ func (w *Encoder) ProgressBody(x *ProgressOp) {
 	w.Bytes(11, x.Body)
 	w.Actor(12, x.Actor)
 	w.Str(14, x.Method)
-	w.Flag(15, x.Doubt)
-	w.Uint(16, uint64(x.Tries))
-	w.Uint(17, uint64(x.Idle))
-	w.Uint(18, uint64(x.Attempt))
-	w.Flag(19, x.TryNow)
+	w.resultFields(x)
 }
 
 // DecodeProgress reads an op of progress.
 func DecodeProgress(b []byte) (*ProgressOp, error) {
 	d, x := Decoder{Rest: b}, &ProgressOp{}
+	var flags resultFlags
 	for d.Next() {
 		switch d.Field {
 		case 1, 2:
@@ -90,18 +85,11 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 			x.Actor.ID = string(d.Body)
 		case 14:
 			x.Method = string(d.Body)
-		case 15:
-			x.Doubt = d.Num != 0
-		case 16:
-			x.Tries = uint32(d.Num)
-		case 17:
-			x.Idle = engine.Idle(d.Num)
-		case 18:
-			x.Attempt = uint32(d.Num)
-		case 19:
-			x.TryNow = d.Num != 0
+		default:
+			d.resultField(x, &flags)
 		}
 	}
+	x.Kind = flags.kind(x)
 	return x, d.Err
 }
 

@@ -14,6 +14,7 @@ const (
 	flagScheduled
 	flagRelative
 	flagTracked
+	flagCleansUp
 )
 
 // Request writes the op by which a request enters the flow (or the schedule).
@@ -22,6 +23,10 @@ func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
 	if r.Generation > 0 || r.Within != 0 || joins(r) {
 		w.Guard()
 	}
+	if r.IsReport() || r.Delegation != nil && r.Delegation.Undo != nil {
+		w.GuardBooks()
+	}
+	w.Books = w.Books || r.KeyScope != 0
 	w.Timed = true
 	at := w.Open(OpRequest)
 	w.RequestBody(r, sender, scheduled)
@@ -73,6 +78,9 @@ func RequestFlags(r *engine.Request, scheduled bool) (v uint64) {
 	if r.Relative {
 		v |= flagRelative
 	}
+	if r.CleansUp {
+		v |= flagCleansUp
+	}
 	return v
 }
 
@@ -119,6 +127,7 @@ func (w *Encoder) Sequel(r *engine.Request) {
 	w.Str(25, r.Reminder)
 	w.Uint(26, r.Generation)
 	w.Uint(33, uint64(r.Within))
+	w.Uint(34, r.KeyScope)
 	if u := r.Undo; u != nil {
 		at := w.Open(23)
 		w.Buf = PutUint(putID(putID(w.Buf, 1, u.Of), 3, u.Replaces), 5, uint64(u.Rank))
@@ -175,6 +184,7 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			r.Once, r.Keyed = d.Num&flagOnce != 0, d.Num&flagKeyed != 0
 			r.InPlace, x.Scheduled = d.Num&flagInPlace != 0, d.Num&flagScheduled != 0
 			r.Relative, r.Tracked = d.Num&flagRelative != 0, d.Num&flagTracked != 0
+			r.CleansUp = d.Num&flagCleansUp != 0
 		case 12, 13:
 			d.ID(&r.Waiter, d.Field-12)
 		case 14:
@@ -195,6 +205,8 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			d.ID(&x.root, d.Field-20)
 		case 33:
 			r.Within = time.Duration(d.Num)
+		case 34:
+			r.KeyScope = d.Num
 		case 22, 23, 24, 25, 26:
 			d.sequel(r)
 		case fieldDelegation, fieldJoin, fieldAnswerName:

@@ -44,15 +44,50 @@ func (w *Encoder) Parked(id engine.ID, attempts uint32, f *engine.Failure, when 
 	w.Shut(at)
 }
 
+// The bits of the flags of an op retry.
+const (
+	flagKeepsRefusals = 1 << iota
+	flagNamedWait
+	flagAfterCancel
+)
+
 // Retry writes why an attempt has failed, and when the next one is due.
-func (w *Encoder) Retry(by engine.Attempt, f *engine.Failure, next time.Time, ran time.Duration) {
+func (w *Encoder) Retry(by engine.Attempt, s engine.Setback, ran time.Duration) {
+	var flags uint64
+	for flag, set := range map[uint64]bool{flagKeepsRefusals: s.KeepsRefusals, flagNamedWait: s.NamedWait, flagAfterCancel: s.CleansUp} {
+		if set {
+			flags |= flag
+		}
+	}
 	at := w.Open(OpRetry)
 	w.ID(by.ID)
-	w.Failure(3, f)
-	w.Time(4, next)
+	w.Failure(3, s.Cause)
+	w.Time(4, s.Next)
 	w.Uint(5, uint64(by.N))
 	w.Uint(6, uint64(ran))
+	w.Uint(7, flags)
+	w.Bytes(8, PackIDs(s.Unseen))
 	w.Shut(at)
+	w.Books = w.Books || s.KeepsRefusals || s.Unseen != nil
+}
+
+// Setback returns the content of an op retry.
+func (x *SmallOp) Setback() engine.Setback {
+	flags := x.Nums[7]
+	return engine.Setback{
+		Cause: x.Fail, Next: x.Time, Unseen: x.Stay,
+		KeepsRefusals: flags&flagKeepsRefusals != 0, NamedWait: flags&flagNamedWait != 0, CleansUp: flags&flagAfterCancel != 0,
+	}
+}
+
+// Resumed writes that an operator has resumed an invocation. Stay lists its failed actions, calls and
+// questions that are not made anew.
+func (w *Encoder) Resumed(id engine.ID, stay []engine.ID) {
+	at := w.Open(OpResumed)
+	w.ID(id)
+	w.Bytes(8, PackIDs(stay))
+	w.Shut(at)
+	w.Books = w.Books || stay != nil
 }
 
 // Advanced writes when a reminder has fired, and when it is due again.
@@ -138,6 +173,7 @@ type SmallOp struct {
 	Time  time.Time
 	Fired time.Time // of advanced
 	Fail  *engine.Failure
+	Stay  []engine.ID // see Encoder.Resumed and engine.Setback.Unseen
 }
 
 // DecodeIDOp reads ops that begin with an id: begin, parked, resumed, due, ...
@@ -156,6 +192,8 @@ func DecodeIDOp(b []byte) (x SmallOp, err error) {
 			x.Time = d.Time()
 		case d.Field <= 7:
 			x.Nums[d.Field] = d.Num
+		case d.Field == 8:
+			x.Stay = UnpackIDs(d.Body)
 		}
 	}
 	return x, d.Err

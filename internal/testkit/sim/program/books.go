@@ -131,7 +131,7 @@ func (w *world) mayDoubt(v *invocation) bool {
 		return true
 	}
 	for _, x := range w.invocations {
-		if (x.within(v) || v.under(x.name)) && (x.doubted || x.forced) || x.forced && v.within(x) {
+		if x.below(v) && (x.doubted || x.forced) || x.forced && v.within(x) {
 			return true
 		}
 	}
@@ -219,7 +219,8 @@ func (c *checker) checkBooks() {
 			c.wrong("rule 2: both cards stand for %s, and neither is reported", first)
 		}
 		for _, x := range list {
-			if last := x.by[len(x.by)-1]; x.undo && c.failed[last.id] && !x.wasParked() {
+			used := slices.ContainsFunc(x.by, func(v *invocation) bool { return c.done[v.id] })
+			if last := x.by[len(x.by)-1]; x.undo && c.failed[last.id] && !used && !x.wasParked() {
 				c.wrong("rule 2: %s stands, although it has an undo and %s has failed", name, last.id)
 			}
 		}
@@ -285,6 +286,8 @@ func (c *checker) readOutcomes() error {
 		case err != nil:
 			return err
 		case in.Outcome == nil:
+		case in.GivenUp:
+			c.invocation(in.Request.ID).parked = true
 		case in.Outcome.Failure == nil:
 			c.done[in.Request.ID.String()] = true
 		case in.Request.Undo == nil:

@@ -82,16 +82,13 @@ func (r *run) pay(name string, a Act) (*engine.Failure, *dispatch.Result) {
 	if a.Limit {
 		limits = append(limits, dispatch.Use{Limit: actionLimit})
 	}
-	action, err := r.try.BeginAction(r.try, name, r.undo(a))
+	action, err := r.try.BeginAction(r.try, name, r.undo(a), limits...)
 	if err != nil {
 		return r.interrupted(err)
 	}
 	outcome := action.Kept
 	if outcome == nil {
 		defer action.Close()
-		if err := action.Limit(r.try, limits...); err != nil {
-			return r.interrupted(err)
-		}
 		if outcome, err = r.tries(action, a); err != nil {
 			return r.interrupted(err)
 		}

@@ -43,6 +43,11 @@ func (v *invocation) within(above *invocation) bool {
 	return v == above || v.above != nil && v.above.within(above)
 }
 
+// below is within for any repetition of above.
+func (v *invocation) below(above *invocation) bool {
+	return v == above || v.name != "" && v.name == above.name || v.above != nil && v.above.below(above)
+}
+
 // stopped returns why no action may begin in v now, or "".
 func (v *invocation) stopped() string {
 	for x := v; x != nil && !x.parked; x = x.above {

@@ -3,6 +3,7 @@
 package program_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,7 +16,15 @@ import (
 //
 //	go test -tags mutants ./internal/testkit/sim/program -run TestMutants
 func TestMutants(t *testing.T) {
-	catch(t, mutant.All(), program.Random)
+	catch(t, mutant.All(), program.Random, program.Run)
+}
+
+// TestMutantsOfBooks: the programs with a bank catch each fault against the rules of the books. Twins catch those
+// that show only as a difference.
+func TestMutantsOfBooks(t *testing.T) {
+	byTwins := []mutant.Fault{mutant.PlacesForgotten, mutant.ImportedUnnamed}
+	catch(t, byTwins, program.RandomTwin, program.RunTwins)
+	catch(t, slices.DeleteFunc(mutant.OfBooks(), func(f mutant.Fault) bool { return slices.Contains(byTwins, f) }), program.RandomBooks, program.Run)
 }
 
 // TestMutantsOfSessions: the programs with keepers catch the faults that need no rare moment.
@@ -24,17 +33,17 @@ func TestMutantsOfSessions(t *testing.T) {
 	catch(t, []mutant.Fault{
 		mutant.PlaceAtOnce, mutant.ListIgnored, mutant.LostNotCounted, mutant.NoAwait, mutant.AnswersFirst,
 		mutant.WaitsForgotten, mutant.NotFoundAtOnce, mutant.AgainUnordered, mutant.NoNumbers,
-	}, program.RandomKeepers)
+	}, program.RandomKeepers, program.Run)
 }
 
-func catch(t *testing.T, faults []mutant.Fault, random func(uint64) *program.Program) {
+func catch(t *testing.T, faults []mutant.Fault, random func(uint64) *program.Program, run runner) {
 	const most = 1000
 	for _, f := range faults {
 		t.Run(f.String(), func(t *testing.T) {
 			mutant.Set(f)
 			defer mutant.Set(mutant.None)
 			for s := range uint64(most) {
-				if r := program.Run(t, random(s+1)); r.Err != nil {
+				if r := run(t, random(s+1)); r.Err != nil {
 					first, _, _ := strings.Cut(r.Err.Error(), "\n")
 					t.Logf("caught by program %d: %s", s+1, first)
 					return

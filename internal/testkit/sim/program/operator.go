@@ -103,7 +103,7 @@ func (w *world) restore() error {
 		return err
 	}
 	fresh := sim.NewDisk(w.pick.Uint64())
-	eng, err := sim.Open(fresh, sim.Options{Options: engine.Options{App: "program", Logger: quiet}, Durability: w.p.Durability})
+	eng, err := sim.Open(fresh, sim.Options{Options: engine.Options{App: "program", Logger: quiet}, Durability: w.p.Durability, Settings: []string{"cycle=512KiB"}})
 	if err != nil {
 		return err
 	}

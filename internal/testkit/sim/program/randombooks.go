@@ -18,7 +18,7 @@ func RandomBooks(seed uint64) *Program { return randomBooks(seed, false) }
 // randomBooks makes such a program. In a calm one each invocation has an actor of its own, and no
 // attempt is repeated by chance, so that its result does not depend on the schedule.
 func randomBooks(seed uint64, calm bool) *Program {
-	g := &booksGenerator{generator{Rand: rand.New(rand.NewPCG(seed, 0xb00c)), p: &Program{Seed: seed, Bank: true, Calm: calm}}}
+	g := &booksGenerator{generator: generator{Rand: rand.New(rand.NewPCG(seed, 0xb00c)), p: &Program{Seed: seed, Bank: true, Calm: calm}}}
 	p := g.p
 	g.world()
 	p.Ordered, g.budget = true, 3+g.IntN(8)
@@ -46,7 +46,10 @@ func randomBooks(seed uint64, calm bool) *Program {
 	return p
 }
 
-type booksGenerator struct{ generator }
+type booksGenerator struct {
+	generator
+	repeated int // counts the calls that are repeated after an error: each triples the work below it
+}
 
 // actor picks an actor behind another one, so that calls make no cycle; -1 if there is none.
 func (g *booksGenerator) actor(after int) int {
@@ -97,6 +100,10 @@ func (g *booksGenerator) script(actor int, nested bool) int {
 			s.Acts = slices.Insert(s.Acts, g.IntN(len(s.Acts)+1), g.part(actor)...)
 		}
 	}
+	if g.p.Calm { // a delay counts from the attempt that makes the request, so no wait may follow
+		sent := func(a Act) bool { return a.Verb == Tell || a.Verb == Delegate }
+		s.Acts = append(slices.DeleteFunc(slices.Clone(s.Acts), sent), slices.DeleteFunc(s.Acts, func(a Act) bool { return !sent(a) })...)
+	}
 	if s.tails() {
 		s.Next = g.script(actor, nested)
 	}
@@ -129,6 +136,11 @@ func (g *booksGenerator) act(actor int, nested bool) []Act {
 		} else {
 			a.Undo = a.Verb == Once && g.chance(30)
 			g.reaction(&a, Retry, Retry, Retry)
+			if a.Catch == Retry && g.repeated >= 2 {
+				a.Catch = ""
+			} else if a.Catch == Retry {
+				g.repeated++
+			}
 		}
 		if to < 0 || g.budget <= 0 {
 			return nil

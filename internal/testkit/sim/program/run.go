@@ -224,6 +224,7 @@ func (r *run) wait(do func() error) *dispatch.Result {
 func (r *run) broken(err error) *dispatch.Result {
 	r.w.brokenOff(r, err)
 	res := again(-1)
+	res.Retry.Unasked = true
 	return &res
 }
 

@@ -114,8 +114,11 @@ func (w *world) sleep() error {
 	case <-w.life.gates.Arrived():
 	case <-limit.C:
 	}
-	if time.Since(w.began) >= mostTime {
+	switch passed := time.Since(w.began); {
+	case passed >= mostTime:
 		return fmt.Errorf("no end after %v of virtual time: %s", mostTime, w.life.pending())
+	case w.p.Bank && passed >= mostTime/4 && len(w.life.gates.Held()) == 0: // a parked step may hold its actor
+		return w.resume(-1)
 	}
 	return nil
 }

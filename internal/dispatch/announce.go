@@ -1,0 +1,154 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
+)
+
+// Doubt is a fact of the record (docs/internals/books.md, rule 3). An action is on record before it begins, as a
+// result in doubt that its answer replaces. So after a crash the engine knows which actions may have happened.
+//
+// That record costs no commit of its own, since an action waits for the commit of the attempt's earlier records anyway.
+// Only an attempt that has recorded nothing yet saves the commit, and begins its actions unannounced. Its first record
+// names these, and says that all further ones are announced (engine.Effects.Announces). A crash before that record
+// leaves all actions of the step in doubt (engine.Delivery.Cut). So whatever has to wait makes that record first.
+
+// The stages of Attempt.announcing.
+const (
+	_          = iota // actions begin unannounced
+	announcing        // actions are announced, and the next record has to say so
+	announced         // the engine knows
+)
+
+// openAction is an action whose try has begun, and has no result.
+type openAction struct {
+	name     string
+	recorded bool
+}
+
+// record records effects of the attempt before its outcome. It adds the results that were sent lazily, and the
+// announcements that are due.
+func (try *Attempt) record(e *engine.Effects) (engine.Position, error) {
+	if err := try.confirm(); err != nil {
+		return 0, err
+	}
+	try.announcing.CompareAndSwap(0, announcing)
+	e.Announces = try.announcing.Load() == announcing
+	unsure, open := try.unrecorded()
+	if len(unsure)+len(open) > 0 {
+		e.Progress = cmp.Or(e.Progress, &engine.Progress{})
+		e.Progress.Results = slices.Concat(unsure, open, e.Progress.Results)
+	}
+	at, err := try.c.session.Send(try.attempt(), e)
+	if err == nil {
+		try.announcing.Store(announced)
+		try.recorded(unsure, open)
+	}
+	return at, err
+}
+
+// unrecorded returns the results that were sent lazily and may be lost, and the announcements of the open actions that
+// are not on record.
+func (try *Attempt) unrecorded() (unsure, open []engine.Result) {
+	g := try.progress.Load()
+	if g == nil {
+		return nil, nil
+	}
+	try.c.mu.Lock()
+	defer try.c.mu.Unlock()
+	for id, a := range g.open {
+		if !a.recorded {
+			open = append(open, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true})
+		}
+	}
+	slices.SortFunc(open, func(x, y engine.Result) int { return x.ID.Compare(y.ID) })
+	return slices.Clone(g.unsure), open
+}
+
+// recorded notes that the engine has what unrecorded has returned.
+func (try *Attempt) recorded(unsure, open []engine.Result) {
+	if len(unsure)+len(open) == 0 {
+		return
+	}
+	g := try.progress.Load()
+	try.c.mu.Lock()
+	defer try.c.mu.Unlock()
+	if len(unsure) > 0 {
+		last := unsure[len(unsure)-1].ID
+		g.unsure = g.unsure[1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last }):]
+	}
+	for _, r := range open {
+		if _, still := g.open[r.ID]; still {
+			g.open[r.ID] = openAction{name: r.Name, recorded: true}
+		}
+	}
+}
+
+// announce makes the attempt's first record, if it has made none. It is called before a wait.
+func (try *Attempt) announce() error {
+	if try.announcing.Load() == announced || mutant.Is(mutant.WaitersUnannounced) {
+		return nil
+	}
+	return try.note(engine.Progress{})
+}
+
+// noteProgress records what a later attempt of the step must find, when the code has returned.
+func (try *Attempt) noteProgress() {
+	g := try.progress.Load()
+	if g == nil {
+		return
+	}
+	if unsure, open := try.unrecorded(); len(unsure)+len(open) > 0 {
+		_ = try.note(engine.Progress{}) // if it is refused, so is the attempt's next record
+	}
+	try.c.mu.Lock()
+	defer try.c.mu.Unlock()
+	for id := range g.open {
+		try.e.history.note(engine.Made{ID: id, Doubt: true})
+	}
+	clear(g.open)
+}
+
+// promiseBegin reports whether the engine has to be told that an entry has not begun. The entry's first attempt
+// is then recorded, like the later ones. Component.mu is held.
+func (e *entry) promiseBegin() bool {
+	if e.d.Attempts > 0 || e.recordsBegin || mutant.Is(mutant.WaitersUnannounced) {
+		return false
+	}
+	e.recordsBegin = true
+	return true
+}
+
+// announceWaiting tells the engine that a request has not begun. If the message is lost, a crash counts an attempt.
+func (c *Component) announceWaiting(r *engine.Request) {
+	_, _ = c.session.Send(engine.Attempt{ID: r.ID, Step: r.Step}, &engine.Effects{Announces: true, Progress: &engine.Progress{Lazy: true}})
+}
+
+// announceUnbegun calls announceWaiting for the requests that are next on their actors after a drain.
+func (c *Component) announceUnbegun(ctx context.Context) {
+	var waiting []*engine.Request
+	c.mu.Lock()
+	for a := range c.mu.actors.All {
+		if !c.mu.draining || c.mu.stopped {
+			break
+		}
+		if a.box == nil {
+			continue
+		}
+		for e := range a.box.line.Held {
+			if !e.claimed() && e.promiseBegin() {
+				waiting = append(waiting, e.d.Request)
+			}
+		}
+	}
+	c.mu.Unlock()
+	slices.SortFunc(waiting, func(x, y *engine.Request) int { return x.ID.Compare(y.ID) })
+	for i := 0; i < len(waiting) && ctx.Err() == nil; i++ {
+		c.announceWaiting(waiting[i])
+	}
+}

@@ -1,0 +1,82 @@
+package dispatch
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// history is what the attempts of a step have made so far: calls made once, actions and questions. It begins as the
+// engine's engine.Delivery.Made, and follows the engine's record. Component.mu guards it. A step that has made
+// nothing has a nil map.
+type history map[uint64]*made
+
+// made is the newest try of one of these. All its tries have the same ID.Hi.
+type made struct {
+	engine.Made
+	unreached bool // an earlier attempt has made it, and the present one has not come to it
+}
+
+func historyOf(list []engine.Made) (h history) {
+	for _, m := range list {
+		h.note(m)
+	}
+	return h
+}
+
+// find returns the newest try of an id, or nil.
+func (h history) find(id engine.ID) *made { return h[id.Hi] }
+
+// reach is find for the attempt that comes to the id.
+func (h history) reach(id engine.ID) *made {
+	m := h.find(id)
+	if m != nil {
+		m.unreached = false
+	}
+	return m
+}
+
+// note keeps the newest try.
+func (h *history) note(m engine.Made) {
+	if *h == nil {
+		*h = history{}
+	}
+	(*h)[m.ID.Hi] = &made{Made: m}
+}
+
+// ended notes the outcome of a call made once, or of a question.
+func (h *history) ended(id engine.ID, f *engine.Failure) {
+	h.note(engine.Made{ID: id, Failed: f != nil, Temporary: f != nil && f.Temporary()})
+}
+
+// begin is called when an attempt begins.
+func (h history) begin() {
+	for _, m := range h {
+		m.unreached = true
+	}
+}
+
+// unreached returns engine.Effects.Unreached.
+func (h history) unreached() (ids []engine.ID) {
+	for _, m := range h {
+		if m.unreached && (!m.Failed || m.Doubt) {
+			ids = append(ids, m.ID)
+		}
+	}
+	slices.SortFunc(ids, engine.ID.Compare)
+	return ids
+}
+
+// renew has the next attempt make anew what has failed, as the engine does after Session.Retry. An action in doubt
+// keeps its key, and counts its tries from the beginning.
+func (h history) renew(s *engine.Setback) {
+	for _, m := range h {
+		switch {
+		case s.KeepsRefusals && !m.Temporary:
+		case m.Doubt:
+			m.Made = engine.Made{ID: m.ID, Doubt: true}
+		case m.Failed:
+			m.Made = engine.Made{ID: m.ID.Again()}
+		}
+	}
+}

@@ -1,0 +1,75 @@
+package program
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// calm returns a calm program in which a client tells each root, and each script has an actor of its own.
+func calm(roots []Request, moments []Moment, scripts ...Script) *Program {
+	p := &Program{Bank: true, Calm: true, Ordered: true, Types: []Type{{Name: "A"}}, Components: [][]int{{0}}, Scripts: scripts, Moments: moments}
+	for i := range scripts {
+		p.Scripts[i].Actor, p.Actors = i, append(p.Actors, engine.Actor{Type: "A", ID: string(rune('a' + i))})
+	}
+	for _, r := range roots {
+		p.Clients = append(p.Clients, []Request{r})
+	}
+	return p
+}
+
+// A method has caught a cancel, and waits in a first call of its clean-up. After a restore its second call still runs,
+// and the list names all that was pending.
+func TestCleanUpAfterARestore(t *testing.T) {
+	p := calm([]Request{{Verb: Tell, Key: "k"}},
+		[]Moment{{At: 0, Trouble: PauseLimit}, {At: time.Minute, Trouble: StopActor}, {At: 2 * time.Minute, Trouble: Restore}},
+		Script{Acts: []Act{{Verb: Tell, Script: 3}, {Verb: Charge, Limit: true}, {Verb: Once, Script: 1}, {Verb: Once, Script: 2}}, End: Value},
+		Script{End: Value}, Script{End: Value}, Script{End: Fail})
+	p.Types = append(p.Types, Type{Name: "B", Limit: true})
+	p.Components[0], p.Actors[1].Type = []int{0, 1}, "B"
+	r := RunTwins(t, p)
+	if r.Err != nil || !slices.Contains(r.seen, "listed: A/c.run, script 2, done") {
+		t.Errorf("%v\n%s", r.Err, strings.Join(r.seen, "\n"))
+	}
+}
+
+// The deadlines of delayed and retrying tells pass while the process is down, and the sweep is slow after the restart.
+func TestDeadlinesWhileDown(t *testing.T) {
+	p := calm([]Request{{Verb: Tell, Key: "k"}, {Verb: Tell, Key: "l", Script: 2, Within: 10 * time.Minute}},
+		[]Moment{{At: time.Minute, Trouble: Restart, Down: longWait}},
+		Script{Acts: []Act{{Verb: Tell, Script: 1, After: 5 * time.Minute, Within: 5 * time.Minute}}, End: Value},
+		Script{Acts: []Act{{Verb: Charge}}, End: Value},
+		Script{Again: 1, After: 5 * time.Minute, End: Value})
+	p.Calm = false
+	r := Run(t, p)
+	for _, want := range []string{"listed: A/b.run, script 1, canceled, error canceled", "listed: A/c.run, script 2, canceled, error canceled"} {
+		if r.Err != nil || !slices.Contains(r.seen, want) {
+			t.Errorf("%v\n%s", r.Err, strings.Join(r.seen, "\n"))
+		}
+	}
+}
+
+// The last timer that goes to disk fires, although nothing else wakes the engine.
+func TestStoredTimersFire(t *testing.T) {
+	late := func(script int) Act { return Act{Verb: Tell, Script: script, After: time.Duration(script) * longWait} }
+	p := calm([]Request{{Verb: Tell}}, nil, Script{Acts: []Act{late(1), late(2)}, End: Value}, Script{End: Value}, Script{End: Value})
+	p.Pages = true
+	if r := Run(t, p); r.Err != nil {
+		t.Error(r.Err)
+	}
+}
+
+// A question expires while its method waits for something else, and the method asks for a retry. The question is
+// not asked anew, with or without a restart.
+func TestUnseenExpiry(t *testing.T) {
+	p := calm([]Request{{Verb: Tell, Key: "k"}}, []Moment{{At: 30 * time.Minute, Trouble: Restart}},
+		Script{Acts: []Act{{Verb: Ask, Within: time.Minute}, {Verb: Await, Within: 2 * time.Minute}}, Again: 1, After: longWait, End: All, Next: 1},
+		Script{End: Value})
+	p.Scripts[1].Actor = 0
+	if r := RunTwins(t, p); r.Err != nil {
+		t.Error(r.Err)
+	}
+}

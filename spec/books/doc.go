@@ -1,0 +1,11 @@
+// Package books models the five rules of the books (docs/internals/books.md) together, for the cases in which
+// they meet. [model.Explore] takes every path of a model.
+// This package is part of Pawl's machinery, and not meant for applications.
+//
+//	Purchase  a call made once that tries two cards, under a caller that repeats it: keys, unused effects and doubt,
+//	          with retries, time-outs, crashes and a cancel at every point
+//	Batch     a step that delegates under a limit and waits for the first answer, with a cancel, a slow sweep and crashes
+//
+// Each rule has a [model.Mutant] that breaks it, and for which Explore finds a violation. The simulation
+// (internal/testkit/sim/program) holds the real dispatcher and engine to the same rules.
+package books
