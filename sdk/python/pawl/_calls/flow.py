@@ -44,7 +44,7 @@ def act(
 ) -> R: ...
 @overload
 def act(name: str, code: Callable[[str], R], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
-def act(*args: Any, **keywords: Any) -> Any:
+def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
     """Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead.
 
     If the process dies in between, the code runs again with the same key. In an async method the code is async too,
@@ -66,10 +66,12 @@ def act(*args: Any, **keywords: Any) -> Any:
     The first argument, `self`, ties the action to the method that holds this actor, also on another thread or behind a
     shared queue. Without it, the action belongs to the method in whose context act is called.
     """
-    if not args or not isinstance(args[0], Actor):
-        return _act(*args, **keywords)
-    with within(context_of(args[0], "act", context.get())):
-        return _act(*args[1:], **keywords)
+    if not isinstance(name, Actor):
+        return _act(name, code, *options, undo=undo, limit=limit, returns=returns)
+    actor, name = name, code  # the bound form has one more argument in front
+    code, *rest = options or (None,)
+    with within(context_of(actor, "act", context.get())):
+        return _act(name, code, *rest, undo=undo, limit=limit, returns=returns)
 
 
 def _act(name: str, code: Callable[[str], Any], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:

@@ -37,6 +37,11 @@ export function later(when: Duration | Date, method: Fn, input?: unknown): void 
 export class Undo {
   /** The actor is that of the code which has made the undo. */
   constructor(readonly method: Fn, readonly input: unknown, readonly actor: object | undefined) {}
+
+  /** The actor, the method and the input of the undo. For `this.method`, read it in the running method. */
+  get target(): Target {
+    return { ...targetOf(this.method), input: this.input } as Target
+  }
 }
 
 /** An option of `act` and `once`: the method that takes it back if the invocation ends with an error. */
@@ -53,7 +58,7 @@ export function undoOf(run: Run, option?: Undo, bound = false): Target | undefin
   if ((objectOf(option.method, bound ? undefined : option.actor) ?? run.actor) !== run.actor) {
     throw misuse('bad_method', `an undo of another actor is used in the context of ${run.name}, as happens behind a shared queue: write act(this, name, ...)`)
   }
-  return { ...targetOf(option.method), input: option.input } as Target
+  return option.target
 }
 
 /** Makes a call once over all attempts of this method. A later attempt finds it by its name. */
