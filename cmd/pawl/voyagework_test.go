@@ -22,7 +22,9 @@ var retryingVoyages = map[string]string{
 	"Book": "paid", "Convoy-second": "paid",
 }
 
-func waitsLong(inv pawl.Invocation) bool { return time.Until(inv.NextAttempt) > time.Hour }
+func waitsLong(inv pawl.Invocation) bool {
+	return time.Until(inv.NextAttempt) > time.Hour //nolint:forbidigo // the server is another process, on real time
+}
 
 // bequeathVoyages leaves pending retries, cancels, offers, delegates and a backlog. Each actor is named
 // after the method that it is told.

@@ -317,7 +317,7 @@ func TestRenamedCell(t *testing.T) {
 }
 
 // TestNewCellAndField: an old release does not change a cell that it does not know. It
-// drops an unknown field when it writes the cell.
+// keeps an unknown field when it writes the cell.
 func TestNewCellAndField(t *testing.T) {
 	s := open(t)
 	s.start("third")
@@ -333,7 +333,7 @@ func TestNewCellAndField(t *testing.T) {
 	if got := s.raw("1", "Wrapped", ""); got != "true" {
 		t.Errorf("the new cell: %s", got)
 	}
-	if got := s.raw("1", "Change", `"hard"`); got != `{"text":"hard","color":""}` {
+	if got := s.raw("1", "Change", `"hard"`); got != `{"text":"hard","color":"blue"}` {
 		t.Errorf("the new field: %s", got)
 	}
 }

@@ -31,7 +31,7 @@ func Released(ctx context.Context, commit string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer os.RemoveAll(source)
+	defer func() { _ = os.RemoveAll(source) }() // a remainder only takes room in the cache
 	if err := checkOut(ctx, commit, source); err != nil {
 		return "", err
 	}
