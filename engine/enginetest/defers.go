@@ -60,9 +60,9 @@ var defers = []test{
 		w.ends(n.Session().Operator().Answer(w.ctx, id, &engine.Outcome{}), nil)
 		w.Open("next")
 	}, "at next", "ended well", "queued")},
-	{"and after a cancel by force", deferring(func(w *World, n *Node, id engine.ID) {
+	{"and after a cancel by force, before the next request too", deferring(func(w *World, n *Node, id engine.ID) {
 		w.ends(n.Session().Operator().Cancel(w.ctx, id, "", true), nil)
-	}, "at next", "queued", "refund", "ended !canceled")},
+	}, "at next", "refund", "ended !canceled", "queued")},
 	{"a cancel does not reach it, also in a cancelled caller", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.CallOnce("take", "A/a", "take", "")) })
 		w.On("A.take", func(s *Scene) dispatch.Result {

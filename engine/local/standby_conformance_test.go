@@ -93,12 +93,14 @@ func (h *copiesHarness) Crash(t *testing.T) engine.Engine {
 	if err := h.eng.wait(t.Context(), engine.Position(h.eng.last.Load())); err != nil {
 		t.Fatal(err)
 	}
-	die := func() { h.eng.Die(func() { h.hosts.cut(1, true) }) }
-	if life, ok := h.options.Trace.(*trace.Life); ok {
-		h.options.Trace = life.Kill(die)
-	} else {
-		die()
-	}
+	cut := func() { h.hosts.cut(1, true) }
+	h.eng.Die(func() { // the engine's mutex is taken before that of the trace, as in an append
+		if life, ok := h.options.Trace.(*trace.Life); ok {
+			h.options.Trace = life.Kill(cut)
+		} else {
+			cut()
+		}
+	})
 	if _, err := h.sinks[2].Queue("journal").TakeOver(t.Context(), false); err != nil {
 		t.Fatal(err)
 	}

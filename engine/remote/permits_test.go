@@ -48,8 +48,9 @@ var permitScenes = []scene{
 		s.Hear("at y")
 		s.host.Hold(true, false) // so the server cannot grant it
 		s.Open("y")
-		s.Hear("at z")
+		s.Hear("y runs")
 		s.restart()
+		s.Hear("at z") // a request that has waited begins once its beginning is recorded
 		s.client.Permits(1, 1)
 		s.Times("at z", 1)
 		s.Open("z")

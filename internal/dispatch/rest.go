@@ -29,6 +29,7 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 	a.setActing(false)
 	a.stays = deadline || until == nil
 	g.waiters = append(g.waiters, a)
+	a.wakeIfDue() // TryNow may have come while the action was not among the waiters
 	c.mu.sleepers++
 	c.checkDrained()
 	settles := announce || try.mayRest()

@@ -3,7 +3,6 @@ package dispatch
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -20,7 +19,12 @@ func (a *Action) Try() int { return a.tries + 1 }
 func (try *Attempt) Retrying() bool {
 	try.c.mu.Lock()
 	defer try.c.mu.Unlock()
-	return slices.ContainsFunc(try.e.d.Made, func(m engine.Made) bool { return m.Tries > 0 && m.Result == nil })
+	for _, m := range try.e.history {
+		if m.Tries > 0 && m.Result == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // GivenUp reports whether Kept is the failure of an action whose tries were spent.
@@ -96,6 +100,13 @@ func (a *Action) sleep(ctx context.Context, announce bool) error {
 	return a.await(ctx, due, announce)
 }
 
+// wakeIfDue ends the sleep of an action whose next try an operator has made due. Component.mu is held.
+func (a *Action) wakeIfDue() {
+	if a.timer != nil && a.try.e.history.find(a.id).Next.IsZero() && a.timer.Stop() {
+		a.timer.Reset(0)
+	}
+}
+
 // TryNow implements engine.Handler.
 func (c *Component) TryNow(r *engine.Request) {
 	c.mu.Lock()
@@ -109,9 +120,7 @@ func (c *Component) TryNow(r *engine.Request) {
 	}
 	if try := e.inv.Load(); try != nil && try.progress.Load() != nil {
 		for _, a := range try.progress.Load().waiters {
-			if a.timer != nil && a.timer.Stop() {
-				a.timer.Reset(0)
-			}
+			a.wakeIfDue()
 		}
 	}
 	if e.delay != nil && e.delay.timer != nil && e.delay.claim == nil {
