@@ -27,9 +27,10 @@ var (
 	readParameter = regexp.MustCompile(`(?m)(?:Take\(|^\t)"([a-z_]+)"(?:\)|: +func\(s \*settings)`)
 )
 
-// The flags of pawl serve come from its command, and the parameters of URLs from the package comments of the engines.
+// The table of commands and the flags of pawl serve come from the commands, and the parameters of URLs from the package
+// comments of the engines.
 func TestReferenceIsCurrent(t *testing.T) {
-	for _, page := range []string{"docs/reference/serve.md", "docs/reference/engines.md"} {
+	for _, page := range []string{"docs/reference/cli.md", "docs/reference/serve.md", "docs/reference/engines.md"} {
 		file := filepath.Join("../..", page)
 		old, err := os.ReadFile(file)
 		if err != nil {
@@ -37,9 +38,12 @@ func TestReferenceIsCurrent(t *testing.T) {
 		}
 		text := generatedPart.ReplaceAllStringFunc(string(old), func(part string) string {
 			source := generatedPart.FindStringSubmatch(part)[1]
-			if source == "cmd/pawl" {
+			switch source {
+			case "cmd/pawl":
 				part = serveReference(t)
-			} else {
+			case "cmd/pawl/groups.go":
+				part = commandTable(t)
+			default:
 				part = parameterTable(t, filepath.Join("../..", source))
 			}
 			return "<!-- generated from " + source + " -->\n\n" + part + "\n<!-- end of the generated part -->"
@@ -55,6 +59,39 @@ func TestReferenceIsCurrent(t *testing.T) {
 			t.Errorf("%s is stale: go test ./cmd/pawl -run TestReferenceIsCurrent -reference", page)
 		}
 	}
+}
+
+// commandTable lists the commands in the groups of pawl --help. A command with subcommands has one row.
+func commandTable(t *testing.T) string {
+	pawl := root(&cli.CLI{Getenv: func(string) string { return "" }})
+	groupCommands(pawl)
+	pawl.InitDefaultHelpCmd()
+	pawl.InitDefaultCompletionCmd()
+	rows := map[string]string{}
+	for _, cmd := range pawl.Commands() {
+		if cmd.Hidden {
+			continue
+		}
+		if cmd.GroupID == "" {
+			t.Errorf("pawl %s is in no group: add it to groups.go", cmd.Name())
+		}
+		var below []string
+		for _, sub := range cmd.Commands() {
+			if !sub.Hidden {
+				below = append(below, "`"+sub.Name()+"`")
+			}
+		}
+		does := cellText.Replace(cmd.Short)
+		if below != nil {
+			does += ": " + strings.Join(below, ", ")
+		}
+		rows[cmd.GroupID] += fmt.Sprintf("| `pawl %s` | %s |\n", cmd.Name(), does)
+	}
+	table := "| command | purpose |\n| --- | --- |\n"
+	for _, g := range groups {
+		table += "| **" + strings.TrimSuffix(g.title, ":") + "** | |\n" + rows[g.title]
+	}
+	return table
 }
 
 func serveReference(t *testing.T) string {
