@@ -70,3 +70,15 @@ Method: ` + "`count`. Machine: one abacus.\n"
 		t.Error("a row without a figure is accepted")
 	}
 }
+
+func TestRatioStandsInForARow(t *testing.T) {
+	example := &table{
+		name: "example", columns: []column{rate, factor},
+		rows: []row{{"", "ours"}, {"theirs", "theirs"}}, against: map[string]string{"theirs": "ours"},
+	}
+	figures := map[string]figure{"ours": {"ops_per_s": 500}, "theirs": {"ops_per_s": 200}}
+	got := results{"example": {Figures: figures}}.table(example)
+	if !strings.Contains(got, "| theirs | 200 | 2.5 x |") || strings.Contains(got, "500") || len(figures["theirs"]) != 1 {
+		t.Errorf("the table is\n%s\nand the figures are %v", got, figures)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -84,6 +85,7 @@ func (all results) table(t *table) string {
 	if r.Figures == nil {
 		return "No figures are on record: `make figures TABLES=" + t.name + "` measures them.\n"
 	}
+	r.Figures = t.withRatios(r.Figures)
 	columns := slices.DeleteFunc(slices.Clone(t.columns), func(c column) bool {
 		return !slices.ContainsFunc(t.rows, func(row row) bool { return r.Figures[row.key][c.measure] != 0 })
 	})
@@ -92,7 +94,7 @@ func (all results) table(t *table) string {
 	}
 	lines := []string{header(head...)}
 	for _, row := range t.rows {
-		if f, ok := r.Figures[row.key]; ok {
+		if f, ok := r.Figures[row.key]; ok && row.label != "" {
 			cells := []string{row.label}
 			for _, c := range columns {
 				cells = append(cells, f.show(c))
@@ -105,6 +107,19 @@ func (all results) table(t *table) string {
 		text += " Machine: " + r.Machine + "."
 	}
 	return text + "\n"
+}
+
+// withRatios returns a copy of the figures in which the rows of t.against have the column factor. A ratio stands in for
+// Pawl's own figure where another table has that figure already.
+func (t *table) withRatios(figures map[string]figure) map[string]figure {
+	figures = maps.Clone(figures)
+	for theirs, ours := range t.against {
+		if f := maps.Clone(figures[theirs]); f[rate.measure] != 0 {
+			f[factor.measure] = figures[ours][rate.measure] / f[rate.measure]
+			figures[theirs] = f
+		}
+	}
+	return figures
 }
 
 func (all results) headline() string {

@@ -13,7 +13,9 @@ type table struct {
 	quick    string   // arguments that make the command short
 	byName   bool     // it takes minutes or downloads other systems, and is measured only on request
 	columns  []column
-	rows     []row
+	rows     []row // a row without a label is measured, and not shown
+	// against has the key of a row of Pawl for the key of another system's row. That row shows the ratio of their rates.
+	against map[string]string
 }
 
 type (
@@ -29,6 +31,7 @@ var (
 	rate    = column{"per second", "ops_per_s"}
 	orders  = column{"orders/s", "ops_per_s"}
 	cpu     = column{"CPU each", "cpu_us_per_op"}
+	factor  = column{"Pawl's rate in the same rounds", "against_ratio"} // see table.against
 )
 
 const (
@@ -40,18 +43,16 @@ const (
 
 var tables = []*table{{
 	name: "embedded", command: "pawl bench call --json --duration 500ms", runs: 3, quick: "--duration 30ms",
-	variants: []string{"--durability process", "--durability process " + many, "--durability disk", "--durability disk " + many},
+	variants: []string{"--durability process", "--durability process " + many},
 	columns:  []column{p50, p99, calls, cpu, {"bare probe: p50", "probe_p50_us"}, {"its calls/s", "probe_ops_per_s"}},
 	rows: []row{
 		{"`process`, 1 client", "--durability process"},
 		{"`process`, 64 clients", "--durability process " + many},
-		{"`disk`, 1 client", "--durability disk"},
-		{"`disk`, 64 clients", "--durability disk " + many},
 	},
 }, {
 	name: "commit", command: "pawl bench call --json --durability disk --duration 500ms", runs: 3, quick: "--duration 30ms",
 	variants: []string{"--clients 1", "--clients 1 --actions-only", many, many + " --actions-only", most, most + " --actions-only"},
-	columns:  []column{p50, {"of a bare flush", "p50_to_fdatasync"}, calls, {"of the probe's", "ops_to_probe"}, cpu},
+	columns:  []column{p50, p99, {"of a bare flush", "p50_to_fdatasync"}, calls, {"of the probe's", "ops_to_probe"}, cpu},
 	rows: []row{
 		{"1 client", "--clients 1"},
 		{"with `ActionsOnly`", "--clients 1 --actions-only"},
@@ -62,7 +63,7 @@ var tables = []*table{{
 	},
 }, {
 	name: "keeper", command: "pawl bench serve --json --clients 1024 --keys 1000 --rounds 3 --duration 1s", quick: oneRound,
-	columns: []column{calls, {"CPU each: keeper", "cpu_us_of_server"}, {"host", "cpu_us_of_host"}, {"client", "cpu_us_of_client"}, {"together", cpu.measure}},
+	columns: []column{{"CPU each: keeper", "cpu_us_of_server"}, {"host", "cpu_us_of_host"}, {"client", "cpu_us_of_client"}},
 	rows: []row{
 		{"`process`", "process, clients 1024, keys 1000 / pawl serve"},
 		{"`disk`", "disk, clients 1024, keys 1000 / pawl serve"},
@@ -108,13 +109,16 @@ var tables = []*table{{
 }, {
 	name: "temporal", command: "bench/temporal --json --beside pawl --rounds 3 --duration 2s", byName: true, quick: oneRound,
 	variants: []string{"--clients 1", many, order + " --clients 1", order + " --clients 64"},
-	columns:  []column{p50, rate, cpu},
+	columns:  []column{p50, rate, cpu, factor},
+	against: map[string]string{
+		"--clients 1 / counter / temporal": "--clients 1 / counter / pawl",
+		many + " / counter / temporal":     many + " / counter / pawl",
+	},
 	rows: []row{
-		{"**the counter, 1 client:** Pawl", "--clients 1 / counter / pawl"},
-		{"with `ActionsOnly`", "--clients 1 / counter / pawl, one commit"},
-		{"Temporal", "--clients 1 / counter / temporal"},
-		{"**64 clients:** Pawl", many + " / counter / pawl"},
-		{"Temporal", many + " / counter / temporal"},
+		{"", "--clients 1 / counter / pawl"},
+		{"**the counter, 1 client:** Temporal", "--clients 1 / counter / temporal"},
+		{"", many + " / counter / pawl"},
+		{"**64 clients:** Temporal", many + " / counter / temporal"},
 		{"**an order, 1 client:** Pawl", order + " --clients 1 / order / pawl"},
 		{"Temporal", order + " --clients 1 / order / temporal"},
 		{"Temporal, with local activities", order + " --clients 1 / order / temporal, local"},
@@ -230,7 +234,7 @@ var tables = []*table{{
 		{"nothing else", "list-all / idle"},
 		{"listing all invocations", "list-all / busy"},
 		{"purging an actor", "purge / busy"},
-		{"cancelling a tree of calls", "cancel-tree / busy"},
+		{"canceling a tree of calls", "cancel-tree / busy"},
 		{"writing values of 64 KiB, as fast as the journal takes them", "write-large / busy"},
 		{"allocating memory, without using the engine", "garbage / busy"},
 	},
@@ -281,7 +285,7 @@ var tables = []*table{{
 // headline compares the engines by figures of the tables above: the p50 of one client, and the rate of 64.
 var headline = []struct{ label, table, one, many string }{
 	{"embedded, `durability=process`", "embedded", "--durability process", "--durability process " + many},
-	{"embedded, flushed to the disk (the default)", "embedded", "--durability disk", "--durability disk " + many},
+	{"embedded, flushed to the disk (the default)", "commit", "--clients 1", many},
 	{"one server", "server", "disk, clients 1, keys 1000 / pawl serve", "disk, clients 64, keys 1000 / pawl serve"},
 	{"three hosts", "hosts", "--clients 1", many},
 	{"Kafka with three brokers, and Redis", "kafka", "brokers 3, 1 client / actor", "brokers 3, 64 clients / counters"},
