@@ -114,7 +114,7 @@ func newWorld(t testing.TB, cfg config, s schedule) *World {
 		rng:  rand.New(rand.NewPCG(s.seed, 0)),
 		news: make(chan struct{}, 1), done: make(chan struct{}), over: make(chan struct{}),
 		up:   make(chan struct{}),
-		disk: memdisk.New(s.seed),
+		disk: memdisk.NewLarge(s.seed),
 	}
 	if w.cfg.app.Logger == nil {
 		w.cfg.app.Logger = w.logger()

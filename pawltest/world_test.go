@@ -326,3 +326,14 @@ func TestMistakesOfTheScenario(t *testing.T) {
 		})
 	}
 }
+
+func TestRecordsAreAsLargeAsInProduction(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		text := strings.Repeat("x", 3<<20)
+		got, err := begin(w, func(ctx context.Context, s *Script) (string, error) { return s.Note(ctx, text) }).Wait(w.Context())
+		w.Crash()
+		if err != nil || got != text || notes(w) != text {
+			w.Errorf("%d bytes come back, %v", len(got), err)
+		}
+	})
+}

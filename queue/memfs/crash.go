@@ -14,7 +14,7 @@ func (m *FS) Crash(r *rand.Rand) *FS {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	after := New()
-	after.room = m.room
+	after.room, after.sparse = m.room, m.sparse
 	block := []int{64, 512, 4096}[r.IntN(3)]
 	keep := r.Float64()
 	for _, path := range sorted(m.dirs) {
@@ -65,7 +65,7 @@ func (f *file) crash(r *rand.Rand, after *FS, name string, block int, keep float
 			copy(nf.buf[off:end], f.buf[off:end])
 		}
 	}
-	clear(nf.buf[nf.size:])
+	clear(nf.held(nf.size, int64(len(nf.buf))))
 	nf.disk, nf.diskSize = bytes.Clone(nf.buf), nf.size
 	return nf
 }
@@ -77,7 +77,7 @@ func (m *FS) Kill() *FS {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	after := New()
-	after.room = m.room
+	after.room, after.sparse = m.room, m.sparse
 	for path, d := range m.dirs {
 		made := map[*file]*file{}
 		copied := func(names map[string]*file) map[string]*file {

@@ -7,7 +7,8 @@ import (
 )
 
 // file has two images of one length: the page cache, which is also every
-// mapping, and the disk.
+// mapping, and the disk. In a sparse file system they may be shorter than the file,
+// whose remainder is zeros.
 type file struct {
 	m         *FS
 	name      string
@@ -20,11 +21,30 @@ type file struct {
 // must not move.
 const slack = 4 << 10
 
+// extend makes the file at least n bytes long.
+func (f *file) extend(n int64) {
+	if !f.m.sparse {
+		f.grow(n)
+	}
+	f.size = max(f.size, n)
+}
+
+// held returns the part of the page cache between two offsets that is in memory.
+func (f *file) held(from, to int64) []byte {
+	end := min(to, int64(len(f.buf)))
+	return f.buf[min(from, end):end]
+}
+
+// grow makes the file and its images at least n bytes long.
 func (f *file) grow(n int64) {
 	if n > int64(len(f.buf)) {
-		b := make([]byte, n+slack)
+		room := n + slack
+		if f.m.sparse { // appends then copy each byte only a few times
+			room += n / 2
+		}
+		b := make([]byte, room)
 		copy(b, f.buf)
-		k := make([]byte, n+slack)
+		k := make([]byte, room)
 		copy(k, f.disk)
 		f.buf, f.disk = b, k
 	}
@@ -38,7 +58,8 @@ func (f *file) ReadAt(p []byte, off int64) (int, error) {
 	if off >= f.size {
 		return 0, io.EOF
 	}
-	n := copy(p, f.buf[off:f.size])
+	n := int(min(int64(len(p)), f.size-off))
+	clear(p[copy(p, f.held(off, f.size)):n])
 	if n < len(p) {
 		return n, io.EOF
 	}
@@ -63,7 +84,7 @@ func (f *file) Allocate(n int64) error {
 		}
 		f.m.room -= add
 	}
-	f.grow(n)
+	f.extend(n)
 	return nil
 }
 
@@ -73,9 +94,9 @@ func (f *file) Truncate(n int64) error {
 		f.m.room += f.size - n
 	}
 	if n < f.size {
-		clear(f.buf[n:f.size])
+		clear(f.held(n, f.size))
 	}
-	f.grow(n)
+	f.extend(n)
 	f.size = n
 	return nil
 }
@@ -90,10 +111,16 @@ func (f *file) Sync() error {
 	return nil
 }
 
-func (f *file) NextData(off int64) (int64, error) { return off, nil }
+func (f *file) NextData(off int64) (int64, error) {
+	defer f.lock()()
+	if f.m.sparse && off >= int64(len(f.buf)) {
+		return f.size, nil
+	}
+	return off, nil
+}
 
 func (f *file) Map(n int64, _ bool) ([]byte, error) {
-	if !mappable {
+	if !mappable || f.m.sparse {
 		return nil, errors.ErrUnsupported
 	}
 	defer f.lock()()

@@ -35,10 +35,20 @@ type FS struct {
 	room  int64 // bytes that may be allocated; below 0: no limit
 	fail  func(name string) error
 	syncs int
+
+	sparse bool
 }
 
 // New makes an empty file system without a limit on its size.
 func New() *FS { return &FS{dirs: map[string]*dir{}, room: -1} }
+
+// NewSparse is New for files that take memory only as far as they are written, so that large
+// cycles cost nothing. The files cannot be mapped.
+func NewSparse() *FS {
+	m := New()
+	m.sparse = true
+	return m
+}
 
 // SetRoom limits the bytes that can be allocated from now on; below 0 there is no limit.
 // Allocations beyond it fail with ENOSPC; removing a file frees its room.

@@ -176,3 +176,25 @@ func TestNamesAndLocks(t *testing.T) {
 		t.Errorf("open a missing directory: %v", err)
 	}
 }
+
+func TestSparseFileHasZerosWhereNothingIsWritten(t *testing.T) {
+	m := NewSparse()
+	d := open(t, m)
+	f := create(t, d, "large", 1<<18)
+	f.WriteAt([]byte{7}, 1)
+	f.Sync()
+	d.Sync()
+	for _, after := range []*FS{m, m.Kill(), m.Crash(rand.New(rand.NewPCG(1, 0)))} {
+		f, err := open(t, after).Open("large", true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		first, last := []byte{1, 1, 1}, []byte{1, 1, 1}
+		f.ReadAt(first, 0)
+		n, _ := f.ReadAt(last, 1<<30-2)
+		next, _ := f.NextData(1 << 20)
+		if held := len(after.Bytes("q", "large")); string(first)+string(last) != "\x00\x07\x00\x00\x00\x01" || n != 2 || next != 1<<30 || held > 1<<20 {
+			t.Errorf("read %v and %v (%d bytes); the next data are at %d; %d bytes are in memory", first, last, n, next, held)
+		}
+	}
+}

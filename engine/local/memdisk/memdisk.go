@@ -42,6 +42,7 @@ type Disk struct {
 	journal *memfs.FS
 	files   *vfs.MemFS
 	full    atomic.Bool
+	large   bool // the cycles have their default size
 
 	sweepDelay time.Duration // guarded by mu
 
@@ -69,6 +70,13 @@ type mortal interface {
 func New(seed uint64) *Disk {
 	d := newDisk(seed)
 	d.journal, d.files = memfs.New(), vfs.NewCrashableMem()
+	return d
+}
+
+// NewLarge is New for tests of applications: its journal takes records as large as one on a real disk.
+func NewLarge(seed uint64) *Disk {
+	d := New(seed)
+	d.journal, d.large = memfs.NewSparse(), true
 	return d
 }
 
@@ -100,6 +108,9 @@ const (
 // opened with one on a later disk records into the life that follows.
 func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...string) (engine.Engine, error) {
 	query := url.Values{"durability": {fmt.Sprint(durability)}, "cycle": {strconv.Itoa(cycleBytes)}, "checkpoint": {strconv.Itoa(checkpointBytes)}}
+	if d.large {
+		query.Del("cycle")
+	}
 	for _, s := range settings {
 		name, value, _ := strings.Cut(s, "=")
 		query.Set(name, value)
@@ -172,6 +183,7 @@ func (d *Disk) end(powerCut func(*rand.Rand) bool) *Disk {
 	defer d.mu.Unlock()
 	r := rand.New(rand.NewPCG(d.seed, 0))
 	next := newDisk(r.Uint64())
+	next.large = d.large
 	take := func() { d.take(next, r, powerCut(r)) }
 	if life := d.mu.life; life != nil {
 		inner := take
