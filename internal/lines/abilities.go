@@ -22,6 +22,7 @@ var Abilities = []string{
 	"console",
 	abilityOffers,
 	abilityDecode,
+	abilityDelegateUndo,
 }
 
 // can reports whether the application has named an ability in its first hello.

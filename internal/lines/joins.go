@@ -12,6 +12,9 @@ import (
 // abilityOffers has the ops offer and delegate, all and any in an end, and answers in a run.
 const abilityOffers = "offers"
 
+// abilityDelegateUndo has the member undo in a delegate.
+const abilityDelegateUndo = "delegate_undo"
+
 // Answered is one of the answers with which a run begins after a wait for all.
 type Answered struct {
 	Name  string            `json:"name"`
@@ -27,6 +30,9 @@ func (m *Message) offer() engine.Offer {
 // delegate takes a delegate of the run. The end names it by its number, from 0.
 func (r *run) delegate(m *Message) error {
 	call, err := m.request()
+	if err == nil {
+		call.Undo, err = m.undo()
+	}
 	if err != nil {
 		return err
 	}

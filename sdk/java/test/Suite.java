@@ -73,6 +73,7 @@ public class Suite extends Actor {
     var b = ref(Suite.class, "b");
     Question<Long> x = b.delegate("x", Suite::add, 1L);
     if (how.equals("one")) return ref(this).onAnswer(x, Suite::decided);
+    if (how.equals("undo")) return ref(this).onAny(List.of(x, b.target(Suite::add, 2L).delegate("y", null, b.target(Suite::add, -2L))), Suite::won);
     var parts = List.of(b.target(Suite::add, 2L).within(Duration.ofMinutes(1)).delegate("y"), ask("ok", Long.class, null, null), x);
     return how.equals("all") ? ref(this).onAll(parts, Suite::gathered) : ref(this).onAny(parts, Suite::won);
   }

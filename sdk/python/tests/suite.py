@@ -212,6 +212,8 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
         x = pawl.delegate("x", Suite.ref("b").add, 1)
         if how == "one":
             return pawl.on_answer(x, self.decided)
+        if how == "undo":
+            return pawl.on_any([x, pawl.delegate("y", Suite.ref("b").add, 2, undo=pawl.undo(Suite.ref("b").add, -2))], self.won)
         y = pawl.delegate("y", Suite.ref("b").add, 2, within=60)
         parts = [y, pawl.ask("ok", int), x]
         return pawl.on_all(parts, self.gathered) if how == "all" else pawl.on_any(parts, self.won)

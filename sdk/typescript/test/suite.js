@@ -91,6 +91,7 @@ class Suite extends pawl.Actor {
   async spread(how) {
     const x = pawl.delegate('x', Suite.ref('b').add, 1)
     if (how === 'one') return pawl.onAnswer(x, this.decided)
+    if (how === 'undo') return pawl.onAny([x, pawl.delegate('y', Suite.ref('b').add, 2, { undo: pawl.undo(Suite.ref('b').add, -2) })], this.won)
     const parts = [pawl.delegate('y', Suite.ref('b').add, 2, { within: '1m' }), await pawl.ask('ok'), x]
     return how === 'all' ? pawl.onAll(parts, this.gathered) : pawl.onAny(parts, this.won)
   }

@@ -99,7 +99,10 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     target(method, null).waitFor("all", questions);
   }
 
-  /** A tail call that begins with the first answer, which may be an error. The other questions are withdrawn, and the other delegates are cancelled. */
+  /**
+   * A tail call that begins with the first answer, which may be an error. The other questions are withdrawn, and the other
+   * delegates are cancelled. A delegate that succeeds all the same is taken back by its undo, or else reported to operators.
+   */
   public <T, O, X extends Exception> O onAny(List<Question<T>> questions, Method1<A, Result<T>, O, X> method) throws X {
     return target(method, null).waitFor("any", questions);
   }

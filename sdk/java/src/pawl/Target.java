@@ -86,9 +86,18 @@ public final class Target<O, X extends Exception> {
 
   /** A delegate that begins after a delay, which may be null. */
   public Question<O> delegate(String name, Duration after) {
+    return delegate(name, after, null);
+  }
+
+  /**
+   * A delegate with an undo, which takes back a success for which the step no longer waits, as after {@link Ref#onAny}, or
+   * when the invocation ends with an error. The delay and the undo may be null.
+   */
+  public Question<O> delegate(String name, Duration after, Target<?, ?> undo) {
     Run run = Context.running("delegate");
     run.link.need("offers");
-    run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after));
+    if (undo != null) run.link.need("delegate_undo");
+    run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after).with("undo", undo == null ? null : undo.members));
     return new Question<>(null, method.result(), run, run.delegates++);
   }
 

@@ -12,7 +12,7 @@ from .actor import Actor
 from .calls import After, deadline_members, request
 from .flow import Delegated, Question, wait_for
 from .process import link
-from .target import target_of
+from .target import Undo, target_of, undo_members
 
 I = TypeVar("I")
 T = TypeVar("T")
@@ -39,32 +39,41 @@ def offer(actor: Actor, name: str, value: object, *, key: str | None = None) -> 
 
 @overload
 def delegate(
-    name: str, method: Callable[[], Work[R]], /, *, after: After = None, within: Duration | None = None
+    name: str, method: Callable[[], Work[R]], /,
+    *, after: After = None, within: Duration | None = None, undo: Undo | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
-    name: str, method: Callable[[], R], /, *, after: After = None, within: Duration | None = None
+    name: str, method: Callable[[], R], /,
+    *, after: After = None, within: Duration | None = None, undo: Undo | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
-    name: str, method: Callable[[I], Work[R]], input: I, /, *, after: After = None, within: Duration | None = None
+    name: str, method: Callable[[I], Work[R]], input: I, /,
+    *, after: After = None, within: Duration | None = None, undo: Undo | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
-    name: str, method: Callable[[I], R], input: I, /, *, after: After = None, within: Duration | None = None
+    name: str, method: Callable[[I], R], input: I, /,
+    *, after: After = None, within: Duration | None = None, undo: Undo | None = None,
 ) -> Question[R]: ...
 def delegate(
-    name: str, method: Any, /, *input: Any, after: After = None, within: Duration | None = None
+    name: str, method: Any, /, *input: Any, after: After = None, within: Duration | None = None, undo: Undo | None = None
 ) -> Question[Any]:
     """Makes a tell whose outcome answers the question that it returns. It needs no await.
 
     It leaves with the outcome of this method, which must end with `on_all`, `on_any` or `on_answer` for all its
     delegates. An error of a delegate is its answer. Within is its deadline. A step has at most 10,000 delegates.
+
+    The undo takes back a success for which the step no longer waits, as after `on_any`, or when the invocation ends
+    with an error.
     """
     run, target = running("delegate"), target_of(method)
     run.link.need("offers")
+    if undo is not None:
+        run.link.need("delegate_undo")
     m = {"op": "delegate", "name": text("the name of a delegate", name), **target.members(input)}
-    run.effect(m | moment(after) | deadline_members(within))
+    run.effect(m | moment(after) | deadline_members(within) | undo_members(run, undo))
     run.delegates += 1
     return Delegated(run, run.delegates - 1, target.method.result)
 
@@ -97,6 +106,7 @@ def on_any(questions: Iterable[Question[T]], method: Callable[[T], R]) -> R: ...
 def on_any(questions: Iterable[Question[T]], method: object) -> Any:
     """Ends this method, and begins another with the first answer, which may be an error. Its name says whose it is.
 
-    The other questions are withdrawn, and the other delegates are cancelled.
+    The other questions are withdrawn, and the other delegates are cancelled. A delegate that succeeds all the same is
+    taken back by its undo, or else reported to operators.
     """
     return wait_for("on_any", "any", questions, method)

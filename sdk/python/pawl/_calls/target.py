@@ -54,7 +54,7 @@ class Undo:
 
 
 def undo(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Undo:
-    """An option of `act` and `once`: the method that takes it back if the invocation ends with an error."""
+    """An option of `act`, `once` and `delegate`: the method that takes it back if the invocation ends with an error."""
     actor: Any = method.__self__ if isinstance(method, types.MethodType) else None
     name = getattr(method, "__name__", "_")
     if (

@@ -44,7 +44,7 @@ export class Undo {
   }
 }
 
-/** An option of `act` and `once`: the method that takes it back if the invocation ends with an error. */
+/** An option of `act`, `once` and `delegate`: the method that takes it back if the invocation ends with an error. */
 export function undo<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
 export function undo(method: Fn, input?: unknown): Undo {
   if (typeof method !== 'function') targetOf(method) // throws

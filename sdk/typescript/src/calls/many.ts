@@ -4,7 +4,7 @@ import { maybeRunning, running } from '../running/context.js'
 import { present } from '../values/data.js'
 import { moment, seconds, text, type Fn } from '../wire/messages.js'
 import { actorOf, targetOf } from './actor.js'
-import type { Args, Method, StartOptions } from './calls.js'
+import { undoOf, type Args, type Method, type StartOptions, type Undo } from './calls.js'
 import { Delegated, waitFor, type Answer, type Question } from './flow.js'
 import { link } from './process.js'
 import { request } from './request.js'
@@ -25,18 +25,24 @@ export function offer(actor: object, name: string, value: unknown, { key }: { ke
   return run ? Promise.resolve(run.effect(m)) : request(m, () => {})
 }
 
+export interface DelegateOptions extends Omit<StartOptions, 'key'> {
+  /** Takes back a success for which the step no longer waits, as after `onAny`, or when the invocation ends with an error. */
+  undo?: Undo
+}
+
 /**
  * Makes a tell whose outcome answers the question that it returns. It needs no await.
  *
  * It leaves with the outcome of this method, which must end with `onAll`, `onAny` or `onAnswer` for all its delegates.
  * An error of a delegate is its answer. A step has at most 10,000 delegates.
  */
-export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: Omit<StartOptions, 'key'>]>): Question<Awaited<O>>
-export function delegate(name: string, method: Fn, input?: unknown, { after, within }: StartOptions = {}): Question<unknown> {
+export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: DelegateOptions]>): Question<Awaited<O>>
+export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo }: DelegateOptions = {}): Question<unknown> {
   const run = running('delegate')
   run.link.need('offers')
+  if (undo) run.link.need('delegate_undo')
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
-  run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline })
+  run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo) })
   return new Delegated(run, run.delegates++)
 }
 
@@ -52,7 +58,8 @@ export function onAll<T, O>(questions: Iterable<Question<T>>, method: (results: 
 
 /**
  * Ends this method, and begins another with the first answer, which may be an error. The other questions are withdrawn,
- * and the other delegates are cancelled.
+ * and the other delegates are cancelled. A delegate that succeeds all the same is taken back by its undo, or else
+ * reported to operators.
  */
 export function onAny<T, O>(questions: Iterable<Question<T>>, method: (result: Result<T>) => O): Awaited<O> {
   return waitFor('onAny', 'any', questions, method) as Awaited<O>
