@@ -143,7 +143,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 // once makes one try.
 func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
 	if a.app.probe != nil {
-		a.app.probe.Acts(a.try, a.Name())
+		f = a.probed(f)
 	}
 	op := opOf(OpAction, a.try)
 	op.Name, op.Attempt = a.Name(), a.Try()

@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"context"
 	"reflect"
 
 	"github.com/pawl-go/pawl/engine"
@@ -48,6 +49,18 @@ func (i *instance) observe(try *dispatch.Attempt) (ended func()) {
 		i.reportTouched()
 		i.t.app.probe.Ended(try, i.actor)
 		i.running = outer
+	}
+}
+
+// probed reports to the probe that a try begins, and returns the code of the try.
+func (a *action) probed(code func(context.Context) (any, error)) func(context.Context) (any, error) {
+	a.app.probe.Acts(a.try, a.Name())
+	losing, ok := a.app.probe.(probe.Losing)
+	if !ok {
+		return code
+	}
+	return func(ctx context.Context) (any, error) {
+		return losing.Tries(a.try, a.Action, func() (any, error) { return code(ctx) })
 	}
 }
 

@@ -43,16 +43,6 @@ func (w *World) cancel(p *place) {
 	}
 }
 
-// cancels counts the cancels of a schedule.
-func (s schedule) cancels() (n int) {
-	for _, f := range s.failures {
-		if f.cancel {
-			n++
-		}
-	}
-	return n
-}
-
 // owner returns the outermost caller of the invocation at a place, or the invocation whose delegate it is.
 func (p *place) owner() *engine.Frame {
 	if g := p.run.Delegation; g != nil {

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -99,7 +100,7 @@ func (e *explorer) explore() *World {
 			layer = append(layer, more...)
 		}
 	}
-	for range e.cfg.failures + e.cfg.cancels {
+	for range e.cfg.failures + e.cfg.cancels + e.cfg.lostAnswers {
 		next, bad := e.layer(layer)
 		if bad != nil {
 			return bad
@@ -122,6 +123,10 @@ func (e *explorer) plain(seed uint64) (next []schedule, choice bool, bad *World)
 	}
 	if e.cfg.cancels > 0 && len(w.mu.futures) == 0 {
 		w.Errorf("Cancels(%d) has nothing to cancel: begin an invocation with pawl.Go in the scenario", e.cfg.cancels)
+		return nil, false, w
+	}
+	if e.cfg.lostAnswers > 0 && !slices.ContainsFunc(w.mu.visited, func(v visit) bool { return v.answer }) {
+		w.Errorf("LostAnswers(%d) has nothing to lose: no action of the scenario returns a value", e.cfg.lostAnswers)
 		return nil, false, w
 	}
 	return w.more(), w.mu.choice, nil
@@ -162,21 +167,26 @@ func (e *explorer) try(s schedule) *World {
 	return w
 }
 
-// more returns the schedules with one failure or cancel more, after those of this run.
+// more returns the schedules with one failure more, after those of this run.
 func (w *World) more() []schedule {
 	var list []schedule
-	cancels := w.plan.cancels()
+	mayDie := w.plan.count(death, deathAlone) < w.cfg.failures
+	mayCancel := w.plan.count(cancel) < w.cfg.cancels
+	mayLose := w.plan.count(loss, refusal) < w.cfg.lostAnswers
 	for _, v := range w.mu.visited[w.mu.behind:] {
-		if v.cancellable && cancels < w.cfg.cancels {
-			list = append(list, w.plan.with(failure{at: v.at, cancel: true}))
+		add := func(f fault, possible bool) {
+			if possible {
+				list = append(list, w.plan.with(failure{v.at, f}))
+			}
 		}
-		if len(w.plan.failures)-cancels == w.cfg.failures {
+		if v.answer {
+			add(loss, mayLose)
+			add(refusal, mayLose && !v.cleanUp)
 			continue
 		}
-		list = append(list, w.plan.with(failure{at: v.at}))
-		if v.alone {
-			list = append(list, w.plan.with(failure{at: v.at, alone: true}))
-		}
+		add(cancel, mayCancel && v.cancellable)
+		add(death, mayDie)
+		add(deathAlone, mayDie && v.alone)
 	}
 	return list
 }

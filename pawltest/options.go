@@ -16,14 +16,15 @@ func (f optionFunc) option(c *config) { f(c) }
 
 // config holds the options.
 type config struct {
-	app       pawl.Config
-	seed      uint64
-	failures  int
-	cancels   int
-	schedules int
-	within    time.Duration
-	keep      bool // keep instances in memory after an outcome
-	rests     bool
+	app         pawl.Config
+	seed        uint64
+	failures    int
+	cancels     int
+	lostAnswers int
+	schedules   int
+	within      time.Duration
+	keep        bool // keep instances in memory after an outcome
+	rests       bool
 }
 
 func newConfig(opts []Option, short bool) (config, error) {
@@ -39,6 +40,8 @@ func newConfig(opts []Option, short bool) (config, error) {
 		return c, fmt.Errorf("Failures(%d): it is negative", c.failures)
 	case c.cancels < 0:
 		return c, fmt.Errorf("Cancels(%d): it is negative", c.cancels)
+	case c.lostAnswers < 0:
+		return c, fmt.Errorf("LostAnswers(%d): it is negative", c.lostAnswers)
 	case c.schedules <= 0:
 		return c, fmt.Errorf("Schedules(%d): it is not positive", c.schedules)
 	case c.within <= 0:

@@ -15,6 +15,8 @@ type visit struct {
 	at          string
 	alone       bool // the component could have failed alone
 	cancellable bool
+	answer      bool // the place is at beforeAnswer
+	cleanUp     bool // it is in an undo or a deferred method, which a refusal parks whatever its code does
 }
 
 // ready is a goroutine that waits at a place until the scheduler selects it.
@@ -244,16 +246,19 @@ func (w *World) goOn(r *ready) {
 	if p.ordinal = w.mu.ordinals[name]; p.ordinal > 1 {
 		name = p.name()
 	}
-	w.mu.visited = append(w.mu.visited, visit{name, r.alone, w.cancellable(p) != nil})
+	w.mu.visited = append(w.mu.visited, visit{name, r.alone, w.cancellable(p) != nil, p.step == beforeAnswer, p.run.Undo != nil})
 	f, fails := w.failsAt(p, name)
-	if !fails {
+	if !fails || f.fault.loses() {
 		w.mu.ready = slices.DeleteFunc(w.mu.ready, func(x *ready) bool { return x == r })
 	}
 	w.mu.Unlock()
 	switch {
-	case f.cancel: // the goroutine stays at its place
+	case f.fault.loses():
+		*p.fault = f.fault
+		close(r.wake)
+	case f.fault == cancel: // the goroutine stays at its place
 		w.cancel(p)
-	case f.alone:
+	case f.fault == deathAlone:
 		w.killComponent(r.on.c, p)
 		w.restart(r.on.c)
 	case fails:

@@ -47,7 +47,8 @@ type place struct {
 	step    Step
 	what    string // text of a mark, or name of an action
 	run     *attempt
-	ordinal int // among the places with one name, from 1
+	ordinal int    // among the places with one name, from 1
+	fault   *fault // at beforeAnswer: the scheduler stores the planned fault here
 }
 
 // attempt is one attempt of one step of an invocation.
@@ -98,11 +99,33 @@ type schedule struct {
 	failures []failure
 }
 
-// failure is the death of the process, the death of one component alone, or a cancel, at a place.
+// failure is a fault at a place.
 type failure struct {
-	at     string // place.name
-	alone  bool
-	cancel bool
+	at    string // place.name
+	fault fault
+}
+
+// fault is a kind of failure. Its value marks it in the text of a schedule.
+type fault string
+
+const (
+	death      fault = ""  // of the process
+	deathAlone fault = "~" // of one component
+	cancel     fault = "!"
+	loss       fault = "?" // of the answer to a try of an action
+	refusal    fault = "^" // a loss, after which the next try is refused
+)
+
+func (f fault) loses() bool { return f == loss || f == refusal }
+
+// count returns the number of failures with one of the faults.
+func (s schedule) count(faults ...fault) (n int) {
+	for _, f := range s.failures {
+		if slices.Contains(faults, f.fault) {
+			n++
+		}
+	}
+	return n
 }
 
 // with returns the schedule with another failure.
@@ -112,20 +135,12 @@ func (s schedule) with(f failure) schedule {
 }
 
 // String returns the schedule in the form of the flag:
-// "1@outcome:Counter/c.Incr/1.1". A component that fails alone is marked with "~", and a
-// cancel with "!".
+// "1@outcome:Counter/c.Incr/1.1". The mark of a fault precedes its place.
 func (s schedule) String() string {
 	var b strings.Builder
 	b.WriteString(strconv.FormatUint(s.seed, 10))
 	for _, f := range s.failures {
-		b.WriteByte('@')
-		if f.alone {
-			b.WriteByte('~')
-		}
-		if f.cancel {
-			b.WriteByte('!')
-		}
-		b.WriteString(f.at)
+		b.WriteString("@" + string(f.fault) + f.at)
 	}
 	return b.String()
 }
@@ -139,14 +154,22 @@ func parseSchedule(text string) (schedule, error) {
 	}
 	s := schedule{seed: seed}
 	for _, p := range parts[1:] {
-		at, alone := strings.CutPrefix(p, "~")
-		at, cancel := strings.CutPrefix(at, "!")
-		step, rest, _ := strings.Cut(at, ":")
+		f := failure{at: p}
+		for _, marked := range []fault{deathAlone, cancel, loss, refusal} {
+			if at, ok := strings.CutPrefix(p, string(marked)); ok {
+				f = failure{at, marked}
+			}
+		}
+		step, rest, _ := strings.Cut(f.at, ":")
 		step, _, _ = strings.Cut(step, "=")
-		if steps[Step(step)] == "" || rest == "" {
+		known := steps[Step(step)] != ""
+		if f.fault.loses() {
+			known = Step(step) == beforeAnswer
+		}
+		if !known || rest == "" {
 			return schedule{}, fmt.Errorf("schedule %q: %q is not a place: copy the whole line that Explore has printed", text, p)
 		}
-		s.failures = append(s.failures, failure{at, alone, cancel})
+		s.failures = append(s.failures, f)
 	}
 	return s, nil
 }

@@ -13,15 +13,16 @@ import (
 type kind int
 
 const (
-	sent     kind = iota // by sent calls or tells, or recorded its writes so far
-	begins               // by begins
-	ended                // the outcome of by is recorded
-	answered             // the client gets the outcome of by
-	parked               // by was given up
-	marked               // by has passed MayFail
-	acted                // the code of an action of by has run
-	died                 // a component, or the process, has died
-	started              // and has started again
+	sent       kind = iota // by sent calls or tells, or recorded its writes so far
+	begins                 // by begins
+	ended                  // the outcome of by is recorded
+	answered               // the client gets the outcome of by
+	parked                 // by was given up
+	marked                 // by has passed MayFail
+	acted                  // the code of an action of by has run
+	answerLost             // and its answer is lost
+	died                   // a component, or the process, has died
+	started                // and has started again
 )
 
 // event is an event of a run.
@@ -126,6 +127,8 @@ func (e *event) lines() []line {
 		return []line{{who: who, what: "is parked: " + e.text}}
 	case acted:
 		return []line{{who: who, what: fmt.Sprintf("does %q, with %s", e.text, result(e.outcome))}}
+	case answerLost:
+		return []line{{what: fmt.Sprintf("the action %q has happened, and its answer is lost, as by a time-out", e.text)}}
 	case marked:
 		return []line{{who: who, what: "is past " + e.text}}
 	case died:

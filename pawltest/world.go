@@ -51,6 +51,8 @@ type World struct {
 	up   chan struct{} // closed when every component of this life has started
 	days int           // times maxIdle in a row
 
+	doomed sync.Map // the keys of the actions whose next try is refused
+
 	trace trace.Memory // of all lives
 	first *trace.Life  // the first life; later ones use its disk
 

@@ -40,6 +40,12 @@ type Resting interface {
 	Rests() bool
 }
 
+// Losing is an optional interface of a Probe.
+type Losing interface {
+	// Tries runs the code of one try of an action, or does not, and returns the end of the try.
+	Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error)
+}
+
 // Tail is an error by which a method ends with a tail call.
 type Tail interface {
 	error

@@ -2,14 +2,13 @@ package explore
 
 import (
 	"encoding/json"
-	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/lines"
 )
 
-// A schedule has a negative number for a cancel at a point. It is for the invocation that the
-// scenario has started, if the point belongs to that one or to a callee.
+// A cancel at a point is for the invocation that the scenario has started, if the point belongs to
+// that invocation or to a callee.
 
 // noteStart notes an invocation that the scenario has started, by the answer to its request.
 func (w *world) noteStart(answer *lines.Message) {
@@ -42,32 +41,10 @@ func (w *world) cancelAtPoint(id engine.ID, when string) error {
 		return nil
 	}
 	point := w.points + 1
-	if w.cancelPoints = append(w.cancelPoints, point); !slices.Contains(w.schedule, -point) {
+	if w.cancelPoints = append(w.cancelPoints, point); !w.schedule.has(cancel, point) {
 		return nil
 	}
 	delete(w.started, id.String())
-	w.story.lines = append(w.story.lines, [2]string{"", "the test cancels its invocation " + when})
+	w.story.event("the test cancels its invocation " + when)
 	return w.life.client.Stop(w.life.ctx, []engine.ID{id}, "cancelled by explore")
-}
-
-// successors returns the schedules with one death or cancel more, after those of this run. A death
-// may follow a cancel at the same point.
-func (w *world) successors(o Options) (next [][]int) {
-	deaths, cancels, lastDeath, lastCancel := 0, 0, 0, 0
-	for _, p := range w.schedule {
-		if p > 0 {
-			deaths, lastDeath = deaths+1, p
-		} else {
-			cancels, lastCancel = cancels+1, -p
-		}
-	}
-	for _, p := range w.cancelPoints {
-		if cancels < o.Cancels && p > max(lastDeath, lastCancel) {
-			next = append(next, append(slices.Clone(w.schedule), -p))
-		}
-	}
-	for p := max(lastDeath+1, lastCancel); p <= w.points && deaths < o.Failures; p++ {
-		next = append(next, append(slices.Clone(w.schedule), p))
-	}
-	return next
 }

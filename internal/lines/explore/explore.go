@@ -16,11 +16,12 @@ import (
 
 // Options select the runs of an exploration.
 type Options struct {
-	Failures int   // deaths in one run, at most
-	Cancels  int   // cancels in one run, at most
-	Rests    bool  // a method rests whenever its action waits
-	Runs     int   // runs, at most; schedules with fewer deaths come first
-	Schedule []int // if not nil, the only run: the points at which the process dies, and negated those of cancels
+	Failures    int   // deaths in one run, at most
+	Cancels     int   // cancels in one run, at most
+	LostAnswers int   // lost answers of actions in one run, at most
+	Rests       bool  // a method rests whenever its action waits
+	Runs        int   // runs, at most; schedules with fewer deaths come first
+	Schedule    []int // if not nil, the only run, as a report names it
 
 	patience time.Duration // for tests
 }
@@ -32,7 +33,7 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 	defer conn.Close()
 	start := time.Now().UTC().Truncate(time.Second).Add(time.Millisecond) // never a time of a cron expression
 	report := &lines.Message{Op: "report"}
-	runs, todo := 0, [][]int{o.Schedule}
+	runs, todo := 0, []schedule{o.Schedule}
 	for ; len(todo) > 0 && runs < o.Runs && report.Error == nil; runs, todo = runs+1, todo[1:] {
 		w := &world{app: app, schedule: todo[0], start: start, rests: o.Rests}
 		var err error
@@ -46,12 +47,23 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 		if o.Schedule == nil {
 			todo = append(todo, w.successors(o)...)
 		}
-		if runs == 0 && err == nil && o.Schedule == nil && o.Cancels > 0 && len(w.cancelPoints) == 0 {
-			report.Error = &lines.Problem{Message: "the option cancels has nothing to cancel: begin an invocation with start in the scenario"}
+		if runs == 0 && err == nil && o.Schedule == nil {
+			report.Error = w.idleOption(o)
 		}
 	}
 	report.Value = fmt.Appendf(nil, `{"runs":%d,"complete":%t}`, runs, len(todo) == 0)
 	conn.Send(report)
+}
+
+// idleOption returns an error for an option that has no effect on the first run, or nil.
+func (w *world) idleOption(o Options) *lines.Problem {
+	switch {
+	case o.Cancels > 0 && len(w.cancelPoints) == 0:
+		return &lines.Problem{Message: "the option cancels has nothing to cancel: begin an invocation with start in the scenario"}
+	case o.LostAnswers > 0 && len(w.answers.points) == 0:
+		return &lines.Problem{Message: "the option for lost answers has nothing to lose: no action of the scenario returns a value"}
+	}
+	return nil
 }
 
 // explain returns the report of a run that has failed.

@@ -33,12 +33,11 @@ type life struct {
 	out []*lines.Message
 }
 
-func newLife(disk *memdisk.Disk, rests bool) (*life, error) {
+func newLife(disk *memdisk.Disk, rests bool, log *slog.Logger) (*life, error) {
 	sleepers := 0
 	if rests {
 		sleepers = -1
 	}
-	log := slog.New(slog.DiscardHandler)
 	eng, err := disk.Open(queue.Process, engine.Options{App: "test", Logger: log})
 	if err != nil {
 		return nil, err
@@ -107,11 +106,15 @@ func (l *life) take() []*lines.Message {
 	return out
 }
 
-// parked returns an error if an invocation needs an operator.
-func (l *life) parked() error {
-	for in, err := range l.client.Session().Operator().Invocations(l.ctx, engine.Query{Status: engine.StatusParked, Limit: 1}) {
+// parked returns an error if an invocation needs an operator. After a lost answer, that is the right
+// end of a tell whose outcome is unknown.
+func (l *life) parked(answerLost bool) error {
+	for in, err := range l.client.Session().Operator().Invocations(l.ctx, engine.Query{Status: engine.StatusParked}) {
 		if err != nil {
 			return err
+		}
+		if answerLost && in.Outcome != nil && in.Outcome.Failure != nil && in.Outcome.Failure.InDoubt() {
+			continue
 		}
 		return fmt.Errorf("%v.%s is parked, and needs an operator: %s", in.Request.Actor, in.Request.Method, in.Why)
 	}

@@ -45,9 +45,22 @@ func (s *story) add(run int64, text, where string) {
 	s.lines = append(s.lines, [2]string{subject, text})
 }
 
+// event adds an event of the world.
+func (s *story) event(text string) { s.lines = append(s.lines, [2]string{"", text}) }
+
 func (s *story) died(when string) {
 	s.dead = true
-	s.lines = append(s.lines, [2]string{"", "the process dies " + when + ", and starts again"})
+	s.event("the process dies " + when + ", and starts again")
+}
+
+// lost notes that the answer in an acted is lost.
+func (s *story) lost(m *lines.Message) {
+	s.event("that answer is lost, as by a time-out")
+	hint := fmt.Sprintf("%s: the action %q has happened, but its answer was lost. Pass its key to the service, so that it recognises the next try. "+
+		"If the outcome of an error is unknown, the action may have happened: give it an undo, and try nothing else in its place.", m.Where, m.Name)
+	if !slices.Contains(s.hints, hint) {
+		s.hints = append(s.hints, hint)
+	}
 }
 
 // waiting adds a hint for each method that waits for a request which it has made from outside.

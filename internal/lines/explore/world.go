@@ -3,6 +3,7 @@ package explore
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"time"
@@ -20,7 +21,7 @@ const (
 // world is one run of the scenario.
 type world struct {
 	app      *application
-	schedule []int
+	schedule schedule
 	start    time.Time
 	rests    bool
 
@@ -30,6 +31,8 @@ type world struct {
 	points, deaths int
 	cancelPoints   []int           // the points at which a cancel is possible
 	started        map[string]bool // the invocations that the scenario has started, until their cancel
+	answers        answers
+	mistakes       mistakes
 
 	fromApp, toApp []*lines.Message // not passed on yet
 	parties        parties
@@ -40,8 +43,8 @@ type world struct {
 // run returns the reason for which the run has failed.
 func (w *world) run() error {
 	time.Sleep(time.Until(w.start))
-	w.disk, w.alarms = memdisk.New(1), map[int64]time.Time{}
-	w.story, w.started = newStory(), map[string]bool{}
+	w.disk, w.alarms = memdisk.NewLarge(1), map[int64]time.Time{}
+	w.story, w.started, w.answers = newStory(), map[string]bool{}, newAnswers()
 	defer func() {
 		if w.life != nil {
 			w.life.close()
@@ -54,6 +57,8 @@ func (w *world) run() error {
 			w.toApp = append(w.toApp, m)
 		}
 		switch {
+		case w.mistakes.first.Load() != nil:
+			return errors.New(*w.mistakes.first.Load())
 		case steps == maxSteps || time.Since(w.start) >= horizon:
 			w.story.waiting(w.parties)
 			return errors.New("the scenario does not end: it waits for something that never happens")
@@ -67,7 +72,8 @@ func (w *world) run() error {
 		case w.parties.busy():
 			err = w.listen()
 		case w.passed:
-			return w.life.parked()
+			losses, _ := w.schedule.tally(loss, refusal)
+			return w.life.parked(losses > 0)
 		default:
 			w.sleep()
 		}
@@ -77,7 +83,7 @@ func (w *world) run() error {
 
 // boot opens the engine, and has the application connect to it.
 func (w *world) boot(op string) (err error) {
-	if w.life, err = newLife(w.disk, w.rests); err != nil {
+	if w.life, err = newLife(w.disk, w.rests, slog.New(&w.mistakes)); err != nil {
 		return err
 	}
 	// The application repeats its requests, but not its verdict.
@@ -149,7 +155,7 @@ func (w *world) pass() error {
 			return err
 		}
 	}
-	w.life.give(m)
+	w.life.give(w.loseAtPoint(m))
 	if repeated || !slices.Contains(recordedOps, m.Op) {
 		return nil
 	}
@@ -163,7 +169,7 @@ var recordedOps = []string{"end", "call", "start", "act", "acted", "ask", "answe
 // point counts a point of an invocation, and does what the schedule has for it.
 func (w *world) point(root engine.ID, when string) (died bool, err error) {
 	err = w.cancelAtPoint(root, when)
-	if w.points++; err != nil || !slices.Contains(w.schedule, w.points) {
+	if w.points++; err != nil || !w.schedule.has(death, w.points) {
 		return false, err
 	}
 	return true, w.die(when)
@@ -183,6 +189,9 @@ func (w *world) deliver() error {
 	w.toApp = w.toApp[1:]
 	if m.Op == "bye" && m.Error != nil {
 		return fmt.Errorf("the engine refuses the application: %s", m.Error.Message)
+	}
+	if m = w.refuseTry(m); m == nil {
+		return nil
 	}
 	delete(w.alarms, m.N)
 	m.At = time.Now()

@@ -41,7 +41,7 @@ class Report(NamedTuple):
 
 def explore(
     classes: Sequence[type[Actor]], scenario: Callable[[], object], *, failures: int = 2, cancels: int = 0, rests: bool = False,
-    runs: int = 2000, schedule: Sequence[int] | None = None,
+    lost_answers: int = 0, runs: int = 2000, schedule: Sequence[int] | None = None,
 ) -> Report:
     """Runs a scenario once, then with the death of the process at each point, then with each pair of deaths.
 
@@ -50,12 +50,15 @@ def explore(
 
     failures: deaths in one run, at most. With 0 the scenario runs once.
     cancels: cancels in one run, at most. They are for the invocations that the scenario begins with `start`.
+    lost_answers: lost answers in one run, at most: an action has happened, and its try ends as by a time-out. Each is
+        also explored with a refusal of the next try, so accept an error for which `outcome_unknown` is true.
     rests: a method rests whenever its action waits, as in production beyond 1,000 waiting actions.
     runs: runs, at most. Those with fewer deaths come first.
     schedule: repeats the one run that a report names.
     """
     flags = ["--explore", f"--failures={failures if schedule is None else 0}", f"--runs={runs}", *(f"--schedule={p}" for p in schedule or ())]
     flags += ["--rests"] if rests else []
+    flags += [f"--lost-answers={lost_answers}"] if lost_answers else []
     link = _Exploration([*flags, f"--cancels={cancels}"] if cancels else flags)
     link.host([Type(cls) for cls in classes])
     with _one_at_a_time:

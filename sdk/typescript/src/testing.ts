@@ -16,6 +16,11 @@ export interface ExploreOptions {
   failures?: number
   /** Cancels in one run, at most. They are for the invocations that the scenario begins with `start`. Default: 0. */
   cancels?: number
+  /**
+   * Lost answers in one run, at most: an action has happened, and its try ends as by a time-out. Each is also explored with a
+   * refusal of the next try, so accept an error for which `outcomeUnknown` is true. Default: 0.
+   */
+  lostAnswers?: number
   /** A method rests whenever its action waits, as in production beyond 1,000 waiting actions. */
   rests?: boolean
   /** Runs, at most. Those with fewer deaths come first. Default: 2,000. */
@@ -44,6 +49,7 @@ export function explore(classes: ActorClass[], scenario: () => unknown, options:
   const flags = ['--explore', `--failures=${schedule ? 0 : failures}`, `--runs=${runs}`, ...(schedule ?? []).map(point => `--schedule=${point}`)]
   if (options.rests) flags.push('--rests')
   if (cancels) flags.push(`--cancels=${cancels}`)
+  if (options.lostAnswers) flags.push(`--lost-answers=${options.lostAnswers}`)
   const report = previous
     .then(() => new Promise<Report>((resolve, reject) => (exploration.link = new Exploration(flags, classes.map(c => new Type(c)), scenario, resolve, reject))))
     .finally(() => (exploration.link = clock.virtual = undefined))

@@ -66,9 +66,10 @@ processes use it: it closes its output, and logs to embed.log in the directory.`
 	f.BoolVar(&exploring, "explore", false, "run the parent's test scenario on an engine in memory, with a death at every point")
 	f.IntVar(&o.Failures, "failures", 2, "with --explore: deaths in one run, at most")
 	f.IntVar(&o.Cancels, "cancels", 0, "with --explore: cancels in one run, at most")
+	f.IntVar(&o.LostAnswers, "lost-answers", 0, "with --explore: lost answers of actions in one run, at most")
 	f.BoolVar(&o.Rests, "rests", false, "with --explore: a method rests whenever its action waits")
 	f.IntVar(&o.Runs, "runs", 2000, "with --explore: runs, at most")
-	f.IntSliceVar(&o.Schedule, "schedule", nil, "with --explore: make only the run with deaths at these points")
+	f.IntSliceVar(&o.Schedule, "schedule", nil, "with --explore: make only the run that a report names")
 	return cmd
 }
 

@@ -44,6 +44,15 @@ public final class Exploration {
     return this;
   }
 
+  /**
+   * Limits the lost answers in one run: an action has happened, and its try ends as by a time-out. Each is also explored with a
+   * refusal of the next try, so accept an error for which {@link Pawl#outcomeUnknown} is true. Default: 0.
+   */
+  public Exploration lostAnswers(int most) {
+    flags.add("--lost-answers=" + most);
+    return this;
+  }
+
   /** Lets a method rest whenever its action waits, as in production beyond 1,000 waiting actions. */
   public Exploration rests() {
     flags.add("--rests");

@@ -1,0 +1,80 @@
+package explore
+
+import (
+	"fmt"
+
+	"github.com/pawl-go/pawl/internal/lines"
+)
+
+// A lost answer turns the value of a try into a time-out, on its way to the engine. A refusal answers the
+// next try in place of the action's code. The application needs no code for either: it follows the
+// engine's answer to its acted, which allows another try or has an error.
+
+// refused is the error of a try that explore refuses.
+var refused = lines.Problem{Code: "explore.refused", Message: "explore refuses the try after a lost answer"}
+
+// answers is the state of the lost answers of a run.
+type answers struct {
+	points    []int             // at which an answer can be lost
+	refusable []int             // those of them that a refusal can follow
+	keys      map[action]string // the idempotency keys of the present tries
+	doomed    map[string]bool   // the keys whose next try is refused
+	refused   map[int64]bool    // the requests whose answers become refusals
+}
+
+// action is an action of a run of a method.
+type action struct {
+	run  int64
+	name string
+}
+
+func newAnswers() answers {
+	return answers{keys: map[action]string{}, doomed: map[string]bool{}, refused: map[int64]bool{}}
+}
+
+// loseAtPoint returns the message that the engine gets for a message of the application, whose point
+// has just been counted.
+func (w *world) loseAtPoint(m *lines.Message) *lines.Message {
+	if m.Op != "acted" || m.Error != nil {
+		return m
+	}
+	a := &w.answers
+	a.points = append(a.points, w.points)
+	if r := w.story.runs[m.Run]; r != nil && r.Key == "" && !r.Deferred { // a refused undo is parked, whatever its code does
+		a.refusable = append(a.refusable, w.points)
+	}
+	if w.schedule.has(refusal, w.points) {
+		a.doomed[a.keys[action{m.Run, m.Name}]] = true
+	} else if !w.schedule.has(loss, w.points) {
+		return m
+	}
+	w.story.lost(m)
+	lost := *m
+	lost.Value, lost.Error, lost.Retry = nil, &lines.Problem{Message: "the try has timed out: explore has lost its answer"}, true
+	return &lost
+}
+
+// refuseTry returns the message that the application gets for a message of the engine. If that allows
+// a try which is to be refused, refuseTry reports the refusal to the engine, and returns nil.
+func (w *world) refuseTry(m *lines.Message) *lines.Message {
+	a, request := &w.answers, w.story.asked[m.N]
+	switch {
+	case m.Op != "done" || request == nil:
+	case a.refused[m.N]:
+		if delete(a.refused, m.N); m.Error == nil {
+			m.Error = new(refused)
+			m.Error.Unknown = m.Unknown
+		}
+	case a.doomed[m.Key]:
+		delete(a.doomed, m.Key)
+		a.refused[m.N] = true
+		w.story.event(fmt.Sprintf("the next try of the action %q is refused", request.Name))
+		acted := &lines.Message{Op: "acted", N: m.N, Run: request.Run}
+		acted.Name, acted.Error = request.Name, new(refused)
+		w.life.give(acted)
+		return nil
+	case m.Key != "":
+		a.keys[action{request.Run, request.Name}] = m.Key
+	}
+	return m
+}

@@ -1,0 +1,32 @@
+package explore
+
+import (
+	"context"
+	"log/slog"
+	"sync/atomic"
+
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// mistakes is the log of a run. It keeps only the first mistake of the application that production
+// would tolerate with a warning; that mistake fails the run.
+type mistakes struct{ first atomic.Pointer[string] }
+
+// Enabled implements slog.Handler.
+func (*mistakes) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelWarn }
+
+// Handle implements slog.Handler.
+func (m *mistakes) Handle(_ context.Context, r slog.Record) error {
+	for a := range r.Attrs {
+		if a.Key == dispatch.LogMistake {
+			m.first.CompareAndSwap(nil, new(r.Message+": "+a.Value.String()))
+		}
+	}
+	return nil
+}
+
+// WithAttrs implements slog.Handler.
+func (m *mistakes) WithAttrs([]slog.Attr) slog.Handler { return m }
+
+// WithGroup implements slog.Handler.
+func (m *mistakes) WithGroup(string) slog.Handler { return m }

@@ -1,0 +1,58 @@
+package pawltest
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// LostAnswers sets the maximum number of lost answers in a schedule of [Explore]. Default 0. The code of
+// an action has returned a value, and its try ends as by a time-out. Each lost answer is explored twice:
+// the next try runs, or it is refused with the code "explore.refused" and does not run. So accept both a
+// result and an error for which pawl.OutcomeUnknown is true. The actions of undos and deferred methods are not refused.
+func LostAnswers(n int) Option { return optionFunc(func(c *config) { c.lostAnswers = n }) }
+
+// beforeAnswer is the step at which an answer can be lost. Nothing else fails there, since BeforeResult follows.
+const beforeAnswer Step = "answer"
+
+var errLost = fmt.Errorf("the try has timed out: pawltest has lost its answer: %w", context.DeadlineExceeded)
+
+// Tries implements probe.Losing.
+func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error) {
+	run, s := runOf(try)
+	if s == nil || o.w.cfg.lostAnswers == 0 {
+		return code()
+	}
+	if _, doomed := o.w.doomed.LoadAndDelete(a.Key()); doomed {
+		o.w.note(event{kind: started, text: fmt.Sprintf("the next try of the action %q is refused", a.Name())})
+		return nil, pawl.Final(&pawl.AppError{Code: "explore.refused", Message: "pawltest refuses the try after a lost answer"})
+	}
+	v, err := code()
+	if err != nil {
+		return v, err
+	}
+	var f fault
+	o.w.hold(s, place{step: beforeAnswer, what: a.Name(), run: run, fault: &f})
+	if !f.loses() {
+		return v, nil
+	}
+	if f == refusal {
+		o.w.doomed.Store(a.Key(), true)
+	}
+	o.w.note(event{kind: answerLost, by: run, text: a.Name()})
+	return nil, errLost
+}
+
+// lostAnswers returns a hint for each lost answer.
+func lostAnswers(events []event) (hints []string) {
+	for _, e := range events {
+		if e.kind == answerLost {
+			hints = append(hints, fmt.Sprintf("the action %q of %v has happened, but its answer was lost. Give the service pawl.StepID(ctx) as "+
+				"its idempotency key, so that it recognises the next try. If pawl.OutcomeUnknown is true for an error, the action may have "+
+				"happened: give it a pawl.Undo, and try nothing else in its place.", e.text, e.by))
+		}
+	}
+	return hints
+}
