@@ -52,3 +52,9 @@ func TestOneURL(t *testing.T) {
 	quit(t, program)
 	operate(v1.ExitNobody, "no process keeps the engine", "ps") // and the command does not either
 }
+
+// The application is the keeper, so each of its lives is another.
+func TestErasureOnPostgreSQL(t *testing.T) {
+	t.Parallel()
+	erasureOutlastsItsKeeper(t, rig.Postgres(t, "").URL(), func() {})
+}

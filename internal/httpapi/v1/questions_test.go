@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,5 +50,8 @@ func TestQuestionsOverREST(t *testing.T) {
 	}
 	if got, _ := do(200, "GET", inv, ""); !strings.Contains(got, `"method":"Measured"`) {
 		t.Error(got)
+	}
+	if got, _ := do(200, "GET", inv+"/story", ""); !regexp.MustCompile(`"answers":\[\{"name":"size",[^}]*"value":7`).MatchString(got) {
+		t.Errorf("the story lacks the answer: %s", got)
 	}
 }

@@ -2,6 +2,7 @@ package v1_test
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -14,6 +15,9 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/live"
 )
 
@@ -74,6 +78,31 @@ func TestAFollowerHasACursorAtOnce(t *testing.T) {
 		if got := firstField(begin(t, "GET", url+boxLog+"?after=-0", "", "Last-Event-ID", cursor), "data"); !strings.Contains(got, text) {
 			t.Errorf("%q leads to %q, not to %q", cursor, got, text)
 		}
+	}
+}
+
+// The command follows a log in this way. Its connection breaks before the first entry.
+func TestTheClientKeepsACursorWithoutAnUpdate(t *testing.T) {
+	t.Parallel()
+	url, note := boxConsole(t)
+	breaking := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "text/event-stream")
+		fmt.Fprintf(w, "id: %s\n\n", firstField(begin(t, "GET", url+r.URL.RequestURI(), ""), "id"))
+	}))
+	defer breaking.Close()
+	cursor, got := "-0", ""
+	for _, server := range []string{breaking.URL, url} {
+		c, err := client.Open(server)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), longestAnswer)
+		c.Follow(ctx, engine.Actor{Type: "Box", ID: "a"}, "kept", &cursor, func(u *v1.Update) error { got = string(u.Value); return io.EOF })
+		cancel()
+		note("a", "missed")
+	}
+	if !strings.Contains(got, "missed") {
+		t.Errorf("the cursor %q leads to %q", cursor, got)
 	}
 }
 
