@@ -12,18 +12,27 @@ import (
 
 // TestGuides runs the programs of guides. examples/tutorial runs those in Go.
 func TestGuides(t *testing.T) {
-	t.Run("live", func(t *testing.T) { followGuide(t, "live", "chat", "Chat") })
-	t.Run("cancel", func(t *testing.T) { followGuide(t, "cancel", "chat", "Chat") })
-	t.Run("retries", func(t *testing.T) { followGuide(t, "retries", "billing", "Customer") })
 	t.Run("agents", func(t *testing.T) { followGuide(t, "agents", "agent", "") })
-	t.Run("many", func(t *testing.T) { followGuide(t, "many", "invoices", "Invoices") })
+	t.Run("live", func(t *testing.T) { runProgramsOfGuide(t, "live", "replies", "Chat") })
+	t.Run("cancel", func(t *testing.T) { runProgramsOfGuide(t, "cancel", "turns", "Chat") })
+	t.Run("retries", func(t *testing.T) { runProgramsOfGuide(t, "retries", "billing", "Customer") })
+	t.Run("many", func(t *testing.T) { runProgramsOfGuide(t, "many", "invoices", "Invoices") })
 }
 
-// followGuide runs a guide's script in JavaScript and Python, and its class in Java. Each must print what the guide says.
-// A guide without a class has only the first.
+// runProgramsOfGuide runs the programs in a folder of examples/guides.
+func runProgramsOfGuide(t *testing.T, guide, script, class string) {
+	t.Parallel()
+	p, dir := newProject(t, "bin"), "../examples/guides/"+guide+"/"
+	for _, file := range []string{script + ".mjs", script + ".py", class + ".java"} {
+		p.write(file, p.read(dir+file))
+	}
+	allPrint(t, p, script, class, p.read(dir+"output.txt"))
+}
+
+// followGuide runs the programs in the text of a guide.
 func followGuide(t *testing.T, guide, script, class string) {
 	t.Parallel()
-	env, p := sources(t), newProject(t, "bin")
+	p := newProject(t, "bin")
 	var want string
 	for _, b := range block.FindAllStringSubmatch(p.read("../docs/guides/"+guide+".md"), -1) {
 		if b[1] == "console" {
@@ -32,6 +41,12 @@ func followGuide(t *testing.T, guide, script, class string) {
 			p.write(words[1], b[2])
 		}
 	}
+	allPrint(t, p, script, class, want)
+}
+
+// allPrint runs a script in JavaScript and Python, and a class in Java, and checks their output. Without a class it runs only the first.
+func allPrint(t *testing.T, p *project, script, class, want string) {
+	env := sources(t)
 	if _, err := spawn.TypeScript(t.Context(), p.dir); err != nil {
 		t.Fatal(err)
 	}

@@ -76,5 +76,5 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "A candidate lacks {{ $value }} records."
+          summary: "A standby lacks {{ $value }} records."
           description: "pawl ps names it. Check its disk and its network."

@@ -119,11 +119,11 @@ func TestPages(t *testing.T) {
 		t.Errorf("docs/go.md has %d programs", n)
 	}
 	m.follow("docs/guides/order-service.md", "shop")
-	m.follow("docs/guides/live.md", "chat")
-	m.follow("docs/guides/retries.md", "billing")
-	m.follow("docs/guides/cancel.md", "turns")
 	m.follow("docs/guides/agents.md", "agent")
-	m.follow("docs/guides/many.md", "invoices")
+	for _, guide := range []string{"retries", "cancel", "many", "live"} {
+		m.save(guide+"/main.go", m.read("examples/guides/"+guide+"/main.go"))
+		m.steps = append(m.steps, step{entry: "run " + guide, want: m.read("examples/guides/" + guide + "/output.txt")})
+	}
 	if len(m.steps) <= len(m.imported) {
 		t.Errorf("%d commands for %d programs: has their form changed?", len(m.steps), len(m.imported))
 	}

@@ -87,3 +87,19 @@ func TestCodesAreExplained(t *testing.T) {
 		}
 	}
 }
+
+// notForUsers are words of the internals, and second names or spellings of a word of the glossary.
+var notForUsers = regexp.MustCompile(`(?i)\b(tape|shelf|tenure|(a|the|its|no) permit|no slot|candidates?|active host|the leader|cancell(ed|ing))\b`)
+
+// The pages for users keep to the glossary. Names in code marks are free, and so are the parts that stand alone.
+func TestPagesKeepToTheGlossary(t *testing.T) {
+	exempt := regexp.MustCompile(`^docs/(architecture|concepts/glossary|(internals|decisions|parts)/.*)\.md$`)
+	for _, page := range filesEndingIn(t, ".md") {
+		if page != "README.md" && !strings.HasPrefix(page, "docs/") || exempt.MatchString(page) {
+			continue
+		}
+		for _, word := range notForUsers.FindAllString(inlineCode.ReplaceAllString(prose(t, page), ""), -1) {
+			t.Errorf("%s says %q: use the word of docs/concepts/glossary.md (see Language in CONTRIBUTING.md; the spelling is canceled)", page, word)
+		}
+	}
+}

@@ -54,7 +54,7 @@ func (o *Order) Decided(ctx context.Context, d pawl.Result[Decision]) (string, e
 	if !d.Value.OK {
 		return "", cmp.Or(d.Err, ErrRefused) // d.Err is pawl.ErrExpired after three days
 	}
-	return "", nil
+	return "approved", nil
 }
 
 func _() {
@@ -194,4 +194,98 @@ func _() {
 	err := pawl.Schedule(ctx, pawl.Actor[*Depot]("main"), "count", (*Depot).Count, pawl.None{},
 		pawl.Cron("0 2 * * *", "Europe/Vienna"))
 	use(err)
+}
+
+type Account struct{ balance pawl.Value[int] }
+
+func (a *Account) Deposit(ctx context.Context, cents int) (int, error) {
+	return a.balance.Update(ctx, func(n int) int { return n + cents }), nil
+}
+
+func (*Invoice) Collect(context.Context, pawl.None) (_ int, _ error) { return }
+
+func _(charge, ask func(context.Context) (string, error), isBusy func(error) bool, refund pawl.ActOption, prompt string) {
+	var patient = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
+
+	receipt, err := pawl.Act(ctx, "charge", charge, patient, refund)
+	pawl.Register[Invoice](app, pawl.Retried((*Invoice).Collect, patient))
+	pawl.Register[Account](app, pawl.ActionsOnly())
+
+	var model = pawl.Limit{Name: "model", AtOnce: 50, Rate: 500, Per: time.Minute}
+	var tokens = pawl.Limit{Name: "tokens", Share: "tenant", RateEach: 90_000, Per: time.Minute}
+
+	reply, err := pawl.Act(ctx, "reply", ask, model, tokens.Cost(len(prompt)/4))
+	use(receipt, reply, err)
+}
+
+func _(order pawl.Ref[*Order], purchase Purchase) {
+	placing := pawl.Go(ctx, order, (*Order).Place, purchase) // starts the invocation, and does not wait
+
+	err := placing.Cancel(ctx, "the customer has withdrawn the order")
+	result, err := placing.Wait(ctx) // pawl.ErrCanceled, unless the cancel came too late
+	use(result, err)
+}
+
+func _(order pawl.Ref[*Order], purchase Purchase) {
+	placing := pawl.Go(ctx, order, (*Order).Place, purchase, pawl.Within(5*time.Minute))
+	use(placing)
+}
+
+type (
+	Customer struct{}
+	Run      struct{}
+)
+
+func (c *Customer) Bill(ctx context.Context, month string) (int, error) {
+	paid := pawl.Ask[int](ctx, "paid/"+month, nil, pawl.Within(72*time.Hour))
+	return pawl.OnAnswer(ctx, paid, (*Customer).Paid)
+}
+
+func (*Customer) Paid(context.Context, pawl.Result[int]) (_ int, _ error) { return }
+
+func _(event struct{ ID string }) {
+	err := pawl.Offer(ctx, pawl.Actor[*Customer]("ann"), "paid/may", 30, pawl.Key(event.ID))
+	use(err)
+}
+
+func (r *Run) Begin(ctx context.Context, customers []string) ([]string, error) {
+	var bills []*pawl.Question[int]
+	for _, id := range customers {
+		bills = append(bills, pawl.Delegate(ctx, id, pawl.Actor[*Customer](id), (*Customer).Bill, "may"))
+	}
+	return pawl.OnAll(ctx, bills, (*Run).Billed)
+}
+
+func (r *Run) Billed(_ context.Context, bills []pawl.Result[int]) (unpaid []string, _ error) {
+	for _, b := range bills {
+		if b.Err != nil {
+			unpaid = append(unpaid, b.Name)
+		}
+	}
+	return unpaid, nil
+}
+
+var model struct {
+	Stream func(context.Context, string, func(string)) (string, error)
+}
+
+type Chat struct{ messages pawl.Log[string] }
+
+func (c *Chat) Send(ctx context.Context, prompt string) (pawl.None, error) {
+	reply, err := pawl.Act(ctx, "reply", func(ctx context.Context) (string, error) {
+		return model.Stream(ctx, prompt, func(word string) { c.messages.Preview(ctx, word) })
+	})
+	c.messages.Append(ctx, reply) // an error discards it
+	return pawl.None{}, err
+}
+
+func (*Chat) Count(context.Context, pawl.None) (_ int, _ error) { return }
+
+func _(chat pawl.Ref[*Chat], cursor string, show func(any, error)) {
+	for update, err := range pawl.Follow[string](ctx, chat, "messages", cursor) {
+		show(update, err)
+	}
+	for count, err := range pawl.Watch(ctx, chat, (*Chat).Count, pawl.None{}) {
+		show(count, err)
+	}
 }
