@@ -44,7 +44,7 @@ func (in *Info) Explain(now time.Time) string {
 	var reasons []string
 	say := func(format string, args ...any) { reasons = append(reasons, fmt.Sprintf(format, args...)) }
 	if in.Canceled != "" {
-		say("is being cancelled: %s", in.Canceled)
+		say("is being canceled: %s", in.Canceled)
 	}
 	if in.LastError != nil {
 		say("%s", in.tries(now))

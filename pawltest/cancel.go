@@ -37,7 +37,7 @@ func (w *World) cancel(p *place) {
 	delete(w.mu.futures, root.ID)
 	w.mu.Unlock()
 	w.note(event{kind: started, text: "the client cancels its call, " + p.String()})
-	stop := &engine.Effects{Stops: []engine.Stop{{ID: root.ID, Reason: "cancelled by pawltest"}}}
+	stop := &engine.Effects{Stops: []engine.Stop{{ID: root.ID, Reason: "canceled by pawltest"}}}
 	if _, err := w.client.now().Send(engine.Attempt{}, stop); err != nil {
 		w.giveUp("the client cannot cancel its call to %v: %v", root.Actor, err)
 	}

@@ -102,7 +102,7 @@ func holderState(h *report.Holder, w *report.Waits) string {
 	case h.State == report.Limited && h.Paused:
 		text = "is paused: pawl limits unpause " + h.Limit
 	case h.State == report.Limited:
-		text = cmp.Or(h.Why, "has no permit free") + ": see pawl limits ls"
+		text = cmp.Or(h.Why, "waits for a limit") + ": see pawl limits ls"
 	case h.State == report.Question:
 		text = "waits for the answer to a question: see pawl questions"
 	case h.State == report.Circle:

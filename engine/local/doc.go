@@ -11,7 +11,7 @@
 //	replication, host, queue   of replicated: the file of the hosts (package replica/config),
 //	              which of them this is, by name or id, and which queue is the journal
 //	              (journal); the path of the queue in the file is not used
-//	standby       of replicated, what Open does while another host is the source: refuse
+//	standby       of replicated, what Open does while another host is the keeper: refuse
 //	              (default), or wait, applying the journal, until this host takes over
 //	checkpoint    journal between two checkpoints; bounds the time to open
 //	checkpoint_every   the longest time between two checkpoints; no limit by default
@@ -29,7 +29,7 @@
 //	              the journal: up to a time (7d) or a size (1GiB), whichever is less; 0: not at all
 //	trace         a file into which all that happens is recorded, to be checked or
 //	              looked at (package trace); off by default. Hosts with copies share one, in
-//	              which the source writes; it must have ended before the next one takes over
+//	              which the keeper writes; it must have ended before the next one takes over
 //
 // # The files
 //

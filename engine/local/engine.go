@@ -196,7 +196,7 @@ func (e *Engine) applied(p engine.Position) {
 			continue
 		}
 		if _, err := e.conclude(d, d.ending, record.FlagOperator); err != nil {
-			e.set.Logger.Warn("local engine: a cancelled request waits for a component", "invocation", d.req.ID.String(), "error", err)
+			e.set.Logger.Warn("local engine: a canceled request waits for a component", "invocation", d.req.ID.String(), "error", err)
 		}
 	}
 }

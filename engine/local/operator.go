@@ -57,7 +57,7 @@ func (o operator) locked(f func(*flow) (engine.Position, error)) (engine.Positio
 // Cancel implements engine.Operator.
 func (o operator) Cancel(ctx context.Context, id engine.ID, reason string, force bool) error {
 	if reason == "" {
-		reason = "cancelled by an operator"
+		reason = "canceled by an operator"
 	}
 	return o.end(ctx, id, func(p *pending) *engine.Outcome {
 		return &engine.Outcome{Failure: failureOf(p, engine.ErrCanceled, reason)}

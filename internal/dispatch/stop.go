@@ -26,7 +26,7 @@ func (c *Component) Needs(ability string) error {
 func (c *Component) stops(ids []engine.ID, reason string) ([]engine.Stop, error) {
 	stops := make([]engine.Stop, len(ids))
 	for i, id := range ids {
-		stops[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, "cancelled by the application")}
+		stops[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, "canceled by the application")}
 	}
 	return stops, cmp.Or(c.Needs("a cancel"), engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit))
 }

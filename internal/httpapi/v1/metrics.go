@@ -82,7 +82,7 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 		x.family(g.name, "gauge", g.help)
 		fmt.Fprintf(&x, "%s %v\n", g.name, g.value)
 	}
-	x.limits("running", "Methods and actions that have a permit of a limit.", t.Limits, func(l *report.Limit) any { return l.Running })
+	x.limits("running", "Methods and actions that run under a limit.", t.Limits, func(l *report.Limit) any { return l.Running })
 	x.limits("waiting", "Methods and actions that wait for one.", t.Limits, func(l *report.Limit) any { return l.Waiting })
 	x.limits("paused", "1 while an operator has paused the limit.", t.Limits, func(l *report.Limit) any { return map[bool]int{true: 1}[l.Override.Paused] })
 	x.limits("longest_wait_seconds", "Age of the oldest of those waits.", t.Limits, func(l *report.Limit) any { return l.Longest.Seconds() })
@@ -115,7 +115,7 @@ func replicationGauges(hosts []Keeper) []gauge {
 		{"pawl_last_loss_timestamp_seconds", "When the engine last continued without acknowledged work; 0: never.", lost},
 		{"pawl_candidates", "Processes that can take the engine over.", roles[engine.RoleCandidate]},
 		{"pawl_hosts_down", "Candidates that the keeper does not reach.", roles[engine.RoleDown]},
-		{"pawl_replication_lag_records", "The most records that a candidate lacks.", float64(lag)},
+		{"pawl_replication_lag_records", "The most records that a standby lacks.", float64(lag)},
 	}
 }
 

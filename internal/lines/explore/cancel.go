@@ -46,5 +46,5 @@ func (w *world) cancelAtPoint(id engine.ID, when string) error {
 	}
 	delete(w.started, id.String())
 	w.story.event("the test cancels its invocation " + when)
-	return w.life.client.Stop(w.life.ctx, []engine.ID{id}, "cancelled by explore")
+	return w.life.client.Stop(w.life.ctx, []engine.ID{id}, "canceled by explore")
 }
