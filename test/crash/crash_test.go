@@ -11,10 +11,15 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // TestMain: the child of these tests appends each unit to a file, and answers.
 func TestMain(m *testing.M) {
+	if os.Getenv(memberVariable) != "" {
+		spawn.Main(memberRoles)
+	}
 	Main(map[string]App{
 		"append": appendUnits,
 		"dies": func(context.Context, Job, *Reporter) error {

@@ -1,6 +1,10 @@
-// Package crash runs a program as a child process, kills it with -9 at seeded times
-// during its work, starts it again, and continues until all the work is answered. The
-// examples, the demo, the soak test and their tests use it.
+// Package crash kills processes with -9 at seeded times during their work, starts them
+// again, and continues until all the work is answered. The examples, the demo, the soak
+// test and their tests use it. The location of the workload decides which type to use:
+// with a [Run], the workload is in the one process that is killed; with a [Cast], it is
+// in this process, and uses any number of programs in any language.
+//
+// # A run
 //
 // The work consists of units, numbered 0 to Units-1: flights, transfers, increments. A
 // child is the same program, started again with a [Job] in its arguments: [Main]
@@ -27,6 +31,25 @@
 //
 // A kill waits until the life has returned a new answer and has a unit in flight, so it
 // always interrupts work. With [Run.Early] some kills happen while the program opens.
-// The package ends only processes that it has started, by their handles; a child ends
-// by itself when its parent dies.
+// A child ends by itself when its parent dies.
+//
+// # A cast
+//
+// An example supplies its processes, its workload and its audit:
+//
+//	server := crash.Server(pawlCommand, "bank", data)
+//	worker := &crash.Member{Name: "the worker", Command: []string{"python3", "worker.py"}, Env: env, Needs: server}
+//	cast := &crash.Cast{Members: []*crash.Member{server, worker}, Kills: 20, Seed: seed, Unit: "transfers", Units: 400, Out: os.Stdout}
+//	cast.Work = func(ctx context.Context) error { return cast.Submit(ctx, 8, transfer) }
+//	cast.Audit = func(ctx context.Context) error { return crash.Join(ctx, "pawl:"+data, "bank", checkLedger) }
+//	result, err := cast.Run(ctx)
+//
+// The function transfer must repeat its request, with the same idempotency key, until it
+// has an answer. The cast divides the work into one part for each kill, and kills a
+// victim at a random point of each part. A run fails, with the output of the processes
+// concerned, if a member ends unexpectedly or if the work stalls. When the context ends,
+// for example by Ctrl-C, the cast kills its members. A server that is not a member, such
+// as PostgreSQL, can be a [Victim] too.
+//
+// The package ends only processes that it has started, and their children.
 package crash

@@ -84,7 +84,10 @@ func (l *Life) Wait() error {
 
 // raced reports whether the child was built with the race detector, and that has
 // reported a race.
-func (l *Life) raced() bool { return strings.Contains(l.stderr.String(), "WARNING: DATA RACE") }
+func (l *Life) raced() bool { return strings.Contains(l.stderr.String(), raceReport) }
+
+// raceReport begins a report of the race detector.
+const raceReport = "WARNING: DATA RACE"
 
 // read turns lines into events. It ends when the child has closed the pipe.
 func read(p *spawn.Child, events chan<- Event) {

@@ -41,7 +41,7 @@ const (
 	Fenced  = "fenced"  // a life has ended because another host has taken its place
 )
 
-// Kill is one kill of a run.
+// Kill is one kill of a run. A [Cast] sets only At, Answered, and Host, to the name of the victim.
 type Kill struct {
 	Life     int           `json:"life"`                // number of the life that it ended, from 1
 	Host     string        `json:"host,omitempty"`      // the name of that life
@@ -273,9 +273,12 @@ func points(r *rand.Rand, kills, units int) []int {
 		return nil
 	}
 	points := make([]int, kills)
-	part := float64(units) * 0.95 / float64(kills)
+	part := partSize(kills, units)
 	for i := range points {
 		points[i] = int((float64(i) + r.Float64()) * part)
 	}
 	return points
 }
+
+// partSize returns the number of units in the part of the work that belongs to one kill.
+func partSize(kills, units int) float64 { return float64(units) * 0.95 / float64(kills) }

@@ -14,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/service"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 // Ordeal is a run in which the process of the services is killed.
@@ -27,9 +28,10 @@ type Ordeal struct {
 }
 
 // Roles must be passed to spawn.Main by a program that runs an ordeal.
-var Roles = spawn.Roles{"serve": func(args []string) error {
-	return billing.Serve(context.Background(), args[0], slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
-}}
+var Roles = spawn.Roles{"serve": crash.Role(func(ctx context.Context, args []string) error {
+	fmt.Printf("ready {\"pid\":%d}\n", os.Getpid())
+	return billing.Serve(ctx, args[0], slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
+})}
 
 var items = []string{"book", "lamp", "desk", "chair", "clock"}
 
@@ -41,30 +43,34 @@ func (o *Ordeal) Run(ctx context.Context) (Report, error) {
 		return Report{}, err
 	}
 	defer in.Close()
-	// The process also creates this queue; Run creates it before, to watch it.
-	watched := filepath.Join(o.Dir, "reservations")
-	q, err := queue.Open(watched, queue.Config{Logger: o.Log})
-	if err == nil {
-		err = q.Close()
-	}
-	if err != nil {
-		return Report{}, err
-	}
-	r := rand.New(rand.NewPCG(o.Seed, 0))
-	published := 0
-	for kill := range o.Kills {
-		upTo := o.Orders * (kill + 1) / o.Kills
-		if err := publish(in, r, published, upTo); err != nil {
+	// The process also creates these queues; Run creates them before, to watch them.
+	for _, name := range []string{"reservations", "invoices"} {
+		q, err := queue.Open(filepath.Join(o.Dir, name), queue.Config{Logger: o.Log})
+		if err == nil {
+			err = q.Close()
+		}
+		if err != nil {
 			return Report{}, err
 		}
-		published = upTo
-		at := r.IntN(o.Orders/o.Kills + 1)
-		if err := o.life(ctx, watched, at); err != nil {
-			return Report{}, err
-		}
-		fmt.Fprintf(o.Out, "kill %d of %d, after %d of %d orders\n", kill+1, o.Kills, at, published)
 	}
-	if err := o.last(ctx); err != nil {
+	services := &crash.Member{Name: "the services", Command: crash.Self("serve", o.Dir)}
+	cast := &crash.Cast{Members: []*crash.Member{services}, Kills: o.Kills, Seed: o.Seed, Unit: "orders", Units: o.Orders, Out: o.Out}
+	cast.Work = func(ctx context.Context) error {
+		return crash.All(ctx,
+			func(ctx context.Context) error {
+				return publish(in, o.Orders, o.Seed, func(unit int) error { return cast.Admit(ctx, unit) })
+			},
+			func(ctx context.Context) error {
+				types, err := o.await(ctx, "reservations", o.Orders, cast.Advance)
+				if err == nil {
+					_, err = o.await(ctx, "invoices", types["Reserved"], func() {})
+				}
+				return err
+			})
+	}
+	// The services must also end without an error when they are asked to.
+	cast.Audit = func(ctx context.Context) error { return services.Replace(ctx, services.Command) }
+	if _, err := cast.Run(ctx); err != nil {
 		return Report{}, err
 	}
 	return Check(o.Dir)
@@ -76,13 +82,16 @@ func Publish(dir string, n int, seed uint64, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(publish(q, rand.New(rand.NewPCG(seed, 0)), 0, n), q.Close())
+	return errors.Join(publish(q, n, seed, func(int) error { return nil }), q.Close())
 }
 
-// publish appends the orders after from, up to upTo.
-func publish(q *queue.Queue, r *rand.Rand, from, upTo int) error {
-	p := service.NewPublisher(q, service.PublisherConfig{})
-	for id := from + 1; id <= upTo; id++ {
+// publish appends n orders. It calls admit before each, with the number of earlier orders.
+func publish(q *queue.Queue, n int, seed uint64, admit func(int) error) error {
+	p, r := service.NewPublisher(q, service.PublisherConfig{}), rand.New(rand.NewPCG(seed, 0))
+	for id := 1; id <= n; id++ {
+		if err := admit(id - 1); err != nil {
+			return err
+		}
 		if _, err := p.Publish(billing.Order{ID: id, Item: items[r.IntN(len(items))], Count: 1 + r.IntN(5)}); err != nil {
 			return err
 		}
@@ -90,57 +99,9 @@ func publish(q *queue.Queue, r *rand.Rand, from, upTo int) error {
 	return nil
 }
 
-// life starts the process, and kills it when it has written the given number of
-// decisions.
-func (o *Ordeal) life(ctx context.Context, watched string, decisions int) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	q, err := queue.OpenReadOnly(watched, queue.Config{Logger: o.Log})
-	if err != nil {
-		return err
-	}
-	defer q.Close()
-	t := q.NewTailer(q.Last() + 1)
-	defer t.Close()
-	p, err := spawn.StartChild(spawn.Command(ctx, "serve", o.Dir))
-	if err != nil {
-		return err
-	}
-	go func() {
-		_ = p.Wait() // the error is returned below
-		cancel()
-	}()
-	for range decisions {
-		if _, _, err = t.Next(ctx); err != nil {
-			break
-		}
-	}
-	p.Kill()
-	if err != nil {
-		return fmt.Errorf("the process has ended by itself: %w", p.Wait())
-	}
-	return nil
-}
-
-// last runs the services in this process until every order is processed.
-func (o *Ordeal) last(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	ended := make(chan error, 1)
-	go func() {
-		defer cancel()
-		ended <- billing.Serve(ctx, o.Dir, o.Log)
-	}()
-	types, err := o.await(ctx, "reservations", o.Orders)
-	if err == nil {
-		_, err = o.await(ctx, "invoices", types["Reserved"])
-	}
-	cancel()
-	return errors.Join(err, <-ended)
-}
-
-// await reads a queue until it has n messages, and returns their number by type.
-func (o *Ordeal) await(ctx context.Context, name string, n int) (map[string]int, error) {
+// await reads a queue until it has n messages, calls each for every message, and returns
+// their number by type.
+func (o *Ordeal) await(ctx context.Context, name string, n int, each func()) (map[string]int, error) {
 	q, err := queue.OpenReadOnly(filepath.Join(o.Dir, name), queue.Config{Logger: o.Log})
 	if err != nil {
 		return nil, err
@@ -161,6 +122,7 @@ func (o *Ordeal) await(ctx context.Context, name string, n int) (map[string]int,
 		if e.Kind == service.Message {
 			types[e.Type]++
 			seen++
+			each()
 		}
 	}
 	return types, nil

@@ -71,18 +71,18 @@ func (r *run) settled(ctx context.Context) (map[string]int, error) {
 		return nil, cmp.Or(err, fmt.Errorf("%s of %d orders are closed", closed, r.Orders))
 	}
 	left := map[string]int{}
-	return left, r.operate(ctx, func(app *pawl.App) (err error) {
+	return left, r.operate(ctx, func(ctx context.Context, app *pawl.App) (err error) {
 		for in, err := range app.Admin().Invocations(ctx, pawl.Query{}) {
 			if err != nil || !in.Status.Over() {
 				return cmp.Or(err, fmt.Errorf("%s/%s.%s is %s: %s", in.Type, in.Actor, in.Method, in.Status, in.Why))
 			}
 		}
 		for product := range r.supply() {
-			if left[product], err = pawl.Call(app.Context(ctx), pawl.Actor[*orders.Stock](product), (*orders.Stock).Add, 0); err != nil {
+			if left[product], err = pawl.Call(ctx, pawl.Actor[*orders.Stock](product), (*orders.Stock).Add, 0); err != nil {
 				return err
 			}
 		}
-		return r.indexed(app.Context(ctx))
+		return r.indexed(ctx)
 	})
 }
 

@@ -9,13 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"math/rand/v2"
 	"net/http"
 	"os"
-	"os/exec"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -23,6 +20,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 // Ordeal describes a run.
@@ -41,9 +39,8 @@ type run struct {
 	*Ordeal
 	postgres *servers.Postgres
 	db       *sql.DB
-	replicas [3]service
-	release  atomic.Int32
-	owned    sync.WaitGroup
+	bank     string   // address of the partners
+	fronts   []string // addresses of the replicas
 }
 
 // Run starts PostgreSQL, the partners and three replicas. It sends the orders while it kills them,
@@ -57,73 +54,108 @@ func (o *Ordeal) Run(ctx context.Context) (err error) {
 	if r.db, err = open(r.postgres.URL()); err != nil {
 		return err
 	}
-	ctx, stop := context.WithCancel(ctx)
-	defer func() {
-		stop()
-		r.owned.Wait()
-		_ = r.db.Close()
-	}()
-	if err := r.start(ctx); err != nil {
+	defer r.db.Close()
+	if _, err := r.db.ExecContext(ctx, orders.Schema+";"+partnersSchema+";"+inTimeSchema); err != nil {
 		return err
 	}
+	addrs, err := ports.Addresses(4)
+	if err != nil {
+		return err
+	}
+	r.bank, r.fronts = addrs[0], addrs[1:]
+	cast := r.cast()
 	if o.Orders == 0 {
-		return r.serve(ctx)
+		cast.Kills, cast.Work = 0, r.serve
+		if _, err := cast.Run(ctx); ctx.Err() == nil { // Ctrl-C is the normal end
+			return err
+		}
+		return nil
 	}
-	r.owned.Go(func() { r.readMails(ctx, r.decide) })
-	if err := r.trade(ctx); err != nil {
-		return err
-	}
-	return r.verdict(ctx)
+	var manager sync.WaitGroup
+	defer manager.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	manager.Go(func() { r.readMails(ctx, r.decide) })
+	cast.Work, cast.Audit = func(ctx context.Context) error { return r.trade(ctx, cast) }, r.verdict
+	_, err = cast.Run(ctx)
+	return err
 }
 
 func (r *run) engine() string { return r.postgres.URL() + "?schema=pawl" }
 
-// start starts the processes, and fills the stock.
-func (r *run) start(ctx context.Context) error {
-	addrs, err := ports.Addresses(1 + len(r.replicas))
-	if err != nil {
-		return err
+// cast returns the processes and their kills. Every sixth kill hits PostgreSQL, and an additional one in
+// the middle is the upgrade. All members may end by themselves: the partners die on purpose, and a
+// replica may lose its place in the application while PostgreSQL is away.
+func (r *run) cast() *crash.Cast {
+	cast := &crash.Cast{
+		Kills: r.Kills + 1, Fixed: map[int]crash.Victim{}, Seed: r.Seed, Unit: "orders", Units: r.Orders,
+		Patience: persistence + time.Minute, Out: r.Out, Log: r.Log,
+		Describe: func(_ context.Context, _ int, kill crash.Kill) string {
+			return fmt.Sprintf("%5d orders: %s", kill.Answered, kill.Host)
+		},
 	}
-	if _, err := r.db.ExecContext(ctx, orders.Schema+";"+partnersSchema+";"+inTimeSchema); err != nil {
-		return err
+	var replicas []*crash.Member
+	for i, addr := range r.fronts {
+		m := &crash.Member{Name: fmt.Sprint("replica ", i+1), Command: r.replica(addr, 1), MayEnd: true}
+		m.Ready = func(ctx context.Context, _ *spawn.Process) (spawn.App, error) {
+			return spawn.App{}, insist(ctx, func() error { return request(ctx, http.MethodGet, "http://"+addr+"/orders/none", nil) })
+		}
+		replicas = append(replicas, m)
+		cast.Victims = append(cast.Victims, crash.Victim{Name: "kill -9 " + m.Name, Kill: func(ctx context.Context) error {
+			if err := m.Kill(ctx); err != nil {
+				return err
+			}
+			_, err := m.Wait(ctx)
+			return err
+		}})
 	}
-	bank, patience := &service{addr: addrs[0]}, 10*time.Second
-	if r.release.Store(1); r.Orders == 0 {
+	cast.Members = append(cast.Members, replicas...)
+	cast.Members = append(cast.Members, &crash.Member{
+		Name: "the partners", Command: crash.Self("partners", r.postgres.URL(), r.bank), MayEnd: true,
+		Ready: func(ctx context.Context, p *spawn.Process) (spawn.App, error) {
+			return spawn.App{}, p.Listening(ctx, r.bank)
+		},
+	})
+	for number := 2; number <= cast.Kills; number += 6 {
+		cast.Fixed[number] = crash.Victim{Name: "PostgreSQL crashes", Kill: func(ctx context.Context) error {
+			r.postgres.Kill()
+			return r.postgres.Start(ctx)
+		}}
+	}
+	cast.Fixed[cast.Kills/2+1] = crash.Victim{Name: "rolling upgrade to release 2", Kill: func(ctx context.Context) (err error) {
+		for i, m := range replicas {
+			err = errors.Join(err, m.Replace(ctx, r.replica(r.fronts[i], 2)))
+		}
+		return err
+	}}
+	return cast
+}
+
+// replica returns the command of a replica with the given release.
+func (r *run) replica(addr string, release int) []string {
+	patience := 10 * time.Second
+	if r.Orders == 0 {
 		patience = 72 * time.Hour
 	}
-	r.owned.Go(func() {
-		bank.keep(ctx, r.Log, func() *exec.Cmd { return spawn.Command(ctx, "partners", r.postgres.URL(), bank.addr) })
-	})
-	for i := range r.replicas {
-		s := &r.replicas[i]
-		s.addr = addrs[1+i]
-		r.owned.Go(func() {
-			s.keep(ctx, r.Log, func() *exec.Cmd {
-				settings := fmt.Sprintf(`{"Partners": "http://%s", "Patience": %d, "Release": %d}`, bank.addr, patience, r.release.Load())
-				return spawn.Command(ctx, "replica", r.postgres.URL(), s.addr, r.engine(), settings)
-			})
-		})
-	}
+	settings := fmt.Sprintf(`{"Partners": "http://%s", "Patience": %d, "Release": %d}`, r.bank, patience, release)
+	return crash.Self("replica", r.postgres.URL(), addr, r.engine(), settings)
+}
+
+// operate joins the application for one task, as the command line does.
+func (r *run) operate(ctx context.Context, task func(context.Context, *pawl.App) error) error {
+	return crash.Join(ctx, r.engine()+"&keeper=no", "orders", task)
+}
+
+// fill fills the stock.
+func (r *run) fill(ctx context.Context) error {
 	return insist(ctx, func() error {
-		return r.operate(ctx, func(app *pawl.App) (err error) {
+		return r.operate(ctx, func(ctx context.Context, _ *pawl.App) (err error) {
 			for product, n := range r.supply() {
-				err = errors.Join(err, pawl.Tell(app.Context(ctx), pawl.Actor[*orders.Stock](product), (*orders.Stock).Add, n, pawl.Key("supply")))
+				err = errors.Join(err, pawl.Tell(ctx, pawl.Actor[*orders.Stock](product), (*orders.Stock).Add, n, pawl.Key("supply")))
 			}
 			return err
 		})
 	})
-}
-
-// operate joins the application for one task, as the command line does.
-func (r *run) operate(ctx context.Context, task func(*pawl.App) error) error {
-	app, err := pawl.Open(ctx, r.engine()+"&keeper=no", pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		return err
-	}
-	if err = app.Start(ctx); err == nil {
-		err = task(app)
-	}
-	return errors.Join(err, app.Close())
 }
 
 // supply returns the stock at the beginning. The pots do not last.
@@ -134,11 +166,14 @@ func (r *run) supply() map[string]int {
 
 // serve leaves the shop to a person.
 func (r *run) serve(ctx context.Context) error {
+	if err := r.fill(ctx); err != nil {
+		return err
+	}
 	fmt.Fprintf(r.Out, `The shop is open until Ctrl-C, and its mails appear here. Try:
   curl -X PUT -d '{"customer":"ann","items":{"tea":2},"amount":5000}' http://%s/orders/17
   curl -X DELETE http://%[1]s/orders/17
   pawl questions --engine '%s' --app orders
-`, r.replicas[0].addr, r.engine())
+`, r.fronts[0], r.engine())
 	r.readMails(ctx, func(_ context.Context, m orders.Mail) error {
 		_, err := fmt.Fprintf(r.Out, "mail to %s about order %s: %s\n", m.To, m.Order, m.Text)
 		return err
@@ -146,60 +181,37 @@ func (r *run) serve(ctx context.Context) error {
 	return nil
 }
 
-// trade sends the orders in rounds, and withdraws one in four after 1 ms to 2 s. Each round ends with a
-// kill, and the middle one with an upgrade.
-func (r *run) trade(ctx context.Context) (err error) {
+// trade sends the orders, and withdraws one in four after 1 ms to 2 s.
+func (r *run) trade(ctx context.Context, cast *crash.Cast) error {
+	if err := r.fill(ctx); err != nil {
+		return err
+	}
 	var customers sync.WaitGroup
-	failures := make([]error, r.Orders)
-	defer func() {
-		customers.Wait()
-		err = cmp.Or(err, cmp.Or(failures...))
-	}()
-	luck, sent, rounds := rand.New(rand.NewPCG(r.Seed, 0)), 0, r.Kills+1
-	for round := 0; round < rounds && err == nil; round++ {
-		for ; sent < r.Orders*(round+1)/rounds && err == nil; sent++ {
-			err = r.order(ctx, http.MethodPut, sent, purchase(luck))
-			if n, after := sent, time.Millisecond<<luck.IntN(12); luck.IntN(4) == 0 && err == nil {
-				customers.Go(func() { failures[n] = r.withdraw(ctx, n, after) })
-			}
-			pause(ctx, 10*time.Millisecond)
+	failures, luck := make([]error, r.Orders), rand.New(rand.NewPCG(r.Seed, 1))
+	err := cast.Submit(ctx, 1, func(_ context.Context, n int) error { // a withdrawal outlasts the context of Submit
+		if err := r.order(ctx, http.MethodPut, n, purchase(luck)); err != nil {
+			return err
 		}
-		fmt.Fprintf(r.Out, "%5d orders: ", sent)
-		switch victim := luck.IntN(len(r.replicas)); {
-		case err != nil:
-		case round == rounds/2:
-			fmt.Fprintln(r.Out, "rolling upgrade to release 2")
-			r.release.Store(2)
-			for i := range r.replicas {
-				err = errors.Join(err, r.replicas[i].replace(ctx, func(p *spawn.Child) error { return p.In.Close() }))
-			}
-		case round%6 == 1:
-			fmt.Fprintln(r.Out, "PostgreSQL crashes")
-			r.postgres.Kill()
-			err = r.postgres.Start(ctx)
-		default:
-			fmt.Fprintln(r.Out, "kill -9 replica", victim+1)
-			err = r.replicas[victim].replace(ctx, func(p *spawn.Child) error { return p.Signal(os.Kill) })
+		after := time.Millisecond << luck.IntN(12)
+		if luck.IntN(4) == 0 {
+			customers.Go(func() { failures[n] = r.withdraw(ctx, n, after) })
 		}
-	}
-	return err
+		crash.Pause(ctx, 10*time.Millisecond)
+		return nil
+	})
+	customers.Wait()
+	return cmp.Or(err, cmp.Or(failures...))
 }
 
-// pause waits, and reports whether ctx has not ended.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
-}
+// persistence is the maximum time for which insist tries.
+const persistence = 5 * time.Minute
 
-// insist calls try until it succeeds, for five minutes at most.
+// insist calls try until it succeeds.
 func insist(ctx context.Context, try func() error) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, persistence)
 	defer cancel()
 	for {
-		if err := try(); err == nil || !pause(ctx, 100*time.Millisecond) {
+		if err := try(); err == nil || !crash.Pause(ctx, 100*time.Millisecond) {
 			return err
 		}
 	}

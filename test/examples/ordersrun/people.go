@@ -13,6 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/examples/orders"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 func purchase(luck *rand.Rand) orders.Purchase {
@@ -29,7 +30,7 @@ func (r *run) order(ctx context.Context, method string, n int, body any) error {
 	tries := n
 	return insist(ctx, func() error {
 		tries++
-		return request(ctx, method, fmt.Sprintf("http://%s/orders/%d", r.replicas[tries%len(r.replicas)].addr, n), body)
+		return request(ctx, method, fmt.Sprintf("http://%s/orders/%d", r.fronts[tries%len(r.fronts)], n), body)
 	})
 }
 
@@ -39,7 +40,7 @@ const inTimeSchema = `CREATE TABLE in_time (id text PRIMARY KEY)`
 // withdraw plays a customer who cancels an order after some time. The cancel is certainly in time if the
 // order is still new after it, or needs a manager who has no mail yet.
 func (r *run) withdraw(ctx context.Context, n int, after time.Duration) error {
-	pause(ctx, after)
+	crash.Pause(ctx, after)
 	if err := r.order(ctx, http.MethodDelete, n, nil); err != nil {
 		return err
 	}
@@ -63,7 +64,8 @@ func request(ctx context.Context, method, to string, body any) error {
 	if err != nil {
 		return err
 	}
-	if _ = resp.Body.Close(); resp.StatusCode >= 500 {
+	_ = resp.Body.Close() // only the status counts
+	if resp.StatusCode >= 500 {
 		return errors.New(resp.Status)
 	}
 	return nil
@@ -71,7 +73,7 @@ func request(ctx context.Context, method, to string, body any) error {
 
 // readMails calls read for each mail until that succeeds, as long as ctx lasts.
 func (r *run) readMails(ctx context.Context, read func(context.Context, orders.Mail) error) {
-	for seen := map[orders.Mail]bool{}; pause(ctx, 300*time.Millisecond); {
+	for seen := map[orders.Mail]bool{}; crash.Pause(ctx, 300*time.Millisecond); {
 		var mails []orders.Mail
 		text, _ := r.text(ctx, `SELECT jsonb_agg(body) FROM done WHERE what = 'mails'`)
 		_ = json.Unmarshal([]byte(text), &mails) // none while the database is away
@@ -89,7 +91,7 @@ func (r *run) decide(ctx context.Context, m orders.Mail) error {
 	case digit < '8':
 		return request(ctx, http.MethodPost, m.Text, orders.Decision{OK: digit < '6'})
 	case digit == '8':
-		return r.operate(ctx, func(app *pawl.App) error {
+		return r.operate(ctx, func(ctx context.Context, app *pawl.App) error {
 			for q, err := range app.Admin().Questions(ctx, pawl.QuestionQuery{Type: "Order", ID: m.Order}) {
 				if err != nil {
 					return err

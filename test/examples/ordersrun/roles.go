@@ -5,16 +5,11 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
-	"sync/atomic"
-	"time"
 
 	_ "github.com/jackc/pgx/v5/stdlib" // the driver "pgx"
 
@@ -22,18 +17,16 @@ import (
 	"github.com/pawl-go/pawl/examples/orders"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 // Roles are the processes of the ordeal, for spawn.Main. Their arguments begin with the URL of the
 // database and their own address.
 var Roles = spawn.Roles{"replica": role(replica), "partners": role(partners)}
 
-// role returns a process that runs until its input is closed.
+// role returns a process with a database and a listener.
 func role(run func(context.Context, *sql.DB, net.Listener, []string) error) func([]string) error {
-	return func(args []string) error {
-		ctx, stop := context.WithCancel(context.Background())
-		defer stop()
-		go func() { _, _ = io.Copy(io.Discard, os.Stdin); stop() }()
+	return crash.Role(func(ctx context.Context, args []string) error {
 		db, err := open(args[0])
 		if err != nil {
 			return err
@@ -43,7 +36,7 @@ func role(run func(context.Context, *sql.DB, net.Listener, []string) error) func
 			return err
 		}
 		return run(ctx, db, l, args[2:])
-	}
+	})
 }
 
 func open(database string) (*sql.DB, error) {
@@ -104,42 +97,4 @@ func misbehave(w http.ResponseWriter, r *http.Request, note func(string)) {
 		note("died after charging")
 		os.Exit(1)
 	}
-}
-
-// service is a process that is started again whenever it has ended.
-type service struct {
-	addr    string
-	running atomic.Pointer[spawn.Child]
-}
-
-// keep keeps the service running until ctx ends.
-func (s *service) keep(ctx context.Context, log io.Writer, command func() *exec.Cmd) {
-	for pause(ctx, 50*time.Millisecond) {
-		cmd := command()
-		cmd.Stderr = log
-		p, err := spawn.StartChild(cmd)
-		if err == nil {
-			s.running.Store(p)
-			err = p.Wait()
-		}
-		fmt.Fprintln(log, "the process at", s.addr, "has ended:", err)
-	}
-}
-
-// replace ends the process, once it answers, and waits until the next one does.
-func (s *service) replace(ctx context.Context, end func(*spawn.Child) error) error {
-	up := func(not *spawn.Child) error {
-		return insist(ctx, func() error {
-			if p := s.running.Load(); p == nil || p == not {
-				return errors.New("no process has started")
-			}
-			return request(ctx, http.MethodGet, "http://"+s.addr+"/orders/none", nil)
-		})
-	}
-	if err := up(nil); err != nil {
-		return err
-	}
-	old := s.running.Load()
-	_ = end(old) // it may have ended by itself
-	return up(old)
 }

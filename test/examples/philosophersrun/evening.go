@@ -6,13 +6,17 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"math/rand/v2"
 	"net"
+	"path/filepath"
 	"strconv"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/crash"
 )
+
+const appName = "philosophers"
 
 // guests are the philosophers, in their order around the table.
 var guests = []string{"Aristotle", "Hypatia", "Kant", "Plato", "Socrates"}
@@ -42,49 +46,53 @@ func (e *Evening) Run(ctx context.Context) (report Report, err error) {
 	if e.Meals < 1 || e.Hosts < 1 || e.Kills < 0 || e.Kills >= e.Meals*len(guests) {
 		return report, errors.New("there must be at least one meal and one host, and fewer kills than meals")
 	}
-	w := newWaiter()
+	cast := &crash.Cast{Kills: e.Kills, Seed: e.Seed, Unit: "meals", Units: e.Meals * len(guests), Out: e.Out}
+	w := newWaiter(cast.Advance)
 	address, stop, err := serve(ctx, w)
 	if err != nil {
 		return report, err
 	}
 	defer stop()
-	t := &table{dir: e.Dir, pawl: e.Pawl, waiter: address}
-	defer t.clear()
-	if err := t.lay(ctx, e.Hosts); err != nil {
+	if cast.Members, cast.Victims, err = e.table(ctx, address); err != nil {
 		return report, err
 	}
-	app, err := pawl.Open(ctx, "pawl:"+t.data(), pawl.Config{App: appName, Logger: slog.New(slog.DiscardHandler)})
+	cast.Work = e.joined(func(ctx context.Context, _ *pawl.App) error {
+		var dinners []func(context.Context) error
+		for i, g := range guests {
+			dinners = append(dinners, func(ctx context.Context) error { return dine(ctx, g, forksOf(i), e.Meals) })
+		}
+		return crash.All(ctx, dinners...)
+	})
+	cast.Audit = e.joined(func(ctx context.Context, _ *pawl.App) error { return judge(ctx, w, e.Meals) })
+	result, err := cast.Run(ctx)
+	return Report{Meals: result.Answered, Again: w.repeats(), Kills: len(result.Kills)}, err
+}
+
+func (e *Evening) data() string { return filepath.Join(e.Dir, "data") }
+
+// joined returns a function that runs a task as a component of the application.
+func (e *Evening) joined(task func(context.Context, *pawl.App) error) func(context.Context) error {
+	return func(ctx context.Context) error { return crash.Join(ctx, "pawl:"+e.data(), appName, task) }
+}
+
+// table installs the dependencies, and returns the server and the hosts. Each host has
+// two victims, its runtime and its node; the other of the two must end by itself.
+func (e *Evening) table(ctx context.Context, waiter string) (members []*crash.Member, victims []crash.Victim, err error) {
+	root, err := spawn.Root()
 	if err != nil {
-		return report, err
+		return nil, nil, err
 	}
-	defer func() { err = errors.Join(err, app.Close()) }()
-	if err := app.Start(ctx); err != nil {
-		return report, err
+	dir := filepath.Join(root, "examples", "philosophers")
+	server := crash.Server(e.Pawl, appName, e.data())
+	members = append(members, server)
+	for i := range e.Hosts {
+		host := &crash.Member{Name: fmt.Sprint("host ", i+1), Needs: server, Env: []string{"WAITER=" + waiter}, Command: []string{
+			e.Pawl, "run", "--app", appName, "--actors", "Philosopher,Fork", "--engine", "pawl:" + e.data(), "--", "node", filepath.Join(dir, "philosophers.js"),
+		}}
+		members = append(members, host)
+		victims = append(victims, crash.Victim{Name: "the runtime of " + host.Name, Kill: host.Kill}, crash.Victim{Name: "node of " + host.Name, Kill: host.KillApp})
 	}
-	ctx, cancel := context.WithCancelCause(app.Context(ctx))
-	defer cancel(nil)
-	answers := make(chan error, len(guests))
-	for i, g := range guests {
-		go func() { answers <- dine(ctx, g, forksOf(i), e.Meals) }()
-	}
-	killed := make(chan error, 1)
-	go func() {
-		err := e.kill(ctx, w, t)
-		if err != nil {
-			cancel(err) // without hosts there is no answer
-		}
-		killed <- err
-	}()
-	for range guests {
-		if answer := <-answers; answer != nil {
-			err = errors.Join(err, answer)
-			cancel(answer) // a guest that waits for the forks of a lost dinner would wait for ever
-		}
-	}
-	if err = errors.Join(err, <-killed); err != nil {
-		return report, err
-	}
-	return Report{Meals: e.Meals * len(guests), Again: w.repeats(), Kills: e.Kills}, judge(ctx, w, e.Meals)
+	return members, victims, spawn.NPM(ctx, dir)
 }
 
 // serve serves the waiter on a free port of loopback.
@@ -103,29 +111,4 @@ func serve(ctx context.Context, w *waiter) (address string, stop func(), err err
 func forksOf(i int) [2]string {
 	a, b := i, (i+1)%len(guests)
 	return [2]string{strconv.Itoa(min(a, b)), strconv.Itoa(max(a, b))}
-}
-
-// kill kills hosts as many times as configured, each time after a few more meals, and
-// starts each again.
-func (e *Evening) kill(ctx context.Context, w *waiter, t *table) error {
-	r := rand.New(rand.NewPCG(e.Seed, 0))
-	share := e.Meals * len(guests) / max(1, e.Kills)
-	for k := range e.Kills {
-		at := k*share + r.IntN(share)
-		for meals, next := w.served(); meals < at; meals, next = w.served() {
-			select {
-			case <-next:
-			case <-ctx.Done():
-				return context.Cause(ctx)
-			}
-		}
-		seat, node := r.IntN(e.Hosts), r.IntN(2) == 0
-		which, err := t.kill(ctx, seat, node)
-		if err != nil {
-			return err
-		}
-		meals, _ := w.served()
-		fmt.Fprintf(e.Out, "kill %d of %d: %s, after %d meals\n", k+1, e.Kills, which, meals)
-	}
-	return nil
 }

@@ -19,17 +19,16 @@ type meal struct {
 // killed. Messages of a killed process may arrive late, or twice: once a meal has
 // ended, the waiter ignores later messages about it.
 type waiter struct {
-	mu    sync.Mutex
-	hands map[string]string // the philosopher that eats with a fork, by fork
-	ended map[string]int    // the last meal that has ended, by philosopher
-	again int               // number of meals that began again, after a crash
-	wrong []string          // violations
-	news  chan struct{}     // closed and replaced with each meal that ends
-	meals int               // number of meals that have ended
+	mu     sync.Mutex
+	hands  map[string]string // the philosopher that eats with a fork, by fork
+	ended  map[string]int    // the last meal that has ended, by philosopher
+	again  int               // number of meals that began again, after a crash
+	wrong  []string          // violations
+	served func()            // called for each meal that ends
 }
 
-func newWaiter() *waiter {
-	return &waiter{hands: map[string]string{}, ended: map[string]int{}, news: make(chan struct{})}
+func newWaiter(served func()) *waiter {
+	return &waiter{hands: map[string]string{}, ended: map[string]int{}, served: served}
 }
 
 // ServeHTTP handles POST /begins and POST /ends.
@@ -84,17 +83,7 @@ func (w *waiter) ends(m meal) {
 			delete(w.hands, f)
 		}
 	}
-	w.meals++
-	close(w.news)
-	w.news = make(chan struct{})
-}
-
-// served returns the number of meals that have ended, and a channel that is closed when
-// the next one has.
-func (w *waiter) served() (meals int, next <-chan struct{}) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.meals, w.news
+	w.served()
 }
 
 // repeats returns the number of meals that began again.

@@ -26,7 +26,7 @@ func TestWaiter(t *testing.T) {
 		{"a meal too many", "begins ann 1,ends ann 1,begins bob 1,ends bob 1,begins bob 2,ends bob 2", 0, "bob eat 2 meals, not 1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w := newWaiter()
+			w := newWaiter(func() {})
 			for line := range strings.SplitSeq(c.told, ",") {
 				var what, who string
 				var n int

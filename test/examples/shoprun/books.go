@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -31,17 +29,8 @@ type account struct {
 }
 
 // readBooks reads the state of all actors that took part in the orders.
-func readBooks(ctx context.Context, dir string, orders []sold) (b books, err error) {
+func readBooks(ctx context.Context, orders []sold) (b books, err error) {
 	b = books{Sold: map[string]int{}, Spent: map[string]int{}, Paid: map[string]int{}, Accounts: map[string]account{}, Sent: map[string]map[string]int{}}
-	app, err := pawl.Open(ctx, "pawl:"+filepath.Join(dir, "data"), pawl.Config{App: appName, Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		return b, err
-	}
-	defer func() { err = errors.Join(err, app.Close()) }()
-	if err := app.Start(ctx); err != nil {
-		return b, err
-	}
-	ctx = app.Context(ctx)
 	for _, o := range orders {
 		if b.Paid[o.order], err = pawl.Call(ctx, pawl.Actor[*shop.Order](o.order), (*shop.Order).Paid, pawl.None{}); err != nil {
 			return b, err

@@ -13,22 +13,21 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/examples/shop"
+	"github.com/pawl-go/pawl/test/crash"
 )
 
 // counter sends the customers' orders to the front, until it has answered.
 type counter struct {
-	front  *worker
+	front  *crash.Member
 	client http.Client
 
 	mu      sync.Mutex
-	sold    int
-	next    chan struct{} // closed and replaced at each order
 	again   int
 	longest time.Duration
 }
 
-func newCounter(front *worker) *counter {
-	return &counter{front: front, next: make(chan struct{}), client: http.Client{
+func newCounter(front *crash.Member) *counter {
+	return &counter{front: front, client: http.Client{
 		Transport: &http.Transport{MaxIdleConnsPerHost: 64},
 	}}
 }
@@ -52,10 +51,8 @@ func (c *counter) order(ctx context.Context, order string, p shop.Purchase) (sho
 		c.mu.Lock()
 		c.again++
 		c.mu.Unlock()
-		select {
-		case <-ctx.Done():
+		if !crash.Pause(ctx, pause) {
 			return shop.Receipt{}, fmt.Errorf("%s has no answer: %w; last: %w", order, context.Cause(ctx), err)
-		case <-time.After(pause):
 		}
 	}
 }
@@ -63,7 +60,7 @@ func (c *counter) order(ctx context.Context, order string, p shop.Purchase) (sho
 // ask sends a request once. If last is false, the outcome is unknown, and the request
 // can be repeated.
 func (c *counter) ask(ctx context.Context, order string, p shop.Purchase) (r shop.Receipt, last bool, err error) {
-	_, app, err := c.front.wait(ctx)
+	app, err := c.front.Wait(ctx)
 	if err != nil {
 		return r, true, err
 	}
@@ -97,25 +94,5 @@ func (c *counter) ask(ctx context.Context, order string, p shop.Purchase) (r sho
 func (c *counter) done(took time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.sold++
 	c.longest = max(c.longest, took)
-	close(c.next)
-	c.next = make(chan struct{})
-}
-
-// wait waits until at least n orders are sold, and returns their number.
-func (c *counter) wait(ctx context.Context, n int) (int, error) {
-	for {
-		c.mu.Lock()
-		sold, next := c.sold, c.next
-		c.mu.Unlock()
-		if sold >= n {
-			return sold, nil
-		}
-		select {
-		case <-next:
-		case <-ctx.Done():
-			return sold, context.Cause(ctx)
-		}
-	}
 }

@@ -5,15 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
+	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/examples/shop"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/test/crash"
 )
+
+const appName = "shop"
 
 // Day is a run of the example. All fields are required, except Kills.
 type Day struct {
@@ -49,89 +51,73 @@ func (d *Day) Run(ctx context.Context) (Report, error) {
 	if err := d.validate(); err != nil {
 		return Report{}, err
 	}
-	root, err := spawn.Root()
+	members, front, err := d.staff(ctx)
 	if err != nil {
 		return Report{}, err
+	}
+	c, orders := newCounter(front), make([]sold, d.Orders)
+	cast := &crash.Cast{Members: members, Kills: d.Kills, Seed: d.Seed, Unit: "orders", Units: d.Orders - 1, Out: d.Out}
+	cast.Work = func(ctx context.Context) error {
+		return cast.Submit(ctx, d.Customers, func(ctx context.Context, n int) (err error) {
+			orders[n], err = d.buy(ctx, c, n, fmt.Sprintf("customer %d", n%d.Customers+1))
+			return err
+		})
+	}
+	cast.Describe = func(ctx context.Context, number int, kill crash.Kill) string {
+		// If ctx ends during these waits, Run returns the reason.
+		begun := time.Now()
+		before, _ := cast.Await(ctx, 0)
+		after, _ := cast.Await(ctx, before+d.Customers)
+		return fmt.Sprintf("kill %d of %d, after %d orders: %s; the next %d orders took %v",
+			number, d.Kills, before, kill.Host, min(after-before, d.Customers), time.Since(begun).Round(time.Millisecond))
+	}
+	cast.Audit = func(ctx context.Context) (err error) {
+		// The last order uses every process that was killed: all are running again.
+		if orders[d.Orders-1], err = d.buy(ctx, c, d.Orders-1, "customer 1"); err != nil {
+			return err
+		}
+		return crash.Join(ctx, "pawl:"+d.data(), appName, func(ctx context.Context, _ *pawl.App) error {
+			b, err := readBooks(ctx, orders)
+			if err != nil {
+				return err
+			}
+			return b.check(orders)
+		})
+	}
+	result, err := cast.Run(ctx)
+	return Report{Orders: result.Answered + 1, Kills: len(result.Kills), Again: c.again, Longest: c.longest}, err
+}
+
+func (d *Day) data() string { return filepath.Join(d.Dir, "data") }
+
+// staff compiles the programs of the shop, and returns them as members of a cast.
+func (d *Day) staff(ctx context.Context) (members []*crash.Member, front *crash.Member, err error) {
+	root, err := spawn.Root()
+	if err != nil {
+		return nil, nil, err
 	}
 	python, err := spawn.Python()
 	if err != nil {
-		return Report{}, err
+		return nil, nil, err
 	}
-	if _, err := spawn.TypeScript(ctx, filepath.Join(root, "examples", "shop")); err != nil {
-		return Report{}, err
+	files := filepath.Join(root, "examples", "shop")
+	if _, err := spawn.TypeScript(ctx, files); err != nil {
+		return nil, nil, err
 	}
-	java, err := spawn.JavaCommand(ctx, filepath.Join(root, "examples", "shop"))
+	java, err := spawn.JavaCommand(ctx, files)
 	if err != nil {
-		return Report{}, err
+		return nil, nil, err
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	s := d.newStaff(root, python, java)
-	var keepers sync.WaitGroup
-	defer keepers.Wait()
-	defer cancel(nil)
-	for _, w := range s.workers() {
-		keepers.Go(func() {
-			if err := w.keep(ctx); err != nil {
-				cancel(err)
-			}
-		})
-	}
-	c := newCounter(s.front)
-	killed := make(chan error, 1)
-	go func() {
-		err := d.kill(ctx, s, c)
-		if err != nil {
-			cancel(err)
-		}
-		killed <- err
-	}()
-	orders, err := d.sell(ctx, c)
-	if err != nil {
-		cancel(err)
-	}
-	if err := errors.Join(err, <-killed); err != nil {
-		return Report{}, err
-	}
-	// The last order uses every process that was killed: all are running again.
-	last, err := d.buy(ctx, c, d.Orders-1, "customer 1")
-	if err != nil {
-		return Report{}, err
-	}
-	orders = append(orders, last)
-	r := Report{Orders: len(orders), Kills: d.Kills, Again: c.again, Longest: c.longest}
-	b, err := readBooks(ctx, d.Dir, orders)
-	if err != nil {
-		return r, err
-	}
-	return r, b.check(orders)
-}
-
-// kill kills processes as many times as configured, each time after a few more orders,
-// and prints how long the next order of each customer took.
-func (d *Day) kill(ctx context.Context, s *staff, c *counter) error {
-	r := rand.New(rand.NewPCG(d.Seed, 0))
-	share := (d.Orders - 1) / max(1, d.Kills)
-	for k := range d.Kills {
-		if _, err := c.wait(ctx, k*share+r.IntN(share)); err != nil {
-			return err
-		}
-		victim := r.IntN(len(victims))
-		if err := s.kill(ctx, victim); err != nil {
-			return err
-		}
-		begun := time.Now()
-		sold, err := c.wait(ctx, 0)
-		if err != nil {
-			return err
-		}
-		next := min(d.Customers, d.Orders-1-sold)
-		if _, err := c.wait(ctx, sold+next); err != nil {
-			return err
-		}
-		fmt.Fprintf(d.Out, "kill %d of %d, after %d orders: %s; the next %d orders took %v\n",
-			k+1, d.Kills, sold, victims[victim].name, next, time.Since(begun).Round(time.Millisecond))
-	}
-	return nil
+	env := []string{"PAWL_ENGINE=unix:" + filepath.Join(d.data(), "pawl.sock"), "PORT=0", spawn.PythonPath(root)}
+	server := crash.Server(d.Pawl, appName, d.data())
+	front = &crash.Member{Name: "node, the front", Command: []string{"node", filepath.Join(files, "front.mjs")}, Env: env, Needs: server}
+	return []*crash.Member{
+		server,
+		front,
+		{Name: "the orders", Command: []string{d.Order, "pawl:" + d.data()}, Needs: server},
+		{Name: "java, the stock", Command: append(java, "Stock"), Env: env, Needs: server},
+		{Name: "python, the payments", Command: []string{python, filepath.Join(files, "payment.py")}, Env: env, Needs: server},
+	}, front, nil
 }
 
 // cities are the destinations of parcels.
@@ -142,30 +128,6 @@ type sold struct {
 	order string
 	due   shop.Purchase
 	told  shop.Receipt
-}
-
-// sell makes all orders of the customers except the last one. Each customer has one
-// order at a time.
-func (d *Day) sell(ctx context.Context, c *counter) ([]sold, error) {
-	var mu sync.Mutex
-	var all []sold
-	var errs []error
-	var customers sync.WaitGroup
-	for i := range d.Customers {
-		customers.Go(func() {
-			for n := i; n < d.Orders-1; n += d.Customers {
-				o, err := d.buy(ctx, c, n, fmt.Sprintf("customer %d", i+1))
-				mu.Lock()
-				all, errs = append(all, o), append(errs, err)
-				mu.Unlock()
-				if err != nil {
-					return
-				}
-			}
-		})
-	}
-	customers.Wait()
-	return all, errors.Join(errs...)
 }
 
 // buy makes the order with number n. Before every tenth, it tries one that the payments decline.

@@ -16,6 +16,7 @@ import (
 	"os"
 	"os/signal"
 	"strconv"
+	"syscall"
 
 	"github.com/pawl-go/pawl/examples/billing"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
@@ -24,7 +25,7 @@ import (
 
 func main() {
 	spawn.Main(billingrun.Roles)
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := run(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "billing:", err)
