@@ -59,6 +59,15 @@ class Talk(pawl.Actor, was={"messages": "said"}):
 
         self.messages.append(Said(await pawl.act("reply", reply)))
 
+    async def halves(self) -> None:
+        async def reply(key: str) -> None:
+            for escape in r"\ud83d", r"\ude42", "!":  # as in the chunks of a stream of JSON
+                self.messages.preview(json.loads(f'"{escape}"'))
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.Event().wait()
+
+        await pawl.act("reply", reply)
+
     async def ramble(self) -> None:
         async def reply(key: str) -> str:
             with contextlib.suppress(asyncio.CancelledError):
@@ -127,6 +136,15 @@ class Live(unittest.TestCase):
         self.assertEqual(next(updates).text, "so far")
         pawl.cancel(talk)
         self.assertEqual((next(updates).value, next(updates).reason), (Said("so far"), "ended"))
+
+    def test_a_preview_may_end_inside_a_character(self):
+        talk, text = self.serve(), ""
+        pawl.start(talk.halves)
+        updates = iter(pawl.follow(talk.messages))
+        while not text.endswith("!"):
+            text += next(updates).text
+        pawl.cancel(talk)
+        self.assertEqual(text, "\U0001f642!")
 
     def test_a_reader_over_deaths(self):
         async def scenario():

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from typing import Literal, NamedTuple
 
@@ -24,6 +24,7 @@ class Try:
     deadline: float = math.inf  # by time.monotonic
     stop: bool = False  # its code is told to stop
     stopped: bool = False  # its code has learnt of that, or of the deadline
+    halves: dict[str, str] = field(default_factory=dict[str, str])  # by log: the surrogate with which its preview ends
 
 
 class Context(NamedTuple):

@@ -56,10 +56,14 @@ class Log(Generic[T]):
             raise misuse("not_in_method", "preview works only in an action of the log's actor: call it inside act")
         if not isinstance(text, str):  # pyright: ignore[reportUnnecessaryIsInstance]
             raise TypeError(f"a preview must be a str; it is {text!r}")
+        text = c.own.halves.pop(self._name, "") + text[:_PREVIEW_LIMIT]
+        if "\ud800" <= text[-1:] <= "\udbff":  # json.loads gives half a character for a chunk that ends inside it
+            text, c.own.halves[self._name] = text[:-1], text[-1]
+        text = text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "replace")
         if text and not c.run.over:
             c.run.link.need("live")
             m = {"op": "preview", "run": c.run.message["run"], "map": self._name, "name": c.action, "turn": c.own.turn}
-            c.run.writer.add(line_of(m | {"text": text[:_PREVIEW_LIMIT]}))
+            c.run.writer.add(line_of(m | {"text": text}))
             c.run.writer.flush_soon(alone=False)
 
     async def _read(self, position: int, limit: int) -> Message:
