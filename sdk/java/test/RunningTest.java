@@ -101,11 +101,19 @@ class RunningTest {
   @Test
   void aSwallowedMisuseIsLoggedAndFailsAnExploration() throws Exception {
     String said = logged(() -> of("handing").call(Case::handOff));
-    assertTrue(said.matches("act works only in a method of an actor, on its thread \\(RunningTest.java:\\d+\\)"), said);
+    assertTrue(said.matches("act works only in a method of an actor, on its thread: .* inside one action \\(RunningTest.java:\\d+\\)"), said);
     assertEquals(List.of(1), of("handing").call(Case::peek));
     failsAnExploration("on its thread", () -> of("handing").call(Case::handOff));
     said = logged(inside("nesting", self -> act("model", String.class, key -> assertThrows(PawlError.class, () -> act("tool", k -> {})).code()))::call);
     assertTrue(said.contains("act is used inside the action \"model\""), said);
+  }
+
+  @Test
+  void anActionInAFutureFailsItsMethodWithoutRunning() {
+    var charges = new java.util.concurrent.atomic.AtomicInteger();
+    Script parallel = self -> CompletableFuture.supplyAsync(() -> act("charge", Integer.class, key -> charges.incrementAndGet())).join();
+    var error = assertThrows(PawlError.class, inside("parallel", parallel)::call);
+    assertEquals(List.of("not_in_method", 0), List.of(error.code(), charges.get()));
   }
 
   @Test

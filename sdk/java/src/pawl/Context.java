@@ -43,7 +43,11 @@ record Context(Run run, Map<String, String> labels, String action, long turn) {
   static Run running(String use) {
     Run run = maybeRunning(use);
     if (run != null) return run;
-    String advice = use.equals("tell") || use.equals("once") ? ": elsewhere use target(method, input).start(key)" : "";
+    String advice = switch (use) {
+      case "tell", "once" -> ": elsewhere use target(method, input).start(key)";
+      case "act" -> ": for work side by side, start and join the futures inside one action";
+      default -> "";
+    };
     var error = Misuse.refused(new PawlError("not_in_method", use + " works only in a method of an actor, on its thread" + advice));
     var exploring = App.exploring;
     if (exploring != null) exploring.strayed(error);
