@@ -16,7 +16,12 @@ def charge(key, card):
 class Order(pawl.Actor):
     def pay(self, how: str) -> str:
         try:
-            return pawl.act(self, "first", lambda key: charge(len(charges) if how == "keyless" else key, "first"), pawl.undo(self.refund))
+            return pawl.act(
+                self,
+                "first",
+                lambda key: charge(len(charges) if how == "keyless" else key, "first"),
+                pawl.undo(self.refund),
+            )
         except pawl.Failure as e:
             if how == "careful" and pawl.outcome_unknown(e):
                 raise
@@ -43,7 +48,9 @@ class Hotel(pawl.Actor):
         return self.rooms
 
     def race(self, ids: list[str]) -> str:
-        return pawl.on_any([pawl.delegate(id, Hotel.ref(id).book, 1, undo=pawl.undo(Hotel.ref(id).book, -1)) for id in ids], self.won)
+        return pawl.on_any(
+            [pawl.delegate(id, Hotel.ref(id).book, 1, undo=pawl.undo(Hotel.ref(id).book, -1)) for id in ids], self.won
+        )
 
     def won(self, first: pawl.Answer[int]) -> str:
         return first.name
@@ -67,7 +74,10 @@ class BooksTest(unittest.TestCase):
         return explore([Order], scenario, **options)
 
     def test_lost_answers_find_mistakes(self):
-        for how, report in ("keyless", "first first stand.*answer is lost"), ("hasty", 'first second stand.*"first" is refused'):
+        for how, report in (
+            ("keyless", "first first stand.*answer is lost"),
+            ("hasty", 'first second stand.*"first" is refused'),
+        ):
             self.pays_once(how, failures=0)
             with self.assertRaisesRegex(AssertionError, "(?s)" + report):
                 self.pays_once(how, failures=0, lost_answers=1)

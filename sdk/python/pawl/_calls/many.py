@@ -39,26 +39,54 @@ def offer(actor: Actor, name: str, value: object, *, key: str | None = None) -> 
 
 @overload
 def delegate(
-    name: str, method: Callable[[], Work[R]], /,
-    *, after: After = None, within: Duration | None = None, undo: Undo | None = None,
+    name: str,
+    method: Callable[[], Work[R]],
+    /,
+    *,
+    after: After = None,
+    within: Duration | None = None,
+    undo: Undo | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
-    name: str, method: Callable[[], R], /,
-    *, after: After = None, within: Duration | None = None, undo: Undo | None = None,
+    name: str,
+    method: Callable[[], R],
+    /,
+    *,
+    after: After = None,
+    within: Duration | None = None,
+    undo: Undo | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
-    name: str, method: Callable[[I], Work[R]], input: I, /,
-    *, after: After = None, within: Duration | None = None, undo: Undo | None = None,
+    name: str,
+    method: Callable[[I], Work[R]],
+    input: I,
+    /,
+    *,
+    after: After = None,
+    within: Duration | None = None,
+    undo: Undo | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
-    name: str, method: Callable[[I], R], input: I, /,
-    *, after: After = None, within: Duration | None = None, undo: Undo | None = None,
+    name: str,
+    method: Callable[[I], R],
+    input: I,
+    /,
+    *,
+    after: After = None,
+    within: Duration | None = None,
+    undo: Undo | None = None,
 ) -> Question[R]: ...
 def delegate(
-    name: str, method: Any, /, *input: Any, after: After = None, within: Duration | None = None, undo: Undo | None = None
+    name: str,
+    method: Any,
+    /,
+    *input: Any,
+    after: After = None,
+    within: Duration | None = None,
+    undo: Undo | None = None,
 ) -> Question[Any]:
     """Makes a tell whose outcome answers the question that it returns. It needs no await.
 
