@@ -88,6 +88,15 @@ type Permit struct {
 	Cost int
 	// With is the permit of a further limit, which is granted and freed with this one.
 	With *Permit
+	// Crowd is nil for a real permit. Otherwise nothing is granted: the engine shows the report to operators as the
+	// full line of Limit, until it is freed or the next one replaces it.
+	Crowd *Crowd
+}
+
+// Crowd reports the invocations that wait in a component since all of its slots are taken.
+type Crowd struct {
+	Waiting int  // is their number
+	First   []ID // names those that have waited longest
 }
 
 // MostLimits is the number of limits that one action may have.

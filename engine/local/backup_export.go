@@ -13,8 +13,11 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -40,7 +43,7 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 		return fmt.Errorf("export: %w", err)
 	}
 	defer func() { err = errors.Join(err, m.snap.Close()) }()
-	if err := e.awaitCommit(ctx, m.f.last); err != nil {
+	if err := e.awaitCommit(ctx, m.f.Last); err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
 	x := &exporter{w: &record.Encoder{}, give: func(b []byte) error {
@@ -55,7 +58,7 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 	}}
 	defer x.w.Free()
 	x.begin(m.f)
-	x.ended(e, m.f.last)
+	x.ended(e, m.f.Last)
 	x.state(m.snap)
 	x.changes(m.f)
 	x.flow(m.f)
@@ -68,7 +71,7 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 // moment is all that the engine keeps as of one record, while the engine goes on: the
 // flow, and the state in the store below the changes that the flow has.
 type moment struct {
-	f    *flow
+	f    *flow.Flow
 	snap *pebble.Snapshot
 }
 
@@ -80,16 +83,16 @@ func (e *Engine) moment(ctx context.Context) (m *moment, err error) {
 		return nil, err
 	}
 	defer end()
-	m = &moment{f: newFlow(completed.NewIndex(nil, "", func() {})), snap: e.st.db.NewSnapshot()}
+	m = &moment{f: flow.New(completed.NewIndex(nil, "", func() {})), snap: e.st.DB.NewSnapshot()}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, m.snap.Close())
 		}
 	}()
-	if _, err := restoreFlow(m.f, m.snap); err != nil {
+	if _, err := store.RestoreFlow(m.f, m.snap); err != nil {
 		return nil, err
 	}
-	from, last := queue.Index(m.f.last), queue.Index(e.last.Load())
+	from, last := queue.Index(m.f.Last), queue.Index(e.last.Load())
 	if from != 0 {
 		from++
 	}
@@ -103,7 +106,7 @@ func (e *Engine) moment(ctx context.Context) (m *moment, err error) {
 		if !ok || i > last {
 			return m, nil
 		}
-		if err := m.f.replayRecord(b, engine.Position(i)); err != nil {
+		if err := m.f.ReplayRecord(b, engine.Position(i)); err != nil {
 			return nil, err
 		}
 	}
@@ -124,9 +127,9 @@ func (x *exporter) next() {
 	x.w.Reset()
 }
 
-func (x *exporter) begin(f *flow) {
-	x.w.Imported(importBegin, thisWriter.encode())
-	x.w.Opened(&record.OpenedOp{Epoch: f.epoch, App: f.app, Tokens: f.tokens, Origin: f.origin})
+func (x *exporter) begin(f *flow.Flow) {
+	x.w.Imported(flow.ImportBegin, flow.ThisWriter.Encode())
+	x.w.Opened(&record.OpenedOp{Epoch: f.Epoch, App: f.App, Tokens: f.Tokens, Origin: f.Origin})
 	x.next()
 }
 
@@ -140,15 +143,15 @@ func (x *exporter) ended(e *Engine, upto engine.Position) {
 		if c.At > upto {
 			return
 		}
-		f, err := e.readOutcome(c.ID, c.At)
+		f, err := e.views.ReadOutcome(c.ID, c.At)
 		if err != nil {
 			x.err = err
 			return
 		}
-		if f.at == 0 || f.Flags&record.FlagKept != 0 && !mutant.Is(mutant.ImportedUnnamed) {
+		if f.At == 0 || f.Flags&record.FlagKept != 0 && !mutant.Is(mutant.ImportedUnnamed) {
 			continue // it was let go of meanwhile, or is a failed tell, which has a row or a later outcome
 		}
-		r, err := e.requestOf(c.ID, f)
+		r, err := e.views.RequestOf(c.ID, f)
 		if err != nil {
 			x.err = err
 			return
@@ -172,7 +175,7 @@ const (
 func (x *exporter) state(snap *pebble.Snapshot) {
 	it, err := snap.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.State}, UpperBound: []byte{keys.State + 1}})
 	if err != nil {
-		x.err = errors.Join(x.err, readFailed(err))
+		x.err = errors.Join(x.err, store.ReadFailed(err))
 		return
 	}
 	var actor engine.Actor
@@ -186,10 +189,10 @@ func (x *exporter) state(snap *pebble.Snapshot) {
 	for ok := it.First(); ok && x.err == nil; ok = it.Next() {
 		a, key, whole := keys.CutState(it.Key())
 		if !whole {
-			x.err = readFailed(record.ErrBad)
+			x.err = store.ReadFailed(record.ErrBad)
 			break
 		}
-		if a == ledger && key.Cell == mapErased {
+		if ledger.HoldsErasures(a, key.Cell) {
 			continue
 		}
 		if a != actor {
@@ -197,70 +200,62 @@ func (x *exporter) state(snap *pebble.Snapshot) {
 			actor = a
 		}
 		ws = append(ws, engine.Write{Op: engine.Put, Key: key, Value: append([]byte{}, it.Value()...)})
-		if size += len(it.Key()) + len(it.Value()); size >= mostWrites || crc32.Checksum(it.Key(), castagnoli)&cutMask == 0 {
+		size += len(it.Key()) + len(it.Value())
+		if size >= mostWrites || crc32.Checksum(it.Key(), castagnoli)&cutMask == 0 {
 			flush()
 		}
 	}
 	flush()
-	x.err = errors.Join(x.err, readFailed(it.Error()), it.Close())
+	x.err = errors.Join(x.err, store.ReadFailed(it.Error()), it.Close())
 }
 
 // changes copies the changes that the store does not have yet.
-func (x *exporter) changes(f *flow) {
-	for a := range f.actors.All {
-		if a.changes == nil {
+func (x *exporter) changes(f *flow.Flow) {
+	for a := range f.Actors.All {
+		if a.Changes == nil {
 			continue
 		}
-		if a.changes.wiped {
+		if a.Changes.Wiped {
 			x.w.Purged(a.Actor())
 		}
-		x.w.Writes(engine.ID{}, a.Actor(), slices.DeleteFunc(a.changes.writes(), func(w engine.Write) bool { return a.Actor() == ledger && w.Cell == mapErased }))
+		x.w.Writes(engine.ID{}, a.Actor(), slices.DeleteFunc(a.Changes.Writes(), func(w engine.Write) bool { return ledger.HoldsErasures(a.Actor(), w.Cell) }))
 		x.next()
 	}
 }
 
 // flow copies reminders, pauses, the components on record, and the invocations that
 // have not ended.
-func (x *exporter) flow(f *flow) {
-	for _, of := range f.reminders.of {
+func (x *exporter) flow(f *flow.Flow) {
+	for _, of := range f.Reminders.ByActor {
 		for _, r := range of {
-			x.w.Imported(importReminder, r.encode())
+			x.w.Imported(flow.ImportReminder, r.Encode())
 			x.next()
 		}
 	}
-	for _, a := range slices.SortedFunc(maps.Keys(f.paused), compareActors) {
+	for _, a := range slices.SortedFunc(maps.Keys(f.Paused), compareActors) {
 		x.w.Paused(a, true)
 		x.next()
 	}
-	writeIndexed(x.w, record.OpIndexed, f.indexes.declared())
+	flow.WriteIndexed(x.w, record.OpIndexed, f.Indexes.Declared())
 	x.next()
-	for _, s := range f.sessions {
+	for _, s := range f.Sessions {
 		x.w.Joined(record.OpJoined, &record.JoinedOp{Number: s.Number, Name: s.Name, Types: s.Types}) // no session continues on a copy
 		x.next()
 	}
-	if counts := f.questions.encode(); counts != nil {
-		x.w.Imported(importQuestions, counts)
+	if counts := f.EncodeLedger(); counts != nil {
+		x.w.Imported(flow.ImportQuestions, counts)
 		x.next()
 	}
-	if counts := f.encodeBacklog(); counts != nil {
-		x.w.Imported(importBacklog, counts)
+	if counts := f.Ledger.Backlog.Encode(f.Places); counts != nil {
+		x.w.Imported(flow.ImportBacklog, counts)
 		x.next()
 	}
-	for _, p := range slices.SortedFunc(maps.Values(f.reqs), byPlace) {
-		row := p.taken()
-		x.w.Imported(importRow, row.encode())
+	for _, p := range slices.SortedFunc(maps.Values(f.Requests), flow.ByPlace) {
+		row := p.Taken()
+		x.w.Imported(flow.ImportRow, row.Encode())
 		x.next()
 	}
-	x.w.Overrides(f.limits.overrides)
-	x.w.Imported(importEnd, binary.AppendUvarint(nil, f.places))
+	x.w.Overrides(f.Limits.Overrides)
+	x.w.Imported(flow.ImportEnd, binary.AppendUvarint(nil, f.Places))
 	x.next()
-}
-
-// writes are the changes as an operator would make them.
-func (c *changes) writes() []engine.Write {
-	ws := c.flat.AppendWrites(nil, engine.Key{})
-	for cell, m := range c.maps.From("") {
-		ws = m.AppendWrites(ws, engine.Key{Cell: cell, InMap: true})
-	}
-	return ws
 }

@@ -110,8 +110,8 @@ func TestFiringsOfACopyKeepTheirIDs(t *testing.T) {
 	w.remind("other", time.Minute, 0, engine.FireOnce)
 	w.remind("r", time.Minute, time.Minute, engine.FireOnce)
 	id := func() engine.ID {
-		r := w.e.mu.f.reminders.of[engine.Actor{Type: "A", ID: "1"}]["r"]
-		return r.firing(w.start, w.e.origin).ID
+		r := w.e.mu.flow.Reminders.ByActor[engine.Actor{Type: "A", ID: "1"}]["r"]
+		return r.Firing(w.start, w.e.origin).ID
 	}
 	before := id()
 	w.moveTo(filepath.Join(t.TempDir(), "moved"))

@@ -7,27 +7,12 @@ import (
 	"iter"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-)
-
-// The steps of an import: its first record, the row of an invocation that has not ended,
-// its last record, the row of a reminder, and the counts of the ledger and of the backlog.
-const (
-	importBegin = iota + 1
-	importRow
-	importEnd
-	importReminder
-	importQuestions
-	importBacklog
 )
 
 // importAhead is how many bytes an import appends before it waits until they are committed.
 const importAhead = 16 << 20
-
-// importing holds the rows of an import that cannot be applied before its end.
-type importing struct {
-	rows []*savedRequest // they refer to each other
-}
 
 var (
 	errImported   = errors.New("it was filled from a copy: open it again")
@@ -46,12 +31,13 @@ func (e *Engine) Import(ctx context.Context, records iter.Seq2[[]byte, error]) e
 			err = ctx.Err()
 		}
 		if err == nil && at == 0 {
-			err = checkCopy(b)
+			err = flow.CheckCopy(b)
 		}
 		if err == nil {
 			at, err = e.importRecord(b)
 		}
-		if ahead += len(b); err == nil && ahead > importAhead {
+		ahead += len(b)
+		if err == nil && ahead > importAhead {
 			ahead, err = 0, e.wait(ctx, at)
 		}
 		if err != nil {
@@ -59,7 +45,7 @@ func (e *Engine) Import(ctx context.Context, records iter.Seq2[[]byte, error]) e
 		}
 	}
 	e.mu.Lock()
-	half := e.mu.f.importing != nil || at == 0
+	half := e.mu.flow.Importing != nil || at == 0
 	e.mu.Unlock()
 	if half {
 		return errors.New("import: the copy has no end")
@@ -74,13 +60,13 @@ func (e *Engine) beginImport() error {
 	if err := e.usable(); err != nil {
 		return err
 	}
-	if f := e.mu.f; f.lastSession != 0 || len(f.reqs) > 0 {
+	if f := e.mu.flow; f.LastSession != 0 || len(f.Requests) > 0 {
 		return errors.New("the engine is in use: name a directory, topic or schema that does not exist")
 	}
 	if e.trace != nil {
 		return errors.New("an import cannot be traced")
 	}
-	e.mu.imported, e.mu.f.live = true, false
+	e.mu.imported, e.mu.flow.Live = true, false
 	return nil
 }
 
@@ -102,5 +88,5 @@ func (e *Engine) importRecord(b []byte) (engine.Position, error) {
 	if err != nil {
 		return 0, err
 	}
-	return at, e.mu.f.replayRecord(b, at)
+	return at, e.mu.flow.ReplayRecord(b, at)
 }

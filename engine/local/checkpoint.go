@@ -9,9 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/keys"
-	"github.com/pawl-go/pawl/engine/local/internal/pace"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -43,7 +42,7 @@ const (
 // saver makes checkpoints.
 type saver struct {
 	busy     chan struct{}   // one slot, filled while a checkpoint is made: the store and the journal behind its marker stay together
-	bytes    int64           // of journal since the last one; guarded by the engine's mu
+	bytes    int64           // is the size of the journal since the last checkpoint; the engine's mu guards it
 	previous engine.Position // the marker of the last checkpoint of a shared journal
 	wake     chan struct{}   // one slot: a checkpoint is due, or an index can be written
 }
@@ -98,8 +97,8 @@ func (e *Engine) keepSaving() {
 func (e *Engine) saveIsDue(least int64) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	i := e.mu.f.importing
-	return e.mu.failed == nil && (e.saver.bytes >= least || e.mu.f.pages.unsaved >= mostUnsaved) && (i == nil || i.rows == nil) // rows are read again as a whole
+	i := e.mu.flow.Importing
+	return e.mu.failed == nil && (e.saver.bytes >= least || e.mu.flow.Pages.Unsaved >= flow.MostUnsaved) && (i == nil || i.Rows == nil) // rows are read again as a whole
 }
 
 // lastCheckpoint makes the next opening a quick one.
@@ -148,7 +147,7 @@ func (e *Engine) checkpoint() error {
 		e.saver.previous = c.marker
 		return e.dropOld(previous)
 	}
-	if err := e.earlier.keep(e.st.db, c, e.set); err != nil {
+	if err := e.earlier.Keep(e.st.DB, c.marker, c.bytes, e.set.Now(), e.set.retain, e.set.retainBytes); err != nil {
 		e.again.Warn("local engine: a copy of the directory made from now on may not open", "dir", e.set.dir, "error", err)
 	}
 	return e.dropOld(c.marker)
@@ -171,29 +170,26 @@ func (e *Engine) commitToDisk(at engine.Position) error {
 
 // checkpoint in progress.
 type checkpointing struct {
-	marker   engine.Position
-	actors   []*actor
-	changed  rowTracker // as of the marker
-	flow     []byte     // row of the marker
-	requests batches[taken]
-	rest     batches[row] // of reminders and pauses
-	upto     engine.Position
-	bytes    int64
-	ahead    engine.Position // the newest record of which the store has something
+	marker engine.Position
+	actors []*flow.ActorEntry
+	rows   *flow.Snapshot
+	upto   engine.Position
+	bytes  int64
+	ahead  engine.Position // the newest record of which the store has something
 }
 
 func (e *Engine) beginCheckpoint() *checkpointing {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	f := e.mu.f
-	c := &checkpointing{marker: f.last, actors: f.dirty, bytes: e.saver.bytes}
-	f.dirty, f.pages.unsaved = nil, 0
+	f := e.mu.flow
+	c := &checkpointing{marker: f.Last, actors: f.Dirty, bytes: e.saver.bytes}
+	f.Dirty, f.Pages.Unsaved = nil, 0
 	e.saver.bytes = 0
-	e.st.empty = false
+	e.st.Empty = false
 	if e.copied != nil {
-		f.saved, f.history = f.last, e.copied.q.EpochOf(queue.Index(f.last))
+		f.Saved, f.History = f.Last, e.copied.q.EpochOf(queue.Index(f.Last))
 	}
-	c.changed, c.flow = f.rows.begin(), f.encodeMarker()
+	c.rows = f.BeginSnapshot()
 	return c
 }
 
@@ -201,59 +197,18 @@ func (e *Engine) beginCheckpoint() *checkpointing {
 func (e *Engine) takeRows(c *checkpointing) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	f := e.mu.f
-	for p := range e.requests {
-		f.rows.take(p)
-	}
-	c.requests = f.rows.end()
-	if c.changed.full {
-		for _, of := range f.reminders.of {
-			for _, r := range of {
-				c.takeReminder(f, reminderKey{r.Actor, r.Name})
-				e.rest()
-			}
-		}
-		for id := range f.paused {
-			c.takePause(f, id)
-			e.rest()
-		}
-	}
-	for k := range c.changed.reminders {
-		c.takeReminder(f, k)
-		e.rest()
-	}
-	for id := range c.changed.pauses {
-		c.takePause(f, id)
-		e.rest()
-	}
-	c.upto = f.last
-}
-
-func (c *checkpointing) takeReminder(f *flow, k reminderKey) {
-	r := row{key: reminderRowKey(k)}
-	if x := f.reminders.get(k.actor, k.name); x != nil {
-		now := *x
-		r.value = now.encode
-	}
-	c.rest.add(r)
-}
-
-func (c *checkpointing) takePause(f *flow, id engine.Actor) {
-	r := row{key: pausedRowKey(id)}
-	if f.paused[id] {
-		r.value = func() []byte { return []byte{1} }
-	}
-	c.rest.add(r)
+	e.mu.flow.TakeRows(c.rows, e.shareMutex)
+	c.upto = e.mu.flow.Last
 }
 
 // saveRows writes the rows of the flow and the marker, and flushes the store.
 func (e *Engine) saveRows(c *checkpointing) error {
-	b := e.st.db.NewBatch()
+	b := e.st.DB.NewBatch()
 	defer func() { _ = b.Close() }()
-	if err := c.write(b); err != nil {
+	if err := store.SaveRows(b, c.rows); err != nil {
 		return err
 	}
-	if err := writeAhead(b, max(c.ahead, c.upto)); err != nil {
+	if err := store.WriteAhead(b, max(c.ahead, c.upto)); err != nil {
 		return err
 	}
 	if err := e.commitToDisk(c.upto); err != nil {
@@ -262,40 +217,13 @@ func (e *Engine) saveRows(c *checkpointing) error {
 	if err := b.Commit(pebble.NoSync); err != nil {
 		return err
 	}
-	if err := e.st.flush(); err != nil {
+	if err := e.st.Flush(); err != nil {
 		return err
 	}
-	if c.changed.full {
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		e.mu.f.rows.full = false
-	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.mu.flow.SnapshotSaved(c.rows)
 	return nil
-}
-
-// write puts the rows into a batch: first the removals, since an id may be there again.
-func (c *checkpointing) write(b *pebble.Batch) (err error) {
-	if c.changed.full {
-		err = b.DeleteRange([]byte{keys.Flow}, []byte{keys.Flow + 1}, nil)
-	}
-	var pacer pace.Pacer
-	for i, id := range c.changed.removed {
-		pacer.Each(i)
-		err = errors.Join(err, b.Delete(requestRowKey(id), nil))
-	}
-	for r := range c.requests.all {
-		pacer.Step()
-		err = errors.Join(err, b.Set(requestRowKey(r.req.ID), r.encode(), nil))
-	}
-	for r := range c.rest.all {
-		pacer.Step()
-		if r.value == nil {
-			err = errors.Join(err, b.Delete(r.key, nil))
-		} else {
-			err = errors.Join(err, b.Set(r.key, r.value(), nil))
-		}
-	}
-	return errors.Join(err, b.Set([]byte{keys.Flow, rowMarker}, c.flow, nil))
 }
 
 // failCheckpoint makes the next one write all rows: which of them the store
@@ -303,77 +231,20 @@ func (c *checkpointing) write(b *pebble.Batch) (err error) {
 func (e *Engine) failCheckpoint(c *checkpointing) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.mu.f.rows.full = true
+	e.mu.flow.SaveAllRows()
 	e.saver.bytes += c.bytes
 }
 
 // restore brings the flow back as of the newest checkpoint, and returns its
 // marker; 0 if there is none.
 func (e *Engine) restore() (marker engine.Position, err error) {
-	f := e.mu.f
-	found, err := restoreFlow(f, e.st.db)
+	f := e.mu.flow
+	found, err := store.RestoreFlow(f, e.st.DB)
 	if err != nil || !found {
-		f.rows.full = true
+		f.SaveAllRows()
 		return 0, err
 	}
-	e.st.empty = false
-	f.saved, e.saver.previous = f.last, f.last
-	return f.last, e.sameHistory()
-}
-
-// restoreFlow reads the rows of the newest checkpoint into the empty flow. It reports
-// whether there is one.
-func restoreFlow(f *flow, r pebble.Reader) (found bool, err error) {
-	v, closer, err := r.Get([]byte{keys.Flow, rowMarker})
-	if errors.Is(err, pebble.ErrNotFound) {
-		return false, nil
-	}
-	if err != nil {
-		return false, readFailed(err)
-	}
-	err = f.decodeMarker(v)
-	if err = errors.Join(err, closer.Close()); err == nil {
-		err = restoreRows(f, r)
-	}
-	if err != nil {
-		return false, fmt.Errorf("read checkpoint: %w", err)
-	}
-	return true, nil
-}
-
-func restoreRows(f *flow, r pebble.Reader) (err error) {
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.Flow, rowMarker + 1}, UpperBound: []byte{keys.Flow + 1}})
-	if err != nil {
-		return readFailed(err)
-	}
-	defer func() { err = errors.Join(err, it.Close()) }()
-	var saved []*savedRequest
-	for ok := it.First(); ok; ok = it.Next() {
-		k := it.Key()
-		switch k[1] {
-		case rowRequest:
-			s := &savedRequest{}
-			if err := s.decode(it.Value(), &f.names); err != nil {
-				return err
-			}
-			saved = append(saved, s)
-		case rowReminder:
-			r := &reminder{}
-			if err := r.decodeRow(it.Value()); err != nil {
-				return err
-			}
-			f.schedule(r)
-		case rowPaused:
-			typ, id, ok := keys.CutPart(k[2:])
-			if !ok {
-				return record.ErrBad
-			}
-			f.paused[engine.Actor{Type: typ, ID: string(id)}] = true
-		}
-	}
-	f.rows.reminders = nil
-	if err := f.adoptRows(saved); err != nil {
-		return err
-	}
-	return readFailed(it.Error())
+	e.st.Empty = false
+	f.Saved, e.saver.previous = f.Last, f.Last
+	return f.Last, e.sameHistory()
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 )
 
 // counters is a load on an engine: each of its actors is called again and again, and
@@ -252,7 +253,7 @@ func TestStateIsMissing(t *testing.T) {
 		t.Errorf("%q %v", v, err)
 	}
 	remove("state")
-	remove(earlierName)
+	remove(store.EarlierName)
 	if _, err := engine.Open(t.Context(), w.url, w.opts); err == nil || !strings.Contains(err.Error(), "pawl backup") {
 		t.Errorf("opened without a state: %v", err)
 	}

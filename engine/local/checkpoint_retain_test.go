@@ -32,11 +32,11 @@ func (w *world) calls(s engine.Session, n int) (ids []engine.ID) {
 func (w *world) lookFor(ids []engine.ID, want bool) {
 	w.t.Helper()
 	for i, id := range ids {
-		l, err := w.e.lookBack(id)
+		l, err := w.e.views.LookBack(id)
 		if err != nil {
 			w.t.Fatal(err)
 		}
-		if found := l.at != 0; found != want || found && string(l.Outcome.Value) != id.String() {
+		if found := l.At != 0; found != want || found && string(l.Outcome.Value) != id.String() {
 			w.t.Fatalf("%d of %d, %v: found %v, want %v", i, len(ids), id, found, want)
 		}
 	}

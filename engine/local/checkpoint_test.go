@@ -40,7 +40,7 @@ func TestCheckpointFlushesTheJournalOnce(t *testing.T) {
 	if err != nil || c.waits > 2 {
 		t.Errorf("checkpoint of %d actors: %d flushes, %v", n, c.waits, err)
 	}
-	if left := w.e.mu.f.actors.Len(); left != 0 {
+	if left := w.e.mu.flow.Actors.Len(); left != 0 {
 		t.Errorf("%d actors are still in memory", left)
 	}
 	for _, i := range []int{0, n - 1} {
@@ -90,7 +90,7 @@ func TestCheckpointsBesideChanges(t *testing.T) {
 	}()
 	for i := range 5 {
 		w.e.mu.Lock()
-		w.e.mu.f.rows.full = w.e.mu.f.rows.full || i == 2
+		w.e.mu.flow.Rows.Full = w.e.mu.flow.Rows.Full || i == 2
 		w.e.mu.Unlock()
 		if err := w.e.checkpoint(); err != nil {
 			t.Fatal(err)

@@ -31,19 +31,28 @@
 //	              looked at (package trace); off by default. Hosts with copies share one, in
 //	              which the keeper writes; it must have ended before the next one takes over
 //
-// # The files
+// # The rooms
 //
-//	flow_*         the core: the effect of each record, placement, deliveries; no clock, goroutine or I/O
-//	engine_*       the shell around it: opening, the mutex, appending, the clock, the backlog on disk
-//	session_*      the calls of components; operator_*, the acts of operators
-//	view_*         the queries of operators; state_*, reads of an actor's state; index_*, actors by value
-//	checkpoint_*   saving the flow and the state into the store (store_*), and deleting old journal files
-//	events_*       the journal read as events; history_*, its excerpts after deletion; trace_*, traces
-//	erase*         erasing an actor from all views, later backups and the files
-//	backup_*       export and import
-//	standby_*      a journal with copies on other hosts; shared_*, one in another system
-//	internal/      record, the format of the journal; completed, the index of outcomes; keys and storefs,
-//	               the keys and files of the store; fairmutex and pace, which keep waits short
+// This package has the mutex, the journal, the sessions and the goroutines. The compiler keeps the rest apart: none of
+// the packages below can import this one.
+//
+//	internal/flow     the rules: the effect of each record, placement and deliveries; no goroutine and no I/O
+//	internal/ledger   the work that waits outside of memory: questions, offers, joins, failed tells, the backlog
+//	internal/views    lists, events, histories and stories, on interfaces that only read
+//	internal/store    the files of checkpoints and indexes
+//	internal/record   the format of the journal
+//
+// The files of this package are named after the one who acts:
+//
+//	engine_*       opening, the mutex, appending, epochs
+//	session_*      a component
+//	operator_*     an operator; erase*, an operator who erases an actor
+//	inspect_*      the views, which read the flow and the store through these files; state_*, index*, the other readers
+//	clock*         the clock, which fires reminders and delayed tells
+//	sweep_*        the sweep, which matches offers, counts delegates and expires questions
+//	backlog_*      the pager, which moves tells and timers to the ledger and back; stored.go loads single invocations
+//	checkpoint_*   the saver, which also deletes old files of the journal; backup_*, export and import
+//	standby_*      a host with a copy of the journal; shared_*, a journal in another system
 //
 // # How it works
 //
@@ -51,7 +60,7 @@
 //	   | encoded without the lock
 //	   v
 //	mu: append to the journal -> apply to the flow -> Deliver, Respond
-//	   |                           flow_apply.go, flow_placement.go
+//	   |                           internal/flow
 //	   v every 32 MiB
 //	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go
 //
@@ -63,22 +72,22 @@
 // journal is the order in which it takes effect and the order of deliveries. A
 // handler is called with the mutex held: it neither blocks nor calls back. Holds of
 // the mutex are short (engine_hold.go): for that, requests to different actors may be
-// delivered in another order (flow_late.go).
+// delivered in another order (internal/flow/late.go).
 //
-// The [flow] is pure: records in, deliveries out, the same code when a record has just been
+// The flow is pure: records in, deliveries out, the same code when a record has just been
 // made and when it is read back at opening. Decisions (which attempts a failure loses,
 // which calls are cancelled, when a reminder is due again) are made before the record and
 // stored in it, so that a journal means the same to any later version.
 //
 //	DIR/journal/          the queue; a cycle goes when a checkpoint covers it and its retention is over
 //	DIR/journal-index/    per cycle: which invocations ended where; made again if lost
-//	DIR/history/          per cycle that is gone: its invocations, compressed: history_write.go
+//	DIR/history/          per cycle that is gone: its invocations, compressed: internal/views/excerpt.go
 //	DIR/state/            the store, of the newest checkpoint or newer; never ahead of the flushed journal
-//	DIR/state-earlier/    two earlier ones, for copies of the directory that are made meanwhile: checkpoint_earlier.go
+//	DIR/state-earlier/    two earlier ones, for copies of the directory that are made meanwhile: internal/store/earlier.go
 //
 // Opening reads the checkpoint, applies the journal behind it, decides which attempts were
 // lost with the last process, and begins a new epoch. If sessions of other processes are on
-// record, it decides that when they have resumed or are given up (engine_gather.go, engine_reconcile.go).
+// record, it decides that when they have resumed or are given up (engine_gather.go).
 //
 // # Ids and fence tokens
 //

@@ -9,12 +9,19 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/local/internal/board"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/limiter"
 	"github.com/pawl-go/pawl/engine/local/internal/pace"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -48,54 +55,90 @@ type Tailer interface {
 // Engine is the embedded engine on one directory. All methods are safe for
 // concurrent use.
 type Engine struct {
-	set     *settings
-	log     Journal
-	copied  *copied // the same; nil: the journal has no copies on our hosts
-	lease   lease
-	st      *store
-	done    *completed.Index
-	erased  erased
-	earlier *earlier      // keeps two earlier states for copies of the directory
-	trace   *tracer       // nil: off
-	again   *slog.Logger  // for errors that may repeat
-	origin  engine.Origin // set before anyone joins
+	// set has the options and the parameters of the URL.
+	set *settings
+	// log is the journal.
+	log Journal
+	// copied is the same journal if it has copies on our own hosts, and otherwise nil.
+	copied *copied
+	// lease says whether this process may still write a journal that is in another system.
+	lease lease
+	// st is the store, into which checkpoints write.
+	st *store.Store
+	// ledger reads the ledger. It must not be used with mu held.
+	ledger ledger.Reader
+	// done finds the record that has ended an invocation.
+	done *completed.Index
+	// erased has the marks of the erasures that the files do not reflect yet.
+	erased views.Erased
+	// earlier keeps two earlier states, for copies of the directory.
+	earlier *store.Earlier
+	// trace records a trace. It is nil if none was asked for.
+	trace *tracer
+	// again logs the warnings that may repeat, but not each time.
+	again *slog.Logger
+	// origin identifies the data. It is set before any component joins.
+	origin engine.Origin
 
+	// strangers lists the components that refuse this engine, since they have known other data.
 	strangers strangers
 
 	// last is the newest applied record. It is stored under mu and read without.
 	last atomic.Uint64
 
-	limiter   *limiter     // that of the flow, for use without mu
-	board     *board.Board // that of the flow, for use without mu
-	gathering *gathering   // nil: no session of the last epoch can resume
+	// limiter is the flow's limiter, for use without mu.
+	limiter *limiter.Limiter
+	// board is the flow's board, for use without mu.
+	board *board.Board
+	// gathering waits for the sessions of the last epoch. It is nil if none of them can resume.
+	gathering *gathering
 
-	mu     guarded
-	roster engine.Roster // of mu.members, changed with them
+	// mu guards the flow and the members.
+	mu guarded
+	// roster has the same components as mu.members, for readers without mu.
+	roster engine.Roster
 
-	alarm  chan struct{} // wakes the clock; one slot: it looks at everything then
-	quit   chan struct{}
-	over   chan struct{} // closed when the engine has failed
-	owned  sync.WaitGroup
-	reads  sync.WaitGroup // of the store; added to under mu while not closing
+	// alarm wakes the clock. One slot is enough, since the clock then looks at everything.
+	alarm chan struct{}
+	// quit is closed when the engine is being closed.
+	quit chan struct{}
+	// over is closed when the engine has failed.
+	over chan struct{}
+	// owned counts the engine's own goroutines.
+	owned sync.WaitGroup
+	// reads counts the readers of the store. It grows only under mu, and not while the engine closes.
+	reads sync.WaitGroup
+	// opened is the time at which this process has opened the engine.
 	opened time.Time
-	pager  pager
-	saver  saver
+	// pager moves work between memory and the backlog.
+	pager pager
+	// saver makes checkpoints.
+	saver saver
+	// prover shows whether the engine can record.
 	prover prover
 
-	// These belong to the sweep.
-	askers     askers
-	passed     passedOver
+	// askers remembers long lines of questions. Only the sweep uses it.
+	askers askers
+	// passed remembers the offers that fit no question. Only the sweep uses it.
+	passed passedOver
+	// offerBytes counts the bytes of the unused offers. Only the sweep changes it.
 	offerBytes offerBytes
 
+	// indexer writes the rows of the indexes.
 	indexer indexer
-	past    *chronicle.Chronicle // the history
+	// past is the history: the excerpts of the deleted cycles of the journal.
+	past *chronicle.Chronicle
 
-	watch    watch
-	readings readings
-	split    splitRecords
-	walking  sync.Mutex    // taken before mu by walks over all actors: two at once would keep giving way to each other
-	acting   pace.Pacer    // of the acts of operators
-	acts     atomic.Uint64 // number of the acts of operators; each makes the census outdated
+	// views answers the inquiries of operators.
+	views *views.Views
+	// erasing wakes the goroutine that erases data from the files. It has one slot.
+	erasing chan struct{}
+	// walking is taken before mu by a walk over all actors, since two such walks would keep giving way to each other.
+	walking sync.Mutex
+	// acting lets other goroutines run during a long series of an operator's acts.
+	acting pace.Pacer
+	// acts counts the acts of operators. Each act makes the census outdated.
+	acts atomic.Uint64
 }
 
 // errClosed is the cause of errors after the engine was closed.
@@ -132,17 +175,18 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 	i, err := e.log.Append(w.Parts()...)
 	if err == nil {
 		if w.Call != nil {
-			e.mu.f.session(w.Call)
+			e.mu.flow.ApplySession(w.Call)
 		}
-		e.mu.f.seen++
-		e.mu.f.copied += size
+		e.mu.flow.Seen++
+		e.mu.flow.Copied += size
 		if size >= e.mu.refused {
 			e.mu.refused = 0
 		}
 		if e.trace != nil {
 			e.traceAppended(w, engine.Position(i))
 		}
-		if e.saver.bytes += int64(size) + entryOverhead; e.saver.bytes >= e.set.checkpointBytes {
+		e.saver.bytes += int64(size) + entryOverhead
+		if e.saver.bytes >= e.set.checkpointBytes {
 			e.saver.due()
 		}
 		// Now, not once it is applied: an answer that applying it sends may be
@@ -174,29 +218,29 @@ func (e *Engine) awaitRoom(size int) {
 
 // newest makes the record at p the newest. mu is held.
 func (e *Engine) newest(p engine.Position) {
-	e.mu.f.last = p
+	e.mu.flow.Last = p
 	e.last.Store(uint64(p))
 }
 
 // applied does the follow-up work after the record at p was applied. mu is held.
 func (e *Engine) applied(p engine.Position) {
 	e.newest(p)
-	f := e.mu.f
-	for len(f.placement.freed) > 0 {
-		a := f.placement.freed[0]
-		f.placement.freed = f.placement.freed[1:]
-		if f.tryPlace(a) {
-			f.deliverLine(a)
+	f := e.mu.flow
+	for len(f.Placement.Freed) > 0 {
+		a := f.Placement.Freed[0]
+		f.Placement.Freed = f.Placement.Freed[1:]
+		if f.TryPlace(a) {
+			f.DeliverLine(a)
 		}
 	}
-	for len(f.decided) > 0 {
-		d := f.decided[0]
-		f.decided = f.decided[1:]
-		if d.status != inFlow || d.child != nil || d.hosted() && !mutant.Is(mutant.EndedAtOnce) {
+	for len(f.Decided) > 0 {
+		d := f.Decided[0]
+		f.Decided = f.Decided[1:]
+		if d.Status != flow.InFlow || d.Child != nil || d.Hosted() && !mutant.Is(mutant.EndedAtOnce) {
 			continue
 		}
-		if _, err := e.conclude(d, d.ending, record.FlagOperator); err != nil {
-			e.set.Logger.Warn("local engine: a canceled request waits for a component", "invocation", d.req.ID.String(), "error", err)
+		if _, err := e.conclude(d, d.Ending, record.FlagOperator); err != nil {
+			e.set.Logger.Warn("local engine: a canceled request waits for a component", "invocation", d.Request.ID.String(), "error", err)
 		}
 	}
 }
@@ -293,96 +337,45 @@ func (e *Engine) commitWithin(ctx context.Context, p engine.Position) error {
 	return e.wait(ctx, p)
 }
 
-// Join implements engine.Engine. The joining is committed before anything is
-// delivered: a session's number is never used again, whatever is cut.
-func (e *Engine) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
-	return e.join(ctx, c, h, nil)
-}
-
-func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *record.Lasting) (engine.Lasting, error) {
-	if err := e.gathered(ctx); err != nil {
-		return nil, err
-	}
-	m := newMember(c, h, e.set.Now())
-	p, err := e.recordJoin(m, l)
-	if err != nil {
-		return nil, err
-	}
-	if err := e.wait(ctx, p); err != nil {
-		return nil, errors.Join(err, e.end(ctx, m, true))
-	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
+// recordProgress records and applies ops of one kind. mu is held.
+func (e *Engine) recordProgress(call *record.SessionOp, op protowire.Number, xs ...*record.ProgressOp) (engine.Position, error) {
 	if err := e.usable(); err != nil {
-		return nil, err
+		return 0, err
 	}
-	e.mu.f.placement.add(m, e.mu.f.sessions)
-	e.placeWaiting(m)
-	if e.mu.joined != nil {
-		close(e.mu.joined)
-		e.mu.joined = nil
-	}
-	return e.newSession(m), nil
-}
-
-func (e *Engine) newSession(m *member) *session {
-	return &session{e: e, m: m, ids: engine.NewSeries(e.set.Random)}
-}
-
-// enrol adds m to the living components. mu is held.
-func (e *Engine) enrol(m *member) {
-	e.mu.members = append(e.mu.members, m)
-	e.roster.Change([]engine.Member{{Component: m.Component, Session: m.number, Joined: m.joined}})
-}
-
-func (e *Engine) recordJoin(m *member, l *record.Lasting) (engine.Position, error) {
 	w := record.NewEncoder()
 	defer w.Free()
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if err := e.usable(); err != nil {
-		return 0, err
+	w.Call = call
+	for _, x := range xs {
+		w.Progress(op, x)
 	}
-	for _, x := range e.mu.members {
-		if x.Name == m.Name {
-			return 0, &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("join component %q: one of that name is living (session %d): end it, or give this one a name of its own", m.Name, x.number)}
-		}
-	}
-	if err := e.impostor(&m.Component); err != nil {
-		return 0, err
-	}
-	f := e.mu.f
-	m.number = f.lastSession + 1
-	op := record.JoinedOp{Number: m.number, Name: m.Name, Version: m.Version, Lasting: l}
-	if b := f.placement.buildOf(m, f.sessions); b != nil {
-		op.Rank = b.rank
-	}
-	for i := range m.Types {
-		op.Types = append(op.Types, m.Types[i].Name)
-	}
-	w.Joined(record.OpJoined, &op)
-	indexes := e.indexesWith(&m.Component)
-	writeIndexed(w, record.OpIndexed, indexes)
-	return e.recordOp(w, func(engine.Position) {
-		f.join(op)
-		f.indexes.declare(indexes)
-		f.noteComing(engine.EventJoin, m.number, m.joined)
-		e.enrol(m)
-	})
+	return e.recordOp(w, func(at engine.Position) { e.mu.flow.ApplyProgress(w, at) })
 }
 
-// impostor refuses a component that hosts another type under the name of one
-// that a living member hosts. mu is held.
-func (e *Engine) impostor(c *engine.Component) error {
-	for i := range c.Types {
-		t := &c.Types[i]
-		for _, o := range e.mu.f.placement.hosts[t.Name] {
-			if o.Identity != t.Identity && o.Identity != "" && t.Identity != "" {
-				return &engine.Error{Code: engine.ErrBadMethod, Actor: t.Name, Err: fmt.Errorf(
-					"join component %q: it hosts %s under the name %s, and component %q hosts %s under it; give one of them another ActorType",
-					c.Name, t.Identity, t.Name, o.m.Name, o.Identity)}
-			}
-		}
+// stamp ends a record with the op session if it needs one: for the number of its call, the name of
+// an operator, or its time. Requests and outcomes have times of their own, so most records need none.
+func (e *Engine) stamp(w *record.Encoder) {
+	if w.Timed && w.Call == nil && w.Person == "" {
+		return
 	}
-	return nil
+	var x record.SessionOp
+	if w.Call != nil {
+		x = *w.Call
+	}
+	if w.Person != "" {
+		x.Person = w.Person
+	}
+	if !w.Timed {
+		x.When = e.set.Now()
+	}
+	w.Session(&x)
+}
+
+func (e *Engine) recordOp(w *record.Encoder, apply func(engine.Position)) (engine.Position, error) {
+	at, err := e.append(w)
+	if err != nil {
+		return 0, err
+	}
+	apply(at)
+	e.applied(at)
+	return at, nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/sparing"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -177,7 +178,7 @@ func TestCheckpointOnAFullDiskIsPutOff(t *testing.T) {
 		return nil
 	}
 	f.store.Store(&full)
-	w.e.st.flushWait = 1
+	w.e.st.FlushWait = 1
 	if err := w.e.checkpoint(); err == nil {
 		t.Fatal("a checkpoint without space")
 	}
@@ -280,7 +281,7 @@ func TestStateIsGone(t *testing.T) {
 
 func TestRepeatedErrorsAreCounted(t *testing.T) {
 	logs := &logBuffer{}
-	l := newSparing(slog.New(slog.NewTextHandler(logs, nil)))
+	l := sparing.New(slog.New(slog.NewTextHandler(logs, nil)))
 	for n := range 150 {
 		l.Warn("no", "file", n)
 		l.Info("yes")
@@ -289,11 +290,5 @@ func TestRepeatedErrorsAreCounted(t *testing.T) {
 	if text := logs.String(); strings.Count(text, "msg=no ") != 3 || !strings.Contains(text, "times=100\n") ||
 		strings.Count(text, "msg=yes") != 150 || strings.Count(text, "msg=another") != 1 {
 		t.Error(text)
-	}
-	r := newRepeats()
-	for _, at := range []time.Duration{0, time.Second, forgetAfter, 3 * forgetAfter} {
-		if _, due := r.note("x", time.Unix(0, 0).Add(at)); due != (at == 0 || at > 2*forgetAfter) {
-			t.Errorf("after %v: due is %t", at, due)
-		}
 	}
 }

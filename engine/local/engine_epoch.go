@@ -2,6 +2,7 @@ package local
 
 import (
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -11,25 +12,25 @@ import (
 func (e *Engine) beginEpoch() (engine.Position, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	f := e.mu.f
+	f := e.mu.flow
 	hosted := map[string]bool{}
-	for _, s := range f.sessions {
+	for _, s := range f.Sessions {
 		for _, t := range s.Types {
 			hosted[t] = true
 		}
 	}
 	if len(hosted) > 0 && e.gathering == nil {
-		lost := func(p *pending) bool { return hosted[p.req.Actor.Type] }
+		lost := func(p *flow.Pending) bool { return hosted[p.Request.Actor.Type] }
 		if _, _, err := e.recordLosses(record.Losses{When: e.opened}, lost); err != nil {
 			return 0, err
 		}
 	}
-	x := f.nextEpoch(e.opened)
+	x := f.NextEpoch(e.opened)
 	x.App = e.set.App
 	if e.gathering != nil {
-		x.Continues = f.last
+		x.Continues = f.Last
 	}
-	if f.epoch == 0 { // the data begin here
+	if f.Epoch == 0 { // the data begin here
 		x.Origin = engine.Origin(e.set.Random())
 	}
 	w := record.NewEncoder()
@@ -39,11 +40,11 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	if err != nil {
 		return 0, err
 	}
-	f.open(&x)
+	f.ApplyOpened(&x)
 	e.origin = x.Origin
 	e.applied(at)
 	if e.gathering == nil {
-		f.strand()
+		f.GoLive()
 	}
 	return at, nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -131,20 +132,20 @@ func TestUndoneLife(t *testing.T) {
 
 // TestTokensRise: whatever the clock says, and however many placements an epoch has had.
 func TestTokensRise(t *testing.T) {
-	f := newFlow(nil)
+	f := flow.New(nil)
 	last := uint64(0)
 	year := func(n int) time.Time { return time.Date(n, 1, 1, 0, 0, 0, 0, time.UTC) }
 	for _, now := range []time.Time{year(1970), year(2026), year(2026), year(2025), year(1970), year(2300), year(2030), year(2092)} {
-		x := f.nextEpoch(now)
-		f.open(&x)
-		if f.tokens <= last || f.tokens >= 1<<63 {
-			t.Errorf("in %d an epoch begins at token %#x, behind %#x", now.Year(), f.tokens, last)
+		x := f.NextEpoch(now)
+		f.ApplyOpened(&x)
+		if f.Tokens <= last || f.Tokens >= 1<<63 {
+			t.Errorf("in %d an epoch begins at token %#x, behind %#x", now.Year(), f.Tokens, last)
 		}
-		f.tokens += 5 << tokenBits // so many placements that they reach into the seconds
-		last = f.tokens
-		marker := f.encodeMarker()
-		f = newFlow(nil)
-		if err := f.decodeMarker(marker); err != nil {
+		f.Tokens += 5 << flow.TokenBits // so many placements that they reach into the seconds
+		last = f.Tokens
+		marker := f.EncodeMarker()
+		f = flow.New(nil)
+		if err := f.DecodeMarker(marker); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -22,25 +23,15 @@ type gathering struct {
 	done     chan struct{} // closed when the flow is live, or the engine has ended
 
 	// Guarded by Engine.mu.
-	awaited map[uint64]bool      // by session
-	back    map[uint64]*returner // by session
-	closed  bool                 // listings are too late
-}
-
-// returner is a component that resumes its session.
-type returner struct {
-	*member
-	home    uint64
-	heard   engine.Position
-	listed  bool
-	actors  []engine.ListedActor
-	entries []*actor // of those actors, which stay in the table since they are placed
+	awaited map[uint64]bool           // by session
+	back    map[uint64]*flow.Returner // by session
+	closed  bool                      // listings are too late
 }
 
 // newGathering returns nil if no session on record can be resumed.
-func newGathering(f *flow) *gathering {
-	g := &gathering{complete: make(chan struct{}), done: make(chan struct{}), awaited: map[uint64]bool{}, back: map[uint64]*returner{}}
-	for n, s := range f.sessions {
+func newGathering(f *flow.Flow) *gathering {
+	g := &gathering{complete: make(chan struct{}), done: make(chan struct{}), awaited: map[uint64]bool{}, back: map[uint64]*flow.Returner{}}
+	for n, s := range f.Sessions {
 		if expected(&s) {
 			g.awaited[n] = true
 		}
@@ -56,7 +47,8 @@ func (g *gathering) heardFrom(session uint64) {
 	if !g.awaited[session] {
 		return
 	}
-	if delete(g.awaited, session); len(g.awaited) == 0 {
+	delete(g.awaited, session)
+	if len(g.awaited) == 0 {
 		close(g.complete)
 	}
 }
@@ -129,16 +121,16 @@ func (e *Engine) gather(g *gathering, d time.Duration) {
 	e.awaitListings(g, listingFactor*d)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	var back []*returner
+	var back []*flow.Returner
 	for _, n := range slices.Sorted(maps.Keys(g.back)) {
 		r := g.back[n]
-		if r.listed && e.usable() == nil {
+		if r.Listed && e.usable() == nil {
 			back = append(back, r)
 			continue
 		}
-		r.gone, r.ending = true, true
-		e.limiter.dismiss(r.member)
-		close(r.fenced)
+		r.Gone, r.Ending = true, true
+		e.limiter.Dismiss(&r.Permits)
+		close(r.Fenced)
 	}
 	g.closed, g.back = true, nil
 	if e.usable() != nil {
@@ -151,7 +143,7 @@ func (e *Engine) gather(g *gathering, d time.Duration) {
 
 // recordResumed makes the returners members. Every later message to them depends on its
 // record. mu is held.
-func (e *Engine) recordResumed(back []*returner) error {
+func (e *Engine) recordResumed(back []*flow.Returner) error {
 	if len(back) == 0 {
 		return nil
 	}
@@ -159,14 +151,14 @@ func (e *Engine) recordResumed(back []*returner) error {
 	defer w.Free()
 	var ops []record.SessionOp
 	for i, r := range back {
-		e.enrol(r.member)
-		e.mu.f.placement.add(r.member, e.mu.f.sessions)
-		ops = append(ops, record.SessionOp{Session: r.number, Home: r.home})
+		e.enrol(r.Member)
+		e.mu.flow.Placement.Add(r.Member, e.mu.flow.Sessions)
+		ops = append(ops, record.SessionOp{Session: r.Number, Home: r.Home})
 		w.Session(&ops[i])
 	}
 	_, err := e.recordOp(w, func(engine.Position) {
 		for i := range ops {
-			e.mu.f.session(&ops[i])
+			e.mu.flow.ApplySession(&ops[i])
 		}
 	})
 	return err
@@ -176,21 +168,83 @@ func (e *Engine) recordResumed(back []*returner) error {
 // of their types that no member has listed. mu is held.
 func (e *Engine) recordAbsent() error {
 	l, hosted := record.Losses{When: e.set.Now()}, map[string]bool{}
-	for _, n := range slices.Sorted(maps.Keys(e.mu.f.sessions)) {
-		if slices.ContainsFunc(e.mu.members, func(m *member) bool { return m.number == n }) {
+	for _, n := range slices.Sorted(maps.Keys(e.mu.flow.Sessions)) {
+		if slices.ContainsFunc(e.mu.members, func(m *flow.Member) bool { return m.Number == n }) {
 			continue
 		}
 		l.Sessions = append(l.Sessions, n)
-		if s := e.mu.f.sessions[n]; expected(&s) {
+		if s := e.mu.flow.Sessions[n]; expected(&s) {
 			e.set.Logger.Warn("a component has not resumed its session: its requests run again", "component", s.Name, "session", n)
 		}
-		for _, t := range e.mu.f.sessions[n].Types {
+		for _, t := range e.mu.flow.Sessions[n].Types {
 			hosted[t] = !mutant.Is(mutant.LostNotCounted)
 		}
 	}
 	if len(l.Sessions) == 0 {
 		return nil
 	}
-	_, _, err := e.recordLosses(l, func(p *pending) bool { return p.actor.component == nil && hosted[p.req.Actor.Type] })
+	_, _, err := e.recordLosses(l, func(p *flow.Pending) bool { return p.Actor.Component == nil && hosted[p.Request.Actor.Type] })
 	return err
+}
+
+// reconcile makes the flow live with the listings of the components that have resumed, and
+// sends each the messages that were lost with the last process. No call is taken meanwhile,
+// so these messages precede every reply. mu is held.
+func (e *Engine) reconcile(back []*flow.Returner) error {
+	f := e.mu.flow
+	if err := e.recordResumed(back); err != nil {
+		return err
+	}
+	listed := 0
+	for _, r := range back {
+		listed += len(r.Actors)
+	}
+	f.Actors.Grow(listed)
+	for _, r := range back {
+		r.Entries = make([]*flow.ActorEntry, len(r.Actors))
+		for i := range r.Actors {
+			if mutant.Is(mutant.ListIgnored) {
+				r.Actors[i].Requests = nil
+			}
+			r.Entries[i] = f.Entry(r.Actors[i].Actor)
+			f.PlaceListed(r.Member, r.Entries[i], &r.Actors[i])
+		}
+	}
+	if err := e.recordAbsent(); err != nil {
+		return err
+	}
+	f.GoLive()
+	for _, r := range back {
+		f.ForgetStale(r)
+		for i := range r.Actors {
+			f.Update(r.Member, r.Entries[i], &r.Actors[i])
+		}
+	}
+	for _, r := range back {
+		e.placeWaiting(r.Member)
+	}
+	e.applied(f.Last)
+	e.repeatRefusals()
+	f.Alarm()
+	return nil
+}
+
+// repeatRefusals repeats the decisions that the engine sends to a component without a
+// record: for callees of lost or cancelled callers, and for deadlocks. mu is held.
+func (e *Engine) repeatRefusals() {
+	all := slices.Collect(e.requests)
+	flow.InOrder(all)
+	for _, p := range all {
+		e.shareMutex()
+		if p.Status != flow.InFlow || e.usable() != nil || mutant.Is(mutant.RefusalsForgotten) {
+			continue
+		}
+		if c := p.Parent; p.Hosted() && p.Nested() && c != nil && c.Attempts > 0 && !c.Begun {
+			p.Component.Handler.CallerGone(p.Request)
+		}
+		if p.Ending != nil {
+			e.cancelCallees(p)
+		}
+		e.searchDeadlock(p)
+	}
 }

@@ -4,6 +4,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 // longestHold makes a long act while a goroutine seems to wait, and returns the most entries of one of its holds.
@@ -13,7 +15,7 @@ func longestHold(e *Engine, entries int) int {
 	e.mu.Waiting.Add(1)
 	defer e.mu.Waiting.Add(-1)
 	for range entries {
-		e.rest()
+		e.shareMutex()
 	}
 	return e.mu.sofar.seen
 }
@@ -44,33 +46,33 @@ func yieldToACrowd(g *guarded, yield func()) {
 // A long act shortens its holds for a goroutine that waits, unless it has just found the engine busy.
 func TestHoldsGiveWay(t *testing.T) {
 	e := &Engine{}
-	e.mu.f = &flow{}
+	e.mu.flow = &flow.Flow{}
 	e.mu.Lock()
-	for range perHold {
-		e.rest()
+	for range flow.PerHold {
+		e.shareMutex()
 	}
-	if got := e.mu.sofar.seen; got != perHold/2 {
+	if got := e.mu.sofar.seen; got != flow.PerHold/2 {
 		t.Errorf("without a waiter, the longest hold has looked at %d entries", got)
 	}
 	e.mu.yield()
-	if got := longestHold(e, perHold); got != leastPerHold {
+	if got := longestHold(e, flow.PerHold); got != flow.LeastPerHold {
 		t.Errorf("with a waiter, the longest hold has looked at %d entries", got)
 	}
 	yieldToACrowd(&e.mu, e.mu.yield)
-	if got := longestHold(e, perHold); got != perHold/2 {
+	if got := longestHold(e, flow.PerHold); got != flow.PerHold/2 {
 		t.Errorf("in a busy engine, the longest hold has looked at %d entries", got)
 	}
 	yieldToACrowd(&e.mu, e.mu.yield)
 	e.mu.Unlock()
 	e.mu.Lock()
-	if got := longestHold(e, perHold); got != leastPerHold {
+	if got := longestHold(e, flow.PerHold); got != flow.LeastPerHold {
 		t.Errorf("after another act has found the engine busy, the longest hold has looked at %d entries", got)
 	}
 }
 
-// giveWay yields to every waiter, but skips the next perHold yields after one that has found the engine busy.
+// giveWay yields to every waiter, but skips the next PerHold yields after one that has found the engine busy.
 func TestBusyEngineIsGivenWayLess(t *testing.T) {
-	g := &guarded{f: &flow{}}
+	g := &guarded{flow: &flow.Flow{}}
 	yields := func(calls int) int {
 		before := g.sofar.n
 		for range calls {
@@ -84,8 +86,8 @@ func TestBusyEngineIsGivenWayLess(t *testing.T) {
 	}
 	yieldToACrowd(g, g.giveWay)
 	g.Waiting.Add(1)
-	if got := yields(perHold); got != 0 {
-		t.Errorf("in a busy engine, %d of %d calls have yielded", got, perHold)
+	if got := yields(flow.PerHold); got != 0 {
+		t.Errorf("in a busy engine, %d of %d calls have yielded", got, flow.PerHold)
 	}
 	if got := yields(10); got != 10 {
 		t.Errorf("with one waiter, %d of 10 calls have yielded", got)

@@ -6,41 +6,50 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/fairmutex"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 // guarded holds the fields that Engine.mu guards. All calls of the application wait for the
-// mutex, so no hold of it looks at more than perHold entries (requests, actors, reminders,
-// writes, records) or copies more than copiedPerHold into records, for any request. Larger
+// mutex, so no hold of it looks at more than PerHold entries (requests, actors, reminders,
+// writes, records) or copies more than CopiedPerHold into records, for any request. Larger
 // operations take several holds, and between two of them others may change the flow: see
-// rest, flow_late.go and session_draft.go. Exempt are the opening of the engine, the copy of one record, and the
+// shareMutex, internal/flow/late.go and session_dedup.go. Exempt are the opening of the engine, the copy of one record, and the
 // cases in docs/internals/mutex.md.
 type guarded struct {
 	fairmutex.Mutex
-	f       *flow
-	members []*member     // living
-	joined  chan struct{} // closed when a component has joined; the first waiter creates it
-	swept   chan struct{} // closed when a sweep has ended; the first waiter creates it
-	seen    time.Time     // by the clock, at its last look
-	failed  error         // final
-	refused int           // length of the last record for which there was no room; 0: none since
+	// flow is the result of applying the journal.
+	flow *flow.Flow
+	// members are the living components.
+	members []*flow.Member
+	// joined is closed when a component has joined. The first goroutine that waits for that creates the channel.
+	joined chan struct{}
+	// swept is closed when a sweep has ended. The first goroutine that waits for that creates the channel.
+	swept chan struct{}
+	// seen is the wall time at the clock's last look.
+	seen time.Time
+	// failed is the error that has ended the engine for good.
+	failed error
+	// refused is the length of the last record for which the disk had no room, or 0 if a record of that length has fitted
+	// since.
+	refused int
+	// closing is true once the engine is being closed.
 	closing bool
-	// imported: it was filled from a copy, and takes nothing more.
+	// imported is true if the engine was filled from a backup. It then records nothing else.
 	imported bool
-	sofar    holds
+	// sofar counts the holds of the mutex, for tests and for giveWay.
+	sofar holds
 
-	busy   bool // the engine was busy during the yield that began this hold
-	insist int  // number of the next calls of giveWay that do not yield
+	// busy is true if many other goroutines took the mutex during the yield that began this hold.
+	busy bool
+	// insist is the number of the next calls of giveWay that do not yield.
+	insist int
 }
 
 // holds are the holds of the mutex: how many, and the most entries and bytes of one.
 type holds struct{ n, seen, copied int }
 
-const (
-	perHold       = 256
-	copiedPerHold = 64 << 10
-	leastPerHold  = 16 // entries after which a hold gives way
-	busyHolds     = 32 // holds during one yield that show a busy engine
-)
+// busyHolds is the number of holds during one yield that show a busy engine.
+const busyHolds = 32
 
 // Lock begins a hold in which there is no late work.
 func (g *guarded) Lock() {
@@ -48,7 +57,7 @@ func (g *guarded) Lock() {
 	g.awaitLate()
 }
 
-// lockAhead begins a hold in which there may be late work (flow_late.go).
+// lockAhead begins a hold in which there may be late work (internal/flow/late.go).
 func (g *guarded) lockAhead() {
 	g.Mutex.Lock()
 	g.count()
@@ -62,7 +71,7 @@ func (g *guarded) Unlock() {
 
 // finishOwn does the late work if this hold has put off some of it.
 func (g *guarded) finishOwn() {
-	if g.f != nil && g.f.putOffNow {
+	if g.flow != nil && g.flow.PutOffNow {
 		g.awaitLate()
 	}
 }
@@ -70,35 +79,36 @@ func (g *guarded) finishOwn() {
 // count notes the last hold, and begins to count the new one.
 func (g *guarded) count() {
 	g.busy = false
-	if f := g.f; f != nil {
-		g.sofar = holds{g.sofar.n + 1, max(g.sofar.seen, f.seen), max(g.sofar.copied, f.copied)}
-		f.seen, f.copied, f.putOffNow = 0, 0, false
+	if f := g.flow; f != nil {
+		g.sofar = holds{g.sofar.n + 1, max(g.sofar.seen, f.Seen), max(g.sofar.copied, f.Copied)}
+		f.Seen, f.Copied, f.PutOffNow = 0, 0, false
 	}
 }
 
 // lockFor begins the hold for a record of a session; o is its outcome, or nil.
-func (g *guarded) lockFor(ef *effects, o *engine.Outcome) {
+func (g *guarded) lockFor(ef *flow.Effects, o *engine.Outcome) {
 	g.lockAhead()
-	if g.f.isLate() && g.f.awaitsLate(ef, o) {
+	if g.flow.IsLate() && g.flow.AwaitsLate(ef, o) {
 		g.awaitLate()
 	}
 }
 
 // awaitLate does the late work, in as many holds as that takes.
 func (g *guarded) awaitLate() {
-	for g.f != nil && g.f.isLate() {
+	for g.flow != nil && g.flow.IsLate() {
 		if g.due() {
 			g.yield()
 		} else {
-			g.f.doLate()
+			g.flow.DoLate()
 		}
 	}
 }
 
-// rest counts an entry that was looked at. If the hold is full, or another goroutine waits, it lets
+// shareMutex counts an entry that was looked at. If the hold is full, or another goroutine waits, it lets
 // others have the mutex: then values read before may have changed. mu is held.
-func (e *Engine) rest() {
-	if e.mu.f.seen++; e.mu.due() {
+func (e *Engine) shareMutex() {
+	e.mu.flow.Seen++
+	if e.mu.due() {
 		e.mu.yield()
 		e.mu.awaitLate()
 	}
@@ -107,7 +117,7 @@ func (e *Engine) rest() {
 
 // due reports whether a long act has to end its hold.
 func (g *guarded) due() bool {
-	return g.f.full() || g.f.seen >= leastPerHold && !g.busy && g.Waiting.Load() > 0
+	return g.flow.HoldIsFull() || g.flow.Seen >= flow.LeastPerHold && !g.busy && g.Waiting.Load() > 0
 }
 
 // giveWay begins a new hold if another goroutine waits for the mutex. In a busy engine it does so only now and then.
@@ -117,8 +127,9 @@ func (g *guarded) giveWay() {
 	case g.insist > 0:
 		g.insist--
 	default:
-		if g.yield(); g.busy {
-			g.insist = perHold
+		g.yield()
+		if g.busy {
+			g.insist = flow.PerHold
 		}
 		g.awaitLate()
 	}
@@ -135,13 +146,13 @@ func (g *guarded) yield() {
 	g.busy = g.sofar.n-before > busyHolds
 }
 
-// requests yields the requests in the flow and beside it, in no order, with rests in
-// between. A request that exists throughout is yielded once. mu is held.
-func (e *Engine) requests(yield func(*pending) bool) {
-	for _, p := range e.mu.f.reqs {
+// requests yields the requests in the flow and beside it, in no order, and shares the mutex
+// meanwhile. A request that exists throughout is yielded once. mu is held.
+func (e *Engine) requests(yield func(*flow.Pending) bool) {
+	for _, p := range e.mu.flow.Requests {
 		if !yield(p) {
 			return
 		}
-		e.rest()
+		e.shareMutex()
 	}
 }

@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 // many is more of everything than one hold of the mutex may look at.
-const many = 3 * perHold
+const many = 3 * flow.PerHold
 
 // crowded is an engine with many of everything: requests that wait for a host, actors that
 // a component hosts, each with a request and with state, paused ones and reminders.
@@ -99,7 +100,7 @@ func TestHoldsAreBounded(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got := w.holds(c.do); got.seen > perHold || got.copied > copiedPerHold {
+			if got := w.holds(c.do); got.seen > flow.PerHold || got.copied > flow.CopiedPerHold {
 				t.Errorf("one hold of the mutex has looked at %d entries, one has copied %d bytes", got.seen, got.copied)
 			}
 		})
@@ -192,14 +193,14 @@ func TestLongActsLetOthersIn(t *testing.T) {
 		{"fail", func() {
 			_, _, err := w.e.recordEnd(s.(*session).m, false)
 			must(err)
-			if n := w.e.mu.f.reqs[wide.ID].lost; n != 1 {
+			if n := w.e.mu.flow.Requests[wide.ID].Lost; n != 1 {
 				t.Errorf("%d attempts are counted as lost", n)
 			}
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := w.holds(c.do)
-			if got.seen > perHold || got.n < 2*many/perHold {
+			if got.seen > flow.PerHold || got.n < 2*many/flow.PerHold {
 				t.Errorf("%d holds of the mutex, one of which has looked at %d entries", got.n, got.seen)
 			}
 		})
@@ -222,7 +223,7 @@ func TestHoldsCopyLittle(t *testing.T) {
 		}
 	}
 	got := w.holds(func() { w.at(time.Second) })
-	if got.copied < size || got.copied > copiedPerHold {
+	if got.copied < size || got.copied > flow.CopiedPerHold {
 		t.Errorf("one hold of the mutex has copied %d bytes", got.copied)
 	}
 	w.expect("map[ring:30]")

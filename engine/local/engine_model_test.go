@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 var bg = context.Background()
@@ -94,7 +95,7 @@ func (m *machine) check(rt *rapid.T) {
 	m.checkMaps()
 	m.e.mu.Lock()
 	defer m.e.mu.Unlock()
-	if err := m.e.mu.f.valid(); err != nil {
+	if err := m.e.mu.flow.Valid(); err != nil {
 		rt.Fatal(err)
 	}
 }
@@ -121,25 +122,25 @@ func (m *machine) node() *node {
 // running picks an attempt that may act: to end, no callee of it may be out.
 func (m *machine) running(ends bool) (n *node, r *engine.Request, by engine.Attempt) {
 	m.e.mu.Lock()
-	var ps []*pending
-	for _, p := range m.e.mu.f.reqs {
-		callees := slices.Collect(p.children)
-		if p.status == inFlow && p.component != nil && !(ends && len(callees) > 0) {
+	var ps []*flow.Pending
+	for _, p := range m.e.mu.flow.Requests {
+		callees := slices.Collect(p.Children)
+		if p.Status == flow.InFlow && p.Component != nil && !(ends && len(callees) > 0) {
 			ps = append(ps, p)
 		}
 	}
-	inOrder(ps)
+	flow.InOrder(ps)
 	m.e.mu.Unlock()
 	if len(ps) == 0 {
 		m.rt.Skip()
 	}
 	p := ps[rapid.IntRange(0, len(ps)-1).Draw(m.rt, "attempt")]
 	for _, n := range m.nodes {
-		if n.s.(*session).m == p.component {
-			return n, p.req, engine.Attempt{ID: p.req.ID, Step: p.req.Step, N: max(1, p.attempts)}
+		if n.s.(*session).m == p.Component {
+			return n, p.Request, engine.Attempt{ID: p.Request.ID, Step: p.Request.Step, N: max(1, p.Attempts)}
 		}
 	}
-	m.rt.Fatalf("%v is at no node", p.req.ID)
+	m.rt.Fatalf("%v is at no node", p.Request.ID)
 	return
 }
 
@@ -285,7 +286,7 @@ func (m *machine) park(*rapid.T) {
 // known picks the id of an invocation.
 func (m *machine) known() engine.ID {
 	m.e.mu.Lock()
-	ids := slices.SortedFunc(maps.Keys(m.e.mu.f.reqs), engine.ID.Compare)
+	ids := slices.SortedFunc(maps.Keys(m.e.mu.flow.Requests), engine.ID.Compare)
 	m.e.mu.Unlock()
 	if len(ids) == 0 {
 		m.rt.Skip()
@@ -369,8 +370,8 @@ func (m *machine) leave(*rapid.T) {
 func (m *machine) giveBack(*rapid.T) {
 	n, id, token := m.node(), m.actor(), uint64(0)
 	m.e.mu.Lock()
-	if a := m.e.mu.f.actors.Get(id); a != nil {
-		token = a.token
+	if a := m.e.mu.flow.Actors.Get(id); a != nil {
+		token = a.Token
 	}
 	m.e.mu.Unlock()
 	n.s.GiveBack(id, token)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 // roomy is a journal that calls a function instead of waiting for room.
@@ -54,7 +55,7 @@ func TestWaitingCallsRarelyWakeTheClock(t *testing.T) {
 	s, _ := w.join("c")
 	wakes := 0
 	w.e.mu.Lock()
-	w.e.mu.f.wake = func() { wakes++ }
+	w.e.mu.flow.Wake = func() { wakes++ }
 	w.e.mu.Unlock()
 	for i := range many {
 		w.send(s, engine.Attempt{}, call(s, "Absent", fmt.Sprint(i)))
@@ -78,7 +79,7 @@ func TestPageGivesWay(t *testing.T) {
 			n++
 		}
 	})
-	if n != 100 || got.seen > 2*leastPerHold {
+	if n != 100 || got.seen > 2*flow.LeastPerHold {
 		t.Errorf("%d invocations, and %d entries in one hold", n, got.seen)
 	}
 }

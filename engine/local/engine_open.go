@@ -13,6 +13,9 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/sparing"
 	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/queue"
@@ -104,7 +107,8 @@ func claimOpening(dir string) (op *opening, mine bool) {
 		<-gone
 		running.Lock()
 	}
-	if mine = op == nil; mine {
+	mine = op == nil
+	if mine {
 		op = &opening{ready: make(chan struct{}), gone: make(chan struct{})}
 		if running.engines == nil {
 			running.engines = map[string]*opening{}
@@ -177,7 +181,8 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	if err := s.disk.Files.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make directory: %w", err)
 	}
-	e := &Engine{set: s, again: newSparing(s.Logger), opened: s.Now(), alarm: make(chan struct{}, 1), quit: make(chan struct{}), over: make(chan struct{})}
+	e := &Engine{set: s, again: sparing.New(s.Logger), opened: s.Now(), alarm: make(chan struct{}, 1), quit: make(chan struct{}), over: make(chan struct{})}
+	e.ledger = ledger.NewReader(ledgerState{e})
 	e.lease.patience, e.lease.hurry = context.WithCancel(context.Background())
 	e.saver.wake, e.saver.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
@@ -249,11 +254,12 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 		return err
 	}
 	e.done = completed.NewIndex(e.set.disk.Files, filepath.Join(e.set.dir, indexName), e.saver.due)
-	e.mu.f = newFlow(e.done)
-	e.board = &e.mu.f.board
-	e.mu.f.now = e.set.Now
+	e.mu.flow = flow.New(e.done)
+	e.board = &e.mu.flow.Board
+	e.mu.flow.Now = e.set.Now
 	e.earlier = newEarlier(e.set)
 	e.past = chronicle.Open(e.set.disk.Files, filepath.Join(e.set.dir, historyName), e.set.vault, e.log.Last().Cycle())
+	e.openViews()
 	if err := e.openState(); err != nil {
 		return err
 	}
@@ -281,7 +287,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 // run begins a new epoch: from here on components can join. A source that nobody hears
 // waits for the epoch to count, for as long as ctx.
 func (e *Engine) run(ctx context.Context) error {
-	e.gathering = newGathering(e.mu.f)
+	e.gathering = newGathering(e.mu.flow)
 	e.openLimiter()
 	if e.trace != nil {
 		e.traceOpen()
@@ -300,11 +306,12 @@ func (e *Engine) run(ctx context.Context) error {
 		e.holdDeliveries()
 		e.owned.Go(e.resumeDeliveries)
 	}
-	e.mu.f.wake = e.wakeClock
-	for _, v := range e.mu.f.placement.expiring {
-		v.since = e.set.Now() // no component could join before
+	e.mu.flow.Wake = e.wakeClock
+	for _, v := range e.mu.flow.Placement.Expiring {
+		v.Since = e.set.Now() // no component could join before
 	}
-	if e.mu.f.indexes.wake = e.indexer.due; len(e.mu.f.indexes.of) > 0 {
+	e.mu.flow.Indexes.Wake = e.indexer.due
+	if len(e.mu.flow.Indexes.ByType) > 0 {
 		e.indexer.due()
 	}
 	e.startPager()
@@ -365,7 +372,7 @@ func (e *Engine) replay(from engine.Position) error {
 	}
 	t := e.log.NewTailer(queue.Index(from))
 	defer t.Close()
-	f := e.mu.f
+	f := e.mu.flow
 	for {
 		i, b, ok, err := t.TryNext()
 		if err != nil {
@@ -378,13 +385,13 @@ func (e *Engine) replay(from engine.Position) error {
 			return err
 		}
 	}
-	if f.importing != nil {
+	if f.Importing != nil {
 		return errHalfImport
 	}
-	if f.app != "" && f.app != e.set.App {
-		return fmt.Errorf("the data belong to the application %q, not %q; name another directory, topic or schema", f.app, e.set.App)
+	if f.App != "" && f.App != e.set.App {
+		return fmt.Errorf("the data belong to the application %q, not %q; name another directory, topic or schema", f.App, e.set.App)
 	}
-	e.last.Store(uint64(f.last))
+	e.last.Store(uint64(f.Last))
 	return nil
 }
 
@@ -396,7 +403,7 @@ func (e *Engine) replayOne(b []byte, at engine.Position) error {
 		}
 	}
 	e.saver.bytes += int64(len(b)) + entryOverhead
-	return e.mu.f.replayRecord(b, at)
+	return e.mu.flow.ReplayRecord(b, at)
 }
 
 // close ends the engine. Work that fails here is left to the next opening.
@@ -437,7 +444,7 @@ func (e *Engine) stop() bool {
 func (e *Engine) letGo() (err error) {
 	e.lease.hurry()
 	if e.st != nil {
-		err = e.st.close()
+		err = e.st.Close()
 	}
 	if e.done != nil {
 		err = errors.Join(err, e.done.Close())

@@ -30,23 +30,23 @@ type settings struct {
 	dir             string // absolute
 	durability      queue.Durability
 	inMemory        int           // requests, and timers, above which more go to the backlog
-	checkpointBytes int64         // of journal between two checkpoints
+	checkpointBytes int64         // is the size of the journal between two checkpoints
 	checkpointEvery time.Duration // the longest time between two checkpoints; 0: no limit
-	unsavedBytes    int64         // of journal since a checkpoint, above which requests from outside are rejected; 0: no limit
-	cycleBytes      int64         // of a cycle of the journal
+	unsavedBytes    int64         // is the size of the journal since a checkpoint above which clients are refused; 0: no limit
+	cycleBytes      int64         // is the size of a cycle of the journal
 	retain          time.Duration // ended invocations are kept for so long,
 	retainBytes     int64         // or up to so many bytes of journal,
 	keys            time.Duration // but for so long at least, since their idempotency keys go with them
 	bytesBoundKeys  bool          // retain_bytes was given: the default removes no key before its time
 
 	offers      time.Duration // how long an offer and its key last
-	offersBytes int64         // of all unused offers
+	offersBytes int64         // bounds the size of all unused offers
 
 	history      time.Duration   // after the journal, ended invocations are kept up to this age,
 	historyBytes int64           // or this size
 	vault        chronicle.Vault // nil: the history is among the files
 
-	copies copies                   // of the journal on other hosts
+	copies copies                   // describes the copies of the journal on other hosts
 	show   func(*shelf.Cells) error // updates a readable copy of the state; nil: there is none
 	shared SharedJournal            // nil: the journal is in dir
 

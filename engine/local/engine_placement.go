@@ -4,36 +4,38 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 // placeWaiting delivers the requests that have waited for a host like m. mu is held.
-func (e *Engine) placeWaiting(m *member) {
-	f := e.mu.f
-	f.pages.rouse()
-	var waiting batches[turn]
-	for _, a := range f.placement.found(m) {
-		if a.stranded() {
-			waiting.add(turn{a, a.next().place})
+func (e *Engine) placeWaiting(m *flow.Member) {
+	f := e.mu.flow
+	f.Pages.Rouse()
+	var waiting flow.Batches[turn]
+	for _, a := range f.Placement.Found(m) {
+		if a.Stranded() {
+			waiting.Add(turn{a, a.Next().Place})
 		}
-		e.rest()
+		e.shareMutex()
 	}
-	e.inTurn(waiting, func(a *actor) {
-		if f.tryPlace(a) {
-			f.deliverLine(a)
+	e.inTurn(waiting, func(a *flow.ActorEntry) {
+		if f.TryPlace(a) {
+			f.DeliverLine(a)
 		}
 	})
 }
 
 // turn is an actor, and the place of its next request in the flow.
 type turn struct {
-	*actor
+	*flow.ActorEntry
 	place uint64
 }
 
-// inTurn calls do for actors, with rests in between: first for the one that has waited
+// inTurn calls do for actors, and shares the mutex meanwhile: first for the one that has waited
 // longest. mu is held.
-func (e *Engine) inTurn(waiting batches[turn], do func(*actor)) {
-	many := len(waiting) > perHold/perBatch
+func (e *Engine) inTurn(waiting flow.Batches[turn], do func(*flow.ActorEntry)) {
+	many := len(waiting) > flow.PerHold/flow.PerBatch
 	if many {
 		e.mu.Unlock()
 	}
@@ -43,29 +45,29 @@ func (e *Engine) inTurn(waiting batches[turn], do func(*actor)) {
 		e.mu.Lock()
 	}
 	for _, x := range actors {
-		do(x.actor)
-		e.rest()
+		do(x.ActorEntry)
+		e.shareMutex()
 	}
 }
 
 // replace places the actors of a component that is gone anew, and delivers
 // their requests there: everything of an actor, in flow order. mu is held.
-func (e *Engine) replace(m *member) {
-	f := e.mu.f
-	var waiting batches[turn]
-	for a := range f.actors.All {
-		switch p, busy := a.line.Root(); {
-		case a.component != m:
+func (e *Engine) replace(m *flow.Member) {
+	f := e.mu.flow
+	var waiting flow.Batches[turn]
+	for a := range f.Actors.All {
+		switch p, busy := a.Line.Root(); {
+		case a.Component != m:
 		case busy:
-			waiting.add(turn{a, p.place})
+			waiting.Add(turn{a, p.Place})
 		default:
-			f.unplace(a)
-			f.tidy(a)
+			f.Unplace(a)
+			f.Tidy(a)
 		}
-		e.rest()
+		e.shareMutex()
 	}
-	e.inTurn(waiting, func(a *actor) {
-		if a.component == m {
+	e.inTurn(waiting, func(a *flow.ActorEntry) {
+		if a.Component == m {
 			e.placeAnew(a)
 		}
 	})
@@ -74,38 +76,34 @@ func (e *Engine) replace(m *member) {
 // placeAnew ends the placement of an actor of which no code runs any more, and delivers its
 // requests to its next component. It returns those that a caller waits for. mu is held, and there
 // is no late work.
-func (e *Engine) placeAnew(a *actor) (callees batches[*pending]) {
-	e.mu.f.putOffLine(a).vacated = &callees
+func (e *Engine) placeAnew(a *flow.ActorEntry) (callees flow.Batches[*flow.Pending]) {
+	e.mu.flow.PutOffLine(a).Vacated = &callees
 	e.mu.awaitLate()
 	return callees
 }
-
-// patience is how long something is missing before the log says so: when an application
-// starts, its components join one after the other.
-const patience = time.Second
 
 // logMissing logs each missing type or method that requests wait for, once. It returns the
 // time until the next check. mu is held.
 func (e *Engine) logMissing(now time.Time) (time.Duration, error) {
 	next := never
-	for n, x := range e.mu.f.placement.missing {
-		if x.logged {
+	for n, x := range e.mu.flow.Placement.Missing {
+		if x.Logged {
 			continue
 		}
-		if x.since.IsZero() {
-			x.since = now
+		if x.Since.IsZero() {
+			x.Since = now
 		}
-		if wait := patience - now.Sub(x.since); wait > 0 {
+		if wait := flow.MissingPatience - now.Sub(x.Since); wait > 0 {
 			next = min(next, wait)
 			continue
 		}
-		i := slices.IndexFunc(x.actors, (*actor).stranded)
+		i := slices.IndexFunc(x.Actors, (*flow.ActorEntry).Stranded)
 		if i < 0 {
-			delete(e.mu.f.placement.missing, n)
+			delete(e.mu.flow.Placement.Missing, n)
 			continue
 		}
-		x.logged = true
-		r := x.actors[i].next().req
+		x.Logged = true
+		r := x.Actors[i].Next().Request
 		e.set.Logger.Warn("requests wait: no component has "+n.String(),
 			"actor", r.Actor.String(), "method", r.Method, "invocation", r.ID.String())
 	}
@@ -115,17 +113,17 @@ func (e *Engine) logMissing(now time.Time) (time.Duration, error) {
 // tellCallers tells the components that have waited for long enough for a missing type or
 // method, each of them once. It returns the time until the next check. mu is held.
 func (e *Engine) tellCallers(now time.Time) (time.Duration, error) {
-	f := e.mu.f
-	for f.placement.told < len(f.placement.expiring) {
-		v := f.placement.expiring[f.placement.told]
-		if wait := v.since.Add(patience).Sub(now); wait > 0 {
+	f := e.mu.flow
+	for f.Placement.Told < len(f.Placement.Expiring) {
+		v := f.Placement.Expiring[f.Placement.Told]
+		if wait := v.Since.Add(flow.MissingPatience).Sub(now); wait > 0 {
 			return wait, nil
 		}
-		f.placement.told++
-		if v.p.vigil == v && v.p.mayExpire() {
-			f.placement.tellCaller(v.p)
+		f.Placement.Told++
+		if v.Pending.Vigil == v && v.Pending.MayExpire() {
+			f.Placement.TellCaller(v.Pending)
 		}
-		e.rest()
+		e.shareMutex()
 	}
 	return never, nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"runtime"
 	"strconv"
 	"strings"
@@ -13,6 +14,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -73,9 +76,9 @@ func TestQuestionsTakeDisk(t *testing.T) {
 	before := heap()
 	last := w.sleepers(s, n, w.e.set.Now().Add(time.Hour), strconv.Itoa)
 	grown := heap() - before
-	t.Logf("%d open questions: %d KiB more heap, a store of %d MiB", n, grown>>10, w.e.st.db.Metrics().DiskSpaceUsage()>>20)
-	if f := w.e.mu.f; len(f.reqs)+f.actors.Len()+len(f.due.items)+len(f.questions.watchers) > 0 || grown > 128<<20 { // the store's caches may be on the heap
-		t.Errorf("%d requests and %d actors are in memory, in %d bytes", len(f.reqs), f.actors.Len(), grown)
+	t.Logf("%d open questions: %d KiB more heap, a store of %d MiB", n, grown>>10, w.e.st.DB.Metrics().DiskSpaceUsage()>>20)
+	if f := w.e.mu.flow; len(f.Requests)+f.Actors.Len()+len(f.Due.Items)+len(f.Watchers) > 0 || grown > 128<<20 { // the store's caches may be on the heap
+		t.Errorf("%d requests and %d actors are in memory, in %d bytes", len(f.Requests), f.Actors.Len(), grown)
 	}
 	if err := w.h.Close(); err != nil {
 		t.Fatal(err)
@@ -100,8 +103,8 @@ func (e *Engine) sweepNow() {
 	for due := true; due; runtime.Gosched() {
 		e.tick()
 		e.mu.Lock()
-		q := &e.mu.f.questions
-		due = q.sweeping || q.due != 0 && q.due <= record.Nanos(e.set.Now())
+		next := e.mu.flow.Ledger.Due.Next()
+		due = e.mu.flow.Sweeping || next != 0 && next <= record.Nanos(e.set.Now())
 		e.mu.Unlock()
 	}
 }
@@ -121,40 +124,29 @@ func TestQuestionsEndInShortHolds(t *testing.T) {
 		if err = errors.Join(err, op.Purge(bg, engine.Actor{Type: "A", ID: "crowd"}), op.Reply(bg, last.ID, nil)); err != nil || len(page) != many {
 			t.Fatal(len(page), err)
 		}
-		w.set(keepAnswersFor)
+		w.set(ledger.KeepAnswersFor)
 		w.e.sweepNow()
 	})
 	st, _ := op.Stats(bg)
-	left, _ := op.Maps(bg, ledger)
-	if h.seen > perHold || st.InFlow != many || st.Questions != 0 || len(left) > 0 {
+	left, _ := op.Maps(bg, ledger.Actor)
+	if h.seen > flow.PerHold || st.InFlow != many || st.Questions != 0 || len(left) > 0 {
 		t.Errorf("holds %+v, counts %+v, maps of the ledger %q", h, st, left)
 	}
 }
 
-func (p *pending) dumpOwed() string {
-	var w record.Encoder
-	w.Sequel(p.req)
-	for _, u := range p.undos() {
-		w.Request(u, engine.ID{}, false)
-	}
-	return fmt.Sprintf(" owes %x %v within %v mark %v", w.Buf, p.asks(), p.req.Within, p.mark())
-}
-
 func (e *Engine) dumpLedger(b *strings.Builder) {
 	sizes := map[string]int{}
-	for _, cell := range []string{mapOpen, mapByActor, mapAnswered, mapDue, mapStored, mapRecent, mapQueued, mapDelayed, mapReminders, mapTimers} {
-		for c, err := range e.entries(bg, cell, "") {
-			sizes[cell]++
+	for _, cell := range []string{"o", "a", "r", "d", "s", "l", "f", "bq", "bd", "br", "bt"} {
+		entries, err := e.scan(ledger.Actor, cell, "", math.MaxInt)
+		sizes[cell] = len(entries)
+		for _, c := range entries {
 			fmt.Fprintf(b, "ledger %s %x %x %v\n", cell, c.Entry, c.Value, err)
 		}
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if q := e.mu.f.questions; sizes[mapOpen] != q.open+q.joins || sizes[mapByActor] != q.open+q.joins || sizes[mapStored] != q.stored || sizes[mapRecent] != q.stored {
-		panic(fmt.Sprintf("the ledger has %v, and counts %+v", sizes, q))
-	}
-	if n := e.mu.f.backlog; sizes[mapQueued] != n.count[inFlow] || sizes[mapDelayed] != n.count[scheduled] || sizes[mapReminders] != n.reminders {
-		panic(fmt.Sprintf("the ledger has %v, and counts %v and %d reminders", sizes, n.count, n.reminders))
+	if err := e.mu.flow.Ledger.CheckCounts(sizes); err != nil {
+		panic(err)
 	}
 }
 

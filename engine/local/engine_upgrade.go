@@ -73,3 +73,7 @@ func (e *Engine) examineFormats() (found []engine.Finding) {
 	}
 	return found
 }
+
+// Format is the newest kind of op that this version writes. A process does not take over a shared journal from
+// a keeper with a higher one.
+const Format = int(record.Newest)

@@ -7,14 +7,11 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/chronicle"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
 // The journal cannot be changed, so an erasure has two parts. It marks the actor and its invocations in the ledger,
-// and from then on every reader of old records gets them without the marked ops (erase_marks.go). The files follow
+// and from then on every reader of old records gets them without the marked ops (internal/views/erased.go). The files follow
 // in the background, and then the marks are removed (erase_files.go). A replay does not look at the marks: it
 // applies the erased records, and then the purge.
 
@@ -31,23 +28,23 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 		return nil, err
 	}
 	upto := engine.Position(e.last.Load())
-	ids, err := e.invocationsOn(ctx, a, upto)
+	ids, err := e.views.InvocationsOn(ctx, a, upto)
 	if err != nil {
 		return nil, err
 	}
-	marks := []string{}
+	var marks []ledger.ErasureMark
 	for id := range ids {
-		marks = append(marks, invocationMark(id))
+		marks = append(marks, ledger.InvocationMark(id))
 	}
-	if err := e.mark(append(marks, actorMark(a)), upto); err != nil {
+	if err := e.mark(append(marks, ledger.ActorMark(a)), upto); err != nil {
 		return nil, err
 	}
-	e.forgetViews()
+	e.views.ForgetAll()
 	// The checkpoint takes the purge, which names the actor, out of the changes that a backup copies.
 	if err := cmp.Or(o.acted(ctx, engine.Position(e.last.Load())), e.checkpoint()); err != nil {
 		return nil, err
 	}
-	e.erased.due()
+	e.wakeEraser()
 	out := &engine.Erasure{Invocations: len(ids)}
 	if e.ownsFiles() {
 		out.FilesBy = e.set.Now().Add(e.set.longestRetention() + 3*e.set.erasePause())
@@ -55,55 +52,17 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 	return out, nil
 }
 
-// invocationsOn returns the invocations that have had a step on an actor up to a record.
-func (e *Engine) invocationsOn(ctx context.Context, a engine.Actor, upto engine.Position) (map[engine.ID]bool, error) {
-	ids := map[engine.ID]bool{}
-	for in, err := range (operator{e: e}).Invocations(ctx, engine.Query{Type: a.Type, ID: a.ID}) { // also those whose first record is gone
-		if err != nil {
-			return nil, err
-		}
-		if in.Cursor.At <= upto {
-			ids[in.Request.ID] = true
-		}
-	}
-	scan := chronicle.Scan{To: queue.Index(upto), Backward: true, Wants: marked(actorKey(a))}
-	return ids, e.scanRecords(ctx, scan, func(b []byte, _ engine.Position) bool {
-		for d := (record.Decoder{Rest: b}); d.Next(); {
-			if request := requestIn(d.Field, d.Body); request != nil && actorIn(request, 3) == a {
-				ids[idIn(d.Body, 1)] = true
-			}
-		}
-		return true
-	})
-}
-
 // mark records marks for the records up to one; for 0 it removes them.
-func (e *Engine) mark(marks []string, upto engine.Position) error {
-	var value []byte
-	if upto != 0 {
-		value = []byte(numberKey(uint64(upto)))
-	}
+func (e *Engine) mark(marks []ledger.ErasureMark, upto engine.Position) error {
 	for part := range slices.Chunk(marks, bookedAtOnce) {
-		x := &record.BookedOp{}
+		x := &ledger.Changes{}
 		for _, m := range part {
-			x.Set(mapErased, m, value)
+			x.SetErasure(m, upto)
 		}
 		if err := (sweeper{operator{e: e}}).book(x); err != nil {
 			return err
 		}
-		e.erased.set(part, upto)
+		e.erased.Set(part, upto)
 	}
 	return nil
-}
-
-// forgetViews drops the results of earlier inquiries, which may have erased data.
-func (e *Engine) forgetViews() {
-	e.split.forget()
-	e.readings.Lock()
-	e.readings.list = nil
-	e.readings.Unlock()
-	w := &e.watch
-	w.Lock()
-	defer w.Unlock()
-	w.census, w.past, w.ended, w.places = report.Census{}, report.Past{}, nil, nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -27,9 +28,9 @@ func (e *Engine) keepErasing() {
 		select {
 		case <-e.quit:
 			return
-		case <-e.erased.wake:
+		case <-e.erasing:
 		}
-		for e.erased.last.Load() != 0 {
+		for e.erased.Newest() != 0 {
 			if err := e.eraseFiles(&compacted); err != nil && !e.hurried() {
 				e.again.Warn("local engine: erased data stay in the files for now", "dir", e.set.dir, "error", err)
 			}
@@ -45,7 +46,7 @@ func (e *Engine) keepErasing() {
 // eraseFiles is one round. It ends the cycle of the newest erasure, so that its retention begins, and rewrites
 // the store. Marks whose cycles the journal has deleted are applied to the history, and removed.
 func (e *Engine) eraseFiles(compacted *engine.Position) error {
-	if last := engine.Position(e.erased.last.Load()); last > *compacted {
+	if last := e.erased.Newest(); last > *compacted {
 		if err := cmp.Or(e.endCycle(last), e.checkpoint()); err != nil {
 			return err
 		}
@@ -62,12 +63,12 @@ func (e *Engine) eraseFiles(compacted *engine.Position) error {
 	if segments := e.past.Segments(); !e.ownsFiles() && len(segments) > 0 { // such a history is not rewritten
 		gone = engine.Position(queue.NewIndex(segments[0].Cycle, 0))
 	}
-	marks := e.erased.before(min(gone, *compacted+1))
+	marks := e.erased.Before(min(gone, *compacted+1))
 	if marks == nil {
 		return nil
 	}
 	if e.ownsFiles() {
-		err := e.past.Rewrite(e.lease.patience, func(at queue.Index, rec []byte) []byte { return e.erased.strip(rec, engine.Position(at)) })
+		err := e.past.Rewrite(e.lease.patience, func(at queue.Index, rec []byte) []byte { return e.erased.Strip(rec, engine.Position(at)) })
 		if err != nil {
 			return err
 		}
@@ -89,17 +90,33 @@ func (e *Engine) endCycle(of engine.Position) error {
 // compactStore rewrites the tables of the store without deleted values, and removes the earlier states, which
 // share the old tables. The next checkpoint makes a new earlier state.
 func (e *Engine) compactStore() error {
-	if e.st.db.Metrics().Snapshots.Count > 0 {
+	if e.st.DB.Metrics().Snapshots.Count > 0 {
 		return errors.New("a backup is reading the store")
 	}
-	if err := e.st.db.Compact(e.lease.patience, []byte{0}, []byte{0xff}, false); err != nil {
+	if err := e.st.DB.Compact(e.lease.patience, []byte{0}, []byte{0xff}, false); err != nil {
 		return err
 	}
 	defer e.saver.exclude()()
-	for x := e.earlier; x != nil && len(x.markers) > 0; x.markers = x.markers[1:] {
-		if err := x.fs.RemoveAll(x.path(x.markers[0])); err != nil {
+	return e.earlier.RemoveAll()
+}
+
+// loadErased reads the marks, before the engine serves.
+func (e *Engine) loadErased() error {
+	e.erasing = make(chan struct{}, 1)
+	for c, err := range e.ledger.Erasures() {
+		if err != nil {
 			return err
 		}
+		e.erased.Set([]ledger.ErasureMark{c.Mark}, c.UpTo)
+		e.wakeEraser()
 	}
 	return nil
+}
+
+// wakeEraser tells keepErasing of new marks.
+func (e *Engine) wakeEraser() {
+	select {
+	case e.erasing <- struct{}{}:
+	default:
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -31,11 +32,11 @@ func (w *world) finishLate(s engine.Session, r *engine.Request, made *engine.Eff
 	w.t.Helper()
 	by, ef, own := attempt(r, 1), w.e.effectsOf(engine.Attempt{}, made), s.(*session)
 	x, rec := endingOf(by, made, o, w.e.set.Now()), own.encoder(by)
-	writeEffects(rec, by.ID, &ef)
+	flow.WriteEffects(rec, by.ID, &ef)
 	rec.Outcome(record.OpOutcome, &x)
 	w.e.mu.lockAhead()
 	defer w.e.mu.Mutex.Unlock()
-	if _, err := own.finish(w.e.mu.f.reqs[r.ID], by, &ef, &x, rec); err != nil {
+	if _, err := own.finish(w.e.mu.flow.Requests[r.ID], by, &ef, &x, rec); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -48,7 +49,7 @@ func (w *world) isShort(what string, do func()) {
 			w.t.Errorf("%s: work is left", what)
 		}
 	})
-	if got.seen > perHold {
+	if got.seen > flow.PerHold {
 		w.t.Errorf("%s: one hold of the mutex has looked at %d entries", what, got.seen)
 	}
 }
@@ -56,7 +57,7 @@ func (w *world) isShort(what string, do func()) {
 func (w *world) hasLate() bool {
 	w.e.mu.lockAhead()
 	defer w.e.mu.Unlock()
-	return w.e.mu.f.isLate()
+	return w.e.mu.flow.IsLate()
 }
 
 // deliveredTo returns the deliveries to one actor, in order.
@@ -103,13 +104,13 @@ func TestManyTellsTakeShortHolds(t *testing.T) {
 			change(s, ef)
 			w.send(s, engine.Attempt{}, sender)
 			got := w.holds(func() { w.finish(s, attempt(sender, 1), ef, value("")) })
-			if got.seen > perHold {
+			if got.seen > flow.PerHold {
 				t.Errorf("one hold of the mutex has looked at %d entries", got.seen)
 			}
 			if got.n > 3*many { // a look-up for each key, but no new beginning after each
 				t.Errorf("%d holds of the mutex", got.n)
 			}
-			if n := len(w.e.mu.f.reqs); n != 2*many {
+			if n := len(w.e.mu.flow.Requests); n != 2*many {
 				t.Errorf("%d invocations, want %d", n, 2*many)
 			}
 			w.crash()
@@ -290,8 +291,8 @@ func TestLateLineWhileRequestsEnd(t *testing.T) {
 	w.vacateLate(a)
 	for i := 0; w.hasLate(); {
 		w.e.mu.lockAhead()
-		for n := 0; n < 7 && w.e.mu.f.isLate(); n++ {
-			w.e.mu.f.doLate()
+		for n := 0; n < 7 && w.e.mu.flow.IsLate(); n++ {
+			w.e.mu.flow.DoLate()
 		}
 		w.e.mu.Mutex.Unlock()
 		if len(h.deliveredTo(a)) > many+i {
@@ -308,8 +309,8 @@ func TestLateLineWhileRequestsEnd(t *testing.T) {
 func (w *world) vacateLate(a engine.Actor) {
 	w.e.mu.Lock()
 	defer w.e.mu.Mutex.Unlock()
-	f := w.e.mu.f
-	f.putOffLine(f.actors.Get(a)).vacated = new(batches[*pending])
+	f := w.e.mu.flow
+	f.PutOffLine(f.Actors.Get(a)).Vacated = new(flow.Batches[*flow.Pending])
 }
 
 // A request that arrives while a line is delivered comes after it.
@@ -370,7 +371,7 @@ func TestLateTellsWithKnownKeys(t *testing.T) {
 	ef.Requests[1] = keyedTell(s, "A", "told1", "known")
 	ef.Requests[2], ef.Requests[many+2] = keyedTell(s, "A", "told2", "twice"), keyedTell(s, "A", "told2", "twice")
 	w.finish(s, attempt(sender, 1), ef, value(""))
-	if n := len(w.e.mu.f.reqs); n != 2*many-1 {
+	if n := len(w.e.mu.flow.Requests); n != 2*many-1 {
 		t.Errorf("%d invocations, want %d", n, 2*many-1)
 	}
 	w.crash()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 // TestWaitsForAHostEndInTheirTime: one that waits anew, since its host is gone again, does
@@ -62,11 +63,11 @@ func TestMissingMethod(t *testing.T) {
 	}
 	w.send(w.s, attempt(caller, 1), waiting...)
 	w.at(0)
-	w.at(patience - 1)
+	w.at(flow.MissingPatience - 1)
 	if logged := w.logs.String(); strings.Contains(logged, "X.M") {
 		t.Errorf("too early: %s", logged)
 	}
-	w.at(patience)
+	w.at(flow.MissingPatience)
 	w.at(time.Minute - 1)
 	if logged := w.logs.String(); strings.Count(logged, "no component has X.M") != 1 {
 		t.Errorf("the log: %s", logged)
@@ -100,7 +101,7 @@ func TestStrangersLeaveNothing(t *testing.T) {
 	}
 	w.e.mu.Lock()
 	defer w.e.mu.Unlock()
-	if n := len(w.e.mu.f.placement.missing[need{typ: "X"}].actors); n > 3 {
+	if n := len(w.e.mu.flow.Placement.Missing[flow.Need{Type: "X"}].Actors); n > 3 {
 		t.Errorf("%d actors are kept, and one waits", n)
 	}
 }

@@ -44,7 +44,7 @@ func TestParkedWorkStays(t *testing.T) {
 	w.crash()
 	w.reopen()
 	s, p := w.join("c", "A")
-	if n := len(w.e.mu.f.reqs); n > 10_000 {
+	if n := len(w.e.mu.flow.Requests); n > 10_000 {
 		t.Errorf("%d are in memory", n)
 	}
 	op := s.Operator()

@@ -136,8 +136,8 @@ func (m *stateMachine) take(*rapid.T) {
 		m.rt.Skip()
 	}
 	m.e.mu.Lock()
-	actors := m.e.mu.f.dirty
-	m.e.mu.f.dirty, m.e.st.empty = nil, false
+	actors := m.e.mu.flow.Dirty
+	m.e.mu.flow.Dirty, m.e.st.Empty = nil, false
 	m.e.mu.Unlock()
 	m.taken, _ = m.e.takeChanges(actors)
 }

@@ -65,7 +65,7 @@ func TestOrderOfLastWeek(t *testing.T) {
 	answers := func() []any {
 		in, err := operator{e: w.e}.Invocation(bg, order.ID)
 		w.succeeds(err)
-		h, err := w.e.history(bg, charge.ID)
+		h, err := w.e.views.History(bg, charge.ID)
 		w.succeeds(err)
 		all := []any{in, h.Steps, h.Partial}
 		for _, q := range []engine.Query{
@@ -89,7 +89,7 @@ func TestOrderOfLastWeek(t *testing.T) {
 	if got, _ := json.Marshal(answers()); !bytes.Equal(got, want) {
 		t.Errorf("the history says\n%.3000s\nand the journal said\n%.3000s", got, want)
 	}
-	if b, err := w.e.readRecord(wrote); err != nil || bytes.Contains(b, []byte("s3cret")) {
+	if b, err := w.e.views.ReadRecord(wrote); err != nil || bytes.Contains(b, []byte("s3cret")) {
 		t.Errorf("the history has state: %q, %v", b, err)
 	}
 	if n := len(w.paged(engine.Query{Type: "Order"})) + len(w.paged(engine.Query{ID: "17", Until: order.Created})); n != 0 {
@@ -113,8 +113,8 @@ func TestFlowThatWaitsForDays(t *testing.T) {
 	id := p.delivered()[0]
 	shows := func(want engine.Status) {
 		w.forget(s)
-		w.e.readings.list = nil
-		h, err := w.e.history(bg, id)
+		w.e.views.ForgetAll()
+		h, err := w.e.views.History(bg, id)
 		if err != nil || h.Partial || len(h.Steps) != 2 || len(h.Steps[0].Notes) == 0 || h.Steps[1].Status != want || len(w.paged(engine.Query{ID: "17"})) != 1 {
 			t.Fatalf("want it %s: %+v, %v", want, h, err)
 		}
@@ -171,8 +171,8 @@ func TestHistoryIsBounded(t *testing.T) {
 		s, _ := w.join("c", "A")
 		ids := w.calls(s, 5000)
 		w.forget(s)
-		r := w.e.reportRetention()
-		if at, _ := w.e.findEnded(ids[0]); at != 0 || r.Bytes > most || r.Bytes < most/3 || r.Invocations+r.InJournal != len(w.paged(engine.Query{Since: time.Unix(1, 0)})) {
+		r := w.e.views.Retention(w.e.set.history, w.e.set.historyBytes)
+		if at, _ := w.e.views.FindEnded(ids[0]); at != 0 || r.Bytes > most || r.Bytes < most/3 || r.Invocations+r.InJournal != len(w.paged(engine.Query{Since: time.Unix(1, 0)})) {
 			t.Errorf("%s: %+v, the first call at %d", parameters, r, at)
 		}
 	}
@@ -195,7 +195,7 @@ func BenchmarkHistory(b *testing.B) {
 	w.seal()
 	began := w.opts.Now()
 	w.dropOld()
-	took, r := w.opts.Now().Sub(began), w.e.reportRetention()
+	took, r := w.opts.Now().Sub(began), w.e.views.Retention(w.e.set.history, w.e.set.historyBytes)
 	for i := 0; b.Loop(); i++ {
 		_, err := s.Operator().Invocation(bg, ids[i*104729%r.Invocations])
 		w.succeeds(err)

@@ -1,221 +1,115 @@
 package local
 
 import (
-	"maps"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/report"
 )
 
 // An index finds actors by a value. The journal has its declaration and nothing else of it:
 //
-//	a write to an indexed cell   leaves a note in memory                      this file
-//	the indexer                  moves notes into the store, and builds       index_writer.go, index_rows.go
-//	Find                         moves the remaining notes, reads the store   index_find.go, index_scalar.go
+//	a write to an indexed cell   leaves a note in memory                      internal/flow/indexes.go
+//	the indexer                  moves notes into the store, and builds       index_writer.go, internal/store/index_rows.go
+//	Find                         moves the remaining notes, reads the store   this file, internal/store/index_find.go
 //
 // A checkpoint moves the notes too, and a replay makes the later ones again.
 
-// indexes are the declared indexes, a part of the flow.
-type indexes struct {
-	of     map[string][]*index // by type
-	newest uint64              // number of an index
-	noted  int                 // writes since the notes were taken
-	wake   func()              // wakes the indexer; nil: there is none
-}
-
-// index is a declared index. Only its notes change.
-type index struct {
-	engine.Index
-	typ    string
-	number uint64 // names its rows
-	notes  notes
-}
-
-// notes are the newest values of actors, by id: one for each cell of the index. A nil value is
-// unchanged, and an empty one is deleted.
-type notes map[string][][]byte
-
-// manyNotes is the number of notes that wakes the indexer, so that Find has few left to move.
-const manyNotes = 64
-
-func (x *index) is(d engine.Index) bool { return x.Name == d.Name && slices.Equal(x.Cells, d.Cells) }
-
-// covers reports whether x reads all cells of d.
-func (x *index) covers(d engine.Index) bool {
-	return !slices.ContainsFunc(d.Cells, func(cell string) bool { return !slices.Contains(x.Cells, cell) })
-}
-
-// write notes the writes to indexed cells.
-func (xs *indexes) write(a *actor, ws []engine.Write) {
-	for _, x := range xs.of[*a.typ] {
-		for i := range ws {
-			switch w, cell := &ws[i], slices.Index(x.Cells, ws[i].Cell); {
-			case cell < 0 || w.InMap:
-			case w.Op == engine.Put:
-				xs.note(x, a, cell, w.Value)
-			case w.Op == engine.Delete:
-				xs.note(x, a, cell, nil)
-			}
-		}
-	}
-}
-
-// wipe notes that an actor has no state.
-func (xs *indexes) wipe(a *actor) {
-	for _, x := range xs.of[*a.typ] {
-		for cell := range x.Cells {
-			xs.note(x, a, cell, nil)
-		}
-	}
-}
-
-func (xs *indexes) note(x *index, a *actor, cell int, value []byte) {
-	x.notes.set(x, a.id, cell, value)
-	if xs.noted++; xs.noted == manyNotes && xs.wake != nil {
-		xs.wake()
-	}
-}
-
-// set sets the value of a cell; nil if it has none.
-func (n *notes) set(x *index, id string, cell int, value []byte) {
-	if *n == nil {
-		*n = notes{}
-	}
-	values := (*n)[id]
-	if values == nil {
-		values = make([][]byte, len(x.Cells))
-		(*n)[id] = values
-	}
-	if values[cell] = value; value == nil {
-		values[cell] = []byte{}
-	}
-}
-
-// all returns the indexes by type and name.
-func (xs *indexes) all() (list []*index) {
-	for _, typ := range slices.Sorted(maps.Keys(xs.of)) {
-		list = append(list, xs.of[typ]...)
-	}
-	return list
-}
-
-// indexedOp replaces the declarations of all indexes.
-type indexedOp struct {
-	list   []*index
-	newest uint64
-}
-
-func (xs *indexes) declared() *indexedOp { return &indexedOp{xs.all(), xs.newest} }
-
 // indexesWith returns the indexes after the join of a component; nil if they stay. mu is held.
-func (e *Engine) indexesWith(c *engine.Component) *indexedOp {
-	op := e.mu.f.indexes.declared()
-	before := slices.Clone(op.list)
+func (e *Engine) indexesWith(c *engine.Component) *flow.IndexedOp {
+	op := e.mu.flow.Indexes.Declared()
+	before := slices.Clone(op.List)
 	for i := range c.Types {
 		t := &c.Types[i]
-		op.list = slices.DeleteFunc(op.list, func(x *index) bool { return x.typ == t.Name && !e.keepsIndex(t, x) })
+		op.List = slices.DeleteFunc(op.List, func(x *flow.Index) bool { return x.Type == t.Name && !e.keepsIndex(t, x) })
 		for _, d := range t.Indexes {
-			if !slices.ContainsFunc(op.list, func(x *index) bool { return x.typ == t.Name && x.Name == d.Name }) {
-				op.newest++
-				op.list = append(op.list, &index{Index: d, typ: t.Name, number: op.newest})
+			if !slices.ContainsFunc(op.List, func(x *flow.Index) bool { return x.Type == t.Name && x.Name == d.Name }) {
+				op.Newest++
+				op.List = append(op.List, &flow.Index{Index: d, Type: t.Name, Number: op.Newest})
 			}
 		}
 	}
-	if slices.Equal(before, op.list) {
+	if slices.Equal(before, op.List) {
 		return nil
 	}
 	return op
 }
 
 // keepsIndex reports whether an index stays when a host of its type joins.
-func (e *Engine) keepsIndex(joining *engine.Type, x *index) bool {
+func (e *Engine) keepsIndex(joining *engine.Type, x *flow.Index) bool {
 	needs := func(d engine.Index) bool { return d.Name == x.Name }
 	if i := slices.IndexFunc(joining.Indexes, needs); i >= 0 {
 		d := joining.Indexes[i]
-		if x.is(d) || !x.covers(d) {
-			return x.is(d)
+		if x.Is(d) || !x.Covers(d) {
+			return x.Is(d)
 		}
-		needs = x.is // it has further names of the cell
+		needs = x.Is // it has further names of the cell
 	}
-	return slices.ContainsFunc(e.roster.Members().Hosting(x.typ), func(t *engine.Type) bool {
+	return slices.ContainsFunc(e.roster.Members().Hosting(x.Type), func(t *engine.Type) bool {
 		return slices.ContainsFunc(t.Indexes, needs)
 	})
 }
 
-// declare applies the op indexed, unless it is nil.
-func (xs *indexes) declare(op *indexedOp) {
-	if op == nil {
-		return
+// helpingSteps of a build are made by Find itself, so a small index is never unavailable.
+const helpingSteps = 40
+
+var errBuilding = errors.New("is being built")
+
+// Find implements engine.Operator.
+func (o operator) Find(ctx context.Context, s engine.Search) (engine.Hits, error) {
+	if err := o.e.enterRead(); err != nil {
+		return engine.Hits{}, err
 	}
-	before := xs.all()
-	xs.of, xs.newest = map[string][]*index{}, op.newest
-	slices.SortFunc(op.list, func(a, b *index) int { return strings.Compare(a.Name, b.Name) })
-	for _, x := range op.list {
-		if i := slices.IndexFunc(before, func(y *index) bool { return y.number == x.number }); i >= 0 {
-			x = before[i]
+	defer o.e.reads.Done()
+	for step := 0; ; step++ {
+		var hits engine.Hits
+		at, err := o.e.withIndexes(ctx, func(r *indexer) error {
+			x, err := r.named(s.Type, s.Index)
+			if err != nil {
+				return err
+			}
+			if state := r.head.Of(x); !state.Built {
+				return unavailable(cmp.Or(o.e.buildSome(x),
+					fmt.Errorf("the index of %s.%s %w, and has %d actors so far: try again soon", x.Type, x.Name, errBuilding, state.Actors)))
+			}
+			hits, err = o.e.st.Find(x, &s)
+			return err
+		})
+		if err == nil {
+			return hits, o.e.wait(ctx, at)
 		}
-		xs.of[x.typ] = append(xs.of[x.typ], x)
-	}
-	if xs.wake != nil {
-		xs.wake()
+		if !errors.Is(err, errBuilding) || step == helpingSteps {
+			return engine.Hits{}, err
+		}
 	}
 }
 
-// writeIndexed writes an op, unless it is nil or there has never been an index.
-func writeIndexed(w *record.Encoder, n protowire.Number, op *indexedOp) {
-	if op == nil || op.newest == 0 {
-		return
-	}
-	at := w.Open(n)
-	w.Uint(1, op.newest)
-	for _, x := range op.list {
-		from := w.Open(2)
-		w.Uint(1, x.number)
-		w.Str(2, x.typ)
-		w.Str(3, x.Name)
-		for _, cell := range x.Cells {
-			w.Bytes(4, []byte(cell))
+func (r *indexer) named(typ, name string) (*flow.Index, error) {
+	var names []string
+	for _, x := range r.list {
+		if x.Type == typ && x.Name == name {
+			return x, nil
 		}
-		w.Shut(from)
+		names = append(names, x.Type+"."+x.Name)
 	}
-	w.Shut(at)
+	return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf(
+		"%s.%s has no index (there are: %s): declare it in the type, and start a component that hosts it", typ, name, cmp.Or(strings.Join(names, ", "), "none"))}
 }
 
-// replay applies an encoded op.
-func (xs *indexes) replay(b []byte) error {
-	d, op := record.Decoder{Rest: b}, &indexedOp{}
-	for d.Next() {
-		switch d.Field {
-		case 1:
-			op.newest = d.Num
-		case 2:
-			x := &index{}
-			op.list, d.Err = append(op.list, x), x.decode(d.Body)
+func (e *Engine) reportIndexes(ctx context.Context) (*report.Indexes, error) {
+	all := &report.Indexes{Items: []report.Index{}}
+	_, err := e.withIndexes(ctx, func(r *indexer) error {
+		for _, x := range r.list {
+			state := r.head.Of(x)
+			all.Items = append(all.Items, report.Index{Type: x.Type, Cell: x.Name, Actors: state.Actors, Building: !state.Built})
 		}
-	}
-	if d.Err == nil {
-		xs.declare(op)
-	}
-	return d.Err
-}
-
-func (x *index) decode(b []byte) error {
-	d := record.Decoder{Rest: b}
-	for d.Next() {
-		switch d.Field {
-		case 1:
-			x.number = d.Num
-		case 2:
-			x.typ = string(d.Body)
-		case 3:
-			x.Name = string(d.Body)
-		case 4:
-			x.Cells = append(x.Cells, string(d.Body))
-		}
-	}
-	return d.Err
+		return nil
+	})
+	return all, err
 }

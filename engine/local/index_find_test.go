@@ -15,6 +15,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 )
 
 var byStatus = engine.Index{Name: "status", Cells: []string{"status", "former"}}
@@ -99,7 +101,7 @@ func TestIndexAgreesWithState(t *testing.T) {
 			case 20:
 				w.succeeds(w.e.checkpoint())
 			case 21:
-				w.succeeds(w.e.st.flush())
+				w.succeeds(w.e.st.Flush())
 			case 22:
 				w.crash()
 			}
@@ -119,7 +121,7 @@ func TestIndexIsBuiltBesideWritesAndCrashes(t *testing.T) {
 	w.joinIndexed("c", byStatus)
 	for i := range 600 {
 		if w.writeTo(fmt.Sprint(i*7), put("status", fmt.Sprint(i%10))); i%200 == 10 {
-			w.succeeds(w.e.st.flush())
+			w.succeeds(w.e.st.Flush())
 			w.crash()
 		}
 	}
@@ -149,7 +151,7 @@ func TestLargeIndexIsUnavailableUntilBuilt(t *testing.T) {
 		w.writeTo(fmt.Sprint(i), put("status", "1"))
 	}
 	w.e.mu.Lock()
-	w.e.mu.f.indexes.wake = nil
+	w.e.mu.flow.Indexes.Wake = nil
 	w.e.mu.Unlock()
 	_, err := w.joinIndexed("c", byStatus).Operator().Find(bg, engine.Search{Type: "A", Index: "status"})
 	if !errors.Is(err, engine.ErrUnavailable) || !errors.Is(err, errBuilding) {
@@ -172,13 +174,13 @@ func TestIndexAheadOfTheJournal(t *testing.T) {
 			w.writeTo("a", put("status", "2"))
 		}
 		w.agrees()
-		w.succeeds(w.e.st.flush())
+		w.succeeds(w.e.st.Flush())
 		w.e.stop()
 		w.succeeds(errors.Join(w.e.letGo(), os.RemoveAll(journal), os.Rename(earlier, journal)))
 		w.recover("")
 		w.writeTo("b", put("status", "3"))
 		w.agrees()
-		if fits, err := w.e.fitsJournal(&indexHead{At: engine.Position(w.e.last.Load())}, math.MaxUint64); fits || err != nil {
+		if fits, err := w.e.fitsJournal(&store.IndexHead{At: engine.Position(w.e.last.Load())}, math.MaxUint64); fits || err != nil {
 			t.Errorf("a head with another checksum fits: %v", err)
 		}
 	}
@@ -214,32 +216,16 @@ func TestOrderOfScalars(t *testing.T) {
 	last := ""
 	for _, equal := range ascending {
 		for i, v := range equal {
-			key, ok := scalarKey([]byte(v))
+			key, ok := store.ScalarKey([]byte(v))
 			if !ok || key < last || (key == last) != (i > 0) {
 				t.Errorf("%s has the key %q, after %q", v, key, last)
 			}
 			last = key
 		}
 	}
-	if key, _ := scalarKey([]byte(long + `z"`)); key == last {
+	if key, _ := store.ScalarKey([]byte(long + `z"`)); key == last {
 		t.Error("long strings share a key")
 	}
-}
-
-func FuzzScalarKey(f *testing.F) {
-	f.Add("-1.25e3", "-1250.1")
-	f.Add(`{"a":1}`, "1e99999999999")
-	f.Fuzz(func(t *testing.T, a, b string) {
-		keysOf(&engine.Search{From: []byte(a), Cursor: b})
-		new(indexes).replay([]byte(a))
-		ka, okA := scalarKey([]byte(a))
-		kb, okB := scalarKey([]byte(b))
-		x, errA := strconv.ParseFloat(a, 64)
-		y, errB := strconv.ParseFloat(b, 64)
-		if okA && okB && errA == nil && errB == nil && x < y && ka >= kb {
-			t.Errorf("%s does not sort before %s", a, b)
-		}
-	})
 }
 
 // BenchmarkFind builds an index of a million actors, and reads pages of 100.
@@ -255,7 +241,7 @@ func BenchmarkFind(b *testing.B) {
 	_, err := w.e.buildIndexes(math.MaxInt)
 	built := w.e.set.Now().Sub(began)
 	w.succeeds(errors.Join(err, w.e.checkpoint()))
-	for _, writes := range []int{0, 10, manyNotes - 1} {
+	for _, writes := range []int{0, 10, flow.ManyNotes - 1} {
 		b.Run(fmt.Sprintf("after %d writes", writes), func(b *testing.B) {
 			for i := 0; b.Loop(); i++ {
 				for k := range writes {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"math"
 	"slices"
@@ -13,6 +14,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
+	"github.com/pawl-go/pawl/queue"
 )
 
 // indexedAtOnce is the number of actors in one write of the indexer, and in one step of a build.
@@ -24,14 +28,9 @@ type indexer struct {
 	wake chan struct{} // one slot
 	busy chan struct{} // one slot, which guards the rest; no mutex, as in saver
 
-	head  *indexHead   // nil: it has to be read
-	list  []*index     // as of the last update
-	taken []takenNotes // not written yet, the oldest first
-}
-
-type takenNotes struct {
-	index *index
-	notes notes
+	head  *store.IndexHead   // nil: it has to be read
+	list  []*flow.Index      // as of the last update
+	taken []store.TakenNotes // not written yet, the oldest first
 }
 
 func (r *indexer) due() {
@@ -83,8 +82,9 @@ func (e *Engine) withIndexes(ctx context.Context, f func(*indexer) error) (engin
 func (e *Engine) buildIndexes(steps int) (more bool, err error) {
 	_, err = e.withIndexes(context.Background(), func(r *indexer) error {
 		for ; ; steps-- {
-			i := slices.IndexFunc(r.list, func(x *index) bool { return !r.head.of(x).Built })
-			if more = i >= 0; !more || steps == 0 {
+			i := slices.IndexFunc(r.list, func(x *flow.Index) bool { return !r.head.Of(x).Built })
+			more = i >= 0
+			if !more || steps == 0 {
 				return nil
 			}
 			if err := e.buildSome(r.list[i]); err != nil {
@@ -99,37 +99,38 @@ func (e *Engine) buildIndexes(steps int) (more bool, err error) {
 func (e *Engine) takeNotes() engine.Position {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	r, f := &e.indexer, e.mu.f
-	r.list, f.indexes.noted = f.indexes.all(), 0
+	r, f := &e.indexer, e.mu.flow
+	r.list, f.Indexes.Noted = f.Indexes.All(), 0
 	for _, x := range r.list {
-		if x.notes != nil {
-			r.taken, x.notes = append(r.taken, takenNotes{x, x.notes}), nil
+		if x.Notes != nil {
+			r.taken, x.Notes = append(r.taken, store.TakenNotes{Index: x, Notes: x.Notes}), nil
 		}
 	}
-	r.taken = slices.DeleteFunc(r.taken, func(t takenNotes) bool { return !slices.Contains(r.list, t.index) })
-	return f.last
+	r.taken = slices.DeleteFunc(r.taken, func(t store.TakenNotes) bool { return !slices.Contains(r.list, t.Index) })
+	return f.Last
 }
 
 // moveNotes writes all notes, and removes the rows of indexes that are no longer declared.
 func (e *Engine) moveNotes() (at engine.Position, err error) {
 	r := &e.indexer
-	if at = e.takeNotes(); r.head == nil {
+	at = e.takeNotes()
+	if r.head == nil {
 		if r.head, err = e.readIndexHead(at); err != nil {
 			return 0, err
 		}
 	}
 	dropped := maps.Clone(r.head.Indexes)
 	for _, x := range r.list {
-		delete(dropped, x.number)
+		delete(dropped, x.Number)
 	}
 	for number := range dropped {
-		if err := e.writeIndexRows(at, func(b *pebble.Batch) error { return r.head.drop(b, number) }); err != nil {
+		if err := e.writeIndexRows(at, func(b *pebble.Batch) error { return r.head.Drop(b, number) }); err != nil {
 			return 0, err
 		}
 	}
 	for _, t := range r.taken {
-		for ids := range slices.Chunk(slices.Sorted(maps.Keys(t.notes)), indexedAtOnce) {
-			if err := e.writeIndexRows(at, func(b *pebble.Batch) error { return t.write(e.st.db, b, ids, r.head.of(t.index)) }); err != nil {
+		for ids := range slices.Chunk(slices.Sorted(maps.Keys(t.Notes)), indexedAtOnce) {
+			if err := e.writeIndexRows(at, func(b *pebble.Batch) error { return e.st.WriteNotes(t, b, ids, r.head.Of(t.Index)) }); err != nil {
 				return 0, err
 			}
 		}
@@ -140,51 +141,97 @@ func (e *Engine) moveNotes() (at engine.Position, err error) {
 
 // buildSome reads the next actors into an index. Their values may change meanwhile, but every
 // change leaves a note, which is written later.
-func (e *Engine) buildSome(x *index) error {
+func (e *Engine) buildSome(x *flow.Index) error {
 	if ok, err := e.st.HasRoom(); !ok {
 		return cmp.Or(err, errors.New("the disk is almost full: free some space"))
 	}
-	state := e.indexer.head.of(x)
-	ids, next, err := e.nextToIndex(x, state.indexBuild)
+	state := e.indexer.head.Of(x)
+	ids, next, err := e.nextToIndex(x, state.IndexBuild)
 	if err != nil {
 		return err
 	}
-	read := takenNotes{index: x}
+	read := store.TakenNotes{Index: x}
 	for _, id := range ids {
 		for cell, name := range x.Cells {
-			value, _, err := e.lookup(engine.Actor{Type: x.typ, ID: id}, engine.Key{Cell: name})
+			value, _, err := e.lookup(engine.Actor{Type: x.Type, ID: id}, engine.Key{Cell: name})
 			if err != nil {
 				return err
 			}
-			read.notes.set(x, id, cell, value)
+			read.Notes.Set(x, id, cell, value)
 		}
 	}
 	return e.writeIndexRows(engine.Position(e.last.Load()), func(b *pebble.Batch) error {
-		state.indexBuild = next
-		return read.write(e.st.db, b, ids, state)
+		state.IndexBuild = next
+		return e.st.WriteNotes(read, b, ids, state)
 	})
 }
 
-// indexBuild says how far an index is built. The actors in memory come first, since a checkpoint
-// may move them to a part of the store that was read already.
-type indexBuild struct {
-	Built  bool
-	Stored bool     // the actors in memory are read
-	From   []byte   // the next id in the store
-	memory []string // the remaining ids in memory; nil: they are not listed yet
+// nextToIndex returns the ids of the next step of a build, and the build after it.
+func (e *Engine) nextToIndex(x *flow.Index, b store.IndexBuild) (ids []string, next store.IndexBuild, err error) {
+	if b.Stored {
+		if ids, err = e.st.Actors(x.Type, string(b.From), indexedAtOnce); len(ids) < indexedAtOnce {
+			return ids, store.IndexBuild{Built: true}, err
+		}
+		return ids, store.IndexBuild{Stored: true, From: []byte(ids[len(ids)-1] + "\x00")}, err
+	}
+	if b.Memory == nil {
+		b.Memory = least(e.actorsInMemory(x.Type, "", math.MaxInt), math.MaxInt)
+	}
+	n := min(len(b.Memory), indexedAtOnce)
+	return b.Memory[:n], store.IndexBuild{Stored: n == len(b.Memory), Memory: b.Memory[n:]}, nil
 }
 
-// nextToIndex returns the ids of the next step of a build, and the build after it.
-func (e *Engine) nextToIndex(x *index, b indexBuild) (ids []string, next indexBuild, err error) {
-	if b.Stored {
-		if ids, err = e.st.actors(x.typ, string(b.From), indexedAtOnce); len(ids) < indexedAtOnce {
-			return ids, indexBuild{Built: true}, err
+// readIndexHead reads the head when the flow is at a record. If the rows rest on a record that the
+// journal has lost, it deletes them, and the indexes are built again.
+func (e *Engine) readIndexHead(last engine.Position) (*store.IndexHead, error) {
+	h, err := e.st.ReadIndexHead()
+	if err != nil {
+		return nil, err
+	}
+	switch fits, err := e.fitsJournal(h, last); {
+	case err != nil:
+		return nil, err
+	case fits:
+		return h, nil
+	}
+	e.set.Logger.Warn("local engine: the indexes are ahead of the journal, and are built again", "dir", e.set.dir)
+	if err := e.st.DropIndexes(); err != nil {
+		return nil, err
+	}
+	return e.readIndexHead(last)
+}
+
+func (e *Engine) fitsJournal(h *store.IndexHead, last engine.Position) (bool, error) {
+	marker, _, err := store.RecordsOf(e.st.DB)
+	if err != nil || h.At <= marker {
+		return true, err
+	}
+	at := queue.Index(h.At)
+	if h.At > last || !slices.ContainsFunc(e.log.Cycles(), func(c queue.CycleInfo) bool { return c.First <= at && at <= c.Last }) {
+		return false, nil
+	}
+	record, err := e.log.Read(at)
+	return crc32.Checksum(record, castagnoli) == h.Sum, err
+}
+
+// writeIndexRows writes a batch that reflects records up to at, with the head.
+func (e *Engine) writeIndexRows(at engine.Position, fill func(*pebble.Batch) error) (err error) {
+	h, b := e.indexer.head, e.st.DB.NewBatch()
+	defer func() {
+		_ = b.Close()
+		if err != nil {
+			e.indexer.head = nil // it differs from the store's
 		}
-		return ids, indexBuild{Stored: true, From: []byte(ids[len(ids)-1] + "\x00")}, err
+	}()
+	if at > h.At {
+		record, err := e.log.Read(queue.Index(at))
+		if err != nil {
+			return fmt.Errorf("read journal: %w", err)
+		}
+		h.At, h.Sum = at, crc32.Checksum(record, castagnoli)
 	}
-	if b.memory == nil {
-		b.memory = least(e.actorsInMemory(x.typ, "", math.MaxInt), math.MaxInt)
+	if err := errors.Join(e.st.Healthy(), fill(b)); err != nil {
+		return err
 	}
-	n := min(len(b.memory), indexedAtOnce)
-	return b.memory[:n], indexBuild{Stored: n == len(b.memory), memory: b.memory[n:]}, nil
+	return h.Commit(b)
 }

@@ -8,7 +8,9 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 	"github.com/pawl-go/pawl/engine/trace"
 )
 
@@ -23,7 +25,7 @@ var _ engine.Operator = operator{}
 
 // act runs f under the lock, and waits until the record at the position that
 // it returns counts; 0 for none.
-func (o operator) act(ctx context.Context, f func(*flow) (engine.Position, error)) error {
+func (o operator) act(ctx context.Context, f func(*flow.Flow) (engine.Position, error)) error {
 	at, err := o.locked(f)
 	if err != nil || at == 0 {
 		return err
@@ -43,7 +45,7 @@ func (o operator) acted(ctx context.Context, p engine.Position) error {
 	return nil
 }
 
-func (o operator) locked(f func(*flow) (engine.Position, error)) (engine.Position, error) {
+func (o operator) locked(f func(*flow.Flow) (engine.Position, error)) (engine.Position, error) {
 	o.e.acting.Step() // else Go would interrupt a series of acts, mostly with the mutex held
 	o.e.mu.Lock()
 	defer o.e.mu.Unlock()
@@ -51,7 +53,7 @@ func (o operator) locked(f func(*flow) (engine.Position, error)) (engine.Positio
 	if err := o.e.usable(); err != nil {
 		return 0, err
 	}
-	return f(o.e.mu.f)
+	return f(o.e.mu.flow)
 }
 
 // Cancel implements engine.Operator.
@@ -59,8 +61,8 @@ func (o operator) Cancel(ctx context.Context, id engine.ID, reason string, force
 	if reason == "" {
 		reason = "canceled by an operator"
 	}
-	return o.end(ctx, id, func(p *pending) *engine.Outcome {
-		return &engine.Outcome{Failure: failureOf(p, engine.ErrCanceled, reason)}
+	return o.end(ctx, id, func(p *flow.Pending) *engine.Outcome {
+		return &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, reason)}
 	}, force)
 }
 
@@ -69,21 +71,21 @@ func (o operator) Answer(ctx context.Context, id engine.ID, out *engine.Outcome)
 	if out == nil || out.Tail != nil {
 		return fmt.Errorf("answer %s: the outcome is to be a value or a failure", id)
 	}
-	return o.end(ctx, id, func(*pending) *engine.Outcome { return out }, false)
+	return o.end(ctx, id, func(*flow.Pending) *engine.Outcome { return out }, false)
 }
 
 // end ends an invocation with an outcome: at once if no code of it runs or it
 // is forced, else when its code has returned.
-func (o operator) end(ctx context.Context, id engine.ID, outcome func(*pending) *engine.Outcome, force bool) error {
+func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pending) *engine.Outcome, force bool) error {
 	o.e.hearAll(ctx)
 	var gone chan struct{}
-	err := o.act(ctx, func(f *flow) (at engine.Position, err error) {
-		if p := f.reqs[id]; p != nil && p.ending == nil && !force {
+	err := o.act(ctx, func(f *flow.Flow) (at engine.Position, err error) {
+		if p := f.Requests[id]; p != nil && p.Ending == nil && !force {
 			o.e.cancelCallees(p)
 		}
 		p, err := o.e.fetch(id, engine.ID{})
 		if p == nil || err != nil {
-			return 0, cmp.Or(err, notFound(id))
+			return 0, cmp.Or(err, views.NotFound(id))
 		}
 		at, gone, err = o.e.endByOperator(o.as(ctx).call, p, outcome(p), force)
 		return at, err
@@ -103,68 +105,69 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*pending) 
 
 // endByOperator records the end of p, or that it is to end. It returns a
 // channel if p has not begun and ends at once, by its handler. mu is held.
-func (e *Engine) endByOperator(call *record.SessionOp, p *pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
-	if p.status != inFlow {
-		joins := p.join() != nil
+func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
+	if p.Status != flow.InFlow {
+		joins := p.Join() != nil
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
 		if err == nil && joins {
-			_ = e.interruptDelegates(p.req.After.Question) // after an error the sweep reaches them
+			_ = e.interruptDelegates(p.Request.After.Question) // after an error the sweep reaches them
 		}
 		return at, nil, err
 	}
-	if p.ending != nil { // the first decision stands
+	if p.Ending != nil { // the first decision stands
 		if out.Failure == nil || out.Failure.Code != string(engine.ErrCanceled) {
 			return 0, nil, decided(p)
 		}
-		if out = p.ending; !force {
-			return engine.Position(e.last.Load()), p.gone, nil
+		out = p.Ending
+		if !force {
+			return engine.Position(e.last.Load()), p.Gone, nil
 		}
 	}
 	if force {
 		at, err = e.endByForce(call, p, out)
 		return at, nil, err
 	}
-	req, hosted := p.req, p.hosted()
-	if !hosted && p.child == nil {
+	req, hosted := p.Request, p.Hosted()
+	if !hosted && p.Child == nil {
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
 		return at, nil, err
 	}
-	runs := hosted && p.runs()
+	runs := hosted && p.Runs()
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = call
-	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && (runs || p.child != nil) && e.mayWrite(record.OpStop) {
-		w.Progress(record.OpStop, stopOp(engine.Stop{ID: req.ID, Reason: causeOf(f).Message}, e.set.Now()))
+	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && (runs || p.Child != nil) && e.mayWrite(record.OpStop) {
+		w.Progress(record.OpStop, flow.CancelOp(engine.Stop{ID: req.ID, Reason: flow.CauseOf(f).Message}, e.set.Now()))
 	}
 	w.Outcome(record.OpEnding, &record.Ending{ID: req.ID, Step: req.Step, Outcome: out, Ended: e.set.Now(), Flags: record.FlagOperator})
 	if at, err = e.append(w); err != nil {
 		return 0, nil, err
 	}
-	e.mu.f.applyProgress(w, at)
-	e.mu.f.overrule(p, out)
+	e.mu.flow.ApplyProgress(w, at)
+	e.mu.flow.Overrule(p, out)
 	e.applied(at)
 	if hosted {
-		p.component.handler.Cancel(req, out, true)
+		p.Component.Handler.Cancel(req, out, true)
 	}
-	if runs || p.child != nil {
+	if runs || p.Child != nil {
 		e.spreadOrLeave(req.ID)
 		return at, nil, nil // when its code and its callees have ended
 	}
-	if p.gone == nil {
-		p.gone = make(chan struct{})
+	if p.Gone == nil {
+		p.Gone = make(chan struct{})
 	}
-	return at, p.gone, nil
+	return at, p.Gone, nil
 }
 
 // endByForce records the end of p now, and before it the end of all that is nested in it,
 // innermost first: none of their code counts from here on, so that nothing has to wait for
 // it, and code that waits inside them goes on to its own end. Where code runs, or is about
 // to, a tomb keeps the actor until that has returned. mu is held.
-func (e *Engine) endByForce(call *record.SessionOp, p *pending, out *engine.Outcome) (at engine.Position, err error) {
-	for c := p.callee(); c != nil; c = p.callee() { // p may make others meanwhile
-		end := c.ending
+func (e *Engine) endByForce(call *record.SessionOp, p *flow.Pending, out *engine.Outcome) (at engine.Position, err error) {
+	for c := p.Callee(); c != nil; c = p.Callee() { // p may make others meanwhile
+		end := c.Ending
 		if end == nil {
-			end = &engine.Outcome{Failure: failureOf(c, engine.ErrCanceled, "its caller was ended by an operator, by force")}
+			end = &engine.Outcome{Failure: flow.FailureOf(c, engine.ErrCanceled, "its caller was ended by an operator, by force")}
 		}
 		if err := e.outliveCaller(c); err != nil {
 			return at, err
@@ -172,21 +175,22 @@ func (e *Engine) endByForce(call *record.SessionOp, p *pending, out *engine.Outc
 		if at, err = e.endByForce(nil, c, end); err != nil {
 			return at, err
 		}
-		e.rest()
+		e.shareMutex()
 	}
-	if p.status != inFlow && p.status != asleep { // it had its outcome, and waited for these
+	if p.Status != flow.InFlow && p.Status != flow.Asleep { // it had its outcome, and waited for these
 		return at, nil
 	}
-	if p = e.mu.f.reqs[p.req.ID]; p == nil {
+	p = e.mu.flow.Requests[p.Request.ID]
+	if p == nil {
 		return at, errWentOn
 	}
-	on, req := p.component, p.req
-	if !p.hosted() {
+	on, req := p.Component, p.Request
+	if !p.Hosted() {
 		return e.concludeFor(call, p, out, record.FlagOperator)
 	}
 	if at, err = e.concludeFor(call, p, out, record.FlagOperator|record.FlagForced); err == nil {
-		on.handler.Cancel(req, out, true)
-		on.handler.Revoke(req)
+		on.Handler.Cancel(req, out, true)
+		on.Handler.Revoke(req)
 	}
 	return at, err
 }
@@ -196,69 +200,59 @@ var errWentOn = errors.New("the invocation has begun to wait for an answer meanw
 
 // decided is the error of an answer for an invocation that has an operator's outcome
 // already.
-func decided(p *pending) error {
+func decided(p *flow.Pending) error {
 	return &engine.Error{
-		Code: engine.ErrNotFound, Invocation: p.req.ID.String(),
+		Code: engine.ErrNotFound, Invocation: p.Request.ID.String(),
 		Err: errors.New("it is no longer to be answered: an operator has given it an outcome, recorded when its code has returned"),
 	}
 }
 
-// cancelCallees cancels the descendants of p that have never begun, with rests in between.
+// cancelCallees cancels the descendants of p that have never begun, and shares the mutex meanwhile.
 // mu is held.
-func (e *Engine) cancelCallees(p *pending) {
+func (e *Engine) cancelCallees(p *flow.Pending) {
 	for c := range e.awaited(p) {
-		if !c.nested() || c.req.Undo != nil {
+		if !c.Nested() || c.Request.Undo != nil {
 			continue
 		}
-		if c.hasBegun() || c.req.Step > 1 {
+		if c.HasBegun() || c.Request.Step > 1 {
 			e.cancelCallees(c)
 			continue
 		}
-		e.refuse(c, failureOf(c, engine.ErrCanceled, "its caller was ended by an operator"))
+		e.refuse(c, flow.FailureOf(c, engine.ErrCanceled, "its caller was ended by an operator"))
 	}
 }
 
 // Resume implements engine.Operator.
 func (o operator) Resume(ctx context.Context, id engine.ID) error {
-	return o.act(ctx, func(f *flow) (engine.Position, error) {
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchParked(id)
 		if p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
 		}
-		if p.req.IsReport() && p.req.Undo.When == engine.UndoNone {
+		if p.Request.IsReport() && p.Request.Undo.When == engine.UndoNone {
 			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New(
 				"it reports an effect that has no undo: take the effect back by hand if it is not wanted, and skip the report")}
 		}
-		stay := p.stayAtResume()
+		stay := p.StayAtResume()
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		w.Resumed(id, stay)
 		return o.e.recordOp(w, func(at engine.Position) {
-			p.timing = timing{entered: record.Nanos(o.e.set.Now())}
-			f.resume(p, stay, at)
+			p.Timing = flow.Timing{Entered: record.Nanos(o.e.set.Now())}
+			f.Resume(p, stay, at)
 		})
 	})
 }
 
-func (e *Engine) recordOp(w *record.Encoder, apply func(engine.Position)) (engine.Position, error) {
-	at, err := e.append(w)
-	if err != nil {
-		return 0, err
-	}
-	apply(at)
-	e.applied(at)
-	return at, nil
-}
-
 // Skip implements engine.Operator.
 func (o operator) Skip(ctx context.Context, id engine.ID) error {
-	return o.act(ctx, func(*flow) (engine.Position, error) {
+	return o.act(ctx, func(*flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchParked(id)
 		if p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id")})
 		}
-		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: failureOf(p, engine.ErrCanceled, "skipped by an operator")}, record.FlagOperator)
+		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, "skipped by an operator")}, record.FlagOperator)
 	})
 }
 
@@ -269,12 +263,12 @@ func (o operator) Pause(ctx context.Context, a engine.Actor) error { return o.pa
 func (o operator) Unpause(ctx context.Context, a engine.Actor) error { return o.pause(ctx, a, false) }
 
 func (o operator) pause(ctx context.Context, a engine.Actor, on bool) error {
-	return o.act(ctx, func(f *flow) (engine.Position, error) {
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		w.Paused(a, on)
-		return o.e.recordOp(w, func(engine.Position) { f.pause(a, on) })
+		return o.e.recordOp(w, func(engine.Position) { f.Pause(a, on) })
 	})
 }
 
@@ -283,8 +277,8 @@ func (o operator) Write(ctx context.Context, id engine.Actor, writes []engine.Wr
 	if len(writes) == 0 { // no record: the instance goes
 		o.e.mu.Lock()
 		defer o.e.mu.Unlock()
-		if a := o.e.mu.f.actors.Get(id); a != nil {
-			a.forget()
+		if a := o.e.mu.flow.Actors.Get(id); a != nil {
+			a.Forget()
 		}
 		return o.e.usable()
 	}
@@ -293,12 +287,12 @@ func (o operator) Write(ctx context.Context, id engine.Actor, writes []engine.Wr
 	w.Call = o.as(ctx).call
 	w.Writes(engine.ID{}, id, writes)
 	o.e.awaitRoom(w.Size())
-	return o.act(ctx, func(f *flow) (engine.Position, error) {
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		at, err := o.e.recordOp(w, func(at engine.Position) {
-			a := f.entry(id)
-			f.edits.add(id, at)
-			f.write(a, writes)
-			a.forget()
+			a := f.Entry(id)
+			f.Edits.Add(id, at)
+			f.Write(a, writes)
+			a.Forget()
 		})
 		o.e.settled(id)
 		return at, err
@@ -315,18 +309,18 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 	paused, found := e.pausedActors(), append(e.examineIdentity(), e.examineFormats()...)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	f := e.mu.f
+	f := e.mu.flow
 	s := engine.Stats{
-		InFlow: f.count[inFlow] + f.backlog.count[inFlow], Scheduled: f.count[scheduled] + f.backlog.count[scheduled],
-		Parked:    f.count[parked] + f.count[failed] + f.questions.failed,
-		Reminders: len(f.due.items) - f.count[scheduled] + f.backlog.reminders,
-		Paused:    paused, Questions: f.questions.open,
+		InFlow: f.Count[flow.InFlow] + f.Ledger.Backlog.Queued.Count, Scheduled: f.Count[flow.Scheduled] + f.Ledger.Backlog.Delayed.Count,
+		Parked:    f.Count[flow.Parked] + f.Count[flow.Failed] + f.Ledger.Failed.Len(),
+		Reminders: len(f.Due.Items) - f.Count[flow.Scheduled] + f.Ledger.Backlog.Reminders,
+		Paused:    paused, Questions: f.Ledger.Questions.Named(),
 		Last: engine.Position(e.last.Load()), Committed: e.commitIndex(),
-		Epoch: f.epoch, JournalBytes: bytes, Records: records, Durability: e.set.durabilityName(),
+		Epoch: f.Epoch, JournalBytes: bytes, Records: records, Durability: e.set.durabilityName(),
 		Live: map[uint64]int{}, Findings: found,
 	}
 	for _, m := range e.mu.members {
-		s.Live[m.number] = m.live
+		s.Live[m.Number] = m.Live
 	}
 	return s, nil
 }
@@ -338,12 +332,12 @@ func (e *Engine) pausedActors() []engine.Actor {
 	return list
 }
 
-func (e *Engine) collectPaused() (list batches[engine.Actor]) {
+func (e *Engine) collectPaused() (list flow.Batches[engine.Actor]) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for a := range e.mu.f.paused {
-		list.add(a)
-		e.rest()
+	for a := range e.mu.flow.Paused {
+		list.Add(a)
+		e.shareMutex()
 	}
 	return list
 }
@@ -359,4 +353,52 @@ func (e *Engine) commitIndex() engine.Position {
 		return engine.Position(min(d, last))
 	}
 	return engine.Position(last)
+}
+
+// hearAll returns when it is known here which attempts have begun at components in other
+// processes, or ctx has ended.
+func (e *Engine) hearAll(ctx context.Context) {
+	e.mu.Lock()
+	var heard []<-chan struct{}
+	for _, m := range e.mu.members {
+		if h, ok := m.Handler.(engine.Distant); ok {
+			heard = append(heard, h.Sync())
+		}
+	}
+	e.mu.Unlock()
+	for _, c := range heard {
+		select {
+		case <-c:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// TryNow implements engine.Operator.
+func (o operator) TryNow(ctx context.Context, id engine.ID) error {
+	o.e.hearAll(ctx)
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
+		p, now := f.Requests[id], o.e.set.Now()
+		if p == nil || p.Status != flow.InFlow || p.Setback == nil {
+			return 0, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying has this id")}
+		}
+		at, err := o.e.recordProgress(o.as(ctx).call, record.OpResult, &record.ProgressOp{Invocation: id, When: now, Due: now, Kind: record.TriesNow})
+		if err == nil && p.Hosted() {
+			p.Component.Handler.TryNow(p.Request)
+		}
+		return at, err
+	})
+}
+
+// as returns the operator that records its acts with the name in ctx.
+func (o operator) as(ctx context.Context) operator {
+	if name := engine.PersonOf(ctx); name != "" {
+		var x record.SessionOp
+		if o.call != nil {
+			x = *o.call
+		}
+		x.Person, o.call = name, &x
+	}
+	return o
 }

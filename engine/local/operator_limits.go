@@ -1,54 +1,60 @@
 package local
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/limiter"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
 // mostOverrides bounds the overrides of limits, which are all in the marker of a checkpoint.
-const mostOverrides = perHold
+const mostOverrides = flow.PerHold
 
 // SetLimit implements engine.Operator.
 func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) error {
 	if err := new(x.Apply(engine.Limit{Name: name, Share: "any"})).Check(); err != nil {
 		return err
 	}
-	return o.act(ctx, func(f *flow) (engine.Position, error) {
-		if _, there := f.limits.overrides[name]; !there && x != (engine.Override{}) && len(f.limits.overrides) >= mostOverrides {
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
+		if _, there := f.Limits.Overrides[name]; !there && x != (engine.Override{}) && len(f.Limits.Overrides) >= mostOverrides {
 			return 0, &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("operators have changed %d limits, which is the maximum: reset one", mostOverrides)}
 		}
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		w.Override(name, x)
-		return o.e.recordOp(w, func(engine.Position) { f.limits.override(name, x) })
+		return o.e.recordOp(w, func(engine.Position) { f.Limits.Override(name, x) })
 	})
 }
 
 // limits describes the limits, and names the invocations that wait for them.
 func (e *Engine) limits() *report.Limits {
-	r, all := e.limiter, []report.Limit{}
-	r.mu.Lock()
-	for _, l := range r.limits {
-		all = append(all, l.Use(r.now()))
-	}
-	r.mu.Unlock()
-	slices.SortFunc(all, func(a, b report.Limit) int { return cmp.Compare(a.Name, b.Name) })
+	all := e.limiter.Uses()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, l := range all {
 		for i, w := range l.Waiters {
-			if id, _ := engine.ParseID(w.ID); e.mu.f.reqs[id] != nil {
-				l.Waiters[i].Name = report.NameOf(e.mu.f.reqs[id].req)
+			if id, _ := engine.ParseID(w.ID); e.mu.flow.Requests[id] != nil {
+				l.Waiters[i].Name = report.NameOf(e.mu.flow.Requests[id].Request)
 			}
-			e.rest()
+			e.shareMutex()
 		}
 	}
 	return &report.Limits{Items: all}
+}
+
+// openLimiter gives the flow its limiter, before the epoch begins.
+func (e *Engine) openLimiter() {
+	f := e.mu.flow
+	var unknown time.Time
+	if f.LastSession > 0 {
+		unknown = e.set.Now()
+	}
+	e.limiter = limiter.New(e.set.Now, unknown, f.Limits.Overrides)
+	f.Limits.Limiter = e.limiter
 }

@@ -2,16 +2,13 @@ package local
 
 import (
 	"context"
-	"fmt"
-	"slices"
-	"time"
+	"iter"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
-
-// purgedAtOnce is how much a purge ends with one record.
-const purgedAtOnce = leastPerHold
 
 // Purge implements engine.Operator. The actor's invocations end in parts, each with a
 // record of its own, and the last record drops the state: a crash in between leaves the
@@ -28,7 +25,7 @@ func (o operator) Purge(ctx context.Context, id engine.Actor) error {
 func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Actor) (at engine.Position, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.mu.f.purging[id]++
+	e.mu.flow.Purging[id]++
 	defer e.endPurge(id)
 	if err := e.idle(id); err != nil {
 		return 0, err
@@ -42,7 +39,7 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 	if err := e.purgeBacklog(ctx, id); err != nil {
 		return 0, err
 	}
-	for done := false; !done; e.rest() {
+	for done := false; !done; e.shareMutex() {
 		if at, done, err = e.purgeSome(call, id); err != nil {
 			return 0, err
 		}
@@ -53,32 +50,29 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 // idle holds back the begins on an actor, and returns an error if an attempt runs there
 // that was not ended by force. mu is held.
 func (e *Engine) idle(id engine.Actor) error {
-	a := e.mu.f.actors.Get(id)
+	a := e.mu.flow.Actors.Get(id)
 	if a == nil {
 		return nil
 	}
-	e.mu.f.tellPause(a)
-	for i := 0; i < a.line.Len(); i++ {
-		if p := a.line.At(i); p.status == inFlow && p.busy() {
-			return errBusy(p)
+	e.mu.flow.TellPause(a)
+	for i := 0; i < a.Line.Len(); i++ {
+		if p := a.Line.At(i); p.Status == flow.InFlow && p.Busy() {
+			return flow.BusyError(p)
 		}
-		e.rest()
+		e.shareMutex()
 	}
 	return nil
 }
 
 func (e *Engine) endPurge(id engine.Actor) {
-	f := e.mu.f
-	if f.purging[id]--; f.purging[id] == 0 {
-		delete(f.purging, id)
+	f := e.mu.flow
+	f.Purging[id]--
+	if f.Purging[id] == 0 {
+		delete(f.Purging, id)
 	}
-	if a := f.actors.Get(id); a != nil {
-		f.tellPause(a)
+	if a := f.Actors.Get(id); a != nil {
+		f.TellPause(a)
 	}
-}
-
-func errBusy(p *pending) error {
-	return fmt.Errorf("purge %s: its invocation %s is running; cancel it first, with force if its code does not return", p.req.Actor, p.req.ID)
 }
 
 // purgeSome records the end of some of the invocations that would bring an actor back, and,
@@ -89,84 +83,131 @@ func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor) (at engine.P
 	}
 	w := record.NewEncoder()
 	defer w.Free()
-	f := e.mu.f
-	part := &purgedPart{when: e.set.Now()}
-	if err := part.take(f, id); err != nil {
+	f := e.mu.flow
+	part := &flow.PurgedPart{When: e.set.Now()}
+	if err := part.Take(f, id); err != nil {
 		return 0, false, err
 	}
-	part.write(w)
-	if done = !part.more; done {
+	part.Write(w)
+	done = !part.More
+	if done {
 		w.Call = call
 		w.Purged(id)
 	}
 	at, err = e.recordOp(w, func(at engine.Position) {
-		part.apply(f, at)
+		part.Apply(f, at)
 		if done {
-			f.purge(id, at)
+			f.Purge(id, at)
 		}
 	})
 	return at, done, err
 }
 
-// purgedPart lists the invocations that one record of a purge ends.
-type purgedPart struct {
-	when      time.Time
-	requests  []*pending
-	ends      []*record.Ending
-	reminders []engine.ReminderChange
-	more      bool // is left
-	owing     bool // the last of ends may have undos and questions enough for one hold
+// purgeBacklog ends the tells of an actor that are in the backlog, and loads its reminders. mu is held, and released meanwhile.
+func (e *Engine) purgeBacklog(ctx context.Context, a engine.Actor) error {
+	if b := &e.mu.flow.Ledger.Backlog; b.AtMost(a)+b.Delayed.Count+b.Reminders == 0 || a.Type == "" || a.ID == "" {
+		return nil
+	}
+	purgeQueued := func(row []byte) error {
+		p, err := flow.DecodeStored(row)
+		if err != nil {
+			return err
+		}
+		return e.purgeTell(p.Request.ID)
+	}
+	return e.unlocked(func() error {
+		err := forEach(e.ledger.QueuedRows(ctx, a), purgeQueued)
+		if err == nil {
+			err = forEach(e.ledger.Delayed(ctx, a), e.purgeTell)
+		}
+		if err == nil {
+			err = forEach(e.ledger.Reminders(ctx, a), func(r ledger.Reminder) error { return e.loadReminder(r.Key) })
+		}
+		return err
+	})
 }
 
-func (x *purgedPart) take(f *flow, id engine.Actor) error {
-	for p := range f.about(id) {
-		if p.busy() {
-			return errBusy(p)
-		}
-		if x.more = len(x.ends) == purgedAtOnce || x.owing; x.more {
-			return nil
-		}
-		x.add(p)
+// purgeTell ends a tell of the backlog, unless it has been loaded meanwhile: then the purge finds it in memory.
+func (e *Engine) purgeTell(id engine.ID) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	p, err := e.find(id)
+	if p == nil || e.mu.flow.Requests[id] != nil {
+		return err
 	}
-	for name := range f.reminders.of[id] {
-		if x.more = len(x.ends)+len(x.reminders) == purgedAtOnce; x.more {
-			return nil
-		}
-		x.reminders = append(x.reminders, engine.ReminderChange{Reminder: engine.Reminder{Actor: id, Name: name}, Remove: true})
+	if p, err = e.fetch(id, engine.ID{}); p == nil || err != nil {
+		return err
 	}
-	x.reminders = nil // they go with the state
+	return e.purgeOne(p)
+}
+
+// forEach calls do for each value, until the sequence or do fails.
+func forEach[T any](values iter.Seq2[T, error], do func(T) error) error {
+	for x, err := range values {
+		if err == nil {
+			err = do(x)
+		}
+		if err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
-// add ends p. Its undos for the purged actor are dropped: they would bring the actor back.
-func (x *purgedPart) add(p *pending) {
-	end := canceled(p, "its actor was purged by an operator", x.when)
-	end.Finger = p.finger
-	balance(end, p, false)
-	end.Undos = slices.DeleteFunc(end.Undos, func(u *engine.Request) bool { return u.Actor == p.req.Actor })
-	x.requests, x.ends, x.owing = append(x.requests, p), append(x.ends, end), p.owed != nil
-}
-
-func (x *purgedPart) write(w *record.Encoder) {
-	for i, end := range x.ends {
-		w.Outcome(record.OpOutcome, end)
-		w.Patch(x.requests[i].asked, end.Flags)
-	}
-	for i := range x.reminders {
-		w.Reminder(&x.reminders[i])
-	}
-}
-
-func (x *purgedPart) apply(f *flow, at engine.Position) {
-	for i, p := range x.requests {
-		on, req := p.component, p.req
-		f.conclude(p, x.ends[i], at)
-		if on != nil && !on.gone {
-			on.handler.Cancel(req, x.ends[i].Outcome, true) // its Finish will be refused
+// purgeAsleep cancels the invocations whose next step waits for an answer on an actor. mu is
+// held, and released meanwhile.
+func (e *Engine) purgeAsleep(ctx context.Context, id engine.Actor) error {
+	for q := (engine.AskQuery{Type: id.Type, ID: id.ID, Joins: true}); e.mu.flow.Ledger.Questions.All() > 0 && id.Check() == nil; {
+		e.mu.Unlock()
+		page, next, err := operator{e: e}.Questions(ctx, q)
+		e.mu.Lock()
+		for i := 0; i < len(page) && err == nil; i++ {
+			err = e.purgeAsker(&page[i])
+			e.shareMutex()
+		}
+		q.From = next
+		if next == "" || err != nil {
+			return err
 		}
 	}
-	for i := range x.reminders {
-		f.remind(&x.reminders[i], at)
+	return nil
+}
+
+func (e *Engine) purgeAsker(a *engine.Ask) error {
+	p, err := e.fetch(a.Invocation, a.ID)
+	if err != nil || p == nil || p.Status != flow.Asleep {
+		return err
 	}
-	f.seen += len(x.requests) + len(x.reminders)
+	return e.purgeOne(p)
+}
+
+// purgeOne ends an invocation that is not in the flow, since its actor is purged. mu is held.
+func (e *Engine) purgeOne(p *flow.Pending) error {
+	w := record.NewEncoder()
+	defer w.Free()
+	part := &flow.PurgedPart{When: e.set.Now()}
+	part.Add(p)
+	part.Write(w)
+	_, err := e.recordOp(w, func(at engine.Position) { part.Apply(e.mu.flow, at) })
+	return err
+}
+
+// purgeFailed ends the stored failed tells of an actor. mu is held, and released while the store is read.
+func (e *Engine) purgeFailed(ctx context.Context, a engine.Actor) error {
+	for e.mu.flow.Ledger.Failed.Len() > 0 && ctx.Err() == nil {
+		e.mu.Unlock()
+		id, err := e.ledger.FirstFailed(a)
+		e.mu.Lock()
+		var p *flow.Pending
+		if !id.IsZero() {
+			p, err = e.fetchParked(id)
+		}
+		if p != nil && err == nil {
+			err = e.purgeOne(p)
+		}
+		if err != nil || id.IsZero() {
+			return err
+		}
+	}
+	return context.Cause(ctx)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 // stillProbe notes whether its actors were held back when a request of theirs was ended.
@@ -31,7 +32,7 @@ func TestPurgeOfMany(t *testing.T) {
 	s := w.joinAs("c", h, "A")
 	a := engine.Actor{Type: "A", ID: "a"}
 	var ids []engine.ID
-	for i := range 5*purgedAtOnce + 1 {
+	for i := range 5*flow.PurgedAtOnce + 1 {
 		r := call(s, a.Type, a.ID)
 		ids = append(ids, r.ID)
 		if _, err := s.Send(engine.Attempt{}, &engine.Effects{
@@ -49,7 +50,7 @@ func TestPurgeOfMany(t *testing.T) {
 	if err := op.Purge(bg, a); err == nil {
 		t.Error("an actor on which code runs was purged")
 	}
-	if n := w.e.mu.f.count[inFlow]; n != len(ids) {
+	if n := w.e.mu.flow.Count[flow.InFlow]; n != len(ids) {
 		t.Errorf("a purge that was refused has left %d of %d", n, len(ids))
 	}
 	h.note(func() { h.begun[ids[0]] = false })

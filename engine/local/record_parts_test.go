@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -21,7 +22,7 @@ func TestPartsAreTheSameRecord(t *testing.T) {
 	}
 	for range 300 {
 		made := &engine.Effects{}
-		for range rnd.IntN(3) * rnd.IntN(fewTells) {
+		for range rnd.IntN(3) * rnd.IntN(flow.FewTells) {
 			made.Writes = append(made.Writes, engine.Write{Key: engine.Key{Cell: "c"}, Value: some()})
 		}
 		for range rnd.IntN(3) {
@@ -36,16 +37,16 @@ func TestPartsAreTheSameRecord(t *testing.T) {
 			{Failure: &engine.Failure{Detail: some(), Causes: []*engine.Failure{{Detail: some()}}}},
 		}
 		dropped, kept := outcomes[rnd.IntN(3)], outcomes[rnd.IntN(3)]
-		encode := func(w *record.Encoder, ef *effects) {
-			writeEffects(w, engine.ID{}, ef)
+		encode := func(w *record.Encoder, ef *flow.Effects) {
+			flow.WriteEffects(w, engine.ID{}, ef)
 			w.Outcome(record.OpOutcome, &record.Ending{Outcome: dropped})
 			w.DropOutcome()
 			w.Outcome(record.OpOutcome, &record.Ending{Outcome: kept})
 			w.Patch(300, record.FlagKept)
 		}
-		want, got, early := &record.Encoder{}, record.NewEncoder(), &effects{Effects: made}
-		encode(want, &effects{Effects: made})
-		early.encodeWrites(engine.ID{})
+		want, got, early := &record.Encoder{}, record.NewEncoder(), &flow.Effects{Effects: made}
+		encode(want, &flow.Effects{Effects: made})
+		early.EncodeWrites(engine.ID{})
 		encode(got, early)
 		if got.Size() != len(want.Buf) || !bytes.Equal(got.Whole(), want.Buf) {
 			t.Fatalf("the record of %d bytes differs from that of %d bytes", got.Size(), len(want.Buf))
@@ -69,7 +70,7 @@ func (j watched) Append(parts ...[]byte) (queue.Index, error) {
 func TestLargeValuesAreCopiedOnce(t *testing.T) {
 	w := newWorld(t, "durability=process")
 	s, _ := w.join("c", "A")
-	large, own, waits := bytes.Repeat([]byte("1"), copiedPerHold), 0, 0
+	large, own, waits := bytes.Repeat([]byte("1"), flow.CopiedPerHold), 0, 0
 	w.e.mu.Lock()
 	w.e.log = watched{roomy{w.e.log, func() { waits++ }}, func(parts [][]byte) {
 		if slices.ContainsFunc(parts, func(p []byte) bool { return len(p) > 0 && &p[0] == &large[0] }) {
@@ -117,7 +118,7 @@ func TestFingerprintsAndWritesArePreparedEarly(t *testing.T) {
 	sender, told := call(s, "A", "sender"), keyedTell(s, "A", "told", "key")
 	w.send(s, engine.Attempt{}, sender)
 	told.Payload = bytes.Repeat([]byte("1"), largeRecord)
-	ef, want := &engine.Effects{Requests: []*engine.Request{told}}, fingerprint(told)
+	ef, want := &engine.Effects{Requests: []*engine.Request{told}}, flow.Fingerprint(told)
 	for i := range many {
 		ef.Writes = append(ef.Writes, entry("m", fmt.Sprint(i), "early"))
 	}
@@ -132,7 +133,7 @@ func TestFingerprintsAndWritesArePreparedEarly(t *testing.T) {
 	w.succeeds(err)
 	w.e.mu.Lock()
 	defer w.e.mu.Unlock()
-	if w.e.mu.f.reqs[told.ID].finger != want {
+	if w.e.mu.flow.Requests[told.ID].Fingerprint != want {
 		t.Error("the fingerprint was computed under the mutex")
 	}
 	if bytes.Count(record, []byte("early")) != many {

@@ -16,6 +16,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -39,7 +41,7 @@ func goldenRecords() map[string][]byte {
 	}
 	add("opened", func(w *record.Encoder) { w.Opened(&record.OpenedOp{Epoch: 7, App: "bank"}) })
 	add("opened origin", func(w *record.Encoder) {
-		w.Opened(&record.OpenedOp{Epoch: 7, App: "bank", Tokens: 5 << tokenBits, Origin: 300})
+		w.Opened(&record.OpenedOp{Epoch: 7, App: "bank", Tokens: 5 << flow.TokenBits, Origin: 300})
 	})
 	add("joined", func(w *record.Encoder) {
 		w.Joined(record.OpJoined, &record.JoinedOp{Number: 9, Name: "c", Types: []string{"A", "B"}})
@@ -118,8 +120,8 @@ func goldenRecords() map[string][]byte {
 		w.Offer(&engine.Offer{Actor: caller.Actor, Name: "q", Key: "k", Value: []byte("v"), Made: when, Expires: when})
 	})
 	add("booked", func(w *record.Encoder) {
-		c := chore{kind: delegateEnded, slot: slot{caller.Actor, "q"}, join: caller.ID, delegate: full.ID, index: 3, failed: true, text: "n"}
-		w.Booked(&record.BookedOp{Entries: []record.Entry{{Map: "m", Key: "k", Value: []byte("v")}, {Map: "m", Key: "gone"}}, Done: 2, Chore: c.encode()})
+		c := ledger.Chore{Kind: ledger.DelegateEnded, Slot: ledger.Slot{caller.Actor, "q"}, Join: caller.ID, Delegate: full.ID, Index: 3, Failed: true, Text: "n"}
+		w.Booked(&record.BookedOp{Entries: []record.Entry{{Map: "m", Key: "k", Value: []byte("v")}, {Map: "m", Key: "gone"}}, Done: 2, Chore: c.Encode()})
 	})
 	add("request delegate", func(w *record.Encoder) {
 		r := *caller
@@ -162,9 +164,9 @@ func FuzzReplay(f *testing.F) {
 		f.Add(b)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		fl := newFlow(completed.NewIndex(vfs.Default, t.TempDir(), func() {}))
+		fl := flow.New(completed.NewIndex(vfs.Default, t.TempDir(), func() {}))
 		for i, r := range [][]byte{b, b} {
-			if err := fl.replayRecord(r, engine.Position(1<<32+i)); err != nil {
+			if err := fl.ReplayRecord(r, engine.Position(1<<32+i)); err != nil {
 				return
 			}
 		}
@@ -178,26 +180,26 @@ func FuzzRows(f *testing.F) {
 		Step:  2, Kind: engine.KindNested, Method: "M", Payload: []byte("p"), Once: true,
 	}
 	gone := &record.Ending{ID: nested.ID, Step: 2, Outcome: &engine.Outcome{Failure: &engine.Failure{Code: "c", Message: "m"}}, Ended: time.Unix(5, 0), Flags: record.FlagKept}
-	fl := newFlow(nil)
-	fl.app, fl.epoch, fl.places, fl.tokens = "shop", 7, 9, 5<<tokenBits
-	for _, p := range []*pending{
-		{req: called, keeps: []kept{{id: engine.ID{Hi: 1, Lo: 2}, o: value("x")}}, ending: value("e")},
-		{req: nested, at: 1 << 32, asked: 1 << 32, place: 8, begun: true, attempts: 3, lost: 1, finger: 6},
-		{req: nested, status: parked, end: gone},
-		{req: nested, status: failed, end: gone},
-		{req: called, status: scheduled},
+	fl := flow.New(nil)
+	fl.App, fl.Epoch, fl.Places, fl.Tokens = "shop", 7, 9, 5<<flow.TokenBits
+	for _, p := range []*flow.Pending{
+		{Request: called, Keeps: []flow.Kept{{ID: engine.ID{Hi: 1, Lo: 2}, Outcome: value("x")}}, Ending: value("e")},
+		{Request: nested, At: 1 << 32, Asked: 1 << 32, Place: 8, Begun: true, Attempts: 3, Lost: 1, Fingerprint: 6},
+		{Request: nested, Status: flow.Parked, End: gone},
+		{Request: nested, Status: flow.Failed, End: gone},
+		{Request: called, Status: flow.Scheduled},
 	} {
-		row := p.taken()
-		f.Add(row.encode(), newFlow(nil).encodeMarker())
-		f.Add(row.encode(), fl.encodeMarker())
+		row := p.Taken()
+		f.Add(row.Encode(), flow.New(nil).EncodeMarker())
+		f.Add(row.Encode(), fl.EncodeMarker())
 	}
 	f.Fuzz(func(t *testing.T, row, marker []byte) {
-		fl := newFlow(completed.NewIndex(vfs.Default, t.TempDir(), func() {}))
-		_ = fl.decodeMarker(marker)
-		s := &savedRequest{}
-		if s.decode(row, &fl.names) != nil {
+		fl := flow.New(completed.NewIndex(vfs.Default, t.TempDir(), func() {}))
+		_ = fl.DecodeMarker(marker)
+		s := &flow.SavedRequest{}
+		if s.Decode(row, &fl.Names) != nil {
 			return
 		}
-		_ = fl.adoptRows([]*savedRequest{s})
+		_ = fl.AdoptRows([]*flow.SavedRequest{s})
 	})
 }

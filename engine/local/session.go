@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -16,12 +16,12 @@ import (
 // session is the membership of a component in this process.
 type session struct {
 	e    *Engine
-	m    *member
+	m    *flow.Member
 	ids  *engine.Series
 	call *record.SessionOp // see Numbered; nil for none
 }
 
-func (s *session) Number() uint64 { return s.m.number }
+func (s *session) Number() uint64 { return s.m.Number }
 
 func (s *session) NewID() engine.ID { return s.ids.Next() }
 
@@ -33,7 +33,7 @@ func (s *session) Wait(ctx context.Context, p engine.Position) error { return s.
 
 func (s *session) Last() engine.Position { return engine.Position(s.e.last.Load()) }
 
-func (s *session) Fenced() <-chan struct{} { return s.m.fenced }
+func (s *session) Fenced() <-chan struct{} { return s.m.Fenced }
 
 func (s *session) Operator() engine.Operator { return operator{s.e, s.call} }
 
@@ -44,8 +44,8 @@ func (s *session) alive() error {
 	if err := s.e.usable(); err != nil {
 		return err
 	}
-	if s.m.gone && !mutant.Is(mutant.FencedWriteAccepted) {
-		return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("session %d of component %q has ended", s.m.number, s.m.Name)}
+	if s.m.Gone && !mutant.Is(mutant.FencedWriteAccepted) {
+		return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("session %d of component %q has ended", s.m.Number, s.m.Name)}
 	}
 	return nil
 }
@@ -53,12 +53,12 @@ func (s *session) alive() error {
 // current finds the request of which by is the present attempt. mu is held.
 // The contract's fencing: the actor is placed here, the step is the present
 // one, and no later attempt was recorded.
-func (s *session) current(by engine.Attempt) (*pending, error) {
-	p := s.e.mu.f.reqs[by.ID]
-	if p == nil || p.status != inFlow {
+func (s *session) current(by engine.Attempt) (*flow.Pending, error) {
+	p := s.e.mu.flow.Requests[by.ID]
+	if p == nil || p.Status != flow.InFlow {
 		return nil, late(engine.ErrEnded, by)
 	}
-	if (p.component != s.m || p.req.Step != by.Step || by.N < p.attempts) && !mutant.Is(mutant.FencedWriteAccepted) {
+	if (p.Component != s.m || p.Request.Step != by.Step || by.N < p.Attempts) && !mutant.Is(mutant.FencedWriteAccepted) {
 		return nil, late(engine.ErrFenced, by)
 	}
 	return p, nil
@@ -72,15 +72,15 @@ func late(code engine.Code, by engine.Attempt) error {
 func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position, error) {
 	e := s.e
 	if len(sent.Stops) > 0 {
-		return s.recordStops(by, sent, nil)
+		return s.recordCancels(by, sent, nil)
 	}
 	ef := new(e.effectsOf(by, sent))
-	if derived(sent) || sent.Progress != nil {
+	if flow.DependsOnFlow(sent) || sent.Progress != nil {
 		return s.record(by, ef, nil)
 	}
 	w := s.encoder(by)
 	defer w.Free()
-	writeEffects(w, by.ID, ef)
+	flow.WriteEffects(w, by.ID, ef)
 	e.awaitRoom(w.Size())
 	e.mu.lockFor(ef, nil)
 	defer e.mu.Unlock()
@@ -93,37 +93,37 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	}
 	at, err := s.send(p, by, ef, w)
 	if err == nil {
-		s.follow(p.writesTo(), ef.calls(), nil)
+		s.follow(p.WritesTo(), ef.Calls(), nil)
 	}
 	return at, err
 }
 
 // send records and applies effects without an outcome. mu is held.
-func (s *session) send(p *pending, by engine.Attempt, ef *effects, w *record.Encoder) (engine.Position, error) {
+func (s *session) send(p *flow.Pending, by engine.Attempt, ef *flow.Effects, w *record.Encoder) (engine.Position, error) {
 	at, err := s.e.append(w)
 	if err != nil {
 		return 0, err
 	}
-	s.e.mu.f.applyProgress(w, at)
-	s.apply(p, by, ef, at)
+	s.e.mu.flow.ApplyProgress(w, at)
+	s.e.mu.flow.ApplyEffects(s.m, p, by, ef, at)
 	if p != nil && ef.Progress != nil {
-		s.e.mu.f.interrupt(p) // an action that is announced now must see a cancel that the sweep has not brought yet
+		s.e.mu.flow.Interrupt(p) // an action that is announced now must see a cancel that the sweep has not brought yet
 	}
 	s.e.applied(at)
 	return at, nil
 }
 
-// follow does the long work once a record is applied and delivered, with rests in between:
+// follow does the long work once a record is applied and delivered, and shares the mutex meanwhile:
 // the late work and the late writes, and the search for deadlocks through the new calls,
 // and through an invocation that has gone to another actor. mu is held.
-func (s *session) follow(written *actor, calls []*engine.Request, moved *pending) {
+func (s *session) follow(written *flow.ActorEntry, calls []*engine.Request, moved *flow.Pending) {
 	s.e.mu.finishOwn()
 	s.e.catchUp(written)
 	for _, r := range calls {
 		if r.Caller == nil && r.Waiter.IsZero() {
 			continue
 		}
-		if p := s.e.mu.f.reqs[r.ID]; p != nil {
+		if p := s.e.mu.flow.Requests[r.ID]; p != nil {
 			s.e.searchDeadlock(p)
 		}
 	}
@@ -136,13 +136,13 @@ func (s *session) follow(written *actor, calls []*engine.Request, moved *pending
 // encoder gives an encoder for a record that an attempt has made.
 func (s *session) encoder(by engine.Attempt) *record.Encoder {
 	w := record.NewEncoder()
-	w.Maker.Session, w.Maker.By, w.Call = s.m.number, by, s.call
+	w.Maker.Session, w.Maker.By, w.Call = s.m.Number, by, s.call
 	return w
 }
 
 // sender checks the sender: an attempt that counts, or a client outside, whose requests are
 // refused when too many wait. mu is held.
-func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*pending, error) {
+func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*flow.Pending, error) {
 	if err := s.alive(); err != nil {
 		return nil, err
 	}
@@ -160,23 +160,23 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*pending, error
 	if limit := s.e.set.unsavedBytes; limit > 0 && s.e.saver.bytes > limit {
 		return nil, unavailable(errUnsaved)
 	}
-	f := s.e.mu.f
+	f := s.e.mu.flow
 	for _, r := range ef.Requests {
 		if !r.Keyed { // a keyed one may be known already, see classify
-			if err := f.placement.unheard(r); err != nil {
+			if err := f.Placement.Unheard(r); err != nil {
 				return nil, err
 			}
 		}
-		all := f.count[inFlow] + f.backlog.count[inFlow]
+		all := f.Count[flow.InFlow] + f.Ledger.Backlog.Queued.Count
 		if all >= s.e.set.Pending {
 			return nil, overloaded(r, all, s.e.set.Pending, "in the application")
 		}
 		if all < s.e.set.Mailbox {
 			continue // no line is that long
 		}
-		n := f.backlog.long[r.Actor]
-		if a := f.actors.Get(r.Actor); a != nil {
-			n += a.line.Len()
+		n := f.Ledger.Backlog.AtLeast(r.Actor)
+		if a := f.Actors.Get(r.Actor); a != nil {
+			n += a.Line.Len()
 		}
 		if n >= s.e.set.Mailbox {
 			return nil, overloaded(r, n, s.e.set.Mailbox, "for the actor")
@@ -189,38 +189,6 @@ func overloaded(r *engine.Request, n, limit int, where string) error {
 	return &engine.Error{
 		Code: engine.ErrOverloaded, Actor: r.Actor.String(), Method: r.Method,
 		Err: fmt.Errorf("%d requests wait %s, the limit is %d", n, where, limit),
-	}
-}
-
-// apply applies effects that were recorded at p. mu is held.
-func (s *session) apply(p *pending, by engine.Attempt, ef *effects, at engine.Position) {
-	f := s.e.mu.f
-	if ef.removed != nil {
-		ef.removed.apply(f, at)
-	}
-	if p != nil {
-		f.write(p.actor, ef.Writes)
-	}
-	if l := ef.lateReminders; l != nil {
-		l.at, f.lateReminders, f.putOffNow = at, l, true
-	} else {
-		for i := range ef.Reminders {
-			f.seen++
-			f.remind(&ef.Reminders[i], at)
-		}
-	}
-	for i := range ef.Offers {
-		f.offer(&ef.Offers[i])
-	}
-	if ef.late != nil {
-		f.putOff(ef.late, at)
-		return
-	}
-	for _, r := range ef.Requests {
-		// If the caller is not in this flow, the answer goes to the session that sent the request.
-		if p := f.request(r, ef.fingers[r], by.ID, isScheduled(r, ef.now), at); p != nil && (r.Kind == engine.KindCall || r.Nested() && by.ID.IsZero()) {
-			p.wait(s.m)
-		}
 	}
 }
 
@@ -252,12 +220,12 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine
 	if err != nil {
 		return 0, err
 	}
-	written := p.actor
-	e.mu.f.write(written, writes)
-	if p.req.ID == by.ID {
-		e.mu.f.interrupt(p) // as in send
+	written := p.Actor
+	e.mu.flow.Write(written, writes)
+	if p.Request.ID == by.ID {
+		e.mu.flow.Interrupt(p) // as in send
 	}
-	e.mu.f.begin(by.ID, by.N)
+	e.mu.flow.Begin(by.ID, by.N)
 	e.applied(at)
 	e.catchUp(written)
 	return at, nil
@@ -265,7 +233,7 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine
 
 // beginner checks the attempt that begins, and the one whose writes are recorded with that:
 // it returns the request whose actor is written to. mu is held.
-func (s *session) beginner(by, under engine.Attempt, writes bool) (*pending, error) {
+func (s *session) beginner(by, under engine.Attempt, writes bool) (*flow.Pending, error) {
 	if err := s.alive(); err != nil {
 		return nil, err
 	}
@@ -284,8 +252,8 @@ func (s *session) beginner(by, under engine.Attempt, writes bool) (*pending, err
 // force: its component begins another attempt of it, or ends it. mu is held.
 func (s *session) returned(by engine.Attempt) {
 	s.e.mu.awaitLate() // the end of a root changes the order of its line
-	if t := s.e.mu.f.tombs[by.ID]; t != nil && t.component == s.m {
-		s.e.mu.f.bury(t)
+	if t := s.e.mu.flow.Tombs[by.ID]; t != nil && t.Component == s.m {
+		s.e.mu.flow.Bury(t)
 	}
 }
 
@@ -299,16 +267,16 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 		}
 	}
 	if len(made.Stops) > 0 {
-		return s.recordStops(by, made, o)
+		return s.recordCancels(by, made, o)
 	}
 	ef := new(e.effectsOf(by, made))
-	if derived(made) {
+	if flow.DependsOnFlow(made) {
 		return s.record(by, ef, o)
 	}
 	x := new(endingOf(by, made, o, e.set.Now()))
 	w := s.encoder(by)
 	defer w.Free()
-	writeEffects(w, by.ID, ef)
+	flow.WriteEffects(w, by.ID, ef)
 	w.Outcome(record.OpOutcome, x)
 	e.awaitRoom(w.Size())
 	e.mu.lockFor(ef, o)
@@ -317,19 +285,19 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	if err != nil {
 		return 0, s.refused("finish", by, err)
 	}
-	if p.ending != nil {
+	if p.Ending != nil {
 		return s.overruled(p, x, w)
 	}
-	written := p.actor
+	written := p.Actor
 	at, err := s.finish(p, by, ef, x, w)
 	if err == nil {
-		s.follow(written, ef.calls(), p)
+		s.follow(written, ef.Calls(), p)
 	}
 	return at, err
 }
 
 // finisher checks the attempt that finishes. mu is held.
-func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*pending, error) {
+func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*flow.Pending, error) {
 	if err := s.alive(); err != nil {
 		return nil, err
 	}
@@ -338,7 +306,7 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*pending, erro
 		s.returned(by)
 		return nil, late(engine.ErrFenced, by)
 	}
-	if t := o.Tail; t != nil && (t.ID != by.ID || t.Step != by.Step+1 || t.InPlace && (t.Actor != p.req.Actor || t.After != nil)) {
+	if t := o.Tail; t != nil && (t.ID != by.ID || t.Step != by.Step+1 || t.InPlace && (t.Actor != p.Request.Actor || t.After != nil)) {
 		return nil, fmt.Errorf("finish %s: the tail call is not one of step %d", by.ID, by.Step)
 	}
 	return p, nil
@@ -346,61 +314,61 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*pending, erro
 
 // finish records and applies effects and outcome. The tells enter the flow before the answer
 // or the next step: the guarantee TellsFirst. mu is held.
-func (s *session) finish(p *pending, by engine.Attempt, ef *effects, x *record.Ending, w *record.Encoder) (engine.Position, error) {
+func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x *record.Ending, w *record.Encoder) (engine.Position, error) {
 	e, given := s.e, x.Outcome
-	balance(x, p, true)
-	unheard := x.Outcome.Failure != nil && (p.req.Kind == engine.KindTell || p.req.Undo != nil) && p.req.Delegation == nil
-	if f := x.Outcome.Failure; unheard && p.req.Tracked {
+	flow.Balance(x, p, true)
+	unheard := x.Outcome.Failure != nil && (p.Request.Kind == engine.KindTell || p.Request.Undo != nil) && p.Request.Delegation == nil
+	if f := x.Outcome.Failure; unheard && p.Request.Tracked {
 		unheard = f.Kind != engine.FailureApp || f.Code == ""
 	}
-	if f := x.Outcome.Failure; f != nil && e.mu.f.canceled(p) != nil {
+	if f := x.Outcome.Failure; f != nil && e.mu.flow.CancelOf(p) != nil {
 		x.Flags |= record.FlagStopped
 		unheard = unheard && !f.Is(engine.ErrCanceled)
 	} else if unheard && x.Undos == nil { // else it must not be resumed: its results are taken back
 		x.Flags |= record.FlagKept
 	}
 	undone := x.Undos != nil && x.Undos[0].Undo.When != engine.UndoDeferred
-	if e.writeUnused(w, p, ef.Unreached, x) || p.finger != 0 || p.lost != 0 || x.Undos != nil || x.Outcome != given {
-		x.Finger, x.Lost = p.finger, p.lost // later duplicates of a keyed one are compared with it
+	if e.writeUnused(w, p, ef.Unreached, x) || p.Fingerprint != 0 || p.Lost != 0 || x.Undos != nil || x.Outcome != given {
+		x.Finger, x.Lost = p.Fingerprint, p.Lost // later duplicates of a keyed one are compared with it
 		w.DropOutcome()
 		w.Outcome(record.OpOutcome, x)
 	}
-	w.Patch(p.asked, x.Flags)
+	w.Patch(p.Asked, x.Flags)
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
 	}
-	e.mu.f.applyProgress(w, at)
-	s.apply(p, by, ef, at)
+	e.mu.flow.ApplyProgress(w, at)
+	s.e.mu.flow.ApplyEffects(s.m, p, by, ef, at)
 	if unheard {
 		e.logFailed(p, x, undone)
 	}
-	e.mu.f.outcome(p, x, at)
+	e.mu.flow.ApplyOutcome(p, x, at)
 	e.applied(at)
 	return at, nil
 }
 
 // overruled finishes a request that an operator has ended meanwhile: the effects of its
 // code are discarded, which the error says. mu is held.
-func (s *session) overruled(p *pending, x *record.Ending, w *record.Encoder) (engine.Position, error) {
-	x.Outcome, x.Flags, x.Finger, x.Lost = p.ending, x.Flags|record.FlagOperator, p.finger, p.lost
-	balance(x, p, true)
+func (s *session) overruled(p *flow.Pending, x *record.Ending, w *record.Encoder) (engine.Position, error) {
+	x.Outcome, x.Flags, x.Finger, x.Lost = p.Ending, x.Flags|record.FlagOperator, p.Fingerprint, p.Lost
+	flow.Balance(x, p, true)
 	if !mutant.Is(mutant.LookTrusted) {
 		w.Call = nil // the call has failed, and fails again if it is sent again
 	}
 	w.Reset()
 	w.Outcome(record.OpOutcome, x)
-	w.Patch(p.asked, x.Flags)
+	w.Patch(p.Asked, x.Flags)
 	at, err := s.e.append(w)
 	if err != nil {
 		return 0, err
 	}
-	s.e.mu.f.outcome(p, x, at)
+	s.e.mu.flow.ApplyOutcome(p, x, at)
 	s.e.applied(at)
 	return at, &engine.Error{Code: engine.ErrCanceled, Invocation: x.ID.String(), Err: fmt.Errorf("an operator has given it another outcome, which is recorded")}
 }
 
-func (e *Engine) logFailed(p *pending, x *record.Ending, undone bool) {
+func (e *Engine) logFailed(p *flow.Pending, x *record.Ending, undone bool) {
 	level, text := slog.LevelWarn, "a tell has ended with an error and is parked"
 	switch {
 	case x.Flags&record.FlagKept != 0:
@@ -410,37 +378,37 @@ func (e *Engine) logFailed(p *pending, x *record.Ending, undone bool) {
 		text = "a tell has ended with an error"
 	}
 	e.set.Logger.Log(context.Background(), level, text,
-		"invocation", p.req.ID.String(), "actor", p.req.Actor.String(), "method", p.req.Method, "error", x.Outcome.Failure.Message)
+		"invocation", p.Request.ID.String(), "actor", p.Request.Actor.String(), "method", p.Request.Method, "error", x.Outcome.Failure.Message)
 }
 
 // Park implements engine.Session.
 func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position, error) {
 	when := s.e.set.Now()
 	var x *record.Ending // an operator was first
-	return s.change("park", by, func(w *record.Encoder, p *pending) error {
-		if p.ending == nil {
-			if p.inDoubt(parkedAfter(fail)) {
+	return s.change("park", by, func(w *record.Encoder, p *flow.Pending) error {
+		if p.Ending == nil {
+			if p.InDoubt(parkedAfter(fail)) {
 				fail = fail.Doubted()
 			}
 			w.Parked(by.ID, by.N, fail, when)
 			return nil
 		}
-		x = new(endingOf(by, &engine.Effects{}, p.ending, when))
-		x.Flags, x.Finger, x.Lost = x.Flags|record.FlagOperator, p.finger, p.lost
-		balance(x, p, true)
+		x = new(endingOf(by, &engine.Effects{}, p.Ending, when))
+		x.Flags, x.Finger, x.Lost = x.Flags|record.FlagOperator, p.Fingerprint, p.Lost
+		flow.Balance(x, p, true)
 		w.Outcome(record.OpOutcome, x)
-		w.Patch(p.asked, x.Flags)
+		w.Patch(p.Asked, x.Flags)
 		return nil
-	}, func(p *pending, at engine.Position) {
+	}, func(p *flow.Pending, at engine.Position) {
 		if x != nil {
-			s.e.mu.f.outcome(p, x, at)
+			s.e.mu.flow.ApplyOutcome(p, x, at)
 			return
 		}
-		s.e.mu.f.park(p, by.N, fail, when, at)
+		s.e.mu.flow.Park(p, by.N, fail, when, at)
 	})
 }
 
-// parkedAfter returns as much of an ending as inDoubt needs, for a request that is parked with a failure. Its
+// parkedAfter returns as much of an ending as InDoubt needs, for a request that is parked with a failure. Its
 // code has just run, unless its attempts have died too often.
 func parkedAfter(fail *engine.Failure) *record.Ending {
 	if fail.Is(engine.ErrParked) {
@@ -451,27 +419,27 @@ func parkedAfter(fail *engine.Failure) *record.Ending {
 
 // Retry implements engine.Session.
 func (s *session) Retry(by engine.Attempt, x engine.Setback) {
-	x.Cause = causeOf(x.Cause)
-	_, _ = s.change("retry", by, func(w *record.Encoder, p *pending) error { // the record is informational and may be lost
-		w.Retry(by, x, p.brief(s.e.set.Now()).Ran)
+	x.Cause = flow.CauseOf(x.Cause)
+	_, _ = s.change("retry", by, func(w *record.Encoder, p *flow.Pending) error { // the record is informational and may be lost
+		w.Retry(by, x, p.Brief(s.e.set.Now()).Ran)
 		return nil
-	}, func(p *pending, _ engine.Position) { s.e.mu.f.retry(p, by.N, x) })
+	}, func(p *flow.Pending, _ engine.Position) { s.e.mu.flow.Retry(p, by.N, x) })
 }
 
 // Postpone implements engine.Session.
 func (s *session) Postpone(by engine.Attempt) (engine.Position, error) {
-	return s.change("postpone", by, func(w *record.Encoder, p *pending) error {
-		if p.req.InPlace {
+	return s.change("postpone", by, func(w *record.Encoder, p *flow.Pending) error {
+		if p.Request.InPlace {
 			return fmt.Errorf("postpone %s: step %d was entered in place and keeps its actor", by.ID, by.Step)
 		}
 		w.Postponed(by)
 		return nil
-	}, func(p *pending, at engine.Position) { s.e.mu.f.postpone(p, by.N, at) })
+	}, func(p *flow.Pending, at engine.Position) { s.e.mu.flow.Postpone(p, by.N, at) })
 }
 
 // change records and applies one op, which name names, on the request of an
 // attempt.
-func (s *session) change(name string, by engine.Attempt, encode func(*record.Encoder, *pending) error, apply func(*pending, engine.Position)) (engine.Position, error) {
+func (s *session) change(name string, by engine.Attempt, encode func(*record.Encoder, *flow.Pending) error, apply func(*flow.Pending, engine.Position)) (engine.Position, error) {
 	w := s.encoder(by)
 	defer w.Free()
 	s.e.mu.Lock()
@@ -496,82 +464,19 @@ func (s *session) change(name string, by engine.Attempt, encode func(*record.Enc
 	return at, nil
 }
 
-// Detach implements engine.Session. That an invocation waits for one that is not nested in
-// it ends only where that invocation runs: others have but watched.
-func (s *session) Detach(id engine.ID) {
-	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
-	p := s.e.mu.f.reqs[id]
-	if p == nil || s.m.gone {
-		s.e.mu.f.questions.unwatch(id, s.m)
-		if !s.m.gone {
-			delete(s.e.mu.f.questions.awaited, id)
-		}
-		return
-	}
-	p.unwait(s.m)
-	if by := p.parent; by != nil && !p.nested() && by.component == s.m {
-		p.disown()
-	}
-}
-
-// Load implements engine.Session.
-func (s *session) Load(_ context.Context, a engine.Actor) ([]engine.Cell, error) {
-	return s.e.load(a)
-}
-
-// Lookup implements engine.Session.
-func (s *session) Lookup(_ context.Context, a engine.Actor, k engine.Key) ([]byte, bool, error) {
-	return s.e.lookup(a, k)
-}
-
-// Scan implements engine.Session.
-func (s *session) Scan(_ context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
-	return s.e.scan(a, cell, from, limit)
-}
-
-// Reminders implements engine.Session.
-func (s *session) Reminders(_ context.Context, a engine.Actor) ([]engine.Reminder, error) {
-	paged := s.e.pager.pin(a, 1)
-	defer s.e.pager.pin(a, -1)
-	var stored []engine.Reminder // are read first, since they may be loaded meanwhile
-	if paged {
-		for it, err := range s.e.storedReminders(actorPrefix(a)) {
-			if err != nil {
-				return nil, err
-			}
-			stored = append(stored, it.r.Reminder)
-		}
-	}
-	list := append(s.e.remindersOf(a), stored...)
-	slices.SortStableFunc(list, func(x, y engine.Reminder) int { return cmp.Compare(x.Name, y.Name) })
-	return slices.CompactFunc(list, func(x, y engine.Reminder) bool { return x.Name == y.Name }), nil
-}
-
-func (e *Engine) remindersOf(a engine.Actor) []engine.Reminder {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	list := []engine.Reminder{}
-	for _, r := range e.mu.f.reminders.of[a] {
-		list = append(list, r.Reminder)
-		e.rest()
-	}
-	return list
-}
-
 // Release implements engine.Session. It is ignored while requests are there, and from a
 // component that has failed: until that is committed its actors stay where they are.
 func (s *session) Release(ids ...engine.Actor) {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	if s.m.gone {
+	if s.m.Gone {
 		return
 	}
-	f := s.e.mu.f
+	f := s.e.mu.flow
 	for _, id := range ids {
-		if a := f.actors.Get(id); a != nil && a.component == s.m && a.line.Len() == 0 {
-			f.unplace(a)
-			f.tidy(a)
+		if a := f.Actors.Get(id); a != nil && a.Component == s.m && a.Line.Len() == 0 {
+			f.Unplace(a)
+			f.Tidy(a)
 		}
 	}
 }
@@ -580,16 +485,32 @@ func (s *session) Release(ids ...engine.Actor) {
 func (s *session) GiveBack(id engine.Actor, token uint64) {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	f := s.e.mu.f
-	a := f.actors.Get(id)
-	if s.m.gone || a == nil || a.component != s.m || a.token != token {
+	f := s.e.mu.flow
+	a := f.Actors.Get(id)
+	if s.m.Gone || a == nil || a.Component != s.m || a.Token != token {
 		return
 	}
-	for p := range s.e.placeAnew(a).all { // a refusal may have been on its way here
+	for p := range s.e.placeAnew(a).All { // a refusal may have been on its way here
 		s.e.searchDeadlock(*p)
-		s.e.rest()
+		s.e.shareMutex()
 	}
 }
 
 // Members implements engine.Session.
 func (s *session) Members() *engine.Members { return s.e.roster.Members() }
+
+// effectsOf prepares the effects of an attempt for their record.
+func (e *Engine) effectsOf(by engine.Attempt, ef *engine.Effects) flow.Effects {
+	if len(ef.Offers) > 0 {
+		ef = e.stampOffers(ef)
+	}
+	return flow.NewEffects(by, ef, e.set.Now)
+}
+
+// Acquire implements engine.Session.
+func (s *session) Acquire(p *engine.Permit, granted func(engine.Grant)) engine.Grant {
+	return s.e.limiter.Acquire(&s.m.Permits, p, granted)
+}
+
+// Free implements engine.Session.
+func (s *session) Free(p *engine.Permit) { s.e.limiter.Free(&s.m.Permits, p) }

@@ -1,83 +1,36 @@
 package local
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/args"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 )
 
-// fingerprint tells apart the requests that come with one idempotency key.
-// It is never 0.
-func fingerprint(r *engine.Request) uint64 {
-	h := sha256.New()
-	var n [8]byte
-	for _, part := range [...]string{r.Actor.Type, r.Actor.ID, r.Method} {
-		binary.BigEndian.PutUint64(n[:], uint64(len(part)))
-		h.Write(n[:])
-		h.Write([]byte(part))
-	}
-	h.Write(r.Payload)
-	return max(1, binary.BigEndian.Uint64(h.Sum(nil)))
-}
-
-// sameRequest reports whether r, whose fingerprint is finger, repeats the request with the fingerprint first.
-// That request may lack the marks of r, such as a time zone, since the SDKs of 7d67aab send none.
-func sameRequest(r *engine.Request, finger, first uint64) bool {
-	if finger == first {
-		return true
-	}
-	plain, marks := args.CutMarks(r.Payload)
-	var bare engine.Request
-	bare.Actor, bare.Method, bare.Payload = r.Actor, r.Method, plain
-	return marks != "" && fingerprint(&bare) == first
-}
-
-// fingerprints maps the keyed requests of a record to their fingerprints. It is filled before the mutex is locked.
-type fingerprints map[*engine.Request]uint64
-
-func fingerprintsOf(requests []*engine.Request) fingerprints {
-	var all fingerprints
-	for _, r := range requests {
-		if !r.Keyed {
-			continue
-		}
-		if all == nil {
-			all = fingerprints{}
-		}
-		all[r] = fingerprint(r)
-	}
-	return all
-}
-
-// found is the journal's record of an ended invocation.
+// found is what the ledger and the journal know of the invocation of an idempotency key.
 type found struct {
-	at    engine.Position // of its outcome; 0: nothing is kept
-	asked engine.Position // of its last request
-	record.Ending
+	views.EndedRecord
+	stored *flow.Pending // is set instead if the invocation is in the ledger
+	moves  uint32        // is ledger.Stored.Moves at the time of the read
 
-	stored *pending // instead of the above: it is in the ledger
-	moves  uint32   // questions.moves when the ledger was read
-
-	generation uint64 // of a new run, if nothing is kept
+	generation uint64 // is that of a new run, if nothing is kept
 }
 
 // known is how the requests of a record that may be known already stand.
 type known struct {
 	skip    []bool
-	joins   []*pending // in the flow or scheduled: this session waits with others
+	joins   []*flow.Pending // in the flow or scheduled: this session waits with others
 	answers []engine.Response
 	missing []engine.ID // to be looked up
 }
 
 // record is Send and Finish (with o) for requests whose id may be known already, such as
 // those with a Key. It reads the journal without the lock.
-func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (engine.Position, error) {
+func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome) (engine.Position, error) {
 	w := s.encoder(by)
 	defer w.Free()
 	if len(ef.Reminders) > 0 {
@@ -87,15 +40,15 @@ func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (eng
 			return 0, err
 		}
 	}
-	ef.encodeWrites(by.ID)
+	ef.EncodeWrites(by.ID)
 	looked := map[engine.ID]*found{}
 	for outdated := 0; ; w.Reset() {
-		var d *draft
+		var d *flow.Draft
 		if outdated < mostDrafts {
-			d = newDraft(ef)
+			d = flow.NewDraft(ef)
 		}
 		if d == nil {
-			s.e.awaitRoom(ef.valueBytes(o))
+			s.e.awaitRoom(ef.ValueBytes(o))
 		}
 		at, missing, err := s.tryRecord(by, *ef, o, w, looked, d)
 		if errors.Is(err, errOutdated) {
@@ -113,12 +66,12 @@ func (s *session) record(by engine.Attempt, ef *effects, o *engine.Outcome) (eng
 
 // tryRecord records nothing if it returns ids that have to be looked up first. It takes one hold
 // if d is nil.
-func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w *record.Encoder, looked map[engine.ID]*found, d *draft) (at engine.Position, missing []engine.ID, err error) {
+func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcome, w *record.Encoder, looked map[engine.ID]*found, d *flow.Draft) (at engine.Position, missing []engine.ID, err error) {
 	e := s.e
 	e.mu.lockFor(&ef, o)
 	defer e.mu.Unlock()
 	p, err := s.author(by, ef.Effects, o)
-	if err == nil && d != nil && (o == nil || p.ending == nil) {
+	if err == nil && d != nil && (o == nil || p.Ending == nil) {
 		if missing, err = s.prepare(d, p, by.ID, &ef, w, looked); err != nil || len(missing) > 0 {
 			return 0, missing, err
 		}
@@ -130,26 +83,26 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 	var x *record.Ending
 	if o != nil {
 		x = new(endingOf(by, ef.Effects, o, e.set.Now()))
-		if p.ending != nil {
+		if p.Ending != nil {
 			at, err = s.overruled(p, x, w)
 			return at, nil, err
 		}
 	}
-	written, calls := p.writesTo(), ef.calls()
+	written, calls := p.WritesTo(), ef.Calls()
 	var k known
 	if d == nil {
-		if k, err = s.check(p, &ef, looked, func() { e.mu.f.seen++ }); err != nil || len(k.missing) > 0 {
+		if k, err = s.check(p, &ef, looked, func() { e.mu.flow.Seen++ }); err != nil || len(k.missing) > 0 {
 			return 0, k.missing, err
 		}
-		ef.keepNew(k.skip)
+		ef.KeepNew(k.skip)
 		if ef.Progress != nil && o == nil {
-			if err := e.writeProgress(w, p, by, ef.Progress, &k); err != nil {
+			if err := e.mu.flow.WriteProgress(w, p, by, ef.Progress, &k.answers); err != nil {
 				return 0, nil, err
 			}
 		}
-		writeEffects(w, by.ID, &ef)
+		flow.WriteEffects(w, by.ID, &ef)
 	}
-	e.removeFirings(w, p, &ef)
+	e.mu.flow.RemoveFirings(w, p, &ef)
 	switch {
 	case o != nil:
 		w.Outcome(record.OpOutcome, x)
@@ -163,10 +116,10 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 		return 0, nil, err
 	}
 	for _, j := range k.joins {
-		e.mu.f.watch(j, s.m)
+		e.mu.flow.Watch(j, s.m)
 	}
 	for _, a := range k.answers {
-		s.m.respond(a)
+		s.m.Respond(a)
 	}
 	if o == nil {
 		p = nil // it is where it was
@@ -176,7 +129,7 @@ func (s *session) tryRecord(by engine.Attempt, ef effects, o *engine.Outcome, w 
 }
 
 // author is sender, or finisher if there is an outcome. mu is held.
-func (s *session) author(by engine.Attempt, ef *engine.Effects, o *engine.Outcome) (p *pending, err error) {
+func (s *session) author(by engine.Attempt, ef *engine.Effects, o *engine.Outcome) (p *flow.Pending, err error) {
 	op := "send"
 	if o != nil {
 		op = "finish"
@@ -192,16 +145,16 @@ func (s *session) author(by engine.Attempt, ef *engine.Effects, o *engine.Outcom
 
 // check classifies the requests of ef. Unless some have to be looked up, it resolves its reminders. It
 // calls between before each request and reminder. mu is held.
-func (s *session) check(p *pending, ef *effects, looked map[engine.ID]*found, between func()) (k known, err error) {
+func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]*found, between func()) (k known, err error) {
 	k.skip = make([]bool, len(ef.Requests))
 	for i, r := range ef.Requests {
 		between()
-		if err := s.classify(&k, i, r, ef.fingers[r], p, looked); err != nil {
+		if err := s.classify(&k, i, r, ef.Fingerprints[r], p, looked); err != nil {
 			return known{}, err
 		}
 		// A component that announces nothing is of format 40, and would not use the keys.
-		if !k.skip[i] && r.Once && r.Nested() && p != nil && (ef.Announces || p.announced != 0) {
-			if scope := p.keyScope(r); scope != 0 { // only then: the sender may be reading r
+		if !k.skip[i] && r.Once && r.Nested() && p != nil && (ef.Announces || p.Announced != 0) {
+			if scope := p.KeyScope(r); scope != 0 { // only then: the sender may be reading r
 				r.KeyScope = scope
 			}
 		}
@@ -212,37 +165,21 @@ func (s *session) check(p *pending, ef *effects, looked map[engine.ID]*found, be
 	return k, err
 }
 
-// keepNew removes the requests that are known already: they are not recorded.
-func (ef *effects) keepNew(known []bool) {
-	if !slices.Contains(known, true) {
-		return
-	}
-	left := *ef.Effects
-	left.Requests = nil
-	for i, r := range ef.Requests {
-		if !known[i] {
-			left.Requests = append(left.Requests, r)
-		}
-	}
-	ef.Effects = &left
-	ef.late = newLateTells(ef)
-}
-
 // classify says how request i stands: new, in the flow, ended, or to be looked up in the
 // journal first. mu is held.
-func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, sender *pending, looked map[engine.ID]*found) error {
-	f := s.e.mu.f
+func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, sender *flow.Pending, looked map[engine.ID]*found) error {
+	f := s.e.mu.flow
 	if !r.ID.Derived() {
 		return nil
 	}
-	if p := f.reqs[r.ID]; p != nil {
+	if p := f.Requests[r.ID]; p != nil {
 		k.skip[i] = true
 		return k.join(p, r, finger, sender)
 	}
 	if sender != nil {
-		if kept := sender.keptOf(r.ID); kept != nil {
+		if kept := sender.KeptOf(r.ID); kept != nil {
 			k.skip[i] = true
-			k.answer(r, kept.o, kept.at)
+			k.answer(r, kept.Outcome, kept.At)
 			return nil
 		}
 	}
@@ -251,41 +188,41 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	}
 	l := looked[r.ID]
 	switch {
-	case l == nil, l.moves != f.questions.moves[stripe(r.ID)], l.stored == nil && l.at == 0 && s.e.done.Recent(r.ID):
+	case l == nil, l.moves != f.Ledger.Stored.Moves(r.ID), l.stored == nil && l.At == 0 && s.e.done.Recent(r.ID):
 		k.missing = append(k.missing, r.ID)
 		return nil
 	case l.stored != nil:
 		k.skip[i] = true
 		return k.join(l.stored, r, finger, sender)
-	case l.at == 0:
+	case l.At == 0:
 		if l.generation > 0 { // only then: the sender may be reading r
 			r.Generation = l.generation
 		}
 		if sender == nil {
-			return f.placement.unheard(r)
+			return f.Placement.Unheard(r)
 		}
 		return nil
 	}
 	k.skip[i] = true
-	if !sameRequest(r, finger, l.Finger) {
+	if !flow.SameRequest(r, finger, l.Finger) {
 		return keyReused(r)
 	}
-	k.answer(r, l.Outcome, l.at)
+	k.answer(r, l.Outcome, l.At)
 	return nil
 }
 
 // join handles a request whose invocation has not ended, or is kept.
-func (k *known) join(p *pending, r *engine.Request, finger uint64, sender *pending) error {
-	if r.Keyed && !sameRequest(r, finger, p.finger) {
+func (k *known) join(p *flow.Pending, r *engine.Request, finger uint64, sender *flow.Pending) error {
+	if r.Keyed && !flow.SameRequest(r, finger, p.Fingerprint) {
 		return keyReused(r)
 	}
 	switch {
 	case r.Kind == engine.KindTell:
-	case p.status == parked:
-		k.answer(r, &engine.Outcome{Failure: engine.Parked(p.req, p.end.Outcome.Failure)}, p.at)
-	case p.status == failed:
-		k.answer(r, p.end.Outcome, p.at)
-	case p.parent != nil && p.parent == sender && p.nested(): // its caller asks again
+	case p.Status == flow.Parked:
+		k.answer(r, &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}, p.At)
+	case p.Status == flow.Failed:
+		k.answer(r, p.End.Outcome, p.At)
+	case p.Parent != nil && p.Parent == sender && p.Nested(): // its caller asks again
 	default:
 		k.joins = append(k.joins, p)
 	}
@@ -305,11 +242,33 @@ func keyReused(r *engine.Request) error {
 	}
 }
 
-// lookBack finds the outcome of an invocation in the journal.
-func (e *Engine) lookBack(id engine.ID) (*found, error) {
-	at, err := e.done.Find(id)
-	if err != nil || at == 0 {
-		return &found{}, err
+// errOutdated says that a record has to be checked again.
+var errOutdated = errors.New("the draft is outdated")
+
+// mostDrafts is the number of outdated drafts after which a record is made in one hold. A reminder
+// that fires very often would else prevent its own replacement.
+const mostDrafts = 3
+
+// prepare checks and encodes the effects of p in several holds, unless it returns ids that have to
+// be looked up first. mu is held; p may have ended when it returns.
+func (s *session) prepare(d *flow.Draft, p *flow.Pending, by engine.ID, ef *flow.Effects, w *record.Encoder, looked map[engine.ID]*found) (missing []engine.ID, err error) {
+	e, f := s.e, s.e.mu.flow
+	f.Drafts = append(f.Drafts, d)
+	defer func() { f.Drafts = slices.DeleteFunc(f.Drafts, func(x *flow.Draft) bool { return x == d }) }()
+	k, err := s.check(p, ef, looked, e.shareMutex)
+	if err != nil || len(k.missing) > 0 {
+		return k.missing, err
 	}
-	return e.readOutcome(id, at)
+	e.mu.Unlock()
+	ef.KeepNew(k.skip)
+	if len(ef.Reminders) > flow.FewTells {
+		ef.LateReminders = &flow.LateReminders{Changes: ef.Reminders, Keys: d.Reminders}
+	}
+	flow.WriteEffects(w, by, ef)
+	e.awaitRoom(w.Size())
+	e.mu.Lock()
+	if d.Outdated {
+		return nil, errOutdated
+	}
+	return nil, nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 )
 
 // keysAndReminders returns many keyed tells and many reminders.
@@ -49,7 +50,7 @@ func (w *world) finishBeside(s engine.Session, ef *engine.Effects, other func(se
 	due := func() bool {
 		w.e.mu.Lock()
 		defer w.e.mu.Unlock()
-		return len(w.e.mu.f.drafts) > 0 || w.e.mu.f.reqs[sender.ID] == nil
+		return len(w.e.mu.flow.Drafts) > 0 || w.e.mu.flow.Requests[sender.ID] == nil
 	}
 	var beside sync.WaitGroup
 	defer beside.Wait()
@@ -159,7 +160,7 @@ func TestLateRemindersKeepTheirOrder(t *testing.T) {
 	s, _ := w.join("c", "A")
 	last := farReminder("last", "early")
 	w.e.mu.Lock()
-	w.e.mu.f.lateReminders = &lateReminders{changes: []engine.ReminderChange{last}, keys: map[reminderKey]bool{{last.Actor, last.Name}: true}}
+	w.e.mu.flow.LateReminders = &flow.LateReminders{Changes: []engine.ReminderChange{last}, Keys: map[flow.ReminderKey]bool{{Actor: last.Actor, Name: last.Name}: true}}
 	w.e.mu.Mutex.Unlock()
 	_, err := s.Send(engine.Attempt{}, &engine.Effects{Reminders: []engine.ReminderChange{farReminder("last", "later")}})
 	w.succeeds(err)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/limiter"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -33,10 +35,10 @@ func (s *session) Die(ctx context.Context) error { return s.e.end(ctx, s.m, fals
 // its actors are placed anew. When ctx ends before that, as it may at a source that is cut
 // off, the component is out all the same, and the rest is done in the background. So it
 // does when the disk is full: the end is recorded later.
-func (e *Engine) end(ctx context.Context, m *member, left bool) error {
+func (e *Engine) end(ctx context.Context, m *flow.Member, left bool) error {
 	if g := e.gathering; g != nil { // it may have failed before its listing
 		e.mu.Lock()
-		g.heardFrom(m.number)
+		g.heardFrom(m.Number)
 		e.mu.Unlock()
 	}
 	if err := e.gathered(ctx); err != nil {
@@ -58,7 +60,7 @@ func (e *Engine) end(ctx context.Context, m *member, left bool) error {
 	if ctx.Err() != nil {
 		e.beside(func() {
 			if e.commit(at) == nil {
-				_ = e.moveOn(m, gone) // of an engine that has failed meanwhile
+				_ = e.moveOn(m, gone) // it fails only if the engine has failed meanwhile
 			}
 		})
 	}
@@ -69,7 +71,7 @@ func (e *Engine) end(ctx context.Context, m *member, left bool) error {
 const endRetry = time.Second
 
 // endAfter calls end after d, unless the engine closes before.
-func (e *Engine) endAfter(d time.Duration, m *member, left bool) {
+func (e *Engine) endAfter(d time.Duration, m *flow.Member, left bool) {
 	e.beside(func() {
 		select {
 		case <-e.quit:
@@ -90,22 +92,22 @@ func (e *Engine) beside(f func()) {
 
 // recordEnd fences m and records its end. Others may use the flow in between, but the
 // actors and requests of m stay as they are until moveOn.
-func (e *Engine) recordEnd(m *member, left bool) (abandoned []engine.ID, at engine.Position, err error) {
+func (e *Engine) recordEnd(m *flow.Member, left bool) (abandoned []engine.ID, at engine.Position, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	err = e.usable()
-	if m.ending || m.gone && err != nil { // the end of the engine was its own
+	if m.Ending || m.Gone && err != nil { // the end of the engine was its own
 		return nil, 0, nil
 	}
 	if err != nil {
 		return nil, 0, err
 	}
-	m.ending = true
-	e.mu.f.placement.expel(m)
-	l := record.Losses{Sessions: []uint64{m.number}, Left: left, When: e.set.Now()}
-	abandoned, at, err = e.recordLosses(l, func(p *pending) bool { return p.component == m })
+	m.Ending = true
+	e.mu.flow.Placement.Expel(m)
+	l := record.Losses{Sessions: []uint64{m.Number}, Left: left, When: e.set.Now()}
+	abandoned, at, err = e.recordLosses(l, func(p *flow.Pending) bool { return p.Component == m })
 	if err != nil {
-		m.ending = false
+		m.Ending = false
 		return nil, 0, err
 	}
 	e.drop(m)
@@ -113,31 +115,32 @@ func (e *Engine) recordEnd(m *member, left bool) (abandoned []engine.ID, at engi
 }
 
 // drop takes m out of the living. mu is held.
-func (e *Engine) drop(m *member) {
+func (e *Engine) drop(m *flow.Member) {
 	if i := slices.Index(e.mu.members, m); i >= 0 {
 		e.mu.members = slices.Delete(e.mu.members, i, i+1)
-		e.roster.Change(nil, m.number)
-		close(m.fenced)
+		e.roster.Change(nil, m.Number)
+		close(m.Fenced)
 	}
 }
 
 // fenceAll ends every session, without a record. mu is held.
 func (e *Engine) fenceAll() {
 	var ended []uint64
+	var holders []*limiter.Holder
 	for _, m := range e.mu.members {
-		e.mu.f.placement.expel(m)
-		close(m.fenced)
-		ended = append(ended, m.number)
+		e.mu.flow.Placement.Expel(m)
+		close(m.Fenced)
+		ended, holders = append(ended, m.Number), append(holders, &m.Permits)
 	}
-	e.limiter.dismiss(e.mu.members...)
+	e.limiter.Dismiss(holders...)
 	e.mu.members = nil
 	e.roster.Change(nil, ended...)
 }
 
 // moveOn places the actors of m anew, whose end is committed, and tells the components that
 // run its callees.
-func (e *Engine) moveOn(m *member, abandoned []engine.ID) error {
-	e.limiter.dismiss(m)
+func (e *Engine) moveOn(m *flow.Member, abandoned []engine.ID) error {
+	e.limiter.Dismiss(&m.Permits)
 	slices.SortFunc(abandoned, engine.ID.Compare)
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -146,10 +149,10 @@ func (e *Engine) moveOn(m *member, abandoned []engine.ID) error {
 	}
 	e.replace(m)
 	for _, id := range abandoned {
-		if p := e.mu.f.reqs[id]; p != nil && p.status == inFlow && p.hosted() {
-			p.component.handler.CallerGone(p.req)
+		if p := e.mu.flow.Requests[id]; p != nil && p.Status == flow.InFlow && p.Hosted() {
+			p.Component.Handler.CallerGone(p.Request)
 		}
-		e.rest()
+		e.shareMutex()
 	}
 	return nil
 }
@@ -159,19 +162,20 @@ func (e *Engine) moveOn(m *member, abandoned []engine.ID) error {
 // the sessions. After a crash in between the next opening does the rest, since no attempt
 // is counted twice. It returns the callees at living components whose caller's attempt is
 // lost. mu is held.
-func (e *Engine) recordLosses(l record.Losses, lost func(*pending) bool) (abandoned []engine.ID, at engine.Position, err error) {
-	f := e.mu.f
+func (e *Engine) recordLosses(l record.Losses, lost func(*flow.Pending) bool) (abandoned []engine.ID, at engine.Position, err error) {
+	f := e.mu.flow
 	part := record.Losses{Failing: l.Sessions, Left: l.Left, When: l.When}
-	for _, p := range f.reqs {
+	for _, p := range f.Requests {
 		behind, err := e.behindBacklog(p, lost)
 		if err != nil {
 			return nil, 0, err
 		}
-		lose(&part, p, lost, behind, e.limiter)
-		if p.abandoned(lost) {
-			abandoned = append(abandoned, p.req.ID)
+		flow.Lose(&part, p, lost, behind, e.limiter)
+		if p.Abandoned(lost) {
+			abandoned = append(abandoned, p.Request.ID)
 		}
-		if f.seen++; !f.full() {
+		f.Seen++
+		if !f.HoldIsFull() {
 			continue
 		}
 		if len(part.Failing)+len(part.Counted)+len(part.Orphans) > 0 {
@@ -180,7 +184,8 @@ func (e *Engine) recordLosses(l record.Losses, lost func(*pending) bool) (abando
 			}
 			part = record.Losses{Left: l.Left, When: l.When}
 		}
-		if e.rest(); e.usable() != nil {
+		e.shareMutex()
+		if e.usable() != nil {
 			return nil, 0, e.usable()
 		}
 	}
@@ -198,21 +203,21 @@ func (e *Engine) recordLoss(l *record.Losses) (engine.Position, error) {
 	w.Lost(l)
 	return e.recordOp(w, func(at engine.Position) {
 		for _, s := range l.Sessions {
-			e.mu.f.noteComing(l.Kind(), s, l.When)
+			e.mu.flow.NoteComing(l.Kind(), s, l.When)
 		}
-		e.mu.f.lost(l, at)
+		e.mu.flow.ApplyLosses(l, at)
 	})
 }
 
 // outliveCaller lets an undo survive the end by force of the caller in which it is nested: it
 // gets its own step as an undo. mu is held.
-func (e *Engine) outliveCaller(p *pending) error {
-	if p.req.Undo == nil || !p.lacksUndo(p.req.Undo.Of) {
+func (e *Engine) outliveCaller(p *flow.Pending) error {
+	if p.Request.Undo == nil || !p.LacksUndo(p.Request.Undo.Of) {
 		return nil
 	}
-	again := independent(p.req)
+	again := flow.Independent(p.Request)
 	again.ID, again.Step, again.InPlace = again.ID.Again(), 1, false
 	again.Undo.When = engine.UndoOnError // a deferred method keeps the failure that it has
-	_, err := e.recordProgress(nil, record.OpUndo, record.UndoOp(p.req.ID, again))
+	_, err := e.recordProgress(nil, record.OpUndo, record.UndoOp(p.Request.ID, again))
 	return err
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/limiter"
 )
 
 func TestOverridesAreInCheckpointsAndCopies(t *testing.T) {
@@ -13,14 +15,14 @@ func TestOverridesAreInCheckpointsAndCopies(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.reopen()
-	copied := newFlow(w.e.done)
+	copied := flow.New(w.e.done)
 	for i, record := range w.export() {
-		if err := copied.replayRecord(record, engine.Position(i+1)); err != nil {
+		if err := copied.ReplayRecord(record, engine.Position(i+1)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got := w.e.limits().Items; len(got) != 1 || got[0].Override != want || copied.limits.overrides["bank"] != want {
-		t.Errorf("after a checkpoint %+v, in a copy %+v", got, copied.limits.overrides)
+	if got := w.e.limits().Items; len(got) != 1 || got[0].Override != want || copied.Limits.Overrides["bank"] != want {
+		t.Errorf("after a checkpoint %+v, in a copy %+v", got, copied.Limits.Overrides)
 	}
 }
 
@@ -44,13 +46,13 @@ func TestNewestCodeDeclaresLimit(t *testing.T) {
 
 func TestIdleLimitsAreForgotten(t *testing.T) {
 	w := newTimed(t)
-	for i := range 3 * keptLimits {
+	for i := range 3 * limiter.KeptLimits {
 		p := &engine.Permit{Limit: engine.Limit{Name: strconv.Itoa(i), AtOnce: 1}}
 		if w.s.Acquire(p, nil); i > 0 {
 			w.s.Free(p)
 		}
 	}
-	if all := w.e.limits().Items; len(all) > keptLimits || all[0].Running != 1 {
+	if all := w.e.limits().Items; len(all) > limiter.KeptLimits || all[0].Running != 1 {
 		t.Errorf("%d limits, the first is %+v", len(all), all[0])
 	}
 }

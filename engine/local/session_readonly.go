@@ -1,12 +1,16 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 )
 
 // Read implements engine.Session. A read-only method may run any number of times: if its
@@ -17,12 +21,12 @@ func (s *session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome,
 		if err != nil {
 			return nil, 0, err
 		}
-		o, err := m.handler.Read(ctx, r)
+		o, err := m.Handler.Read(ctx, r)
 		if err == nil {
 			return o, s.Last(), nil
 		}
 		select {
-		case <-m.fenced:
+		case <-m.Fenced:
 		default:
 			return nil, 0, err
 		}
@@ -35,11 +39,11 @@ func (s *session) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.handler.Ask(ctx, q)
+	return m.Handler.Ask(ctx, q)
 }
 
 // named finds a living component.
-func (s *session) named(component string) (*member, error) {
+func (s *session) named(component string) (*flow.Member, error) {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
 	if err := s.alive(); err != nil {
@@ -54,7 +58,7 @@ func (s *session) named(component string) (*member, error) {
 }
 
 // awaitReader is like reader, but waits while no component hosts the type.
-func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*member, error) {
+func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*flow.Member, error) {
 	m, joined, err := s.reader(r)
 	if m != nil || err != nil {
 		return m, err
@@ -64,7 +68,7 @@ func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*member, 
 	for m == nil && err == nil {
 		select {
 		case <-joined:
-		case <-s.m.fenced:
+		case <-s.m.Fenced:
 		case <-s.e.quit:
 			return nil, unavailable(errClosed)
 		case <-ctx.Done():
@@ -83,18 +87,18 @@ func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*member, 
 // reader finds a component that has r's method as a read-only one: that of the actor,
 // if it has. If nobody hosts the type it gives a channel that is closed when another
 // component has joined.
-func (s *session) reader(r *engine.Request) (best *member, joined <-chan struct{}, err error) {
+func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan struct{}, err error) {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
 	if err := s.alive(); err != nil {
 		return nil, nil, err
 	}
-	f := s.e.mu.f
-	a, hosts := f.actors.Get(r.Actor), f.placement.hosts[r.Actor.Type]
-	oldest := oldestFor(r.Actor, hosts, r.Method, hosting.reads)
+	f := s.e.mu.flow
+	a, hosts := f.Actors.Get(r.Actor), f.Placement.Hosts[r.Actor.Type]
+	oldest := flow.OldestFor(r.Actor, hosts, r.Method, flow.Hosting.MayRead)
 	for _, o := range hosts {
-		if o.reads(r.Method) && (!o.m.build.before(oldest) || a != nil && a.component == o.m) && (best == nil || a != nil && a.component == o.m) {
-			best = o.m
+		if o.MayRead(r.Method) && (!o.Member.Build.Before(oldest) || a != nil && a.Component == o.Member) && (best == nil || a != nil && a.Component == o.Member) {
+			best = o.Member
 		}
 	}
 	switch {
@@ -107,4 +111,114 @@ func (s *session) reader(r *engine.Request) (best *member, joined <-chan struct{
 		s.e.mu.joined = make(chan struct{})
 	}
 	return nil, s.e.mu.joined, nil
+}
+
+// Load implements engine.Session.
+func (s *session) Load(_ context.Context, a engine.Actor) ([]engine.Cell, error) {
+	return s.e.load(a)
+}
+
+// Lookup implements engine.Session.
+func (s *session) Lookup(_ context.Context, a engine.Actor, k engine.Key) ([]byte, bool, error) {
+	return s.e.lookup(a, k)
+}
+
+// Scan implements engine.Session.
+func (s *session) Scan(_ context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
+	return s.e.scan(a, cell, from, limit)
+}
+
+// Reminders implements engine.Session.
+func (s *session) Reminders(_ context.Context, a engine.Actor) ([]engine.Reminder, error) {
+	paged := s.e.pager.pin(a, 1)
+	defer s.e.pager.pin(a, -1)
+	var stored []engine.Reminder // are read first, since they may be loaded meanwhile
+	if paged {
+		for it, err := range s.e.storedReminders(a) {
+			if err != nil {
+				return nil, err
+			}
+			stored = append(stored, it.Reminder.Reminder)
+		}
+	}
+	list := append(s.e.remindersOf(a), stored...)
+	slices.SortStableFunc(list, func(x, y engine.Reminder) int { return cmp.Compare(x.Name, y.Name) })
+	return slices.CompactFunc(list, func(x, y engine.Reminder) bool { return x.Name == y.Name }), nil
+}
+
+func (e *Engine) remindersOf(a engine.Actor) []engine.Reminder {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	list := []engine.Reminder{}
+	for _, r := range e.mu.flow.Reminders.ByActor[a] {
+		list = append(list, r.Reminder)
+		e.shareMutex()
+	}
+	return list
+}
+
+// Preview implements engine.Session.
+func (s *session) Preview(p *engine.Preview) { s.e.board.Show(s.m.Fenced, p) }
+
+// Changes implements engine.Session.
+func (s *session) Changes(ctx context.Context, seen *engine.Seen) (*engine.Present, error) {
+	return s.e.board.Wait(ctx, s.m.Fenced, seen)
+}
+
+// Attach implements engine.Session.
+func (s *session) Attach(id engine.ID) error {
+	if done, err := s.attachPending(id); done || err != nil {
+		return err
+	}
+	l, err := s.e.views.LookBack(id)
+	if err != nil {
+		return err
+	}
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	if l.At == 0 {
+		return views.NotFound(id)
+	}
+	s.m.Respond(engine.Response{ID: id, Outcome: l.Outcome, At: l.At})
+	return nil
+}
+
+// attachPending attaches to an invocation that is in the flow.
+func (s *session) attachPending(id engine.ID) (done bool, err error) {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	if err := s.alive(); err != nil {
+		return false, err
+	}
+	p, err := s.e.find(id)
+	switch {
+	case p == nil:
+		return false, err
+	case p.Status == flow.Parked:
+		s.m.Respond(engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}, At: p.At})
+	case p.Status == flow.Failed:
+		s.m.Respond(engine.Response{ID: id, Outcome: p.End.Outcome, At: p.At})
+	default:
+		s.e.mu.flow.Watch(p, s.m)
+	}
+	return true, nil
+}
+
+// Detach implements engine.Session. That an invocation waits for one that is not nested in
+// it ends only where that invocation runs: others have but watched.
+func (s *session) Detach(id engine.ID) {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	p := s.e.mu.flow.Requests[id]
+	if p == nil || s.m.Gone {
+		s.e.mu.flow.Unwatch(id, s.m)
+		if !s.m.Gone {
+			delete(s.e.mu.flow.Awaited, id)
+		}
+		return
+	}
+	p.Unwait(s.m)
+	if by := p.Parent; by != nil && !p.Nested() && by.Component == s.m {
+		p.Disown()
+	}
 }

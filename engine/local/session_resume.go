@@ -2,12 +2,15 @@ package local
 
 import (
 	"context"
+	"crypto/sha256"
+	"crypto/subtle"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -29,8 +32,8 @@ const verdictWait = 200 * time.Millisecond
 
 // Resume implements engine.Resumer.
 func (e *Engine) Resume(ctx context.Context, c engine.Claim, h engine.Handler) (engine.Lasting, error) {
-	m := newMember(c.Component, h, c.Joined)
-	m.number = c.Session
+	m := flow.NewMember(c.Component, h, c.Joined)
+	m.Number = c.Session
 	if err := e.checkClaim(ctx, &c); err != nil {
 		return nil, err
 	}
@@ -47,31 +50,31 @@ func (e *Engine) Resume(ctx context.Context, c engine.Claim, h engine.Handler) (
 }
 
 // expect checks a claim, and makes the gathering accept m's listing.
-func (e *Engine) expect(m *member, c *engine.Claim) error {
+func (e *Engine) expect(m *flow.Member, c *engine.Claim) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if err := e.usable(); err != nil {
 		return err
 	}
-	g, s := e.gathering, e.mu.f.sessions[c.Session]
+	g, s := e.gathering, e.mu.flow.Sessions[c.Session]
 	switch l := s.Lasting; {
 	case mutant.Is(mutant.LateSession) && g != nil && g.closed:
 		e.enrol(m)
 		return nil
 	case g == nil || g.closed || !s.Resumable() || !provenBy(l, c.Secret):
 		return notResumed(m, "it has ended, or is not known here")
-	case c.Epoch >= e.mu.f.epoch || c.Heard > l.Until || c.Recorded > 0 && (len(l.Calls) == 0 || c.Recorded > slices.Max(l.Calls)):
-		g.heardFrom(m.number)
+	case c.Epoch >= e.mu.flow.Epoch || c.Heard > l.Until || c.Recorded > 0 && (len(l.Calls) == 0 || c.Recorded > slices.Max(l.Calls)):
+		g.heardFrom(m.Number)
 		return notResumed(m, "the journal has lost records that the component has seen")
-	case g.back[m.number] != nil:
+	case g.back[m.Number] != nil:
 		return unavailable(errors.New("the session is being resumed over another connection"))
 	}
-	g.back[m.number] = &returner{member: m, home: homeOf(c), heard: c.Heard}
+	g.back[m.Number] = &flow.Returner{Member: m, Home: homeOf(c), Heard: c.Heard}
 	return nil
 }
 
-func notResumed(m *member, why string) error {
-	return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("resume session %d: %s; join again", m.number, why)}
+func notResumed(m *flow.Member, why string) error {
+	return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("resume session %d: %s; join again", m.Number, why)}
 }
 
 // List implements engine.Lasting.
@@ -79,9 +82,9 @@ func (s *session) List(ctx context.Context, actors []engine.ListedActor) error {
 	e := s.e
 	e.mu.Lock()
 	if g := e.gathering; g != nil && !g.closed {
-		r := g.back[s.m.number]
-		r.actors, r.listed = actors, true
-		g.heardFrom(r.number)
+		r := g.back[s.m.Number]
+		r.Actors, r.Listed = actors, true
+		g.heardFrom(r.Number)
 	}
 	e.mu.Unlock()
 	if err := e.gathered(ctx); err != nil {
@@ -104,7 +107,7 @@ func (s *session) Await(waits []engine.ListedWait) error {
 		if err := s.Attach(w.ID); err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return err
 		} else if err != nil && mutant.Is(mutant.NotFoundAtOnce) {
-			s.m.respond(engine.Response{ID: w.ID, Outcome: leftFlow})
+			s.m.Respond(engine.Response{ID: w.ID, Outcome: flow.LeftFlow})
 		}
 	}
 	return nil
@@ -115,11 +118,11 @@ func (s *session) Await(waits []engine.ListedWait) error {
 func (s *session) answerParked(id engine.ID) bool {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	p := s.e.mu.f.reqs[id]
-	if p == nil || p.status != inFlow || p.req.Kind != engine.KindTell || p.req.Keyed {
+	p := s.e.mu.flow.Requests[id]
+	if p == nil || p.Status != flow.InFlow || p.Request.Kind != engine.KindTell || p.Request.Keyed {
 		return false
 	}
-	s.m.respond(engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Parked(p.req, nil)}, At: p.at})
+	s.m.Respond(engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Parked(p.Request, nil)}, At: p.At})
 	return true
 }
 
@@ -127,7 +130,7 @@ func (s *session) answerParked(id engine.ID) bool {
 func (s *session) Epoch() uint64 {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	return s.e.mu.f.epoch
+	return s.e.mu.flow.Epoch
 }
 
 // Numbered implements engine.Lasting.
@@ -135,7 +138,7 @@ func (s *session) Numbered(n, settled uint64) engine.Session {
 	numbered := &struct { // one allocation
 		session
 		op record.SessionOp
-	}{*s, record.SessionOp{Session: s.m.number, Call: n, Settled: min(settled, n)}}
+	}{*s, record.SessionOp{Session: s.m.Number, Call: n, Settled: min(settled, n)}}
 	numbered.call = &numbered.op
 	return &numbered.session
 }
@@ -144,7 +147,7 @@ func (s *session) Numbered(n, settled uint64) engine.Session {
 func (s *session) Recorded(n uint64) bool {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	l := s.e.mu.f.sessions[s.m.number].Lasting
+	l := s.e.mu.flow.Sessions[s.m.Number].Lasting
 	if l == nil {
 		return false
 	}
@@ -161,3 +164,27 @@ func (s *session) Interrupted() bool {
 
 // Suspend implements engine.Lasting.
 func (s *session) Suspend(d time.Duration) { s.e.endAfter(d, s.m, false) }
+
+// process tells this process from others, as the home of sessions. It is never 0.
+var process = engine.Random() | 1
+
+func proofOf(secret []byte) []byte {
+	sum := sha256.Sum256(secret)
+	return sum[:]
+}
+
+func provenBy(l *record.Lasting, secret []byte) bool {
+	return subtle.ConstantTimeCompare(l.Proof, proofOf(secret)) == 1
+}
+
+func homeOf(c *engine.Claim) uint64 {
+	if c.Home {
+		return process
+	}
+	return 0
+}
+
+// expected reports whether an opening in this process waits for the session.
+func expected(x *record.JoinedOp) bool {
+	return x.Resumable() && (x.Lasting.Home == 0 || x.Lasting.Home == process)
+}

@@ -4,23 +4,24 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // writeUnused adds the undos and reports of the effects that a step of p leaves behind to its ending x, and
 // the ops that go with them to w. It reports whether there are any. mu is held.
-func (e *Engine) writeUnused(w *record.Encoder, p *pending, unreached []engine.ID, x *record.Ending) bool {
-	if unreached == nil && p.req.KeyScope == 0 || x.Flags&record.FlagKept != 0 || mutant.Is(mutant.UnreachedStays) {
+func (e *Engine) writeUnused(w *record.Encoder, p *flow.Pending, unreached []engine.ID, x *record.Ending) bool {
+	if unreached == nil && p.Request.KeyScope == 0 || x.Flags&record.FlagKept != 0 || mutant.Is(mutant.UnreachedStays) {
 		return false // a failed tell may still reach them, after a resume
 	}
-	undos, reports := p.unused(unreached, x.Outcome)
+	undos, reports := p.Unused(unreached, x.Outcome)
 	if undos == nil && reports == nil {
 		return false
 	}
 	w.DropOutcome()
 	for _, u := range undos {
-		w.Progress(record.OpUndo, record.UndoOp(p.req.ID, u))
+		w.Progress(record.OpUndo, record.UndoOp(p.Request.ID, u))
 	}
 	w.Effected, w.Books = len(w.Buf), true
 	x.Undos = append(x.Undos, e.sendable(append(undos, reports...), x.Ended)...)
@@ -60,9 +61,9 @@ func (e *Engine) placeDelegates(by engine.Attempt, ef *engine.Effects) error {
 	var above []engine.ID
 	var deadline time.Time
 	var err error
-	if p := e.mu.f.reqs[by.ID]; p != nil {
-		above, deadline = p.above()
-		err = p.roomForUndos(undos...)
+	if p := e.mu.flow.Requests[by.ID]; p != nil {
+		above, deadline = p.Above()
+		err = p.RoomForUndos(undos...)
 	}
 	e.mu.Unlock()
 	for _, r := range ef.Requests {

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/shelf"
 )
 
@@ -21,7 +22,7 @@ func (e *Engine) showCells(b *pebble.Batch) error {
 		return nil
 	}
 	var cells shelf.Cells
-	size, hidden := 0, keys.Actor(ledger)
+	size, hidden := 0, keys.Actor(ledger.Actor)
 	for r := b.Reader(); ; {
 		kind, key, value, ok, err := r.Next()
 		switch {
@@ -38,7 +39,8 @@ func (e *Engine) showCells(b *pebble.Batch) error {
 		default:
 			cells.Deleted = append(cells.Deleted, shelf.Range{Begin: key, End: append(slices.Clip(key), 0)})
 		}
-		if size += len(key) + len(value); size >= shownAtOnce {
+		size += len(key) + len(value)
+		if size >= shownAtOnce {
 			if err := e.set.show(&cells); err != nil {
 				return err
 			}

@@ -5,10 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"sync"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 )
@@ -50,14 +53,14 @@ func (e *Engine) follow(ctx context.Context, marker engine.Position) (engine.Pos
 	if err := errors.Join(e.sameHistory(), e.continuous()); err != nil {
 		return 0, err
 	}
-	return max(marker, e.mu.f.last), nil
+	return max(marker, e.mu.flow.Last), nil
 }
 
 // sameHistory says whether the journal still has the record up to which the state of this
 // host goes, as of its last checkpoint.
 func (e *Engine) sameHistory() error {
-	f := e.mu.f
-	if e.copied == nil || f.history == "" || e.copied.q.EpochOf(queue.Index(f.saved)) == f.history {
+	f := e.mu.flow
+	if e.copied == nil || f.History == "" || e.copied.q.EpochOf(queue.Index(f.Saved)) == f.History {
 		return nil
 	}
 	return unavailable(e.pastState(queue.ErrSetAside))
@@ -112,7 +115,7 @@ func (e *Engine) applyUntil(ctx context.Context, marker engine.Position) error {
 		if errors.Is(err, queue.ErrSetAside) && e.set.interrupt != nil { // the journal may begin anew, behind the state
 			err = cmp.Or(e.copied.q.WaitStats(ctx, func(replica.Stats) bool { return e.copied.First() != 0 }), err)
 		}
-		if i.Cycle() != queue.Index(e.mu.f.last).Cycle() || errors.Is(err, queue.ErrSetAside) {
+		if i.Cycle() != queue.Index(e.mu.flow.Last).Cycle() || errors.Is(err, queue.ErrSetAside) {
 			err = cmp.Or(e.continuous(), err)
 		}
 		if err != nil {
@@ -121,7 +124,7 @@ func (e *Engine) applyUntil(ctx context.Context, marker engine.Position) error {
 		if err := e.replayOne(b, engine.Position(i)); err != nil {
 			return err
 		}
-		if e.saver.bytes >= due || e.mu.f.pages.unsaved >= mostUnsaved {
+		if e.saver.bytes >= due || e.mu.flow.Pages.Unsaved >= flow.MostUnsaved {
 			e.last.Store(uint64(i))
 			due = e.set.checkpointBytes + e.saveStandby()
 		}
@@ -134,7 +137,7 @@ const standbySteps = 200
 // saveStandby makes a checkpoint between two records, and returns the bytes of journal
 // that it has left over: all, if it has failed.
 func (e *Engine) saveStandby() int64 {
-	e.copied.Unmap(queue.Index(e.mu.f.last))
+	e.copied.Unmap(queue.Index(e.mu.flow.Last))
 	_, err := e.buildIndexes(standbySteps)
 	if err := errors.Join(err, e.done.Seal(), e.checkpoint()); err != nil {
 		e.again.Warn("local engine: checkpoint of the standby is put off", "dir", e.set.dir, "error", err)
@@ -152,6 +155,28 @@ func (e *Engine) loadCompleted(marker engine.Position) error {
 		}
 		if err := e.done.Close(); err != nil {
 			return err
+		}
+	}
+}
+
+// scrubEvery is the time between two checks of a standby's state.
+const scrubEvery = 6 * time.Hour
+
+// scrub reads all tables of the state, now and at intervals, until ctx ends. A standby reads little
+// of its state otherwise, and would be a candidate with damage that its first call finds.
+func (e *Engine) scrub(ctx context.Context) {
+	for e.set.interrupt != nil {
+		_, err := VerifyState(ctx, e.set.dir)
+		if _, unreadable := errors.AsType[*fs.PathError](err); unreadable { // as when the process has too many files
+			e.again.Warn("local engine: the state of this host was not checked", "error", err)
+		} else if err != nil && ctx.Err() == nil {
+			e.set.interrupt(e.set.needState(err))
+			return
+		}
+		select {
+		case <-time.After(scrubEvery):
+		case <-ctx.Done():
+			return
 		}
 	}
 }

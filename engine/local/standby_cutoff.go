@@ -1,6 +1,10 @@
 package local
 
-import "context"
+import (
+	"context"
+
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+)
 
 // A source that has not heard enough hosts for its lease cannot know whether another
 // has taken over: see replica.Tenure.Leased. Until it hears them again
@@ -42,7 +46,7 @@ func (l *lease) valid() bool { return l.Tenure == nil || l.Leased() }
 func (e *Engine) holdDeliveries() {
 	held := make(chan struct{}, 1)
 	e.lease.held = held
-	e.mu.f.may = func() bool {
+	e.mu.flow.MayDeliver = func() bool {
 		if e.lease.Leased() {
 			return true
 		}
@@ -74,14 +78,14 @@ func (e *Engine) resumeDeliveries() {
 
 // deliverHeld delivers the requests that were held back, actor by actor. mu is held.
 func (e *Engine) deliverHeld() {
-	f := e.mu.f
-	var waiting batches[turn]
-	for a, place := range f.held {
-		waiting.add(turn{a, place})
-		e.rest()
+	f := e.mu.flow
+	var waiting flow.Batches[turn]
+	for a, place := range f.Held {
+		waiting.Add(turn{a, place})
+		e.shareMutex()
 	}
-	e.inTurn(waiting, func(a *actor) {
-		delete(f.held, a)
-		f.deliverLine(a)
+	e.inTurn(waiting, func(a *flow.ActorEntry) {
+		delete(f.Held, a)
+		f.DeliverLine(a)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/queue/replica"
 )
 
@@ -132,7 +133,7 @@ func TestHeldRequestsAreDeliveredInParts(t *testing.T) {
 	s, p := w.join("c", "A")
 	leased := true
 	w.e.mu.Lock()
-	w.e.mu.f.may = func() bool { return leased }
+	w.e.mu.flow.MayDeliver = func() bool { return leased }
 	w.e.mu.Unlock()
 	var line []engine.ID
 	toBusy := func() {
@@ -170,10 +171,10 @@ func TestLeaseIsLostWhileHeldRequestsAreDelivered(t *testing.T) {
 	s, p := w.join("c", "A")
 	lasts := 0 // checks of the lease until it is lost
 	w.e.mu.Lock()
-	w.e.mu.f.may = func() bool { lasts--; return lasts >= 0 }
+	w.e.mu.flow.MayDeliver = func() bool { lasts--; return lasts >= 0 }
 	w.e.mu.Unlock()
 	lines := map[engine.Actor][]engine.ID{}
-	const sent = 3 * perHold
+	const sent = 3 * flow.PerHold
 	for i := range sent {
 		r := tell(s, "A", fmt.Sprint(i%3))
 		w.send(s, engine.Attempt{}, r)

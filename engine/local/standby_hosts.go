@@ -59,7 +59,7 @@ func (patientTenure) LeaseError() error { return nil }
 func (e *Engine) Epoch() uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.mu.f.epoch
+	return e.mu.flow.Epoch
 }
 
 // Keepers implements engine.Kept: the source speaks for all hosts of a replicated journal.
@@ -113,7 +113,7 @@ func (c *copied) handOver() bool {
 // continuous returns an error if the journal of this host begins behind the last record that
 // its state has. A sink continues with the oldest cycle that the source still has.
 func (e *Engine) continuous() error {
-	applied, first := queue.Index(e.mu.f.last), e.copied.First()
+	applied, first := queue.Index(e.mu.flow.Last), e.copied.First()
 	if first.Cycle() <= max(applied.Cycle(), 1) {
 		return nil
 	}

@@ -120,10 +120,10 @@ func (e *Engine) checkClaim(ctx context.Context, c *engine.Claim) error {
 	}
 	e.mu.Lock()
 	var until engine.Position
-	if s := e.mu.f.sessions[c.Session]; s.Resumable() && provenBy(s.Lasting, c.Secret) {
+	if s := e.mu.flow.Sessions[c.Session]; s.Resumable() && provenBy(s.Lasting, c.Secret) {
 		until = s.Lasting.Until
 	}
-	later := c.Epoch > e.mu.f.epoch
+	later := c.Epoch > e.mu.flow.Epoch
 	e.mu.Unlock()
 	if until == 0 || c.Heard <= until || e.copied.q.ForcedAbove(queue.Index(until)) {
 		return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
@@ -155,11 +156,11 @@ func (s *settings) receiveFiles(r io.Reader, dir string) error {
 
 // checkReceived reads all of a state, and waits until the journal has its records.
 func (e *Engine) checkReceived(ctx context.Context, state string) error {
-	if _, err := verifyTables(ctx, state, 0); err != nil {
+	if _, err := store.VerifyTables(ctx, state, 0); err != nil {
 		return err
 	}
 	return e.lookInto(state, func(db *pebble.DB) error {
-		_, newest, err := recordsOf(db)
+		_, newest, err := store.RecordsOf(db)
 		if err == nil {
 			err = e.copied.q.WaitStats(ctx, func(s replica.Stats) bool {
 				return s.Role == "source" || engine.Position(min(s.Counted, s.Flushed)) >= newest
@@ -178,7 +179,7 @@ func (e *Engine) checkReceived(ctx context.Context, state string) error {
 // installState puts the received files in their places. If the process dies here, the transfer is repeated.
 func (e *Engine) installState(received string) error {
 	in := func(name string) string { return filepath.Join(e.set.dir, name) }
-	err := errors.Join(os.RemoveAll(in(earlierName)), os.RemoveAll(in(indexName)), os.RemoveAll(in(historyName)))
+	err := errors.Join(os.RemoveAll(in(store.EarlierName)), os.RemoveAll(in(indexName)), os.RemoveAll(in(historyName)))
 	if err == nil {
 		err = e.replaceState(newGuard(e.set), filepath.Join(received, "state"))
 	}

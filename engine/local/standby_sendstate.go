@@ -102,7 +102,7 @@ func (e *Engine) linkState(dir string) error {
 			return err
 		}
 	}
-	return e.st.db.Checkpoint(filepath.Join(dir, "state"))
+	return e.st.DB.Checkpoint(filepath.Join(dir, "state"))
 }
 
 func sendFiles(w io.Writer, dir string) error {

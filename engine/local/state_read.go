@@ -10,7 +10,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
 
@@ -49,12 +51,12 @@ func (e *Engine) lookup(a engine.Actor, k engine.Key) ([]byte, bool, error) {
 	defer e.reads.Done()
 	// Without a snapshot: a checkpoint may have written the key since, but then with all
 	// that was recorded with it.
-	value, closer, err := e.st.db.Get(keys.AppendCell(keys.Actor(a), &k))
+	value, closer, err := e.st.DB.Get(keys.AppendCell(keys.Actor(a), &k))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, false, nil
 	}
 	if err != nil {
-		return nil, false, readFailed(err)
+		return nil, false, store.ReadFailed(err)
 	}
 	value = append([]byte{}, value...)
 	return value, true, closer.Close()
@@ -69,8 +71,9 @@ func (e *Engine) lookupChange(a engine.Actor, k *engine.Key) (value []byte, exis
 		return nil, false, false, err
 	}
 	if x := e.settled(a); x != nil {
-		for c := x.changes; c != nil; c = c.under {
-			if value, exists, hidden = c.part(k).Get(overlay.Name(k)); hidden || c.wiped {
+		for c := x.Changes; c != nil; c = c.Under {
+			value, exists, hidden = c.Part(k).Get(overlay.Name(k))
+			if hidden || c.Wiped {
 				e.reads.Done()
 				return value, exists, true, nil
 			}
@@ -81,9 +84,9 @@ func (e *Engine) lookupChange(a engine.Actor, k *engine.Key) (value []byte, exis
 
 // settled gives the entry of an actor of which all changes are made; nil if there is none.
 // mu is held.
-func (e *Engine) settled(id engine.Actor) *actor {
-	a := e.mu.f.actors.Get(id)
-	if a == nil || a.changes == nil || len(a.changes.late) == 0 {
+func (e *Engine) settled(id engine.Actor) *flow.ActorEntry {
+	a := e.mu.flow.Actors.Get(id)
+	if a == nil || a.Changes == nil || len(a.Changes.Late) == 0 {
 		return a
 	}
 	e.catchUp(a)
@@ -97,7 +100,7 @@ type glance struct {
 	actor  engine.Actor
 	part   engine.Key       // without an entry
 	end    string           // the name before which a read ends; "": none
-	newest *changes         // of the actor; nil if there are others
+	newest *flow.Changes    // are the actor's changes; nil if there are older ones too
 	layers []overlay.Map    // newest first
 	snap   *pebble.Snapshot // nil: nothing in the store counts
 }
@@ -129,24 +132,24 @@ func (g *glance) take() error {
 		return err
 	}
 	x := e.settled(g.actor)
-	hidden := e.st.empty
+	hidden := e.st.Empty
 	if x != nil {
-		if c := x.changes; c != nil && c.under == nil {
+		if c := x.Changes; c != nil && c.Under == nil {
 			g.newest = c
 		}
-		for c := x.changes; c != nil; c = c.under {
-			m := c.part(&g.part)
+		for c := x.Changes; c != nil; c = c.Under {
+			m := c.Part(&g.part)
 			if m != nil {
 				g.layers = append(g.layers, m.Snapshot())
 			}
-			if c.wiped || m != nil && m.Cleared() {
+			if c.Wiped || m != nil && m.Cleared() {
 				hidden = true
 				break
 			}
 		}
 	}
 	if !hidden {
-		g.snap = e.st.db.NewSnapshot()
+		g.snap = e.st.DB.NewSnapshot()
 	}
 	return nil
 }
@@ -191,7 +194,8 @@ func (g *glance) changed(from string, limit int) []engine.Cell {
 				continue
 			}
 			cells = append(cells, g.cell(name, value))
-			if n++; n == limit {
+			n++
+			if n == limit {
 				break
 			}
 		}
@@ -216,9 +220,9 @@ func hides(layers []overlay.Map, name string) bool {
 func (g *glance) merge(changed []engine.Cell, from string, limit int) (_ []engine.Cell, err error) {
 	w, err := g.walk(from)
 	if err != nil {
-		return nil, readFailed(err)
+		return nil, store.ReadFailed(err)
 	}
-	defer func() { err = errors.Join(err, readFailed(w.close())) }()
+	defer func() { err = errors.Join(err, store.ReadFailed(w.close())) }()
 	var cells []engine.Cell
 	for len(cells) < limit && w.find() {
 		if len(changed) > 0 && overlay.Name(&changed[0].Key) < w.name {
@@ -231,12 +235,12 @@ func (g *glance) merge(changed []engine.Cell, from string, limit int) (_ []engin
 	return append(cells, changed[:min(len(changed), limit-len(cells))]...), nil
 }
 
-// catchUp makes the writes to an actor that were left for later, with rests in between. A
+// catchUp makes the writes to an actor that were left for later, and shares the mutex meanwhile. A
 // function that records writes calls it before returning, since its caller owns them. A
 // function that reads the changes of an actor calls it first. mu is held.
-func (e *Engine) catchUp(a *actor) {
-	for a != nil && a.changes != nil && len(a.changes.late) > 0 {
-		e.mu.f.seen += a.changes.writeLate(leastPerHold)
-		e.rest()
+func (e *Engine) catchUp(a *flow.ActorEntry) {
+	for a != nil && a.Changes != nil && len(a.Changes.Late) > 0 {
+		e.mu.flow.Seen += a.Changes.WriteLate(flow.LeastPerHold)
+		e.shareMutex()
 	}
 }

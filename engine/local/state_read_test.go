@@ -116,7 +116,7 @@ func entries(op engine.WriteOp, first, last int) (ws []engine.Write) {
 func (w *world) stretches(a engine.Actor) map[string]string {
 	w.e.mu.Lock()
 	defer w.e.mu.Unlock()
-	m, _ := w.e.mu.f.actors.Get(a).changes.maps.Get("m")
+	m, _ := w.e.mu.flow.Actors.Get(a).Changes.Maps.Get("m")
 	return maps.Collect(m.Voids())
 }
 

@@ -14,13 +14,13 @@ import (
 type walk struct {
 	g      *glance
 	it     *pebble.Iterator
-	prefix []byte // of the keys of the part
+	prefix []byte // begins the keys of the part
 	on     bool   // the iterator is at a cell
-	found  bool   // which counts
-	name   string // of it
+	found  bool   // that cell counts
+	name   string // is the name of that cell
 
 	passed int    // cells that do not count, since the beginning or the last that counts
-	begin  string // of them: the name where the walk began, or, if past, the one before
+	begin  string // is the first name of those cells, or the name before them if past is true
 	past   bool
 }
 
@@ -48,7 +48,8 @@ func (w *walk) close() error { return w.it.Close() } // with the error that ende
 func (w *walk) seek(name string) {
 	w.on = true
 	for i := range w.g.layers {
-		if name, w.on = w.g.layers[i].Below(name); !w.on {
+		name, w.on = w.g.layers[i].Below(name)
+		if !w.on {
 			return
 		}
 	}
@@ -59,7 +60,8 @@ func (w *walk) seek(name string) {
 func (w *walk) find() bool {
 	for w.on && !w.found {
 		w.name = string(w.it.Key()[len(w.prefix):])
-		if w.found = !hides(w.g.layers, w.name); !w.found {
+		w.found = !hides(w.g.layers, w.name)
+		if !w.found {
 			w.pass()
 		}
 	}
@@ -100,11 +102,11 @@ func (w *walk) note() {
 	e := w.g.e
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	x := e.mu.f.actors.Get(w.g.actor)
-	if x == nil || x.changes == nil || x.changes != w.g.newest || x.changes.saving {
+	x := e.mu.flow.Actors.Get(w.g.actor)
+	if x == nil || x.Changes == nil || x.Changes != w.g.newest || x.Changes.Saving {
 		return
 	}
-	if m := x.changes.part(&w.g.part); m != nil {
+	if m := x.Changes.Part(&w.g.part); m != nil {
 		m.Void(begin, end)
 	}
 }

@@ -1,93 +1,150 @@
 package local
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"hash/crc32"
+	"io/fs"
+	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/engine/local/internal/storefs"
+	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/queue"
 )
 
-// store holds the state that checkpoints have written. Its own log is off; the journal is
-// the log.
-type store struct {
-	*storefs.Guard
-	db    *pebble.DB
-	empty bool // no checkpoint was ever begun; guarded by the engine's mu
+// errUnfit is wrapped when a state and the journal do not belong together.
+var errUnfit = errors.New("does not fit the journal")
 
-	flushWait time.Duration // bounds a flush
-}
+// errAhead is errUnfit for a state with records that the journal lacks.
+var errAhead = fmt.Errorf("%w", errUnfit)
 
-func openStore(e *Engine, g *storefs.Guard) (*store, error) {
-	db, err := pebble.Open(g.Dir, storeOptions(e, g))
-	if err != nil {
-		return nil, fmt.Errorf("open state: %w", err)
-	}
-	return &store{Guard: g, db: db, empty: true, flushWait: 2 * time.Minute}, nil
-}
-
-// failedCloseWait bounds the closing of a store that has failed: its own helpers may
-// wait for ever.
-const failedCloseWait = 5 * time.Second
-
-func (s *store) close() error {
-	done := make(chan error, 1) // closing may take longer than anyone waits
-	go func() { done <- s.db.Close() }()
-	var late <-chan time.Time
-	if s.Healthy() != nil {
-		late = time.After(failedCloseWait)
-	}
-	select {
-	case err := <-done:
-		if err != nil {
-			return fmt.Errorf("close state: %w", err)
-		}
-		return nil
-	case <-late:
-		return fmt.Errorf("close state: %w", storefs.ErrPoisoned)
-	}
-}
-
-// flushLook is how often a flush looks whether the store has failed.
-const flushLook = 50 * time.Millisecond
-
-// flush returns when all that was written is on the disk, or could not be written: the
-// store tries again for ever, and may yet do it.
-func (s *store) flush() error {
-	s.BeginFlush()
-	done, err := s.db.AsyncFlush()
+// fits says whether the journal has all that the state in a store is missing, and all that
+// it has already.
+func fits(db *pebble.DB, log Journal) error {
+	marker, newest, err := store.RecordsOf(db)
 	if err != nil {
 		return err
 	}
-	look := time.NewTicker(flushLook)
-	defer look.Stop()
-	late := time.NewTimer(s.flushWait)
-	defer late.Stop()
-	for {
-		select {
-		case <-done:
-			return s.Healthy()
-		case <-late.C:
-			return fmt.Errorf("flush state: not done after %v", s.flushWait)
-		case <-look.C:
-			if err := s.Healthy(); err != nil {
-				return err
-			}
-			if err := s.FlushError(); err != nil {
-				return fmt.Errorf("flush state: %w", err)
-			}
-		}
+	first, last := log.First(), log.Last()
+	switch {
+	case queue.Index(newest) > last:
+		return fmt.Errorf("it %w: it is of record %v, and the journal ends at %v", errAhead, queue.Index(newest), last)
+	case marker == 0 && first.Cycle() > 1:
+		return fmt.Errorf("it %w: there is no state, and the journal begins at %v", errUnfit, first)
+	case marker != 0 && queue.Index(marker).Cycle() < first.Cycle():
+		return fmt.Errorf("it %w: it is of record %v, and the journal begins at %v", errUnfit, queue.Index(marker), first)
 	}
+	return nil
 }
 
-func readFailed(err error) error {
+// incomplete says whether an error of a store is one that a copy of its files explains.
+func incomplete(err error) bool {
+	return errors.Is(err, errUnfit) || errors.Is(err, fs.ErrNotExist) || pebble.IsCorruptionError(err) ||
+		strings.Contains(err.Error(), "object size mismatch") // a table copied while it was written; the error has no type
+}
+
+// openState opens the store, or an earlier state in its place if it is of no use, or none if
+// the journal has everything.
+func (e *Engine) openState() error {
+	g := newGuard(e.set)
+	st, err := openStore(e, g)
 	if err == nil {
-		return nil
+		if err = fits(st.DB, e.log); err == nil {
+			e.st = st
+			return nil
+		}
+		err = errors.Join(err, st.Close())
 	}
-	return fmt.Errorf("read state: %w", err)
+	switch {
+	case !incomplete(err):
+		return err
+	case e.set.shared != nil:
+		return fmt.Errorf("open the saved state: %w; put back a copy of the state that fits the log, or fill an empty engine with pawl restore", err)
+	case e.set.interrupt != nil && !errors.Is(err, errAhead):
+		return e.set.needState(fmt.Errorf("open the state in %s: %w", e.set.dir, err))
+	case e.copied != nil: // the journal may be that of another history
+		return fmt.Errorf("the state in %s and the journal do not belong together; restore both from one copy, or %s: %w", e.set.dir, e.set.replaceAdvice(), err)
+	}
+	found, reason := e.findEarlier(), err
+	if found == "" && e.log.First().Cycle() > 1 {
+		return fmt.Errorf("%w; there is no earlier state that fits either. The directory is an incomplete copy, or a part of it was removed: "+
+			"restore another copy, and make copies with `pawl backup`, or while the engine is stopped", err)
+	}
+	if err := e.replaceState(g, found); err != nil {
+		return fmt.Errorf("go back to an earlier state: %w", err)
+	}
+	e.set.Logger.Warn("local engine: the state is of no use, as in a copy that was made while the engine ran; an earlier one is taken, and the rest is read from the journal",
+		"dir", e.set.dir, "error", reason, "put aside", store.UnusableName)
+	e.st, err = openStore(e, newGuard(e.set))
+	return err
+}
+
+// findEarlier returns the path of the newest earlier state that fits, empty if there is none.
+func (e *Engine) findEarlier() string {
+	for _, marker := range slices.Backward(e.earlier.Markers) {
+		path := e.earlier.Path(marker)
+		err := e.lookInto(path, func(db *pebble.DB) error { return fits(db, e.log) })
+		if err == nil {
+			return path
+		}
+		e.set.Logger.Warn("local engine: an earlier state is of no use either", "path", path, "error", err)
+	}
+	return ""
+}
+
+// replaceState puts the state aside, and an earlier one in its place if there is one.
+func (e *Engine) replaceState(g *storefs.Guard, path string) error {
+	files := e.set.disk.Files
+	aside := files.PathJoin(e.set.dir, store.UnusableName)
+	err := files.RemoveAll(aside)
+	if err == nil {
+		if err = files.Rename(g.Dir, aside); errors.Is(err, fs.ErrNotExist) {
+			err = nil
+		}
+	}
+	if err == nil && path != "" {
+		err = files.Rename(path, g.Dir)
+		e.earlier = newEarlier(e.set)
+	}
+	return err
+}
+
+// lookInto opens a store for reading only.
+func (e *Engine) lookInto(path string, look func(*pebble.DB) error) error {
+	db, err := pebble.Open(path, &pebble.Options{FS: e.set.disk.Files, ReadOnly: true, Logger: storeLogger{e, newGuard(e.set)}})
+	if err != nil {
+		return err
+	}
+	return errors.Join(look(db), db.Close())
+}
+
+// saved returns the newest record at which the journal can go on behind a state.
+func (e *Engine) saved() queue.Index {
+	x, newest := newEarlier(e.set), engine.Position(0)
+	paths := []string{newGuard(e.set).Dir}
+	for _, marker := range x.Markers {
+		paths = append(paths, x.Path(marker))
+	}
+	for _, path := range paths {
+		_ = e.lookInto(path, func(db *pebble.DB) error { // one that cannot be read is of no use
+			marker, _, err := store.RecordsOf(db)
+			newest = max(newest, marker)
+			return err
+		})
+	}
+	return queue.Index(newest)
+}
+
+func openStore(e *Engine, g *storefs.Guard) (*store.Store, error) {
+	return store.Open(g, storeOptions(e, g))
 }
 
 func newGuard(s *settings) *storefs.Guard {
@@ -146,3 +203,23 @@ func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
 }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+func newEarlier(s *settings) *store.Earlier { return store.FindEarlierStates(s.disk.Files, s.dir) }
+
+// VerifyState checks every block of the tables of the state in a data directory, also while its engine
+// runs. It returns the number of bytes that it has checked.
+func VerifyState(ctx context.Context, dir string) (int64, error) {
+	return store.VerifyTables(ctx, filepath.Join(dir, "state"), time.Minute)
+}
+
+// warnOfDamage replaces the store's default, which fails the engine. Every keeper reads the same files, so the next
+// one would fail too. The read that has found the damage still returns an error.
+func (e *Engine) warnOfDamage(i pebble.DataCorruptionInfo) {
+	e.again.Warn("file " + i.Path + " of the saved state is damaged: " + store.DamageAdvice)
+}
+
+// VerifyShelf checks the checksums of the tables of the store on a shelf. A keeper may run meanwhile. If ctx ends,
+// the error is its cause.
+func VerifyShelf(ctx context.Context, s shelf.Shelf, files []shelf.File) error {
+	return store.VerifyShelf(ctx, s, files)
+}

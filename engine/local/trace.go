@@ -1,15 +1,13 @@
 package local
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/tracing"
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -57,261 +55,17 @@ func (e *Engine) Trace() trace.Recorder {
 	return e.trace.Recorder
 }
 
-// traced holds the trace events of a record, before it is applied.
-type traced struct {
-	f      *flow
-	at     engine.Position
-	maker  record.Maker
-	events []trace.Event
-}
-
-// record traces the record in b, which stands at p and is not applied yet. The
-// engine's mu is held, or it is being opened.
-func (t *tracer) record(f *flow, b []byte, at engine.Position, m record.Maker) error {
-	x := traced{f: f, at: at, maker: m}
-	d := record.Decoder{Rest: b}
-	for d.Next() {
-		if err := x.op(d.Field, d.Body); err != nil {
-			return fmt.Errorf("trace record %v: op %d: %w", queue.Index(at), d.Field, err)
-		}
-	}
-	if d.Err != nil {
-		return fmt.Errorf("trace record %v: %w", queue.Index(at), d.Err)
-	}
-	if len(x.events) == 0 { // a commit or an opening may name any record
-		x.add(trace.Event{Kind: trace.Note})
-	}
-	for i := range x.events[:len(x.events)-1] {
-		x.events[i].More = true
-	}
-	t.Record(x.events...)
-	return nil
-}
-
-func (x *traced) add(e trace.Event) {
-	e.At, e.Replayed = uint64(x.at), x.maker.Replayed
-	if e.Session == 0 {
-		e.Session = x.maker.Session
-	}
-	x.events = append(x.events, e)
-}
-
-func (x *traced) op(op protowire.Number, b []byte) error {
-	switch op {
-	case record.OpRequest:
-		var r record.RequestOp
-		if err := r.Decode(b, &x.f.names); err != nil {
-			return err
-		}
-		if !r.Caller.IsZero() {
-			r.Request.Caller = &engine.Frame{ID: r.Caller}
-		}
-		x.add(engine.TraceSend(r.Request, x.maker.By, r.Scheduled))
-		return nil
-	case record.OpOutcome, record.OpEnding:
-		return x.outcome(op, b)
-	case record.OpWrites:
-		return x.writes(b)
-	case record.OpLost:
-		return x.lost(b)
-	case record.OpOpened:
-		var o record.OpenedOp
-		if err := o.Decode(b); err != nil {
-			return err
-		}
-		x.add(trace.Event{Kind: trace.Epoch, Epoch: o.Epoch, Name: trace.Text(o.App), Kept: o.Continues != 0})
-		return nil
-	case record.OpJoined:
-		var j record.JoinedOp
-		if err := j.Decode(b); err != nil {
-			return err
-		}
-		e := trace.Event{Kind: trace.Join, Session: j.Number, Name: trace.Text(j.Name)}
-		for _, t := range j.Types {
-			e.Types = append(e.Types, trace.Text(t))
-		}
-		x.add(e)
-		return nil
-	case record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpBooks, record.OpOffer, record.OpBooked:
-		return nil
-	case record.OpSession:
-		var s record.SessionOp
-		if err := s.Decode(b); err != nil || s.Call != 0 || s.Session == 0 {
-			return err
-		}
-		x.add(trace.Event{Kind: trace.Continue, Session: s.Session})
-		return nil
-	case record.OpOverride: // the trace has no permits
-		return nil
-	case record.OpReminder:
-		c, err := record.DecodeReminder(b)
-		if err == nil {
-			x.add(trace.Event{Kind: trace.Remind, Actor: c.Actor.Traced(), Name: trace.Text(c.Name), Removed: c.Remove, By: x.maker.By.Traced()})
-		}
-		return err
-	case record.OpAdvanced, record.OpPaused, record.OpPurged:
-		a, err := record.DecodeActorOp(b)
-		if err == nil {
-			x.add(actorEvent(op, &a))
-		}
-		return err
-	case record.OpBegin, record.OpParked, record.OpResumed, record.OpSettled, record.OpDue, record.OpPostponed, record.OpRetry:
-		i, err := record.DecodeIDOp(b)
-		if err == nil {
-			x.idOp(op, &i)
-		}
-		return err
-	}
-	if record.IsProgress(op) {
-		return x.progress(op, b)
-	}
-	if op == record.OpImported {
-		return errors.New("the data were restored from a backup, and are not traced from their beginning")
-	}
-	return unknownOp(op)
-}
-
-func actorEvent(op protowire.Number, x *record.SmallOp) trace.Event {
-	e := trace.Event{Actor: x.Actor.Traced()}
-	switch op {
-	case record.OpAdvanced:
-		e.Kind, e.Name = trace.Fire, trace.Text(x.Name)
-	case record.OpPurged:
-		e.Kind = trace.Purge
-	case record.OpPaused:
-		if e.Kind = trace.Unpause; x.Nums[3] != 0 {
-			e.Kind = trace.Pause
-		}
-	}
-	return e
-}
-
-// about gives an event about an invocation, at its present step.
-func (x *traced) about(kind trace.Kind, id engine.ID) trace.Event {
-	e := trace.Event{Kind: kind, Attempt: trace.Attempt{ID: id.String()}}
-	if p := x.f.reqs[id]; p != nil {
-		e.Step, e.Actor, e.Method = p.req.Step, p.req.Actor.Traced(), trace.Text(p.req.Method)
-	}
-	if x.maker.By.ID == id {
-		e.N = x.maker.By.N
-	}
-	return e
-}
-
-func (x *traced) idOp(op protowire.Number, i *record.SmallOp) {
-	e := x.about("", i.ID)
-	switch op {
-	case record.OpBegin:
-		e.Kind, e.Step, e.N = trace.Begun, uint32(i.Nums[3]), uint32(i.Nums[4])
-	case record.OpParked:
-		e.Kind = trace.Park
-		if p := x.f.reqs[i.ID]; p != nil {
-			(&engine.Outcome{Failure: engine.Parked(p.req, i.Fail)}).Trace(&e)
-			e.End = ""
-		}
-	case record.OpResumed:
-		e.Kind = trace.Resume
-	case record.OpSettled:
-		e.Kind = trace.Drop
-	case record.OpDue:
-		e.Kind = trace.Due
-	case record.OpPostponed:
-		e.Kind, e.N = trace.Postpone, uint32(i.Nums[4])
-	case record.OpRetry:
-		e.Kind, e.N = trace.Again, uint32(i.Nums[5])
-	}
-	x.add(e)
-}
-
-func (x *traced) outcome(op protowire.Number, b []byte) error {
-	var o record.OutcomeOp
-	if err := o.Peek(b); err != nil {
-		return err
-	}
-	if o.Tail != nil {
-		var t record.RequestOp
-		if err := t.Decode(o.Tail, &x.f.names); err != nil {
-			return err
-		}
-		o.Out.Tail = t.Request
-		if after := t.Request.After; after != nil && after.Join != nil { // to the rules, a join is one question
-			ask := x.about(trace.Ask, o.ID)
-			ask.Callee = after.Question.String()
-			x.add(ask)
-		}
-	}
-	e := x.about(trace.Outcome, o.ID)
-	if op == record.OpEnding {
-		e.Kind = trace.Overrule
-	}
-	e.Step = o.Step
-	o.Out.Trace(&e)
-	if o.Flags&record.FlagStopped != 0 {
-		e.Op = trace.OpStopped
-	}
-	e.Forced, e.Operator, e.Kept = o.Flags&record.FlagForced != 0, o.Flags&record.FlagOperator != 0, o.Flags&record.FlagKept != 0
-	x.add(e)
-	return nil
-}
-
-func (x *traced) writes(b []byte) error {
-	var w record.WritesOp
-	if err := w.Decode(b, &x.f.names); err != nil {
-		return err
-	}
-	e := trace.Event{Kind: trace.Write, Actor: w.Actor.Traced(), Cells: engine.TraceWrites(w.Writes)}
-	if !w.By.IsZero() {
-		by := x.about("", w.By)
-		e.Actor, e.By = by.Actor, by.Attempt
-		if x.maker.Under.ID == w.By {
-			e.By = x.maker.Under.Traced()
-		}
-	}
-	x.add(e)
-	return nil
-}
-
-func (x *traced) lost(b []byte) error {
-	var l record.Losses
-	if err := l.Decode(b); err != nil {
-		return err
-	}
-	kind := trace.Fail
-	if l.Left {
-		kind = trace.Leave
-	}
-	for _, s := range slices.Concat(l.Failing, l.Sessions) {
-		if !x.f.sessions[s].Failing { // else it is traced
-			x.add(trace.Event{Kind: kind, Session: s})
-		}
-	}
-	for _, c := range l.Counted {
-		e := x.about(trace.Counted, c.ID)
-		e.N, e.Lost = c.Attempts, c.Lost
-		x.add(e)
-	}
-	for _, id := range l.Orphans {
-		e := x.about(trace.Cancel, id)
-		if p := x.f.reqs[id]; p != nil {
-			canceled(p, "its caller has failed", l.When).Outcome.Trace(&e)
-			e.End = ""
-		}
-		x.add(e)
-	}
-	return nil
-}
-
 // traceAppended traces the record in w, which was just appended at p. mu is
 // held.
 func (e *Engine) traceAppended(w *record.Encoder, p engine.Position) {
-	if err := e.trace.record(e.mu.f, w.Whole(), p, w.Maker); err != nil {
+	if err := tracing.Record(e.trace, e.mu.flow, w.Whole(), p, w.Maker); err != nil {
 		panic(err) // the record was just encoded
 	}
 }
 
 // traceOpen traces that the engine has replayed its journal.
 func (e *Engine) traceOpen() {
-	e.trace.Record(trace.Event{Kind: trace.Open, At: uint64(e.mu.f.last), AtOnce: e.processOnly(), Name: trace.Text(e.set.App), Kept: e.gathering != nil})
+	e.trace.Record(trace.Event{Kind: trace.Open, At: uint64(e.mu.flow.Last), AtOnce: e.processOnly(), Name: trace.Text(e.set.App), Kept: e.gathering != nil})
 }
 
 // traceReplayed traces a record whose process has died before it did.
@@ -319,7 +73,7 @@ func (e *Engine) traceReplayed(b []byte, at engine.Position) error {
 	if uint64(at) <= e.trace.Seen() {
 		return nil
 	}
-	return e.trace.record(e.mu.f, b, at, record.Maker{Replayed: true})
+	return tracing.Record(e.trace, e.mu.flow, b, at, record.Maker{Replayed: true})
 }
 
 // traceable refuses a trace that lacks records which are not replayed: those up to
@@ -352,37 +106,52 @@ func (s *session) refused(op string, by engine.Attempt, err error) error {
 		return err
 	}
 	if code := engine.CodeOf(err); code == engine.ErrFenced || code == engine.ErrEnded {
-		s.e.trace.Record(trace.Event{Kind: trace.Refuse, Session: s.m.number, Attempt: by.Traced(), Op: op, Code: string(code)})
+		s.e.trace.Record(trace.Event{Kind: trace.Refuse, Session: s.m.Number, Attempt: by.Traced(), Op: op, Code: string(code)})
 	}
 	return err
 }
 
-// progress traces an op.
-func (x *traced) progress(op protowire.Number, b []byte) error {
-	p, err := record.DecodeProgress(b)
-	kind := map[protowire.Number]trace.Kind{record.OpResult: trace.Result, record.OpUndo: trace.Undo, record.OpAsk: trace.Ask, record.OpReply: trace.Reply}[op]
+// standbyTrace keeps the events of the last record that a standby has applied. The hosts
+// share one file, in which only the source writes: a standby opens it when it takes
+// over. Its predecessor has traced each record before it made the next, so all that can
+// be missing in the file is the last one.
+type standbyTrace struct {
+	mu     sync.Mutex
+	last   []trace.Event
+	before uint64 // the record before the last
+}
+
+// Record implements trace.Recorder, for the events of a record.
+func (s *standbyTrace) Record(events ...trace.Event) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.before, s.last = s.at(), slices.Clone(events)
+}
+
+func (s *standbyTrace) at() uint64 {
+	if len(s.last) == 0 {
+		return s.before
+	}
+	return s.last[0].At
+}
+
+// Seen implements trace.Recorder: every record is new here.
+func (s *standbyTrace) Seen() uint64 { return 0 }
+
+// continueTrace opens the file that the standby's predecessor has written, and adds the
+// last record if it is missing. A file that lacks more is rejected by the next replay.
+func (e *Engine) continueTrace(marker engine.Position) error {
+	standby, ok := e.trace.Recorder.(*standbyTrace)
+	if !ok {
+		return nil
+	}
+	w, err := trace.Create(e.set.traceFile)
 	if err != nil {
 		return err
 	}
-	if kind == "" || op == record.OpResult && p.Kind != record.Answered {
-		kind = trace.Note
+	e.trace = &tracer{Recorder: w, file: w}
+	if seen := w.Seen(); max(standby.before, uint64(marker)) <= seen && standby.at() > seen {
+		w.Record(standby.last...)
 	}
-	if by := x.f.reqs[p.Invocation]; op == record.OpReply && by != nil && by.join() != nil && by.req.After.Question != p.ID {
-		kind = trace.Note // of a question of the join
-	}
-	e := x.about(kind, p.Invocation)
-	e.Callee, e.Name = p.ID.String(), trace.Text(p.Name)
-	if op == record.OpResult || op == record.OpReply {
-		p.Out.Trace(&e)
-	}
-	if op == record.OpUndo {
-		u, err := p.Undo(&x.f.names)
-		if err != nil {
-			return err
-		}
-		e.To, e.ToMethod = u.Actor.Traced(), trace.Text(u.Method)
-		e.Op = map[engine.UndoWhen]string{engine.UndoAlways: trace.OpAlways, engine.UndoDeferred: trace.OpDeferred, engine.UndoUnused: trace.OpUnused}[u.Undo.When]
-	}
-	x.add(e)
 	return nil
 }

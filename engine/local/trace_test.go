@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/trace"
 )
 
@@ -210,7 +211,7 @@ func TestEveryRecordIsTraced(t *testing.T) {
 	w.open()
 	defer w.h.Close()
 	client, _ := w.join("client")
-	for range 2 * perHold { // so that the failure is recorded in parts
+	for range 2 * flow.PerHold { // so that the failure is recorded in parts
 		w.send(client, engine.Attempt{}, tell(client, "Absent", "1"))
 	}
 	if err := w.e.Fail(client); err != nil {

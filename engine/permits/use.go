@@ -13,7 +13,7 @@ import (
 // The bounds of the lists in a report.
 const (
 	mostShares  = 100
-	mostWaiters = 20
+	MostWaiters = 20
 )
 
 // Why returns the reason for which a ticket waits, such as "10 of 10 run".
@@ -34,7 +34,7 @@ func (l *Line) Why(t *Ticket) string {
 // Use describes the line. Of the names of its waiters, it sets only the ids.
 func (l *Line) Use(now time.Time) report.Limit {
 	u := report.Limit{Limit: l.limit, Code: l.code, Override: l.override, Running: l.running, Waiting: l.Waiting()}
-	for e := l.waiting.Front(); e != nil && len(u.Waiters) < mostWaiters; e = e.Next() {
+	for e := l.waiting.Front(); e != nil && len(u.Waiters) < MostWaiters; e = e.Next() {
 		t := e.Value.(*Ticket)
 		u.Longest = max(u.Longest, now.Sub(t.since))
 		u.Waiters = append(u.Waiters, report.LimitWaiter{

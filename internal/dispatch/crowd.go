@@ -25,15 +25,14 @@ type Bound interface {
 }
 
 // Crowd shows operators the invocations that wait for a slot: in the log, and in all views of the
-// engine, as the line of a limit "slots of COMPONENT". That limit only mirrors the bound, so a
+// engine, as the line of a limit "slots of COMPONENT". It reports their number once a second at most, so a
 // free slot costs no request to the engine. The zero value is ready for concurrent use.
 type Crowd struct {
 	due atomic.Bool
 
 	mu      sync.Mutex
-	session engine.Session // of the permits
-	taken   []*engine.Permit
-	shown   map[engine.ID]*engine.Permit
+	session engine.Session // has the report
+	shown *engine.Permit // is the last report, or nil if nothing waits
 	warned  time.Time
 }
 
@@ -53,8 +52,8 @@ func (w *Crowd) show(c *Component, b Bound) {
 	case <-c.ended:
 		return
 	}
-	if w.session != c.session { // permits end with their session
-		w.session, w.taken, w.shown = c.session, nil, nil
+	if w.session != c.session { // a report ends with its session
+		w.session, w.shown = c.session, nil
 	}
 	slots, waiting, first := b.Waiting(mostShown)
 	if waiting > 0 && time.Since(w.warned) >= warnEvery {
@@ -62,36 +61,15 @@ func (w *Crowd) show(c *Component, b Bound) {
 		c.log.Warn("all slots for methods are taken, and invocations wait: see pawl waits", "component", c.cfg.Name, "slots", slots, "waiting", waiting)
 	}
 	name := c.cfg.Name[max(0, len(c.cfg.Name)+len(limitPrefix)-engine.NameLimit):] // its end is the unique part
-	w.mirror(engine.Limit{Name: limitPrefix + strings.ToValidUTF8(name, ""), AtOnce: slots}, first)
-}
-
-// mirror holds all permits of the limit while invocations wait, and asks for one for each of them.
-func (w *Crowd) mirror(limit engine.Limit, waiting []engine.ID) {
-	acquire := func(id engine.ID, held bool) *engine.Permit {
-		p := &engine.Permit{Limit: limit, For: id, Priority: engine.PriorityNormal, Held: held}
-		w.session.Acquire(p, func(engine.Grant) {})
-		return p
+	before := w.shown
+	w.shown = nil
+	if waiting > 0 {
+		limit := engine.Limit{Name: limitPrefix + strings.ToValidUTF8(name, ""), AtOnce: slots}
+		w.shown = &engine.Permit{Limit: limit, Priority: engine.PriorityNormal, Crowd: &engine.Crowd{Waiting: waiting, First: first}}
+		w.session.Acquire(w.shown, func(engine.Grant) {})
 	}
-	for len(waiting) > 0 && len(w.taken) < limit.AtOnce {
-		w.taken = append(w.taken, acquire(engine.ID{}, true))
-	}
-	shown := make(map[engine.ID]*engine.Permit, len(waiting))
-	for _, id := range waiting {
-		if p := w.shown[id]; p != nil {
-			shown[id] = p
-			delete(w.shown, id)
-		} else if shown[id] == nil {
-			shown[id] = acquire(id, false)
-		}
-	}
-	for _, p := range w.shown {
-		w.session.Free(p)
-	}
-	if w.shown = shown; len(waiting) == 0 {
-		for _, p := range w.taken {
-			w.session.Free(p)
-		}
-		w.taken = nil
+	if before != nil {
+		w.session.Free(before)
 	}
 }
 

@@ -250,6 +250,12 @@ func permit(c *coder, m *engine.Permit) {
 	number(c, 11, &m.Limit.RateEach)
 	number(c, 12, &m.Cost)
 	c.rare(13, &m.With)
+	optional(c, 14, &m.Crowd, crowd)
+}
+
+func crowd(c *coder, m *engine.Crowd) {
+	number(c, 1, &m.Waiting)
+	repeated(c, 2, &m.First, id)
 }
 
 func override(c *coder, m *engine.Override) {

@@ -1,0 +1,133 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// An invocation whose next step waits for an answer is asleep: it is on no actor. A nested one
+// stays in memory, among the callees of its caller, which is in memory too. Any other is
+// stored: it is a row in the ledger and nothing else. The op loaded, which contains the row,
+// brings it back before anything happens to it.
+
+// sleep takes p, which has left its line, out of the flow. Its row is touched already.
+func (f *Flow) sleep(p *Pending) {
+	f.tally(p, InFlow, -1)
+	p.Status, p.Actor = Asleep, nil
+	f.invite(p)
+	if p.Nested() {
+		f.Count[Asleep]++
+		return
+	}
+	parent := p.Parent
+	p.Disown()
+	f.calleeLeft(parent)
+	f.store(p)
+}
+
+// store moves p from memory to the ledger.
+func (f *Flow) store(p *Pending) (row []byte) {
+	id, taken := p.Request.ID, p.Taken()
+	row = taken.Encode()
+	f.Ledger.Stored.Add(id, p.Cursor(), row)
+	if p.waiter != nil {
+		f.Watchers[id] = append(p.waiters, p.waiter)
+	}
+	f.Rows.gone(p)
+	f.list.remove(p)
+	delete(f.Requests, id)
+	return row
+}
+
+// DecodeStored returns the invocation of a row of the ledger; nil for no row.
+func DecodeStored(row []byte) (*Pending, error) {
+	if row == nil {
+		return nil, nil
+	}
+	var s SavedRequest
+	if err := s.Decode(row, &record.Names{}); err != nil {
+		return nil, err
+	}
+	if r := s.p.Request; s.p.Status == InFlow { // a tell of the backlog is in no line
+		s.p.Actor = &ActorEntry{Type: &r.Actor.Type, ID: r.Actor.ID}
+	}
+	return s.p, nil
+}
+
+// load applies the op loaded.
+func (f *Flow) load(row []byte, at engine.Position) error {
+	p, err := DecodeStored(row)
+	if p == nil || f.Requests[p.Request.ID] != nil {
+		return err
+	}
+	f.TakeIn(p, at)
+	return nil
+}
+
+// TakeIn moves an invocation from the ledger to memory.
+func (f *Flow) TakeIn(p *Pending, at engine.Position) {
+	id := p.Request.ID
+	f.Ledger.Stored.Remove(id, p.Cursor())
+	for _, m := range f.Watchers[id] {
+		p.wait(m)
+	}
+	delete(f.Watchers, id)
+	p.Asked, p.Request.Waiter = at, engine.ID{}
+	f.Rows.add(p)
+	f.list.stand(p, at)
+	f.Requests[id] = p
+	switch p.Status {
+	case Failed:
+		f.loadFailed(p)
+	case Asleep:
+		f.Count[Asleep]++
+	default:
+		f.pageIn(p)
+	}
+}
+
+// rouse puts p, which is asleep in memory, at the end of the flow, and does not deliver it.
+func (f *Flow) rouse(p *Pending, at engine.Position) {
+	f.Rows.touch(p)
+	f.Count[Asleep]--
+	f.tally(p, InFlow, 1)
+	f.Places++
+	p.Status, p.Place, p.Actor = InFlow, f.Places, f.Entry(p.Request.Actor)
+	f.list.stand(p, at)
+	p.Actor.Line.Add(p)
+}
+
+// Watch notes that m waits for p, which may be a copy of a stored invocation.
+func (f *Flow) Watch(p *Pending, m *Member) {
+	id := p.Request.ID
+	if f.Requests[id] == p {
+		p.wait(m)
+		return
+	}
+	f.Unwatch(id, m)
+	f.Watchers[id] = append(f.Watchers[id], m)
+}
+
+// Unwatch undoes watch for a stored invocation.
+func (f *Flow) Unwatch(id engine.ID, m *Member) {
+	if rest := slices.DeleteFunc(f.Watchers[id], func(x *Member) bool { return x == m || x.Gone }); len(rest) > 0 {
+		f.Watchers[id] = rest
+	} else {
+		delete(f.Watchers, id)
+	}
+}
+
+// LoadedRequest returns the request in an op loaded.
+func LoadedRequest(b []byte) (*engine.Request, error) {
+	x, err := record.DecodeProgress(b)
+	if err != nil {
+		return nil, err
+	}
+	p, err := DecodeStored(x.Body)
+	if p == nil {
+		return nil, err
+	}
+	return p.Request, nil
+}

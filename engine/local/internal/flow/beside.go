@@ -1,0 +1,200 @@
+package flow
+
+import (
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// setAside puts p beside the flow, as scheduled, parked or failed.
+func (f *Flow) setAside(p *Pending, s Status) {
+	p.Status = s
+	f.tally(p, s, 1)
+	p.Older = f.Beside[p.Request.Actor]
+	if p.Older != nil {
+		p.Older.next = p
+	}
+	f.Beside[p.Request.Actor] = p
+}
+
+// takeUp undoes setAside: p goes into the flow, or is dropped.
+func (f *Flow) takeUp(p *Pending) {
+	f.tally(p, p.Status, -1)
+	switch {
+	case p.next != nil:
+		p.next.Older = p.Older
+	case p.Older != nil:
+		f.Beside[p.Request.Actor] = p.Older
+	default:
+		delete(f.Beside, p.Request.Actor)
+	}
+	if p.Older != nil {
+		p.Older.next = p.next
+	}
+	p.Older, p.next = nil, nil
+}
+
+// about yields an actor's requests in the flow, then those beside it: a parked step that
+// holds the actor comes last, so that nothing is delivered when it goes.
+func (f *Flow) about(id engine.Actor) iter.Seq[*Pending] {
+	return func(yield func(*Pending) bool) {
+		if a := f.Actors.Get(id); a != nil {
+			for p := range a.Line.All {
+				if p.Status == InFlow && !yield(p) {
+					return
+				}
+			}
+		}
+		for p := f.Beside[id]; p != nil; p = p.Older {
+			if !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+// settle drops an invocation that is scheduled, parked or failed.
+func (f *Flow) settle(p *Pending) {
+	f.Rows.gone(p)
+	f.countRun(p, false)
+	f.withdraw(p, nil)
+	f.forgetCancels(p)
+	f.takeUp(p)
+	delete(f.Requests, p.Request.ID)
+	f.list.remove(p)
+	switch p.Status {
+	case Scheduled:
+		f.Due.remove(p.heap)
+	case Parked:
+		f.unhold(p)
+	}
+	p.Status = Ended
+}
+
+// Park applies the op parked: p leaves the flow, and is kept without a return
+// address. A step that was entered in place keeps its place, and so its actor.
+func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time.Time, at engine.Position) {
+	o := &engine.Outcome{Failure: engine.Parked(p.Request, fail)}
+	parent := p.Parent
+	f.Rows.touch(p)
+	f.bequeathParked(p, o)
+	f.release(p, false)
+	f.Reminders.forgetFiring(p)
+	if p.Request.InPlace {
+		f.tally(p, InFlow, -1)
+		p.Disown()
+		p.Actor.holder = p
+		f.hold(p, true)
+		p.Component = nil
+	} else {
+		f.leave(p)
+	}
+	f.setAside(p, Parked)
+	if parent != nil && p.Nested() && p.Request.Once {
+		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at})
+	}
+	f.answer(p, parent, engine.Response{ID: p.Request.ID, Outcome: o, At: at})
+	p.End = &record.Ending{ID: p.Request.ID, Step: p.Request.Step, Outcome: &engine.Outcome{Failure: fail}, Ended: when}
+	p.Request = Independent(p.Request)
+	p.Ending, p.Begun, p.Attempts = nil, false, max(p.Attempts, attempts)
+	if p.Gone != nil {
+		close(p.Gone)
+		p.Gone = nil
+	}
+}
+
+// Independent is r without a return address.
+func Independent(r *engine.Request) *engine.Request {
+	c := *r
+	c.Caller, c.Depth, c.Kind, c.Waiter, c.Once = nil, 0, engine.KindTell, engine.ID{}, false
+	c.Delegation = nil
+	if r.Undo != nil {
+		c.Undo = &engine.Undo{Of: r.Undo.Of, Rank: r.Undo.Rank, When: r.Undo.When}
+	}
+	return &c
+}
+
+// Resume applies the op resumed: p enters the flow at its end, or goes on in
+// the place that it has held. Its failed actions, calls and questions are made anew, except those in stay.
+func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
+	f.Rows.touch(p)
+	f.takeUp(p)
+	p.End, p.Lost, p.Attempts = nil, 0, max(1, p.Attempts)
+	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
+	p.renew(func(k *Kept) bool { return !slices.Contains(stay, k.ID) })
+	f.list.stand(p, at)
+	p.Request = Independent(p.Request)
+	if p.Status == Failed {
+		p.Request.Within = 0 // its deadline has ended with it
+	}
+	if p.Request.IsReport() {
+		p.Request.After, p.Request.Undo.When = nil, engine.UndoOnError
+	}
+	if p.Actor != nil && p.Actor.holder == p {
+		p.Status = InFlow
+		f.tally(p, InFlow, 1)
+		p.Actor.holder = nil
+		f.deliver(p)
+		f.hold(p, false)
+		return
+	}
+	p.Request.InPlace = false
+	f.Places++
+	p.Place = f.Places
+	f.enter(p)
+}
+
+// unhold gives the actor free that a parked step has held.
+func (f *Flow) unhold(p *Pending) {
+	a := p.Actor
+	if a == nil || a.holder != p {
+		return
+	}
+	a.holder = nil
+	a.Line.Remove(p)
+	if a.Component != nil && !a.Component.Gone {
+		o := &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "dropped by an operator")}
+		a.Component.Handler.Cancel(p.Request, o, true)
+	}
+	f.hold(p, false)
+	f.Tidy(a)
+}
+
+// hold holds back the begins on p's actor, or lets them go on and delivers the requests
+// held back meanwhile.
+func (f *Flow) hold(p *Pending, on bool) {
+	a := p.Actor
+	if !on {
+		f.DeliverLine(a)
+	}
+	f.TellPause(a)
+}
+
+// Pause applies the op paused.
+func (f *Flow) Pause(id engine.Actor, on bool) {
+	if f.Paused[id] == on {
+		return
+	}
+	if on {
+		f.Paused[id] = true
+	} else {
+		delete(f.Paused, id)
+	}
+	f.Rows.paused(id)
+	if a := f.Actors.Get(id); a != nil {
+		f.TellPause(a)
+	}
+}
+
+// TellPause tells the component of an actor whether anything may begin there.
+func (f *Flow) TellPause(a *ActorEntry) {
+	if a.Component != nil && !a.Component.Gone {
+		a.Component.Handler.Pause(a.Actor(), a.holder != nil || f.still(a.Actor()))
+	}
+}
+
+// still reports whether an operator has paused an actor, or is purging it.
+func (f *Flow) still(id engine.Actor) bool { return f.Paused[id] || f.Purging[id] > 0 }

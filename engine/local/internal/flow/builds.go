@@ -1,0 +1,90 @@
+package flow
+
+import (
+	"hash/fnv"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Build is a version of the components that host actors. Nil stands for components without a
+// version, which count as the oldest. See decision 84.
+type Build struct {
+	version string
+	Rank    uint64 // the first session that had it: a later build has a higher one
+	// ran has the bits of the actors that were placed on it; actors may share a bit. If it is nil,
+	// any actor may have run there.
+	ran *[ranBits / 64]uint64
+}
+
+const (
+	ranBits    = 1 << 20
+	mostBuilds = 64 // that are remembered without a living component
+)
+
+// BuildOf returns the build of a component that joins or resumes.
+func (pl *Placement) BuildOf(m *Member, sessions map[uint64]record.JoinedOp) *Build {
+	if m.Version == "" || len(m.Types) == 0 {
+		return nil
+	}
+	if i := slices.IndexFunc(pl.builds, func(b *Build) bool { return b.version == m.Version }); i >= 0 {
+		return pl.builds[i]
+	}
+	b, living := &Build{version: m.Version, Rank: m.Number}, map[string]bool{}
+	for _, s := range sessions {
+		if s.Rank == 0 {
+			continue
+		}
+		living[s.Version] = true
+		if s.Version == b.version {
+			b.Rank = s.Rank
+		}
+	}
+	if !living[b.version] && len(pl.Hosts) > 0 {
+		b.ran = new([ranBits / 64]uint64)
+	}
+	if len(pl.builds) > mostBuilds+len(living) {
+		i := slices.IndexFunc(pl.builds, func(b *Build) bool { return !living[b.version] })
+		pl.builds = slices.Delete(pl.builds, i, i+1)
+	}
+	pl.builds = append(pl.builds, b)
+	return b
+}
+
+// Before reports whether b is older than other.
+func (b *Build) Before(other *Build) bool { return other != nil && (b == nil || b.Rank < other.Rank) }
+
+// run notes that an actor is placed on the build.
+func (b *Build) run(a engine.Actor) {
+	if b != nil && b.ran != nil {
+		n := ranBit(a)
+		b.ran[n/64] |= 1 << (n % 64)
+	}
+}
+
+func (b *Build) mayHaveRun(a engine.Actor) bool {
+	if b.ran == nil {
+		return true
+	}
+	n := ranBit(a)
+	return b.ran[n/64]&(1<<(n%64)) != 0
+}
+
+func ranBit(a engine.Actor) uint64 {
+	h := fnv.New64a()
+	h.Write([]byte(a.Type))
+	h.Write([]byte(a.ID))
+	return h.Sum64() % ranBits
+}
+
+// OldestFor returns the oldest build that may run a method of an actor: of those that have the
+// method, the newest on which the actor may have run.
+func OldestFor(a engine.Actor, hosts []Hosting, method string, has func(Hosting, string) bool) (oldest *Build) {
+	for _, o := range hosts {
+		if b := o.Member.Build; oldest.Before(b) && has(o, method) && b.mayHaveRun(a) {
+			oldest = b
+		}
+	}
+	return oldest
+}

@@ -1,0 +1,153 @@
+package flow
+
+import (
+	"cmp"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/report"
+)
+
+// TakeCensus counts the requests from the newest to the oldest. It follows each request to the end of its chain at once,
+// so every link and every holder was one when it was noted. It calls between after each request, which reports whether
+// the flow may have changed.
+func (f *Flow) TakeCensus(census *report.Census, between func() (changed bool)) {
+	changed := false
+	c := &counter{Census: census, f: f, between: func() { changed = between() || changed }}
+	c.Backlog, c.ParkedOnDisk, c.Changes = f.Ledger.Backlog.Queued.Count, f.Ledger.Failed.Len(), f.Comings
+	for p := f.list.behind(engine.Cursor{}); p != nil; changed = false {
+		place := p.Cursor()
+		c.follow(p)
+		c.between()
+		if changed {
+			p = f.list.behind(place)
+		} else {
+			p = p.near.older
+		}
+	}
+}
+
+// AddDelegator adds p to a census, if p waits for the delegate with an index there. p may be nil, or a copy of a stored invocation.
+func AddDelegator(c *report.Census, p *Pending, delegate int32) {
+	if p == nil || p.Join() == nil || p.Request.After.Question != c.Calls[delegate].Request.Delegation.Join {
+		return
+	}
+	x := report.Call{Request: p.Request, Status: engine.StatusWaiting, Since: cmp.Or(p.Since(), p.Request.Created.UnixNano()), On: delegate, Several: p.Join().Total > 1}
+	if (&counter{Census: c}).has(p) {
+		c.Calls[p.counted] = x
+	} else {
+		x.Stored = true
+		c.Calls = append(c.Calls, x)
+	}
+}
+
+// counter takes a census.
+type counter struct {
+	*report.Census
+	f       *Flow
+	between func()       // lets others change the flow
+	stop    *report.Stop // the last one, which many calls may share
+}
+
+// has reports whether the present step of p is in the census.
+func (c *counter) has(p *Pending) bool {
+	return int(p.counted) < len(c.Calls) && c.Calls[p.counted].Request == p.Request
+}
+
+// follow adds p and the chain of those that it waits for.
+func (c *counter) follow(p *Pending) {
+	for n := 1; !c.has(p); n++ {
+		p.counted = int32(len(c.Calls))
+		c.Calls = append(c.Calls, report.Call{Request: p.Request, Since: cmp.Or(p.Since(), c.At.UnixNano()), On: -1, Lost: p.Lost})
+		x := &c.Calls[p.counted]
+		p = c.describe(x, p)
+		if p == nil {
+			return
+		}
+		c.f.Seen++
+		if n > mostLinks {
+			c.between()
+		}
+		x.On = p.counted
+		if !c.has(p) {
+			x.On = int32(len(c.Calls))
+		}
+	}
+}
+
+// describe fills x, and returns the request that p waits for, or nil.
+func (c *counter) describe(x *report.Call, p *Pending) (on *Pending) {
+	if p.Setback != nil {
+		x.Error = p.Setback.cause
+	}
+	on = c.f.heldUpBy(p)
+	switch {
+	case on == nil:
+		c.end(x, p)
+	case p.Child == nil:
+		x.Status, x.InLine = engine.StatusQueued, true
+		if p.Attempts > 0 {
+			x.Status = engine.StatusRetrying
+		}
+		if p.Component != nil {
+			c.Lines[p.Component.Name]++
+		}
+	default:
+		x.Status, x.Several = engine.StatusWaiting, on.Older != nil
+		if x.Several {
+			return c.oldestCallee(p)
+		}
+	}
+	return on
+}
+
+func (c *counter) oldestCallee(p *Pending) (oldest *Pending) {
+	for x := range p.Awaited(c.between) {
+		oldest = x
+	}
+	return oldest
+}
+
+// end describes a request that waits for no other.
+func (c *counter) end(x *report.Call, p *Pending) {
+	f, in := c.f, p.Brief(c.At)
+	x.Status, x.Error, x.GivenUp = in.Status, in.LastError, in.GivenUp
+	s := report.Stop{State: string(in.Status), Began: in.Began, Attempts: in.Attempts, NextAttempt: in.NextAttempt}
+	if x.Status == engine.StatusRetrying {
+		s.Action, s.Tries = in.Action, failedTries(&in)
+	}
+	switch limit := f.Limits.Limiter.Awaited(p.Request.ID); {
+	case p.Status == Ended && f.Tombs[p.Request.ID] == nil: // it has ended while the mutex was shared
+		s.State = string(engine.StatusRunning)
+	case p.Status == Asleep:
+		s.State = report.Question
+	case p.End != nil:
+		x.Ended, s.Began = record.Nanos(in.Ended), in.Ended
+	case limit != "":
+		x.InLine, s = true, report.Stop{State: report.Limited, Limit: limit, Paused: f.Limits.Overrides[limit].Paused, Action: s.Action, Tries: s.Tries}
+	case p.Status != InFlow || !in.Began.IsZero():
+	case f.Paused[p.Request.Actor]:
+		x.InLine, s = true, report.Stop{State: report.Paused}
+	default:
+		if missing := f.Placement.lacks(p); missing != "" {
+			x.InLine, s = true, report.Stop{State: report.NoHost, Missing: missing}
+		}
+	}
+	if c.stop == nil || *c.stop != s {
+		c.stop = new(s)
+	}
+	x.Stop = c.stop
+}
+
+// failedTries returns report.Stop.Tries of a retrying invocation. The death of a component is no error of it.
+func failedTries(in *engine.Info) uint32 {
+	switch {
+	case in.LastError == nil || in.LastError.Message == ComponentLost.Message:
+		return 0
+	case in.Action != "":
+		return max(1, in.Tries)
+	case in.Began.IsZero():
+		return max(1, in.Attempts)
+	}
+	return max(2, in.Attempts) - 1
+}

@@ -1,0 +1,70 @@
+package flow
+
+import (
+	"errors"
+	"fmt"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/release"
+)
+
+// ErrNewer is the cause of the error for data of a later format.
+var ErrNewer = errors.New("the data are newer than this program")
+
+// Writer identifies the Pawl that has written a checkpoint or a backup. Their decoders skip
+// unknown fields, so an older build would open them and lose a part.
+type Writer struct {
+	Format  uint64
+	Release string
+}
+
+// MarkerWriter is the field for it in the marker of a checkpoint. It is written first.
+const MarkerWriter = 100
+
+// ThisWriter identifies this build.
+var ThisWriter = Writer{uint64(record.Newest), release.Version()}
+
+// Encode returns the stored form of the writer.
+func (b Writer) Encode() []byte {
+	return record.PutString(record.PutUint(nil, 1, b.Format), 2, b.Release)
+}
+
+// checkWriter returns an error if the encoded writer has a newer format than this one reads.
+func checkWriter(encoded []byte) error {
+	var b Writer
+	d := record.Decoder{Rest: encoded}
+	for d.Next() {
+		switch d.Field {
+		case 1:
+			b.Format = d.Num
+		case 2:
+			b.Release = string(d.Body)
+		}
+	}
+	if b.Format > ThisWriter.Format {
+		return b.refuse()
+	}
+	return d.Err
+}
+
+// CheckCopy is checkWriter for the first record of a backup.
+func CheckCopy(first []byte) error {
+	if op := (record.Decoder{Rest: first}); op.Next() && op.Field == record.OpImported {
+		for d := (record.Decoder{Rest: op.Body}); d.Next(); {
+			if d.Field == 2 {
+				return checkWriter(d.Body)
+			}
+		}
+	}
+	return nil
+}
+
+// UnknownOp is the error for a kind of op that this build lacks.
+func UnknownOp(op protowire.Number) error { return Writer{uint64(op), "of a later release"}.refuse() }
+
+func (b Writer) refuse() error {
+	return fmt.Errorf("%w: Pawl %s wrote format %d, and Pawl %s reads up to format %d; run the newer release, or restore a backup from before the upgrade",
+		ErrNewer, b.Release, b.Format, ThisWriter.Release, ThisWriter.Format)
+}

@@ -1,0 +1,13 @@
+package flow
+
+// A key that comes again after its retention begins a new run with the same id. The outside must not
+// take the actions of that run for those of the earlier one. So the ledger counts the runs of each key
+// that have had derived ids, for good. A count of the key itself, unlike a random number or a count of
+// all keys, is the same again when a request is repeated after a restore.
+
+// countRun notes the generation of the next run with the key of p, whose step ends.
+func (f *Flow) countRun(p *Pending, unrecorded bool) {
+	if p.Request.Keyed && (len(p.Keeps) > 0 || p.owed != nil || p.cut || unrecorded) {
+		f.Ledger.Runs.SetNext(p.Request.ID, p.Request.Generation+1)
+	}
+}

@@ -1,0 +1,233 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
+)
+
+// Kept is what a step has on record of one call made once, action or question. It lasts until the
+// step ends, so that each attempt finds it.
+type Kept struct {
+	ID      engine.ID       // the id of the newest try, which for an action is its idempotency key
+	name    string          // the name of the action, or the method of the call
+	Outcome *engine.Outcome // nil for a tell, and for an action that has no outcome
+	At      engine.Position
+	kind    keptKind
+
+	// again is true if o is an error that was renewed: the next try has the id id.Again().
+	again bool
+	// doubt is true for an action with a try that has had no answer: see engine.Result.Doubt.
+	doubt bool
+	// renewed is true if an earlier try has failed, and was renewed. fallback is true if the entry had
+	// begun after such a try at that time, as a second card does after the first is declined.
+	renewed, fallback bool
+
+	failing *setback // the last failed try of an action that has no other outcome
+}
+
+// keptKind says whether a kept outcome is that of a call, an action or a question.
+type keptKind uint8
+
+const (
+	keptCall keptKind = iota
+	keptAction
+	keptAnswer
+)
+
+func (k *Kept) failed() bool { return k.Outcome != nil && k.Outcome.Failure != nil }
+
+func (k *Kept) succeeded() bool { return k.Outcome != nil && k.Outcome.Failure == nil }
+
+// stands reports whether the action or call may have an effect.
+func (k *Kept) stands() bool { return k.kind != keptAnswer && (k.succeeded() || k.doubt) }
+
+// temporary reports whether a call has failed for a reason that lies with Pawl, such as a missing host.
+func (k *Kept) temporary() bool {
+	return k.kind == keptCall && k.failed() && k.Outcome.Failure.Temporary()
+}
+
+// KeptOf returns an entry of p's step by the id of its newest try, or nil.
+func (p *Pending) KeptOf(id engine.ID) *Kept {
+	if k := p.keptAs(id); k != nil && k.ID == id {
+		return k
+	}
+	return nil
+}
+
+// keptAs returns an entry of p's step by the id of any of its tries, or nil.
+func (p *Pending) keptAs(id engine.ID) *Kept {
+	for i := range slices.Backward(p.Keeps) { // mostly it is the last
+		if p.Keeps[i].ID.SameCall(id) {
+			return &p.Keeps[i]
+		}
+	}
+	return nil
+}
+
+// keep keeps the newest try of an entry. The entries stay in the order of their first tries.
+func (f *Flow) keep(p *Pending, k Kept) {
+	f.Rows.touch(p)
+	if old := p.keptAs(k.ID); old != nil {
+		k.renewed, k.fallback = old.renewed, old.fallback
+		*old = k
+	} else {
+		p.Keeps = append(p.Keeps, k)
+	}
+	if p.owed != nil && k.failed() && !k.doubt {
+		p.dropUndo(k.ID)
+	}
+}
+
+// renew has the next attempt of p make those failed entries anew that which selects. An action in doubt
+// keeps its key, and counts its tries from the beginning. The row is touched already.
+func (p *Pending) renew(which func(*Kept) bool) {
+	p.idle = 0
+	if p.Setback != nil && p.Setback.action != "" {
+		p.Setback = nil
+	}
+	behind := false // an earlier entry is renewed
+	for i := range p.Keeps {
+		k := &p.Keeps[i]
+		k.fallback = k.fallback || behind && k.stands()
+		if !which(k) {
+			continue
+		}
+		if k.failed() {
+			k.renewed, k.again, behind = true, !k.doubt, true
+		}
+		if k.doubt {
+			k.Outcome, k.failing = nil, nil
+		}
+	}
+}
+
+// StayAtResume returns the failed entries that an operator's resume does not renew: those that the method has
+// got over. Another entry has had an effect after them, and the invocation has not ended with their error.
+func (p *Pending) StayAtResume() (stay []engine.ID) {
+	passed := false
+	for _, k := range slices.Backward(p.Keeps) {
+		if k.failed() && passed && !contains(p.End.Outcome.Failure, k.Outcome.Failure) && !mutant.Is(mutant.AnyRetryRenews) {
+			stay = append(stay, k.ID)
+		}
+		passed = passed || k.stands()
+	}
+	return stay
+}
+
+// contains reports whether f, which may be nil, is an error or has it among its causes.
+func contains(f, cause *engine.Failure) bool {
+	return f != nil && (f.Code == cause.Code && f.Message == cause.Message || slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return contains(c, cause) }))
+}
+
+// cutOff puts the actions in doubt that an attempt may have begun without announcing them. The row is touched already.
+func (p *Pending) cutOff() {
+	p.cut = true
+	for i := range p.Keeps {
+		switch k := &p.Keeps[i]; {
+		case k.kind != keptAction:
+		case k.again:
+			k.ID, k.Outcome, k.again, k.doubt = k.ID.Again(), nil, false, true
+		case k.Outcome == nil:
+			k.doubt = true
+		}
+	}
+}
+
+// made lists what the next attempt of p may find: see engine.Delivery.Made.
+func (p *Pending) made() (list []engine.Made) {
+	if p.Request.KeyScope != 0 {
+		for _, x := range p.knownKeys() {
+			if !x.call && p.keptAs(x.key) == nil {
+				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut()})
+			}
+		}
+	}
+	for i := range p.Keeps {
+		list = append(list, p.Keeps[i].made())
+	}
+	if p.Request.Once && p.Parent != nil {
+		if k := p.Parent.keptAs(p.Request.ID); k != nil && k.failed() && k.Outcome.Failure.InDoubt() {
+			list = append(list, engine.Made{ID: p.Request.ID, Result: k.Outcome})
+		}
+	}
+	for c := range p.Children {
+		if c.Request.Once {
+			list = slices.DeleteFunc(list, func(m engine.Made) bool { return m.ID.SameCall(c.Request.ID) })
+			list = append(list, engine.Made{ID: c.Request.ID})
+		}
+	}
+	return list
+}
+
+func (k *Kept) made() engine.Made {
+	if k.again {
+		return engine.Made{ID: k.ID.Again()}
+	}
+	m := engine.Made{ID: k.ID, Failed: k.failed(), Doubt: k.doubt, Temporary: k.temporary()}
+	if k.kind == keptAction {
+		m.Result = k.Outcome
+	}
+	if s := k.failing; s != nil {
+		m.Tries, m.NamedWaits, m.Next = s.tries, s.namedWaits, s.next
+	}
+	return m
+}
+
+// encode writes the entry as a field of a row.
+func (k *Kept) encode(w *record.Encoder) {
+	at := w.Open(10)
+	w.ID(k.ID)
+	w.Uint(3, uint64(k.At))
+	w.Flag(4, k.Outcome != nil)
+	w.Flag(5, k.again)
+	w.Flag(10, k.doubt)
+	w.Uint(9, uint64(k.kind))
+	k.failing.encode(w, 11)
+	w.Str(12, k.name)
+	w.Flag(13, k.renewed)
+	w.Flag(14, k.fallback)
+	w.OutcomeBody(k.Outcome)
+	w.Shut(at)
+}
+
+func decodeKept(b []byte) (k Kept, err error) {
+	d := record.Decoder{Rest: b}
+	o, has := &engine.Outcome{}, false
+	for d.Next() {
+		switch d.Field {
+		case 1, 2:
+			d.ID(&k.ID, d.Field-1)
+		case 3:
+			k.At = engine.Position(d.Num)
+		case 4:
+			has = d.Num != 0
+		case 5:
+			k.again = d.Num != 0
+		case 10:
+			k.doubt = d.Num != 0
+		case 11:
+			k.failing, d.Err = decodeSetback(d.Body)
+		case 12:
+			k.name = string(d.Body)
+		case 13:
+			k.renewed = d.Num != 0
+		case 14:
+			k.fallback = d.Num != 0
+		case 9:
+			k.kind = keptKind(d.Num)
+		case 6:
+			o.Value = d.Bytes()
+		case 7:
+			if o.Failure, err = record.DecodeFailure(d.Body, 0); err != nil {
+				return k, err
+			}
+		}
+	}
+	if has {
+		k.Outcome = o
+	}
+	return k, d.Err
+}

@@ -1,0 +1,176 @@
+package flow
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// owed holds the undos, the open questions and the known keys of an invocation. It is replaced and never
+// changed, since a checkpoint may have taken it.
+type owed struct {
+	undos []*engine.Request // in the order in which they were given
+	asks  []engine.Ask      // without subjects and examples
+	keys  []keyFact         // see keys.go
+}
+
+// owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.
+func (p *Pending) owing() *owed {
+	p.owed = new(*cmp.Or(p.owed, &owed{}))
+	return p.owed
+}
+
+// Undos returns the undos of p, in the order in which they were given.
+func (p *Pending) Undos() []*engine.Request {
+	if p.owed == nil {
+		return nil
+	}
+	return p.owed.undos
+}
+
+// Asks returns the open questions of p.
+func (p *Pending) Asks() []engine.Ask {
+	if p.owed == nil {
+		return nil
+	}
+	return p.owed.asks
+}
+
+// OpenAsk returns an open question of p, or nil.
+func (p *Pending) OpenAsk(id engine.ID) *engine.Ask {
+	if i := slices.IndexFunc(p.Asks(), func(a engine.Ask) bool { return a.ID == id }); i >= 0 {
+		return &p.owed.asks[i]
+	}
+	return nil
+}
+
+// owe adds the undo or the question of an op.
+func (p *Pending) owe(op protowire.Number, x *record.ProgressOp, names *record.Names) error {
+	if op == record.OpAsk {
+		a := x.Ask()
+		a.Subject, a.Example = nil, nil
+		asks := append(p.Asks(), a)
+		p.owing().asks = asks
+		return nil
+	}
+	u, err := x.Undo(names)
+	if err == nil {
+		p.addUndo(u)
+	}
+	return err
+}
+
+// ApplyProgress applies the ops of progress of the record in w.
+func (f *Flow) ApplyProgress(w *record.Encoder, at engine.Position) {
+	for _, x := range w.Progressed {
+		_ = f.progress(x, at) // this process has just encoded its body
+	}
+}
+
+func (f *Flow) replayProgress(op protowire.Number, b []byte, at engine.Position) error {
+	x, err := record.DecodeProgress(b)
+	if err != nil {
+		return err
+	}
+	x.Op = op
+	return f.progress(x, at)
+}
+
+// progress applies an op of progress.
+func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
+	p, op := f.Requests[x.Invocation], x.Op
+	switch {
+	case op == record.OpLoaded:
+		return f.load(x.Body, at)
+	case op == record.OpLapsed:
+		f.Ledger.Questions.ForgetAnswer(x.ID, x.Due)
+		return nil
+	case op == record.OpStop:
+		f.applyCancel(p, x)
+		return nil
+	case p == nil:
+		return nil
+	}
+	f.Rows.touch(p)
+	switch op {
+	case record.OpResult:
+		f.result(p, x, at)
+	case record.OpReply:
+		f.reply(p, x, at)
+	case record.OpAsk:
+		f.Ledger.Questions.Open(x)
+		fallthrough
+	default:
+		return p.owe(op, x, &f.Names)
+	}
+	return nil
+}
+
+// isNews reports whether a result of a kind adds to what is kept of its action, which may be nil.
+func isNews(old *Kept, kind record.ResultKind) bool {
+	switch {
+	case old == nil:
+		return true
+	case kind == record.Unanswered:
+		return !old.doubt && old.Outcome == nil
+	}
+	return old.doubt || old.Outcome == nil
+}
+
+func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
+	if u.Undo.When != engine.UndoOnError {
+		w.Guard()
+	}
+	w.Progress(record.OpUndo, record.UndoOp(p.Request.ID, u))
+}
+
+// WriteProgress begins a record with the parts of g that p does not have. An answer that is
+// there already is appended to answers.
+func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
+	for i := range g.Results {
+		r := &g.Results[i]
+		if x := record.ResultOp(p.Request.ID, r, f.Now()); isNews(p.KeptOf(r.ID), x.Kind) {
+			w.Progress(record.OpResult, x)
+		}
+	}
+	switch g.Idle {
+	case engine.Sleeps:
+		w.Progress(record.OpResult, record.StepOp(record.Sleeps, by, f.Now()))
+	case engine.Rests:
+		w.Progress(record.OpResult, record.StepOp(record.Rests, by, f.Now()))
+	}
+	if u := g.Undo; u != nil && p.LacksUndo(u.Undo.Of) {
+		if err := p.RoomForUndos(u); err != nil {
+			return err
+		}
+		writeUndo(w, p, u)
+	}
+	if !g.Abandoned.IsZero() {
+		if u := p.abandonedUndo(g.Abandoned); u != nil {
+			writeUndo(w, p, u)
+		}
+	}
+	if a := g.Ask; a != nil {
+		switch answer := p.KeptOf(a.ID); {
+		case answer != nil:
+			*answers = append(*answers, engine.Response{ID: a.ID, Outcome: answer.Outcome, At: answer.At})
+		case p.OpenAsk(a.ID) != nil:
+			if g.Waits {
+				f.Await(a)
+			}
+		case len(p.Asks()) >= engine.OpenLimit:
+			return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: ask each in an invocation of its own", len(p.Asks()))}
+		default:
+			w.Progress(record.OpAsk, record.AskOp(a))
+			if m := f.CancelOf(p); m != nil {
+				w.Progress(record.OpReply, f.CanceledReply(a, m))
+			}
+		}
+	}
+	return nil
+}

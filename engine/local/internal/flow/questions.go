@@ -1,0 +1,79 @@
+package flow
+
+import (
+	"cmp"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// closeQuestions closes those open questions of p that which selects. The row is touched already.
+func (f *Flow) closeQuestions(p *Pending, which func(engine.ID) bool) {
+	var rest []engine.Ask
+	for _, a := range p.Asks() {
+		if !which(a.ID) {
+			rest = append(rest, a)
+			continue
+		}
+		f.Ledger.Questions.Close(&a)
+		delete(f.Awaited, a.ID)
+		if a.Name == "" {
+			f.addChore(ledger.Chore{Kind: ledger.JoinClosed, Join: a.ID})
+		}
+	}
+	p.owing().asks = rest
+}
+
+// withdraw closes the questions of a step that ends, but for those that the next step waits for.
+func (f *Flow) withdraw(p *Pending, but *engine.After) {
+	if p.owed != nil {
+		f.closeQuestions(p, func(id engine.ID) bool { return !waitsFor(but, id) })
+	}
+}
+
+// reply applies the op reply: the question has an answer, or has expired.
+func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
+	joined := p.Join() != nil && x.ID == p.Request.After.Question
+	f.closeQuestions(p, func(id engine.ID) bool { return id == x.ID || joined })
+	if x.Out.Failure == nil && !joined {
+		f.Ledger.Questions.RememberAnswer(x.ID, x.Out.Value, x.When)
+	}
+	if p.Join() != nil && !joined {
+		f.answerPart(p, x, at)
+		return
+	}
+	if p.Status == Asleep {
+		p.Request, p.Keeps = answered(p.Request, &x.Out), nil
+		if joined {
+			p.Request.After.Name = x.Name
+		}
+		if x.Kind.InDoubt() {
+			p.learn(doubtBelow)
+		}
+		p.Timing.Entered = record.Nanos(x.When)
+		f.rouse(p, at)
+		f.deliver(p)
+		return
+	}
+	f.keep(p, Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: keptAnswer})
+	if p.Component != nil {
+		p.Component.Respond(engine.Response{ID: x.ID, Outcome: &x.Out, At: at})
+	}
+}
+
+// answered returns a step that waits for a question, with the question's outcome.
+func answered(r *engine.Request, o *engine.Outcome) *engine.Request {
+	c, after := *r, *cmp.Or(r.After, &engine.After{})
+	c.Payload, c.After, after.Failure = o.Value, &after, o.Failure
+	return &c
+}
+
+// repeatAnswers tells a component that has resumed the answers of p's step.
+func (p *Pending) repeatAnswers() {
+	for _, k := range p.Keeps {
+		if k.kind == keptAnswer {
+			p.Component.Respond(engine.Response{ID: k.ID, Outcome: k.Outcome, At: k.At})
+		}
+	}
+}

@@ -1,0 +1,153 @@
+package flow
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// setback is an attempt, or a try of an action, that has failed: why, and when the next one is due.
+// It is replaced and never changed, since a checkpoint may have taken it.
+type setback struct {
+	cause      *engine.Failure // nil for an action that is given up
+	next       time.Time
+	action     string // "" for an attempt
+	tries      uint32 // counts the failed tries of the action
+	namedWaits uint32 // see engine.Result.NamedWaits
+}
+
+func (s *setback) encode(w *record.Encoder, field protowire.Number) {
+	if s != nil {
+		at := w.Open(field)
+		w.Failure(1, s.cause)
+		w.Time(2, s.next)
+		w.Str(3, s.action)
+		w.Uint(4, uint64(s.tries))
+		w.Uint(5, uint64(s.namedWaits))
+		w.Shut(at)
+	}
+}
+
+func decodeSetback(b []byte) (*setback, error) {
+	d, s := record.Decoder{Rest: b}, &setback{}
+	for d.Next() {
+		switch d.Field {
+		case 1:
+			s.cause, d.Err = record.DecodeFailure(d.Body, 0)
+		case 2:
+			s.next = d.Time()
+		case 3:
+			s.action = string(d.Body)
+		case 4:
+			s.tries = uint32(d.Num)
+		case 5:
+			s.namedWaits = uint32(d.Num)
+		}
+	}
+	return s, d.Err
+}
+
+// Retry applies the op retry: p stays where it is, and is tried again on purpose.
+func (f *Flow) Retry(p *Pending, attempt uint32, s engine.Setback) {
+	f.Rows.touch(p)
+	f.measureFailedTry(p)
+	p.renew(func(k *Kept) bool { return !s.KeepsRefusals && !slices.Contains(s.Unseen, k.ID) || k.temporary() })
+	p.Setback = &setback{cause: f.sharedCause(s.Cause), next: s.Next}
+	p.Attempts, p.Begun, p.Announced, p.Retrying = max(p.Attempts, attempt), false, 0, !s.CleansUp
+	p.failures++
+	if s.NamedWait && p.namedWaits < math.MaxUint16 {
+		p.namedWaits++
+	}
+}
+
+// result applies the op result.
+func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
+	k := Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, doubt: x.Kind.InDoubt(), kind: keptAction}
+	switch x.Kind {
+	case record.TriesNow:
+		p.tryNow(x.Due)
+		return
+	case record.Announces:
+		p.Announced = actionsAnnounced
+		if x.Attempt == 0 {
+			p.Announced = beginAnnounced
+		}
+		return
+	}
+	p.idle = 0
+	switch x.Kind {
+	case record.Sleeps:
+		p.idle = engine.Sleeps
+	case record.Rests:
+		p.idle, p.Attempts, p.Begun, p.Announced, p.rests = engine.Rests, max(p.Attempts, x.Attempt), false, 0, p.rests+1
+	case record.Answered:
+		f.keep(p, k)
+	case record.Unanswered, record.Withdrawn:
+		k.Outcome = nil
+		f.keep(p, k)
+	case record.FailedInDoubt:
+		if x.Tries > 0 {
+			k.failing = &setback{tries: x.Tries}
+		}
+		f.keep(p, k)
+	case record.TryFailed:
+		f.measureFailedTry(p)
+		cause := CauseOf(x.Out.Failure)
+		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
+		k.Outcome, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits}
+		f.keep(p, k)
+	}
+	p.Setback = p.nextTry()
+}
+
+// sharedCause returns an equal cause in place of a new one, if it can: in an outage most are the same.
+func (f *Flow) sharedCause(c *engine.Failure) *engine.Failure {
+	if last := f.lastCause; c == nil || last == nil || last.Kind != c.Kind || last.Code != c.Code || last.Message != c.Message {
+		f.lastCause = c
+	}
+	return f.lastCause
+}
+
+// nextTry returns the failed try whose action is due first, or nil.
+func (p *Pending) nextTry() (first *setback) {
+	for i := range p.Keeps {
+		if s := p.Keeps[i].failing; s != nil && s.cause != nil && (first == nil || s.next.Before(first.next)) {
+			first = s
+		}
+	}
+	return first
+}
+
+// tryNow makes the next attempt and the next tries of p due at now.
+func (p *Pending) tryNow(now time.Time) {
+	hurry := func(s *setback) *setback {
+		if s == nil || !s.next.After(now) {
+			return s
+		}
+		return &setback{s.cause, now, s.action, s.tries, s.namedWaits}
+	}
+	for i := range p.Keeps {
+		p.Keeps[i].failing = hurry(p.Keeps[i].failing)
+	}
+	p.Setback = hurry(p.Setback)
+}
+
+// sleeps reports whether the attempt of p only waits for a try at a time.
+func (p *Pending) sleeps(at time.Time) bool {
+	return p.idle == engine.Sleeps && p.Setback != nil && p.Setback.next.After(at)
+}
+
+// wait returns engine.Delivery.Wait. An attempt that was cut off runs again at once, and then waits for
+// its tries: it may have had other work.
+func (f *Flow) wait(p *Pending) time.Duration {
+	if s := p.Setback; s != nil && !p.Begun && (s.action == "" || p.idle == engine.Rests) {
+		return max(0, s.next.Sub(f.Now()))
+	}
+	return 0
+}

@@ -1,0 +1,98 @@
+package flow
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// A recorded effect is used, undone or reported (docs/internals/books.md, rule 2). This file has the effects that
+// are not used: those that a step has not reached again, and the successes of delegates that come too late.
+//
+// A report is a failed tell that has never run. So operators find it where they find all that needs them. It is the
+// undo of the effect, if that has one: a resume sends the undo, and a skip leaves the effect.
+
+// Unused returns the undos and the reports for the effects that a step of p leaves behind. The step ends with o,
+// and has not reached some entries of its earlier attempts.
+func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, reports []*engine.Request) {
+	missed := make(map[engine.ID]bool, len(unreached))
+	for _, id := range unreached {
+		missed[id] = true
+	}
+	replaced := false // an earlier entry has succeeded since it was renewed
+	for i := range p.Keeps {
+		k := &p.Keeps[i]
+		if !missed[k.ID] || !k.stands() {
+			replaced = replaced || k.renewed && k.succeeded()
+			continue
+		}
+		switch undo := p.undoOf(k.ID); {
+		case undo != nil && (o.Failure != nil || undo.Undo.When == engine.UndoAlways): // the end sends it
+		case undo != nil && k.fallback && replaced:
+			undos = append(undos, SentAs(undo, engine.UndoUnused))
+		default:
+			reports = append(reports, newReport(p.Request, undo, k.ID, describeEffect(k.kind == keptCall, k.name, k.doubt),
+				"the method has run again, and has ended without reaching it"))
+		}
+	}
+	if before := p.earlier(); before != nil && o.Tail == nil && o.Failure == nil {
+		for _, x := range before.below {
+			if x.state == keyStands && findKey(p.ownKeys(), x.key) == nil && p.keptAs(x.key) == nil {
+				reports = append(reports, newReport(p.Request, nil, x.key, describeEffect(x.call, x.name, x.doubt),
+					"its caller has made the call again, which has ended without reaching it"))
+			}
+		}
+	}
+	return undos, reports
+}
+
+func describeEffect(call bool, name string, doubt bool) string {
+	switch {
+	case call:
+		return fmt.Sprintf("the call of %s has succeeded", name)
+	case doubt:
+		return fmt.Sprintf("the action %q may have happened", name)
+	}
+	return fmt.Sprintf("the action %q has happened", name)
+}
+
+// SentAs returns a copy of an undo with another time of sending.
+func SentAs(undo *engine.Request, when engine.UndoWhen) *engine.Request {
+	u := *undo
+	u.Undo = &engine.Undo{Of: undo.Undo.Of, When: when}
+	return &u
+}
+
+// newReport returns the report of an effect of an invocation. Undo is nil if the effect has none.
+func newReport(of, undo *engine.Request, key engine.ID, effect, why string) *engine.Request {
+	r := &engine.Request{Frame: engine.Frame{Actor: of.Actor}, Step: 1, Method: of.Method, Labels: of.Labels, Undo: &engine.Undo{Of: key, When: engine.UndoNone}}
+	advice := "It has no undo: if the effect is not wanted, take it back by hand. Then skip this report"
+	if undo != nil {
+		r, advice = SentAs(undo, engine.UndoHeld), "Resume this report to send its undo, or skip it to keep the effect"
+	}
+	r.ID = engine.Derive("report", of.ID.String(), key.String())
+	r.After = &engine.After{Failure: &engine.Failure{
+		Code: engine.CodeUnusedEffect, Message: fmt.Sprintf("%s (key %v), but %s. %s", effect, key, why, advice),
+		Invocation: of.ID.String(), Actor: of.Actor.String(), Method: of.Method,
+	}}
+	return r
+}
+
+// ifUnused returns the request that the sweep sends if no step gets the success of a delegate, or nil.
+func ifUnused(delegate *engine.Request) *engine.Request {
+	switch g := delegate.Delegation; {
+	case g.Undo != nil:
+		return SentAs(g.Undo, engine.UndoUnused)
+	case g.Any:
+		return newReport(delegate, nil, delegate.ID, fmt.Sprintf("the delegate %q has succeeded", g.Name), "its step has not waited for it any longer")
+	}
+	return nil
+}
+
+// keepReport keeps a report that was just admitted.
+func (f *Flow) keepReport(p *Pending) {
+	p.End = &record.Ending{ID: p.Request.ID, Step: 1, Outcome: &engine.Outcome{Failure: cmp.Or(p.Request.After, &engine.After{}).Failure}, Ended: p.Request.Created, Flags: record.FlagKept | record.Unbegun(0)}
+	f.addFailed(p)
+}

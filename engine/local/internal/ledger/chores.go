@@ -1,0 +1,124 @@
+package ledger
+
+import (
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Chores is the queue of the sweep (invariant L2). The sweep alone drops duplicate offers, matches offers with
+// questions and counts results, so these decisions cannot race. A chore stays in the queue until it is done, and may be
+// begun again after a crash. Package spec/offer explores these rules.
+type Chores struct {
+	set        setter
+	first, end uint64 // the queue has the numbers from first to below end
+}
+
+// Range returns the number of the first chore, and the number that the next new chore will get.
+func (q *Chores) Range() (first, end uint64) { return q.first, q.end }
+
+// Any reports whether the queue has a chore.
+func (q *Chores) Any() bool { return q.first < q.end }
+
+// Add puts a chore at the end of the queue.
+func (q *Chores) Add(c *Chore) {
+	q.set(mapChores, numberKey(q.end), c.Encode())
+	q.end++
+}
+
+// Remove removes the first n chores.
+func (q *Chores) Remove(n uint64) {
+	for end := min(q.first+n, q.end); q.first < end; q.first++ {
+		q.set(mapChores, numberKey(q.first), nil)
+	}
+}
+
+// Chore is an item of the sweep's queue.
+type Chore struct {
+	Kind ChoreKind
+	Slot Slot      // is set for the chores about offers
+	Join engine.ID // is set for the chores about a join
+
+	// Delegate, Index and Failed describe the delegate of a chore DelegateEnded.
+	Delegate engine.ID
+	Index    int
+	Failed   bool
+	// Text is the name of that delegate, or the reason of a chore JoinCanceled.
+	Text string
+}
+
+// ChoreKind says why there is a chore. The numbers are stored.
+type ChoreKind uint8
+
+// The kinds of chores.
+const (
+	OfferMade     ChoreKind = 1 // an offer was made, which has the number of this chore
+	QuestionWaits ChoreKind = 2 // a step has begun to wait for a question
+	ActorPurged   ChoreKind = 3 // the offers of an actor have to go
+	DelegateEnded ChoreKind = 4 // a result has to be counted
+	JoinChanged   ChoreKind = 5 // a join has begun, or one of its questions has an answer
+	JoinCanceled  ChoreKind = 6 // the delegates of a join have to be canceled
+	JoinClosed    ChoreKind = 7 // no step waits for a join any longer
+)
+
+// Encode returns the stored form of the chore.
+func (c *Chore) Encode() []byte {
+	var w record.Encoder
+	w.ID(c.Join)
+	w.Uint(3, uint64(c.Kind))
+	w.Actor(4, c.Slot.Actor)
+	w.Str(6, c.Slot.Name)
+	w.Uint(7, c.Delegate.Hi)
+	w.Uint(8, c.Delegate.Lo)
+	w.Uint(9, uint64(c.Index))
+	w.Flag(10, c.Failed)
+	w.Str(11, c.Text)
+	return w.Buf
+}
+
+// DecodeChore undoes Chore.Encode.
+func DecodeChore(b []byte) (c Chore, err error) {
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		switch d.Field {
+		case 1, 2:
+			d.ID(&c.Join, d.Field-1)
+		case 3:
+			c.Kind = ChoreKind(d.Num)
+		case 4:
+			c.Slot.Actor.Type = string(d.Body)
+		case 5:
+			c.Slot.Actor.ID = string(d.Body)
+		case 6:
+			c.Slot.Name = string(d.Body)
+		case 7, 8:
+			d.ID(&c.Delegate, d.Field-7)
+		case 9:
+			c.Index = int(d.Num)
+		case 10:
+			c.Failed = d.Num != 0
+		case 11:
+			c.Text = string(d.Body)
+		}
+	}
+	return c, d.Err
+}
+
+// Chores returns up to limit chores, beginning with the chore of a number, which must exist.
+func (r Reader) Chores(first uint64, limit int) ([]Chore, error) {
+	page, err := r.scan(mapChores, "", numberKey(first), limit)
+	if err != nil {
+		return nil, err
+	}
+	if len(page) == 0 || page[0].Entry != numberKey(first) {
+		return nil, fmt.Errorf("read chore %d: %w", first, record.ErrBad)
+	}
+	chores := make([]Chore, len(page))
+	for i, c := range page {
+		if chores[i], err = DecodeChore(c.Value); err != nil {
+			return nil, err
+		}
+	}
+	return chores, nil
+}

@@ -1,0 +1,76 @@
+package ledger
+
+import (
+	"cmp"
+	"encoding/binary"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// The names of the maps. The package comment has their keys and values.
+const (
+	mapOpen      = "o"
+	mapByActor   = "a"
+	mapAnswered  = "r"
+	mapOffers    = "offers"
+	mapOfferKeys = "keys"
+	mapTallies   = "tallies"
+	mapDelegates = "delegates"
+	mapResults   = "results"
+	mapStored    = "s"
+	mapRecent    = "l"
+	mapFailed    = "f"
+	mapRuns      = "g"
+	mapQueued    = "bq"
+	mapDelayed   = "bd"
+	mapReminders = "br"
+	mapTimers    = "bt"
+	mapDue       = "d"
+	mapChores    = "chores"
+	mapErased    = "erased"
+)
+
+// The sizes of the parts of keys, in bytes.
+const (
+	numberSize = 8
+	idSize     = 16
+)
+
+// numberKey encodes a number so that keys sort like numbers.
+func numberKey(n uint64) string { return string(binary.BigEndian.AppendUint64(nil, n)) }
+
+func idKey(id engine.ID) string { return numberKey(id.Hi) + numberKey(id.Lo) }
+
+func timeKey(t time.Time) string { return numberKey(uint64(record.Nanos(t))) }
+
+// firstNumber and lastNumber read the number at the beginning and at the end of a key.
+func firstNumber(key string) uint64 { return binary.BigEndian.Uint64([]byte(key[:numberSize])) }
+func lastNumber(key string) uint64  { return firstNumber(key[len(key)-numberSize:]) }
+
+// firstID reads the id at the beginning of a key.
+func firstID(key string) engine.ID {
+	return engine.ID{Hi: firstNumber(key), Lo: firstNumber(key[numberSize:])}
+}
+
+// actorKey begins the keys that are sorted by actor.
+func actorKey(a engine.Actor) string {
+	return string(keys.AppendPart(keys.AppendPart(nil, a.Type), a.ID))
+}
+
+// partsKey returns the key of the parts before the first empty part. As a prefix it selects all values of the other parts.
+func partsKey(parts ...string) string {
+	var k []byte
+	for _, p := range parts {
+		if p == "" {
+			break
+		}
+		k = keys.AppendPart(k, p)
+	}
+	return string(k)
+}
+
+// Sooner returns the earlier of two times in Unix nanoseconds, of which 0 means never.
+func Sooner(x, y int64) int64 { return min(cmp.Or(x, y), cmp.Or(y, x)) }

@@ -1,0 +1,108 @@
+package ledger
+
+import (
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Actor is the hidden actor whose state is the ledger.
+var Actor = engine.Actor{Type: "\x00questions", ID: "all"}
+
+// Ledger writes the entries and keeps their counts. The engine's mutex guards it.
+type Ledger struct {
+	Questions Questions
+	Offers    Offers
+	Joins     Joins
+	Stored    Stored
+	Failed    Failed
+	Runs      Runs
+	Backlog   Backlog
+	Due       Due
+	Chores    Chores
+
+	set setter
+}
+
+// setter sets an entry of a map. A nil value removes the entry.
+type setter func(cell, key string, value []byte)
+
+// New returns an empty ledger. Set writes an entry of a map of [Actor], or removes the entry if the value is nil.
+// Wake is called when Due.Next has become earlier.
+func New(set func(cell, key string, value []byte), wake func()) *Ledger {
+	l := &Ledger{set: set, Due: Due{set: set, wake: wake}, Chores: Chores{set: set}}
+	l.Questions = Questions{set: set, due: &l.Due}
+	l.Offers = Offers{set: set, due: &l.Due, chores: &l.Chores}
+	l.Stored = Stored{set: set, moves: map[uint16]uint32{}}
+	l.Joins, l.Failed, l.Runs, l.Backlog = Joins{set: set}, Failed{set: set}, Runs{set: set}, Backlog{set: set}
+	return l
+}
+
+// Changes are changes of the ledger on which the sweep has decided. They take effect as an op of a record.
+type Changes struct{ record.BookedOp }
+
+// TakeEntries moves the changes of entries into new Changes, for a record of their own.
+func (x *Changes) TakeEntries() *Changes {
+	taken := &Changes{record.BookedOp{Entries: x.Entries}}
+	x.Entries = nil
+	return taken
+}
+
+// Apply applies the entries of recorded changes, and calls removed with each join that they remove.
+func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
+	for _, e := range x.Entries {
+		l.set(e.Map, e.Key, e.Value)
+		switch {
+		case e.Map == mapOffers:
+			l.Offers.unused--
+		case e.Map == mapDelegates && len(e.Key) == idSize:
+			removed(firstID(e.Key))
+		}
+	}
+}
+
+// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12.
+func (l *Ledger) EncodeCounts(w *record.Encoder) {
+	w.Uint(3, uint64(l.Questions.named))
+	w.Uint(4, uint64(l.Stored.count))
+	w.Uint(5, uint64(l.Due.next))
+	w.Uint(6, uint64(l.Failed.count))
+	w.Flag(7, l.Runs.any)
+	w.Uint(8, uint64(l.Questions.joins))
+	w.Uint(9, uint64(l.Offers.unused))
+	w.Flag(10, l.Offers.any)
+	w.Uint(11, l.Chores.first)
+	w.Uint(12, l.Chores.end)
+}
+
+// DecodeCounts reads the fields that EncodeCounts writes, and skips all other fields.
+func (l *Ledger) DecodeCounts(b []byte) error {
+	var n [13]uint64
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if int(d.Field) < len(n) {
+			n[d.Field] = d.Num
+		}
+	}
+	l.Questions.named, l.Questions.joins = int(n[3]), int(n[8])
+	l.Stored.count, l.Failed.count = int(n[4]), int(n[6])
+	l.Due.next, l.Runs.any = int64(n[5]), n[7] != 0
+	l.Offers.unused, l.Offers.any = int(n[9]), n[10] != 0
+	l.Chores.first, l.Chores.end = n[11], n[12]
+	return d.Err
+}
+
+// CheckCounts checks the invariant L3 for the maps that only the flow changes, given the number of entries of each map.
+func (l *Ledger) CheckCounts(entries map[string]int) error {
+	for cell, want := range map[string]int{
+		mapOpen: l.Questions.All(), mapByActor: l.Questions.All(),
+		mapStored: l.Stored.count, mapRecent: l.Stored.count, mapFailed: l.Failed.count,
+		mapQueued: l.Backlog.Queued.Count, mapDelayed: l.Backlog.Delayed.Count, mapReminders: l.Backlog.Reminders,
+	} {
+		if entries[cell] != want {
+			return fmt.Errorf("the map %q of the ledger has %d entries, and its count is %d", cell, entries[cell], want)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,68 @@
+package limiter
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+)
+
+// Awaited returns the name of a limit for which an invocation waits, or "". The limiter may be nil.
+func (r *Limiter) Awaited(id engine.ID) string {
+	name, _, _ := r.wait(id, false)
+	return name
+}
+
+// Explain returns engine.Info.Limit. The limiter may be nil.
+func (r *Limiter) Explain(id engine.ID) string {
+	name, why, queued := r.wait(id, true)
+	if name == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s: %s, %d queued", name, why, queued)
+}
+
+// Why returns the part of a limit that holds an invocation back, such as "2 of 2 run for tenant=acme", or "".
+func (r *Limiter) Why(id engine.ID) string {
+	_, why, _ := r.wait(id, true)
+	return why
+}
+
+// wait returns the limit for which an invocation waits, and with details the reason and the length of its line.
+func (r *Limiter) wait(id engine.ID, details bool) (name, why string, queued int) {
+	if r == nil {
+		return "", "", 0
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if list := r.waiters[id]; list != nil {
+		t := list[0].InLine()
+		if l := r.limits[t.Limit.Name]; details {
+			why, queued = l.Why(t), l.Waiting()
+		}
+		return t.Limit.Name, why, queued
+	}
+	for name, c := range r.crowds {
+		if _, waits := c.since[id]; waits {
+			return name, c.why, c.permit.Crowd.Waiting
+		}
+	}
+	return "", "", 0
+}
+
+// Uses describes all limits, sorted by name.
+func (r *Limiter) Uses() []report.Limit {
+	all := []report.Limit{}
+	r.mu.Lock()
+	for _, l := range r.limits {
+		all = append(all, l.Use(r.now()))
+	}
+	for _, c := range r.crowds {
+		all = append(all, c.use(r.now()))
+	}
+	r.mu.Unlock()
+	slices.SortFunc(all, func(a, b report.Limit) int { return cmp.Compare(a.Name, b.Name) })
+	return all
+}

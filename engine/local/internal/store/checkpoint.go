@@ -1,0 +1,147 @@
+package store
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/overlay"
+)
+
+// WriteAhead notes the newest record of which the store has something: a journal that ends
+// before it does not fit.
+func WriteAhead(b *pebble.Batch, at engine.Position) error {
+	w := &record.Encoder{}
+	w.Uint(1, uint64(at))
+	return b.Set([]byte{keys.Flow, flow.RowAhead}, w.Buf, nil)
+}
+
+// RecordsOf returns the records of a state: the one at which the journal goes on, 0 if there
+// is no state, and the newest one of which it has something.
+func RecordsOf(db *pebble.DB) (marker, newest engine.Position, err error) {
+	var ahead engine.Position
+	for key, at := range map[byte]*engine.Position{flow.RowMarker: &marker, flow.RowAhead: &ahead} {
+		v, closer, err := db.Get([]byte{keys.Flow, key})
+		if errors.Is(err, pebble.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return 0, 0, ReadFailed(err)
+		}
+		for d := (record.Decoder{Rest: v}); d.Next(); {
+			if d.Field == 1 {
+				*at = engine.Position(d.Num)
+			}
+		}
+		if err := closer.Close(); err != nil {
+			return 0, 0, ReadFailed(err)
+		}
+	}
+	return marker, max(marker, ahead), nil
+}
+
+// SaveChanges puts the changes of an actor into a batch.
+func SaveChanges(b *pebble.Batch, a engine.Actor, c *flow.Changes) error {
+	base := keys.Actor(a)
+	if c.Wiped {
+		if err := b.DeleteRange(base, keys.After(base), nil); err != nil {
+			return err
+		}
+	}
+	if err := savePart(b, keys.AppendPrefix(slices.Clip(base), &engine.Key{}), &c.Flat); err != nil {
+		return err
+	}
+	for cell, m := range c.Maps.From("") {
+		if err := savePart(b, keys.AppendPrefix(slices.Clip(base), &engine.Key{Cell: cell, InMap: true}), m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// savePart puts the changes of a part, whose keys begin with prefix, into a batch.
+func savePart(b *pebble.Batch, prefix []byte, m *overlay.Map) error {
+	key := func(name string) []byte { return append(slices.Clip(prefix), name...) }
+	for begin, end := range m.Voids() {
+		to := key(end)
+		if end == overlay.End {
+			to = keys.After(prefix)
+		}
+		if err := b.DeleteRange(key(begin), to, nil); err != nil {
+			return err
+		}
+	}
+	for name := range m.Deleted() {
+		if next, _ := m.Below(name); next != name {
+			continue // in one of the stretches
+		}
+		if err := b.Delete(key(name), nil); err != nil {
+			return err
+		}
+	}
+	for name, value := range m.Puts("") {
+		if err := b.Set(key(name), value, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// SaveRows puts the rows of the flow into a batch.
+func SaveRows(b *pebble.Batch, s *flow.Snapshot) (err error) {
+	if s.ReplacesAll() {
+		err = b.DeleteRange([]byte{keys.Flow}, []byte{keys.Flow + 1}, nil)
+	}
+	var pacer pace.Pacer
+	for key, value := range s.All {
+		pacer.Step()
+		if value == nil {
+			err = errors.Join(err, b.Delete(key, nil))
+		} else {
+			err = errors.Join(err, b.Set(key, value, nil))
+		}
+	}
+	return err
+}
+
+// RestoreFlow reads the rows of the newest checkpoint into the empty flow. It reports
+// whether there is one.
+func RestoreFlow(f *flow.Flow, r pebble.Reader) (found bool, err error) {
+	v, closer, err := r.Get([]byte{keys.Flow, flow.RowMarker})
+	if errors.Is(err, pebble.ErrNotFound) {
+		return false, nil
+	}
+	if err != nil {
+		return false, ReadFailed(err)
+	}
+	err = f.DecodeMarker(v)
+	if err = errors.Join(err, closer.Close()); err == nil {
+		err = restoreRows(f, r)
+	}
+	if err != nil {
+		return false, fmt.Errorf("read checkpoint: %w", err)
+	}
+	return true, nil
+}
+
+func restoreRows(f *flow.Flow, r pebble.Reader) (err error) {
+	it, err := r.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.Flow, flow.RowMarker + 1}, UpperBound: []byte{keys.Flow + 1}})
+	if err != nil {
+		return ReadFailed(err)
+	}
+	defer func() { err = errors.Join(err, it.Close()) }()
+	err = f.Restore(func(yield func(key, value []byte) bool) {
+		for ok := it.First(); ok && yield(it.Key(), it.Value()); {
+			ok = it.Next()
+		}
+	})
+	return cmp.Or(err, ReadFailed(it.Error()))
+}

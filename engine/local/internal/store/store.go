@@ -1,0 +1,92 @@
+package store
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
+)
+
+// Store holds the state that checkpoints have written. Its own log is off; the journal is
+// the log.
+type Store struct {
+	*storefs.Guard
+	DB    *pebble.DB
+	Empty bool // no checkpoint was ever begun; guarded by the engine's mu
+
+	FlushWait time.Duration // bounds a flush
+}
+
+// Open opens the store in the directory of a guard.
+func Open(g *storefs.Guard, o *pebble.Options) (*Store, error) {
+	db, err := pebble.Open(g.Dir, o)
+	if err != nil {
+		return nil, fmt.Errorf("open state: %w", err)
+	}
+	return &Store{Guard: g, DB: db, Empty: true, FlushWait: 2 * time.Minute}, nil
+}
+
+// failedCloseWait bounds the closing of a store that has failed: its own helpers may
+// wait for ever.
+const failedCloseWait = 5 * time.Second
+
+// Close closes the store. It waits for a store that has failed only for a few seconds.
+func (s *Store) Close() error {
+	done := make(chan error, 1) // closing may take longer than anyone waits
+	go func() { done <- s.DB.Close() }()
+	var late <-chan time.Time
+	if s.Healthy() != nil {
+		late = time.After(failedCloseWait)
+	}
+	select {
+	case err := <-done:
+		if err != nil {
+			return fmt.Errorf("close state: %w", err)
+		}
+		return nil
+	case <-late:
+		return fmt.Errorf("close state: %w", storefs.ErrPoisoned)
+	}
+}
+
+// flushLook is how often a flush looks whether the store has failed.
+const flushLook = 50 * time.Millisecond
+
+// Flush returns when all that was written is on the disk, or could not be written: the
+// store tries again for ever, and may yet do it.
+func (s *Store) Flush() error {
+	s.BeginFlush()
+	done, err := s.DB.AsyncFlush()
+	if err != nil {
+		return err
+	}
+	look := time.NewTicker(flushLook)
+	defer look.Stop()
+	late := time.NewTimer(s.FlushWait)
+	defer late.Stop()
+	for {
+		select {
+		case <-done:
+			return s.Healthy()
+		case <-late.C:
+			return fmt.Errorf("flush state: not done after %v", s.FlushWait)
+		case <-look.C:
+			if err := s.Healthy(); err != nil {
+				return err
+			}
+			if err := s.FlushError(); err != nil {
+				return fmt.Errorf("flush state: %w", err)
+			}
+		}
+	}
+}
+
+// ReadFailed wraps an error of a read. It returns nil for nil.
+func ReadFailed(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("read state: %w", err)
+}

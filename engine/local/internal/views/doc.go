@@ -1,0 +1,32 @@
+// Package views answers the questions of operators: lists, counts, events, histories, stories and searches.
+//
+// # The idea
+//
+// The engine stores nothing for the sake of a view. The journal already says what has happened, so a view decodes the
+// records again when somebody asks. An application that nobody looks at pays nothing. Three sources are merged:
+//
+//	what has not ended     the flow and the ledger                  through [Source]
+//	what has just ended    the journal, and its index of outcomes   through [Source] and [Ended]
+//	what has ended before  the history: excerpts of deleted cycles  through [History]
+//
+// An excerpt keeps the ops about invocations at their positions, without the values of cells. So the code that reads the
+// journal reads the history too. Both are divided into blocks, each with a filter of the ids and names in it, so that
+// the story of one order reads a few blocks and not the whole week.
+//
+// # Invariants
+//
+//	V1 A view changes nothing. This package gets the engine only as interfaces that read, and never sees a flow.Flow.
+//	V2 A view never delays calls: it holds the engine's mutex only inside a method of Source, in short holds. The
+//	   mutexes of this package are taken before the engine's mutex, and no call of the application takes them.
+//	V3 All that this package keeps is a bounded cache, which may be dropped at any time. The exceptions are the
+//	   pictures of the last ten minutes' waits, and the marks in [Erased].
+//	V4 Every record is read through [Erased.Strip], so no view shows erased data.
+//
+// # The files
+//
+//	invocations, order, census   lists, counts, waits and problems
+//	events                       records as events
+//	history, story, tree         one invocation or actor over time; reading caches these
+//	search                       the search box of the console
+//	records, scan, split         reading the journal and the history; catalog and excerpt make their filters
+package views

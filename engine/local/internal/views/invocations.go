@@ -1,0 +1,260 @@
+package views
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
+	"github.com/pawl-go/pawl/queue"
+)
+
+// Invocations is engine.Operator.Invocations. It yields the invocations of the flow and of the journal,
+// merged by the record that last changed them.
+func (v *Views) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engine.Info, error] {
+	return func(yield func(engine.Info, error) bool) {
+		left, more := q.Limit, true
+		err := v.eachWithStored(ctx, &q, func(in *engine.Info) bool {
+			if err := v.src.AddWaits(in, false); err != nil {
+				yield(engine.Info{}, err)
+				more = false
+				return false
+			}
+			left--
+			more = yield(*in, nil) && left != 0
+			return more
+		})
+		if err != nil && more {
+			yield(engine.Info{}, err)
+		}
+	}
+}
+
+// each calls give for every invocation that q selects, newest first, until it returns
+// false.
+func (v *Views) each(ctx context.Context, q *engine.Query, give func(*engine.Info) bool) error {
+	if q.Order != "" {
+		return v.eachInOrder(ctx, q, give)
+	}
+	known := &openList{next: v.src.InMemory(q)}
+	if err := known.fill(); err != nil { // before the ended ones, so that one that ends meanwhile is not missed
+		return err
+	}
+	for ended, err := range v.endedFor(ctx, q) {
+		if !q.HasEnded() {
+			break
+		}
+		if err == nil {
+			err = ctx.Err()
+		}
+		if err != nil {
+			return err
+		}
+		if more, err := known.give(ended.Cursor(), give); !more || err != nil {
+			return err
+		}
+		if q.Key != "" && !v.src.Origin().HasKey(ended.ID, q.Key) {
+			continue
+		}
+		in, ok, err := v.endedInfo(ended.Entry)
+		if err != nil {
+			return err
+		}
+		if !ok || !q.Selects(in, v.src.Origin()) {
+			continue
+		}
+		in.Cursor = ended.Cursor()
+		if !give(in) {
+			return nil
+		}
+	}
+	_, err := known.give(engine.Cursor{}, give)
+	return err
+}
+
+// Invocation is engine.Operator.Invocation.
+func (v *Views) Invocation(id engine.ID) (engine.Info, error) {
+	if in, ok, err := v.src.Describe(id); ok || err != nil {
+		if err == nil {
+			err = v.src.AddWaits(&in, true)
+		}
+		return in, err
+	}
+	at, err := v.FindEnded(id)
+	if err != nil {
+		return engine.Info{}, err
+	}
+	if at != 0 {
+		in, ok, err := v.endedInfo(completed.Entry{ID: id, At: at})
+		if err != nil {
+			return engine.Info{}, err
+		}
+		if ok {
+			return *in, nil
+		}
+	}
+	return engine.Info{}, NotFound(id)
+}
+
+// endedInfo reads an ended invocation from the journal; ok is false if it is
+// no longer kept.
+func (v *Views) endedInfo(c completed.Entry) (*engine.Info, bool, error) {
+	f, err := v.ReadOutcome(c.ID, c.At)
+	if err != nil || f.At == 0 || isErased(f.Outcome.Failure) {
+		return nil, false, err
+	}
+	if f.Flags&record.FlagKept != 0 {
+		if last, err := v.isLast(c); !last || err != nil {
+			return nil, false, err
+		}
+	}
+	r, err := v.RequestOf(c.ID, f)
+	if err != nil {
+		return nil, false, err
+	}
+	in := &engine.Info{
+		Request: r, Status: engine.StatusDone, Outcome: f.Outcome, LastError: f.Outcome.Failure,
+		Attempts: f.Attempts(), Lost: f.Lost, Ended: f.Ended,
+	}
+	in.Began, in.Ran = f.Began(), f.Ran
+	switch fail := f.Outcome.Failure; {
+	case fail == nil:
+	case f.Flags&(record.FlagOperator|record.FlagStopped) != 0 && fail.Code == string(engine.ErrCanceled):
+		in.Status = engine.StatusCanceled
+	default:
+		in.Status = engine.StatusFailed
+	}
+	in.Why = in.Explain(f.Ended)
+	return in, true, nil
+}
+
+// isLast reports whether the outcome of a tell that was kept as parked is the last word on
+// it: it may be kept still, or have ended anew.
+func (v *Views) isLast(c completed.Entry) (bool, error) {
+	open, _, err := v.src.OpenStep(c.ID)
+	if open != nil || err != nil {
+		return false, err
+	}
+	at, err := v.FindEnded(c.ID)
+	return at == c.At, err
+}
+
+// RequestOf finds the request of an ended invocation; one that is no longer kept has an
+// id only. Of a copy that was put in it stands in the record of the outcome.
+func (v *Views) RequestOf(id engine.ID, f *EndedRecord) (*engine.Request, error) {
+	r, err := v.readRequest(id, cmp.Or(f.asked, f.At))
+	if r == nil && err == nil {
+		r = &engine.Request{Frame: engine.Frame{ID: id}, Step: max(1, f.Step), Keyed: f.Finger != 0}
+	}
+	return r, err
+}
+
+// readRequest reads the request of an invocation's step from its record; nil
+// if that is no longer kept. Of the chain of callers only the next and the
+// outermost are there.
+func (v *Views) readRequest(id engine.ID, at engine.Position) (*engine.Request, error) {
+	b, err := v.readAbout(id, at)
+	if errors.Is(err, queue.ErrReleased) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read request of %s: %w", id, err)
+	}
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if d.Field == record.OpLoaded && idIn(d.Body, 1) == id {
+			return flow.LoadedRequest(d.Body)
+		}
+		if d.Field == record.OpImported && !mutant.Is(mutant.ImportedUnnamed) {
+			return flow.ImportedRequest(d.Body, id)
+		}
+		body := d.Body
+		if d.Field == record.OpOutcome {
+			var x record.OutcomeOp
+			if err := x.Decode(d.Body); err != nil {
+				return nil, fmt.Errorf("read request of %s: %w", id, err)
+			}
+			body = x.Tail
+			if x.ID != id || body == nil {
+				continue
+			}
+		} else if d.Field != record.OpRequest {
+			continue
+		}
+		var x record.RequestOp
+		if err := x.Decode(body, nil); err != nil {
+			return nil, fmt.Errorf("read request of %s: %w", id, err)
+		}
+		if d.Field == record.OpRequest && x.Request.ID != id {
+			continue
+		}
+		return x.LooseRequest(id), nil
+	}
+	return nil, d.Err
+}
+
+// openList passes on the pages of the invocations in memory.
+type openList struct {
+	next  Pages
+	infos []engine.Info // are the invocations of the present page that were not given yet
+	ended bool          // no page follows
+}
+
+func (l *openList) fill() (err error) {
+	l.infos, l.ended, err = l.next()
+	return err
+}
+
+// give calls give for the invocations before a place, until it returns false; then more is
+// false.
+func (l *openList) give(place engine.Cursor, give func(*engine.Info) bool) (more bool, err error) {
+	for {
+		for len(l.infos) > 0 {
+			in := &l.infos[0]
+			if in.Cursor.Behind(place) {
+				return true, nil
+			}
+			if !give(in) {
+				return false, nil
+			}
+			l.infos = l.infos[1:]
+		}
+		if l.ended {
+			return true, nil
+		}
+		if err := l.fill(); err != nil {
+			return false, err
+		}
+	}
+}
+
+// eachWithStored is each, merged with the stored invocations.
+func (v *Views) eachWithStored(ctx context.Context, q *engine.Query, give func(*engine.Info) bool) error {
+	if q.Order != "" || !v.src.MayBeStored(q) {
+		return v.each(ctx, q, give)
+	}
+	pull, stop := iter.Pull2(v.src.Stored(ctx, q.Behind))
+	defer stop()
+	next, failed, _ := pull()
+	more := true
+	upTo := func(c engine.Cursor) bool {
+		for ; more && next != nil && !next.Cursor.Behind(c); next, failed, _ = pull() {
+			more = !q.Selects(next, v.src.Origin()) || give(next)
+		}
+		return more && failed == nil
+	}
+	err := v.each(ctx, q, func(in *engine.Info) bool {
+		more = upTo(in.Cursor) && give(in)
+		return more
+	})
+	if err == nil {
+		upTo(engine.Cursor{})
+	}
+	return cmp.Or(err, failed)
+}

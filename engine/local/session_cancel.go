@@ -1,0 +1,222 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// recordCancels is Send, and Finish (with o), for effects that cancel invocations.
+func (s *session) recordCancels(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
+	e, open := s.e, *made
+	var err error
+	if open.Stops, err = e.cancelable(made.Stops); err != nil {
+		return 0, err
+	}
+	ef := new(e.effectsOf(by, &open))
+	ef.Now = e.set.Now()
+	at, err := s.record(by, ef, o)
+	if err == nil {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		for _, x := range open.Stops {
+			e.spreadOrLeave(x.ID)
+		}
+	}
+	return at, err
+}
+
+// cancelable returns the stops that have an effect, and loads their invocations, so that the record
+// marks them.
+func (e *Engine) cancelable(stops []engine.Stop) (open []engine.Stop, err error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, x := range stops {
+		p, err := e.fetchOpen(x.ID)
+		if err != nil {
+			return nil, err
+		}
+		if p != nil && p.Request.Undo == nil {
+			open = append(open, x)
+		}
+		e.shareMutex()
+	}
+	return open, nil
+}
+
+// fetchOpen is fetch for an invocation that has not ended. mu is held.
+func (e *Engine) fetchOpen(id engine.ID) (*flow.Pending, error) {
+	p, err := e.find(id)
+	if p != nil && p.Status != flow.Failed && err == nil {
+		p, err = e.fetch(id, engine.ID{})
+	}
+	if p == nil || p.Status == flow.Failed {
+		return nil, err
+	}
+	return p, err
+}
+
+// spreadOrLeave spreads the cancel of an invocation. After an error the sweep does that. mu is held.
+func (e *Engine) spreadOrLeave(id engine.ID) {
+	p, err := e.fetchOpen(id)
+	if p != nil && err == nil {
+		err = e.spread(p)
+	}
+	if err != nil {
+		e.again.Warn("local engine: a cancel arrives late", "invocation", id.String(), "error", err)
+	}
+}
+
+// spread lets a cancel reach p and its callees, and shares the mutex meanwhile. It may be repeated. mu is held.
+func (e *Engine) spread(p *flow.Pending) error {
+	m := e.mu.flow.CancelOf(p)
+	switch {
+	case m == nil || p.Status == flow.Ended:
+		return nil
+	case p.Status == flow.Scheduled, p.Status == flow.Parked, (m.Early || p.Retrying) && !p.Hosted() && p.Child == nil && p.Ending == nil:
+		_, err := e.conclude(p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, m.Reason)}, record.FlagStopped)
+		return err
+	}
+	e.mu.flow.Interrupt(p)
+	if p.Join() != nil {
+		join := p.Request.After.Question
+		if err := cmp.Or(e.cancelJoin(p, m.Reason), e.interruptDelegates(join)); err != nil {
+			return err
+		}
+		if e.mu.flow.Requests[p.Request.ID] != p { // it has ended meanwhile, or is stored again
+			return nil
+		}
+	}
+	var replies []*record.ProgressOp
+	for _, a := range p.Asks() {
+		if a.Name != "" { // a join waits for the answers of the cancelled
+			replies = append(replies, e.mu.flow.CanceledReply(&a, m))
+		}
+	}
+	if replies != nil {
+		if _, err := e.recordProgress(nil, record.OpReply, replies...); err != nil {
+			return err
+		}
+		e.searchDeadlock(p)
+	}
+	for c := range e.awaited(p) {
+		if c.Nested() && c.Request.Undo == nil {
+			if err := e.spread(c); err != nil {
+				return err
+			}
+		}
+	}
+	e.shareMutex()
+	return nil
+}
+
+// interruptDelegates tells the components of the cancel that holds for the delegates of a join, and for all below
+// them. So none of them begins an action after the cancel has returned, however far the sweep lags. mu is held, and
+// released meanwhile.
+func (e *Engine) interruptDelegates(join engine.ID) error {
+	e.mu.Unlock()
+	delegates, err := e.ledger.Delegates(join)
+	e.mu.Lock()
+	// The last ones first: a delegate that ends would else let the next one begin.
+	for _, id := range slices.Backward(delegates) {
+		var p *flow.Pending
+		if err == nil {
+			p, err = e.find(id)
+		}
+		if p != nil && p.Request.Delegation != nil {
+			err = e.interruptTree(p)
+		}
+		e.shareMutex()
+	}
+	return err
+}
+
+// interruptTree is interruptDelegates for one invocation. mu is held, and released meanwhile.
+func (e *Engine) interruptTree(p *flow.Pending) error {
+	if p.Status == flow.InFlow {
+		e.mu.flow.Interrupt(p)
+	}
+	if p.Join() != nil {
+		return e.interruptDelegates(p.Request.After.Question)
+	}
+	for c := range e.awaited(p) {
+		if c.Nested() && c.Request.Undo == nil {
+			if err := e.interruptTree(c); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// cancelDue does the work for an entry of ledger.Due that is a deadline or a cancel. mu is held.
+func (e *Engine) cancelDue(x engine.Stop, due time.Time) (engine.Position, error) {
+	p, err := e.fetchOpen(x.ID)
+	if p != nil && p.CancelMark == nil && err == nil {
+		_, err = e.recordProgress(nil, record.OpStop, flow.CancelOp(x, e.set.Now()))
+	}
+	if p != nil && err == nil {
+		err = e.spread(p)
+	}
+	if err != nil {
+		return 0, err
+	}
+	return e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: x.ID, Due: due})
+}
+
+// Holders implements engine.Operator. It looks for the holder twice, since an invocation may go to
+// sleep or wake while the questions are read.
+func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID, err error) {
+	var stored *flow.Pending
+	look := func(f *flow.Flow) (engine.Position, error) {
+		if id, held := f.Holder(a, stored); held {
+			ids = append(ids, id)
+		}
+		return 0, nil
+	}
+	if err := a.Check(); err != nil {
+		return nil, &engine.Error{Code: engine.ErrBadMethod, Err: err}
+	}
+	if stored, err = o.e.firstStored(a); err == nil {
+		_, err = o.locked(look)
+	}
+	for q, more := (engine.AskQuery{Type: a.Type, ID: a.ID, Joins: true}), true; more && err == nil; more = q.From != "" {
+		var page []engine.Ask
+		page, q.From, err = o.Questions(ctx, q)
+		for i := range page {
+			if err == nil {
+				ids, err = o.addAsker(ids, page[i].Invocation)
+			}
+		}
+	}
+	if err == nil {
+		_, err = o.locked(look)
+	}
+	slices.SortFunc(ids, engine.ID.Compare)
+	return slices.Compact(ids), err
+}
+
+// addAsker adds an invocation that has an open question to ids, unless it cleans up.
+func (o operator) addAsker(ids []engine.ID, asker engine.ID) ([]engine.ID, error) {
+	err := sweeper{o}.look(asker, func(p *flow.Pending) {
+		if !p.CleansUp() {
+			ids = append(ids, asker)
+		}
+	})
+	return ids, err
+}
+
+// firstStored returns the oldest tell of an actor in the backlog, or nil.
+func (e *Engine) firstStored(a engine.Actor) (*flow.Pending, error) {
+	page, err := e.ledger.Queued(ledger.QueuedFor(a, 0), 1)
+	if len(page) == 0 {
+		return nil, err
+	}
+	return flow.DecodeStored(page[0].Row)
+}

@@ -1,0 +1,106 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Join implements engine.Engine. The joining is committed before anything is
+// delivered: a session's number is never used again, whatever is cut.
+func (e *Engine) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+	return e.join(ctx, c, h, nil)
+}
+
+func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *record.Lasting) (engine.Lasting, error) {
+	if err := e.gathered(ctx); err != nil {
+		return nil, err
+	}
+	m := flow.NewMember(c, h, e.set.Now())
+	p, err := e.recordJoin(m, l)
+	if err != nil {
+		return nil, err
+	}
+	if err := e.wait(ctx, p); err != nil {
+		return nil, errors.Join(err, e.end(ctx, m, true))
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if err := e.usable(); err != nil {
+		return nil, err
+	}
+	e.mu.flow.Placement.Add(m, e.mu.flow.Sessions)
+	e.placeWaiting(m)
+	if e.mu.joined != nil {
+		close(e.mu.joined)
+		e.mu.joined = nil
+	}
+	return e.newSession(m), nil
+}
+
+func (e *Engine) newSession(m *flow.Member) *session {
+	m.Permits.Number = m.Number
+	return &session{e: e, m: m, ids: engine.NewSeries(e.set.Random)}
+}
+
+// enrol adds m to the living components. mu is held.
+func (e *Engine) enrol(m *flow.Member) {
+	e.mu.members = append(e.mu.members, m)
+	e.roster.Change([]engine.Member{{Component: m.Component, Session: m.Number, Joined: m.Joined}})
+}
+
+func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position, error) {
+	w := record.NewEncoder()
+	defer w.Free()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if err := e.usable(); err != nil {
+		return 0, err
+	}
+	for _, x := range e.mu.members {
+		if x.Name == m.Name {
+			return 0, &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("join component %q: one of that name is living (session %d): end it, or give this one a name of its own", m.Name, x.Number)}
+		}
+	}
+	if err := e.impostor(&m.Component); err != nil {
+		return 0, err
+	}
+	f := e.mu.flow
+	m.Number = f.LastSession + 1
+	op := record.JoinedOp{Number: m.Number, Name: m.Name, Version: m.Version, Lasting: l}
+	if b := f.Placement.BuildOf(m, f.Sessions); b != nil {
+		op.Rank = b.Rank
+	}
+	for i := range m.Types {
+		op.Types = append(op.Types, m.Types[i].Name)
+	}
+	w.Joined(record.OpJoined, &op)
+	indexes := e.indexesWith(&m.Component)
+	flow.WriteIndexed(w, record.OpIndexed, indexes)
+	return e.recordOp(w, func(engine.Position) {
+		f.ApplyJoin(op)
+		f.Indexes.Declare(indexes)
+		f.NoteComing(engine.EventJoin, m.Number, m.Joined)
+		e.enrol(m)
+	})
+}
+
+// impostor refuses a component that hosts another type under the name of one
+// that a living member hosts. mu is held.
+func (e *Engine) impostor(c *engine.Component) error {
+	for i := range c.Types {
+		t := &c.Types[i]
+		for _, o := range e.mu.flow.Placement.Hosts[t.Name] {
+			if o.Identity != t.Identity && o.Identity != "" && t.Identity != "" {
+				return &engine.Error{Code: engine.ErrBadMethod, Actor: t.Name, Err: fmt.Errorf(
+					"join component %q: it hosts %s under the name %s, and component %q hosts %s under it; give one of them another ActorType",
+					c.Name, t.Identity, t.Name, o.Member.Name, o.Identity)}
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,123 @@
+package local
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// ledgerState implements ledger.State.
+type ledgerState struct{ e *Engine }
+
+func (s ledgerState) Lookup(cell, key string) ([]byte, error) {
+	b, _, err := s.e.lookup(ledger.Actor, engine.Key{Cell: cell, Entry: key, InMap: true})
+	return b, err
+}
+
+func (s ledgerState) Scan(cell, from, end string, limit int) ([]engine.Cell, error) {
+	g := glance{e: s.e, actor: ledger.Actor, part: engine.Key{Cell: cell, InMap: true}, end: end}
+	return g.scan(from, limit)
+}
+
+// find returns an invocation that is in memory, or a copy of a stored one, or nil. mu is held,
+// and released while the store is read; the result is true when find returns.
+func (e *Engine) find(id engine.ID) (*flow.Pending, error) {
+	for f := e.mu.flow; ; {
+		if p := f.Requests[id]; p != nil || f.Ledger.Stored.Len() == 0 {
+			return p, nil
+		}
+		moves := f.Ledger.Stored.Moves(id)
+		e.mu.Unlock()
+		p, err := e.readStored(id)
+		e.mu.Lock()
+		if err != nil || f.Requests[id] == nil && moves == f.Ledger.Stored.Moves(id) {
+			return p, err
+		}
+	}
+}
+
+// readStored returns a copy of a stored invocation, or nil. mu is not held.
+func (e *Engine) readStored(id engine.ID) (*flow.Pending, error) {
+	row, err := e.ledger.Row(id)
+	if err != nil {
+		return nil, err
+	}
+	return flow.DecodeStored(row)
+}
+
+// fetch is find for an invocation that is about to change: it loads a stored one. With a
+// question, it returns nil unless the invocation has that question open.
+func (e *Engine) fetch(id, question engine.ID) (*flow.Pending, error) {
+	p, err := e.find(id)
+	if p == nil || !question.IsZero() && p.OpenAsk(question) == nil {
+		return nil, err
+	}
+	if e.mu.flow.Requests[id] == nil {
+		row := p.Taken()
+		_, err = e.recordProgress(nil, record.OpLoaded, &record.ProgressOp{Invocation: id, Body: row.Encode()})
+	}
+	return e.mu.flow.Requests[id], cmp.Or(err, e.usable())
+}
+
+// lookKeyed looks for the invocation of a key in the ledger and in the journal.
+func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
+	e.mu.lockAhead() // classify sees a late tell with this id
+	p, err := e.find(id)
+	stored, moves := p != nil && e.mu.flow.Requests[id] == nil, e.mu.flow.Ledger.Stored.Moves(id)
+	counted := e.mu.flow.Ledger.Runs.Any()
+	e.mu.Unlock()
+	if stored || err != nil {
+		return &found{stored: p, moves: moves}, err
+	}
+	ended, err := e.views.LookBack(id)
+	if err != nil {
+		return nil, err
+	}
+	l = &found{EndedRecord: *ended, moves: moves}
+	if l.At == 0 && counted {
+		l.generation, err = e.ledger.Generation(id)
+	}
+	return l, err
+}
+
+// storeFailed moves the failed tells that are too many from memory to the ledger. mu is held.
+func (e *Engine) storeFailed(time.Time) (time.Duration, error) {
+	f := e.mu.flow
+	if f.Count[flow.Failed] > flow.FailedInMemory && !e.mayWrite(record.OpStored) {
+		return lookEvery, nil
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	for n := 0; f.Count[flow.Failed] > flow.FailedInMemory; n++ {
+		p := f.Failed[0]
+		if n == firesPerTick || f.Purging[p.Request.Actor] > 0 {
+			return firePause, nil
+		}
+		if f.HasFailed(p) {
+			w.Reset()
+			w.IDOp(record.OpStored, p.Request.ID)
+			if _, err := e.recordOp(w, func(engine.Position) { f.StoreAway(p) }); err != nil {
+				return 0, err
+			}
+		}
+		f.Failed[0], f.Failed = nil, f.Failed[1:]
+		e.shareMutex()
+	}
+	return never, nil
+}
+
+// fetchParked returns an invocation that waits for an operator, in memory, or nil. mu is held.
+func (e *Engine) fetchParked(id engine.ID) (*flow.Pending, error) {
+	p, err := e.find(id)
+	if p != nil && p.Status == flow.Failed {
+		p, err = e.fetch(id, engine.ID{})
+	}
+	if p == nil || p.Status != flow.Parked && p.Status != flow.Failed {
+		return nil, err
+	}
+	return p, err
+}

@@ -1,0 +1,131 @@
+package local
+
+import (
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// sweeper does the chores of one sweep (ledger.Chores). It reads the ledger without the mutex. Only one runs at a
+// time, and nothing else removes offers, results and tallies, so those stay as it has read them.
+type sweeper struct{ operator }
+
+// bookedAtOnce bounds the chores, and the other entries of the ledger, that one record removes.
+const bookedAtOnce = flow.PerHold / 4
+
+// doChores does the chores that are in the queue now, and then looks for offers to the nudged slots.
+func (e *Engine) doChores() (err error) {
+	e.mu.Lock()
+	f := e.mu.flow
+	next, end := f.Ledger.Chores.Range()
+	nudged := f.Nudged
+	f.Nudged = nil
+	e.mu.Unlock()
+	s := sweeper{operator{e: e}}
+	if next < end {
+		err = e.countOffers(next)
+	}
+	for next < end && err == nil {
+		var page []ledger.Chore
+		if page, err = e.ledger.Chores(next, int(min(end-next, bookedAtOnce))); err == nil {
+			err = s.doPage(next, page)
+		}
+		next += uint64(len(page))
+	}
+	for len(nudged) > 0 && err == nil {
+		if err = s.match(nudged[0], end, &ledger.Changes{}); err == nil {
+			nudged = nudged[1:]
+		}
+	}
+	if err != nil {
+		e.offerBytes.known = false // a removal may be counted, and not recorded
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	f.Nudged = append(f.Nudged, nudged...)
+	return err
+}
+
+// doPage does the chores of a page, of which the first has the number n.
+func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
+	for len(chores) > 0 {
+		last := &ledger.Changes{}
+		last.Done = 1
+		if err := s.do(n, chores, last); err != nil {
+			return err
+		}
+		if err := s.book(last); err != nil {
+			return err
+		}
+		n, chores = n+last.Done, chores[last.Done:]
+	}
+	return nil
+}
+
+// do does the first of some chores, which has the number n, and may do following ones. Last is the op that
+// takes them from the queue; changes that must be made exactly once go into it.
+func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error {
+	switch c := &chores[0]; c.Kind {
+	case ledger.OfferMade:
+		return s.admit(c.Slot, n, last)
+	case ledger.QuestionWaits:
+		return s.match(c.Slot, n, last)
+	case ledger.ActorPurged:
+		return s.dropOffers(c.Slot, n)
+	case ledger.DelegateEnded, ledger.JoinChanged:
+		return s.count(chores, last)
+	case ledger.JoinCanceled:
+		return s.passOnCancel(c.Join, c.Text)
+	case ledger.JoinClosed:
+		return s.dropJoin(c.Join, last)
+	}
+	return fmt.Errorf("read chore %d: %w", n, record.ErrBad)
+}
+
+// book records changes of the ledger.
+func (s sweeper) book(x *ledger.Changes) error {
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Booked(&x.BookedOp)
+	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+		return s.e.recordOp(w, func(engine.Position) { f.ApplyBooked(&x.BookedOp) })
+	})
+	return err
+}
+
+// bookIfFull records and empties x if it has enough changes for one hold.
+func (s sweeper) bookIfFull(x *ledger.Changes) error {
+	if len(x.Entries) < bookedAtOnce {
+		return nil
+	}
+	return s.book(x.TakeEntries())
+}
+
+// reply records the outcome of an open question of p, in one record with changes of the ledger. mu is held.
+func (s sweeper) reply(p *flow.Pending, a *engine.Ask, answer engine.Answered, changes *ledger.Changes) (engine.Position, error) {
+	w := record.NewEncoder()
+	defer w.Free()
+	return s.recordReply(w, p, s.replyOp(a, answer), changes)
+}
+
+func (s sweeper) replyOp(a *engine.Ask, answer engine.Answered) *record.ProgressOp {
+	return &record.ProgressOp{Invocation: a.Invocation, ID: a.ID, Name: answer.Name, Out: answer.Outcome, When: s.e.set.Now(), Actor: a.Actor, Method: a.Method}
+}
+
+// recordReply ends the record in w with a reply and changes of the ledger. mu is held.
+func (s sweeper) recordReply(w *record.Encoder, p *flow.Pending, reply *record.ProgressOp, changes *ledger.Changes) (engine.Position, error) {
+	e := s.e
+	w.Progress(record.OpReply, reply)
+	if changes.Entries != nil {
+		w.Booked(&changes.BookedOp)
+	}
+	at, err := e.recordOp(w, func(at engine.Position) {
+		e.mu.flow.ApplyProgress(w, at)
+		e.mu.flow.ApplyBooked(&changes.BookedOp)
+	})
+	e.searchDeadlock(p)
+	return at, err
+}

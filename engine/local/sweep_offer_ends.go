@@ -1,0 +1,125 @@
+package local
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+)
+
+// lapseOffer removes an offer or its key, whose time is over.
+func (s sweeper) lapseOffer(due *ledger.DueEntry) error {
+	x := &ledger.Changes{}
+	o, err := s.e.ledger.Lapse(due, x)
+	if err != nil {
+		return err
+	}
+	if o != nil {
+		s.e.again.Warn("an offer has lapsed: no question has taken it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "made", o.Made)
+		s.e.offerBytes.drop(o)
+	}
+	return s.book(x)
+}
+
+// dropOffers removes the offers of a purged actor with numbers below end, and all its keys.
+func (s sweeper) dropOffers(of ledger.Slot, end uint64) error {
+	x := &ledger.Changes{}
+	for b, err := range s.e.ledger.Offers(of) {
+		if err == nil && b.Number < end {
+			s.remove(b, x)
+			err = s.bookIfFull(x)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for key, err := range s.e.ledger.OfferKeys(of) {
+		if err == nil {
+			x.RemoveOfferKey(key)
+			err = s.bookIfFull(x)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return s.book(x)
+}
+
+// listOffers is Operator.Questions for the unused offers. It waits for the sweep, so that it shows neither
+// duplicates nor offers that a waiting question is about to take.
+func (e *Engine) listOffers(ctx context.Context, q *engine.AskQuery) (page []engine.Ask, next string, err error) {
+	if err := e.awaitChores(ctx); err != nil {
+		return nil, "", err
+	}
+	return e.ledger.ListOffers(ctx, q)
+}
+
+// choresPatience bounds the wait of a query for the sweep.
+const choresPatience = time.Second
+
+// awaitChores returns when the chores that are in the queue now are done, or after choresPatience.
+func (e *Engine) awaitChores(ctx context.Context) error {
+	late := time.NewTimer(choresPatience)
+	defer late.Stop()
+	e.mu.Lock()
+	chores := &e.mu.flow.Ledger.Chores
+	for first, end := chores.Range(); first < end; first, _ = chores.Range() {
+		if e.mu.swept == nil {
+			e.mu.swept = make(chan struct{})
+		}
+		swept := e.mu.swept
+		e.mu.Unlock()
+		select {
+		case <-swept:
+		case <-late.C:
+			return nil
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+		e.mu.Lock()
+	}
+	e.mu.Unlock()
+	return nil
+}
+
+// stampOffers returns effects whose offers have their times.
+func (e *Engine) stampOffers(ef *engine.Effects) *engine.Effects {
+	stamped, now := *ef, e.set.Now()
+	stamped.Offers = slices.Clone(ef.Offers)
+	for i := range stamped.Offers {
+		stamped.Offers[i].Made, stamped.Offers[i].Expires = now, now.Add(e.set.offers)
+	}
+	return &stamped
+}
+
+// roomForOffers refuses offers from outside while too many, or too many bytes, are unused. mu is held.
+func (e *Engine) roomForOffers(offers []engine.Offer) error {
+	if n := e.mu.flow.Ledger.Offers.Unused(); len(offers) > 0 && n >= e.set.Pending {
+		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
+			"%d offers are unused, the limit is %d: see `pawl offers`", n, e.set.Pending)}
+	}
+	if n := e.offerBytes.sum.Load(); len(offers) > 0 && n >= e.set.offersBytes {
+		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
+			"the unused offers have %d bytes, the limit is %d (offers_bytes): see `pawl offers`", n, e.set.offersBytes)}
+	}
+	return nil
+}
+
+// awaitAnswer is Flow.Await for an id that a resumed component waits for, if that is an open question.
+func (e *Engine) awaitAnswer(id engine.ID) error {
+	if !id.Derived() {
+		return nil
+	}
+	a, err := e.ledger.Question(id)
+	if a != nil {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		if p := e.mu.flow.Requests[a.Invocation]; p != nil && p.OpenAsk(id) != nil {
+			e.mu.flow.Await(a)
+		}
+	}
+	return err
+}

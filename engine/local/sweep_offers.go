@@ -1,0 +1,209 @@
+package local
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+)
+
+// remove adds the removal of an offer to x. Its key stays.
+func (s sweeper) remove(b *ledger.Offer, x *ledger.Changes) {
+	s.e.offerBytes.drop(b)
+	x.RemoveOffer(b)
+}
+
+// admit drops the offer with the number n if its key is known, and else looks for its question.
+func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) error {
+	b, err := s.e.ledger.Offer(at, n)
+	if b != nil {
+		s.e.offerBytes.add(b)
+	}
+	if b != nil && b.Key != "" {
+		var duplicate bool
+		if duplicate, err = s.e.ledger.ClaimKey(b, last); duplicate {
+			s.remove(b, last)
+			return nil
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return s.match(at, n+1, last)
+}
+
+// match gives the offers of a slot with numbers below end to the questions that steps wait for. The changes
+// in last are recorded with the first answer.
+func (s sweeper) match(at ledger.Slot, end uint64, last *ledger.Changes) error {
+	for fresh := false; !fresh; {
+		if b, err := s.firstOffer(at, end, nil); b == nil {
+			return err
+		}
+		line, known := s.e.askers[at]
+		fresh = !known
+		if fresh {
+			var err error
+			if line, err = s.askers(at); err != nil {
+				return err
+			}
+		}
+		delete(s.e.askers, at)
+		if usedUp, err := s.serve(at, line, end, last); usedUp || err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// serve gives offers to a line of questions, and reports whether they are used up. It then remembers a long rest
+// of the line: later questions are younger, so the next offer need not list them all again.
+func (s sweeper) serve(at ledger.Slot, line []engine.ID, end uint64, last *ledger.Changes) (usedUp bool, err error) {
+	for i := 0; i < len(line); i++ {
+		if b, err := s.firstOffer(at, end, nil); b == nil {
+			if len(line) > longLine {
+				s.e.askers.keep(at, line)
+			}
+			return true, err
+		}
+		a, err := s.e.ledger.Question(line[i])
+		closed := a == nil
+		if a != nil {
+			closed, err = s.give(a, end, last)
+		}
+		if err != nil {
+			return false, err
+		}
+		if closed {
+			copy(line[1:], line[:i])
+			line, i = line[1:], i-1
+		}
+	}
+	return false, nil
+}
+
+// askers holds long lines of open questions for the sweep, the oldest first. Some of them may be closed by now.
+type askers map[ledger.Slot][]engine.ID
+
+const (
+	longLine  = 32 // is the number of questions above which a line is remembered
+	mostLines = 64 // bounds the lines that are remembered
+)
+
+func (m *askers) keep(at ledger.Slot, line []engine.ID) {
+	if len(*m) == 0 || len(*m) >= mostLines {
+		*m = askers{}
+	}
+	(*m)[at] = line
+}
+
+// askers returns the ids of the open questions of a slot, the oldest first.
+func (s sweeper) askers(at ledger.Slot) (line []engine.ID, err error) {
+	type asker struct {
+		id    engine.ID
+		asked time.Time
+		at    engine.Position
+	}
+	var all []asker
+	for a, err := range s.e.ledger.QuestionsIn(at) {
+		if a != nil && a.Name == at.Name {
+			x := asker{id: a.ID, asked: a.Asked}
+			err = s.look(a.Invocation, func(p *flow.Pending) { x.at = p.At })
+			all = append(all, x)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(all, func(x, y asker) int { return cmp.Or(x.asked.Compare(y.asked), cmp.Compare(x.at, y.at)) })
+	for _, x := range all {
+		line = append(line, x.id)
+	}
+	return line, nil
+}
+
+// look calls see under the mutex, unless the invocation has ended. It does not load a stored one.
+func (s sweeper) look(id engine.ID, see func(*flow.Pending)) error {
+	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
+		p, err := s.e.find(id)
+		if p != nil {
+			see(p)
+		}
+		return 0, err
+	})
+	return err
+}
+
+// firstOffer returns the oldest offer of a slot below end that fits a question, or any if that is nil; or nil.
+func (s sweeper) firstOffer(at ledger.Slot, end uint64, a *engine.Ask) (*ledger.Offer, error) {
+	var shape shapeIn
+	if a != nil {
+		shape = shapeOf(a)
+	}
+	for {
+		var from uint64
+		if last, ok := s.e.passed[shape]; ok {
+			from = last + 1
+		}
+		b, err := s.e.ledger.NextOffer(at, from)
+		switch {
+		case b == nil || b.Number >= end:
+			return nil, err
+		case a == nil:
+			return b, nil
+		}
+		reason := misfit(a, b)
+		if reason == "" {
+			return b, nil
+		}
+		s.e.passed.note(shape, b.Number)
+		s.e.again.Warn("an offer is passed over: it does not fit its question", "actor", b.Actor.String(), "name", b.Name, "key", b.Key, "reason", reason)
+	}
+}
+
+// give answers a question with its first offer, if a step waits for it. It reports whether the question is closed.
+func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed bool, err error) {
+	b, err := s.firstOffer(ledger.SlotOf(a), end, a)
+	if b != nil {
+		a, b, err = s.earliest(a, b)
+	}
+	if b == nil || err != nil {
+		return false, err
+	}
+	s.e.awaitRoom(len(b.Value))
+	_, err = s.locked(func(f *flow.Flow) (engine.Position, error) {
+		p, err := s.e.fetch(a.Invocation, a.ID)
+		closed = p == nil
+		if closed || err != nil || !f.TakesOffers(p, a.ID) {
+			return 0, err
+		}
+		x := last.TakeEntries()
+		s.remove(b, x)
+		closed = true
+		return s.reply(p, a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: b.Value}}, x)
+	})
+	return closed, err
+}
+
+// earliest returns a question and its offer, or an older offer with its question if a step waits for any of both.
+func (s sweeper) earliest(a *engine.Ask, b *ledger.Offer) (*engine.Ask, *ledger.Offer, error) {
+	var rivals []engine.Part
+	err := s.look(a.Invocation, func(p *flow.Pending) {
+		if j := p.Join(); j != nil && !j.All && flow.PartOf(j, a.ID) != nil {
+			rivals = j.Questions
+		}
+	})
+	for i := 0; i < len(rivals) && err == nil; i++ {
+		var rival *engine.Ask
+		var older *ledger.Offer
+		if rival, err = s.e.ledger.Question(rivals[i].ID); rival != nil {
+			older, err = s.firstOffer(ledger.SlotOf(rival), b.Number, rival)
+		}
+		if older != nil {
+			a, b = rival, older
+		}
+	}
+	return a, b, err
+}
