@@ -17,16 +17,16 @@ type Action struct {
 
 	showing showing
 
-	try    *Attempt
-	id     engine.ID
-	name   string
-	began  time.Time
-	tries  int            // that have ended without an answer
-	named  int            // those of them after which the provider has named the wait
-	doubt  bool           // an earlier try may have happened
-	acting bool           // it counts in progress.acting
-	ended  bool           // it has a value or a refusal
-	permit *engine.Permit // that each try needs; nil without a limit
+	attempt *Attempt
+	id      engine.ID
+	name    string
+	began   time.Time
+	tries   int            // that have ended without an answer
+	named   int            // those of them after which the provider has named the wait
+	doubt   bool           // an earlier try may have happened
+	acting  bool           // it counts in progress.acting
+	ended   bool           // it has a value or a refusal
+	permit  *engine.Permit // that each try needs; nil without a limit
 
 	// Guarded by Component.mu.
 	claim  *claim      // of the present try
@@ -41,26 +41,26 @@ type Action struct {
 // CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns ErrKeyReused if the attempt has
 // used the name before, and ErrCanceled after a cancel. The caller must
 // call Close.
-func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call, limits ...Use) (*Action, error) {
-	m, err := try.name("action", name, try.firstKey(name))
+func (attempt *Attempt) BeginAction(ctx context.Context, name string, undo *Call, limits ...Use) (*Action, error) {
+	m, err := attempt.name("action", name, attempt.firstKey(name))
 	if err != nil {
 		return nil, err
 	}
-	a := &Action{Kept: m.Result, try: try, id: m.ID, name: name, doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits)}
+	a := &Action{Kept: m.Result, attempt: attempt, id: m.ID, name: name, doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits)}
 	if a.closed = a.Kept != nil; a.closed {
 		return a, nil
 	}
 	if err := a.abandon(); err != nil {
 		return nil, err
 	}
-	try.c.mu.Lock()
-	try.progress.Load().live++
-	try.c.mu.Unlock()
+	attempt.c.mu.Lock()
+	attempt.progress.Load().live++
+	attempt.c.mu.Unlock()
 	if len(limits) > 0 {
-		a.permit = permitOf(limits, try.req.ID, try.labels(ctx))
-		try.seat.leave()
+		a.permit = permitOf(limits, attempt.req.ID, attempt.labels(ctx))
+		attempt.seat.leave()
 	}
-	if err := cmp.Or(a.begin(ctx, undo, m.Next), try.Check()); err != nil {
+	if err := cmp.Or(a.begin(ctx, undo, m.Next), attempt.Check()); err != nil {
 		a.Close()
 		return nil, err
 	}
@@ -69,10 +69,10 @@ func (try *Attempt) BeginAction(ctx context.Context, name string, undo *Call, li
 
 // begin returns when the first try of this attempt may run, which is not before next.
 func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err error) {
-	try := a.try
+	attempt := a.attempt
 	var g engine.Progress
 	if undo != nil {
-		if g.Undo, err = try.undo(ctx, a.id, *undo); err != nil {
+		if g.Undo, err = attempt.undo(ctx, a.id, *undo); err != nil {
 			return err
 		}
 	}
@@ -84,15 +84,15 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if err := a.acquire(ctx); err != nil {
 		return err
 	}
-	if unsure, _ := try.unrecorded(); undo != nil || len(unsure) > 0 || try.announcing.Load() != 0 {
-		err = try.note(g)
+	if unsure, _ := attempt.unrecorded(); undo != nil || len(unsure) > 0 || attempt.announcing.Load() != 0 {
+		err = attempt.note(g)
 	} else {
-		err = try.confirm()
+		err = attempt.confirm()
 	}
 	if err == nil {
-		err = try.synced(ctx, try.c.session.Last())
+		err = attempt.synced(ctx, attempt.c.session.Last())
 	}
-	if err = cmp.Or(err, try.Check(), a.abandon()); err != nil {
+	if err = cmp.Or(err, attempt.Check(), a.abandon()); err != nil {
 		a.withdraw()
 	}
 	a.began = time.Now()
@@ -101,19 +101,19 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 
 // withdraw takes back the announcement of a first try that does not begin after all.
 func (a *Action) withdraw() {
-	try, g := a.try, a.try.progress.Load()
-	try.c.mu.Lock()
+	attempt, g := a.attempt, a.attempt.progress.Load()
+	attempt.c.mu.Lock()
 	delete(g.open, a.id)
-	try.c.mu.Unlock()
-	if !a.doubt && try.announcing.Load() != 0 { // if the record is refused, the action stays in doubt
-		_ = try.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Next: time.Now(), Withdrawn: true}}})
+	attempt.c.mu.Unlock()
+	if !a.doubt && attempt.announcing.Load() != 0 { // if the record is refused, the action stays in doubt
+		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Next: time.Now(), Withdrawn: true}}})
 	}
 }
 
 // Close ends an action, and returns when its method may go on.
 func (a *Action) Close() {
 	a.stopListening()
-	c, g := a.try.c, a.try.progress.Load()
+	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
 	a.setActing(false)
 	again := a.closed
@@ -124,7 +124,7 @@ func (a *Action) Close() {
 	c.mu.Unlock()
 	if a.permit != nil && !again {
 		a.free()
-		a.try.seat.retake()
+		a.attempt.seat.retake()
 	}
 }
 
@@ -144,19 +144,19 @@ func (a *Action) End(o *engine.Outcome) error { return a.end(o, 0) }
 func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	a.free()
 	defer a.leave()
-	try, c, g := a.try, a.try.c, a.try.progress.Load()
+	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
 	g.size += len(o.Value)
 	size := g.size
 	c.mu.Unlock()
-	if err := try.Check(); err != nil {
+	if err := attempt.Check(); err != nil {
 		return err
 	}
 	err := cmp.Or(
 		engine.CheckSize("the result of the action "+a.name, len(o.Value), c.cfg.PayloadLimit),
 		engine.CheckSize("the list of the step's results", size, c.cfg.OutcomeLimit))
 	if err != nil {
-		return try.Fault(a.name, err)
+		return attempt.Fault(a.name, err)
 	}
 	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Tries: tries}
 	if o.Failure = c.shortened(o.Failure); o.Failure != nil && a.doubt {
@@ -167,8 +167,8 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	lazy := c.poster != nil && o.Failure == nil
 	if lazy {
 		a.sendLazily(results)
-	} else if err := try.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
-		return try.Fault(a.name, err)
+	} else if err := attempt.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
+		return attempt.Fault(a.name, err)
 	} else if err != nil {
 		return err
 	}
@@ -178,11 +178,11 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 		g.unsure = append(g.unsure, results...)
 	}
 	delete(g.open, a.id)
-	try.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: tries})
+	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: tries})
 	a.ended = tries == 0
 	return nil
 }
 
 func (a *Action) sendLazily(results []engine.Result) {
-	_, _ = a.try.c.session.Send(a.try.attempt(), &engine.Effects{Progress: &engine.Progress{Results: results, Lazy: true}}) // it may be lost
+	_, _ = a.attempt.c.session.Send(a.attempt.ref(), &engine.Effects{Progress: &engine.Progress{Results: results, Lazy: true}}) // it may be lost
 }

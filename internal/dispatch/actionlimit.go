@@ -25,10 +25,10 @@ func permitOf(uses []Use, invocation engine.ID, labels engine.Labels) (first *en
 }
 
 // CheckLimits returns an error unless an action can have the limits.
-func (try *Attempt) CheckLimits(uses []Use) error {
-	p := permitOf(uses, try.req.ID, "")
+func (attempt *Attempt) CheckLimits(uses []Use) error {
+	p := permitOf(uses, attempt.req.ID, "")
 	if p != nil && (p.With != nil || p.Cost > 1 || p.Limit.RateEach > 0) {
-		return cmp.Or(p.Check(), try.c.Needs("an action with several limits, a cost, or a rate for each share"))
+		return cmp.Or(p.Check(), attempt.c.Needs("an action with several limits, a cost, or a rate for each share"))
 	}
 	return p.Check()
 }
@@ -38,7 +38,7 @@ func (a *Action) acquire(ctx context.Context) error {
 	if a.permit == nil {
 		return a.enter(ctx)
 	}
-	c, e := a.try.c, a.try.e
+	c, e := a.attempt.c, a.attempt.e
 	c.mu.Lock()
 	kept := e.takeClaim(a.id)
 	if a.claim = kept; kept == nil {
@@ -67,8 +67,8 @@ func (c *Component) granting(k *claim, granted chan struct{}) func(engine.Grant)
 // mayRestForPermit reports whether the next attempt could use the permit for which the action waits:
 // it has not let one lapse, and needs none of the same limit to begin. Component.mu is held.
 func (a *Action) mayRestForPermit() bool {
-	l := a.try.m.Limit
-	return !a.claim.granted && !a.try.e.permitLapsed && (l == nil || !a.claim.Under(l.Name))
+	l := a.attempt.m.Limit
+	return !a.claim.granted && !a.attempt.e.permitLapsed && (l == nil || !a.claim.Under(l.Name))
 }
 
 // free ends the action's permit, or the wait for it, unless its attempt rests for that.
@@ -76,7 +76,7 @@ func (a *Action) free() {
 	if a.permit == nil {
 		return
 	}
-	c := a.try.c
+	c := a.attempt.c
 	c.mu.Lock()
 	k := a.claim
 	own := k != nil && k.resting == nil

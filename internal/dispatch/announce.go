@@ -33,34 +33,34 @@ type openAction struct {
 
 // record records effects of the attempt before its outcome. It adds the results that were sent lazily, and the
 // announcements that are due.
-func (try *Attempt) record(e *engine.Effects) (engine.Position, error) {
-	if err := try.confirm(); err != nil {
+func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
+	if err := attempt.confirm(); err != nil {
 		return 0, err
 	}
-	try.announcing.CompareAndSwap(0, announcing)
-	e.Announces = try.announcing.Load() == announcing
-	unsure, open := try.unrecorded()
+	attempt.announcing.CompareAndSwap(0, announcing)
+	e.Announces = attempt.announcing.Load() == announcing
+	unsure, open := attempt.unrecorded()
 	if len(unsure)+len(open) > 0 {
 		e.Progress = cmp.Or(e.Progress, &engine.Progress{})
 		e.Progress.Results = slices.Concat(unsure, open, e.Progress.Results)
 	}
-	at, err := try.c.session.Send(try.attempt(), e)
+	at, err := attempt.c.session.Send(attempt.ref(), e)
 	if err == nil {
-		try.announcing.Store(announced)
-		try.recorded(unsure, open)
+		attempt.announcing.Store(announced)
+		attempt.recorded(unsure, open)
 	}
 	return at, err
 }
 
 // unrecorded returns the results that were sent lazily and may be lost, and the announcements of the open actions that
 // are not on record.
-func (try *Attempt) unrecorded() (unsure, open []engine.Result) {
-	g := try.progress.Load()
+func (attempt *Attempt) unrecorded() (unsure, open []engine.Result) {
+	g := attempt.progress.Load()
 	if g == nil {
 		return nil, nil
 	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
 	for id, a := range g.open {
 		if !a.recorded {
 			open = append(open, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true})
@@ -71,13 +71,13 @@ func (try *Attempt) unrecorded() (unsure, open []engine.Result) {
 }
 
 // recorded notes that the engine has what unrecorded has returned.
-func (try *Attempt) recorded(unsure, open []engine.Result) {
+func (attempt *Attempt) recorded(unsure, open []engine.Result) {
 	if len(unsure)+len(open) == 0 {
 		return
 	}
-	g := try.progress.Load()
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
+	g := attempt.progress.Load()
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
 	if len(unsure) > 0 {
 		last := unsure[len(unsure)-1].ID
 		g.unsure = g.unsure[1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last }):]
@@ -90,26 +90,26 @@ func (try *Attempt) recorded(unsure, open []engine.Result) {
 }
 
 // announce makes the attempt's first record, if it has made none. It is called before a wait.
-func (try *Attempt) announce() error {
-	if try.announcing.Load() == announced || mutant.Is(mutant.WaitersUnannounced) {
+func (attempt *Attempt) announce() error {
+	if attempt.announcing.Load() == announced || mutant.Is(mutant.WaitersUnannounced) {
 		return nil
 	}
-	return try.note(engine.Progress{})
+	return attempt.note(engine.Progress{})
 }
 
 // noteProgress records what a later attempt of the step must find, when the code has returned.
-func (try *Attempt) noteProgress() {
-	g := try.progress.Load()
+func (attempt *Attempt) noteProgress() {
+	g := attempt.progress.Load()
 	if g == nil {
 		return
 	}
-	if unsure, open := try.unrecorded(); len(unsure)+len(open) > 0 {
-		_ = try.note(engine.Progress{}) // if it is refused, so is the attempt's next record
+	if unsure, open := attempt.unrecorded(); len(unsure)+len(open) > 0 {
+		_ = attempt.note(engine.Progress{}) // if it is refused, so is the attempt's next record
 	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
 	for id := range g.open {
-		try.e.history.note(engine.Made{ID: id, Doubt: true})
+		attempt.e.history.note(engine.Made{ID: id, Doubt: true})
 	}
 	clear(g.open)
 }

@@ -31,15 +31,15 @@ type Attempt struct {
 
 	mu struct {
 		sync.Mutex
-		err   error
-		done  chan struct{} // created on first use
-		after map[*afterFunc]struct{}
-		gone  chan struct{}            // of CallerGone; created on first use
-		isGo  bool                     // the caller has gone
-		held  []*engine.Request        // tells, which leave with the outcome
-		last  map[*engine.Request]bool // those of them with Call.WithOutcome
-		stops []engine.Stop            // they leave with the outcome too
-		rems  []engine.ReminderChange  // recorded with the outcome, or at Sync
+		err     error
+		done    chan struct{} // created on first use
+		after   map[*afterFunc]struct{}
+		gone    chan struct{}            // of CallerGone; created on first use
+		isGo    bool                     // the caller has gone
+		held    []*engine.Request        // tells, which leave with the outcome
+		last    map[*engine.Request]bool // those of them with Call.WithOutcome
+		cancels []engine.Stop            // they leave with the outcome too
+		rems    []engine.ReminderChange  // recorded with the outcome, or at Sync
 
 		extras *extras // nil for none
 	}
@@ -62,50 +62,50 @@ type attemptKey struct{}
 
 // From returns the attempt that ctx belongs to, nil outside of methods.
 func From(ctx context.Context) *Attempt {
-	if try, ok := ctx.(*Attempt); ok {
-		return try
+	if attempt, ok := ctx.(*Attempt); ok {
+		return attempt
 	}
-	try, _ := ctx.Value(attemptKey{}).(*Attempt)
-	return try
+	attempt, _ := ctx.Value(attemptKey{}).(*Attempt)
+	return attempt
 }
 
 // Deadline implements context.Context: it is the end of the attempt's time-out.
-func (try *Attempt) Deadline() (time.Time, bool) {
-	if t := try.timeout(); t != nil {
+func (attempt *Attempt) Deadline() (time.Time, bool) {
+	if t := attempt.timeout(); t != nil {
 		return t.at, true
 	}
 	return time.Time{}, false
 }
 
 // Value implements context.Context.
-func (try *Attempt) Value(key any) any {
+func (attempt *Attempt) Value(key any) any {
 	switch key.(type) {
 	case attemptKey:
-		return try
+		return attempt
 	case labelsKey:
-		return &try.req.Labels
+		return &attempt.req.Labels
 	}
 	return nil
 }
 
 // Done implements context.Context.
-func (try *Attempt) Done() <-chan struct{} {
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	if try.mu.done == nil {
-		try.mu.done = make(chan struct{})
-		if try.mu.err != nil {
-			close(try.mu.done)
+func (attempt *Attempt) Done() <-chan struct{} {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	if attempt.mu.done == nil {
+		attempt.mu.done = make(chan struct{})
+		if attempt.mu.err != nil {
+			close(attempt.mu.done)
 		}
 	}
-	return try.mu.done
+	return attempt.mu.done
 }
 
 // Err implements context.Context: context.Canceled once the attempt is over, unless it has timed out.
-func (try *Attempt) Err() error {
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	switch err := try.mu.err; {
+func (attempt *Attempt) Err() error {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	switch err := attempt.mu.err; {
 	case err == nil:
 		return nil
 	case errors.Is(err, errTimedOut):
@@ -118,23 +118,23 @@ type afterFunc struct{ f func() }
 
 // AfterFunc makes contexts derived from an invocation cost no goroutine
 // (package context looks for it).
-func (try *Attempt) AfterFunc(f func()) (stop func() bool) {
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	if try.mu.err != nil {
+func (attempt *Attempt) AfterFunc(f func()) (stop func() bool) {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	if attempt.mu.err != nil {
 		go f()
 		return func() bool { return false }
 	}
 	a := &afterFunc{f}
-	if try.mu.after == nil {
-		try.mu.after = map[*afterFunc]struct{}{}
+	if attempt.mu.after == nil {
+		attempt.mu.after = map[*afterFunc]struct{}{}
 	}
-	try.mu.after[a] = struct{}{}
+	attempt.mu.after[a] = struct{}{}
 	return func() bool {
-		try.mu.Lock()
-		defer try.mu.Unlock()
-		_, ok := try.mu.after[a]
-		delete(try.mu.after, a)
+		attempt.mu.Lock()
+		defer attempt.mu.Unlock()
+		_, ok := attempt.mu.after[a]
+		delete(attempt.mu.after, a)
 		return ok
 	}
 }
@@ -149,128 +149,128 @@ var (
 )
 
 // close ends the attempt as a context.
-func (try *Attempt) close(why error) {
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	if try.mu.err != nil {
+func (attempt *Attempt) close(why error) {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	if attempt.mu.err != nil {
 		return
 	}
-	try.mu.err = why
-	try.over.Store(true)
-	try.endPreviews(resetBy(why))
-	if try.mu.done != nil {
-		close(try.mu.done)
+	attempt.mu.err = why
+	attempt.over.Store(true)
+	attempt.endPreviews(resetBy(why))
+	if attempt.mu.done != nil {
+		close(attempt.mu.done)
 	}
-	for a := range try.mu.after {
+	for a := range attempt.mu.after {
 		go a.f()
 	}
-	try.mu.after = nil
+	attempt.mu.after = nil
 }
 
 // Check returns nil while the code of the attempt may act, else ErrEnded.
-func (try *Attempt) Check() error {
-	if !try.over.Load() {
+func (attempt *Attempt) Check() error {
+	if !attempt.over.Load() {
 		return nil
 	}
-	try.mu.Lock()
-	err := try.mu.err
-	try.mu.Unlock()
+	attempt.mu.Lock()
+	err := attempt.mu.err
+	attempt.mu.Unlock()
 	if errors.Is(err, errTimedOut) || errors.Is(err, errRests) {
-		return try.errorf(engine.ErrEnded, "%w", err)
+		return attempt.errorf(engine.ErrEnded, "%w", err)
 	}
-	return try.errorf(engine.ErrEnded, "the attempt is over (%w): its context was kept, or one of its goroutines outlives it", err)
+	return attempt.errorf(engine.ErrEnded, "the attempt is over (%w): its context was kept, or one of its goroutines outlives it", err)
 }
 
-func (try *Attempt) errorf(code engine.Code, format string, args ...any) error {
+func (attempt *Attempt) errorf(code engine.Code, format string, args ...any) error {
 	return &engine.Error{
-		Code: code, Invocation: try.req.ID.String(), Actor: try.req.Actor.String(), Method: try.req.Method,
+		Code: code, Invocation: attempt.req.ID.String(), Actor: attempt.req.Actor.String(), Method: attempt.req.Method,
 		Err: fmt.Errorf(format, args...),
 	}
 }
 
 // writable returns an error if the method is read-only.
-func (try *Attempt) writable(what string) error {
-	if err := try.Check(); err != nil {
+func (attempt *Attempt) writable(what string) error {
+	if err := attempt.Check(); err != nil {
 		return err
 	}
-	if try.read {
-		return try.errorf(engine.ErrReadOnly, "a read-only method cannot %s", what)
+	if attempt.read {
+		return attempt.errorf(engine.ErrReadOnly, "a read-only method cannot %s", what)
 	}
 	return nil
 }
 
 // ID is the invocation's id, the same over its steps and attempts.
-func (try *Attempt) ID() engine.ID { return try.req.ID }
+func (attempt *Attempt) ID() engine.ID { return attempt.req.ID }
 
 // Step counts the tail calls that led here, from 1.
-func (try *Attempt) Step() uint32 { return try.req.Step }
+func (attempt *Attempt) Step() uint32 { return attempt.req.Step }
 
 // Number counts the attempts of the step, from 1.
-func (try *Attempt) Number() int { return int(try.n) }
+func (attempt *Attempt) Number() int { return int(attempt.n) }
 
 // Self is the actor on which it runs.
-func (try *Attempt) Self() engine.Actor { return try.req.Actor }
+func (attempt *Attempt) Self() engine.Actor { return attempt.req.Actor }
 
 // Method is the method's name, as it was called.
-func (try *Attempt) Method() string { return try.req.Method }
+func (attempt *Attempt) Method() string { return attempt.req.Method }
 
 // Request returns the request that the attempt runs. It must not be changed.
-func (try *Attempt) Request() *engine.Request { return try.req }
+func (attempt *Attempt) Request() *engine.Request { return attempt.req }
 
 // Token is the actor's fence token: it rises with every placement and epoch.
-func (try *Attempt) Token() uint64 { return try.e.d.Token }
+func (attempt *Attempt) Token() uint64 { return attempt.e.d.Token }
 
 // Component is where it runs.
-func (try *Attempt) Component() *Component { return try.c }
+func (attempt *Attempt) Component() *Component { return attempt.c }
 
 // Session is the membership under which it was begun, which is the one that its
 // records are of: not that of Component, once the component has joined again.
-func (try *Attempt) Session() engine.Session { return try.c.session }
+func (attempt *Attempt) Session() engine.Session { return attempt.c.session }
 
 // Instance is the instance on which it runs.
-func (try *Attempt) Instance() Instance { return try.inst }
+func (attempt *Attempt) Instance() Instance { return attempt.inst }
 
 // ReadOnly reports whether it runs on a copy, and must not write or send.
-func (try *Attempt) ReadOnly() bool { return try.read }
+func (attempt *Attempt) ReadOnly() bool { return attempt.read }
 
 // Local returns the value given to SetLocal.
-func (try *Attempt) Local() any {
-	if v := try.host.Load(); v != nil {
+func (attempt *Attempt) Local() any {
+	if v := attempt.host.Load(); v != nil {
 		return *v
 	}
 	return nil
 }
 
 // SetLocal keeps something of the binding for as long as the attempt runs.
-func (try *Attempt) SetLocal(v any) { try.host.Store(&v) }
+func (attempt *Attempt) SetLocal(v any) { attempt.host.Store(&v) }
 
 // CallerGone is closed when the caller has failed: the outcome will only
 // serve its retry.
-func (try *Attempt) CallerGone() <-chan struct{} {
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	if try.mu.gone == nil {
-		try.mu.gone = make(chan struct{})
-		if try.mu.isGo {
-			close(try.mu.gone)
+func (attempt *Attempt) CallerGone() <-chan struct{} {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	if attempt.mu.gone == nil {
+		attempt.mu.gone = make(chan struct{})
+		if attempt.mu.isGo {
+			close(attempt.mu.gone)
 		}
 	}
-	return try.mu.gone
+	return attempt.mu.gone
 }
 
 // callerGone is called with Component.mu held.
-func (try *Attempt) callerGone() {
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	if try.mu.isGo {
+func (attempt *Attempt) callerGone() {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	if attempt.mu.isGo {
 		return
 	}
-	try.mu.isGo = true
-	if try.mu.gone != nil {
-		close(try.mu.gone)
+	attempt.mu.isGo = true
+	if attempt.mu.gone != nil {
+		close(attempt.mu.gone)
 	}
 }
 
-func (try *Attempt) attempt() engine.Attempt {
-	return engine.Attempt{ID: try.req.ID, Step: try.req.Step, N: try.n}
+func (attempt *Attempt) ref() engine.Attempt {
+	return engine.Attempt{ID: attempt.req.ID, Step: attempt.req.Step, N: attempt.n}
 }

@@ -87,34 +87,34 @@ func (m *Method) SetBackoff(b Backoff) error {
 }
 
 // Backoff returns the policy of the attempt's method, or else that of its type, or nil.
-func (try *Attempt) Backoff() *Backoff {
-	if try.read {
+func (attempt *Attempt) Backoff() *Backoff {
+	if attempt.read {
 		return nil
 	}
-	return cmp.Or(try.m.Backoff, try.e.actor.typ.Backoff)
+	return cmp.Or(attempt.m.Backoff, attempt.e.actor.typ.Backoff)
 }
 
 // Retry returns the request for another attempt by the policy of the method. A negative after is
 // the policy's wait. Asked is false for a temporary error of Pawl, which no policy bounds. Otherwise Retry returns nil
 // if the attempts are spent. A policy counts failures, and not attempts that a restart or a rest has ended.
-func (try *Attempt) Retry(cause error, after time.Duration, asked bool) *Retry {
-	failures := int(try.e.d.Failures) + 1
+func (attempt *Attempt) Retry(cause error, after time.Duration, asked bool) *Retry {
+	failures := int(attempt.e.d.Failures) + 1
 	if mutant.Is(mutant.RestartsAreFailures) {
-		failures = int(try.n - try.e.d.Rests)
+		failures = int(attempt.n - attempt.e.d.Rests)
 	}
-	if b := try.Backoff(); b != nil && asked && b.spent(failures) {
+	if b := attempt.Backoff(); b != nil && asked && b.spent(failures) {
 		return nil
 	}
 	return &Retry{Cause: cause, After: after, NamedWait: after >= 0, Unasked: !asked}
 }
 
 // wait returns the time until the attempt that r asks for.
-func (try *Attempt) wait(r *Retry) time.Duration {
+func (attempt *Attempt) wait(r *Retry) time.Duration {
 	if r.After >= 0 {
 		return r.After
 	}
-	d := &try.e.d
-	return try.c.backoffWait(cmp.Or(try.Backoff(), &withoutPolicy), int(d.Failures-min(d.NamedWaits, d.Failures))+1)
+	d := &attempt.e.d
+	return attempt.c.backoffWait(cmp.Or(attempt.Backoff(), &withoutPolicy), int(d.Failures-min(d.NamedWaits, d.Failures))+1)
 }
 
 // timeout ends an attempt as a context.
@@ -125,16 +125,16 @@ type timeout struct {
 
 // StartTimeout starts the Timeout of the method's policy, if it has one. A binding calls it just
 // before the code of the method.
-func (try *Attempt) StartTimeout() {
-	if b := try.Backoff(); b != nil && b.Timeout > 0 {
-		try.c.mu.Lock()
-		defer try.c.mu.Unlock()
-		try.progressing().timeout.Store(&timeout{time.Now().Add(b.Timeout), time.AfterFunc(b.Timeout, func() { try.close(errTimedOut) })})
+func (attempt *Attempt) StartTimeout() {
+	if b := attempt.Backoff(); b != nil && b.Timeout > 0 {
+		attempt.c.mu.Lock()
+		defer attempt.c.mu.Unlock()
+		attempt.progressing().timeout.Store(&timeout{time.Now().Add(b.Timeout), time.AfterFunc(b.Timeout, func() { attempt.close(errTimedOut) })})
 	}
 }
 
-func (try *Attempt) timeout() *timeout {
-	if g := try.progress.Load(); g != nil {
+func (attempt *Attempt) timeout() *timeout {
+	if g := attempt.progress.Load(); g != nil {
 		return g.timeout.Load()
 	}
 	return nil
@@ -142,12 +142,12 @@ func (try *Attempt) timeout() *timeout {
 
 // stopTimeout stops the time-out of an attempt whose code has returned. If it is too late, stopTimeout
 // returns the result that replaces that of the code.
-func (try *Attempt) stopTimeout() (_ Result, late bool) {
-	if t := try.timeout(); t == nil || t.timer.Stop() {
+func (attempt *Attempt) stopTimeout() (_ Result, late bool) {
+	if t := attempt.timeout(); t == nil || t.timer.Stop() {
 		return Result{}, false
 	}
-	f := engine.Fail(engine.ErrExpired, fmt.Sprintf("the attempt has timed out after %v", try.Backoff().Timeout))
-	if r := try.Retry(&FailureError{f}, -1, true); r != nil {
+	f := engine.Fail(engine.ErrExpired, fmt.Sprintf("the attempt has timed out after %v", attempt.Backoff().Timeout))
+	if r := attempt.Retry(&FailureError{f}, -1, true); r != nil {
 		r.Unasked = !mutant.Is(mutant.AnyRetryRenews)
 		return Result{Retry: r}, true
 	}

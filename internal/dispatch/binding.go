@@ -124,9 +124,9 @@ type Instance interface {
 	Load(cells []engine.Cell) error
 	// Activate runs the application's own hook, as part of the first
 	// invocation's attempt: an error is that attempt's outcome.
-	Activate(try *Attempt) error
+	Activate(attempt *Attempt) error
 	// Invoke runs a method. Panics are the dispatcher's to recover.
-	Invoke(try *Attempt, m *Method, payload []byte) Result
+	Invoke(attempt *Attempt, m *Method, payload []byte) Result
 	// Writes encodes the changes since the last Recorded or Discard and appends them to dst.
 	// It is called with the turn held: at the end of a method, at Sync, and before a re-entry.
 	// An error (too large, does not encode) fails the method.

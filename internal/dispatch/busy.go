@@ -42,7 +42,7 @@ func (c *Component) sweepBusy() {
 func (c *Component) waitsOn(e *entry, now int64) bool {
 	a := e.actor
 	switch {
-	case e.claimed() || e.phase == left || e.d.Attempts > 0 || e.cancel.Load() != nil:
+	case e.claimed() || e.phase == left || e.d.Attempts > 0 || e.overruling.Load() != nil:
 		return false
 	case a.paused || c.mu.draining:
 		e.since = now
@@ -52,7 +52,7 @@ func (c *Component) waitsOn(e *entry, now int64) bool {
 	}
 	f := engine.Fail(engine.ErrDeadlock, fmt.Sprintf("timed out after %v waiting for a turn on %v", a.typ.BusyTimeout, a.Actor()))
 	f.Invocation, f.Actor, f.Method = e.d.Request.ID.String(), a.Actor().String(), e.d.Request.Method
-	e.cancel.Store(&engine.Outcome{Failure: f})
-	c.refuseIfCancelled(e)
+	e.overruling.Store(&engine.Outcome{Failure: f})
+	c.refuseIfOverruled(e)
 	return false
 }

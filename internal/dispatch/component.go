@@ -54,7 +54,7 @@ type Component struct {
 		waits     map[engine.ID]*Wait   // the waits for outcomes; linked by also
 		boxes     []*mailbox            // free
 		running   int                   // runners not waiting in the dispatcher
-		backlog   backlog               // claimed, no runner yet
+		runQueue  runQueue              // claimed, no runner yet
 		sleepers  int                   // actions that wait in memory
 		idle      []*runner             // without work
 		left      []outOfUse            // not deactivated yet
@@ -173,14 +173,14 @@ func (c *Component) stop() {
 				continue
 			}
 			for e := range a.box.line.All {
-				if try := e.inv.Load(); try != nil {
-					live = append(live, try)
+				if attempt := e.inv.Load(); attempt != nil {
+					live = append(live, attempt)
 				}
 			}
 		}
 		c.mu.Unlock()
-		for _, try := range live {
-			try.close(errFenced)
+		for _, attempt := range live {
+			attempt.close(errFenced)
 		}
 	})
 }

@@ -32,7 +32,7 @@ type Crowd struct {
 
 	mu      sync.Mutex
 	session engine.Session // has the report
-	shown *engine.Permit // is the last report, or nil if nothing waits
+	shown   *engine.Permit // is the last report, or nil if nothing waits
 	warned  time.Time
 }
 
@@ -74,4 +74,4 @@ func (w *Crowd) show(c *Component, b Bound) {
 }
 
 // Idly calls wait, during which the attempt does not count as running.
-func (try *Attempt) Idly(wait func()) { try.c.idly(try.e.actor, wait) }
+func (attempt *Attempt) Idly(wait func()) { attempt.c.idly(attempt.e.actor, wait) }

@@ -25,7 +25,7 @@ func (c *Component) Deliver(d engine.Delivery) {
 		c.addWait(id, &Wait{c: c, id: id, retry: e})
 	}
 	if d.Mark != nil {
-		e.mark.Store(d.Mark)
+		e.cancelMark.Store(d.Mark)
 		defer c.refuseIfUnwanted(e)
 	}
 	if c.takesPlace(e) {
@@ -182,7 +182,7 @@ func (c *Component) settle(p *Wait, r engine.Response) {
 		e.await--
 		if e.await == 0 {
 			c.schedule(e.actor)
-			c.refuseIfCancelled(e)
+			c.refuseIfOverruled(e)
 		}
 		return
 	}
@@ -191,11 +191,11 @@ func (c *Component) settle(p *Wait, r engine.Response) {
 	if p.ready != nil {
 		close(p.ready)
 	}
-	if p.try != nil && p.nested {
+	if p.attempt != nil && p.nested {
 		if p.req.Once {
-			p.try.e.history.ended(r.ID, r.Outcome.Failure)
+			p.attempt.e.history.ended(r.ID, r.Outcome.Failure)
 		}
-		p.try.returned()
+		p.attempt.returned()
 	}
 }
 
@@ -207,11 +207,11 @@ func (c *Component) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 	if e == nil || !begun && (e.claimed() || e.d.Attempts > 0) {
 		return
 	}
-	e.cancel.Store(o)
-	if try := e.inv.Load(); try != nil {
-		try.interrupt()
+	e.overruling.Store(o)
+	if attempt := e.inv.Load(); attempt != nil {
+		attempt.interrupt()
 	}
-	c.refuseIfCancelled(e)
+	c.refuseIfOverruled(e)
 }
 
 // Revoke implements engine.Handler.
@@ -233,16 +233,16 @@ func (c *Component) CallerGone(r *engine.Request) {
 	case e.inv.Load() != nil:
 		e.inv.Load().callerGone()
 	case !e.claimed() && e.d.Attempts == 0 && r.Step == 1 && !r.Once:
-		e.cancel.Store(&engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "its caller has failed")})
-		c.refuseIfCancelled(e)
+		e.overruling.Store(&engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "its caller has failed")})
+		c.refuseIfOverruled(e)
 	}
 }
 
-// refuseIfCancelled ends a cancelled entry of which no code runs, no callee is
+// refuseIfOverruled ends an overruled entry of which no code runs, no callee is
 // awaited, and that is neither about to be delivered anew nor still behind the step
 // before it. mu is held.
-func (c *Component) refuseIfCancelled(e *entry) {
-	if e.cancel.Load() == nil || e.phase != waiting || e.post == posted || e.await > 0 || c.mu.stopped || e.actor.leaving {
+func (c *Component) refuseIfOverruled(e *entry) {
+	if e.overruling.Load() == nil || e.phase != waiting || e.post == posted || e.await > 0 || c.mu.stopped || e.actor.leaving {
 		return
 	}
 	e.phase = refusing

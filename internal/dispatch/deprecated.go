@@ -36,11 +36,11 @@ func (c *Component) keyID(ctx context.Context, to engine.Actor, key string) (eng
 }
 
 // takeHeld removes and returns the held tells, except those that were made with [Call.WithOutcome].
-func (try *Attempt) takeHeld() (early []*engine.Request) {
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	try.mu.held = slices.DeleteFunc(try.mu.held, func(r *engine.Request) bool {
-		if try.mu.last[r] {
+func (attempt *Attempt) takeHeld() (early []*engine.Request) {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	attempt.mu.held = slices.DeleteFunc(attempt.mu.held, func(r *engine.Request) bool {
+		if attempt.mu.last[r] {
 			return false
 		}
 		early = append(early, r)
@@ -50,33 +50,33 @@ func (try *Attempt) takeHeld() (early []*engine.Request) {
 }
 
 // holdAgain puts back tells that could not be recorded.
-func (try *Attempt) holdAgain(tells []*engine.Request) {
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	try.mu.held = append(tells, try.mu.held...)
+func (attempt *Attempt) holdAgain(tells []*engine.Request) {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	attempt.mu.held = append(tells, attempt.mu.held...)
 }
 
 // SyncWithTells is [Attempt.Sync], which also sends the held tells in the same record.
-func (try *Attempt) SyncWithTells(ctx context.Context) error { return try.sync(ctx, true) }
+func (attempt *Attempt) SyncWithTells(ctx context.Context) error { return attempt.sync(ctx, true) }
 
 // sendWithHeld sends a tell now, behind the held ones.
-func (try *Attempt) sendWithHeld(r *engine.Request) error {
-	held := try.takeHeld()
-	_, err := try.record(&engine.Effects{Requests: append(slices.Clip(held), r)})
+func (attempt *Attempt) sendWithHeld(r *engine.Request) error {
+	held := attempt.takeHeld()
+	_, err := attempt.record(&engine.Effects{Requests: append(slices.Clip(held), r)})
 	if err != nil {
-		try.holdAgain(held)
+		attempt.holdAgain(held)
 	}
 	return about(err, r)
 }
 
 // awaitCommitted returns at once unless the actor's type is [Type.Strict]. It then returns
 // when everything that the attempt can see is committed.
-func (try *Attempt) awaitCommitted() error {
-	if try.read || !try.e.actor.typ.Strict {
+func (attempt *Attempt) awaitCommitted() error {
+	if attempt.read || !attempt.e.actor.typ.Strict {
 		return nil
 	}
-	if err := try.confirm(); err != nil {
+	if err := attempt.confirm(); err != nil {
 		return err
 	}
-	return try.c.commit(try, try.c.session.Last())
+	return attempt.c.commit(attempt, attempt.c.session.Last())
 }

@@ -14,7 +14,7 @@
 //	wait.go              Wait.Outcome: the waiting call goes on
 //
 // Actions are in action.go, questions in question.go, and undos in progress.go. history.go has what the attempts
-// of a step have made, announce.go how doubt gets on record, and mark.go how a cancel ends an invocation.
+// of a step have made, announce.go how doubt gets on record, and cancel.go how a cancel ends an invocation.
 //
 // # The actor lock, turns and goroutines
 //

@@ -97,23 +97,23 @@ func (c *Component) stuck() (list []*engine.Frame) {
 
 // halted reports whether the attempt of e runs no action, and waits for one that will not begin.
 func (c *Component) halted(e *entry) bool {
-	try := e.inv.Load()
-	if try == nil {
+	attempt := e.inv.Load()
+	if attempt == nil {
 		return false
 	}
-	g := try.progress.Load()
-	return g != nil && g.acting == 0 && len(g.waiters) > 0 && c.halts(try)
+	g := attempt.progress.Load()
+	return g != nil && g.acting == 0 && len(g.waiters) > 0 && c.halts(attempt)
 }
 
 // halts reports whether a drain keeps an attempt from beginning actions.
-func (c *Component) halts(try *Attempt) bool {
+func (c *Component) halts(attempt *Attempt) bool {
 	if !c.mu.draining || c.mu.closing {
 		return c.mu.closing
 	}
-	if try.repeats.Load() || try.req.Nested() && !try.req.Once {
+	if attempt.repeats.Load() || attempt.req.Nested() && !attempt.req.Once {
 		return false
 	}
-	for f := try.req.Caller; f != nil; f = f.Caller {
+	for f := attempt.req.Caller; f != nil; f = f.Caller {
 		if a := c.mu.actors.Get(f.Actor); a != nil && a.box != nil {
 			for h := range a.box.line.Held {
 				if above := h.inv.Load(); above != nil && h.d.Request.ID == f.ID && above.repeats.Load() {
@@ -130,9 +130,9 @@ func (a *Action) enter(ctx context.Context) error {
 	if err := a.abandon(); err != nil {
 		return err
 	}
-	c, g := a.try.c, a.try.progress.Load()
+	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
-	halts := c.halts(a.try)
+	halts := c.halts(a.attempt)
 	if !halts {
 		a.setActing(true)
 		g.open[a.id] = openAction{name: a.name, recorded: a.tries > 0}
@@ -147,8 +147,8 @@ func (a *Action) enter(ctx context.Context) error {
 
 // leave notes that the code of the action does not run any more.
 func (a *Action) leave() {
-	a.try.c.mu.Lock()
-	defer a.try.c.mu.Unlock()
+	a.attempt.c.mu.Lock()
+	defer a.attempt.c.mu.Unlock()
 	a.setActing(false)
 }
 
@@ -158,10 +158,10 @@ func (a *Action) setActing(on bool) {
 		return
 	}
 	a.tryChanged(on)
-	g := a.try.progress.Load()
+	g := a.attempt.progress.Load()
 	if a.acting = on; on {
 		g.acting++
 	} else if g.acting--; len(g.waiters) > 0 {
-		a.try.c.checkDrained()
+		a.attempt.c.checkDrained()
 	}
 }

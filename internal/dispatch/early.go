@@ -18,9 +18,9 @@ func (e *entry) early() bool {
 
 // tentative reports whether a crash may still lose the request of the attempt, or that of a
 // caller above it. The engine nests undos, and does not mark them.
-func (try *Attempt) tentative() bool {
-	r := try.req
-	return try.e.actor.typ.ActionsOnly && (!r.Nested() || r.Step > 1 || r.Tentative || r.Undo != nil) && !try.c.session.Committed(try.e.d.At)
+func (attempt *Attempt) tentative() bool {
+	r := attempt.req
+	return attempt.e.actor.typ.ActionsOnly && (!r.Nested() || r.Step > 1 || r.Tentative || r.Undo != nil) && !attempt.c.session.Committed(attempt.e.d.At)
 }
 
 // lingerFor bounds the time for which the commit of a request waits for its outcome.

@@ -16,10 +16,10 @@ type entry struct {
 
 	// inv is the attempt of which code runs or waits; nil for none.
 	inv atomic.Pointer[Attempt]
-	// cancel is an outcome that takes the place of that of its code.
-	cancel atomic.Pointer[engine.Outcome]
-	// mark is the cancel that holds for it: use marked.
-	mark atomic.Pointer[engine.Mark]
+	// overruling is an outcome that takes the place of that of its code.
+	overruling atomic.Pointer[engine.Outcome]
+	// cancelMark is the cancel that holds for the request. Read it with canceled.
+	cancelMark atomic.Pointer[engine.Mark]
 	// deadline is the time at which a cancel holds for it, on the clock of sinceStart; 0 for none.
 	deadline time.Duration
 
@@ -64,7 +64,7 @@ const (
 
 	running   // an attempt has it
 	returning // that attempt waits to take the turn back
-	refusing  // it is being ended with the outcome in cancel, without an attempt
+	refusing  // it is being ended with the overruling outcome, without an attempt
 	parking   // the engine is being asked to park it; an operator may resume it before the answer is here
 )
 

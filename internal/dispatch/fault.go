@@ -10,12 +10,12 @@ import (
 // Fault reports that an action has happened, and that the code cannot record or read its result.
 // The invocation is parked with its undos, whatever its method returns, so that a corrected release
 // can go on. Fault returns err.
-func (try *Attempt) Fault(action string, err error) error {
+func (attempt *Attempt) Fault(action string, err error) error {
 	f := *failureOf(err)
 	f.Message = fmt.Sprintf("the action %q has happened, but its result cannot be kept: %s", action, f.Message)
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	if g := try.progress.Load(); g != nil && g.fault == nil {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	if g := attempt.progress.Load(); g != nil && g.fault == nil {
 		g.fault = &f
 	}
 	return err
@@ -23,18 +23,18 @@ func (try *Attempt) Fault(action string, err error) error {
 
 // fault returns the reason to park an invocation whose code has returned, or nil: the rule fault.
 // f is the error of the code, if there is one.
-func (try *Attempt) fault(f *engine.Failure) *engine.Failure {
-	g := try.progress.Load()
+func (attempt *Attempt) fault(f *engine.Failure) *engine.Failure {
+	g := attempt.progress.Load()
 	if g == nil && f == nil {
 		return nil
 	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
 	switch {
 	case g != nil && g.fault != nil:
 		return g.fault
 	case f == nil:
-	case f.Is(engine.ErrBadState), try.e.actor.typ.ParkOnPanic && try.e.d.Undos && isBug(f):
+	case f.Is(engine.ErrBadState), attempt.e.actor.typ.ParkOnPanic && attempt.e.d.Undos && isBug(f):
 		return f
 	}
 	return nil
@@ -53,21 +53,21 @@ func isBug(f *engine.Failure) bool {
 }
 
 // recordError records the error with which the code of an attempt ends, unless that parks the invocation.
-func (c *Component) recordError(try *Attempt, f *engine.Failure, spoiled bool) *entry {
-	if fault := try.fault(f); fault != nil {
-		return c.park(try, fault)
+func (c *Component) recordError(attempt *Attempt, f *engine.Failure, spoiled bool) *entry {
+	if fault := attempt.fault(f); fault != nil {
+		return c.park(attempt, fault)
 	}
-	return c.record(try, verdict{Outcome: &engine.Outcome{Failure: f}, discards: true, spoils: spoiled})
+	return c.record(attempt, verdict{Outcome: &engine.Outcome{Failure: f}, discards: true, spoils: spoiled})
 }
 
 // park parks the invocation of an attempt whose code has returned.
-func (c *Component) park(try *Attempt, f *engine.Failure) *entry {
-	if try.confirm() != nil {
-		return c.undone(try)
+func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
+	if attempt.confirm() != nil {
+		return c.undone(attempt)
 	}
-	try.noteProgress()
-	try.discard()
-	return c.unable(try.e, f)
+	attempt.noteProgress()
+	attempt.discard()
+	return c.unable(attempt.e, f)
 }
 
 // briefFailure is the size to which a failure is shortened, in bytes.

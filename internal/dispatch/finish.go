@@ -37,132 +37,132 @@ type verdict struct {
 // finish ends an attempt whose code has returned: it waits for the nested
 // calls still out, records effects and outcome in one step (the rules end,
 // tail-other and tail-self), or has it run again (the rule retry).
-func (c *Component) finish(try *Attempt, end ending) *entry {
-	try.awaitActions()
-	if res, late := try.stopTimeout(); late {
+func (c *Component) finish(attempt *Attempt, end ending) *entry {
+	attempt.awaitActions()
+	if res, late := attempt.stopTimeout(); late {
 		end = ending{Result: res, how: timedOut}
 	}
-	if try.resting() {
+	if attempt.resting() {
 		end = ending{how: rests}
 	}
-	overruling, err := try.join()
-	res := try.afterCancel(end)
-	spoils := end.how != returned || try.ahead(res.Failure)
-	switch fault := try.fault(res.Failure); {
+	overruling, err := attempt.join()
+	res := attempt.afterCancel(end)
+	spoils := end.how != returned || attempt.ahead(res.Failure)
+	switch fault := attempt.fault(res.Failure); {
 	case err != nil:
-		try.close(errFenced)
+		attempt.close(errFenced)
 		if c.trace != nil {
-			try.traceKind(trace.Gone)
+			attempt.traceKind(trace.Gone)
 		}
-		return c.abandon(try.e)
+		return c.abandon(attempt.e)
 	case overruling != nil:
-		return c.record(try, verdict{Outcome: overruling, discards: true, spoils: spoils})
+		return c.record(attempt, verdict{Outcome: overruling, discards: true, spoils: spoils})
 	case fault != nil:
-		return c.park(try, fault)
+		return c.park(attempt, fault)
 	case end.how == rests:
-		return c.recordRest(try)
+		return c.recordRest(attempt)
 	case res.Retry != nil:
-		if try.confirm() != nil {
-			return c.undone(try)
+		if attempt.confirm() != nil {
+			return c.undone(attempt)
 		}
-		try.noteProgress()
-		return c.again(try, res.Retry)
+		attempt.noteProgress()
+		return c.again(attempt, res.Retry)
 	case res.Failure != nil:
-		return c.record(try, verdict{Outcome: &engine.Outcome{Failure: res.Failure}, discards: true, spoils: spoils})
+		return c.record(attempt, verdict{Outcome: &engine.Outcome{Failure: res.Failure}, discards: true, spoils: spoils})
 	case res.Tail != nil:
-		tail, err := try.tail(res.Tail)
+		tail, err := attempt.tail(res.Tail)
 		if err != nil {
-			return c.recordError(try, failureOf(err), try.ahead(nil))
+			return c.recordError(attempt, failureOf(err), attempt.ahead(nil))
 		}
-		return c.record(try, verdict{Outcome: &engine.Outcome{Tail: tail}})
+		return c.record(attempt, verdict{Outcome: &engine.Outcome{Tail: tail}})
 	}
-	return c.record(try, verdict{Outcome: &engine.Outcome{Value: res.Value}})
+	return c.record(attempt, verdict{Outcome: &engine.Outcome{Value: res.Value}})
 }
 
 // record records the outcome of a step.
-func (c *Component) record(try *Attempt, v verdict) *entry {
+func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	if !v.discards {
-		if f := try.collect(v.Outcome); f != nil {
-			return c.recordError(try, f, try.ahead(nil))
+		if f := attempt.collect(v.Outcome); f != nil {
+			return c.recordError(attempt, f, attempt.ahead(nil))
 		}
 	}
-	if f := try.withReleasedKeys(c.shortened(v.Failure)); f != v.Failure {
+	if f := attempt.withReleasedKeys(c.shortened(v.Failure)); f != v.Failure {
 		v.Outcome = &engine.Outcome{Failure: f}
 	}
-	if v.discards || try.leavesDoubt(v.Outcome) {
-		try.noteProgress()
+	if v.discards || attempt.leavesDoubt(v.Outcome) {
+		attempt.noteProgress()
 	}
 	if v.discards {
-		try.eff = engine.Effects{}
-		try.discard()
+		attempt.eff = engine.Effects{}
+		attempt.discard()
 	}
-	try.eff.Began = try.began
-	if try.n > 1 {
+	attempt.eff.Began = attempt.began
+	if attempt.n > 1 {
 		c.mu.Lock()
-		try.eff.Unreached = try.e.history.unreached()
+		attempt.eff.Unreached = attempt.e.history.unreached()
 		c.mu.Unlock()
 	}
 	if c.poster != nil {
-		if next, over := c.post(try, v); over {
+		if next, over := c.post(attempt, v); over {
 			return next
 		}
 	}
-	return c.conclude(try, v)
+	return c.conclude(attempt, v)
 }
 
 // leavesDoubt reports whether a step that succeeds has an action without an answer, of which its later steps or its
 // caller have to know.
-func (try *Attempt) leavesDoubt(o *engine.Outcome) bool {
-	if o.Tail == nil && !try.req.Nested() {
+func (attempt *Attempt) leavesDoubt(o *engine.Outcome) bool {
+	if o.Tail == nil && !attempt.req.Nested() {
 		return false
 	}
-	_, open := try.unrecorded()
+	_, open := attempt.unrecorded()
 	return len(open) > 0
 }
 
 // conclude records an outcome and its effects, and waits for that.
-func (c *Component) conclude(try *Attempt, v verdict) *entry {
+func (c *Component) conclude(attempt *Attempt, v verdict) *entry {
 	o := v.Outcome
-	_, err := c.session.Finish(try.attempt(), &try.eff, o)
+	_, err := c.session.Finish(attempt.ref(), &attempt.eff, o)
 	if errors.Is(err, engine.ErrUnavailable) {
 		err = c.insist(func() error {
-			_, err := c.session.Finish(try.attempt(), &try.eff, o)
+			_, err := c.session.Finish(attempt.ref(), &attempt.eff, o)
 			return err
 		})
 	}
 	switch { // about the engine's own limit: nothing was recorded
 	case !errors.Is(err, engine.ErrTooLarge):
 	case !v.discards:
-		return c.recordError(try, try.tooLarge(err), v.spoils || try.ahead(nil))
+		return c.recordError(attempt, attempt.tooLarge(err), v.spoils || attempt.ahead(nil))
 	case o.Failure != nil && o.Failure.Size() > 2*briefFailure:
 		v.Outcome = &engine.Outcome{Failure: o.Failure.Shortened(briefFailure)}
-		return c.conclude(try, v)
+		return c.conclude(attempt, v)
 	default: // by its undos
-		return c.unable(try.e, try.tooLarge(err))
+		return c.unable(attempt.e, attempt.tooLarge(err))
 	}
-	try.close(errEnded)
+	attempt.close(errEnded)
 	switch {
 	case err != nil:
 		// The attempt does not count: fenced, or ended by an operator.
-		try.discard()
+		attempt.discard()
 		v.spoils = true
 		if c.trace != nil {
-			try.traceKind(trace.Gone)
+			attempt.traceKind(trace.Gone)
 		}
-	case try.inst != nil && !v.discards:
-		try.inst.Recorded()
+	case attempt.inst != nil && !v.discards:
+		attempt.inst.Recorded()
 	}
-	if try.inst != nil && try.e.under == nil {
-		try.inst.Settle()
+	if attempt.inst != nil && attempt.e.under == nil {
+		attempt.inst.Settle()
 	}
-	return c.leave(try.e, v.spoils)
+	return c.leave(attempt.e, v.spoils)
 }
 
 // ahead reports whether an object in another process may hold unrecorded state, which
 // Discard cannot undo: its method succeeded, or returned an unreadable result (f). Such an
 // object is dropped, and the next one loads the recorded state.
-func (try *Attempt) ahead(f *engine.Failure) bool {
-	if _, elsewhere := try.inst.(Leaver); !elsewhere {
+func (attempt *Attempt) ahead(f *engine.Failure) bool {
+	if _, elsewhere := attempt.inst.(Leaver); !elsewhere {
 		return false
 	}
 	return f == nil || f.Kind == engine.FailurePawl &&
@@ -170,60 +170,60 @@ func (try *Attempt) ahead(f *engine.Failure) bool {
 }
 
 // collect gathers the effects of the step, and checks their size.
-func (try *Attempt) collect(o *engine.Outcome) *engine.Failure {
-	writes, err := try.inst.Writes(try.eff.Writes[:0])
+func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
+	writes, err := attempt.inst.Writes(attempt.eff.Writes[:0])
 	if err != nil {
 		return failureOf(err)
 	}
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	try.eff = engine.Effects{Writes: writes, Reminders: try.mu.rems, Requests: try.mu.held, Stops: try.mu.stops}
-	if f := try.collectExtras(); f != nil {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	attempt.eff = engine.Effects{Writes: writes, Reminders: attempt.mu.rems, Requests: attempt.mu.held, Stops: attempt.mu.cancels}
+	if f := attempt.collectExtras(); f != nil {
 		return f
 	}
-	return try.checkSize(o)
+	return attempt.checkSize(o)
 }
 
-func (try *Attempt) checkSize(o *engine.Outcome) *engine.Failure {
-	cfg := &try.c.cfg
+func (attempt *Attempt) checkSize(o *engine.Outcome) *engine.Failure {
+	cfg := &attempt.c.cfg
 	value, what := len(o.Value), "the result"
 	if o.Tail != nil {
 		value, what = len(o.Tail.Payload), "the argument of the tail call"
 	}
 	if err := engine.CheckSize(what, value, cfg.PayloadLimit); err != nil {
-		return try.tooLarge(err)
+		return attempt.tooLarge(err)
 	}
 	total := value
-	for _, w := range try.eff.Writes {
+	for _, w := range attempt.eff.Writes {
 		if len(w.Value) > cfg.PayloadLimit {
-			return try.tooLarge(engine.CheckSize(fmt.Sprintf("state %q", w.Cell), len(w.Value), cfg.PayloadLimit))
+			return attempt.tooLarge(engine.CheckSize(fmt.Sprintf("state %q", w.Cell), len(w.Value), cfg.PayloadLimit))
 		}
 		total += len(w.Cell) + len(w.Entry) + len(w.Value)
 	}
-	for _, r := range try.eff.Requests {
+	for _, r := range attempt.eff.Requests {
 		total += len(r.Payload)
 	}
-	for i := range try.eff.Offers {
-		total += len(try.eff.Offers[i].Value)
+	for i := range attempt.eff.Offers {
+		total += len(attempt.eff.Offers[i].Value)
 	}
-	for i := range try.eff.Reminders {
-		total += len(try.eff.Reminders[i].Payload)
+	for i := range attempt.eff.Reminders {
+		total += len(attempt.eff.Reminders[i].Payload)
 	}
 	if err := engine.CheckSize("the outcome, with its writes and tells,", total, cfg.OutcomeLimit); err != nil {
-		return try.tooLarge(err)
+		return attempt.tooLarge(err)
 	}
 	return nil
 }
 
-func (try *Attempt) tooLarge(err error) *engine.Failure {
+func (attempt *Attempt) tooLarge(err error) *engine.Failure {
 	f := engine.Fail(engine.ErrTooLarge, cmp.Or(errors.Unwrap(err), err).Error())
-	f.Invocation, f.Actor, f.Method = try.req.ID.String(), try.req.Actor.String(), try.req.Method
+	f.Invocation, f.Actor, f.Method = attempt.req.ID.String(), attempt.req.Actor.String(), attempt.req.Method
 	return f
 }
 
-func (try *Attempt) discard() {
-	if try.inst != nil {
-		try.inst.Discard()
+func (attempt *Attempt) discard() {
+	if attempt.inst != nil {
+		attempt.inst.Discard()
 	}
 }
 
@@ -244,8 +244,8 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	if err != nil && errors.Is(err, engine.ErrUnavailable) {
 		return c.abandon(e)
 	}
-	if try := e.inv.Load(); try != nil {
-		try.close(errEnded)
+	if attempt := e.inv.Load(); attempt != nil {
+		attempt.close(errEnded)
 	}
 	return c.leave(e, true)
 }
@@ -256,7 +256,7 @@ func (c *Component) refuse(e *entry) *entry {
 	c.withdraw(e)
 	r := e.d.Request
 	err := c.insist(func() error {
-		_, err := c.session.Finish(engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts}, &engine.Effects{}, e.cancel.Load())
+		_, err := c.session.Finish(engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts}, &engine.Effects{}, e.overruling.Load())
 		return err
 	})
 	if errors.Is(err, engine.ErrUnavailable) {
@@ -269,14 +269,14 @@ func (c *Component) refuse(e *entry) *entry {
 // component has ended it stays in the line: others will go on with it.
 func (c *Component) abandon(e *entry) *entry {
 	c.mu.Lock()
-	try, stopped := e.inv.Load(), c.mu.stopped
+	attempt, stopped := e.inv.Load(), c.mu.stopped
 	if stopped {
 		e.phase = waiting
-		c.rest()
+		c.freeSlot()
 	}
 	c.mu.Unlock()
-	if try != nil {
-		try.close(errFenced)
+	if attempt != nil {
+		attempt.close(errFenced)
 	}
 	if stopped {
 		return nil
@@ -298,14 +298,14 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 	}
 	if a.box == nil {
 		c.endExtra(a)
-		c.rest()
+		c.freeSlot()
 		return nil
 	}
 	if e.next != nil {
 		a.box.yield(e)
 		a.box.line.Replace(e, e.next)
 		e.next.phase = waiting
-		c.refuseIfCancelled(e.next)
+		c.refuseIfOverruled(e.next)
 		c.drop(a)
 		c.checkDrained()
 	} else {
@@ -333,6 +333,6 @@ func (c *Component) take(a *actor) *entry {
 	default:
 		return e
 	}
-	c.rest()
+	c.freeSlot()
 	return nil
 }

@@ -16,47 +16,47 @@ type Join struct {
 
 // Delegate makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the
 // attempt, which must be a Tail with the question in its Join. For call.Undo see engine.Delegation.
-func (try *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
-	c := try.c
-	call.labels = try.labels(ctx)
-	if err := cmp.Or(try.writable("delegate"), c.check(&call), c.Needs("a delegate"), try.checkDelegate(name, &call)); err != nil {
+func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
+	c := attempt.c
+	call.labels = attempt.labels(ctx)
+	if err := cmp.Or(attempt.writable("delegate"), c.check(&call), c.Needs("a delegate"), attempt.checkDelegate(name, &call)); err != nil {
 		return nil, err
 	}
 	p := &Wait{c: c}
 	c.request(p, &call, engine.KindTell)
 	r := new(p.req) // 10,000 of them do not keep their Waits alive
-	r.Delegation = &engine.Delegation{For: try.req.ID, Name: name}
-	r.CleansUp = try.cleansUp()
+	r.Delegation = &engine.Delegation{For: attempt.req.ID, Name: name}
+	r.CleansUp = attempt.cleansUp()
 	if call.Undo != nil {
-		undo, err := try.undo(ctx, r.ID, *call.Undo)
+		undo, err := attempt.undo(ctx, r.ID, *call.Undo)
 		if err != nil {
 			return nil, err
 		}
 		r.Delegation.Undo = undo
 	}
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	x := try.extras()
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	x := attempt.extras()
 	if len(x.delegates) >= engine.DelegateLimit {
-		return nil, try.errorf(engine.ErrTooLarge, "the step has %d delegates, which is the limit: delegate the next page in the method that gets these results", len(x.delegates))
+		return nil, attempt.errorf(engine.ErrTooLarge, "the step has %d delegates, which is the limit: delegate the next page in the method that gets these results", len(x.delegates))
 	}
-	if try.mu.last == nil {
-		try.mu.last = map[*engine.Request]bool{}
+	if attempt.mu.last == nil {
+		attempt.mu.last = map[*engine.Request]bool{}
 	}
-	x.delegates, try.mu.held, try.mu.last[r] = append(x.delegates, r), append(try.mu.held, r), true
-	return &Question{try: try, ask: engine.Ask{ID: r.ID, Name: name}, delegate: r}, nil
+	x.delegates, attempt.mu.held, attempt.mu.last[r] = append(x.delegates, r), append(attempt.mu.held, r), true
+	return &Question{attempt: attempt, ask: engine.Ask{ID: r.ID, Name: name}, delegate: r}, nil
 }
 
-func (try *Attempt) checkDelegate(name string, call *Call) error {
+func (attempt *Attempt) checkDelegate(name string, call *Call) error {
 	switch {
 	case name == "" || !utf8.ValidString(name):
-		return try.errorf(engine.ErrBadMethod, "a delegate needs a name in UTF-8, such as the id of its item, and has %q", name)
+		return attempt.errorf(engine.ErrBadMethod, "a delegate needs a name in UTF-8, such as the id of its item, and has %q", name)
 	case call.Key != "" || call.Once != "" || call.AtOnce || call.Immediately:
-		return try.errorf(engine.ErrBadMethod, "the delegate %q leaves with the outcome, exactly once: it takes no key and no name of a call made once", name)
+		return attempt.errorf(engine.ErrBadMethod, "the delegate %q leaves with the outcome, exactly once: it takes no key and no name of a call made once", name)
 	}
-	for above := try.req.Caller; above != nil; above = above.Caller {
+	for above := attempt.req.Caller; above != nil; above = above.Caller {
 		if above.Actor == call.To {
-			return try.errorf(engine.ErrDeadlock, "the delegate %q would wait for %v, which a caller holds until the delegate has ended: "+
+			return attempt.errorf(engine.ErrDeadlock, "the delegate %q would wait for %v, which a caller holds until the delegate has ended: "+
 				"make a nested call instead, or begin this flow with a tell", name, call.To)
 		}
 	}
@@ -70,21 +70,21 @@ func (q *Question) IsDelegate() bool { return q.delegate != nil }
 func (q *Question) Name() string { return q.ask.Name }
 
 // after returns the engine's form of a join, and links its delegates to it.
-func (try *Attempt) after(j *Join) (*engine.After, error) {
-	if err := try.c.Needs("a wait for many"); err != nil {
+func (attempt *Attempt) after(j *Join) (*engine.After, error) {
+	if err := attempt.c.Needs("a wait for many"); err != nil {
 		return nil, err
 	}
 	if len(j.Parts) == 0 && !j.All {
-		return nil, try.errorf(engine.ErrTailMisuse, "the method waits for the first of no answers, which would never come")
+		return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for the first of no answers, which would never come")
 	}
-	id, join := try.c.session.NewID(), &engine.Join{All: j.All, Total: len(j.Parts)}
+	id, join := attempt.c.session.NewID(), &engine.Join{All: j.All, Total: len(j.Parts)}
 	seen := make(map[engine.ID]bool, len(j.Parts))
 	for i, q := range j.Parts {
 		switch {
-		case q.try != try:
-			return nil, try.errorf(engine.ErrTailMisuse, "the next step can only wait for the questions and delegates of this attempt, and %q is not one", q.Name())
+		case q.attempt != attempt:
+			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait for the questions and delegates of this attempt, and %q is not one", q.Name())
 		case seen[q.ID()]:
-			return nil, try.errorf(engine.ErrTailMisuse, "the method waits for %q twice", q.Name())
+			return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for %q twice", q.Name())
 		case q.IsDelegate():
 			g := q.delegate.Delegation
 			g.Join, g.Index, g.Any = id, i, !j.All

@@ -31,11 +31,11 @@ func WithHeader(ctx context.Context, h map[string][]string) context.Context {
 
 // labels returns the labels of a request that the attempt makes with ctx, which need not be
 // derived from the attempt.
-func (try *Attempt) labels(ctx context.Context) engine.Labels {
+func (attempt *Attempt) labels(ctx context.Context) engine.Labels {
 	if l, ok := ctx.Value(labelsKey{}).(*engine.Labels); ok {
 		return *l
 	}
-	return try.req.Labels
+	return attempt.req.Labels
 }
 
 func checkLabels(l engine.Labels) error {

@@ -62,15 +62,15 @@ func unknownOffer(o *engine.Offer, cause error) error {
 }
 
 // Offer makes an offer with the outcome of the attempt.
-func (try *Attempt) Offer(_ context.Context, o engine.Offer) error {
-	if err := cmp.Or(try.writable("offer"), try.c.checkOffer(&o)); err != nil {
+func (attempt *Attempt) Offer(_ context.Context, o engine.Offer) error {
+	if err := cmp.Or(attempt.writable("offer"), attempt.c.checkOffer(&o)); err != nil {
 		return err
 	}
-	try.mu.Lock()
-	defer try.mu.Unlock()
-	x := try.extras()
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	x := attempt.extras()
 	if len(x.offers) >= engine.OfferLimit {
-		return try.errorf(engine.ErrTooLarge, "the step has %d offers, which is the limit: continue with a tail call", len(x.offers))
+		return attempt.errorf(engine.ErrTooLarge, "the step has %d offers, which is the limit: continue with a tail call", len(x.offers))
 	}
 	x.offers = append(x.offers, o)
 	return nil
@@ -82,24 +82,24 @@ type extras struct {
 	delegates []*engine.Request // they are among the held tells too
 }
 
-func (try *Attempt) extras() *extras {
-	if try.mu.extras == nil {
-		try.mu.extras = &extras{}
+func (attempt *Attempt) extras() *extras {
+	if attempt.mu.extras == nil {
+		attempt.mu.extras = &extras{}
 	}
-	return try.mu.extras
+	return attempt.mu.extras
 }
 
 // collectExtras adds the offers to the effects of the outcome, and refuses delegates that no step waits for.
 // Attempt.mu is held.
-func (try *Attempt) collectExtras() *engine.Failure {
-	x := try.mu.extras
+func (attempt *Attempt) collectExtras() *engine.Failure {
+	x := attempt.mu.extras
 	if x == nil {
 		return nil
 	}
-	try.eff.Offers = x.offers
+	attempt.eff.Offers = x.offers
 	for _, r := range x.delegates {
 		if g := r.Delegation; g.Join.IsZero() {
-			return failureOf(try.errorf(engine.ErrTailMisuse,
+			return failureOf(attempt.errorf(engine.ErrTailMisuse,
 				"the method has ended without waiting for the delegate %q: end it with a wait for all or any of its delegates, or use a tell", g.Name))
 		}
 	}

@@ -5,32 +5,32 @@ import "github.com/pawl-go/pawl/engine"
 // once gives a request that is made once its id: the same in every attempt of the step,
 // so that a retry finds the outcome. If that was an error, and the code has asked for
 // another attempt, it is that of the next try.
-func (try *Attempt) once(p *Wait, call *Call) {
+func (attempt *Attempt) once(p *Wait, call *Call) {
 	if call.Once == "" {
 		return
 	}
-	r := try.req
+	r := attempt.req
 	p.req.Once = true
 	p.req.ID = engine.OnceID(r.Scope(), r.Step, call.Once)
 	if r.KeyScope != 0 && p.req.Nested() { // the engine knows the call of an earlier repetition by this half
 		p.req.ID.Hi = engine.OnceID(r.Keys(), r.Step, call.Once).Hi
 	}
-	try.c.mu.Lock()
-	if m := try.e.history.reach(p.req.ID); m != nil {
+	attempt.c.mu.Lock()
+	if m := attempt.e.history.reach(p.req.ID); m != nil {
 		p.req.ID = m.ID
 	}
-	try.c.mu.Unlock()
+	attempt.c.mu.Unlock()
 	p.id = p.req.ID
 }
 
 // firstKey returns the key of an action of which the step has nothing on record, and whether it is in doubt.
-func (try *Attempt) firstKey(action string) engine.Made {
-	r := try.req
+func (attempt *Attempt) firstKey(action string) engine.Made {
+	r := attempt.req
 	if r.Once {
-		if m, ok := try.releasedKey(action); ok {
+		if m, ok := attempt.releasedKey(action); ok {
 			return m
 		}
 	}
 	keys := r.Keys()
-	return engine.Made{ID: engine.ActionID(keys, r.Step, action), Doubt: try.e.d.Cut}
+	return engine.Made{ID: engine.ActionID(keys, r.Step, action), Doubt: attempt.e.d.Cut}
 }

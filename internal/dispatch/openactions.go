@@ -26,14 +26,14 @@ type openGroup struct {
 
 // OpenAction keeps the step from ending until done is called. The returned context ends when the method
 // returns. After that, OpenAction returns ErrEnded.
-func (try *Attempt) OpenAction(ctx context.Context) (_ context.Context, done func(), err error) {
-	if try.open.group.Load() == nil {
-		try.open.group.CompareAndSwap(nil, &openGroup{stops: map[context.Context]context.CancelCauseFunc{}})
+func (attempt *Attempt) OpenAction(ctx context.Context) (_ context.Context, done func(), err error) {
+	if attempt.open.group.Load() == nil {
+		attempt.open.group.CompareAndSwap(nil, &openGroup{stops: map[context.Context]context.CancelCauseFunc{}})
 	}
-	g := try.open.group.Load()
+	g := attempt.open.group.Load()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if err := try.Returned(); err != nil {
+	if err := attempt.Returned(); err != nil {
 		return nil, nil, err
 	}
 	ctx, stop := context.WithCancelCause(ctx)
@@ -49,17 +49,17 @@ func (try *Attempt) OpenAction(ctx context.Context) (_ context.Context, done fun
 }
 
 // Returned returns ErrEnded if the method has returned, so that no try of an action may begin.
-func (try *Attempt) Returned() error {
-	if !try.open.returned.Load() {
+func (attempt *Attempt) Returned() error {
+	if !attempt.open.returned.Load() {
 		return nil
 	}
-	return try.errorf(engine.ErrEnded, "the method has returned: its context was kept, or one of its goroutines outlives it")
+	return attempt.errorf(engine.ErrEnded, "the method has returned: its context was kept, or one of its goroutines outlives it")
 }
 
 // awaitActions ends the contexts of the open actions, and waits until their code has returned.
-func (try *Attempt) awaitActions() {
-	try.open.returned.Store(true)
-	g := try.open.group.Load()
+func (attempt *Attempt) awaitActions() {
+	attempt.open.returned.Store(true)
+	g := attempt.open.group.Load()
 	if g == nil {
 		return
 	}
@@ -71,11 +71,11 @@ func (try *Attempt) awaitActions() {
 	idle := make(chan struct{})
 	g.idle = idle
 	for _, stop := range g.stops {
-		stop(try.Returned())
+		stop(attempt.Returned())
 	}
 	g.mu.Unlock()
 	select {
 	case <-idle:
-	case <-try.c.ended:
+	case <-attempt.c.ended:
 	}
 }

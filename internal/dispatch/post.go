@@ -13,17 +13,17 @@ import "github.com/pawl-go/pawl/engine"
 func (e *entry) goesAhead() bool {
 	a := e.actor
 	m := a.typ.method(e.d.Request)
-	return e.d.Attempts == 0 && e.again == nil && e.cancel.Load() == nil && m != nil && !m.ReadOnly &&
+	return e.d.Attempts == 0 && e.again == nil && e.overruling.Load() == nil && m != nil && !m.ReadOnly &&
 		a.inst != nil && !a.stale.Load() && e.d.Request.Reminder == ""
 }
 
 // post sends an outcome that need not be waited for, and gives the turn on. Else it returns
 // when all that the attempt rests on is answered. Over says that the attempt has ended.
-func (c *Component) post(try *Attempt, v verdict) (next *entry, over bool) {
-	e, o := try.e, v.Outcome
+func (c *Component) post(attempt *Attempt, v verdict) (next *entry, over bool) {
+	e, o := attempt.e, v.Outcome
 	var draft engine.Draft
 	if c.mayPost(e) && !v.spoils && (o.Tail == nil || !o.Tail.InPlace) {
-		draft = c.poster.Draft(try.attempt(), try.req.Actor, &try.eff, o)
+		draft = c.poster.Draft(attempt.ref(), attempt.req.Actor, &attempt.eff, o)
 	}
 	c.mu.Lock()
 	room := maxPosts
@@ -32,19 +32,19 @@ func (c *Component) post(try *Attempt, v verdict) (next *entry, over bool) {
 	}
 	if !c.wait(e, room) {
 		c.mu.Unlock()
-		return c.undone(try), true
+		return c.undone(attempt), true
 	}
 	if draft == nil || c.mu.stopped {
 		c.mu.Unlock()
 		return nil, false
 	}
-	draft.Post(e.actor.box.post(e), func(a engine.Answer) { c.answered(try, v, a) })
+	draft.Post(e.actor.box.post(e), func(a engine.Answer) { c.answered(attempt, v, a) })
 	c.mu.Unlock()
-	try.close(errEnded)
+	attempt.close(errEnded)
 	if !v.discards {
-		try.inst.Recorded()
+		attempt.inst.Recorded()
 	}
-	try.inst.Settle()
+	attempt.inst.Settle()
 	return c.leave(e, false), true
 }
 
@@ -56,7 +56,7 @@ func (c *Component) mayPost(e *entry) bool {
 	defer c.mu.Unlock()
 	m := e.actor.box
 	top, _ := m.line.Top()
-	if e.d.Attempts > 1 || e.under != nil || top != e || e.cancel.Load() != nil || e.d.Undos {
+	if e.d.Attempts > 1 || e.under != nil || top != e || e.overruling.Load() != nil || e.d.Undos {
 		return false
 	}
 	if m.posts.careful > 0 {
@@ -87,38 +87,38 @@ func (c *Component) wait(e *entry, room int) bool {
 
 // confirm returns when every outcome that the attempt rests on is answered. It is called
 // before the attempt asks anything of the session, and fails if one was refused.
-func (try *Attempt) confirm() error {
-	c := try.c
+func (attempt *Attempt) confirm() error {
+	c := attempt.c
 	if c.poster == nil {
 		return nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if try.e.actor.box == nil || c.wait(try.e, 1) {
+	if attempt.e.actor.box == nil || c.wait(attempt.e, 1) {
 		return nil
 	}
-	return try.errorf(engine.ErrEnded, "an outcome before it was refused: it is run again")
+	return attempt.errorf(engine.ErrEnded, "an outcome before it was refused: it is run again")
 }
 
 // answered takes the answer to a posted outcome. One that was refused is sent again when
 // the requests before it have ended, and then waited for; one that rests on it is run
 // again.
-func (c *Component) answered(try *Attempt, v verdict, answer engine.Answer) {
+func (c *Component) answered(attempt *Attempt, v verdict, answer engine.Answer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.stopped {
 		return
 	}
-	a := try.e.actor
+	a := attempt.e.actor
 	a.box.answered(answer == engine.Recorded)
 	if answer != engine.Recorded {
 		c.recall(a)
 	}
 	switch {
 	case answer == engine.Refused:
-		try.e.again = func() *entry { return c.conclude(try, v) }
+		attempt.e.again = func() *entry { return c.conclude(attempt, v) }
 	case answer == engine.Undone && c.trace != nil:
-		try.traceAgain()
+		attempt.traceAgain()
 	}
 	c.goOn(a)
 }
@@ -127,21 +127,21 @@ func (c *Component) answered(try *Attempt, v verdict, answer engine.Answer) {
 func (c *Component) recall(a *actor) {
 	a.box.recall()
 	for h := range a.box.line.Held {
-		if try := h.inv.Load(); h.post == void && try != nil {
-			try.close(errFenced)
+		if attempt := h.inv.Load(); h.post == void && attempt != nil {
+			attempt.close(errFenced)
 		}
 	}
 	c.poster.Recalled(a.Actor())
 }
 
 // undone ends an attempt that has begun on a refused outcome: it is run again.
-func (c *Component) undone(try *Attempt) *entry {
+func (c *Component) undone(attempt *Attempt) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.trace != nil {
-		try.traceAgain()
+		attempt.traceAgain()
 	}
-	return c.unclaim(try.e)
+	return c.unclaim(attempt.e)
 }
 
 // unclaim lets a claimed entry wait again, and returns the next one for this goroutine. mu is held.
@@ -151,7 +151,7 @@ func (c *Component) unclaim(e *entry) *entry {
 	e.actor.box.yield(e)
 	c.restore(e.actor)
 	next := c.take(e.actor)
-	c.refuseIfCancelled(e)
+	c.refuseIfOverruled(e)
 	c.checkDrained()
 	return next
 }

@@ -217,7 +217,7 @@ func (w *postWalk) take() {
 		w.box.line.Add(x)
 	case "cancel":
 		if x := w.all[e.id]; x != nil {
-			x.cancel.Store(&engine.Outcome{})
+			x.overruling.Store(&engine.Outcome{})
 		}
 	case "forget":
 		w.stale = true
@@ -269,7 +269,7 @@ func (w *postWalk) restore() {
 // begin gives the turn to who may have it.
 func (w *postWalk) begin() {
 	e, _ := w.box.next(func(e *entry) bool {
-		ahead := e.d.Attempts == 0 && e.cancel.Load() == nil && w.live && !w.stale
+		ahead := e.d.Attempts == 0 && e.overruling.Load() == nil && w.live && !w.stale
 		return ahead || len(w.box.posts.unanswered) == 0
 	})
 	if e == nil {
@@ -316,7 +316,7 @@ func (w *postWalk) replied(e postEvent) {
 		w.leave(false)
 	case was == "finish":
 		w.mem = w.wrote
-		w.leave(w.run.cancel.Load() != nil)
+		w.leave(w.run.overruling.Load() != nil)
 	default:
 		w.waiting = ""
 	}
@@ -330,7 +330,7 @@ func (w *postWalk) end() {
 		w.run, e.phase, e.post = nil, waiting, 0
 		w.box.yield(e)
 		w.restore()
-	case e.d.Attempts > 1 || e.cancel.Load() != nil:
+	case e.d.Attempts > 1 || e.overruling.Load() != nil:
 		if !w.confirmed() {
 			return // it waits
 		}
@@ -358,7 +358,7 @@ func (w *postWalk) key() string {
 	var b strings.Builder
 	list := func(es []*entry) {
 		for _, e := range es {
-			fmt.Fprintf(&b, "%d/%d/%v/%v/%v ", w.id(e), e.d.Attempts, e.post == void, e.claimed(), e.cancel.Load() != nil)
+			fmt.Fprintf(&b, "%d/%d/%v/%v/%v ", w.id(e), e.d.Attempts, e.post == void, e.claimed(), e.overruling.Load() != nil)
 		}
 		b.WriteByte('|')
 	}
@@ -389,7 +389,7 @@ func (w *postWalk) clone() *postWalk {
 	c.all, c.again, c.box = map[int]*entry{}, maps.Clone(w.again), &mailbox{}
 	for id, e := range w.all {
 		x := &entry{d: e.d, phase: e.phase, post: e.post}
-		x.cancel.Store(e.cancel.Load())
+		x.overruling.Store(e.overruling.Load())
 		c.all[id] = x
 	}
 	of := func(es []*entry) (out []*entry) {

@@ -43,10 +43,10 @@ type shownPart struct {
 
 // showing is the part of an action that decides whether its text counts.
 type showing struct {
-	turn  atomic.Int32 // the number of its tries that have ended in this attempt
-	try   atomic.Int64 // the number of the present one, over all attempts
-	shown atomic.Bool
-	begun map[shownIn]string // the first bytes of a character with which a text has ended; guarded by previews.mu
+	turn    atomic.Int32 // the number of its tries that have ended in this attempt
+	attempt atomic.Int64 // the number of the present one, over all attempts
+	shown   atomic.Bool
+	begun   map[shownIn]string // the first bytes of a character with which a text has ended; guarded by previews.mu
 }
 
 // shownIn is a log during one try of an action.
@@ -61,12 +61,12 @@ func (a *Action) Turn() int { return int(a.showing.turn.Load()) }
 // Preview shows text to the readers of a log of the actor, until the try fails or the attempt ends.
 // It does not block, and drops the text of a try that is over.
 func (a *Action) Preview(turn int, log, text string) {
-	ps, id := &a.try.c.previews, a.try.req.Actor
+	ps, id := &a.attempt.c.previews, a.attempt.req.Actor
 	ps.used.Store(true)
 	a.showing.shown.Store(true)
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	if text == "" || turn != a.Turn() || a.try.over.Load() {
+	if text == "" || turn != a.Turn() || a.attempt.over.Load() {
 		return
 	}
 	if text = a.showing.wholeCharacters(shownIn{log, turn}, text); text == "" {
@@ -76,7 +76,7 @@ func (a *Action) Preview(turn int, log, text string) {
 	if p.cut {
 		return
 	}
-	piece := []byte(valid(a.name) + AfterField + strconv.FormatInt(a.showing.try.Load(), 10) + AfterField + valid(text) + AfterPiece)
+	piece := []byte(valid(a.name) + AfterField + strconv.FormatInt(a.showing.attempt.Load(), 10) + AfterField + valid(text) + AfterPiece)
 	if p.cut = p.size+len(piece) > engine.PreviewLimit; p.cut {
 		piece = []byte(engine.PreviewCut)
 	}
@@ -85,7 +85,7 @@ func (a *Action) Preview(turn int, log, text string) {
 	}
 	last := &p.parts[len(p.parts)-1]
 	last.data, p.size = append(last.data, piece...), p.size+len(piece)
-	a.try.c.session.Preview(&engine.Preview{Actor: id, Log: log, Data: piece})
+	a.attempt.c.session.Preview(&engine.Preview{Actor: id, Log: log, Data: piece})
 }
 
 // wholeCharacters returns a text behind the bytes that the one before has left, and keeps back a character that
@@ -126,28 +126,28 @@ func (ps *previews) of(id engine.Actor, log string) *preview {
 // tryChanged notes that a try begins or ends. Only the text of one with a value stays. Component.mu is held.
 func (a *Action) tryChanged(begins bool) {
 	if begins {
-		a.showing.try.Store(int64(a.tries) + 1)
+		a.showing.attempt.Store(int64(a.tries) + 1)
 		return
 	}
 	if a.showing.turn.Add(1); !a.showing.shown.Load() {
 		return
 	}
-	if m := a.try.e.history.find(a.id); m == nil || m.Result == nil || m.Failed {
-		a.try.removePreviews(engine.ResetRetry, func(by *Action) bool { return by == a })
+	if m := a.attempt.e.history.find(a.id); m == nil || m.Result == nil || m.Failed {
+		a.attempt.removePreviews(engine.ResetRetry, func(by *Action) bool { return by == a })
 	}
 }
 
 // endPreviews removes the text of an attempt. For one that has an outcome it follows the record, so
 // that readers get the entries first.
-func (try *Attempt) endPreviews(why engine.Reset) {
-	if try.progress.Load() != nil && try.c.previews.used.Load() {
-		try.removePreviews(why, func(by *Action) bool { return by.try == try })
+func (attempt *Attempt) endPreviews(why engine.Reset) {
+	if attempt.progress.Load() != nil && attempt.c.previews.used.Load() {
+		attempt.removePreviews(why, func(by *Action) bool { return by.attempt == attempt })
 	}
 }
 
 // removePreviews replaces each preview of the actor that has text of some actions by the rest.
-func (try *Attempt) removePreviews(why engine.Reset, of func(*Action) bool) {
-	ps, id := &try.c.previews, try.req.Actor
+func (attempt *Attempt) removePreviews(why engine.Reset, of func(*Action) bool) {
+	ps, id := &attempt.c.previews, attempt.req.Actor
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	for _, p := range ps.actors[id] {
@@ -164,7 +164,7 @@ func (try *Attempt) removePreviews(why engine.Reset, of func(*Action) bool) {
 			last.data, rest = append(last.data, engine.PreviewCut...), append(rest, engine.PreviewCut...)
 		}
 		p.size = len(rest)
-		try.c.session.Preview(&engine.Preview{Actor: id, Log: p.log, Reset: why, Data: rest})
+		attempt.c.session.Preview(&engine.Preview{Actor: id, Log: p.log, Reset: why, Data: rest})
 	}
 	if left := slices.DeleteFunc(ps.actors[id], func(p *preview) bool { return len(p.parts) == 0 }); len(left) > 0 {
 		ps.actors[id] = left

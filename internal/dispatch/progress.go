@@ -34,53 +34,53 @@ type progress struct {
 }
 
 // progressing returns the progress of the attempt, which it creates if necessary. Component.mu is held.
-func (try *Attempt) progressing() *progress {
-	g := try.progress.Load()
+func (attempt *Attempt) progressing() *progress {
+	g := attempt.progress.Load()
 	if g == nil {
 		g = &progress{named: map[engine.ID]bool{}, open: map[engine.ID]openAction{}, canceled: make(chan struct{})}
-		try.progress.Store(g)
+		attempt.progress.Store(g)
 	}
 	return g
 }
 
 // name checks the name of an action or question. It returns the newest try of m, which is the first.
-func (try *Attempt) name(what, name string, m engine.Made) (engine.Made, error) {
-	if err := cmp.Or(try.writable("have "+what+"s"), engine.CheckName("name of the "+what, name, engine.KeyLimit)); err != nil {
+func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, error) {
+	if err := cmp.Or(attempt.writable("have "+what+"s"), engine.CheckName("name of the "+what, name, engine.KeyLimit)); err != nil {
 		return m, err
 	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	g := try.progressing()
-	if known := try.e.history.reach(m.ID); known != nil {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	g := attempt.progressing()
+	if known := attempt.e.history.reach(m.ID); known != nil {
 		m = known.Made
 	}
 	switch _, used := g.named[m.ID]; {
 	case g.fault != nil:
-		return m, try.errorf(engine.ErrParked, "%s", g.fault.Message)
+		return m, attempt.errorf(engine.ErrParked, "%s", g.fault.Message)
 	case name == "":
-		return m, try.errorf(engine.ErrBadMethod, "the %s has no name", what)
+		return m, attempt.errorf(engine.ErrBadMethod, "the %s has no name", what)
 	case used:
-		return m, try.errorf(engine.ErrKeyReused, "the step has the %s %q twice: give each its own name, in a loop with the key of the item", what, name)
+		return m, attempt.errorf(engine.ErrKeyReused, "the step has the %s %q twice: give each its own name, in a loop with the key of the item", what, name)
 	case len(g.named) >= engine.ProgressLimit:
-		return m, try.errorf(engine.ErrTooLarge, "the step has %d actions and questions, which is the limit: continue with a tail call", len(g.named))
+		return m, attempt.errorf(engine.ErrTooLarge, "the step has %d actions and questions, which is the limit: continue with a tail call", len(g.named))
 	case m.Result != nil:
 		g.size += len(m.Result.Value)
 	}
 	g.named[m.ID] = true
-	return m, try.overruled()
+	return m, attempt.overruled()
 }
 
 // overruled returns ErrCanceled if the outcome of the attempt's code no longer counts.
-func (try *Attempt) overruled() error {
-	if try.e.cancel.Load() == nil {
+func (attempt *Attempt) overruled() error {
+	if attempt.e.overruling.Load() == nil {
 		return nil
 	}
-	return try.errorf(engine.ErrCanceled, "an operator has ended the invocation")
+	return attempt.errorf(engine.ErrCanceled, "an operator has ended the invocation")
 }
 
 // interrupt ends the pauses of an attempt that is cancelled, or that an operator has ended. Component.mu is held.
-func (try *Attempt) interrupt() {
-	if g := try.progress.Load(); g != nil {
+func (attempt *Attempt) interrupt() {
+	if g := attempt.progress.Load(); g != nil {
 		select {
 		case <-g.canceled:
 		default:
@@ -90,26 +90,26 @@ func (try *Attempt) interrupt() {
 }
 
 // pause waits for a channel. The attempt keeps its turn, but does not count as running.
-func pause[T any](ctx context.Context, try *Attempt, until <-chan T) (err error) {
-	try.seat.leave()
-	try.c.idly(try.e.actor, func() {
+func pause[T any](ctx context.Context, attempt *Attempt, until <-chan T) (err error) {
+	attempt.seat.leave()
+	attempt.c.idly(attempt.e.actor, func() {
 		select {
 		case <-until:
-		case <-try.progress.Load().canceled:
-		case <-try.Done():
+		case <-attempt.progress.Load().canceled:
+		case <-attempt.Done():
 		case <-ctx.Done():
 			err = context.Cause(ctx)
 		}
 	})
-	try.seat.retake()
-	return cmp.Or(try.Check(), try.overruled(), err)
+	attempt.seat.retake()
+	return cmp.Or(attempt.Check(), attempt.overruled(), err)
 }
 
 // idly calls wait, during which the goroutine of a method of a does not count as running.
 func (c *Component) idly(a *actor, wait func()) {
 	c.mu.Lock()
 	c.endExtra(a)
-	c.rest()
+	c.freeSlot()
 	c.mu.Unlock()
 	wait()
 	c.mu.Lock()
@@ -118,22 +118,22 @@ func (c *Component) idly(a *actor, wait func()) {
 }
 
 // note records progress. A full disk delays it.
-func (try *Attempt) note(g engine.Progress) error {
-	return try.c.insist(func() error {
-		_, err := try.record(&engine.Effects{Progress: new(g)})
+func (attempt *Attempt) note(g engine.Progress) error {
+	return attempt.c.insist(func() error {
+		_, err := attempt.record(&engine.Effects{Progress: new(g)})
 		return err
 	})
 }
 
 // undo returns the request that takes back an action, a call or a delegate.
-func (try *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*engine.Request, error) {
-	call.labels = try.labels(ctx)
-	if err := cmp.Or(try.c.check(&call), try.overruled()); err != nil {
+func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*engine.Request, error) {
+	call.labels = attempt.labels(ctx)
+	if err := cmp.Or(attempt.c.check(&call), attempt.overruled()); err != nil {
 		return nil, err
 	}
-	try.c.mu.Lock()
-	try.e.d.Undos = true
-	try.c.mu.Unlock()
+	attempt.c.mu.Lock()
+	attempt.e.d.Undos = true
+	attempt.c.mu.Unlock()
 	return &engine.Request{
 		Frame: engine.Frame{ID: engine.Derive("undo", of.String()), Actor: call.To},
 		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels, Undo: &engine.Undo{Of: of},
@@ -141,8 +141,8 @@ func (try *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*engine.
 }
 
 // cleansUp returns engine.Request.CleansUp for the calls and delegates of the attempt.
-func (try *Attempt) cleansUp() bool {
-	return (try.req.Undo != nil || try.req.CleansUp) && !mutant.Is(mutant.CancelPassesOn)
+func (attempt *Attempt) cleansUp() bool {
+	return (attempt.req.Undo != nil || attempt.req.CleansUp) && !mutant.Is(mutant.CancelPassesOn)
 }
 
 // addUndo puts the first step of an undo into the line, as engine.Undo describes. A caller in
@@ -154,11 +154,11 @@ func (c *Component) addUndo(e *entry) {
 		return
 	}
 	for h := range line.Held {
-		switch try := h.inv.Load(); {
+		switch attempt := h.inv.Load(); {
 		case r.Caller == nil || h.d.Request.ID != r.Caller.ID:
-		case try != nil:
-			try.out.Add(1)
-			c.addWait(r.ID, &Wait{c: c, id: r.ID, try: try, nested: true})
+		case attempt != nil:
+			attempt.out.Add(1)
+			c.addWait(r.ID, &Wait{c: c, id: r.ID, attempt: attempt, nested: true})
 		case !slices.Contains(h.d.Await, r.ID):
 			h.await++
 			h.d.Await = append(h.d.Await, r.ID)

@@ -12,31 +12,31 @@ import (
 // Question is a question that an attempt has asked: the rule ask. The step waits for the answer
 // with Wait, or ends with a Tail that has After set.
 type Question struct {
-	try      *Attempt
+	attempt  *Attempt
 	ask      engine.Ask
 	delegate *engine.Request // nil unless it is one: then ask has only its id and name
 }
 
 // Ask records a question, unless an earlier attempt has. It expires after within, if that is
 // positive. See engine.Ask for subject and example, and BeginAction for the errors.
-func (try *Attempt) Ask(_ context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
-	c, r := try.c, try.req
-	m, err := try.name("question", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, name)})
+func (attempt *Attempt) Ask(_ context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
+	c, r := attempt.c, attempt.req
+	m, err := attempt.name("question", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, name)})
 	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
 		return nil, err
 	}
-	q := &Question{try: try, ask: engine.Ask{
+	q := &Question{attempt: attempt, ask: engine.Ask{
 		ID: m.ID, Name: name, Invocation: r.ID, Actor: r.Actor, Method: r.Method, Subject: subject, Example: example, Asked: time.Now(),
 	}}
 	if within > 0 {
 		q.ask.Expires = q.ask.Asked.Add(within)
 	}
-	if err := try.note(engine.Progress{Ask: &q.ask}); err != nil {
+	if err := attempt.note(engine.Progress{Ask: &q.ask}); err != nil {
 		return nil, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	g := try.progress.Load()
+	g := attempt.progress.Load()
 	if g.asked == nil {
 		g.asked = map[engine.ID]string{}
 	}
@@ -49,55 +49,55 @@ func (q *Question) ID() engine.ID { return q.ask.ID }
 
 // Wait waits for the answer, or the failure ErrExpired. The attempt keeps its actor meanwhile.
 func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
-	try, c := q.try, q.try.c
-	if err := try.Check(); err != nil {
+	attempt, c := q.attempt, q.attempt.c
+	if err := attempt.Check(); err != nil {
 		return nil, err
 	}
 	if q.IsDelegate() {
-		return nil, try.errorf(engine.ErrDeadlock, "the method waits for the delegate %q, which leaves only when the method ends: "+
+		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the delegate %q, which leaves only when the method ends: "+
 			"continue in another method when the answer is there, or make a call", q.ask.Name)
 	}
-	if held := try.Held(); len(held) > 0 {
-		return nil, try.errorf(engine.ErrDeadlock, "the method waits for the answer to %q, but its tell to %v.%s leaves only when it ends: "+
+	if held := attempt.Held(); len(held) > 0 {
+		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the answer to %q, but its tell to %v.%s leaves only when it ends: "+
 			"continue in another method when the answer is there, or tell after the wait", q.ask.Name, held[0].Actor, held[0].Method)
 	}
 	p := &Wait{c: c, id: q.ask.ID, ready: make(chan struct{})}
 	c.mu.Lock()
 	c.addWait(p.id, p)
-	try.progress.Load().asking++
+	attempt.progress.Load().asking++
 	c.mu.Unlock()
 	defer func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		try.progress.Load().asking--
+		attempt.progress.Load().asking--
 	}()
 	defer func() {
 		if c.dropWait(p); !p.settled.Load() {
 			c.session.Detach(p.id) // it takes no more offers
 		}
 	}()
-	if err := try.note(engine.Progress{Ask: &q.ask, Waits: true}); err != nil { // for an answer that is there
+	if err := attempt.note(engine.Progress{Ask: &q.ask, Waits: true}); err != nil { // for an answer that is there
 		return nil, err
 	}
-	if err := pause(ctx, try, p.ready); err != nil {
+	if err := pause(ctx, attempt, p.ready); err != nil {
 		return nil, err
 	}
 	if !p.settled.Load() {
-		return nil, try.Canceled()
+		return nil, attempt.Canceled()
 	}
 	if p.resp.Outcome.Failure != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		try.e.history.note(engine.Made{ID: p.id, Failed: true})
+		attempt.e.history.note(engine.Made{ID: p.id, Failed: true})
 	}
 	return p.resp.Outcome, nil
 }
 
 // unseenQuestions returns engine.Setback.Unseen. Component.mu is held.
-func (try *Attempt) unseenQuestions() (ids []engine.ID) {
-	if g := try.progress.Load(); g != nil {
+func (attempt *Attempt) unseenQuestions() (ids []engine.ID) {
+	if g := attempt.progress.Load(); g != nil {
 		for id := range g.asked {
-			if m := try.e.history.find(id); m == nil || !m.Failed {
+			if m := attempt.e.history.find(id); m == nil || !m.Failed {
 				ids = append(ids, id)
 			}
 		}
@@ -107,25 +107,25 @@ func (try *Attempt) unseenQuestions() (ids []engine.ID) {
 }
 
 // tail returns the request of the attempt's next step.
-func (try *Attempt) tail(t *Tail) (*engine.Request, error) {
-	r := try.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
+func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
+	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
 	if t.Labels != nil {
 		r.Labels = *t.Labels
 	}
 	if t.Join != nil {
-		if t.To != try.req.Actor {
-			return nil, try.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor")
+		if t.To != attempt.req.Actor {
+			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor")
 		}
 		var err error
-		r.After, err = try.after(t.Join)
+		r.After, err = attempt.after(t.Join)
 		return r, cmp.Or(err, checkLabels(r.Labels))
 	}
 	if !t.After.IsZero() {
-		try.c.mu.Lock()
-		defer try.c.mu.Unlock()
-		g := try.progress.Load()
-		if g == nil || g.asked[t.After] == "" || t.To != try.req.Actor {
-			return nil, try.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor, for a question that this attempt has asked")
+		attempt.c.mu.Lock()
+		defer attempt.c.mu.Unlock()
+		g := attempt.progress.Load()
+		if g == nil || g.asked[t.After] == "" || t.To != attempt.req.Actor {
+			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor, for a question that this attempt has asked")
 		}
 		r.After = &engine.After{Question: t.After, Name: g.asked[t.After]}
 	}

@@ -36,9 +36,9 @@ func (c *Component) tryRead(ctx context.Context, call Call) (*engine.Outcome, er
 	}
 	p := &Wait{c: c}
 	c.request(p, &call, engine.KindCall)
-	if try := From(ctx); try != nil {
-		p.req.Depth = try.req.Depth + 1
-		if err := try.tooDeep(p.req.Depth); err != nil {
+	if attempt := From(ctx); attempt != nil {
+		p.req.Depth = attempt.req.Depth + 1
+		if err := attempt.tooDeep(p.req.Depth); err != nil {
 			return nil, err
 		}
 	}
@@ -73,11 +73,11 @@ func (c *Component) copied(ctx context.Context, r *engine.Request) (*Attempt, *e
 		return nil, badState(r, err)
 	}
 	e := &entry{actor: &actor{id: r.Actor.ID, typ: k}, d: engine.Delivery{Request: r}}
-	try := &Attempt{c: c, e: e, req: r, n: 1, m: k.Method(r.Method), inst: inst, read: true}
+	attempt := &Attempt{c: c, e: e, req: r, n: 1, m: k.Method(r.Method), inst: inst, read: true}
 	if c.trace != nil {
-		try.traceCells(trace.Load, since, engine.TraceCells(cells))
+		attempt.traceCells(trace.Load, since, engine.TraceCells(cells))
 	}
-	return try, nil
+	return attempt, nil
 }
 
 // handler is a component as its engine sees it.
@@ -106,13 +106,13 @@ func (h handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, 
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
-	try, f := h.copied(ctx, r)
+	attempt, f := h.copied(ctx, r)
 	if f != nil {
 		f.Actor, f.Method = r.Actor.String(), r.Method
 		return &engine.Outcome{Failure: f}, nil
 	}
-	defer try.close(errEnded)
-	res := try.invoke().Result
+	defer attempt.close(errEnded)
+	res := attempt.invoke().Result
 	switch {
 	case res.Failure != nil && h.open() != nil: // the engine asks another component
 		return nil, h.open()

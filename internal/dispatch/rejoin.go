@@ -39,7 +39,7 @@ type life struct {
 	last   context.CancelFunc
 	once   sync.Once
 	mu     sync.Mutex // orders last and the change of newest
-	crowd  Crowd      // shows the backlog
+	crowd  Crowd      // shows the run queue
 }
 
 func newLife() *life {

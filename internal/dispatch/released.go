@@ -14,8 +14,8 @@ import (
 const releasedKeysMessage = "an action of the call may have happened"
 
 // releasedKeys returns that cause of the last repetition of the call, or nil. Component.mu is held.
-func (try *Attempt) releasedKeys() *engine.Failure {
-	if m := try.e.history.find(try.req.ID); m != nil && m.Result != nil && m.Result.Failure != nil {
+func (attempt *Attempt) releasedKeys() *engine.Failure {
+	if m := attempt.e.history.find(attempt.req.ID); m != nil && m.Result != nil && m.Result.Failure != nil {
 		for _, cause := range m.Result.Failure.Causes {
 			if cause.Message == releasedKeysMessage {
 				return cause
@@ -26,11 +26,11 @@ func (try *Attempt) releasedKeys() *engine.Failure {
 }
 
 // releasedKey returns the key that format 40 has given to an action of a call made once, if that is not the usual one.
-func (try *Attempt) releasedKey(action string) (engine.Made, bool) {
-	r := try.req
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	if cause := try.releasedKeys(); cause != nil {
+func (attempt *Attempt) releasedKey(action string) (engine.Made, bool) {
+	r := attempt.req
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	if cause := attempt.releasedKeys(); cause != nil {
 		var keys map[string]engine.ID
 		_ = json.Unmarshal(cause.Detail, &keys) // a failure that was shortened has none
 		if key, ok := keys[engine.ActionID(engine.ID{Hi: r.ID.Hi}, r.Step, action).String()]; ok {
@@ -41,17 +41,17 @@ func (try *Attempt) releasedKey(action string) (engine.Made, bool) {
 		return engine.Made{}, false
 	}
 	own := engine.ActionID(r.Scope(), r.Step, action) // a component of format 40 may have run an earlier attempt
-	return engine.Made{ID: own}, try.e.history.find(own) != nil
+	return engine.Made{ID: own}, attempt.e.history.find(own) != nil
 }
 
 // withReleasedKeys passes the list on to the next repetition, with the failure f.
-func (try *Attempt) withReleasedKeys(f *engine.Failure) *engine.Failure {
-	if f == nil || !try.req.Once {
+func (attempt *Attempt) withReleasedKeys(f *engine.Failure) *engine.Failure {
+	if f == nil || !attempt.req.Once {
 		return f
 	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	cause := try.releasedKeys()
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	cause := attempt.releasedKeys()
 	if cause == nil {
 		return f
 	}

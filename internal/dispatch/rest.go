@@ -20,8 +20,8 @@ const restAfter = 10 * time.Millisecond
 
 // await is pause for an action whose next try has not begun. For announce, see sleep.
 func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool) error {
-	try, c, g := a.try, a.try.c, a.try.progress.Load()
-	if err := try.announce(); err != nil {
+	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
+	if err := attempt.announce(); err != nil {
 		return err
 	}
 	_, deadline := ctx.Deadline()
@@ -32,7 +32,7 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 	a.wakeIfDue() // TryNow may have come while the action was not among the waiters
 	c.mu.sleepers++
 	c.checkDrained()
-	settles := announce || try.mayRest()
+	settles := announce || attempt.mayRest()
 	c.mu.Unlock()
 	defer func() {
 		c.mu.Lock()
@@ -44,10 +44,10 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 		select {
 		case <-until:
 		case <-time.After(restAfter):
-			try.settle(announce)
+			attempt.settle(announce)
 		}
 	}
-	if err := pause(ctx, try, until); err != nil {
+	if err := pause(ctx, attempt, until); err != nil {
 		return err
 	}
 	return a.abandon()
@@ -55,33 +55,33 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 
 // settle lets an attempt rest if it may. If not, and with announce, it tells the engine that the
 // attempt sleeps.
-func (try *Attempt) settle(announce bool) {
-	c, g := try.c, try.progress.Load()
+func (attempt *Attempt) settle(announce bool) {
+	c, g := attempt.c, attempt.progress.Load()
 	c.mu.Lock()
-	rests, sleeps := try.mayRest(), g.live == len(g.waiters) && try.quiet()
+	rests, sleeps := attempt.mayRest(), g.live == len(g.waiters) && attempt.quiet()
 	if rests {
-		try.beginRest()
+		attempt.beginRest()
 	}
 	c.mu.Unlock()
 	if rests {
-		try.seat.close()
+		attempt.seat.close()
 	} else if sleeps && announce {
-		_, _ = c.session.Send(try.attempt(), &engine.Effects{Progress: &engine.Progress{Idle: engine.Sleeps, Lazy: true}}) // it may be lost
+		_, _ = c.session.Send(attempt.ref(), &engine.Effects{Progress: &engine.Progress{Idle: engine.Sleeps, Lazy: true}}) // it may be lost
 	}
 }
 
 // quiet reports whether the attempt waits for no callee and no answer. Component.mu is held, as for
 // the two functions that follow.
-func (try *Attempt) quiet() bool {
-	return try.out.Load() == 0 && !try.waiting && try.progress.Load().asking == 0
+func (attempt *Attempt) quiet() bool {
+	return attempt.out.Load() == 0 && !attempt.waiting && attempt.progress.Load().asking == 0
 }
 
-func (try *Attempt) mayRest() bool {
-	c, e, g := try.c, try.e, try.progress.Load()
-	if c.mu.sleepers <= c.cfg.Sleepers || try.over.Load() || e.cancel.Load() != nil || e.marked() != nil || g.fault != nil {
+func (attempt *Attempt) mayRest() bool {
+	c, e, g := attempt.c, attempt.e, attempt.progress.Load()
+	if c.mu.sleepers <= c.cfg.Sleepers || attempt.over.Load() || e.overruling.Load() != nil || e.canceled() != nil || g.fault != nil {
 		return false
 	}
-	if g.live > len(g.waiters) || !try.quiet() || try.repeats.Load() || g.unfinished || g.stays || e.under != nil {
+	if g.live > len(g.waiters) || !attempt.quiet() || attempt.repeats.Load() || g.unfinished || g.stays || e.under != nil {
 		return false
 	}
 	return !slices.ContainsFunc(g.waiters, func(a *Action) bool {
@@ -90,10 +90,10 @@ func (try *Attempt) mayRest() bool {
 }
 
 // beginRest ends the attempt as a context, and delays its entry.
-func (try *Attempt) beginRest() {
-	c, e, g := try.c, try.e, try.progress.Load()
+func (attempt *Attempt) beginRest() {
+	c, e, g := attempt.c, attempt.e, attempt.progress.Load()
 	g.rests = true
-	try.close(errRests)
+	attempt.close(errRests)
 	if a := g.waiters[0]; a.timer == nil {
 		c.delayUntilGrant(e, a.claim)
 		return
@@ -104,43 +104,43 @@ func (try *Attempt) beginRest() {
 }
 
 // Stay keeps the attempt from resting. It is for code with a deadline that its context does not show.
-func (try *Attempt) Stay() {
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	try.progressing().stays = true
+func (attempt *Attempt) Stay() {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	attempt.progressing().stays = true
 }
 
 // resting reports whether the attempt has ended in order to rest.
-func (try *Attempt) resting() bool {
-	g := try.progress.Load()
-	if g == nil || !try.over.Load() {
+func (attempt *Attempt) resting() bool {
+	g := attempt.progress.Load()
+	if g == nil || !attempt.over.Load() {
 		return false
 	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
 	return g.rests
 }
 
 // repeat is called before the attempt records something that another attempt would do again. It
 // returns an error if the attempt rests already.
-func (try *Attempt) repeat() error {
-	if try.repeats.Store(true); try.progress.Load() == nil {
+func (attempt *Attempt) repeat() error {
+	if attempt.repeats.Store(true); attempt.progress.Load() == nil {
 		return nil
 	}
-	try.c.mu.Lock() // a rest is decided under it
-	defer try.c.mu.Unlock()
-	return try.Check()
+	attempt.c.mu.Lock() // a rest is decided under it
+	defer attempt.c.mu.Unlock()
+	return attempt.Check()
 }
 
 // recordRest ends a resting attempt whose code has returned.
-func (c *Component) recordRest(try *Attempt) *entry {
-	e := try.e
-	try.discard()
+func (c *Component) recordRest(attempt *Attempt) *entry {
+	e := attempt.e
+	attempt.discard()
 	if c.trace != nil {
-		try.traceKind(trace.Rest)
-		try.traceKind(trace.Gone)
+		attempt.traceKind(trace.Rest)
+		attempt.traceKind(trace.Gone)
 	}
-	_ = try.note(engine.Progress{Idle: engine.Rests}) // if it is refused, so is the beginning of the next attempt
+	_ = attempt.note(engine.Progress{Idle: engine.Rests}) // if it is refused, so is the beginning of the next attempt
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.d.Rests++

@@ -10,21 +10,21 @@ import (
 
 // again has the step run again later. The lock is kept, but for a type that
 // lets others pass.
-func (c *Component) again(try *Attempt, r *Retry) *entry {
-	e := try.e
-	try.endPreviews(engine.ResetRetry)
-	try.discard()
-	try.close(errEnded)
+func (c *Component) again(attempt *Attempt, r *Retry) *entry {
+	e := attempt.e
+	attempt.endPreviews(engine.ResetRetry)
+	attempt.discard()
+	attempt.close(errEnded)
 	if c.trace != nil {
-		try.traceAgain()
+		attempt.traceAgain()
 	}
-	after := try.wait(r)
-	s := engine.Setback{Next: time.Now().Add(after), KeepsRefusals: r.Unasked, NamedWait: r.NamedWait, CleansUp: r.Unasked && e.marked() != nil}
+	after := attempt.wait(r)
+	s := engine.Setback{Next: time.Now().Add(after), KeepsRefusals: r.Unasked, NamedWait: r.NamedWait, CleansUp: r.Unasked && e.canceled() != nil}
 	c.mu.Lock()
-	s.Unseen = try.unseenQuestions()
+	s.Unseen = attempt.unseenQuestions()
 	c.backoff(e, after) // before an operator can end it
 	c.mu.Unlock()
-	c.tellRetry(try, r.Cause, s)
+	c.tellRetry(attempt, r.Cause, s)
 	c.mu.Lock()
 	e.phase = waiting
 	e.noteSetback(&s)
@@ -32,7 +32,7 @@ func (c *Component) again(try *Attempt, r *Retry) *entry {
 	e.actor.stale.Store(true)
 	e.actor.box.yield(e)
 	c.drop(e.actor)
-	postpone := e.actor.typ.PassWhileRetrying && !try.req.InPlace
+	postpone := e.actor.typ.PassWhileRetrying && !attempt.req.InPlace
 	if postpone {
 		e.phase = postponing
 	}
@@ -41,7 +41,7 @@ func (c *Component) again(try *Attempt, r *Retry) *entry {
 	c.checkDrained()
 	c.mu.Unlock()
 	if postpone {
-		c.postpone(try)
+		c.postpone(attempt)
 	}
 	return next
 }
@@ -59,34 +59,34 @@ func (e *entry) noteSetback(s *engine.Setback) {
 }
 
 // tellRetry tells operators why an attempt has failed, and when the next one is due.
-func (c *Component) tellRetry(try *Attempt, err error, s engine.Setback) {
+func (c *Component) tellRetry(attempt *Attempt, err error, s engine.Setback) {
 	s.Cause = engine.Fail("", "the method asks for another attempt")
 	if err != nil {
 		s.Cause = failureOf(err).Shortened(briefFailure)
 	}
 	level := slog.LevelWarn
-	if try.n&(try.n-1) != 0 {
+	if attempt.n&(attempt.n-1) != 0 {
 		level = slog.LevelDebug // attempts 1, 2, 4, 8 and so on are enough in a log
 	}
-	c.log.Log(context.Background(), level, "an attempt has failed, and is repeated", "actor", try.req.Actor, "method", try.req.Method,
-		"invocation", try.req.ID, "attempts", try.n, "next_attempt", s.Next, "last_error", s.Cause.Text())
-	c.session.Retry(try.attempt(), s)
+	c.log.Log(context.Background(), level, "an attempt has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method,
+		"invocation", attempt.req.ID, "attempts", attempt.n, "next_attempt", s.Next, "last_error", s.Cause.Text())
+	c.session.Retry(attempt.ref(), s)
 }
 
-func (c *Component) postpone(try *Attempt) {
-	_, err := c.session.Postpone(try.attempt())
+func (c *Component) postpone(attempt *Attempt) {
+	_, err := c.session.Postpone(attempt.ref())
 	if err != nil {
-		c.log.Warn("cannot let others pass", "invocation", try.req.ID, "error", err)
+		c.log.Warn("cannot let others pass", "invocation", attempt.req.ID, "error", err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	try.e.phase = waiting
+	attempt.e.phase = waiting
 	switch {
-	case try.e.next != nil:
+	case attempt.e.next != nil:
 	case err == nil: // the engine delivers it later, behind tells that are on disk
-		c.leaveLine(try.e)
+		c.leaveLine(attempt.e)
 	default: // it stays
-		c.refuseIfCancelled(try.e)
+		c.refuseIfOverruled(attempt.e)
 	}
-	c.schedule(try.e.actor)
+	c.schedule(attempt.e.actor)
 }

@@ -31,7 +31,7 @@ func (c *Component) attempt(e *entry) *entry {
 	}
 	e.dropIfUnwanted()
 	switch m := e.actor.typ.method(e.d.Request); {
-	case e.cancel.Load() != nil:
+	case e.overruling.Load() != nil:
 	case m == nil:
 		return c.giveBack(e)
 	case m.Limit != nil:
@@ -58,26 +58,26 @@ func (c *Component) attemptIn(s *seat, e *entry) *entry {
 		}
 	}
 	e.dropIfUnwanted() // a cancel may have come during the wait
-	if e.cancel.Load() != nil {
+	if e.overruling.Load() != nil {
 		return c.refuse(e)
 	}
-	try, f := c.prepare(e)
+	attempt, f := c.prepare(e)
 	switch {
 	case f != nil:
 		return c.unable(e, f)
-	case try == nil:
+	case attempt == nil:
 		return c.abandon(e)
-	case e.cancel.Load() != nil: // while the beginning was recorded
-		try.close(errEnded)
+	case e.overruling.Load() != nil: // while the beginning was recorded
+		attempt.close(errEnded)
 		return c.refuse(e)
 	}
-	if c.trace != nil && !try.traceBegin() {
-		return c.undone(try)
+	if c.trace != nil && !attempt.traceBegin() {
+		return c.undone(attempt)
 	}
-	try.seat = s
-	end := try.invoke()
+	attempt.seat = s
+	end := attempt.invoke()
 	s.close()
-	return c.finish(try, end)
+	return c.finish(attempt, end)
 }
 
 // waitsForCommit reports whether an attempt begins only when its request is
@@ -102,65 +102,65 @@ func (c *Component) prepare(e *entry) (*Attempt, *engine.Failure) {
 		c.letGo(e.actor)
 		c.mu.Unlock()
 	}
-	try := &Attempt{c: c, e: e, req: r, n: e.d.Attempts + 1, m: k.method(r), inst: e.actor.inst, began: r.Created}
+	attempt := &Attempt{c: c, e: e, req: r, n: e.d.Attempts + 1, m: k.method(r), inst: e.actor.inst, began: r.Created}
 	if e.last != justSent {
-		try.began = time.Now()
+		attempt.began = time.Now()
 	}
 	if e.history != nil {
 		c.mu.Lock()
 		e.history.begin()
 		c.mu.Unlock()
 	}
-	e.inv.Store(try)
+	e.inv.Store(attempt)
 	select {
 	case <-c.ended: // before inv was there to be closed
 		return nil, nil
 	default:
 	}
-	if err := c.begin(try); err != nil {
+	if err := c.begin(attempt); err != nil {
 		return nil, nil // there is nobody to tell
 	}
-	return try, nil
+	return attempt, nil
 }
 
 // begin records that the attempt begins, together with the writes so far of
 // the one below it on its actor: the flush at re-entry. A plain first attempt
 // is not recorded.
-func (c *Component) begin(try *Attempt) error {
+func (c *Component) begin(attempt *Attempt) error {
 	var writes []engine.Write
 	var under engine.Attempt
-	if try.e.under != nil && try.inst != nil && !mutant.Is(mutant.NoFlushAtReentry) {
+	if attempt.e.under != nil && attempt.inst != nil && !mutant.Is(mutant.NoFlushAtReentry) {
 		var err error
-		if writes, err = try.inst.Writes(nil); err != nil {
+		if writes, err = attempt.inst.Writes(nil); err != nil {
 			// The writes of the outer method cannot be recorded: that is its own failure.
-			try.inst.Discard()
-			c.fail(try.e.under, err)
+			attempt.inst.Discard()
+			c.fail(attempt.e.under, err)
 			writes = nil
 		}
-		under = try.e.under.inv.Load().attempt()
+		under = attempt.e.under.inv.Load().ref()
 	}
-	if try.n > 1 || len(writes) > 0 || try.e.recordsBegin {
-		try.announcing.Store(announcing) // its actions wait for the commit of this record anyway
+	if attempt.n > 1 || len(writes) > 0 || attempt.e.recordsBegin {
+		attempt.announcing.Store(announcing) // its actions wait for the commit of this record anyway
 		err := c.insist(func() error {
-			_, err := c.session.Begin(try.attempt(), under, writes)
+			_, err := c.session.Begin(attempt.ref(), under, writes)
 			return err
 		})
 		if err != nil {
 			return err
 		}
 		if len(writes) > 0 {
-			try.e.under.inv.Load().repeats.Store(true)
-			try.inst.Recorded()
+			attempt.e.under.inv.Load().repeats.Store(true)
+			attempt.inst.Recorded()
 		}
 	}
-	try.e.dropIfUnwanted() // the engine tells of a cancel before it records the beginning
-	try.e.d.Attempts, try.e.last = try.n, 0
+	attempt.e.dropIfUnwanted() // the engine tells of a cancel before it records the beginning
+	attempt.e.d.Attempts, attempt.e.last = attempt.n, 0
 	return nil
 }
 
 // fail makes an attempt that goes on end with a failure.
 func (c *Component) fail(e *entry, err error) {
-	e.cancel.CompareAndSwap(nil, &engine.Outcome{Failure: failureOf(err)})
+	e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: failureOf(err)})
 }
 
 // insist calls record until it succeeds: a full disk delays work and does not lose it. It
@@ -181,91 +181,91 @@ func (c *Component) insist(record func() error) error {
 }
 
 // invoke activates the instance if need be and runs the method.
-func (try *Attempt) invoke() (end ending) {
+func (attempt *Attempt) invoke() (end ending) {
 	end.how = broke
 	defer func() {
 		if end.how != broke || end.Failure != nil || end.Retry != nil {
 			return
 		}
 		if v := recover(); v != nil {
-			end.Result = try.panicked(v)
+			end.Result = attempt.panicked(v)
 			return
 		}
-		try.exited()
+		attempt.exited()
 	}()
-	if err := try.awaitCommitted(); err != nil {
+	if err := attempt.awaitCommitted(); err != nil {
 		return ending{Result: Result{Retry: unasked(err)}}
 	}
-	if try.inst == nil {
-		if r, ok := try.activate(); !ok {
+	if attempt.inst == nil {
+		if r, ok := attempt.activate(); !ok {
 			return ending{Result: r, how: broke}
 		}
 	}
-	return ending{Result: try.inst.Invoke(try, try.m, try.req.Payload)}
+	return ending{Result: attempt.inst.Invoke(attempt, attempt.m, attempt.req.Payload)}
 }
 
 // unasked returns the request for another attempt after an error of Pawl.
 func unasked(cause error) *Retry { return &Retry{Cause: cause, After: -1, Unasked: true} }
 
 // panicked makes the outcome of a panic.
-func (try *Attempt) panicked(v any) Result {
-	if try.Err() != nil { // fenced: later errors of its code do not matter
+func (attempt *Attempt) panicked(v any) Result {
+	if attempt.Err() != nil { // fenced: later errors of its code do not matter
 		return Result{}
 	}
-	f := try.c.shortened(&engine.Failure{
+	f := attempt.c.shortened(&engine.Failure{
 		Kind: engine.FailurePanic, Message: fmt.Sprint(v), Detail: debug.Stack(),
-		Invocation: try.req.ID.String(), Actor: try.req.Actor.String(), Method: try.req.Method,
+		Invocation: attempt.req.ID.String(), Actor: attempt.req.Actor.String(), Method: attempt.req.Method,
 	})
-	try.c.log.Error("method panicked", "actor", try.req.Actor, "method", try.req.Method,
-		"invocation", try.req.ID, "panic", f.Message, "stack", string(f.Detail))
+	attempt.c.log.Error("method panicked", "actor", attempt.req.Actor, "method", attempt.req.Method,
+		"invocation", attempt.req.ID, "panic", f.Message, "stack", string(f.Detail))
 	return Result{Failure: f}
 }
 
 // exited deals with a method that called runtime.Goexit: its goroutine cannot
 // be kept, with all that wait on it, so the rest is done by another.
-func (try *Attempt) exited() {
-	if try.read {
+func (attempt *Attempt) exited() {
+	if attempt.read {
 		return
 	}
-	c := try.c
-	res := try.panicked("the method ended its goroutine (runtime.Goexit)")
+	c := attempt.c
+	res := attempt.panicked("the method ended its goroutine (runtime.Goexit)")
 	c.wg.Go(func() {
 		c.mu.Lock()
-		waiting := try.waiting
-		try.waiting = false
+		waiting := attempt.waiting
+		attempt.waiting = false
 		c.mu.Unlock()
 		if waiting {
-			if err := try.takeBack(); err != nil {
+			if err := attempt.takeBack(); err != nil {
 				return
 			}
 		}
-		c.drain(c.finish(try, ending{Result: res, how: broke}))
+		c.drain(c.finish(attempt, ending{Result: res, how: broke}))
 		if c.returning.Load() {
-			c.vacate(try.e.actor)
+			c.vacate(attempt.e.actor)
 		}
 	})
 }
 
 // activate makes the instance and gives it the recorded state.
-func (try *Attempt) activate() (Result, bool) {
-	c, a := try.c, try.e.actor
+func (attempt *Attempt) activate() (Result, bool) {
+	c, a := attempt.c, attempt.e.actor
 	since := c.since()
-	cells, err := try.Load(try)
+	cells, err := attempt.Load(attempt)
 	if err != nil {
 		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
 	}
 	if c.trace != nil {
-		try.traceCells(trace.Load, since, engine.TraceCells(cells))
+		attempt.traceCells(trace.Load, since, engine.TraceCells(cells))
 	}
 	inst := a.typ.New(a.id)
 	if err := inst.Load(cells); err != nil {
-		return Result{Failure: badState(try.req, err)}, false
+		return Result{Failure: badState(attempt.req, err)}, false
 	}
-	try.inst = inst
+	attempt.inst = inst
 	c.mu.Lock()
 	a.inst = inst
 	c.mu.Unlock()
-	if err := inst.Activate(try); err != nil {
+	if err := inst.Activate(attempt); err != nil {
 		if again, ok := errors.AsType[*RetryError](err); ok {
 			return Result{Retry: &again.Retry}, false
 		}

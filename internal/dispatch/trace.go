@@ -9,72 +9,72 @@ import (
 // this file are called only if the engine records a trace: Component.trace is not nil.
 
 // event gives an event about the attempt.
-func (try *Attempt) event(kind trace.Kind) trace.Event {
+func (attempt *Attempt) event(kind trace.Kind) trace.Event {
 	return trace.Event{
-		Kind: kind, Session: try.c.session.Number(), Attempt: try.attempt().Traced(),
-		Actor: try.req.Actor.Traced(), Method: trace.Text(try.req.Method),
+		Kind: kind, Session: attempt.c.session.Number(), Attempt: attempt.ref().Traced(),
+		Actor: attempt.req.Actor.Traced(), Method: trace.Text(attempt.req.Method),
 	}
 }
 
 // traceKind traces an event that has no fields besides its kind.
-func (try *Attempt) traceKind(kind trace.Kind) { try.c.trace.Record(try.event(kind)) }
+func (attempt *Attempt) traceKind(kind trace.Kind) { attempt.c.trace.Record(attempt.event(kind)) }
 
 // traceAgain traces that the attempt has ended and another one is to follow, or none if an
 // operator has ended it by force meanwhile.
-func (try *Attempt) traceAgain() {
-	try.c.trace.Record(try.event(trace.Retry), try.event(trace.Gone))
+func (attempt *Attempt) traceAgain() {
+	attempt.c.trace.Record(attempt.event(trace.Retry), attempt.event(trace.Gone))
 }
 
 // traceBegin traces that code of the attempt is about to run. It reports whether it
 // is: else it has begun on a refused outcome.
-func (try *Attempt) traceBegin() bool {
-	e := try.event(trace.Begin)
-	e.Fresh, e.AtOnce = try.inst == nil, try.e.actor.typ.ActionsOnly
-	if try.inst != nil {
-		if unrecorded, err := try.inst.Writes(nil); err == nil {
+func (attempt *Attempt) traceBegin() bool {
+	e := attempt.event(trace.Begin)
+	e.Fresh, e.AtOnce = attempt.inst == nil, attempt.e.actor.typ.ActionsOnly
+	if attempt.inst != nil {
+		if unrecorded, err := attempt.inst.Writes(nil); err == nil {
 			e.Cells = engine.TraceWrites(unrecorded)
 		}
 	}
-	if under := try.e.under; under != nil {
-		e.Under = under.inv.Load().attempt().Traced()
+	if under := attempt.e.under; under != nil {
+		e.Under = under.inv.Load().ref().Traced()
 	}
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	if try.e.post == void {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	if attempt.e.post == void {
 		return false
 	}
-	try.c.trace.Record(e)
+	attempt.c.trace.Record(e)
 	return true
 }
 
 // traceWait traces that the turn is given up, to wait for an outcome; for all
 // of them if p is nil.
-func (try *Attempt) traceWait(p *Wait) {
-	e := try.event(trace.Wait)
+func (attempt *Attempt) traceWait(p *Wait) {
+	e := attempt.event(trace.Wait)
 	if p != nil {
 		e.Callee = p.id.String()
 	}
-	try.c.trace.Record(e)
+	attempt.c.trace.Record(e)
 }
 
 // traceReturn traces that the attempt goes on with an outcome.
-func (try *Attempt) traceReturn(p *Wait) {
-	e := try.event(trace.Return)
+func (attempt *Attempt) traceReturn(p *Wait) {
+	e := attempt.event(trace.Return)
 	e.Callee = p.id.String()
 	p.resp.Outcome.Trace(&e)
 	e.End = ""
-	try.c.trace.Record(e)
+	attempt.c.trace.Record(e)
 }
 
 // traceCells traces the recorded cells that the attempt, or a copy for a read, was given.
 // They are as of the record at since, or later.
-func (try *Attempt) traceCells(kind trace.Kind, since engine.Position, cells []trace.Cell) {
-	e := try.event(kind)
+func (attempt *Attempt) traceCells(kind trace.Kind, since engine.Position, cells []trace.Cell) {
+	e := attempt.event(kind)
 	e.At, e.Cells = uint64(since), cells
-	if try.read {
+	if attempt.read {
 		e.Op = "read"
 	}
-	try.c.trace.Record(e)
+	attempt.c.trace.Record(e)
 }
 
 // traceRelease traces that a result which depends on the record at p leaves the component.

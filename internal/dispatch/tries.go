@@ -16,10 +16,10 @@ import (
 func (a *Action) Try() int { return a.tries + 1 }
 
 // Retrying reports whether an action of the step has failed tries, and no outcome yet.
-func (try *Attempt) Retrying() bool {
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	for _, m := range try.e.history {
+func (attempt *Attempt) Retrying() bool {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	for _, m := range attempt.e.history {
 		if m.Tries > 0 && m.Result == nil {
 			return true
 		}
@@ -36,7 +36,7 @@ func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil 
 func (a *Action) Failed(ctx context.Context, b *Backoff, cause *engine.Failure, wait time.Duration) (*engine.Outcome, error) {
 	if !b.spent(a.Try()) {
 		if wait < 0 {
-			wait = a.try.c.backoffWait(b, a.Try()-a.named)
+			wait = a.attempt.c.backoffWait(b, a.Try()-a.named)
 		} else {
 			a.named++
 		}
@@ -52,26 +52,26 @@ func (a *Action) Failed(ctx context.Context, b *Backoff, cause *engine.Failure, 
 // an error if there must be none.
 func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Duration) error {
 	a.free()
-	try, c, g, now := a.try, a.try.c, a.try.progress.Load(), time.Now()
+	attempt, c, g, now := a.attempt, a.attempt.c, a.attempt.progress.Load(), time.Now()
 	a.doubt, cause = true, cause.Shortened(briefFailure)
-	if err := try.Check(); err != nil {
+	if err := attempt.Check(); err != nil {
 		return err
 	}
 	if a.tries++; a.tries&(a.tries-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
-		c.log.Warn("an action has failed, and is repeated", "actor", try.req.Actor, "method", try.req.Method, "action", a.name,
-			"invocation", try.req.ID, "tries", a.tries, "last_error", cause.Text())
+		c.log.Warn("an action has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name,
+			"invocation", attempt.req.ID, "tries", a.tries, "last_error", cause.Text())
 	}
 	r := engine.Result{ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait), Tries: uint32(a.tries), NamedWaits: uint32(a.named)}
 	progress := engine.Progress{Results: []engine.Result{r}}
 	c.mu.Lock()
 	a.setActing(false)
 	delete(g.open, a.id)
-	try.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Next: r.Next})
-	if g.live == len(g.waiters)+1 && try.quiet() {
+	attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Next: r.Next})
+	if g.live == len(g.waiters)+1 && attempt.quiet() {
 		progress.Idle = engine.Sleeps
 	}
 	c.mu.Unlock()
-	if err := try.note(progress); err != nil {
+	if err := attempt.note(progress); err != nil {
 		return err
 	}
 	recorded := c.session.Last()
@@ -86,9 +86,9 @@ func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Dur
 
 // sleep waits until the next try is due. With announce it tells the engine that the attempt sleeps.
 func (a *Action) sleep(ctx context.Context, announce bool) error {
-	c, due := a.try.c, make(chan struct{})
+	c, due := a.attempt.c, make(chan struct{})
 	c.mu.Lock()
-	timer := time.AfterFunc(time.Until(a.try.e.history.find(a.id).Next), func() { close(due) })
+	timer := time.AfterFunc(time.Until(a.attempt.e.history.find(a.id).Next), func() { close(due) })
 	a.timer = timer
 	c.mu.Unlock()
 	defer func() {
@@ -102,7 +102,7 @@ func (a *Action) sleep(ctx context.Context, announce bool) error {
 
 // wakeIfDue ends the sleep of an action whose next try an operator has made due. Component.mu is held.
 func (a *Action) wakeIfDue() {
-	if a.timer != nil && a.try.e.history.find(a.id).Next.IsZero() && a.timer.Stop() {
+	if a.timer != nil && a.attempt.e.history.find(a.id).Next.IsZero() && a.timer.Stop() {
 		a.timer.Reset(0)
 	}
 }
@@ -118,8 +118,8 @@ func (c *Component) TryNow(r *engine.Request) {
 	for _, m := range e.history {
 		m.Next = time.Time{}
 	}
-	if try := e.inv.Load(); try != nil && try.progress.Load() != nil {
-		for _, a := range try.progress.Load().waiters {
+	if attempt := e.inv.Load(); attempt != nil && attempt.progress.Load() != nil {
+		for _, a := range attempt.progress.Load().waiters {
 			a.wakeIfDue()
 		}
 	}

@@ -11,10 +11,10 @@ import (
 // await waits in a method: it gives the turn up, runs the callee on this
 // goroutine if it may, and takes the turn back before it returns, also when
 // ctx ended the wait.
-func (try *Attempt) await(ctx context.Context, p *Wait) (*engine.Outcome, error) {
-	c := try.c
+func (attempt *Attempt) await(ctx context.Context, p *Wait) (*engine.Outcome, error) {
+	c := attempt.c
 	c.mu.Lock()
-	if err := try.Check(); err != nil {
+	if err := attempt.Check(); err != nil {
 		p.leaveToOthers()
 		c.mu.Unlock()
 		return nil, err
@@ -22,41 +22,41 @@ func (try *Attempt) await(ctx context.Context, p *Wait) (*engine.Outcome, error)
 	if p.settled.Load() {
 		p.leaveToOthers()
 		c.mu.Unlock()
-		return try.took(p)
+		return attempt.took(p)
 	}
-	if try.waiting {
+	if attempt.waiting {
 		p.leaveToOthers()
 		c.mu.Unlock()
-		return nil, try.errorf(engine.ErrNotInMethod, "a second wait while another goroutine of the invocation waits")
+		return nil, attempt.errorf(engine.ErrNotInMethod, "a second wait while another goroutine of the invocation waits")
 	}
-	try.waiting = true
+	attempt.waiting = true
 	if c.trace != nil {
-		try.traceWait(p)
+		attempt.traceWait(p)
 	}
-	try.giveUp()
+	attempt.giveUp()
 	claimed := p.claimed.Load()
 	p.inline = false
 	c.mu.Unlock()
 
-	try.seat.leave()
+	attempt.seat.leave()
 	if claimed != nil {
 		c.runInline(claimed)
 	}
 	err := p.block(ctx)
-	switch back := try.takeBack(); {
+	switch back := attempt.takeBack(); {
 	case back != nil && err == nil:
 		err = p.unknown(back)
 	case back == nil && err != nil && c.trace != nil:
-		try.traceKind(trace.GoOn)
+		attempt.traceKind(trace.GoOn)
 	}
-	try.seat.retake()
+	attempt.seat.retake()
 	c.mu.Lock()
-	try.waiting = false
+	attempt.waiting = false
 	c.mu.Unlock()
 	if err != nil {
 		return nil, err
 	}
-	return try.took(p)
+	return attempt.took(p)
 }
 
 // leaveToOthers says that nobody will run the callee on his own goroutine: if it was
@@ -69,12 +69,12 @@ func (p *Wait) leaveToOthers() {
 }
 
 // took returns a settled outcome.
-func (try *Attempt) took(p *Wait) (*engine.Outcome, error) {
-	if err := try.awaitCommitted(); err != nil {
+func (attempt *Attempt) took(p *Wait) (*engine.Outcome, error) {
+	if err := attempt.awaitCommitted(); err != nil {
 		return nil, p.unknown(err)
 	}
-	if try.c.trace != nil {
-		try.traceReturn(p)
+	if attempt.c.trace != nil {
+		attempt.traceReturn(p)
 	}
 	return p.resp.Outcome, nil
 }
@@ -82,65 +82,65 @@ func (try *Attempt) took(p *Wait) (*engine.Outcome, error) {
 // join holds the method at its end until every nested call has ended: the
 // predicate joined. It fails when the component has ended. It returns the
 // outcome that an operator, or the engine, has given the invocation meanwhile.
-func (try *Attempt) join() (cancel *engine.Outcome, err error) {
+func (attempt *Attempt) join() (cancel *engine.Outcome, err error) {
 	select {
-	case <-try.c.ended:
-		if try.c.leaving.Load() { // as after a drain, in which it may have been halted
+	case <-attempt.c.ended:
+		if attempt.c.leaving.Load() { // as after a drain, in which it may have been halted
 			return nil, engine.ErrFenced
 		}
 	default:
 	}
-	if try.out.Load() == 0 || mutant.Is(mutant.EndWithoutJoin) {
-		return try.e.cancel.Load(), nil
+	if attempt.out.Load() == 0 || mutant.Is(mutant.EndWithoutJoin) {
+		return attempt.e.overruling.Load(), nil
 	}
-	c := try.c
+	c := attempt.c
 	c.mu.Lock()
-	if try.out.Load() == 0 {
+	if attempt.out.Load() == 0 {
 		c.mu.Unlock()
-		return try.e.cancel.Load(), nil
+		return attempt.e.overruling.Load(), nil
 	}
 	ready := make(chan struct{})
-	try.joining = ready
+	attempt.joining = ready
 	if c.trace != nil {
-		try.traceWait(nil)
+		attempt.traceWait(nil)
 	}
-	try.giveUp()
+	attempt.giveUp()
 	c.mu.Unlock()
 	select {
 	case <-ready:
 	case <-c.ended:
 		return nil, engine.ErrFenced
 	}
-	if err := try.takeBack(); err != nil {
+	if err := attempt.takeBack(); err != nil {
 		return nil, err
 	}
 	if c.trace != nil {
-		try.traceKind(trace.GoOn)
+		attempt.traceKind(trace.GoOn)
 	}
-	return try.join()
+	return attempt.join()
 }
 
 // returned counts a nested call that has ended. Component.mu is held.
-func (try *Attempt) returned() {
-	if try.out.Add(-1) == 0 && try.joining != nil {
-		close(try.joining)
-		try.joining = nil
+func (attempt *Attempt) returned() {
+	if attempt.out.Add(-1) == 0 && attempt.joining != nil {
+		close(attempt.joining)
+		attempt.joining = nil
 	}
 }
 
 // giveUp passes the turn to the next request that may have it. Component.mu is held.
-func (try *Attempt) giveUp() {
-	c, e := try.c, try.e
+func (attempt *Attempt) giveUp() {
+	c, e := attempt.c, attempt.e
 	e.actor.box.yield(e)
 	c.endExtra(e.actor)
 	c.schedule(e.actor)
 	c.checkDrained()
-	c.rest()
+	c.freeSlot()
 }
 
 // takeBack waits for the turn.
-func (try *Attempt) takeBack() error {
-	c, e := try.c, try.e
+func (attempt *Attempt) takeBack() error {
+	c, e := attempt.c, attempt.e
 	c.mu.Lock()
 	if !e.actor.box.retake(e) {
 		e.phase, e.wake = returning, make(chan struct{}, 1)

@@ -14,10 +14,10 @@ import (
 // calls of Component and Attempt. Outside of methods any number of
 // goroutines may ask for the outcome, any number of times.
 type Wait struct {
-	c      *Component
-	id     engine.ID
-	try    *Attempt // the waiting attempt; nil outside of methods
-	nested bool     // counted in Attempt.out
+	c       *Component
+	id      engine.ID
+	attempt *Attempt // the waiting attempt; nil outside of methods
+	nested  bool     // counted in Attempt.out
 	// unattached is true if there was no server to say whether the id is known.
 	unattached bool
 	retry      *entry // not a wait of code: a retry held back until the outcome
@@ -48,8 +48,8 @@ func (p *Wait) Outcome(ctx context.Context) (*engine.Outcome, error) {
 	switch {
 	case p.err != nil:
 		return nil, p.err
-	case p.try != nil:
-		return p.try.await(ctx, p)
+	case p.attempt != nil:
+		return p.attempt.await(ctx, p)
 	}
 	return p.await(ctx)
 }
@@ -144,14 +144,14 @@ func (p *Wait) block(ctx context.Context) error {
 	ready := p.ready
 	c.mu.Unlock()
 	var long <-chan time.Time
-	if p.try == nil {
-		if try := From(ctx); try != nil { // a method has attached
-			try.seat.leave()
-			defer try.seat.retake()
-			try.c.mu.Lock()
-			try.c.rest()
-			try.c.mu.Unlock()
-			defer try.c.resume()
+	if p.attempt == nil {
+		if attempt := From(ctx); attempt != nil { // a method has attached
+			attempt.seat.leave()
+			defer attempt.seat.retake()
+			attempt.c.mu.Lock()
+			attempt.c.freeSlot()
+			attempt.c.mu.Unlock()
+			defer attempt.c.resume()
 		}
 		t := time.NewTimer(strayAfter)
 		defer t.Stop()

@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// This file has the side that asks for a cancel, a deadline or a deferred method. mark.go has the
+// This file has the side that asks for a cancel, a deadline or a deferred method. cancel.go has the
 // side that is cancelled.
 
 // Needs returns an error if the engine is too old for an ability, such as "a deadline".
@@ -22,13 +22,13 @@ func (c *Component) Needs(ability string) error {
 	return nil
 }
 
-// stops returns the cancels of some invocations.
-func (c *Component) stops(ids []engine.ID, reason string) ([]engine.Stop, error) {
-	stops := make([]engine.Stop, len(ids))
+// cancels returns the cancels of some invocations.
+func (c *Component) cancels(ids []engine.ID, reason string) ([]engine.Stop, error) {
+	cancels := make([]engine.Stop, len(ids))
 	for i, id := range ids {
-		stops[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, "canceled by the application")}
+		cancels[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, "canceled by the application")}
 	}
-	return stops, cmp.Or(c.Needs("a cancel"), engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit))
+	return cancels, cmp.Or(c.Needs("a cancel"), engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit))
 }
 
 // Holders returns the invocations that a cancel of an actor is for: see engine.Operator.
@@ -47,19 +47,19 @@ func (c *Component) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, e
 }
 
 // Holders is Component.Holders without the attempt's own invocation and its callers.
-func (try *Attempt) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error) {
-	if err := cmp.Or(try.writable("cancel"), try.mayAsk()); err != nil {
+func (attempt *Attempt) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error) {
+	if err := cmp.Or(attempt.writable("cancel"), attempt.mayAsk()); err != nil {
 		return nil, err
 	}
-	ids, err := try.c.Holders(ctx, a)
-	return slices.DeleteFunc(ids, func(id engine.ID) bool { return id == try.req.ID || try.req.NestedIn(id) }), err
+	ids, err := attempt.c.Holders(ctx, a)
+	return slices.DeleteFunc(ids, func(id engine.ID) bool { return id == attempt.req.ID || attempt.req.NestedIn(id) }), err
 }
 
 // Stop cancels invocations from outside of methods, and returns when that is committed.
 func (c *Component) Stop(ctx context.Context, ids []engine.ID, reason string) error {
 	n, err := c.present(ctx)
 	for err == nil {
-		if err = n.tryStop(ctx, ids, reason); !errors.Is(err, engine.ErrFenced) {
+		if err = n.sendCancels(ctx, ids, reason); !errors.Is(err, engine.ErrFenced) {
 			return err
 		}
 		n, err = n.after(ctx) // a second cancel changes nothing
@@ -67,12 +67,12 @@ func (c *Component) Stop(ctx context.Context, ids []engine.ID, reason string) er
 	return err
 }
 
-func (c *Component) tryStop(ctx context.Context, ids []engine.ID, reason string) error {
+func (c *Component) sendCancels(ctx context.Context, ids []engine.ID, reason string) error {
 	if err := c.open(); err != nil {
 		return err
 	}
-	stops, err := c.stops(ids, reason)
-	for part := range slices.Chunk(stops, stopsAtOnce) {
+	cancels, err := c.cancels(ids, reason)
+	for part := range slices.Chunk(cancels, cancelsAtOnce) {
 		var at engine.Position
 		if err == nil {
 			at, err = c.sendOutside(ctx, &engine.Effects{Stops: part, Person: engine.PersonOf(ctx)})
@@ -84,42 +84,42 @@ func (c *Component) tryStop(ctx context.Context, ids []engine.ID, reason string)
 	return err
 }
 
-// stopsAtOnce bounds the cancels of one record from outside.
-const stopsAtOnce = 256
+// cancelsAtOnce bounds the cancels of one record from outside.
+const cancelsAtOnce = 256
 
 // Stop cancels invocations with the outcome of the attempt. Its own nested calls are cancelled at
 // once, since the outcome waits for them.
-func (try *Attempt) Stop(_ context.Context, ids []engine.ID, reason string) error {
-	stops, err := try.c.stops(ids, reason)
-	if err = cmp.Or(try.writable("cancel"), err); err != nil {
+func (attempt *Attempt) Stop(_ context.Context, ids []engine.ID, reason string) error {
+	cancels, err := attempt.c.cancels(ids, reason)
+	if err = cmp.Or(attempt.writable("cancel"), err); err != nil {
 		return err
 	}
 	var now, later []engine.Stop
-	for _, s := range stops {
-		if try.hasCalled(s.ID) {
+	for _, s := range cancels {
+		if attempt.hasCalled(s.ID) {
 			now = append(now, s)
 		} else {
 			later = append(later, s)
 		}
 	}
-	try.mu.Lock()
-	try.mu.stops = append(try.mu.stops, later...)
-	try.mu.Unlock()
+	attempt.mu.Lock()
+	attempt.mu.cancels = append(attempt.mu.cancels, later...)
+	attempt.mu.Unlock()
 	if now == nil {
 		return nil
 	}
-	return try.c.insist(func() error {
-		_, err := try.record(&engine.Effects{Stops: now})
+	return attempt.c.insist(func() error {
+		_, err := attempt.record(&engine.Effects{Stops: now})
 		return err
 	})
 }
 
 // hasCalled reports whether id is a nested call of the attempt that has not ended.
-func (try *Attempt) hasCalled(id engine.ID) bool {
-	try.c.mu.Lock()
-	defer try.c.mu.Unlock()
-	for p := try.c.mu.waits[id]; p != nil; p = p.also {
-		if p.try == try && p.nested {
+func (attempt *Attempt) hasCalled(id engine.ID) bool {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	for p := attempt.c.mu.waits[id]; p != nil; p = p.also {
+		if p.attempt == attempt && p.nested {
 			return true
 		}
 	}
@@ -128,17 +128,17 @@ func (try *Attempt) hasCalled(id engine.ID) bool {
 
 // Defer records a method of the attempt's actor that runs at every end of the invocation. A second
 // Defer of the method changes nothing.
-func (try *Attempt) Defer(ctx context.Context, method string) error {
-	if err := cmp.Or(try.writable("defer"), try.c.Needs("a deferred method")); err != nil {
+func (attempt *Attempt) Defer(ctx context.Context, method string) error {
+	if err := cmp.Or(attempt.writable("defer"), attempt.c.Needs("a deferred method")); err != nil {
 		return err
 	}
-	r := try.req
-	undo, err := try.undo(ctx, engine.DeferredID(r.Scope(), r.Actor, method), Call{To: r.Actor, Method: method})
+	r := attempt.req
+	undo, err := attempt.undo(ctx, engine.DeferredID(r.Scope(), r.Actor, method), Call{To: r.Actor, Method: method})
 	if err != nil {
 		return err
 	}
 	undo.Undo.When = engine.UndoDeferred
-	return try.note(engine.Progress{Undo: undo})
+	return attempt.note(engine.Progress{Undo: undo})
 }
 
 // within returns engine.Request.Within for a call that is made at a time.

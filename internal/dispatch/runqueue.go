@@ -6,9 +6,9 @@ import "github.com/pawl-go/pawl/engine"
 // the dispatcher. Beyond it a ready actor waits, without a goroutine.
 const maxRunning = 10_000
 
-// backlog holds the claimed entries that wait for a slot. Free slots go to the methods in turn, and
+// runQueue holds the claimed entries that wait for a slot. Free slots go to the methods in turn, and
 // each method may run one entry beyond the bound. So a method that hangs stops no other.
-type backlog struct {
+type runQueue struct {
 	lanes  map[laneKey]*lane
 	turns  []*lane          // the next first; all that have entries, and some that have none any more
 	extras map[*actor]*lane // the actors whose turn runs beyond the bound
@@ -28,7 +28,7 @@ type lane struct {
 }
 
 // add reports whether e may run beyond the bound. If not, it waits.
-func (b *backlog) add(e *entry) (extra bool) {
+func (b *runQueue) add(e *entry) (extra bool) {
 	key := laneKey{e.actor.typ, e.d.Request.Method}
 	n := b.lanes[key]
 	if n == nil {
@@ -48,8 +48,8 @@ func (b *backlog) add(e *entry) (extra bool) {
 	return false
 }
 
-// next removes the entry that gets a free slot. The backlog must not be empty.
-func (b *backlog) next() *entry {
+// next removes the entry that gets a free slot. The run queue must not be empty.
+func (b *runQueue) next() *entry {
 	for {
 		n := b.turns[0]
 		e := b.pop(n)
@@ -64,7 +64,7 @@ func (b *backlog) next() *entry {
 
 // endExtra ends the run of an actor beyond the bound. It removes the entry that takes its place, if
 // there is one.
-func (b *backlog) endExtra(a *actor) (heir *entry) {
+func (b *runQueue) endExtra(a *actor) (heir *entry) {
 	n := b.extras[a]
 	delete(b.extras, a)
 	if heir = b.pop(n); heir != nil {
@@ -75,7 +75,7 @@ func (b *backlog) endExtra(a *actor) (heir *entry) {
 	return heir
 }
 
-func (b *backlog) pop(n *lane) (e *entry) {
+func (b *runQueue) pop(n *lane) (e *entry) {
 	if len(n.entries) > 0 {
 		e, n.entries[0] = n.entries[0], nil
 		n.entries, b.size = n.entries[1:], b.size-1
@@ -83,7 +83,7 @@ func (b *backlog) pop(n *lane) (e *entry) {
 	return e
 }
 
-func (b *backlog) tidy(n *lane) {
+func (b *runQueue) tidy(n *lane) {
 	if !n.extra && !n.inTurns {
 		delete(b.lanes, n.key)
 	}
@@ -94,7 +94,7 @@ func (b *backlog) tidy(n *lane) {
 func (c *Component) start(e *entry) {
 	switch {
 	case c.handOver(e):
-	case c.mu.running < maxRunning || c.mu.backlog.add(e):
+	case c.mu.running < maxRunning || c.mu.runQueue.add(e):
 		c.mu.running++
 		c.runOn(e)
 	default:
@@ -102,20 +102,20 @@ func (c *Component) start(e *entry) {
 	}
 }
 
-// rest is called when a runner waits or ends: another may run.
-func (c *Component) rest() {
-	if c.mu.running--; c.mu.backlog.size > 0 && c.mu.running < maxRunning {
-		c.runWaiting(c.mu.backlog.next())
+// freeSlot is called when a runner waits or ends: another may run.
+func (c *Component) freeSlot() {
+	if c.mu.running--; c.mu.runQueue.size > 0 && c.mu.running < maxRunning {
+		c.runWaiting(c.mu.runQueue.next())
 	}
 }
 
 // endExtra is called when the code that has the turn of an actor waits or ends. It reports whether
 // that has run beyond the bound.
 func (c *Component) endExtra(a *actor) bool {
-	if len(c.mu.backlog.extras) == 0 || c.mu.backlog.extras[a] == nil {
+	if len(c.mu.runQueue.extras) == 0 || c.mu.runQueue.extras[a] == nil {
 		return false
 	}
-	if heir := c.mu.backlog.endExtra(a); heir != nil {
+	if heir := c.mu.runQueue.endExtra(a); heir != nil {
 		c.runWaiting(heir)
 	}
 	return true
@@ -134,10 +134,10 @@ func (s slots) Waiting(most int) (size, waiting int, first []engine.ID) {
 	c := s.newest.Load()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, n := range c.mu.backlog.turns {
+	for _, n := range c.mu.runQueue.turns {
 		for _, e := range n.entries[:min(most-len(first), len(n.entries))] {
 			first = append(first, e.d.Request.ID)
 		}
 	}
-	return maxRunning, c.mu.backlog.size, first
+	return maxRunning, c.mu.runQueue.size, first
 }

@@ -13,12 +13,12 @@ func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
-	if e == nil || !e.mark.CompareAndSwap(nil, &m) {
+	if e == nil || !e.cancelMark.CompareAndSwap(nil, &m) {
 		return
 	}
-	if try := e.inv.Load(); try != nil {
-		try.interrupt()
-		try.interruptActions()
+	if attempt := e.inv.Load(); attempt != nil {
+		attempt.interrupt()
+		attempt.interruptActions()
 	}
 	if c.refuseIfUnwanted(e); e.delay != nil { // an attempt that rests runs again, and its action returns the error
 		c.undelay(e)
@@ -26,27 +26,27 @@ func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
 	}
 }
 
-// refuseIfUnwanted ends a marked entry that waits for its first attempt, or for
+// refuseIfUnwanted ends a canceled entry that waits for its first attempt, or for
 // the next one after a failure. mu is held.
 func (c *Component) refuseIfUnwanted(e *entry) {
 	if !e.claimed() && e.post != posted {
 		e.dropIfUnwanted()
-		c.refuseIfCancelled(e)
+		c.refuseIfOverruled(e)
 	}
 }
 
 // dropIfUnwanted gives such an entry its outcome. The caller has claimed the entry, or holds mu
 // while the entry is unclaimed.
 func (e *entry) dropIfUnwanted() {
-	if m := e.marked(); m != nil && (m.Early && e.d.Attempts == 0 || e.last == failed) {
-		e.cancel.CompareAndSwap(nil, &engine.Outcome{Failure: canceledBy(m, e.d.Request)})
+	if m := e.canceled(); m != nil && (m.Early && e.d.Attempts == 0 || e.last == failed) {
+		e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: canceledBy(m, e.d.Request)})
 	}
 }
 
-// marked returns the cancel that holds for an entry, or nil. A deadline that has passed is one, whether or not the
+// canceled returns the cancel that holds for an entry, or nil. A deadline that has passed is one, whether or not the
 // engine has said so yet.
-func (e *entry) marked() *engine.Mark {
-	m := e.mark.Load()
+func (e *entry) canceled() *engine.Mark {
+	m := e.cancelMark.Load()
 	if m == nil && e.deadline != 0 && sinceStart() >= e.deadline {
 		return &engine.Mark{Reason: engine.DeadlineReason, Early: e.d.Request.Step == 1}
 	}
@@ -59,14 +59,14 @@ func canceledBy(m *engine.Mark, r *engine.Request) *engine.Failure {
 	return f
 }
 
-// afterCancel returns the result that counts for a marked attempt. A request for another attempt
+// afterCancel returns the result that counts for a canceled attempt. A request for another attempt
 // ends the invocation, unless a temporary error of Pawl has interrupted its clean-up. An error that only wraps ErrCanceled gets that code.
-func (try *Attempt) afterCancel(end ending) Result {
+func (attempt *Attempt) afterCancel(end ending) Result {
 	res := end.Result
-	switch m, f := try.e.marked(), res.Failure; {
+	switch m, f := attempt.e.canceled(), res.Failure; {
 	case m == nil:
 	case res.Retry != nil && (!res.Retry.Unasked || end.how == timedOut):
-		return Result{Failure: canceledBy(m, try.req)}
+		return Result{Failure: canceledBy(m, attempt.req)}
 	case f != nil && f.Kind == engine.FailureApp && f.Code == "" && slices.ContainsFunc(f.Causes, isCanceled):
 		wrapped := *f
 		wrapped.Kind, wrapped.Code = engine.FailurePawl, string(engine.ErrCanceled)
@@ -80,10 +80,10 @@ func isCanceled(f *engine.Failure) bool {
 }
 
 // Canceled returns ErrCanceled if a cancel holds for the invocation, and otherwise nil.
-func (try *Attempt) Canceled() error { return try.canceled(false) }
+func (attempt *Attempt) Canceled() error { return attempt.canceled(false) }
 
-func (try *Attempt) canceled(doubt bool) error {
-	m := try.e.marked()
+func (attempt *Attempt) canceled(doubt bool) error {
+	m := attempt.e.canceled()
 	if m == nil {
 		return nil
 	}
@@ -91,7 +91,7 @@ func (try *Attempt) canceled(doubt bool) error {
 	if doubt {
 		cause = doubted{cause}
 	}
-	return try.errorf(engine.ErrCanceled, "%w", cause)
+	return attempt.errorf(engine.ErrCanceled, "%w", cause)
 }
 
 // doubted is the cause of a cancel whose action may have happened.
@@ -102,10 +102,10 @@ func (doubted) Unwrap() error { return engine.ErrOutcomeUnknown }
 // OnCancel has f called when a cancel reaches the action before its Close, or now if one has. f is
 // called with locks held: it must not block, or call the component.
 func (a *Action) OnCancel(f func()) {
-	c, g := a.try.c, a.try.progress.Load()
+	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if a.try.e.marked() != nil {
+	if a.attempt.e.canceled() != nil {
 		f()
 		return
 	}
@@ -114,15 +114,15 @@ func (a *Action) OnCancel(f func()) {
 
 // stopListening undoes OnCancel.
 func (a *Action) stopListening() {
-	c, g := a.try.c, a.try.progress.Load()
+	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	g.listening = slices.DeleteFunc(g.listening, func(x *Action) bool { return x == a })
 }
 
 // interruptActions is called with Component.mu held.
-func (try *Attempt) interruptActions() {
-	if g := try.progress.Load(); g != nil {
+func (attempt *Attempt) interruptActions() {
+	if g := attempt.progress.Load(); g != nil {
 		for _, a := range g.listening {
 			a.onCancel()
 		}
@@ -134,7 +134,7 @@ func (try *Attempt) interruptActions() {
 // returns the error for the method, and the caller records nothing: whatever the code says, the
 // cancel may have cut it off after its effect.
 func (a *Action) Interrupted() error {
-	if a.try.e.marked() == nil {
+	if a.attempt.e.canceled() == nil {
 		return nil
 	}
 	a.doubt = true
@@ -144,9 +144,9 @@ func (a *Action) Interrupted() error {
 // abandon returns ErrCanceled if a cancel holds: the rule abandon. The undo of an action in doubt is
 // then sent at every end, since the method may catch the error.
 func (a *Action) abandon() error {
-	err := a.try.canceled(a.doubt)
+	err := a.attempt.canceled(a.doubt)
 	if err == nil || !a.doubt {
 		return err
 	}
-	return cmp.Or(a.try.note(engine.Progress{Abandoned: a.id}), err)
+	return cmp.Or(a.attempt.note(engine.Progress{Abandoned: a.id}), err)
 }
