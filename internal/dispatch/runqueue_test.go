@@ -8,7 +8,7 @@ import (
 
 func TestBacklogServesMethodsInTurn(t *testing.T) {
 	t.Parallel()
-	var b backlog
+	var b runQueue
 	var extras []*entry
 	for _, method := range "aaaaabbbcc" {
 		if e := (&entry{actor: &actor{}, d: engine.Delivery{Request: &engine.Request{Method: string(method)}}}); b.add(e) {

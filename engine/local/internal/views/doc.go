@@ -5,9 +5,9 @@
 // The engine stores nothing for the sake of a view. The journal already says what has happened, so a view decodes the
 // records again when somebody asks. An application that nobody looks at pays nothing. Three sources are merged:
 //
-//	what has not ended     the flow and the ledger                  through [Source]
-//	what has just ended    the journal, and its index of outcomes   through [Source] and [Ended]
-//	what has ended before  the history: excerpts of deleted cycles  through [History]
+//   - Pending requests are in the flow and the ledger, which [Source] reads.
+//   - Requests that have just ended are in the journal and its index of outcomes, which [Source] and [Ended] read.
+//   - Older requests are in [History], which holds excerpts of the deleted parts of the journal.
 //
 // An excerpt keeps the ops about invocations at their positions, without the values of cells. So the code that reads the
 // journal reads the history too. Both are divided into blocks, each with a filter of the ids and names in it, so that
