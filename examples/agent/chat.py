@@ -9,7 +9,8 @@ from model import Call, Message
 from shop_tools import DANGEROUS, OFFERED, run
 
 PATIENT = pawl.Backoff(attempts=8, first="500ms", timeout="2m", on=model.TEMPORARY)
-TOKENS = pawl.Limit("model", share="tenant", rate_each=600_000, per="1m")
+TOKENS_PER_MINUTE = 600_000
+TOKENS = pawl.Limit("model", share="tenant", rate_each=TOKENS_PER_MINUTE, per="1m")
 MOST_ROUNDS = 10
 
 
@@ -46,10 +47,13 @@ class Chat(pawl.Actor):
         budget = Budget.ref(self.id.partition("/")[0])
         if self.round > MOST_ROUNDS or await budget.left() <= 0:
             raise pawl.Failure("the budget is used up")
-        history = await self.messages.alast(40)
+        history = model.without_rejected_turns(await self.messages.alast(40))
+        cost = TOKENS.cost(min(model.estimate(history), TOKENS_PER_MINUTE))
         complete = partial(model.complete, history, OFFERED, self.messages.preview)
-        reply = await pawl.act(self, "model", complete, PATIENT, TOKENS.cost(model.estimate(history)), returns=Message)
+        reply = await pawl.act(self, "model", complete, PATIENT, cost, returns=Message)
         self.messages.append(reply)
+        if reply.cut_off:
+            self.messages.append(Message("note", "The answer was cut off."))
         pawl.tell(budget.spend, reply.tokens)
         self.calls = tuple(reply.calls)
         if dangerous := [call for call in reply.calls if call.name in DANGEROUS]:
@@ -77,8 +81,8 @@ class Chat(pawl.Actor):
         """Runs once after each turn, however that has ended."""
         self._answer_calls(["not run"] * len(self.calls))
         if end.error:
-            stopped = end.error.code == "canceled"
-            self.messages.append(Message("note", "Stopped." if stopped else f"Failed: {end.error}"))
+            text = "Stopped." if end.error.code == "canceled" else f"Failed: {end.error}"
+            self.messages.append(Message("note", text, rejected=isinstance(end.error, model.Rejected)))
         self.working, self.approval = False, ""
 
     @pawl.read_only

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -175,6 +176,17 @@ func TestAgentStops(t *testing.T) {
 	a.Shows(".note", "the budget is used up")
 	a.open("other")
 	a.Shows("#budget", "100,000 tokens left")
+}
+
+// TestAgentWithRealServers gives the example, without its page, the streams and errors that real servers send.
+func TestAgentWithRealServers(t *testing.T) {
+	root := rig.Root(t)
+	path := strings.Join([]string{rig.PIP(t, root+"/sdk/python"), root + "/sdk/python", root + "/examples/agent"}, string(filepath.ListSeparator))
+	cmd := exec.CommandContext(t.Context(), rig.Python(t), root+"/test/examples/agentrun/testdata/servers.py")
+	cmd.Dir, cmd.Env = t.TempDir(), append(cmd.Environ(), path, "PAWL_BIN="+rig.Pawl(t))
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
 }
 
 // While the server is away, nginx answers 502, at which an EventSource gives up.
