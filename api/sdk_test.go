@@ -29,7 +29,9 @@ func output(t *testing.T, env []string, command ...string) []string {
 
 func TestNamesInPython(t *testing.T) {
 	t.Parallel()
-	rig.Keeps(t, "python.txt", output(t, []string{spawn.PythonPath(rig.Root(t))}, rig.Python(t), "testdata/names.py"), *golden != "")
+	sdk := filepath.Join(rig.Root(t), "sdk")
+	path := rig.PIP(t, filepath.Join(sdk, "testdata", "agents")) + string(filepath.ListSeparator) + filepath.Join(sdk, "python")
+	rig.Keeps(t, "python.txt", output(t, []string{path}, rig.Python(t), "testdata/names.py"), *golden != "")
 }
 
 func TestNamesInJava(t *testing.T) {
@@ -56,7 +58,7 @@ var (
 	member      = regexp.MustCompile(`(?m)^    (?:(?:static|readonly|get|set) )*(\w+)\??[<(:]`)
 )
 
-// TestNamesInTypeScript reads the compiled declarations: the exports of both entry points, and their members.
+// TestNamesInTypeScript reads the compiled declarations: the exports of the entry points, and their members.
 func TestNamesInTypeScript(t *testing.T) {
 	t.Parallel()
 	rig.Node(t)
@@ -82,7 +84,7 @@ func TestNamesInTypeScript(t *testing.T) {
 		t.Fatal(err)
 	}
 	var names []string
-	for entry, file := range map[string]string{"pawl": "dist/index.d.ts", "pawl/testing": "dist/testing.d.ts"} {
+	for entry, file := range map[string]string{"pawl": "dist/index.d.ts", "pawl/testing": "dist/testing.d.ts", "pawl/vercel-ai": "dist/vercel-ai.d.ts"} {
 		var exported []string
 		for _, list := range exportList.FindAllStringSubmatch(texts[file], -1) {
 			for item := range strings.SplitSeq(list[1], ",") {

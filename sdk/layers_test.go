@@ -11,7 +11,7 @@ import (
 )
 
 // layers are the folders of a package, from the bottom. The entry points, beside the folders, are above all.
-var layers = []string{"wire", "values", "running", "calls", "app", "."}
+var layers = []string{"wire", "values", "running", "calls", "app", "agents", "."}
 
 // A language tells where the sources of a package are, and which files one of them imports.
 type language struct {
@@ -77,7 +77,7 @@ func TestLayers(t *testing.T) {
 	t.Parallel()
 	for _, l := range []language{
 		{"python/pawl", ".py", []string{"__init__.py", "__main__.py", "testing.py"}, pythonImports},
-		{"typescript/src", ".ts", []string{"index.ts", "cli.ts", "testing.ts"}, scriptImports},
+		{"typescript/src", ".ts", []string{"index.ts", "cli.ts", "testing.ts", "vercel-ai.ts"}, scriptImports},
 	} {
 		graph, acyclic := l.graph(t), map[string]bool{}
 		if len(graph[l.entries[0]]) == 0 {

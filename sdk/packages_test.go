@@ -36,6 +36,7 @@ func TestPackages(t *testing.T) {
 		p.sh("tsc --strict --skipLibCheck --module nodenext --target es2022 --types node --outDir out *.ts")
 		p.sh("tsc --strict --noEmit --module nodenext --target es2022 types.ts") // with the package's declarations
 		p.sells("node out/app.js", 0)
+		p.sh(`node -e 'import("pawl/vercel-ai")'`) // it needs no framework
 	})
 	t.Run("pip", func(t *testing.T) {
 		p := newProject(t, "venv/bin", tools+"/.bin")
@@ -45,7 +46,9 @@ func TestPackages(t *testing.T) {
 		p.env = append(p.env, rig.PIP(t, filepath.Join(rig.Root(t), "sdk", "python")))
 		p.copy("../examples/fastapi/app.py", "../examples/python/bank.py", "python/tests/mistakes.py", "python/pyproject.toml")
 		p.sells("python -m uvicorn app:app --port $PORT --workers 2 --timeout-worker-healthcheck 600", 0)
-		p.sh("mv venv/lib/*/site-packages/pawl . && python -m mypy pawl *.py && pyright pawl *.py")
+		p.sh("mv venv/lib/*/site-packages/pawl . && python -c 'import pawl.agents'")
+		p.sh("rm pawl/agents/*openai* pawl/agents/pydantic_ai.py") // they import their frameworks, with which sdk/lint checks them
+		p.sh("python -m mypy pawl *.py && pyright pawl *.py")
 	})
 	t.Run("jars", func(t *testing.T) { testJars(t, packages) })
 	t.Run("spring", func(t *testing.T) { testSpring(t, packages, version) })

@@ -4,6 +4,8 @@ import inspect
 from types import ModuleType
 
 import pawl
+import pawl.agents.openai_agents
+import pawl.agents.pydantic_ai
 import pawl.testing
 
 
@@ -29,6 +31,6 @@ def public(module: ModuleType) -> list[str]:
     return [name for name in getattr(module, "__all__", own) if not name.startswith("_")]
 
 
-for module in pawl, pawl.testing:
+for module in pawl, pawl.testing, pawl.agents, pawl.agents.openai_agents, pawl.agents.pydantic_ai:
     for name in public(module):
         show(f"{module.__name__}.{name}", getattr(module, name))

@@ -119,8 +119,7 @@ func TestPages(t *testing.T) {
 		t.Errorf("docs/go.md has %d programs", n)
 	}
 	m.follow("docs/guides/order-service.md", "shop")
-	m.follow("docs/guides/agents.md", "agent")
-	for _, guide := range []string{"retries", "cancel", "many", "live"} {
+	for _, guide := range []string{"retries", "cancel", "many", "live", "agent"} {
 		m.save(guide+"/main.go", m.read("examples/guides/"+guide+"/main.go"))
 		m.steps = append(m.steps, step{entry: "run " + guide, want: m.read("examples/guides/" + guide + "/output.txt")})
 	}

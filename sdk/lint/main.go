@@ -41,13 +41,14 @@ func lint(ctx context.Context) error {
 	scripts, scriptsErr := added(ctx, "*.ts", "*.tsx", "*.js", "*.mjs", "*.cjs")
 	ruff, ruffErr := spawn.PIP(ctx, "sdk/lint")
 	mypy, mypyErr := spawn.PIP(ctx, "sdk/python")
-	if err := errors.Join(pythonErr, scriptsErr, ruffErr, mypyErr, spawn.NPM(ctx, "sdk/lint"), spawn.NPM(ctx, "sdk/typescript")); err != nil {
+	frameworks, frameworksErr := spawn.PIP(ctx, "sdk/testdata/agents") // the adapters import them
+	if err := errors.Join(pythonErr, scriptsErr, ruffErr, mypyErr, frameworksErr, spawn.NPM(ctx, "sdk/lint"), spawn.NPM(ctx, "sdk/typescript")); err != nil {
 		return err
 	}
 	programs := slices.DeleteFunc(slices.Clone(python), func(file string) bool {
 		return strings.HasPrefix(file, "sdk/python/") || strings.Contains(file, "/testdata/") || strings.HasPrefix(path.Base(file), "test_")
 	})
-	if err := errors.Join(os.Setenv("PYTHONPATH", mypy), os.Setenv("MYPYPATH", "sdk/python")); err != nil {
+	if err := errors.Join(os.Setenv("PYTHONPATH", mypy+string(filepath.ListSeparator)+frameworks), os.Setenv("MYPYPATH", "sdk/python")); err != nil {
 		return err
 	}
 	ruff = filepath.Join(ruff, "bin", "ruff")

@@ -1,0 +1,35 @@
+//go:build packages
+
+package sdk
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
+)
+
+// TestAgentFrameworks runs the same scenarios with each adapter and its real framework, against a scripted model on
+// loopback. They include the programs of docs/guides/agents.md.
+func TestAgentFrameworks(t *testing.T) {
+	t.Parallel()
+	sdk := filepath.Join(rig.Root(t), "sdk")
+	dir := filepath.Join(sdk, "testdata", "agents")
+	env := append(sources(t), rig.PIP(t, dir)+string(filepath.ListSeparator)+filepath.Join(sdk, "python"))
+	rig.NPM(t, dir)
+	if _, err := spawn.TypeScript(t.Context(), dir); err != nil {
+		t.Fatal(err)
+	}
+	for _, folder := range []string{dir, "python/pawl/agents", "../docs/guides"} {
+		os.ReadDir(folder) // go test then notices their changes
+	}
+	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
+		t.Run(framework, func(t *testing.T) { run(t, dir, env, rig.Python(t), "scenarios.py", framework) })
+	}
+	t.Run("types", func(t *testing.T) {
+		tsc := filepath.Join(sdk, "typescript", "node_modules", ".bin", "tsc")
+		run(t, dir, nil, tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "vercel_types.ts")
+	})
+}

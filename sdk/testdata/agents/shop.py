@@ -1,0 +1,76 @@
+"""What the workers in Python share."""
+
+import os
+from dataclasses import dataclass
+from datetime import date
+
+import httpx2
+import pawl
+from pawl.agents import tool_key
+
+QUICK = pawl.Backoff(attempts=4, first="10ms")
+IMPATIENT = pawl.Backoff(attempts=1, timeout="200ms")
+TLS = httpx2.create_ssl_context()  # loading it for each request would take most of the tests' time
+
+
+class Counter(pawl.Actor):
+    total: int = 0
+
+    async def add(self) -> int:
+        self.total += 1
+        return self.total
+
+
+async def count(order: int) -> str:
+    """A plain tool, which uses Pawl itself."""
+    return f"counted {await pawl.once('count', Counter.ref('all').add)}"
+
+
+@dataclass
+class Order:
+    order: int
+
+
+@dataclass
+class Weight:
+    grams: int
+    volume: float
+    at: date
+
+
+def weigh(order: int) -> Weight:
+    """Runs in a thread, which must have the key too. Its result is not plain JSON."""
+    assert tool_key()
+    return Weight(2**70, float("nan"), date(1970, 1, 1))
+
+
+async def wait(order: int) -> str:
+    """A plain tool with an action of its own."""
+    return await pawl.act("wait", lambda key: post("wait", key))
+
+
+def options(chat):
+    """Returns the options of an adapter."""
+    return {
+        "preview": None if "whole" in chat.id else chat.events,
+        "plain_tools": ["count", "wait"],
+        "model_policy": IMPATIENT if "impatient" in chat.id else QUICK,
+        "tool_policy": QUICK,
+        "limits": [pawl.Limit("model", at_once=1)],
+    }
+
+
+async def request(tool):
+    return await post(tool, tool_key())
+
+
+async def post(tool, key):
+    async with httpx2.AsyncClient(timeout=None, verify=TLS) as client:
+        response = await client.post(os.environ["SHOP"], json={"tool": tool, "key": key})
+    return response.json()
+
+
+def serve(chat):
+    pawl.serve(chat, Counter)
+    print("ready", flush=True)
+    pawl.wait()
