@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"strconv"
 	"testing"
 
 	"github.com/pawl-go/pawl"
@@ -96,6 +97,38 @@ func BenchmarkMapRead(b *testing.B) {
 						b.Fatal(found, err)
 					}
 				}
+			})
+		}
+	}
+}
+
+// BenchmarkLongStep measures an action in a step of many actions. The time for each action should not grow with their number.
+func BenchmarkLongStep(b *testing.B) {
+	for _, undos := range []bool{false, true} {
+		for _, actions := range []int{500, 5000} {
+			b.Run(fmt.Sprintf("undos=%t/actions=%d", undos, actions), func(b *testing.B) {
+				var options []pawl.ActOption
+				if undos {
+					options = append(options, pawl.Undo(pawl.Actor[*account]("alice"), (*account).Deposit, deposit{Amount: 1}))
+				}
+				run := func(ctx context.Context) (string, error) {
+					for i := range actions {
+						if _, err := pawl.Act(ctx, strconv.Itoa(i), func(context.Context) (int, error) { return i, nil }, options...); err != nil {
+							return "", err
+						}
+					}
+					return "done", nil
+				}
+				_, ctx := openIn(b, b.TempDir(), pawl.Config{Logger: slog.New(slog.DiscardHandler)}, func(app *pawl.App) {
+					pawl.Register[account](app)
+					pawl.RegisterFunc(app, func(string) *job { return &job{run} })
+				})
+				for b.Loop() {
+					if _, err := pawl.Call(ctx, pawl.Actor[*job]("long"), (*job).Run, pawl.None{}); err != nil {
+						b.Fatal(err)
+					}
+				}
+				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*actions), "ns/action")
 			})
 		}
 	}

@@ -106,7 +106,8 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 			t, sleeps = answered(t, k.Outcome), false
 		}
 	}
-	p.Keeps, p.Setback, p.Begun, p.cut, p.Attempts, p.Lost, p.Asked = early, nil, false, false, 0, 0, at
+	p.replaceKeeps(early)
+	p.Setback, p.Begun, p.cut, p.Attempts, p.Lost, p.Asked = nil, false, false, 0, 0, at
 	p.idle, p.rests, p.failures, p.namedWaits, p.Announced, p.Retrying = 0, 0, 0, 0, 0, false
 	f.list.stand(p, at)
 	f.Bytes[InFlow] += len(t.Payload) - len(p.Request.Payload)

@@ -55,7 +55,7 @@
 //	flow, pending, actor, state      the data
 //	replay, apply, effects           from a record to its ops; requests and outcomes
 //	placement, missing, builds       which component gets an actor; failure, reconcile and sessions, when components end or return
-//	progress, kept, tries, keys      what a step has on record; undo, unused and cancel, the books
+//	progress, kept, tries, keys      what a step has on record, and longstep its indexes; undo, unused and cancel, the books
 //	questions, offers, joins, asleep waits for answers; chores, the work that they leave to the sweep
 //	reminders, firings, beside       timers, and the requests beside the flow; failed, purge
 //	backlog, backlog_gates           which tells wait on disk, and how their order is kept

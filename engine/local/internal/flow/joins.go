@@ -75,6 +75,7 @@ func keepPart(keeps []Kept, k Kept) []Kept {
 func (f *Flow) answerPart(p *Pending, x *record.ProgressOp, at engine.Position) {
 	after := p.Request.After
 	p.Keeps = keepPart(p.Keeps, Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: keptAnswer})
+	p.reindex(len(p.Keeps) - 1)
 	if !after.Join.All {
 		f.withdraw(p, &engine.After{Question: after.Question})
 	}

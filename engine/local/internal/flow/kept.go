@@ -59,23 +59,38 @@ func (p *Pending) KeptOf(id engine.ID) *Kept {
 
 // keptAs returns an entry of p's step by the id of any of its tries, or nil.
 func (p *Pending) keptAs(id engine.ID) *Kept {
-	for i := range slices.Backward(p.Keeps) { // mostly it is the last
-		if p.Keeps[i].ID.SameCall(id) {
-			return &p.Keeps[i]
-		}
+	if i := p.positionOf(id); i >= 0 {
+		return &p.Keeps[i]
 	}
 	return nil
+}
+
+// positionOf returns the position of an entry in Keeps by the id of any of its tries, or -1.
+func (p *Pending) positionOf(id engine.ID) int {
+	if x := p.indexed(); x != nil {
+		if i, ok := x.position[id.Hi]; ok {
+			return i
+		}
+		return -1
+	}
+	i := len(p.Keeps) - 1 // mostly it is the last
+	for i >= 0 && !p.Keeps[i].ID.SameCall(id) {
+		i--
+	}
+	return i
 }
 
 // keep keeps the newest try of an entry. The entries stay in the order of their first tries.
 func (f *Flow) keep(p *Pending, k Kept) {
 	f.Rows.touch(p)
-	if old := p.keptAs(k.ID); old != nil {
-		k.renewed, k.fallback = old.renewed, old.fallback
-		*old = k
+	i := p.positionOf(k.ID)
+	if i >= 0 {
+		k.renewed, k.fallback = p.Keeps[i].renewed, p.Keeps[i].fallback
+		p.Keeps[i] = k
 	} else {
-		p.Keeps = append(p.Keeps, k)
+		i, p.Keeps = len(p.Keeps), append(p.Keeps, k)
 	}
+	p.reindex(i)
 	if p.owed != nil && k.failed() && !k.doubt {
 		p.dropUndo(k.ID)
 	}

@@ -83,6 +83,8 @@ type Pending struct {
 	Setback *setback
 	// Keeps has the outcomes of the step's actions, questions and calls made once.
 	Keeps []Kept
+	// index finds the entries of Keeps in a long step. It is nil in a short step.
+	index *keptIndex
 	// owed has the undos, the open questions and the known keys. It is nil if there has been none.
 	owed *owed
 	// waiter is a component that waits for the outcome from outside of the flow.

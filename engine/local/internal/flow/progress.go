@@ -17,6 +17,7 @@ type owed struct {
 	undos []*engine.Request // in the order in which they were given
 	asks  []engine.Ask      // without subjects and examples
 	keys  []keyFact         // see keys.go
+	index *undoIndex        // nil while there are few undos
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.

@@ -44,7 +44,8 @@ func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 		return
 	}
 	if p.Status == Asleep {
-		p.Request, p.Keeps = answered(p.Request, &x.Out), nil
+		p.Request = answered(p.Request, &x.Out)
+		p.replaceKeeps(nil)
 		if joined {
 			p.Request.After.Name = x.Name
 		}

@@ -116,10 +116,19 @@ func (f *Flow) sharedCause(c *engine.Failure) *engine.Failure {
 
 // nextTry returns the failed try whose action is due first, or nil.
 func (p *Pending) nextTry() (first *setback) {
-	for i := range p.Keeps {
+	consider := func(i int) {
 		if s := p.Keeps[i].failing; s != nil && s.cause != nil && (first == nil || s.next.Before(first.next)) {
 			first = s
 		}
+	}
+	if x := p.indexed(); x != nil {
+		for _, i := range x.failing {
+			consider(i)
+		}
+		return first
+	}
+	for i := range p.Keeps {
+		consider(i)
 	}
 	return first
 }

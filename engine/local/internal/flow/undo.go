@@ -24,6 +24,9 @@ func (p *Pending) LacksUndo(of engine.ID) bool {
 
 // undoOf returns the undo of an action or call of p, or nil.
 func (p *Pending) undoOf(of engine.ID) *engine.Request {
+	if p.owed == nil || p.owed.index != nil && !p.owed.index.of[of] {
+		return nil
+	}
 	if i := slices.IndexFunc(p.Undos(), undoing(of)); i >= 0 {
 		return p.Undos()[i]
 	}
@@ -43,8 +46,12 @@ func (p *Pending) RoomForUndos(more ...*engine.Request) error {
 	for _, u := range more {
 		size += len(u.Payload)
 	}
-	for _, r := range p.Undos() {
-		size += len(r.Payload) + len(r.Labels) + len(r.Actor.ID)
+	if p.owed != nil && p.owed.index != nil {
+		size += p.owed.index.bytes
+	} else {
+		for _, u := range p.Undos() {
+			size += undoBytes(u)
+		}
 	}
 	return engine.CheckSize("the list of the invocation's undos", size, engine.UndoLimit)
 }
@@ -57,14 +64,15 @@ func (p *Pending) addUndo(u *engine.Request) {
 		p.spend(u.Undo.Of)
 		return
 	}
-	undos := append(p.Undos(), u)
 	if u.Undo.When == engine.UndoAlways {
 		if i := slices.IndexFunc(p.Undos(), undoing(u.Undo.Of)); i >= 0 {
-			undos = slices.Clone(p.Undos())
+			undos := slices.Clone(p.Undos())
 			undos[i] = u
+			p.replaceUndos(undos)
+			return
 		}
 	}
-	p.owing().undos = undos
+	p.appendUndo(u)
 }
 
 // abandonedUndo returns the undo of an action in the form that every end sends; nil if it has that
@@ -96,8 +104,7 @@ const deferredFailure = 16 << 10
 
 // dropUndo drops the undo of an action or call that has failed. The row is touched already.
 func (p *Pending) dropUndo(of engine.ID) {
-	undos := slices.DeleteFunc(slices.Clone(p.Undos()), undoing(of))
-	p.owing().undos = undos
+	p.replaceUndos(slices.DeleteFunc(slices.Clone(p.Undos()), undoing(of)))
 }
 
 // Balance completes an ending of p from the record, whoever makes it: an error gets the doubt of p, and the ending
