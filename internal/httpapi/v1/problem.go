@@ -177,12 +177,12 @@ func problemOfFailure(f *engine.Failure) *Problem {
 	if f.Kind == engine.FailurePawl {
 		p := problem(engine.Code(f.Code), "%s", f.Message)
 		p.Invocation, p.Actor, p.Method = f.Invocation, f.Actor, f.Method
-		p.Causes = causesOf(f)
+		p.Causes, p.OutcomeUnknown = causesOf(f), p.OutcomeUnknown || f.InDoubt()
 		return p
 	}
 	p := &Problem{
 		Type: "about:blank", Status: http.StatusUnprocessableEntity, Detail: f.Message,
-		Code: engine.Code(f.Code), Kind: KindApplication,
+		Code: engine.Code(f.Code), Kind: KindApplication, OutcomeUnknown: f.InDoubt(),
 		Invocation: f.Invocation, Actor: f.Actor, Method: f.Method, Causes: causesOf(f),
 	}
 	fallback := CodeApplication
