@@ -150,7 +150,11 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open app %s: %w", cfg.App, err)
 	}
-	return &App{cfg: cfg, eng: eng, probe: probeOf(eng), drain: make(chan time.Duration, 1)}, nil
+	return newApp(eng, cfg), nil
+}
+
+func newApp(eng engine.Engine, cfg Config) *App {
+	return &App{cfg: cfg, eng: eng, probe: probeOf(eng), drain: make(chan time.Duration, 1)}
 }
 
 // Start joins the application: pending requests for the registered types begin to run. If the

@@ -84,6 +84,7 @@ type Invocation struct {
 	Step      int    // number of the step, from 1; each tail call begins a new one
 	Caller    string // id of the invocation that waits for this one, if any
 	Root      string // id of the outermost caller, if any
+	Undoes    string // of an undo: its [UndoneID]
 	Component string // name of the component on which the actor is placed
 
 	Input json.RawMessage // argument; {"base64": "..."} if it is not JSON

@@ -29,6 +29,13 @@ func init() {
 		return typeName(recv)
 	}
 	probe.FailureOf = failureOf
+	probe.NewApp = func(eng engine.Engine, config any) (any, error) {
+		cfg := config.(Config)
+		if err := cfg.validate(); err != nil {
+			return nil, err
+		}
+		return newApp(eng, cfg), nil
+	}
 }
 
 // probeOf returns the engine's probe, or nil. Only engines of tests have one.

@@ -25,7 +25,7 @@ const module = "github.com/pawl-go/pawl"
 
 // forUsers are the packages that applications are meant to import. docs/compatibility.md names them too.
 var forUsers = []string{
-	"", "pawltest", "outbox", "engine/kafka", "engine/postgres", "service",
+	"", "pawltest", "database", "outbox", "engine/kafka", "engine/postgres", "service",
 	"queue", "queue/disk", "queue/memfs", "queue/replica", "queue/replica/config", "queue/replica/gauges",
 	"mesh", "mesh/gossip", "mesh/meshtest",
 }

@@ -32,7 +32,7 @@ func TestPackages(t *testing.T) {
 		}
 		p.follow("typescript")
 		p.survives("node", "hello.mjs", "await close()", "")
-		p.copy("../examples/express/app.ts", "typescript/test/types.ts")
+		p.copy("../examples/express/app.ts", "typescript/test/types.ts", "typescript/test/database-types.ts")
 		p.sh("tsc --strict --skipLibCheck --module nodenext --target es2022 --types node --outDir out *.ts")
 		p.sh("tsc --strict --noEmit --module nodenext --target es2022 types.ts") // with the package's declarations
 		p.sells("node out/app.js", 0)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/benchcmd"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/doctor"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/meshcmd"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/queuecmd"
@@ -37,5 +38,6 @@ func root(shared *cli.CLI) *cobra.Command {
 		c.chaosCommand(), c.versionCommand(), c.manualCommand(),
 	}
 	return c.Root(fiveLines, slices.Concat(own,
-		serve.Commands(shared), doctor.Commands(shared), queuecmd.Commands(shared), meshcmd.Commands(shared), benchcmd.Commands(shared))...)
+		serve.Commands(shared), doctor.Commands(shared), databasecmd.Commands(shared),
+		queuecmd.Commands(shared), meshcmd.Commands(shared), benchcmd.Commands(shared))...)
 }

@@ -34,3 +34,15 @@ func (attempt *Attempt) firstKey(action string) engine.Made {
 	keys := r.Keys()
 	return engine.Made{ID: engine.ActionID(keys, r.Step, action), Doubt: attempt.e.d.Cut}
 }
+
+// UndoID returns the id of the invocation that takes back an action or a call.
+func UndoID(of engine.ID) engine.ID { return engine.Derive("undo", of.String()) }
+
+// KeyRoot returns the outermost invocation that may cause the keys of r's actions to be sent again. The caller of a call
+// made once may repeat it with the same keys.
+func KeyRoot(r *engine.Request) engine.ID {
+	if r.Once {
+		return r.Root().ID
+	}
+	return r.ID
+}

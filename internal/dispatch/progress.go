@@ -135,7 +135,7 @@ func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*eng
 	attempt.e.d.Undos = true
 	attempt.c.mu.Unlock()
 	return &engine.Request{
-		Frame: engine.Frame{ID: engine.Derive("undo", of.String()), Actor: call.To},
+		Frame: engine.Frame{ID: UndoID(of), Actor: call.To},
 		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels, Undo: &engine.Undo{Of: of},
 	}, nil
 }

@@ -30,6 +30,9 @@ func describeFlow(m *Message, r *engine.Request) {
 	if r.Undo != nil && r.Undo.When != engine.UndoDeferred {
 		m.Key = r.Undo.Of.String()
 	}
+	if root := dispatch.KeyRoot(r); root != r.ID {
+		m.Root = root.String()
+	}
 	m.Deferred = r.Undo != nil && r.Undo.When == engine.UndoDeferred
 	if m.Answer = r.After != nil; m.Answer && r.After.Failure != nil {
 		m.Error = problemOf(r.After.Failure)

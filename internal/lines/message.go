@@ -55,6 +55,8 @@ type Rest struct {
 	Deferred bool `json:"deferred,omitempty"` // the run is that of a deferred method
 	Retrying bool `json:"retrying,omitempty"` // an action of the run may have to wait for its next try
 
+	Root string `json:"root,omitempty"` // of a run that a caller may repeat with the same keys
+
 	After   *Seconds  `json:"after,omitempty"`
 	At      time.Time `json:"at,omitzero"`
 	Every   Seconds   `json:"every,omitempty"`

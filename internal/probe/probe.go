@@ -60,6 +60,8 @@ var (
 	// TypeName gives the name of the actor type of which m is a method expression,
 	// or "" if m names it through an interface.
 	TypeName func(m any) string
+	// NewApp makes a *pawl.App with a pawl.Config on an engine that is open already.
+	NewApp func(eng engine.Engine, config any) (any, error)
 	// FailureOf encodes an error as an outcome keeps it.
 	FailureOf func(error) *engine.Failure
 )

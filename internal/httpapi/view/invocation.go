@@ -62,6 +62,7 @@ type Invocation struct {
 	Step      int    `json:"step"`
 	Caller    string `json:"caller,omitempty"`
 	Root      string `json:"root,omitempty"`
+	Undoes    string `json:"undoes,omitempty"` // of an undo: the key of the action, or the id of the call
 	Component string `json:"component,omitempty"`
 
 	Input json.RawMessage `json:"input,omitempty"`
@@ -95,6 +96,9 @@ func Of(in *engine.Info) Invocation {
 	}
 	if r.Caller != nil {
 		out.Caller, out.Root = r.Caller.ID.String(), r.Root().ID.String()
+	}
+	if r.Undo != nil && r.Undo.When != engine.UndoDeferred {
+		out.Undoes = r.Undo.Of.String()
 	}
 	if in.Outcome != nil {
 		out.Value = JSON(in.Outcome.Value)

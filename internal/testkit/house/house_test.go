@@ -63,13 +63,15 @@ var arrows = map[string][]string{
 	"spec":                     {"spec/..."},
 	"spec/check":               {"engine/trace", "spec"},
 	"":                         {"engine", "engine/chain", "engine/local", "engine/remote", "engine/report", "internal/..."},
-	"cmd":                      {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/..."},
+	"cmd":                      {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/...", "database", "outbox"},
 	"pawltest":                 {"", "engine/...", "internal/probe", "internal/dispatch", "internal/exactjson", "internal/testkit/sim", "queue", "spec/check"}, // a test kit: it may look inside
 	"test":                     {"", "engine/kafka", "engine/local", "engine/postgres", "examples/...", "outbox", "queue", "service", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples":                 {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples/billing":         {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue", "service"},
 	"examples/orders":          {"", "engine/postgres", "examples/orders/...", "test/examples/ordersrun", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/servers", "internal/httpapi/web", "outbox"},
-	"outbox":                   {""},                    // the public API is enough
+	"outbox":                   {""}, // the public API is enough
+	"database":                 {"", "internal/dispatch", "internal/exactjson"},
+	"examples/database":        {"", "database", "outbox"},
 	"examples/chat":            {"mesh", "mesh/gossip"}, // the mesh stands alone
 	"bench":                    {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/testkit/servers", "internal/sys/system", "internal/httpapi/web", "mesh", "queue/...", "bench/..."},
 
@@ -105,7 +107,7 @@ var confined = []struct {
 }{
 	{"github.com/cockroachdb/pebble", []string{"engine/local"}, "only the local engine has a store"},
 	{"github.com/twmb/franz-go", []string{"engine/tape/kafka", "engine/kafka", "bench"}, "only the engine on Kafka and its benchmark need its client"},
-	{"github.com/jackc", []string{"engine/postgres", "examples/orders", "test/examples/ordersrun"}, "only the engine on PostgreSQL needs its client"},
+	{"github.com/jackc", []string{"engine/postgres", "cmd/pawl/internal/databasecmd", "examples/database", "examples/orders", "test/examples/ordersrun"}, "applications bring their own driver"},
 	{"github.com/redis", []string{"engine/shelf/redis"}, "only the state in Redis needs its client"},
 	{"github.com/RaduBerinde/btreemap", []string{"internal/ordered"}, "one kind of ordered map is enough"},
 	{"github.com/hashicorp/memberlist", []string{"mesh/gossip"}, "gossip is for who asks for it"},

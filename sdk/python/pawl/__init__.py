@@ -7,6 +7,7 @@ from ._app.pickles import keep_module_names as _keep_module_names
 from ._calls.actor import Actor, read_only
 from ._calls.calls import Invocation, Status, attach, call, later, once, start, tail, tell
 from ._calls.cancel import cancel, defer
+from ._calls.database import Database, outbox
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
@@ -31,6 +32,7 @@ __all__ = [
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
     "Status", "cancel", "defer",
+    "Database", "outbox",
     "ConsoleUser", "web_console",
     "delegate", "offer", "on_all", "on_any",
     "Found", "Range", "Search", "acount", "count", "find",

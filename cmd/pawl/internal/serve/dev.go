@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/internal/dev"
@@ -49,12 +50,16 @@ reports the recorded fields and the pending methods that the code no longer has.
 	f.StringVar(&s.listen, "listen", cli.StandardPort, "HOST:PORT of the console, on loopback; a free port if the default one is taken")
 	f.StringSliceVar(&loop.Dirs, "watch", []string{"."}, "directories whose files are watched")
 	f.StringSliceVar(&loop.Extensions, "ext", []string{"js", "mjs", "cjs", "jsx", "ts", "mts", "cts", "tsx", "py", "java", "kt", "properties", "go", "env"}, "extensions of the watched files")
+	f.StringVar(&s.outboxURL, "outbox", "", outboxHelp)
 	return cmd
 }
 
 // develop serves the engine, and runs the loop until ctx ends.
 func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (err error) {
 	s.log = slog.New(slog.NewTextHandler(s.Errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	if s.outbox, err = s.openOutbox(s.outboxURL); err != nil {
+		return err
+	}
 	tcp, err := v1.ListenTCP(ctx, s.listen, "", nil)
 	if anyPort && system.InUse(err) {
 		tcp, err = v1.ListenTCP(ctx, net.JoinHostPort("127.0.0.1", "0"), "", nil)
@@ -76,6 +81,7 @@ func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (e
 	if err := s.serveSocket(ctx, server); err != nil {
 		return err
 	}
+	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()
 	var review dev.Review
 	m, err := member.New(eng, member.Config{
 		Component: dispatch.Config{Logger: s.log}, API: v1.Config{App: s.app},

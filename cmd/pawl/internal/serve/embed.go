@@ -24,6 +24,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/lines"
@@ -49,7 +50,8 @@ The packages for other languages start this command; docs/reference/protocol.md 
 It opens --engine, by default ./data. If another process has that directory open, it passes the
 connection on to that process. It ends with its input, and ignores Ctrl-C and SIGTERM, so that
 the parent can finish its running methods. With PAWL_EMBED_STAYS=1 it then goes on while other
-processes use it: it closes its output, and logs to embed.log in the directory.`,
+processes use it: it closes its output, and logs to embed.log in the directory.
+With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE) // on Windows, Ignore has no effect
 			if c.Getenv("GOGC") == "" {
@@ -123,12 +125,21 @@ func (c *commands) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 	if err := c.CheckAddress(name); err != nil {
 		return refuse(parent, err)
 	}
+	outbox, err := c.openOutbox("")
+	if err != nil {
+		return refuse(parent, err)
+	}
 	engineURL, dir := embedded(name)
 	o := engine.Options{
 		App: cmp.Or(c.App, c.Getenv("PAWL_APP"), "main"), NoWait: true,
 		Logger: slog.New(slog.NewTextHandler(c.Errs, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	for began := time.Now(); ; time.Sleep(20 * time.Millisecond) {
+		if dir != "" && outbox != nil {
+			if err := checkOwnerRelays(ctx, dir); err != nil {
+				return refuse(parent, err)
+			}
+		}
 		if dir != "" && passOn(ctx, parent, dir) {
 			return nil
 		}
@@ -136,7 +147,10 @@ func (c *commands) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 		_, locked := errors.AsType[*queue.LockedError](err)
 		switch {
 		case err == nil:
-			return errors.Join(c.linkParent(ctx, parent, eng, dir, o), eng.Close())
+			stopRelay := databasecmd.Relay(context.WithoutCancel(ctx), outbox, eng, o.App, o.Logger)
+			err = c.linkParent(ctx, parent, eng, dir, o)
+			stopRelay()
+			return errors.Join(err, eng.Close())
 		case dir == "" && errors.Is(err, engine.ErrUnavailable):
 			return err // the parent tries again
 		case !locked || time.Since(began) > lockPatience:

@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"log/slog"
 	"math"
@@ -18,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/remote"
@@ -50,6 +52,9 @@ type serveCLI struct {
 
 	alsoTokens string
 	tokens     func() []string // the present ones; nil: there is no token
+
+	outboxURL string
+	outbox    *sql.DB // nil: this process relays none
 
 	people string
 	door   *access.Door // nil: the port asks for no token
@@ -125,6 +130,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.Func("pending-bytes", "the `size` of the arguments of pending requests at which senders get overloaded (default: 256MiB, or a quarter of GOMEMLIMIT if that is less)", s.setPendingBytes)
 	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
 	f.StringVar(&s.offers, "offers", "", "how long an unused offer, and the key of any offer, lasts (default: 7d)")
+	f.StringVar(&s.outboxURL, "outbox", "", outboxHelp)
 	return cmd
 }
 
@@ -171,6 +177,9 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 // run serves until ctx ends.
 func (s *serveCLI) run(ctx context.Context) (err error) {
 	s.log = slog.New(slog.NewTextHandler(s.Errs, nil))
+	if s.outbox, err = s.openOutbox(s.outboxURL); err != nil {
+		return err
+	}
 	tcp, err := s.listenTCP(ctx)
 	if err != nil {
 		return err
@@ -291,6 +300,7 @@ func (s *serveCLI) face(ctx context.Context, eng remote.Host, server *remote.Ser
 		go Splitter{http: others.Offer, Component: components.Offer}.Accept(tcp)
 		requests = others
 	}
+	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()
 	m, err := cli.Join(ctx, eng, s.app, s.log)
 	if err != nil {
 		return err

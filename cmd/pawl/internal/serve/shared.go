@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
@@ -64,6 +65,7 @@ func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine
 		return unlessEnded(ctx, err)
 	}
 	defer func() { err = errors.Join(err, eng.Close()) }()
+	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()
 	for ctx.Err() == nil {
 		m, err := cli.Join(ctx, eng, s.app, s.log)
 		if err != nil {

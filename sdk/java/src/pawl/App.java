@@ -38,7 +38,7 @@ final class App {
       return own;
     }
     Options o = options;
-    var link = new Link(() -> Dialer.dial(o.engine, o.token.strip()), o);
+    var link = new Link(() -> Dialer.dial(o.engine, o.token.strip(), o.outbox), o);
     link.host(types);
     link.start();
     return own = link;

@@ -17,12 +17,16 @@ final class Dialer {
 
   private Dialer() {}
 
-  static Connection dial(String engine, String token) throws IOException {
+  static Connection dial(String engine, String token, String outbox) throws IOException {
+    if (outbox != null && engine.matches("(unix|https?):.*")) {
+      throw new PawlError("bad_method", "the option outbox is for an engine that this process starts: give --outbox to pawl serve");
+    }
     if (engine.startsWith("unix:")) {
       return upgrade(new Connection(SocketChannel.open(UnixDomainSocketAddress.of(engine.substring("unix:".length())))), "localhost", token);
     }
     if (!engine.startsWith("http:") && !engine.startsWith("https:")) {
-      return child(List.of(), Map.of("PAWL_ENGINE", engine, "PAWL_TOKEN", token, "PAWL_EMBED_STAYS", "1")); // arguments would show a password to all users
+      String relayed = outbox == null ? Options.variable("PAWL_OUTBOX", "") : outbox;
+      return child(List.of(), Map.of("PAWL_ENGINE", engine, "PAWL_TOKEN", token, "PAWL_OUTBOX", relayed, "PAWL_EMBED_STAYS", "1")); // arguments would show a password to all users
     }
     var url = URI.create(engine).toURL(); // a URI has no host if the name has an underscore
     var tcp = new Socket();

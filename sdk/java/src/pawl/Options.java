@@ -7,6 +7,7 @@ public final class Options {
   String engine = variable("PAWL_ENGINE", "./data");
   String token = variable("PAWL_TOKEN", "");
   String version = variable("PAWL_APP_VERSION", null);
+  String outbox; // or null
   Integer runs;
   boolean closeAtExit = true;
 
@@ -24,6 +25,15 @@ public final class Options {
   /** The token of the server. Default: PAWL_TOKEN. */
   public Options token(String token) {
     this.token = Objects.requireNonNull(token);
+    return this;
+  }
+
+  /**
+   * The URL of your PostgreSQL, as {@code postgres://USER:PASSWORD@HOST/NAME}, whose table pawl_outbox the engine relays.
+   * Default: PAWL_OUTBOX. A pawl serve takes it as --outbox instead.
+   */
+  public Options outbox(String url) {
+    outbox = Objects.requireNonNull(url);
     return this;
   }
 

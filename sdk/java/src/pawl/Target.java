@@ -10,7 +10,7 @@ import java.util.Objects;
 public final class Target<O, X extends Exception> {
   private final List<String> to;
   private final ActorMethod method;
-  private final Duration within; // or null
+  final Duration within; // or null
   final Message members;
 
   private Target(Target<O, X> other, Duration within) {

@@ -20,7 +20,9 @@ from .check import warn_of_misfits
 _GRACE = 10  # seconds
 
 
-def connect(engine: str | None = None, *, token: str | None = None, runs: int | None = None, version: str | None = None) -> None:
+def connect(
+    engine: str | None = None, *, token: str | None = None, runs: int | None = None, version: str | None = None, outbox: str | None = None
+) -> None:
     """Says where the engine is. Call it before any other use of Pawl.
 
     engine: a data directory, `unix:PATH` or `http(s)://HOST:PORT` of a `pawl serve`, or the URL of an engine
@@ -28,10 +30,13 @@ def connect(engine: str | None = None, *, token: str | None = None, runs: int | 
     token: that of the server. Default: PAWL_TOKEN.
     runs: how many methods run at once, without read-only ones and those that wait for Pawl. Default: 64; 1,000 if all are async.
     version: the name of this build, for `pawl ps` and for upgrades. Default: PAWL_APP_VERSION.
+    outbox: the URL of your PostgreSQL, whose table pawl_outbox the engine relays. Default: PAWL_OUTBOX. A `pawl serve`
+        takes it as --outbox instead.
     """
     if Process.link and not Process.link.failure:
         raise RuntimeError("connect comes too late: call it before serve and before the first call")
     Process.engine, Process.token, Process.runs, Process.version = engine, token, runs, version
+    Process.outbox = outbox
 
 
 def serve(*classes: "type[Actor]") -> None:

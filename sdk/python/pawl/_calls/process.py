@@ -14,6 +14,7 @@ class Process:
     token: str | None = None
     runs: int | None = None
     version: str | None = None
+    outbox: str | None = None
     link: Link | None = None
     exploration: Link | None = None  # replaces link meanwhile
     lock = threading.Lock()
@@ -28,7 +29,7 @@ def link(types: list[Type] | None = None) -> Link:
         new = own is None or own.failure is not None and own is Process.link
         if own is None or new:
             own = Link(
-                lambda: dial(Process.engine, Process.token),
+                lambda: dial(Process.engine, Process.token, Process.outbox),
                 Process.runs,
                 Process.version or os.environ.get("PAWL_APP_VERSION", ""),
             )

@@ -94,3 +94,19 @@ def text_of(plain: Any) -> str:
 def from_text(text: str) -> Any:
     plain, _, marks = text.partition("\n")
     return restore(json.loads(plain), marks) if marks else json.loads(plain)
+
+
+# In the recorded form of a value, its marks follow this text as white space: a space for each bit 0, and a tab for each 1.
+_MARKS_BEGIN = "\t \t\t  \t\t"
+
+
+def recorded(plain: Any) -> str:
+    """Returns JSON with its marks as the engine records it. Other readers see plain JSON."""
+    text = dumps(plain).encode(errors="backslashreplace").decode()
+    bits = "".join(f"{byte:08b}" for byte in marks_of(plain).encode())
+    return text + _MARKS_BEGIN + bits.replace("0", " ").replace("1", "\t") if bits else text
+
+
+def from_recorded(text: str) -> Any:
+    bits = text[len(text.rstrip()) + len(_MARKS_BEGIN) :].replace(" ", "0").replace("\t", "1")
+    return restore(json.loads(text), bytes(int(bits[i : i + 8], 2) for i in range(0, len(bits), 8)).decode())

@@ -123,12 +123,15 @@ class Writer:
             self._connection = None
 
 
-def dial(engine: str | None, token: str | None) -> Connection:
+def dial(engine: str | None, token: str | None, outbox: str | None = None) -> Connection:
     """Connects once. After a PawlError, another try is useless."""
     engine = engine or os.environ.get("PAWL_ENGINE") or "./data"
     token = (token or os.environ.get("PAWL_TOKEN", "")).strip()
     if not engine.startswith(("unix:", "http:", "https:")):
-        return child([], PAWL_ENGINE=engine, PAWL_TOKEN=token, PAWL_EMBED_STAYS="1")  # arguments would show a password to all users
+        outbox = outbox or os.environ.get("PAWL_OUTBOX", "")
+        return child([], PAWL_ENGINE=engine, PAWL_TOKEN=token, PAWL_OUTBOX=outbox, PAWL_EMBED_STAYS="1")  # arguments would show a password to all users
+    if outbox:
+        raise PawlError("bad_method", "the option outbox is for an engine that this process starts: give --outbox to pawl serve")
     with contextlib.ExitStack() as on_error:
         if engine.startswith("unix:"):
             sock = on_error.enter_context(socket.socket(socket.AF_UNIX))

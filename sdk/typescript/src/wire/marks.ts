@@ -113,3 +113,19 @@ export const textOf = (v: unknown): string | undefined => (v instanceof Marked &
 
 /** Returns the JSON and the marks of such a text. */
 export const partsOf = (text: string): [json: string, marks?: string] => text.split('\n') as [string, string?]
+
+/** In the recorded form of a value, its marks follow this text as white space: a space for each bit 0, and a tab for each 1. */
+const marksBegin = '\t \t\t  \t\t'
+
+/** Returns a result of `data` as the engine records it. Other readers see plain JSON. */
+export function recorded(v: unknown): string {
+  if (!(v instanceof Marked && v.marks)) return JSON.stringify(v)
+  const bits = [...Buffer.from(v.marks)].map(byte => byte.toString(2).padStart(8, '0')).join('')
+  return JSON.stringify(v) + marksBegin + bits.replaceAll('0', ' ').replaceAll('1', '\t')
+}
+
+/** Returns the value that a recorded text stands for. */
+export function fromRecorded(text: string): unknown {
+  const bits = text.slice(text.trimEnd().length + marksBegin.length).replaceAll(' ', '0').replaceAll('\t', '1')
+  return restore(JSON.parse(text), Buffer.from((bits.match(/.{8}/g) ?? []).map(byte => parseInt(byte, 2))).toString())
+}

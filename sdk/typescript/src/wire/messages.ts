@@ -28,6 +28,7 @@ export interface Message extends Target {
   n: number
   run: number
   inv: string
+  root?: string
   step: number
   try: number
   obj?: number
@@ -64,6 +65,8 @@ export interface Options {
   runs?: number
   /** The name of this build, for `pawl ps` and for upgrades. Default: `PAWL_APP_VERSION`. */
   version?: string
+  /** The URL of your PostgreSQL, whose table `pawl_outbox` the engine relays. Default: `PAWL_OUTBOX`. A `pawl serve` takes it as `--outbox` instead. */
+  outbox?: string
 }
 
 export { seconds, type Duration }

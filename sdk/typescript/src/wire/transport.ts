@@ -37,9 +37,11 @@ export function binary(): string | undefined {
 
 export const noBinary = `install pawl with its optional dependency ${platformPackage}, or set PAWL_BIN to the program pawl`
 
-export function dialer({ engine = process.env['PAWL_ENGINE'] || './data', token = process.env['PAWL_TOKEN'] }: Options): Dial {
-  if (/^(unix|https?):/.test(engine)) return server(engine, token?.trim())
-  return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token, PAWL_EMBED_STAYS: '1' }) // arguments would show a password to all users
+export function dialer({ engine = process.env['PAWL_ENGINE'] || './data', token = process.env['PAWL_TOKEN'], outbox }: Options): Dial {
+  const isServer = /^(unix|https?):/.test(engine)
+  if (isServer && outbox) throw new PawlError('bad_method', 'the option outbox is for an engine that this process starts: give --outbox to pawl serve')
+  if (isServer) return server(engine, token?.trim())
+  return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token, PAWL_EMBED_STAYS: '1', ...(outbox && { PAWL_OUTBOX: outbox }) }) // arguments would show a password to all users
 }
 
 function readLines(from: Socket, receiver: Receiver): void {

@@ -41,7 +41,8 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
   private void connect() {
     if (owner == this) return;
     if (owner != null) owner.stop();
-    Pawl.connect(properties.options());
+    String outbox = beans.getBean(Environment.class).getProperty("pawl.outbox", "");
+    Pawl.connect(outbox.isEmpty() ? properties.options() : properties.options().outbox(outbox));
     owner = this;
   }
 

@@ -1,0 +1,66 @@
+// Package databasecmd is pawl database, which creates and prunes Pawl's tables in the PostgreSQL of an application, and
+// the relay of the outbox that pawl serve, dev and embed run.
+package databasecmd
+
+import (
+	"database/sql"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/database"
+	"github.com/pawl-go/pawl/outbox"
+)
+
+const schema = database.Schema + ";\n\n" + outbox.Schema + ";\n"
+
+type commands struct{ *cli.CLI }
+
+// Commands returns the commands of this package.
+func Commands(shared *cli.CLI) []*cobra.Command {
+	c := &commands{shared}
+	return []*cobra.Command{
+		cli.Noun("database", "Create and prune the tables for transactions and the outbox in your own PostgreSQL", c.schemaCommand(), c.createCommand(), c.pruneCommand()),
+	}
+}
+
+func (c *commands) schemaCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "schema", Short: "Print the statements that create the tables, for your migrations", Args: cli.Args(0, 0),
+		RunE: func(*cobra.Command, []string) error {
+			_, err := fmt.Fprint(c.Out, schema)
+			return err
+		},
+	}
+}
+
+func (c *commands) createCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "create URL", Short: "Create the tables pawl_transactions and pawl_outbox, unless they exist", Args: cli.Args(1, 1),
+		Example: "  PGPASSWORD=... pawl database create postgres://shop@db/shop",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			db, err := Open(args[0])
+			if err != nil {
+				return err
+			}
+			defer db.Close()
+			if _, err := db.ExecContext(cmd.Context(), schema); err != nil {
+				return fmt.Errorf("create the tables: %w", err)
+			}
+			return nil
+		},
+	}
+}
+
+// Open returns a pool for the URL of a database. It does not connect yet.
+func Open(url string) (*sql.DB, error) {
+	cfg, err := pgx.ParseConfig(url)
+	if err != nil {
+		return nil, cli.Usagef("name the database as postgres://USER@HOST:PORT/NAME: %v", err)
+	}
+	cfg.DefaultQueryExecMode = pgx.QueryExecModeExec // a pooler such as PgBouncer may not keep prepared statements
+	return stdlib.OpenDB(*cfg), nil
+}

@@ -1,0 +1,76 @@
+package database
+
+import (
+	"context"
+	"database/sql"
+)
+
+// DB is a pool of connections whose transactions have the type Tx. It is safe for concurrent use.
+type DB[Tx any] struct {
+	begin     func(context.Context) (Tx, *control, error)
+	isolation sql.IsolationLevel
+}
+
+// control is an open transaction, whichever driver it belongs to.
+type control struct {
+	exec             func(ctx context.Context, query string) error
+	queryRow         func(ctx context.Context, query string, args ...any) Row
+	commit, rollback func(context.Context) error
+}
+
+// Row is the result of a query for one row: a *sql.Row or a pgx.Row.
+type Row interface{ Scan(dest ...any) error }
+
+// New returns the DB for a pool of package database/sql. The errors of its driver must have the method SQLState, as
+// those of pgx and lib/pq do.
+func New(pool *sql.DB) *DB[*sql.Tx] {
+	return &DB[*sql.Tx]{begin: func(ctx context.Context) (*sql.Tx, *control, error) {
+		tx, err := pool.BeginTx(ctx, nil)
+		if err != nil {
+			return nil, nil, err
+		}
+		return tx, &control{
+			exec: func(ctx context.Context, query string) error { _, err := tx.ExecContext(ctx, query); return err },
+			queryRow: func(ctx context.Context, query string, args ...any) Row {
+				return tx.QueryRowContext(ctx, query, args...)
+			},
+			commit:   func(context.Context) error { return tx.Commit() },
+			rollback: func(context.Context) error { return tx.Rollback() },
+		}, nil
+	}}
+}
+
+// PgxPool is a pool of pgx: a *pgxpool.Pool.
+type PgxPool[Tx any] interface {
+	Begin(ctx context.Context) (Tx, error)
+}
+
+// PgxTx is a transaction of pgx: a pgx.Tx.
+type PgxTx[Tag any, R Row] interface {
+	Exec(ctx context.Context, query string, args ...any) (Tag, error)
+	QueryRow(ctx context.Context, query string, args ...any) R
+	Commit(ctx context.Context) error
+	Rollback(ctx context.Context) error
+}
+
+// NewPgx returns the DB for a pool of pgx, which is a *DB[pgx.Tx]. The compiler infers the type parameters.
+func NewPgx[Tx PgxTx[Tag, R], Tag any, R Row](pool PgxPool[Tx]) *DB[Tx] {
+	return &DB[Tx]{begin: func(ctx context.Context) (Tx, *control, error) {
+		tx, err := pool.Begin(ctx)
+		if err != nil {
+			return tx, nil, err
+		}
+		return tx, &control{
+			exec:     func(ctx context.Context, query string) error { _, err := tx.Exec(ctx, query); return err },
+			queryRow: func(ctx context.Context, query string, args ...any) Row { return tx.QueryRow(ctx, query, args...) },
+			commit:   tx.Commit,
+			rollback: tx.Rollback,
+		}, nil
+	}}
+}
+
+// WithIsolation returns a DB on the same pool whose transactions have an isolation level: sql.LevelReadCommitted,
+// sql.LevelRepeatableRead or sql.LevelSerializable. Without it they have the default of the connection.
+func (db *DB[Tx]) WithIsolation(level sql.IsolationLevel) *DB[Tx] {
+	return &DB[Tx]{begin: db.begin, isolation: level}
+}

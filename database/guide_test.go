@@ -1,0 +1,50 @@
+//go:build packages
+
+package database_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+)
+
+// TestGuide runs the programs of the guide. Each must print what the guide says.
+func TestGuide(t *testing.T) {
+	t.Parallel()
+	server, examples := startPostgres(t), filepath.Join(rig.Root(t), "examples", "database")
+	guide, err := os.ReadFile("../docs/guides/database.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	block := func(language string) string {
+		_, rest, _ := strings.Cut(string(guide), "```"+language+"\n")
+		text, _, _ := strings.Cut(rest, "```")
+		return text
+	}
+	if shown, err := os.ReadFile(filepath.Join(examples, "shop.py")); string(shown) != block("python") {
+		t.Errorf("the guide does not show shop.py: %v", err)
+	}
+	_, want, _ := strings.Cut(block("console"), "\n")
+	for language, program := range map[string]string{"go": "", "node": examples + "/shop.mjs", "python": examples + "/shop.py", "java": "Shop"} {
+		t.Run(language, func(t *testing.T) {
+			s := newDatabase(t, server)
+			s.exec(block("sql"))
+			command, env := interpreter(t, language, examples)
+			if language == "go" {
+				program = rig.Build(t, "./examples/database")
+			}
+			command = append(command, program)
+			cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
+			jdbc := strings.Replace(s.url, "postgres://postgres@", "jdbc:postgresql://", 1) + "&user=postgres"
+			cmd.Dir, cmd.Stderr = s.data, t.Output()
+			cmd.Env = append(cmd.Environ(), append(env, "DATABASE_URL="+s.url, "JDBC_URL="+jdbc)...)
+			if got, err := cmd.Output(); err != nil || string(got) != want {
+				t.Errorf("it ends with %v, and prints\n%s\nThe guide says\n%s", err, got, want)
+			}
+		})
+	}
+}

@@ -1,0 +1,60 @@
+//go:build packages
+
+package database_test
+
+import (
+	"testing"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+)
+
+func TestPrune(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, startPostgres(t), "go sql")
+	s.exec(s.pawl("database", "schema")) // the statements may run again
+	s.serve()
+	s.host()
+	prunes := func(want string, flags ...string) {
+		t.Helper()
+		if got := s.pawl(append([]string{"database", "prune", s.url, "--engine", s.data}, flags...)...); got != want+"\n" {
+			t.Errorf("with %v it prints %q, want %q", flags, got, want)
+		}
+	}
+	const names = "SELECT string_agg(name, ', ' ORDER BY name) FROM pawl_transactions JOIN entries ON result LIKE '{\"N\":' || n || ',%'"
+
+	s.writes(Job{SQL: insert("ended", "true")})
+	s.exec("ALTER TABLE taken_back RENAME TO hidden") // the undo fails, and is parked
+	_, _ = s.outcome(s.begin("b", "write", Job{SQL: insert("undo", "true"), Ending: "fail"}))
+	var undo string
+	for undo == "" {
+		for in, err := range s.app.Invocations(t.Context(), client.Filter{Status: string(engine.StatusParked)}, 1) {
+			s.must(err)
+			s.expect("SELECT count(*) FROM pawl_transactions WHERE key = '"+in.Undoes+"'", "1")
+			undo = in.ID
+		}
+	}
+	s.begin("c", "write", Job{SQL: insert("pending", "true"), Ending: "hold"})
+	s.begin("d", "forward", Job{SQL: insert("callee", "true"), Ending: "hold"})
+	s.until("count(*) = 4 FROM entries")
+
+	prunes("deleted 0 key(s); 0 older key(s) are still needed")
+	s.exec("UPDATE pawl_transactions SET created = now() - interval '30 days'")
+	prunes("deleted 0 key(s); 4 older key(s) are still needed") // the time counts from the end of the invocation
+	prunes("would delete 1 key(s); 3 older key(s) are still needed", "--older=1ms", "--dry-run")
+	prunes("deleted 1 key(s); 3 older key(s) are still needed", "--older=1ms")
+	s.expect(names, "callee, pending, undo")
+
+	s.exec("ALTER TABLE hidden RENAME TO taken_back")
+	_, err := s.app.Resume(t.Context(), undo)
+	s.must(err)
+	_, err = s.app.Wait(t.Context(), undo, -1)
+	s.must(err)
+	s.expect(takenBack, "2")
+
+	// More rows than one page has, of invocations that the engine has forgotten.
+	s.exec(`INSERT INTO pawl_transactions SELECT 'z' || lpad(i::text, 24, '0') || '0', '1', 'ff-' || to_hex(i), 'ff-' || to_hex(i), now() - interval '8 days'
+		FROM generate_series(1, 1100) AS i`)
+	prunes("deleted 1101 key(s); 2 older key(s) are still needed", "--older=1ms")
+	s.expect(names, "callee, pending")
+}

@@ -1,0 +1,44 @@
+// The actor Writer, as writer_test.go describes it.
+import assert from 'node:assert'
+import pg from 'pg'
+import { Actor, backoff, connect, database, Failure, label, once, outbox, serve, undo, withLabel } from 'pawl'
+
+const { ENGINE, DATABASE, OUTBOX } = process.env
+const pool = new pg.Pool({ connectionString: DATABASE, max: 8 }).on('error', () => {})
+const [db, serializable] = [database(pool), database(pool, { isolation: 'serializable' })]
+const stamp = { at: new Date(5), big: 7n, text: "ü\0'" }
+
+class Refused extends Failure {}
+
+class Writer extends Actor {
+  async write({ sql, ending, attempts, timeout, strict }) {
+    const policy = backoff({ attempts: attempts || undefined, timeout: timeout * 1000 || undefined, first: 10 })
+    const written = await (strict ? serializable : db).transact(this, 'write', async tx => {
+      const { rows } = await tx.query(sql)
+      if (ending.includes('tell')) await withLabel('tenant', 'a', () => outbox(tx, this.note, stamp))
+      if (ending.includes('commit')) await tx.query('COMMIT')
+      if (ending.includes('refuse')) throw new Refused('refused')
+      return { n: rows[0].n, stamp }
+    }, undo(this.takeBack), policy)
+    assert.deepStrictEqual(written.stamp, stamp)
+    if (ending === 'fail') throw new Refused('failed')
+    return written.n
+  }
+
+  takeBack() {
+    return db.revert(this, 'take back', (tx, { n }) => tx.query(`SELECT take_back(${n})`))
+  }
+
+  forward(job) {
+    return once('write', Writer.ref('callee').write, job)
+  }
+
+  async note(told) {
+    assert.deepStrictEqual([told, label('tenant')], [stamp, 'a'])
+    await db.transact('note', async tx => void (await tx.query("INSERT INTO entries (name) VALUES ('noted')")))
+  }
+}
+
+connect({ engine: ENGINE, outbox: OUTBOX })
+await serve(Writer)
+console.log('ready')

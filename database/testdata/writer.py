@@ -1,0 +1,148 @@
+"""The actor Writer, as writer_test.go describes it. The arguments choose psycopg or sqlalchemy, and plain or async."""
+
+import asyncio
+import os
+import sys
+from dataclasses import dataclass
+from datetime import datetime
+from zoneinfo import ZoneInfo
+
+import pawl
+
+LIBRARY, STYLE = sys.argv[1:]
+URL = os.environ["DATABASE"]
+NOTE = "INSERT INTO entries (name) VALUES ('noted')"
+
+if LIBRARY == "psycopg":
+    from psycopg.rows import namedtuple_row
+    from psycopg_pool import AsyncConnectionPool, ConnectionPool
+
+    text = str
+    kind = ConnectionPool if STYLE == "plain" else AsyncConnectionPool
+    source = kind(URL, min_size=1, max_size=8, open=STYLE == "plain", kwargs={"row_factory": namedtuple_row})
+else:
+    from sqlalchemy import create_engine, orm, text
+    from sqlalchemy.ext.asyncio import async_sessionmaker, create_async_engine
+
+    create, maker = (create_engine, orm.sessionmaker) if STYLE == "plain" else (create_async_engine, async_sessionmaker)
+    source = maker(create(URL.replace("postgres:", "postgresql+psycopg:", 1), pool_size=8, max_overflow=0))
+
+db, serializable = pawl.Database(source), pawl.Database(source, isolation="serializable")
+
+
+class Refused(pawl.Failure):
+    pass
+
+
+@dataclass
+class Job:
+    sql: str
+    ending: str = ""
+    attempts: int = 0
+    timeout: float = 0
+    strict: bool = False
+
+
+@dataclass
+class Stamp:
+    at: datetime
+    text: str
+
+
+STAMP = Stamp(datetime(2026, 1, 2, tzinfo=ZoneInfo("Europe/Berlin")), "ü\0'")
+
+
+@dataclass
+class Written:
+    n: int
+    stamp: Stamp
+
+
+def write(actor, job, code):
+    policy = pawl.backoff(attempts=job.attempts or None, timeout=job.timeout or None, first=0.01)
+    return (serializable if job.strict else db).transact(actor, "write", code, pawl.undo(actor.take_back), policy)
+
+
+def result(job, n):
+    if "refuse" in job.ending:
+        raise Refused("refused")
+    return Written(n, STAMP)
+
+
+def outcome(job, written):
+    assert repr(written.stamp) == repr(STAMP)
+    if job.ending == "fail":
+        raise Refused("failed")
+    return written.n
+
+
+class Plain(pawl.Actor, type="Writer"):
+    def write(self, job: Job) -> int:
+        def code(tx) -> Written:
+            n = tx.execute(text(job.sql)).fetchone().n
+            if LIBRARY == "sqlalchemy" and job.ending == "":
+                tx.commit()  # a habit, which must do no harm
+            if "tell" in job.ending:
+                with pawl.with_label("tenant", "a"):
+                    pawl.outbox(tx, self.note, STAMP)
+            if "commit" in job.ending:
+                tx.execute(text("COMMIT; BEGIN; SAVEPOINT sa_savepoint_1"))
+            return result(job, n)
+
+        return outcome(job, write(self, job, code))
+
+    def take_back(self) -> None:
+        def code(tx, written: Written):
+            tx.execute(text(f"SELECT take_back({written.n})"))
+
+        db.revert(self, "take back", code)
+
+    def forward(self, job: Job) -> int:
+        return pawl.once("write", Plain.ref("callee").write, job)
+
+    def note(self, told: Stamp) -> None:
+        assert (repr(told), pawl.label("tenant")) == (repr(STAMP), "a")
+        db.transact("note", lambda tx: tx.execute(text(NOTE)).rowcount)
+
+
+class Async(pawl.Actor, type="Writer"):
+    async def write(self, job: Job) -> int:
+        async def code(tx) -> Written:
+            row = (await tx.execute(text(job.sql))).fetchone()
+            n = (await row if LIBRARY == "psycopg" else row).n
+            if "tell" in job.ending:
+                with pawl.with_label("tenant", "a"):
+                    await pawl.outbox(tx, self.note, STAMP)
+            if "commit" in job.ending:
+                await tx.execute(text("COMMIT; BEGIN; SAVEPOINT sa_savepoint_1"))
+            return result(job, n)
+
+        return outcome(job, await write(self, job, code))
+
+    async def take_back(self) -> None:
+        async def code(tx, written: Written):
+            await tx.execute(text(f"SELECT take_back({written.n})"))
+
+        await db.revert(self, "take back", code)
+
+    async def forward(self, job: Job) -> int:
+        return await pawl.once("write", Async.ref("callee").write, job)
+
+    async def note(self, told: Stamp) -> None:
+        async def code(tx) -> None:
+            await tx.execute(text(NOTE))
+
+        assert (repr(told), pawl.label("tenant")) == (repr(STAMP), "a")
+        await db.transact("note", code)
+
+
+async def main():
+    if (LIBRARY, STYLE) == ("psycopg", "async"):
+        await source.open()
+    pawl.connect(os.environ["ENGINE"], outbox=os.environ.get("OUTBOX"))
+    pawl.serve(Plain if STYLE == "plain" else Async)
+    print("ready", flush=True)
+    await pawl.wait()
+
+
+asyncio.run(main())

@@ -1,0 +1,35 @@
+// shop.mjs
+import pg from 'pg'
+import { Actor, close, database, Failure, serve, undo } from 'pawl'
+
+const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })
+pool.on('error', e => console.warn(`an idle connection is lost: ${e}`)) // without a listener, pg ends the process
+const db = database(pool)
+
+class Declined extends Failure {}
+
+class Order extends Actor {
+  async place(item) {
+    await db.transact(this, 'insert', async tx => {
+      await tx.query('INSERT INTO orders (id, item) VALUES ($1, $2)', [this.id, item])
+    }, undo(this.remove))
+    if (item === 'yacht') throw new Declined('the card is declined') // stands for a later step that fails
+    return 'placed'
+  }
+
+  async remove() {
+    await db.revert(this, 'delete', tx => tx.query('DELETE FROM orders WHERE id = $1', [this.id]))
+  }
+
+  async rows() {
+    return (await pool.query('SELECT FROM orders WHERE id = $1', [this.id])).rowCount
+  }
+}
+
+await serve(Order)
+for (const [number, item] of [['1', 'book'], ['2', 'yacht']]) {
+  const outcome = await Order.ref(number).place(item).catch(e => e.message)
+  console.log(`${item}: ${outcome}, rows: ${await Order.ref(number).rows()}`)
+}
+await close()
+await pool.end()

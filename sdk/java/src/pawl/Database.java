@@ -1,0 +1,133 @@
+package pawl;
+
+import java.sql.Connection;
+import java.util.Objects;
+import javax.sql.DataSource;
+
+/**
+ * Makes the transactions of your own PostgreSQL usable as actions: {@code new Database(dataSource)}. The database needs the
+ * table that {@code pawl database schema} prints. It is immutable, and safe for concurrent use.
+ */
+public final class Database {
+  /** The code of a transaction. It must not commit, roll back or close the connection. */
+  public interface Statements<T> {
+    T run(Connection tx) throws Exception;
+  }
+
+  /** The code of a transaction without a result. */
+  public interface VoidStatements {
+    void run(Connection tx) throws Exception;
+  }
+
+  /** The code that takes back a transaction, whose result it gets. */
+  public interface Reversal<T> {
+    void run(Connection tx, T result) throws Exception;
+  }
+
+  private final DataSource source;
+  private final String isolation; // or null
+
+  /** Its transactions have the isolation level of the connection. */
+  public Database(DataSource source) {
+    this(Objects.requireNonNull(source), null);
+  }
+
+  private Database(DataSource source, String isolation) {
+    this.source = source;
+    this.isolation = isolation;
+  }
+
+  /** Returns a Database whose transactions have a level such as {@link Connection#TRANSACTION_SERIALIZABLE}. */
+  public Database isolation(int level) {
+    return new Database(source, switch (level) {
+      case Connection.TRANSACTION_READ_COMMITTED -> "READ COMMITTED";
+      case Connection.TRANSACTION_REPEATABLE_READ -> "REPEATABLE READ";
+      case Connection.TRANSACTION_SERIALIZABLE -> "SERIALIZABLE";
+      default -> throw new IllegalArgumentException("the isolation level is " + level + ": use TRANSACTION_READ_COMMITTED, _REPEATABLE_READ or _SERIALIZABLE");
+    });
+  }
+
+  /**
+   * Runs code in a transaction, as the action with this name. Its statements commit once, together with its result, however
+   * often the action is tried. If they have committed before, the stored result is returned instead.
+   *
+   * <p>The code runs again after a serialization failure, a deadlock, a time-out and a lost connection, so it should have no
+   * effect outside of the transaction. Any other exception rolls the transaction back, and means the same as in {@link
+   * Pawl#act}. The undo may be null; the method that it names should call {@link #revert}.
+   */
+  public <T> T transact(String name, Class<T> result, Statements<T> code, Target<?, ?> undo, ActOption... options) {
+    return transact(name, Codec.of(result), code, undo, options);
+  }
+
+  public <T> T transact(String name, Class<T> result, Statements<T> code) {
+    return transact(name, result, code, null);
+  }
+
+  /** The result has a generic type: {@code new TypeOf<List<Long>>() {}}. */
+  public <T> T transact(String name, TypeOf<T> result, Statements<T> code, Target<?, ?> undo, ActOption... options) {
+    return transact(name, result.codec(), code, undo, options);
+  }
+
+  public <T> T transact(String name, TypeOf<T> result, Statements<T> code) {
+    return transact(name, result, code, null);
+  }
+
+  public void transact(String name, VoidStatements code, Target<?, ?> undo, ActOption... options) {
+    transact(name, Void.class, tx -> {
+      code.run(tx);
+      return null;
+    }, undo, options);
+  }
+
+  public void transact(String name, VoidStatements code) {
+    transact(name, code, null);
+  }
+
+  /**
+   * Takes back a transaction, in the method that the undo of its {@link #transact} names. If that transaction has committed,
+   * the code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
+   * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs.
+   */
+  public <T> void revert(String name, Class<T> result, Reversal<T> code, ActOption... options) {
+    revert(name, Codec.of(result), code, options);
+  }
+
+  public <T> void revert(String name, TypeOf<T> result, Reversal<T> code, ActOption... options) {
+    revert(name, result.codec(), code, options);
+  }
+
+  /** Takes back a transaction whose result the code does not need. */
+  public void revert(String name, VoidStatements code, ActOption... options) {
+    revertRow(name, row -> code.run(row.connection()), options);
+  }
+
+  private <T> T transact(String name, Codec result, Statements<T> code, Target<?, ?> undo, ActOption[] options) {
+    String path = "the result of the transaction \"" + name + "\"";
+    return Actions.<T>perform(name, result, key -> Transaction.attempt(source, isolation, key, row -> {
+      if (!row.inserted()) return result.read(path, row.found());
+      T value = code.run(row.connection());
+      row.store(Recorded.text(result.write(path, value)));
+      return value;
+    }), undo, null, options);
+  }
+
+  private <T> void revert(String name, Codec result, Reversal<T> code, ActOption[] options) {
+    revertRow(name, row -> code.run(row.connection(), result.read("the result that \"" + name + "\" takes back", row.found())), options);
+  }
+
+  private interface RowReversal {
+    void run(Transaction row) throws Exception;
+  }
+
+  private void revertRow(String name, RowReversal code, ActOption[] options) {
+    String undone = Pawl.undoneId();
+    if (undone.isEmpty()) throw Misuse.refused(new PawlError("bad_method", "revert works only in the method that the undo of a transaction names"));
+    Actions.perform(name, Codec.of(Void.class), key -> Transaction.attempt(source, isolation, undone, row -> {
+      if (row.result() != null) {
+        code.run(row);
+        row.store(null);
+      }
+      return null;
+    }), null, null, options);
+  }
+}

@@ -1,0 +1,159 @@
+"""Transactions in the application's own PostgreSQL as actions, and tells as a part of a transaction."""
+
+import inspect
+from collections.abc import Callable
+from contextlib import AbstractAsyncContextManager, AbstractContextManager
+from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args, overload
+
+from .._running.context import context
+from .._running.drivers import driver_of, execute, settled
+from .._running.misuse import misuse
+from .._running.transaction import Transaction, Work, try_transaction
+from .._running.waiting import Done, block, running_loop
+from .._values.data import Codec, at, codec, hints_of
+from .._wire.errors import PawlError
+from .._wire.marks import from_recorded, recorded
+from .._wire.messages import dumps
+from .actor import Actor
+from .flow import Option, act, undone_id
+from .target import target_of
+
+P = ParamSpec("P")
+R = TypeVar("R")
+Tx = TypeVar("Tx")
+Tx_co = TypeVar("Tx_co", covariant=True)
+
+Isolation = Literal["read committed", "repeatable read", "serializable"]
+
+_INSERT_TELL = """INSERT INTO pawl_outbox (type, id, method, input, labels)
+VALUES (:type, :id, :method, CAST(CAST(:input AS text) AS json), CAST(CAST(:labels AS text) AS json))"""
+
+
+class _Pool(Protocol[Tx_co]):
+    def connection(self) -> AbstractContextManager[Tx_co]: ...
+
+
+class _AsyncPool(Protocol[Tx_co]):
+    def connection(self) -> AbstractAsyncContextManager[Tx_co]: ...
+
+
+class Database(Generic[Tx]):
+    """Makes transactions usable as actions: `db = Database(pool)`.
+
+    The source is a pool of psycopg_pool, whose connections the code gets, or a sessionmaker of SQLAlchemy 2, whose
+    sessions it gets. Plain methods need a plain source, and async methods an async one. The database needs the table
+    that `pawl database schema` prints. Without an isolation level, transactions have that of the connection.
+    """
+
+    def __init__(
+        self, source: _Pool[Tx] | _AsyncPool[Tx] | Callable[[], Tx], *, isolation: Isolation | None = None
+    ) -> None:
+        if isolation is not None and isolation not in get_args(Isolation):
+            raise ValueError(f"the isolation level is {isolation!r}: use one of {get_args(Isolation)}")
+        self._driver, self._isolation = driver_of(source), isolation
+
+    @overload
+    def transact(
+        self, actor: Actor, name: str, code: Callable[[Tx], R], /, *options: Option, returns: object = None
+    ) -> R: ...
+    @overload
+    def transact(self, name: str, code: Callable[[Tx], R], /, *options: Option, returns: object = None) -> R: ...
+    def transact(self, *args: Any, returns: object = None) -> Any:
+        """Runs code in a transaction, as the action with this name.
+
+        The statements of the code commit once, together with its result, however often the action is tried. If they
+        have committed before, the stored result is returned instead. A result that is not plain JSON needs a type: the
+        annotation of the code, or `returns`.
+
+        The code runs again after a serialization failure, a deadlock, a time-out and a lost connection, so it should
+        have no effect outside of the transaction. Any other exception rolls the transaction back, and means the same
+        as in `act`. The options are those of `act`; the method that an undo names should call `revert`.
+        """
+        actor, name, code, options = _parts(args)
+        returns = _hints(code).get("return", Any) if returns is None else returns
+        what = f'the result of the transaction "{name}"'
+        kind: Codec = at(what, codec, returns)
+
+        async def work(tx: Transaction) -> Any:
+            if not tx.inserted:
+                return at(what, kind.decode, _result_of(tx))
+            value = await tx.run(code)
+            await tx.store(recorded(at(what, kind.encode, value)))
+            return value
+
+        def one_try(key: str) -> Any:
+            return self._try(key, work)
+
+        return _act(*actor, name, one_try, *options, returns=returns)
+
+    @overload
+    def revert(self, actor: Actor, name: str, code: Callable[[Tx, Any], object], /, *options: Option) -> Any: ...
+    @overload
+    def revert(self, name: str, code: Callable[[Tx, Any], object], /, *options: Option) -> Any: ...
+    def revert(self, *args: Any) -> Any:
+        """Takes back a transaction, in the method that the undo of its `transact` names. An async method awaits it.
+
+        If that transaction has committed, the code gets its result, as the type of the code's second parameter, and
+        the statements of the code commit once. Otherwise the code does not run, and the transaction can no longer
+        commit. In the undo of a call or of a plain action, the code never runs.
+        """
+        actor, name, code, options = _parts(args)
+        second = [*inspect.signature(code).parameters, "", ""][1]
+        what = f'the result that "{name}" takes back'
+        kind: Codec = at(what, codec, _hints(code).get(second, Any))
+
+        async def work(tx: Transaction) -> None:
+            if tx.result is not None:
+                await tx.run(code, at(what, kind.decode, _result_of(tx)))
+                await tx.store(None)
+
+        def one_try(_: str) -> Any:
+            if not undone_id():
+                raise misuse("bad_method", "revert works only in the method that the undo of a transaction names")
+            return self._try(undone_id(), work)
+
+        return _act(*actor, name, one_try, *options, returns=Any)
+
+    def _try(self, key: str, work: Work) -> Any:
+        if self._driver.is_async != bool(running_loop()):
+            text = "an async method needs an async pool or sessionmaker, and a plain method a plain one"
+            raise misuse("bad_method", text)
+        trying = try_transaction(self._driver, self._isolation, key, work)
+        return trying if self._driver.is_async else block(trying)
+
+
+_act: Callable[..., Any] = act
+
+
+def _parts(args: tuple[Any, ...]) -> tuple[tuple[Any, ...], str, Callable[..., Any], tuple[Any, ...]]:
+    """Splits the arguments of transact or revert into the actor, if there is one, the name, the code and the options."""
+    first = 1 if args and isinstance(args[0], Actor) else 0
+    if len(args) < first + 2 or not callable(args[first + 1]):
+        raise TypeError("a transaction needs a name and a function: write db.transact(self, name, lambda tx: ...)")
+    return args[:first], args[first], args[first + 1], args[first + 2 :]
+
+
+def _hints(code: Callable[..., Any]) -> dict[str, Any]:
+    return hints_of(code) if inspect.isroutine(code) else {}
+
+
+def _result_of(tx: Transaction) -> Any:
+    if tx.result is None:
+        text = "the key of the transaction is closed: its undo has run, or its code has committed by itself"
+        raise PawlError("bad_method", text)
+    return from_recorded(tx.result)
+
+
+def outbox(tx: object, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Done:
+    """Tells a method if, and only if, an open transaction commits: `outbox(tx, Order.ref(id).place, purchase)`.
+
+    The first argument is a connection or a cursor of psycopg, or a session or a connection of
+    SQLAlchemy. With an async one, await the result. The function inserts a row into `pawl_outbox`, and needs no engine.
+    The engine relays the rows if it has the option `outbox`.
+    """
+    tell = target_of(method).members(args, kwargs)
+    row = {"type": tell["to"][0], "id": tell["to"][1], "method": tell["method"]}
+    row["input"] = recorded(tell["input"]) if "input" in tell else None
+    row["labels"] = dumps(context.get().labels or {})
+    inserted = execute(tx, _INSERT_TELL, row)
+    return Done("outbox", settled(inserted) if inspect.isawaitable(inserted) else None)

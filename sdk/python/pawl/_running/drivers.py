@@ -1,0 +1,128 @@
+"""Transactions of psycopg and SQLAlchemy behind one interface. A library is imported only when its objects are used.
+
+Each function is a coroutine for plain and async drivers alike. With a plain driver it never suspends.
+"""
+
+import importlib
+import inspect
+import re
+from collections.abc import Iterator
+from contextlib import AsyncExitStack
+from typing import Any, Protocol
+
+from .._wire.errors import Failure
+
+Parameters = dict[str, str | None]
+
+
+async def settled(value: Any) -> Any:
+    """Returns the result of a call of a plain or an async driver."""
+    return await value if inspect.isawaitable(value) else value
+
+
+async def _enter(stack: AsyncExitStack, manager: Any) -> Any:
+    if hasattr(manager, "__aenter__"):
+        return await stack.enter_async_context(manager)
+    return stack.enter_context(manager)
+
+
+def _is_of(value: object, package: str) -> bool:
+    return any(c.__module__.partition(".")[0] == package for c in type(value).__mro__)
+
+
+def execute(handle: Any, statement: str, parameters: Parameters) -> Any:
+    """Runs a statement with parameters such as :key on an object of SQLAlchemy, or on a connection or cursor."""
+    if _is_of(handle, "sqlalchemy"):
+        return handle.execute(importlib.import_module("sqlalchemy").text(statement), parameters)
+    return handle.execute(re.sub(r":(\w+)", r"%(\1)s", statement), parameters)
+
+
+class Driver(Protocol):
+    is_async: bool
+
+    async def begin(self, stack: AsyncExitStack) -> Any:
+        """Returns a connection in a transaction, which ends with the stack."""
+
+    async def first_row(self, connection: Any, statement: str, parameters: Parameters) -> Any:
+        """Returns a sequence, or None."""
+
+    async def lend(self, stack: AsyncExitStack, connection: Any) -> Any:
+        """Returns the object for the application's code. When the stack ends, the code's statements have been sent."""
+
+
+class Psycopg:
+    def __init__(self, pool: Any) -> None:
+        self._pool = pool
+        self.is_async = inspect.iscoroutinefunction(pool.getconn)
+
+    async def begin(self, stack: AsyncExitStack) -> Any:
+        connection = await _enter(stack, self._pool.connection())
+        await _enter(stack, connection.transaction())
+        return connection
+
+    async def first_row(self, connection: Any, statement: str, parameters: Parameters) -> Any:
+        psycopg = importlib.import_module("psycopg")
+        kind = psycopg.AsyncCursor if self.is_async else psycopg.Cursor  # the connection may have other factories
+        cursor = await settled(execute(kind(connection, row_factory=psycopg.rows.tuple_row), statement, parameters))
+        return await settled(cursor.fetchone())
+
+    async def lend(self, stack: AsyncExitStack, connection: Any) -> Any:
+        return connection
+
+
+class SQLAlchemy:
+    def __init__(self, sessions: Any) -> None:
+        self._sessions = sessions
+        self.is_async = inspect.iscoroutinefunction(sessions.class_.commit)
+
+    async def begin(self, stack: AsyncExitStack) -> Any:
+        if (engine := self._sessions.kw.get("bind")) is None:
+            raise TypeError("the sessionmaker has no engine: write sessionmaker(engine)")
+        return await _enter(stack, engine.begin())
+
+    async def first_row(self, connection: Any, statement: str, parameters: Parameters) -> Any:
+        return (await settled(execute(connection, statement, parameters))).first()
+
+    async def lend(self, stack: AsyncExitStack, connection: Any) -> Any:
+        """The session works in a savepoint, so its commit and rollback cannot part the statements from the key."""
+        session = await _enter(stack, self._sessions(bind=connection, join_transaction_mode="create_savepoint"))
+
+        async def flush(failure: type[BaseException] | None, *_: object) -> None:
+            if failure is None:
+                await settled(session.commit())
+
+        stack.push_async_exit(flush)
+        return session
+
+
+def driver_of(source: object) -> Driver:
+    if hasattr(source, "getconn") and hasattr(source, "connection"):
+        return Psycopg(source)
+    if hasattr(source, "kw") and hasattr(source, "class_"):
+        return SQLAlchemy(source)
+    raise TypeError(f"Database needs a pool of psycopg_pool, or a sessionmaker of SQLAlchemy; it has {type(source)}")
+
+
+def _causes(e: BaseException | None) -> Iterator[BaseException]:
+    """Yields an error and those from which it was raised. The causes of a Failure do not count."""
+    for _ in range(8):
+        if e is None or isinstance(e, Failure):
+            return
+        yield e
+        e = e.__cause__
+
+
+def state_of(e: BaseException) -> str:
+    """Returns the SQLSTATE of an error, or "" if the server has not sent it."""
+    states = (getattr(cause, "sqlstate", None) or getattr(cause, "pgcode", None) for cause in _causes(e))
+    return next(filter(None, states), "")
+
+
+def is_disconnect(e: BaseException) -> bool:
+    """Reports whether a driver has lost its connection, or has got none."""
+    for cause in _causes(e):
+        of_driver = _is_of(cause, "psycopg") or _is_of(cause, "sqlalchemy")
+        named = any(c.__name__ in ("OperationalError", "TimeoutError") for c in type(cause).__mro__)
+        if getattr(cause, "connection_invalidated", False) or (of_driver and named and not state_of(e)):
+            return True
+    return False

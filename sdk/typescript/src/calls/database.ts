@@ -1,0 +1,104 @@
+// Transactions in the application's own PostgreSQL as actions, and tells as a part of a transaction.
+
+import { Actor, targetOf } from './actor.js'
+import type { Args, Method, Undo } from './calls.js'
+import { act, undoneId } from './flow.js'
+import type { Backoff } from '../running/backoff.js'
+import { context } from '../running/context.js'
+import type { Limit } from '../running/limit.js'
+import { misuse } from '../running/misuse.js'
+import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable } from '../running/transaction.js'
+import { data, present } from '../values/data.js'
+import { PawlError } from '../wire/errors.js'
+import { fromRecorded, recorded } from '../wire/marks.js'
+import type { Fn } from '../wire/messages.js'
+
+type Option = Undo | Limit | Backoff | undefined
+
+const levels: Isolation[] = ['read committed', 'repeatable read', 'serializable']
+
+/** A pool whose transactions are actions. See `database`. */
+export class Database<C extends PoolClient> {
+  readonly #pool: Pool<C>
+  readonly #isolation: Isolation | undefined
+
+  /** @internal */
+  constructor(pool: Pool<C>, isolation: Isolation | undefined) {
+    this.#pool = pool
+    this.#isolation = isolation
+  }
+
+  /**
+   * Runs code in a transaction, as the action with this name. Its statements commit once, together with its result,
+   * however often the action is tried. If they have committed before, the stored result is returned instead.
+   *
+   * The code must not commit, roll back or release the client. It runs again after a serialization failure, a
+   * deadlock, a time-out and a lost connection, so it should have no effect outside of the transaction. Any other
+   * exception rolls the transaction back, and means the same as in `act`. The options are those of `act`; the method
+   * that an undo names should call `revert`.
+   */
+  transact<T>(actor: Actor, name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
+  transact<T>(name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
+  transact(...args: unknown[]): Promise<unknown> {
+    return actWith(args, (name, code, key) => tryTransaction(this.#pool, this.#isolation, key, async (tx, row) => {
+      if (!row.inserted) return resultOf(row)
+      const value = await code(tx)
+      await row.store(recorded(present(`the result of the transaction "${name}"`, value)))
+      return value
+    }))
+  }
+
+  /**
+   * Takes back a transaction, in the method that the undo of its `transact` names. If that transaction has committed, the
+   * code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
+   * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs.
+   */
+  revert<T>(actor: Actor, name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
+  revert<T>(name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
+  revert(...args: unknown[]): Promise<unknown> {
+    return actWith(args, (_, code) => {
+      if (!undoneId()) throw misuse('bad_method', 'revert works only in the method that the undo of a transaction names')
+      return tryTransaction(this.#pool, this.#isolation, undoneId(), async (tx, row) => {
+        if (row.result === null) return
+        await code(tx, resultOf(row))
+        await row.store(null)
+      })
+    })
+  }
+}
+
+/** Calls act with the arguments of transact or revert, and with `perform` in place of their code. */
+function actWith(args: unknown[], perform: (name: string, code: Fn, key: string) => unknown): Promise<unknown> {
+  const actor = args[0] instanceof Actor ? args[0] : undefined
+  const [name, code, ...options] = args.slice(actor ? 1 : 0) as [string, Fn, ...Option[]]
+  if (typeof code !== 'function') throw new TypeError(`the transaction "${name}" needs a function: write db.transact(this, name, tx => ...)`)
+  const oneTry = (key: string) => perform(name, code, key)
+  return actor ? act(actor, name, oneTry, ...options) : act(name, oneTry, ...options)
+}
+
+function resultOf({ result }: KeyRow): unknown {
+  if (result === null) throw new PawlError('bad_method', 'the key of the transaction is closed: its undo has run, or its code has committed by itself')
+  return fromRecorded(result)
+}
+
+/**
+ * Makes the transactions of a pool of `pg` usable as actions: `const db = database(new pg.Pool())`. The database needs
+ * the table that `pawl database schema` prints. Without an isolation level, transactions have that of the connection.
+ */
+export function database<C extends PoolClient>(pool: Pool<C>, { isolation }: { isolation?: Isolation } = {}): Database<C> {
+  if (typeof pool?.connect !== 'function' || 'escapeIdentifier' in pool) throw new TypeError('database needs a pool: write database(new pg.Pool(...))')
+  if (isolation !== undefined && !levels.includes(isolation)) throw new TypeError(`the isolation level is ${isolation}: use ${levels.join(', ')}`)
+  return new Database(pool, isolation)
+}
+
+/**
+ * Tells a method if, and only if, the open transaction of this client commits: `await outbox(client, order.place, input)`.
+ * It inserts a row into `pawl_outbox`, and needs no engine. The engine relays the rows if it has the option `outbox`.
+ */
+export function outbox<I extends unknown[]>(tx: Queryable, method: Method<I>, ...input: Args<I>): Promise<void>
+export async function outbox(tx: Queryable, method: Fn, input?: unknown): Promise<void> {
+  const { to, method: name } = targetOf(method)
+  await tx.query('INSERT INTO pawl_outbox (type, id, method, input, labels) VALUES ($1, $2, $3, $4, $5)', [
+    ...to, name, input === undefined ? null : recorded(data('input', input)), JSON.stringify(context.getStore()?.labels ?? {}),
+  ])
+}
