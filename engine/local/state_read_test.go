@@ -8,7 +8,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 )
 
 // freshMap is an actor with n entries in a map that no checkpoint has taken over yet.
@@ -165,5 +168,33 @@ func TestLateReadersNoteNothing(t *testing.T) {
 	}
 	if cells, err := w.e.scan(a, "m", "", 1); err != nil || len(cells) != 1 || cells[0].Entry != entryName(100) {
 		t.Errorf("found %v, %v; want the entry that came back", cells, err)
+	}
+}
+
+// Pebble counts its write buffers towards its cache. Once they have grown to their full size, blocks must still fit.
+func TestSavedStateIsCached(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "durability=process")
+	a := engine.Actor{Type: "A", ID: "a"}
+	if err := errors.Join((operator{e: w.e}).Write(bg, a, []engine.Write{putEntry("m", entryName(0), "v")}), w.e.checkpoint()); err != nil {
+		t.Fatal(err)
+	}
+	for range 250 { // 16 MB let the write buffers grow
+		if err := w.e.st.DB.Set(keys.Actor(engine.Actor{Type: "Filler", ID: "f"}), make([]byte, 64<<10), pebble.NoSync); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := w.e.st.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	const reads = 100
+	before := w.e.st.DB.Metrics().BlockCache.Misses
+	for range reads {
+		if _, found, err := w.e.lookup(a, engine.Key{Cell: "m", Entry: entryName(0), InMap: true}); !found || err != nil {
+			t.Fatal(found, err)
+		}
+	}
+	if misses := w.e.st.DB.Metrics().BlockCache.Misses - before; misses >= reads {
+		t.Fatalf("%d reads of one entry have read %d blocks from the disk", reads, misses)
 	}
 }

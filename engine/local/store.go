@@ -173,6 +173,10 @@ func (l storeLogger) Fatalf(format string, args ...any) {
 	go l.e.failLater(err)
 }
 
+// writeBuffers is the number of write buffers that Pebble keeps: the active one, and one for reuse. It counts them
+// towards the size of its cache, so the cache needs that much in addition to hold any block.
+const writeBuffers = 2
+
 // storeOptions are small: the state of live actors is in memory anyway, and changes are
 // written in large sorted batches.
 func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
@@ -182,7 +186,7 @@ func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
 		DisableWAL:          true,
 		FormatMajorVersion:  pebble.FormatValueSeparation, // a newer one needs a new Format
 		MemTableSize:        uint64(e.set.disk.Buffer),
-		CacheSize:           e.set.disk.Cache,
+		CacheSize:           e.set.disk.Cache + writeBuffers*e.set.disk.Buffer,
 		MaxManifestFileSize: 256 << 10, // an opening reads all of it
 		Logger:              logger,
 		EventListener:       g.Events(logger),

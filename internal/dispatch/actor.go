@@ -20,10 +20,10 @@ type actor struct {
 	prev, succ *actor // in its type's list of the idle, oldest first
 	behind     *actor // the table's
 
+	// stale: the instance must go before the next begin, or when it is quiet.
+	stale  atomic.Bool
 	idle   bool // it is in that list
 	paused bool // by an operator
-	// stale: the instance must go before the next begin, or when it is quiet.
-	stale atomic.Bool
 	// misplaced: this component lacks the method that is next. Nothing begins, and
 	// the actor is given back.
 	misplaced bool

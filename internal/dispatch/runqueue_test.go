@@ -6,7 +6,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-func TestBacklogServesMethodsInTurn(t *testing.T) {
+func TestRunQueueServesMethodsInTurn(t *testing.T) {
 	t.Parallel()
 	var b runQueue
 	var extras []*entry
