@@ -16,7 +16,7 @@ import (
 )
 
 func TestNewerDataAreRefused(t *testing.T) {
-	next := flow.Writer{uint64(Format) + 1, "v9.0.0"}
+	next := flow.Writer{Format: uint64(Format) + 1, Release: "v9.0.0"}
 	refused := func(t *testing.T, err error, by string) {
 		t.Helper()
 		want := fmt.Sprintf("%s wrote format %d, and Pawl %s reads up to format %d", by, Format+1, flow.ThisWriter.Release, Format)

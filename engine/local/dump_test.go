@@ -77,16 +77,6 @@ func (e *Engine) buried(id engine.Actor) bool {
 	return true
 }
 
-func show(o *engine.Outcome) string {
-	switch {
-	case o == nil:
-		return "none"
-	case o.Failure != nil:
-		return "!" + o.Failure.Code + " " + o.Failure.Message
-	}
-	return fmt.Sprintf("%q", o.Value)
-}
-
 // dumpClosed is dump for an engine that was stopped.
 func (e *Engine) dumpClosed() string {
 	e.mu.Lock()

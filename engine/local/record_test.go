@@ -120,7 +120,7 @@ func goldenRecords() map[string][]byte {
 		w.Offer(&engine.Offer{Actor: caller.Actor, Name: "q", Key: "k", Value: []byte("v"), Made: when, Expires: when})
 	})
 	add("booked", func(w *record.Encoder) {
-		c := ledger.Chore{Kind: ledger.DelegateEnded, Slot: ledger.Slot{caller.Actor, "q"}, Join: caller.ID, Delegate: full.ID, Index: 3, Failed: true, Text: "n"}
+		c := ledger.Chore{Kind: ledger.DelegateEnded, Slot: ledger.Slot{Actor: caller.Actor, Name: "q"}, Join: caller.ID, Delegate: full.ID, Index: 3, Failed: true, Text: "n"}
 		w.Booked(&record.BookedOp{Entries: []record.Entry{{Map: "m", Key: "k", Value: []byte("v")}, {Map: "m", Key: "gone"}}, Done: 2, Chore: c.Encode()})
 	})
 	add("request delegate", func(w *record.Encoder) {

@@ -18,7 +18,7 @@ import (
 type lateWork struct {
 	lateTells     *lateTells     // nil if all recorded requests have entered
 	LateReminders *LateReminders // nil if all recorded reminders are set
-	lateLines     []lateLine
+	lateLines     []LateLine
 	PutOffNow     bool // some of it was put off in this hold
 }
 
@@ -52,7 +52,7 @@ func (w *lateWork) AwaitsLate(ef *Effects, o *engine.Outcome) bool {
 // reaches reports whether the actor of r has late work.
 func (w *lateWork) reaches(r *engine.Request) bool {
 	return w.lateTells != nil && w.lateTells.byActor[r.Actor] != nil ||
-		slices.ContainsFunc(w.lateLines, func(l lateLine) bool { return l.Actor() == r.Actor })
+		slices.ContainsFunc(w.lateLines, func(l LateLine) bool { return l.Actor() == r.Actor })
 }
 
 // LateReminders are the changes of reminders that are applied after the rest of their record.

@@ -2,9 +2,9 @@ package flow
 
 import "slices"
 
-// lateLine is a pass over the line of an actor. It delivers the requests that are delivered
+// LateLine is a pass over the line of an actor. It delivers the requests that are delivered
 // nowhere, or it vacates the actor.
-type lateLine struct {
+type LateLine struct {
 	*ActorEntry
 	// left is the number of requests still to visit. It counts from the end of the line, so a request
 	// that leaves meanwhile causes at most a second visit of another one, which does nothing.
@@ -35,10 +35,10 @@ func (f *Flow) deliverIfLone(p *Pending) {
 }
 
 // PutOffLine begins a pass over the line of a, or restarts the present one.
-func (f *Flow) PutOffLine(a *ActorEntry) *lateLine {
+func (f *Flow) PutOffLine(a *ActorEntry) *LateLine {
 	i := f.lateLineOf(a)
 	if i < 0 {
-		i, f.lateLines = len(f.lateLines), append(f.lateLines, lateLine{ActorEntry: a})
+		i, f.lateLines = len(f.lateLines), append(f.lateLines, LateLine{ActorEntry: a})
 	}
 	f.lateLines[i].left, f.PutOffNow = a.Line.Len(), true
 	return &f.lateLines[i]
@@ -46,7 +46,7 @@ func (f *Flow) PutOffLine(a *ActorEntry) *lateLine {
 
 // lateLineOf returns the index of a in lateLines, or -1.
 func (f *Flow) lateLineOf(a *ActorEntry) int {
-	return slices.IndexFunc(f.lateLines, func(l lateLine) bool { return l.ActorEntry == a })
+	return slices.IndexFunc(f.lateLines, func(l LateLine) bool { return l.ActorEntry == a })
 }
 
 // finishLine does all late work on the line of a in this hold.

@@ -45,27 +45,27 @@ func keysOf(s *engine.Search) (from, below string, err error) {
 }
 
 // Find reads a page of the hits of a search in an index.
-func (st *Store) Find(x *flow.Index, s *engine.Search) (engine.Hits, error) {
+func (s *Store) Find(x *flow.Index, search *engine.Search) (engine.Hits, error) {
 	page, kind := engine.Hits{Items: []engine.Hit{}}, byte(rowsOfEntries)
-	if s.Count {
+	if search.Count {
 		kind = rowsOfCounts
 	}
-	from, below, err := keysOf(s)
+	from, below, err := keysOf(search)
 	if err != nil {
 		return page, &engine.Error{Code: engine.ErrBadPayload, Err: err}
 	}
-	it, err := st.DB.NewIter(&pebble.IterOptions{LowerBound: indexRow(x, kind, from), UpperBound: indexRow(x, kind, max(from, below))})
+	it, err := s.DB.NewIter(&pebble.IterOptions{LowerBound: indexRow(x, kind, from), UpperBound: indexRow(x, kind, max(from, below))})
 	if err != nil {
 		return page, ReadFailed(err)
 	}
 	size, prefix := 0, len(indexRow(x, kind, ""))
 	for ok := it.First(); ok; ok = it.Next() {
-		if n := len(page.Items); n > 0 && (n == s.Limit || n == engine.PageLimit || size > ledger.PageBytes) {
+		if n := len(page.Items); n > 0 && (n == search.Limit || n == engine.PageLimit || size > ledger.PageBytes) {
 			page.Next = page.Items[n-1].Cursor
 			break
 		}
 		key, found := it.Key()[prefix:], tally{value: bytes.Clone(it.Value())}
-		if s.Count {
+		if search.Count {
 			found = decodeTally(found.value)
 		}
 		_, id, _ := keys.CutPart(key)
