@@ -5,6 +5,7 @@
 package gosdk
 
 import (
+	"context"
 	"testing"
 
 	"github.com/pawl-go/pawl"
@@ -24,4 +25,27 @@ func TestCallAllocations(t *testing.T) {
 		t.Errorf("%v allocations a call, want <= 12", n)
 	}
 	t.Logf("%v allocations a call", n)
+}
+
+// TestOrderAllocations is TestCallAllocations for an order of three actions.
+func TestOrderAllocations(t *testing.T) {
+	place := func(ctx context.Context) (receipt string, err error) {
+		for _, step := range []string{"reserve", "charge", "ship"} {
+			if receipt, err = pawl.Act(ctx, step, func(context.Context) (string, error) { return step, nil }); err != nil {
+				break
+			}
+		}
+		return receipt, err
+	}
+	_, ctx := openIn(t, t.TempDir(), pawl.Config{}, func(app *pawl.App) {
+		pawl.RegisterFunc(app, func(string) *job { return &job{place} })
+	})
+	n := testing.AllocsPerRun(1000, func() {
+		if _, err := pawl.Call(ctx, aJob, (*job).Run, pawl.None{}); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if n > 175 {
+		t.Errorf("%v allocations an order, want <= 175", n)
+	}
 }

@@ -1,0 +1,64 @@
+//go:build packages
+
+package sdk
+
+import (
+	"encoding/json"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+)
+
+// Each message between a package and its engine wakes the other process, so their number decides the time of an order.
+// A feature that adds a message has to change this test.
+func TestMessagesOfAnOrder(t *testing.T) {
+	t.Parallel()
+	env := sources(t)
+	want := map[string]int{
+		"call": 1, "run": 1, "act": 3, "acted": 3, "end": 1,
+		"done": 7, // the answers to call, act and acted
+	}
+	for language, command := range map[string][]string{"TypeScript": {"node", "order.mjs"}, "Python": {rig.Python(t), "order.py"}} {
+		t.Run(language, func(t *testing.T) {
+			dir := t.TempDir()
+			recording := []string{
+				"PAWL_BIN=" + filepath.Join(rig.Root(t), "sdk", "testdata", "recorder.mjs"), "PAWL_ENGINE=" + filepath.Join(dir, "data"),
+				"RECORDER_ENGINE=" + rig.Pawl(t), "RECORDER_FILE=" + filepath.Join(dir, "lines"),
+			}
+			out := run(t, "testdata", slices.Concat(env, recording), command...)
+			if out != "reservechargeship\n" {
+				t.Fatalf("the order prints %q", out)
+			}
+			if got := opsOfCall(t, filepath.Join(dir, "lines")); !maps.Equal(got, want) {
+				t.Errorf("an order takes the messages %v, want %v", got, want)
+			}
+		})
+	}
+}
+
+// opsOfCall counts the messages in a file from the first call to the application's leave, without those of the heartbeat.
+func opsOfCall(t *testing.T, file string) map[string]int {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ops := map[string]int{}
+	for line := range strings.Lines(string(text)) {
+		var m struct{ Op string }
+		if err := json.Unmarshal([]byte(line), &m); err != nil {
+			t.Fatalf("%v: %s", err, line)
+		}
+		if m.Op == "leave" {
+			break
+		}
+		if (m.Op == "call" || len(ops) > 0) && m.Op != "ping" && m.Op != "pong" {
+			ops[m.Op]++
+		}
+	}
+	return ops
+}
