@@ -30,7 +30,7 @@
 //	continue  the session Session, of an earlier epoch, has resumed
 //	fail      the session Session has ended by failure; counted and cancel of the same record are the effects
 //	leave     the session Session has left after a drain
-//	counted   the invocation counts as begun N times, Lost of them lost, after a failure or at an opening
+//	counted   the invocation counts as begun N times, perhaps 0, Lost of them lost, after a failure or at an opening
 //	cancel    the rule cancel: the invocation, nested and never begun, is removed from F; Hash and Code are its outcome
 //	send      the rules call and tell: a request enters F at its end; with Scheduled it waits for its time (due)
 //	due       a scheduled request enters F at its end

@@ -82,7 +82,7 @@ const (
 var kinds = map[Kind]need{
 	Epoch: isRecord | needAt, Join: isRecord | needAt | needSession, Continue: isRecord | needAt | needSession,
 	Fail: isRecord | needAt | needSession, Leave: isRecord | needAt | needSession,
-	Counted: ofInvocation | needN, Cancel: ofInvocation,
+	Counted: ofInvocation, Cancel: ofInvocation,
 	Send: ofInvocation | needStep | needActor, Due: ofInvocation,
 	Write: isRecord | needAt, Remind: ofActor, Fire: ofActor,
 	Begun: ofInvocation | needStep | needN, Again: ofInvocation | needN, Outcome: ofInvocation | needStep, Overrule: ofInvocation,

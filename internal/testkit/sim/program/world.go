@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
 	"math/rand/v2"
 	"sync"
@@ -101,10 +102,23 @@ func runProgram(t *testing.T, p *Program, record bool) *Result {
 	if res.restored {
 		return res
 	}
-	if _, err := check.Slice(res.Trace, check.Options{Settled: res.Err == nil}); err != nil {
+	if _, err := check.Events(asInAFile(res.Trace), check.Options{Settled: res.Err == nil}); err != nil {
 		res.Err = errors.Join(res.Err, err)
 	}
 	return res
+}
+
+// asInAFile yields events as the reader of a trace file gets them, so that an event which that reader refuses fails the run.
+func asInAFile(events []trace.Event) iter.Seq2[trace.Event, error] {
+	return func(yield func(trace.Event, error) bool) {
+		var line []byte
+		for i := range events {
+			line = events[i].Append(line[:0])
+			if !yield(trace.Parse(line)) {
+				return
+			}
+		}
+	}
 }
 
 func inBubble(t *testing.T, p *Program, record bool, res *Result) {
