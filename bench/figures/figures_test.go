@@ -38,6 +38,16 @@ func TestHeadlineTakesRowsOfTables(t *testing.T) {
 	}
 }
 
+func TestPeersTakeRowsOfTables(t *testing.T) {
+	for _, p := range peers {
+		for _, key := range append(p.theirs[:], p.ours[:]...) {
+			if key != "" && !slices.ContainsFunc(tableNamed(p.table).rows, func(r row) bool { return r.key == key }) {
+				t.Errorf("the table %s has no row %q", p.table, key)
+			}
+		}
+	}
+}
+
 func TestReportsBecomeATable(t *testing.T) {
 	taken := samples{}
 	for _, p50 := range []string{"9000", "1234", "0.5"} {

@@ -122,11 +122,24 @@ func (t *table) withRatios(figures map[string]figure) map[string]figure {
 	return figures
 }
 
+// headline returns the tables of the README.
 func (all results) headline() string {
 	lines := []string{header("a durable counter", "1 client: p50", "64 clients: calls/s")}
 	for _, h := range headline {
 		figures := all[h.table].Figures
 		lines = append(lines, line(h.label, figures[h.one].show(p50), figures[h.many].show(calls)))
+	}
+	lines = append(lines, "\n", header("an order of three actions: Pawl's rate, against", "1 client", "64 clients"))
+	for _, p := range peers {
+		figures, cells := all[p.table].Figures, []string{p.label}
+		for i, key := range p.theirs {
+			ratio := figures[key]["ops_ratio"]
+			if p.ours[i] != "" {
+				ratio = figures[p.ours[i]][rate.measure] / figures[key][rate.measure]
+			}
+			cells = append(cells, digits(ratio)+" x")
+		}
+		lines = append(lines, line(cells...))
 	}
 	return strings.Join(lines, "")
 }

@@ -293,6 +293,23 @@ var headline = []struct{ label, table, one, many string }{
 	{"DBOS Transact for Go, on the same PostgreSQL", "postgres", "--clients 1 / 1 deep / dbos/postgres", many + " / 1 deep / dbos/postgres"},
 }
 
+// peers compares the order with other systems: the rows of one client and of 64. A row of Restate has its ratio on record.
+var peers = []struct {
+	label, table string
+	theirs, ours [2]string
+}{{
+	label: "DBOS Transact for Go; both on PostgreSQL", table: "orders",
+	theirs: [2]string{"--clients 1 / order / dbos/postgres", "--clients 64 / order / dbos/postgres"},
+	ours:   [2]string{"--clients 1 / order / pawl/postgres", "--clients 64 / order / pawl/postgres"},
+}, {
+	label: "Restate; both from Node", table: "peers",
+	theirs: [2]string{"node, disk, clients 1, order / Restate", "node, disk, clients 64, order / Restate"},
+}, {
+	label: "Temporal's development server with local activities; both from Go", table: "temporal",
+	theirs: [2]string{order + " --clients 1 / order / temporal, local", order + " --clients 64 / order / temporal, local"},
+	ours:   [2]string{order + " --clients 1 / order / pawl", order + " --clients 64 / order / pawl"},
+}}
+
 // tableNamed returns a table, or nil.
 func tableNamed(name string) *table {
 	if i := slices.IndexFunc(tables, func(t *table) bool { return t.name == name }); i >= 0 {
