@@ -168,7 +168,7 @@ func (c *Checker) joins(a spec.Attempt, callee spec.ID) error {
 // returned applies the rule return. Without a wait before it, the outcome was already
 // there and the attempt kept its turn.
 func (c *Checker) returned(a spec.Attempt, callee spec.ID, v spec.Value) error {
-	if o, known := c.outcomes[callee]; known && o.value != v {
+	if o, known := c.outcomes[callee]; known && o.value != v && !slices.Contains(c.resumed[callee], outcome{v}) { // the caller keeps "parked"
 		return broken(2, "attempt %v continues with the outcome %s of %s, but it is %s", a, v, callee, o.value)
 	}
 	if err := c.joins(a, callee); err != nil {

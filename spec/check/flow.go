@@ -65,7 +65,14 @@ func (c *Checker) progress(e *trace.Event) error {
 	if failed {
 		c.forgive(a.ID, e.Callee)
 	}
+	if kept := c.s.Outcome(i); kept != nil && kept.Return != a.ID && (c.resumed[a.ID] != nil || c.resumed[kept.Return] != nil || c.isParked(kept.Return)) {
+		return nil // a parked call made once and its repetition share the keys of actions without an undo
+	}
 	return c.s.Result(a, i, valueOf(e), failed)
+}
+
+func (c *Checker) isParked(id spec.ID) bool {
+	return slices.ContainsFunc(c.s.Parked, func(m spec.Message) bool { return m.ID == id })
 }
 
 // forgive drops the undo of an action or call that has failed.

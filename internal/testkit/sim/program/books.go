@@ -21,8 +21,11 @@ import (
 func (w *world) attemptBegins(r *run) {
 	v := r.invocation
 	waited := !v.began && r.try.Step() == 1 || v.retries
+	// A call may arrive after a drain. When its component closes, the engine has to presume that it has begun.
+	presumed := v.nested && r.try.Step() != v.step && r.try.Number() > 1
+	v.doubted = v.doubted || presumed
 	switch {
-	case !waited || w.cutOff:
+	case !waited || w.cutOff || presumed:
 	case v.dropped:
 		w.failLocked("rule 4: %s begins, although it was cancelled while it waited to begin", r.text())
 	case !v.deadline.IsZero() && time.Since(v.deadline) > 0 && !v.parked:
@@ -31,7 +34,7 @@ func (w *world) attemptBegins(r *run) {
 	if owner := w.deferring[r.inst.id]; owner != nil && !w.cutOff && !v.within(owner) && !owner.parked {
 		w.failLocked("rule 4: %s begins before the deferred method of %s", r.text(), owner.name)
 	}
-	v.began, v.retries = true, false
+	v.began, v.retries, v.step = true, false, r.try.Step()
 }
 
 // attemptFails notes an attempt that asks for another one, and checks that a policy counts nothing else.
@@ -96,6 +99,9 @@ func (w *world) tryEnded(r *run, key string, answer error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	v := r.invocation
+	if !r.counts() { // the try is not on record, so the next attempt does not wait for it
+		delete(w.lastTry, key)
+	}
 	switch {
 	case errors.Is(answer, errNoAnswer):
 		if v.doubted = true; r.counts() {
@@ -107,6 +113,8 @@ func (w *world) tryEnded(r *run, key string, answer error) {
 		for _, x := range w.invocations {
 			x.open = slices.DeleteFunc(x.open, func(k string) bool { return k == key })
 		}
+		// The second card is now unused, and its undo settles its doubt.
+		v.open = slices.DeleteFunc(v.open, func(k string) bool { return w.bank.of(k).undo && w.bank.of(k).name == w.bank.of(key).name+secondCard })
 	}
 }
 
@@ -131,7 +139,8 @@ func (w *world) mayDoubt(v *invocation) bool {
 		return true
 	}
 	for _, x := range w.invocations {
-		if x.below(v) && (x.doubted || x.forced) || x.forced && v.within(x) {
+		unplaced := x.name == "" || v.name == "" // its code has never begun, so its place in the tree is unknown
+		if (unplaced || x.below(v)) && (x.doubted || x.forced) || x.forced && v.within(x) {
 			return true
 		}
 	}
@@ -240,7 +249,7 @@ func (c *charge) wasParked() bool {
 // excused reports whether Pawl has told somebody of a charge: by a report, or by the failure of its invocation.
 func (c *checker) excused(x *charge) bool {
 	last := x.by[len(x.by)-1]
-	return c.reported[x.key] || c.failed[last.id] || last.parked
+	return c.reported[x.key] || c.failed[last.id] || x.wasParked()
 }
 
 // checkUsed checks that nothing is taken back on which a completed step relies, and that no

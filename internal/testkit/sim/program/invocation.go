@@ -2,6 +2,7 @@ package program
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,10 +19,13 @@ type invocation struct {
 	name     string
 	above    *invocation // the caller, or the step that has delegated it; nil for none
 	nested   bool        // above is its caller
+	join     engine.ID   // the wait of above for this delegate
+	waited   []engine.ID // its own waits that are over
 	cleansUp bool        // it is an undo or a deferred method, or is below one
 	deadline time.Time   // zero for none
 
 	began    bool        // code of it has run
+	step     uint32      // the step of its newest attempt
 	retries  bool        // its last attempt has asked for another one, which has not begun
 	canceled bool        // a cancel of it has returned
 	dropped  bool        // that cancel has found it before its first attempt or between two
@@ -56,6 +60,8 @@ func (v *invocation) stopped() string {
 			return "the cancel of " + x.name + " has returned"
 		case !x.deadline.IsZero() && time.Now().After(x.deadline):
 			return "the deadline of " + x.name + " has passed"
+		case x.above != nil && slices.Contains(x.above.waited, x.join): // a loser of a wait for any, which the sweep cancels
+			return ""
 		}
 	}
 	return ""
@@ -75,6 +81,9 @@ func (w *world) invocation(id engine.ID) *invocation {
 func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	req := try.Request()
 	v := w.invocation(req.ID)
+	if req.After != nil && req.After.Join != nil {
+		v.waited = append(v.waited, req.After.Question)
+	}
 	if v.name != "" {
 		return v
 	}
@@ -83,7 +92,7 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	case req.Caller != nil:
 		v.above, v.nested = w.invocation(req.Caller.ID), true
 	case req.Delegation != nil:
-		v.above = w.invocation(req.Delegation.For)
+		v.above, v.join = w.invocation(req.Delegation.For), req.Delegation.Join
 	}
 	v.cleansUp, v.deadline = req.Undo != nil || v.above != nil && v.above.cleansUp, req.Deadline()
 	if v.nested && req.Once {

@@ -78,6 +78,23 @@ func TestTwins(t *testing.T) {
 	runAll(t, *programs/2, program.RandomTwin, program.RunTwins)
 }
 
+// TestRareSeeds runs programs beyond the usual seeds, each with a case that is about one in a thousand.
+func TestRareSeeds(t *testing.T) {
+	for name, c := range map[string]struct {
+		program *program.Program
+		run     runner
+	}{
+		"a call that cleans up is canceled itself":       {program.RandomBooks(2552), program.Record},
+		"a canceled request is refused during a drain":   {program.RandomBooks(3214), program.Record},
+		"an operator cancels the caller of a paged call": {program.RandomBooks(6841), program.Record},
+		"an expiry that no attempt has seen, a restart":  {program.RandomTwin(3023), program.RunTwins},
+	} {
+		if r := c.run(t, c.program); r.Err != nil {
+			t.Errorf("%s: %v", name, r.Err)
+		}
+	}
+}
+
 // runAll runs the programs of so many seeds, or that of the flag seed.
 func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) {
 	name := t.Name()

@@ -16,7 +16,7 @@ import (
 // Bounds of a run: a program that needs more does not end.
 const (
 	mostSteps = 20_000
-	mostTime  = 24 * time.Hour // virtual
+	mostTime  = 96 * time.Hour // virtual; nested retries multiply their waits
 )
 
 // due is something to do at a step.
@@ -117,7 +117,7 @@ func (w *world) sleep() error {
 	switch passed := time.Since(w.began); {
 	case passed >= mostTime:
 		return fmt.Errorf("no end after %v of virtual time: %s", mostTime, w.life.pending())
-	case w.p.Bank && passed >= mostTime/4 && len(w.life.gates.Held()) == 0: // a parked step may hold its actor
+	case w.p.Bank && passed >= 6*time.Hour && len(w.life.gates.Held()) == 0: // a parked step may hold its actor
 		return w.resume(-1)
 	}
 	return nil
