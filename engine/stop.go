@@ -72,3 +72,10 @@ type Outdated interface {
 	// else of format 40.
 	Outdated() bool
 }
+
+// KeyForgetter is an optional interface of a Session whose engine may be of format 40 or older.
+type KeyForgetter interface {
+	// ForgetsKeys reports whether the engine does not keep the keys of a call made once for its next repetition
+	// (Request.KeyScope). The component then has to list them in the failure of the call.
+	ForgetsKeys() bool
+}

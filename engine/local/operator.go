@@ -218,7 +218,7 @@ func (e *Engine) cancelCallees(p *flow.Pending) {
 			e.cancelCallees(c)
 			continue
 		}
-		e.refuse(c, flow.FailureOf(c, engine.ErrCanceled, "its caller was ended by an operator"))
+		e.refuse(c, flow.FailureOf(c, engine.ErrCanceled, "its caller was ended by an operator"), record.FlagStopped)
 	}
 }
 

@@ -34,7 +34,7 @@ func (e *Engine) searchDeadlock(p *flow.Pending) {
 	}
 	switch {
 	case first != nil:
-		e.refuse(first, flow.FailureOf(first, engine.ErrDeadlock, flow.SpellCycle(cycle)))
+		e.refuse(first, flow.FailureOf(first, engine.ErrDeadlock, flow.SpellCycle(cycle)), 0)
 	case later != nil:
 		e.giveUp(later, flow.FailureOf(later, engine.ErrDeadlock, flow.SpellCycle(cycle)))
 	}
@@ -42,13 +42,13 @@ func (e *Engine) searchDeadlock(p *flow.Pending) {
 
 // refuse ends a request that has not begun. A delivered request is ended by its handler,
 // which alone knows that it has not begun meanwhile. mu is held.
-func (e *Engine) refuse(p *flow.Pending, fail *engine.Failure) {
+func (e *Engine) refuse(p *flow.Pending, fail *engine.Failure, flags uint64) {
 	o := &engine.Outcome{Failure: fail}
 	if p.Component != nil && !p.Component.Gone {
 		p.Component.Handler.Cancel(p.Request, o, false)
 		return
 	}
-	if _, err := e.conclude(p, o, 0); err != nil {
+	if _, err := e.conclude(p, o, flags); err != nil {
 		e.set.Logger.Warn("local engine: a request that cannot run is left to wait", "invocation", p.Request.ID.String(), "error", err)
 	}
 }

@@ -112,7 +112,7 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
 		conn, r, w, err := s.c.greet(ctx, hello)
 		if err == nil {
-			s.older.Store(w.Revision < wire.Revision)
+			s.noteRevision(w.Revision)
 		}
 		if err == nil || errors.Is(err, engine.ErrFenced) {
 			return conn, r, w, err

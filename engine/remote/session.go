@@ -16,30 +16,30 @@ import (
 type session struct {
 	previews previews
 
-	c       *Client
-	handler engine.Handler
-	lister  engine.Lister // the handler; nil: the session ends with its server
-	number  uint64
-	member  engine.Member
-	secret  []byte
-	lost    atomic.Bool // it ended since the server went away
-	older   atomic.Bool // the server has an earlier wire.Revision
-	link    atomic.Pointer[link]
-	out     outbox
-	permits permits
-	starts  starts
-	posts   bool          // the server takes posted outcomes
-	traced  atomic.Uint64 // the number of the newest event of the trace
-	ids     *engine.Series
-	roster  engine.Roster
-	origin  engine.Origin
-	newest  atomic.Uint64   // committed record heard of
-	ahead   atomic.Uint64   // record of the newest early delivery
-	fenced  chan struct{}   // closed when it has ended
-	over    chan struct{}   // closed when run has returned
-	ctx     context.Context // ends with it
-	once    sync.Once
-	cancel  context.CancelFunc
+	c        *Client
+	handler  engine.Handler
+	lister   engine.Lister // the handler; nil: the session ends with its server
+	number   uint64
+	member   engine.Member
+	secret   []byte
+	lost     atomic.Bool  // it ended since the server went away
+	revision atomic.Int64 // the wire.Revision of the server
+	link     atomic.Pointer[link]
+	out      outbox
+	permits  permits
+	starts   starts
+	posts    bool          // the server takes posted outcomes
+	traced   atomic.Uint64 // the number of the newest event of the trace
+	ids      *engine.Series
+	roster   engine.Roster
+	origin   engine.Origin
+	newest   atomic.Uint64   // committed record heard of
+	ahead    atomic.Uint64   // record of the newest early delivery
+	fenced   chan struct{}   // closed when it has ended
+	over     chan struct{}   // closed when run has returned
+	ctx      context.Context // ends with it
+	once     sync.Once
+	cancel   context.CancelFunc
 
 	// These belong to the goroutine of run, which also calls the handler.
 	server, epoch uint64                   // of the last server
@@ -62,7 +62,7 @@ func newSession(c *Client, m engine.Component, h engine.Handler, lister engine.L
 		fenced: make(chan struct{}), over: make(chan struct{}),
 	}
 	s.roster.Change(w.Members)
-	s.older.Store(w.Revision < wire.Revision)
+	s.noteRevision(w.Revision)
 	if i := slices.IndexFunc(w.Members, func(m engine.Member) bool { return m.Session == s.number }); i >= 0 {
 		s.member.Joined = w.Members[i].Joined
 	}
@@ -206,7 +206,13 @@ func (s *session) NewID() engine.ID { return s.ids.Next() }
 func (s *session) Origin() engine.Origin { return s.origin }
 
 // Outdated implements engine.Outdated.
-func (s *session) Outdated() bool { return s.older.Load() }
+func (s *session) Outdated() bool { return s.revision.Load() < 1 }
+
+// ForgetsKeys implements engine.KeyForgetter.
+func (s *session) ForgetsKeys() bool { return s.revision.Load() < 2 }
+
+// noteRevision keeps the revision of the server that has welcomed the session.
+func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision)) }
 
 // Send implements engine.Session.
 func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, error) {

@@ -47,7 +47,11 @@ func (attempt *Attempt) BeginAction(ctx context.Context, name string, undo *Call
 		return nil, err
 	}
 	a := &Action{Kept: m.Result, attempt: attempt, id: m.ID, name: name, doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits)}
-	if a.closed = a.Kept != nil; a.closed {
+	if undo == nil && attempt.listsKeys() {
+		attempt.noteWithoutUndo(a)
+	}
+	a.closed = a.Kept != nil
+	if a.closed {
 		return a, nil
 	}
 	if err := a.abandon(); err != nil {

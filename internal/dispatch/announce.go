@@ -141,7 +141,7 @@ func (c *Component) announceUnbegun(ctx context.Context) {
 			continue
 		}
 		for e := range a.box.line.Held {
-			if !e.claimed() && e.promiseBegin() {
+			if (!e.claimed() || e.phase == refusing) && e.promiseBegin() {
 				waiting = append(waiting, e.d.Request)
 			}
 		}

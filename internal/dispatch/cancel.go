@@ -13,9 +13,14 @@ func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
-	if e == nil || !e.cancelMark.CompareAndSwap(nil, &m) {
+	if e == nil {
 		return
 	}
+	// A call that cleans up after its caller's cancel has a mark that lets it begin. Its own cancel does not.
+	if old := e.cancelMark.Load(); old != nil && (old.Early || !m.Early) {
+		return
+	}
+	e.cancelMark.Store(&m)
 	if attempt := e.inv.Load(); attempt != nil {
 		attempt.interrupt()
 		attempt.interruptActions()

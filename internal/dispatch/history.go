@@ -72,7 +72,7 @@ func (h history) unreached() (ids []engine.ID) {
 func (h history) renew(s *engine.Setback) {
 	for _, m := range h {
 		switch {
-		case s.KeepsRefusals && !m.Temporary:
+		case s.KeepsRefusals && !m.Temporary, slices.Contains(s.Unseen, m.ID):
 		case m.Doubt:
 			m.Made = engine.Made{ID: m.ID, Doubt: true}
 		case m.Failed:

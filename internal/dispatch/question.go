@@ -89,6 +89,8 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		attempt.e.history.note(engine.Made{ID: p.id, Failed: true})
+		g := attempt.progress.Load()
+		g.sawErrors = append(g.sawErrors, p.id)
 	}
 	return p.resp.Outcome, nil
 }
@@ -97,7 +99,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 func (attempt *Attempt) unseenQuestions() (ids []engine.ID) {
 	if g := attempt.progress.Load(); g != nil {
 		for id := range g.asked {
-			if m := attempt.e.history.find(id); m == nil || !m.Failed {
+			if !slices.Contains(g.sawErrors, id) {
 				ids = append(ids, id)
 			}
 		}

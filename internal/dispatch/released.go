@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -13,16 +14,18 @@ import (
 // releasedKeysMessage marks the cause of such a failure whose detail lists the keys.
 const releasedKeysMessage = "an action of the call may have happened"
 
-// releasedKeys returns that cause of the last repetition of the call, or nil. Component.mu is held.
-func (attempt *Attempt) releasedKeys() *engine.Failure {
+// releasedKeys returns the keys that the last repetition of the call has listed, by releasedPlace. Component.mu is held.
+func (attempt *Attempt) releasedKeys() map[string]engine.ID {
+	keys := map[string]engine.ID{}
 	if m := attempt.e.history.find(attempt.req.ID); m != nil && m.Result != nil && m.Result.Failure != nil {
 		for _, cause := range m.Result.Failure.Causes {
-			if cause.Message == releasedKeysMessage {
-				return cause
+			var listed map[string]engine.ID
+			if cause.Message == releasedKeysMessage && json.Unmarshal(cause.Detail, &listed) == nil { // a failure that was shortened has none
+				maps.Copy(keys, listed)
 			}
 		}
 	}
-	return nil
+	return keys
 }
 
 // releasedKey returns the key that format 40 has given to an action of a call made once, if that is not the usual one.
@@ -30,12 +33,8 @@ func (attempt *Attempt) releasedKey(action string) (engine.Made, bool) {
 	r := attempt.req
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
-	if cause := attempt.releasedKeys(); cause != nil {
-		var keys map[string]engine.ID
-		_ = json.Unmarshal(cause.Detail, &keys) // a failure that was shortened has none
-		if key, ok := keys[engine.ActionID(engine.ID{Hi: r.ID.Hi}, r.Step, action).String()]; ok {
-			return engine.Made{ID: key, Doubt: true}, true
-		}
+	if key, ok := attempt.releasedKeys()[attempt.releasedPlace(action)]; ok {
+		return engine.Made{ID: key, Doubt: true}, true
 	}
 	if r.KeyScope == 0 {
 		return engine.Made{}, false
@@ -44,18 +43,50 @@ func (attempt *Attempt) releasedKey(action string) (engine.Made, bool) {
 	return engine.Made{ID: own}, attempt.e.history.find(own) != nil
 }
 
-// withReleasedKeys passes the list on to the next repetition, with the failure f.
+// releasedPlace names an action of the present step alike in all repetitions of the call.
+func (attempt *Attempt) releasedPlace(action string) string {
+	return engine.ActionID(engine.ID{Hi: attempt.req.ID.Hi}, attempt.req.Step, action).String()
+}
+
+// listsKeys reports whether the attempt has to list its keys in doubt, as during an upgrade whose keeper is still of format 40.
+func (attempt *Attempt) listsKeys() bool {
+	s, remote := attempt.c.session.(engine.KeyForgetter)
+	return attempt.req.Once && remote && s.ForgetsKeys()
+}
+
+// noteWithoutUndo remembers an action for withReleasedKeys.
+func (attempt *Attempt) noteWithoutUndo(a *Action) {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	g := attempt.progress.Load()
+	if g.withoutUndo == nil {
+		g.withoutUndo = map[engine.ID]string{}
+	}
+	g.withoutUndo[a.id] = a.name
+}
+
+// withReleasedKeys passes the list on to the next repetition, with the failure f. For an engine of format 40 it adds the
+// actions of this attempt that are in doubt and have no undo.
 func (attempt *Attempt) withReleasedKeys(f *engine.Failure) *engine.Failure {
 	if f == nil || !attempt.req.Once {
 		return f
 	}
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
-	cause := attempt.releasedKeys()
-	if cause == nil {
+	keys := attempt.releasedKeys()
+	if g := attempt.progress.Load(); g != nil {
+		for id, name := range g.withoutUndo {
+			_, open := g.open[id]
+			if m := attempt.e.history.find(id); open || m != nil && m.Doubt {
+				keys[attempt.releasedPlace(name)] = id
+			}
+		}
+	}
+	if len(keys) == 0 {
 		return f
 	}
-	listing := *f
+	cause, listing := engine.Fail(engine.ErrOutcomeUnknown, releasedKeysMessage), *f
+	cause.Detail, _ = json.Marshal(keys) // ids always encode
 	listing.Causes = append(slices.Clip(f.Causes), cause)
 	return &listing
 }

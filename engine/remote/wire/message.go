@@ -9,8 +9,8 @@ import (
 )
 
 // Revision rises with the ops, events and fields that the other side must not meet unprepared. An
-// unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40.
-const Revision = 1
+// unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40, and 2 to format 41.
+const Revision = 2
 
 // Hello is a component's first message. With Resume it comes back as the
 // session Session, whose Secret it knows; with Probe it only asks whether it
