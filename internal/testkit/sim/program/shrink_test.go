@@ -53,7 +53,7 @@ func endless(s Script) *Program {
 func TestNoEnd(t *testing.T) {
 	for want, s := range map[string]Script{
 		"no end after 20000 steps":                 {End: Value, Again: 1 << 30, After: time.Millisecond},
-		"no end after 24h0m0s of virtual time: \n": {End: Value, Again: 1, After: 48 * time.Hour},
+		"no end after 96h0m0s of virtual time: \n": {End: Value, Again: 1, After: 100 * time.Hour},
 	} {
 		r := Run(t, endless(s))
 		if r.Err == nil || !strings.HasPrefix(r.Err.Error(), want) {
