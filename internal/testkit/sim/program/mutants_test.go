@@ -20,11 +20,12 @@ func TestMutants(t *testing.T) {
 }
 
 // TestMutantsOfBooks: the programs with a bank catch each fault against the rules of the books. Twins catch those
-// that show only as a difference.
+// that show only as a difference. TestMutantsOfRareCases has the rest.
 func TestMutantsOfBooks(t *testing.T) {
-	byTwins := []mutant.Fault{mutant.PlacesForgotten, mutant.ImportedUnnamed}
+	byTwins := []mutant.Fault{mutant.ImportedUnnamed}
 	catch(t, byTwins, program.RandomTwin, program.RunTwins)
-	catch(t, slices.DeleteFunc(mutant.OfBooks(), func(f mutant.Fault) bool { return slices.Contains(byTwins, f) }), program.RandomBooks, program.Run)
+	byBank := slices.DeleteFunc(mutant.OfBooks(), func(f mutant.Fault) bool { return slices.Contains(byTwins, f) || program.HasRareCase(f) })
+	catch(t, byBank, program.RandomBooks, program.Run)
 }
 
 // TestMutantsOfSessions: the programs with keepers catch the faults that need no rare moment.
