@@ -120,7 +120,7 @@ func TestStoryOfABillingRun(t *testing.T) {
 	p.Click("dialog button", "Cancel 1 invocation")
 	p.Shows(".waterfall .entry", "deferred Ended")
 	p.Click(".facts a", "c3")
-	p.Shows(".notes", "cancel requested")
+	p.Shows(".say", "was canceled") // it has no note of a cancel if it ends before the sweep has recorded one
 	picture(p, "billing-canceled")
 	p.Press("g", "q")
 	p.Shows("section", "audit Run/may")
