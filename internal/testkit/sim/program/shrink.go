@@ -72,7 +72,7 @@ func (s *shrinker) failures() (did bool) {
 	if s.p.LastCrash && s.try(func(p *Program) { p.LastCrash = false }) {
 		did = true
 	}
-	for i := len(s.p.Moments) - 1; i >= 0; i-- {
+	for i := range slices.Backward(s.p.Moments) {
 		did = s.try(func(p *Program) { p.Moments = slices.Delete(p.Moments, i, i+1) }) || did
 	}
 	did = s.p.Rests && s.try(func(p *Program) { p.Rests = false }) || did
