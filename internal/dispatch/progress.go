@@ -15,7 +15,7 @@ type progress struct {
 	named map[engine.ID]bool   // the actions and questions so far
 	asked map[engine.ID]string // the questions that are recorded, with their names
 	size  int                  // of the results
-	// sawErrors has the questions whose errors the code has got.
+	// sawErrors has the questions whose errors Question.Wait has returned in this attempt.
 	sawErrors []engine.ID
 	// withoutUndo has the names of the actions without an undo, by their keys. It is filled only if listsKeys.
 	withoutUndo map[engine.ID]string

@@ -19,13 +19,13 @@
 // engine decides before it writes the record, often with a function of this package that only reads, and stores the
 // decision in the record. A journal therefore means the same to every later release.
 //
-// # What comes out
+// # The effects of applying a record
 //
 // The flow has no goroutine, takes no lock of the engine, and does no I/O. It cannot import the engine. Its effects leave in
 // four ways, in the order of the ops:
 //
 //   - It calls the engine.Handler of a [Member], to deliver a request or a response. During a replay no component has
-//     joined, so nobody is told.
+//     joined, so the flow calls no handler.
 //   - It adds writes to the [Changes] of an actor, also of the ledger's actor. A checkpoint takes these, and a [Snapshot].
 //   - It lists work for the engine: Flow.Decided, Placement.Freed, Pages.Leaving, the chores of the ledger.
 //   - It calls Flow.Wake or Pages.Wake when such work is due.

@@ -58,7 +58,7 @@ func (p *Pending) replaceKeeps(entries []Kept) { p.Keeps, p.index = entries, nil
 
 // undoIndex indexes owed.undos when there are many. Only the newest copy of an owed may use it.
 type undoIndex struct {
-	// of has the actions and calls that have an undo.
+	// of has the ids of the actions and calls that have an undo.
 	of map[engine.ID]bool
 	// bytes is the sum of undoBytes over all undos.
 	bytes int

@@ -112,8 +112,9 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	return nil
 }
 
-// isNews reports whether a result of a kind adds to what is kept of its action, which may be nil.
-func isNews(old *Kept, kind record.ResultKind) bool {
+// needsRecord reports whether a result has to be recorded, because the action's kept entry does not have that
+// information yet. old is that entry, or nil if the action has none.
+func needsRecord(old *Kept, kind record.ResultKind) bool {
 	switch {
 	case old == nil:
 		return true
@@ -135,7 +136,7 @@ func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
 func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
 	for i := range g.Results {
 		r := &g.Results[i]
-		if x := record.ResultOp(p.Request.ID, r, f.Now()); isNews(p.KeptOf(r.ID), x.Kind) {
+		if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(p.KeptOf(r.ID), x.Kind) {
 			w.Progress(record.OpResult, x)
 		}
 	}

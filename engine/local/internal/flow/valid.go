@@ -126,8 +126,8 @@ func (f *Flow) validLines() error {
 	return nil
 }
 
-// noted reports whether a stranded actor is delivered once somebody joins who has what
-// it waits for.
+// noted reports whether Placement.Missing lists a stranded actor, so that the flow delivers the actor's requests when a
+// component with the missing type or method joins.
 func (f *Flow) noted(a *ActorEntry) bool {
 	for n, x := range f.Placement.Missing {
 		if slices.Contains(x.Actors, a) && (n.Method == "" || n.Method == a.Next().Request.Method) {

@@ -30,7 +30,7 @@
 //	Chores     chores     number                          Chore
 //	erasures   erased     mark                            the last record that the mark is for
 //
-// # Who writes, and who reads
+// # Writing and reading
 //
 // The flow writes through a [Ledger] while it applies a record, under the engine's mutex. The engine reads through a
 // [Reader] without that mutex, since a read may wait for a disk or a database. The sweep, which matches offers and

@@ -2,8 +2,8 @@
 //
 // # The idea
 //
-// The engine stores nothing for the sake of a view. The journal already says what has happened, so a view decodes the
-// records again when somebody asks. An application that nobody looks at pays nothing. Three sources are merged:
+// The engine writes no extra record for views. The journal already has every event, so a view decodes the journal's
+// records when an operator requests that view. Each view merges three sources:
 //
 //   - Pending requests are in the flow and the ledger, which [Source] reads.
 //   - Requests that have just ended are in the journal and its index of outcomes, which [Source] and [Ended] read.

@@ -224,7 +224,7 @@ func (w *world) resume(most int) error {
 			continue
 		}
 		v := w.invocation(id)
-		for above := v.above; above != nil; above = above.above { // they have got its doubt with the error parked
+		for above := v.above; above != nil; above = above.above { // the error parked has passed the doubt of v to its callers
 			above.doubted = above.doubted || w.mayDoubt(v)
 		}
 		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero() || v.canceled, nil, map[int]int{}
