@@ -33,8 +33,10 @@ func (attempt *Attempt) releasedKey(action string) (engine.Made, bool) {
 	r := attempt.req
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
-	if key, ok := attempt.releasedKeys()[attempt.releasedPlace(action)]; ok {
-		return engine.Made{ID: key, Doubt: true}, true
+	if keys := attempt.releasedKeys(); len(keys) > 0 { // rare, and releasedPlace costs a hash
+		if key, ok := keys[attempt.releasedPlace(action)]; ok {
+			return engine.Made{ID: key, Doubt: true}, true
+		}
 	}
 	if r.KeyScope == 0 {
 		return engine.Made{}, false
