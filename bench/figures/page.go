@@ -115,12 +115,15 @@ func (t *table) withRatios(figures map[string]figure) map[string]figure {
 	figures = maps.Clone(figures)
 	for theirs, ours := range t.against {
 		if f := maps.Clone(figures[theirs]); f[rate.measure] != 0 {
-			f[factor.measure] = figures[ours][rate.measure] / f[rate.measure]
+			f[factor.measure] = figures[ours].timesTheRateOf(f)
 			figures[theirs] = f
 		}
 	}
 	return figures
 }
+
+// timesTheRateOf returns the rate of f as a multiple of the rate of another figure.
+func (f figure) timesTheRateOf(other figure) float64 { return f[rate.measure] / other[rate.measure] }
 
 // headline returns the tables of the README.
 func (all results) headline() string {
@@ -135,7 +138,7 @@ func (all results) headline() string {
 		for i, key := range p.theirs {
 			ratio := figures[key]["ops_ratio"]
 			if p.ours[i] != "" {
-				ratio = figures[p.ours[i]][rate.measure] / figures[key][rate.measure]
+				ratio = figures[p.ours[i]].timesTheRateOf(figures[key])
 			}
 			cells = append(cells, digits(ratio)+" x")
 		}

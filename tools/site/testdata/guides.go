@@ -62,10 +62,7 @@ func _() {
 	use(app, err)
 }
 
-func _(db *sql.DB, tx *sql.Tx, order pawl.Ref[*Order], purchase Purchase) {
-	tx.ExecContext(ctx, `INSERT INTO orders ...`)
-	outbox.Tell(ctx, tx, order, (*Order).Place, purchase) // outbox.TellPgx for a pgx.Tx
-	tx.Commit()
+func _(db *sql.DB) {
 	relay := outbox.Register(app, db)
 	app.Start(ctx)
 	go relay.Run(ctx)
