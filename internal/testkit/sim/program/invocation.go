@@ -20,7 +20,7 @@ type invocation struct {
 	above    *invocation // the caller, or the step that has delegated it; nil for none
 	nested   bool        // above is its caller
 	join     engine.ID   // the wait of above for this delegate
-	waited   []engine.ID // its own waits that are over
+	waited   []engine.ID // its own waits for any that are over
 	cleansUp bool        // it is an undo or a deferred method, or is below one
 	deadline time.Time   // zero for none
 
@@ -81,7 +81,7 @@ func (w *world) invocation(id engine.ID) *invocation {
 func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	req := try.Request()
 	v := w.invocation(req.ID)
-	if req.After != nil && req.After.Join != nil {
+	if req.After != nil && req.After.Join != nil && !req.After.Join.All {
 		v.waited = append(v.waited, req.After.Question)
 	}
 	if v.name != "" {

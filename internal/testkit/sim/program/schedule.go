@@ -19,6 +19,9 @@ const (
 	mostTime  = 96 * time.Hour // virtual; nested retries multiply their waits
 )
 
+// resumeAfter is the virtual time after which an operator resumes parked invocations, although other work is pending.
+const resumeAfter = 6 * time.Hour
+
 // due is something to do at a step.
 type due struct {
 	step int
@@ -117,7 +120,7 @@ func (w *world) sleep() error {
 	switch passed := time.Since(w.began); {
 	case passed >= mostTime:
 		return fmt.Errorf("no end after %v of virtual time: %s", mostTime, w.life.pending())
-	case w.p.Bank && passed >= 6*time.Hour && len(w.life.gates.Held()) == 0: // a parked step may hold its actor
+	case w.p.Bank && passed >= resumeAfter && len(w.life.gates.Held()) == 0: // a parked step may hold its actor
 		return w.resume(-1)
 	}
 	return nil
