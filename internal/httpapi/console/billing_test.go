@@ -120,10 +120,19 @@ func TestStoryOfABillingRun(t *testing.T) {
 	p.Click("dialog button", "Cancel 1 invocation")
 	p.Shows(".waterfall .entry", "deferred Ended")
 	p.Click(".facts a", "c3")
-	p.Shows(".say", "was canceled") // it has no note of a cancel if it ends before the sweep has recorded one
+	p.Shows(".say", "was canceled") // the delegate may end before the sweep records its cancel, and then has no note
 	picture(p, "billing-canceled")
 	p.Press("g", "q")
 	p.Shows("section", "audit Run/may")
+}
+
+// An operator's cancel of a running method is recorded before the method ends, so the story always has its note.
+func TestNoteOfACancel(t *testing.T) {
+	s := billing(t)
+	billed := s.tell("Customer/c3", "Bill", 3)
+	s.until("questions", `"paid"`)
+	s.do("POST", "invocations/"+billed+"/cancel", "")
+	s.open("invocations/"+billed).Shows(".notes", "cancel requested")
 }
 
 // A form has the fields of an earlier input, or of a schema as Python and Java send it.
