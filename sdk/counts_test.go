@@ -15,13 +15,14 @@ import (
 )
 
 // Each message between a package and its engine wakes the other process, so their number decides the time of an order.
+// It takes 13, in 5 round trips. The least is 10, if run and the answers to acted carried the keys of the next actions.
 // A feature that adds a message has to change this test.
 func TestMessagesOfAnOrder(t *testing.T) {
 	t.Parallel()
 	env := sources(t)
 	want := map[string]int{
 		"call": 1, "run": 1, "act": 3, "acted": 3, "end": 1,
-		"done": 7, // the answers to call, act and acted
+		"done": 4, // the answers to call and act
 	}
 	for language, command := range map[string][]string{"TypeScript": {"node", "order.mjs"}, "Python": {rig.Python(t), "order.py"}} {
 		t.Run(language, func(t *testing.T) {
@@ -36,6 +37,20 @@ func TestMessagesOfAnOrder(t *testing.T) {
 			}
 			if got := opsOfCall(t, filepath.Join(dir, "lines")); !maps.Equal(got, want) {
 				t.Errorf("an order takes the messages %v, want %v", got, want)
+			}
+		})
+	}
+}
+
+// A package does not wait for an answer to the value of an action, but it has sent the value when the method goes on.
+func TestActionIsNotRepeatedAfterDeathInNextLine(t *testing.T) {
+	t.Parallel()
+	env := sources(t)
+	for language, command := range map[string][]string{"TypeScript": {"node", "dies.mjs"}, "Python": {rig.Python(t), "dies.py"}} {
+		t.Run(language, func(t *testing.T) {
+			own := slices.Concat(env, []string{"PAWL_ENGINE=" + t.TempDir()})
+			if out := run(t, "testdata", own, append(command, "die")...) + run(t, "testdata", own, command...); out != "charged\n" {
+				t.Errorf("the two processes print %q, want one charge", out)
 			}
 		})
 	}

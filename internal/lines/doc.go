@@ -13,6 +13,7 @@
 //	slots.go              the bound on the attempts that run at once
 //	turn.go               its nested calls, and calls that come back to its actor
 //	flow.go               actions and questions
+//	unanswered.go         the records for which the application does not wait
 //	problem.go            errors
 //
 // The goroutine that reads the connection never waits for a method, and a sender never waits

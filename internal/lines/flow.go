@@ -76,6 +76,10 @@ func (r *run) tail(m *Message) (*dispatch.Tail, error) {
 
 // step returns the answer to a request about an action or a question.
 func (r *run) step(ctx context.Context, m *Message) *Message {
+	refused := r.awaitRecords()
+	if refused != nil && (m.Op == "act" || m.Op == "ask") {
+		return done(m.N, nil, refused)
+	}
 	switch m.Op {
 	case "act":
 		return r.act(ctx, m)
@@ -99,7 +103,7 @@ func (r *run) step(ctx context.Context, m *Message) *Message {
 func (r *run) act(ctx context.Context, m *Message) *Message {
 	undo, err := m.undo()
 	limits := m.limits()
-	if err = cmp.Or(err, r.try.CheckLimits(limits), r.awaitDeferrals()); err != nil {
+	if err = cmp.Or(err, r.try.CheckLimits(limits)); err != nil {
 		return done(m.N, nil, err)
 	}
 	if m.Stay {
@@ -113,7 +117,9 @@ func (r *run) act(ctx context.Context, m *Message) *Message {
 		return done(m.N, a.Kept, nil)
 	}
 	r.interruptOnCancel(a)
-	return r.perform(m, &action{a, m.Backoff.policy()})
+	reply := r.perform(m, &action{a, m.Backoff.policy()})
+	reply.Quiet = len(limits) == 0 // after an action with limits, the method has to wait for its seat
+	return reply
 }
 
 // perform returns the answer that lets the code of an action run.
@@ -124,16 +130,36 @@ func (r *run) perform(m *Message, a *action) *Message {
 		r.mu.actions = map[string]*action{}
 	}
 	r.mu.actions[m.Name] = a
-	return &Message{Op: "done", N: m.N, Key: a.Key(), Rest: Rest{Turn: a.Turn()}}
+	return &Message{Op: "done", N: m.N, Key: a.Key(), Turn: a.Turn()}
+}
+
+// takeAction removes an action from those whose code runs. It returns nil for another name.
+func (r *run) takeAction(name string) *action {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	a := r.mu.actions[name]
+	delete(r.mu.actions, name)
+	return a
+}
+
+func notRunning(action string) error {
+	return errorf(engine.ErrNotFound, "the action %q is not running", action)
+}
+
+// keepValue records the value of an acted that needs no answer.
+func (r *run) keepValue(m *Message) error {
+	a := r.takeAction(m.Name)
+	if a == nil {
+		return notRunning(m.Name)
+	}
+	defer a.Close()
+	return a.End(&engine.Outcome{Value: m.Value})
 }
 
 // acted takes the end of an action's code. An error without a code of the application leaves
 // it open whether the action has happened: it is not recorded, so the undo and the key stay.
 func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
-	r.mu.Lock()
-	a := r.mu.actions[m.Name]
-	delete(r.mu.actions, m.Name)
-	r.mu.Unlock()
+	a := r.takeAction(m.Name)
 	if m.Happened && m.Error != nil { // also for a recorded result, whose action does not run
 		_ = r.try.Fault(m.Name, &dispatch.FailureError{Failure: m.Error.failure()})
 		if a != nil {
@@ -142,7 +168,7 @@ func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 		return done(m.N, nil, nil)
 	}
 	if a == nil {
-		return done(m.N, nil, errorf(engine.ErrNotFound, "the action %q is not running", m.Name))
+		return done(m.N, nil, notRunning(m.Name))
 	}
 	defer func() {
 		if reply.Key == "" { // no further try

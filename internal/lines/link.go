@@ -193,6 +193,7 @@ func (l *link) leave(components []*dispatch.Component, grace time.Duration) {
 func (l *link) close(died bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(l.ctx), leaveWait)
 	defer cancel()
+	l.awaitLastRecords(ctx)
 	for _, c := range l.components {
 		end := c.Close
 		if died {

@@ -29,10 +29,12 @@ type Message struct {
 	Step  int64           `json:"step,omitempty"`
 	Try   int64           `json:"try,omitempty"`
 	Value json.RawMessage `json:"value,omitempty"`
+	Turn  int             `json:"turn,omitempty"`  // see dispatch.Action.Turn
+	Quiet bool            `json:"quiet,omitempty"` // the value of this try may come in an acted without n
 	Rest
 }
 
-// Rest holds the members that a plain call does not send to the application.
+// Rest holds the members that plain calls and actions do not send to the application.
 type Rest struct {
 	State  map[string]json.RawMessage `json:"state,omitzero"`
 	Set    map[string]json.RawMessage `json:"set,omitempty"`
@@ -84,7 +86,6 @@ type Rest struct {
 	Position int64  `json:"position,omitempty"` // in a log
 	Reader   int64  `json:"reader,omitempty"`   // numbers a follow or a watch
 	Text     string `json:"text,omitempty"`     // of a preview
-	Turn     int    `json:"turn,omitempty"`     // see dispatch.Action.Turn
 
 	Numbers bool `json:"numbers,omitempty"` // the keys of a scan are integers
 	Serving bool `json:"serving,omitempty"` // a check is that of serve
@@ -223,6 +224,10 @@ func (m *Message) Append(b []byte) []byte {
 	number(`,"step":`, m.Step)
 	number(`,"try":`, m.Try)
 	value(`,"value":`, m.Value)
+	number(`,"turn":`, int64(m.Turn))
+	if m.Quiet {
+		b = append(b, `,"quiet":true`...)
+	}
 	if !reflect.ValueOf(&m.Rest).Elem().IsZero() {
 		rest := encode(&m.Rest)
 		value(",", rest[1:len(rest)-1])

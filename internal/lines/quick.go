@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// quick decodes the lines of plain calls and ends without the reflection of
+// quick decodes the lines of plain calls, actions and ends without the reflection of
 // package json. It gives up at anything unusual, such as white space or an escape in a name.
 type quick struct {
 	rest   []byte
@@ -32,6 +32,8 @@ func decodeQuickly(line []byte) *Message {
 			q.want(']')
 		case "method":
 			m.Method = string(q.text())
+		case "name":
+			m.Name = string(q.text())
 		case "key":
 			m.Key = string(q.text())
 		case "input":

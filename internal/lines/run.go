@@ -29,13 +29,13 @@ type run struct {
 
 	mu struct {
 		sync.Mutex
-		inbox     []*Message
-		nudge     context.CancelFunc // interrupts the wait for a nested call
-		flushed   chan *Problem      // not nil while a flush is unanswered
-		ended     bool
-		slot      *lane // nil without one
-		waits     int   // releases of the slot that no retake has followed
-		deferrals deferrals
+		inbox      []*Message
+		nudge      context.CancelFunc // interrupts the wait for a nested call
+		flushed    chan *Problem      // not nil while a flush is unanswered
+		ended      bool
+		slot       *lane // nil without one
+		waits      int   // releases of the slot that no retake has followed
+		unanswered unanswered
 		flow
 	}
 }
@@ -143,6 +143,10 @@ func (r *run) take(m *Message) error {
 	case "find":
 		r.answer(m, findQuestion(r.try.Component(), m))
 	case "act", "acted", "ask", "await", "answer":
+		if m.Op == "acted" && m.N == 0 && m.Error == nil {
+			r.recordInOrder(func() error { return r.keepValue(m) })
+			break
+		}
 		if m.Op == "await" || m.Under != nil || m.Retry {
 			r.release()
 		}
@@ -173,12 +177,14 @@ func (r *run) answer(m *Message, wait waiter) {
 
 // result returns the end of the run for the dispatcher.
 func (r *run) result(m *Message) dispatch.Result {
-	r.mistake = cmp.Or(r.mistake, r.awaitDeferrals())
+	refused := r.awaitRecords()
 	switch {
 	case m.Error != nil:
 		return r.failed(m)
 	case r.mistake != nil:
 		return dispatch.Result{Failure: engine.FailureOf(r.mistake)}
+	case refused != nil:
+		return failed(Refusal(refused))
 	case m.Tail != nil:
 		tail, err := r.tail(m)
 		if err != nil {

@@ -1,7 +1,6 @@
 package lines
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/pawl-go/pawl/engine"
@@ -59,24 +58,9 @@ func status(c *dispatch.Component, m *Message) waiter {
 	}
 }
 
-// deferrals holds the deferred methods of a run, which are recorded beside the reader.
-type deferrals struct {
-	recorded chan struct{} // closed when the newest is; nil if there is none
-	refused  error
-}
-
-// deferMethod records a deferred method, behind the earlier ones.
+// deferMethod records a deferred method.
 func (r *run) deferMethod(m *Message) {
-	recorded := make(chan struct{})
-	r.mu.Lock()
-	before := r.mu.deferrals.recorded
-	r.mu.deferrals.recorded = recorded
-	r.mu.Unlock()
-	r.beside(func(context.Context) {
-		defer close(recorded)
-		if before != nil {
-			<-before
-		}
+	r.recordInOrder(func() error {
 		_, err := m.call()
 		if err == nil && m.actor() != r.try.Self() {
 			err = errorf(engine.ErrBadMethod, "only a method of the same actor can be deferred: defer one that tells %v", m.actor())
@@ -84,25 +68,8 @@ func (r *run) deferMethod(m *Message) {
 		if err == nil {
 			err = r.try.Defer(m.labelled(r.try), m.Method)
 		}
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.mu.deferrals.refused = cmp.Or(r.mu.deferrals.refused, err)
+		return err
 	})
-}
-
-// awaitDeferrals returns when the deferred methods so far are recorded, or one is refused. No action
-// or call may begin without its cleanup.
-func (r *run) awaitDeferrals() error {
-	r.mu.Lock()
-	recorded := r.mu.deferrals.recorded
-	r.mu.Unlock()
-	if recorded == nil {
-		return nil
-	}
-	<-recorded
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.mu.deferrals.refused
 }
 
 // interruptOnCancel tells the application when a cancel reaches an action. An SDK without the

@@ -100,7 +100,7 @@ func (r *run) begin(m *Message) error {
 	call, err := m.request()
 	undo, badUndo := m.undo()
 	call.Once, call.Undo = m.Name, undo
-	if err = cmp.Or(err, badUndo, r.awaitDeferrals()); err != nil {
+	if err = cmp.Or(err, badUndo, r.awaitRecords()); err != nil {
 		return err
 	}
 	switch {

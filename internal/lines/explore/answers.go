@@ -58,6 +58,7 @@ func (w *world) loseAtPoint(m *lines.Message) *lines.Message {
 // a try which is to be refused, refuseTry reports the refusal to the engine, and returns nil.
 func (w *world) refuseTry(m *lines.Message) *lines.Message {
 	a, request := &w.answers, w.story.asked[m.N]
+	m.Quiet = false // the application must wait for the answer to each acted, which may be lost
 	switch {
 	case m.Op != "done" || request == nil:
 	case a.refused[m.N]:

@@ -44,7 +44,7 @@ final class Actions {
       }
       T returned = value;
       if (!end.has("error")) end.with("value", convert(name, () -> result.write(path, returned).orAbsent()));
-      reply = Context.request(end).await();
+      reply = reply.has("quiet") && !end.has("error") ? run.report(end) : Context.request(end).await();
     }
     Message last = reply;
     return convert(name, () -> result.read(path, last.get("value")));

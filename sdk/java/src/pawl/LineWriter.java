@@ -1,7 +1,9 @@
 package pawl;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -12,6 +14,7 @@ final class LineWriter {
 
   private final Connection connection;
   private final Queue<byte[]> lines = new ConcurrentLinkedQueue<>();
+  private final Queue<CompletableFuture<Void>> waiters = new ConcurrentLinkedQueue<>(); // for the next write
   private final ReentrantLock writing = new ReentrantLock();
   private final byte[] batch = new byte[BATCH]; // guarded by writing
   private final Thread thread = Threads.daemon("pawl writer", this::work);
@@ -33,6 +36,14 @@ final class LineWriter {
     else LockSupport.unpark(thread);
   }
 
+  /** Flushes, and returns when the queued lines are written or the writer is closed. */
+  void flushAndWait(boolean alone) {
+    var written = new CompletableFuture<Void>();
+    waiters.add(written);
+    flush(alone);
+    if (!closed) written.join();
+  }
+
   private void work() {
     while (!closed) {
       LockSupport.park();
@@ -42,8 +53,10 @@ final class LineWriter {
   }
 
   private void write() {
+    var served = new ArrayList<CompletableFuture<Void>>();
     writing.lock();
     try {
+      for (CompletableFuture<Void> waiter; (waiter = waiters.poll()) != null; ) served.add(waiter);
       int size = 0;
       for (byte[] line; (line = lines.poll()) != null; ) {
         if (size + line.length > BATCH) {
@@ -60,6 +73,7 @@ final class LineWriter {
       abort();
     } finally {
       writing.unlock();
+      served.forEach(waiter -> waiter.complete(null));
     }
   }
 

@@ -1,5 +1,7 @@
 package pawl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -193,6 +195,18 @@ final class Run implements Runnable {
   void effect(Message m) {
     if (message.has("read")) throw readOnly(m.text("op"));
     writer.add(link.addressed(m, this).line());
+  }
+
+  /**
+   * Sends a message that gets no answer, and returns it as the engine would send it back. It returns when the line is
+   * written, so that the line arrives even if the code behind it ends the process.
+   */
+  Message report(Message m) {
+    check();
+    byte[] line = m.with("run", number).line();
+    writer.add(line);
+    writer.flushAndWait(link.quiet());
+    return Message.parse(new String(line, 0, line.length - 1, UTF_8));
   }
 
   CancellationException cancellation() {

@@ -131,7 +131,11 @@ class Action:
                 failed = ending(e)
             else:
                 value = await self._convert(self._result.encode, value)
-                reply = await self._acted({} if value is None else {"value": value})
+                result = {} if value is None else {"value": value}
+                if reply.get("quiet"):
+                    reply = await self._run.report({"op": "acted"} | self._about | result)
+                else:
+                    reply = await self._acted(result)
                 continue
             reply = await self._next_try({"op": "acted", **failed, "retry": True})
         if self._run.failed:  # the code behind the action must not go on

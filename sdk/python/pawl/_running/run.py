@@ -10,7 +10,8 @@ from .._values.copies import Copies
 from .._wire.errors import PawlError
 from .._wire.marks import with_marks
 from .._wire.messages import Message, dumps
-from .._wire.transport import Writer
+from .._wire.reading import messages_of
+from .._wire.transport import Writer, running_loop
 from .method import Method
 from .misuse import log_once, misuse
 from .open_work import OpenWork
@@ -97,6 +98,20 @@ class Run:
         if "read" in self.message:
             raise self._read_only(m["op"])
         self.writer.add(line_of(self.link.addressed(m, self)))
+
+    async def report(self, m: Message) -> Message:
+        """Sends a message that gets no answer, and returns it as the engine would send it back.
+
+        It returns when the line is written, so that the line arrives even if the code behind it blocks or ends the process.
+        """
+        if self.over:
+            raise asyncio.CancelledError
+        line = line_of(m | {"run": self.message["run"]})
+        self.writer.add(line)
+        if len(self.link.runs) > 1 and running_loop():
+            await asyncio.sleep(0)  # the other tasks add their lines first
+        self.writer.flush()
+        return messages_of(line[:-1])[0]
 
     def request(self, m: Message) -> Coroutine[Any, Any, Message]:
         return self.link.request(m, self)

@@ -134,7 +134,7 @@ export class Link implements Receiver, Host {
   /** Sends a request, and returns its answer. */
   request(m: Fields, run?: Run): Promise<Message> {
     return new Promise((resolve, reject) => {
-      if (this.failure || run?.over) throw this.failure ?? new PawlError('ended', `this attempt of ${run!.name} has ended`)
+      this.#checkOpen(run)
       const n = (m['n'] = ++this.#last)
       if (run) m['run'] = run.message.run
       else if (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish' || m['op'] === 'offer') m['key'] ??= this.#keys + n
@@ -144,6 +144,22 @@ export class Link implements Receiver, Host {
       run?.requests.push(n)
       this.#hold()
     })
+  }
+
+  /**
+   * Sends a message of a run that gets no answer, and returns it as the engine would send it back. It returns when
+   * the line is written, so that the line arrives even if the code behind it blocks or ends the process.
+   */
+  report(m: Fields, run: Run): Promise<Message> {
+    return new Promise(resolve => {
+      this.#checkOpen(run)
+      m['run'] = run.message.run
+      process.nextTick(resolve, restored(JSON.parse(this.send(m)))) // send has queued the flush before
+    })
+  }
+
+  #checkOpen(run?: Run): void {
+    if (this.failure || run?.over) throw this.failure ?? new PawlError('ended', `this attempt of ${run!.name} has ended`)
   }
 
   /** Sends a request, and returns its value. An error has the stack of the code that awaits it. */

@@ -24,13 +24,17 @@ export class Action {
     this.#where = run.link.where?.()
   }
 
-  /** Returns the engine's last answer, which has the result. */
+  /** Returns the last message, which has the result. */
   async perform(options: Fields): Promise<Message> {
     const { run } = this
     if (run.stage !== 'running') throw this.#givenUp(false)
     let reply = await this.#nextTry(this.#request({ op: 'act', ...options }), !options['under'] && !run.message.retrying, false)
     while (reply.key) {
       const { members, thrown } = await this.#try(reply)
+      if (reply.quiet && !members['error']) {
+        reply = await run.link.report({ op: 'acted', name: this.name, ...members }, run)
+        break
+      }
       const reported = this.#request({ op: 'acted', ...members })
       reply = await (members['retry'] ? this.#nextTry(reported, false, true) : reported)
       if (thrown && !reply.error) throw inDoubt(thrown[0], reply.unknown)

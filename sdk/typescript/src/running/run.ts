@@ -14,6 +14,7 @@ export interface Host {
   need(ability: string): void
   labels(): Labels | undefined
   request(m: Fields, run?: Run): Promise<Message>
+  report(m: Fields, run: Run): Promise<Message>
   value(m: Fields, run?: Run): Promise<unknown>
   counts(run: Run): boolean
   ended(run: Run): void

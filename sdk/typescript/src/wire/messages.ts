@@ -45,6 +45,7 @@ export interface Message extends Target {
   unknown?: boolean
   key?: string
   turn?: number
+  quiet?: boolean // the value of this try needs no answer
   labels?: Labels
   can?: string[]
   within?: number

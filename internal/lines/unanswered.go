@@ -1,0 +1,68 @@
+package lines
+
+import (
+	"cmp"
+	"context"
+)
+
+// unanswered holds the messages of a run that are recorded at once and get no answer: deferred methods, and
+// the values of actions. The application goes on meanwhile, so its next request waits for their records.
+type unanswered struct {
+	recorded chan struct{} // closed when the newest is recorded; nil if there is none
+	refused  error         // the first refusal of a record
+}
+
+// recordInOrder runs record beside the reader, after the records of the earlier unanswered messages.
+func (r *run) recordInOrder(record func() error) {
+	recorded := make(chan struct{})
+	r.mu.Lock()
+	before := r.mu.unanswered.recorded
+	r.mu.unanswered.recorded = recorded
+	r.mu.Unlock()
+	r.beside(func(context.Context) {
+		defer close(recorded)
+		if before != nil {
+			<-before
+		}
+		err := record()
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.mu.unanswered.refused = cmp.Or(r.mu.unanswered.refused, err)
+	})
+}
+
+// awaitRecords returns when the unanswered messages so far are recorded. It returns an error if one was refused:
+// no action, call or question may then begin, since it could depend on a lost result or need a lost cleanup.
+func (r *run) awaitRecords() error {
+	r.mu.Lock()
+	recorded := r.mu.unanswered.recorded
+	r.mu.Unlock()
+	if recorded == nil {
+		return nil
+	}
+	<-recorded
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.mu.unanswered.refused
+}
+
+// awaitLastRecords lets the runs record the unanswered messages that the application has sent before its end.
+// An action whose value was sent is so not repeated if the process dies in the next line of the method.
+func (l *link) awaitLastRecords(ctx context.Context) {
+	var pending []chan struct{}
+	l.mu.Lock()
+	for _, r := range l.mu.runs {
+		r.mu.Lock()
+		if recorded := r.mu.unanswered.recorded; recorded != nil {
+			pending = append(pending, recorded)
+		}
+		r.mu.Unlock()
+	}
+	l.mu.Unlock()
+	for _, recorded := range pending {
+		select {
+		case <-recorded:
+		case <-ctx.Done():
+		}
+	}
+}
