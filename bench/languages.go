@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
-// LanguagesOptions are the options of Languages. All but Dir, Alone and Progress are required.
+// LanguagesOptions are the options of Languages. All but Dir, Alone, Postgres and Progress are required.
 type LanguagesOptions struct {
 	Pawl         string        // path of the command pawl
 	Dir          string        // directory for the data; default: the system's temporary directory
@@ -25,35 +25,45 @@ type LanguagesOptions struct {
 	Duration     time.Duration // of a round of one side
 	Languages    []string      // "node", "python", "java"
 	Durabilities []string
-	Alone        bool // leave out KAR's clients and Restate, and their download
+	Alone        bool // leave out KAR's clients, Restate and DBOS, and their download
+	Postgres     bool // measure JobOrder from Python on PostgreSQL, instead of Languages and Durabilities
 	Progress     func(what string, done float64, ops int64)
 }
 
 // Languages measures applications that call their own durable counters, with 1 and with 64
 // clients that have a counter each: on the packages for TypeScript, Python and Java, on KAR's clients
 // behind pawl run, and on Restate, which always flushes. Node also runs JobOrder. It runs in a checkout, whose directory
-// bench/languages has the programs.
+// bench/languages has the programs. The lone call is also compared with the same call from Go behind pawl serve.
 func Languages(ctx context.Context, o LanguagesOptions) (*rounds.Report, error) {
 	root, err := spawn.Root()
 	if err != nil {
 		return nil, fmt.Errorf("bench languages runs in a checkout of Pawl: %w", err)
 	}
-	var all *rounds.Report
-	for _, language := range o.Languages {
-		for _, durability := range o.Durabilities {
-			r, err := o.compare(ctx, root, language, durability)
-			switch {
-			case err != nil:
-				return nil, fmt.Errorf("bench languages: %w", err)
-			case all == nil:
-				all = r
-			default:
-				all.Add("", r)
+	var parts []func() (*rounds.Report, error)
+	if o.Postgres {
+		for _, style := range []string{"async", "plain"} {
+			parts = append(parts, func() (*rounds.Report, error) { return o.ordersOnPostgres(ctx, root, style) })
+		}
+	} else {
+		for _, language := range o.Languages {
+			for _, durability := range o.Durabilities {
+				parts = append(parts, func() (*rounds.Report, error) { return o.compare(ctx, root, language, durability) })
 			}
 		}
 	}
+	all := &rounds.Report{}
+	for _, part := range parts {
+		r, err := part()
+		if err != nil {
+			return nil, fmt.Errorf("bench languages: %w", err)
+		}
+		all.Add("", r)
+	}
 	return all, nil
 }
+
+// languageClients holds the numbers of clients of the jobs. The first is the lone client.
+var languageClients = []int{1, 64}
 
 // warmUps holds the number of rounds that are not measured. A JVM compiles for its first seconds.
 var warmUps = map[string]int{"node": 1, "python": 1, "java": 10}
@@ -74,20 +84,14 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 	if err != nil {
 		return nil, err
 	}
-	clients := []int{1, 64}
-	jobs, orders := make([]rounds.Job, len(clients)), make([]rounds.Job, len(clients))
+	jobs, orders := make([]rounds.Job, len(languageClients)), make([]rounds.Job, len(languageClients))
 	for _, c := range contenders {
-		p, err := spawn.Start(c.name, c.env, c.command[0], c.command[1:]...)
+		p, err := o.start(ctx, c, language, JobCounter)
 		if err != nil {
 			return nil, err
 		}
 		defer p.KillGroup()
-		for range warmUps[language] {
-			if _, err := o.round(ctx, p, slices.Max(clients), JobCounter); err != nil {
-				return nil, err
-			}
-		}
-		for i, n := range clients {
+		for i, n := range languageClients {
 			jobs[i].Name = fmt.Sprintf("%s, %s, clients %d", language, durability, n)
 			jobs[i].Sides = append(jobs[i].Sides, o.side(c.name, p, n, JobCounter))
 			if language == "node" && c.name != karClient {
@@ -96,10 +100,35 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 			}
 		}
 	}
+	s := &site{pawl: o.Pawl, dir: dir, durability: durability}
+	defer s.close()
+	served, err := s.client(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer served.app.Close()
+	jobs[0].Sides = append(jobs[0].Sides, rounds.Side{Name: "Go, pawl serve", Do: func(ctx context.Context) (rounds.Figure, error) {
+		return served.calls(ctx, o.Duration, 1, 1)
+	}})
 	if orders[0].Sides != nil {
 		jobs = append(jobs, orders...)
 	}
 	return rounds.Run(ctx, "an application calls its own actors", jobs, o.Rounds, o.Progress)
+}
+
+// start starts a program, and warms it up with a job.
+func (o *LanguagesOptions) start(ctx context.Context, c contender, language, job string) (*spawn.Process, error) {
+	p, err := spawn.Start(c.name, c.env, c.command[0], c.command[1:]...)
+	if err != nil {
+		return nil, err
+	}
+	for range warmUps[language] {
+		if _, err := o.round(ctx, p, slices.Max(languageClients), job); err != nil {
+			p.KillGroup()
+			return nil, err
+		}
+	}
+	return p, nil
 }
 
 func (o *LanguagesOptions) side(name string, p *spawn.Process, clients int, job string) rounds.Side {

@@ -113,7 +113,16 @@ func TestRuby(t *testing.T) {
 func TestBenchLanguages(t *testing.T) {
 	var r rounds.Report
 	out := run(t, "", sources(t), rig.Pawl(t), "bench", "languages", "-json", "--alone", "--rounds=1", "--duration=20ms", "--durability=process")
-	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Figures) != 10 || r.Figures[9].Ops < 64 {
+	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Figures) != 13 || r.Figures[12].Ops < 64 {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+func TestBenchOrdersFromPython(t *testing.T) {
+	t.Parallel()
+	var r rounds.Report
+	out := run(t, "", sources(t), rig.Pawl(t), "bench", "languages", "--json", "--alone", "--postgres", "--rounds=1", "--duration=20ms")
+	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Figures) != 4 || r.Figures[3].Ops < 64 {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

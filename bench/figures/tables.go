@@ -50,6 +50,10 @@ var tables = []*table{{
 		{"`process`, 64 clients", "--durability process " + many},
 	},
 }, {
+	name: "released", command: "bench/released --json --beside pawl --rounds 21 --duration 400ms", byName: true, quick: oneRound,
+	columns: []column{p50, cpu, {"today's CPU in the same rounds", "cpu_ratio"}},
+	rows:    []row{{"today", "call / pawl"}, {"the release `7d67aab`", "call / 7d67aab"}},
+}, {
 	name: "commit", command: "pawl bench call --json --durability disk --duration 500ms", runs: 3, quick: "--duration 30ms",
 	variants: []string{"--clients 1", "--clients 1 --actions-only", many, many + " --actions-only", most, most + " --actions-only"},
 	columns:  []column{p50, p99, {"of a bare flush", "p50_to_fdatasync"}, calls, {"of the probe's", "ops_to_probe"}, cpu},
@@ -99,12 +103,29 @@ var tables = []*table{{
 }, {
 	name: "orders", command: "bench/dbos --json --beside pawl --job order --rounds 3 --duration 1s", byName: true, quick: oneRound,
 	variants: []string{"--clients 1", "--clients 64"},
-	columns:  []column{p50, orders, cpu},
+	columns:  []column{p50, orders, cpu, factor},
+	against: map[string]string{
+		"--clients 1 / order / dbos/postgres":  "--clients 1 / order / pawl/postgres",
+		"--clients 64 / order / dbos/postgres": "--clients 64 / order / pawl/postgres",
+	},
 	rows: []row{
 		{"Pawl, 1 client", "--clients 1 / order / pawl/postgres"},
 		{"DBOS Transact, 1 client", "--clients 1 / order / dbos/postgres"},
 		{"Pawl, 64 clients", "--clients 64 / order / pawl/postgres"},
 		{"DBOS Transact, 64 clients", "--clients 64 / order / dbos/postgres"},
+	},
+}, {
+	name: "python", command: "pawl bench languages --json --postgres --rounds 3 --duration 2s", byName: true, quick: oneRound,
+	columns: []column{p50, orders, {factor.title, "ops_ratio"}},
+	rows: []row{
+		{"**async, 1 client:** Pawl", "python async, postgres, clients 1, order / pawl"},
+		{"DBOS Transact", "python async, postgres, clients 1, order / DBOS"},
+		{"**64 clients:** Pawl", "python async, postgres, clients 64, order / pawl"},
+		{"DBOS Transact", "python async, postgres, clients 64, order / DBOS"},
+		{"**plain, 1 client:** Pawl", "python plain, postgres, clients 1, order / pawl"},
+		{"DBOS Transact", "python plain, postgres, clients 1, order / DBOS"},
+		{"**64 threads:** Pawl", "python plain, postgres, clients 64, order / pawl"},
+		{"DBOS Transact", "python plain, postgres, clients 64, order / DBOS"},
 	},
 }, {
 	name: "temporal", command: "bench/temporal --json --beside pawl --rounds 3 --duration 2s", byName: true, quick: oneRound,
@@ -159,6 +180,13 @@ var tables = []*table{{
 		{"Python, plain methods, 64 clients", "python, disk, clients 64 / pawl plain"},
 		{"Java, 1 client", "java, disk, clients 1 / pawl"},
 		{"Java, 64 clients", "java, disk, clients 64 / pawl"},
+	},
+}, {
+	name: "lone", command: "pawl bench languages --json --alone --language node,python --durability disk --rounds 5 --duration 300ms", quick: oneRound,
+	columns: []column{p50, {"the package's p50 in the same rounds", "p50_ratio"}},
+	rows: []row{
+		{"Go behind `pawl serve`, beside Node", "node, disk, clients 1 / Go, pawl serve"},
+		{"the same, beside Python's async methods", "python, disk, clients 1 / Go, pawl serve"},
 	},
 }, {
 	name: "peers", command: "pawl bench languages --json --language node,python --durability disk --rounds 3", byName: true, quick: oneRound,

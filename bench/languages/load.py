@@ -3,33 +3,38 @@
 import asyncio
 import collections
 import contextlib
+import itertools
 import json
 import os
 from concurrent.futures import ThreadPoolExecutor
 from time import perf_counter
 
+STEPS = ("reserve", "charge", "ship")  # the actions of an order
+
 counts = collections.Counter()
+orders = itertools.count()
 
 
-async def measure(add, threads=False):
-    """With threads, add blocks, and each client is a thread."""
+async def measure(add=None, place=None, threads=False):
+    """A program measures counters with add, or orders with place. With threads these block, and each client is a thread."""
+    call = add or (lambda _client: place(str(next(orders))))
 
     async def one_round(reader, writer):
-        clients, seconds = map(json.loads, (await reader.readline()).split())
+        clients, seconds = map(json.loads, (await reader.readline()).split()[:2])
         took, began = [], perf_counter()
 
-        def goes_on(client, before, count):
+        def goes_on(client, before, result):
             took.append((now := perf_counter()) - before)
             counts[client] += 1
-            assert count == counts[client], f"counter {client} is wrong"
+            assert result == (counts[client] if add else "".join(STEPS)), f"the result of client {client} is wrong"
             return now - began < seconds
 
         def thread(client):
-            while goes_on(client, perf_counter(), add(client)):
+            while goes_on(client, perf_counter(), call(client)):
                 pass
 
         async def task(client):
-            while goes_on(client, perf_counter(), await add(client)):
+            while goes_on(client, perf_counter(), await call(client)):
                 pass
 
         with contextlib.closing(writer), ThreadPoolExecutor(clients) as pool:

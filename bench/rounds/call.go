@@ -10,8 +10,8 @@ import (
 	"github.com/pawl-go/pawl/bench/measure"
 )
 
-// OfCall runs pawl bench call with flushes, in a process of its own, and returns its figure. pawl is
-// the path of the command.
+// OfCall runs pawl bench call in a process of its own, and returns its figure. pawl is the path of
+// the command. The calls are flushed unless the flags name another durability.
 func OfCall(ctx context.Context, pawl string, flags ...string) (f Figure, err error) {
 	cmd := exec.CommandContext(ctx, pawl, append([]string{"bench", "call", "--json", "--no-probe", "--durability", measure.Disk}, flags...)...)
 	cmd.Stderr = os.Stderr

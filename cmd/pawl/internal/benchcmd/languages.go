@@ -24,7 +24,8 @@ func (c *commands) benchLanguages() *cobra.Command {
 	f.DurationVar(&o.Duration, "duration", time.Second, "how long a round of one side")
 	f.StringSliceVar(&o.Languages, "language", languages, "one or several")
 	f.StringSliceVar(&o.Durabilities, "durability", durabilities, "one or both")
-	f.BoolVar(&o.Alone, "alone", false, "leave out KAR's clients and Restate, and their download")
+	f.BoolVar(&o.Alone, "alone", false, "leave out KAR's clients, Restate and DBOS, and their download")
+	f.BoolVar(&o.Postgres, "postgres", false, "measure instead an order from Python on a private PostgreSQL, beside DBOS for Python")
 	benchFlags(cmd, &o.Dir, &asJSON)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		someOf := func(all, given []string) bool {
