@@ -266,6 +266,9 @@ type Delivery struct {
 	Failures, NamedWaits uint32
 	// Retrying is true if the request waits for its next attempt, so that a cancel ends it without one.
 	Retrying bool
+	// Resting is true if the last attempt has ended in order to rest. Unless it is forced, a cancel
+	// then begins the next attempt, so that the code can clean up.
+	Resting bool
 	// Within is the time until the first deadline of the invocation and those above it; 0 for none.
 	Within time.Duration
 	// Wait is the time until the next attempt is due, after Session.Retry or a rest.
@@ -311,7 +314,8 @@ type Handler interface {
 	// call. If its code is not running and it waits for no callee, the dispatcher calls
 	// Finish at once. Otherwise, if begun is set, it does so as soon as that is the
 	// case, and discards the writes and outcome of the code; if begun is not set, it
-	// ignores an invocation whose code runs or has run.
+	// ignores an invocation whose code runs or has run. An attempt that rests counts as running
+	// if Interrupt was called before and Revoke is not called: the method runs again to see the cancel.
 	Cancel(r *Request, o *Outcome, begun bool)
 
 	// Interrupt reports that a cancel holds for an invocation delivered here (see Stop). It may

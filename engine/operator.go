@@ -31,7 +31,8 @@ type Operator interface {
 
 	// Cancel ends an invocation with ErrCanceled: at once if it has not begun, or is
 	// scheduled or parked; otherwise when its code has returned, and those of its
-	// descendants that have never begun are cancelled. Force fences the running attempt
+	// descendants that have never begun are cancelled. A method that rests runs again
+	// for that, as if it had waited in memory. Force fences the running attempt
 	// and all that is nested in it, so that they have no further effect, and answers
 	// the callers at once; each actor stays locked until its code returns. A cancel of
 	// an invocation that an operator has already ended changes only, with force, the

@@ -8,5 +8,6 @@ func (s *State) Rest(a Attempt) error {
 	}
 	s.effect()
 	s.leave(a)
+	s.Request(a.ID).Rested = true
 	return nil
 }

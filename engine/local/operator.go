@@ -74,7 +74,7 @@ func (o operator) Answer(ctx context.Context, id engine.ID, out *engine.Outcome)
 	return o.end(ctx, id, func(*flow.Pending) *engine.Outcome { return out }, false)
 }
 
-// end ends an invocation with an outcome: at once if no code of it runs or it
+// end ends an invocation with an outcome: at once if no code of it runs or rests, or it
 // is forced, else when its code has returned.
 func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pending) *engine.Outcome, force bool) error {
 	o.e.hearAll(ctx)
@@ -132,12 +132,13 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
 		return at, nil, err
 	}
-	runs := hosted && p.Runs()
+	cancels := out.Failure != nil && out.Failure.Is(engine.ErrCanceled) && e.mayWrite(record.OpStop)
+	runs := hosted && (p.Runs() || cancels && p.Rests()) // a method that rests runs again, and sees the cancel
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = call
-	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && (runs || p.Child != nil) && e.mayWrite(record.OpStop) {
-		w.Progress(record.OpStop, flow.CancelOp(engine.Stop{ID: req.ID, Reason: flow.CauseOf(f).Message}, e.set.Now()))
+	if cancels && (runs || p.Child != nil) {
+		w.Progress(record.OpStop, flow.CancelOp(engine.Stop{ID: req.ID, Reason: flow.CauseOf(out.Failure).Message}, e.set.Now()))
 	}
 	w.Outcome(record.OpEnding, &record.Ending{ID: req.ID, Step: req.Step, Outcome: out, Ended: e.set.Now(), Flags: record.FlagOperator})
 	if at, err = e.append(w); err != nil {
@@ -146,6 +147,9 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 	e.mu.flow.ApplyProgress(w, at)
 	e.mu.flow.Overrule(p, out)
 	e.applied(at)
+	if runs {
+		e.mu.flow.Interrupt(p) // first, since the component ends a resting attempt without a cancel at once
+	}
 	if hosted {
 		p.Component.Handler.Cancel(req, out, true)
 	}

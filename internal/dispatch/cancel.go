@@ -48,6 +48,15 @@ func (e *entry) dropIfUnwanted() {
 	}
 }
 
+// wakesForCancel reports whether the next attempt of an entry begins even if the entry is overruled. A rest must not
+// show (docs/internals/books.md, rule 5), and code that waited in memory would see the cancel and clean up. The caller
+// has claimed the entry, or holds mu while the entry is unclaimed.
+func (e *entry) wakesForCancel() bool { return e.last == rested && e.canceled() != nil }
+
+// skipsCode reports whether an entry ends with its overruling outcome, without another attempt. It is called
+// like wakesForCancel.
+func (e *entry) skipsCode() bool { return e.overruling.Load() != nil && !e.wakesForCancel() }
+
 // canceled returns the cancel that holds for an entry, or nil. A deadline that has passed is one, whether or not the
 // engine has said so yet.
 func (e *entry) canceled() *engine.Mark {

@@ -218,8 +218,13 @@ func (c *Component) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 func (c *Component) Revoke(r *engine.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if e := c.find(r); e != nil && e.inv.Load() != nil {
+	switch e := c.find(r); {
+	case e == nil:
+	case e.inv.Load() != nil:
 		e.inv.Load().close(errCanceled)
+	case !e.claimed() && e.last == rested: // it does not wake for a cancel any more
+		e.last = 0
+		c.refuseIfOverruled(e)
 	}
 }
 
@@ -245,7 +250,10 @@ func (c *Component) refuseIfOverruled(e *entry) {
 	if e.overruling.Load() == nil || e.phase != waiting || e.post == posted || e.await > 0 || c.mu.stopped || e.actor.leaving {
 		return
 	}
-	e.phase = refusing
+	if e.wakesForCancel() && !e.actor.paused { // a paused actor begins no attempt
+		return
+	}
+	e.phase, e.last = refusing, 0
 	c.mu.running++
 	c.runOn(e)
 }

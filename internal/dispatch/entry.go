@@ -74,7 +74,7 @@ type precedent uint8
 const (
 	_        precedent = iota
 	justSent           // its caller has sent it this moment, and runs it
-	rested             // an attempt has rested, so the next one has begun already for a limit
+	rested             // an attempt has rested, so the next one has begun already for a limit or a cancel
 	failed             // an attempt has failed, and a cancel ends the wait for the next one
 )
 
@@ -92,6 +92,8 @@ func newEntry(a *actor, d *engine.Delivery) *entry {
 	e.d.Made = nil
 	if d.Retrying {
 		e.last = failed
+	} else if d.Resting {
+		e.last = rested
 	}
 	if d.Within > 0 {
 		e.deadline = sinceStart() + d.Within

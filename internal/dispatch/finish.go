@@ -55,7 +55,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 			attempt.traceKind(trace.Gone)
 		}
 		return c.abandon(attempt.e)
-	case overruling != nil:
+	case overruling != nil && (end.how != rests || attempt.e.canceled() == nil): // see wakesForCancel
 		return c.record(attempt, verdict{Outcome: overruling, discards: true, spoils: spoils})
 	case fault != nil:
 		return c.park(attempt, fault)

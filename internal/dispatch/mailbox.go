@@ -16,7 +16,7 @@ import (
 //	M2 turn is nil or a begun entry; at most one attempt runs code: that one.
 //	M3 above a begun entry that has the turn no entry is begun, and none has
 //	   started and waits for its next attempt: the rule return.
-//	M4 an entry with await > 0, a delay, an overruling outcome or another phase than waiting is not claimed to run.
+//	M4 an entry with await > 0, a delay or another phase than waiting is not claimed to run, nor does one run that skipsCode.
 //	M5 while the actor is recalled nobody gets the turn.
 type mailbox struct {
 	line  chain.Line[*entry]

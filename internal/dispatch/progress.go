@@ -74,9 +74,10 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 	return m, attempt.overruled()
 }
 
-// overruled returns ErrCanceled if the outcome of the attempt's code no longer counts.
+// overruled returns ErrCanceled if the outcome of the attempt's code no longer counts. Under a cancel it returns nil,
+// since the code then sees that cancel as it would see the application's: recorded results are still returned.
 func (attempt *Attempt) overruled() error {
-	if attempt.e.overruling.Load() == nil {
+	if attempt.e.overruling.Load() == nil || attempt.e.canceled() != nil {
 		return nil
 	}
 	return attempt.errorf(engine.ErrCanceled, "an operator has ended the invocation")

@@ -31,7 +31,7 @@ func (c *Component) attempt(e *entry) *entry {
 	}
 	e.dropIfUnwanted()
 	switch m := e.actor.typ.method(e.d.Request); {
-	case e.overruling.Load() != nil:
+	case e.skipsCode():
 	case m == nil:
 		return c.giveBack(e)
 	case m.Limit != nil:
@@ -58,16 +58,17 @@ func (c *Component) attemptIn(s *seat, e *entry) *entry {
 		}
 	}
 	e.dropIfUnwanted() // a cancel may have come during the wait
-	if e.overruling.Load() != nil {
+	if e.skipsCode() {
 		return c.refuse(e)
 	}
+	wakes := e.last == rested
 	attempt, f := c.prepare(e)
 	switch {
 	case f != nil:
 		return c.unable(e, f)
 	case attempt == nil:
 		return c.abandon(e)
-	case e.overruling.Load() != nil: // while the beginning was recorded
+	case e.overruling.Load() != nil && (!wakes || e.canceled() == nil): // while the beginning was recorded
 		attempt.close(errEnded)
 		return c.refuse(e)
 	}

@@ -228,6 +228,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	number(c, 15, &m.NamedWaits)
 	c.flag(16, &m.Retrying)
 	number(c, 17, &m.Within)
+	c.flag(18, &m.Resting)
 }
 
 func response(c *coder, m *engine.Response) {

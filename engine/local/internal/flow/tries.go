@@ -147,6 +147,9 @@ func (p *Pending) tryNow(now time.Time) {
 	p.Setback = hurry(p.Setback)
 }
 
+// Rests reports whether the last attempt of p has ended in order to wait outside of memory.
+func (p *Pending) Rests() bool { return p.idle == engine.Rests }
+
 // sleeps reports whether the attempt of p only waits for a try at a time.
 func (p *Pending) sleeps(at time.Time) bool {
 	return p.idle == engine.Sleeps && p.Setback != nil && p.Setback.next.After(at)

@@ -73,3 +73,41 @@ func TestUnseenExpiry(t *testing.T) {
 		t.Error(r.Err)
 	}
 }
+
+// An operator cancels a method that waits for the next try of an action. Its clean-up call runs, also if the method
+// rests, and also after a restart.
+func TestOperatorCancelsARest(t *testing.T) {
+	for _, events := range [][]Moment{nil, {{At: time.Minute, Trouble: Restart}}} {
+		p := calm([]Request{{Verb: Tell}}, append(events, Moment{At: 2 * time.Minute, Trouble: Cancel}),
+			Script{Acts: []Act{{Verb: Charge, Pass: true, Catch: Retry, After: time.Second}, {Verb: Charge, Undo: true, After: longWait}, {Verb: Once, Script: 1}}, End: Value},
+			Script{End: Value})
+		p.Rests = true
+		woken := 0
+		for p.Seed = range uint64(24) { // the seed decides whether the bank makes the second action wait
+			r := RunTwins(t, p)
+			if r.Err != nil {
+				t.Fatalf("seed %d: %v", p.Seed, r.Err)
+			}
+			if strings.Contains(strings.Join(r.seen, "\n"), "A/a.run, script 0, canceled") && slices.Contains(r.seen, "listed: A/b.run, script 1, done") {
+				woken++
+			}
+		}
+		if woken == 0 {
+			t.Error("no canceled method has made its clean-up call")
+		}
+	}
+}
+
+// An operator cancels a call by force while it waits for the next try, and its caller repeats the call. In memory the
+// fenced code goes on to its end, and after a rest it does not. Nothing shows that difference.
+func TestForcedCancelOfARest(t *testing.T) {
+	p := calm([]Request{{Verb: Tell}}, []Moment{{At: 2 * time.Minute, Trouble: Force}},
+		Script{Acts: []Act{{Verb: Once, Script: 1, Catch: Retry}}, End: Value},
+		Script{Acts: []Act{{Verb: Charge, After: longWait}}, Again: 3, After: longWait, End: Value})
+	p.Rests = true
+	for p.Seed = range uint64(24) {
+		if r := RunTwins(t, p); r.Err != nil {
+			t.Fatalf("seed %d: %v", p.Seed, r.Err)
+		}
+	}
+}

@@ -77,10 +77,9 @@ func (r *run) do() dispatch.Result {
 // happens reports whether something happens to the script once more, of so many times in all.
 func (r *run) happens(what string, times int) bool {
 	w, key := r.w, fmt.Sprint(r.invocation.name, " ", r.stamp.Script, " ", what)
-	canceled := r.try.Canceled() != nil
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if canceled { // an operator's cancel skips the code of an attempt that rests, so canceled code must not count
+	if !r.counts() { // fenced code must leave no trace: a forced cancel runs none of an attempt that rests
 		return w.happened[key] < times
 	}
 	w.happened[key]++
