@@ -86,7 +86,8 @@ func (a *Admin) Cancel(ctx context.Context, id, reason string) error {
 	})
 }
 
-// Resume runs a parked invocation again. It goes to the end of the flow.
+// Resume runs a parked invocation again. It goes to the end of the flow. Resume returns an error
+// for a [Once] call that its caller has made again, if both together could do an action twice: skip that call.
 func (a *Admin) Resume(ctx context.Context, id string) error {
 	return a.on(id, "resume", func(op engine.Operator, id engine.ID) error { return op.Resume(ctx, id) })
 }

@@ -41,7 +41,8 @@ type Operator interface {
 	// Answer ends an invocation with an outcome, under the rules of Cancel. It returns
 	// ErrNotFound if an operator has already set its outcome.
 	Answer(ctx context.Context, id ID, o *Outcome) error
-	// Resume puts a parked invocation at the end of the flow.
+	// Resume puts a parked invocation at the end of the flow. It refuses a call made once that
+	// its caller has repeated with new keys for some actions, since both together could do those twice.
 	Resume(ctx context.Context, id ID) error
 	// TryNow makes the next attempt of an invocation due, or the next tries of its actions. It returns
 	// ErrNotFound unless an attempt or a try of its step has failed, and another one is to follow.

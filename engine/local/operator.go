@@ -229,9 +229,12 @@ func (e *Engine) cancelCallees(p *flow.Pending) {
 // Resume implements engine.Operator.
 func (o operator) Resume(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
-		p, err := o.e.fetchParked(id)
+		p, err := o.e.fetchWithCallers(id)
 		if p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
+		}
+		if p.Repeated() {
+			return 0, flow.ErrRepeated
 		}
 		if p.Request.IsReport() && p.Request.Undo.When == engine.UndoNone {
 			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New(
@@ -247,6 +250,18 @@ func (o operator) Resume(ctx context.Context, id engine.ID) error {
 			f.Resume(p, stay, at)
 		})
 	})
+}
+
+// fetchWithCallers is fetchParked, and also loads the failed tells that may repeat a parked call. mu is held.
+func (e *Engine) fetchWithCallers(id engine.ID) (*flow.Pending, error) {
+	if p := e.mu.flow.Requests[id]; p != nil {
+		for _, caller := range p.FormerCallers() {
+			if _, err := e.fetchParked(caller); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return e.fetchParked(id)
 }
 
 // Skip implements engine.Operator.

@@ -45,6 +45,7 @@ func (f *Flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 		return p
 	}
 	f.enter(p)
+	f.markRepeated(p)
 	return p
 }
 
@@ -141,8 +142,10 @@ func (f *Flow) moveIn(p *Pending) {
 // NoRetryAfterSuccess), and delivers its outcome to all that wait for it.
 func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	parent := p.Parent
-	f.bequeath(p, x, p.UndosAt(x.Outcome))
+	undone := p.UndosAt(x.Outcome)
+	f.bequeath(p, x, undone)
 	f.Rows.gone(p)
+	f.bequeathResumed(p, x, undone, false)
 	f.release(p, false)
 	f.Reminders.forgetFiring(p)
 	f.countRun(p, x.Flags&record.FlagForced != 0)

@@ -138,6 +138,9 @@ func (f *Flow) Relate(p *Pending, in *engine.Info, now time.Time) {
 		in.HeldBy = f.holderOf(p, now)
 	}
 	in.Why = in.Explain(now)
+	if p.Repeated() {
+		in.Why += "; " + ErrRepeated.Error()
+	}
 }
 
 // hindrance adds the reason why p cannot begin on its actor.

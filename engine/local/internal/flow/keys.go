@@ -34,6 +34,10 @@ type keyFact struct {
 	call  bool
 	cut   bool      // the call may have begun actions that are not on record
 	below []keyFact // the facts of the call's last repetition
+
+	// parked is the id of the call while it must not run beside a repetition: see parkedcalls.go.
+	parked  engine.ID
+	resumed bool
 }
 
 // keyState says whether a key may be sent again.
@@ -68,6 +72,9 @@ func (k *Kept) fact() keyFact {
 }
 
 func (p *Pending) repeatable() bool { return p.Request.Once && p.Nested() }
+
+// passesKeysOn reports whether a caller will learn the keys of p when p ends.
+func (p *Pending) passesKeysOn() bool { return p.repeatable() || p.parkedCall() != nil }
 
 // ownKeys returns the facts of p's ended steps and calls, one for each name.
 func (p *Pending) ownKeys() []keyFact {
@@ -123,7 +130,7 @@ func (p *Pending) knownKeys() []keyFact {
 // stepKeys returns the facts of the actions of p's present step.
 func (p *Pending) stepKeys() (facts []keyFact) {
 	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.kind == keptAction && (k.doubt || p.Request.Once || p.Request.KeyScope != 0) {
+		if k := &p.Keeps[i]; k.kind == keptAction && (k.doubt || p.Request.Once || p.Request.KeyScope != 0 || p.passesKeysOn()) {
 			facts = append(facts, k.fact())
 		}
 	}
@@ -205,7 +212,7 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 	case !p.Request.Once && !doubt:
 		return
 	case !p.Request.Once:
-	case failure == nil && !doubt && !caller.repeatable() && p.Request.KeyScope == 0: // nobody will ask
+	case failure == nil && !doubt && !caller.passesKeysOn() && p.Request.KeyScope == 0: // nobody will ask
 		return
 	default:
 		fact = keyFact{key: p.Request.Keys(), name: p.Request.Method, call: true, doubt: doubt, cut: p.unrecorded(x)}
@@ -236,9 +243,12 @@ func withSpent(facts []keyFact, undos []*engine.Request) []keyFact {
 }
 
 // bequeathParked is bequeath for an invocation that is parked with the outcome o for its caller. It keeps its
-// undos, which an operator may send at any time, so a repetition must not use their keys.
+// undos, which an operator may send at any time, so a repetition must not use their keys. See parkedcalls.go.
 func (f *Flow) bequeathParked(p *Pending, o *engine.Outcome) {
-	f.bequeath(p, &record.Ending{Outcome: o}, p.Undos())
+	end := &record.Ending{Outcome: o}
+	f.bequeath(p, end, p.Undos())
+	f.bequeathResumed(p, end, p.Undos(), true)
+	p.linkParked()
 	if p.earlier() != nil { // it will not find its caller again
 		keys := p.knownKeys()
 		p.cut = p.wasCut()
@@ -267,8 +277,29 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Flag(6, x.call)
 		w.Flag(7, x.cut)
 		encodeKeys(w, 8, x.below)
+		if !x.parked.IsZero() {
+			encodeID(w, 9, x.parked)
+		}
+		w.Flag(10, x.resumed)
 		w.Shut(at)
 	}
+}
+
+// encodeID writes an id as one field.
+func encodeID(w *record.Encoder, field protowire.Number, id engine.ID) {
+	at := w.Open(field)
+	w.ID(id)
+	w.Shut(at)
+}
+
+func decodeID(b []byte) (id engine.ID, _ error) {
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if d.Field == 1 || d.Field == 2 {
+			d.ID(&id, d.Field-1)
+		}
+	}
+	return id, d.Err
 }
 
 // deepestKey bounds the depth of facts in a row, far above that of any chain of calls.
@@ -296,6 +327,10 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 		case 8:
 			below, err := decodeKey(d.Body, depth+1)
 			x.below, d.Err = append(x.below, below), err
+		case 9:
+			x.parked, d.Err = decodeID(d.Body)
+		case 10:
+			x.resumed = d.Num != 0
 		}
 	}
 	return x, d.Err

@@ -18,6 +18,8 @@ type owed struct {
 	asks  []engine.Ask      // without subjects and examples
 	keys  []keyFact         // see keys.go
 	index *undoIndex        // nil while there are few undos
+
+	parked *parkedCall // see parkedcalls.go
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.

@@ -191,6 +191,7 @@ func (p *Taken) Encode() []byte {
 	w.Flag(31, p.Retrying)
 	w.Uint(32, uint64(p.Announced))
 	encodeKeys(w, fieldKey, p.ownKeys())
+	p.parkedCall().encode(w)
 	if p.CancelMark != nil {
 		p.CancelMark.encode(w)
 	}
@@ -285,6 +286,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			x, err := decodeKey(d.Body, 0)
 			keys := append(p.ownKeys(), x)
 			p.owing().keys, d.Err = keys, err
+		case fieldParkedCall:
+			p.owing().parked, d.Err = decodeParkedCall(d.Body)
 		case record.OpStop:
 			p.CancelMark, d.Err = decodeCancelMark(d.Body)
 		case record.OpUndo, record.OpAsk:

@@ -22,7 +22,7 @@ func (w *world) attemptBegins(r *run) {
 	v := r.invocation
 	waited := !v.began && r.try.Step() == 1 || v.retries
 	// A call may arrive after a drain. When its component closes, the engine has to presume that it has begun.
-	presumed := v.nested && r.try.Step() != v.step && r.try.Number() > 1
+	presumed := false
 	v.doubted = v.doubted || presumed
 	switch {
 	case !waited || w.cutOff || presumed:
@@ -220,7 +220,7 @@ func (c *checker) checkBooks() {
 		}
 	}
 	for name, list := range standing {
-		if len(list) > 1 && !slices.ContainsFunc(list, (*charge).wasParked) {
+		if len(list) > 1 {
 			c.wrong("rule 1: %d charges stand for %s", len(list), name)
 		}
 		first, second := strings.CutSuffix(name, secondCard)
@@ -229,7 +229,7 @@ func (c *checker) checkBooks() {
 		}
 		for _, x := range list {
 			used := slices.ContainsFunc(x.by, func(v *invocation) bool { return c.done[v.id] })
-			if last := x.by[len(x.by)-1]; x.undo && c.failed[last.id] && !used && !x.wasParked() {
+			if last := x.by[len(x.by)-1]; x.undo && c.failed[last.id] && !used {
 				c.wrong("rule 2: %s stands, although it has an undo and %s has failed", name, last.id)
 			}
 		}
@@ -242,14 +242,10 @@ func (c *checker) checkBooks() {
 	}
 }
 
-func (c *charge) wasParked() bool {
-	return slices.ContainsFunc(c.by, func(v *invocation) bool { return v.parked })
-}
-
 // excused reports whether Pawl has told somebody of a charge: by a report, or by the failure of its invocation.
 func (c *checker) excused(x *charge) bool {
 	last := x.by[len(x.by)-1]
-	return c.reported[x.key] || c.failed[last.id] || x.wasParked()
+	return c.reported[x.key] || c.failed[last.id]
 }
 
 // checkUsed checks that nothing is taken back on which a completed step relies, and that no
@@ -264,7 +260,7 @@ func (c *checker) checkUsed(s *stamp) {
 		x := c.bank.of(key)
 		undone := slices.ContainsFunc(x.by, func(by *invocation) bool {
 			for above := by; above != nil; above = above.above {
-				if above.undone || above.parked {
+				if above.undone {
 					return true
 				}
 			}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -223,17 +224,35 @@ func (w *world) resume(most int) error {
 			w.mu.Unlock()
 			continue
 		}
-		v := w.invocation(id)
-		for above := v.above; above != nil; above = above.above { // the error parked has passed the doubt of v to its callers
-			above.doubted = above.doubted || w.mayDoubt(v)
-		}
-		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero() || v.canceled, nil, map[int]int{}
 		w.mu.Unlock()
-		w.note("an operator resumes %v", id)
 		w.resumed[id], most = true, most-1
-		err = w.life.checker.Operator().Resume(context.Background(), id)
+		err = w.resumeOrSkip(&in)
 	}
 	return err
+}
+
+// resumeOrSkip resumes a parked invocation. If the list advises to skip it, the resume must be refused.
+func (w *world) resumeOrSkip(in *engine.Info) error {
+	ctx, op, id := context.Background(), w.life.checker.Operator(), in.Request.ID
+	skips := strings.Contains(in.Why, "skip it")
+	w.mu.Lock()
+	v := w.invocation(id)
+	for above := v.above; above != nil; above = above.above { // the error parked has passed the doubt of v to its callers
+		above.doubted = above.doubted || w.mayDoubt(v)
+	}
+	if !skips {
+		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero() || v.canceled, nil, map[int]int{}
+	}
+	w.mu.Unlock()
+	w.note("an operator resumes %v", id)
+	switch err := op.Resume(ctx, id); {
+	case !skips:
+		return err
+	case err == nil:
+		return fmt.Errorf("rule 1: %v is resumed, although %s", id, in.Why)
+	}
+	w.note("that is refused, and the operator skips %v", id)
+	return op.Skip(ctx, id)
 }
 
 // pauseLimits pauses the limits until longWait has passed, or lets them go on.

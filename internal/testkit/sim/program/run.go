@@ -2,6 +2,7 @@ package program
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -166,7 +167,12 @@ func (r *run) request(a Act) dispatch.Call {
 // call makes a nested call and waits for it.
 func (r *run) call(a Act) *dispatch.Result {
 	var o *engine.Outcome
-	res := r.wait(func() (err error) { o, err = r.try.Call(r.try, r.request(a)); return err })
+	res := r.wait(func() (err error) {
+		if o, err = r.try.Call(r.try, r.request(a)); errors.Is(err, engine.ErrParked) { // the earlier call is resumed, and still runs
+			o, err = &engine.Outcome{Failure: engine.Fail(engine.ErrParked, err.Error())}, nil
+		}
+		return err
+	})
 	if res != nil {
 		return res
 	}

@@ -1,0 +1,111 @@
+package pawltest_test
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// parkedPayment is an order whose call "pay", two Once calls down, has charged and is parked. The order is a failed tell.
+type parkedPayment struct {
+	*till
+	w          *pawltest.World
+	order, pay string                      // the ids
+	afterFix   func(context.Context) error // ends "pay" once its bug is fixed
+}
+
+func newParkedPayment(w *pawltest.World) *parkedPayment {
+	b, _ := newTill(w, pawl.ParkOnPanic())
+	p := &parkedPayment{till: b, w: w}
+	calls := func(next string) func(context.Context) (string, error) {
+		return func(ctx context.Context) (string, error) {
+			return pawl.Call(ctx, payer(next), (*Payer).Do, next, pawl.Once(next))
+		}
+	}
+	b.code["order"], b.code["checkout"] = calls("checkout"), calls("pay")
+	b.code["pay"] = func(ctx context.Context) (string, error) {
+		if _, _ = b.charge(ctx, "card", nil, refund); p.afterFix == nil {
+			panic("a bug")
+		}
+		return "", p.afterFix(ctx)
+	}
+	_ = pawl.Tell(w.Context(), payer("order"), (*Payer).Do, "order")
+	w.Settle()
+	pending := w.Pending()
+	if len(pending) != 2 {
+		w.Fatalf("pending: %v", pending)
+	}
+	p.pay, p.order = pending[0].ID, pending[1].ID
+	if !strings.Contains(pending[0].Actor, "pay") {
+		p.pay, p.order = p.order, p.pay
+	}
+	p.afterFix = func(context.Context) error { return nil }
+	return p
+}
+
+// resume resumes an invocation after a crash, so that the rules hold for recorded data.
+func (p *parkedPayment) resume(id string) error {
+	p.w.Crash()
+	defer p.w.Advance(time.Minute)
+	return p.w.Admin().Resume(p.w.Context(), id)
+}
+
+func (p *parkedPayment) mustResume(id string) {
+	if err := p.resume(id); err != nil {
+		p.w.Fatalf("resume: %v", err)
+	}
+}
+
+func (p *parkedPayment) wantOneCharge() {
+	if got := p.standing(p.w); got != "card" || len(p.w.Pending()) > 0 {
+		p.w.Errorf("these stand: %q; pending: %v", got, p.w.Pending())
+	}
+}
+
+func TestRepeatedCallIsNotResumed(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		p := newParkedPayment(w)
+		p.mustResume(p.order)
+		if err := p.resume(p.pay); err == nil || !strings.Contains(err.Error(), "skip it") {
+			w.Errorf("the resume of the repeated call gives %v", err)
+		}
+		if err := w.Admin().Skip(w.Context(), p.pay); err != nil {
+			w.Errorf("skip: %v", err)
+		}
+		p.wantOneCharge()
+	})
+}
+
+func TestRepetitionFindsTheKeysOfAResumedCall(t *testing.T) {
+	for _, end := range []error{nil, errors.New("it fails, and is refunded")} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			p := newParkedPayment(w)
+			p.afterFix = func(context.Context) error { return end }
+			p.mustResume(p.pay)
+			p.afterFix = func(context.Context) error { return nil }
+			p.mustResume(p.order)
+			p.wantOneCharge()
+		})
+	}
+}
+
+func TestResumedCallIsNotRepeatedWhileItRuns(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		p := newParkedPayment(w)
+		p.afterFix = func(context.Context) error { return pawl.RetryAfter(errors.New("not yet"), time.Hour) }
+		p.mustResume(p.pay)
+		p.afterFix = func(context.Context) error { return nil }
+		p.mustResume(p.order)
+		if in, _ := w.Admin().Invocation(w.Context(), p.order); !strings.Contains(in.Why, "when that call has ended") {
+			w.Errorf("the order: %+v", in)
+		}
+		w.Advance(2 * time.Hour)
+		p.mustResume(p.order)
+		p.wantOneCharge()
+	})
+}
