@@ -3,6 +3,8 @@ package sim
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -22,6 +24,13 @@ func (h *handler) Deliver(d engine.Delivery) {
 	h.s.mu.requests[d.Request.ID] = d.Request
 	h.s.mu.Unlock()
 	h.Handler.Deliver(d)
+}
+
+// Delivered returns the newest request of each invocation that was delivered to the session.
+func (s *Session) Delivered() []*engine.Request {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Collect(maps.Values(s.mu.requests))
 }
 
 func (h *handler) Respond(r engine.Response) {

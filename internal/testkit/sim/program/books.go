@@ -21,8 +21,7 @@ import (
 func (w *world) attemptBegins(r *run) {
 	v := r.invocation
 	waited := !v.began && r.try.Step() == 1 || v.retries
-	// A call may arrive after a drain. When its component closes, the engine has to presume that it has begun.
-	presumed := false
+	presumed := r.try.Step() == v.lateStep && r.try.Step() != v.step && r.try.Number() > 1 // see noteLateCalls
 	v.doubted = v.doubted || presumed
 	switch {
 	case !waited || w.cutOff || presumed:
@@ -163,7 +162,7 @@ func (w *world) checkDoubt(id engine.ID, f *engine.Failure) {
 	}
 	for _, x := range w.invocations {
 		for _, key := range x.open {
-			if c := w.bank.of(key); x.calledBy(v) && (x == v || !c.undo && !c.refunded) && !x.parked && !w.p.Keepers {
+			if c := w.bank.of(key); x.calledBy(v) && (x == v || !c.undo && !c.refunded) && !w.p.Keepers {
 				w.failLocked("rule 3: %s (%s) ends without doubt, although %s has had no answer: %s", v.id, v.name, c.name, f.Text())
 			}
 		}

@@ -118,7 +118,7 @@ func TestResumeOfARepeatedCall(t *testing.T) {
 	for _, catch := range []Reaction{Retry, ""} {
 		p := calm([]Request{{Verb: Tell}}, []Moment{{At: time.Minute, Trouble: Restore}, {At: 2 * time.Minute, Trouble: Resume}, {At: 3 * time.Minute, Trouble: Restore}},
 			Script{Acts: []Act{{Verb: Once, Script: 1, Catch: catch}}, Again: 1, After: longWait, End: Value},
-			Script{Acts: []Act{{Verb: Charge, Undo: true, Catch: SecondCard}}, End: Stumble})
+			Script{Acts: []Act{{Verb: Charge, Undo: true, Catch: SecondCard}, {Verb: Charge}}, End: Stumble})
 		p.Types[0].Parks = true
 		for p.Seed = range uint64(24) {
 			if r := RunTwins(t, p); r.Err != nil {

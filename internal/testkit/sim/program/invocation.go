@@ -26,6 +26,7 @@ type invocation struct {
 
 	began    bool        // code of it has run
 	step     uint32      // the step of its newest attempt
+	lateStep uint32      // the step that has arrived between a drain and the close of its component
 	retries  bool        // its last attempt has asked for another one, which has not begun
 	canceled bool        // a cancel of it has returned
 	dropped  bool        // that cancel has found it before its first attempt or between two

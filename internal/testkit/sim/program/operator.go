@@ -60,6 +60,7 @@ func (w *world) drain(leaving []*component, next func() error) {
 			ctx, cancel := context.WithTimeout(context.Background(), drainTime)
 			defer cancel()
 			err := c.Drain(ctx)
+			closed := w.noteLateCalls(c)
 			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil || c.gone.Load() {
 				return
 			}
@@ -69,6 +70,7 @@ func (w *world) drain(leaving []*component, next func() error) {
 			w.mu.Unlock()
 			w.isGone(c)
 			_ = c.Close(context.Background()) // it fails if the process dies meanwhile
+			closed()
 			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil {
 				return
 			}
@@ -76,6 +78,28 @@ func (w *world) drain(leaving []*component, next func() error) {
 				w.later(0, c.name+" has left", next)
 			}
 		})
+	}
+}
+
+// noteLateCalls is called when the drain of a component has ended, and done when the component has closed. It marks
+// the calls that are about to begin there, or arrive meanwhile. The engine has to presume that they have begun.
+func (w *world) noteLateCalls(c *component) (done func()) {
+	s, ok := c.Session().(*sim.Session)
+	if !ok {
+		return func() {}
+	}
+	waiting := slices.DeleteFunc(s.Delivered(), func(r *engine.Request) bool {
+		_, claimed := c.Begun(r)
+		return claimed
+	})
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		for _, r := range s.Delivered() {
+			if r.Nested() && !slices.Contains(waiting, r) {
+				w.invocation(r.ID).lateStep = r.Step
+			}
+		}
 	}
 }
 

@@ -88,6 +88,8 @@ func TestRareSeeds(t *testing.T) {
 		"a canceled request is refused during a drain":   {program.RandomBooks(3214), program.Record},
 		"an operator cancels the caller of a paged call": {program.RandomBooks(6841), program.Record},
 		"an expiry that no attempt has seen, a restart":  {program.RandomTwin(3023), program.RunTwins},
+		"a call arrives after a drain, and is canceled":  {program.RandomBooks(5016), program.Record},
+		"a step is about to begin when a drain ends":     {program.RandomBooks(6056), program.Record},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
