@@ -131,6 +131,35 @@ var doubts = []test{
 		w.gives(w.Wait(n.Attach(p.ID())), "+")
 		w.Expect("first key", "first key")
 	}},
+	{"a parked call made once that its caller has repeated cannot be resumed, and a skip sends its undo", func(w *World) {
+		w.On("B.say", sayArg)
+		parked := make(chan engine.ID, 1)
+		w.On("A.pay", func(s *Scene) dispatch.Result {
+			size := 0
+			if s.try.Request().KeyScope == 0 { // the first call
+				size = 5 << 20
+				parked <- s.try.ID()
+			}
+			_ = s.charge().End(&engine.Outcome{Value: make([]byte, size)})
+			return value("paid")
+		})
+		w.On("A.main", func(s *Scene) dispatch.Result {
+			if s.CallOnce("pay", "A/pay", "pay", "") != "paid" {
+				return retry(0)
+			}
+			return value("done")
+		})
+		n := w.Node()
+		w.gives(n.Ask("A/a", "main", ""), "done")
+		id := <-parked
+		w.shown(n, id, func(in *engine.Info) bool { return strings.Contains(in.Why, "skip it") })
+		if err := n.Session().Operator().Resume(w.ctx, id); err == nil || engine.CodeOf(err) != "" || !strings.Contains(err.Error(), "skip it") {
+			w.Errorf("the resume gives %v", err)
+		}
+		w.ends(n.Session().Operator().Skip(w.ctx, id), nil)
+		w.Hear("refund")
+		w.Expect("first key", "new key", "refund")
+	}},
 	{"errors of 40 MiB are shortened, and the undo is sent", func(w *World) {
 		huge := &engine.Failure{Message: strings.Repeat("x", 40<<20)}
 		w.On("B.say", sayArg)

@@ -151,6 +151,24 @@ var rests = []test{
 		}
 		w.Times("try 2", 0)
 	}},
+	{"an operator's cancel wakes a rest, and the method finds its results and cleans up", func(w *World) {
+		w.sleepers = -1
+		w.On("B.say", sayArg)
+		w.On("A.main", func(s *Scene) dispatch.Result {
+			seen := s.Act("reserve", func() string { return "reserved" }) + s.failing(hourly)
+			return value(s.Call("B/b", "say", s.arg+" "+seen))
+		})
+		n := w.Node()
+		for _, when := range []string{"soon", "restarted"} {
+			id := n.Tell("A/"+when, "main", when)
+			if w.rested(n, id, 1); when == "restarted" {
+				n = w.restart(n)
+			}
+			w.ends(n.Session().Operator().Cancel(w.ctx, id, "", false), nil)
+			w.gives(w.Wait(n.Attach(id)), "!canceled")
+			w.Times(when+" reserved?canceled", 1)
+		}
+	}},
 	{"an attempt that has made a plain call stays in memory", func(w *World) {
 		w.sleepers = -1
 		w.On("B.say", sayArg)

@@ -66,7 +66,7 @@ func (c *Checker) progress(e *trace.Event) error {
 		c.forgive(a.ID, e.Callee)
 	}
 	if kept := c.s.Outcome(i); kept != nil && kept.Return != a.ID && (c.resumed[a.ID] != nil || c.resumed[kept.Return] != nil || c.isParked(kept.Return)) {
-		return nil // a parked call made once and its repetition share the keys of actions without an undo
+		return nil // a parked or resumed call made once shares the keys that are not spent with its repetition
 	}
 	return c.s.Result(a, i, valueOf(e), failed)
 }
