@@ -60,7 +60,8 @@ function begin(bound: boolean, args: unknown[]): Promise<unknown> {
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const also = limits.length > 1 ? limits.slice(1) : undefined
   const members = { undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members, stay: hasTimer(run) || undefined }
-  return run.track(`the action "${name}"`, new Action(run, name, code, policies[0]).perform(members).then(valueOf), true)
+  const action = new Action(run, name, code, policies[0])
+  return run.track(`the action "${name}"`, action.perform(members).then(valueOf), true, action.begun)
 }
 
 const racing = new WeakMap<Fn, boolean>()

@@ -18,7 +18,7 @@ interface Ending {
 
 export class Action {
   readonly #where: string | undefined
-  readonly #begun = new Error() // for its stack
+  readonly begun = new Error() // for its stack
 
   constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy?: Backoff) {
     this.#where = run.link.where?.()
@@ -44,14 +44,16 @@ export class Action {
   }
 
   #request(m: Fields): Promise<Message> {
-    return this.run.link.request({ ...m, name: this.name, where: this.#where }, this.run)
+    m['name'] = this.name
+    m['where'] = this.#where
+    return this.run.link.request(m, this.run)
   }
 
   #givenUp(tried: boolean): PawlError {
     const { run, name } = this
     const text = run.failed
       ? `the action "${name}" is stopped, since ${run.name} has failed`
-      : `${run.name} has returned before a try of the action "${name}"${at(this.#begun)}: await all of its work, with for...of, Promise.all or Promise.allSettled instead of forEach`
+      : `${run.name} has returned before a try of the action "${name}"${at(this.begun)}: await all of its work, with for...of, Promise.all or Promise.allSettled instead of forEach`
     return inDoubt(new PawlError(run.failed ? 'ended' : 'bad_method', text), tried)
   }
 

@@ -143,8 +143,8 @@ export class Run {
   }
 
   /** Returns a promise that fails the method unless it is awaited. After the end of the step it never settles. */
-  track<T>(what: string, promise: Promise<T>, action = false): Promise<T> {
-    const work: Work = { what, action, begun: new Error(), done: promise.catch(() => {}) }
+  track<T>(what: string, promise: Promise<T>, action = false, begun = new Error()): Promise<T> {
+    const work: Work = { what, action, begun, done: promise.catch(() => {}) }
     const open = (this.open ??= new Set()).add(work)
     const advance = (step: 'awaited' | 'settled') => {
       work[step] = true
