@@ -177,7 +177,7 @@ func effects(c *coder, m *engine.Effects) {
 	c.rare(2, &m.Reminders)
 	repeated(c, 3, &m.Requests, func(c *coder, r **engine.Request) { optional(c, 1, r, request) })
 	c.flag(4, &m.Awaited)
-	c.rare(5, &m.Progress)
+	c.progress(5, &m.Progress)
 	c.text(6, &m.Person)
 	repeated(c, 7, &m.Stops, stop)
 	repeated(c, 8, &m.Offers, offer)

@@ -1,0 +1,178 @@
+package wire
+
+import (
+	"bytes"
+	"encoding/binary"
+	"math"
+	"reflect"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Progress is CBOR in every revision, and each action sends it twice. Coding it by reflection takes a quarter of
+// the processor time of an order on PostgreSQL. This file writes and reads the CBOR of the frequent case directly:
+// the announcements of actions, and their values. It leaves all other progress to the library, which reads both forms.
+
+// The major types of CBOR, and its bytes that stand alone (RFC 8949).
+const (
+	cborNumber = 0 << 5
+	cborBytes  = 2 << 5
+	cborText   = 3 << 5
+
+	cborOpenArray = "\x9f" // of an indefinite length
+	cborOpenMap   = "\xbf"
+	cborClose     = "\xff"
+	cborTrue      = "\xf5"
+)
+
+// The fixed parts of the direct form. A name begins with cborText plus its length.
+const (
+	progressBegin = cborOpenMap + "\x67Results" + cborOpenArray
+	progressLazy  = "\x64Lazy" + cborTrue
+	resultHi      = cborOpenMap + "\x62ID\xa2\x62Hi"
+	resultLo      = "\x62Lo"
+	resultName    = "\x64Name"
+	resultValue   = "\x67Outcome\xa1\x65Value"
+	resultRan     = "\x63Ran"
+	resultNext    = "\x64Next"
+	resultDoubt   = "\x65Doubt" + cborTrue
+)
+
+// progress is rare for an engine.Progress.
+func (c *coder) progress(n protowire.Number, p **engine.Progress) {
+	switch {
+	case !c.reading && *p != nil && !isPlainProgress(*p):
+		c.rare(n, p)
+	case !c.field(n, protowire.BytesType, *p != nil):
+	case c.reading:
+		b := c.delimited()
+		if g, ok := readPlainProgress(b); ok {
+			*p = g
+		} else {
+			c.fail(decoding.Unmarshal(b, p))
+		}
+	default:
+		var room [512]byte
+		c.b = protowire.AppendBytes(c.b, appendPlainProgress(room[:0], *p))
+	}
+}
+
+// isPlainProgress reports whether g has no other fields than those of the direct form.
+func isPlainProgress(g *engine.Progress) bool {
+	for _, r := range g.Results {
+		if r.Ran < 0 {
+			return false
+		}
+		r.ID, r.Name, r.Outcome.Value, r.Ran, r.Next, r.Doubt = engine.ID{}, "", nil, 0, time.Time{}, false
+		if !reflect.ValueOf(&r).Elem().IsZero() {
+			return false
+		}
+	}
+	rest := *g
+	rest.Results, rest.Lazy = nil, false
+	return len(g.Results) > 0 && reflect.ValueOf(&rest).Elem().IsZero()
+}
+
+func appendPlainProgress(b []byte, g *engine.Progress) []byte {
+	b = append(b, progressBegin...)
+	for i := range g.Results {
+		r := &g.Results[i]
+		b = appendHead(b, resultHi, cborNumber, r.ID.Hi)
+		b = appendHead(b, resultLo, cborNumber, r.ID.Lo)
+		b = append(appendHead(b, resultName, cborText, uint64(len(r.Name))), r.Name...)
+		if value := r.Outcome.Value; value != nil {
+			b = append(appendHead(b, resultValue, cborBytes, uint64(len(value))), value...)
+		}
+		if r.Ran != 0 {
+			b = appendHead(b, resultRan, cborNumber, uint64(r.Ran))
+		}
+		if !r.Next.IsZero() {
+			var room [len(time.RFC3339Nano)]byte
+			next := r.Next.AppendFormat(room[:0], time.RFC3339Nano)
+			b = append(appendHead(b, resultNext, cborText, uint64(len(next))), next...)
+		}
+		if r.Doubt {
+			b = append(b, resultDoubt...)
+		}
+		b = append(b, cborClose...)
+	}
+	if b = append(b, cborClose...); g.Lazy {
+		b = append(b, progressLazy...)
+	}
+	return append(b, cborClose...)
+}
+
+// eightBytes in the first byte of an item says that its number or length follows in 8 bytes.
+const eightBytes = 27
+
+// appendHead appends a fixed part, and the head of the item that follows it.
+func appendHead(b []byte, part string, major byte, n uint64) []byte {
+	return binary.BigEndian.AppendUint64(append(append(b, part...), major|eightBytes), n)
+}
+
+// readPlainProgress returns false unless b has the direct form.
+func readPlainProgress(b []byte) (*engine.Progress, bool) {
+	in := plainReader(b)
+	if !in.skip(progressBegin) {
+		return nil, false
+	}
+	g := &engine.Progress{}
+	for !in.skip(cborClose) {
+		r, ok := in.result()
+		if !ok || len(g.Results) == maxElements {
+			return nil, false
+		}
+		g.Results = append(g.Results, r)
+	}
+	g.Lazy = in.skip(progressLazy)
+	return g, string(in) == cborClose
+}
+
+// plainReader is the unread part of the direct form. A method that returns false has read nothing, except for result.
+type plainReader []byte
+
+func (in *plainReader) result() (r engine.Result, ok bool) {
+	r.ID.Hi, ok = in.head(resultHi, cborNumber)
+	if !ok {
+		return r, false
+	}
+	r.ID.Lo, _ = in.head(resultLo, cborNumber)
+	r.Name = string(in.content(resultName, cborText))
+	r.Outcome.Value = bytes.Clone(in.content(resultValue, cborBytes))
+	ran, _ := in.head(resultRan, cborNumber)
+	r.Ran = time.Duration(ran)
+	if next := in.content(resultNext, cborText); next != nil && r.Next.UnmarshalText(next) != nil {
+		return r, false
+	}
+	r.Doubt = in.skip(resultDoubt)
+	return r, ran <= math.MaxInt64 && in.skip(cborClose)
+}
+
+func (in *plainReader) skip(part string) (ok bool) {
+	*in, ok = bytes.CutPrefix(*in, []byte(part))
+	return ok
+}
+
+// head reads what appendHead writes.
+func (in *plainReader) head(part string, major byte) (uint64, bool) {
+	rest := *in
+	if !rest.skip(part) || len(rest) < 9 || rest[0] != major|eightBytes {
+		return 0, false
+	}
+	*in = rest[9:]
+	return binary.BigEndian.Uint64(rest[1:]), true
+}
+
+// content reads a head with its bytes or its text. It returns nil if they are not next.
+func (in *plainReader) content(part string, major byte) []byte {
+	rest := *in
+	n, ok := rest.head(part, major)
+	if !ok || n > uint64(len(rest)) {
+		return nil
+	}
+	*in = rest[n:]
+	return rest[:n]
+}

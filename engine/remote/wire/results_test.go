@@ -1,0 +1,58 @@
+package wire
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+var plainProgress = []*engine.Progress{
+	{Results: []engine.Result{{}}},
+	{Lazy: true, Results: []engine.Result{{ID: engine.ID{Hi: 1 << 63, Lo: 7}, Name: "\xff", Outcome: engine.Outcome{Value: []byte{}}, Ran: 5}}},
+	{Results: []engine.Result{
+		{Name: "charge", Outcome: engine.Outcome{Value: make([]byte, 1000)}},
+		{Name: "ship", Next: time.Unix(1e9, 1).UTC(), Doubt: true},
+	}},
+}
+
+// Released servers read progress with the library.
+func TestLibraryReadsPlainProgress(t *testing.T) {
+	for _, want := range plainProgress {
+		b := appendPlainProgress(nil, want)
+		var byLibrary *engine.Progress
+		err := decoding.Unmarshal(b, &byLibrary)
+		direct, ok := readPlainProgress(b)
+		if !isPlainProgress(want) || !ok || err != nil || !reflect.DeepEqual(direct, want) || !reflect.DeepEqual(byLibrary, want) {
+			t.Errorf("%+v is read as %+v (%v), and by the library as %+v (%v)", want, direct, ok, byLibrary, err)
+		}
+	}
+}
+
+func TestOtherProgressIsNotPlain(t *testing.T) {
+	for _, g := range []*engine.Progress{
+		{},
+		{Results: []engine.Result{{}}, Waits: true},
+		{Results: []engine.Result{{}, {Tries: 1}}},
+		{Results: []engine.Result{{Ran: -1}}},
+		{Results: []engine.Result{{Outcome: engine.Outcome{Failure: &engine.Failure{}}}}},
+	} {
+		if isPlainProgress(g) {
+			t.Errorf("the direct form would lose a part of %+v", g)
+		}
+	}
+}
+
+func FuzzPlainProgress(f *testing.F) {
+	for _, g := range plainProgress {
+		f.Add(appendPlainProgress(nil, g))
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		direct, ok := readPlainProgress(b)
+		var byLibrary *engine.Progress
+		if ok && len(direct.Results) > 0 && decoding.Unmarshal(b, &byLibrary) == nil && !reflect.DeepEqual(direct, byLibrary) {
+			t.Errorf("%x is read as %+v, and by the library as %+v", b, direct, byLibrary)
+		}
+	})
+}
