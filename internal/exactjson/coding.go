@@ -15,6 +15,7 @@ type coding struct {
 	decodes   bool // its pointer has UnmarshalJSON or UnmarshalText
 	irregular bool // only decoding a value shows whether it comes back
 	fields    []jsonField
+	flat      []flatField // nil unless marshalFlat can write the type
 }
 
 var (
@@ -37,6 +38,7 @@ func codingOf(t reflect.Type) *coding {
 			parts = append(parts, more...)
 		}
 	}
+	c.flat = flatFieldsOf(t)
 	codings.Store(t, c)
 	return c
 }

@@ -26,6 +26,11 @@ func Marshal(v any, r Reader) ([]byte, error) {
 		return marshalText(v)
 	}
 	c := codingOf(x.Type())
+	if c.flat != nil {
+		if b := marshalFlat(x, c.flat); b != nil {
+			return b, nil
+		}
+	}
 	if c.safe {
 		return marshalText(v)
 	}

@@ -13,16 +13,17 @@ import (
 )
 
 // Most arguments and results are plain (an integer, a boolean, a string without escapes) or flat
-// (a struct of those). This file handles them, and leaves everything else to encoding/json,
+// (a struct of those). This file and flat.go handle them, and leave everything else to encoding/json,
 // including all errors. FuzzPlainJSON compares the two.
 
 // MarshalPlain returns nil if v is not plain.
 func MarshalPlain(v any) []byte {
+	var room [20]byte // for any int64
 	switch v := v.(type) {
 	case int64:
-		return strconv.AppendInt(nil, v, 10)
+		return copyOf(strconv.AppendInt(room[:0], v, 10))
 	case int:
-		return strconv.AppendInt(nil, int64(v), 10)
+		return copyOf(strconv.AppendInt(room[:0], int64(v), 10))
 	case bool:
 		return strconv.AppendBool(nil, v)
 	case string:

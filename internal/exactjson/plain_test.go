@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"reflect"
 	"testing"
+	"time"
+	"unicode/utf8"
 )
 
 type flatOrder struct {
@@ -48,6 +50,37 @@ func FuzzPlainJSON(f *testing.F) {
 			err, wantErr := Codec{}.Unmarshal(b, got), json.Unmarshal(b, want)
 			if fmt.Sprint(err) != fmt.Sprint(wantErr) || err == nil && !reflect.DeepEqual(got, want) {
 				t.Errorf("%s as %T: %+v, %v; want %+v, %v", b, kind, got, err, want, wantErr)
+			}
+		}
+	})
+}
+
+// FuzzFlatStructs checks that the codec encodes as encoding/json does.
+func FuzzFlatStructs(f *testing.F) {
+	type flat struct {
+		Amount int64  `json:"a,omitzero"`
+		Note   string `json:"n,omitempty"`
+		Paid   bool   `json:",omitempty"`
+	}
+	type always struct {
+		N    int
+		Note string
+		Paid bool `json:"omitempty"`
+	}
+	type quoted struct {
+		N int64 `json:",string"`
+	}
+	if codingOf(reflect.TypeFor[flat]()).flat == nil {
+		f.Fatal("the usual case is left to encoding/json")
+	}
+	f.Add(int64(0), "", false)
+	f.Add(int64(-1<<63), "x", true)
+	f.Add(int64(0), `<"é">`, true)
+	f.Fuzz(func(t *testing.T, n int64, text string, on bool) {
+		for _, v := range []any{n, flat{n, text, on}, always{int(n), text, on}, quoted{n}, struct{ D time.Month }{1}, struct{}{}} {
+			want, _ := json.Marshal(v)
+			if got, err := (Codec{}).Marshal(v); utf8.ValidString(text) && (err != nil || string(got) != string(want)) {
+				t.Errorf("%+v: %s, %v; want %s", v, got, err, want)
 			}
 		}
 	})

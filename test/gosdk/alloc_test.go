@@ -5,7 +5,6 @@
 package gosdk
 
 import (
-	"context"
 	"testing"
 
 	"github.com/pawl-go/pawl"
@@ -29,16 +28,8 @@ func TestCallAllocations(t *testing.T) {
 
 // TestOrderAllocations is TestCallAllocations for an order of three actions.
 func TestOrderAllocations(t *testing.T) {
-	place := func(ctx context.Context) (receipt string, err error) {
-		for _, step := range []string{"reserve", "charge", "ship"} {
-			if receipt, err = pawl.Act(ctx, step, func(context.Context) (string, error) { return step, nil }); err != nil {
-				break
-			}
-		}
-		return receipt, err
-	}
 	_, ctx := openIn(t, t.TempDir(), pawl.Config{}, func(app *pawl.App) {
-		pawl.RegisterFunc(app, func(string) *job { return &job{place} })
+		pawl.RegisterFunc(app, func(string) *job { return &job{placeOrder} })
 	})
 	n := testing.AllocsPerRun(1000, func() {
 		if _, err := pawl.Call(ctx, aJob, (*job).Run, pawl.None{}); err != nil {

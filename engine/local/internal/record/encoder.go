@@ -69,10 +69,7 @@ func (w *Encoder) Empty() bool { return w.Size() == 0 }
 // registers on the hot path.
 
 func putTag(b []byte, n protowire.Number, t protowire.Type) []byte {
-	if n < 16 {
-		return append(b, byte(n)<<3|byte(t))
-	}
-	return protowire.AppendTag(b, n, t)
+	return binary.AppendUvarint(b, uint64(n)<<3|uint64(t)) // unlike protowire.AppendTag, it lets the compiler inline the put functions
 }
 
 // PutUint appends a number.
