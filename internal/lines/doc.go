@@ -14,6 +14,7 @@
 //	turn.go               its nested calls, and calls that come back to its actor
 //	flow.go               actions and questions
 //	unanswered.go         the records for which the application does not wait
+//	workers.go            the goroutines of requests
 //	problem.go            errors
 //
 // The goroutine that reads the connection never waits for a method, and a sender never waits

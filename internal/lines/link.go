@@ -60,6 +60,7 @@ type link struct {
 	hosted     map[string]bool
 
 	readers readers
+	workers workers
 	decodes sync.Map // see tryAnswer
 
 	numbers  atomic.Int64 // of runs and instances
@@ -71,7 +72,6 @@ type link struct {
 		sync.Mutex
 		runs  map[int64]*run
 		lanes map[engine.Actor][]*Message // see outside
-		idle  []chan func()               // see work
 	}
 }
 
@@ -90,7 +90,7 @@ func Serve(ctx context.Context, conn Conn, cfg Config) error {
 	}
 	l.end()
 	l.close(ctx.Err() == nil && len(l.hosted) > 0 && !l.left.Load())
-	l.dismiss()
+	l.workers.dismiss()
 	l.wg.Wait()
 	return err
 }

@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"strconv"
 	"time"
 	"unicode/utf8"
+	"unsafe"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -228,11 +228,30 @@ func (m *Message) Append(b []byte) []byte {
 	if m.Quiet {
 		b = append(b, `,"quiet":true`...)
 	}
-	if !reflect.ValueOf(&m.Rest).Elem().IsZero() {
-		rest := encode(&m.Rest)
-		value(",", rest[1:len(rest)-1])
+	return append(m.Rest.append(b), '}', '\n')
+}
+
+// append appends the members of r, each behind a comma.
+func (r *Rest) append(b []byte) []byte {
+	others := *r
+	if r.State != nil && len(r.State) == 0 { // that of a new actor
+		b, others.State = append(b, `,"state":{}`...), nil
 	}
-	return append(b, '}', '\n')
+	if others.isBlank() {
+		return b
+	}
+	object := encode(new(others))
+	if members := object[1 : len(object)-1]; len(members) > 0 {
+		b = append(append(b, ','), members...)
+	}
+	return b
+}
+
+// isBlank reports whether all bytes of r are zero, so that it has no member. Reflection over its
+// fields would cost more than the rest of a message.
+func (r *Rest) isBlank() bool {
+	type memory = [unsafe.Sizeof(Rest{})]byte
+	return *(*memory)(unsafe.Pointer(r)) == memory{}
 }
 
 func appendString(b []byte, s string) []byte {

@@ -41,49 +41,8 @@ func (l *link) outside(m *Message) error {
 		return nil
 	}
 	l.mu.lanes[lane] = nil
-	l.work(func() { l.answer(lane, m, true) })
+	l.workers.run(&l.wg, func() { l.answer(lane, m, true) })
 	return nil
-}
-
-// idleWorkers bounds the goroutines that are kept for later requests: their stacks have grown.
-const idleWorkers = 128
-
-// work runs f on another goroutine. mu is held.
-func (l *link) work(f func()) {
-	if n := len(l.mu.idle) - 1; n >= 0 {
-		l.mu.idle[n] <- f
-		l.mu.idle = l.mu.idle[:n]
-		return
-	}
-	next := make(chan func(), 1)
-	next <- f
-	l.wg.Go(func() {
-		for f := range next {
-			f()
-			l.rest(next)
-		}
-	})
-}
-
-// rest keeps a goroutine of work, or ends it.
-func (l *link) rest(next chan func()) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.ctx.Err() != nil || len(l.mu.idle) == idleWorkers {
-		close(next)
-		return
-	}
-	l.mu.idle = append(l.mu.idle, next)
-}
-
-// dismiss ends the idle goroutines of a link that has ended.
-func (l *link) dismiss() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, next := range l.mu.idle {
-		close(next)
-	}
-	l.mu.idle = nil
 }
 
 // answer records the first request of a lane, lets the next one follow, and answers.
@@ -92,7 +51,7 @@ func (l *link) answer(lane engine.Actor, m *Message, alone bool) {
 	l.mu.Lock()
 	if queued := l.mu.lanes[lane]; len(queued) > 0 && l.ctx.Err() == nil {
 		l.mu.lanes[lane] = queued[1:]
-		l.work(func() { l.answer(lane, queued[0], false) })
+		l.workers.run(&l.wg, func() { l.answer(lane, queued[0], false) })
 	} else {
 		delete(l.mu.lanes, lane)
 	}

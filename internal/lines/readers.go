@@ -37,9 +37,7 @@ func (l *link) takeReader(m *Message) {
 		l.send(done(m.N, nil, err))
 		return
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.work(func() {
+	l.workers.run(&l.wg, func() {
 		o, err := r.within(m.Within.Duration())
 		if r.ctx.Err() != nil {
 			r.close() // again, for the room that the request has taken since

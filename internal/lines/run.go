@@ -157,14 +157,14 @@ func (r *run) take(m *Message) error {
 	return nil
 }
 
-// beside runs f on a goroutine that ends before the run does.
+// beside runs f on another goroutine. The run does not end before f has returned.
 func (r *run) beside(f func(context.Context)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.ctx == nil {
 		r.ctx, r.cancel = context.WithCancel(r.try)
 	}
-	r.helpers.Go(func() { f(r.ctx) })
+	r.l.workers.run(&r.helpers, func() { f(r.ctx) })
 }
 
 // answer answers a request that does not need the turn.
