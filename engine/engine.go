@@ -47,6 +47,8 @@ type Type struct {
 	// ActionsOnly is true if the methods touch the outside world only in actions. The first attempt of a
 	// fresh request then begins early: before the request is committed.
 	ActionsOnly bool `cbor:",omitempty"`
+	// Keep is the time for which an ended run of a workflow keeps its id and its outcome; 0 for DefaultKeep.
+	Keep time.Duration `cbor:",omitempty"`
 }
 
 // Closed reports whether the type has no methods but those in Methods.
@@ -283,13 +285,14 @@ type Delivery struct {
 type Made struct {
 	ID     ID
 	Failed bool      // it has ended with an error
-	Result *Outcome  // the outcome of an action
+	Result *Outcome  // the outcome of an action; in a run also that of a note, a question or a join
 	Doubt  bool      // see Result.Doubt
 	Tries  uint32    // see Result.Tries
 	Next   time.Time // when the next try is due
 
 	NamedWaits uint32 `cbor:",omitempty"` // see Result.NamedWaits
 	Temporary  bool   `cbor:",omitempty"` // the error of the call is a temporary one of Pawl
+	Note       Note   `cbor:",omitempty"` // see Result.Note
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for

@@ -1,6 +1,6 @@
 package engine
 
-// Idle says that an attempt runs no code, since all its actions wait for a try or a permit.
+// Idle says that an attempt runs no code, since it only waits.
 type Idle uint8
 
 // The ways in which an attempt is idle.
@@ -11,4 +11,7 @@ const (
 	// Rests is an attempt that has ended to save memory. Unlike after Session.Retry, the next attempt
 	// finds the failed calls and actions, and the count of tries.
 	Rests
+	// Suspends is an attempt of a workflow's run that has ended, since it waits for all of Progress.Awaits. The request
+	// leaves its actor, and the engine delivers it anew when one of those is answered or due, or after a cancel.
+	Suspends
 )

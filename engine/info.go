@@ -10,7 +10,7 @@ const (
 	StatusScheduled Status = "scheduled" // a delayed tell whose time has not come
 	StatusQueued    Status = "queued"    // its step has not begun
 	StatusRunning   Status = "running"   // its method runs
-	StatusWaiting   Status = "waiting"   // it has begun, and waits for the outcome of a call, or rests for a permit
+	StatusWaiting   Status = "waiting"   // it has begun, and waits for the outcome of a call, an answer, a permit or the end of a sleep
 	StatusRetrying  Status = "retrying"  // an attempt has failed; the next one is due, or running
 	StatusParked    Status = "parked"    // an operator must act: it was given up, or is a tell that ended with an error
 	StatusFailed    Status = "failed"    // ended with an error, which its caller has received
@@ -83,6 +83,7 @@ type Info struct {
 	// Question is the open question for whose answer the next step waits; nil for none.
 	Question *Ask
 	Tally    *Tally // nil unless the next step waits for several answers, or for a delegate
+	Waits    []Wait `cbor:",omitempty"` // of a suspended run of a workflow
 	Cursor   Cursor
 }
 

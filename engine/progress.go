@@ -27,6 +27,16 @@ type Progress struct {
 	// Lazy is true if the sender needs no answer: a Poster may return from Send at once, and
 	// then reports no error.
 	Lazy bool
+
+	// The remaining fields belong to the runs of workflows.
+
+	// Awaits lists open questions and joins, for the first of whose answers the attempt now waits, until Session.Detach.
+	// Together they take one [Offer], the oldest. With Suspends it also lists sleeps and actions.
+	Awaits []ID `cbor:",omitempty"`
+	// Join opens a join for the delegates among the requests of the same record.
+	Join *Delegated `cbor:",omitempty"`
+	// Withdraw is a join that gets the answer ErrCanceled if it is still open.
+	Withdraw ID `cbor:",omitzero"`
 }
 
 // Limits of an invocation's progress.
@@ -58,6 +68,8 @@ type Result struct {
 	Doubt bool
 	// Withdrawn takes that announcement back: the try has not begun after all. Next is set too.
 	Withdrawn bool
+	// Note is set if the result is not that of an action.
+	Note Note `cbor:",omitempty"`
 }
 
 // Setback is a failed attempt after which the step runs again.
@@ -67,7 +79,8 @@ type Setback struct {
 	// KeepsRefusals is true unless the method itself has asked for the retry. The next attempt then finds
 	// its refused actions and failed calls as they are, apart from calls with a temporary error of Pawl.
 	KeepsRefusals bool
-	// Unseen lists the questions whose errors the attempt has not seen, if they have any. These are not asked anew.
+	// Unseen lists the questions whose errors the attempt has not seen, if they have any. These are not asked anew. In a run
+	// it also lists the refusals after which a wait has ended.
 	Unseen []ID
 	// NamedWait is true if the method has chosen Next. Such a wait does not double the next one.
 	NamedWait bool

@@ -15,6 +15,9 @@ import (
 //	2 before it on Order/17; waits for Order/17.Ship, which is running since 14:03:22 UTC
 //	no component has Order.GiveUp
 func (in *Info) Explain(now time.Time) string {
+	if len(in.Waits) > 0 {
+		return in.explainWaits(now)
+	}
 	switch t := in.Tally; {
 	case t != nil && t.Total == 1:
 		return "waits for an answer"
@@ -69,6 +72,24 @@ func (in *Info) Explain(now time.Time) string {
 	}
 	if in.Behind != "" {
 		say("its own process waits for %s, which is behind it: it waits for itself if it made that call with another context than its own", in.Behind)
+	}
+	return strings.Join(reasons, "; ")
+}
+
+// mostWaits bounds the waits of a run that Explain names.
+const mostWaits = 4
+
+// explainWaits is Explain for a suspended run.
+func (in *Info) explainWaits(now time.Time) string {
+	var reasons []string
+	if in.LastError != nil {
+		reasons = append(reasons, in.tries(now))
+	}
+	for i := range in.Waits[:min(len(in.Waits), mostWaits)] {
+		reasons = append(reasons, in.Waits[i].explain(now))
+	}
+	if more := len(in.Waits) - mostWaits; more > 0 {
+		reasons = append(reasons, fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(reasons, "; ")
 }

@@ -200,7 +200,7 @@ func (e *Engine) concludeFor(call *record.SessionOp, p *flow.Pending, o *engine.
 	attempts := p.Tried()
 	x := &record.Ending{
 		ID: p.Request.ID, Step: p.Request.Step, Outcome: o, Ended: e.set.Now(), Flags: flags | record.Unbegun(attempts), Finger: p.Fingerprint,
-		Earlier: max(attempts, 1) - 1, Lost: p.Lost,
+		Earlier: max(attempts, 1) - 1, Lost: p.Lost, Keep: e.mu.flow.KeepOf(p),
 	}
 	flow.Balance(x, p, false)
 	w.Outcome(record.OpOutcome, x)

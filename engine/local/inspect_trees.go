@@ -104,15 +104,21 @@ func (s source) AddWaits(in *engine.Info, links bool) error {
 // that have not ended, for which it may have to look at all. mu is not held.
 func (e *Engine) addDelegates(in *engine.Info, links bool) error {
 	if in.Tally == nil {
-		return nil
+		return e.addJoinsOfRun(in, links, e.set.Now())
 	}
-	join, shown := in.Request.After.Question, in.Tally
+	err := e.countDelegates(in.Request.After.Question, in.Tally, links)
+	in.Why = in.Explain(e.set.Now())
+	return err
+}
+
+// countDelegates is addDelegates for one join.
+func (e *Engine) countDelegates(join engine.ID, shown *engine.Tally, links bool) error {
 	t, err := e.ledger.JoinCount(join)
 	if t == nil {
 		return err
 	}
 	shown.Answered, shown.Failed, shown.Failures = shown.Answered+t.Ended, shown.Failed+t.Failed, append(shown.Failures, t.Failures...)
-	in.Why = in.Explain(e.set.Now())
+	shown.All, shown.Total = t.All, t.Total
 	if !links {
 		return nil
 	}
@@ -129,7 +135,7 @@ func (e *Engine) addDelegates(in *engine.Info, links bool) error {
 		if err != nil {
 			return err
 		}
-		if p != nil && p.Request.Delegation != nil {
+		if p != nil && p.DelegateOf(join) {
 			open = append(open, engine.Link{Name: p.Request.Delegation.Name, Delegate: id})
 		}
 		e.shareMutex()

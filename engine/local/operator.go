@@ -107,10 +107,10 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pend
 // channel if p has not begun and ends at once, by its handler. mu is held.
 func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
 	if p.Status != flow.InFlow {
-		joins := p.Join() != nil
+		joins := p.OpenJoins()
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
-		if err == nil && joins {
-			_ = e.interruptDelegates(p.Request.After.Question) // after an error the sweep reaches them
+		for i := 0; i < len(joins) && err == nil; i++ {
+			_ = e.interruptDelegates(joins[i]) // after an error the sweep reaches them
 		}
 		return at, nil, err
 	}
@@ -398,10 +398,14 @@ func (e *Engine) hearAll(ctx context.Context) {
 func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	o.e.hearAll(ctx)
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
-		p, now := f.Requests[id], o.e.set.Now()
-		if p == nil || p.Status != flow.InFlow || p.Setback == nil {
-			return 0, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying has this id")}
+		p, err := o.e.find(id)
+		if p == nil || (p.Status != flow.InFlow || p.Setback == nil) && p.WakesAt().IsZero() {
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying or sleeps has this id")})
 		}
+		if p, err = o.e.load(p); err != nil {
+			return 0, err
+		}
+		now := o.e.set.Now()
 		at, err := o.e.recordProgress(o.as(ctx).call, record.OpResult, &record.ProgressOp{Invocation: id, When: now, Due: now, Kind: record.TriesNow})
 		if err == nil && p.Hosted() {
 			p.Component.Handler.TryNow(p.Request)

@@ -30,6 +30,9 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 	if err := e.idle(id); err != nil {
 		return 0, err
 	}
+	if err := e.purgeRun(id); err != nil {
+		return 0, err
+	}
 	if err := e.purgeAsleep(ctx, id); err != nil {
 		return 0, err
 	}

@@ -74,6 +74,11 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	if len(sent.Stops) > 0 {
 		return s.recordCancels(by, sent, nil)
 	}
+	if g := sent.Progress; g != nil && g.Join != nil {
+		if err := e.placeDelegates(by, sent); err != nil {
+			return 0, err
+		}
+	}
 	ef := new(e.effectsOf(by, sent))
 	if flow.DependsOnFlow(sent) || sent.Progress != nil {
 		return s.record(by, ef, nil)
@@ -317,6 +322,7 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*flow.Pending,
 func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x *record.Ending, w *record.Encoder) (engine.Position, error) {
 	e, given := s.e, x.Outcome
 	flow.Balance(x, p, true)
+	x.Keep = e.mu.flow.KeepOf(p)
 	unheard := x.Outcome.Failure != nil && (p.Request.Kind == engine.KindTell || p.Request.Undo != nil) && p.Request.Delegation == nil
 	if f := x.Outcome.Failure; unheard && p.Request.Tracked {
 		unheard = f.Kind != engine.FailureApp || f.Code == ""
@@ -352,6 +358,7 @@ func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x
 // code are discarded, which the error says. mu is held.
 func (s *session) overruled(p *flow.Pending, x *record.Ending, w *record.Encoder) (engine.Position, error) {
 	x.Outcome, x.Flags, x.Finger, x.Lost = p.Ending, x.Flags|record.FlagOperator, p.Fingerprint, p.Lost
+	x.Keep = s.e.mu.flow.KeepOf(p)
 	flow.Balance(x, p, true)
 	if !mutant.Is(mutant.LookTrusted) {
 		w.Call = nil // the call has failed, and fails again if it is sent again

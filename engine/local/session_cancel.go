@@ -83,10 +83,12 @@ func (e *Engine) spread(p *flow.Pending) error {
 		_, err := e.conclude(p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, m.Reason)}, record.FlagStopped)
 		return err
 	}
+	if err := e.wake(p); err != nil {
+		return err
+	}
 	e.mu.flow.Interrupt(p)
-	if p.Join() != nil {
-		join := p.Request.After.Question
-		if err := cmp.Or(e.cancelJoin(p, m.Reason), e.interruptDelegates(join)); err != nil {
+	for _, join := range p.OpenJoins() {
+		if err := cmp.Or(e.cancelJoin(join, m.Reason), e.interruptDelegates(join)); err != nil {
 			return err
 		}
 		if e.mu.flow.Requests[p.Request.ID] != p { // it has ended meanwhile, or is stored again
@@ -129,7 +131,7 @@ func (e *Engine) interruptDelegates(join engine.ID) error {
 		if err == nil {
 			p, err = e.find(id)
 		}
-		if p != nil && p.Request.Delegation != nil {
+		if p != nil && p.DelegateOf(join) {
 			err = e.interruptTree(p)
 		}
 		e.shareMutex()
@@ -142,8 +144,10 @@ func (e *Engine) interruptTree(p *flow.Pending) error {
 	if p.Status == flow.InFlow {
 		e.mu.flow.Interrupt(p)
 	}
-	if p.Join() != nil {
-		return e.interruptDelegates(p.Request.After.Question)
+	for _, join := range p.OpenJoins() {
+		if err := e.interruptDelegates(join); err != nil {
+			return err
+		}
 	}
 	for c := range e.awaited(p) {
 		if c.Nested() && c.Request.Undo == nil {
@@ -194,6 +198,9 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 				ids, err = o.addAsker(ids, page[i].Invocation)
 			}
 		}
+	}
+	if err == nil {
+		ids, err = o.addRun(ids, a)
 	}
 	if err == nil {
 		_, err = o.locked(look)

@@ -25,7 +25,7 @@ type known struct {
 	skip    []bool
 	joins   []*flow.Pending // in the flow or scheduled: this session waits with others
 	answers []engine.Response
-	missing []engine.ID // to be looked up
+	missing []*engine.Request // to be looked up
 }
 
 // record is Send and Finish (with o) for requests whose id may be known already, such as
@@ -56,8 +56,8 @@ func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome)
 		} else if err != nil || len(missing) == 0 {
 			return at, err
 		}
-		for _, id := range missing {
-			if looked[id], err = s.e.lookKeyed(id); err != nil {
+		for _, r := range missing {
+			if looked[r.ID], err = s.e.lookKeyed(r); err != nil {
 				return 0, err
 			}
 		}
@@ -66,7 +66,7 @@ func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome)
 
 // tryRecord records nothing if it returns ids that have to be looked up first. It takes one hold
 // if d is nil.
-func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcome, w *record.Encoder, looked map[engine.ID]*found, d *flow.Draft) (at engine.Position, missing []engine.ID, err error) {
+func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcome, w *record.Encoder, looked map[engine.ID]*found, d *flow.Draft) (at engine.Position, missing []*engine.Request, err error) {
 	e := s.e
 	e.mu.lockFor(&ef, o)
 	defer e.mu.Unlock()
@@ -152,6 +152,11 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		if err := s.classify(&k, i, r, ef.Fingerprints[r], p, looked); err != nil {
 			return known{}, err
 		}
+		// A delegate owns its run, so it cannot join one. It leaves as a plain request, which the workflow refuses.
+		if g := r.Delegation; g != nil && k.skip[i] {
+			r.ID, r.Keyed, k.skip[i] = engine.Derive("refused", g.Join.String(), r.ID.String()), false, false
+			delete(ef.Fingerprints, r)
+		}
 		// A component that announces nothing is of format 40, and would not use the keys.
 		if !k.skip[i] && r.Once && r.Nested() && p != nil && (ef.Announces || p.Announced != 0) {
 			if scope := p.KeyScope(r); scope != 0 { // only then: the sender may be reading r
@@ -191,8 +196,8 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	}
 	l := looked[r.ID]
 	switch {
-	case l == nil, l.moves != f.Ledger.Stored.Moves(r.ID), l.stored == nil && l.At == 0 && s.e.done.Recent(r.ID):
-		k.missing = append(k.missing, r.ID)
+	case l == nil, l.moves != f.Ledger.Stored.Moves(r.ID), l.stored == nil && l.At == 0 && !r.IsRun() && s.e.done.Recent(r.ID):
+		k.missing = append(k.missing, r)
 		return nil
 	case l.stored != nil:
 		k.skip[i] = true
@@ -254,7 +259,7 @@ const mostDrafts = 3
 
 // prepare checks and encodes the effects of p in several holds, unless it returns ids that have to
 // be looked up first. mu is held; p may have ended when it returns.
-func (s *session) prepare(d *flow.Draft, p *flow.Pending, by engine.ID, ef *flow.Effects, w *record.Encoder, looked map[engine.ID]*found) (missing []engine.ID, err error) {
+func (s *session) prepare(d *flow.Draft, p *flow.Pending, by engine.ID, ef *flow.Effects, w *record.Encoder, looked map[engine.ID]*found) (missing []*engine.Request, err error) {
 	e, f := s.e, s.e.mu.flow
 	f.Drafts = append(f.Drafts, d)
 	defer func() { f.Drafts = slices.DeleteFunc(f.Drafts, func(x *flow.Draft) bool { return x == d }) }()

@@ -171,12 +171,15 @@ func (s *session) Attach(id engine.ID) error {
 		return err
 	}
 	l, err := s.e.views.LookBack(id)
+	if err == nil && l.At == 0 && id.Derived() {
+		l, err = s.e.endedRun(id)
+	}
 	if err != nil {
 		return err
 	}
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	if l.At == 0 {
+	if l == nil || l.At == 0 {
 		return views.NotFound(id)
 	}
 	s.m.Respond(engine.Response{ID: id, Outcome: l.Outcome, At: l.At})

@@ -56,6 +56,12 @@ func (e *Engine) fetch(id, question engine.ID) (*flow.Pending, error) {
 	if p == nil || !question.IsZero() && p.OpenAsk(question) == nil {
 		return nil, err
 	}
+	return e.load(p)
+}
+
+// load brings an invocation into memory that find has just returned. mu is held.
+func (e *Engine) load(p *flow.Pending) (_ *flow.Pending, err error) {
+	id := p.Request.ID
 	if e.mu.flow.Requests[id] == nil {
 		row := p.Taken()
 		_, err = e.recordProgress(nil, record.OpLoaded, &record.ProgressOp{Invocation: id, Body: row.Encode()})
@@ -64,7 +70,8 @@ func (e *Engine) fetch(id, question engine.ID) (*flow.Pending, error) {
 }
 
 // lookKeyed looks for the invocation of a key in the ledger and in the journal.
-func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
+func (e *Engine) lookKeyed(r *engine.Request) (l *found, err error) {
+	id := r.ID
 	e.mu.lockAhead() // classify sees a late tell with this id
 	p, err := e.find(id)
 	stored, moves := p != nil && e.mu.flow.Requests[id] == nil, e.mu.flow.Ledger.Stored.Moves(id)
@@ -73,11 +80,14 @@ func (e *Engine) lookKeyed(id engine.ID) (l *found, err error) {
 	if stored || err != nil {
 		return &found{stored: p, moves: moves}, err
 	}
+	if l = (&found{moves: moves}); r.IsRun() {
+		return l, e.lookRun(id, l)
+	}
 	ended, err := e.views.LookBack(id)
 	if err != nil {
 		return nil, err
 	}
-	l = &found{EndedRecord: *ended, moves: moves}
+	l.EndedRecord = *ended
 	if l.At == 0 && counted {
 		l.generation, err = e.ledger.Generation(id)
 	}

@@ -81,7 +81,7 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	return never, nil
 }
 
-// sweep expires the questions, forgets the answers and makes the cancels that are due, and returns the time of
+// sweep expires the questions, forgets the answers, makes the cancels and wakes the runs that are due, and returns the time of
 // the next one.
 func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 	o := operator{e: e}
@@ -96,6 +96,10 @@ func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
 			_, err = o.locked(func(*flow.Flow) (engine.Position, error) {
 				return e.cancelDue(engine.Stop{ID: due.ID, Reason: due.Reason}, due.When)
 			})
+		case due.Kind == ledger.RunWakes:
+			err = sweeper{o}.wakeRun(due)
+		case due.Kind == ledger.RunLapses:
+			err = sweeper{o}.lapseRun(due)
 		case due.Kind == ledger.OfferLapses:
 			err = sweeper{o}.lapseOffer(due)
 		default:

@@ -62,7 +62,7 @@ func (s sweeper) answerIfDue(join engine.ID, t *ledger.JoinCount, first int) err
 	case a == nil:
 		return err
 	case t.All:
-		return s.answerAll(a)
+		return s.answerAll(a, t.Total)
 	}
 	return s.answerAny(a, first)
 }
@@ -107,13 +107,16 @@ func (a *answers) setResult(index int, result []byte) error {
 }
 
 // answerAll answers a join whose delegates have ended, unless a question of it is open.
-func (s sweeper) answerAll(a *engine.Ask) error {
+func (s sweeper) answerAll(a *engine.Ask, total int) error {
 	got := answers{used: ledger.AllUsed}
 	err := s.look(a.Invocation, func(p *flow.Pending) {
-		if p.OpenAsk(a.ID) == nil || len(p.Asks()) > 1 {
+		if p.OpenAsk(a.ID) == nil || p.Join() != nil && len(p.Asks()) > 1 {
 			return
 		}
-		got.all = make([]engine.Answered, p.Join().Total)
+		got.all = make([]engine.Answered, total)
+		if p.Join() == nil { // the join of a run has no questions
+			return
+		}
 		for _, k := range p.Keeps {
 			q := flow.PartOf(p.Join(), k.ID)
 			got.all[q.Index] = engine.Answered{Name: q.Name, Outcome: *k.Outcome}
@@ -148,7 +151,7 @@ const mostUnfitted = 8 * engine.AnswersLimit
 func (s sweeper) answerAny(a *engine.Ask, index int) error {
 	if index < 0 {
 		answered := false
-		if err := s.look(a.Invocation, func(p *flow.Pending) { answered = len(p.Keeps) > 0 }); !answered {
+		if err := s.look(a.Invocation, func(p *flow.Pending) { answered = p.Join() != nil && len(p.Keeps) > 0 }); !answered {
 			return err
 		}
 		return s.answerJoin(a, engine.Answered{}, answers{})
@@ -173,7 +176,10 @@ func (s sweeper) answerJoin(a *engine.Ask, x engine.Answered, got answers) error
 		if p == nil || err != nil {
 			return 0, err
 		}
-		if j := p.Join(); !j.All && len(p.Keeps) > 0 {
+		switch j := p.Join(); {
+		case j == nil && got.used != ledger.AllUsed: // a run keeps no name beside an answer
+			x.Outcome = engine.Outcome{Value: engine.EncodeAnswers(got.all)}
+		case j != nil && !j.All && len(p.Keeps) > 0:
 			x, got = engine.Answered{Name: flow.PartOf(j, p.Keeps[0].ID).Name, Outcome: *p.Keeps[0].Outcome}, answers{}
 		}
 		at, err := s.replyToJoin(p, a, x, got)
@@ -223,17 +229,17 @@ func (s sweeper) cancelDelegates(join engine.ID, reason string) error {
 	// The last ones first: a delegate that ends would else let the next one begin.
 	for _, id := range slices.Backward(ids) {
 		if err == nil {
-			err = s.cancelDelegate(id, reason)
+			err = s.cancelDelegate(join, id, reason)
 		}
 	}
 	return err
 }
 
 // cancelDelegate cancels a delegate, unless it has ended, is cancelled already, or has answered that it is parked.
-func (s sweeper) cancelDelegate(id engine.ID, reason string) error {
+func (s sweeper) cancelDelegate(join, id engine.ID, reason string) error {
 	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
 		p, err := s.e.find(id)
-		if p == nil || p.Request.Delegation == nil || p.CancelMark != nil {
+		if p == nil || !p.DelegateOf(join) || p.CancelMark != nil {
 			return 0, err
 		}
 		if p, err = s.e.fetchOpen(id); p == nil || err != nil {
@@ -247,9 +253,9 @@ func (s sweeper) cancelDelegate(id engine.ID, reason string) error {
 	return err
 }
 
-// cancelJoin lets a cancel of p reach its delegates, by a chore. mu is held.
-func (e *Engine) cancelJoin(p *flow.Pending, reason string) error {
-	c := ledger.Chore{Kind: ledger.JoinCanceled, Join: p.Request.After.Question, Text: reason}
+// cancelJoin lets a cancel reach the delegates of a join, by a chore. mu is held.
+func (e *Engine) cancelJoin(join engine.ID, reason string) error {
+	c := ledger.Chore{Kind: ledger.JoinCanceled, Join: join, Text: reason}
 	x := &record.BookedOp{Chore: c.Encode()}
 	w := record.NewEncoder()
 	defer w.Free()

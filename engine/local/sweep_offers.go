@@ -174,9 +174,12 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 	}
 	s.e.awaitRoom(len(b.Value))
 	_, err = s.locked(func(f *flow.Flow) (engine.Position, error) {
-		p, err := s.e.fetch(a.Invocation, a.ID)
-		closed = p == nil
+		p, err := s.e.find(a.Invocation)
+		closed = p == nil || p.OpenAsk(a.ID) == nil
 		if closed || err != nil || !f.TakesOffers(p, a.ID) {
+			return 0, err
+		}
+		if p, err = s.e.load(p); err != nil {
 			return 0, err
 		}
 		x := last.TakeEntries()
@@ -189,16 +192,12 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 
 // earliest returns a question and its offer, or an older offer with its question if a step waits for any of both.
 func (s sweeper) earliest(a *engine.Ask, b *ledger.Offer) (*engine.Ask, *ledger.Offer, error) {
-	var rivals []engine.Part
-	err := s.look(a.Invocation, func(p *flow.Pending) {
-		if j := p.Join(); j != nil && !j.All && flow.PartOf(j, a.ID) != nil {
-			rivals = j.Questions
-		}
-	})
+	var rivals []engine.ID
+	err := s.look(a.Invocation, func(p *flow.Pending) { rivals = s.e.mu.flow.Rivals(p, a.ID) })
 	for i := 0; i < len(rivals) && err == nil; i++ {
 		var rival *engine.Ask
 		var older *ledger.Offer
-		if rival, err = s.e.ledger.Question(rivals[i].ID); rival != nil {
+		if rival, err = s.e.ledger.Question(rivals[i]); rival != nil && rival.Name != "" {
 			older, err = s.firstOffer(ledger.SlotOf(rival), b.Number, rival)
 		}
 		if older != nil {

@@ -186,7 +186,7 @@ func (a *agent) call(c *wire.Call) error {
 func (a *agent) send(c *wire.Call) {
 	a.s.awaitOutcome(c.Effects)
 	at, err := a.sessionOf(c).Send(c.By, c.Effects)
-	if g := c.Effects.Progress; g != nil && g.Idle == engine.Rests {
+	if g := c.Effects.Progress; g != nil && (g.Idle == engine.Rests || g.Idle == engine.Suspends) {
 		a.ends(c.By)
 	}
 	if err != nil || at == 0 {

@@ -211,6 +211,9 @@ func (s *session) Outdated() bool { return s.revision.Load() < 1 }
 // ForgetsKeys implements engine.KeyForgetter.
 func (s *session) ForgetsKeys() bool { return s.revision.Load() < 2 }
 
+// LacksWorkflows implements engine.WorkflowLacker.
+func (s *session) LacksWorkflows() bool { return s.revision.Load() < 3 }
+
 // noteRevision keeps the revision of the server that has welcomed the session.
 func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision)) }
 

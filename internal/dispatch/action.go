@@ -33,28 +33,36 @@ type Action struct {
 	timer  *time.Timer // while it waits for the next try
 	stays  bool        // its wait keeps the attempt in memory
 	closed bool
+	use    *use // of its name in a run
 
 	onCancel func() // guarded by Component.mu
 }
 
 // BeginAction returns when the code of the named action may run: it has a permit of the limits, which have passed
 // CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns ErrKeyReused if the attempt has
-// used the name before, and ErrCanceled after a cancel. The caller must
+// used the name before (in a run: still uses it), and ErrCanceled after a cancel. The caller must
 // call Close.
 func (attempt *Attempt) BeginAction(ctx context.Context, name string, undo *Call, limits ...Use) (*Action, error) {
-	m, err := attempt.name("action", name, attempt.firstKey(name))
+	u, unique, err := attempt.beginUse("action", name)
 	if err != nil {
 		return nil, err
 	}
-	a := &Action{Kept: m.Result, attempt: attempt, id: m.ID, name: name, doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits)}
+	m, err := attempt.name("action", name, attempt.firstKey(unique))
+	if err != nil {
+		attempt.endUse(u)
+		return nil, err
+	}
+	a := &Action{Kept: m.Result, attempt: attempt, id: m.ID, name: unique, use: u, doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits)}
 	if undo == nil && attempt.listsKeys() {
 		attempt.noteWithoutUndo(a)
 	}
 	a.closed = a.Kept != nil
 	if a.closed {
+		attempt.endUse(u)
 		return a, nil
 	}
 	if err := a.abandon(); err != nil {
+		attempt.endUse(u)
 		return nil, err
 	}
 	attempt.c.mu.Lock()
@@ -126,6 +134,9 @@ func (a *Action) Close() {
 		g.unfinished = g.unfinished || !a.ended
 	}
 	c.mu.Unlock()
+	if !again {
+		a.attempt.endUse(a.use)
+	}
 	if a.permit != nil && !again {
 		a.free()
 		a.attempt.seat.retake()
@@ -136,7 +147,7 @@ func (a *Action) Close() {
 // the old key has no standing effect: the action was refused without doubt, or its undo was sent.
 func (a *Action) Key() string { return a.id.String() }
 
-// Name returns the action's name.
+// Name returns the action's name. In a run, that of a later use of the name has its number: "remind#2".
 func (a *Action) Name() string { return a.name }
 
 // End records the outcome of the action's code. A failure is a refusal, which drops the undo. If
@@ -170,7 +181,7 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	results := []engine.Result{r}
 	lazy := c.poster != nil && o.Failure == nil
 	if lazy {
-		a.sendLazily(results)
+		attempt.sendLazily(results)
 	} else if err := attempt.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
 		return attempt.Fault(a.name, err)
 	} else if err != nil {
@@ -187,6 +198,6 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	return nil
 }
 
-func (a *Action) sendLazily(results []engine.Result) {
-	_, _ = a.attempt.c.session.Send(a.attempt.ref(), &engine.Effects{Progress: &engine.Progress{Results: results, Lazy: true}}) // it may be lost
+func (attempt *Attempt) sendLazily(results []engine.Result) {
+	_, _ = attempt.c.session.Send(attempt.ref(), &engine.Effects{Progress: &engine.Progress{Results: results, Lazy: true}}) // it may be lost
 }

@@ -145,7 +145,7 @@ var (
 	errFenced   error = engine.ErrFenced
 	errCanceled error = engine.ErrCanceled
 	errTimedOut       = errors.New("the attempt has timed out")
-	errRests          = errors.New("the attempt rests, and the method runs again when its action may go on")
+	errRests          = errors.New("the attempt rests, and the method runs again when its wait is over")
 )
 
 // close ends the attempt as a context.
@@ -205,8 +205,13 @@ func (attempt *Attempt) ID() engine.ID { return attempt.req.ID }
 // Step counts the tail calls that led here, from 1.
 func (attempt *Attempt) Step() uint32 { return attempt.req.Step }
 
-// Number counts the attempts of the step, from 1.
-func (attempt *Attempt) Number() int { return int(attempt.n) }
+// Number counts the attempts of the step, from 1. A run that goes on after a wait has the same number.
+func (attempt *Attempt) Number() int {
+	if attempt.InWorkflow() {
+		return max(1, int(attempt.n)-int(attempt.e.d.Rests))
+	}
+	return int(attempt.n)
+}
 
 // Self is the actor on which it runs.
 func (attempt *Attempt) Self() engine.Actor { return attempt.req.Actor }

@@ -28,9 +28,14 @@ type Config struct {
 	// Sleepers is the number of actions that wait in memory before further ones rest (rest.go);
 	// default 1,000, negative for none.
 	Sleepers int
+	// Linger is the time for which the run of a workflow waits in memory before it is suspended (suspend.go); default 1 s.
+	Linger time.Duration
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
 }
+
+// LingerInTests is the Config.Linger of a test on a virtual clock, in which a run is suspended at every wait.
+const LingerInTests = time.Microsecond
 
 // Answer answers a question to a component. It may be called before Join has returned.
 type Answer func(ctx context.Context, c *Component, body []byte) ([]byte, error)
@@ -52,6 +57,7 @@ func (c *Config) validate() error {
 	}
 	setDefault(&c.Depth, 1000)
 	setDefault(&c.Sleepers, 1000)
+	setDefault(&c.Linger, time.Second)
 	setDefault(&c.PayloadLimit, 4<<20)
 	setDefault(&c.OutcomeLimit, 16<<20)
 	if c.Jitter == nil {
@@ -60,6 +66,10 @@ func (c *Config) validate() error {
 	for _, t := range c.Types {
 		setDefault(&t.IdleAfter, 5*time.Minute)
 		setDefault(&t.MaxAttempts, 16)
+		if t.Methods[engine.WorkflowMethod] != nil {
+			t.ActionsOnly = true
+			setDefault(&t.MaxLive, sweptAtOnce) // its instances have no state
+		}
 	}
 	return nil
 }
@@ -89,6 +99,7 @@ type Type struct {
 	PassWhileRetrying bool          // a retry goes to the end of the flow
 	Strict            bool          // a method begins, and continues after a call, only on committed records
 	ActionsOnly       bool          // see engine.Type and early.go
+	Keep              time.Duration // see engine.Type
 	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
 }
 

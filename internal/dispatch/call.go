@@ -32,12 +32,28 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if err := attempt.writable("call"); err != nil {
 		return nil, err
 	}
-	c := attempt.c
-	if err := c.admitCall(ctx, &call); err != nil {
+	if err := attempt.c.admitCall(ctx, &call); err != nil {
 		return nil, err
 	}
+	if !attempt.InWorkflow() {
+		return attempt.sendAdmitted(ctx, &call, inline, nil)
+	}
+	u, err := attempt.beginCall(&call)
+	if err != nil {
+		return nil, err
+	}
+	p, err := attempt.sendAdmitted(ctx, &call, inline, u)
+	if err != nil {
+		attempt.endUse(u)
+	}
+	return p, err
+}
+
+// sendAdmitted is the rest of send. In a run, u is the use of the call's name.
+func (attempt *Attempt) sendAdmitted(ctx context.Context, call *Call, inline bool, u *use) (*Wait, error) {
+	c := attempt.c
 	p := &Wait{c: c, attempt: attempt, nested: !call.Detached, inline: inline}
-	if err := attempt.request(p, &call); err != nil {
+	if err := attempt.request(p, call); err != nil {
 		return nil, err
 	}
 	if call.Undo != nil {
@@ -59,6 +75,9 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	c.addWait(p.id, p)
 	if p.nested {
 		attempt.out.Add(1)
+	}
+	if u != nil {
+		attempt.run().called(p.id, u)
 	}
 	c.mu.Unlock()
 	if _, err := attempt.record(&p.eff); err != nil {
@@ -101,7 +120,7 @@ func (attempt *Attempt) tooDeep(depth int32) error {
 }
 
 // Tell makes a request whose outcome nobody waits for. It leaves with the outcome
-// of the attempt, or now if Call.AtOnce is set.
+// of the attempt, or now if Call.AtOnce is set. The tell of a run leaves now, and once.
 func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	call.labels = attempt.labels(ctx)
 	if err := attempt.writable("tell"); err != nil {
@@ -113,6 +132,9 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	p := &Wait{c: attempt.c}
 	attempt.c.request(p, &call, engine.KindTell)
 	p.req.Fresh = attempt.req.Fresh
+	if attempt.InWorkflow() {
+		return attempt.tellOnce(call.Once, &p.req)
+	}
 	attempt.once(p, &call)
 	if call.AtOnce || call.Immediately {
 		if err := attempt.repeat(); err != nil {
@@ -147,6 +169,10 @@ func (attempt *Attempt) Held() []*engine.Request {
 func (attempt *Attempt) Remind(ctx context.Context, ch engine.ReminderChange) error {
 	ch.Labels = attempt.labels(ctx)
 	if err := cmp.Or(attempt.writable("set reminders"), attempt.c.checkReminder(&ch)); err != nil {
+		return err
+	}
+	if attempt.InWorkflow() {
+		_, err := attempt.sendOnce("schedule", nameOf(ch.Actor, ch.Name), nil, engine.Effects{Reminders: []engine.ReminderChange{ch}})
 		return err
 	}
 	attempt.mu.Lock()

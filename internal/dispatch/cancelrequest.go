@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -51,8 +52,16 @@ func (attempt *Attempt) Holders(ctx context.Context, a engine.Actor) ([]engine.I
 	if err := cmp.Or(attempt.writable("cancel"), attempt.mayAsk()); err != nil {
 		return nil, err
 	}
-	ids, err := attempt.c.Holders(ctx, a)
-	return slices.DeleteFunc(ids, func(id engine.ID) bool { return id == attempt.req.ID || attempt.req.NestedIn(id) }), err
+	o, err := attempt.Observe(ctx, "holders of "+a.String(), func(ctx context.Context) (*engine.Outcome, error) {
+		ids, err := attempt.c.Holders(ctx, a)
+		list, _ := json.Marshal(slices.DeleteFunc(ids, func(id engine.ID) bool { return id == attempt.req.ID || attempt.req.NestedIn(id) })) // ids always encode
+		return &engine.Outcome{Value: list}, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	var ids []engine.ID
+	return ids, json.Unmarshal(o.Value, &ids)
 }
 
 // Stop cancels invocations from outside of methods, and returns when that is committed.
@@ -88,10 +97,16 @@ func (c *Component) sendCancels(ctx context.Context, ids []engine.ID, reason str
 const cancelsAtOnce = 256
 
 // Stop cancels invocations with the outcome of the attempt. Its own nested calls are cancelled at
-// once, since the outcome waits for them.
+// once, since the outcome waits for them. So are all that a run cancels.
 func (attempt *Attempt) Stop(_ context.Context, ids []engine.ID, reason string) error {
 	cancels, err := attempt.c.cancels(ids, reason)
 	if err = cmp.Or(attempt.writable("cancel"), err); err != nil {
+		return err
+	}
+	if attempt.InWorkflow() {
+		for i := 0; i < len(cancels) && err == nil; i++ {
+			_, err = attempt.sendOnce("cancel", "of "+cancels[i].ID.String(), nil, engine.Effects{Stops: cancels[i : i+1]})
+		}
 		return err
 	}
 	var now, later []engine.Stop
@@ -132,6 +147,9 @@ func (attempt *Attempt) Defer(ctx context.Context, method string) error {
 	if err := cmp.Or(attempt.writable("defer"), attempt.c.Needs("a deferred method")); err != nil {
 		return err
 	}
+	if attempt.InWorkflow() {
+		return attempt.errorf(engine.ErrBadMethod, "a workflow has no other method to defer: give its actions and calls undos")
+	}
 	r := attempt.req
 	undo, err := attempt.undo(ctx, engine.DeferredID(r.Scope(), r.Actor, method), Call{To: r.Actor, Method: method})
 	if err != nil {
@@ -143,9 +161,8 @@ func (attempt *Attempt) Defer(ctx context.Context, method string) error {
 
 // within returns engine.Request.Within for a call that is made at a time.
 func (call *Call) within(now time.Time) time.Duration {
-	const longest = 100 * 365 * 24 * time.Hour // the sum cannot overflow
 	if call.Within <= 0 {
 		return 0
 	}
-	return min(call.Within, longest) + min(max(call.NotBefore.Sub(now), 0), longest)
+	return min(call.Within, longestWait) + min(max(call.NotBefore.Sub(now), 0), longestWait)
 }

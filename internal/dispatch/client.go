@@ -231,7 +231,11 @@ func (c *Component) open() error {
 // admitCall checks a call that is to be recorded, and finds the id of its key.
 func (c *Component) admitCall(ctx context.Context, call *Call) error {
 	err := c.check(call)
-	if err == nil && call.Key != "" {
+	switch {
+	case err != nil:
+	case call.Method == engine.WorkflowMethod:
+		err = c.asStart(call)
+	case call.Key != "":
 		call.keyID, err = c.keyID(ctx, call.To, call.Key)
 	}
 	return err

@@ -128,7 +128,7 @@ func (c *Component) Join(ctx context.Context, eng engine.Engine) error {
 func (c *Component) describe() []engine.Type {
 	var types []engine.Type
 	for _, t := range c.cfg.Types {
-		d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly}
+		d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Keep: t.Keep}
 		for name, m := range t.Methods {
 			d.Methods = append(d.Methods, engine.Method{Name: name, ReadOnly: m.ReadOnly})
 		}

@@ -196,6 +196,8 @@ func (c *Component) settle(p *Wait, r engine.Response) {
 			p.attempt.e.history.ended(r.ID, r.Outcome.Failure)
 		}
 		p.attempt.returned()
+	} else if p.attempt != nil && p.attempt.InWorkflow() {
+		p.attempt.hear(r)
 	}
 }
 
@@ -237,7 +239,7 @@ func (c *Component) CallerGone(r *engine.Request) {
 	case e == nil:
 	case e.inv.Load() != nil:
 		e.inv.Load().callerGone()
-	case !e.claimed() && e.d.Attempts == 0 && r.Step == 1 && !r.Once:
+	case !e.claimed() && e.d.Attempts == 0 && r.Step == 1 && !r.Once && !r.IsRun():
 		e.overruling.Store(&engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "its caller has failed")})
 		c.refuseIfOverruled(e)
 	}

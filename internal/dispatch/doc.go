@@ -15,6 +15,7 @@
 //
 // Actions are in action.go, questions in question.go, and undos in progress.go. history.go has what the attempts
 // of a step have made, announce.go how doubt gets on record, and cancel.go how a cancel ends an invocation.
+// The runs of workflows are in workflow.go, their waits in await.go and delegations.go, and suspend.go takes them to disk.
 //
 // # The actor lock, turns and goroutines
 //

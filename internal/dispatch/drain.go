@@ -95,14 +95,15 @@ func (c *Component) stuck() (list []*engine.Frame) {
 	return list
 }
 
-// halted reports whether the attempt of e runs no action, and waits for one that will not begin.
+// halted reports whether the attempt of e runs no action, and waits for one that will not begin. A run that waits
+// goes on elsewhere too.
 func (c *Component) halted(e *entry) bool {
 	attempt := e.inv.Load()
 	if attempt == nil {
 		return false
 	}
 	g := attempt.progress.Load()
-	return g != nil && g.acting == 0 && len(g.waiters) > 0 && c.halts(attempt)
+	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.run != nil && len(g.run.waits) > 0) && c.halts(attempt)
 }
 
 // halts reports whether a drain keeps an attempt from beginning actions.
@@ -161,7 +162,7 @@ func (a *Action) setActing(on bool) {
 	g := a.attempt.progress.Load()
 	if a.acting = on; on {
 		g.acting++
-	} else if g.acting--; len(g.waiters) > 0 {
+	} else if g.acting--; len(g.waiters) > 0 || g.run != nil {
 		a.attempt.c.checkDrained()
 	}
 }

@@ -42,7 +42,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	if res, late := attempt.stopTimeout(); late {
 		end = ending{Result: res, how: timedOut}
 	}
-	if attempt.resting() {
+	if attempt.Resting() {
 		end = ending{how: rests}
 	}
 	overruling, err := attempt.join()
@@ -59,6 +59,8 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 		return c.record(attempt, verdict{Outcome: overruling, discards: true, spoils: spoils})
 	case fault != nil:
 		return c.park(attempt, fault)
+	case end.how == rests && attempt.InWorkflow() && attempt.run().suspendedFor != nil:
+		return c.recordSuspension(attempt)
 	case end.how == rests:
 		return c.recordRest(attempt)
 	case res.Retry != nil:
@@ -174,6 +176,9 @@ func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
 	writes, err := attempt.inst.Writes(attempt.eff.Writes[:0])
 	if err != nil {
 		return failureOf(err)
+	}
+	if f := attempt.unsentDelegate(); f != nil {
+		return f
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()

@@ -15,6 +15,7 @@ type history map[uint64]*made
 type made struct {
 	engine.Made
 	unreached bool // an earlier attempt has made it, and the present one has not come to it
+	order     int  // counts the entries that were made before it
 }
 
 func historyOf(list []engine.Made) (h history) {
@@ -41,7 +42,11 @@ func (h *history) note(m engine.Made) {
 	if *h == nil {
 		*h = history{}
 	}
-	(*h)[m.ID.Hi] = &made{Made: m}
+	order := len(*h)
+	if old := h.find(m.ID); old != nil {
+		order = old.order
+	}
+	(*h)[m.ID.Hi] = &made{Made: m, order: order}
 }
 
 // ended notes the outcome of a call made once, or of a question.
@@ -72,7 +77,7 @@ func (h history) unreached() (ids []engine.ID) {
 func (h history) renew(s *engine.Setback) {
 	for _, m := range h {
 		switch {
-		case s.KeepsRefusals && !m.Temporary, slices.Contains(s.Unseen, m.ID):
+		case m.Note != 0, s.KeepsRefusals && !m.Temporary, slices.Contains(s.Unseen, m.ID):
 		case m.Doubt:
 			m.Made = engine.Made{ID: m.ID, Doubt: true}
 		case m.Failed:

@@ -15,24 +15,39 @@ type Join struct {
 }
 
 // Delegate makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the
-// attempt, which must be a Tail with the question in its Join. For call.Undo see engine.Delegation.
+// attempt, which must be a Tail with the question in its Join. In a run it leaves with Await. For call.Undo see engine.Delegation.
 func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
 	c := attempt.c
 	call.labels = attempt.labels(ctx)
 	if err := cmp.Or(attempt.writable("delegate"), c.check(&call), c.Needs("a delegate"), attempt.checkDelegate(name, &call)); err != nil {
 		return nil, err
 	}
+	if call.Method == engine.WorkflowMethod {
+		if err := c.asStart(&call); err != nil {
+			return nil, err
+		}
+	}
 	p := &Wait{c: c}
 	c.request(p, &call, engine.KindTell)
 	r := new(p.req) // 10,000 of them do not keep their Waits alive
 	r.Delegation = &engine.Delegation{For: attempt.req.ID, Name: name}
 	r.CleansUp = attempt.cleansUp()
+	q := &Question{attempt: attempt, ask: engine.Ask{Name: name}, delegate: r}
+	if attempt.InWorkflow() {
+		if err := attempt.delegateOnce(q, r); err != nil {
+			return nil, err
+		}
+	}
+	q.ask.ID = r.ID
 	if call.Undo != nil {
 		undo, err := attempt.undo(ctx, r.ID, *call.Undo)
 		if err != nil {
 			return nil, err
 		}
 		r.Delegation.Undo = undo
+	}
+	if attempt.InWorkflow() {
+		return q, nil
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()
@@ -44,7 +59,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		attempt.mu.last = map[*engine.Request]bool{}
 	}
 	x.delegates, attempt.mu.held, attempt.mu.last[r] = append(x.delegates, r), append(attempt.mu.held, r), true
-	return &Question{attempt: attempt, ask: engine.Ask{ID: r.ID, Name: name}, delegate: r}, nil
+	return q, nil
 }
 
 func (attempt *Attempt) checkDelegate(name string, call *Call) error {
@@ -84,7 +99,7 @@ func (attempt *Attempt) after(j *Join) (*engine.After, error) {
 		case q.attempt != attempt:
 			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait for the questions and delegates of this attempt, and %q is not one", q.Name())
 		case seen[q.ID()]:
-			return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for %q twice", q.Name())
+			return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for %q twice, or for two delegates that start the same workflow", q.Name())
 		case q.IsDelegate():
 			g := q.delegate.Delegation
 			g.Join, g.Index, g.Any = id, i, !j.All

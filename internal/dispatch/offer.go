@@ -61,9 +61,13 @@ func unknownOffer(o *engine.Offer, cause error) error {
 		errors.New("the offer may or may not be recorded: only one with a key is safe to repeat"), cause)}
 }
 
-// Offer makes an offer with the outcome of the attempt.
+// Offer makes an offer with the outcome of the attempt. That of a run leaves now, and once.
 func (attempt *Attempt) Offer(_ context.Context, o engine.Offer) error {
 	if err := cmp.Or(attempt.writable("offer"), attempt.c.checkOffer(&o)); err != nil {
+		return err
+	}
+	if attempt.InWorkflow() {
+		_, err := attempt.sendOnce("offer", nameOf(o.Actor, o.Name), nil, engine.Effects{Offers: []engine.Offer{o}})
 		return err
 	}
 	attempt.mu.Lock()

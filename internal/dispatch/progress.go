@@ -35,6 +35,7 @@ type progress struct {
 	stays      bool                    // see Stay
 	rests      bool                    // see rest.go
 	timeout    atomic.Pointer[timeout] // nil for none
+	run        *workflowRun            // nil unless the attempt is that of a run; it is set before the code begins
 }
 
 // progressing returns the progress of the attempt, which it creates if necessary. Component.mu is held.
@@ -71,6 +72,9 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 		g.size += len(m.Result.Value)
 	}
 	g.named[m.ID] = true
+	if g.run != nil && what == "action" {
+		g.run.reached = append(g.run.reached, m.ID)
+	}
 	return m, attempt.overruled()
 }
 

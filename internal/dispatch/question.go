@@ -15,24 +15,37 @@ type Question struct {
 	attempt  *Attempt
 	ask      engine.Ask
 	delegate *engine.Request // nil unless it is one: then ask has only its id and name
+	inRun
 }
 
 // Ask records a question, unless an earlier attempt has. It expires after within, if that is
 // positive. See engine.Ask for subject and example, and BeginAction for the errors.
 func (attempt *Attempt) Ask(_ context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
 	c, r := attempt.c, attempt.req
-	m, err := attempt.name("question", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, name)})
-	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
+	if q := attempt.lostQuestion(name); q != nil {
+		return q, nil
+	}
+	u, unique, err := attempt.beginUse("question", name)
+	if err != nil {
 		return nil, err
 	}
-	q := &Question{attempt: attempt, ask: engine.Ask{
+	defer attempt.work()()
+	m, err := attempt.name("question", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, unique)})
+	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
+		attempt.endUse(u)
+		return nil, err
+	}
+	q := &Question{attempt: attempt, inRun: inRun{use: u}, ask: engine.Ask{
 		ID: m.ID, Name: name, Invocation: r.ID, Actor: r.Actor, Method: r.Method, Subject: subject, Example: example, Asked: time.Now(),
 	}}
 	if within > 0 {
 		q.ask.Expires = q.ask.Asked.Add(within)
 	}
-	if err := attempt.note(engine.Progress{Ask: &q.ask}); err != nil {
-		return nil, err
+	if m.Result == nil { // else a run has the answer
+		if err := attempt.note(engine.Progress{Ask: &q.ask}); err != nil {
+			attempt.endUse(u)
+			return nil, err
+		}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -47,9 +60,16 @@ func (attempt *Attempt) Ask(_ context.Context, name string, subject, example []b
 // ID returns the id by which the question is answered.
 func (q *Question) ID() engine.ID { return q.ask.ID }
 
-// Wait waits for the answer, or the failure ErrExpired. The attempt keeps its actor meanwhile.
+// Wait waits for the answer, or the failure ErrExpired. A method keeps its actor meanwhile. In a run, Wait is Await.
 func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	attempt, c := q.attempt, q.attempt.c
+	if attempt.InWorkflow() {
+		answers, _, err := attempt.Await(ctx, &Join{All: true, Parts: []*Question{q}})
+		if err != nil {
+			return nil, err
+		}
+		return &answers[0].Outcome, nil
+	}
 	if err := attempt.Check(); err != nil {
 		return nil, err
 	}
@@ -95,8 +115,9 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	return p.resp.Outcome, nil
 }
 
-// unseenQuestions returns engine.Setback.Unseen. Component.mu is held.
-func (attempt *Attempt) unseenQuestions() (ids []engine.ID) {
+// unrenewed returns engine.Setback.Unseen. Component.mu is held.
+func (attempt *Attempt) unrenewed() []engine.ID {
+	ids := attempt.sealedRefusals()
 	if g := attempt.progress.Load(); g != nil {
 		for id := range g.asked {
 			if !slices.Contains(g.sawErrors, id) {
@@ -110,7 +131,12 @@ func (attempt *Attempt) unseenQuestions() (ids []engine.ID) {
 
 // tail returns the request of the attempt's next step.
 func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
-	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
+	if attempt.InWorkflow() {
+		if err := attempt.checkTailOfRun(t); err != nil {
+			return nil, err
+		}
+	}
+	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil && !attempt.InWorkflow())
 	if t.Labels != nil {
 		r.Labels = *t.Labels
 	}

@@ -31,6 +31,7 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 	g.waiters = append(g.waiters, a)
 	a.wakeIfDue() // TryNow may have come while the action was not among the waiters
 	c.mu.sleepers++
+	attempt.stir()
 	c.checkDrained()
 	settles := announce || attempt.mayRest()
 	c.mu.Unlock()
@@ -39,6 +40,7 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 		defer c.mu.Unlock()
 		g.waiters = slices.DeleteFunc(g.waiters, func(x *Action) bool { return x == a })
 		c.mu.sleepers--
+		attempt.stir()
 	}()
 	if settles {
 		select {
@@ -78,7 +80,7 @@ func (attempt *Attempt) quiet() bool {
 
 func (attempt *Attempt) mayRest() bool {
 	c, e, g := attempt.c, attempt.e, attempt.progress.Load()
-	if c.mu.sleepers <= c.cfg.Sleepers || attempt.over.Load() || e.overruling.Load() != nil || e.canceled() != nil || g.fault != nil {
+	if g.run != nil || c.mu.sleepers <= c.cfg.Sleepers || attempt.over.Load() || e.overruling.Load() != nil || e.canceled() != nil || g.fault != nil {
 		return false
 	}
 	if g.live > len(g.waiters) || !attempt.quiet() || attempt.repeats.Load() || g.unfinished || g.stays || e.under != nil {
@@ -110,8 +112,8 @@ func (attempt *Attempt) Stay() {
 	attempt.progressing().stays = true
 }
 
-// resting reports whether the attempt has ended in order to rest.
-func (attempt *Attempt) resting() bool {
+// Resting reports whether the attempt has ended in order to rest, or to be suspended.
+func (attempt *Attempt) Resting() bool {
 	g := attempt.progress.Load()
 	if g == nil || !attempt.over.Load() {
 		return false

@@ -112,6 +112,7 @@ func (c *Component) prepare(e *entry) (*Attempt, *engine.Failure) {
 		e.history.begin()
 		c.mu.Unlock()
 	}
+	attempt.prepareRun()
 	e.inv.Store(attempt)
 	select {
 	case <-c.ended: // before inv was there to be closed
@@ -201,6 +202,9 @@ func (attempt *Attempt) invoke() (end ending) {
 		if r, ok := attempt.activate(); !ok {
 			return ending{Result: r, how: broke}
 		}
+	}
+	if attempt.m.Name == engine.WorkflowMethod && !attempt.InWorkflow() {
+		return ending{Result: attempt.startRun()}
 	}
 	return ending{Result: attempt.inst.Invoke(attempt, attempt.m, attempt.req.Payload)}
 }

@@ -17,6 +17,9 @@ func (a *Action) Try() int { return a.tries + 1 }
 
 // Retrying reports whether an action of the step has failed tries, and no outcome yet.
 func (attempt *Attempt) Retrying() bool {
+	if attempt.n == 1 {
+		return false
+	}
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	for _, m := range attempt.e.history {

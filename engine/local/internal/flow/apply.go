@@ -168,6 +168,7 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	}
 	f.answer(p, parent, engine.Response{ID: p.Request.ID, Outcome: x.Outcome, At: at})
 	f.complete(p.Request, at)
+	f.keepRun(p, x)
 	if x.Flags&record.FlagKept != 0 {
 		f.keepFailed(p, x, at)
 	} else if !f.Live {
@@ -251,6 +252,7 @@ func (f *Flow) Conclude(p *Pending, x *record.Ending, at engine.Position) {
 	f.answer(p, nil, engine.Response{ID: x.ID, Outcome: x.Outcome, At: at})
 	f.settle(p)
 	f.complete(p.Request, at)
+	f.keepRun(p, x)
 }
 
 // Purge applies the op purged: the state and the reminders of an actor are dropped. Its
@@ -262,6 +264,9 @@ func (f *Flow) Purge(id engine.Actor, at engine.Position) {
 	}
 	a := f.Entry(id)
 	f.wipe(a)
+	if f.Ledger.Runs.Any() {
+		f.Ledger.Workflows.Forget(f.Origin.RunID(id))
+	}
 	if f.Ledger.Offers.Any() {
 		f.addChore(ledger.Chore{Kind: ledger.ActorPurged, Slot: ledger.Slot{Actor: id}})
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// An invocation whose next step waits for an answer is asleep: it is on no actor. A nested one
+// An invocation whose next step waits for an answer is asleep, and so is a suspended run (workflow.go): it is on no actor. A nested one
 // stays in memory, among the callees of its caller, which is in memory too. Any other is
 // stored: it is a row in the ledger and nothing else. The op loaded, which contains the row,
 // brings it back before anything happens to it.
@@ -91,6 +91,9 @@ func (f *Flow) TakeIn(p *Pending, at engine.Position) {
 // rouse puts p, which is asleep in memory, at the end of the flow, and does not deliver it.
 func (f *Flow) rouse(p *Pending, at engine.Position) {
 	f.Rows.touch(p)
+	if p.Suspended() {
+		f.endSuspension(p)
+	}
 	f.Count[Asleep]--
 	f.tally(p, InFlow, 1)
 	f.Places++

@@ -39,8 +39,8 @@ func (f *Flow) applyCancel(p *Pending, x *record.ProgressOp) {
 		}
 		f.Rows.touch(p)
 		p.CancelMark = &cancelMark{x.Name, f.Places, due}
-		if p.Join() != nil {
-			f.cancelDelegates(p.Request.After.Question, x.Name)
+		for _, join := range p.OpenJoins() {
+			f.cancelDelegates(join, x.Name)
 		}
 	}
 	f.Ledger.Due.AddCancel(due, x.Invocation, x.Name)

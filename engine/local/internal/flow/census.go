@@ -119,7 +119,7 @@ func (c *counter) end(x *report.Call, p *Pending) {
 	switch limit := f.Limits.Limiter.Awaited(p.Request.ID); {
 	case p.Status == Ended && f.Tombs[p.Request.ID] == nil: // it has ended while the mutex was shared
 		s.State = string(engine.StatusRunning)
-	case p.Status == Asleep:
+	case p.Status == Asleep && x.Status == engine.StatusWaiting:
 		s.State = report.Question
 	case p.End != nil:
 		x.Ended, s.Began = record.Nanos(in.Ended), in.Ended

@@ -74,7 +74,9 @@ func (p *Pending) Brief(now time.Time) engine.Info {
 		in.Began, in.Ran = p.End.Began(), p.End.Ran
 	case Asleep:
 		in.Status = engine.StatusWaiting
-		if p.Join() != nil {
+		if p.Suspended() {
+			p.describeSuspended(&in)
+		} else if p.Join() != nil {
 			in.Tally = p.tally()
 		} else if len(p.Asks()) > 0 {
 			in.Question = &p.Asks()[0]
@@ -83,6 +85,9 @@ func (p *Pending) Brief(now time.Time) engine.Info {
 		in.Status = engine.StatusCanceled
 	default:
 		p.progress(&in, now)
+	}
+	if p.Request.IsRun() && in.Attempts > 0 { // a suspension is no attempt that people count
+		in.Attempts = max(1, in.Attempts-min(in.Attempts, p.rests))
 	}
 	return in
 }
@@ -103,7 +108,7 @@ func (p *Pending) progress(in *engine.Info, now time.Time) {
 		}
 	}
 	switch {
-	case in.Attempts == 0:
+	case in.Attempts == 0, p.Request.IsRun() && !runs && !p.Begun && p.Setback == nil && p.idle == 0 && p.Child == nil: // or it has woken
 		in.Status = engine.StatusQueued
 	case p.Child != nil, p.idle == engine.Rests && p.Setback == nil && !runs:
 		in.Status = engine.StatusWaiting

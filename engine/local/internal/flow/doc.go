@@ -9,7 +9,7 @@
 //	status      waits for       is in
 //	InFlow      its turn        the line of its actor; a tell far back may be in the backlog of the ledger
 //	Scheduled   its time        Flow.Due; a far one may be in the backlog
-//	Asleep      an answer       the ledger, unless a caller waits for it
+//	Asleep      an answer       the ledger, unless a caller waits for it; a run of a workflow also waits for a time
 //	Parked      an operator     Flow.Beside
 //	Failed      an operator     Flow.Beside; an old one is in the ledger
 //
@@ -57,6 +57,7 @@
 //	placement, missing, builds       which component gets an actor; failure, reconcile and sessions, when components end or return
 //	progress, kept, tries, keys      what a step has on record, and longstep its indexes; undo, unused and cancel, the books
 //	questions, offers, joins, asleep waits for answers; chores, the work that they leave to the sweep
+//	workflow                         the notes, suspensions and outcomes of runs
 //	reminders, firings, beside       timers, and the requests beside the flow; failed, purge
 //	backlog, backlog_gates           which tells wait on disk, and how their order is kept
 //	rows, rowtracker, snapshot       checkpoints; import and format, backups

@@ -157,7 +157,7 @@ func Fingerprint(r *engine.Request) uint64 {
 // SameRequest reports whether r, whose fingerprint is finger, repeats the request with the fingerprint first.
 // That request may lack the marks of r, such as a time zone, since the SDKs of 7d67aab send none.
 func SameRequest(r *engine.Request, finger, first uint64) bool {
-	if finger == first {
+	if finger == first || r.IsRun() { // a second start finds the run, whatever its argument
 		return true
 	}
 	plain, marks := args.CutMarks(r.Payload)

@@ -45,7 +45,7 @@ func Lose(l *record.Losses, p *Pending, lost func(*Pending) bool, behind bool, l
 // Orphaned is the rule cancel, but for held(a).
 func (p *Pending) Orphaned(lost func(*Pending) bool) bool {
 	return p.Status == InFlow && p.Nested() && p.Parent != nil &&
-		(p.Request.Step == 1 && !p.Request.Once && p.Attempts == 0 || mutant.Is(mutant.PapersCancel)) &&
+		(p.Request.Step == 1 && !p.Request.Once && !p.Request.IsRun() && p.Attempts == 0 || mutant.Is(mutant.PapersCancel)) &&
 		lost(p.Parent) && (p.Component == nil || lost(p) || mutant.Is(mutant.OrphansUndecided))
 }
 

@@ -98,8 +98,8 @@ type volatile struct {
 	Sweeping bool
 	// Watchers has the components that wait for the outcome of a stored invocation.
 	Watchers map[engine.ID][]*Member
-	// Awaited has the open questions for which a running attempt waits.
-	Awaited map[engine.ID]bool
+	// Awaited has the open questions for which a running attempt waits, each with its rivals.
+	Awaited map[engine.ID][]engine.ID
 	// Nudged lists the slots of such questions, in which the next sweep has to look for offers.
 	Nudged []ledger.Slot
 	// lastCause is the cause of the newest failed try. Equal causes share its memory.
@@ -163,7 +163,7 @@ func New(done *completed.Index) *Flow {
 			Rows:      &rowTracker{},
 			done:      done,
 			Watchers:  map[engine.ID][]*Member{},
-			Awaited:   map[engine.ID]bool{},
+			Awaited:   map[engine.ID][]engine.ID{},
 		},
 	}
 	f.Ledger = ledger.New(f.book, f.Alarm)

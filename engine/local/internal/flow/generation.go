@@ -7,7 +7,7 @@ package flow
 
 // countRun notes the generation of the next run with the key of p, whose step ends.
 func (f *Flow) countRun(p *Pending, unrecorded bool) {
-	if p.Request.Keyed && (len(p.Keeps) > 0 || p.owed != nil || p.cut || unrecorded) {
+	if p.Request.Keyed && (len(p.Keeps) > 0 || p.owed != nil || p.cut || unrecorded || p.Request.IsRun()) {
 		f.Ledger.Runs.SetNext(p.Request.ID, p.Request.Generation+1)
 	}
 }

@@ -11,6 +11,7 @@ import (
 // A step that waits for many is asleep, and waits for one question without a name: its join (engine.Join). The
 // answers to its other questions are kept in its row. Those of its delegates go into the ledger, and the sweep
 // counts them, so that the row is not read for each. The sweep then answers the join (engine/local/sweep_joins.go).
+// The joins of a run have only delegates, and their answers are kept like those of its other questions.
 
 // Join returns the wait for many of p, or nil.
 func (p *Pending) Join() *engine.Join {
@@ -37,14 +38,8 @@ func PartOf(j *engine.Join, question engine.ID) *engine.Part {
 // answers that are there already. The row is touched already.
 func (f *Flow) openJoin(p *Pending, t *engine.Request) (_ *engine.Request, early []Kept) {
 	id, j := t.After.Question, *t.After.Join
-	x := record.AskOp(&engine.Ask{ID: id, Invocation: t.ID, Actor: t.Actor, Method: p.Request.Method})
-	f.Ledger.Questions.Open(x)
-	_ = p.owe(record.OpAsk, x, nil) // only an undo is decoded
-	f.Ledger.Joins.Open(id, t.ID, &j)
+	f.beginJoin(p, t, id, &j)
 	f.addChore(ledger.Chore{Kind: ledger.JoinChanged, Join: id})
-	if m := p.recordedCancel(); m != nil {
-		f.addChore(ledger.Chore{Kind: ledger.JoinCanceled, Join: id, Text: m.Reason})
-	}
 	for _, k := range p.Keeps {
 		if k.kind == keptAnswer && k.Outcome != nil && PartOf(&j, k.ID) != nil {
 			early = keepPart(early, k)
@@ -56,6 +51,27 @@ func (f *Flow) openJoin(p *Pending, t *engine.Request) (_ *engine.Request, early
 	next := *t
 	j.Delegates, next.After = nil, &engine.After{Question: id, Join: &j}
 	return &next, early
+}
+
+// beginJoin opens the question of a join for which a step of p waits. The row is touched already.
+func (f *Flow) beginJoin(p *Pending, step *engine.Request, id engine.ID, j *engine.Join) {
+	x := record.AskOp(&engine.Ask{ID: id, Invocation: step.ID, Actor: step.Actor, Method: p.Request.Method})
+	f.Ledger.Questions.Open(x)
+	_ = p.owe(record.OpAsk, x, nil) // only an undo is decoded
+	f.Ledger.Joins.Open(id, step.ID, j)
+	if m := p.recordedCancel(); m != nil {
+		f.addChore(ledger.Chore{Kind: ledger.JoinCanceled, Join: id, Text: m.Reason})
+	}
+}
+
+// OpenJoins returns the join of a step that is asleep, or the open joins of a run.
+func (p *Pending) OpenJoins() (joins []engine.ID) {
+	for _, a := range p.Asks() {
+		if a.Name == "" {
+			joins = append(joins, a.ID)
+		}
+	}
+	return joins
 }
 
 // keepPart adds the answer to a question of a join, within the limit of all answers.
@@ -142,4 +158,9 @@ func (f *Flow) delegatesAbove(p *Pending) (edges map[*Pending]*Pending) {
 		p = above
 	}
 	return edges
+}
+
+// DelegateOf reports whether p is a delegate of a join. The id of a delegate does not say so if it is that of a run.
+func (p *Pending) DelegateOf(join engine.ID) bool {
+	return p.Request.Delegation != nil && p.Request.Delegation.Join == join
 }

@@ -25,7 +25,7 @@ type Kept struct {
 	// begun after such a try at that time, as a second card does after the first is declined.
 	renewed, fallback bool
 
-	failing *setback // the last failed try of an action that has no other outcome
+	failing *setback // the last failed try of an action that has no other outcome; of a sleep, only its end
 }
 
 // keptKind says whether a kept outcome is that of a call, an action or a question.
@@ -35,14 +35,29 @@ const (
 	keptCall keptKind = iota
 	keptAction
 	keptAnswer
+
+	// The remaining kinds belong to runs. The first is the answer to a join, and the others are notes (engine.Note).
+
+	keptJoin
+	keptRead
+	keptSent
+	keptSleep
+	keptDelegates
 )
+
+// notes has the note of each kind that is one.
+var notes = [...]engine.Note{keptRead: engine.NoteRead, keptSent: engine.NoteSent, keptSleep: engine.NoteSleep, keptDelegates: engine.NoteDelegates}
+
+func (k *Kept) isAnswer() bool { return k.kind == keptAnswer || k.kind == keptJoin }
 
 func (k *Kept) failed() bool { return k.Outcome != nil && k.Outcome.Failure != nil }
 
 func (k *Kept) succeeded() bool { return k.Outcome != nil && k.Outcome.Failure == nil }
 
-// stands reports whether the action or call may have an effect.
-func (k *Kept) stands() bool { return k.kind != keptAnswer && (k.succeeded() || k.doubt) }
+// stands reports whether the entry may have an effect.
+func (k *Kept) stands() bool {
+	return !k.isAnswer() && k.kind != keptRead && k.kind != keptSleep && (k.succeeded() || k.doubt)
+}
 
 // temporary reports whether a call has failed for a reason that lies with Pawl, such as a missing host.
 func (k *Kept) temporary() bool {
@@ -107,7 +122,7 @@ func (p *Pending) renew(which func(*Kept) bool) {
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		k.fallback = k.fallback || behind && k.stands()
-		if !which(k) {
+		if !which(k) || k.kind >= keptJoin {
 			continue
 		}
 		if k.failed() {
@@ -120,14 +135,14 @@ func (p *Pending) renew(which func(*Kept) bool) {
 }
 
 // StayAtResume returns the failed entries that an operator's resume does not renew: those that the method has
-// got over. Another entry has had an effect after them, and the invocation has not ended with their error.
+// got over. Another entry has had an effect after them, or a run has waited, and the invocation has not ended with their error.
 func (p *Pending) StayAtResume() (stay []engine.ID) {
 	passed := false
 	for _, k := range slices.Backward(p.Keeps) {
 		if k.failed() && passed && !contains(p.End.Outcome.Failure, k.Outcome.Failure) && !mutant.Is(mutant.AnyRetryRenews) {
 			stay = append(stay, k.ID)
 		}
-		passed = passed || k.stands()
+		passed = passed || k.stands() || k.kind == keptSleep || p.Request.IsRun() && k.isAnswer()
 	}
 	return stay
 }
@@ -161,7 +176,7 @@ func (p *Pending) made() (list []engine.Made) {
 		}
 	}
 	for i := range p.Keeps {
-		list = append(list, p.Keeps[i].made())
+		list = append(list, p.Keeps[i].made(p.Request.IsRun()))
 	}
 	if p.Request.Once && p.Parent != nil {
 		if k := p.Parent.keptAs(p.Request.ID); k != nil && k.failed() && k.Outcome.Failure.InDoubt() {
@@ -177,12 +192,12 @@ func (p *Pending) made() (list []engine.Made) {
 	return list
 }
 
-func (k *Kept) made() engine.Made {
+func (k *Kept) made(ofRun bool) engine.Made {
 	if k.again {
 		return engine.Made{ID: k.ID.Again()}
 	}
-	m := engine.Made{ID: k.ID, Failed: k.failed(), Doubt: k.doubt, Temporary: k.temporary()}
-	if k.kind == keptAction {
+	m := engine.Made{ID: k.ID, Failed: k.failed(), Doubt: k.doubt, Temporary: k.temporary(), Note: notes[k.kind]}
+	if k.kind == keptAction || ofRun && k.kind != keptCall {
 		m.Result = k.Outcome
 	}
 	if s := k.failing; s != nil {
@@ -232,7 +247,9 @@ func decodeKept(b []byte) (k Kept, err error) {
 		case 14:
 			k.fallback = d.Num != 0
 		case 9:
-			k.kind = keptKind(d.Num)
+			if k.kind = keptKind(d.Num); d.Num >= uint64(len(notes)) {
+				return k, record.ErrBad
+			}
 		case 6:
 			o.Value = d.Bytes()
 		case 7:

@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"slices"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -29,17 +31,17 @@ func (f *Flow) invite(p *Pending) {
 		return
 	}
 	for _, a := range p.Asks() {
-		if a.Name != "" {
+		if a.Name != "" && f.TakesOffers(p, a.ID) {
 			f.addChore(ledger.Chore{Kind: ledger.QuestionWaits, Slot: ledger.SlotOf(&a)})
 		}
 	}
 }
 
 // Await lets a question take offers for which a running attempt waits. That is not recorded: another attempt says
-// it again, and so does a component that resumes.
-func (f *Flow) Await(a *engine.Ask) {
+// it again, and so does a component that resumes. The answer to the question ends the waits for its rivals.
+func (f *Flow) Await(a *engine.Ask, rivals ...engine.ID) {
 	f.expireAgain(a)
-	f.Awaited[a.ID] = true
+	f.Awaited[a.ID] = rivals
 	if f.Ledger.Offers.Unused() > 0 {
 		f.Nudged = append(f.Nudged, ledger.SlotOf(a))
 		f.Alarm()
@@ -48,7 +50,26 @@ func (f *Flow) Await(a *engine.Ask) {
 
 // TakesOffers reports whether a step waits for an open question of p.
 func (f *Flow) TakesOffers(p *Pending, question engine.ID) bool {
-	return p.Status == Asleep || f.Awaited[question]
+	if p.Suspended() {
+		return slices.Contains(p.owed.suspension.awaits, question)
+	}
+	_, awaited := f.Awaited[question]
+	return p.Status == Asleep || awaited
+}
+
+// Rivals returns the questions of p of which only the first answer counts, if a question is among them. The oldest of
+// their offers goes first.
+func (f *Flow) Rivals(p *Pending, question engine.ID) (rivals []engine.ID) {
+	if p.Suspended() {
+		return p.owed.suspension.awaits
+	}
+	if j := p.Join(); j != nil && !j.All && PartOf(j, question) != nil {
+		for _, q := range j.Questions {
+			rivals = append(rivals, q.ID)
+		}
+		return rivals
+	}
+	return f.Awaited[question]
 }
 
 // expireAgain makes the sweep look again at the expiry of a question for which a step begins to wait. The

@@ -19,7 +19,8 @@ type owed struct {
 	keys  []keyFact         // see keys.go
 	index *undoIndex        // nil while there are few undos
 
-	parked *parkedCall // see parkedcalls.go
+	parked     *parkedCall // see parkedcalls.go
+	suspension *suspension // nil unless the invocation is a suspended run
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.
@@ -105,6 +106,8 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 		f.result(p, x, at)
 	case record.OpReply:
 		f.reply(p, x, at)
+	case record.OpWorkflow:
+		f.applyWorkflow(p, x, at)
 	case record.OpAsk:
 		f.Ledger.Questions.Open(x)
 		fallthrough
@@ -138,7 +141,12 @@ func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
 func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
 	for i := range g.Results {
 		r := &g.Results[i]
-		if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(p.KeptOf(r.ID), x.Kind) {
+		old := p.KeptOf(r.ID)
+		if r.Note != 0 {
+			if old == nil || old.Outcome == nil && r.Next.IsZero() {
+				w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, r, f.Now()))
+			}
+		} else if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(old, x.Kind) {
 			w.Progress(record.OpResult, x)
 		}
 	}
@@ -167,14 +175,27 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 			if g.Waits {
 				f.Await(a)
 			}
-		case len(p.Asks()) >= engine.OpenLimit:
-			return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: ask each in an invocation of its own", len(p.Asks()))}
 		default:
+			if err := p.roomForQuestion(); err != nil {
+				return err
+			}
 			w.Progress(record.OpAsk, record.AskOp(a))
 			if m := f.CancelOf(p); m != nil {
 				w.Progress(record.OpReply, f.CanceledReply(a, m))
 			}
 		}
 	}
-	return nil
+	return f.writeWaits(w, p, by, g, answers)
+}
+
+// roomForQuestion returns ErrTooLarge unless p may open another question or join.
+func (p *Pending) roomForQuestion() error {
+	advice := "ask each in an invocation of its own"
+	switch n := len(p.Asks()); {
+	case n < engine.OpenLimit, p.Request.IsRun() && n < engine.OpenLimitOfRun:
+		return nil
+	case p.Request.IsRun():
+		advice = "wait for many delegates with one all, and ask many questions in delegates"
+	}
+	return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: %s", len(p.Asks()), advice)}
 }

@@ -35,30 +35,37 @@ func (f *Flow) withdraw(p *Pending, but *engine.After) {
 // reply applies the op reply: the question has an answer, or has expired.
 func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 	joined := p.Join() != nil && x.ID == p.Request.After.Question
+	kind := keptAnswer
+	if a := p.OpenAsk(x.ID); a != nil && a.Name == "" {
+		kind = keptJoin
+	}
+	for _, rival := range f.Awaited[x.ID] {
+		delete(f.Awaited, rival)
+	}
 	f.closeQuestions(p, func(id engine.ID) bool { return id == x.ID || joined })
-	if x.Out.Failure == nil && !joined {
+	if x.Kind.InDoubt() {
+		p.learn(doubtBelow)
+	}
+	if x.Out.Failure == nil && kind != keptJoin {
 		f.Ledger.Questions.RememberAnswer(x.ID, x.Out.Value, x.When)
 	}
 	if p.Join() != nil && !joined {
 		f.answerPart(p, x, at)
 		return
 	}
-	if p.Status == Asleep {
+	if p.Status == Asleep && !p.Suspended() {
 		p.Request = answered(p.Request, &x.Out)
 		p.replaceKeeps(nil)
 		if joined {
 			p.Request.After.Name = x.Name
 		}
-		if x.Kind.InDoubt() {
-			p.learn(doubtBelow)
-		}
-		p.Timing.Entered = record.Nanos(x.When)
-		f.rouse(p, at)
-		f.deliver(p)
+		f.wake(p, x.When, at)
 		return
 	}
-	f.keep(p, Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: keptAnswer})
-	if p.Component != nil {
+	f.keep(p, Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: kind})
+	if p.Suspended() {
+		f.wake(p, x.When, at)
+	} else if p.Component != nil {
 		p.Component.Respond(engine.Response{ID: x.ID, Outcome: &x.Out, At: at})
 	}
 }
@@ -73,7 +80,7 @@ func answered(r *engine.Request, o *engine.Outcome) *engine.Request {
 // repeatAnswers tells a component that has resumed the answers of p's step.
 func (p *Pending) repeatAnswers() {
 	for _, k := range p.Keeps {
-		if k.kind == keptAnswer {
+		if k.isAnswer() {
 			p.Component.Respond(engine.Response{ID: k.ID, Outcome: k.Outcome, At: k.At})
 		}
 	}

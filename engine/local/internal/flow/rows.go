@@ -195,6 +195,9 @@ func (p *Taken) Encode() []byte {
 	if p.CancelMark != nil {
 		p.CancelMark.encode(w)
 	}
+	if p.Suspended() {
+		p.owed.suspension.encode(w)
+	}
 	for _, u := range p.Undos() {
 		w.Progress(record.OpUndo, record.UndoOp(engine.ID{}, u))
 	}
@@ -288,6 +291,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().keys, d.Err = keys, err
 		case fieldParkedCall:
 			p.owing().parked, d.Err = decodeParkedCall(d.Body)
+		case fieldSuspension:
+			p.owing().suspension, d.Err = decodeSuspension(d.Body)
 		case record.OpStop:
 			p.CancelMark, d.Err = decodeCancelMark(d.Body)
 		case record.OpUndo, record.OpAsk:

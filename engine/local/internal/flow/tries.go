@@ -72,6 +72,9 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 	switch x.Kind {
 	case record.TriesNow:
 		p.tryNow(x.Due)
+		if p.Suspended() {
+			f.wake(p, x.Due, at)
+		}
 		return
 	case record.Announces:
 		p.Announced = actionsAnnounced
@@ -133,7 +136,7 @@ func (p *Pending) nextTry() (first *setback) {
 	return first
 }
 
-// tryNow makes the next attempt and the next tries of p due at now.
+// tryNow makes the next attempt and the next tries of p due at now, and the sleep that would wake p next.
 func (p *Pending) tryNow(now time.Time) {
 	hurry := func(s *setback) *setback {
 		if s == nil || !s.next.After(now) {
@@ -142,7 +145,9 @@ func (p *Pending) tryNow(now time.Time) {
 		return &setback{s.cause, now, s.action, s.tries, s.namedWaits}
 	}
 	for i := range p.Keeps {
-		p.Keeps[i].failing = hurry(p.Keeps[i].failing)
+		if k := &p.Keeps[i]; k.kind != keptSleep || k.failing != nil && k.failing.next.Equal(p.WakesAt()) {
+			k.failing = hurry(k.failing)
+		}
 	}
 	p.Setback = hurry(p.Setback)
 }

@@ -114,6 +114,9 @@ func Balance(x *record.Ending, p *Pending, near bool) {
 	if f := x.Outcome.Failure; f != nil && p.InDoubt(x) && !mutant.Is(mutant.DoubtFromCode) {
 		x.Outcome = &engine.Outcome{Failure: f.Doubted()}
 	}
+	if p.Request.IsRun() { // a suspension is no attempt that people count
+		x.Earlier -= min(x.Earlier, p.rests)
+	}
 	if p.owed == nil || x.Outcome.Tail != nil {
 		return
 	}

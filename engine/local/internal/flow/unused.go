@@ -33,7 +33,7 @@ func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, repor
 		case undo != nil && k.fallback && replaced:
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
 		default:
-			reports = append(reports, newReport(p.Request, undo, k.ID, describeEffect(k.kind == keptCall, k.name, k.doubt),
+			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),
 				"the method has run again, and has ended without reaching it"))
 		}
 	}
@@ -46,6 +46,17 @@ func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, repor
 		}
 	}
 	return undos, reports
+}
+
+// describe says which effect an entry has had.
+func (k *Kept) describe() string {
+	switch k.kind {
+	case keptSent:
+		return fmt.Sprintf("the %s has left", k.name)
+	case keptDelegates:
+		return fmt.Sprintf("the delegate %q, or another one of its wait, has left", k.name)
+	}
+	return describeEffect(k.kind == keptCall, k.name, k.doubt)
 }
 
 func describeEffect(call bool, name string, doubt bool) string {

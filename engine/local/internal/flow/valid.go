@@ -22,6 +22,8 @@ func (f *Flow) Valid() error {
 			return fmt.Errorf("F1: %v stands under %v, status %d", p.Request.ID, id, p.Status)
 		case p.Status == InFlow && f.Actors.Get(p.Request.Actor) != p.Actor:
 			return fmt.Errorf("F6: %v is in the flow, the entry of its actor is not known", id)
+		case p.Suspended() && p.Status != Asleep:
+			return fmt.Errorf("F1: %v is suspended, and has the status %d", id, p.Status)
 		case p.Status != InFlow && p.Status != Asleep && p.Parent != nil:
 			return fmt.Errorf("F3: %v is not in the flow and has a parent", id)
 		}

@@ -22,6 +22,7 @@
 //	           l          place in lists, invocation      invocation
 //	Failed     f          type, id, invocation            invocation
 //	Runs       g          invocation with a key           generation of its next run
+//	Workflows  w          run of a workflow               its request and outcome, after its end
 //	Backlog    bq         type, id, place                 row of a queued tell
 //	           bd         type, id, tell                  delayed tell
 //	           br         type, id, name                  row of a reminder

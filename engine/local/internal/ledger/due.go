@@ -10,8 +10,8 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// Due owns the times at which the sweep has to act: on questions that expire, on answers and offers that lapse, and on
-// deadlines and cancels.
+// Due owns the times at which the sweep has to act: on questions that expire, on answers and offers that lapse, on
+// deadlines and cancels, and on the runs of workflows.
 type Due struct {
 	set   setter
 	wake  func()
@@ -71,6 +71,8 @@ const (
 	QuestionExpires                // the question ID expires
 	CancelIsDue                    // the invocation ID is canceled for the Reason
 	OfferLapses                    // an offer or its key is removed: see Reader.Lapse
+	RunWakes // the suspended run ID wakes
+	RunLapses // the id of the ended run ID becomes free
 )
 
 // DueEntry is an entry of Due.
@@ -97,6 +99,10 @@ func decodeDue(c engine.Cell) (*DueEntry, error) {
 	switch {
 	case value == mapOpen:
 		e.Kind = QuestionExpires
+	case value == dueWake:
+		e.Kind, e.ID = RunWakes, wakeID(e.ID)
+	case value == dueLapse:
+		e.Kind, e.ID = RunLapses, lapseID(e.ID)
 	case strings.HasPrefix(value, dueCancel):
 		e.Kind, e.Reason = CancelIsDue, value[len(dueCancel):]
 	case e.cell == mapOffers, e.cell == mapOfferKeys:

@@ -24,6 +24,7 @@ const (
 	mapRecent    = "l"
 	mapFailed    = "f"
 	mapRuns      = "g"
+	mapEndedRuns = "w"
 	mapQueued    = "bq"
 	mapDelayed   = "bd"
 	mapReminders = "br"

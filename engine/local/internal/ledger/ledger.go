@@ -18,6 +18,7 @@ type Ledger struct {
 	Stored    Stored
 	Failed    Failed
 	Runs      Runs
+	Workflows Workflows
 	Backlog   Backlog
 	Due       Due
 	Chores    Chores
@@ -36,6 +37,7 @@ func New(set func(cell, key string, value []byte), wake func()) *Ledger {
 	l.Offers = Offers{set: set, due: &l.Due, chores: &l.Chores}
 	l.Stored = Stored{set: set, moves: map[uint16]uint32{}}
 	l.Joins, l.Failed, l.Runs, l.Backlog = Joins{set: set}, Failed{set: set}, Runs{set: set}, Backlog{set: set}
+	l.Workflows = Workflows{set: set, due: &l.Due, stored: &l.Stored}
 	return l
 }
 

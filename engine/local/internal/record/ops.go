@@ -44,10 +44,11 @@ const (
 	OpGuard     protowire.Number = 39
 	OpPaged     protowire.Number = 40
 	OpBooks     protowire.Number = 41
+	OpWorkflow  protowire.Number = 42
 )
 
 // Newest is the highest kind of op that this version writes.
-const Newest = OpBooks
+const Newest = OpWorkflow
 
 // Guard writes the op guard, at which a build of format 37 stops. Write it before an op with a new
 // field that a reader must not skip, since decoders ignore unknown fields, and before a new op below 37,
@@ -78,4 +79,6 @@ func (w *Encoder) GuardBooks() { w.Shut(w.Open(OpBooks)) }
 var ErrBad = errors.New("not a record of ours")
 
 // IsProgress reports whether an op is a ProgressOp.
-func IsProgress(op protowire.Number) bool { return op >= OpResult && op <= OpLapsed || op == OpStop }
+func IsProgress(op protowire.Number) bool {
+	return op >= OpResult && op <= OpLapsed || op == OpStop || op == OpWorkflow
+}

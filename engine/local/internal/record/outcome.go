@@ -34,6 +34,7 @@ type Ending struct {
 	Earlier uint32        // attempts of the step before the one that it ends
 	Lost    uint32        // those of them that ended by the death of their component
 	Ran     time.Duration // how long the last attempt took; 0: not known
+	Keep    time.Duration // of a workflow's run: see engine.Type.Keep
 }
 
 // Unbegun is the flag of an outcome after so many attempts.
@@ -81,6 +82,7 @@ func (w *Encoder) Outcome(op protowire.Number, x *Ending) {
 		w.Buf = putFixed(w.Buf, 9, x.Finger)
 	}
 	w.Buf = PutUint(PutUint(PutUint(w.Buf, 11, uint64(x.Earlier)), 12, uint64(x.Lost)), 13, uint64(x.Ran))
+	w.Uint(14, uint64(x.Keep))
 	w.Shut(at)
 }
 
@@ -184,6 +186,8 @@ func (x *OutcomeOp) Peek(b []byte) error {
 			x.Lost = uint32(d.Num)
 		case 13:
 			x.Ran = time.Duration(d.Num)
+		case 14:
+			x.Keep = time.Duration(d.Num)
 		}
 	}
 	return d.Err

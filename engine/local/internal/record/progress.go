@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// ProgressOp is one of the ops result, undo, ask, reply, loaded, lapsed and stop, which share a
+// ProgressOp is one of the ops result, undo, ask, reply, loaded, lapsed, stop and workflow, which share a
 // message.
 type ProgressOp struct {
 	Op         protowire.Number // set by encoder.progress and replayProgress
@@ -21,6 +21,7 @@ type ProgressOp struct {
 	Body       []byte // of undo: the request; ask: the example; loaded: the row
 	Actor      engine.Actor
 	Method     string
+	Workflow   WorkflowKind // of the op workflow
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
@@ -53,6 +54,7 @@ func (w *Encoder) ProgressBody(x *ProgressOp) {
 	w.Actor(12, x.Actor)
 	w.Str(14, x.Method)
 	w.resultFields(x)
+	w.Uint(21, uint64(x.Workflow))
 }
 
 // DecodeProgress reads an op of progress.
@@ -85,6 +87,8 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 			x.Actor.ID = string(d.Body)
 		case 14:
 			x.Method = string(d.Body)
+		case 21:
+			x.Workflow = WorkflowKind(d.Num)
 		default:
 			d.resultField(x, &flags)
 		}

@@ -26,6 +26,9 @@ func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
 	if r.IsReport() || r.Delegation != nil && r.Delegation.Undo != nil {
 		w.GuardBooks()
 	}
+	if r.IsRun() {
+		w.GuardWorkflow()
+	}
 	w.Books = w.Books || r.KeyScope != 0
 	w.Timed = true
 	at := w.Open(OpRequest)

@@ -267,6 +267,9 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 	if err != nil {
 		return err
 	}
+	if p.Workflow == record.OpensAll || p.Workflow == record.OpensAny { // to the rules, a join is one question
+		kind = trace.Ask
+	}
 	if kind == "" || op == record.OpResult && p.Kind != record.Answered {
 		kind = trace.Note
 	}

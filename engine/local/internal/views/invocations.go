@@ -99,7 +99,11 @@ func (v *Views) Invocation(id engine.ID) (engine.Info, error) {
 			return *in, nil
 		}
 	}
-	return engine.Info{}, NotFound(id)
+	run, err := v.src.EndedRun(id)
+	if run == nil {
+		return engine.Info{}, cmp.Or(err, NotFound(id))
+	}
+	return *infoOfEnded(run.Request, &run.Ending), nil
 }
 
 // endedInfo reads an ended invocation from the journal; ok is false if it is
@@ -118,6 +122,11 @@ func (v *Views) endedInfo(c completed.Entry) (*engine.Info, bool, error) {
 	if err != nil {
 		return nil, false, err
 	}
+	return infoOfEnded(r, &f.Ending), true, nil
+}
+
+// infoOfEnded describes an invocation by its last request and its outcome.
+func infoOfEnded(r *engine.Request, f *record.Ending) *engine.Info {
 	in := &engine.Info{
 		Request: r, Status: engine.StatusDone, Outcome: f.Outcome, LastError: f.Outcome.Failure,
 		Attempts: f.Attempts(), Lost: f.Lost, Ended: f.Ended,
@@ -131,7 +140,7 @@ func (v *Views) endedInfo(c completed.Entry) (*engine.Info, bool, error) {
 		in.Status = engine.StatusFailed
 	}
 	in.Why = in.Explain(f.Ended)
-	return in, true, nil
+	return in
 }
 
 // isLast reports whether the outcome of a tell that was kept as parked is the last word on

@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -46,6 +47,8 @@ type Unended interface {
 	Describe(id engine.ID) (in engine.Info, ok bool, err error)
 	// AddWaits adds the delegates and the passed-over offers to a description. With links it names open delegates.
 	AddWaits(in *engine.Info, links bool) error
+	// EndedRun returns the ended run of a workflow that still has an id, or nil.
+	EndedRun(id engine.ID) (*ledger.EndedRun, error)
 	// OpenStep returns the present step of an invocation and the record that has the step's request, or nil.
 	OpenStep(id engine.ID) (*engine.Request, engine.Position, error)
 	// PresentStep returns the present step of an invocation in memory and the last record that has moved it, or nil.

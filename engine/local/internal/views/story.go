@@ -230,11 +230,15 @@ func (v *Views) addFirstSteps(list []recordedStep, ids []engine.ID) []recordedSt
 	return list
 }
 
-// openOn returns the invocation that holds an actor, and a few that are parked or have a question there.
+// openOn returns the invocation that holds an actor, its run, and a few that are parked or have a question there.
 func (v *Views) openOn(ctx context.Context, a engine.Actor) (ids []engine.ID, err error) {
 	asks, _, err := v.src.Questions(ctx, engine.AskQuery{Type: a.Type, ID: a.ID, Limit: 5, Joins: true})
 	for i := range asks {
 		ids = append(ids, asks[i].Invocation)
+	}
+	run := v.src.Origin().RunID(a)
+	if open, _, _ := v.src.OpenStep(run); open != nil { // else the story does without it
+		ids = append(ids, run)
 	}
 	return append(ids, v.src.HolderAndParked(a, 5)...), err
 }

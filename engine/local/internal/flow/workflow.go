@@ -1,0 +1,239 @@
+package flow
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
+)
+
+// A suspended run of a workflow is asleep in the middle of its step (asleep.go): it keeps its results, and is on no actor.
+// Any answer wakes it, and so do a cancel, an operator, and the time at which its first sleep or try is due. The next
+// attempt decides whether the wait is over, so a wake that comes too early does no harm. Package spec/workflow is the model.
+
+// suspension is the wait of a suspended run. It is never changed, since a checkpoint may have taken it.
+type suspension struct {
+	awaits []engine.ID // the questions, joins, sleeps and actions
+	until  time.Time   // when the first of these sleeps and tries is due; zero for none
+}
+
+// Suspended reports whether p is a run that waits outside of the flow.
+func (p *Pending) Suspended() bool { return p.owed != nil && p.owed.suspension != nil }
+
+// WakesAt returns the time at which a suspended run wakes by itself; zero for none.
+func (p *Pending) WakesAt() time.Time {
+	if !p.Suspended() {
+		return time.Time{}
+	}
+	return p.owed.suspension.until
+}
+
+// keptKinds has the entry that each kind of note makes.
+var keptKinds = map[record.WorkflowKind]keptKind{
+	record.Read: keptRead, record.Sent: keptSent, record.Delegated: keptDelegates, record.SleepBegins: keptSleep, record.SleepEnds: keptSleep,
+}
+
+// applyWorkflow applies the op workflow. The row is touched already.
+func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Position) {
+	switch x.Workflow {
+	case record.SleepBegins:
+		f.keep(p, Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, failing: &setback{next: x.Due}})
+	case record.Read, record.Sent, record.Delegated, record.SleepEnds:
+		f.keep(p, Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow]})
+	case record.OpensAll, record.OpensAny:
+		delegates := record.UnpackIDs(x.Body)
+		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates})
+	case record.Suspends, record.RunsAgain:
+		if p.Status == InFlow {
+			f.suspend(p, x, at)
+		}
+	case record.Wakes:
+		if p.Suspended() {
+			f.wake(p, x.When, at)
+		}
+	}
+}
+
+// suspend ends the attempt of a run that waits. All its actions are on record, and its component has not died.
+func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
+	p.Attempts, p.rests, p.Lost = max(p.Attempts, x.Attempt), p.rests+1, 0
+	p.Begun, p.cut, p.Retrying, p.Announced, p.idle, p.Setback = false, false, false, 0, 0, p.nextTry()
+	f.release(p, false)
+	f.list.stand(p, at)
+	actor := p.Actor
+	actor.Line.Remove(p)
+	f.Tidy(actor)
+	f.Places++
+	p.Place, p.Component = f.Places, nil
+	if x.Workflow == record.RunsAgain {
+		f.moveIn(p)
+		return
+	}
+	s := &suspension{awaits: record.UnpackIDs(x.Body)}
+	for _, id := range s.awaits {
+		if k := p.KeptOf(id); k != nil && k.failing != nil {
+			s.until = firstOf(s.until, k.failing.next)
+		}
+	}
+	if !s.until.IsZero() {
+		f.Ledger.Workflows.WakeAt(s.until, p.Request.ID)
+	}
+	p.owing().suspension = s
+	f.sleep(p)
+}
+
+// wake delivers an invocation that is asleep in memory.
+func (f *Flow) wake(p *Pending, when time.Time, at engine.Position) {
+	p.Timing.Entered = record.Nanos(when)
+	f.rouse(p, at)
+	f.deliver(p)
+}
+
+// endSuspension is the part of rouse for a suspended run.
+func (f *Flow) endSuspension(p *Pending) {
+	if until := p.WakesAt(); !until.IsZero() {
+		f.Ledger.Workflows.Woken(until, p.Request.ID)
+	}
+	p.owing().suspension = nil
+}
+
+// WakeOp returns the op that wakes a suspended run.
+func (f *Flow) WakeOp(p *Pending) *record.ProgressOp {
+	return &record.ProgressOp{Invocation: p.Request.ID, When: f.Now(), Workflow: record.Wakes}
+}
+
+// writeWaits adds the ops for the join, the withdrawal, the wait and the suspension of g to a record. The answers that
+// are there already are appended to answers.
+func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
+	id := p.Request.ID
+	if j := g.Join; j != nil {
+		if err := p.roomForQuestion(); err != nil {
+			return err
+		}
+		x := &record.ProgressOp{Invocation: id, ID: j.Question, When: f.Now(), Body: record.PackIDs(j.Delegates), Workflow: record.OpensAny}
+		if j.All {
+			x.Workflow = record.OpensAll
+		}
+		w.Progress(record.OpWorkflow, x)
+	}
+	if a := p.OpenAsk(g.Withdraw); a != nil {
+		w.Progress(record.OpReply, f.CanceledReply(a, &engine.Mark{Reason: UnwantedReason}))
+	}
+	if g.Idle == engine.Suspends {
+		x := &record.ProgressOp{Invocation: id, Attempt: by.N, When: f.Now(), Body: record.PackIDs(g.Awaits), Workflow: record.Suspends}
+		if !f.waitsOn(p, g.Awaits) {
+			x.Workflow = record.RunsAgain
+		}
+		w.Progress(record.OpWorkflow, x)
+		return nil
+	}
+	f.awaitFirst(p, g.Awaits, answers)
+	return nil
+}
+
+// waitsOn reports whether the reason for a suspension still holds. An answer or a cancel may have crossed it.
+func (f *Flow) waitsOn(p *Pending, awaits []engine.ID) bool {
+	answered := slices.ContainsFunc(awaits, func(id engine.ID) bool {
+		k := p.KeptOf(id)
+		return k != nil && k.isAnswer() && !mutant.Is(mutant.AnswerCrossesSuspension)
+	})
+	return !answered && p.Child == nil && p.Ending == nil && f.CancelOf(p) == nil
+}
+
+// awaitFirst lets some questions take an offer, unless one of them has its answer.
+func (f *Flow) awaitFirst(p *Pending, questions []engine.ID, answers *[]engine.Response) {
+	known := len(*answers)
+	for _, id := range questions {
+		if k := p.KeptOf(id); k != nil {
+			*answers = append(*answers, engine.Response{ID: id, Outcome: k.Outcome, At: k.At})
+		} else if p.OpenAsk(id) == nil { // the run has failed, which has closed its joins, and an operator has resumed it
+			*answers = append(*answers, engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, UnwantedReason)}, At: p.At})
+		}
+	}
+	if len(*answers) > known {
+		slices.SortStableFunc((*answers)[known:], func(x, y engine.Response) int { return cmp.Compare(p.positionOf(x.ID), p.positionOf(y.ID)) })
+		return
+	}
+	for _, id := range questions {
+		if a := p.OpenAsk(id); a.Name != "" {
+			f.Await(a, questions...)
+		}
+	}
+}
+
+// waits returns engine.Info.Waits of a suspended run.
+func (p *Pending) waits() (list []engine.Wait) {
+	for _, id := range p.owed.suspension.awaits {
+		switch a, k := p.OpenAsk(id), p.KeptOf(id); {
+		case a != nil && a.Name == "":
+			list = append(list, engine.Wait{Join: id})
+		case a != nil:
+			list = append(list, engine.Wait{Name: a.Name, Until: a.Expires})
+		case k != nil && k.kind == keptSleep && k.failing != nil:
+			list = append(list, engine.Wait{Name: k.name, Sleep: true, Until: k.failing.next})
+		}
+	}
+	return list
+}
+
+// describeSuspended is the part of Brief for a suspended run.
+func (p *Pending) describeSuspended(in *engine.Info) {
+	in.Status, in.Waits = engine.StatusWaiting, p.waits()
+	if s := p.Setback; s != nil {
+		in.Status, in.LastError, in.Action, in.Tries, in.NextAttempt = engine.StatusRetrying, s.cause, s.action, s.tries, s.next
+	}
+	for _, id := range p.owed.suspension.awaits {
+		if a := p.OpenAsk(id); a != nil && a.Name != "" {
+			in.Question = cmp.Or(in.Question, a)
+		}
+	}
+}
+
+// KeepOf returns record.Ending.Keep for p: the time for which a run keeps its id, as a living component declares it.
+func (f *Flow) KeepOf(p *Pending) time.Duration {
+	if !p.Request.IsRun() {
+		return 0
+	}
+	var keep time.Duration
+	for _, h := range f.Placement.Hosts[p.Request.Actor.Type] {
+		keep = max(keep, h.Keep)
+	}
+	return keep
+}
+
+// keepRun stores the outcome of a run that has ended for good, so that a later start finds it.
+func (f *Flow) keepRun(p *Pending, x *record.Ending) {
+	if !p.Request.IsRun() || x.Flags&record.FlagKept != 0 {
+		return
+	}
+	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x}
+	ended.Request.Payload, ended.Request.Delegation, ended.Keep = nil, nil, cmp.Or(x.Keep, engine.DefaultKeep)
+	f.Ledger.Workflows.Keep(&ended)
+}
+
+// fieldSuspension is the field of a row for a suspension.
+const fieldSuspension = 35
+
+func (s *suspension) encode(w *record.Encoder) {
+	at := w.Open(fieldSuspension)
+	w.Bytes(1, record.PackIDs(s.awaits))
+	w.Time(2, s.until)
+	w.Shut(at)
+}
+
+func decodeSuspension(b []byte) (*suspension, error) {
+	d, s := record.Decoder{Rest: b}, &suspension{}
+	for d.Next() {
+		switch d.Field {
+		case 1:
+			s.awaits = record.UnpackIDs(d.Body)
+		case 2:
+			s.until = d.Time()
+		}
+	}
+	return s, d.Err
+}

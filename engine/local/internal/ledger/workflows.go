@@ -1,0 +1,93 @@
+package ledger
+
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Workflows owns the times at which suspended runs wake, and the outcomes of ended runs. The journal keeps an outcome for
+// minutes, and a run keeps its id for days.
+type Workflows struct {
+	set    setter
+	due    *Due
+	stored *Stored
+}
+
+// The values of the entries of Due. The deadline of a run may be due at the same time as these entries, so each kind
+// inverts a half of the run's id in its key.
+const (
+	dueWake  = "wake"
+	dueLapse = "lapse"
+)
+
+func wakeID(run engine.ID) engine.ID  { return engine.ID{Hi: ^run.Hi, Lo: run.Lo} }
+func lapseID(run engine.ID) engine.ID { return engine.ID{Hi: run.Hi, Lo: ^run.Lo} }
+
+// WakeAt has the sweep wake a run at a time.
+func (s *Workflows) WakeAt(t time.Time, run engine.ID) { s.due.add(t, wakeID(run), dueWake) }
+
+// Woken undoes WakeAt.
+func (s *Workflows) Woken(t time.Time, run engine.ID) { s.due.Remove(t, wakeID(run)) }
+
+// EndedRun is a run that has ended, and still has its id.
+type EndedRun struct {
+	Request *engine.Request // has no argument
+	record.Ending
+}
+
+// Lapses returns the time at which the id becomes free.
+func (x *EndedRun) Lapses() time.Time { return x.Ended.Add(x.Keep) }
+
+// Keep stores an ended run until it lapses.
+func (s *Workflows) Keep(x *EndedRun) {
+	var w record.Encoder
+	at := w.Open(record.OpRequest)
+	w.RequestBody(x.Request, engine.ID{}, false)
+	w.Shut(at)
+	w.Outcome(record.OpOutcome, &x.Ending)
+	s.set(mapEndedRuns, idKey(x.ID), w.Buf)
+	s.due.add(x.Lapses(), lapseID(x.ID), dueLapse)
+	s.stored.moves[stripe(x.ID)]++
+}
+
+// Forget frees the id of a run, if it has ended. Its entry of Due stays.
+func (s *Workflows) Forget(run engine.ID) {
+	s.set(mapEndedRuns, idKey(run), nil)
+	s.stored.moves[stripe(run)]++
+}
+
+// EndedRun returns the ended run with an id, or nil.
+func (r Reader) EndedRun(id engine.ID) (*EndedRun, error) {
+	b, err := r.state.Lookup(mapEndedRuns, idKey(id))
+	if b == nil {
+		return nil, err
+	}
+	var request record.RequestOp
+	var outcome record.OutcomeOp
+	d := record.Decoder{Rest: b}
+	for d.Next() {
+		if d.Field == record.OpRequest {
+			d.Err = request.Decode(d.Body, nil)
+		} else {
+			d.Err = outcome.Decode(d.Body)
+		}
+	}
+	if d.Err != nil || request.Request == nil || outcome.Outcome == nil {
+		return nil, record.ErrBad
+	}
+	return &EndedRun{request.LooseRequest(id), outcome.Ending}, nil
+}
+
+// RemoveRunEntry removes an entry of Due of the kind RunWakes or RunLapses.
+func (x *Changes) RemoveRunEntry(e *DueEntry) {
+	id := lapseID(e.ID)
+	if e.Kind == RunWakes {
+		id = wakeID(e.ID)
+	}
+	x.Set(mapDue, dueKey(e.When, id), nil)
+}
+
+// RemoveEndedRun frees the id of an ended run.
+func (x *Changes) RemoveEndedRun(run engine.ID) { x.Set(mapEndedRuns, idKey(run), nil) }

@@ -1,0 +1,50 @@
+package record
+
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// WorkflowKind says what an op workflow means. The numbers are part of the stored format.
+type WorkflowKind uint8
+
+// The kinds of the op workflow. The zero kind changes nothing: see Encoder.GuardWorkflow.
+const (
+	// Read, Sent and Delegated are the results with engine.NoteRead, NoteSent and NoteDelegates.
+	Read WorkflowKind = iota + 1
+	Sent
+	Delegated
+	// SleepBegins: the sleep ID lasts until Due.
+	SleepBegins
+	// SleepEnds: an attempt has seen the end of that sleep.
+	SleepEnds
+	// OpensAll and OpensAny open the join ID. Body has the ids of its delegates.
+	OpensAll
+	OpensAny
+	// Suspends: the attempt has ended, and the run waits for the questions, sleeps and actions whose ids Body has.
+	Suspends
+	// RunsAgain is Suspends for a run whose wait is over already.
+	RunsAgain
+	// Wakes: a suspended run enters the flow again.
+	Wakes
+)
+
+// GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
+func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
+
+// NoteOp returns the op for a result of a run that is not that of an action.
+func NoteOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
+	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Workflow: Read}
+	switch {
+	case r.Note == engine.NoteSent:
+		x.Workflow = Sent
+	case r.Note == engine.NoteDelegates:
+		x.Workflow = Delegated
+	case r.Note == engine.NoteSleep && r.Next.IsZero():
+		x.Workflow = SleepEnds
+	case r.Note == engine.NoteSleep:
+		x.Workflow = SleepBegins
+	}
+	return x
+}

@@ -1,0 +1,121 @@
+package local
+
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
+)
+
+// This file has the decisions about the runs of workflows that need the ledger: when a run wakes, and whether its id is
+// free. The rules are in internal/flow/workflow.go.
+
+// wake lets p enter the flow again if it is a suspended run. p is in memory. mu is held.
+func (e *Engine) wake(p *flow.Pending) error {
+	if !p.Suspended() {
+		return nil
+	}
+	_, err := e.recordProgress(nil, record.OpWorkflow, e.mu.flow.WakeOp(p))
+	return err
+}
+
+// wakeRun does the work for an entry of ledger.Due of the kind RunWakes. The wake removes the entry.
+func (s sweeper) wakeRun(due *ledger.DueEntry) error {
+	outdated := false
+	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
+		p, err := s.e.find(due.ID)
+		outdated = p == nil || !p.WakesAt().Equal(due.When)
+		if outdated || err != nil {
+			return 0, err
+		}
+		if p, err = s.e.load(p); err != nil {
+			return 0, err
+		}
+		return 0, s.e.wake(p)
+	})
+	if !outdated || err != nil {
+		return err
+	}
+	x := &ledger.Changes{}
+	x.RemoveRunEntry(due)
+	return s.book(x)
+}
+
+// lapseRun frees the id of an ended run whose time is over. After a purge the id may belong to a later run.
+func (s sweeper) lapseRun(due *ledger.DueEntry) error {
+	ended, err := s.e.ledger.EndedRun(due.ID)
+	if err != nil {
+		return err
+	}
+	x := &ledger.Changes{}
+	x.RemoveRunEntry(due)
+	if ended != nil && !ended.Lapses().After(due.When) {
+		x.RemoveEndedRun(due.ID)
+	}
+	return s.book(x)
+}
+
+// lookRun completes what lookKeyed knows of a run that is not open. The ledger alone says whether its id is taken.
+func (e *Engine) lookRun(id engine.ID, l *found) (err error) {
+	if l.generation, err = e.ledger.Generation(id); l.generation == 0 {
+		return err
+	}
+	ended, err := e.endedRun(id)
+	if ended != nil {
+		l.EndedRecord = *ended
+	}
+	return err
+}
+
+// endedRun returns the outcome of a run that still has its id, or nil. mu is not held.
+func (e *Engine) endedRun(id engine.ID) (*views.EndedRecord, error) {
+	x, err := e.ledger.EndedRun(id)
+	if x == nil {
+		return nil, err
+	}
+	return &views.EndedRecord{At: engine.Position(e.last.Load()), Ending: x.Ending}, nil
+}
+
+// EndedRun implements views.Source.
+func (s source) EndedRun(id engine.ID) (*ledger.EndedRun, error) { return s.e.ledger.EndedRun(id) }
+
+// purgeRun cancels the suspended run of an actor, if there is one. mu is held, and released meanwhile.
+func (e *Engine) purgeRun(a engine.Actor) error {
+	p, err := e.find(e.origin.RunID(a))
+	if p == nil || !p.Suspended() {
+		return err
+	}
+	if p, err = e.load(p); err != nil {
+		return err
+	}
+	return e.purgeOne(p)
+}
+
+// addRun adds the run of an actor to ids, unless that has ended.
+func (o operator) addRun(ids []engine.ID, a engine.Actor) ([]engine.ID, error) {
+	err := sweeper{o}.look(o.e.origin.RunID(a), func(p *flow.Pending) {
+		if p.Status != flow.Failed && p.Request.IsRun() {
+			ids = append(ids, p.Request.ID)
+		}
+	})
+	return ids, err
+}
+
+// addJoinsOfRun counts the delegates for which a suspended run waits. mu is not held.
+func (e *Engine) addJoinsOfRun(in *engine.Info, links bool, now time.Time) error {
+	for i := range in.Waits {
+		w := &in.Waits[i]
+		if w.Join.IsZero() {
+			continue
+		}
+		w.Tally = &engine.Tally{}
+		if err := e.countDelegates(w.Join, w.Tally, links); err != nil {
+			return err
+		}
+		in.Tally, in.Why = w.Tally, in.Explain(now)
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package engine
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+)
+
+// A workflow is an actor type whose only method is WorkflowMethod. A run of the workflow is the invocation of that method
+// which has the id Origin.RunID, so an actor has one run at a time. The attempts of a run end when they have to wait for
+// long (Suspends), and the next attempt finds all that the earlier ones have recorded (Delivery.Made).
+
+// WorkflowMethod is the method of a workflow. It is no identifier in any language, so a sender knows by this name
+// alone that its request starts a run.
+const WorkflowMethod = "@workflow"
+
+// DefaultKeep is the default of Type.Keep.
+const DefaultKeep = 7 * 24 * time.Hour
+
+// OpenLimitOfRun takes the place of OpenLimit in a run, whose branches may each wait for a question or for delegates.
+const OpenLimitOfRun = 256
+
+// RunID returns the id of the runs of a workflow's actor.
+func (o Origin) RunID(a Actor) ID { return o.KeyID(a, WorkflowMethod) }
+
+// IsRun reports whether the request is a step of a workflow's run.
+func (r *Request) IsRun() bool { return r.Keyed && r.Method == WorkflowMethod }
+
+// WorkflowLacker is an optional interface of a Session whose engine may be of format 41 or older.
+type WorkflowLacker interface {
+	// LacksWorkflows reports whether the engine would run a workflow as an ordinary method.
+	LacksWorkflows() bool
+}
+
+// Note says what a Result of a run is, if it is not that of an action.
+type Note uint8
+
+// The notes.
+const (
+	// NoteRead is something that the run has learnt, such as the result of a read-only call, or which answer was first.
+	NoteRead Note = iota + 1
+	// NoteSent stands for a tell, an offer, a reminder or a cancel of the same record.
+	NoteSent
+	// NoteSleep is a sleep. It begins as a result with Next, and ends as a result without Next.
+	NoteSleep
+	// NoteDelegates stands for the delegates of the same record (Progress.Join).
+	NoteDelegates
+)
+
+// Delegated opens a join in a run. Unlike the join of a tail call it has only delegates, and it is a question of the
+// present step. Its answer is an [EncodeAnswers] of all results, or of the first one.
+type Delegated struct {
+	Question ID // names the join
+	Join
+}
+
+// Wait is one of the things for which a suspended run waits, apart from the next try of an action.
+type Wait struct {
+	Name  string    // of a sleep or a question; empty for delegates
+	Sleep bool      // it is a sleep
+	Until time.Time // the end of a sleep, or the expiry of a question; zero for none
+	Join  ID        // zero unless the run waits for delegates
+	Tally *Tally    // the progress of those
+}
+
+// explain returns "sleeps until 3 May, 09:00 UTC (trial)" or "waits for paid".
+func (w *Wait) explain(now time.Time) string {
+	switch t := w.Tally; {
+	case w.Sleep:
+		return fmt.Sprintf("sleeps until %s (%s)", day(w.Until, now), oneLine(w.Name))
+	case w.Join.IsZero() && w.Until.IsZero():
+		return "waits for " + oneLine(w.Name)
+	case w.Join.IsZero():
+		return fmt.Sprintf("waits for %s until %s", oneLine(w.Name), day(w.Until, now))
+	case t == nil || t.Total == 1:
+		return "waits for a delegate"
+	case t.All:
+		return "waits for its delegates: " + t.String()
+	default:
+		return fmt.Sprintf("waits for the first of %s delegates", thousands(t.Total))
+	}
+}
+
+// oneLine returns a name as it is, or quoted if it has characters that a line of text cannot show.
+func oneLine(name string) string {
+	if quoted := strconv.Quote(name); quoted[1:len(quoted)-1] != name {
+		return quoted
+	}
+	return name
+}
+
+// day returns a time with its day, and with its year if that is not the present one.
+func day(t, now time.Time) string {
+	t = t.Local()
+	if t.Year() != now.Local().Year() {
+		return t.Format("2 January 2006, 15:04 MST")
+	}
+	return t.Format("2 January, 15:04 MST")
+}
