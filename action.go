@@ -33,7 +33,7 @@ import (
 // such an f is not recorded, since it may be incomplete, and Act returns [ErrEnded].
 //
 // The name has at most 1 KiB and says what is done, such as "ship/"+sku. The order of actions
-// does not matter. A name that is used twice in one attempt is [ErrKeyReused].
+// does not matter. A name that is used twice in one attempt is [ErrKeyReused]; in a [Workflow] it counts up.
 //
 // An error of the network, a time-out, and a [Temporary] error leave it open whether the action
 // has happened. f then runs again with the same key, after 100 ms to 1 minute and without end,
@@ -65,6 +65,7 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 	}
 	res, err := a.outcome(ctx, name, func(ctx context.Context) (any, error) { return f(ctx) })
 	if err != nil {
+		leaveIfResting(o.try)
 		return out, err
 	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
@@ -130,14 +131,25 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 			return a.end(v, err)
 		}
 		if ctx.Err() == nil {
-			if last, stop := a.Failed(ctx, &a.backoff, failureOf(err), wait); stop != nil {
-				return nil, stop
-			} else if last == nil {
+			switch last, stop := a.Failed(ctx, &a.backoff, failureOf(err), wait); {
+			case stop != nil:
+				return a.giveUp(ctx, stop)
+			case last == nil:
 				continue
+			case a.try.InWorkflow():
+				return last, nil
 			}
 		}
-		return nil, Final(fmt.Errorf("give up the action %q after try %d: %w", name, n, unanswered{err}))
+		return a.giveUp(ctx, Final(fmt.Errorf("give up the action %q after try %d: %w", name, n, unanswered{err})))
 	}
+}
+
+// giveUp ends an action without an answer. If the workflow has ended ctx itself, it may go on, and so records the error.
+func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error) {
+	if a.try.InWorkflow() && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.try.Canceled()) == nil {
+		return a.GiveUp(failureOf(err))
+	}
+	return nil, err
 }
 
 // once makes one try.

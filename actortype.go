@@ -15,7 +15,7 @@ import (
 // actorType is a registered actor type.
 type actorType struct {
 	app      *App
-	goType   reflect.Type // a pointer to a struct
+	goType   reflect.Type // a pointer to a struct, or a Workflow
 	where    string       // file and line of the call of Register
 	newActor func(id string) any
 	codec    Codec // encodes the state
@@ -28,7 +28,12 @@ type actorType struct {
 	orphans sync.Map // the state keys and cells whose misfits were logged already
 }
 
+func (t *actorType) isWorkflow() bool { return t.rt.Methods[engine.WorkflowMethod] != nil }
+
 func (t *actorType) goName() string {
+	if t.isWorkflow() {
+		return "workflow " + t.rt.Name
+	}
 	if t.goType.Kind() == reflect.Pointer {
 		return exactjson.TypeLabel(t.goType.Elem())
 	}

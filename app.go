@@ -194,7 +194,7 @@ func (a *App) start(ctx context.Context) error {
 		Drain: a.askDrain,
 	}
 	if a.probe != nil {
-		cfg.Component.Jitter = a.probe.Jitter
+		cfg.Component.Jitter, cfg.Component.Linger = a.probe.Jitter, dispatch.LingerInTests
 		if p, ok := a.probe.(probe.Resting); ok && p.Rests() {
 			cfg.Component.Sleepers = -1
 		}

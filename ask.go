@@ -65,7 +65,7 @@ func (o AskOption) tellOption(c dispatch.Call) dispatch.Call {
 // request, or after the end of its delay. That holds over tail calls and restarts.
 func Within(d time.Duration) AskOption { return AskOption{max(d, 1)} }
 
-// Question is a question that a method has opened with [Ask] or [Delegate]. It is valid until the method ends.
+// Question is a question that a method has opened with [Ask] or [Delegate], or a workflow with [Timer]. It is valid until the method ends.
 type Question[T any] struct {
 	app *App
 	q   *dispatch.Question
@@ -88,9 +88,18 @@ func (q *Question[T]) ID() string {
 // Wait waits for an answer that comes within seconds: the actor stays locked, and the method in
 // memory. It returns [ErrExpired], [ErrCanceled] or the cause of ctx if there is none. After a
 // [Tell], which leaves only when the method ends, it returns [ErrDeadlock].
+//
+// A [Workflow] waits on disk, for any time, and also for a [Timer] or a [Delegate].
 func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 	if q.err != nil {
 		return answer, q.err
+	}
+	if try := dispatch.From(ctx); try != nil && try.InWorkflow() {
+		results, err := All(ctx, q)
+		if err != nil {
+			return answer, err
+		}
+		return results[0].Get()
 	}
 	o, err := q.q.Wait(ctx)
 	if err != nil {

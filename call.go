@@ -180,10 +180,11 @@ func (r *request) applyTell(opts []TellOption) error {
 // Future is a call that was begun with [Go] or [Attach]. Outside of methods, any number of
 // goroutines may wait for it, repeatedly. In a method, only one goroutine may wait at a time.
 type Future[Out any] struct {
-	app  *App
-	p    *dispatch.Wait
-	read *reading // used instead of p for a read-only method
-	err  error    // why the request was not sent
+	app   *App
+	p     *dispatch.Wait
+	read  *reading    // used instead of p for a read-only method
+	later *attachment // used instead of p for a run, and by a workflow's Attach
+	err   error       // why the request was not sent
 }
 
 func begin[Out any](ctx context.Context, r *request, err error) *Future[Out] {
@@ -205,6 +206,9 @@ func Attach[Out any](ctx context.Context, id string) *Future[Out] {
 	if err != nil {
 		return &Future[Out]{app: o.app, err: &Error{Code: ErrNotFound, Invocation: id, Err: err}}
 	}
+	if o.inWorkflow() {
+		return &Future[Out]{app: o.app, later: &attachment{o, parsed}}
+	}
 	return &Future[Out]{app: o.app, p: o.comp.Attach(parsed)}
 }
 
@@ -214,25 +218,36 @@ func (f *Future[Out]) Err() error { return f.err }
 // ID returns the id of the invocation, for use with [Attach]. It is "" if the request was not
 // sent, or if the method is read-only.
 func (f *Future[Out]) ID() string {
-	if f.p == nil {
-		return ""
+	if id := f.id(); !id.IsZero() {
+		return id.String()
 	}
-	return f.p.ID().String()
+	return ""
+}
+
+func (f *Future[Out]) id() engine.ID {
+	switch {
+	case f.p != nil:
+		return f.p.ID()
+	case f.later != nil:
+		return f.later.id
+	}
+	return engine.ID{}
 }
 
 // Wait waits for the result and returns it as [Call] does. If ctx ends, only the wait ends.
 func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
+	var o *engine.Outcome
 	switch {
 	case f.err != nil:
-		return out, f.err
-	case f.p == nil && f.read == nil:
-		return out, misuse(ErrNotFound, errors.New("the future is a zero value"))
-	}
-	var o *engine.Outcome
-	if f.read != nil {
+		err = f.err
+	case f.read != nil:
 		o, err = f.read.wait(ctx)
-	} else {
+	case f.later != nil:
+		o, err = f.later.wait(ctx)
+	case f.p != nil:
 		o, err = f.p.Outcome(ctx)
+	default:
+		err = misuse(ErrNotFound, errors.New("the future is a zero value"))
 	}
 	if err != nil {
 		return out, err

@@ -64,11 +64,11 @@ func (f *Future[Out]) invocation(ctx context.Context) (origin, engine.ID, error)
 	switch {
 	case f.err != nil:
 		return origin{}, engine.ID{}, f.err
-	case f.p == nil:
+	case f.id().IsZero():
 		return origin{}, engine.ID{}, misuse(ErrNotFound, errors.New("the future has no invocation: it is a zero value, or its method is read-only"))
 	}
 	o, err := originOf(ctx)
-	return o, f.p.ID(), err
+	return o, f.id(), err
 }
 
 // Defer has a method of the same actor run once when the invocation ends, at whichever step and

@@ -77,6 +77,8 @@ func (o *origin) caller() caller {
 	return o.comp
 }
 
+func (o *origin) inWorkflow() bool { return o.try != nil && o.try.InWorkflow() }
+
 // originOf returns the origin of calls with ctx. If ctx carries an app and belongs to a method
 // of another app, the caller is a client of the former.
 func originOf(ctx context.Context) (origin, error) {
@@ -88,7 +90,7 @@ func originOf(ctx context.Context) (origin, error) {
 		o, err := methodOrigin(try)
 		if err == nil && (app == nil || app == o.app) {
 			if a := actionOf(ctx); a != nil {
-				return origin{}, a.refuse("call, tell, ask or act")
+				return origin{}, a.refuse("call, tell, ask, wait or act")
 			}
 			o.detached, _ = ctx.Value(detachedKey{}).(bool)
 			return o, nil
@@ -105,6 +107,7 @@ func originOf(ctx context.Context) (origin, error) {
 }
 
 func methodOrigin(try *dispatch.Attempt) (origin, error) {
+	leaveIfResting(try)
 	app, ok := try.Component().Owner().(*App)
 	if !ok {
 		return origin{}, misuse(ErrNoApp, errors.New("the method is not hosted by an App"))

@@ -27,6 +27,9 @@ import (
 // The options are [Within], [After], [At] and [Undo]. A limit on m paces the delegates. A step has at most 10,000; a larger
 // run continues page by page. An error of Delegate is returned by the wait, and by [Question.Err]. It is
 // [ErrDeadlock] for an actor that a caller of the method holds.
+//
+// A [Workflow] waits for its delegates with [Question.Wait], [All] or [Any], and they leave when that wait begins. A
+// delegate to a workflow starts the run; its answer is [ErrKeyReused] if the id has one already.
 func Delegate[A, In, Out any](
 	ctx context.Context, name string, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TellOption,
 ) *Question[Out] {

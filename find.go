@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"iter"
 	"reflect"
 
@@ -57,7 +58,7 @@ func Count[A any](ctx context.Context, cell string) (map[string]int, error) {
 func (k Type[A]) Find(ctx context.Context, cell string, value any, opts ...FindOption) iter.Seq2[Found[A], error] {
 	return func(yield func(Found[A], error) bool) {
 		s, invalid := searchFor(value)
-		o, err := originOf(ctx)
+		o, err := searchOrigin(ctx)
 		if err = cmp.Or(err, invalid); err != nil {
 			yield(Found[A]{}, err)
 			return
@@ -76,7 +77,7 @@ func (k Type[A]) Find(ctx context.Context, cell string, value any, opts ...FindO
 
 // Count is [Count] for the actors of this type.
 func (k Type[A]) Count(ctx context.Context, cell string) (map[string]int, error) {
-	o, err := originOf(ctx)
+	o, err := searchOrigin(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -90,6 +91,15 @@ func (k Type[A]) Count(ctx context.Context, cell string) (map[string]int, error)
 		counts[text] += h.Count
 	}
 	return counts, nil
+}
+
+// searchOrigin is originOf for a search.
+func searchOrigin(ctx context.Context) (origin, error) {
+	o, err := originOf(ctx)
+	if err == nil && o.inWorkflow() {
+		err = misuse(ErrBadMethod, errors.New("a workflow cannot search, since the result would change whenever its function runs again: call a method that does"))
+	}
+	return o, err
 }
 
 // searchFor returns the search for a value or a Range.

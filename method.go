@@ -13,6 +13,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 	"unsafe"
+
+	"github.com/pawl-go/pawl/engine"
 )
 
 // methodRef is the name of a method expression, found by its code pointer.
@@ -68,6 +70,9 @@ func learnMethod(pc uintptr, a reflect.Type) *methodRef {
 // nameMethod reads the name of a method from the symbol of its code, and checks that the type
 // has this method, because plain functions have symbols too.
 func nameMethod(pc uintptr, a reflect.Type) (string, *Error) {
+	if a.Implements(workflowType) {
+		return engine.WorkflowMethod, nil
+	}
 	symbol := symbolAt(pc)
 	name, ok := methodName(symbol)
 	if ok {

@@ -22,9 +22,10 @@ type reading struct {
 // read begins a reading. It copies r.
 func (r request) read(ctx context.Context) *reading {
 	g := &reading{of: r, done: make(chan struct{})}
+	read := r.reader() // a workflow names the call now
 	go func() {
 		defer close(g.done)
-		g.o, g.err = hooked(ctx, r, OpCall, func(r *request, ctx context.Context) (*engine.Outcome, error) { return r.comp.Read(ctx, r.call) })
+		g.o, g.err = hooked(ctx, r, OpCall, func(_ *request, ctx context.Context) (*engine.Outcome, error) { return read(ctx) })
 		if errors.Is(g.err, ErrNoMethod) { // it is no longer read-only
 			r.readOnly = false
 			g.called, g.err = r.send(ctx)

@@ -232,12 +232,21 @@ func (r *registration) mistakeAt(place, format string, args ...any) {
 	r.errs = append(r.errs, at(place, fmt.Errorf("%s: %w", r.t.goName(), fmt.Errorf(format, args...))))
 }
 
-func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts []TypeOption) {
+// begin returns the registration of a type that has no name and no methods yet.
+func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *registration {
 	if g.closed {
 		panic(misuse(ErrNoApp, fmt.Errorf("register %v: the app has started", p)))
 	}
+	if g.byName == nil {
+		g.byName, g.byType = map[string]*actorType{}, map[reflect.Type]*actorType{}
+	}
 	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor, codec: app.cfg.Codec}, where: callerPlace()}
-	r.t.where = r.where
+	r.t.where, r.t.rt.Methods, r.t.rt.New = r.where, map[string]*dispatch.Method{}, r.t.instance
+	return r
+}
+
+func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts []TypeOption) {
+	r := g.begin(app, p, newActor)
 	if p.Kind() != reflect.Pointer || p.Elem().Kind() != reflect.Struct {
 		r.mistake("an actor must be a pointer to a struct")
 		g.errs = append(g.errs, r.errs...)
@@ -245,38 +254,43 @@ func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts
 	}
 	r.t.rt.Name = typeName(p)
 	r.t.rt.Identity = identity(p)
-	r.t.rt.Methods = map[string]*dispatch.Method{}
-	r.t.rt.New = r.t.instance
-	g.claim(r)
+	if other := g.byType[p]; other != nil {
+		r.mistake("already registered at %s", other.where)
+	} else {
+		g.byType[p] = r.t
+		g.claimName(r)
+	}
 	r.scanMethods()
+	g.complete(r, opts)
+}
+
+// complete applies the options of a type that has its methods, and adds the type with its mistakes.
+func (g *registry) complete(r *registration, opts []TypeOption) {
 	for _, o := range opts {
 		o.typeOption(r)
 	}
-	r.checkPayloads(app.cfg.Codec)
-	r.scanCells()
+	r.checkPayloads(r.t.app.cfg.Codec)
+	if !r.t.isWorkflow() {
+		r.scanCells()
+	}
 	g.list = append(g.list, r.t)
 	g.errs = append(g.errs, r.errs...)
 }
 
-// claim reports a type that is registered twice, and types with the same name.
-func (g *registry) claim(r *registration) {
-	t := r.t
-	if g.byName == nil {
-		g.byName, g.byType = map[string]*actorType{}, map[reflect.Type]*actorType{}
+// claimName reports a name that a type cannot have, or that another type has.
+func (g *registry) claimName(r *registration) {
+	t, advice := r.t, "set another one with ActorType() string"
+	if t.isWorkflow() {
+		advice = "choose another one"
 	}
 	if t.rt.Name == "" || len(t.rt.Name) > engine.NameLimit {
-		r.mistake("the name %q of the type has %d bytes, want 1 to %d: set another one with ActorType() string", t.rt.Name, len(t.rt.Name), engine.NameLimit)
+		r.mistake("the name %q of the type has %d bytes, want 1 to %d: %s", t.rt.Name, len(t.rt.Name), engine.NameLimit, advice)
 	}
 	if topics.IsReserved(t.rt.Name) {
-		r.mistake("the name %q begins with %q, which is reserved: set another one with ActorType() string", t.rt.Name, topics.Reserved)
+		r.mistake("the name %q begins with %q, which is reserved: %s", t.rt.Name, topics.Reserved, advice)
 	}
-	if other := g.byType[t.goType]; other != nil {
-		r.mistake("already registered at %s", other.where)
-		return
-	}
-	g.byType[t.goType] = t
 	if other := g.byName[t.rt.Name]; other != nil {
-		r.mistake("the name %q is already used by %s, registered at %s: set another one with ActorType() string", t.rt.Name, other.goName(), other.where)
+		r.mistake("the name %q is already used by %s, registered at %s: %s", t.rt.Name, other.goName(), other.where, advice)
 		return
 	}
 	g.byName[t.rt.Name] = t

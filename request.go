@@ -64,7 +64,7 @@ func (r *request) checkOptions() error {
 	switch c := &r.call; {
 	case c.Once != "" && r.try == nil:
 		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make: use Key outside of methods")))
-	case c.Undo != nil && (c.Once == "" || c.Detached || r.readOnly):
+	case c.Undo != nil && (c.Once == "" && !r.inWorkflow() || c.Detached || r.readOnly):
 		return r.about(misuse(ErrBadMethod, errors.New("only a nested call with Once can have an Undo, and its method must not be read-only")))
 	case c.Within > 0 && r.readOnly:
 		return r.about(misuse(ErrBadMethod, errors.New("a read-only method cannot have Within: give its context a deadline")))
@@ -83,13 +83,22 @@ func (r *request) wait(ctx context.Context) (*engine.Outcome, error) {
 		return hooked(ctx, *r, OpCall, (*request).wait)
 	}
 	if r.readOnly {
-		o, err := r.comp.Read(ctx, r.call)
+		o, err := r.reader()(ctx)
 		if !errors.Is(err, ErrNoMethod) {
 			return o, r.about(err)
 		} // the method is no longer read-only
 	}
 	o, err := r.caller().Call(ctx, r.call)
 	return o, r.about(err)
+}
+
+// reader returns the function that calls the read-only method.
+func (r *request) reader() func(context.Context) (*engine.Outcome, error) {
+	if r.try != nil {
+		return r.try.Read(r.call)
+	}
+	comp, call := r.comp, r.call
+	return func(ctx context.Context) (*engine.Outcome, error) { return comp.Read(ctx, call) }
 }
 
 // send makes the call without waiting for its outcome.

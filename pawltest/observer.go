@@ -61,7 +61,7 @@ func (o observer) Rests() bool { return o.w.cfg.rests }
 // runOf returns an attempt, and the session on which it runs.
 func runOf(try *dispatch.Attempt) (*attempt, *session) {
 	s, _ := try.Component().Session().(*session)
-	return &attempt{try.Request(), uint32(try.Number())}, s
+	return &attempt{try.Request(), try.Recorded().N}, s
 }
 
 // MayFail marks a step at which [Explore] tries a failure. It is for the fakes of a

@@ -165,7 +165,7 @@ func (s source) MayBeStored(q *engine.Query) bool {
 	l := e.mu.flow.Ledger
 	failed, queued, delayed := l.Failed.Len(), l.Backlog.Queued.Count, l.Backlog.Delayed.Count
 	return l.Stored.Len() > failed+queued+delayed && (q.HasStatus(engine.StatusWaiting) || q.HasStatus(engine.StatusRetrying)) ||
-		 failed > 0 && q.HasStatus(engine.StatusParked) ||
+		failed > 0 && q.HasStatus(engine.StatusParked) ||
 		queued > 0 && q.HasStatus(engine.StatusQueued) || delayed > 0 && q.HasStatus(engine.StatusScheduled)
 }
 

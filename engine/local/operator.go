@@ -106,6 +106,11 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pend
 // endByOperator records the end of p, or that it is to end. It returns a
 // channel if p has not begun and ends at once, by its handler. mu is held.
 func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
+	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && !force {
+		if err := e.wake(p); err != nil { // a suspended run sees the cancel, like a method that rests
+			return 0, nil, err
+		}
+	}
 	if p.Status != flow.InFlow {
 		joins := p.OpenJoins()
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
@@ -402,7 +407,7 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 		if p == nil || (p.Status != flow.InFlow || p.Setback == nil) && p.WakesAt().IsZero() {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying or sleeps has this id")})
 		}
-		if p, err = o.e.load(p); err != nil {
+		if p, err = o.e.takeIn(p); err != nil {
 			return 0, err
 		}
 		now := o.e.set.Now()

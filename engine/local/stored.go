@@ -56,11 +56,11 @@ func (e *Engine) fetch(id, question engine.ID) (*flow.Pending, error) {
 	if p == nil || !question.IsZero() && p.OpenAsk(question) == nil {
 		return nil, err
 	}
-	return e.load(p)
+	return e.takeIn(p)
 }
 
-// load brings an invocation into memory that find has just returned. mu is held.
-func (e *Engine) load(p *flow.Pending) (_ *flow.Pending, err error) {
+// takeIn brings an invocation into memory that find has just returned. mu is held.
+func (e *Engine) takeIn(p *flow.Pending) (_ *flow.Pending, err error) {
 	id := p.Request.ID
 	if e.mu.flow.Requests[id] == nil {
 		row := p.Taken()

@@ -179,7 +179,7 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 		if closed || err != nil || !f.TakesOffers(p, a.ID) {
 			return 0, err
 		}
-		if p, err = s.e.load(p); err != nil {
+		if p, err = s.e.takeIn(p); err != nil {
 			return 0, err
 		}
 		x := last.TakeEntries()

@@ -31,7 +31,7 @@ func (s sweeper) wakeRun(due *ledger.DueEntry) error {
 		if outdated || err != nil {
 			return 0, err
 		}
-		if p, err = s.e.load(p); err != nil {
+		if p, err = s.e.takeIn(p); err != nil {
 			return 0, err
 		}
 		return 0, s.e.wake(p)
@@ -88,7 +88,7 @@ func (e *Engine) purgeRun(a engine.Actor) error {
 	if p == nil || !p.Suspended() {
 		return err
 	}
-	if p, err = e.load(p); err != nil {
+	if p, err = e.takeIn(p); err != nil {
 		return err
 	}
 	return e.purgeOne(p)

@@ -276,6 +276,9 @@ func (attempt *Attempt) callerGone() {
 	}
 }
 
+// Recorded names the attempt as the engine knows it.
+func (attempt *Attempt) Recorded() engine.Attempt { return attempt.ref() }
+
 func (attempt *Attempt) ref() engine.Attempt {
 	return engine.Attempt{ID: attempt.req.ID, Step: attempt.req.Step, N: attempt.n}
 }

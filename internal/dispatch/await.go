@@ -16,7 +16,7 @@ import (
 
 // inRun has the fields of a Question that only runs use. Component.mu guards them.
 type inRun struct {
-	use    *use // nil once the name may belong to a later question
+	use    *use   // nil once the name may belong to a later question
 	unique string // see beginUse
 	sleep  bool
 	join   engine.ID       // of a delegate that has left

@@ -96,6 +96,22 @@ func (c *Component) Attach(id engine.ID) *Wait {
 	return c.newest.Load().attach(now, id)
 }
 
+// Await waits for the outcome of an invocation, and leaves nothing behind if ctx ends first.
+func (c *Component) Await(ctx context.Context, id engine.ID) (*engine.Outcome, error) {
+	p := c.Attach(id)
+	o, err := p.Outcome(ctx)
+	if err != nil && p.err == nil {
+		p.c.mu.Lock()
+		p.c.removeWait(p)
+		others := p.c.mu.waits[id] != nil
+		p.c.mu.Unlock()
+		if !others {
+			p.c.session.Detach(id)
+		}
+	}
+	return o, err
+}
+
 func (c *Component) attach(ctx context.Context, id engine.ID) *Wait {
 	p := &Wait{c: c, id: id}
 	err := c.open()

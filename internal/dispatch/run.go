@@ -212,13 +212,23 @@ func (attempt *Attempt) invoke() (end ending) {
 // unasked returns the request for another attempt after an error of Pawl.
 func unasked(cause error) *Retry { return &Retry{Cause: cause, After: -1, Unasked: true} }
 
+// Panic lets a binding pass on the panic of another goroutine, as the value of its own panic.
+type Panic struct {
+	Value any
+	Stack []byte
+}
+
 // panicked makes the outcome of a panic.
 func (attempt *Attempt) panicked(v any) Result {
 	if attempt.Err() != nil { // fenced: later errors of its code do not matter
 		return Result{}
 	}
+	p, elsewhere := v.(*Panic)
+	if !elsewhere {
+		p = &Panic{v, debug.Stack()}
+	}
 	f := attempt.c.shortened(&engine.Failure{
-		Kind: engine.FailurePanic, Message: fmt.Sprint(v), Detail: debug.Stack(),
+		Kind: engine.FailurePanic, Message: fmt.Sprint(p.Value), Detail: p.Stack,
 		Invocation: attempt.req.ID.String(), Actor: attempt.req.Actor.String(), Method: attempt.req.Method,
 	})
 	attempt.c.log.Error("method panicked", "actor", attempt.req.Actor, "method", attempt.req.Method,

@@ -23,6 +23,7 @@ var Abilities = []string{
 	abilityOffers,
 	abilityDecode,
 	abilityDelegateUndo,
+	abilityWorkflows,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -77,7 +77,7 @@ func (r *run) tail(m *Message) (*dispatch.Tail, error) {
 // step returns the answer to a request about an action or a question.
 func (r *run) step(ctx context.Context, m *Message) *Message {
 	refused := r.awaitRecords()
-	if refused != nil && (m.Op == "act" || m.Op == "ask") {
+	if refused != nil && (m.Op == "act" || m.Op == "ask" || m.Op == "sleep") {
 		return done(m.N, nil, refused)
 	}
 	switch m.Op {
@@ -87,6 +87,8 @@ func (r *run) step(ctx context.Context, m *Message) *Message {
 		return r.acted(ctx, m)
 	case "ask":
 		return r.ask(ctx, m)
+	case "sleep":
+		return r.sleep(m)
 	case "answer":
 		return done(m.N, nil, answerQuestion(ctx, r.try.Component(), m))
 	}
@@ -188,11 +190,16 @@ func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 		return done(m.N, o, a.End(o))
 	case m.Retry:
 		return r.tryAgain(ctx, m, a)
+	case m.Error.Code == "" && r.talk != nil:
+		return endInDoubt(m, a.Action)
 	case m.Error.Code == "" || m.Error.Pawl:
 		return &Message{Op: "done", N: m.N, Rest: Rest{Unknown: true}}
 	}
 	refusal := &engine.Outcome{Failure: m.Error.failure()}
-	reply = done(m.N, nil, a.End(refusal))
+	err := a.End(refusal)
+	if reply = done(m.N, nil, err); r.talk != nil { // each attempt of a workflow gets the same error
+		reply = done(m.N, refusal, err)
+	}
 	reply.Unknown = refusal.Failure.InDoubt()
 	return reply
 }
@@ -206,6 +213,11 @@ func (r *run) ask(ctx context.Context, m *Message) *Message {
 	if err != nil {
 		return done(m.N, nil, err)
 	}
+	return r.remember(m, q)
+}
+
+// remember keeps a question or a sleep for a later wait, and returns the answer with its id.
+func (r *run) remember(m *Message, q *dispatch.Question) *Message {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.mu.questions == nil {

@@ -27,6 +27,7 @@ type Type struct {
 	// Was holds the former names of methods and fields, by their present ones.
 	Was  map[string]string `json:"was,omitempty"`
 	Idle Seconds           `json:"idle,omitempty"`
+	Keep Seconds           `json:"keep,omitempty"` // of a workflow
 
 	ParkOnPanic bool `json:"park_on_panic,omitempty"`
 	ActionsOnly bool `json:"actions_only,omitempty"`
@@ -124,7 +125,10 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 		return nil, err
 	}
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration(), ParkOnPanic: d.ParkOnPanic}
-	t.ActionsOnly = d.ActionsOnly
+	t.ActionsOnly, t.Keep = d.ActionsOnly, d.Keep.Duration()
+	if slices.Contains(d.Methods, engine.WorkflowMethod) && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
+		return nil, errorf(engine.ErrBadMethod, "the workflow %s has fields or further methods: keep its state in local variables, or in an actor that it calls", name)
+	}
 	t.New = func(id string) dispatch.Instance {
 		return &instance{l: l, typ: d, actor: engine.Actor{Type: name, ID: id}, number: l.numbers.Add(1)}
 	}

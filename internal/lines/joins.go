@@ -43,7 +43,7 @@ func (r *run) delegate(m *Message) error {
 	return err
 }
 
-// join returns the wait of an end for many, or nil. The ids of questions are strings, the numbers of delegates are not.
+// join returns the wait of an end or a wait for many, or nil. The ids of questions are strings, the numbers of delegates are not.
 func (r *run) join(m *Message) (*dispatch.Join, error) {
 	if m.All == nil && m.Any == nil {
 		return nil, nil
@@ -61,7 +61,7 @@ func (r *run) join(m *Message) (*dispatch.Join, error) {
 			q = r.mu.questions[id]
 		}
 		if q == nil {
-			return nil, errorf(engine.ErrTailMisuse, "the next step can only wait for the questions and delegates of this attempt, and %.80s is not one", part)
+			return nil, errorf(engine.ErrTailMisuse, "a wait can only have the questions, sleeps and delegates of this attempt, and %.80s is not one", part)
 		}
 		j.Parts = append(j.Parts, q)
 	}
@@ -81,13 +81,18 @@ func describeJoin(m *Message, r *engine.Request) (bool, error) {
 		return false, &dispatch.FailureError{Failure: r.After.Failure}
 	}
 	all, err := engine.DecodeAnswers(r.Payload)
-	m.Answer, m.Answers = false, make([]Answered, len(all))
+	m.Answer, m.Answers = false, describeAnswers(all)
+	return true, err
+}
+
+func describeAnswers(all []engine.Answered) []Answered {
+	list := make([]Answered, len(all))
 	for i, a := range all {
 		one := done(0, &a.Outcome, nil)
 		value, marks := args.CutMarks(one.Value)
-		if m.Answers[i] = (Answered{Name: a.Name, Value: value, Error: one.Error}); marks != "" {
-			m.Answers[i].Marks = map[string]string{"value": marks}
+		if list[i] = (Answered{Name: a.Name, Value: value, Error: one.Error}); marks != "" {
+			list[i].Marks = map[string]string{"value": marks}
 		}
 	}
-	return true, err
+	return list
 }

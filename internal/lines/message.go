@@ -78,6 +78,8 @@ type Rest struct {
 	All     []json.RawMessage `json:"all,omitzero"`
 	Any     []json.RawMessage `json:"any,omitzero"`
 	Answers []Answered        `json:"answers,omitzero"`
+	First   *int              `json:"first,omitempty"` // the position of the answer to a wait for any
+	Rests   bool              `json:"rests,omitempty"` // the cancel is that of a workflow's run which goes to disk
 
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`

@@ -21,6 +21,7 @@ type run struct {
 	method *dispatch.Method
 	wake   chan struct{}    // the inbox has something
 	calls  map[int64]waiter // unanswered nested calls, by request
+	talk   *talk            // nil unless the run is that of a workflow
 
 	mistake error           // the first effect that was refused; the reader sets it
 	ctx     context.Context // of helpers; the first one sets it, with mu held
@@ -48,6 +49,10 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 		if r.mu.slot = l.slots.take(try, try, method); r.mu.slot == nil {
 			return again(Refusal(try.Check()))
 		}
+	}
+	if try.InWorkflow() {
+		r.talk = &talk{}
+		try.ConfirmIdle(r.isIdle)
 	}
 	m, err := r.first(method, payload)
 	if err != nil {
@@ -85,7 +90,7 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	m = &Message{Op: "run", Run: r.number, Inv: try.ID().String(), Step: int64(try.Step()), Try: int64(try.Number())}
 	m.To, m.Method, m.Read = [2]string{self.Type, self.ID}, method.Name, method.ReadOnly
 	describeFlow(m, try.Request())
-	m.Retrying = try.Number() > 1 && try.Retrying()
+	m.Retrying = try.Retrying()
 	if all, err := describeJoin(m, try.Request()); err != nil {
 		return nil, err
 	} else if all {
@@ -112,14 +117,24 @@ func (r *run) lost() dispatch.Result {
 
 // take handles a message of the run, on the goroutine of the reader.
 func (r *run) take(m *Message) error {
+	if r.talk != nil {
+		r.talk.hear(m)
+	}
 	switch m.Op {
+	case "idle":
 	case "end", "changes":
 		r.inst.change(m)
 		r.changed(m)
 	case "call", "start":
 		r.release()
 		r.post(m)
-	case "tell", "offer", "delegate", "publish", "schedule", "unschedule", "subscribe", "unsubscribe", "put", "remove", "clear":
+	case "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
+		if r.talk != nil {
+			r.send(m)
+			break
+		}
+		fallthrough
+	case "delegate", "put", "remove", "clear":
 		r.mistake = cmp.Or(r.mistake, r.hold(m))
 	case "append", "trim":
 		r.mistake = cmp.Or(r.mistake, r.inst.writeLog(m))
@@ -131,18 +146,22 @@ func (r *run) take(m *Message) error {
 		r.answer(m, r.readEntries(m))
 	case "attach":
 		r.release()
-		r.answer(m, attach(r.try.Component(), m))
+		r.observe(m, attach(r.try.Component(), m))
 	case "select", "count":
-		r.answer(m, search(r.try.Component(), m))
+		r.observe(m, search(r.try.Component(), m))
 	case "holders", "stop":
 		r.answer(m, cancelRequest(r.try, m))
 	case "status":
-		r.answer(m, status(r.try.Component(), m))
+		r.observe(m, status(r.try.Component(), m))
 	case "defer":
 		r.deferMethod(m)
 	case "find":
 		r.answer(m, findQuestion(r.try.Component(), m))
-	case "act", "acted", "ask", "await", "answer":
+	case "wait":
+		r.release()
+		mistake := r.mistake
+		r.beside(func(ctx context.Context) { r.reply(r.wait(ctx, m, mistake)) })
+	case "act", "acted", "ask", "sleep", "await", "answer":
 		if m.Op == "acted" && m.N == 0 && m.Error == nil {
 			r.recordInOrder(func() error { return r.keepValue(m) })
 			break
@@ -150,7 +169,7 @@ func (r *run) take(m *Message) error {
 		if m.Op == "await" || m.Under != nil || m.Retry {
 			r.release()
 		}
-		r.beside(func(ctx context.Context) { r.l.send(r.step(ctx, m)) })
+		r.beside(func(ctx context.Context) { r.reply(r.step(ctx, m)) })
 	default:
 		return unknownOp(m)
 	}
@@ -171,7 +190,7 @@ func (r *run) beside(f func(context.Context)) {
 func (r *run) answer(m *Message, wait waiter) {
 	r.beside(func(ctx context.Context) {
 		o, err := wait(ctx)
-		r.l.send(done(m.N, o, err))
+		r.reply(done(m.N, o, err))
 	})
 }
 

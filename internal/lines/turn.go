@@ -33,7 +33,7 @@ func (r *run) attend() *Message {
 			case <-r.wake:
 			case <-over:
 				over = nil
-				r.l.send(&Message{Op: "cancel", Run: r.number})
+				r.l.send(&Message{Op: "cancel", Run: r.number, Rest: Rest{Rests: r.talk != nil && r.try.Resting()}})
 			case <-r.l.ctx.Done():
 				return nil
 			}
@@ -50,7 +50,7 @@ func (r *run) attend() *Message {
 				r.collect(r.try, m.N)
 			default:
 				if err := r.begin(m); err != nil {
-					r.l.send(done(m.N, nil, err))
+					r.reply(done(m.N, nil, err))
 				}
 			}
 		}
@@ -91,7 +91,7 @@ func (r *run) collect(ctx context.Context, n int64) {
 			m = done(n, nil, err)
 		}
 	}
-	r.l.send(m)
+	r.reply(m)
 }
 
 // begin records a request of the run. The requests so enter the flow in the order of their lines.
@@ -107,9 +107,10 @@ func (r *run) begin(m *Message) error {
 	case m.Op == "start":
 		call.AtOnce = true
 		id, err := r.try.Tell(m.labelled(r.try), call)
-		r.l.send(done(m.N, valued(id.String()), err))
+		r.reply(done(m.N, valued(id.String()), err))
 	case readOnly(c, &call):
-		r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return c.Read(m.labelled(ctx), call) })
+		read := r.try.Read(call)
+		r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return read(m.labelled(ctx)) })
 	default:
 		p, err := r.try.Go(m.labelled(r.try), call)
 		if err != nil {

@@ -103,6 +103,9 @@ func (c *Checker) send(e *trace.Event) error {
 		ID: spec.ID(e.ID), Once: e.Once, Sender: attemptOf(e.By),
 		Actor: spec.Actor(e.Actor), Method: e.Method, Arg: spec.Value(e.Hash),
 	}
+	if e.Keyed && e.Method == workflowMethod { // the id of an ended run becomes free, by its time or by a purge
+		take(c, c.outcomes, m.ID)
+	}
 	if e.Scheduled {
 		put(c, c.scheduled, m.ID, m)
 		return nil
@@ -120,6 +123,9 @@ func (c *Checker) send(e *trace.Event) error {
 	}
 	return c.acting(m.Sender, func() error { return c.s.Tell(m.Sender, m, spec.AtOnce) })
 }
+
+// workflowMethod is engine.WorkflowMethod.
+const workflowMethod = "@workflow"
 
 // outside adds a request of a client or a reminder, or a detached one.
 func (c *Checker) outside(m spec.Message) error {

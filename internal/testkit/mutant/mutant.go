@@ -67,6 +67,12 @@ const (
 	ForcedUndoLast       // after an operator's cancel, the undos go to the end of the line
 	DeadlineBySweep      // a deadline holds only when the sweep has seen it
 
+	// Faults of workflows. The programs with a bank, or their twins, refute them.
+	AnswerCrossesSuspension // a run is suspended although its answer has just come
+	TellRepeated            // each attempt of a run sends its tells again
+	ReadRepeated            // each attempt of a run makes its read-only calls again
+	WinnerForgotten         // each attempt of a run decides anew which answer was first
+
 	// Faults of sessions that outlive their server. The scenes of package remote refute them.
 
 	PlaceAtOnce       // the next engine does not wait for the sessions
@@ -106,6 +112,8 @@ var names = [end]string{
 	"waiters-unannounced", "losers-stay", "cancel-passes-on", "retry-forgotten", "places-forgotten", "imported-unnamed",
 	"first-below-max", "restarts-are-failures", "offer-expires", "forced-undo-last", "deadline-by-sweep",
 
+	"answer-crosses-suspension", "tell-repeated", "read-repeated", "winner-forgotten",
+
 	"place-at-once", "list-ignored", "listed-by-name", "listing-twice", "late-session", "lost-not-counted",
 	"no-await", "orphans-undecided", "ended-at-once", "answers-first", "forget-last", "no-forget",
 	"cancel-not-told", "only-paused-told", "refusals-forgotten", "waits-forgotten", "not-found-at-once", "kept-until-taken",
@@ -120,7 +128,10 @@ func (f Fault) String() string { return names[f] }
 func All() []Fault { return between(None+1, AnyRetryRenews) }
 
 // OfBooks lists the mutants of the rules of the books.
-func OfBooks() []Fault { return between(AnyRetryRenews, PlaceAtOnce) }
+func OfBooks() []Fault { return between(AnyRetryRenews, AnswerCrossesSuspension) }
+
+// OfWorkflows lists the mutants of workflows.
+func OfWorkflows() []Fault { return between(AnswerCrossesSuspension, PlaceAtOnce) }
 
 // OfSessions lists the mutants of sessions that outlive their server.
 func OfSessions() []Fault { return between(PlaceAtOnce, end) }

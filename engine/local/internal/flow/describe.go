@@ -108,7 +108,7 @@ func (p *Pending) progress(in *engine.Info, now time.Time) {
 		}
 	}
 	switch {
-	case in.Attempts == 0, p.Request.IsRun() && !runs && !p.Begun && p.Setback == nil && p.idle == 0 && p.Child == nil: // or it has woken
+	case in.Attempts == 0, p.idle == engine.Suspends && !runs && p.Setback == nil:
 		in.Status = engine.StatusQueued
 	case p.Child != nil, p.idle == engine.Rests && p.Setback == nil && !runs:
 		in.Status = engine.StatusWaiting

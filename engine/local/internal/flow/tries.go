@@ -153,7 +153,7 @@ func (p *Pending) tryNow(now time.Time) {
 }
 
 // Rests reports whether the last attempt of p has ended in order to wait outside of memory.
-func (p *Pending) Rests() bool { return p.idle == engine.Rests }
+func (p *Pending) Rests() bool { return p.idle == engine.Rests || p.idle == engine.Suspends }
 
 // sleeps reports whether the attempt of p only waits for a try at a time.
 func (p *Pending) sleeps(at time.Time) bool {

@@ -61,7 +61,7 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 // suspend ends the attempt of a run that waits. All its actions are on record, and its component has not died.
 func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 	p.Attempts, p.rests, p.Lost = max(p.Attempts, x.Attempt), p.rests+1, 0
-	p.Begun, p.cut, p.Retrying, p.Announced, p.idle, p.Setback = false, false, false, 0, 0, p.nextTry()
+	p.Begun, p.cut, p.Retrying, p.Announced, p.idle, p.Setback = false, false, false, 0, engine.Suspends, p.nextTry()
 	f.release(p, false)
 	f.list.stand(p, at)
 	actor := p.Actor

@@ -71,8 +71,8 @@ const (
 	QuestionExpires                // the question ID expires
 	CancelIsDue                    // the invocation ID is canceled for the Reason
 	OfferLapses                    // an offer or its key is removed: see Reader.Lapse
-	RunWakes // the suspended run ID wakes
-	RunLapses // the id of the ended run ID becomes free
+	RunWakes                       // the suspended run ID wakes
+	RunLapses                      // the id of the ended run ID becomes free
 )
 
 // DueEntry is an entry of Due.

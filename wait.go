@@ -1,0 +1,118 @@
+package pawl
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// Sleep lets a workflow wait for d, counted from the first time that the run came here. The name says why it sleeps, and
+// operators see it. Sleep returns [ErrCanceled] after a cancel, and [ErrBadMethod] in a method of an actor.
+func Sleep(ctx context.Context, name string, d time.Duration) error {
+	_, err := Timer(ctx, name, After(d)).Wait(ctx)
+	return err
+}
+
+// SleepUntil is [Sleep] until a time.
+func SleepUntil(ctx context.Context, name string, t time.Time) error {
+	_, err := Timer(ctx, name, At(t)).Wait(ctx)
+	return err
+}
+
+// Timer begins a [Sleep], and does not wait. Pass it to [Any] or [All], or call its Wait.
+func Timer(ctx context.Context, name string, end Delay) *Question[None] {
+	o, err := stepOrigin(ctx, "Sleep")
+	if err != nil {
+		return &Question[None]{err: err}
+	}
+	q, err := o.try.Sleep(name, end.moment())
+	return &Question[None]{o.app, q, o.app.placed(err)}
+}
+
+// Receive asks a question without a subject ([Ask]), and waits for its answer, such as an [Offer] with this name:
+//
+//	payment, err := pawl.Receive[Payment](ctx, "paid", pawl.Within(7*24*time.Hour))
+//	if errors.Is(err, pawl.ErrExpired) { ... }
+//
+// A workflow waits on disk, for any time. In a method of an actor, see [Question.Wait].
+func Receive[T any](ctx context.Context, name string, opts ...AskOption) (T, error) {
+	return Ask[T](ctx, name, nil, opts...).Wait(ctx)
+}
+
+// Awaitable is a [Question] of any type: the result of [Ask], [Timer] or [Delegate].
+type Awaitable interface {
+	question() (*dispatch.Question, error)
+}
+
+func (q *Question[T]) question() (*dispatch.Question, error) {
+	if q == nil || q.q == nil && q.err == nil {
+		return nil, misuse(ErrBadMethod, errors.New("the question comes from none of Ask, Timer and Delegate"))
+	}
+	return q.q, q.err
+}
+
+// All lets a workflow wait until all the questions, timers or delegates have their answers, and returns them in that
+// order, each with its value or its error. The delegates leave now, and the limits of [OnAll] hold for them. After a cancel,
+// All returns [ErrCanceled] when the delegates have ended.
+func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
+	parts := make([]Awaitable, len(qs))
+	for i, q := range qs {
+		parts[i] = q
+	}
+	answers, _, err := await(ctx, "All", parts)
+	if err != nil {
+		return nil, err
+	}
+	results := make([]Result[T], len(answers))
+	for i := range answers {
+		results[i].setAnswer(qs[i].app, answers[i].Name, &answers[i].Outcome)
+	}
+	return results, nil
+}
+
+// Any lets a workflow wait for the first answer, which may be an error, and returns the question that has it. Its Wait
+// then returns at once:
+//
+//	paid, late := pawl.Ask[Payment](ctx, "paid", nil), pawl.Timer(ctx, "grace", pawl.After(time.Hour))
+//	switch first, err := pawl.Any(ctx, paid, late); first {
+//	case paid:
+//		payment, err := paid.Wait(ctx)
+//	case late:
+//	default:
+//		return err
+//	}
+//
+// Which one was first is recorded, unlike the choice of a select. The other delegates are canceled as by [OnAny]. The
+// other timers and questions stay open, and the next Ask with the name of such a question continues it.
+func Any(ctx context.Context, qs ...Awaitable) (Awaitable, error) {
+	_, first, err := await(ctx, "Any", qs)
+	if err != nil {
+		return nil, err
+	}
+	return qs[first], nil
+}
+
+func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.Answered, first int, err error) {
+	o, err := stepOrigin(ctx, what)
+	j := &dispatch.Join{All: what != "Any", Parts: make([]*dispatch.Question, len(qs))}
+	for i := 0; i < len(qs) && err == nil; i++ {
+		if qs[i] == nil {
+			return nil, 0, misuse(ErrBadMethod, errors.New(what+" has a question that is nil"))
+		}
+		j.Parts[i], err = qs[i].question()
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+	own, _ := o.try.Deadline()
+	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) && o.try.InWorkflow() {
+		return nil, 0, misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, which begins anew whenever the function runs again: "+
+			"use Within, or Any with a Timer"))
+	}
+	answers, first, err = o.try.Await(ctx, j)
+	leaveIfResting(o.try)
+	return answers, first, o.app.placed(err)
+}

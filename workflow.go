@@ -1,0 +1,164 @@
+package pawl
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// Workflow is the name of a workflow: a function that may wait for months, with the argument In and the result Out.
+//
+//	const Trial pawl.Workflow[string, string] = "trial"
+//
+//	pawl.RegisterWorkflow(app, Trial, func(ctx context.Context, email string) (string, error) {
+//		if err := pawl.Sleep(ctx, "trial", 72*time.Hour); err != nil {
+//			return "", err
+//		}
+//		...
+//	})
+//	plan, err := Trial.Start(ctx, "ann", "ann@example.org").Wait(ctx)
+//
+// Each run has an id, which is its idempotency key: while the run is open, and for 7 days after its end ([Keep]), a start
+// with that id finds the run, whatever its argument.
+//
+// When a run has only waited for a second, it goes to disk: its goroutines end in their waits, and run their deferred
+// functions. When the wait is over, the function runs again from its top and finds the results of all that it has done.
+// So it must touch the outside, the clock and chance only in actions ([Act]), and keep no state but its local variables.
+// Its calls, also read-only ones, and its tells happen once, and a tell leaves at once. A name that comes again after its
+// earlier use has ended counts up, so a loop needs no names of its own. Two open uses of one name are [ErrKeyReused].
+//
+// A run has at most 10,000 actions, calls, tells and waits. An endless loop continues with
+// TailSelf(ctx, Trial.Run, in).
+type Workflow[In, Out any] string
+
+// Ref returns the actor of the run with an id, for [Offer], [Answer] and [Cancel]. With [Workflow.Run] it is the target of
+// [Call], [Tell], [Delegate], [Schedule] and [Undo].
+func (w Workflow[In, Out]) Ref(id string) Ref[Workflow[In, Out]] {
+	return Ref[Workflow[In, Out]]{Type: string(w), ID: id}
+}
+
+// Run stands for the workflow's function where Pawl takes a method. Calling it directly returns [ErrBadMethod].
+//
+//	child := pawl.Delegate(ctx, "trial", Trial.Ref("ann"), Trial.Run, "ann@example.org")
+func (w Workflow[In, Out]) Run(Workflow[In, Out], context.Context, In) (out Out, err error) {
+	return out, misuse(ErrBadMethod, fmt.Errorf("the workflow %s is not called directly: use its Start", w))
+}
+
+// isWorkflow marks the types whose methods all stand for engine.WorkflowMethod.
+func (Workflow[In, Out]) isWorkflow() {}
+
+var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
+
+// Start starts the run with an id, unless there is one. Outside of methods it returns when that is committed, or with an
+// error in [Future.Err]. In a method the start is a tell, which leaves with the method's outcome. The options are
+// [Within], [After] and [At].
+//
+// A run that fails is parked as a tell is, unless its error has a code ([RegisterError]) or its undos were sent.
+func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...TellOption) *Future[Out] {
+	r, err := prepare(ctx, w.Ref(id), w.Run)
+	if err == nil {
+		err = cmp.Or(r.encode(in), r.applyTell(opts))
+	}
+	if r.call.Tracked = true; err == nil {
+		err = r.tell(ctx)
+	}
+	if err != nil {
+		return &Future[Out]{err: err}
+	}
+	return w.Attach(ctx, id)
+}
+
+// Attach returns the run with an id, and does not start one. [Future.Wait] returns [ErrNotFound] if there is none.
+func (w Workflow[In, Out]) Attach(ctx context.Context, id string) *Future[Out] {
+	o, err := originOf(ctx)
+	if err != nil {
+		return &Future[Out]{err: err}
+	}
+	return &Future[Out]{app: o.app, later: &attachment{o, o.comp.Session().Origin().RunID(w.Ref(id).actor())}}
+}
+
+// attachment is an invocation to which a Future attaches only while somebody waits.
+type attachment struct {
+	origin
+	id engine.ID
+}
+
+// wait returns the outcome. A run records it.
+func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
+	outcome := func(ctx context.Context) (*engine.Outcome, error) { return a.comp.Await(ctx, a.id) }
+	if a.try == nil {
+		return outcome(ctx)
+	}
+	return a.try.Observe(ctx, "attach "+a.id.String(), outcome)
+}
+
+// RegisterWorkflow makes the app host a workflow, whose code is f. Call it as [Register]. Besides [Keep], it takes the
+// options of a type, such as a [Backoff], [RetryErrors], [ParkOnPanic], and [Limited] for [Workflow.Run].
+func RegisterWorkflow[In, Out any](app *App, w Workflow[In, Out], f func(context.Context, In) (Out, error), opts ...TypeOption) {
+	code := typedMethod[any, In, Out](func(_ any, ctx context.Context, in In) (Out, error) { return runApart(ctx, f, in) }).thunk()
+	host := &method{name: engine.WorkflowMethod, in: reflect.TypeFor[In](), out: reflect.TypeFor[Out]()}
+	host.thunk.Store(&code)
+	host.typed.Store(true)
+	app.reg.addWorkflow(app, string(w), reflect.TypeOf(w), host, f == nil, opts)
+}
+
+// Keep sets the time for which an ended run of a workflow keeps its id and its result. The default is 7 days.
+func Keep(d time.Duration) TypeOption {
+	return typeFunc(func(r *registration) {
+		if d <= 0 || !r.t.isWorkflow() {
+			r.mistake("Keep(%v): it is for workflows, and must be positive", d)
+		}
+		r.t.rt.Keep = d
+	})
+}
+
+// stateless is the actor of a workflow.
+type stateless struct{}
+
+func (g *registry) addWorkflow(app *App, name string, of reflect.Type, host *method, lacksCode bool, opts []TypeOption) {
+	r := g.begin(app, of, func(string) any { return &stateless{} })
+	r.t.rt.Name, r.t.rt.Identity = name, "workflow"
+	r.t.rt.Methods[host.name] = &dispatch.Method{Name: host.name, Code: host}
+	r.payloads = []payloadType{{"", "argument", host.in}, {"", "result", host.out}}
+	if lacksCode {
+		r.mistake("its function is nil")
+	}
+	g.claimName(r)
+	g.complete(r, opts)
+}
+
+// runApart runs the function of a workflow on a goroutine of its own, which a suspension ends (see leaveIfResting).
+func runApart[In, Out any](ctx context.Context, f func(context.Context, In) (Out, error), in In) (out Out, err error) {
+	var panicked *dispatch.Panic
+	err = errors.New("the workflow has ended its goroutine (runtime.Goexit)")
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer func() {
+			if v := recover(); v != nil {
+				panicked = &dispatch.Panic{Value: v, Stack: debug.Stack()}
+			}
+		}()
+		out, err = f(ctx, in)
+	}()
+	if <-done; panicked != nil {
+		panic(panicked)
+	}
+	return out, err
+}
+
+// leaveIfResting ends the calling goroutine if it belongs to a run that has gone to disk. An error in place of that would
+// run the workflow's handling of errors at each long wait.
+func leaveIfResting(try *dispatch.Attempt) {
+	if try.InWorkflow() && try.Resting() {
+		runtime.Goexit()
+	}
+}
