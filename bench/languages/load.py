@@ -6,34 +6,38 @@ import contextlib
 import itertools
 import json
 import os
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from time import perf_counter
+from typing import Any
 
 STEPS = ("reserve", "charge", "ship")  # the actions of an order
 
-counts = collections.Counter()
+counts = collections.Counter[str]()
 orders = itertools.count()
 
 
-async def measure(add=None, place=None, threads=False):
-    """A program measures counters with add, or orders with place. With threads these block, and each client is a thread."""
-    call = add or (lambda _client: place(str(next(orders))))
+async def measure(job: Callable[[str], Any], threads: bool = False, order: bool = False) -> None:
+    """The job adds to the counter with an id, or places the order with an id. With threads it blocks, and each client is a thread."""
 
-    async def one_round(reader, writer):
+    def call(client: str) -> Any:
+        return job(str(next(orders)) if order else client)
+
+    async def one_round(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         clients, seconds = map(json.loads, (await reader.readline()).split()[:2])
-        took, began = [], perf_counter()
+        took, began = list[float](), perf_counter()
 
-        def goes_on(client, before, result):
+        def goes_on(client: str, before: float, result: object) -> bool:
             took.append((now := perf_counter()) - before)
             counts[client] += 1
-            assert result == (counts[client] if add else "".join(STEPS)), f"the result of client {client} is wrong"
-            return now - began < seconds
+            assert result == ("".join(STEPS) if order else counts[client]), f"the result of client {client} is wrong"
+            return now - began < float(seconds)
 
-        def thread(client):
+        def thread(client: str) -> None:
             while goes_on(client, perf_counter(), call(client)):
                 pass
 
-        async def task(client):
+        async def task(client: str) -> None:
             while goes_on(client, perf_counter(), await call(client)):
                 pass
 

@@ -1,5 +1,8 @@
 """Places orders of three steps with DBOS Transact, in its default settings. The arguments are async or plain, and the URL of PostgreSQL."""
 
+# Only the benchmark installs DBOS, so the type checker does not know it.
+# mypy: disable-error-code="import-not-found, untyped-decorator, no-any-return"
+
 import asyncio
 import sys
 
@@ -41,4 +44,4 @@ async def place_async(id: str) -> str:
 
 
 DBOS.launch()
-asyncio.run(measure(place=place if style == "plain" else place_async, threads=style == "plain"))
+asyncio.run(measure(place if style == "plain" else place_async, threads=style == "plain", order=True))
