@@ -12,6 +12,10 @@ def echo(text: str, _key: str) -> str:
     return text
 
 
+async def async_echo(text: str, _key: str) -> str:
+    return text
+
+
 class Plain(pawl.Actor):
     def place(self) -> str:
         receipt = ""
@@ -24,7 +28,7 @@ class Async(pawl.Actor):
     async def place(self) -> str:
         receipt = ""
         for step in STEPS:
-            receipt += await pawl.act(self, step, partial(echo, step))
+            receipt += await pawl.act(self, step, partial(async_echo, step))
         return receipt
 
 
