@@ -15,6 +15,7 @@ type party struct {
 	requests int  // unanswered
 	actions  int  // whose code runs
 	stalled  bool // it was busy for longer than patience
+	owes     bool // it has to answer an idle, or to end since it goes to disk
 
 	// outside holds the unanswered requests without a run that came while its code ran, by number.
 	// Its code may wait for them, and is known to if awaits is true.
@@ -22,7 +23,7 @@ type party struct {
 	awaits  bool
 }
 
-func (p *party) busy() bool { return (p.requests == 0 || p.actions > 0) && !p.awaits }
+func (p *party) busy() bool { return p.owes || (p.requests == 0 || p.actions > 0) && !p.awaits }
 
 func (p *party) eager() bool { return p.busy() && !p.stalled && len(p.outside) == 0 }
 
@@ -49,10 +50,12 @@ func (ps parties) sent(m *lines.Message) {
 	switch p := ps.byRun[m.Run]; {
 	case m.Op == "end" || m.Op == "decoded" || m.Op == "verdict":
 		delete(ps.byRun, m.Run)
+	case p != nil && m.Op == "idle":
+		p.owes = false
 	case p != nil && m.N != 0:
 		ps.byRequest[m.N], p.stalled, p.awaits = p, false, false
 		p.requests++
-		ps.ofAction[m.N] = m.Run != scenario && (m.Op == "find" || m.Op == "answer")
+		ps.ofAction[m.N] = m.Run != scenario && (m.Op == "find" && !isWorkflow(&m.Target) || m.Op == "answer")
 		if m.Op == "acted" || ps.ofAction[m.N] {
 			p.actions--
 		}
@@ -82,6 +85,10 @@ func (ps parties) received(m *lines.Message) {
 	switch p := ps.byRequest[m.N]; {
 	case m.Op == "run" || m.Op == "decode":
 		ps.byRun[m.Run] = &party{}
+	case m.Op == "idle" || m.Op == "cancel" && m.Rests:
+		if asked := ps.byRun[m.Run]; asked != nil {
+			asked.owes, asked.stalled = true, false
+		}
 	case p != nil:
 		p.requests--
 		if m.Key != "" || ps.ofAction[m.N] {

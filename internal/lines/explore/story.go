@@ -23,17 +23,24 @@ type story struct {
 	asked map[int64]*lines.Message // requests, by number
 	made  map[string]int64         // the attempt in which a step has first made a call or an action
 	hints []string
-	again []string // methods that have run again after a death
+	again []*lines.Target // methods and workflows that have run again after a death
 	dead  bool
+
+	hasFields bool               // a method of an actor has run
+	attempts  map[int64]*attempt // of workflows, by run
+	steps     map[string]*step   // of workflows
 }
 
 func newStory() story {
-	return story{clock: time.Now(), runs: map[int64]*lines.Message{}, asked: map[int64]*lines.Message{}, made: map[string]int64{}}
+	return story{
+		clock: time.Now(), runs: map[int64]*lines.Message{}, asked: map[int64]*lines.Message{}, made: map[string]int64{},
+		attempts: map[int64]*attempt{}, steps: map[string]*step{},
+	}
 }
 
 func (s *story) add(run int64, text, where string) {
 	if d := time.Since(s.clock); d >= time.Second {
-		s.lines, s.clock = append(s.lines, [2]string{"", fmt.Sprint(d.Round(time.Second), " later")}), time.Now()
+		s.lines, s.clock = append(s.lines, [2]string{"", span(d.Round(time.Second)) + " later"}), time.Now()
 	}
 	subject := "test"
 	if r := s.runs[run]; r != nil {
@@ -84,27 +91,36 @@ func (s *story) sent(m *lines.Message) (repeated bool) {
 		}
 		s.asked[m.N] = m
 	}
+	if a := s.attempts[m.Run]; a != nil {
+		s.sentByWorkflow(a, m)
+		return false
+	}
 	if text := describe(m); text != "" {
 		s.add(m.Run, text, m.Where)
 	}
 	switch {
+	case isWorkflow(&m.Target): // a second start finds the run
 	case m.Op == "call" && m.Name == "":
-		s.twice(m, "calls "+name(&m.Target), "If that call changes something, make it with once, or end the method with it: tail.")
+		s.twice(m, "calls "+name(&m.Target), "", "If that call changes something, make it with once, or end the method with it: tail.")
 	case m.Op == "start" && m.Key == "":
-		s.twice(m, "starts "+name(&m.Target), "Give it a key, or use tell.")
+		s.twice(m, "starts "+name(&m.Target), "", "Give it a key, or use tell.")
 	case m.Op == "acted":
-		s.twice(m, fmt.Sprintf("runs the action %q", m.Name), "Pass the action's key to the service, so that it recognises the repetition.")
+		s.actedTwice(m, "")
 	}
 	return false
 }
 
-// twice adds a hint if an earlier attempt of the step has done the same.
-func (s *story) twice(m *lines.Message, deed, remedy string) {
+func (s *story) actedTwice(m *lines.Message, use string) {
+	s.twice(m, fmt.Sprintf("runs the action %q", m.Name), use, "Pass the action's key to the service, so that it recognises the repetition.")
+}
+
+// twice adds a hint if an earlier attempt of the step has done the same. In a workflow, use tells the rounds of a loop apart.
+func (s *story) twice(m *lines.Message, deed, use, remedy string) {
 	r := s.runs[m.Run]
 	if r == nil {
 		return
 	}
-	key := fmt.Sprint(r.Inv, r.Step, deed)
+	key := fmt.Sprint(r.Inv, r.Step, deed, use)
 	s.made[key] = cmp.Or(s.made[key], r.Try)
 	if hint := fmt.Sprintf("%s: %s %s again in its next attempt. %s", m.Where, name(&r.Target), deed, remedy); s.made[key] != r.Try && !slices.Contains(s.hints, hint) {
 		s.hints = append(s.hints, hint)
@@ -115,21 +131,36 @@ func (s *story) twice(m *lines.Message, deed, remedy string) {
 func (s *story) received(m *lines.Message) {
 	switch request := s.asked[m.N]; {
 	case m.Op == "run":
-		s.runs[m.Run] = m
-		step := fmt.Sprint(m.Inv, m.Step)
-		if s.made[step]++; s.made[step] == 1 {
-			s.add(m.Run, "begins", "")
-			return
-		}
-		s.add(m.Run, "begins again", "")
-		if s.dead {
-			s.again = append(s.again, name(&m.Target))
-		}
+		s.begin(m)
+	case m.Op == "cancel" && m.Rests && s.attempts[m.Run] != nil:
+		s.attempts[m.Run].resting = true
 	case request == nil:
+	case s.attempts[request.Run] != nil:
+		s.answeredToWorkflow(s.attempts[request.Run], request, m)
 	case request.Op == "act" && m.Key == "":
 		s.add(request.Run, "skips it: its record has "+result(m), "")
 	case request.Run == scenario && (request.Op == "call" || request.Op == "attach"):
 		s.add(scenario, "gets "+result(m), "")
+	}
+}
+
+// begin notes a run message.
+func (s *story) begin(m *lines.Message) {
+	s.runs[m.Run] = m
+	delete(s.attempts, m.Run) // the numbers begin anew after a death
+	s.hasFields = s.hasFields || !isWorkflow(&m.Target)
+	key := fmt.Sprint(m.Inv, m.Step)
+	s.made[key]++
+	switch {
+	case isWorkflow(&m.Target) && s.beginAttempt(m):
+		s.add(m.Run, "wakes, and runs from its top to where it was", "")
+	case s.made[key] == 1:
+		s.add(m.Run, "begins", "")
+	default:
+		s.add(m.Run, "begins again", "")
+		if s.dead {
+			s.again = append(s.again, &m.Target)
+		}
 	}
 }
 
@@ -138,7 +169,7 @@ func describe(m *lines.Message) string {
 	case "call", "tell", "start", "schedule", "delegate":
 		text := m.Op + "s " + call(&m.Target)
 		if m.After != nil {
-			text += fmt.Sprint(" in ", m.After.Duration())
+			text += " in " + span(m.After.Duration())
 		}
 		if m.Op == "call" && m.Name != "" {
 			text += ", once"
@@ -190,7 +221,13 @@ func ending(m *lines.Message) string {
 	return strings.Join(parts, "; ")
 }
 
-func name(t *lines.Target) string { return t.To[0] + "/" + t.To[1] + "." + t.Method }
+func name(t *lines.Target) string {
+	if isWorkflow(t) {
+		return t.To[0] + "/" + t.To[1]
+	}
+	return t.To[0] + "/" + t.To[1] + "." + t.Method
+}
+
 func call(t *lines.Target) string { return name(t) + "(" + brief(t.Input) + ")" }
 
 func result(m *lines.Message) string {
@@ -227,9 +264,11 @@ func (s *story) write(w io.Writer) {
 	}
 	switch {
 	case len(s.hints) > 0:
+	case len(s.again) > 0 && isWorkflow(s.again[0]):
+		fmt.Fprintf(w, "\nhint: %s ran again from its top. Use the network, the clock and random numbers only in act, and keep its state in local variables.\n", name(s.again[0]))
 	case len(s.again) > 0:
-		fmt.Fprintf(w, "\nhint: %s ran again from its beginning. Put its effects on the outside into act, and its state into public fields.\n", s.again[0])
-	case s.dead:
+		fmt.Fprintf(w, "\nhint: %s ran again from its beginning. Put its effects on the outside into act, and its state into public fields.\n", name(s.again[0]))
+	case s.dead && s.hasFields:
 		fmt.Fprint(w, "\nhint: private fields are lost with the process. Put state into public ones.\n")
 	}
 }

@@ -156,7 +156,7 @@ func (w *world) pass() error {
 		}
 	}
 	w.life.give(w.loseAtPoint(m))
-	if repeated || !slices.Contains(recordedOps, m.Op) {
+	if repeated || !slices.Contains(recordedOps, m.Op) && (w.story.attempts[m.Run] == nil || !slices.Contains(recordedInWorkflows, m.Op)) {
 		return nil
 	}
 	_, err := w.point(root, "just after that is recorded")
@@ -165,6 +165,9 @@ func (w *world) pass() error {
 
 // recordedOps are the ops of the application after which the process may die.
 var recordedOps = []string{"end", "call", "start", "act", "acted", "ask", "answer", "defer", "stop"}
+
+// recordedInWorkflows are the further ops that the engine records at once for a workflow's run.
+var recordedInWorkflows = []string{"sleep", "wait", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe"}
 
 // point counts a point of an invocation, and does what the schedule has for it.
 func (w *world) point(root engine.ID, when string) (died bool, err error) {
