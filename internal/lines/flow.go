@@ -237,9 +237,12 @@ func answerQuestion(ctx context.Context, c *dispatch.Component, m *Message) erro
 	return engine.Answering(c.Session()).Reply(ctx, id, m.Value)
 }
 
-// findQuestion returns the waiter for the id of an actor's open question with a name.
+// findQuestion returns the waiter for the id of an actor's open question with a name, or for that of a workflow's run.
 func findQuestion(c *dispatch.Component, m *Message) waiter {
 	return func(ctx context.Context) (*engine.Outcome, error) {
+		if m.Method == engine.WorkflowMethod {
+			return valued(c.Session().Origin().RunID(m.actor()).String()), nil
+		}
 		op := &finder{Operator: c.Session().Operator()}
 		err := engine.ReplyByName(ctx, op, m.actor(), m.Name, nil)
 		return valued(op.id.String()), err

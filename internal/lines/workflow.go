@@ -44,6 +44,9 @@ func (r *run) reply(m *Message) {
 		r.l.send(m)
 		return
 	}
+	if r.try.Resting() { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
+		return
+	}
 	t.mu.Lock()
 	t.unanswered--
 	r.l.send(m)
