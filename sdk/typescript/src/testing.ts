@@ -1,10 +1,10 @@
 // Tests on the real engine, in memory and on virtual time. They work with every test runner.
 
 import './index.js'
-import { Type } from './app/type.js'
-import type { ActorClass } from './calls/actor.js'
+import { typeOf, type Servable } from './app/type.js'
 import { exploration } from './calls/process.js'
 import { clock } from './running/context.js'
+import type { Hosted } from './running/execution.js'
 import { PawlError } from './wire/errors.js'
 import { Link } from './calls/link.js'
 import { placeOf } from './running/place.js'
@@ -21,7 +21,7 @@ export interface ExploreOptions {
    * refusal of the next try, so accept an error for which `outcomeUnknown` is true. Default: 0.
    */
   lostAnswers?: number
-  /** A method rests whenever its action waits, as in production beyond 1,000 waiting actions. */
+  /** Every method rests whenever its action waits, as only those of a class with `actionsOnly` may in production. A workflow always goes to disk at each wait. */
   rests?: boolean
   /** Runs, at most. Those with fewer deaths come first. Default: 2,000. */
   runs?: number
@@ -44,14 +44,14 @@ let previous: Promise<unknown> = Promise.resolve()
  * Runs a scenario once, then with the death of the process at each point, then with each pair of
  * deaths. Each run begins with empty data. It throws the timeline of the first run that fails.
  */
-export function explore(classes: ActorClass[], scenario: () => unknown, options: ExploreOptions = {}): Promise<Report> {
+export function explore(classes: Servable[], scenario: () => unknown, options: ExploreOptions = {}): Promise<Report> {
   const { failures = 2, cancels, runs = 2000, schedule } = options
   const flags = ['--explore', `--failures=${schedule ? 0 : failures}`, `--runs=${runs}`, ...(schedule ?? []).map(point => `--schedule=${point}`)]
   if (options.rests) flags.push('--rests')
   if (cancels) flags.push(`--cancels=${cancels}`)
   if (options.lostAnswers) flags.push(`--lost-answers=${options.lostAnswers}`)
   const report = previous
-    .then(() => new Promise<Report>((resolve, reject) => (exploration.link = new Exploration(flags, classes.map(c => new Type(c)), scenario, resolve, reject))))
+    .then(() => new Promise<Report>((resolve, reject) => (exploration.link = new Exploration(flags, classes.map(typeOf), scenario, resolve, reject))))
     .finally(() => (exploration.link = clock.virtual = undefined))
   previous = report.catch(() => {})
   return report
@@ -66,7 +66,7 @@ export async function advance(by: Duration = 0): Promise<void> {
 class Exploration extends Link {
   #thrown: unknown
 
-  constructor(flags: string[], types: Type[], readonly scenario: () => unknown, readonly resolve: (r: Report) => void, readonly reject: (e: Error) => void) {
+  constructor(flags: string[], types: Hosted[], readonly scenario: () => unknown, readonly resolve: (r: Report) => void, readonly reject: (e: Error) => void) {
     super(child(flags))
     for (const type of types) this.types.set(type.name, type)
   }

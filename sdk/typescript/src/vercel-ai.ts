@@ -2,7 +2,7 @@
 
 import { AgentActions, Stopped, type DurableOptions } from './agents/actions.js'
 import { durableModel, type Model } from './agents/vercel-model.js'
-import type { Actor } from './calls/actor.js'
+import { Actor } from './calls/actor.js'
 import { inherits } from './wire/errors.js'
 
 export { Stopped, toolKey, type DurableOptions } from './agents/actions.js'
@@ -28,9 +28,14 @@ interface Settings {
  *
  * Call it in the method. After a cancel the next model call throws `Stopped`.
  */
-export function durable<S extends { model: unknown }>(actor: Actor, settings: S, options: DurableOptions = {}): S {
+export function durable<S extends { model: unknown }>(actor: Actor, settings: S, options?: DurableOptions): S
+/** Makes the model calls and the tools actions of the running workflow: `generateText(durable({ model, tools, prompt }))`. */
+export function durable<S extends { model: unknown }>(settings: S, options?: DurableOptions): S
+export function durable(...args: unknown[]): unknown {
+  const [actor, settings, options = {}] = (args[0] instanceof Actor ? args : [undefined, ...args]) as [Actor | undefined, Settings & { model: unknown }, DurableOptions?]
+  const actions = new AgentActions(actor, options)
   if (!settings?.model) throw new TypeError('durable needs the settings of generateText or of a ToolLoopAgent, with their model: write durable(this, { model, tools })')
-  return withActions(settings as Settings, new AgentActions(actor, options)) as S
+  return withActions(settings, actions)
 }
 
 function withActions(settings: Settings, actions: AgentActions): Settings {

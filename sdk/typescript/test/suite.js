@@ -214,4 +214,34 @@ class Suite extends pawl.Actor {
 }
 
 const b = Suite.ref('b')
-await pawl.serve(Suite)
+
+const described = r => `${r.name}=${r.error ? r.error.code : r.value}`
+
+const flow = pawl.workflow('flow', async (how, id) => {
+  switch (how) {
+    case 'nap':
+      try {
+        await pawl.sleep('nap', '1m')
+      } catch (e) {
+        await b.echo('caught')
+        throw e
+      }
+      return 'awake'
+    case 'receive':
+      try {
+        return `paid=${await pawl.receive('paid', { within: '1m' })}`
+      } catch (e) {
+        if (e instanceof pawl.Expired) return 'paid=expired'
+        throw e
+      }
+    case 'all':
+      return (await pawl.all([pawl.delegate('x', b.add, 1), pawl.delegate('y', flow.ref('b'), 'nap')])).map(described)
+    case 'any': {
+      const x = pawl.delegate('x', b.add, 1)
+      return (await pawl.any([pawl.sleep('limit', '1m'), x])).name
+    }
+  }
+  return pawl.tail(flow.ref(id), 'nap')
+}, { keep: '1m' })
+
+await pawl.serve(Suite, flow)

@@ -1,6 +1,6 @@
 // Mistakes that the type checker must refuse. This file is checked, and never run.
 
-import { act, Actor, ask, defer, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
+import { act, Actor, all, any, ask, defer, delegate, receive, serve, sleep, workflow, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
 
 export class Shop extends Actor {
   seats = map<number>()
@@ -85,3 +85,28 @@ export class Ticket extends Actor {
     find(Ticket, 'sweep', {})
   }
 }
+
+const nap = workflow('nap', async () => void (await sleep('nap', '1d')))
+
+export const trial = workflow('trial', async (days: number, id): Promise<string> => {
+  const first = await any({ paid: receive<number>('paid'), late: sleep('grace', new Date()), ok: await ask<boolean>('ok') })
+  if (first.name === 'paid' && !first.error) first.value satisfies number
+  // @ts-expect-error: no such name
+  if (first.name === 'payed') return ''
+  const [sum, title] = await all([delegate('a', Shop.ref(id).add, 1), delegate('b', Shop.ref(id).title)])
+  sum.value satisfies number | undefined
+  // @ts-expect-error: a string is no number
+  title.value satisfies number | undefined
+  ;(await any([1, 2].map(n => delegate('a', Shop.ref(id).add, n)))).value satisfies number | undefined
+  ;(await Promise.all([receive<Date>('at'), once(Shop.ref(id).add, 1, undo(nap.ref(id)))])) satisfies [Date, number]
+  // @ts-expect-error: an action is no wait
+  await any({ a: act('a', () => 1) })
+  // @ts-expect-error: wrong input
+  await start(trial.ref(id), '1')
+  // @ts-expect-error: missing input
+  await start(trial.ref(id))
+  await start(nap.ref(id), undefined, { within: '1d' })
+  ;(await (await workflow<number, Date>('other').attach(id)).result()) satisfies Date
+  await serve(Shop, nap, trial)
+  return tail(trial.ref(id), days - 1)
+}, { keep: '30d' })

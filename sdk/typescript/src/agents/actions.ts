@@ -4,7 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { Actor } from '../calls/actor.js'
 import { act } from '../calls/flow.js'
 import { backoff, type Backoff } from '../running/backoff.js'
-import { signal } from '../running/context.js'
+import { context, signal } from '../running/context.js'
 import type { Limit } from '../running/limit.js'
 import type { Log } from '../running/log.js'
 import { misuse } from '../running/misuse.js'
@@ -52,15 +52,15 @@ const defaultPolicy = backoff({ attempts: 8, first: '500ms' })
 
 /** @internal Names and runs the actions of one agent in one attempt of a method. */
 export class AgentActions {
-  readonly #actor: Actor
+  readonly #actor: Actor | undefined // undefined in a workflow
   readonly #toolCalls = new Map<string, number>()
   #modelCalls = 0
   #modelIsBusy = false
   #fault?: PawlError // an error of Pawl in a tool, which the framework would only show to the model
   readonly options: Required<Omit<DurableOptions, 'preview'>> & DurableOptions
 
-  constructor(actor: Actor, { name = 'agent', preview, plainTools = [], modelPolicy = defaultPolicy, toolPolicy = defaultPolicy, limits = [], ...unknown }: DurableOptions) {
-    if (!(actor instanceof Actor)) throw new TypeError('the first argument must be the actor whose method runs the agent: pass this')
+  constructor(actor: Actor | undefined, { name = 'agent', preview, plainTools = [], modelPolicy = defaultPolicy, toolPolicy = defaultPolicy, limits = [], ...unknown }: DurableOptions) {
+    if (!(actor instanceof Actor) && !context.getStore()?.run?.inWorkflow) throw new TypeError('the first argument must be the actor whose method runs the agent: pass this')
     for (const other in unknown) throw new TypeError(`the options have ${other}: use name, preview, plainTools, modelPolicy, toolPolicy and limits`)
     if (!Array.isArray(plainTools)) throw new TypeError(`plainTools must be an array of names: write plainTools: ['${plainTools}']`)
     this.#actor = actor
@@ -123,7 +123,8 @@ export class AgentActions {
       }
     }
     try {
-      return await act(this.#actor, `${this.options.name}/${name}`, recordingErrors, policy, ...limits)
+      const action = [`${this.options.name}/${name}`, recordingErrors, policy, ...limits] as const
+      return await (this.#actor ? act(this.#actor, ...action) : act(...action))
     } catch (e) {
       if (e instanceof Raised) throw inDoubt(original ? original[0] : e.rebuilt(), outcomeUnknown(e))
       if (!(e instanceof PawlError)) throw e

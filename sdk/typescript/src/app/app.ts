@@ -1,21 +1,22 @@
 // The life of an application: it hosts, and ends.
 
-import type { ActorClass } from '../calls/actor.js'
 import { warnOfMisfits } from './check.js'
 import { leave, link } from '../calls/process.js'
-import { Type } from './type.js'
+import { Workflow } from '../calls/workflow.js'
+import { typeOf, type Servable } from './type.js'
 import { seconds, type Duration } from '../wire/messages.js'
 
 /**
- * Hosts actors of these classes, and keeps the process alive until `close`. At SIGTERM, Ctrl-C or Ctrl-Break
- * it closes and exits, unless the program has a listener of its own for the signal. It logs
+ * Hosts these classes of actors and these workflows, and keeps the process alive until `close`. At SIGTERM, Ctrl-C or
+ * Ctrl-Break it closes and exits, unless the program has a listener of its own for the signal. It logs
  * the recorded data that the classes do not understand, as `check` finds them.
  */
-export async function serve(...classes: ActorClass[]): Promise<void> {
+export async function serve(...classes: Servable[]): Promise<void> {
   const host = link()
-  const hosted = host.host(classes.map(c => new Type(c)))
+  const hosted = host.host(classes.map(typeOf))
   for (const name of ['SIGTERM', 'SIGINT', 'SIGBREAK'] as const) process.off(name, onSignal).prependOnceListener(name, onSignal)
   await hosted
+  if (classes.some(c => c instanceof Workflow)) host.need('workflows')
   await warnOfMisfits(host, classes)
 }
 

@@ -1,10 +1,10 @@
 // The check before a deployment, which serve also makes.
 
-import type { ActorClass } from '../calls/actor.js'
 import { link } from '../calls/process.js'
-import { Type } from './type.js'
+import { typeOf, type Servable } from './type.js'
 import { errorOf } from '../wire/errors.js'
 import type { Link } from '../calls/link.js'
+import type { Hosted } from '../running/execution.js'
 import { LogField } from '../running/log.js'
 import { Entries } from '../running/map.js'
 import { restore } from '../wire/marks.js'
@@ -26,7 +26,7 @@ interface Sample {
  * value, and an input with its validator. `ignore` lists types (`'Cart'`), fields and methods
  * (`'Order.note'`) that were changed on purpose.
  */
-export async function check(classes: ActorClass[], { ignore = [] }: { ignore?: string[] } = {}): Promise<string[]> {
+export async function check(classes: Servable[], { ignore = [] }: { ignore?: string[] } = {}): Promise<string[]> {
   return misfitsOf(link(), classes, ignore)
 }
 
@@ -34,7 +34,7 @@ export async function check(classes: ActorClass[], { ignore = [] }: { ignore?: s
 const patience = 1000
 
 /** @internal Logs the misfits of classes that a link has begun to host. */
-export async function warnOfMisfits(own: Link, classes: ActorClass[]): Promise<void> {
+export async function warnOfMisfits(own: Link, classes: Servable[]): Promise<void> {
   const ignore = process.env['PAWL_CHECK_IGNORE']?.match(/[^\s,]+/g) ?? ([] as string[])
   if (ignore.includes('*') || classes.length === 0 || own.failure) return
   const logged = misfitsOf(own, classes, ignore, true).then(
@@ -44,8 +44,8 @@ export async function warnOfMisfits(own: Link, classes: ActorClass[]): Promise<v
   await Promise.race([logged, new Promise(resolve => setTimeout(resolve, patience).unref())])
 }
 
-async function misfitsOf(own: Link, classes: ActorClass[], ignore: string[], serving?: true): Promise<string[]> {
-  const types = classes.map(c => new Type(c))
+async function misfitsOf(own: Link, classes: Servable[], ignore: string[], serving?: true): Promise<string[]> {
+  const types = classes.map(typeOf)
   const request = { op: 'check', types: Object.fromEntries(types.map(t => [t.name, t.description])), ignore, serving }
   const reply = await own.request(request) // one sample that is not data must not hide the others
   if (reply.error) throw errorOf(reply.error)
@@ -62,7 +62,7 @@ async function misfitsOf(own: Link, classes: ActorClass[], ignore: string[], ser
   return misfits
 }
 
-async function misfit(type: Type, { field, map = false, method, value: plain, marks }: Sample): Promise<string | undefined> {
+async function misfit(type: Hosted, { field, map = false, method, value: plain, marks }: Sample): Promise<string | undefined> {
   const value = restore(plain, marks)
   if (field === undefined) {
     const result = (await type.of.input?.[method!]?.['~standard'].validate(value)) as { issues?: { message: string }[] } | undefined

@@ -1,21 +1,56 @@
 import { Actor, construct, type ActorClass } from '../calls/actor.js'
 import { nameOf } from '../calls/names.js'
+import { noFields, Workflow } from '../calls/workflow.js'
 import { backoffsOf } from '../running/backoff.js'
+import { context } from '../running/context.js'
 import type { Hosted } from '../running/execution.js'
 import { limitsOf } from '../running/limit.js'
 import { LogField } from '../running/log.js'
 import { State } from '../running/state.js'
-import { seconds, text, type Fields, type Fn } from '../wire/messages.js'
+import { seconds, text, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
 
-/** A class that this process hosts. The constructor throws if the class has a mistake. */
-export class Type implements Hosted {
+/** A class of actors, or a workflow. */
+export type Servable = ActorClass | Workflow
+
+/** Returns the type of a class or a workflow for this process to host. It throws if that has a mistake. */
+export const typeOf = (servable: Servable): Hosted => (servable instanceof Workflow ? workflowType(servable) : new Type(servable))
+
+/** A link tells by the identity of `of` whether a name is served again, or by another class or workflow. */
+const workflowTypes = new WeakMap<Workflow, Hosted>()
+
+function workflowType(workflow: Workflow): Hosted {
+  if (workflowTypes.has(workflow)) return workflowTypes.get(workflow)!
+  const { name, code, options: { keep, input, retried, limit, parkOnPanic } } = workflow
+  if (!code) throw new TypeError(`the workflow ${name} is declared without its function, so this process cannot host it: write workflow(name, async input => { ... })`)
+  const byMethod = <V>(value?: V) => value && { [workflowMethod]: value }
+  const of = { input: byMethod(input), limits: byMethod(limit), retried: byMethod(retried) }
+  const self = noFields(name)
+  const type: Hosted = {
+    name,
+    of,
+    methods: new Map([[workflowMethod, given => code.call(self, given, context.getStore()!.run!.message.to[1])]]),
+    description: {
+      methods: [workflowMethod],
+      keep: keep && seconds(keep),
+      limits: of.limits && limitsOf(of.limits),
+      backoff: of.retried && backoffsOf(of.retried),
+      park_on_panic: parkOnPanic,
+    },
+    make: () => new State(name, {}),
+  }
+  workflowTypes.set(workflow, type)
+  return type
+}
+
+/** A class that this process hosts. */
+class Type implements Hosted {
   readonly name: string
   readonly methods = new Map<string, Fn>()
   readonly description: Fields // for the hello
   readonly #blank?: State
 
   constructor(readonly of: ActorClass) {
-    if (!(of?.prototype instanceof Actor)) throw new TypeError(`${of?.name ?? of} is not a class that extends Actor`)
+    if (!(of?.prototype instanceof Actor)) throw new TypeError(`${of?.name ?? of} is not a class that extends Actor, nor the result of workflow(name, code)`)
     this.name = text('the name of an actor type', nameOf(of))
     for (let p = of.prototype; p !== Actor.prototype; p = Object.getPrototypeOf(p)) {
       for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(p))) {

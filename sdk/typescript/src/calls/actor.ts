@@ -7,7 +7,7 @@ import { misuse } from '../running/misuse.js'
 import type { Backoff } from '../running/backoff.js'
 import type { Limit } from '../running/limit.js'
 import { nameOf } from './names.js'
-import { text, type Duration, type Fn, type Target } from '../wire/messages.js'
+import { text, workflowMethod, type Duration, type Fn, type Target } from '../wire/messages.js'
 
 type Hidden = 'activate' | 'deactivate' | 'then' | `_${string}`
 
@@ -84,15 +84,20 @@ const target = Symbol('target')
 const owner = Symbol('owner')
 const origin = Symbol('origin')
 
+/** @internal Returns the function that calls a method, and that stands for it where Pawl takes one. */
+export function methodOf(to: Target['to'], method: string, of?: Function, object?: Actor): Fn {
+  const remote = (input?: unknown) => call({ op: 'call', to, method, input: data('input', input) })
+  remote[target] = { to, method }
+  remote[owner] = of
+  remote[origin] = object
+  return remote
+}
+
 const methods: ProxyHandler<Reference> = {
   get({ to, of, object }, method) {
     if (method === target) return to
     if (typeof method === 'symbol' || method === 'then' || method === 'toJSON') return undefined
-    const remote = (input?: unknown) => call({ op: 'call', to, method, input: data('input', input) })
-    remote[target] = { to, method }
-    remote[owner] = of
-    remote[origin] = object
-    return remote
+    return methodOf(to, method, of, object)
   },
 }
 
@@ -103,11 +108,12 @@ class Reference {
 /** @internal Returns a reference to an actor of a class. */
 export const refer = <A>(c: Function, id: string, object?: Actor): Ref<A> => new Proxy(new Reference([nameOf(c), text('the id of an actor', id)], c, object), methods) as unknown as Ref<A>
 
-/** @internal Returns the name of an actor that is given as a reference, or as `this`. */
+/** @internal Returns the name of an actor that is given as a reference, as the run of a workflow, or as `this`. */
 export function actorOf(actor: object): Target['to'] {
-  const to = ((actor instanceof Actor ? self(actor) : actor) as { [target]?: Target['to'] })[target]
-  if (!Array.isArray(to)) throw new TypeError('an actor is needed here: write this, or Type.ref(id)')
-  return to
+  const to = ((actor instanceof Actor ? self(actor) : actor) as { [target]?: Target['to'] | Target })[target]
+  if (Array.isArray(to)) return to
+  if (to?.method !== workflowMethod) throw new TypeError('an actor is needed here: write this, or Type.ref(id), or for a run workflow.ref(id)')
+  return to.to
 }
 
 /** @internal Returns the members of a message for a method of a reference, or of the running actor. */
@@ -117,7 +123,7 @@ export function targetOf(method: Fn, input?: unknown): Target & { input: unknown
   if (remote && typeof method === 'function') return { ...remote, input }
   const run = context.getStore()?.run
   for (const [name, own] of run?.type.methods ?? []) if (own === method) return { to: run!.message.to, method: name, input }
-  throw misuse('bad_method', 'a method of an actor is needed here, and then its input: write (Type.ref(id).method, input) or (this.method, input), without calling it. For any other function there is act')
+  throw misuse('bad_method', 'a method of an actor is needed here, and then its input: write (Type.ref(id).method, input), (this.method, input) or (workflow.ref(id), input), without calling it. For any other function there is act')
 }
 
 /** @internal Returns the object whose own method this is: for `self(this).method` that one, and for `this.method` the given one. */

@@ -63,9 +63,14 @@ export function undoOf(run: Run, option?: Undo, bound = false): Target | undefin
 
 /** Makes a call once over all attempts of this method. A later attempt finds it by its name. */
 export function once<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [undo?: Undo]>): Promise<Awaited<O>>
-export function once(name: string, method: Fn, input?: unknown, undo?: Undo): Promise<unknown> {
+/** Gives an undo to a call of a workflow, which happens once without a name: `once(stock.take, 2, undo(stock.put, 2))`. */
+export function once<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [undo?: Undo]>): Promise<Awaited<O>>
+export function once(...args: unknown[]): Promise<unknown> {
   const run = running('once', ': elsewhere use start(method, input, { key })')
-  return call({ op: 'call', ...targetOf(method, input), name: text('the name of a call', name), undo: undoOf(run, undo) })
+  const unnamed = run.inWorkflow && typeof args[0] === 'function'
+  const [name, method, input, undo] = (unnamed ? [undefined, ...args] : args) as [string, Fn, unknown, Undo?]
+  if (typeof name === 'function') throw new TypeError('in a method of an actor, once needs a name first: write once(name, method, input)')
+  return call({ op: 'call', ...targetOf(method, input), name: unnamed ? undefined : text('the name of a call', name), undo: undoOf(run, undo) })
 }
 
 export interface StartOptions {
@@ -90,7 +95,7 @@ export interface Invocation<O> {
   cancel(reason?: string): Promise<void>
 }
 
-/** Starts an invocation of its own. The promise resolves when no failure can lose it. */
+/** Starts an invocation of its own, or the run of a workflow unless its id has one. The promise resolves when no failure can lose it. */
 export function start<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [options?: StartOptions]>): Promise<Invocation<Awaited<O>>>
 export function start(method: Fn, input?: unknown, { key, after, within }: StartOptions = {}): Promise<Invocation<unknown>> {
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline

@@ -3,19 +3,21 @@
 import { Actor, actorOf, targetOf } from './actor.js'
 import { link } from './process.js'
 import { undoOf, type Undo } from './calls.js'
+import { parts, questionOf, type Answer, type AskOptions, type Question } from './question.js'
 import { request } from './request.js'
+import { awaitOne } from './waits.js'
 import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
-import { data, present } from '../values/data.js'
-import { Failure, PawlError } from '../wire/errors.js'
+import { present } from '../values/data.js'
+import { PawlError } from '../wire/errors.js'
 import { Backoff } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
 import { valueOf } from './link.js'
 import type { Run } from '../running/run.js'
-import { decoderOf, handOver } from '../running/schemas.js'
-import { parsed, shapeOf, validatorOf, type AnswerSchema, type Schema } from '../values/shape.js'
-import { seconds, text, type Duration, type Fields, type Fn } from '../wire/messages.js'
+import { handOver } from '../running/schemas.js'
+import { parsed, validatorOf } from '../values/shape.js'
+import { text, type Fields, type Fn } from '../wire/messages.js'
 
 /** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
@@ -27,8 +29,8 @@ type ActOption = Undo | Limit | Backoff | undefined
  * result instead. If the process dies in between, the code runs again with the same key.
  *
  * A Failure is a result too. After an error of the network or `retry`, the code runs again. Any
- * other exception is passed on and not recorded, and the undo stays. The options are an undo, a `backoff`, and up to four
- * limits, for which each try waits.
+ * other exception is passed on and the undo stays; only a workflow records it, and gets it as a Failure with an empty code.
+ * The options are an undo, a `backoff`, and up to four limits, for which each try waits.
  *
  * After a try that may have happened, a Failure keeps the undo and the key: see `outcomeUnknown`. A result that
  * is not data parks the invocation.
@@ -42,7 +44,7 @@ type ActOption = Undo | Limit | Backoff | undefined
  * The first argument, `this`, ties the action to the method that holds this actor, also behind a shared queue or pool.
  */
 export function act<T>(actor: Actor, name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
-/** Makes an action of the method in whose async context it is called. Behind a shared queue that is another method: pass `this` first. */
+/** Makes an action of the workflow or method in whose async context it is called. Behind a shared queue that is another method: pass `this` first. */
 export function act<T>(name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
 export function act(...args: unknown[]): Promise<unknown> {
   const [first, ...rest] = args
@@ -59,51 +61,34 @@ function begin(bound: boolean, args: unknown[]): Promise<unknown> {
   if (undos.length > 1 || policies.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members, stay: hasTimer(run) || undefined }
+  const members = { undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members }
   const action = new Action(run, name, code, policies[0])
   return run.track(`the action "${name}"`, action.perform(members).then(valueOf), true, action.begun)
 }
 
-const racing = new WeakMap<Fn, boolean>()
-
-/** Reports whether the running method races promises, as for a time-out. Such a time would begin again after a rest. */
-function hasTimer(run: Run): boolean {
-  const method = run.type.methods.get(run.message.method)
-  if (method && !racing.has(method)) racing.set(method, /\bPromise\.(race|any)\b/.test(String(method)))
-  return !!method && racing.get(method)!
-}
-
-/** An open question, whose answer is a T. */
-export interface Question<T> {
-  /** Identifies the question for `answer`, in a link or for a webhook. */
-  readonly id: string
-  /** Waits, and holds the actor meanwhile: for answers within seconds. Otherwise use `onAnswer`. */
-  wait(): Promise<T>
-}
-
 /** @internal The question that a delegate answers. The end of its run names it by its number. */
 export class Delegated implements Question<never> {
-  constructor(readonly run: Run, readonly number: number) {}
+  constructor(readonly run: Run, name: string, readonly number: number) {
+    parts.set(this, { run, name, id: number })
+  }
 
   get id(): never {
+    if (this.run.inWorkflow) throw new PawlError('bad_method', 'a delegate has no id: wait for it with its wait(), or with all or any')
     throw new PawlError('bad_method', 'a delegate leaves when the method ends: wait for it with onAll, onAny or onAnswer')
   }
 
-  wait(): never {
-    return this.id
+  wait(): Promise<never> {
+    return this.run.inWorkflow ? awaitOne(this) : this.id
   }
 }
-
-/** The names and validators of the questions that have one. */
-const validators = new WeakMap<object, [name: string, schema: Schema]>()
 
 /** Returns the tail call to a method that takes the answers to some questions. A single answer comes without its name. */
 function continuation(run: Run, method: Fn, questions: object[], named: boolean): Fields {
   const tail = targetOf(method)
-  const schemas = questions.map(q => validators.get(q)).filter(found => found !== undefined)
+  const schemas = questions.flatMap(q => parts.get(q) ?? []).filter(part => part.validator)
   const declared = run.link.types.get(tail.to[0])?.of.input?.[tail.method]
   if (declared || schemas.length === 0) return { tail }
-  return { tail, labels: handOver(run, tail.method, schemas.map(([name, schema]) => [named ? name : '', schema])) }
+  return { tail, labels: handOver(run, tail.method, schemas.map(({ name, validator }) => [named ? name : '', validator!])) }
 }
 
 /** @internal Ends the method with a wait for all or any of some questions and delegates. */
@@ -111,17 +96,14 @@ export function waitFor(what: string, member: 'all' | 'any', questions: Iterable
   const run = running(what)
   run.link.need('offers')
   const all = [...questions]
-  const parts = all.map(q => {
+  const listed = all.map(q => {
     if (q instanceof Delegated && q.run !== run) throw new PawlError('tail_misuse', `${what} has a delegate of another attempt`)
     if (q instanceof Delegated) return q.number
     if (!q?.id) throw new TypeError(`${what} needs the results of delegate(...) and of await ask(...)`)
     return q.id
   })
-  return run.tail({ ...continuation(run, method, all, true), [member]: parts })
+  return run.tail({ ...continuation(run, method, all, true), [member]: listed })
 }
-
-/** The input of the method that `onAnswer` names. Without an answer in time, the error has the code `expired`. */
-export type Answer<T> = { value: T; error?: undefined } | { value?: undefined; error: Failure }
 
 /**
  * Asks a person or another system. The subject is shown with the question. An answer that does not fit the schema, or
@@ -129,14 +111,12 @@ export type Answer<T> = { value: T; error?: undefined } | { value?: undefined; e
  *
  * For `onAnswer`, also declare the schema as the `static input` of the next method, so that it outlasts the process.
  */
-export function ask<T>(name: string, subject?: unknown, options: { within?: Duration; example?: T; schema?: AnswerSchema<T> } = {}): Promise<Question<T>> {
+export function ask<T>(name: string, subject?: unknown, options: AskOptions<T> = {}): Promise<Question<T>> {
   const [run, validator] = [running('ask'), validatorOf(options.schema)]
-  const shape = validator ? { ...shapeOf(options.schema), decoder: decoderOf(run.type, validator) } : shapeOf(options.schema)
-  const within = options.within === undefined ? undefined : Math.max(seconds(options.within), 1e-6) // an older engine takes 0 for no limit
-  const m = { op: 'ask', name: text('the name of a question', name), input: data('the subject', subject), value: data('the example', options.example), shape, within }
-  return request(m, id => {
-    const question = { id: id as string, wait: () => (running('wait'), request({ op: 'await', inv: id }, value => parsed('the answer', validator, value)) as Promise<T>) }
-    if (validator) validators.set(question, [name, validator])
+  return request(questionOf(run, name, subject, options), id => {
+    const holdingActor = () => (running('wait'), request({ op: 'await', inv: id }, value => parsed('the answer', validator, value)) as Promise<T>)
+    const question: Question<T> = { id: id as string, wait: () => (run.inWorkflow ? awaitOne(question) : holdingActor()) }
+    parts.set(question, { run, name, id: question.id, validator })
     return question
   })
 }

@@ -12,7 +12,7 @@ import { schemaOf } from '../running/schemas.js'
 import { problemOf } from '../values/problem.js'
 import { parsed } from '../values/shape.js'
 import type { Connection, Dial, Receiver } from '../wire/transport.js'
-import type { Fields, Fn, Labels, Message } from '../wire/messages.js'
+import { workflowMethod, type Fields, type Fn, type Labels, type Message, type Target } from '../wire/messages.js'
 
 interface Wait {
   run?: Run
@@ -24,7 +24,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel', 'decode'] // the newer ops that this package understands
+const abilities = ['cancel', 'decode', 'workflows'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -64,7 +64,7 @@ export class Link implements Receiver, Host {
   /** Hosts more types, and waits until the engine knows them. */
   host(types: Hosted[]): Promise<unknown> {
     for (const type of types) {
-      if ((this.types.get(type.name) ?? type).of !== type.of) throw new TypeError(`two classes have the name ${type.name}: give one a static type = '...'`)
+      if ((this.types.get(type.name) ?? type).of !== type.of) throw new TypeError(`two classes or workflows have the name ${type.name}: rename one, or give a class a static type = '...'`)
       this.types.set(type.name, type)
     }
     if (this.connection) this.#hello()
@@ -105,6 +105,7 @@ export class Link implements Receiver, Host {
 
   /** Sends a message, with further members that are encoded already. */
   send(m: Fields, members = ''): string {
+    if (m['method'] === workflowMethod || (m['undo'] as Target | undefined)?.method === workflowMethod) this.need('workflows')
     mark(m)
     const line = members ? `${JSON.stringify(m).slice(0, -1)}${members}}\n` : `${JSON.stringify(m)}\n`
     if (line.length > lineLimit / 3 && Buffer.byteLength(line) > lineLimit) {
@@ -179,7 +180,10 @@ export class Link implements Receiver, Host {
         return this.#done(m)
       case 'flush':
         return this.runs.get(m.run)?.flush()
+      case 'idle':
+        return this.runs.get(m.run)?.confirmIdle()
       case 'cancel':
+        if (m.rests) return this.runs.get(m.run)?.goToDisk()
         return this.#cancel(this.runs.get(m.run), new PawlError('canceled', 'this attempt no longer counts'))
       case 'interrupt':
         return this.runs.get(m.run)?.interrupt(new PawlError('canceled', 'the invocation is cancelled'))

@@ -5,12 +5,10 @@ import { present } from '../values/data.js'
 import { moment, seconds, text, type Fn } from '../wire/messages.js'
 import { actorOf, targetOf } from './actor.js'
 import { undoOf, type Args, type Method, type StartOptions, type Undo } from './calls.js'
-import { Delegated, waitFor, type Answer, type Question } from './flow.js'
+import { Delegated, waitFor } from './flow.js'
 import { link } from './process.js'
+import type { Question, Result } from './question.js'
 import { request } from './request.js'
-
-/** An answer with the name of its question or delegate. */
-export type Result<T> = Answer<T> & { name: string }
 
 /**
  * Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
@@ -34,7 +32,7 @@ export interface DelegateOptions extends Omit<StartOptions, 'key'> {
  * Makes a tell whose outcome answers the question that it returns. It needs no await.
  *
  * It leaves with the outcome of this method, which must end with `onAll`, `onAny` or `onAnswer` for all its delegates.
- * An error of a delegate is its answer. A step has at most 10,000 delegates.
+ * In a workflow it leaves with its `wait()`, or with `all` or `any`. An error of a delegate is its answer. A step has at most 10,000 delegates.
  */
 export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: DelegateOptions]>): Question<Awaited<O>>
 export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo }: DelegateOptions = {}): Question<unknown> {
@@ -43,7 +41,7 @@ export function delegate(name: string, method: Fn, input?: unknown, { after, wit
   if (undo) run.link.need('delegate_undo')
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
   run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo) })
-  return new Delegated(run, run.delegates++)
+  return new Delegated(run, name, run.delegates++)
 }
 
 /**

@@ -27,6 +27,7 @@ export const context = new AsyncLocalStorage<Context>()
 /** @internal Returns the run of the calling code, if it is part of a method. */
 export function maybeRunning(what: string): Run | undefined {
   const c = context.getStore()
+  if (c?.run?.onDisk) throw misuse('ended', `${what} is used after ${c.run.name} has gone to disk, as happens behind a timer of its own: wait with sleep, and do other work in act`)
   if (c?.run?.over || c?.run?.failed) throw misuse('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
   if (c?.action) throw misuse('read_only', `${what} is used inside the action "${c.action}", which a later attempt may skip: move it behind the action`)
   return c?.run
@@ -35,7 +36,16 @@ export function maybeRunning(what: string): Run | undefined {
 /** @internal */
 export function running(what: string, advice = ''): Run {
   const run = maybeRunning(what)
-  if (!run) throw misuse('not_in_method', `${what} works only in a method of an actor${advice}`)
+  if (!run) throw misuse('not_in_method', `${what} works only in a method of an actor or in a workflow${advice}`)
+  return run
+}
+
+/** @internal Returns the run of the calling workflow. `instead` is the advice for a method. */
+export function runningWorkflow(what: string, instead: string): Run {
+  const run = maybeRunning(what)
+  if (!run) throw misuse('not_in_method', `${what} works only in a workflow`)
+  if (!run.inWorkflow) throw misuse('bad_method', `${what} works only in a workflow, since ${run.name} would hold its actor meanwhile: write a workflow, or ${instead}`)
+  run.link.need('workflows')
   return run
 }
 

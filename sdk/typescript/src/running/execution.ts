@@ -23,7 +23,7 @@ export interface Instance {
   recorded: Fields // the state for another try, if activate has failed
 }
 
-/** A class that this process hosts. */
+/** A class or a workflow that this process hosts. */
 export interface Hosted extends Signature {
   readonly of: {
     input?: Record<string, Schema>
@@ -116,6 +116,7 @@ export class Execution extends Run {
       if (this.tails?.some(tail => tail !== value)) {
         throw new PawlError('tail_misuse', `${this.name} makes a tail call and does not return it: write return tail(...) or return onAnswer(...)`)
       }
+      if (this.inWorkflow) for (const complaint of this.unawaited) this.complain('bad_method', complaint())
       if (this.mistake) throw this.mistake
       for (const work of this.open ?? []) if (!work.awaited) throw this.#notAwaited(work)
       this.reach('returned')
@@ -140,7 +141,7 @@ export class Execution extends Run {
 
   #notAwaited({ what, begun }: Work): Error {
     const advice = 'add await, or use tell for a call that nobody waits for. An async callback of forEach is not awaited'
-    return new PawlError('bad_method', `${this.name} does not await ${what}: ${advice}${at(begun)}`)
+    return new PawlError('bad_method', `${this.name} does not await ${what === 'await' ? 'a wait' : what}: ${advice}${at(begun)}`)
   }
 
   #commit(m: Fields): void {
@@ -160,6 +161,18 @@ export class Execution extends Run {
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
     if (!again && !this.over && !(e instanceof Failure) && !this.link.where) console.error(`pawl: ${this.name} has thrown, in invocation ${this.message.inv}:`, e)
     this.link.send({ op: 'end', run: this.message.run, error: problemOf(e), where: this.link.where?.(e), ...again })
+    this.link.ended(this)
+  }
+
+  /** Answers the engine's idle, after the promises of the run have done all that they can. A run that has returned or failed sends its end instead. */
+  confirmIdle(): void {
+    setImmediate(() => this.link.counts(this) && this.stage === 'running' && this.link.send({ op: 'idle', run: this.message.run }))
+  }
+
+  /** Ends a run that goes to disk. Its promises never settle, so none of its code runs, and the garbage collector takes them. */
+  goToDisk(): void {
+    this.onDisk = true
+    this.link.send({ op: 'end', run: this.message.run, error: { message: 'the run goes to disk' }, retry: true })
     this.link.ended(this)
   }
 

@@ -2,7 +2,7 @@
 
 import type { Schema } from '../values/shape.js'
 import { PawlError } from '../wire/errors.js'
-import type { Fields, Fn, Labels, Message } from '../wire/messages.js'
+import { workflowMethod, type Fields, type Fn, type Labels, type Message } from '../wire/messages.js'
 import { logOnce, misuse } from './misuse.js'
 import { ifUnhandled } from './unhandled.js'
 
@@ -68,6 +68,7 @@ export class Run {
   readonly requests: number[] = []
   over = false // it has ended, or no longer counts
   ended = false
+  onDisk = false // it is that of a workflow, and has ended in a wait
   /** How far the code of the method is. After its return or failure, the step still waits for open actions. */
   stage: 'running' | 'returned' | 'failed' = 'running'
   delegates = 0 // so far
@@ -76,6 +77,7 @@ export class Run {
   mistake?: unknown // it fails the method, even if that catches it
   protected tails?: TailCall[]
   protected open?: Set<Work>
+  #unawaited?: Set<() => string>
   #onStage?: Set<() => void>
   #abort?: AbortController
   #abortActions?: AbortController
@@ -83,7 +85,16 @@ export class Run {
   constructor(readonly link: Host, readonly type: Signature, readonly message: Message) {}
 
   get name(): string {
-    return `${this.type.name}.${this.message.method}`
+    return this.inWorkflow ? `the workflow ${this.type.name}` : `${this.type.name}.${this.message.method}`
+  }
+
+  get inWorkflow(): boolean {
+    return this.message.method === workflowMethod
+  }
+
+  /** Has a function that returns a complaint for each sleep and receive for which the code has not waited yet. */
+  get unawaited(): Set<() => string> {
+    return (this.#unawaited ??= new Set())
   }
 
   get failed(): boolean {

@@ -40,6 +40,15 @@ export class PawlError extends Failure {
   }
 }
 
+/** Matches the PawlError of a time-out, such as that of `receive` after `within`: `e instanceof Expired`. A cancel does not match. */
+export abstract class Expired extends PawlError {
+  declare readonly code: 'expired'
+
+  static override [Symbol.hasInstance](e: unknown): boolean {
+    return hasCode(e, 'expired')
+  }
+}
+
 export class Retry extends Error {
   constructor(readonly reason: unknown, readonly after?: number) {
     super(String(reason))

@@ -12,6 +12,9 @@ export interface Target {
   method: string
 }
 
+/** The only method of a workflow. */
+export const workflowMethod = '@workflow'
+
 /** An error on the wire. */
 export interface Problem {
   code?: string
@@ -42,6 +45,8 @@ export interface Message extends Target {
   retrying?: boolean
   name?: string
   answers?: Message[] // each with a name, and a value or an error
+  first?: number // the position of the answer to a wait for any
+  rests?: boolean // the cancel is that of a workflow's run which goes to disk
   unknown?: boolean
   key?: string
   turn?: number

@@ -1,0 +1,89 @@
+// Declares workflows. Their waits are in waits.ts.
+
+import { methodOf } from './actor.js'
+import { attach, type Invocation } from './calls.js'
+import { request } from './request.js'
+import { Backoff } from '../running/backoff.js'
+import { Limit } from '../running/limit.js'
+import { misuse } from '../running/misuse.js'
+import type { Schema } from '../values/shape.js'
+import { seconds, text, workflowMethod, type Duration, type Fn } from '../wire/messages.js'
+
+/** The options of `workflow`. */
+export interface WorkflowOptions {
+  /** How long an ended run keeps its id and its result. Default: 7 days. */
+  keep?: Duration
+  /** A validator of the input, such as a schema of Zod. The function gets the input as the validator parses it. */
+  input?: Schema
+  /** A policy for retries of the function as a whole. Each action has its own. */
+  retried?: Backoff
+  /** Limits the runs whose code runs. */
+  limit?: Limit
+  /** Parks a run that has undos after an unexpected exception, and holds them. By default they are sent. */
+  parkOnPanic?: boolean
+}
+
+/**
+ * The run of a workflow with one id. It is a method for `start`, `tell`, `delegate`, `schedule`, `undo`, `tail` and `outbox`, and
+ * an actor for `offer`, `answer` and `cancel`. Calling it starts the run and waits for the result.
+ */
+export type WorkflowRef<I, O> = (...input: undefined extends I ? [input?: I] : [input: I]) => Promise<O>
+
+/** The result of `workflow`. */
+export class Workflow<I = any, O = unknown> {
+  /** @internal Undefined if another process hosts the workflow. */
+  readonly code: Fn | undefined
+  /** @internal */
+  readonly options: WorkflowOptions
+
+  /** @internal */
+  constructor(readonly name: string, code: Fn | undefined, options: WorkflowOptions) {
+    this.code = code
+    this.options = options
+  }
+
+  /** Refers to the run with this id: `await start(trial.ref('ann'), input)`. */
+  ref(id: string): WorkflowRef<I, O> {
+    return methodOf([this.name, text('the id of a run', id)], workflowMethod) as WorkflowRef<I, O>
+  }
+
+  /** Refers to the run with this id, and does not start one. If there is none, its `result()` and `status()` throw `not_found`. */
+  attach(id: string): Promise<Invocation<O>> {
+    return request({ op: 'find', to: [this.name, text('the id of a run', id)], method: workflowMethod }, found => attach<O>(found as string))
+  }
+}
+
+/**
+ * Declares a workflow: a function that may wait for months. It gets the input and the id of its run. Pass the result to `serve`.
+ *
+ * The id of a run is its idempotency key. While the run is open, and for 7 days after its end, a start with that id finds
+ * the run, whatever its input.
+ *
+ * When a run has only waited for a second, it goes to disk: its promises never settle, so no `catch` or `finally` runs. When
+ * the wait is over, the function runs again from its top and finds the results of all that it has done. So it must use the
+ * network, the clock and random numbers only in `act`, keep its state in local variables, and wait with `sleep`, `receive`,
+ * `all` and `any` instead of `setTimeout` and `Promise.race`. Its calls and tells happen once.
+ */
+export function workflow<I = void, O = void>(name: string, code: (input: I, id: string) => O, options?: WorkflowOptions): Workflow<I, Awaited<O>>
+/** Declares a workflow that another process hosts, in any language: `workflow<string, Plan>('trial')`. */
+export function workflow<I = any, O = unknown>(name: string): Workflow<I, O>
+export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOptions]): Workflow {
+  text('the name of a workflow', name)
+  const [code, { keep, input, retried, limit, parkOnPanic, ...unknown } = {}] = rest
+  const mistake = (what: string) => new TypeError(`the workflow ${name} ${what}`)
+  if (rest.length > 0 && typeof code !== 'function') throw mistake('needs a function: write workflow(name, async input => { ... }, options)')
+  for (const other in unknown) throw mistake(`has the option ${other}: use keep, input, retried, limit and parkOnPanic`)
+  if (keep !== undefined && seconds(keep) <= 0) throw mistake(`must keep its runs for a positive time, not ${keep}`)
+  if (input !== undefined && !input?.['~standard']?.validate) throw mistake('needs a Standard Schema as its option input, such as one of Zod')
+  if (retried !== undefined && !(retried instanceof Backoff)) throw mistake('needs a policy as its option retried: write backoff({ attempts: 5 })')
+  if (limit !== undefined && !(limit instanceof Limit)) throw mistake('needs a limit as its option limit: write limit(name, { atOnce: 10 })')
+  return new Workflow(name, code, { keep, input, retried, limit, parkOnPanic })
+}
+
+/** @internal Returns the `this` of a workflow's function, which refuses every use. */
+export function noFields(name: string): object {
+  const refuse = (): never => {
+    throw misuse('bad_method', `the workflow ${name} uses this, but a workflow has no fields: keep its state in local variables or in an actor that it calls, and write act(name, ...) without this`)
+  }
+  return new Proxy({}, { get: refuse, set: refuse })
+}
