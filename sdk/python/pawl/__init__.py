@@ -14,6 +14,8 @@ from ._calls.follow import Events, Stream, Update, follow, sse, watch
 from ._calls.many import delegate, offer, on_all, on_any
 from ._calls.schedule import Months, Topic, months, schedule, unschedule
 from ._calls.target import Undo, undo
+from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
+from ._calls.workflow import Workflow, WorkflowRef, workflow, workflow_id
 from ._running.backoff import Backoff, backoff, retried
 from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
 from ._running.limit import Limit, limited
@@ -21,7 +23,7 @@ from ._running.log import Log
 from ._running.map import Map
 from ._running.method import Answer
 from ._running.waiting import Done
-from ._wire.errors import Failure, PawlError, Retry, outcome_unknown
+from ._wire.errors import Expired, Failure, PawlError, Retry, outcome_unknown
 
 _keep_module_names()
 
@@ -37,4 +39,6 @@ __all__ = [
     "delegate", "offer", "on_all", "on_any",
     "Found", "Range", "Search", "acount", "count", "find",
     "Events", "Log", "Stream", "Update", "follow", "sse", "watch",
+    "Answers", "Expired", "First", "Workflow", "WorkflowRef", "all_of", "any_of", "receive", "sleep", "timer", "workflow",
+    "workflow_id",
 ]  # fmt: skip

@@ -11,11 +11,12 @@ import threading
 import traceback
 from collections.abc import Callable, Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ._calls.actor import Actor
 from ._calls.link import Link
 from ._calls.process import Process
+from ._calls.workflow import Workflow
 from ._running.context import Clock
 from ._running.run import log
 from ._running.state import Type
@@ -40,7 +41,7 @@ class Report(NamedTuple):
 
 
 def explore(
-    classes: Sequence[type[Actor]], scenario: Callable[[], object], *, failures: int = 2, cancels: int = 0, rests: bool = False,
+    classes: Sequence[type[Actor] | Workflow[..., Any]], scenario: Callable[[], object], *, failures: int = 2, cancels: int = 0, rests: bool = False,
     lost_answers: int = 0, runs: int = 2000, schedule: Sequence[int] | None = None,
 ) -> Report:
     """Runs a scenario once, then with the death of the process at each point, then with each pair of deaths.
@@ -52,7 +53,7 @@ def explore(
     cancels: cancels in one run, at most. They are for the invocations that the scenario begins with `start`.
     lost_answers: lost answers in one run, at most: an action has happened, and its try ends as by a time-out. Each is
         also explored with a refusal of the next try, so accept an error for which `outcome_unknown` is true.
-    rests: a method rests whenever its action waits, as in production beyond 1,000 waiting actions.
+    rests: a method rests whenever its action waits, as one of a class with `actions_only` may. A workflow always does.
     runs: runs, at most. Those with fewer deaths come first.
     schedule: repeats the one run that a report names.
     """

@@ -6,10 +6,12 @@ import os
 import signal
 import sys
 import threading
+from typing import Any
 
 from .._calls.actor import Actor
 from .._calls.link import Link
 from .._calls.process import Process, link
+from .._calls.workflow import Workflow
 from .._running.context import Context, context
 from .._running.run import log
 from .._running.state import Type
@@ -39,8 +41,8 @@ def connect(
     Process.outbox = outbox
 
 
-def serve(*classes: "type[Actor]") -> None:
-    """Hosts actors of these classes in the background, until `close` or the end of the program.
+def serve(*classes: "type[Actor] | Workflow[..., Any]") -> None:
+    """Hosts these workflows, and actors of these classes, in the background, until `close` or the end of the program.
 
     If it is called on an event loop, async methods run on that loop. It logs the recorded data that the classes
     do not understand, as `check` finds them.

@@ -2,10 +2,12 @@
 
 import threading
 from collections.abc import Sequence
+from typing import Any
 
 from .._calls.actor import Actor
 from .._calls.link import Link
 from .._calls.process import link
+from .._calls.workflow import Workflow
 from .._running.run import log
 from .._running.state import Type
 from .._running.waiting import block
@@ -19,7 +21,7 @@ from .._wire.messages import Message
 _PATIENCE = 1  # the seconds that serve waits for its check, which then goes on in the background
 
 
-def check(*classes: "type[Actor]", ignore: Sequence[str] = ()) -> list[str]:
+def check(*classes: "type[Actor] | Workflow[..., Any]", ignore: Sequence[str] = ()) -> list[str]:
     """Returns a sentence for everything recorded that these classes would not understand, without hosting them.
 
     ignore: types ("Cart"), fields and methods ("Order.note") that were changed on purpose.

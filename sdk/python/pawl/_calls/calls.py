@@ -32,7 +32,8 @@ def _as_declared(target: Target, m: Message, options: str = "") -> Any:
     """Makes a call that blocks if its method is plain, and that is awaited if it is async."""
     if target.method.is_async:
         return tracked(f"its call of {target.method.name}", _call(target, m))
-    return block(_call(target, m), f"await pawl.call({target.to[0]}.ref(id).{target.name}, input{options})")
+    method = "" if target.method.is_workflow else f".{target.name}"
+    return block(_call(target, m), f"await pawl.call({target.to[0]}.ref(id){method}, input{options})")
 
 
 class Remote(Target):
@@ -57,6 +58,8 @@ async def stop(ids: list[str], reason: str) -> None:
 
 def _once(name: str | None, undo: Undo | None) -> Message:
     run = running("once", ": elsewhere use start(method, input, key=...)")
+    if name is None and run.is_workflow:  # the engine names the call
+        return undo_members(run, undo)
     return {"name": text("the name of a call made once", name), **undo_members(run, undo)}
 
 
@@ -90,8 +93,14 @@ def tail(method: Callable[P, Work[R]], /, *args: P.args, **kwargs: P.kwargs) -> 
 @overload
 def tail(method: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R: ...
 def tail(method: Any, /, *args: Any, **kwargs: Any) -> Any:
-    """Ends this method and begins another, in one step that no failure can split: `return tail(to.deposit, 5)`."""
-    return running("tail").tail({"tail": target_of(method).members(args, kwargs)})
+    """Ends this method and begins another, in one step that no failure can split: `return tail(to.deposit, 5)`.
+
+    A workflow continues as a new run with the same id: `return tail(billing, next_month)`.
+    """
+    run = running("tail")
+    if getattr(method, "__pawl_class__", None) is type(run.actor):
+        method = method.ref(run.actor.id)
+    return run.tail({"tail": target_of(method).members(args, kwargs)})
 
 
 def tell(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None:
@@ -182,9 +191,12 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     """Starts an invocation of its own, and returns when no failure can lose it.
 
     Starts with the same key, for the same actor, are one invocation. After is a delay or a time. Within is a
-    deadline, counted from the end of that delay, at which the invocation is cancelled.
+    deadline, counted from the end of that delay, at which the invocation is cancelled. The key of a workflow's run is
+    its id: `start(trial.ref("ann"), email)`.
     """
     target = target_of(method)
+    if key is not None and target.method.is_workflow:
+        raise TypeError(f"the id of a workflow's run is its key: write start({target.to[0]}.ref(key), input)")
     m = {"op": "start", **target.members(input), **moment(after), **deadline_members(within)}
     if key is not None:
         m["key"] = text("a key", key)

@@ -1,6 +1,7 @@
 """Cancels, and methods that run at every end of an invocation."""
 
 from collections.abc import Callable
+from typing import Any
 
 from .._running.context import running
 from .._running.method import Answer
@@ -9,15 +10,16 @@ from .actor import Actor
 from .calls import request, stop
 from .process import link
 from .target import target_of
+from .workflow import WorkflowRef
 
 
-def cancel(actor: Actor, reason: str = "") -> Done:
+def cancel(actor: Actor | WorkflowRef[..., Any], reason: str = "") -> Done:
     """Cancels the invocation that holds an actor, and those that wait there for answers. See `Invocation.cancel`.
 
     It does nothing if there is none. Requests that are queued behind the holder still run.
     """
     if not hasattr(actor, "__pawl_type__") or isinstance(actor, type):
-        raise TypeError("cancel needs an actor, such as Chat.ref(id). For an invocation write invocation.cancel()")
+        raise TypeError("cancel needs an actor, such as Chat.ref(id), or the ref of a workflow. For an invocation write invocation.cancel()")
     link().need("cancel")
 
     async def work() -> None:

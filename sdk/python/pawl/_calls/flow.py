@@ -9,21 +9,22 @@ from .._running.backoff import Backoff
 from .._running.context import context, running, within
 from .._running.guard import context_of
 from .._running.limit import Limit, limit_members
-from .._running.method import Answer
+from .._running.method import Answer, decode_answer
 from .._running.misuse import misuse
 from .._running.run import Run
-from .._running.timers import has_timer
 from .._running.waiting import Done, Work, block, running_loop, tracked
 from .._values.data import Codec, at, codec, hints_of, loose
 from .._values.models import Adapter
 from .._values.decoders import decoder_of
 from .._values.shape import shape_of
 from .._wire.errors import PawlError
+from .._wire.marks import restored
 from .._wire.messages import Duration, Message, seconds, text
 from .actor import Actor
 from .calls import request
 from .process import link
 from .target import Undo, target_of, undo_members
+from .workflow import WorkflowRef
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -91,8 +92,6 @@ def _act(name: str, code: Callable[[str], Any], *options: Option, undo: Undo | N
     begin |= {member: value for member, value in members.items() if value}
     if policy or len(limits) > 1 or any("cost" in m or "rate_each" in m for m in limits):
         run.link.need("retries")
-    if run.loop and has_timer(run.actor.__class__, run.message["method"]):
-        begin["stay"] = True
     work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
     return tracked(what, work) if running_loop() else block(work)
 
@@ -100,8 +99,8 @@ def _act(name: str, code: Callable[[str], Any], *options: Option, undo: Undo | N
 class Question(Done, Generic[T]):
     """An open question, whose answer is a T."""
 
-    def __init__(self, id: Work[str] | None, answer: Codec) -> None:
-        super().__init__("ask", id)
+    def __init__(self, id: Work[str] | None, answer: Codec, what: str = "ask") -> None:
+        super().__init__(what, id)
         self._answer = answer
 
     @property
@@ -110,13 +109,23 @@ class Question(Done, Generic[T]):
         return self._id()
 
     def wait(self) -> T:
-        """Waits, and holds the actor meanwhile: for answers within seconds. Otherwise use `on_answer`."""
+        """Waits for the answer. A workflow waits on disk. A method holds its actor, so beyond seconds use `on_answer`."""
         return block(self.aresult(), "await question.aresult()")
 
     def aresult(self) -> Work[T]:
-        """Is `wait` for async methods."""
-        running("wait")
+        """Is `wait` for async code."""
+        run = running("wait")
+        if run.is_workflow:
+            return tracked("aresult", self._wait_in(run, parts_of("wait", run, [self])))
         return tracked("aresult", request({"op": "await", "inv": self.id}, self._answer))
+
+    async def _wait_in(self, run: Run, parts: list[int | str]) -> T:
+        return answer_of(self, (await run.request({"op": "wait", "all": parts}))["answers"][0]).value
+
+
+def answer_of(question: Question[T], one: Message) -> Answer[T]:
+    """Decodes an answer in the `done` of a wait."""
+    return decode_answer(question._answer, restored(one))  # pyright: ignore[reportPrivateUsage]
 
 
 class Delegated(Question[T]):
@@ -128,19 +137,29 @@ class Delegated(Question[T]):
 
     @property
     def id(self) -> str:
+        if self.run.is_workflow:
+            raise PawlError("bad_method", "a delegate has no id: wait for it with its wait or aresult, all_of or any_of")
         raise PawlError("bad_method", "a delegate leaves when the method ends: wait for it with on_all, on_any or on_answer")
+
+
+def parts_of(what: str, run: Run, questions: Iterable[object]) -> list[int | str]:
+    """Returns the ids of questions and timers, and the numbers of delegates, as a wait lists them."""
+    parts: list[int | str] = []
+    for q in questions:
+        if not isinstance(q, Question):
+            makers = "ask, timer and delegate" if run.is_workflow else "ask and delegate"
+            raise TypeError(f"{what} needs the results of {makers}, and has a {type(q).__name__}")
+        if isinstance(q, Delegated) and q.run is not run:
+            raise PawlError("tail_misuse", f"{what} has a delegate of another attempt")
+        parts.append(q.number if isinstance(q, Delegated) else q.id)
+    return parts
 
 
 def wait_for(what: str, member: str, questions: Iterable[object], method: object) -> Any:
     """Ends the method with a wait for all or any of some questions and delegates."""
-    run, parts = running(what), list[int | str]()
+    run = running(what)
     run.link.need("offers")
-    for q in questions:
-        if not isinstance(q, Question):
-            raise TypeError(f"{what} needs the results of ask and delegate, and has a {type(q).__name__}")
-        if isinstance(q, Delegated) and q.run is not run:
-            raise PawlError("tail_misuse", f"{what} has a delegate of another attempt")
-        parts.append(q.number if isinstance(q, Delegated) else q.id)
+    parts = parts_of(what, run, questions)
     return run.tail({"tail": target_of(method).named(), member: parts})
 
 
@@ -185,8 +204,8 @@ def on_answer(question: Question[T], method: object) -> Any:
 @overload
 def answer(id: str, value: object, /) -> Done: ...
 @overload
-def answer(actor: Actor, name: str, value: object, /) -> Done: ...
-def answer(of: str | Actor, /, *rest: object) -> Done:
+def answer(actor: Actor | WorkflowRef[..., Any], name: str, value: object, /) -> Done: ...
+def answer(of: str | Actor | WorkflowRef[..., Any], /, *rest: object) -> Done:
     """Answers a question: by its id, or by its actor and name. The first answer counts."""
     run, _, action, *_ = context.get()
     if run and not action:

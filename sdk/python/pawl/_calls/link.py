@@ -14,6 +14,8 @@ from typing import Any
 
 from .._running.context import context
 from .._running.execution import Execution, Instance
+from .._running.idle import IdleRuns
+from .._running.method import WORKFLOW
 from .._running.misuse import log_once
 from .._running.run import Run, line_of, log
 from .._running.state import Type
@@ -27,7 +29,7 @@ from .._wire.transport import Connection, Writer
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
 _ABILITIES = ["cancel", "decode"]  # the newer ops that this package understands
-_UNTRACKED = ("await", "attach", "act", "acted")  # a step does not wait for answers, and actions track themselves
+_UNTRACKED = ("await", "wait", "attach", "act", "acted")  # a step does not wait for answers, and actions track themselves
 
 
 class Link:
@@ -47,6 +49,7 @@ class Link:
         self._dial, self._max_runs, self._version = dial, max_runs, version
         self._instances: dict[int, Instance] = {}
         self._keys, self._numbers = os.urandom(16).hex(), itertools.count(1)
+        self._idle_runs: dict[asyncio.AbstractEventLoop, IdleRuns] = {}
         self._lost_at: float | None = None
         self._lock = threading.RLock()  # guards the attributes below, and failure
         self._changed = threading.Condition(self._lock)
@@ -64,10 +67,14 @@ class Link:
         with self._lock:
             for t in types:
                 if self.types.setdefault(t.name, t).cls is not t.cls:
+                    if WORKFLOW in t.methods:
+                        raise TypeError(f'the name {t.name} is taken: declare the workflow with @workflow(name="...")')
                     raise TypeError(f'two classes have the name {t.name}: declare one as class {t.name}(Actor, type="...")')
             self._hello()
             if any("backoff" in t.description or any("rate_each" in limit for limit in t.description["limits"].values()) for t in types):
                 self.need("retries")
+            if any(WORKFLOW in t.methods for t in types):
+                self.need("workflows")
             if self._writer:
                 self._writer.flush()
 
@@ -106,6 +113,8 @@ class Link:
 
     def addressed(self, m: Message, run: Run | None) -> Message:
         """Adds the run and the labels of the calling code to a message."""
+        if WORKFLOW in (m.get("method"), m.get("undo", m).get("method")):
+            self.need("workflows")
         if run:
             m["run"] = run.message["run"]
         if (labels := context.get().labels) is not (run and run.message.get("labels")):
@@ -129,6 +138,8 @@ class Link:
                 run.requests.append(n)
             if writer := self._writer:
                 writer.add(line)
+            if run and run.is_workflow and not run.loop:
+                self._blocks(self.runs[run.message["run"]], n)
         if writer:
             writer.flush_soon(alone=len(self._waits) == 1)
         if run and m["op"] not in _UNTRACKED:
@@ -230,7 +241,11 @@ class Link:
                     self.workers.on_loop(run.loop, Execution.flush, run) if run.loop else run.flush()
             case "cancel":
                 if run := self.runs.get(m["run"]):
+                    run.rests = m.get("rests", False)
                     self._cancel(run)
+            case "idle":
+                if run := self.runs.get(m["run"]):
+                    self._ask_idle(run)
             case "interrupt":
                 if run := self.runs.get(m["run"]):
                     run.interrupted = True
@@ -264,6 +279,32 @@ class Link:
                 self._instances[m["obj"]] = instance
         run = self.runs[m["run"]] = Execution(self, self._writer, self.types[m["to"][0]], instance, m)
         run.begin()
+
+    def _ask_idle(self, run: Execution) -> None:
+        """Answers the engine's `idle` as soon as the code of a workflow can do nothing without a further answer."""
+        if loop := run.loop:
+            if loop not in self._idle_runs:
+                self._idle_runs[loop] = IdleRuns(loop, self._say_idle)
+            self.workers.on_loop(loop, self._idle_runs[loop].add, run)
+            return
+        with self._lock:
+            run.owes_idle = run.blocked_on not in self._waits
+            if not run.owes_idle:
+                self._say_idle(run)
+
+    def _blocks(self, run: Execution, n: int) -> None:
+        """Notes a request of a plain workflow. Its run is idle while its own thread waits for an answer."""
+        if run.thread == threading.get_ident():
+            run.blocked_on = n
+            if run.owes_idle:
+                run.owes_idle = False
+                self._say_idle(run)
+
+    def _say_idle(self, run: Run) -> None:
+        with self._lock:
+            if not run.over:
+                run.writer.add(line_of({"op": "idle", "run": run.message["run"]}))
+        run.writer.flush_soon(alone=False)
 
     def _decode(self, m: Message, writer: Writer) -> None:
         """Tries an answer before it counts."""

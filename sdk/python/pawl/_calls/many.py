@@ -13,13 +13,14 @@ from .calls import After, deadline_members, request
 from .flow import Delegated, Question, wait_for
 from .process import link
 from .target import Undo, target_of, undo_members
+from .workflow import WorkflowRef
 
 I = TypeVar("I")
 T = TypeVar("T")
 R = TypeVar("R")
 
 
-def offer(actor: Actor, name: str, value: object, *, key: str | None = None) -> Done:
+def offer(actor: Actor | WorkflowRef[..., Any], name: str, value: object, *, key: str | None = None) -> Done:
     """Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
 
     The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of
@@ -95,6 +96,8 @@ def delegate(
 
     The undo takes back a success for which the step no longer waits, as after `on_any`, or when the invocation ends
     with an error.
+
+    In a workflow it leaves with its first wait: `all_of`, `any_of`, or the `wait` or `aresult` of its question.
     """
     run, target = running("delegate"), target_of(method)
     run.link.need("offers")

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Generic, Literal, TypeVar, overload
+from typing import Any, Generic, Literal, TypeVar, overload
 
 from .._running.context import maybe_running, running
 from .._running.waiting import Done
@@ -14,6 +14,7 @@ from .actor import Actor
 from .calls import request
 from .process import link
 from .target import target_of
+from .workflow import WorkflowRef
 
 E = TypeVar("E")
 I = TypeVar("I")
@@ -26,8 +27,8 @@ def _change(m: Message) -> Done:
     return Done(m["op"], request(m))
 
 
-def _actor_or_self(what: str, actor: Actor | None) -> list[str]:
-    of: Actor = running(f"{what} without an actor").actor if actor is None else actor
+def _actor_or_self(what: str, actor: Actor | WorkflowRef[..., Any] | None) -> list[str]:
+    of: Actor | WorkflowRef[..., Any] = running(f"{what} without an actor").actor if actor is None else actor
     return [of.__pawl_type__, of.id]
 
 
@@ -77,7 +78,7 @@ def schedule(name: str, when: When, method: object, /, *input: object, zone: str
     return _change(m | (moment(when) if isinstance(when, datetime) else {"every": seconds(when)}))
 
 
-def unschedule(name: str, actor: Actor | None = None) -> Done:
+def unschedule(name: str, actor: Actor | WorkflowRef[..., Any] | None = None) -> Done:
     """Removes a schedule of an actor, by default of the running one."""
     return _change({"op": "unschedule", "name": text("the name of a schedule", name), "to": _actor_or_self("unschedule", actor)})
 

@@ -34,6 +34,8 @@ def target_of(method: object) -> Target:
     """Returns the target for a method of a reference, or of the running actor."""
     if isinstance(method, Target):
         return method
+    if hasattr(method, "__pawl_class__"):
+        raise misuse("bad_method", f"a run of a workflow needs an id: write {getattr(method, 'name', '')}.ref(id)")
     run = context.get().run
     own = method.__name__ if run and isinstance(method, types.MethodType) and method.__self__ is run.actor else ""
     if run and own in run.methods:

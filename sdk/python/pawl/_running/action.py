@@ -102,7 +102,9 @@ class Action:
     def _react(self) -> None:
         """Gives up a wait for a try that must not begin, or tells the code of a try to stop."""
         if self._waiting and not self._may_try():
-            if self._outcome and not self._outcome.done():
+            if self._outcome and self._run.rests:
+                self._outcome.cancel()
+            elif self._outcome and not self._outcome.done():
                 self._outcome.set_exception(self._error())
             self._run.work.remove(self)
         elif (own := self._try) and not own.stop and (self._unwanted() or self._run.interrupted):
@@ -125,7 +127,7 @@ class Action:
                 value = await self._one_try(reply["key"], Try(reply.get("turn", 0)))
             except Exception as e:
                 if not (isinstance(e, Retry) or of_network(e) or (self._policy and self._policy.selects(e))):
-                    set_doubt(e, False)
+                    set_doubt(e, False)  # in a workflow the next line raises the error as it is recorded
                     set_doubt(e, (await self._acted(ending(e))).get("unknown"))
                     raise
                 failed = ending(e)

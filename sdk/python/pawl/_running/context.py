@@ -1,5 +1,6 @@
 """The method, action and labels of the code that runs."""
 
+import asyncio
 import contextlib
 import math
 import time
@@ -50,6 +51,8 @@ def within(c: Context) -> Generator[None, None, None]:
 def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
     run, _, action, *_ = context.get()
+    if run and run.is_workflow and run.over and (run.rests or not run.ended):
+        raise asyncio.CancelledError  # a finally block does its work when a later attempt really leaves it
     if run and (run.over or run.failed):
         raise misuse("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
     if action:
@@ -60,7 +63,7 @@ def maybe_running(what: str) -> "Run | None":
 def running(what: str, advice: str = "") -> "Run":
     run = maybe_running(what)
     if run is None:
-        raise misuse("not_in_method", f"{what} works only in a method of an actor{advice}")
+        raise misuse("not_in_method", f"{what} works only in a method of an actor or in a workflow{advice}")
     return run
 
 

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import contextvars
 import inspect
+import threading
 from dataclasses import dataclass
 
 from .._values.data import at
@@ -35,6 +36,9 @@ class Execution(Run):
         self.guard: Guard | None = None
         self._task: asyncio.Task[None] | None = None
         self._begun = False
+        self.thread = 0  # the identity of the thread that runs a plain method
+        self.blocked_on = 0  # the number of that thread's last request, in a workflow
+        self.owes_idle = False  # the engine has asked while that thread was busy
 
     def begin(self) -> None:
         method = self.type.methods.get(self.message["method"])
@@ -53,6 +57,7 @@ class Execution(Run):
     async def _execute(self) -> None:
         """Runs the method, and sends its end."""
         m, self._begun = self.message, True
+        self.thread = 0 if self.loop else threading.get_ident()
         context.set(Context(self, m.get("labels")))
         try:
             if self.over:
@@ -67,7 +72,7 @@ class Execution(Run):
                 raise PawlError("no_method", f"{self.type.name} has no method {m['method']}")
             value = None
             with hooked("method", m["to"], m["method"]):
-                value = method.function(self.actor, *method.arguments(m))
+                value = method.invoke(self.actor, m)
                 if method.is_async:
                     value = await value
                     await asyncio.sleep(0)  # tasks that it has left behind begin their work
@@ -84,6 +89,8 @@ class Execution(Run):
             line = self._commit(end)
         except BaseException as e:
             await self._stop_actions(e)
+            if self.rests:
+                self._close_unawaited()
             self._end(self._failure(meaning_of(e)), at_once=True)  # the loop may be about to stop
             if not isinstance(e, Exception) and self.loop:
                 raise
@@ -95,6 +102,13 @@ class Execution(Run):
         while not isinstance(e, (KeyboardInterrupt, SystemExit, GeneratorExit)):
             with contextlib.suppress(asyncio.CancelledError):  # an undo must not overtake its action
                 return await self.work.close("failed")
+
+    def _close_unawaited(self) -> None:
+        """Prevents warnings about work that the workflow would have awaited after its wait."""
+        for _, _, work in self.awaitables:
+            if inspect.getcoroutinestate(work) == inspect.CORO_CREATED:
+                work.close()
+        self.awaitables.clear()
 
     def _end(self, line: bytes, at_once: bool) -> None:
         self.ended = True
@@ -124,6 +138,8 @@ class Execution(Run):
                 raise
 
     def _check(self, value: object) -> None:
+        if self.rests:  # the workflow has caught the CancelledError
+            raise asyncio.CancelledError
         if self.mistake:
             raise self.mistake
         for tail in self._tails:

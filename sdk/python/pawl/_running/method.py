@@ -18,6 +18,8 @@ from .._wire.messages import Message
 
 T = TypeVar("T")
 
+WORKFLOW = "@workflow"  # the only method of a workflow's actor type
+
 
 class Answer(Generic[T]):
     """The input of the method that `on_answer` or `on_any` names. That of `on_all` takes a list of them."""
@@ -47,10 +49,11 @@ def _is_answer(hint: object) -> bool:
 class Method:
     """The constructor raises an error for a function that cannot be a method of an actor."""
 
-    def __init__(self, function: Callable[..., Any]) -> None:
+    def __init__(self, function: Callable[..., Any], is_workflow: bool = False) -> None:
         self.function, self.name = function, function.__qualname__
         self.is_async = inspect.iscoroutinefunction(function)
-        parameters = list(inspect.signature(function).parameters.values())[1:]
+        self.is_workflow = is_workflow  # its function has no self
+        parameters = list(inspect.signature(function).parameters.values())[0 if is_workflow else 1 :]
         if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
             raise TypeError(f"{self.name} may have one positional parameter: take a dataclass, or name a helper _{function.__name__}")
         self._parameter = parameters[0] if parameters else None
@@ -91,6 +94,10 @@ class Method:
             raise TypeError(f"{self.name} takes {f'one argument, {p.name}' if p else 'no argument'}")
         return {}
 
+    def invoke(self, actor: object, run: Message) -> Any:
+        arguments = self.arguments(run)
+        return self.function(*arguments) if self.is_workflow else self.function(actor, *arguments)
+
     def arguments(self, run: Message) -> tuple[Any, ...]:
         p = self._parameter
         if p is None:
@@ -111,20 +118,21 @@ class Method:
         if not self._takes_many:
             raise PawlError("bad_payload", f"{self.name} continues after on_all, so it must take a list")
         if not self._plain:
-            return [self._answer(one) for one in answers]
+            return [decode_answer(self._input, one) for one in answers]
         for one in answers:
             if "error" in one:
                 raise error_of(one["error"])
         return at("the answers", self._input.decode, [one.get("value") for one in answers])
 
-    def _answer(self, one: Message) -> Answer[Any]:
-        """Decodes one of many answers. One that does not fit must not hide the others."""
-        if "error" in one:
-            return Answer[Any](error=error_of(one["error"]), name=one["name"])
-        try:
-            return Answer(at("the answer", self._input.decode, one.get("value")), name=one["name"])
-        except Mismatch as e:
-            return Answer[Any](error=PawlError("bad_payload", str(e)), name=one["name"])
+
+def decode_answer(kind: Codec, one: Message) -> Answer[Any]:
+    """Decodes one of many answers. One that does not fit must not hide the others."""
+    if "error" in one:
+        return Answer[Any](error=error_of(one["error"]), name=one["name"])
+    try:
+        return Answer(at("the answer", kind.decode, one.get("value")), name=one["name"])
+    except Mismatch as e:
+        return Answer[Any](error=PawlError("bad_payload", str(e)), name=one["name"])
 
 
 method_of = functools.cache(Method)

@@ -12,7 +12,7 @@ from .._wire.marks import with_marks
 from .._wire.messages import Message, dumps
 from .._wire.reading import messages_of
 from .._wire.transport import Writer, running_loop
-from .method import Method
+from .method import WORKFLOW, Method
 from .misuse import log_once, misuse
 from .open_work import OpenWork
 from .workers import Workers
@@ -59,6 +59,8 @@ class Run:
         self.link, self.writer, self.type_name, self.methods, self.message = link, writer, type_name, methods, message
         self.over = False  # it has ended, or no longer counts
         self.ended = False
+        self.is_workflow: bool = message["method"] == WORKFLOW
+        self.rests = False  # it is over since its workflow goes to disk
         self.interrupted = False  # a cancel has reached its actions
         self.work = OpenWork()
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
@@ -72,7 +74,7 @@ class Run:
 
     @property
     def name(self) -> str:
-        return f"{self.type_name}.{self.message['method']}"
+        return f"the workflow {self.type_name}" if self.is_workflow else f"{self.type_name}.{self.message['method']}"
 
     @property
     def failed(self) -> bool:
@@ -94,10 +96,12 @@ class Run:
         return self._tails[-1]
 
     def effect(self, m: Message) -> None:
-        """Sends something that is recorded with the outcome."""
+        """Sends something that is recorded with the outcome, or in a workflow at once."""
         if "read" in self.message:
             raise self._read_only(m["op"])
         self.writer.add(line_of(self.link.addressed(m, self)))
+        if self.is_workflow and m["op"] != "delegate":  # a delegate leaves with its wait
+            self.writer.flush()
 
     async def report(self, m: Message) -> Message:
         """Sends a message that gets no answer, and returns it as the engine would send it back.

@@ -17,7 +17,7 @@ from .._wire.messages import Message
 from .backoff import policy_of
 from .log import Log
 from .map import Map
-from .method import method_of
+from .method import WORKFLOW, method_of
 
 
 def public_hints(cls: type) -> dict[str, Any]:
@@ -37,12 +37,13 @@ def entry_codec(hint: Any) -> Codec | None:
 class Type:
     """A class that this process hosts. The constructor raises an error if the class has a mistake."""
 
-    def __init__(self, cls: type[Any]) -> None:
+    def __init__(self, declared: object) -> None:
+        cls: Any = getattr(declared, "__pawl_class__", declared)  # of a workflow
         if not hasattr(cls, "__pawl_options__"):
-            raise TypeError(f"{cls!r} is not a subclass of Actor")
+            raise TypeError(f"{cls!r} is not a subclass of Actor, and not a function with @workflow")
         self.cls, self.name = cls, cls.__pawl_type__
         public = {name: inspect.getattr_static(cls, name) for name in dir(cls) if name[0] != "_" and name not in ("activate", "deactivate")}
-        self.methods = {name: method_of(f) for name, f in public.items() if inspect.isfunction(f)}
+        self.methods = {name: method_of(f, name == WORKFLOW) for name, f in public.items() if inspect.isfunction(f)}
         self.fields: dict[str, Codec] = {}
         self.maps: dict[str, tuple[Codec, Codec, bool]] = {}
         self.logs: dict[str, Codec] = {}

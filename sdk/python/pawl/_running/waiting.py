@@ -104,7 +104,10 @@ class Done:
             self._work = None
         return self
 
-    def _id(self) -> str:
+    def _awaited(self, what: str) -> Any:
         if self._work:
-            raise PawlError("bad_method", "on an event loop, start and ask must be awaited: add await")
-        return str(self._value)
+            raise PawlError("bad_method", f"on an event loop, {what} must be awaited: add await")
+        return self._value
+
+    def _id(self) -> str:
+        return str(self._awaited("start, ask and timer"))

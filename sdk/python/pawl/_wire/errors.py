@@ -31,6 +31,16 @@ class PawlError(Failure):
         self.code = code
 
 
+class Expired(PawlError):
+    """The PawlError with the code `expired`: a question has had no answer in time. A cancel is not one."""
+
+    def __init__(self, message: str = "no answer came in time") -> None:
+        super().__init__("expired", message)
+
+
+del _classes["Expired"]  # the name is free for the failures of applications
+
+
 class Retry(Exception):
     """`raise Retry(cause, after=5)` runs the method or action again. Without a time, the waits grow."""
 
@@ -86,7 +96,7 @@ def set_doubt(e: BaseException, unknown: object) -> None:
 
 def error_of(problem: Message) -> Failure:
     code = problem.get("code", "")
-    cls = PawlError if problem.get("pawl") else _classes.get(code, Failure)
+    cls = (Expired if code == "expired" else PawlError) if problem.get("pawl") else _classes.get(code, Failure)
     e = cls.__new__(cls, problem["message"])  # its __init__ may have any parameters
     if isinstance(detail := problem.get("detail"), dict):
         vars(e).update(cast(dict[str, Any], detail))

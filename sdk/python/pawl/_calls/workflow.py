@@ -1,0 +1,129 @@
+"""Workflows: their declaration, and the references to their runs."""
+
+import functools
+import inspect
+from collections.abc import Callable
+from typing import Any, Generic, ParamSpec, TypeVar, overload
+
+from .._running.context import context
+from .._running.method import WORKFLOW, method_of
+from .._running.misuse import misuse
+from .._wire.messages import Duration, Message, seconds, text
+from .calls import Remote
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+
+class WorkflowRef(Remote, Generic[P, R]):
+    """The run of a workflow with one id.
+
+    It stands for a method in `start`, `tell`, `delegate`, `schedule`, `undo` and `outbox`, and for an actor in `offer`,
+    `answer` and `cancel`. Calling it starts the run, unless there is one, and waits for the result.
+    """
+
+    __slots__ = ()
+
+    @property
+    def __pawl_type__(self) -> str:
+        return self.to[0]
+
+    @property
+    def id(self) -> str:
+        return self.to[1]
+
+    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
+        result: R = super().__call__(*args, **kwargs)
+        return result
+
+    def __repr__(self) -> str:
+        return f"{self.to[0]}.ref({self.id!r})"
+
+
+class Workflow(Generic[P, R]):
+    """A function that `@workflow` has declared. Pass it to `serve`, and use `ref` to name a run."""
+
+    def __init__(self, function: Callable[P, R], name: str | None, options: Message) -> None:
+        _check_function(function)
+        functools.update_wrapper(self, function)
+        self._function = function
+        self.name = function.__name__ if name is None else text("the name of a workflow", name)
+        members = {"__pawl_type__": self.name, "__pawl_options__": options, WORKFLOW: function}
+        self._class = type(self.name, (), members)
+
+    @property
+    def __pawl_class__(self) -> type:
+        """The actor type that hosts the runs. It has no fields, and the function as its only method."""
+        marks = {name: value for name, value in vars(self).items() if name.startswith("__pawl_")}
+        vars(self._function).update(marks)  # @limited and @retried may stand above @workflow
+        return self._class
+
+    def ref(self, id: str) -> WorkflowRef[P, R]:
+        """Refers to the run with this id, which need not have started. The id is the run's idempotency key."""
+        return WorkflowRef([self.name, text("the id of a run", id)], WORKFLOW, method_of(self._function, True))
+
+    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
+        """Raises an error. It only lets a type checker follow `tail(billing, input)`."""
+        raise misuse("bad_method", f"a run of a workflow needs an id: write start({self.name}.ref(id), input)")
+
+    def __repr__(self) -> str:
+        return f"<workflow {self.name}>"
+
+
+def _check_function(function: object) -> None:
+    stateless = "keep its state in local variables, or in an actor that it calls"
+    if inspect.isclass(function):
+        raise TypeError(f"a workflow is one function without fields, and {function.__name__} is a class: {stateless}")
+    if not inspect.isfunction(function):
+        raise TypeError(f'@workflow needs a function, and has {function!r}: for a name write @workflow(name="...")')
+    name, parameters = function.__name__, list(inspect.signature(function).parameters.values())
+    if parameters and parameters[0].name in ("self", "cls"):
+        raise TypeError(f"the workflow {name} cannot have {parameters[0].name}: move it out of its class, and {stateless}")
+    if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
+        raise TypeError(f"the workflow {name} may have one positional parameter: take a dataclass")
+    if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+        raise TypeError(f"the workflow {name} cannot yield: return its result, and wait with sleep or receive")
+
+
+class _Decorator:
+    def __init__(self, name: str | None, options: Message) -> None:
+        self._name, self._options = name, options
+
+    def __call__(self, function: Callable[P, R], /) -> Workflow[P, R]:
+        return Workflow(function, self._name, self._options)
+
+
+@overload
+def workflow(function: Callable[P, R], /) -> Workflow[P, R]: ...
+@overload
+def workflow(*, name: str | None = None, keep: Duration | None = None, park_on_panic: bool = False) -> _Decorator: ...
+def workflow(
+    function: Any = None, /, *, name: str | None = None, keep: Duration | None = None, park_on_panic: bool = False
+) -> Any:
+    """Declares a plain or an async function as a workflow, which may wait for months.
+
+    A run that has only waited for a second goes to disk: its waits raise CancelledError, and so does each use of Pawl
+    in a `finally`. Later the function runs again from its top, and finds the results of all that it has done. So it must
+    use the network, the clock and random numbers only in `act`, and keep its state in local variables.
+
+    name: that of the workflow in the engine. Default: that of the function.
+    keep: the time for which an ended run keeps its id and its result. Default: 7 days.
+    park_on_panic: as for an actor. `@retried` and `@limited` work as on a method.
+
+    A process that only starts the workflow declares it with the body `...`, and does not serve it.
+    """
+    options: Message = {"park_on_panic": True} if park_on_panic else {}
+    if keep is not None:
+        if not 0 < seconds(keep) < float("inf"):
+            raise ValueError(f"keep of a workflow must be positive; it is {keep!r}")
+        options["keep"] = seconds(keep)
+    declare = _Decorator(name, options)
+    return declare if function is None else declare(function)
+
+
+def workflow_id() -> str:
+    """Returns the id of the run, in a workflow and in its actions."""
+    run = context.get().run
+    if run is None or not run.is_workflow:
+        raise misuse("not_in_method", "workflow_id works only in a workflow: a method of an actor has self.id")
+    return str(run.message["to"][1])
