@@ -349,8 +349,60 @@ class AsyncSuite(Suite, type="Suite", was={"sum": "total"}, idle=60, indexes=["s
             return await pawl.call(b.echo, f"{e.code}: {e}")
 
 
+def named(answer):
+    return f"{answer.name}={answer.error.code if answer.error else answer.value}"
+
+
+@pawl.workflow(keep=60)
+def flow(how: str):
+    match how:
+        case "nap":
+            try:
+                pawl.sleep("nap", 60)
+            except Exception:
+                b.echo("caught")
+                raise
+            return "awake"
+        case "receive":
+            try:
+                return f"paid={pawl.receive('paid', int, within=60)}"
+            except pawl.Expired:
+                return "paid=expired"
+        case "all":
+            both = [pawl.delegate("x", b.add, 1), pawl.delegate("y", flow.ref("b"), "nap")]
+            return [named(answer) for answer in pawl.all_of(both)]
+        case "any":
+            x = pawl.delegate("x", b.add, 1)
+            return pawl.any_of([pawl.timer("limit", 60), x]).name
+    return pawl.tail(flow, "nap")
+
+
+@pawl.workflow(name="flow", keep=60)
+async def async_flow(how: str):
+    match how:
+        case "nap":
+            try:
+                await pawl.sleep("nap", 60)
+            except Exception:
+                await pawl.call(b.echo, "caught")
+                raise
+            return "awake"
+        case "receive":
+            try:
+                return f"paid={await pawl.receive('paid', int, within=60)}"
+            except pawl.Expired:
+                return "paid=expired"
+        case "all":
+            both = [pawl.delegate("x", b.add, 1), pawl.delegate("y", async_flow.ref("b"), "nap")]
+            return [named(answer) for answer in await pawl.all_of(both)]
+        case "any":
+            x = pawl.delegate("x", b.add, 1)
+            return (await pawl.any_of([await pawl.timer("limit", 60), x])).name
+    return pawl.tail(async_flow, "nap")
+
+
 async def main():
-    pawl.serve(AsyncSuite)
+    pawl.serve(AsyncSuite, async_flow)
     await pawl.wait()
 
 
@@ -358,5 +410,5 @@ b = Suite.ref("b")
 if sys.argv[1:] == ["async"]:
     asyncio.run(main())
 else:
-    pawl.serve(Suite)
+    pawl.serve(Suite, flow)
     pawl.wait()
