@@ -18,6 +18,7 @@ from ._calls.link import Link
 from ._calls.process import Process
 from ._calls.workflow import Workflow
 from ._running.context import Clock
+from ._running.idle import queued_runs
 from ._running.run import log
 from ._running.state import Type
 from ._running.waiting import Done
@@ -166,7 +167,8 @@ class _Exploration(Link):
             timer.start()
 
     def _pong(self, turns: int) -> None:
-        if turns:
-            self.workers.loop().call_soon(self._pong, turns - 1)
+        loop = self.workers.loop()
+        if turns or any(run.is_workflow for run in queued_runs(loop) or ()):
+            loop.call_soon(self._pong, max(turns - 1, 0))
         else:
             self.send({"op": "pong"})

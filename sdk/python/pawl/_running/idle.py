@@ -10,11 +10,22 @@ from .run import Run
 _TURNS = 64  # of a loop that hides its queue, such as uvloop, in which a run must have sent no request
 
 
+def queued_runs(loop: asyncio.AbstractEventLoop) -> set[Run] | None:
+    """Returns the runs that have a callback in the queue of a loop, or None if the loop hides its queue.
+
+    All tasks of a run, and all callbacks that they add to futures, inherit the run in their context.
+    """
+    queue: Any = getattr(loop, "_ready", None)
+    if queue is None:
+        return None
+    contexts = (handle._context.get(context) for handle in queue.copy())  # other threads append to the queue
+    return {c.run for c in contexts if c and c.run}
+
+
 class IdleRuns:
     """The runs on one event loop that owe the engine an `idle`. Use it only on that loop.
 
-    A run has work while the loop's queue has a callback of one of its tasks, which all inherit the run in their context.
-    One pass over the queue serves all runs, since thousands may be asked at once.
+    One pass over the loop's queue serves all runs, since thousands may be asked at once.
     """
 
     def __init__(self, loop: asyncio.AbstractEventLoop, answer: Callable[[Run], None]) -> None:
@@ -34,11 +45,9 @@ class IdleRuns:
         if self._asked:
             self._loop.call_soon(self._look)
 
-    def _busy_runs(self) -> set[Run | None]:
-        queue: Any = getattr(self._loop, "_ready", None)
-        if queue is not None:
-            contexts = (handle._context.get(context) for handle in queue.copy())  # other threads append to the queue
-            return {c.run for c in contexts if c}
+    def _busy_runs(self) -> set[Run]:
+        if (queued := queued_runs(self._loop)) is not None:
+            return queued
         for run, (requests, turns) in self._asked.items():
             self._asked[run] = len(run.requests), turns + 1 if requests == len(run.requests) else 0
         return {run for run, (_, turns) in self._asked.items() if turns < _TURNS}
