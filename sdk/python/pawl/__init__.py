@@ -5,7 +5,7 @@ from ._app.check import check
 from ._app.console import ConsoleUser, web_console
 from ._app.pickles import keep_module_names as _keep_module_names
 from ._calls.actor import Actor, read_only
-from ._calls.calls import Invocation, Status, attach, call, later, once, start, tail, tell
+from ._calls.calls import Invocation, Status, WorkflowRef, attach, call, later, once, start, tail, tell
 from ._calls.cancel import cancel, defer
 from ._calls.database import Database, outbox
 from ._calls.find import Found, Range, Search, acount, count, find
@@ -15,7 +15,7 @@ from ._calls.many import delegate, offer, on_all, on_any
 from ._calls.schedule import Months, Topic, months, schedule, unschedule
 from ._calls.target import Undo, undo
 from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
-from ._calls.workflow import Workflow, WorkflowRef, workflow, workflow_id
+from ._calls.workflow import Workflow, workflow, workflow_id
 from ._running.backoff import Backoff, backoff, retried
 from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
 from ._running.limit import Limit, limited

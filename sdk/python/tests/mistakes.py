@@ -1,6 +1,7 @@
 """Mistakes that mypy and pyright must refuse: both report a comment that ignores nothing. This file is never run."""
 
 from pawl import Actor, Answer, Map, Topic, act, ask, call, later, on_answer, once, schedule, start, tail, tell, undo
+from pawl import all_of, any_of, attach, delegate, offer, receive, sleep, timer, workflow
 
 
 class Shop(Actor):
@@ -36,3 +37,24 @@ class Shop(Actor):
         self.seats["a"] = "1"  # type: ignore
         on_answer(ask("a", str), self.decided)  # type: ignore
         return tail(shop.add, 1)  # type: ignore
+
+
+@workflow(keep="1d")
+def plain_flow(n: int) -> int:
+    sleep("a", "1d")
+    return any_of([ask("a", int)]).value + all_of([delegate("a", plain_flow.ref("b"), n)])[0].value + tail(plain_flow, n)
+
+
+@workflow
+async def flow(n: int) -> str:
+    await sleep("a", 5)
+    paid = await ask("paid", str)
+    if (await any_of([paid, await timer("a", 5)])).question is paid:
+        return await paid.aresult() + await receive("a", str) + await flow.ref("a")(1)
+    await offer(flow.ref("a"), "paid", "5")
+    start(flow.ref("a"), "1")  # type: ignore
+    tell(plain_flow.ref("a"))  # type: ignore
+    n = await receive("a", str)  # type: ignore
+    n = (await any_of([paid])).value  # type: ignore
+    n = attach(flow.ref("a")).result()  # type: ignore
+    return start(flow.ref("a"), n).result()

@@ -131,10 +131,13 @@ class Workflows(unittest.TestCase):
 
     def test_the_id_is_the_key(self):
         def scenario():
+            with self.assertRaises(pawl.PawlError) as raised:
+                pawl.attach(child.ref("a")).result()
+            self.assertEqual(raised.exception.code, "not_found")
             first = start(child.ref("a"), 1)
             self.assertEqual({start(child.ref("a"), 2).id, ann.enrol("a")}, {first.id})
             advance("2m")
-            self.assertEqual((first.result(), child.ref("a")(3)), (1, 1))
+            self.assertEqual((pawl.attach(child.ref("a")).result(), child.ref("a")(3)), (1, 1))
             advance("2h")
             again = start(child.ref("a"), 4)
             pawl.schedule("later", pawl.now() + timedelta(hours=1), child.ref("b"), 10)
@@ -320,7 +323,7 @@ class Workflows(unittest.TestCase):
             twice: "give each its own name",
             inside: "move it behind the action",
             forgotten: 'the workflow forgotten does not await the sleep "nap": add await',
-            no_timer: "timer must be awaited",
+            no_timer: "timer and attach must be awaited",
             no_id: r"write child\.ref\(id\)",
             called: "delegate to it",
         }

@@ -45,6 +45,31 @@ class Remote(Target):
         return _as_declared(self, self.members(args, kwargs))
 
 
+class WorkflowRef(Remote, Generic[P, R]):
+    """The run of a workflow with one id.
+
+    It stands for a method in `start`, `tell`, `delegate`, `schedule`, `undo` and `outbox`, and for an actor in `offer`,
+    `answer` and `cancel`. Calling it starts the run, unless there is one, and waits for the result.
+    """
+
+    __slots__ = ()
+
+    @property
+    def __pawl_type__(self) -> str:
+        return self.to[0]
+
+    @property
+    def id(self) -> str:
+        return self.to[1]
+
+    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
+        result: R = super().__call__(*args, **kwargs)
+        return result
+
+    def __repr__(self) -> str:
+        return f"{self.to[0]}.ref({self.id!r})"
+
+
 def deadline_members(within: Duration | None) -> Message:
     if within is None:
         return {}
@@ -144,8 +169,8 @@ async def _status(id: str) -> Status:
 class Invocation(Done, Generic[R]):
     """An invocation that is recorded. Any process can wait for it by its id."""
 
-    def __init__(self, id: Work[str] | str, result: Codec) -> None:
-        super().__init__("start", None if isinstance(id, str) else id)
+    def __init__(self, id: Work[str] | str, result: Codec, what: str = "start") -> None:
+        super().__init__(what, None if isinstance(id, str) else id)
         self._value, self._result = self._value or id, result
 
     @property
@@ -203,6 +228,20 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     return Invocation(request(m), target.method.result)
 
 
-def attach(id: str, returns: type[R] | Adapter[R]) -> Invocation[R]:
-    """Refers to an invocation by its id. With `object` as the type, the result is plain JSON."""
+@overload
+def attach(id: str, returns: type[R] | Adapter[R]) -> Invocation[R]: ...
+@overload
+def attach(id: WorkflowRef[..., Work[R]]) -> Invocation[R]: ...
+@overload
+def attach(id: WorkflowRef[..., R]) -> Invocation[R]: ...
+def attach(id: str | WorkflowRef[..., Any], returns: Any = ...) -> Invocation[Any]:
+    """Refers to an invocation by its id. With `object` as the type, the result is plain JSON.
+
+    `attach(trial.ref("ann"))` refers to the run of a workflow without starting it, and is awaited on an event loop. If
+    there is no such run, its result and its status raise the error `not_found`.
+    """
+    if isinstance(id, WorkflowRef):
+        return Invocation(request({"op": "find", **id.named()}), id.method.result, "attach")
+    if returns is ...:
+        raise TypeError("attach needs the type of the result: write attach(id, str), or attach(id, object) for any JSON")
     return Invocation(text("an id", id), at("the result", codec, returns))

@@ -7,10 +7,9 @@ from .._running.context import running
 from .._running.method import Answer
 from .._running.waiting import Done
 from .actor import Actor
-from .calls import request, stop
+from .calls import WorkflowRef, request, stop
 from .process import link
 from .target import target_of
-from .workflow import WorkflowRef
 
 
 def cancel(actor: Actor | WorkflowRef[..., Any], reason: str = "") -> Done:

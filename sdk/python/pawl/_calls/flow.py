@@ -21,10 +21,9 @@ from .._wire.errors import PawlError
 from .._wire.marks import restored
 from .._wire.messages import Duration, Message, seconds, text
 from .actor import Actor
-from .calls import request
+from .calls import WorkflowRef, request
 from .process import link
 from .target import Undo, target_of, undo_members
-from .workflow import WorkflowRef
 
 T = TypeVar("T")
 R = TypeVar("R")

@@ -9,11 +9,10 @@ from .._running.waiting import Done, Work
 from .._values.data import loose
 from .._wire.messages import Duration, Message, moment, text
 from .actor import Actor
-from .calls import After, deadline_members, request
+from .calls import After, WorkflowRef, deadline_members, request
 from .flow import Delegated, Question, wait_for
 from .process import link
 from .target import Undo, target_of, undo_members
-from .workflow import WorkflowRef
 
 I = TypeVar("I")
 T = TypeVar("T")

@@ -11,10 +11,9 @@ from .._values.data import loose
 from .._wire.duration import is_duration
 from .._wire.messages import Duration, Message, moment, seconds, text
 from .actor import Actor
-from .calls import request
+from .calls import WorkflowRef, request
 from .process import link
 from .target import target_of
-from .workflow import WorkflowRef
 
 E = TypeVar("E")
 I = TypeVar("I")

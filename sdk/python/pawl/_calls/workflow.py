@@ -1,4 +1,4 @@
-"""Workflows: their declaration, and the references to their runs."""
+"""The declaration of workflows."""
 
 import functools
 import inspect
@@ -9,35 +9,10 @@ from .._running.context import context
 from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
 from .._wire.messages import Duration, Message, seconds, text
-from .calls import Remote
+from .calls import WorkflowRef
 
 P = ParamSpec("P")
 R = TypeVar("R")
-
-
-class WorkflowRef(Remote, Generic[P, R]):
-    """The run of a workflow with one id.
-
-    It stands for a method in `start`, `tell`, `delegate`, `schedule`, `undo` and `outbox`, and for an actor in `offer`,
-    `answer` and `cancel`. Calling it starts the run, unless there is one, and waits for the result.
-    """
-
-    __slots__ = ()
-
-    @property
-    def __pawl_type__(self) -> str:
-        return self.to[0]
-
-    @property
-    def id(self) -> str:
-        return self.to[1]
-
-    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
-        result: R = super().__call__(*args, **kwargs)
-        return result
-
-    def __repr__(self) -> str:
-        return f"{self.to[0]}.ref({self.id!r})"
 
 
 class Workflow(Generic[P, R]):

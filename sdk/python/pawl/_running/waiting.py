@@ -110,4 +110,4 @@ class Done:
         return self._value
 
     def _id(self) -> str:
-        return str(self._awaited("start, ask and timer"))
+        return str(self._awaited("start, ask, timer and attach"))
