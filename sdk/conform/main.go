@@ -155,6 +155,9 @@ func (p *player) expect(pattern string) error {
 		}
 		return p.expect(pattern)
 	}
+	if m := parse(got); err == nil && m["op"] == "need" && m["name"] == "workflows" { // an SDK that hosts flow may send it before the engine's hello
+		return p.expect(pattern)
+	}
 	if err == nil && !p.vars.accepts(pattern, got) {
 		err = fmt.Errorf("%.600s was sent instead", strings.TrimSpace(got))
 	}

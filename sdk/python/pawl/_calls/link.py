@@ -71,7 +71,7 @@ class Link:
                         raise TypeError(f'the name {t.name} is taken: declare the workflow with @workflow(name="...")')
                     raise TypeError(f'two classes have the name {t.name}: declare one as class {t.name}(Actor, type="...")')
             self._hello()
-            if any("backoff" in t.description or any("rate_each" in limit for limit in t.description["limits"].values()) for t in types):
+            if any("backoff" in t.description or any("rate_each" in limit for limit in t.description.get("limits", {}).values()) for t in types):
                 self.need("retries")
             if any(WORKFLOW in t.methods for t in types):
                 self.need("workflows")

@@ -71,6 +71,8 @@ class Type:
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
         }
+        if WORKFLOW in self.methods:
+            self.description = {member: value for member, value in self.description.items() if value}
 
 
 class State:
