@@ -344,7 +344,11 @@ class Workflows(unittest.TestCase):
             self.play(Sleeper, Sleeper.ref("a").nap)
 
     def test_mistakes_in_a_declaration_say_what_to_write(self):
-        for wrong, text in (Account.add, "local variables"), (Account, "local variables"), (lambda a, b: 0, "dataclass"):
+        for wrong, text in (
+            (Account.add, "local variables"),
+            (Account, "local variables"),
+            (lambda a, b: 0, "dataclass"),
+        ):
             with self.assertRaisesRegex(TypeError, text):
                 workflow(wrong)
         with self.assertRaisesRegex(pawl.PawlError, r"start\(child.ref\(id\), input\)"):

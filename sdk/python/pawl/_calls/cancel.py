@@ -18,7 +18,9 @@ def cancel(actor: Actor | WorkflowRef[..., Any], reason: str = "") -> Done:
     It does nothing if there is none. Requests that are queued behind the holder still run.
     """
     if not hasattr(actor, "__pawl_type__") or isinstance(actor, type):
-        raise TypeError("cancel needs an actor, such as Chat.ref(id), or the ref of a workflow. For an invocation write invocation.cancel()")
+        raise TypeError(
+            "cancel needs an actor, such as Chat.ref(id), or the ref of a workflow. For an invocation write invocation.cancel()"
+        )
     link().need("cancel")
 
     async def work() -> None:

@@ -53,7 +53,9 @@ def _check_function(function: object) -> None:
         raise TypeError(f'@workflow needs a function, and has {function!r}: for a name write @workflow(name="...")')
     name, parameters = function.__name__, list(inspect.signature(function).parameters.values())
     if parameters and parameters[0].name in ("self", "cls"):
-        raise TypeError(f"the workflow {name} cannot have {parameters[0].name}: move it out of its class, and {stateless}")
+        raise TypeError(
+            f"the workflow {name} cannot have {parameters[0].name}: move it out of its class, and {stateless}"
+        )
     if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
         raise TypeError(f"the workflow {name} may have one positional parameter: take a dataclass")
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
