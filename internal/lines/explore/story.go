@@ -92,8 +92,7 @@ func (s *story) sent(m *lines.Message) (repeated bool) {
 		s.asked[m.N] = m
 	}
 	if a := s.attempts[m.Run]; a != nil {
-		s.sentByWorkflow(a, m)
-		return false
+		return s.sentByWorkflow(a, m)
 	}
 	if text := describe(m); text != "" {
 		s.add(m.Run, text, m.Where)

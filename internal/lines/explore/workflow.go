@@ -12,7 +12,8 @@ import (
 )
 
 // The function of a workflow runs again from its top after each wait, and sends the same lines again. A timeline shows
-// each of them only the first time, so that it reads as one pass through the function.
+// each of them only the first time, so that it reads as one pass through the function. A repeated line records nothing,
+// so it is no point for a fault either.
 
 // attempt is what a story knows of one attempt of a workflow's run.
 type attempt struct {
@@ -45,18 +46,22 @@ func (s *story) beginAttempt(m *lines.Message) (wakes bool) {
 	return wakes
 }
 
-// addNew adds a line of a workflow's run, unless an earlier attempt has come as far.
-func (s *story) addNew(run int64, text, where string) {
+// addNew adds a line of a workflow's run, unless an earlier attempt has come as far. It reports whether one has.
+func (s *story) addNew(run int64, text, where string) (repeated bool) {
 	a := s.attempts[run]
-	if a.told[text]++; text != "" && a.told[text] > a.step.told[text] {
-		a.step.told[text]++
+	if a.told[text]++; a.told[text] <= a.step.told[text] {
+		return true
+	}
+	if a.step.told[text]++; text != "" {
 		s.add(run, text, where)
 	}
+	return false
 }
 
-// sentByWorkflow notes a message of a workflow's run.
-func (s *story) sentByWorkflow(a *attempt, m *lines.Message) {
+// sentByWorkflow notes a message of a workflow's run, and reports whether an earlier attempt has sent it.
+func (s *story) sentByWorkflow(a *attempt, m *lines.Message) (repeated bool) {
 	switch m.Op {
+	case "idle":
 	case "acted":
 		s.add(m.Run, describe(m), m.Where)
 		s.actedTwice(m, a.keys[m.Name])
@@ -67,16 +72,17 @@ func (s *story) sentByWorkflow(a *attempt, m *lines.Message) {
 			s.add(m.Run, ending(m), m.Where)
 		}
 	case "sleep":
-		s.addNew(m.Run, fmt.Sprintf("begins the sleep %q %s", m.Name, endOfSleep(m)), m.Where)
+		return s.addNew(m.Run, fmt.Sprintf("begins the sleep %q %s", m.Name, endOfSleep(m)), m.Where)
 	case "wait":
-		s.addNew(m.Run, a.describeWait(m), m.Where)
+		return s.addNew(m.Run, a.describeWait(m), m.Where)
 	case "delegate":
 		a.names[strconv.Itoa(a.delegates)] = m.Name
 		a.delegates++
 		fallthrough
 	default:
-		s.addNew(m.Run, describe(m), m.Where)
+		return s.addNew(m.Run, describe(m), m.Where)
 	}
+	return false
 }
 
 // answeredToWorkflow notes the answer to a request of a workflow's run.
