@@ -28,6 +28,7 @@ func TestAgentFrameworks(t *testing.T) {
 	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
 		t.Run(framework, func(t *testing.T) { run(t, dir, env, rig.Python(t), "scenarios.py", framework) })
 	}
+	t.Run("vercel_workflow", func(t *testing.T) { run(t, dir, env, "node", "vercel_workflow.mjs") })
 	t.Run("types", func(t *testing.T) {
 		tsc := filepath.Join(sdk, "typescript", "node_modules", ".bin", "tsc")
 		run(t, dir, nil, tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "vercel_types.ts")

@@ -43,12 +43,12 @@ const effect = (name, ...options) => act(name, key => void outside.set(key, name
 const effects = () => [...outside.values()].join(' ')
 
 /** Explores a workflow. The scenario gets its started run and its reference. */
-function play(code, scenario, { failures = 0, cancels, ...options } = {}) {
+function play(code, scenario, { failures = 0, cancels, lostAnswers, ...options } = {}) {
   const flow = workflow('flow', code, options)
   return explore([flow, child, Tally], async () => {
     outside.clear()
     await scenario(await start(flow.ref('a'), 0), flow.ref('a'), flow)
-  }, { failures, cancels })
+  }, { failures, cancels, lostAnswers })
 }
 
 const gives = want => async run => assert.deepEqual(await run.result(), want)
@@ -157,6 +157,15 @@ test('a cancel passes a handler of time-outs, and sends the undos', async () => 
   }
 })
 
+test('after a cancel or a lost answer at any point, a charge is kept or refunded', () => play(async () => {
+  await effect('charge', undo(tally.add, 1))
+  await sleep('ship', '1d')
+}, async run => {
+  const failed = await run.result().then(() => false, e => e.code === 'canceled' || pawl.outcomeUnknown(e) || Promise.reject(e))
+  await advance()
+  if (effects()) assert.equal(await tally.sum(), failed ? 1 : 0)
+}, { cancels: 1, lostAnswers: 1 }))
+
 test('every attempt gets the recorded error of an action', async () => {
   const seen = new Set()
   await play(async () => {
@@ -224,7 +233,7 @@ test('the timeline has each step once, and no hint for a loop', async () => {
   assert.doesNotMatch(error.message, /hint/)
 })
 
-test('going to disk runs no handler, logs nothing, and frees the memory of the run', async t => {
+test('neither going to disk nor a close runs a handler or logs, and the memory of the run is freed', async t => {
   const data = mkdtempSync(join(tmpdir(), 'pawl-'))
   t.after(() => pawl.close().then(() => rmSync(data, { recursive: true })))
   const logs = ['error', 'warn'].map(level => t.mock.method(console, level).mock)
@@ -252,4 +261,10 @@ test('going to disk runs no handler, logs nothing, and frees the memory of the r
   assert.deepEqual(handled, [])
   await offer(flow.ref('a'), 'paid', 1)
   assert.deepEqual([await run.result(), handled, locals.length, logs.map(log => log.callCount())], [1, [1], 2, [0, 0]])
+
+  const second = await start(flow.ref('b'))
+  while (!locals[2]) await second.status()
+  await pawl.close(1)
+  await tick()
+  assert.deepEqual([handled, logs.map(log => log.callCount())], [[1], [0, 0]])
 })

@@ -3,7 +3,7 @@
 import { Actor, actorOf, targetOf } from './actor.js'
 import { link } from './process.js'
 import { undoOf, type Undo } from './calls.js'
-import { parts, questionOf, type Answer, type AskOptions, type Question } from './question.js'
+import { parts, questionOf, type Answer, type Question } from './question.js'
 import { request } from './request.js'
 import { awaitOne } from './waits.js'
 import { Action } from '../running/action.js'
@@ -16,8 +16,8 @@ import { Limit } from '../running/limit.js'
 import { valueOf } from './link.js'
 import type { Run } from '../running/run.js'
 import { handOver } from '../running/schemas.js'
-import { parsed, validatorOf } from '../values/shape.js'
-import { text, type Fields, type Fn } from '../wire/messages.js'
+import { parsed, validatorOf, type AnswerSchema } from '../values/shape.js'
+import { text, type Duration, type Fields, type Fn } from '../wire/messages.js'
 
 /** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
@@ -111,7 +111,7 @@ export function waitFor(what: string, member: 'all' | 'any', questions: Iterable
  *
  * For `onAnswer`, also declare the schema as the `static input` of the next method, so that it outlasts the process.
  */
-export function ask<T>(name: string, subject?: unknown, options: AskOptions<T> = {}): Promise<Question<T>> {
+export function ask<T>(name: string, subject?: unknown, options: { within?: Duration; example?: T; schema?: AnswerSchema<T> } = {}): Promise<Question<T>> {
   const [run, validator] = [running('ask'), validatorOf(options.schema)]
   return request(questionOf(run, name, subject, options), id => {
     const holdingActor = () => (running('wait'), request({ op: 'await', inv: id }, value => parsed('the answer', validator, value)) as Promise<T>)

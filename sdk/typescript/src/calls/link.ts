@@ -268,7 +268,10 @@ export class Link implements Receiver, Host {
   closed(why: Error): void {
     this.connection = undefined
     this.#out = ''
-    for (const run of this.runs.values()) this.#cancel(run, new PawlError('fenced', 'the connection has ended; the method will run again'))
+    for (const run of this.runs.values()) {
+      if (run.inWorkflow) this.ended(run) // as on the way to disk, its waits never settle
+      this.#cancel(run, new PawlError('fenced', 'the connection has ended; the method will run again'))
+    }
     this.runs.clear()
     for (const obj of this.instances.keys()) this.#drop(obj)
     if (this.failure) return

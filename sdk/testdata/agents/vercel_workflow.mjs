@@ -1,0 +1,29 @@
+// An agent in the loop of a workflow: waking repeats no call of the model or of a tool.
+
+import assert from 'node:assert/strict'
+import { generateText, stepCountIs, tool } from 'ai'
+import { MockLanguageModelV3 } from 'ai/test'
+import { sleep, workflow } from 'pawl'
+import { explore } from 'pawl/testing'
+import { durable, toolKey } from 'pawl/vercel-ai'
+import { z } from 'zod'
+
+const keys = []
+const reply = (content, unified) => ({ content: [content], finishReason: { unified }, usage: { inputTokens: {}, outputTokens: {} }, warnings: [] })
+const model = new MockLanguageModelV3({
+  doGenerate: async ({ prompt }) =>
+    prompt.length > 1 ? reply({ type: 'text', text: 'done' }, 'stop') : reply({ type: 'tool-call', toolCallId: 'c', toolName: 'look', input: '{}' }, 'tool-calls'),
+})
+const tools = { look: tool({ inputSchema: z.object({}), execute: () => keys.push(toolKey()) }) }
+
+const weekly = workflow('weekly', async () => {
+  const texts = []
+  while (texts.length < 2) {
+    texts.push((await generateText(durable({ model, tools, prompt: 'Report', stopWhen: stepCountIs(5) }))).text)
+    await sleep('week', '7d')
+  }
+  return texts
+})
+
+await explore([weekly], async () => assert.deepEqual(await weekly.ref('a')(), ['done', 'done']), { failures: 0 })
+assert.deepEqual([model.doGenerateCalls.length, keys.length, new Set(keys).size], [4, 2, 2])
