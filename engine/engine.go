@@ -268,7 +268,8 @@ type Delivery struct {
 	Failures, NamedWaits uint32
 	// Retrying is true if the request waits for its next attempt, so that a cancel ends it without one.
 	Retrying bool
-	// Resting is true if the last attempt has ended in order to rest. Unless it is forced, a cancel
+	// Resting is true if the last attempt has ended in order to rest, or was lost while it waited for
+	// calls made once that are still in the flow. Unless it is forced, a cancel
 	// then begins the next attempt, so that the code can clean up.
 	Resting bool
 	// Within is the time until the first deadline of the invocation and those above it; 0 for none.

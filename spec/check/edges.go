@@ -47,7 +47,19 @@ func (c *Checker) loseAll() {
 		actors = append(actors, c.s.E[i].Actor)
 	}
 	_ = c.s.Failure(actors...) // the rule has no condition
+	c.restOnCallees()
 	c.forget()
+}
+
+// restOnCallees counts a lost attempt as one that rests if it has left a call made once behind.
+func (c *Checker) restOnCallees() {
+	for i := range c.s.F {
+		if m := &c.s.F[i]; !m.Response && m.Once && m.Kind == spec.Nested {
+			if q := c.s.Request(m.Return); q != nil && !q.Decided && c.s.Live(q.ID) == nil {
+				q.Rested = true
+			}
+		}
+	}
 }
 
 // lose ends a session: its attempts become zombies.
@@ -72,6 +84,7 @@ func (c *Checker) lose(session uint64) error {
 	if err := c.s.Failure(actors...); err != nil {
 		return err
 	}
+	c.restOnCallees()
 	for _, a := range locked {
 		if err := c.s.Gone(a); err != nil {
 			return err

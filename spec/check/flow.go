@@ -11,6 +11,7 @@ import (
 // operator's outcome is an error, and the rules do not.
 type debt struct {
 	of, to string
+	step   int    // the step that has abandoned the action; 0 for none
 	when   string // trace.OpAlways, trace.OpDeferred, or empty if only an error sends it
 }
 
@@ -23,6 +24,17 @@ func (c *Checker) owe(owner spec.ID, d debt) {
 		debts = append(debts, d)
 	}
 	put(c, c.debts, owner, debts)
+}
+
+// reclaim applies a resume to the undos of the actions that the present step has abandoned: only an error sends them.
+func (c *Checker) reclaim(q *spec.Message) {
+	debts := slices.Clone(c.debts[q.ID])
+	for i := range debts {
+		if debts[i].step == q.Step {
+			debts[i].when, debts[i].step = "", 0
+			put(c, c.debts, q.ID, debts)
+		}
+	}
 }
 
 // owed returns the undos that an outcome must send, the last one first.
@@ -52,7 +64,11 @@ func (c *Checker) progress(e *trace.Event) error {
 			c.forgive(a.ID, e.Callee)
 			return nil
 		}
-		c.owe(a.ID, debt{e.Callee, e.To, e.Op})
+		d := debt{of: e.Callee, to: e.To, when: e.Op}
+		if q := c.s.Request(a.ID); q != nil && e.Op == trace.OpAlways {
+			d.step = q.Step
+		}
+		c.owe(a.ID, d)
 		return nil
 	case trace.Ask:
 		return c.s.Ask(a, i)

@@ -276,7 +276,11 @@ func (c *Checker) resume(e *trace.Event) error {
 	put(c, c.resumed, id, append(slices.Clip(c.resumed[id]), c.outcomes[id]))
 	take(c, c.outcomes, id)
 	put(c, c.rests, id, e.At)
-	return c.s.Resume(id)
+	if err := c.s.Resume(id); err != nil {
+		return err
+	}
+	c.reclaim(c.s.Request(id))
+	return nil
 }
 
 // drop deletes a scheduled, failed or parked invocation.

@@ -123,6 +123,7 @@ func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
 	f.Rows.touch(p)
 	f.takeUp(p)
 	f.noteResumed(p)
+	p.reclaimAbandoned()
 	p.End, p.Lost, p.Attempts = nil, 0, max(1, p.Attempts)
 	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
 	p.renew(func(k *Kept) bool { return !slices.Contains(stay, k.ID) })

@@ -146,7 +146,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		Failures:   p.failures,
 		NamedWaits: uint32(p.namedWaits),
 		Retrying:   p.Retrying && !mutant.Is(mutant.RetryForgotten),
-		Resting:    p.Rests(),
+		Resting:    p.Rests() || p.awaitsCallsMadeOnce(),
 		Within:     within,
 		Rests:      p.rests,
 		Wait:       f.wait(p),

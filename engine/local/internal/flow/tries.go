@@ -155,6 +155,17 @@ func (p *Pending) tryNow(now time.Time) {
 // Rests reports whether the last attempt of p has ended in order to wait outside of memory.
 func (p *Pending) Rests() bool { return p.idle == engine.Rests || p.idle == engine.Suspends }
 
+// awaitsCallsMadeOnce reports whether a lost attempt of p has left callees behind, all of which the next attempt
+// would find again. That wait is like a rest, unless an operator has ended p before.
+func (p *Pending) awaitsCallsMadeOnce() bool {
+	for c := range p.Children {
+		if !c.Request.Once {
+			return false
+		}
+	}
+	return p.Callee() != nil && p.Ending == nil
+}
+
 // sleeps reports whether the attempt of p only waits for a try at a time.
 func (p *Pending) sleeps(at time.Time) bool {
 	return p.idle == engine.Sleeps && p.Setback != nil && p.Setback.next.After(at)

@@ -84,6 +84,18 @@ func (p *Pending) abandonedUndo(of engine.ID) *engine.Request {
 	return nil
 }
 
+// reclaimAbandoned lets only an error send the undos of abandoned actions again. After a resume the cancel of a caller no
+// longer holds, so such an action may get its answer and be used. The row is touched already.
+func (p *Pending) reclaimAbandoned() {
+	for _, u := range p.Undos() {
+		if u.Undo.When == engine.UndoAlways && p.KeptOf(u.Undo.Of) != nil { // the action is of the present step
+			undos := slices.Clone(p.Undos())
+			undos[slices.Index(undos, u)] = SentAs(u, engine.UndoOnError)
+			p.replaceUndos(undos)
+		}
+	}
+}
+
 // UndosAt returns the undos that an outcome of p sends, in that order: the last one first, and
 // deferred methods behind the others.
 func (p *Pending) UndosAt(o *engine.Outcome) []*engine.Request {

@@ -127,3 +127,16 @@ func TestResumeOfARepeatedCall(t *testing.T) {
 		}
 	}
 }
+
+// A restart cuts a method off while it waits for a call made once, and then an operator cancels the method or its callee.
+// The method still makes its clean-up call.
+func TestOperatorCancelsAfterARestart(t *testing.T) {
+	p := calm([]Request{{Verb: Tell}}, []Moment{{At: time.Minute, Trouble: Restart}, {At: 2 * time.Minute, Trouble: Cancel}},
+		Script{Acts: []Act{{Verb: Once, Script: 1}, {Verb: Once, Script: 2}}, End: Value},
+		Script{Again: 1, After: longWait, End: Value}, Script{End: Value})
+	for p.Seed = range uint64(8) {
+		if r := RunTwins(t, p); r.Err != nil {
+			t.Fatalf("seed %d: %v", p.Seed, r.Err)
+		}
+	}
+}
