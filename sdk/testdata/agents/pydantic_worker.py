@@ -81,4 +81,10 @@ class Chat(pawl.Actor):
         return result.output
 
 
-shop.serve(Chat)
+@pawl.workflow
+async def advice(prompt: str) -> str:
+    adviser = Agent("openai-chat:scripted", tools=[shop.think_it_over, find_order])
+    return (await adviser.run(prompt, capabilities=[Durable(plain_tools=["think_it_over"])])).output
+
+
+shop.serve(Chat, advice)

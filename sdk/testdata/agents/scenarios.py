@@ -39,6 +39,10 @@ class Chat(pawl.Actor):
     def send(self, prompt: str) -> str: ...
 
 
+@pawl.workflow
+def advice(prompt: str) -> str: ...
+
+
 class Idle(pawl.Actor):
     def nothing(self) -> None: ...
 
@@ -122,6 +126,13 @@ class Scenarios(unittest.TestCase):
         calls = [call["id"] for m in messages for call in m.get("tool_calls") or ()]
         self.assertCountEqual(calls, [m["tool_call_id"] for m in messages if m["role"] == "tool"])
         return [f"{m['role']}: {text_of(m.get('content'))}" for m in messages]
+
+    @unittest.skipUnless(WORKER[0] == sys.executable, "the workers in Python host this workflow")
+    def test_a_tool_of_a_workflow_sleeps_on_disk(self):
+        server.play(Reply("Let me look.", "find_order"), Reply("Wait.", "think_it_over"), Reply("Keep it."))
+        self.assertEqual(pawl.start(advice.ref("17"), "Shall I return it?", within=PATIENCE).result(), "Keep it.")
+        self.assertEqual((len(server.requests), len(server.keys("find_order"))), (3, 1))
+        self.assertEqual(self.history()[-1], "tool: yes")
 
     def test_kills_in_a_sentence_a_tool_and_an_approval(self):
         server.play(

@@ -49,6 +49,12 @@ async def wait(order: int) -> str:
     return await pawl.act("wait", lambda key: post("wait", key))
 
 
+async def think_it_over(order: int) -> str:
+    """A plain tool of a workflow, whose run goes to disk in it."""
+    await pawl.sleep("think", "2.5s")
+    return "yes"
+
+
 def options(chat):
     """Returns the options of an adapter."""
     return {
@@ -70,7 +76,7 @@ async def post(tool, key):
     return response.json()
 
 
-def serve(chat):
-    pawl.serve(chat, Counter)
+def serve(*hosted):
+    pawl.serve(*hosted, Counter)
     print("ready", flush=True)
     pawl.wait()

@@ -9,7 +9,7 @@ from typing import Any
 from .._calls.actor import Actor
 from .._calls.flow import act
 from .._running.backoff import Backoff
-from .._running.context import cancelled
+from .._running.context import cancelled, context
 from .._running.limit import Limit
 from .._running.log import Log
 from .._running.misuse import misuse
@@ -53,7 +53,7 @@ class AgentActions:
 
     def __init__(
         self,
-        actor: Actor,
+        actor: Actor | None,
         name: str,
         preview: Log[Any] | None,
         plain_tools: Collection[str],
@@ -61,8 +61,9 @@ class AgentActions:
         tool_policy: Backoff,
         limits: Sequence[Limit],
     ) -> None:
-        if not isinstance(actor, Actor):  # pyright: ignore[reportUnnecessaryIsInstance]
-            raise TypeError("the first argument must be the actor whose method runs the agent: pass self")
+        run = context.get().run
+        if not (isinstance(actor, Actor) or (actor is None and run and run.is_workflow)):
+            raise TypeError("the first argument must be the actor whose method runs the agent: pass self. Only a workflow needs none")
         if isinstance(plain_tools, str):
             raise TypeError(f"plain_tools must be a list of names: write plain_tools=[{plain_tools!r}]")
         self._actor, self._name, self._preview, self._limits = actor, name, preview, limits
@@ -138,6 +139,8 @@ class AgentActions:
                 raise Raised(e) from e
 
         try:
+            if self._actor is None:
+                return await act(f"{self._name}/{name}", recording_errors, policy, *limits)
             return await act(self._actor, f"{self._name}/{name}", recording_errors, policy, *limits)
         except Raised as recorded:
             error = original or recorded.rebuilt()

@@ -51,7 +51,7 @@ _TOOL_RETURN: TypeAdapter[ToolReturn[Any]] = TypeAdapter(ToolReturn)
 class Durable(AbstractCapability[Any]):
     """A capability that runs each model call and each tool as an action of the actor's running method.
 
-    Make it in the method. Two of them in one method need different names.
+    Make it in the method. Two of them in one method need different names. In a workflow, leave out the actor.
 
     The model's text is streamed to the previews of the log `preview`. The tools named in `plain_tools` run as code of
     the method instead, so they can call actors and make their own actions. Each try of a model call waits for `limits`.
@@ -60,7 +60,7 @@ class Durable(AbstractCapability[Any]):
 
     def __init__(
         self,
-        actor: Actor,
+        actor: Actor | None = None,
         *,
         name: str = "agent",
         preview: Log[Any] | None = None,
