@@ -4,6 +4,7 @@ import asyncio
 import contextvars
 import gc
 import sys
+import tempfile
 import unittest
 import warnings
 from concurrent.futures import ThreadPoolExecutor
@@ -241,7 +242,7 @@ class Workflows(unittest.TestCase):
         for function in (gathered, grouped) if sys.version_info >= (3, 11) else (gathered,):
             self.assertEqual(self.outcome(function), [1, 3, 5])
 
-    def test_a_pool_of_threads_keeps_a_plain_run_in_memory(self):
+    def test_a_pool_of_threads_sleeps(self):
         def branch(name):
             sleep(name, "1d")
             return act(name, do(name))
@@ -251,6 +252,24 @@ class Workflows(unittest.TestCase):
                 return [f.result() for f in [pool.submit(contextvars.copy_context().run, branch, n) for n in "ab"]]
 
         self.assertEqual(self.outcome(flow), ["a", "b"])
+
+    def test_a_plain_run_stays_in_memory_while_it_waits_for_a_thread(self):
+        attempts = []
+
+        @workflow
+        def flow():
+            attempts.append(1)
+            with ThreadPoolExecutor() as pool:
+                pool.submit(contextvars.copy_context().run, sleep, "nap", "2.5s").result()
+            return len(attempts)
+
+        with tempfile.TemporaryDirectory() as data:
+            pawl.connect(f"local:{data}?durability=process")
+            try:
+                pawl.serve(flow)
+                self.assertEqual(flow.ref("a")(), 1)
+            finally:
+                pawl.close()
 
     def test_each_attempt_gets_the_recorded_error_of_an_action(self):
         def bug(key):

@@ -288,7 +288,8 @@ class Link:
             self.workers.on_loop(loop, self._idle_runs[loop].add, run)
             return
         with self._lock:
-            run.owes_idle = run.blocked_on not in self._waits
+            # A thread that waits for other threads may go on at any time. An exploration cannot wait for that: its time stands still.
+            run.owes_idle = run.blocked_on not in self._waits and not self.explores
             if not run.owes_idle:
                 self._say_idle(run)
 

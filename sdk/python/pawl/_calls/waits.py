@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
-from typing import Any, Generic, TypeVar, overload
+from typing import Any, Generic, TypeVar, cast, overload
 
 from .._running.context import maybe_running, running
 from .._running.method import Answer
@@ -63,8 +63,7 @@ def receive(name: str, answer: type[T] | Adapter[T], *, within: Duration | None 
     async def work() -> T:
         return await (await ask(name, answer, within=within)).aresult()
 
-    received: Any = tracked(f'receive("{name}")', work()) if running_loop() else block(work())
-    return received  # type: ignore[no-any-return]
+    return tracked(f'receive("{name}")', work()) if running_loop() else cast(Work[T], block(work()))
 
 
 class Answers(Done, Sequence[Answer[T]]):
@@ -125,7 +124,7 @@ class First(Done, Generic[T]):
 @overload
 def all_of(questions: Iterable[Question[T]]) -> Answers[T]: ...
 @overload
-def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]: ...  # pyright: ignore[reportOverlappingOverload]
+def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]: ...
 def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]:
     """Lets a workflow wait until all the questions, timers and delegates have their answers, each a value or an error.
 
@@ -144,7 +143,7 @@ def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]:
 @overload
 def any_of(questions: Iterable[Question[T]]) -> First[T]: ...
 @overload
-def any_of(questions: Iterable[Question[Any]]) -> First[Any]: ...  # pyright: ignore[reportOverlappingOverload]
+def any_of(questions: Iterable[Question[Any]]) -> First[Any]: ...
 def any_of(questions: Iterable[Question[Any]]) -> First[Any]:
     """Lets a workflow wait for the first answer, which may be an error. Which one was first is recorded.
 
@@ -157,7 +156,7 @@ def any_of(questions: Iterable[Question[Any]]) -> First[Any]:
 
     async def work() -> tuple[Question[Any], Answer[Any]]:
         done = await run.request(m)
-        first = listed[done["first"]]
+        first = listed[int(done["first"])]
         return first, answer_of(first, done["answers"][0])
 
     return First(work())

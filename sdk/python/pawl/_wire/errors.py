@@ -32,7 +32,7 @@ class PawlError(Failure):
 
 
 class Expired(PawlError):
-    """The PawlError with the code `expired`: a question has had no answer in time. A cancel is not one."""
+    """The PawlError with the code `expired`: a time-out, as of a question without an answer. A cancel is not one."""
 
     def __init__(self, message: str = "no answer came in time") -> None:
         super().__init__("expired", message)
