@@ -40,6 +40,7 @@ var languages = []language{
 	{"python", "dunning.py", func(t *testing.T) (env, command []string) {
 		return []string{spawn.PythonPath(rig.Root(t))}, []string{rig.Python(t), example + "/server.py"}
 	}},
+	{"typescript", "dunning.ts", typeScriptServer},
 }
 
 func TestMain(m *testing.M) {

@@ -1,0 +1,19 @@
+// The clients of the mail service and the bank. Both services ignore a request whose key they have seen.
+
+import { Failure, retry } from 'pawl'
+
+export function mail(key: string, message: { invoice: string; to: string; subject: string }): Promise<void> {
+  return post(key, '/mail', message)
+}
+
+export function bank(key: string, book: 'fees' | 'payments' | 'write-offs', entry: { invoice: string; cents: number; payment?: string }): Promise<void> {
+  return post(key, `/bank/${book}`, entry)
+}
+
+async function post(key: string, path: string, body: object): Promise<void> {
+  const headers = { 'Idempotency-Key': key, 'Content-Type': 'application/json' }
+  const response = await fetch(process.env['PARTNERS'] + path, { method: 'POST', headers, body: JSON.stringify(body), signal: AbortSignal.timeout(30_000) })
+  const problem = `${path} answers ${response.status} ${await response.text()}`
+  if (response.status >= 500 || response.status === 429) throw retry(problem)
+  if (!response.ok) throw new Failure(problem)
+}
