@@ -38,7 +38,9 @@ type language struct {
 
 var languages = []language{
 	{"python", "dunning.py", func(t *testing.T) (env, command []string) {
-		return []string{spawn.PythonPath(rig.Root(t))}, []string{rig.Python(t), example + "/server.py"}
+		// The server starts 42 times, and compiling its modules would take most of each start.
+		env = []string{spawn.PythonPath(rig.Root(t)), "PYTHONDONTWRITEBYTECODE=", "PYTHONPYCACHEPREFIX=" + t.TempDir()}
+		return env, []string{rig.Python(t), example + "/server.py"}
 	}},
 	{"typescript", "dunning.ts", typeScriptServer},
 }
