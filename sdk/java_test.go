@@ -41,7 +41,7 @@ func TestKotlin(t *testing.T) {
 	path := strings.Join(append(standard, "java/src/"+spawn.Classes), ":")
 	run(t, "", nil, append(jvm, "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler", "-no-stdlib", "-cp", path, "-d", classes, "java/kotlin/cart.kt")...)
 	got := run(t, t.TempDir(), sources(t), append(jvm, "CartKt")...)
-	if got != "at most 9: [Wish(item=cup, count=1, notes=[gift]), Wish(item=pen, count=9, notes=[])]\n" {
+	if got != "at most 9: [Wish(item=cup, count=1, notes=[gift]), Wish(item=pen, count=9, notes=[])]\nreminded of 2 wishes\n" {
 		t.Errorf("the program prints %s", got)
 	}
 }
@@ -78,7 +78,7 @@ func TestSpringBeansAreNoState(t *testing.T) {
 	rig.Java(t, "java/spring/src", libraries)
 	jvm := rig.Java(t, "java/spring/test", libraries, filepath.Join(rig.Root(t), "sdk/java/spring/src", spawn.Classes))
 	got := run(t, "", []string{"PAWL_BIN=" + rig.Pawl(t), "PAWL_ENGINE=" + t.TempDir()}, append(jvm, "billing.Billing")...)
-	if got != "bad_payload old old old old 9 []\nbad_payload new new new new 8 []\n" {
+	if got != "bad_payload old old old old 9 []\nbad_payload new new new new 8 []\nold 5/10000 new\n" {
 		t.Errorf("the program prints\n%s", got)
 	}
 }

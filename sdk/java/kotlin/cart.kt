@@ -1,3 +1,4 @@
+import java.time.Duration
 import kotlin.reflect.KFunction1
 import kotlin.reflect.KFunction2
 import pawl.*
@@ -29,8 +30,15 @@ abstract class OldCart : Actor() {
     abstract fun add(wish: Wish)
 }
 
+class Reminder : Workflow() {
+    fun run(customer: String): String {
+        sleep("patience", Duration.ofMillis(10))
+        return "reminded of ${Pawl.ref(Cart::class.java, customer).method(Cart::list).call().size} wishes"
+    }
+}
+
 fun main() {
-    Pawl.serve(Cart::class.java)
+    Pawl.serve(Cart::class.java, Reminder::class.java)
     val cart = Pawl.ref(Cart::class.java, "ann")
     Pawl.ref(OldCart::class.java, "ann").method(OldCart::add, OldCart.Wish("cup")).call()
     try {
@@ -38,4 +46,5 @@ fun main() {
     } catch (e: TooMany) {
         println("at most ${e.most}: ${cart.method(Cart::list).call()}")
     }
+    println(Pawl.ref(Reminder::class.java, "ann").method(Reminder::run, "ann").start().result())
 }

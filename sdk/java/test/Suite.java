@@ -25,6 +25,44 @@ public class Suite extends Actor {
     Named() { super("no"); }
   }
 
+  @Name("flow")
+  @Keep(seconds = 60)
+  static class Flow extends Workflow {
+    static final Duration MINUTE = Duration.ofMinutes(1);
+
+    public Object run(String how) {
+      return switch (how) {
+        case "nap" -> nap();
+        case "receive" -> paid();
+        case "all" -> all(B.delegate("x", Suite::add, 1L), ref(Flow.class, "b").delegate("y", Flow::run, "nap"))
+            .stream().map(r -> r.name() + "=" + (r.error() == null ? r.value() : r.error().code())).toList();
+        case "any" -> {
+          var x = B.delegate("x", Suite::add, 1L);
+          yield any(timer("limit", MINUTE), x).name();
+        }
+        default -> ref(this).tail(Flow::run, "nap");
+      };
+    }
+
+    String nap() {
+      try {
+        sleep("nap", MINUTE);
+        return "awake";
+      } catch (Exception e) {
+        B.call(Suite::echo, "caught");
+        throw e;
+      }
+    }
+
+    String paid() {
+      try {
+        return "paid=" + receive("paid", Long.class, MINUTE);
+      } catch (Expired e) {
+        return "paid=" + e.code();
+      }
+    }
+  }
+
   static final Ref<Suite> B = ref(Suite.class, "b");
   static final Target<Long, RuntimeException> ADD = B.target(Suite::add, 1L), UNDO = B.target(Suite::add, -1L);
   static final Limit BANK = Limit.named("bank").atOnce(2).rate(100, Duration.ofMinutes(1)).share("tenant").each(1);
@@ -41,7 +79,7 @@ public class Suite extends Actor {
   transient int visits;
 
   public static void main(String[] arguments) {
-    serve(Suite.class);
+    serve(Suite.class, Flow.class);
     await();
   }
 

@@ -1,5 +1,6 @@
 package billing;
 
+import java.time.Duration;
 import java.util.List;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -9,9 +10,10 @@ import org.springframework.context.annotation.Bean;
 import pawl.Actor;
 import pawl.Pawl;
 import pawl.PawlError;
+import pawl.Workflow;
 import pawl.spring.PawlAutoConfiguration;
 
-/** Starts twice on the same data, with a renewed key, and prints what an actor without transient fields sees. */
+/** Starts twice on the same data, with a renewed key, and prints what an actor and a workflow without transient fields see. */
 @EnableAutoConfiguration
 public class Billing {
   public record Bank(String key) {}
@@ -32,6 +34,21 @@ public class Billing {
     public void replace() { bank = new Bank("other"); }
   }
 
+  public static class Invoice extends Workflow {
+    private final Bank bank;
+    @Autowired Bank autowired;
+    @Value("${credit}000") int cents;
+
+    Invoice(Bank bank) {
+      this.bank = bank;
+    }
+
+    public String run() {
+      String first = Pawl.act("charge", String.class, key -> bank.key);
+      return first + " " + receive("paid", Integer.class, Duration.ofDays(1)) + "/" + cents + " " + autowired.key;
+    }
+  }
+
   public static void main(String[] arguments) {
     for (String key : List.of("old", "new")) {
       var app = new SpringApplicationBuilder(Billing.class, PawlAutoConfiguration.class).properties("spring.main.web-application-type=none", "spring.main.banner-mode=off", "logging.level.root=off");
@@ -40,7 +57,15 @@ public class Billing {
         try {
           ann.call(Customer::replace);
         } catch (PawlError e) {
-          System.out.println(e.code() + " " + ann.call(Customer::charge) + " " + Pawl.check(List.of(Customer.class)));
+          System.out.println(e.code() + " " + ann.call(Customer::charge) + " " + Pawl.check(List.of(Customer.class, Invoice.class)));
+        }
+        var invoice = Pawl.ref(Invoice.class, "may");
+        var run = invoice.start(Invoice::run);
+        if (key.equals("old")) {
+          while (!run.status().status().equals("waiting")) Thread.yield();
+        } else {
+          invoice.answer("paid", 5);
+          System.out.println(run.result());
         }
       }
     }

@@ -2,6 +2,7 @@ package pawl;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,7 +34,8 @@ final class Actions {
       var end = Message.of("acted").with("name", name);
       T value = null;
       try {
-        value = run.instance.guard.watch(run, name, () -> ofTry.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> run.interruptible(() -> policy.timed(run, () -> code.run(key))))));
+        Callable<T> oneTry = () -> ofTry.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> run.interruptible(() -> policy.timed(run, () -> code.run(key)))));
+        value = run.isWorkflow() ? run.withoutTurn(oneTry) : run.instance.guard.watch(run, name, oneTry); // the actions of branches overlap
         if (strayInterrupt(run)) throw new InterruptedException("the thread was interrupted, so the result may be incomplete");
       } catch (Throwable thrown) {
         Throwable e = Errors.unwrapped(thrown, null);
@@ -74,7 +76,7 @@ final class Actions {
     }
   }
 
-  /** Reports the exception of an action, and throws it in the form that the method gets. */
+  /** Reports the exception of an action, and throws it in the form that the method gets. For a workflow, the reply throws the recorded error. */
   private static RuntimeException failed(Run run, Message end, Throwable e) {
     if (e instanceof Failure f && f.problem == null && f.getClass() != Failure.class && run.type().failure(f.code()) != f.getClass()) {
       e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);

@@ -35,8 +35,9 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
     return new ActorMethod(owner, m, input, wrapper, Codec.of(shape.resolve(m.getGenericReturnType()), "the result of " + name), errors);
   }
 
+  /** Returns the name under which the engine knows the method. */
   String name() {
-    return reflected.getName();
+    return owner.isWorkflow ? Workflow.METHOD : reflected.getName();
   }
 
   Object invoke(Actor actor, Message run) {

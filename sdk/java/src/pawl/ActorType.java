@@ -23,6 +23,7 @@ final class ActorType {
 
   final Class<? extends Actor> of;
   final String name;
+  final boolean isWorkflow;
   final Map<String, ActorMethod> methods = new TreeMap<>();
   private final Map<Class<?>, ActorMethod> byReference = new ConcurrentHashMap<>();
 
@@ -33,6 +34,7 @@ final class ActorType {
   private ActorType(Class<? extends Actor> of) {
     this.of = of;
     name = Shape.nameOf(of);
+    isWorkflow = Workflow.class.isAssignableFrom(of);
     // A method that is inherited from a class that is not public shows only as a bridge.
     for (Class<?> c = of; c != Actor.class; c = c.getSuperclass()) {
       var seen = new HashSet<String>();
@@ -42,10 +44,14 @@ final class ActorType {
         methods.computeIfAbsent(m.getName(), n -> ActorMethod.of(this, m));
       }
     }
+    if (isWorkflow && methods.size() != 1) {
+      throw new PawlError("bad_method", "the workflow " + name + " must have one public method, which is its function, and it has " + methods.keySet()
+          + ": remove public from helpers, and keep what others read in an actor");
+    }
   }
 
   ActorMethod named(String method) {
-    var found = methods.get(method);
+    var found = isWorkflow && method.equals(Workflow.METHOD) ? methods.values().iterator().next() : methods.get(method);
     if (found == null) throw new PawlError("no_method", name + " has no public method " + method);
     return found;
   }

@@ -71,10 +71,10 @@ final class AnswerSchema {
   /** Returns the schemas of the inputs of a type's methods, for the forms of the console. */
   static Message inputs(ActorType type) {
     var all = new Message();
-    type.methods.forEach((name, m) -> {
+    type.methods.values().forEach(m -> {
       if (m.input() == null || m.wrapper() != null) return;
       var schema = new AnswerSchema();
-      all.with(name, schema.whole(new Message().with(schema.of(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0])))));
+      all.with(m.name(), schema.whole(new Message().with(schema.of(Shape.of(type.of).resolve(m.reflected().getGenericParameterTypes()[0])))));
     });
     return all;
   }

@@ -76,7 +76,8 @@ public final class Backoff implements ActOption {
   <T> T timed(Run run, Callable<T> code) throws Exception {
     if (timeout == null) return code.call();
     var late = new CompletableFuture<Boolean>().completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-    var interrupted = late.thenAccept(run::timeOut);
+    var acting = Thread.currentThread();
+    var interrupted = late.thenAccept(now -> run.timeOut(acting, now));
     try {
       T value = code.call();
       if (late.complete(false)) return value;
@@ -85,7 +86,7 @@ public final class Backoff implements ActOption {
     } finally {
       late.complete(false);
       interrupted.join();
-      run.timeOut(false);
+      run.timeOut(acting, false);
     }
     throw new Retry("the try has timed out after " + Scalars.seconds(timeout) + "s");
   }

@@ -45,13 +45,32 @@ record Context(Run run, Map<String, String> labels, String action, long turn) {
     if (run != null) return run;
     String advice = switch (use) {
       case "tell", "once" -> ": elsewhere use target(method, input).start(key)";
-      case "act" -> ": for work side by side, start and join the futures inside one action";
+      case "act" -> ": for work side by side, use parallel in a workflow, or start and join the futures inside one action";
+      case "ask", "await" -> ": for the branches of a workflow use parallel";
       default -> "";
     };
-    var error = Misuse.refused(new PawlError("not_in_method", use + " works only in a method of an actor, on its thread" + advice));
+    throw stray(use + " works only in a method of an actor, on its thread" + advice);
+  }
+
+  /** Returns the run of the calling code, which must be that of a workflow. */
+  static Run inWorkflow(String use) {
+    Run run = maybeRunning(use);
+    if (run == null) throw stray(use + " works only in a workflow, on its thread: for branches side by side use parallel");
+    if (run.isWorkflow()) return run;
+    String instead = switch (use) {
+      case "sleep" -> "continue in another method with later";
+      case "all", "any" -> "continue in another method with onAll or onAny";
+      case "parallel" -> "begin several calls with go";
+      default -> "name the call with once";
+    };
+    throw Misuse.refused(new PawlError("bad_method", use + " works only in a workflow, and " + run + " is a method of an actor: write a class that extends Workflow, or " + instead));
+  }
+
+  private static PawlError stray(String message) {
+    var error = Misuse.refused(new PawlError("not_in_method", message));
     var exploring = App.exploring;
     if (exploring != null) exploring.strayed(error);
-    throw error;
+    return error;
   }
 
   /** Throws if the engine lacks an ability. */

@@ -92,9 +92,14 @@ final class Errors {
     return inDoubt(make(problem, callee), problem.has("unknown"));
   }
 
+  /** Returns the error of an answer. A checked exception of the callee, which may be null, becomes a Failure with its code. */
+  static Failure failure(Message problem, ActorMethod callee) {
+    return exception(problem, callee) instanceof Failure known ? known : inDoubt(new Failure(problem), problem.has("unknown"));
+  }
+
   private static Exception make(Message problem, ActorMethod callee) {
     String code = problem.text("code");
-    if (problem.has("pawl")) return new PawlError(code, problem.text("message"));
+    if (problem.has("pawl")) return code.equals(Expired.CODE) ? new Expired(problem.text("message")) : new PawlError(code, problem.text("message"));
     Class<?> type = callee == null ? null : callee.error(code);
     Run run = Context.get().run();
     if (type == null && run != null) type = run.type().failure(code);

@@ -53,7 +53,7 @@ public final class Exploration {
     return this;
   }
 
-  /** Lets a method rest whenever its action waits, as in production beyond 1,000 waiting actions. */
+  /** Lets every method rest whenever its action waits. A workflow goes to disk at each wait without this option. */
   public Exploration rests() {
     flags.add("--rests");
     return this;

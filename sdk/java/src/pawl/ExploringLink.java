@@ -117,6 +117,8 @@ final class ExploringLink extends Link {
 
   /** Reports whether the scenario and all methods wait for answers. */
   private synchronized boolean atRest() {
-    return replies.values().stream().filter(reply -> reply.done().getNumberOfDependents() > 0).count() >= runs.size() + scenarios;
+    long waiting = replies.values().stream().filter(reply -> (reply.run() == null || !reply.run().isWorkflow()) && reply.done().getNumberOfDependents() > 0).count();
+    long idleWorkflows = runs.values().stream().filter(run -> run.isWorkflow() && run.idleness.isIdle()).count();
+    return waiting + idleWorkflows >= runs.size() + scenarios;
   }
 }

@@ -121,10 +121,12 @@ final class Instance {
   private void refuseReplacedServices() {
     List<Object> now = hosted.services(actor);
     for (int i = 0; i < now.size(); i++) {
-      if (now.get(i) == services.get(i)) continue;
       var field = hosted.services.get(i);
+      if (field.getType().isPrimitive() ? now.get(i).equals(services.get(i)) : now.get(i) == services.get(i)) continue;
       Unchecked.set(field, actor, services.get(i));
-      throw new PawlError("bad_payload", hosted.type.name + "." + field.getName() + " holds an injected bean, and is not state: keep the new value in another field");
+      String advice = hosted.type.isWorkflow ? " is injected, and a workflow has no state: keep the new value in a local variable"
+          : " holds an injected bean, and is not state: keep the new value in another field";
+      throw new PawlError("bad_payload", hosted.type.name + "." + field.getName() + advice);
     }
   }
 

@@ -3,6 +3,7 @@ package pawl;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,10 +45,22 @@ class Layout {
   Layout(Class<? extends Actor> of, Predicate<Field> leftOut) {
     type = ActorType.of(of);
     var fields = Shape.of(of).fields();
-    services = fields.stream().filter(leftOut.or(Injection::isBean)).toList();
+    services = fields.stream().filter(leftOut.or(Injection::isBean).or(f -> type.isWorkflow && Injection.isSetting(f))).toList();
     fields.removeAll(services);
+    if (type.isWorkflow) checkWorkflow(fields);
     fields.forEach(this::add);
     description = describe(fields);
+  }
+
+  private void checkWorkflow(List<Field> state) {
+    if (!state.isEmpty()) {
+      throw new PawlError("bad_method", "the workflow " + type.name + " has the field " + state.get(0).getName() + ", but a workflow has no state, since it runs again "
+          + "from its top after each long wait: use a local variable, or an actor that it calls. Make a constant static, and a service transient");
+    }
+    Method function = type.named(Workflow.METHOD).reflected();
+    if (function.isAnnotationPresent(ReadOnly.class) || function.isAnnotationPresent(Was.class)) {
+      throw new PawlError("bad_method", "the function of the workflow " + type.name + " cannot be read-only, and its name is not recorded: remove @ReadOnly and @Was");
+    }
   }
 
   private void add(Field field) {
@@ -68,13 +81,13 @@ class Layout {
     for (var f : fields) if (f.isAnnotationPresent(Was.class)) was.with(f.getName(), f.getAnnotation(Was.class).value());
     for (var m : methods) if (m.isAnnotationPresent(Was.class)) was.with(m.getName(), m.getAnnotation(Was.class).value());
     var limits = new Message();
-    for (var m : methods) if (m.isAnnotationPresent(Limited.class)) limits.with(m.getName(), limit(m).members);
+    for (var m : methods) if (m.isAnnotationPresent(Limited.class)) limits.with(type.named(m.getName()).name(), limit(m).members);
     var policies = new Message();
-    for (var m : methods) if (m.isAnnotationPresent(Retried.class)) policies.with(m.getName(), policy(m).members);
+    for (var m : methods) if (m.isAnnotationPresent(Retried.class)) policies.with(type.named(m.getName()).name(), policy(m).members);
     var indexes = fields.stream().filter(f -> f.isAnnotationPresent(Indexed.class)).map(Field::getName).toList();
     var idle = type.of.getAnnotation(Idle.class);
-    return new Message()
-        .with("methods", type.methods.keySet())
+    var described = new Message()
+        .with("methods", type.methods.values().stream().map(ActorMethod::name).toList())
         .with("readonly", methods.stream().filter(m -> m.isAnnotationPresent(ReadOnly.class)).map(Method::getName).toList())
         .with("fields", fields.stream().filter(f -> f.getType() != PawlLog.class).map(Field::getName).toList())
         .with("logs", logs.isEmpty() ? null : logs.stream().map(log -> log.field().getName()).toList())
@@ -85,7 +98,19 @@ class Layout {
         .with("indexes", indexes.isEmpty() ? null : indexes)
         .with("park_on_panic", type.of.isAnnotationPresent(ParkOnPanic.class) ? Boolean.TRUE : null)
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
-        .with("idle", idle == null ? null : idle.seconds());
+        .with("idle", idle == null ? null : idle.seconds())
+        .with("keep", keep());
+    if (type.isWorkflow) described.members().keySet().removeAll(List.of("readonly", "fields", "was")); // it has none of these
+    return described;
+  }
+
+  /** Returns the time of the class's Keep, or null. */
+  private Duration keep() {
+    var keep = type.of.getAnnotation(Keep.class);
+    if (keep == null) return null;
+    var time = Duration.ofDays(keep.days()).plusSeconds(keep.seconds());
+    if (type.isWorkflow && time.toSeconds() > 0) return time;
+    throw new PawlError("bad_method", "@Keep of " + type.name + " is for a workflow, and needs a positive time, such as @Keep(days = 30)");
   }
 
   /** Reports whether the type needs the ability retries of the engine. */

@@ -69,6 +69,7 @@ class Link {
     }
     hello();
     if (more.stream().anyMatch(Layout::needsRetries)) need("retries");
+    if (more.stream().anyMatch(hosted -> hosted.type.isWorkflow)) need("workflows");
   }
 
   /** Returns the layout of a class. That of a hosted one leaves out the services that its factory knows. */
@@ -231,7 +232,7 @@ class Link {
   synchronized List<Instance> abandon() {
     if (writer != null) writer.close();
     writer = null;
-    runs.values().forEach(this::cancel);
+    runs.values().forEach(run -> cancel(run, false));
     runs.clear();
     var all = List.copyOf(instances.values());
     instances.clear();
@@ -247,6 +248,11 @@ class Link {
     }
   }
 
+  /** Runs a branch of a workflow on a thread of its own. */
+  void execute(Runnable branch) {
+    threads.execute(branch);
+  }
+
   private void start(Run run) {
     try {
       threads.execute(run);
@@ -259,7 +265,8 @@ class Link {
     var run = Optional.ofNullable(runs.get(m.number("run")));
     switch (m.text("op")) {
       case "flush" -> run.ifPresent(r -> threads.execute(r::flush));
-      case "cancel" -> run.ifPresent(this::cancel);
+      case "cancel" -> run.ifPresent(r -> cancel(r, m.has("rests")));
+      case "idle" -> run.ifPresent(r -> r.idleness.ask());
       case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
@@ -282,7 +289,8 @@ class Link {
   private synchronized Run begin(Message m) {
     List<String> to = m.get("to");
     Function<Long, Instance> make = obj -> new Instance(types.get(to.get(0)), to.get(1));
-    var run = new Run(this, writer, m.has("obj") ? instances.computeIfAbsent(m.number("obj"), make) : make.apply(0L), m);
+    boolean kept = m.has("obj") && !m.text("method").equals(Workflow.METHOD); // each attempt of a workflow has a new object
+    var run = new Run(this, writer, kept ? instances.computeIfAbsent(m.number("obj"), make) : make.apply(0L), m);
     if (m.has("state")) run.instance.incoming.set(m.get("state"));
     runs.put(run.number, run);
     return run;
@@ -297,13 +305,14 @@ class Link {
     return Optional.ofNullable(reply);
   }
 
-  private void cancel(Run run) {
-    run.cancel();
+  /** Ends the waits of a run that no longer counts. */
+  synchronized void cancel(Run run, boolean rests) {
+    run.cancel(rests);
     dropRequests(run);
   }
 
   private void dropRequests(Run run) {
-    for (long n : run.requests) replies.remove(n).done().completeExceptionally(run.cancellation());
+    for (long n : run.requests) replies.remove(n).done().completeExceptionally(run.whyOver());
     run.requests.clear();
   }
 

@@ -51,7 +51,7 @@ public final class Pawl {
   }
 
   /**
-   * Hosts actors of these classes in the background, until close or the end of the program. If an operator drains the
+   * Hosts the actors and workflows of these classes in the background, until close or the end of the program. If an operator drains the
    * process, or the engine is lost for good, the JVM exits, unless a thread is in {@link #await}.
    */
   @SafeVarargs
@@ -130,6 +130,9 @@ public final class Pawl {
    *
    * <p>After a try that may have happened, a Failure keeps the undo and the key: see {@link #outcomeUnknown}. A result
    * that does not fit its type parks the invocation.
+   *
+   * <p>A {@link Workflow} must take the same way in each attempt. So there any other exception is recorded too, and arrives as
+   * a Failure with an empty code, whose outcome is unknown.
    */
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, Limit limit) {
     return Actions.perform(name, Codec.of(result), code, undo, limit);
@@ -225,7 +228,7 @@ public final class Pawl {
   /** Reports whether the running method no longer counts, or a cancel or a time-out has reached the action that asks. Its thread is then interrupted, too. */
   public static boolean cancelled() {
     Run run = Context.get().run();
-    return run != null && (run.over || (run.interrupted || run.late) && Context.get().action() != null);
+    return run != null && (run.over || (run.interrupted || run.isLate()) && Context.get().action() != null);
   }
 
   /** Returns the time of the machine, and in an exploration the virtual one. */

@@ -1,21 +1,24 @@
 package pawl;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 
-/** An open question, whose answer is a T. See {@link Pawl#ask} and {@link Target#delegate}. */
+/** An open question, whose answer is a T. See {@link Pawl#ask}, {@link Target#delegate} and {@link Workflow#timer}. */
 public final class Question<T> {
+  private final String name;
   private final String id; // null for a delegate
   private final Codec answer;
+  private final ActorMethod callee; // of a delegate
   private final Run run; // of a delegate, whose end names it by its number
   private final int number;
+  private Message received; // the answer, once a wait of a workflow has returned it
 
-  Question(String id, Codec answer) {
-    this(id, answer, null, 0);
-  }
-
-  Question(String id, Codec answer, Run run, int number) {
+  private Question(String name, String id, Codec answer, ActorMethod callee, Run run, int number) {
+    this.name = name;
     this.id = id;
     this.answer = answer;
+    this.callee = callee;
     this.run = run;
     this.number = number;
   }
@@ -23,25 +26,79 @@ public final class Question<T> {
   static <T> Question<T> ask(String name, Codec answer, Json schema, Object subject, Duration within, T example) {
     var m = Message.of("ask").with("name", name).with("within", within).with("input", Codec.loose("the subject", subject).orAbsent())
         .with("value", answer.write("the example", example).orAbsent()).with("shape", schema);
-    return new Question<>(Context.request(m, Context.running("ask")).id(), answer);
+    return new Question<>(name, Context.request(m, Context.running("ask")).id(), answer, null, null, 0);
+  }
+
+  static Question<Void> timer(String name, Message end) {
+    var m = Message.of("sleep").with("name", Objects.requireNonNull(name)).with(end);
+    return new Question<>(name, Context.request(m, Context.inWorkflow("sleep")).id(), Codec.of(Void.class), null, null, 0);
+  }
+
+  /** Returns the question of the delegate that a run has just sent. */
+  static <T> Question<T> delegate(String name, ActorMethod callee, Run run) {
+    return new Question<>(name, null, callee.result(), callee, run, run.delegates++);
+  }
+
+  /** Returns the name that the code has given to it. */
+  public String name() {
+    return name;
   }
 
   /** Identifies the question for {@link Pawl#answer}, in a link or for a webhook. A delegate has no id. */
   public String id() {
-    if (id == null) throw new PawlError("bad_method", "a delegate leaves when the method ends: wait for it with onAll, onAny or onAnswer");
-    return id;
+    if (id != null) return id;
+    throw new PawlError("bad_method", run.isWorkflow() ? "a delegate has no id: wait for it with await, all or any"
+        : "a delegate leaves when the method ends: wait for it with onAll, onAny or onAnswer");
   }
 
-  /** Waits, and holds the actor meanwhile: for answers within seconds. Otherwise use {@link Ref#onAnswer}. */
+  /**
+   * Returns the answer, or throws its error, such as {@link Expired}. A {@link Workflow} waits on disk, for any time. A method
+   * holds its actor meanwhile, which suits answers within seconds: otherwise use {@link Ref#onAnswer}.
+   */
   public T await() {
-    return Context.request(Message.of("await").with("inv", id()), Context.running("await")).value(answer, null);
+    Run waiting = Context.running("await");
+    if (!waiting.isWorkflow()) return Context.request(Message.of("await").with("inv", id()), waiting).value(answer, null);
+    if (received == null) awaitAll(List.of(this));
+    return Question.<T>resultOf(this).value();
+  }
+
+  /** Lets a workflow wait until each question has received its answer. */
+  static void awaitAll(List<? extends Question<?>> questions) {
+    Run run = Context.inWorkflow("all");
+    if (questions.isEmpty()) return;
+    List<Message> answers = waitFor(run, "all", questions).get("answers");
+    int i = 0;
+    for (Question<?> question : questions) question.received = answers.get(i++);
+  }
+
+  /** Lets a workflow wait until one question has received its answer, and returns its position. */
+  static int awaitAny(List<? extends Question<?>> questions) {
+    Message done = waitFor(Context.inWorkflow("any"), "any", questions);
+    int first = (int) done.number("first");
+    Question<?> winner = questions.get(first);
+    winner.received = done.<List<Message>>get("answers").get(0);
+    return first;
+  }
+
+  private static Message waitFor(Run run, String member, List<? extends Question<?>> questions) {
+    return Context.request(Message.of("wait").with(member, questions.stream().map(q -> q.part(run)).toList()), run).await();
+  }
+
+  /** Decodes the answer that a question has received. A value that does not fit its type is the error of that result. */
+  static <T> Result<T> resultOf(Question<? extends T> q) {
+    if (q.received.has("error")) return new Result<>(q.name, null, Errors.failure(q.received.get("error"), q.callee));
+    try {
+      return new Result<>(q.name, q.answer.<T>read("the answer", q.received.get("value")), null);
+    } catch (PawlError e) {
+      return new Result<>(q.name, null, e);
+    }
   }
 
   boolean isDelegate() {
     return id == null;
   }
 
-  /** Returns its name in the end of a run. */
+  /** Returns its name in a wait, or in the end of a run. */
   Object part(Run of) {
     if (!isDelegate()) return id;
     if (of != run) throw new PawlError("tail_misuse", "the next step cannot wait for a delegate of another attempt");

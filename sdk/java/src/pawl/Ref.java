@@ -58,6 +58,18 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   public <I, X extends Exception> void once(String name, Void1<A, I, X> method, I input) throws X { target(method, input).once(name); }
   public <X extends Exception> void once(String name, Void0<A, X> method) throws X { target(method).once(name); }
 
+  /** See {@link Target#start()}. */
+  public <I, O, X extends Exception> Invocation<O, X> start(Method1<A, I, O, X> method, I input) { return target(method, input).start(); }
+  public <O, X extends Exception> Invocation<O, X> start(Method0<A, O, X> method) { return target(method).start(); }
+  public <I, X extends Exception> Invocation<Void, X> start(Void1<A, I, X> method, I input) { return target(method, input).start(); }
+  public <X extends Exception> Invocation<Void, X> start(Void0<A, X> method) { return target(method).start(); }
+
+  /** Refers to the run of a {@link Workflow} with this id, and starts none. Without a run, its result is the error {@code not_found}. */
+  public <I, O, X extends Exception> Invocation<O, X> attach(Method1<A, I, O, X> function) { return findRun(function); }
+  public <O, X extends Exception> Invocation<O, X> attach(Method0<A, O, X> function) { return findRun(function); }
+  public <I, X extends Exception> Invocation<Void, X> attach(Void1<A, I, X> function) { return findRun(function); }
+  public <X extends Exception> Invocation<Void, X> attach(Void0<A, X> function) { return findRun(function); }
+
   /** See {@link Target#tail()}. */
   public <I, O, X extends Exception> O tail(Method1<A, I, O, X> method, I input) throws X { return target(method, input).tail(); }
   public <O, X extends Exception> O tail(Method0<A, O, X> method) throws X { return target(method).tail(); }
@@ -167,6 +179,13 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
 
   List<String> to() {
     return List.of(ActorType.of(type).name, id);
+  }
+
+  private <O, X extends Exception> Invocation<O, X> findRun(Serializable function) {
+    ActorMethod method = ActorType.of(type).referred(function);
+    if (!method.owner().isWorkflow) throw new PawlError("bad_method", method.owner().name + " is no workflow: attach to its invocation by the id that start has returned");
+    Context.need("workflows");
+    return new Invocation<>(Context.request(Message.of("find").with("to", to()).with("method", method.name())).id(), method.result(), method);
   }
 
   private <O, X extends Exception> Target<O, X> bind(Serializable method, Object input) {

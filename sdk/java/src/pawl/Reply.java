@@ -25,11 +25,9 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
   }
 
   private Message getWithoutTurn() {
-    run.instance.turn.unlock();
     try {
-      return get();
+      return run.withoutTurn(() -> run.waiting(done, this::get));
     } finally {
-      run.instance.turn.lock();
       run.instance.refresh();
     }
   }

@@ -2,28 +2,34 @@ package pawl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
-/** One attempt of a method, on a thread of its own. */
+/** One attempt of a method, on a thread of its own. That of a workflow has a further thread for each branch. */
 final class Run implements Runnable {
   final Link link;
   final Instance instance;
   final Message message;
   final long number;
   final Set<Long> requests = new HashSet<>(); // unanswered; guarded by the link
+  final Idleness idleness; // null unless it is a workflow
   volatile boolean over; // it has ended, or no longer counts
   volatile PawlError mistake; // it fails the method, even if that catches it
   ActorMethod method;
   int delegates; // so far
   Copies copies; // null until the method uses a map
   private final LineWriter writer; // of its connection
-  private Thread thread; // guarded by this
+  private final List<Thread> threads = new ArrayList<>(1); // guarded by this, as the next two
+  private final List<Thread> acting = new ArrayList<>(); // those that run the code of an action
+  private final List<Thread> late = new ArrayList<>(); // those whose try of an action has timed out
   volatile boolean interrupted; // a cancel has reached its actions
-  volatile boolean late; // the try of its action has timed out
-  private Thread acting; // the thread while it runs the code of an action; guarded by this
+  private volatile boolean rests; // it is over since its workflow goes to disk
   private Message tail;
   private boolean ended;
 
@@ -33,6 +39,16 @@ final class Run implements Runnable {
     this.instance = instance;
     this.message = message;
     number = message.number("run");
+    idleness = message.text("method").equals(Workflow.METHOD) ? new Idleness(this::confirmIdle) : null;
+  }
+
+  boolean isWorkflow() {
+    return idleness != null;
+  }
+
+  private void confirmIdle() {
+    writer.add(Message.of("idle").with("run", number).line());
+    writer.flush(false);
   }
 
   ActorType type() {
@@ -41,25 +57,59 @@ final class Run implements Runnable {
 
   @Override
   public String toString() {
-    return type().name + "." + message.text("method");
+    return isWorkflow() ? type().name : type().name + "." + message.text("method");
   }
 
   @Override
   public void run() {
-    runsOn(Thread.currentThread());
-    instance.turn.lock();
     try {
-      byte[] end = new Context(this, message.get("labels"), null).within(this::attempt);
-      ended = true;
-      link.end(this, writer, end);
+      withTurn(() -> {
+        byte[] end = new Context(this, message.get("labels"), null).within(this::attempt);
+        ended = true;
+        link.end(this, writer, end);
+      });
     } catch (RuntimeException | Error e) { // such as a lack of memory; without an end, the actor would stay locked
       writer.abort();
       throw e;
-    } finally {
-      instance.turn.unlock();
-      runsOn(null);
     }
     writer.flush(link.quiet());
+  }
+
+  /** Runs code of this run on the calling thread, which meanwhile holds the turn, and is interrupted if the run no longer counts. */
+  void withTurn(Runnable code) {
+    synchronized (this) {
+      threads.add(Thread.currentThread());
+    }
+    instance.turn.lock();
+    try {
+      code.run();
+    } finally {
+      instance.turn.unlock();
+      synchronized (this) {
+        threads.remove(Thread.currentThread());
+      }
+    }
+  }
+
+  /** Gives up the turn while some code runs. */
+  <T> T withoutTurn(Callable<T> code) {
+    instance.turn.unlock();
+    try {
+      return Unchecked.call(code);
+    } finally {
+      instance.turn.lock();
+    }
+  }
+
+  /** Runs code that blocks until a future is complete. The thread of a workflow counts as idle meanwhile. */
+  <T> T waiting(CompletableFuture<?> until, Supplier<T> block) {
+    if (!isWorkflow()) return block.get();
+    idleness.beginWait(until);
+    try {
+      return block.get();
+    } finally {
+      idleness.endWait(until);
+    }
   }
 
   /** Ends a run that cannot begin now. */
@@ -68,43 +118,53 @@ final class Run implements Runnable {
     writer.flush(false);
   }
 
-  private synchronized void runsOn(Thread t) {
-    thread = t;
-  }
-
-  synchronized void cancel() {
+  /** The threads of a run that rests all wait for Pawl, so they need no interrupt, which would disturb their finally blocks. */
+  synchronized void cancel(boolean rests) {
+    this.rests = rests;
     over = true;
-    if (thread != null) thread.interrupt();
+    if (!rests) threads.forEach(Thread::interrupt);
   }
 
-  /** Passes a cancel on to the action that runs, and to later ones. */
+  /** Passes a cancel on to the actions that run, and to later ones. */
   synchronized void interruptActions() {
     if (interrupted) return;
     interrupted = true;
-    if (acting != null) acting.interrupt();
+    acting.forEach(Thread::interrupt);
   }
 
   /** Runs the code of an action. A cancel interrupts the thread only meanwhile. */
   <T> T interruptible(Callable<T> code) throws Exception {
-    actsOn(Thread.currentThread());
+    beginAction();
     try {
       return code.call();
     } finally {
-      actsOn(null);
+      endAction();
     }
   }
 
   /** Interrupts the action whose try has timed out, or with false ends that state on the thread of the action. */
-  synchronized void timeOut(boolean now) {
-    if (now) acting.interrupt();
-    else if (late && !over && !interrupted) Thread.interrupted();
-    late = now;
+  synchronized void timeOut(Thread action, boolean now) {
+    if (now) {
+      late.add(action);
+      action.interrupt();
+    } else if (late.remove(action) && !over && !interrupted) {
+      Thread.interrupted();
+    }
   }
 
-  private synchronized void actsOn(Thread t) {
-    acting = t;
-    if (interrupted && t != null) t.interrupt();
-    else if (interrupted && !over) Thread.interrupted();
+  /** Reports whether the try of the action on the calling thread has timed out. */
+  synchronized boolean isLate() {
+    return late.contains(Thread.currentThread());
+  }
+
+  private synchronized void beginAction() {
+    acting.add(Thread.currentThread());
+    if (interrupted) Thread.currentThread().interrupt();
+  }
+
+  private synchronized void endAction() {
+    acting.remove(Thread.currentThread());
+    if (interrupted && !over) Thread.interrupted();
   }
 
   private byte[] attempt() {
@@ -114,13 +174,23 @@ final class Run implements Runnable {
       method = type().named(message.text("method"));
       instance.refresh();
       if (!instance.active && message.has("obj")) activate();
-      Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), () -> method.invoke(instance.actor, message));
+      Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), this::invoke);
       return success(value);
     } catch (Throwable e) {
       instance.rollBack();
       return failure(Errors.unwrapped(e, method));
     } finally {
       instance.guard.leave();
+    }
+  }
+
+  /** Calls the method. For the hooks, which count errors, a workflow that goes to disk has returned null. */
+  private Object invoke() {
+    try {
+      return method.invoke(instance.actor, message);
+    } catch (AttemptOver e) {
+      if (rests) return null;
+      throw e;
     }
   }
 
@@ -191,10 +261,11 @@ final class Run implements Runnable {
     tail = link.addressed(members, this);
   }
 
-  /** Sends something that is recorded with the outcome. */
+  /** Sends something that is recorded with the outcome, or in a workflow at once. */
   void effect(Message m) {
     if (message.has("read")) throw readOnly(m.text("op"));
     writer.add(link.addressed(m, this).line());
+    if (isWorkflow()) writer.flush(false);
   }
 
   /**
@@ -209,8 +280,13 @@ final class Run implements Runnable {
     return Message.parse(new String(line, 0, line.length - 1, UTF_8));
   }
 
-  CancellationException cancellation() {
-    return new CancellationException("this attempt of " + this + " is over");
+  /** Throws the reason why the code cannot go on. */
+  RuntimeException cancellation() {
+    throw Unchecked.rethrow(whyOver());
+  }
+
+  Throwable whyOver() {
+    return isWorkflow() ? new AttemptOver(toString()) : new CancellationException("this attempt of " + this + " is over");
   }
 
   private PawlError tailMisuse() {

@@ -37,9 +37,15 @@ public final class Target<O, X extends Exception> {
     return new Target<>(this, deadline.compareTo(shortest) < 0 ? shortest : deadline);
   }
 
-  /** Calls the method, and waits for its result. A method that runs again also calls again. */
+  /** Calls the method, and waits for its result. A method that runs again also calls again; a {@link Workflow} calls once. */
   public O call() throws X {
     return call(message("call"));
+  }
+
+  /** In a workflow: a call whose undo is sent if the call has succeeded and the run ends with an error. */
+  public O callWithUndo(Target<?, ?> undo) throws X {
+    Context.inWorkflow("callWithUndo");
+    return call(message("call").with("undo", undo.members));
   }
 
   /** Makes a call once over all attempts of the running method. A later attempt finds it by its name. */
@@ -78,7 +84,7 @@ public final class Target<O, X extends Exception> {
   /**
    * Makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the running method, which
    * must end with {@link Ref#onAll}, {@link Ref#onAny} or {@link Ref#onAnswer} for all its delegates. An error of a delegate is
-   * its answer. A step has at most 10,000 delegates.
+   * its answer. A step has at most 10,000 delegates. In a {@link Workflow} it leaves when the run begins to wait for it.
    */
   public Question<O> delegate(String name) {
     return delegate(name, null);
@@ -98,7 +104,7 @@ public final class Target<O, X extends Exception> {
     run.link.need("offers");
     if (undo != null) run.link.need("delegate_undo");
     run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after).with("undo", undo == null ? null : undo.members));
-    return new Question<>(null, method.result(), run, run.delegates++);
+    return Question.delegate(name, method, run);
   }
 
   /** Ends the running method with a wait for all or any of some questions and delegates. */
@@ -108,7 +114,7 @@ public final class Target<O, X extends Exception> {
     return tail(new Message().with(member, questions.stream().map(q -> q.part(run)).toList()));
   }
 
-  /** Runs the method exactly once if the running one succeeds, without waiting for it. */
+  /** Runs the method exactly once if the running one succeeds, without waiting for it. The tell of a workflow leaves at once. */
   public void tell() {
     Context.running("tell").effect(message("tell"));
   }
@@ -123,7 +129,7 @@ public final class Target<O, X extends Exception> {
     Context.running("tell").effect(message("tell").with("at", Objects.requireNonNull(at)));
   }
 
-  /** Starts an invocation of its own, and returns when no failure can lose it. */
+  /** Starts an invocation of its own, and returns when no failure can lose it. For a workflow it finds the run with this id, if there is one. */
   public Invocation<O, X> start() {
     return started(message("start"));
   }
@@ -157,6 +163,7 @@ public final class Target<O, X extends Exception> {
 
   private Message message(String op) {
     if (within != null) Context.need("cancel");
+    if (method.owner().isWorkflow) Context.need("workflows");
     return Message.of(op).with(members).with("within", within);
   }
 

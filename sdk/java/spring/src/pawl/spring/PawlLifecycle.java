@@ -62,7 +62,7 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
     thread.start();
   }
 
-  /** Returns the subclasses of Actor that are not abstract, and whose @Profile is active. */
+  /** Returns the subclasses of Actor and Workflow that are not abstract, and whose @Profile is active. */
   private List<Class<? extends Actor>> actors() {
     var scanner = new ClassPathScanningCandidateComponentProvider(false, beans.getBean(Environment.class));
     scanner.addIncludeFilter(new AssignableTypeFilter(Actor.class));

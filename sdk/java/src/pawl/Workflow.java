@@ -1,0 +1,146 @@
+package pawl;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The base of workflows: functions that may wait for months. A subclass has one public method, which is the function, and no
+ * state. Its fields may only be injected beans and settings, static or transient. An abstract subclass describes a workflow
+ * that another process hosts.
+ *
+ * <pre>{@code
+ * class Trial extends Workflow {
+ *   public String run(String email) {
+ *     sleep("trial", Duration.ofDays(3));
+ *     return receive("paid", Payment.class, Duration.ofDays(7)).plan();
+ *   }
+ * }
+ *
+ * String plan = ref(Trial.class, "ann").start(Trial::run, "ann@example.org").result();
+ * }</pre>
+ *
+ * <p>The id of a run is its idempotency key: while the run is open, and for 7 days after its end ({@link Keep}), a start with
+ * that id finds the run, whatever its input.
+ *
+ * <p>When a run has only waited for a second, it goes to disk. Its waits then throw an {@link Error}, which passes {@code catch
+ * (Exception e)}. Finally blocks run, but cannot use Pawl. When the wait is over, the function runs again from its top, on a new
+ * object, and finds the results of all that it has done. So it must use the network, the clock and random numbers only in
+ * actions. Its calls and tells happen once, and a tell leaves at once.
+ *
+ * <p>A name that comes again after its earlier use has ended counts up, so a loop needs no names of its own. Two open uses of
+ * one name are the error {@code key_reused}. A run has at most 10,000 names: an endless loop continues with a tail call to itself.
+ * After a cancel, each wait throws a {@link PawlError} with the code {@code canceled}.
+ */
+public abstract class Workflow extends Actor {
+  /** The code of one branch of {@link #parallelMap}. */
+  public interface Branch<I, O, X extends Exception> {
+    O run(I item) throws X;
+  }
+
+  /** The name under which the engine knows the function of every workflow. */
+  static final String METHOD = "@workflow";
+
+  protected Workflow() {}
+
+  /** A workflow has no hooks, since each attempt has an object of its own. */
+  @Override
+  protected final void activate() {}
+
+  @Override
+  protected final void deactivate() {}
+
+  /** Waits for a duration, counted from the first time that the run came here. The name says why, and operators see it. */
+  public static void sleep(String name, Duration duration) {
+    timer(name, duration).await();
+  }
+
+  /** Waits until a time. */
+  public static void sleepUntil(String name, Instant time) {
+    timer(name, time).await();
+  }
+
+  /** Begins a {@link #sleep}, and does not wait. Pass the result to {@link #any} or {@link #all}, or await it. */
+  public static Question<Void> timer(String name, Duration duration) {
+    return Question.timer(name, new Message().with("after", Objects.requireNonNull(duration, "the duration of a sleep")));
+  }
+
+  public static Question<Void> timer(String name, Instant time) {
+    return Question.timer(name, new Message().with("at", Objects.requireNonNull(time, "the end of a sleep")));
+  }
+
+  /**
+   * Asks a question without a subject, and waits for its answer, such as an {@link Ref#offer} with this name.
+   *
+   * @param within the time limit, or null for none
+   * @throws Expired if no answer has come in time
+   */
+  public static <T> T receive(String name, Class<T> answer, Duration within) {
+    return Pawl.ask(name, answer, null, within).await();
+  }
+
+  public static <T> T receive(String name, Class<T> answer) {
+    return receive(name, answer, null);
+  }
+
+  /** The answer has a generic type: {@code new TypeOf<List<Seat>>() {}}. */
+  public static <T> T receive(String name, TypeOf<T> answer, Duration within) {
+    return Pawl.ask(name, answer, null, within).await();
+  }
+
+  /**
+   * Waits until all the questions, timers and delegates have their answers, and returns them in that order, each with its value
+   * or its error. The delegates leave now. Afterwards {@link Question#await} returns each answer at once, with its own type.
+   */
+  public static <T> List<Result<T>> all(List<? extends Question<? extends T>> questions) {
+    Question.awaitAll(questions);
+    return questions.stream().map(question -> Question.<T>resultOf(question)).toList();
+  }
+
+  @SafeVarargs
+  @SuppressWarnings("varargs")
+  public static <T> List<Result<T>> all(Question<? extends T>... questions) {
+    return all(List.of(questions));
+  }
+
+  /**
+   * Waits for the first answer, which may be an error, and returns the question, timer or delegate that has it. Its {@link
+   * Question#await} then returns at once. Which one was first is recorded.
+   *
+   * <p>The other delegates are cancelled. The other timers and questions stay open: wait for them again, or ask again with the
+   * name of such a question to continue it.
+   */
+  public static <Q extends Question<?>> Q any(List<Q> questions) {
+    return questions.get(Question.awaitAny(questions));
+  }
+
+  @SafeVarargs
+  @SuppressWarnings("varargs")
+  public static <Q extends Question<?>> Q any(Q... questions) {
+    return any(List.of(questions));
+  }
+
+  /**
+   * Runs a branch for each item, side by side, and returns the results in the order of the items. Unlike the code of other
+   * threads, a branch belongs to the run: it can act, call and wait. Put the item into each name, such as {@code "ship/" + sku}.
+   *
+   * <p>The branches take turns, so the variables that they share need no locks. Only the code of their actions runs at the same
+   * time. When all branches have ended, this throws the exception of the first one in the list that has failed.
+   */
+  public static <I, O, X extends Exception> List<O> parallelMap(Collection<? extends I> items, Branch<I, O, X> code) throws X {
+    return Branches.run(new ArrayList<I>(items), code);
+  }
+
+  /** Runs different branches side by side, as {@link #parallelMap} does. */
+  @SafeVarargs
+  @SuppressWarnings("varargs")
+  public static <X extends Exception> void parallel(Pawl.Block<? extends X>... branches) throws X {
+    Workflow.<Pawl.Block<? extends X>, Void, X>parallelMap(List.of(branches), branch -> {
+      branch.run();
+      return null;
+    });
+  }
+}
