@@ -97,6 +97,8 @@ type Permit struct {
 type Crowd struct {
 	Waiting int  // is their number
 	First   []ID // names those that have waited longest
+	// Type and Method are set if the slots are those for the waits of one method. Its requests do not begin then.
+	Type, Method string
 }
 
 // MostLimits is the number of limits that one action may have.

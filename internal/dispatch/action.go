@@ -33,7 +33,8 @@ type Action struct {
 	timer  *time.Timer // while it waits for the next try
 	stays  bool        // its wait keeps the attempt in memory
 	closed bool
-	use    *use // of its name in a run
+	use    *use   // of its name in a run
+	share  *share // counts the action from its first wait on
 
 	onCancel func() // guarded by Component.mu
 }
@@ -131,6 +132,7 @@ func (a *Action) Close() {
 	again := a.closed
 	if a.closed = true; !again {
 		g.live--
+		a.share.leave()
 		g.unfinished = g.unfinished || !a.ended
 	}
 	c.mu.Unlock()

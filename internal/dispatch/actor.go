@@ -43,6 +43,9 @@ type hosted struct {
 	oldest, newest *actor
 	idle           int
 	waiting        []*entry // requests that could not begin on arrival; see busy.go
+
+	rooms     map[*Method]*waitingRoom // see waiting.go
+	fullRooms atomic.Int32
 }
 
 // method finds the method of a request; nil if this component lacks it.

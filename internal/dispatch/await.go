@@ -326,11 +326,13 @@ func (attempt *Attempt) listen(w *wait) (stop func()) {
 		c.addWait(id, waits[i])
 	}
 	r.waits = append(r.waits, w)
+	share := attempt.countWait(nil)
 	attempt.stir()
 	c.checkDrained()
 	return func() {
 		c.mu.Lock()
 		r.waits = slices.DeleteFunc(r.waits, func(x *wait) bool { return x == w })
+		share.leave()
 		attempt.stir()
 		for _, p := range waits {
 			c.removeWait(p)

@@ -25,8 +25,8 @@ type Config struct {
 	Answers map[string]Answer
 	// Owner is the object that created the component. Component.Owner returns it.
 	Owner any
-	// Sleepers is the number of actions that wait in memory before further ones rest (rest.go);
-	// default 1,000, negative for none.
+	// Sleepers is the number of actions that wait in memory before the methods that may rest do so (rest.go);
+	// default 1,000. If it is negative, as in tests, every method rests at every wait.
 	Sleepers int
 	// Linger is the time for which the run of a workflow waits in memory before it is suspended (suspend.go); default 1 s.
 	Linger time.Duration
@@ -123,7 +123,9 @@ type Method struct {
 	ReadOnly bool
 	Limit    *engine.Limit // nil for none; a read-only method has none
 	Backoff  *Backoff      // nil for that of the type
-	Code     any
+	// MaxWaiting bounds the attempts of the method that wait in memory (waiting.go); default 10,000.
+	MaxWaiting int
+	Code       any
 }
 
 // Instance is an actor in memory, as the binding (the Go SDK, or a paired

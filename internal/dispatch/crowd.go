@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"fmt"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,8 +14,6 @@ const (
 	showAfter = time.Second // a bound that is full for a moment costs nothing
 	warnEvery = time.Minute
 	mostShown = 10_000
-
-	limitPrefix = "slots of "
 )
 
 // Bound limits the methods that run at once in a component. Each of them has a slot.
@@ -28,6 +27,10 @@ type Bound interface {
 // engine, as the line of a limit "slots of COMPONENT". It reports their number once a second at most, so a
 // free slot costs no request to the engine. The zero value is ready for concurrent use.
 type Crowd struct {
+	// Type and Method are set if the invocations wait for room among the waits of one method (waiting.go). The limit
+	// is then "waits of TYPE.METHOD in COMPONENT".
+	Type, Method string
+
 	due atomic.Bool
 
 	mu      sync.Mutex
@@ -58,18 +61,36 @@ func (w *Crowd) show(c *Component, b Bound) {
 	slots, waiting, first := b.Waiting(mostShown)
 	if waiting > 0 && time.Since(w.warned) >= warnEvery {
 		w.warned = time.Now()
-		c.log.Warn("all slots for methods are taken, and invocations wait: see pawl waits", "component", c.cfg.Name, "slots", slots, "waiting", waiting)
+		w.warn(c, slots, waiting)
 	}
-	name := c.cfg.Name[max(0, len(c.cfg.Name)+len(limitPrefix)-engine.NameLimit):] // its end is the unique part
+	prefix := "slots of "
+	if w.Method != "" {
+		prefix = fmt.Sprintf("waits of %.16s.%.16s in ", w.Type, w.Method)
+		if name := "waits of " + w.Type + "." + w.Method + " in "; len(name) < engine.NameLimit*3/4 {
+			prefix = name
+		}
+	}
+	name := c.cfg.Name[min(max(0, len(c.cfg.Name)+len(prefix)-engine.NameLimit), len(c.cfg.Name)):] // its end is the unique part
 	before := w.shown
 	w.shown = nil
 	if waiting > 0 {
-		limit := engine.Limit{Name: limitPrefix + strings.ToValidUTF8(name, ""), AtOnce: slots}
-		w.shown = &engine.Permit{Limit: limit, Priority: engine.PriorityNormal, Crowd: &engine.Crowd{Waiting: waiting, First: first}}
+		limit := engine.Limit{Name: prefix + strings.ToValidUTF8(name, ""), AtOnce: slots}
+		w.shown = &engine.Permit{Limit: limit, Priority: engine.PriorityNormal, Crowd: &engine.Crowd{Waiting: waiting, First: first, Type: w.Type, Method: w.Method}}
 		w.session.Acquire(w.shown, func(engine.Grant) {})
 	}
 	if before != nil {
 		w.session.Free(before)
+	}
+}
+
+func (w *Crowd) warn(c *Component, slots, waiting int) {
+	switch w.Method {
+	case "":
+		c.log.Warn("all slots for methods are taken, and invocations wait: see pawl waits", "component", c.cfg.Name, "slots", slots, "waiting", waiting)
+	case engine.WorkflowMethod: // its runs make room by themselves
+	default:
+		c.log.Warn("many invocations of a method wait in memory for a retry or a limit, and further ones do not begin: see pawl waits. A workflow would wait on disk",
+			"type", w.Type, "method", w.Method, "in_memory", slots, "queued", waiting)
 	}
 }
 

@@ -10,7 +10,8 @@ import (
 // keeps limits free of deadlocks, whatever that attempt waits for.
 const keepPermit = time.Second
 
-// delay is the reason why an entry waits: a time, the permit of an action, or with neither its turn among the suspects. After the grant it
+// delay is the reason why an entry waits: a time, the permit of an action, or with neither its turn among the suspects, or
+// room (waiting.go). After the grant it
 // keeps the permit for the next attempt. Component.mu guards it, and is held for the functions here.
 type delay struct {
 	timer *time.Timer

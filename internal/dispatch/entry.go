@@ -30,6 +30,8 @@ type entry struct {
 	recordsBegin bool
 	// permitLapsed is true if an attempt has rested for a permit, and the next one has not used it in time.
 	permitLapsed bool
+	// admitted is true if the entry has waited for room, and has not begun yet: see waiting.go.
+	admitted bool
 
 	await int    // counts the callees of earlier attempts that have not ended
 	seat  *seat  // is set while it waits for the permit of its method, and until it begins

@@ -9,10 +9,16 @@ import (
 	"github.com/pawl-go/pawl/engine/trace"
 )
 
-// Up to Config.Sleepers actions wait in memory for a try or a permit. Beyond that their attempt
-// rests: it ends like a fenced one, its instance is dropped, and the method runs again when the wait
-// is over. The entry keeps its actor and its place in the line of a limit. An attempt stays in memory
-// if another one would repeat something, or differ. Package spec/retry explores these rules.
+// A method of a type with ActionsOnly may run again at any time. So beyond Config.Sleepers waiting actions its attempt
+// rests: it ends like a fenced one, its instance is dropped, and the method runs again when the wait is over. The entry
+// keeps its actor and its place in the line of a limit. An attempt stays in memory if another one would repeat
+// something, or differ. Package spec/retry explores these rules.
+//
+// Other methods wait in memory (waiting.go). They rest only in a wait that is longer than any of Pawl's own, which
+// their policy or provider has named: such waits would fill the method's room, and hold it up for hours.
+
+// longestOwnWait is the default of Backoff.Max.
+const longestOwnWait = time.Minute
 
 // restAfter is the time for which an attempt waits before it rests, so that its other goroutines can
 // begin their actions.
@@ -31,6 +37,9 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 	g.waiters = append(g.waiters, a)
 	a.wakeIfDue() // TryNow may have come while the action was not among the waiters
 	c.mu.sleepers++
+	if a.share == nil && until != nil {
+		a.share = attempt.countWait(a.permit)
+	}
 	attempt.stir()
 	c.checkDrained()
 	settles := announce || attempt.mayRest()
@@ -86,8 +95,12 @@ func (attempt *Attempt) mayRest() bool {
 	if g.live > len(g.waiters) || !attempt.quiet() || attempt.repeats.Load() || g.unfinished || g.stays || e.under != nil {
 		return false
 	}
+	declared := e.actor.typ.ActionsOnly || c.cfg.Sleepers < 0
 	return !slices.ContainsFunc(g.waiters, func(a *Action) bool {
-		return a.stays || a.timer == nil && (len(g.waiters) > 1 || !a.mayRestForPermit())
+		if a.timer == nil {
+			return a.stays || !declared || len(g.waiters) > 1 || !a.mayRestForPermit()
+		}
+		return a.stays || !declared && time.Until(e.history.find(a.id).Next) <= longestOwnWait
 	})
 }
 

@@ -30,7 +30,13 @@ func (c *Component) attempt(e *entry) *entry {
 		return again()
 	}
 	e.dropIfUnwanted()
-	switch m := e.actor.typ.method(e.d.Request); {
+	m := e.actor.typ.method(e.d.Request)
+	if m != nil && e.mayLackRoom() {
+		if next, held := c.holdIfFull(e, m); held {
+			return next
+		}
+	}
+	switch {
 	case e.skipsCode():
 	case m == nil:
 		return c.giveBack(e)

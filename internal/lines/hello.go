@@ -22,6 +22,8 @@ type Type struct {
 	Indexes  []string           `json:"indexes,omitempty"`  // some of Fields
 	Limits   map[string]Limit   `json:"limits,omitempty"`   // by method
 	Backoff  map[string]Backoff `json:"backoff,omitempty"`  // by method
+	// Threads lists the methods that keep a thread while they wait, so that fewer of them may.
+	Threads []string `json:"threads,omitempty"`
 	// Inputs holds the JSON Schemas of the inputs, by method. The console makes its forms from them.
 	Inputs map[string]json.RawMessage `json:"inputs,omitempty"`
 	// Was holds the former names of methods and fields, by their present ones.
@@ -51,6 +53,9 @@ func (t *Type) field(cell string) (string, bool) {
 
 // defaultRuns is the number of methods that run at once unless the hello names another.
 const defaultRuns = 1000
+
+// maxWaitingThreads is the dispatch.Method.MaxWaiting of a method in Type.Threads.
+const maxWaitingThreads = 2000
 
 // hello joins the engine. A later hello joins it as a further component, with the new types.
 func (l *link) hello(m *Message) error {
@@ -134,6 +139,9 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	}
 	for _, method := range d.Methods {
 		m := &dispatch.Method{Name: method, ReadOnly: slices.Contains(d.ReadOnly, method)}
+		if slices.Contains(d.Threads, method) {
+			m.MaxWaiting = maxWaitingThreads
+		}
 		for _, called := range []string{method, cmp.Or(d.Was[method], method)} {
 			if other := t.Method(called); other != nil && other != m {
 				return nil, errorf(engine.ErrBadMethod, "%s.%s and %s.%s are one name, since case and underscores do not count: rename one", name, other.Name, name, called)

@@ -46,8 +46,9 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 	l := i.l
 	r := &run{l: l, inst: i, try: try, number: l.numbers.Add(1), method: method, wake: make(chan struct{}, 1)}
 	if !try.ReadOnly() {
-		if r.mu.slot = l.slots.take(try, try, method); r.mu.slot == nil {
-			return again(Refusal(try.Check()))
+		var err error
+		if r.mu.slot, err = l.slots.takeFirst(try, method); err != nil {
+			return again(Refusal(err))
 		}
 	}
 	if try.InWorkflow() {

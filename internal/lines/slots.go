@@ -36,6 +36,24 @@ type claim struct {
 
 func newSlots(size int) *slots { return &slots{size: size, lanes: map[*dispatch.Method]*lane{}} }
 
+// takeFirst returns the slot with which the code of an attempt begins. While the attempt has waited for that slot, its method may have
+// come to its bound of waits, each of which may keep a thread of the application.
+func (s *slots) takeFirst(try *dispatch.Attempt, method *dispatch.Method) (*lane, error) {
+	for {
+		n := s.take(try, try, method)
+		if n == nil {
+			return nil, try.Check()
+		}
+		if try.HasRoom() {
+			return n, nil
+		}
+		s.free(n)
+		if err := try.AwaitRoom(); err != nil {
+			return nil, err
+		}
+	}
+}
+
 // take waits for a slot, and returns its lane. It returns nil if ctx or the attempt ends first.
 func (s *slots) take(ctx context.Context, try *dispatch.Attempt, method *dispatch.Method) *lane {
 	s.mu.Lock()

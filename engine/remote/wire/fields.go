@@ -257,6 +257,8 @@ func permit(c *coder, m *engine.Permit) {
 func crowd(c *coder, m *engine.Crowd) {
 	number(c, 1, &m.Waiting)
 	repeated(c, 2, &m.First, id)
+	c.text(3, &m.Type)
+	c.text(4, &m.Method)
 }
 
 func override(c *coder, m *engine.Override) {

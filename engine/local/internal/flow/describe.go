@@ -157,6 +157,9 @@ func (f *Flow) hindrance(p *Pending, in *engine.Info) {
 	in.Paused = f.Paused[p.Request.Actor]
 	in.Missing = f.Placement.lacks(p)
 	if p.Actor.Next() == p {
+		if in.Limit == "" && in.Status == engine.StatusQueued && p.Hosted() {
+			in.Limit = f.Limits.Limiter.ExplainMethod(&p.Component.Permits, p.Request)
+		}
 		return
 	}
 	for x := range p.Actor.Line.All {

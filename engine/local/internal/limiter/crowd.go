@@ -21,6 +21,9 @@ type crowd struct {
 // showCrowd replaces the report of a component. mu is held.
 func (r *Limiter) showCrowd(m *Holder, p *engine.Permit) {
 	c := &crowd{holder: m, permit: p, since: make(map[engine.ID]time.Time, len(p.Crowd.First)), why: fmt.Sprintf("%d of %[1]d run", p.Limit.AtOnce)}
+	if p.Crowd.Method != "" {
+		c.why = fmt.Sprintf("%d of %[1]d wait in memory", p.Limit.AtOnce)
+	}
 	before, now := cmp.Or(r.crowds[p.Limit.Name], &crowd{}), r.now()
 	for _, id := range p.Crowd.First {
 		c.since[id] = cmp.Or(before.since[id], now)

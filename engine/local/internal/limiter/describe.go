@@ -24,6 +24,21 @@ func (r *Limiter) Explain(id engine.ID) string {
 	return fmt.Sprintf("%s: %s, %d queued", name, why, queued)
 }
 
+// ExplainMethod is Explain for a request that has not begun at a component, and that no report names.
+func (r *Limiter) ExplainMethod(m *Holder, request *engine.Request) string {
+	if r == nil {
+		return ""
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for name, c := range r.crowds {
+		if x := c.permit.Crowd; c.holder == m && x.Type == request.Actor.Type && engine.SameName(x.Method, request.Method) {
+			return fmt.Sprintf("%s: %s, %d queued", name, c.why, x.Waiting)
+		}
+	}
+	return ""
+}
+
 // Why returns the part of a limit that holds an invocation back, such as "2 of 2 run for tenant=acme", or "".
 func (r *Limiter) Why(id engine.ID) string {
 	_, why, _ := r.wait(id, true)
