@@ -16,7 +16,7 @@ const (
 	StatusScheduled = engine.StatusScheduled // a delayed request whose time has not come
 	StatusQueued    = engine.StatusQueued    // its step has not begun
 	StatusRunning   = engine.StatusRunning   // its method runs
-	StatusWaiting   = engine.StatusWaiting   // its method waits for the outcome of a call, or its next step for an answer
+	StatusWaiting   = engine.StatusWaiting   // its method waits for the outcome of a call, its next step for an answer, or its workflow on disk
 	StatusRetrying  = engine.StatusRetrying  // an attempt has failed; the next one is due, or runs
 	StatusParked    = engine.StatusParked    // an operator has to act: its attempts were given up, or it is a tell that ended with an error
 	StatusFailed    = engine.StatusFailed    // ended with an error, which its caller has received
@@ -48,6 +48,7 @@ type Invocation struct {
 	Created  time.Time     // time of the request
 	Due      time.Time     // time for which a delayed request or a firing is scheduled
 	Deadline time.Time     // time at which it is cancelled, by [Within]
+	SleepsUntil time.Time // end of the first sleep for which the run of a workflow waits on disk
 	Began    time.Time     // beginning of the last attempt
 	Ran      time.Duration // duration of that attempt so far
 	Ended    time.Time

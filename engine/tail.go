@@ -39,9 +39,12 @@ const (
 	EventUnpause  EventKind = "unpause"  // requests begin on Actor again
 	EventPurge    EventKind = "purge"    // state and reminders of Actor are dropped
 	EventAction   EventKind = "action"   // the action Name has ended after Ran, perhaps with Failure; with Due, it is tried again then
-	EventTryNow   EventKind = "try_now"  // an operator has made the next attempt or try due
+	EventTryNow   EventKind = "try_now"  // an operator has made the next attempt or try due, or has ended a sleep
 	EventAsk      EventKind = "ask"      // the question Name is open; with Due, until then
 	EventAnswer   EventKind = "answer"   // the question Name is answered, or has expired with Failure
+	EventSleep EventKind = "sleep" // the run of a workflow has begun the sleep Name, until Due
+	EventWake EventKind = "wake" // it has seen the end of the sleep Name
+	EventSuspend EventKind = "suspend" // it waits on disk, until its next begin
 )
 
 // EventKinds holds all kinds, in the order of their list.
@@ -49,6 +52,7 @@ var EventKinds = []EventKind{
 	EventEpoch, EventJoin, EventLeave, EventLost, EventSend, EventDue, EventBegin, EventRetry, EventOutcome, EventFailure,
 	EventTail, EventCancel, EventOverrule, EventStop, EventPark, EventResume, EventDrop, EventPostpone, EventWrite, EventRemind,
 	EventUnremind, EventFire, EventLimit, EventPause, EventUnpause, EventPurge, EventAction, EventTryNow, EventAsk, EventAnswer,
+	EventSleep, EventWake, EventSuspend,
 }
 
 // Event is a part of a committed record: something that the application has done, or an
@@ -119,6 +123,8 @@ func (e *Event) Status() Status {
 		return StatusQueued
 	case EventBegin:
 		return StatusRunning
+	case EventSuspend:
+		return StatusWaiting
 	case EventRetry, EventPostpone:
 		return StatusRetrying
 	case EventOutcome:

@@ -151,6 +151,11 @@ func runAgain(events []event) []string {
 		}
 		for _, later := range events[i:] {
 			if later.kind == begins && later.by.n > 1 && later.by.ID == e.at.run.ID && later.by.Step == e.at.run.Step {
+				if later.by.IsRun() {
+					hints = append(hints, fmt.Sprintf("%s is a workflow, which runs from its top after each wait and each death: "+
+						"do all that touches the outside in pawl.Act, and give the service pawl.StepID(ctx) as its idempotency key.", later.by.Actor))
+					break
+				}
 				hints = append(hints, fmt.Sprintf("%s.%s ran again from its beginning. Its first attempt has recorded nothing, "+
 					"but what it did outside (to memory that is shared, a file, a service) stays done. "+
 					"Read in one step and write in the next, entered by pawl.TailSelf with the value; or do it in pawl.Act, and give the service "+

@@ -62,7 +62,9 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 	after := place{step: AfterSend, run: run}
 	if g := e.Progress; run != nil && g != nil && slices.ContainsFunc(g.Results, answers) {
 		r := g.Results[slices.IndexFunc(g.Results, answers)]
-		s.c.w.note(event{kind: acted, by: run, text: r.Name, outcome: &r.Outcome})
+		if r.Note == 0 {
+			s.c.w.note(event{kind: acted, by: run, text: r.Name, outcome: &r.Outcome})
+		}
 		s.c.w.hold(s, place{step: BeforeResult, what: r.Name, run: run})
 		after.step, after.what = AfterResult, r.Name
 	}

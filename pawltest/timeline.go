@@ -35,6 +35,7 @@ type event struct {
 	outcome *engine.Outcome
 	text    string
 	again   bool // an earlier attempt had begun; set for the timeline
+	wakes   bool // that attempt was suspended; set for the timeline
 }
 
 // note records an event.
@@ -76,11 +77,14 @@ type line struct {
 // timeline returns events as text: the method on the left, and its action on the right.
 func timeline(events []event) string {
 	var lines []line
-	begun := map[stepOf]bool{}
+	begun, suspended := map[stepOf]bool{}, map[engine.ID]bool{}
 	for _, e := range events {
+		if g := e.effects.Progress; g != nil && g.Idle == engine.Suspends && e.by != nil {
+			suspended[e.by.ID] = true
+		}
 		if e.kind == begins {
 			k := stepOf{e.by.ID, e.by.Step}
-			e.again, begun[k] = begun[k], true
+			e.again, e.wakes, begun[k], suspended[e.by.ID] = begun[k] && e.by.n > 1, suspended[e.by.ID], true, false
 		}
 		for _, l := range e.lines() {
 			l.when = e.when
@@ -145,6 +149,9 @@ func (e *event) lines() []line {
 // beginning returns the text for the beginning of an attempt. It mentions the
 // number of the attempt only if an earlier one had begun.
 func (e *event) beginning() string {
+	if e.wakes {
+		return "wakes, and runs from its top"
+	}
 	if e.again {
 		return fmt.Sprintf("begins again (attempt %d)%s", e.by.n, argument(e.by.Payload))
 	}

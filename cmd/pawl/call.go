@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/human"
 )
@@ -73,10 +75,20 @@ func waitFlag(cmd *cobra.Command, wait *time.Duration, text string) {
 	cmd.Flags().Lookup("wait").DefValue = "0s" // which help leaves out: the text says it
 }
 
+func (c *commands) startCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "start WORKFLOW/ID [JSON|@file|-]",
+		Short: "Start the run of a workflow, unless there is one",
+		Example: `  pawl start trial/ann '"ann@example.org"'
+  pawl invocations show trial/ann`,
+		Args: cli.Args(1, 2),
+	}
+	c.sends(cmd, new(""), func(args []string) []string { return slices.Insert(args, 1, engine.WorkflowMethod) })
+	return cmd
+}
+
 func (c *commands) tellCommand() *cobra.Command {
 	var key string
-	var delay, wait, within time.Duration
-	var idOnly, anyway bool
 	cmd := &cobra.Command{
 		Use:   "tell TYPE/ID METHOD [JSON|@file|-]",
 		Short: "Send a message that cannot be lost, and do not wait for its method",
@@ -86,13 +98,21 @@ func (c *commands) tellCommand() *cobra.Command {
 		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.Flags().StringVar(&key, "key", "", "idempotency key: requests to one actor with the same key run once")
+	c.sends(cmd, &key, slices.Clone)
+	return cmd
+}
+
+// sends makes cmd send a tell. Target turns its arguments into TYPE/ID METHOD [INPUT].
+func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []string) []string) {
+	var delay, wait, within time.Duration
+	var idOnly, anyway bool
 	cmd.Flags().DurationVar(&delay, "delay", 0, "begin only after this time")
 	cmd.Flags().DurationVar(&within, "within", 0, "deadline: cancel the invocation this long after its delay")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "wait this long for the method to end")
 	cmd.Flags().BoolVar(&idOnly, "id-only", false, "print the id of the invocation, and nothing else")
 	cli.AnywayFlag(cmd, &anyway)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		t, input, err := c.targetArgs(args)
+		t, input, err := c.targetArgs(target(args))
 		if err != nil {
 			return err
 		}
@@ -112,7 +132,7 @@ func (c *commands) tellCommand() *cobra.Command {
 		if delay > 0 {
 			at = time.Now().Add(delay)
 		}
-		r, err := cl.Tell(cmd.Context(), t, input, key, at)
+		r, err := cl.Tell(cmd.Context(), t, input, *key, at)
 		if err != nil {
 			return cli.Interrupted(r.ID, err)
 		}
@@ -129,10 +149,13 @@ func (c *commands) tellCommand() *cobra.Command {
 		if c.Format != "" {
 			return c.JSON(map[string]string{"id": r.ID, "status": string(r.Status)}, "")
 		}
+		if t.Method == engine.WorkflowMethod {
+			fmt.Fprintf(c.Out, "the run of %s is %s, and is %s\n", cli.Visible(t.Type+"/"+t.ID), r.ID, r.Status)
+			return nil
+		}
 		fmt.Fprintf(c.Out, "told %s as %s\n", cli.Visible(t.Type+"/"+t.ID+" "+t.Method), r.ID)
 		return nil
 	}
-	return cmd
 }
 
 // result prints the outcome of a call, or says that it goes on.

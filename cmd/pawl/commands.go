@@ -29,7 +29,7 @@ type commands struct{ *cli.CLI }
 func root(shared *cli.CLI) *cobra.Command {
 	c := &commands{shared}
 	own := []*cobra.Command{
-		c.callCommand(), c.tellCommand(), c.followCommand(), c.watchCommand(),
+		c.callCommand(), c.tellCommand(), c.startCommand(), c.followCommand(), c.watchCommand(),
 		c.psCommand(), c.typesCommand(), c.eventsCommand(),
 		c.waitsCommand(), c.problemsCommand(), c.statsCommand(), c.schedulesCommand(), c.limitsCommand(),
 		c.invocationsCommand(), c.stateCommand(), c.actorsCommand(),

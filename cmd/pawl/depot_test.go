@@ -66,6 +66,17 @@ func (*Parcel) Declare(ctx context.Context, content string) (int, error) {
 // Declared returns the answer.
 func (*Parcel) Declared(_ context.Context, value pawl.Result[int]) (int, error) { return value.Get() }
 
+// customs holds a parcel for a month, and then waits for two payments.
+func customs(ctx context.Context, sum int) (int, error) {
+	err := pawl.Sleep(ctx, "inspection", 30*24*time.Hour)
+	for paid := 0; err == nil && paid < 2; paid++ {
+		var duty int
+		duty, err = pawl.Receive[int](ctx, "paid")
+		sum += duty
+	}
+	return sum, err
+}
+
 var outside context.Context
 
 // depot is an application on an engine of its own in ./data.
@@ -77,6 +88,7 @@ func depot() {
 	if err == nil {
 		outside = app.Context(ctx)
 		pawl.Register[Parcel](app, pawl.Limited((*Parcel).Weigh, pawl.Limit{Name: "scales", AtOnce: 4, Share: "tenant"}))
+		pawl.RegisterWorkflow(app, "customs", customs)
 		err = app.Run(ctx)
 	}
 	if err != nil {

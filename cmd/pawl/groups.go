@@ -10,7 +10,7 @@ import (
 // groups are the sections of pawl --help, with the names of their commands.
 var groups = []struct{ title, commands string }{
 	{"Run an application:", "dev serve run embed"},
-	{"Call actors:", "call tell follow watch questions answer offer offers"},
+	{"Call actors:", "call tell start follow watch questions answer offer offers"},
 	{"See what happens:", "ps types stats waits problems events history indexes"},
 	{"Inspect and change:", "invocations actors state schedules limits purge"},
 	{"Operate:", "doctor ready drain hosts backup restore database"},

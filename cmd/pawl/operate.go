@@ -210,7 +210,7 @@ func (c *commands) resumeCommand() *cobra.Command {
 
 func (c *commands) retryCommand() *cobra.Command {
 	return c.bulkCommand(bulk{
-		verb: "retry", short: "Begin the next try of retrying invocations now", done: "tried now",
+		verb: "retry", short: "Begin the next try of retrying invocations now, or end the sleep of a workflow", done: "tried now",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
 			return cl.TryNow(cmd.Context(), id)
 		},

@@ -153,13 +153,33 @@ func drawHistory(l *cli.List, h *report.History) {
 		}
 		l.Add(s, s.ID, statusColour(s.Status), strings.Repeat("  ", s.Depth)+s.Type+"/"+s.Actor+" "+s.Method,
 			string(s.Status), fmt.Sprint(s.Attempts), ranText(end.Sub(s.Sent)), bar, s.Error)
-		for _, a := range s.Answers {
-			l.Say("%s has the answer to %q: %s", s.Method, a.Name, cmp.Or(a.Error, cli.Brief(a.Value, 80)))
-		}
+		sayWaits(l, &s)
 	}
 	if h.Partial {
 		l.Say("steps may be missing: there are too many, or the journal no longer has them")
 	}
+}
+
+// sayWaits lists the answers and the sleeps of a step in the order of their times.
+func sayWaits(l *cli.List, s *report.Step) {
+	who := s.Method
+	if who == engine.WorkflowMethod {
+		who = s.Type + "/" + s.Actor
+	}
+	answers := s.Answers
+	answeredBy := func(t time.Time) {
+		for ; len(answers) > 0 && (t.IsZero() || !answers[0].Time.After(t)); answers = answers[1:] {
+			l.Say("%s has the answer to %q: %s", who, answers[0].Name, cmp.Or(answers[0].Error, cli.Brief(answers[0].Value, 80)))
+		}
+	}
+	for _, x := range s.Sleeps {
+		if answeredBy(x.Began); x.Ended.IsZero() {
+			l.Say("%s has begun the sleep %q, until %s", who, x.Name, cli.Moment(x.Until))
+		} else {
+			l.Say("%s has slept for %s (%s)", who, ranText(max(x.Ended.Sub(x.Began), time.Microsecond)), x.Name)
+		}
+	}
+	answeredBy(time.Time{})
 }
 
 func (c *commands) actorHistory() *cobra.Command {

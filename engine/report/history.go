@@ -32,6 +32,8 @@ type Step struct {
 	Why       string     `json:"why,omitempty"` // it has not ended
 	Actions   []Action   `json:"actions,omitempty"`
 	Answers   []Answer   `json:"answers,omitempty"` // to its questions: the first 50
+	Sleeps []Sleep `json:"sleeps,omitempty"` // of a workflow's run: the first 10 and the last 40
+	OnDisk []Span `json:"on_disk,omitempty"` // the times for which that run was suspended; the 50th reaches to the end of the last
 	Omitted   int        `json:"omitted_actions,omitempty"`
 	Undo      *Undo      `json:"undo,omitempty"` // of a call made once
 	Reminders []Reminder `json:"reminders,omitempty"`
@@ -45,6 +47,7 @@ type Step struct {
 	Asked      engine.Position `json:"-"` // the record with its request
 	callees    []*Step
 	next       *Step
+	suspensions uint32
 	hops       int               // number of links above it
 	sent       map[foldKey]*sent // the invocations that it has sent
 }
@@ -61,7 +64,10 @@ type Answer struct {
 
 // answered takes an answer. That of a wait for all has no name, and that of a wait for any may repeat an earlier one.
 func (s *Step) answered(e *engine.Event, d *Detail) {
-	if e.Name == "" || len(s.Answers) == mostNotes || slices.ContainsFunc(s.Answers, func(a Answer) bool { return a.Name == e.Name }) {
+	if e.Name == "" || len(s.Answers) == mostNotes {
+		return
+	}
+	if s.Method != engine.WorkflowMethod && slices.ContainsFunc(s.Answers, func(a Answer) bool { return a.Name == e.Name }) {
 		return
 	}
 	a := Answer{Name: e.Name, Time: e.Time, Value: Short(d.Value), Error: text(e.Failure), Person: e.Person}
@@ -104,6 +110,9 @@ func (s *Step) begun(t time.Time) {
 }
 
 func (s *Step) apply(e *engine.Event) {
+	if s.Method == engine.WorkflowMethod && !s.waited(e) {
+		return
+	}
 	if s.Status = cmp.Or(e.Status(), s.Status); e.Kind != engine.EventAction { // an action counts its own tries
 		s.Attempts = max(s.Attempts, e.Attempt)
 	}

@@ -186,7 +186,7 @@ func (t *Tree) History(now time.Time, present func(engine.ID) (engine.Info, bool
 
 func (t *Tree) copyOf(s *Step) Step {
 	x := *s
-	x.Answers = slices.Clone(s.Answers)
+	x.Answers, x.Sleeps, x.OnDisk = slices.Clone(s.Answers), slices.Clone(s.Sleeps), slices.Clone(s.OnDisk)
 	x.Notes, x.Actions, x.Reminders, x.Undo = slices.Clone(s.Notes), slices.Clone(s.Actions), slices.Clone(s.Reminders), t.undoOf(s.Invocation)
 	for i := range x.Actions {
 		a := &x.Actions[i]

@@ -37,6 +37,12 @@ func (h *Handler) tell(w http.ResponseWriter, r *http.Request) error {
 	return h.doTell(w, r, c)
 }
 
+// start serves POST /v1/workflows/{type}/{id}.
+func (h *Handler) start(w http.ResponseWriter, r *http.Request) error {
+	r.SetPathValue("method", engine.WorkflowMethod)
+	return h.tell(w, r)
+}
+
 // invoke serves POST /v1/invocations: a call or a tell with its target in the
 // body, for names that make awkward paths.
 func (h *Handler) invoke(w http.ResponseWriter, r *http.Request) error {
@@ -164,6 +170,7 @@ func (h *Handler) doTell(w http.ResponseWriter, r *http.Request, c dispatch.Call
 	if _, err := h.methodOf(c.To.Type, c.Method); err != nil {
 		return err
 	}
+	c.Tracked = c.Method == engine.WorkflowMethod // its sender can ask for the outcome by the id of the run
 	id, err := h.rt.Tell(r.Context(), c)
 	if err != nil {
 		return err
@@ -195,7 +202,9 @@ func (h *Handler) methodOf(typ, method string) (*engine.Method, error) {
 	slices.Sort(names)
 	names = slices.Compact(names)
 	p := problem(engine.ErrNoMethod, "%s has no method %s; it has %s", typ, method, strings.Join(names, ", "))
-	if near := Nearest(method, names); near != "" {
+	if method == engine.WorkflowMethod {
+		p.Detail = typ + " is an actor type and no workflow: call or tell one of its methods " + strings.Join(names, ", ")
+	} else if near := Nearest(method, names); near != "" {
 		p.Detail = typ + " has no method " + method + ". Did you mean " + near + "?"
 	}
 	p.Method = method

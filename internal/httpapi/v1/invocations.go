@@ -63,7 +63,7 @@ func parseCursor(text string) (c engine.Cursor, err error) {
 
 // getInvocation serves GET /v1/invocations/{inv}.
 func (h *Handler) getInvocation(w http.ResponseWriter, r *http.Request) error {
-	id, err := idOf(r)
+	id, err := h.idOf(r)
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (h *Handler) getInvocation(w http.ResponseWriter, r *http.Request) error {
 
 // outcome serves GET /v1/invocations/{inv}/outcome?wait=30s.
 func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
-	id, err := idOf(r)
+	id, err := h.idOf(r)
 	if err != nil {
 		return err
 	}
@@ -144,9 +144,13 @@ func (h *Handler) gone(id engine.ID, err error) error {
 	return p
 }
 
-func idOf(r *http.Request) (engine.ID, error) { return parseID(r.PathValue("inv")) }
+func (h *Handler) idOf(r *http.Request) (engine.ID, error) { return h.parseID(r.PathValue("inv")) }
 
-func parseID(text string) (engine.ID, error) {
+// parseID reads the id of an invocation, or "trial/ann" for the run of a workflow.
+func (h *Handler) parseID(text string) (engine.ID, error) {
+	if workflow, run, named := strings.Cut(text, "/"); named {
+		return h.rt.Session().Origin().RunID(engine.Actor{Type: workflow, ID: run}), nil
+	}
 	id, err := engine.ParseID(text)
 	if err != nil {
 		return engine.ID{}, problem(engine.ErrNotFound, "%s is not an invocation id", text)

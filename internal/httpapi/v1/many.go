@@ -164,7 +164,7 @@ func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) (list []ActedOn
 // unknown, so that a slip of the keyboard does nothing.
 func (h *Handler) named(ctx context.Context, in *Many) (list []ActedOn, err error) {
 	for _, text := range in.IDs {
-		id, err := parseID(text)
+		id, err := h.parseID(text)
 		if err != nil {
 			return nil, err
 		}
@@ -206,7 +206,7 @@ func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error
 
 // actOn does the act on one, and gives its status after that.
 func (h *Handler) actOn(ctx context.Context, op engine.Operator, text string, in *Many, b *bulk) (engine.Status, error) {
-	id, err := parseID(text)
+	id, err := h.parseID(text)
 	if err != nil {
 		return "", err
 	}

@@ -66,7 +66,7 @@ func (h *Handler) skip(w http.ResponseWriter, r *http.Request) error {
 
 // act does an operator's act on an invocation and answers with its new state.
 func (h *Handler) act(w http.ResponseWriter, r *http.Request, do func(context.Context, engine.Operator, engine.ID) error) error {
-	id, err := idOf(r)
+	id, err := h.idOf(r)
 	if err != nil {
 		return err
 	}

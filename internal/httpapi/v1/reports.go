@@ -53,10 +53,10 @@ func inquiryOf(r *http.Request, subject engine.Subject) (q engine.Inquiry, err e
 			err = problem(CodeBadRequest, "window=%s: use a duration of at most 24h, such as 10m", v.Get("window"))
 		}
 	case engine.SubjectHistory:
-		q.Invocation, err = idOf(r)
+		q.Invocation, err = h.idOf(r)
 	case engine.SubjectStory:
 		if q.Query.Type, q.Query.ID = r.PathValue("type"), r.PathValue("id"); q.Query.Type == "" {
-			q.Invocation, err = idOf(r)
+			q.Invocation, err = h.idOf(r)
 		}
 	case engine.SubjectSearch:
 		if q.Query.Key, q.All = v.Get("q"), visitorOf(r).Role != access.Monitor; q.Query.Key == "" {

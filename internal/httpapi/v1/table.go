@@ -39,6 +39,7 @@ func (h *Handler) table() []described {
 	return []described{
 		{"POST", actor + "/call/{method}", h.call, "Call a method and wait for its result", "within Idempotency-Key: Prefer:", anyJSON{}, result{}, 0},
 		{"POST", actor + "/tell/{method}", h.tell, "Run a method; durable when answered", "delay at within Idempotency-Key:", anyJSON{}, Accepted{}, 202},
+		{"POST", "/v1/workflows/{type}/{id}", h.start, "Start the run of a workflow, unless there is one; durable when answered", "delay at within", anyJSON{}, Accepted{}, 202},
 		{"POST", "/v1/invocations", h.invoke, "Call or tell, with the target in the body", "Idempotency-Key: Prefer:", Request{}, result{}, 0},
 		{"GET", "/v1/invocations", h.listInvocations, "List invocations, newest first", filter + " order limit cursor", nil, Page[Invocation]{}, 0},
 		{"GET", "/v1/invocations:count", h.report(engine.SubjectCounts), "Count invocations by status and type", filter, nil, report.Counts{}, 0},
@@ -54,7 +55,7 @@ func (h *Handler) table() []described {
 		{"POST", inv + "/cancel", h.cancel, "End an invocation with the error canceled", "", Cancel{}, acted{}, 0},
 		{"POST", inv + "/answer", h.answer, "End an invocation with an outcome of one's own", "", Answer{}, acted{}, 0},
 		{"POST", inv + "/resume", h.resume, "Run a parked invocation again", "", nil, acted{}, 0},
-		{"POST", inv + "/retry", h.tryNow, "Begin the next try of a retrying invocation now", "", nil, acted{}, 0},
+		{"POST", inv + "/retry", h.tryNow, "Begin the next try of a retrying invocation now, or end the sleep of a workflow", "", nil, acted{}, 0},
 		{"POST", inv + "/skip", h.skip, "Drop a parked step and release its actor", "", nil, acted{}, 0},
 		{"GET", "/v1/questions", h.listQuestions, "List open questions, by actor and name", "type id name limit cursor", nil, Page[Question]{}, 0},
 		{"GET", "/v1/questions/{question}", h.getQuestion, "One open question", "", nil, Question{}, 0},

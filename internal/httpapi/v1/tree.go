@@ -21,7 +21,7 @@ const treeSize = 1000
 // tree serves GET /v1/invocations/{inv}/tree: from the outermost caller, if it is
 // known still.
 func (h *Handler) tree(w http.ResponseWriter, r *http.Request) error {
-	id, err := idOf(r)
+	id, err := h.idOf(r)
 	if err != nil {
 		return err
 	}

@@ -30,6 +30,7 @@ type Invocation struct {
 	Created  time.Time     `json:"created,omitzero"`
 	Due      time.Time     `json:"due,omitzero"`
 	Deadline time.Time     `json:"deadline,omitzero"`
+	SleepsUntil time.Time `json:"sleeps_until,omitzero"`
 	Began    time.Time     `json:"began,omitzero"`
 	Ran      time.Duration `json:"ran_ns,omitempty"`
 	Ended    time.Time     `json:"ended,omitzero"`
@@ -87,6 +88,11 @@ func Of(in *engine.Info) Invocation {
 		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Component, Input: JSON(r.Payload),
 	}
 	out.addProgress(in)
+	for _, w := range in.Waits {
+		if w.Sleep && (out.SleepsUntil.IsZero() || w.Until.Before(out.SleepsUntil)) {
+			out.SleepsUntil = w.Until
+		}
+	}
 	if in.LastError != nil {
 		out.LastError = in.LastError.Text()
 	}

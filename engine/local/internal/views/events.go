@@ -383,10 +383,18 @@ func (t *Teller) idOp(op protowire.Number, x *record.SmallOp) {
 	t.add(e)
 }
 
+// workflowEvents has the kinds of the op workflow that are events.
+var workflowEvents = map[record.WorkflowKind]engine.EventKind{
+	record.SleepBegins: engine.EventSleep, record.SleepEnds: engine.EventWake, record.Suspends: engine.EventSuspend, record.RunsAgain: engine.EventSuspend,
+}
+
 // progress makes the event of an op.
 func (t *Teller) progress(op protowire.Number, b []byte) error {
 	x, err := record.DecodeProgress(b)
 	kind := map[protowire.Number]engine.EventKind{record.OpResult: engine.EventAction, record.OpAsk: engine.EventAsk, record.OpReply: engine.EventAnswer, record.OpStop: engine.EventStop}[op]
+	if op == record.OpWorkflow && err == nil {
+		kind = workflowEvents[x.Workflow]
+	}
 	if err != nil || kind == "" {
 		return err
 	}

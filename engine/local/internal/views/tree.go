@@ -145,7 +145,7 @@ func (s *senders) sender() engine.ID {
 	for d := (record.Decoder{Rest: s.ops}); d.Next(); {
 		var x record.OutcomeOp
 		switch {
-		case d.Field == record.OpWrites:
+		case d.Field == record.OpWrites, d.Field == record.OpWorkflow && len(d.Body) > 0:
 			s.id = idIn(d.Body, 1)
 		case d.Field == record.OpRequest:
 			requested, s.id = idIn(d.Body, 1), cmp.Or(s.id, idIn(d.Body, 7))

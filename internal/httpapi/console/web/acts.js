@@ -10,6 +10,7 @@ import { Reach, Undos } from './undos.js'
 
 const verbs = {
   retry: { label: 'Try now', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
+  wake: { label: 'Wake now', route: 'retry', done: 'Ended the sleep of', effect: 'Each goes on as if the time of its sleep were over.' },
   resume: { label: 'Run again', done: 'Resumed', effect: 'Each is queued again, with the same input.' },
   skip: { label: 'Skip', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
   answer: {
@@ -34,14 +35,14 @@ const offered = { parked: ['resume', 'skip', 'answer', 'cancel'], retrying: ['re
 
 /** Asks about the invocations that a dry run has found, and acts on exactly those. */
 function Confirm({ verb, found, owed, reach, then }) {
-  const { label, done, effect, fields, body, undos } = verbs[verb]
+  const { label, done, effect, fields, body, undos, route = verb } = verbs[verb]
   const [result, setResult] = useState(null)
   const names = new Map(found.map(({ id, invocation: x }) => [id, `${x.type}/${x.actor} ${x.method}`]))
   async function submit(values) {
     const ids = [...names.keys()].reverse() // the oldest first, so that resumed ones keep their order
     const refused = []
     for (let i = 0; i < ids.length; i += 1000) {
-      const { value } = await request('POST', 'invocations:' + verb, { body: { ids: ids.slice(i, i + 1000), ...body?.(values) } })
+      const { value } = await request('POST', 'invocations:' + route, { body: { ids: ids.slice(i, i + 1000), ...body?.(values) } })
       refused.push(...Object.entries(value.refused ?? {}))
     }
     then?.()
@@ -55,7 +56,7 @@ function Confirm({ verb, found, owed, reach, then }) {
   }
   const count = many(found.length, 'invocation')
   return html`
-    <${Dialog} title=${{ resume: `Run ${count} again?`, retry: `Try ${count} now?`, answer: `Set the result of ${count}?` }[verb] ?? `${label} ${count}?`}
+    <${Dialog} title=${{ resume: `Run ${count} again?`, retry: `Try ${count} now?`, wake: `Wake ${count} now?`, answer: `Set the result of ${count}?` }[verb] ?? `${label} ${count}?`}
       verb=${verb === 'cancel' ? `Cancel ${count}` : label} submit=${submit}>
       <p class="second">${effect}</p>
       <ul>
@@ -69,9 +70,9 @@ function Confirm({ verb, found, owed, reach, then }) {
 }
 
 /** Buttons for acts on invocations. `on` is {ids} or {filter}. By default their `status` determines the buttons. */
-export function Acts({ on, then, calm, status, offer = offered[status] ?? (status ? ['answer', 'cancel'] : Object.keys(verbs)) }) {
+export function Acts({ on, then, calm, status, offer = offered[status] ?? (status ? ['answer', 'cancel'] : Object.keys(verbs).filter(verb => !verbs[verb].route)) }) {
   const begin = verb => attempt(async () => {
-    const { value } = await request('POST', 'invocations:' + verb, { body: { ...on, dry_run: true } })
+    const { value } = await request('POST', 'invocations:' + (verbs[verb].route ?? verb), { body: { ...on, dry_run: true } })
     if (!value.items.length) return 'None of them is in a state for that.'
     open(html`<${Confirm} verb=${verb} found=${value.items} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
   })

@@ -88,7 +88,8 @@ function StepDetails({ row, info, first }) {
         ['Origin', (step.caller || step.reminder) && html`<${Origin} of=${step} />`],
         ['Deadline', !over && info?.deadline && clock(info.deadline)],
         [step.question ? 'Until the answer' : 'Queued', duration(row.began - row.sent)],
-        ['Callees, actions', row.others.length && some(row.end - row.began - length([...row.own, ...row.retrying, ...row.parked]))],
+        ['Callees, actions', row.others.length && some(row.end - row.began - length([...row.own, ...row.retrying, ...row.parked, ...row.onDisk]))],
+        ['Waiting on disk', some(length(row.onDisk))],
         ['Retrying', some(length(row.retrying))],
         ['Running', some(length(row.own))],
         ['Attempts', step.attempts],
@@ -100,7 +101,7 @@ function StepDetails({ row, info, first }) {
           html`<a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Its question</a>`}
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
-      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} />`}
+      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} offer=${info.sleeps_until && ['wake', 'answer', 'cancel']} />`}
       ${over && first && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
       <${Events} title="Events" of=${notesOf(row)} />
       ${!step.question && html`<h3>Input</h3><${Json} of=${step.input} />`}

@@ -54,6 +54,16 @@ function foldFacts(step) {
 const behindAnother = (step, rows) => step.status === 'queued' &&
   rows.some(({ step: s }) => s.type === step.type && s.actor === step.actor && s.began && !s.ended)
 
+/** Returns the answers and the ended sleeps of a step, in the order of their times. */
+function waitFacts({ answers = [], sleeps = [] }) {
+  const answer = a => html`answer to <b>${a.name}</b>${a.person && ` by ${a.person}`}${' '}
+    ${a.error ? html`<span class="red">${cut(a.error, 200)}</span>` : html`<span class="mono">${cut(resultOf(a), 120)}</span>`}`
+  return [
+    ...answers.map(a => [time(a.time), answer(a)]),
+    ...sleeps.filter(s => s.ended).map(s => [time(s.ended), html`sleep <b>${s.name}</b> for ${duration(time(s.ended) - time(s.began))}`]),
+  ].sort((a, b) => a[0] - b[0]).map(([, fact]) => fact)
+}
+
 function stepFacts(row, rows) {
   const { step } = row
   const undone = row.caller && step.undoes && rows.find(r => (r.action?.key ?? r.step.id) === step.undoes && !r.reminder)
@@ -62,8 +72,7 @@ function stepFacts(row, rows) {
     !row.caller && row.chain === row && html`${clock(row.sent)}, <${Origin} of=${step} />`,
     undone && html`takes back <a class="linked" href=${rowLink(undone)}>${undone.action?.name ?? `${undone.step.method} ${undone.step.type}/${undone.step.actor}`}</a>`,
     step.ended ? step.error && html`<span class="red">${cut(step.error, 200)}</span>` : !explained && (behindAnother(step, rows) ? step.why?.split(';')[0] : step.why),
-    ...(step.answers ?? []).map(a => html`answer to <b>${a.name}</b>${a.person && ` by ${a.person}`}${' '}
-      ${a.error ? html`<span class="red">${cut(a.error, 200)}</span>` : html`<span class="mono">${cut(resultOf(a), 120)}</span>`}`),
+    ...waitFacts(step),
     step.undo && html`<${UndoOf} of=${step.undo} />`,
     step.omitted_actions && `${many(step.omitted_actions, 'further action is', 'further actions are')} not shown`,
   ]
@@ -106,7 +115,7 @@ function Bar({ row, x, status }) {
     ${began && row.chain && pieces('others', [[row.began, row.end]])}
     ${pieces('between', row.retrying)}
     ${pieces(status === 'failed' ? 'error' : 'own', row.own.filter(([a, b]) => !row.others?.length || x(b) - x(a) > 0.1))}
-    ${pieces('person', row.parked)}
+    ${pieces('person', [...row.parked, ...row.onDisk])}
     ${pieces('attempt', row.setbacks.map(t => [t, t]))}
   </span>`
 }
@@ -141,7 +150,7 @@ function Row({ row, rows, axis, chosen }) {
     </div>`
 }
 
-const legend = { line: 'queued', own: 'running', others: 'in a callee or an action', attempt: 'a failed try', person: 'waits for an answer, or is parked' }
+const legend = { line: 'queued', own: 'running', others: 'in a callee or an action', attempt: 'a failed try', person: 'waits for an answer, sleeps, or is parked' }
 
 export const Story = ({ rows, axis, chosen, partial }) => html`
   <div class="waterfall">

@@ -19,7 +19,7 @@ function spansOf(notes, begins, ends, last) {
     begins.includes(note.event) ? [[time(note.time), time(notes.slice(i).find(n => ends.includes(n.event))?.time) ?? last]] : [])
 }
 
-const piecesOf = () => ({ callees: [], below: [], notes: [], own: [], retrying: [], parked: [], setbacks: [] })
+const piecesOf = () => ({ callees: [], below: [], notes: [], own: [], onDisk: [], retrying: [], parked: [], setbacks: [] })
 
 function actionRow(action, of) {
   const ended = time(action.ended)
@@ -63,7 +63,8 @@ export function rowsOf({ steps, at }) {
     const lastBegan = row.step.ran_ns ? row.end - row.step.ran_ns / 1e6 : row.end
     row.retrying = row.setbacks.length ? without([row.setbacks[0], lastBegan], row.parked) : []
     row.others = [...row.callees, ...actions].map(c => [c.sent, c.end])
-    row.own = without([row.began, row.end], [...row.others, ...row.parked, ...row.retrying])
+    row.onDisk = (row.step.on_disk ?? []).map(span => [time(span.from), time(span.to) ?? row.end])
+    row.own = without([row.began, row.end], [...row.others, ...row.parked, ...row.retrying, ...row.onDisk])
   }
   const withBelow = row => [row, ...row.below.flatMap(withBelow)]
   return rows.filter(r => !r.caller).flatMap(withBelow)
