@@ -45,13 +45,13 @@ type Invocation struct {
 	Action string
 	Tries  int
 
-	Created  time.Time     // time of the request
-	Due      time.Time     // time for which a delayed request or a firing is scheduled
-	Deadline time.Time     // time at which it is cancelled, by [Within]
-	SleepsUntil time.Time // end of the first sleep for which the run of a workflow waits on disk
-	Began    time.Time     // beginning of the last attempt
-	Ran      time.Duration // duration of that attempt so far
-	Ended    time.Time
+	Created     time.Time     // time of the request
+	Due         time.Time     // time for which a delayed request or a firing is scheduled
+	Deadline    time.Time     // time at which it is cancelled, by [Within]
+	SleepsUntil time.Time     // end of the first sleep for which the run of a workflow waits on disk
+	Began       time.Time     // beginning of the last attempt
+	Ran         time.Duration // duration of that attempt so far
+	Ended       time.Time
 
 	// HeldBy is the invocation for which this one waits, directly or through others, and which
 	// itself waits for none.

@@ -42,9 +42,9 @@ const (
 	EventTryNow   EventKind = "try_now"  // an operator has made the next attempt or try due, or has ended a sleep
 	EventAsk      EventKind = "ask"      // the question Name is open; with Due, until then
 	EventAnswer   EventKind = "answer"   // the question Name is answered, or has expired with Failure
-	EventSleep EventKind = "sleep" // the run of a workflow has begun the sleep Name, until Due
-	EventWake EventKind = "wake" // it has seen the end of the sleep Name
-	EventSuspend EventKind = "suspend" // it waits on disk, until its next begin
+	EventSleep    EventKind = "sleep"    // the run of a workflow has begun the sleep Name, until Due
+	EventWake     EventKind = "wake"     // it has seen the end of the sleep Name
+	EventSuspend  EventKind = "suspend"  // it waits on disk, until its next begin
 )
 
 // EventKinds holds all kinds, in the order of their list.

@@ -186,7 +186,23 @@ func (e *event) sentLines(who string) []line {
 	} else if g != nil && g.Ask != nil {
 		lines = append(lines, line{who: who, what: fmt.Sprintf("asks %q", g.Ask.Name) + argument(g.Ask.Subject)})
 	}
-	return append(lines, reminders(who, e.effects.Reminders)...)
+	return append(append(lines, waitLines(who, e.effects.Progress)...), reminders(who, e.effects.Reminders)...)
+}
+
+// waitLines returns the lines for the sleeps and the suspension of a workflow's run. g may be nil.
+func waitLines(who string, g *engine.Progress) (lines []line) {
+	if g == nil {
+		return nil
+	}
+	for _, r := range g.Results {
+		if r.Note == engine.NoteSleep && !r.Next.IsZero() {
+			lines = append(lines, line{who: who, what: fmt.Sprintf("sleeps until %s (%s)", r.Next.UTC().Format(time.DateTime), r.Name)})
+		}
+	}
+	if g.Idle == engine.Suspends {
+		lines = append(lines, line{who: who, what: "goes to disk"})
+	}
+	return lines
 }
 
 func (e *event) endLines(who string) []line {

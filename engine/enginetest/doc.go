@@ -65,6 +65,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Doubts", doubts},
 		{"Callees", callees},
 		{"Rests", rests},
+		{"Workflows", workflows},
 		{"Bundles", bundles},
 		{"Questions", questions},
 		{"Offers", offers},

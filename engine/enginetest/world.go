@@ -124,7 +124,8 @@ func (w *World) Node(types ...string) *Node {
 		return []byte(n.name + " hears " + string(body)), nil
 	}
 	c, err := dispatch.New(dispatch.Config{
-		Name: n.name, Logger: w.options.Logger, Types: n.hosted(types), Sleepers: w.sleepers, Answers: map[string]dispatch.Answer{"who": who},
+		Name: n.name, Logger: w.options.Logger, Types: n.hosted(types), Sleepers: w.sleepers, Linger: 5 * time.Millisecond,
+		Answers: map[string]dispatch.Answer{"who": who},
 	})
 	if err != nil {
 		w.Fatal(err)

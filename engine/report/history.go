@@ -32,8 +32,8 @@ type Step struct {
 	Why       string     `json:"why,omitempty"` // it has not ended
 	Actions   []Action   `json:"actions,omitempty"`
 	Answers   []Answer   `json:"answers,omitempty"` // to its questions: the first 50
-	Sleeps []Sleep `json:"sleeps,omitempty"` // of a workflow's run: the first 10 and the last 40
-	OnDisk []Span `json:"on_disk,omitempty"` // the times for which that run was suspended; the 50th reaches to the end of the last
+	Sleeps    []Sleep    `json:"sleeps,omitempty"`  // of a workflow's run: the first 10 and the last 40
+	OnDisk    []Span     `json:"on_disk,omitempty"` // the times for which that run was suspended; the 50th reaches to the end of the last
 	Omitted   int        `json:"omitted_actions,omitempty"`
 	Undo      *Undo      `json:"undo,omitempty"` // of a call made once
 	Reminders []Reminder `json:"reminders,omitempty"`
@@ -42,14 +42,14 @@ type Step struct {
 	Reminder  string     `json:"reminder,omitempty"` // of a firing
 	Fold      *Fold      `json:"fold,omitempty"`     // it stands for many, and has neither an id nor an actor
 
-	Invocation engine.ID       `json:"-"`
-	CallerID   engine.ID       `json:"-"`
-	Asked      engine.Position `json:"-"` // the record with its request
-	callees    []*Step
-	next       *Step
+	Invocation  engine.ID       `json:"-"`
+	CallerID    engine.ID       `json:"-"`
+	Asked       engine.Position `json:"-"` // the record with its request
+	callees     []*Step
+	next        *Step
 	suspensions uint32
-	hops       int               // number of links above it
-	sent       map[foldKey]*sent // the invocations that it has sent
+	hops        int               // number of links above it
+	sent        map[foldKey]*sent // the invocations that it has sent
 }
 
 // Answer is the outcome of a question. It has an error if the question has expired or was withdrawn.

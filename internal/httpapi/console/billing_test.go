@@ -69,6 +69,7 @@ func billing(t *testing.T) *shop {
 	t.Cleanup(func() { app.Close() })
 	pawl.Register[Run](app)
 	pawl.Register[Customer](app)
+	pawl.RegisterWorkflow(app, "trial", trial)
 	s.must(app.Start(t.Context()))
 	server := httptest.NewServer(app.Console())
 	t.Cleanup(server.Close)

@@ -17,7 +17,7 @@ import (
 // parameters each takes.
 func (h *Handler) report(subject engine.Subject) serve {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		q, err := inquiryOf(r, subject)
+		q, err := h.inquiryOf(r, subject)
 		if err != nil {
 			return err
 		}
@@ -37,7 +37,7 @@ func (h *Handler) report(subject engine.Subject) serve {
 	}
 }
 
-func inquiryOf(r *http.Request, subject engine.Subject) (q engine.Inquiry, err error) {
+func (h *Handler) inquiryOf(r *http.Request, subject engine.Subject) (q engine.Inquiry, err error) {
 	v := r.URL.Query()
 	q.Subject = subject
 	if q.Query, err = queryOf(v); err != nil {

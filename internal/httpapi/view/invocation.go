@@ -27,13 +27,13 @@ type Invocation struct {
 	Action      string    `json:"action,omitempty"`
 	Tries       int       `json:"tries,omitempty"`
 
-	Created  time.Time     `json:"created,omitzero"`
-	Due      time.Time     `json:"due,omitzero"`
-	Deadline time.Time     `json:"deadline,omitzero"`
-	SleepsUntil time.Time `json:"sleeps_until,omitzero"`
-	Began    time.Time     `json:"began,omitzero"`
-	Ran      time.Duration `json:"ran_ns,omitempty"`
-	Ended    time.Time     `json:"ended,omitzero"`
+	Created     time.Time     `json:"created,omitzero"`
+	Due         time.Time     `json:"due,omitzero"`
+	Deadline    time.Time     `json:"deadline,omitzero"`
+	SleepsUntil time.Time     `json:"sleeps_until,omitzero"`
+	Began       time.Time     `json:"began,omitzero"`
+	Ran         time.Duration `json:"ran_ns,omitempty"`
+	Ended       time.Time     `json:"ended,omitzero"`
 
 	HeldBy struct {
 		ID     string        `json:"id"`

@@ -120,7 +120,8 @@ func (v *Views) Back(n int) engine.Position {
 // recordedStep is the request of a step, and its record.
 type recordedStep struct {
 	*engine.Request
-	at engine.Position
+	at     engine.Position
+	loaded bool // the record has loaded the request from the ledger, and an older one has made it
 }
 
 // stepsOf returns the steps of an invocation as far as they are kept, the newest first and at
@@ -149,8 +150,8 @@ func (v *Views) stepsOf(id engine.ID) (steps []recordedStep, err error) {
 		if n := len(steps); n > 0 && steps[n-1].Step == r.Step { // it was loaded from the ledger
 			steps = steps[:n-1]
 		}
-		steps = append(steps, recordedStep{r, at})
-		if r.Step == 1 {
+		step := recordedStep{r, at, v.loads(id, at)}
+		if steps = append(steps, step); r.Step == 1 && !step.loaded {
 			break
 		}
 	}
@@ -158,6 +159,17 @@ func (v *Views) stepsOf(id engine.ID) (steps []recordedStep, err error) {
 		steps = append(steps, recordedStep{Request: newest.Request})
 	}
 	return steps, nil
+}
+
+// loads reports whether the record at a position loads an invocation from the ledger.
+func (v *Views) loads(id engine.ID, at engine.Position) bool {
+	b, _ := v.readAbout(id, at) // its request has just been read
+	for d := (record.Decoder{Rest: b}); d.Next(); {
+		if d.Field == record.OpLoaded && idIn(d.Body, 1) == id {
+			return true
+		}
+	}
+	return false
 }
 
 // askedOf returns the record with the request of the step that the record at a position ends or loads, or 0.

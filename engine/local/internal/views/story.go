@@ -30,7 +30,7 @@ func (v *Views) readTree(ctx context.Context, root recordedStep, story bool) (*r
 	defer r.Unlock()
 	if from := cmp.Or(root.at, engine.Position(v.src.First())); r.reader == nil || r.from != from {
 		t := &treeReader{Tree: report.NewTree(root.ID, story), told: makeTeller(v, &engine.EventFilter{})}
-		if root.Step > 1 || root.at != from {
+		if root.Step > 1 || root.loaded || root.at != from {
 			t.Seed(root.Request, root.at)
 		}
 		if story {
@@ -224,7 +224,7 @@ func (v *Views) addFirstSteps(list []recordedStep, ids []engine.ID) []recordedSt
 		if steps, _ := v.stepsOf(id); steps != nil { // else the story does without it
 			first := *steps[len(steps)-1].Request
 			first.Payload = nil
-			list = append(list, recordedStep{&first, steps[len(steps)-1].at})
+			list = append(list, recordedStep{&first, steps[len(steps)-1].at, steps[len(steps)-1].loaded})
 		}
 	}
 	return list

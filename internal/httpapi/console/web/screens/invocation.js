@@ -16,6 +16,7 @@ function Sentence({ rows }) {
     [length(r.own), 'running in', r],
     [length(r.retrying), 'retrying in', r],
     [length(r.parked), 'parked at', r],
+    [length(r.onDisk), 'waiting on disk in', r],
   ]), ([ms]) => ms)
   const { fold, link: kind } = rows.find(r => r.step.fold && r.step.status !== 'done')?.step ?? {}
   const where = row.action ? html`the action <a href=${rowLink(row)}>${row.action.name}</a>` : html`<${ActorLink} of=${row.step} />`

@@ -1,0 +1,123 @@
+package enginetest
+
+import (
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// flow is the script of the workflow A, whose run A/a takes the offers of Node.Offer.
+const flow = "A." + engine.WorkflowMethod
+
+// sleep lets a run sleep for an hour, and returns the error of that.
+func (s *Scene) sleep(name string) string {
+	q, err := s.try.Sleep(name, time.Now().Add(time.Hour))
+	return s.await(true, err, q)
+}
+
+// await waits in a run, unless err is set, and returns the answers with their names.
+func (s *Scene) await(all bool, err error, parts ...*dispatch.Question) string {
+	var answers []engine.Answered
+	if err == nil {
+		answers, _, err = s.try.Await(s.try, &dispatch.Join{All: all, Parts: parts})
+	}
+	if err != nil {
+		return "?" + string(engine.CodeOf(err)) + " "
+	}
+	var got strings.Builder
+	for i := range answers {
+		got.WriteString(answers[i].Name + "=" + text(&answers[i].Outcome) + " ")
+	}
+	return got.String()
+}
+
+// echo says its argument, and returns it.
+func echo(s *Scene) dispatch.Result {
+	s.Say("%s", s.arg)
+	return value(s.arg)
+}
+
+// suspended waits until a run is on disk for a reason.
+func (w *World) suspended(n *Node, id engine.ID, why string) engine.Info {
+	w.Helper()
+	return w.shown(n, id, func(in *engine.Info) bool { return in.Component == "" && strings.Contains(in.Why, why) })
+}
+
+var workflows = []test{
+	{"a run waits on disk for a sleep, a try and an offer, over restarts", func(w *World) {
+		w.On("B.say", echo)
+		w.On(flow, func(s *Scene) dispatch.Result {
+			got := s.Act("mail", s.says("mailed")) + s.Call("B/b", "say", "called") + " "
+			s.Tell("B/b", "say", "told")
+			got += s.sleep("nap") + s.failing(&dispatch.Backoff{First: time.Hour, Attempts: 2})[:5] + " "
+			for range 2 {
+				q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+				got += s.await(true, err, q)
+			}
+			return value(got + s.arg)
+		})
+		n := w.Node()
+		id := n.Tell("A/a", engine.WorkflowMethod, "first")
+		n.Offer("1", "")
+		for _, why := range []string{"(nap)", "try 2 at"} {
+			w.suspended(n, id, why)
+			n = w.restart(n)
+			if in := w.suspended(n, id, why); in.Attempts != 1 || in.Lost != 0 {
+				w.Errorf("after a crash: %+v", in)
+			}
+			w.tryNow(n, id)
+		}
+		w.suspended(n, id, "waits for q")
+		second := n.Start("A/a", engine.WorkflowMethod, "second")
+		n.Offer("2", "")
+		const want = "mailedcalled nap= !give q=1 q=2 first"
+		w.gives(w.Wait(second), want)
+		w.gives(w.restart(n).Ask("A/a", engine.WorkflowMethod, "third"), want)
+		for _, once := range []string{"mailed", "called", "told", "try 1", "try 2"} {
+			w.Times(once, 1)
+		}
+	}},
+	{"a run waits for its delegates, and a later attempt finds which one was first", func(w *World) {
+		w.On("B.say", echo)
+		w.On("B.ask", func(s *Scene) dispatch.Result { return s.OnAnswer("say", 0) })
+		w.On(flow, func(s *Scene) dispatch.Result {
+			delegate := func(name, method string) *dispatch.Question {
+				q, _ := s.try.Delegate(s.try, name, parse("B/"+name, method, name))
+				return q
+			}
+			got := s.await(true, nil, delegate("x", "say"), delegate("y", "say"))
+			q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+			if err != nil {
+				return failure(err.Error())
+			}
+			got += s.await(false, nil, q, delegate("never", "ask"), delegate("z", "say"))
+			return value(got + s.sleep("nap"))
+		})
+		n := w.Node()
+		id := n.Tell("A/a", engine.WorkflowMethod, "")
+		w.suspended(n, id, "(nap)")
+		n.answer("A/a", "q", "late")
+		w.suspended(n, id, "(nap)")
+		n = w.restart(n)
+		w.suspended(n, id, "(nap)")
+		w.tryNow(n, id)
+		w.gives(w.Wait(n.Attach(id)), "x=x y=y z=z nap= ")
+		for _, once := range []string{"x", "y", "z"} {
+			w.Times(once, 1)
+		}
+	}},
+	{"a cancel wakes a run, and a purge ends it and frees its id", func(w *World) {
+		w.On(flow, func(s *Scene) dispatch.Result { return value(s.sleep("nap") + s.arg) })
+		n := w.Node()
+		id := n.Tell("A/a", engine.WorkflowMethod, "purged")
+		w.suspended(n, id, "(nap)")
+		w.ends(n.Session().Operator().Purge(w.ctx, engine.Actor{Type: "A", ID: "a"}), nil)
+		n.Tell("A/a", engine.WorkflowMethod, "canceled")
+		w.suspended(n, id, "(nap)")
+		n = w.restart(n)
+		n.Cancel(id)
+		w.gives(w.Wait(n.Attach(id)), "?canceled canceled")
+	}},
+}

@@ -1,0 +1,37 @@
+//go:build packages
+
+package console_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+)
+
+func trial(ctx context.Context, _ string) (int, error) {
+	if err := pawl.Sleep(ctx, "trial", 72*time.Hour); err != nil {
+		return 0, err
+	}
+	return pawl.Receive[int](ctx, "paid")
+}
+
+func TestWorkflowIsWoken(t *testing.T) {
+	s := billing(t)
+	s.do("POST", "workflows/trial/ann", `"ann@example.org"`)
+	s.until("invocations/trial%2Fann", `"sleeps_until"`)
+	p := s.open("invocations")
+	p.Shows("tbody", "sleeps until")
+	p.Click("tbody a.row", "@workflow")
+	p.Shows(".side", "(trial)")
+	picture(p, "workflow-sleeps")
+	p.Click(".side button", "Wake now")
+	p.Click("dialog button", "Wake now")
+	p.Shows(".side", "waits for paid")
+	s.do("POST", "actors/trial/ann/offers/paid", "49")
+	p.Shows(".facts", "sleep trial for")
+	p.Shows(".facts", "answer to paid 49")
+	p.Shows(".say", "waiting on disk")
+	picture(p, "workflow-story")
+}
