@@ -101,7 +101,7 @@ func collect(t *testing.T, env, command []string) {
 		if life%5 == 4 {
 			lasts += 1200 * time.Millisecond // the runs of this life go to disk
 		}
-		time.Sleep(lasts)
+		time.Sleep(lasts) //nolint:forbidigo // the kill comes at a random time
 		begin(2*life + 1)
 		if life%2 == 0 { // the kill hits an action that has happened
 			select {

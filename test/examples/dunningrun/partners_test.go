@@ -83,7 +83,7 @@ func (p *partners) book(key, life string, e entry) {
 		}
 		return
 	}
-	p.keys[key], p.books[e.Invoice] = e, append(p.books[e.Invoice], booking{e, time.Now()})
+	p.keys[key], p.books[e.Invoice] = e, append(p.books[e.Invoice], booking{e, time.Now()}) //nolint:forbidigo // the server is another process, on the real clock
 	close(p.changed)
 	p.changed = make(chan struct{})
 }
