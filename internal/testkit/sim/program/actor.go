@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -31,7 +32,7 @@ type stamp struct {
 	Key     string   `json:"key"` // of the step: id/step
 	Script  int      `json:"script"`
 	Attempt int      `json:"attempt"`
-	Cause   string   `json:"cause,omitempty"` // of a firing: the key of the step that set the reminder
+	Cause   string   `json:"cause,omitempty"` // of a firing: the key of the step that set the reminder; of a run's request: see run.request
 	Early   int      `json:"early,omitempty"` // early writes of this attempt
 	Told    []told   `json:"told,omitempty"`
 	Calls   []called `json:"calls,omitempty"`
@@ -71,7 +72,7 @@ func parsePayload(b []byte) (script int, cause string, err error) {
 // scriptOf returns the script of a request; -1 for one that cleans up.
 func scriptOf(r *engine.Request) int {
 	n, err := strconv.Atoi(r.Method)
-	if r.Method == "run" {
+	if r.Method == "run" || r.Method == engine.WorkflowMethod {
 		n, _, err = parsePayload(r.Payload)
 	}
 	if err != nil {
@@ -140,13 +141,16 @@ func (i *instance) add(cell, line string) { i.dirty[cell] = i.get(cell) + line +
 
 // Invoke implements dispatch.Instance: it runs the script that the payload names.
 func (i *instance) Invoke(try *dispatch.Attempt, _ *dispatch.Method, arg []byte) dispatch.Result {
+	if try.Method() == methodRead {
+		return dispatch.Result{Value: i.c.life.w.nextReading()}
+	}
 	if try.ReadOnly() {
 		return dispatch.Result{Value: []byte(i.get(string(arg)))}
 	}
 	if cleansUp(try.Method()) {
 		return i.cleanUp(try, arg)
 	}
-	if try.Method() != "run" {
+	if try.Method() != "run" && !try.InWorkflow() {
 		arg = []byte(try.Method())
 	}
 	n, cause, err := parsePayload(arg)
@@ -154,11 +158,12 @@ func (i *instance) Invoke(try *dispatch.Attempt, _ *dispatch.Method, arg []byte)
 		return failed(fmt.Sprintf("read payload %q: %v", arg, err))
 	}
 	w := i.c.life.w
-	r := &run{try: try, inst: i, w: w, script: &w.p.Scripts[n], stamp: stamp{
+	r := &run{try: try, inst: i, w: w, began: time.Now(), script: &w.p.Scripts[n], stamp: stamp{
 		Key: stepKey(try.ID(), try.Step()), Script: n, Attempt: try.Number(), Cause: cause,
 	}}
 	w.begins(r)
 	defer w.over(r)
+	defer r.reportPanic()
 	try.StartTimeout()
 	r.hear()
 	return r.do()

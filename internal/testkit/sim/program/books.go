@@ -49,6 +49,7 @@ func (w *world) attemptFails(r *run, repeated bool) {
 		w.failLocked("rule 5: %s is given up after %d failures, and its policy allows %d", r.text(), n, policy.Attempts)
 	}
 	v.retries = repeated
+	v.renews(false)
 }
 
 // deferred notes that nothing else may begin on the actor of r before its deferred method.
@@ -84,10 +85,13 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	if !r.counts() {
 		return
 	}
+	for _, s := range r.sights {
+		s.sure = true
+	}
 	if why := r.invocation.stopped(); why != "" && !w.p.Keepers {
 		w.failLocked("rule 4: %s begins the action %s, although %s", r.text(), action.Name(), why)
 	}
-	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && !w.cutOff && time.Since(last) < a.After*9/10 {
+	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && !w.cutOff && !r.invocation.hurried && time.Since(last) < a.After*9/10 {
 		w.failLocked("rule 5: %s tries the action %s again after %v, and its policy says %v", r.text(), action.Name(), time.Since(last), a.After)
 	}
 	w.lastTry[action.Key()] = time.Now()
@@ -202,7 +206,7 @@ func (w *world) askedOnce(name string) bool {
 
 // offerFrom makes the offer for a question that a script is about to ask, as a webhook would that comes early.
 func (w *world) offerFrom(r *run, name string) {
-	err := r.inst.c.Offer(r.try, engine.Offer{Actor: r.inst.id, Name: name, Key: r.invocation.id, Value: []byte("1")})
+	err := r.inst.c.Offer(r.try, engine.Offer{Actor: r.inst.id, Name: name, Key: r.counted(r.invocation.id), Value: []byte(r.counted("1"))})
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if _, known := w.offered[r.invocation.id+name]; !known {
@@ -236,6 +240,7 @@ func (c *checker) checkBooks() {
 	for _, s := range c.stamps {
 		c.checkUsed(s)
 	}
+	c.checkRuns()
 	for id, f := range c.failures {
 		c.checkDoubt(id, f)
 	}
@@ -271,9 +276,12 @@ func (c *checker) checkUsed(s *stamp) {
 	}
 	n, _ := strconv.Atoi(step)
 	next := c.stamps[fmt.Sprintf("%s/%d", id, n+1)]
+	if v.isRun { // it has waited in the same step
+		next = s
+	}
 	for _, d := range s.Delegates {
 		by := c.invocations[d.ID]
-		if next == nil || by == nil || !c.done[d.ID] || by.parked || by.undone || c.reported[d.ID] {
+		if next == nil || by == nil || by.above != v && by.isRun || !c.done[d.ID] || by.parked || by.undone || c.reported[d.ID] {
 			continue
 		}
 		if !slices.ContainsFunc(next.Won, func(key string) bool { return strings.HasPrefix(key, d.ID+"/") }) {

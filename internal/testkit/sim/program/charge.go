@@ -29,9 +29,9 @@ const (
 // buy does the act Charge, which has an index in its script.
 func (r *run) buy(index int, a Act) *dispatch.Result {
 	name := fmt.Sprintf("%d.%d", r.stamp.Script, index)
-	failure, res := r.pay(name, a)
+	failure, res := r.pay(name, r.counted(name), a)
 	if res == nil && failure != nil && a.Catch == SecondCard && !failure.InDoubt() && !failure.Is(engine.ErrCanceled) {
-		failure, res = r.pay(name+secondCard, a)
+		failure, res = r.pay(r.counted(name)+secondCard, r.counted(name)+secondCard, a)
 	}
 	if res != nil {
 		return res
@@ -71,13 +71,14 @@ func (r *run) undo(a Act) *dispatch.Call {
 	case !a.Undo:
 		return nil
 	case r.stamp.Script%3 == 0:
-		return &dispatch.Call{To: r.inst.id, Method: methodDelegate}
+		return &dispatch.Call{To: r.helper(), Method: methodDelegate}
 	}
-	return &dispatch.Call{To: r.inst.id, Method: methodRefund}
+	return &dispatch.Call{To: r.helper(), Method: methodRefund}
 }
 
 // pay runs an action as the SDKs do. It returns the error of the action, or a result that ends the method.
-func (r *run) pay(name string, a Act) (*engine.Failure, *dispatch.Result) {
+// Unique is the name with the count of a loop.
+func (r *run) pay(name, unique string, a Act) (*engine.Failure, *dispatch.Result) {
 	var limits []dispatch.Use
 	if a.Limit {
 		limits = append(limits, dispatch.Use{Limit: actionLimit})
@@ -96,7 +97,12 @@ func (r *run) pay(name string, a Act) (*engine.Failure, *dispatch.Result) {
 	if outcome.Failure == nil {
 		r.stamp.Paid = append(r.stamp.Paid, string(outcome.Value))
 	}
-	r.w.actionEnded(r, name, outcome.Failure)
+	r.w.actionEnded(r, unique, outcome.Failure)
+	if f := outcome.Failure; f != nil {
+		r.w.passes(r, unique, describe(f), true)
+	} else {
+		r.w.passes(r, unique, string(outcome.Value), false)
+	}
 	return outcome.Failure, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -42,6 +43,9 @@ type asking struct {
 // ask makes the request until it has an answer, or it is not known whether it
 // ever left. It returns false when the world has ended.
 func (a *asking) ask() bool {
+	if a.After > 0 && !a.w.delay(a.After) {
+		return false
+	}
 	for {
 		c := a.w.living(a.slot)
 		if c == nil {
@@ -68,7 +72,10 @@ func (a *asking) ask() bool {
 
 // try sends the request, or attaches to it if it was sent before.
 func (a *asking) try(ctx context.Context, c *dispatch.Component) (*engine.Outcome, error) {
-	call := dispatch.Call{To: a.w.actorOf(a.Script), Method: "run", Payload: payload(a.Script, ""), Key: a.Key, Within: a.Within}
+	call := dispatch.Call{To: a.w.actorOf(a.Script), Method: a.w.p.methodOf(a.Script), Payload: payload(a.Script, ""), Key: a.Key, Within: a.Within}
+	if call.Method == engine.WorkflowMethod { // its id is its key
+		call.Key = ""
+	}
 	if a.id != "" {
 		id, err := engine.ParseID(a.id)
 		if err != nil {
@@ -161,6 +168,23 @@ func (w *world) living(slot int) *component {
 		}
 		w.mu.Unlock()
 		<-changed
+	}
+}
+
+// delay waits for some time; false when the world has ended.
+func (w *world) delay(d time.Duration) bool {
+	for over := time.After(d); ; {
+		w.mu.Lock()
+		changed, wrong := w.changed, w.wrong
+		w.mu.Unlock()
+		if wrong != nil {
+			return false
+		}
+		select {
+		case <-over:
+			return true
+		case <-changed:
+		}
 	}
 }
 

@@ -36,6 +36,14 @@ type invocation struct {
 	doubted  bool        // a try of an action of it has ended without an answer
 	open     []string    // the keys of such tries that have had no answer since
 	failures map[int]int // counts the failed attempts of each script
+
+	isRun   bool              // of a workflow
+	way     map[string]*sight // what the attempts of a run have got, by place
+	hurried bool              // an operator has ended a wait of it
+	sentAt  string            // the place at which a run has sent it, or empty
+	wasCall bool              // it has begun as a nested call
+	hasUndo bool              // it is a delegate with an undo
+	mayLose bool              // a run waits for it or for something else, and withdraws it in its own time
 }
 
 // calledBy reports whether v is above, or is nested in it.
@@ -61,7 +69,7 @@ func (v *invocation) stopped() string {
 			return "the cancel of " + x.name + " has returned"
 		case !x.deadline.IsZero() && time.Now().After(x.deadline):
 			return "the deadline of " + x.name + " has passed"
-		case x.above != nil && slices.Contains(x.above.waited, x.join): // a loser of a wait for any, which the sweep cancels
+		case x.mayLose, x.above != nil && slices.Contains(x.above.waited, x.join): // a loser of a wait for any, which the sweep cancels
 			return ""
 		}
 	}
@@ -72,7 +80,7 @@ func (v *invocation) stopped() string {
 func (w *world) invocation(id engine.ID) *invocation {
 	v := w.invocations[id.String()]
 	if v == nil {
-		v = &invocation{id: id.String(), failures: map[int]int{}}
+		v = &invocation{id: id.String(), failures: map[int]int{}, way: map[string]*sight{}}
 		w.invocations[v.id] = v
 	}
 	return v
@@ -94,10 +102,16 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 		v.above, v.nested = w.invocation(req.Caller.ID), true
 	case req.Delegation != nil:
 		v.above, v.join = w.invocation(req.Delegation.For), req.Delegation.Join
+		v.hasUndo, v.mayLose = req.Delegation.Undo != nil, req.Delegation.Any && v.above.isRun
 	}
 	v.cleansUp, v.deadline = req.Undo != nil || v.above != nil && v.above.cleansUp, req.Deadline()
-	if v.nested && req.Once {
-		v.name = fmt.Sprintf("%s/%d", v.above.name, script)
+	v.isRun, v.wasCall = try.InWorkflow(), v.nested
+	_, cause, _ := parsePayload(req.Payload)
+	if cause != "" && w.p.Bank && !v.isRun {
+		v.sentAt = fmt.Sprintf("for script %d from %s", script, cause)
+	}
+	if _, round, _ := strings.Cut(cause, "#"); v.nested && req.Once {
+		v.name = fmt.Sprintf("%s/%d", v.above.name, script) + when(round != "", "#%s", round)
 		return v
 	}
 	w.runs[script]++

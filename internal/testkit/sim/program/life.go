@@ -65,7 +65,7 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	} else {
 		c.name = fmt.Sprintf("client%d-%d", slot-len(w.p.Components)+1, number)
 	}
-	cfg := dispatch.Config{Name: c.name, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number)}
+	cfg := dispatch.Config{Name: c.name, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number), Linger: w.p.Linger}
 	if w.p.Rests {
 		cfg.Sleepers = -1
 	}
@@ -105,7 +105,13 @@ func (c *component) host(t Type) *dispatch.Type {
 	if t.Limit {
 		script.Limit = &methodLimit
 	}
+	if t.Workflow {
+		script.Name = engine.WorkflowMethod
+		hosted.Methods = map[string]*dispatch.Method{script.Name: script}
+		return hosted
+	}
 	hosted.Any, hosted.Methods["run"] = script, script
+	hosted.Methods[methodRead] = &dispatch.Method{Name: methodRead, ReadOnly: true}
 	for _, name := range cleanUpMethods {
 		hosted.Methods[name] = &dispatch.Method{Name: name}
 	}

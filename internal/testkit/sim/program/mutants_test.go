@@ -28,6 +28,11 @@ func TestMutantsOfBooks(t *testing.T) {
 	catch(t, byBank, program.RandomBooks, program.Run)
 }
 
+// TestMutantsOfWorkflows: the programs with workflows catch each fault of workflows.
+func TestMutantsOfWorkflows(t *testing.T) {
+	catch(t, slices.DeleteFunc(mutant.OfWorkflows(), program.HasRareCase), program.RandomWorkflows, program.Run)
+}
+
 // TestMutantsOfSessions: the programs with keepers catch the faults that need no rare moment.
 // The scenes of package remote refute all.
 func TestMutantsOfSessions(t *testing.T) {

@@ -21,6 +21,8 @@ const (
 	StopActor  Trouble = "stop actor"  // the application cancels an actor, twice
 	Resume     Trouble = "resume"      // an operator resumes a parked invocation
 	PauseLimit Trouble = "pause limit" // an operator pauses the limits for longWait
+	Webhook    Trouble = "webhook"     // an offer comes for each question in the scripts of runs
+	TryNow     Trouble = "try now"     // an operator ends the sleep of a run, or its wait for a try
 )
 
 // drainTime is the time that a drain may take.
@@ -42,6 +44,10 @@ func (w *world) intervene(f Failure, c *component) error {
 		return w.resume(1)
 	case PauseLimit:
 		return w.pauseLimits(true)
+	case Webhook:
+		return w.webhook()
+	case TryNow:
+		return w.tryNow()
 	}
 	return nil
 }
@@ -265,6 +271,7 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 		above.doubted = above.doubted || w.mayDoubt(v)
 	}
 	if !skips {
+		v.renews(true)
 		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero() || v.canceled, nil, map[int]int{}
 	}
 	w.mu.Unlock()
@@ -277,6 +284,43 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	}
 	w.note("that is refused, and the operator skips %v", id)
 	return op.Skip(ctx, id)
+}
+
+// webhook makes an offer for each question in the scripts of runs.
+func (w *world) webhook() error {
+	var offers []engine.Offer
+	w.webhooks++
+	for n, s := range w.p.Scripts {
+		for i, a := range s.Acts {
+			if (a.Verb == Ask || a.Verb == Await) && w.p.inWorkflow(n) {
+				offers = append(offers, engine.Offer{Actor: w.actorOf(n), Name: questionName(n, i), Value: fmt.Appendf(nil, "webhook%d", w.webhooks)})
+			}
+		}
+	}
+	if offers == nil {
+		return nil
+	}
+	w.setFull(false)
+	w.note("webhook %d makes its offers", w.webhooks)
+	_, err := w.life.checker.Send(engine.Attempt{}, &engine.Effects{Offers: offers})
+	return err
+}
+
+// tryNow has an operator end the wait of a run.
+func (w *world) tryNow() error {
+	open, err := w.open()
+	open = slices.DeleteFunc(open, func(in engine.Info) bool { return !in.Request.IsRun() })
+	if len(open) == 0 || err != nil {
+		return err
+	}
+	id := open[w.choose.IntN(len(open))].Request.ID
+	w.setFull(false)
+	w.mu.Lock()
+	w.invocation(id).hurried = true
+	w.mu.Unlock()
+	err = w.life.checker.Operator().TryNow(context.Background(), id)
+	w.note("an operator ends the wait of %v: %v", id, err) // it is refused if the run waits for no time
+	return nil
 }
 
 // pauseLimits pauses the limits until longWait has passed, or lets them go on.

@@ -43,6 +43,10 @@
 // at moments when every invocation waits: nobody may see a difference. A feature of Pawl is not done until it
 // is a verb of these programs.
 //
+// A program of [RandomWorkflows] has workflows beside all that. Every attempt of a run must get what the earlier attempts
+// have got, and its tells, calls and reads happen once. In twins, the runs of one program are suspended, and those of the
+// other stay in memory.
+//
 // # Several processes
 //
 // A program of [RandomKeepers] runs on package keeper, with a log, a shelf and a network in
@@ -81,6 +85,8 @@ type Program struct {
 	Rests   bool     // an attempt rests whenever its action waits
 	Pages   bool     // tells and timers go to disk as soon as there are two
 	Moments []Moment // the troubles that happen at a time
+
+	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default
 }
 
 // Moment is a trouble that happens at a time, once nothing runs.
@@ -100,7 +106,8 @@ type Type struct {
 	Limit bool // its scripts are under methodLimit
 	Parks bool // it has the option ParkOnPanic
 
-	Timeout time.Duration // of an attempt; 0 for none
+	Timeout  time.Duration // of an attempt; 0 for none
+	Workflow bool          // its scripts are the steps of runs
 }
 
 // Script is the code of one method call.
@@ -111,6 +118,7 @@ type Script struct {
 	Next  int           // of a tail call: the script
 	Again int           // attempts that ask for another one first
 	After time.Duration // and after which time
+	Loops int           // the number of times that a run repeats the acts, with the same names
 }
 
 // Verb is the operation of an act.
@@ -134,6 +142,13 @@ const (
 	Delegate Verb = "delegate" // for the end All or Any
 	Defer    Verb = "defer"    // a deferred method
 	Append   Verb = "append"   // an entry of a log, which is a map to the engine
+
+	// Only runs have the verbs that follow. Their Ask and Delegate are for the next wait.
+	Sleep    Verb = "sleep"
+	Timer    Verb = "timer" // a sleep for the next wait
+	AwaitAll Verb = "await all"
+	AwaitAny Verb = "await any"
+	Read     Verb = "read" // a read-only call
 )
 
 // Reaction is what a script does with the error of an act, other than to go on or to fail.
@@ -181,6 +196,7 @@ type Request struct {
 	Script int
 	Key    string        // idempotency key
 	Within time.Duration // its deadline; 0 for none
+	After  time.Duration // the time for which the client waits first
 }
 
 // Trouble is a kind of failure.

@@ -22,6 +22,8 @@ var (
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
 	shrinks  = flag.Int("shrinks", 2000, "how many runs may be used to make a failing program smaller")
 	survey   = flag.Bool("survey", false, "go on after a failure, and give each one line")
+
+	workflows = flag.Bool("workflows", false, "give workflows to the programs of all seeds, and not only of the even ones")
 )
 
 // progressEvery is how many programs are run between two lines of progress.
@@ -71,11 +73,23 @@ func TestPrograms(t *testing.T) {
 }
 
 // TestBooks runs random programs that use every feature, against a bank. It takes the flags of TestPrograms.
-func TestBooks(t *testing.T) { runAll(t, *programs, program.RandomBooks, program.Record) }
+func TestBooks(t *testing.T) {
+	runAll(t, *programs, inTurns(program.RandomBooks, program.RandomWorkflows), program.Record)
+}
 
-// TestTwins runs such programs with and without restarts, restores, rests and paging, and compares them.
+// inTurns gives workflows to the programs of even seeds.
+func inTurns(without, with func(uint64) *program.Program) func(uint64) *program.Program {
+	return func(seed uint64) *program.Program {
+		if seed%2 == 0 || *workflows {
+			return with(seed)
+		}
+		return without(seed)
+	}
+}
+
+// TestTwins runs such programs with and without restarts, restores, rests, suspensions and paging, and compares them.
 func TestTwins(t *testing.T) {
-	runAll(t, *programs/2, program.RandomTwin, program.RunTwins)
+	runAll(t, *programs/2, inTurns(program.RandomTwin, program.RandomWorkflowTwin), program.RunTwins)
 }
 
 // TestRareSeeds runs programs beyond the usual seeds, each with a case that is about one in a thousand.

@@ -12,12 +12,12 @@ import (
 // take seconds.
 const longWait = 20 * time.Minute
 
-// RandomBooks makes the program of a seed that uses every feature, and a bank.
-func RandomBooks(seed uint64) *Program { return randomBooks(seed, false) }
+// RandomBooks makes the program of a seed that uses every feature but workflows, and a bank.
+func RandomBooks(seed uint64) *Program { return randomBooks(seed, false, false) }
 
 // randomBooks makes such a program. In a calm one each invocation has an actor of its own, and no
 // attempt is repeated by chance, so that its result does not depend on the schedule.
-func randomBooks(seed uint64, calm bool) *Program {
+func randomBooks(seed uint64, calm, workflows bool) *Program {
 	g := &booksGenerator{generator: generator{Rand: rand.New(rand.NewPCG(seed, 0xb00c)), p: &Program{Seed: seed, Bank: true, Calm: calm}}}
 	p := g.p
 	g.world()
@@ -32,10 +32,13 @@ func randomBooks(seed uint64, calm bool) *Program {
 	if calm {
 		p.Actors = nil
 	}
+	if g.types, g.actors, g.workflows = len(p.Types), len(p.Actors), workflows; workflows {
+		g.addWorkflowType()
+	}
 	p.Clients = make([][]Request, 1+g.IntN(3))
 	for i := range p.Clients {
 		r := Request{Verb: []Verb{Go, Go, Tell}[g.IntN(3)], Key: fmt.Sprintf("key%d", i+1), Within: g.deadline()}
-		r.Script = g.script(g.actor(-1), false)
+		r.Script = g.scriptOrRun(65, g.actor(-1), false)
 		p.Clients[i] = append(p.Clients[i], r)
 	}
 	g.moments()
@@ -43,25 +46,32 @@ func randomBooks(seed uint64, calm bool) *Program {
 		p.Rests, p.Pages = g.chance(30), g.chance(30)
 		g.troubles()
 	}
+	if workflows {
+		g.troubleRuns()
+	}
 	return p
 }
 
 type booksGenerator struct {
 	generator
 	repeated int // counts the calls that are repeated after an error: each triples the work below it
+
+	workflows     bool
+	types, actors int   // count those that are no workflows, and stand first
+	runs          []int // the first script of each run
 }
 
 // actor picks an actor behind another one, so that calls make no cycle; -1 if there is none.
 func (g *booksGenerator) actor(after int) int {
 	p := g.p
 	if p.Calm {
-		p.Actors = append(p.Actors, actorOfType(p.Types[g.IntN(len(p.Types))], len(p.Actors)))
+		p.Actors = append(p.Actors, actorOfType(p.Types[g.IntN(g.types)], len(p.Actors)))
 		return len(p.Actors) - 1
 	}
-	if after+1 >= len(p.Actors) {
+	if after+1 >= g.actors {
 		return -1
 	}
-	return after + 1 + g.IntN(min(2, len(p.Actors)-after-1))
+	return after + 1 + g.IntN(min(2, g.actors-after-1))
 }
 
 // wait is a short or a long time.
@@ -101,7 +111,7 @@ func (g *booksGenerator) script(actor int, nested bool) int {
 		}
 	}
 	if g.p.Calm { // a delay counts from the attempt that makes the request, so no wait may follow
-		sent := func(a Act) bool { return a.Verb == Tell || a.Verb == Delegate }
+		sent := func(a Act) bool { return a.Verb == Tell || a.Verb == Delegate || a.Verb == Remind }
 		s.Acts = append(slices.DeleteFunc(slices.Clone(s.Acts), sent), slices.DeleteFunc(s.Acts, func(a Act) bool { return !sent(a) })...)
 	}
 	if s.tails() {
@@ -116,11 +126,18 @@ func (g *booksGenerator) script(actor int, nested bool) int {
 
 // act makes an act, or none.
 func (g *booksGenerator) act(actor int, nested bool) []Act {
+	if g.workflows && g.chance(20) {
+		return g.startOfRun(actor)
+	}
 	verbs := []Verb{Charge, Charge, Charge, Charge, Charge, Once, Once, Once, Await, Defer, Tell, Append, Call, Sync}
 	if g.p.Calm {
 		verbs = verbs[:len(verbs)-2] // a restart repeats these
 	}
-	a := Act{Verb: verbs[g.IntN(len(verbs))]}
+	return g.complete(Act{Verb: verbs[g.IntN(len(verbs))]}, actor, nested, false)
+}
+
+// complete draws the rest of an act that has its verb. It returns the act, or none.
+func (g *booksGenerator) complete(a Act, actor int, nested, inRun bool) []Act {
 	switch a.Verb {
 	case Charge:
 		a.Undo, a.Limit, a.Tries, a.After = g.chance(60), g.chance(25), []int{0, 1, 1, 2}[g.IntN(4)], g.wait()
@@ -145,7 +162,11 @@ func (g *booksGenerator) act(actor int, nested bool) []Act {
 		if to < 0 || g.budget <= 0 {
 			return nil
 		}
-		a.Script = g.script(to, nested || a.Verb != Tell)
+		if inRun && a.Verb == Tell {
+			a.Script = g.scriptOrRun(20, to, nested)
+		} else {
+			a.Script = g.script(to, nested || a.Verb != Tell)
+		}
 	}
 	return []Act{a}
 }
@@ -172,7 +193,7 @@ func (g *booksGenerator) part(actor int) []Act {
 	if g.p.Calm { // no two end at the same time
 		a.After = g.span()
 	}
-	a.Script = g.script(to, false)
+	a.Script = g.scriptOrRun(30, to, false)
 	return []Act{a}
 }
 

@@ -83,7 +83,9 @@ func (w *world) over(r *run) {
 func (w *world) brokenOff(r *run, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r.invocation.failures[r.stamp.Script]++
+	if !r.invocation.isRun || !r.try.Resting() { // a suspension is no failure
+		r.invocation.failures[r.stamp.Script]++
+	}
 	if r.counts() && !w.canceled && !(w.filled && errors.Is(err, engine.ErrUnavailable)) {
 		w.failLocked("%s: %w, although its component has not failed", r.text(), err)
 	}

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"runtime"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"time"
@@ -23,7 +25,13 @@ type run struct {
 	out    []beside
 
 	invocation *invocation
-	parts      []*dispatch.Question // the questions and delegates for which its end waits
+	parts      []*dispatch.Question // the questions and delegates for which its end, or the next wait of a run, waits
+
+	// The rest is for the runs of workflows.
+	began  time.Time
+	round  int      // of its loop, from 0
+	sights []*sight // all that it has got so far
+	offers []string // that have answered its questions
 }
 
 // beside is a call that runs beside the method.
@@ -45,10 +53,8 @@ func again(after time.Duration) dispatch.Result {
 // do runs the acts and ends. The stamp is the last thing written, and all of
 // it is there or nothing.
 func (r *run) do() dispatch.Result {
-	for i, a := range r.script.Acts {
-		if res := r.act(i, a); res != nil {
-			return *res
-		}
+	if res := r.doActs(); res != nil {
+		return *res
 	}
 	switch {
 	case !r.w.p.Bank && r.stamp.Attempt <= r.script.Again:
@@ -73,6 +79,29 @@ func (r *run) do() dispatch.Result {
 		return dispatch.Result{Tail: r.tail()}
 	}
 	return dispatch.Result{Value: []byte(r.stamp.Key)}
+}
+
+func (r *run) doActs() *dispatch.Result {
+	if r.try.InWorkflow() {
+		return r.loop()
+	}
+	for i, a := range r.script.Acts {
+		if res := r.act(i, a); res != nil {
+			return res
+		}
+	}
+	return nil
+}
+
+// reportPanic is deferred. The dispatcher would take a fault of its own for a panic of the script.
+func (r *run) reportPanic() {
+	v := recover()
+	if err, ok := v.(runtime.Error); ok {
+		r.w.fail("%s: %w\n%s", r.text(), err, debug.Stack())
+	}
+	if v != nil {
+		panic(v)
+	}
 }
 
 // happens reports whether something happens to the script once more, of so many times in all.
@@ -138,10 +167,13 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 		if err != nil {
 			return r.broken(err)
 		}
+		if !r.w.p.inWorkflow(a.Script) {
+			r.w.passes(r, "tell "+strconv.Itoa(a.Script), id.String(), false)
+		}
 		r.stamp.Told = append(r.stamp.Told, told{id.String(), a.Script})
 	case Remind:
 		err := r.try.Remind(r.try, engine.ReminderChange{Reminder: engine.Reminder{
-			Actor: r.inst.id, Name: fmt.Sprintf("%s-%d", r.stamp.Key, a.Script), Method: "run",
+			Actor: r.w.actorOf(a.Script), Name: fmt.Sprintf("%s-%d-%d", r.stamp.Key, a.Script, index), Method: r.w.p.methodOf(a.Script),
 			Payload: payload(a.Script, r.stamp.Key), Due: time.Now().Add(a.After),
 		}})
 		if err != nil {
@@ -152,9 +184,12 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 	return nil
 }
 
+// request returns the request of an act. A run leaves the name to Pawl, and passes its step and round as the cause.
 func (r *run) request(a Act) dispatch.Call {
-	c := dispatch.Call{To: r.w.actorOf(a.Script), Method: "run", Payload: payload(a.Script, "")}
-	if a.Verb == Once {
+	c := dispatch.Call{To: r.w.actorOf(a.Script), Method: r.w.p.methodOf(a.Script), Payload: payload(a.Script, "")}
+	if r.try.InWorkflow() {
+		c.Payload = payload(a.Script, r.counted(r.stamp.Key))
+	} else if a.Verb == Once {
 		c.Once = fmt.Sprint(a.Script)
 	}
 	if a.After > 0 {
@@ -205,6 +240,7 @@ func (r *run) answered(a Act, o *engine.Outcome) *dispatch.Result {
 		}
 	}
 	r.stamp.Calls = append(r.stamp.Calls, c)
+	r.w.passes(r, "call "+strconv.Itoa(a.Script), fmt.Sprintf("%+v", c), o.Failure != nil)
 	return r.caught(a, o.Failure)
 }
 

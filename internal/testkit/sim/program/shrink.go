@@ -60,7 +60,7 @@ func (s *shrinker) clients() (did bool) {
 				did = true
 				continue
 			}
-			if s.p.Clients[i][n].Key != "" && s.try(func(p *Program) { p.Clients[i][n].Key = "" }) {
+			if r := s.p.Clients[i][n]; r.Key != "" && !s.p.inWorkflow(r.Script) && s.try(func(p *Program) { p.Clients[i][n].Key = "" }) {
 				did = true
 			}
 		}
@@ -105,6 +105,7 @@ func (s *shrinker) scripts() (did bool) {
 		if s.p.Scripts[n].End != Value && s.try(func(p *Program) { p.Scripts[n].End = Value }) {
 			did = true
 		}
+		did = s.p.Scripts[n].Loops > 0 && s.try(func(p *Program) { p.Scripts[n].Loops-- }) || did
 		if s.p.Scripts[n].Again > 0 && s.try(func(p *Program) { p.Scripts[n].Again = 0 }) {
 			did = true
 		}
@@ -114,7 +115,7 @@ func (s *shrinker) scripts() (did bool) {
 
 func (s *shrinker) world() (did bool) {
 	for i := range s.p.Types {
-		if plain := (Type{Name: s.p.Types[i].Name}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
+		if plain := (Type{Name: s.p.Types[i].Name, Workflow: s.p.Types[i].Workflow}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
 			did = true
 		}
 	}
@@ -139,6 +140,9 @@ func (p *Program) reachable() []int {
 	var list []int
 	var visit func(n int)
 	visit = func(n int) {
+		if slices.Contains(list, n) { // a run may be started twice
+			return
+		}
 		list = append(list, n)
 		for _, a := range p.Scripts[n].Acts {
 			if a.has() {

@@ -23,7 +23,7 @@ func (p *Program) String() string {
 			if c.Key != "" {
 				key = " with key " + c.Key
 			}
-			fmt.Fprintf(&b, "  %s%s ", c.Verb, key+when(c.Within > 0, " within %v", c.Within))
+			fmt.Fprintf(&b, "  %s%s ", c.Verb, key+when(c.Within > 0, " within %v", c.Within)+when(c.After > 0, " after %v", c.After))
 			p.write(&b, c.Script, "  ")
 		}
 	}
@@ -34,6 +34,7 @@ func (p *Program) String() string {
 		fmt.Fprintf(&b, "after %v: %s%s\n", m.At, m.Trouble, when(m.Down > 0, " for %v", m.Down))
 	}
 	b.WriteString(when(p.Rests, "attempts rest\n") + when(p.Pages, "tells go to disk\n"))
+	b.WriteString(when(p.Linger > 0, "runs are suspended after %v\n", p.Linger))
 	if p.LastCrash {
 		b.WriteString("at the end: crash\n")
 	}
@@ -65,6 +66,7 @@ func (p *Program) write(b *strings.Builder, script int, indent string) {
 	if s.Again > 0 {
 		fmt.Fprintf(b, "%s  %d times again after %v, at the end\n", indent, s.Again, s.After)
 	}
+	b.WriteString(when(s.Loops > 0, "%s  in %d rounds\n", indent, s.Loops+1))
 	for _, a := range s.Acts {
 		fmt.Fprintf(b, "%s  %s", indent, a.text())
 		if a.has() {

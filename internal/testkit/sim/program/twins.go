@@ -15,8 +15,10 @@ import (
 
 // RandomTwin makes a calm program with events that must not show: restarts, crashes and restores while
 // every invocation waits, rests, and paging to disk.
-func RandomTwin(seed uint64) *Program {
-	p, r := randomBooks(seed, true), rand.New(rand.NewPCG(seed, 0x7715))
+func RandomTwin(seed uint64) *Program { return withInvisible(randomBooks(seed, true, false)) }
+
+func withInvisible(p *Program) *Program {
+	r := rand.New(rand.NewPCG(p.Seed, 0x7715))
 	p.Rests, p.Pages = r.IntN(3) == 0, r.IntN(3) == 0
 	for range 2 + r.IntN(3) {
 		at := time.Duration(r.IntN(2))*longWait + time.Duration(1+r.IntN(8))*longWait/10 + longWait/20
@@ -31,7 +33,7 @@ var invisible = []Trouble{Restart, Crash, Restore}
 // the second run. Its error names the differences of the outcomes, the banks and the lists.
 func RunTwins(t *testing.T, troubled *Program) *Result {
 	plain := troubled.clone()
-	plain.Rests, plain.Pages = false, false
+	plain.Rests, plain.Pages, plain.Linger = false, false, never
 	plain.Moments = slices.DeleteFunc(plain.Moments, func(m Moment) bool { return slices.Contains(invisible, m.Trouble) })
 	one, two := Record(t, plain), Record(t, troubled)
 	if one.Err != nil {

@@ -45,7 +45,7 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 
 // delegate does the act Delegate.
 func (r *run) delegate(a Act) *dispatch.Result {
-	if !r.script.joins() {
+	if !r.script.joins() && !r.try.InWorkflow() {
 		return nil
 	}
 	q, err := r.try.Delegate(r.try, strconv.Itoa(a.Script), r.request(a))
@@ -60,7 +60,7 @@ func (r *run) delegate(a Act) *dispatch.Result {
 // argument, so its method names the script.
 func (r *run) tail() *dispatch.Tail {
 	s := r.script
-	t := &dispatch.Tail{To: r.w.actorOf(s.Next), Method: "run", Payload: payload(s.Next, ""), Release: s.End == Release}
+	t := &dispatch.Tail{To: r.w.actorOf(s.Next), Method: r.w.p.methodOf(s.Next), Payload: payload(s.Next, ""), Release: s.End == Release}
 	if !s.joins() || len(r.parts) == 0 {
 		return t
 	}
@@ -99,6 +99,8 @@ func (r *run) heard(a engine.Answered) {
 		text = a.Name + ": " + describe(f)
 	} else if _, err := strconv.Atoi(a.Name); err == nil {
 		r.stamp.Won = append(r.stamp.Won, string(a.Value))
+	} else if r.try.InWorkflow() && len(a.Value) > 0 {
+		text += " " + string(a.Value)
 	}
 	r.stamp.Heard = append(r.stamp.Heard, text)
 	r.w.answerSeen(r, a)

@@ -80,6 +80,9 @@ type world struct {
 	reported    map[string]bool                  // the keys and delegates that Pawl has reported to operators
 	deferring   map[engine.Actor]*invocation     // the invocation whose deferred method is next on the actor
 	cleaning    map[*dispatch.Attempt]*component // the running attempts that clean up
+	sleeps      map[string]time.Time             // the earliest end of each sleep, by place
+	readings    int                              // counts the calls of methodRead
+	webhooks    int                              // counts the troubles Webhook
 }
 
 // answer is how a request of a client ended.
@@ -135,6 +138,7 @@ func inBubble(t *testing.T, p *Program, record bool, res *Result) {
 			choose: rand.New(rand.NewPCG(p.Seed, 2)), began: time.Now(), resumed: map[engine.ID]bool{}, canceled: p.Bank, cutOff: p.Keepers,
 			bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
 			invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
+			sleeps:  map[string]time.Time{},
 			offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
 		}
 		w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}

@@ -1,0 +1,97 @@
+package program
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// This file checks the runs of workflows: every attempt takes the same way, and what a run sends happens once.
+// Each violation begins with "a run:".
+
+// sight is what an attempt of a run has got from an action, a call, a tell, a read or a wait.
+type sight struct {
+	text   string
+	failed bool
+	sealed bool // a wait has ended behind it, so a retry does not renew it
+	sure   bool // an action has begun behind it, so it is committed
+}
+
+// placeOf returns the key of invocation.way for the present round.
+func (r *run) placeOf(name string) string { return r.stamp.Key + " " + r.counted(name) }
+
+// passes checks that an attempt gets at a place of its script what the earlier attempts have got there.
+func (w *world) passes(r *run, name, text string, failed bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !r.try.InWorkflow() || !r.counts() {
+		return
+	}
+	v, place := r.invocation, r.placeOf(name)
+	old := v.way[place]
+	if old != nil && old.text != text && (old.sure || !w.cutOff) {
+		w.failLocked("a run: %s gets %s at %s, where an earlier attempt has got %s", r.text(), text, r.counted(name), old.text)
+	}
+	if old == nil || old.text != text {
+		v.way[place] = &sight{text: text, failed: failed}
+	}
+	r.sights = append(r.sights, v.way[place])
+}
+
+// renews forgets the errors that the next attempt of a run may find renewed. world.mu is held.
+func (v *invocation) renews(alsoSealed bool) {
+	maps.DeleteFunc(v.way, func(_ string, s *sight) bool { return s.failed && (alsoSealed || !s.sealed) })
+}
+
+// sleepBegins notes the earliest time at which a sleep may end.
+func (w *world) sleepBegins(r *run, name string, d time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if _, begun := w.sleeps[r.placeOf(name)]; !begun {
+		w.sleeps[r.placeOf(name)] = r.began.Add(d)
+	}
+}
+
+// waitEnded checks that no sleep ends early, and that no offer answers two questions.
+func (w *world) waitEnded(r *run, answers []engine.Answered) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !r.counts() {
+		return
+	}
+	for _, s := range r.sights {
+		s.sealed = true
+	}
+	for _, a := range answers {
+		if left := time.Until(w.sleeps[r.placeOf(a.Name)]); left > 0 && !r.invocation.hurried {
+			w.failLocked("a run: the sleep %s of %s ends %v early", a.Name, r.text(), left)
+		}
+		if offer := a.Name + " " + string(a.Value); a.Failure == nil && strings.HasPrefix(a.Name, "q") {
+			if slices.Contains(r.offers, offer) {
+				w.failLocked("a run: %s gets the offer %s twice", r.text(), offer)
+			}
+			r.offers = append(r.offers, offer)
+		}
+	}
+}
+
+// checkRuns checks what the runs have sent.
+func (c *checker) checkRuns() {
+	sent := map[string][]*invocation{}
+	for _, v := range c.invocations {
+		if v.sentAt != "" && (!v.wasCall || c.done[v.id] && !v.parked && !v.undone) { // a call that has failed may be repeated
+			sent[v.sentAt] = append(sent[v.sentAt], v)
+		}
+		if v.hasUndo && v.above != nil && v.above.isRun && c.failed[v.above.id] && c.done[v.id] && !v.parked && !v.undone && !c.reported[v.id] {
+			c.wrong("rule 2: the delegate %s has succeeded and has an undo, and stands although its run has failed", v.name)
+		}
+	}
+	for place, list := range sent {
+		if len(list) > 1 {
+			c.wrong("a run: the request %s has happened %d times", place, len(list))
+		}
+	}
+}

@@ -1,0 +1,145 @@
+package program
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// This file runs the scripts of workflows. A script belongs to a workflow if the type of its actor is one.
+// ways.go checks the runs.
+
+// methodRead is a read-only method whose result differs at each call.
+const methodRead = "read"
+
+// never is the Config.Linger with which runs stay in memory.
+const never = 2 * mostTime
+
+// inWorkflow reports whether a script is a step of a workflow's run.
+func (p *Program) inWorkflow(script int) bool {
+	for _, t := range p.Types {
+		if t.Name == p.Actors[p.Scripts[script].Actor].Type {
+			return t.Workflow
+		}
+	}
+	return false
+}
+
+// methodOf returns the method that runs a script.
+func (p *Program) methodOf(script int) string {
+	if p.inWorkflow(script) {
+		return engine.WorkflowMethod
+	}
+	return "run"
+}
+
+// counted returns the name under which a run records the present use of a name.
+func (r *run) counted(name string) string { return name + when(r.round > 0, "#%d", r.round+1) }
+
+// loop does the acts of a run's script in each of its rounds. A result ends the function.
+func (r *run) loop() *dispatch.Result {
+	for r.round = 0; r.round <= r.script.Loops; r.round++ {
+		for i, a := range r.script.Acts {
+			if res := r.actInRun(i, a); res != nil {
+				return res
+			}
+		}
+		if res := r.await(len(r.script.Acts), Act{Verb: AwaitAll}); res != nil { // a smaller program may lack the last wait
+			return res
+		}
+	}
+	return nil
+}
+
+func (r *run) actInRun(index int, a Act) *dispatch.Result {
+	switch a.Verb {
+	case Timer, Sleep:
+		name := fmt.Sprintf("s%d.%d", r.stamp.Script, index)
+		q, err := r.try.Sleep(name, time.Now().Add(a.After))
+		if err != nil {
+			return r.broken(err)
+		}
+		r.w.sleepBegins(r, name, a.After)
+		if r.parts = append(r.parts, q); a.Verb == Sleep {
+			return r.await(index, a)
+		}
+		return nil
+	case Await:
+		if res := r.ask(index, Act{Verb: Ask, Within: a.Within, Offered: a.Offered}); res != nil {
+			return res
+		}
+		return r.await(index, a)
+	case AwaitAll, AwaitAny:
+		return r.await(index, a)
+	case Read:
+		return r.read(index)
+	}
+	return r.act(index, a)
+}
+
+// await waits for the questions, timers and delegates that the run has made since its last wait.
+func (r *run) await(index int, a Act) *dispatch.Result {
+	join := &dispatch.Join{All: a.Verb != AwaitAny, Parts: r.parts}
+	if r.parts = nil; len(join.Parts) == 0 {
+		return nil
+	}
+	answers, _, err := r.try.Await(r.try, join)
+	if stop := r.inst.c.pass(returned, r.try); stop != nil {
+		err = stop
+	}
+	place := "wait " + strconv.Itoa(index)
+	if err != nil {
+		f, res := r.interrupted(err)
+		if res != nil {
+			return res
+		}
+		r.stamp.Heard = append(r.stamp.Heard, place+": "+describe(f))
+		r.w.passes(r, place, describe(f), true)
+		return r.caught(a, f)
+	}
+	var failure *engine.Failure
+	var seen string
+	for _, x := range answers {
+		if r.heard(x); x.Failure != nil {
+			failure, seen = x.Failure, seen+fmt.Sprintf("%s: %s; ", x.Name, describe(x.Failure))
+		} else {
+			seen += fmt.Sprintf("%s: %q; ", x.Name, x.Value)
+		}
+	}
+	r.w.passes(r, place, seen, failure != nil)
+	r.w.waitEnded(r, answers)
+	return r.caught(a, failure)
+}
+
+// read does the act Read.
+func (r *run) read(index int) *dispatch.Result {
+	o, err := r.try.Read(dispatch.Call{To: r.helper(), Method: methodRead})(r.try)
+	if err == nil && o.Failure != nil {
+		err = &dispatch.FailureError{Failure: o.Failure}
+	}
+	if err != nil {
+		_, res := r.interrupted(err)
+		return res
+	}
+	r.w.passes(r, "read "+strconv.Itoa(index), string(o.Value), false)
+	return nil
+}
+
+// helper returns the actor for the undos and reads of a script. A workflow has no methods for them.
+func (r *run) helper() engine.Actor {
+	if r.try.InWorkflow() {
+		return engine.Actor{Type: r.w.p.Types[0].Name, ID: "for" + r.inst.id.ID}
+	}
+	return r.inst.id
+}
+
+// nextReading returns the result of methodRead.
+func (w *world) nextReading() []byte {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.readings++
+	return strconv.AppendInt(nil, int64(w.readings), 10)
+}
