@@ -262,3 +262,9 @@ const (
 	OpUnused   = "unused"   // of an undo, or its send: it is sent at once, since its effect is not used
 	OpReport   = "report"   // of a send: it is the report of such an effect
 )
+
+// The values of Event.Op in a note about the run of a workflow.
+const (
+	OpSuspends = "suspends" // the run leaves the line of its actor
+	OpWakes    = "wakes"    // the run enters that line again, at the end
+)

@@ -27,6 +27,7 @@ func (c *Checker) outcome(e *trace.Event) error {
 	if e.End == trace.EndTail {
 		return c.tail(e)
 	}
+	c.s.Wake(id) // an operator may end a suspended run
 	v, q := valueOf(e), c.s.Request(id)
 	var was spec.Message
 	if q != nil {

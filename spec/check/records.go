@@ -54,6 +54,8 @@ func (c *Checker) apply(e *trace.Event) error {
 		return c.send(e)
 	case trace.Undo, trace.Result, trace.Ask, trace.Reply:
 		return c.progress(e)
+	case trace.Note:
+		return c.noted(e)
 	case trace.Due:
 		return c.due(e)
 	case trace.Write:
@@ -62,6 +64,7 @@ func (c *Checker) apply(e *trace.Event) error {
 		return c.outcome(e)
 	case trace.Overrule:
 		put(c, c.decided, id, true)
+		c.s.Wake(id)
 		return c.s.Overrule(id, valueOf(e))
 	case trace.Park:
 		return c.park(e)
@@ -86,6 +89,17 @@ func (c *Checker) apply(e *trace.Event) error {
 	}
 	// Begun is followed by a begin, which is checked, and again by a retry, which was
 	// checked. Pause and unpause change neither F nor S.
+	return nil
+}
+
+// noted applies the rules suspend and wake. Other notes change neither F nor S.
+func (c *Checker) noted(e *trace.Event) error {
+	switch e.Op {
+	case trace.OpSuspends:
+		return c.s.Suspend(spec.ID(e.ID))
+	case trace.OpWakes:
+		c.s.Wake(spec.ID(e.ID))
+	}
 	return nil
 }
 

@@ -17,6 +17,9 @@ const FailedInMemory = 10_000
 func (f *Flow) keepFailed(p *Pending, x *record.Ending, at engine.Position) {
 	end := *x // x stays off the heap for those that are not kept
 	p.End, p.Component, p.Attempts = &end, nil, x.Attempts()
+	if p.Request.IsRun() { // Balance has left the suspensions out, and an attempt after a resume needs a new number
+		p.Attempts += p.rests
+	}
 	f.Requests[p.Request.ID] = p
 	f.list.stand(p, at)
 	f.Rows.add(p)

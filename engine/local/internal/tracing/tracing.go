@@ -290,5 +290,27 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 		e.Op = map[engine.UndoWhen]string{engine.UndoAlways: trace.OpAlways, engine.UndoDeferred: trace.OpDeferred, engine.UndoUnused: trace.OpUnused}[u.Undo.When]
 	}
 	x.add(e)
+	x.suspension(op, p)
 	return nil
+}
+
+// suspension adds the notes for an op of progress that suspends or wakes a run.
+func (x *traced) suspension(op protowire.Number, p *record.ProgressOp) {
+	note := func(what string) {
+		e := x.about(trace.Note, p.Invocation)
+		e.Op = what
+		x.add(e)
+	}
+	switch run := x.f.Requests[p.Invocation]; {
+	case run == nil:
+	case run.Suspended():
+		if op == record.OpReply || p.Workflow == record.Wakes || op == record.OpResult && p.Kind == record.TriesNow {
+			note(trace.OpWakes)
+		}
+	case p.Workflow == record.Suspends:
+		note(trace.OpSuspends)
+	case p.Workflow == record.RunsAgain:
+		note(trace.OpSuspends)
+		note(trace.OpWakes)
+	}
 }

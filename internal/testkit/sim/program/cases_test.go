@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 // calm returns a calm program in which a client tells each root, and each script has an actor of its own.
@@ -135,6 +136,49 @@ func TestOperatorCancelsAfterARestart(t *testing.T) {
 		Script{Acts: []Act{{Verb: Once, Script: 1}, {Verb: Once, Script: 2}}, End: Value},
 		Script{Again: 1, After: longWait, End: Value}, Script{End: Value})
 	for p.Seed = range uint64(8) {
+		if r := RunTwins(t, p); r.Err != nil {
+			t.Fatalf("seed %d: %v", p.Seed, r.Err)
+		}
+	}
+}
+
+// withRuns makes some scripts of a calm program the steps of runs, which are suspended at every wait.
+func withRuns(p *Program, scripts ...int) *Program {
+	p.Components[0], p.Linger = append(p.Components[0], len(p.Types)), dispatch.LingerInTests
+	p.Types = append(p.Types, Type{Name: workflowType, Workflow: true})
+	for _, n := range scripts {
+		p.Actors[n].Type = workflowType
+	}
+	return p
+}
+
+// A run fails after a suspension, and an operator resumes it. Its next attempt has a new number.
+func TestResumeAfterASuspension(t *testing.T) {
+	p := calm([]Request{{Verb: Tell}}, nil, Script{Acts: []Act{{Verb: Sleep, After: time.Minute}}, End: Fail})
+	if r := Run(t, withRuns(p, 0)); r.Err != nil {
+		t.Error(r.Err)
+	}
+}
+
+// A schedule fires on the actor of a suspended run, which has left the actor's line.
+func TestFiringBesideASuspendedRun(t *testing.T) {
+	p := calm([]Request{{Verb: Tell}}, nil,
+		Script{Acts: []Act{{Verb: Remind, Script: 1, After: time.Second}, {Verb: Remind, Script: 1, After: time.Minute}}, End: Value},
+		Script{Acts: []Act{{Verb: Sleep, After: longWait}}, End: Value})
+	if r := RunTwins(t, withRuns(p, 1)); r.Err != nil {
+		t.Error(r.Err)
+	}
+}
+
+// The call of a run is parked, and an operator resumes it while the run is suspended. The run's repetition of the call
+// finds the charge of the resumed call.
+func TestResumedCallOfASuspendedRun(t *testing.T) {
+	p := calm([]Request{{Verb: Tell}}, []Moment{{At: 10 * time.Minute, Trouble: Resume}, {At: 15 * time.Minute, Trouble: Restore}},
+		Script{Acts: []Act{{Verb: Once, Script: 1}, {Verb: Charge, After: longWait}}, Again: 1, After: time.Second, End: Value},
+		Script{Acts: []Act{{Verb: Charge, Undo: true, After: time.Second}}, End: Stumble})
+	p.Types[0].Parks = true
+	withRuns(p, 0)
+	for p.Seed = range uint64(40) { // the seed decides whether the bank charges the callee, and makes the run wait
 		if r := RunTwins(t, p); r.Err != nil {
 			t.Fatalf("seed %d: %v", p.Seed, r.Err)
 		}
