@@ -257,11 +257,11 @@ func (o operator) Resume(ctx context.Context, id engine.ID) error {
 	})
 }
 
-// fetchWithCallers is fetchParked, and also loads the failed tells that may repeat a parked call. mu is held.
+// fetchWithCallers is fetchParked, and also loads the failed tells and suspended runs that may repeat a parked call. mu is held.
 func (e *Engine) fetchWithCallers(id engine.ID) (*flow.Pending, error) {
 	if p := e.mu.flow.Requests[id]; p != nil {
 		for _, caller := range p.FormerCallers() {
-			if _, err := e.fetchParked(caller); err != nil {
+			if _, err := e.fetch(caller, engine.ID{}); err != nil {
 				return nil, err
 			}
 		}

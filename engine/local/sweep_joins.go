@@ -71,7 +71,7 @@ func (s sweeper) answerIfDue(join engine.ID, t *ledger.JoinCount, first int) err
 func (s sweeper) storeAgain(id engine.ID) error {
 	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
 		p := f.Requests[id]
-		if p == nil || p.Join() == nil || p.Nested() {
+		if p == nil || p.Join() == nil || p.StaysInMemory() {
 			return 0, nil
 		}
 		w := record.NewEncoder()

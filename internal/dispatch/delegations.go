@@ -162,6 +162,22 @@ func (attempt *Attempt) resultOfDelegate(q *Question) (*engine.Outcome, rank) {
 	}
 }
 
+// unusedDelegates returns the delegates of a run that have succeeded, and whose wait has ended with an error such as a cancel.
+func (attempt *Attempt) unusedDelegates() (ids []engine.ID) {
+	r := attempt.run()
+	if r == nil {
+		return nil
+	}
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	for _, q := range r.made {
+		if _, rank := q.outcome(); rank == succeeded && q.taken == nil {
+			ids = append(ids, q.ID())
+		}
+	}
+	return ids
+}
+
 // unsentDelegate returns an error if a run that succeeds has made a delegate for which it has never waited.
 func (attempt *Attempt) unsentDelegate() *engine.Failure {
 	r := attempt.run()

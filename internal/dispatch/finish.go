@@ -104,6 +104,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 		attempt.eff.Unreached = attempt.e.history.unreached()
 		c.mu.Unlock()
 	}
+	attempt.eff.Unreached = append(attempt.eff.Unreached, attempt.unusedDelegates()...)
 	if c.poster != nil {
 		if next, over := c.post(attempt, v); over {
 			return next

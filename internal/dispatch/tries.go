@@ -119,7 +119,9 @@ func (c *Component) TryNow(r *engine.Request) {
 		return
 	}
 	for _, m := range e.history {
-		m.Next = time.Time{}
+		if m.Note != engine.NoteSleep { // the engine ends only the sleep that would wake the run next
+			m.Next = time.Time{}
+		}
 	}
 	if attempt := e.inv.Load(); attempt != nil && attempt.progress.Load() != nil {
 		for _, a := range attempt.progress.Load().waiters {

@@ -8,8 +8,9 @@ import (
 )
 
 // An invocation whose next step waits for an answer is asleep, and so is a suspended run (workflow.go): it is on no actor. A nested one
-// stays in memory, among the callees of its caller, which is in memory too. Any other is
-// stored: it is a row in the ledger and nothing else. The op loaded, which contains the row,
+// stays in memory, among the callees of its caller, which is in memory too. So does the former caller of a resumed
+// call, whose end changes the caller's row (parkedcalls.go). Any other is stored:
+// it is a row in the ledger and nothing else. The op loaded, which contains the row,
 // brings it back before anything happens to it.
 
 // sleep takes p, which has left its line, out of the flow. Its row is touched already.
@@ -17,7 +18,7 @@ func (f *Flow) sleep(p *Pending) {
 	f.tally(p, InFlow, -1)
 	p.Status, p.Actor = Asleep, nil
 	f.invite(p)
-	if p.Nested() {
+	if p.StaysInMemory() {
 		f.Count[Asleep]++
 		return
 	}
@@ -26,6 +27,9 @@ func (f *Flow) sleep(p *Pending) {
 	f.calleeLeft(parent)
 	f.store(p)
 }
+
+// StaysInMemory reports whether p is not stored when it is asleep.
+func (p *Pending) StaysInMemory() bool { return p.Nested() || anyResumed(p.ownKeys()) }
 
 // store moves p from memory to the ledger.
 func (f *Flow) store(p *Pending) (row []byte) {

@@ -51,6 +51,11 @@ func anySpent(facts []keyFact) bool {
 	return slices.ContainsFunc(facts, func(x keyFact) bool { return x.state == keySpent || anySpent(x.below) })
 }
 
+// anyResumed reports whether a tree of facts has a call that an operator has resumed, and that has not ended.
+func anyResumed(facts []keyFact) bool {
+	return slices.ContainsFunc(facts, func(x keyFact) bool { return x.resumed || anyResumed(x.below) })
+}
+
 // linkParked links a call that is being parked with its callers, which have just got its keyFact. The row is touched already.
 func (p *Pending) linkParked() {
 	if p.Parent == nil || !p.repeatable() || p.Request.Undo != nil {

@@ -15,7 +15,7 @@ import (
 // undo of the effect, if that has one: a resume sends the undo, and a skip leaves the effect.
 
 // Unused returns the undos and the reports for the effects that a step of p leaves behind. The step ends with o,
-// and has not reached some entries of its earlier attempts.
+// and has not reached some entries of its earlier attempts. A run also lists the delegates whose successes it has not got.
 func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, reports []*engine.Request) {
 	missed := make(map[engine.ID]bool, len(unreached))
 	for _, id := range unreached {
@@ -35,6 +35,16 @@ func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, repor
 		default:
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),
 				"the method has run again, and has ended without reaching it"))
+		}
+	}
+	for _, id := range unreached {
+		if !p.Request.IsRun() || o.Failure != nil || p.keptAs(id) != nil { // an error sends all undos
+			continue
+		}
+		if undo := p.undoOf(id); undo != nil { // it is a delegate, since these have no entries
+			undos = append(undos, SentAs(undo, engine.UndoUnused))
+		} else {
+			reports = append(reports, newReport(p.Request, nil, id, "a delegate has succeeded", "the wait for it has ended with an error, and the workflow has gone on"))
 		}
 	}
 	if before := p.earlier(); before != nil && o.Tail == nil && o.Failure == nil {

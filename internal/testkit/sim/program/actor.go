@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -158,7 +157,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, _ *dispatch.Method, arg []byte)
 		return failed(fmt.Sprintf("read payload %q: %v", arg, err))
 	}
 	w := i.c.life.w
-	r := &run{try: try, inst: i, w: w, began: time.Now(), script: &w.p.Scripts[n], stamp: stamp{
+	r := &run{try: try, inst: i, w: w, script: &w.p.Scripts[n], stamp: stamp{
 		Key: stepKey(try.ID(), try.Step()), Script: n, Attempt: try.Number(), Cause: cause,
 	}}
 	w.begins(r)

@@ -91,7 +91,7 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	if why := r.invocation.stopped(); why != "" && !w.p.Keepers {
 		w.failLocked("rule 4: %s begins the action %s, although %s", r.text(), action.Name(), why)
 	}
-	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && !w.cutOff && !r.invocation.hurried && time.Since(last) < a.After*9/10 {
+	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && !w.cutOff && r.invocation.hurried == 0 && time.Since(last) < a.After*9/10 {
 		w.failLocked("rule 5: %s tries the action %s again after %v, and its policy says %v", r.text(), action.Name(), time.Since(last), a.After)
 	}
 	w.lastTry[action.Key()] = time.Now()

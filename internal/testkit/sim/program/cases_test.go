@@ -184,3 +184,25 @@ func TestResumedCallOfASuspendedRun(t *testing.T) {
 		}
 	}
 }
+
+// A cancel ends a run's wait for a timer and a delegate that has succeeded, and the run goes on. The delegate is undone or reported.
+func TestCancelHidesADelegate(t *testing.T) {
+	for _, undo := range []bool{false, true} {
+		p := calm([]Request{{Verb: Tell}}, []Moment{{At: time.Minute, Trouble: Stop}},
+			Script{Acts: []Act{{Verb: Delegate, Script: 1, Undo: undo}, {Verb: Timer, After: longWait}, {Verb: AwaitAll}}, End: Value},
+			Script{End: Value})
+		if r := RunTwins(t, withRuns(p, 0)); r.Err != nil {
+			t.Errorf("undo %v: %v", undo, r.Err)
+		}
+	}
+}
+
+// An operator ends a sleep of a run that has two. The other sleep goes on.
+func TestWakeEndsOneSleep(t *testing.T) {
+	p := calm([]Request{{Verb: Tell}}, []Moment{{At: time.Minute, Trouble: TryNow}},
+		Script{Acts: []Act{{Verb: Timer, After: longWait}, {Verb: Timer, After: 2 * longWait}, {Verb: AwaitAll}}, End: Value})
+	p.Calm = false
+	if r := Run(t, withRuns(p, 0)); r.Err != nil {
+		t.Error(r.Err)
+	}
+}

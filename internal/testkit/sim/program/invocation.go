@@ -39,7 +39,8 @@ type invocation struct {
 
 	isRun   bool              // of a workflow
 	way     map[string]*sight // what the attempts of a run have got, by place
-	hurried bool              // an operator has ended a wait of it
+	hurried int               // counts the times that an operator has ended a wait of it
+	woken   int               // counts its sleeps that have ended early
 	sentAt  string            // the place at which a run has sent it, or empty
 	wasCall bool              // it has begun as a nested call
 	hasUndo bool              // it is a delegate with an undo

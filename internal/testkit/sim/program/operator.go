@@ -67,7 +67,13 @@ func (w *world) drain(leaving []*component, next func() error) {
 			defer cancel()
 			err := c.Drain(ctx)
 			closed := w.noteLateCalls(c)
-			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil || c.gone.Load() {
+			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil {
+				return
+			}
+			if c.gone.Load() { // another takes its place, and a restart goes on without it
+				if left--; left == 0 && len(leaving) > 1 {
+					w.later(0, "the others have left", next)
+				}
 				return
 			}
 			w.setFull(false)
@@ -88,13 +94,14 @@ func (w *world) drain(leaving []*component, next func() error) {
 }
 
 // noteLateCalls is called when the drain of a component has ended, and done when the component has closed. It marks
-// the calls that are about to begin there, or arrive meanwhile. The engine has to presume that they have begun.
+// the calls that are about to begin there, and the requests that arrive meanwhile. The engine has to presume that they have begun.
 func (w *world) noteLateCalls(c *component) (done func()) {
 	s, ok := c.Session().(*sim.Session)
 	if !ok {
 		return func() {}
 	}
-	waiting := slices.DeleteFunc(s.Delivered(), func(r *engine.Request) bool {
+	before := s.Delivered()
+	waiting := slices.DeleteFunc(slices.Clone(before), func(r *engine.Request) bool {
 		_, claimed := c.Begun(r)
 		return claimed
 	})
@@ -102,7 +109,7 @@ func (w *world) noteLateCalls(c *component) (done func()) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		for _, r := range s.Delivered() {
-			if r.Nested() && !slices.Contains(waiting, r) {
+			if (r.Nested() || !slices.Contains(before, r)) && !slices.Contains(waiting, r) {
 				w.invocation(r.ID).lateStep = r.Step
 			}
 		}
@@ -309,14 +316,16 @@ func (w *world) webhook() error {
 // tryNow has an operator end the wait of a run.
 func (w *world) tryNow() error {
 	open, err := w.open()
-	open = slices.DeleteFunc(open, func(in engine.Info) bool { return !in.Request.IsRun() })
+	open = slices.DeleteFunc(open, func(in engine.Info) bool {
+		return !in.Request.IsRun() || w.p.Calm && in.Status != engine.StatusRetrying // only a suspended run can be woken from a sleep
+	})
 	if len(open) == 0 || err != nil {
 		return err
 	}
 	id := open[w.choose.IntN(len(open))].Request.ID
 	w.setFull(false)
 	w.mu.Lock()
-	w.invocation(id).hurried = true
+	w.invocation(id).hurried++
 	w.mu.Unlock()
 	err = w.life.checker.Operator().TryNow(context.Background(), id)
 	w.note("an operator ends the wait of %v: %v", id, err) // it is refused if the run waits for no time

@@ -28,7 +28,6 @@ type run struct {
 	parts      []*dispatch.Question // the questions and delegates for which its end, or the next wait of a run, waits
 
 	// The rest is for the runs of workflows.
-	began  time.Time
 	round  int      // of its loop, from 0
 	sights []*sight // all that it has got so far
 	offers []string // that have answered its questions

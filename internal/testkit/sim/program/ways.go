@@ -51,11 +51,11 @@ func (w *world) sleepBegins(r *run, name string, d time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if _, begun := w.sleeps[r.placeOf(name)]; !begun {
-		w.sleeps[r.placeOf(name)] = r.began.Add(d)
+		w.sleeps[r.placeOf(name)] = time.Now().Add(d)
 	}
 }
 
-// waitEnded checks that no sleep ends early, and that no offer answers two questions.
+// waitEnded checks that a sleep ends early only for an operator, and that no offer answers two questions.
 func (w *world) waitEnded(r *run, answers []engine.Answered) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -66,8 +66,11 @@ func (w *world) waitEnded(r *run, answers []engine.Answered) {
 		s.sealed = true
 	}
 	for _, a := range answers {
-		if left := time.Until(w.sleeps[r.placeOf(a.Name)]); left > 0 && !r.invocation.hurried {
-			w.failLocked("a run: the sleep %s of %s ends %v early", a.Name, r.text(), left)
+		if v, place := r.invocation, r.placeOf(a.Name); time.Until(w.sleeps[place]) > 0 {
+			if v.woken++; v.woken > v.hurried {
+				w.failLocked("a run: the sleep %s of %s ends %v early", a.Name, r.text(), time.Until(w.sleeps[place]))
+			}
+			w.sleeps[place] = time.Now()
 		}
 		if offer := a.Name + " " + string(a.Value); a.Failure == nil && strings.HasPrefix(a.Name, "q") {
 			if slices.Contains(r.offers, offer) {

@@ -58,11 +58,11 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 	switch a.Verb {
 	case Timer, Sleep:
 		name := fmt.Sprintf("s%d.%d", r.stamp.Script, index)
+		r.w.sleepBegins(r, name, a.After)
 		q, err := r.try.Sleep(name, time.Now().Add(a.After))
 		if err != nil {
 			return r.broken(err)
 		}
-		r.w.sleepBegins(r, name, a.After)
 		if r.parts = append(r.parts, q); a.Verb == Sleep {
 			return r.await(index, a)
 		}
