@@ -13,7 +13,7 @@ import (
 // ways.go checks the runs.
 
 // methodRead is a read-only method whose result differs at each call.
-const methodRead = "read"
+const methodRead = "count"
 
 // never is the Config.Linger with which runs stay in memory.
 const never = 2 * mostTime
