@@ -46,9 +46,10 @@ import (
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
 // [Retry], and [OutcomeUnknown] is true for the error.
 //
-// While more than 1,000 actions of a process wait for a try or a permit, a further method rests: Act
-// returns [ErrEnded], nothing that the method then does counts, and it runs again when the wait is
-// over. A method stays in memory if that would repeat a call or a write, or if ctx has a deadline.
+// A [Workflow] waits for the next try on disk, and a method in memory. While more than 1,000 actions
+// of a process wait, a method rests if its next try is more than a minute away, or its type has
+// [ActionsOnly]: Act returns [ErrEnded], nothing that the method then does counts, and it runs again
+// when the wait is over. It stays if that would repeat a call or a write, or if ctx has a deadline.
 //
 // A cancel ([Future.Cancel]) ends the context of f. Act then returns [ErrCanceled], unless f
 // returns a value or has a recorded result. If the result cannot be

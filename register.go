@@ -119,7 +119,9 @@ func ParkOnPanic() TypeOption {
 //
 // A crash may so lose a request whose method has run, as it may lose one that has not. Its caller
 // has got no answer, and no action has begun. Methods of other types that it calls wait for the
-// commit. The option has an effect only in the process that has the engine open.
+// commit. A commit is saved only in the process that has the engine open.
+//
+// In any process, such a method may leave memory while it waits in [Act], and run again afterwards.
 func ActionsOnly() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.ActionsOnly = true })
 }

@@ -5,33 +5,43 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log"
+	"time"
 
 	"github.com/pawl-go/pawl"
 )
 
-// Order is an actor. A real one would call a bank and a carrier: see examples/orders.
-type Order struct{}
+// Order is a workflow. A real order would call a bank and a carrier: see examples/orders.
+const Order pawl.Workflow[int, string] = "order"
 
-// Place charges the customer and ships. If it ends with an error, Pawl sends the undo of the charge.
-func (o *Order) Place(ctx context.Context, cents int) (string, error) {
-	refund := pawl.Undo(pawl.Self(ctx, o), (*Order).Refund, cents)
+// order charges the customer, waits for the warehouse, and ships. If it ends with an error, Pawl sends the undo of the charge.
+func order(ctx context.Context, cents int) (string, error) {
+	refund := pawl.Undo(till, (*Till).Refund, cents)
 	if _, err := pawl.Act(ctx, "charge", charge(cents), refund); err != nil {
+		return "", err
+	}
+	if _, err := pawl.Receive[bool](ctx, "packed", pawl.Within(72*time.Hour)); err != nil {
 		return "", err
 	}
 	return pawl.Act(ctx, "ship", ship)
 }
 
-// Refund takes the charge back.
-func (o *Order) Refund(_ context.Context, cents int) (pawl.None, error) {
+// Till is an actor that pays refunds.
+type Till struct{}
+
+var till = pawl.Actor[*Till]("shop")
+
+// Refund takes a charge back.
+func (t *Till) Refund(_ context.Context, cents int) (pawl.None, error) {
 	fmt.Println("refunded", cents)
 	return pawl.None{}, nil
 }
 
-// Settled returns when the earlier requests of the order have ended, its undos too.
-func (o *Order) Settled(context.Context, pawl.None) (pawl.None, error) { return pawl.None{}, nil }
+// Settled returns when the earlier requests of the till have ended.
+func (t *Till) Settled(context.Context, pawl.None) (pawl.None, error) { return pawl.None{}, nil }
 
 func charge(cents int) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
@@ -40,7 +50,7 @@ func charge(cents int) func(context.Context) (string, error) {
 	}
 }
 
-func ship(context.Context) (string, error) { return "", errors.New("out of stock") }
+func ship(context.Context) (string, error) { return "", errors.New("no carrier goes there") }
 
 func main() {
 	if err := run(context.Background()); err != nil {
@@ -54,13 +64,18 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer app.Close()
-	pawl.Register[Order](app)
+	pawl.Register[Till](app)
+	pawl.RegisterWorkflow(app, Order, order)
 	if err := app.Start(ctx); err != nil {
 		return err
 	}
-	ctx, order := app.Context(ctx), pawl.Actor[*Order]("17")
-	_, failure := pawl.Call(ctx, order, (*Order).Place, 2500)
-	_, err = pawl.Call(ctx, order, (*Order).Settled, pawl.None{})
+	ctx, id := app.Context(ctx), rand.Text() // a second start with one id would find the first run
+	placed := Order.Start(ctx, id, 2500)
+	if err := pawl.Offer(ctx, Order.Ref(id), "packed", true); err != nil { // as the webhook of the warehouse would
+		return err
+	}
+	_, failure := placed.Wait(ctx)
+	_, err = pawl.Call(ctx, till, (*Till).Settled, pawl.None{})
 	fmt.Println("the order failed:", failure)
 	return err
 }

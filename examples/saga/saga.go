@@ -6,6 +6,7 @@ package saga
 
 import (
 	"context"
+	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -16,24 +17,35 @@ type Agency interface {
 	Cancel(ctx context.Context, key string) error
 }
 
-// Trip is an actor that books all its items or none.
-type Trip struct{ Agency Agency }
+// Trip is a workflow that books all its items or none. Its code is [Desk.book].
+const Trip pawl.Workflow[[]string, []string] = "trip"
 
-// Book books one item after the other. After an error, the earlier ones are refunded.
-func (t *Trip) Book(ctx context.Context, items []string) (tickets []string, _ error) {
+// Desk is the actor that takes bookings back.
+type Desk struct{ agency Agency }
+
+// Register makes an app host trips.
+func Register(app *pawl.App, agency Agency) {
+	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{agency} })
+	pawl.RegisterWorkflow(app, Trip, (&Desk{agency}).book, pawl.ParkOnPanic())
+}
+
+// book books one item after the other, and gives the traveler three days to pay. After an error, or
+// without a payment, all bookings are refunded.
+func (d *Desk) book(ctx context.Context, items []string) (tickets []string, _ error) {
 	for _, item := range items {
-		ticket, err := pawl.Act(ctx, "book/"+item, func(ctx context.Context) (string, error) {
-			return t.Agency.Book(ctx, pawl.StepID(ctx), item)
-		}, pawl.Undo(pawl.Self(ctx, t), (*Trip).Refund, pawl.None{}))
+		ticket, err := pawl.Act(ctx, "book", func(ctx context.Context) (string, error) {
+			return d.agency.Book(ctx, pawl.StepID(ctx), item)
+		}, pawl.Undo(pawl.Actor[*Desk](item), (*Desk).Refund, pawl.None{}))
 		if err != nil {
 			return nil, err
 		}
 		tickets = append(tickets, ticket)
 	}
-	return tickets, nil
+	_, err := pawl.Receive[bool](ctx, "paid", pawl.Within(72*time.Hour))
+	return tickets, err
 }
 
 // Refund cancels one booking, by its key.
-func (t *Trip) Refund(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	return pawl.None{}, pawl.Retry(t.Agency.Cancel(ctx, pawl.UndoneID(ctx)))
+func (d *Desk) Refund(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	return pawl.None{}, pawl.Retry(d.agency.Cancel(ctx, pawl.UndoneID(ctx)))
 }

@@ -42,10 +42,8 @@ func (a *agency) Cancel(ctx context.Context, key string) error {
 func TestRefundedOnceWhateverDies(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		a := &agency{booked: map[string]string{}, refunds: map[string]string{}}
-		w.Host(func(app *pawl.App) {
-			pawl.RegisterFunc(app, func(string) *Trip { return &Trip{a} }, pawl.ParkOnPanic())
-		})
-		_, err := pawl.Call(w.Context(), pawl.Actor[*Trip]("rome"), (*Trip).Book, []string{"flight", "hotel", "car"})
+		w.Host(func(app *pawl.App) { Register(app, a) })
+		_, err := Trip.Start(w.Context(), "rome", []string{"flight", "hotel", "car"}).Wait(w.Context())
 		w.Settle()
 		booked, refunded := slices.Sorted(maps.Keys(a.booked)), slices.Sorted(maps.Values(a.refunds))
 		if pawl.OutcomeUnknown(err) { // a lost attempt may have booked the car
@@ -56,4 +54,24 @@ func TestRefundedOnceWhateverDies(t *testing.T) {
 			w.Errorf("%v: booked %v, refunded %v", err, a.booked, refunded)
 		}
 	}, pawltest.Failures(2), pawltest.Within(time.Hour))
+}
+
+func TestOnlyAPaidTripStays(t *testing.T) {
+	for _, paid := range []bool{true, false} {
+		pawltest.Explore(t, func(w *pawltest.World) {
+			a, ctx := &agency{booked: map[string]string{}, refunds: map[string]string{}}, w.Context()
+			w.Host(func(app *pawl.App) { Register(app, a) })
+			trip := Trip.Start(ctx, "rome", []string{"flight", "hotel"})
+			if paid {
+				if err := pawl.Offer(ctx, Trip.Ref("rome"), "paid", true); err != nil {
+					w.Errorf("the payment: %v", err)
+				}
+			}
+			tickets, err := trip.Wait(ctx)
+			w.Settle()
+			if paid && (len(tickets) != 2 || len(a.refunds) != 0) || !paid && (!errors.Is(err, pawl.ErrExpired) || len(a.refunds) != 2) {
+				w.Errorf("paid is %v: tickets %v, error %v, refunds %v", paid, tickets, err, a.refunds)
+			}
+		}, pawltest.Within(4*24*time.Hour))
+	}
 }
