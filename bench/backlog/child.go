@@ -62,6 +62,7 @@ func start(ctx context.Context, l load, hosts bool) (context.Context, error) {
 	}
 	if hosts {
 		pawl.Register[Sink](app, pawl.MaxLive(10_000))
+		registerWaiters(app, l)
 	}
 	return app.Context(ctx), app.Start(ctx)
 }
@@ -71,25 +72,35 @@ func fill(ctx context.Context, l load) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
+	return result{}, sendAll(l.Count, func(n int, text string) error {
+		to := pawl.Actor[*Sink](strconv.Itoa(n % l.Actors))
+		if l.Work == timersWait {
+			return pawl.Schedule(ctx, to, "renew", (*Sink).Take, text, pawl.After(24*time.Hour))
+		}
+		return pawl.Tell(ctx, to, (*Sink).Take, text)
+	})
+}
+
+// sendAll calls send with the numbers from 1 to count, and a text of 100 bytes in JSON, from 256 goroutines.
+func sendAll(count int, send func(n int, text string) error) error {
 	var next atomic.Int64
 	var senders sync.WaitGroup
 	errs := make([]error, 256)
 	text := strings.Repeat("x", 98)
 	for i := range errs {
 		senders.Go(func() {
-			var err error
-			for n := int(next.Add(1)); n <= l.Count && err == nil; n = int(next.Add(1)) {
-				if to := pawl.Actor[*Sink](strconv.Itoa(n % l.Actors)); l.Timers {
-					err = pawl.Schedule(ctx, to, "renew", (*Sink).Take, text, pawl.After(24*time.Hour))
-				} else {
-					err = pawl.Tell(ctx, to, (*Sink).Take, text)
-				}
+			for n := int(next.Add(1)); n <= count && errs[i] == nil; n = int(next.Add(1)) {
+				errs[i] = send(n, text)
 			}
-			errs[i] = err
 		})
 	}
 	senders.Wait()
-	return result{}, cmp.Or(errs...)
+	return cmp.Or(errs...)
+}
+
+func callUnrelated(ctx context.Context) error {
+	_, err := pawl.Call(ctx, pawl.Actor[*Sink]("unrelated"), (*Sink).Take, "")
+	return err
 }
 
 func drain(ctx context.Context, l load) (r result, err error) {
@@ -101,7 +112,7 @@ func drain(ctx context.Context, l load) (r result, err error) {
 	began := time.Now()
 	for len(calls) == 0 || int(taken.Load())-len(calls) < l.Drain {
 		sent := time.Now()
-		if _, err := pawl.Call(ctx, pawl.Actor[*Sink]("unrelated"), (*Sink).Take, ""); err != nil {
+		if err := callUnrelated(ctx); err != nil {
 			return r, err
 		}
 		if calls = append(calls, time.Since(sent)); len(calls) == 1 {
@@ -109,7 +120,7 @@ func drain(ctx context.Context, l load) (r result, err error) {
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
-	if !l.Timers {
+	if l.Work == tellsWait {
 		slices.Sort(calls)
 		r.PerS = float64(l.Drain) / time.Since(began).Seconds()
 		r.Quiet, r.Longest = float64(calls[len(calls)*99/100].Microseconds()), float64(calls[len(calls)-1].Microseconds())

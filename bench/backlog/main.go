@@ -1,8 +1,9 @@
 // Command backlog measures an engine with much waiting work. One process makes the work while no
 // component hosts it, and is killed. A second one takes over, and then works the tells off while it
-// calls an unrelated actor.
+// calls an unrelated actor. Workflows and methods that wait are begun by the first process.
 //
 //	go run ./bench/backlog --tells 990000 --timers 300000 --json
+//	go run ./bench/backlog --tells 0 --timers 0 --sleeping 1000000 --retrying 100000
 //	go run ./bench/backlog --engine 'postgres://localhost/test?schema=%s'
 package main
 
@@ -21,30 +22,44 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
+// work is the kind of a load.
+type work int
+
+const (
+	tellsWait      work = iota
+	timersWait          // reminders for tomorrow
+	workflowsSleep      // for 30 days
+	workflowsRetry      // an action, once a minute
+	methodsRetry        // likewise
+)
+
 // load is the work that waits.
 type load struct {
 	Name   string `json:"name"`
 	Engine string `json:"engine"`
 	Count  int    `json:"count"`
 	Actors int    `json:"actors"`
-	Drain  int    `json:"drain"`  // so many tells are worked off
-	Timers bool   `json:"timers"` // they are reminders for tomorrow, not tells
+	Drain  int    `json:"drain"` // so many tells are worked off
+	Work   work   `json:"work"`
 }
 
 // result holds the figures of a load.
 type result struct {
-	PeakMiB  float64 `json:"peak_mib"`            // the most resident memory of either process
-	TakeOver float64 `json:"take_over_us"`        // from the start of the second process to its first answer
-	PerS     float64 `json:"ops_per_s,omitempty"` // tells that it has worked off
-	Quiet    float64 `json:"p99_us,omitempty"`    // of the calls of the unrelated actor meanwhile
-	Longest  float64 `json:"max_us,omitempty"`    // of those calls
+	PeakMiB  float64 `json:"peak_mib"`              // the most resident memory of either process
+	TakeOver float64 `json:"take_over_us"`          // from the start of the second process to its first answer
+	PerS     float64 `json:"ops_per_s,omitempty"`   // tells that it has worked off
+	Quiet    float64 `json:"p99_us,omitempty"`      // of the calls of the unrelated actor meanwhile
+	Calm     float64 `json:"calm_p99_us,omitempty"` // of such calls before an outage
+	Longest  float64 `json:"max_us,omitempty"`      // of those calls
 }
 
 func main() {
-	spawn.Main(spawn.Roles{"fill": child(fill), "drain": child(drain)})
+	spawn.Main(spawn.Roles{"fill": child(fill), "drain": child(drain), "begin": child(begin), "take over": child(takeOver)})
 	tells := flag.Int("tells", 990_000, "tells of 100 bytes")
 	timers := flag.Int("timers", 300_000, "reminders")
-	times := flag.Int("times", 1, "multiplies both; no more than --tells are worked off")
+	sleeping := flag.Int("sleeping", 0, "workflows that sleep")
+	retrying := flag.Int("retrying", 0, "workflows that retry an action, and then as many methods")
+	times := flag.Int("times", 1, "multiplies all four; no more than --tells are worked off")
 	engine := flag.String("engine", "", "URL of the engine, with %s for a name of the load; default: a temporary directory")
 	compare := flag.Bool("compare", false, "also measure with all of the work in memory")
 	asJSON := flag.Bool("json", false, "print JSON")
@@ -53,7 +68,10 @@ func main() {
 	err := run(ctx, *engine, *compare, *asJSON, []load{
 		{Name: "lines", Count: *tells * *times, Actors: 1 + *tells**times/9_900, Drain: *tells},
 		{Name: "actors", Count: *tells * *times, Actors: *tells * *times, Drain: *tells},
-		{Name: "timers", Count: *timers * *times, Actors: *timers * *times, Timers: true},
+		{Name: "timers", Count: *timers * *times, Actors: *timers * *times, Work: timersWait},
+		{Name: "sleeping", Count: *sleeping * *times, Work: workflowsSleep},
+		{Name: "retrying", Count: *retrying * *times, Work: workflowsRetry},
+		{Name: "methods", Count: *retrying * *times, Work: methodsRetry},
 	})
 	if stop(); err != nil {
 		fmt.Fprintln(os.Stderr, "backlog:", err)
@@ -84,8 +102,8 @@ func run(ctx context.Context, engine string, compare, asJSON bool, loads []load)
 				return fmt.Errorf("%s: %w", name, err)
 			}
 			if all[name] = r; !asJSON {
-				fmt.Printf("%-17s %9d  peak %6.0f MiB  take-over %5.2f s  %7.0f tells/s  unrelated calls: p99 %.1f ms, max %.0f ms\n",
-					name, l.Count, r.PeakMiB, r.TakeOver/1e6, r.PerS, r.Quiet/1e3, r.Longest/1e3)
+				fmt.Printf("%-17s %9d  peak %6.0f MiB  take-over %5.2f s  %7.0f tells/s  unrelated calls: p99 %.2f ms (calm %.2f), max %.0f ms\n",
+					name, l.Count, r.PeakMiB, r.TakeOver/1e6, r.PerS, r.Quiet/1e3, r.Calm/1e3, r.Longest/1e3)
 			}
 		}
 	}
@@ -96,12 +114,16 @@ func run(ctx context.Context, engine string, compare, asJSON bool, loads []load)
 }
 
 func measure(ctx context.Context, l load) (result, error) {
-	filled, err := life(ctx, "fill", l)
+	first, second := "fill", "drain"
+	if l.Work >= workflowsSleep {
+		first, second = "begin", "take over"
+	}
+	filled, err := life(ctx, first, l)
 	if err != nil {
 		return result{}, err
 	}
-	r, err := life(ctx, "drain", l)
-	r.PeakMiB = max(r.PeakMiB, filled.PeakMiB)
+	r, err := life(ctx, second, l)
+	r.PeakMiB, r.Quiet, r.Calm = max(r.PeakMiB, filled.PeakMiB), max(r.Quiet, filled.Quiet), filled.Calm
 	return r, err
 }
 

@@ -299,6 +299,18 @@ var tables = []*table{{
 		{"ten times as many", "--times 10 / timers"},
 	},
 }, {
+	name: "waiting", command: "bench/backlog --json --tells 0 --timers 0 --sleeping 100000 --retrying 10000", byName: true, quick: "--sleeping 10 --retrying 10",
+	variants: []string{"--times 1", "--times 10"},
+	columns:  []column{{"peak memory", "peak_mib"}, {"take-over", "take_over_us"}, {"other calls: p99", "p99_us"}, {"before the outage", "calm_p99_us"}},
+	rows: []row{
+		{"100,000 workflows that sleep", "--times 1 / sleeping"},
+		{"ten times as many", "--times 10 / sleeping"},
+		{"10,000 workflows that retry", "--times 1 / retrying"},
+		{"ten times as many", "--times 10 / retrying"},
+		{"10,000 methods that retry", "--times 1 / methods"},
+		{"ten times as many", "--times 10 / methods"},
+	},
+}, {
 	name: "memory", command: "pawl bench size --json", byName: true, quick: "--few 100 --many 1000 --actors 1000 --live 100",
 	columns: []column{{"resident", "rss_mib"}, {"Go heap", "heap_mib"}},
 	rows: []row{

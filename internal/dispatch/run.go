@@ -270,13 +270,9 @@ func (attempt *Attempt) exited() {
 // activate makes the instance and gives it the recorded state.
 func (attempt *Attempt) activate() (Result, bool) {
 	c, a := attempt.c, attempt.e.actor
-	since := c.since()
-	cells, err := attempt.Load(attempt)
+	cells, err := attempt.firstCells()
 	if err != nil {
 		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
-	}
-	if c.trace != nil {
-		attempt.traceCells(trace.Load, since, engine.TraceCells(cells))
 	}
 	inst := a.typ.New(a.id)
 	if err := inst.Load(cells); err != nil {
@@ -293,6 +289,19 @@ func (attempt *Attempt) activate() (Result, bool) {
 		return Result{Failure: failureOf(err)}, false
 	}
 	return Result{}, true
+}
+
+// firstCells reads the cells for a new instance. A workflow has none.
+func (attempt *Attempt) firstCells() ([]engine.Cell, error) {
+	if attempt.InWorkflow() {
+		return nil, nil
+	}
+	since := attempt.c.since()
+	cells, err := attempt.Load(attempt)
+	if err == nil && attempt.c.trace != nil {
+		attempt.traceCells(trace.Load, since, engine.TraceCells(cells))
+	}
+	return cells, err
 }
 
 // failureOf encodes an error of ours that the dispatcher makes an outcome of.

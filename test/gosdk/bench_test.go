@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"log/slog"
 	"strconv"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -131,5 +134,49 @@ func BenchmarkLongStep(b *testing.B) {
 				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*actions), "ns/action")
 			})
 		}
+	}
+}
+
+// BenchmarkWorkflow measures a workflow beside a method with the same actions, in turns. With many actions, the time for each should not grow.
+func BenchmarkWorkflow(b *testing.B) {
+	const flow pawl.Workflow[pawl.None, string] = "flow"
+	for _, c := range []struct{ actions, clients, each int }{{3, 1, 200}, {3, 64, 20}, {500, 1, 1}, {5000, 1, 1}} {
+		b.Run(fmt.Sprintf("actions=%d/clients=%d", c.actions, c.clients), func(b *testing.B) {
+			run := func(ctx context.Context) (string, error) {
+				for i := range c.actions {
+					if _, err := pawl.Act(ctx, strconv.Itoa(i), func(context.Context) (int, error) { return i, nil }); err != nil {
+						return "", err
+					}
+				}
+				return "done", nil
+			}
+			_, ctx := openIn(b, b.TempDir(), pawl.Config{Logger: slog.New(slog.DiscardHandler)}, func(app *pawl.App) {
+				pawl.RegisterFunc(app, func(string) *job { return &job{run} })
+				pawl.RegisterWorkflow(app, flow, func(ctx context.Context, _ pawl.None) (string, error) { return run(ctx) })
+			})
+			var ids atomic.Int64
+			turn := func(invoke func(id string) (string, error)) time.Duration {
+				began := b.Elapsed()
+				var clients sync.WaitGroup
+				for range c.clients {
+					clients.Go(func() {
+						for range c.each {
+							if _, err := invoke(strconv.FormatInt(ids.Add(1), 10)); err != nil {
+								b.Error(err)
+							}
+						}
+					})
+				}
+				clients.Wait()
+				return b.Elapsed() - began
+			}
+			var method, workflow time.Duration
+			for b.Loop() {
+				method += turn(func(id string) (string, error) { return pawl.Call(ctx, pawl.Actor[*job](id), (*job).Run, pawl.None{}) })
+				workflow += turn(func(id string) (string, error) { return flow.Start(ctx, id, pawl.None{}).Wait(ctx) })
+			}
+			b.ReportMetric(float64(method)/float64(workflow), "of-the-method's-rate")
+			b.ReportMetric(float64(workflow)/float64(b.N*c.clients*c.each*c.actions), "ns/action")
+		})
 	}
 }

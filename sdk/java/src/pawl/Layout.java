@@ -86,8 +86,10 @@ class Layout {
     for (var m : methods) if (m.isAnnotationPresent(Retried.class)) policies.with(type.named(m.getName()).name(), policy(m).members);
     var indexes = fields.stream().filter(f -> f.isAnnotationPresent(Indexed.class)).map(Field::getName).toList();
     var idle = type.of.getAnnotation(Idle.class);
+    var names = type.methods.values().stream().map(ActorMethod::name).toList();
     var described = new Message()
-        .with("methods", type.methods.values().stream().map(ActorMethod::name).toList())
+        .with("methods", names)
+        .with("threads", Runtime.version().feature() < 21 ? names : null) // later ones have virtual threads
         .with("readonly", methods.stream().filter(m -> m.isAnnotationPresent(ReadOnly.class)).map(Method::getName).toList())
         .with("fields", fields.stream().filter(f -> f.getType() != PawlLog.class).map(Field::getName).toList())
         .with("logs", logs.isEmpty() ? null : logs.stream().map(log -> log.field().getName()).toList())

@@ -66,6 +66,7 @@ class Type:
             "readonly": [name for name, m in self.methods.items() if hasattr(m.function, "__pawl_read_only__")],
             "limits": {name: limit for name, m in self.methods.items() if (limit := getattr(m.function, "__pawl_limit__", None))},
             "inputs": {name: schema for name, m in self.methods.items() if (schema := m.schema())},
+            **({"threads": plain} if (plain := [name for name, m in self.methods.items() if not m.is_async]) else {}),
             **({"backoff": policies} if policies else {}),
             "fields": [*self.fields, *self.maps],
             **({"logs": list(self.logs)} if self.logs else {}),
