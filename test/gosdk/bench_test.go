@@ -140,8 +140,11 @@ func BenchmarkLongStep(b *testing.B) {
 // BenchmarkWorkflow measures a workflow beside a method with the same actions, in turns. With many actions, the time for each should not grow.
 func BenchmarkWorkflow(b *testing.B) {
 	const flow pawl.Workflow[pawl.None, string] = "flow"
-	for _, c := range []struct{ actions, clients, each int }{{3, 1, 200}, {3, 64, 20}, {500, 1, 1}, {5000, 1, 1}} {
-		b.Run(fmt.Sprintf("actions=%d/clients=%d", c.actions, c.clients), func(b *testing.B) {
+	for _, c := range []struct {
+		durability             string
+		actions, clients, each int
+	}{{"disk", 3, 1, 20}, {"disk", 3, 64, 20}, {"process", 3, 1, 200}, {"process", 3, 64, 20}, {"process", 500, 1, 1}, {"process", 5000, 1, 1}} {
+		b.Run(fmt.Sprintf("%s/actions=%d/clients=%d", c.durability, c.actions, c.clients), func(b *testing.B) {
 			run := func(ctx context.Context) (string, error) {
 				for i := range c.actions {
 					if _, err := pawl.Act(ctx, strconv.Itoa(i), func(context.Context) (int, error) { return i, nil }); err != nil {
@@ -150,7 +153,7 @@ func BenchmarkWorkflow(b *testing.B) {
 				}
 				return "done", nil
 			}
-			_, ctx := openIn(b, b.TempDir(), pawl.Config{Logger: slog.New(slog.DiscardHandler)}, func(app *pawl.App) {
+			_, ctx := openAt(b, "local:"+b.TempDir()+"?durability="+c.durability, pawl.Config{Logger: slog.New(slog.DiscardHandler)}, func(app *pawl.App) {
 				pawl.RegisterFunc(app, func(string) *job { return &job{run} })
 				pawl.RegisterWorkflow(app, flow, func(ctx context.Context, _ pawl.None) (string, error) { return run(ctx) })
 			})

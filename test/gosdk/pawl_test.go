@@ -18,11 +18,17 @@ func open(t testing.TB, register func(app *pawl.App)) (*pawl.App, context.Contex
 // openIn is open on a directory, with a configuration.
 func openIn(t testing.TB, dir string, cfg pawl.Config, register func(app *pawl.App)) (*pawl.App, context.Context) {
 	t.Helper()
+	return openAt(t, engineURL(dir), cfg, register)
+}
+
+// openAt is openIn with the URL of an engine.
+func openAt(t testing.TB, url string, cfg pawl.Config, register func(app *pawl.App)) (*pawl.App, context.Context) {
+	t.Helper()
 	cfg.App = "test"
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
-	app, err := pawl.Open(t.Context(), engineURL(dir), cfg)
+	app, err := pawl.Open(t.Context(), url, cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
