@@ -114,12 +114,15 @@ func (e *Engine) awaitAnswer(id engine.ID) error {
 		return nil
 	}
 	a, err := e.ledger.Question(id)
-	if a != nil {
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		if p := e.mu.flow.Requests[a.Invocation]; p != nil && p.OpenAsk(id) != nil {
-			e.mu.flow.Await(a)
-		}
+	if a == nil || a.Name == "" { // a join takes no offers
+		return err
 	}
-	return err
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	p := e.mu.flow.Requests[a.Invocation]
+	if p == nil || p.OpenAsk(id) == nil {
+		return nil
+	}
+	e.mu.flow.AwaitListed(p, a)
+	return nil
 }

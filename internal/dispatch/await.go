@@ -57,8 +57,8 @@ func (attempt *Attempt) Await(ctx context.Context, j *Join) (answers []engine.An
 			answers = append(answers, engine.Answered{Name: q.Name(), Outcome: *q.taken})
 		}
 	}
-	if r := attempt.run(); err == nil {
-		r.sealed = len(r.reached)
+	if err == nil {
+		attempt.sealRefusals()
 	}
 	if single && err == nil && q.delegate == nil && q.taken.Failure != nil && q.taken.Failure.Is(engine.ErrCanceled) {
 		return nil, 0, attempt.errorf(engine.ErrCanceled, "%s", q.taken.Failure.Message) // an error of the wait, as for several

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -22,10 +23,9 @@ type workflowRun struct {
 	names int                // counts the uses, apart from those of delegates
 	calls map[engine.ID]*use // the calls whose outcomes the code has not got yet
 
-	// reached lists the actions and calls in the order in which the attempt has come to them. A wait has ended after
-	// the first sealed of them, so no retry renews their refusals.
-	reached []engine.ID
-	sealed  int
+	// reached lists the actions and calls that the attempt has come to, and that had not ended when its last wait ended.
+	// sealed lists those that had failed by then. No retry renews their refusals.
+	reached, sealed []engine.ID
 
 	delegations
 	idleness
@@ -330,16 +330,28 @@ func (attempt *Attempt) learn(ctx context.Context, n note, read func(context.Con
 	return o, attempt.keep(engine.Result{ID: n.ID, Name: n.name, Note: engine.NoteRead, Outcome: *o})
 }
 
-// sealedRefusals returns the failed actions and calls of a run after which a wait has ended. Component.mu is held.
-func (attempt *Attempt) sealedRefusals() (ids []engine.ID) {
-	if r := attempt.run(); r != nil {
-		for _, id := range r.reached[:r.sealed] {
-			if m := attempt.e.history.find(id); m != nil && m.Failed {
-				ids = append(ids, m.ID)
-			}
+// sealRefusals is called when a wait of a run has ended. Component.mu is held.
+func (attempt *Attempt) sealRefusals() {
+	r, named := attempt.run(), attempt.progress.Load().named
+	r.reached = slices.DeleteFunc(r.reached, func(id engine.ID) (ended bool) {
+		m := attempt.e.history.find(id)
+		if m != nil && m.Failed {
+			r.sealed = append(r.sealed, m.ID)
+			return true
 		}
+		if isAction := named[id]; isAction {
+			return m != nil && m.Result != nil
+		}
+		return r.calls[id] == nil
+	})
+}
+
+// sealedRefusals returns the failed actions and calls of a run after which a wait has ended. Component.mu is held.
+func (attempt *Attempt) sealedRefusals() []engine.ID {
+	if r := attempt.run(); r != nil {
+		return slices.Clone(r.sealed)
 	}
-	return ids
+	return nil
 }
 
 // checkTailOfRun returns an error unless a tail call continues the run.

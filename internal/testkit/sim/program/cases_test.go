@@ -206,3 +206,35 @@ func TestWakeEndsOneSleep(t *testing.T) {
 		t.Error(r.Err)
 	}
 }
+
+// An action in a branch of a run is refused after the run's last wait has ended. So a retry renews that refusal.
+func TestRetryRenewsALateRefusal(t *testing.T) {
+	p := calm([]Request{{Verb: Tell}}, nil,
+		Script{Acts: []Act{{Verb: Charge, Beside: true, After: longWait}, {Verb: Sleep, After: time.Minute}}, Again: 1, After: time.Second, End: Value})
+	withRuns(p, 0).Linger = never
+	refusedLate := 0
+	for p.Seed = range uint64(24) { // the seed decides whether the bank refuses a later try
+		r := Record(t, p)
+		requests := slices.DeleteFunc(r.Points, func(s string) bool { return !strings.Contains(s, "the bank gets") })
+		if len(requests) > 1 && strings.HasSuffix(requests[1], "refuses") && !strings.HasSuffix(requests[0], "refuses") {
+			if refusedLate++; len(requests) == 2 || r.Err != nil {
+				t.Errorf("seed %d: %v: the retry has not renewed the refusal: %q", p.Seed, r.Err, requests)
+			}
+		}
+	}
+	if refusedLate == 0 {
+		t.Error("no seed has the case")
+	}
+}
+
+// The keeper dies while a run waits in memory for a delegate. The next keeper does not answer that wait with an offer.
+func TestOfferBesideADelegateAtATakeOver(t *testing.T) {
+	p := calm([]Request{{Verb: Tell, Key: "k"}}, nil,
+		Script{Acts: []Act{{Verb: Ask, Offered: true, Within: time.Second}, {Verb: Delegate, Script: 1}, {Verb: AwaitAll}}, End: Value},
+		Script{Acts: []Act{{Verb: Sleep, After: time.Second}}, Loops: 20, End: Value})
+	p.Calm, p.Keepers, p.Failures = false, true, []Failure{{Step: 20, Trouble: Crash}}
+	withRuns(p, 0, 1).Linger = never
+	if r := Run(t, p); r.Err != nil || r.Lives < 2 {
+		t.Errorf("%v, in %d lives", r.Err, r.Lives)
+	}
+}

@@ -47,6 +47,9 @@ func (r *run) caught(a Act, f *engine.Failure) *dispatch.Result {
 	switch {
 	case f == nil:
 		return nil
+	case a.Catch == Retry && r.try.InWorkflow():
+		r.retryFor = f
+		return &dispatch.Result{}
 	case a.Catch == Retry:
 		return new(r.retry(f, -1))
 	case a.Pass: // as text, which says nothing of doubt

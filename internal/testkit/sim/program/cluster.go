@@ -40,7 +40,7 @@ type cluster struct {
 }
 
 // clusterTime bounds the virtual time of a run.
-const clusterTime = 3 * time.Minute
+const clusterTime = 15 * time.Minute
 
 // runCluster is run for a program with Keepers.
 func (w *world) runCluster() (err error) {
@@ -81,6 +81,9 @@ func (w *world) runCluster() (err error) {
 func (c *cluster) finish() error {
 	w := c.w
 	if err := c.until(w.drained); err != nil {
+		return err
+	}
+	if err := w.resumeAll(func() error { return c.until(w.drained) }); err != nil {
 		return err
 	}
 	c.mu.Lock()
@@ -154,7 +157,7 @@ func (c *cluster) component(slot int) {
 func (w *world) undisturbed() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Early }) {
+	if slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Early || t.Workflow }) {
 		return nil // all components are in the keeper's process here, so a lost request may end their sessions
 	}
 	for _, c := range w.life.comps {

@@ -41,15 +41,41 @@ func RandomKeepers(seed uint64) *Program {
 		p.Failures = []Failure{{Step: 1 + r.IntN(4*len(p.Scripts)), Trouble: Outage}}
 		return p
 	}
+	p.failKeepers(r, ofOthers, 2*len(p.Scripts))
+	return p
+}
+
+// RandomWorkflowKeepers makes a program of [RandomWorkflows] for several processes. It has only short waits, and no deadlines.
+func RandomWorkflowKeepers(seed uint64) *Program {
+	p := RandomWorkflows(seed)
+	p.Keepers, p.Failures, p.Moments = true, nil, nil
+	for _, requests := range p.Clients {
+		requests[0].Within, requests[0].After = 0, requests[0].After%time.Minute
+	}
+	for n := range p.Scripts {
+		s := &p.Scripts[n]
+		s.After %= longWait
+		for i := range s.Acts {
+			a := &s.Acts[i]
+			if a.After, a.Within = a.After%longWait, a.Within%longWait; a.has() {
+				a.Within = 0
+			}
+		}
+	}
+	p.failKeepers(rand.New(rand.NewPCG(seed, 0xfa11)), []Trouble{Death, Suspicion, Cancel, Force, Pause}, 8*len(p.Scripts))
+	return p
+}
+
+// failKeepers adds failures of the keeper that are less than so many steps apart, and some of the others.
+func (p *Program) failKeepers(r *rand.Rand, ofOthers []Trouble, apart int) {
 	others, step := r.IntN(2) == 0, 1
 	for range 2 + r.IntN(4) {
-		if step += r.IntN(2 * len(p.Scripts)); others && r.IntN(3) > 0 {
+		if step += r.IntN(apart); others && r.IntN(3) > 0 {
 			p.Failures = append(p.Failures, Failure{Step: step, Trouble: ofOthers[r.IntN(len(ofOthers))]})
 		}
 		step += r.IntN(6)
 		p.Failures = append(p.Failures, Failure{Step: step, Trouble: ofKeepers[r.IntN(len(ofKeepers))]})
 	}
-	return p
 }
 
 // step counts a step, and begins the failure that is due. mu is held.

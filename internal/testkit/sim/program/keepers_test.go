@@ -12,7 +12,7 @@ import (
 
 var clusters = flag.Int("clusters", 32, "how many programs TestKeepers runs")
 
-// TestKeepers runs random programs on several processes whose keepers fail:
+// TestKeepers runs random programs on several processes whose keepers fail. Every eighth has workflows and a bank:
 //
 //	go test ./internal/testkit/sim/program -run TestKeepers -clusters 2000
 //
@@ -26,6 +26,9 @@ func TestKeepers(t *testing.T) {
 			s = *seed
 		}
 		p := program.RandomKeepers(s)
+		if s%8 == 5 || *workflows {
+			p = program.RandomWorkflowKeepers(s)
+		}
 		r := program.Record(t, p)
 		if c.add(r); r.Err == nil {
 			continue

@@ -22,6 +22,7 @@ const (
 	Resume     Trouble = "resume"      // an operator resumes a parked invocation
 	PauseLimit Trouble = "pause limit" // an operator pauses the limits for longWait
 	Webhook    Trouble = "webhook"     // an offer comes for each question in the scripts of runs
+	Reply      Trouble = "reply"       // an operator answers the open questions of runs
 	TryNow     Trouble = "try now"     // an operator ends the sleep of a run, or its wait for a try
 )
 
@@ -46,6 +47,8 @@ func (w *world) intervene(f Failure, c *component) error {
 		return w.pauseLimits(true)
 	case Webhook:
 		return w.webhook()
+	case Reply:
+		return w.reply()
 	case TryNow:
 		return w.tryNow()
 	}
@@ -165,7 +168,8 @@ func (w *world) open() (list []engine.Info, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if !in.Status.Over() {
+		// A firing waits behind a run that is in memory, and ends at once beside a run that is suspended.
+		if firing := in.Request.Method == engine.WorkflowMethod && !in.Request.IsRun() && in.Request.Undo == nil; !in.Status.Over() && !(firing && w.p.Calm) {
 			list = append(list, in)
 		}
 	}
@@ -276,6 +280,7 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	v := w.invocation(id)
 	for above := v.above; above != nil; above = above.above { // the error parked has passed the doubt of v to its callers
 		above.doubted = above.doubted || w.mayDoubt(v)
+		v.undone = v.undone || above.undone && v.calledBy(above) // the undo of a call takes back the charges of its callees
 	}
 	if !skips {
 		v.renews(true)
@@ -310,6 +315,18 @@ func (w *world) webhook() error {
 	w.setFull(false)
 	w.note("webhook %d makes its offers", w.webhooks)
 	_, err := w.life.checker.Send(engine.Attempt{}, &engine.Effects{Offers: offers})
+	return err
+}
+
+// reply has an operator answer the open questions of runs. Unlike an offer, the answer does not wait for the sweep.
+func (w *world) reply() error {
+	ctx, op := context.Background(), w.life.checker.Operator()
+	open, _, err := op.Questions(ctx, engine.AskQuery{Type: workflowType})
+	for _, q := range open {
+		w.setFull(false)
+		w.webhooks++
+		w.note("an operator answers %s: %v", q.Name, op.Reply(ctx, q.ID, fmt.Appendf(nil, "reply%d", w.webhooks))) // it may have expired
+	}
 	return err
 }
 

@@ -38,6 +38,9 @@ func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) e
 	c.processes.Store(p, nil)
 	context.AfterFunc(c.life, p.kill)
 	cfg := keeper.Config{Role: role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
+	if c.w.p.Bank { // the check reads all outcomes
+		cfg.Engine.Set("retain", mostTime.String())
+	}
 	c.owned.Go(func() {
 		eng, err := keeper.Open(p.life, p, cfg, engine.Options{App: "program", Logger: quiet, MissingTimeout: mostTime, Trace: p})
 		if err == nil {

@@ -173,6 +173,7 @@ type Act struct {
 	Tries   int           // bounds the tries of the action; 0 for no bound
 	Within  time.Duration // the deadline of the request, or the time after which the question expires
 	Offered bool          // an offer is made before the question is asked
+	Beside  bool          // a run does the act on a goroutine of its own, for which the end of the round waits
 }
 
 // End is how a script ends.

@@ -23,7 +23,7 @@ var (
 	shrinks  = flag.Int("shrinks", 2000, "how many runs may be used to make a failing program smaller")
 	survey   = flag.Bool("survey", false, "go on after a failure, and give each one line")
 
-	workflows = flag.Bool("workflows", false, "give workflows to the programs of all seeds, and not only of the even ones")
+	workflows = flag.Bool("workflows", false, "give workflows to the programs of all seeds")
 )
 
 // progressEvery is how many programs are run between two lines of progress.

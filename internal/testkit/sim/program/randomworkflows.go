@@ -55,7 +55,8 @@ func (g *booksGenerator) stepOfRun(actor, after int) int {
 	for range 1 + g.IntN(4) {
 		s.Acts = append(s.Acts, g.actOfRun(after)...)
 	}
-	if g.chance(30) {
+	tells := slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Verb == Tell })
+	if g.chance(30) && !(tells && g.p.Calm) { // the tells of two rounds would share their actor
 		s.Loops = 1 + g.IntN(2)
 	}
 	switch {
@@ -69,6 +70,11 @@ func (g *booksGenerator) stepOfRun(actor, after int) int {
 	if g.chance(20) {
 		s.Again, s.After = 1+g.IntN(2), g.wait()
 	}
+	if g.p.Calm && (s.Again > 0 || slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Catch == Retry })) {
+		for i := range s.Acts { // whether a refusal in a branch is before the last wait may differ in a later attempt
+			s.Acts[i].Beside = false
+		}
+	}
 	g.p.Scripts[n] = s
 	return n
 }
@@ -80,7 +86,7 @@ func (g *booksGenerator) actOfRun(after int) []Act {
 	var parts []Act
 	switch a.Verb {
 	case Sleep:
-		a.After = g.wait()
+		a.After, a.Beside = g.wait(), g.chance(20)
 		g.reaction(&a)
 	case AwaitAll, AwaitAny:
 		for range 1 + g.IntN(3) {
@@ -92,7 +98,11 @@ func (g *booksGenerator) actOfRun(after int) []Act {
 		}
 		g.reaction(&a, Retry)
 	default:
-		return g.complete(a, after, false, true)
+		acts := g.complete(a, after, false, true)
+		if len(acts) > 0 && a.Verb != Tell && acts[0].Catch != Retry { // only the function itself asks for a retry
+			acts[0].Beside = g.chance(20)
+		}
+		return acts
 	}
 	return append(parts, a)
 }
@@ -118,6 +128,13 @@ func (g *booksGenerator) startOfRun(actor int) []Act {
 // troubleRuns adds second starts, offers, and operators who end waits.
 func (g *booksGenerator) troubleRuns() {
 	p := g.p
+	for _, s := range p.Scripts {
+		for _, a := range s.Acts {
+			if a.Verb == Delegate && p.Calm { // if a client is first, the delegate's refusal waits behind a run in memory
+				g.runs = slices.DeleteFunc(g.runs, func(n int) bool { return n == a.Script })
+			}
+		}
+	}
 	if len(g.runs) > 0 && g.chance(40) {
 		r := Request{Verb: Go, Script: g.runs[g.IntN(len(g.runs))], Key: "again", After: time.Duration(g.IntN(3))*longWait + longWait/7 + g.span()}
 		p.Clients = append(p.Clients, []Request{r})
@@ -127,7 +144,8 @@ func (g *booksGenerator) troubleRuns() {
 		at := time.Duration(g.IntN(2))*longWait + time.Duration(1+g.IntN(8))*longWait/10 + longWait/40
 		p.Moments = append(p.Moments, Moment{At: at, Trouble: kinds[g.IntN(len(kinds))]})
 	}
-	for n := g.IntN(3); n > 0 && !p.Calm; n-- {
+	kinds = append(kinds, Reply, Reply, Reply)
+	for n := g.IntN(5); n > 0 && !p.Calm; n-- {
 		p.Failures = append(p.Failures, Failure{Step: 1 + g.IntN(10+20*len(p.Scripts)), Trouble: kinds[g.IntN(len(kinds))]})
 	}
 	slices.SortStableFunc(p.Failures, func(x, y Failure) int { return x.Step - y.Step })

@@ -53,7 +53,7 @@ func (w *world) enters(r *run) {
 }
 
 func (w *world) enter(r *run) {
-	if !r.counts() {
+	if !r.counts() || r.isBranch {
 		return
 	}
 	if o := w.busy[r.inst.id]; o != nil && o != r && o.counts() {

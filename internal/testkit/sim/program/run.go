@@ -28,9 +28,11 @@ type run struct {
 	parts      []*dispatch.Question // the questions and delegates for which its end, or the next wait of a run, waits
 
 	// The rest is for the runs of workflows.
-	round  int      // of its loop, from 0
-	sights []*sight // all that it has got so far
-	offers []string // that have answered its questions
+	retryFor *engine.Failure // the error for which it asks for a retry when its branches have ended
+	isBranch bool            // see branch
+	round    int             // of its loop, from 0
+	sights   []*sight        // all that it has got so far
+	offers   []string        // that have answered its questions
 }
 
 // beside is a call that runs beside the method.
@@ -188,7 +190,8 @@ func (r *run) request(a Act) dispatch.Call {
 	c := dispatch.Call{To: r.w.actorOf(a.Script), Method: r.w.p.methodOf(a.Script), Payload: payload(a.Script, "")}
 	if r.try.InWorkflow() {
 		c.Payload = payload(a.Script, r.counted(r.stamp.Key))
-	} else if a.Verb == Once {
+	}
+	if a.Verb == Once && (a.Beside || !r.try.InWorkflow()) {
 		c.Once = fmt.Sprint(a.Script)
 	}
 	if a.After > 0 {

@@ -32,6 +32,8 @@ type due struct {
 // note logs an event of the run.
 func (w *world) note(format string, args ...any) {
 	if w.record {
+		w.noting.Lock()
+		defer w.noting.Unlock()
 		w.res.Points = append(w.res.Points, "         "+fmt.Sprintf(format, args...))
 	}
 }

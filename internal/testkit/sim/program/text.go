@@ -55,7 +55,7 @@ func (t Type) text() string {
 }
 
 func (a Act) text() string {
-	return string(a.Verb) + when(a.Undo, " with undo") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
+	return string(a.Verb) + when(a.Beside, " beside") + when(a.Undo, " with undo") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
 		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +
 		when(a.Pass, " or fail") + when(a.Catch != "", " or %s", a.Catch)
 }

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"time"
@@ -42,16 +43,39 @@ func (r *run) counted(name string) string { return name + when(r.round > 0, "#%d
 // loop does the acts of a run's script in each of its rounds. A result ends the function.
 func (r *run) loop() *dispatch.Result {
 	for r.round = 0; r.round <= r.script.Loops; r.round++ {
-		for i, a := range r.script.Acts {
-			if res := r.actInRun(i, a); res != nil {
-				return res
-			}
-		}
-		if res := r.await(len(r.script.Acts), Act{Verb: AwaitAll}); res != nil { // a smaller program may lack the last wait
+		switch res := r.doRound(); {
+		case r.retryFor != nil:
+			return new(r.retry(r.retryFor, -1))
+		case res != nil:
 			return res
 		}
 	}
 	return nil
+}
+
+func (r *run) doRound() (res *dispatch.Result) {
+	for i, a := range r.script.Acts {
+		if a.Beside {
+			join := r.branch(i, a)
+			defer func() { res = cmp.Or(res, join()) }()
+		} else if res := r.actInRun(i, a); res != nil {
+			return res
+		}
+	}
+	return r.await(len(r.script.Acts), Act{Verb: AwaitAll}) // a smaller program may lack the last wait
+}
+
+// branch does an act on a goroutine of its own. Join waits for that, and adds what the act has got to the stamp.
+func (r *run) branch(index int, a Act) (join func() *dispatch.Result) {
+	b := &run{w: r.w, try: r.try, inst: r.inst, script: r.script, invocation: r.invocation, round: r.round, isBranch: true}
+	b.stamp = stamp{Key: r.stamp.Key, Script: r.stamp.Script, Attempt: r.stamp.Attempt}
+	done := make(chan *dispatch.Result)
+	go func() { done <- b.actInRun(index, a) }()
+	return func() *dispatch.Result {
+		res, s := <-done, &r.stamp
+		s.Paid, s.Calls, s.Heard = append(s.Paid, b.stamp.Paid...), append(s.Calls, b.stamp.Calls...), append(s.Heard, b.stamp.Heard...)
+		return res
+	}
 }
 
 func (r *run) actInRun(index int, a Act) *dispatch.Result {

@@ -43,6 +43,7 @@ type world struct {
 	choose *rand.Rand // draws the targets of troubles
 	began  time.Time
 	record bool
+	noting sync.Mutex // guards res.Points
 	trace  *trace.Memory
 	traced *trace.Life
 	res    *Result
@@ -82,7 +83,7 @@ type world struct {
 	cleaning    map[*dispatch.Attempt]*component // the running attempts that clean up
 	sleeps      map[string]time.Time             // the earliest end of each sleep, by place
 	readings    int                              // counts the calls of methodRead
-	webhooks    int                              // counts the troubles Webhook
+	webhooks    int                              // counts the troubles Webhook, and the replies
 }
 
 // answer is how a request of a client ended.
@@ -165,11 +166,8 @@ func (w *world) run() error {
 		go w.client(i)
 	}
 	err := w.schedule()
-	for resumed := -1; err == nil && w.p.Bank && resumed < len(w.resumed); { // until nothing more is parked
-		resumed = len(w.resumed)
-		if err = w.resume(-1); err == nil {
-			err = w.schedule()
-		}
+	if err == nil {
+		err = w.resumeAll(w.schedule)
 	}
 	if err == nil && w.p.LastCrash {
 		if err = w.reopen("all has drained", 0, w.disk.Crash); err == nil {
@@ -181,6 +179,17 @@ func (w *world) run() error {
 	}
 	if err != nil {
 		w.giveUp(err)
+	}
+	return err
+}
+
+// resumeAll has an operator resume invocations, and lets the flow drain, until nothing more is parked.
+func (w *world) resumeAll(drain func() error) (err error) {
+	for resumed := -1; err == nil && w.p.Bank && resumed < len(w.resumed); {
+		resumed = len(w.resumed)
+		if err = w.resume(-1); err == nil {
+			err = drain()
+		}
 	}
 	return err
 }
