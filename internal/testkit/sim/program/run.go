@@ -73,6 +73,12 @@ func (r *run) do() dispatch.Result {
 	case Panic:
 		panic("panicked " + r.stamp.Key)
 	}
+	if r.try.InWorkflow() { // the dispatcher loads no state for a workflow, and the stamp joins those of earlier steps
+		cells, err := r.try.Load(r.try)
+		if err = errors.Join(err, r.inst.Load(cells)); err != nil {
+			return *r.broken(err)
+		}
+	}
 	if err := r.sign(); err != nil {
 		return failed(err.Error())
 	}
