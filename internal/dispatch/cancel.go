@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -162,5 +163,6 @@ func (a *Action) abandon() error {
 	if err == nil || !a.doubt {
 		return err
 	}
-	return cmp.Or(a.attempt.note(engine.Progress{Abandoned: a.id}), err)
+	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true} // the try of a lost attempt may not be on record
+	return cmp.Or(a.attempt.note(engine.Progress{Results: []engine.Result{inDoubt}, Abandoned: a.id}), err)
 }

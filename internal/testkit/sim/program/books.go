@@ -148,7 +148,7 @@ func (w *world) mayDoubt(v *invocation) bool {
 		}
 	}
 	for _, c := range w.bank.charges {
-		if c.paid && len(c.by) > 1 && (v.under(c.name) || c.by[0].within(v)) { // a repetition may have been refused
+		if c.paid && len(c.by) > 1 && (v.under(c.name) || c.by[0].below(v)) { // a repetition may have been refused
 			return true
 		}
 	}

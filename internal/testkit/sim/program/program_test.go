@@ -105,6 +105,7 @@ func TestRareSeeds(t *testing.T) {
 		"a call arrives after a drain, and is canceled":  {program.RandomBooks(5016), program.Record},
 		"a step is about to begin when a drain ends":     {program.RandomBooks(6056), program.Record},
 		"a start moves to a component that closes":       {program.RandomWorkflows(1928), program.Record},
+		"a cancel ends an action that was cut off":       {program.RandomWorkflows(3260), program.Record},
 		"a resume uses an action that was abandoned":     {program.RandomTwin(1389), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {

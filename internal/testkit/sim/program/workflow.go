@@ -99,7 +99,7 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 	case AwaitAll, AwaitAny:
 		return r.await(index, a)
 	case Read:
-		return r.read(index)
+		return r.read(index, a)
 	}
 	return r.act(index, a)
 }
@@ -139,8 +139,9 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 }
 
 // read does the act Read.
-func (r *run) read(index int) *dispatch.Result {
-	o, err := r.try.Read(dispatch.Call{To: r.helper(), Method: methodRead})(r.try)
+func (r *run) read(index int, a Act) *dispatch.Result {
+	name := when(a.Beside, "read%d", index) // branches need names of their own
+	o, err := r.try.Read(dispatch.Call{To: r.helper(), Method: methodRead, Once: name})(r.try)
 	if err == nil && o.Failure != nil {
 		err = &dispatch.FailureError{Failure: o.Failure}
 	}
