@@ -136,7 +136,7 @@ func (g *booksGenerator) troubleRuns() {
 		}
 	}
 	if len(g.runs) > 0 && g.chance(40) {
-		r := Request{Verb: Go, Script: g.runs[g.IntN(len(g.runs))], Key: "again", After: time.Duration(g.IntN(3))*longWait + longWait/7 + g.span()}
+		r := Request{Verb: Go, Script: g.runs[g.IntN(len(g.runs))], Key: "again", After: time.Duration(g.IntN(3))*longWait + longWait/6 + g.span()} // far from the moments
 		p.Clients = append(p.Clients, []Request{r})
 	}
 	kinds := []Trouble{Webhook, Webhook, TryNow}
