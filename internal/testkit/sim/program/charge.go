@@ -119,7 +119,7 @@ func (r *run) tries(action *dispatch.Action, a Act) (*engine.Outcome, error) {
 		r.w.tryBegins(r, action, a)
 		answer := r.w.charge(ctx, r.invocation, r.invocation.name+":"+action.Name(), action.Key(), a.Undo)
 		r.w.tryEnded(r, action.Key(), answer)
-		if err := r.inst.c.pass(returned, r.try); err != nil {
+		if err := r.inst.c.pass(r.try); err != nil {
 			return nil, err
 		}
 		if answer == nil {

@@ -263,7 +263,7 @@ func failureText(f *engine.Failure) string {
 func (r *run) wait(do func() error) *dispatch.Result {
 	r.w.leaves(r)
 	err := do()
-	if stop := r.inst.c.pass(returned, r.try); stop != nil {
+	if stop := r.inst.c.pass(r.try); stop != nil {
 		err = stop
 	}
 	r.w.enters(r)
@@ -285,10 +285,10 @@ func (r *run) broken(err error) *dispatch.Result {
 // the turn.
 const returned sim.Kind = "return"
 
-// pass is at a point of a method's own.
-func (c *component) pass(k sim.Kind, try *dispatch.Attempt) error {
+// pass stops at the point returned.
+func (c *component) pass(try *dispatch.Attempt) error {
 	return c.life.at(sim.Point{
-		Kind: k, Component: c.name, Session: c.Session().Number(), Actor: try.Self(), Method: try.Method(),
+		Kind: returned, Component: c.name, Session: c.Session().Number(), Actor: try.Self(), Method: try.Method(),
 		Attempt: engine.Attempt{ID: try.ID(), Step: try.Step(), N: uint32(try.Number())},
 	})
 }

@@ -29,7 +29,7 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 		return nil
 	}
 	o, err := q.Wait(r.try)
-	if stop := r.inst.c.pass(returned, r.try); stop != nil {
+	if stop := r.inst.c.pass(r.try); stop != nil {
 		err = stop
 	}
 	if err != nil {

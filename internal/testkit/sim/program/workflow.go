@@ -111,7 +111,7 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 		return nil
 	}
 	answers, _, err := r.try.Await(r.try, join)
-	if stop := r.inst.c.pass(returned, r.try); stop != nil {
+	if stop := r.inst.c.pass(r.try); stop != nil {
 		err = stop
 	}
 	place := "wait " + strconv.Itoa(index)
