@@ -148,7 +148,12 @@ func TestEveryOpIsTold(t *testing.T) {
 		"reply":           func(w *record.Encoder) { w.Progress(record.OpReply, &record.ProgressOp{Name: "q"}) },
 		"stop":            func(w *record.Encoder) { w.Progress(record.OpStop, &record.ProgressOp{Name: "enough"}) },
 		"unpaused":        func(w *record.Encoder) { w.Paused(engine.Actor{Type: "A"}, false) },
-		"try now":         func(w *record.Encoder) { w.Progress(record.OpResult, &record.ProgressOp{Kind: record.TriesNow}) },
+		"sleep": func(w *record.Encoder) {
+			w.Progress(record.OpWorkflow, &record.ProgressOp{Workflow: record.SleepBegins})
+		},
+		"wake":    func(w *record.Encoder) { w.Progress(record.OpWorkflow, &record.ProgressOp{Workflow: record.SleepEnds}) },
+		"suspend": func(w *record.Encoder) { w.Progress(record.OpWorkflow, &record.ProgressOp{Workflow: record.Suspends}) },
+		"try now": func(w *record.Encoder) { w.Progress(record.OpResult, &record.ProgressOp{Kind: record.TriesNow}) },
 	} {
 		w := &record.Encoder{}
 		write(w)

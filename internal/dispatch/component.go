@@ -66,6 +66,7 @@ type Component struct {
 		stopped   bool          // nothing begins any more
 		asleep    bool          // the sweeper: it has nothing to look after
 		drained   chan struct{} // closed when draining and nothing runs
+		stirred   chan struct{} // has a value if that may have become true
 		before    *Component    // the incarnation before, until it holds nothing any more
 
 		blocked []*engine.Frame // nested calls for which a drain does not wait

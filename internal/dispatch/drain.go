@@ -23,10 +23,9 @@ func (c *Component) Drain(ctx context.Context) error {
 	c.mu.Lock()
 	c.mu.draining = true
 	if c.mu.drained == nil {
-		c.mu.drained = make(chan struct{})
-		c.checkDrained()
+		c.mu.drained, c.mu.stirred = make(chan struct{}), make(chan struct{}, 1)
 	}
-	drained := c.mu.drained
+	drained, stirred := c.mu.drained, c.mu.stirred
 	c.mu.Unlock()
 	if end, ok := ctx.Deadline(); ok {
 		defer time.AfterFunc(time.Until(end)/2, c.haltAll).Stop()
@@ -36,13 +35,22 @@ func (c *Component) Drain(ctx context.Context) error {
 	defer watching.Wait()
 	defer stop()
 	watching.Go(func() { c.watchBlocked(ctx) })
-	select {
-	case <-drained:
-		return nil
-	case <-c.ended:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
+	for {
+		// A look passes all actors, and each attempt that ends asks for one. So the looks get at most half of the mutex's time.
+		began := time.Now()
+		if c.lookIfDrained() {
+			return nil
+		}
+		time.Sleep(time.Since(began))
+		select {
+		case <-stirred:
+		case <-drained:
+			return nil
+		case <-c.ended:
+			return nil
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
 	}
 }
 
@@ -53,21 +61,32 @@ func (c *Component) haltAll() {
 	c.checkDrained()
 }
 
-// checkDrained is called with mu held, as are the functions that follow.
-func (c *Component) checkDrained() {
-	if !c.mu.draining || c.mu.drained == nil {
-		return
-	}
+// lookIfDrained reports whether the drain is over, and tells the other callers of Drain so.
+func (c *Component) lookIfDrained() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	stuck := append(c.stuck(), c.mu.blocked...)
 	for a := range c.mu.actors.All {
 		if a.box != nil && (!a.box.quiet() && !a.box.awaits(stuck, c.halted) || a.box.posts.away()) {
-			return
+			return false
 		}
 	}
 	select {
 	case <-c.mu.drained:
 	default:
 		close(c.mu.drained)
+	}
+	return true
+}
+
+// checkDrained lets a drain look whether it is over. mu is held, as for the functions that follow.
+func (c *Component) checkDrained() {
+	if c.mu.stirred == nil {
+		return
+	}
+	select {
+	case c.mu.stirred <- struct{}{}:
+	default:
 	}
 }
 
@@ -96,14 +115,14 @@ func (c *Component) stuck() (list []*engine.Frame) {
 }
 
 // halted reports whether the attempt of e runs no action, and waits for one that will not begin. A run that waits
-// goes on elsewhere too.
+// goes on elsewhere too, and so does an attempt whose code waits for room.
 func (c *Component) halted(e *entry) bool {
 	attempt := e.inv.Load()
 	if attempt == nil {
 		return false
 	}
 	g := attempt.progress.Load()
-	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.run != nil && len(g.run.waits) > 0) && c.halts(attempt)
+	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.held != nil || g.run != nil && len(g.run.waits) > 0) && c.halts(attempt)
 }
 
 // halts reports whether a drain keeps an attempt from beginning actions.

@@ -229,7 +229,7 @@ func (attempt *Attempt) HasRoom() bool {
 func (attempt *Attempt) AwaitRoom() error {
 	c, admit := attempt.c, make(chan struct{})
 	c.mu.Lock()
-	attempt.progressing()
+	g := attempt.progressing()
 	c.mu.Unlock()
 	if err := attempt.announce(); err != nil { // so that a crash puts no action in doubt
 		return err
@@ -239,7 +239,9 @@ func (attempt *Attempt) AwaitRoom() error {
 	s := c.shareOf(attempt.e, attempt.m)
 	waits := s.full() && attempt.e.canceled() == nil
 	if waits {
+		g.held = h
 		s.hold(h)
+		c.checkDrained()
 	}
 	c.mu.Unlock()
 	var err error
@@ -248,7 +250,7 @@ func (attempt *Attempt) AwaitRoom() error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	h.admit = nil
+	h.admit, g.held = nil, nil
 	c.shareOf(attempt.e, attempt.m).admitNext()
 	return err
 }

@@ -22,6 +22,7 @@ type outage struct {
 	t          *testing.T
 	down       atomic.Bool
 	runs, done atomic.Int32
+	slow       atomic.Bool // the code begins a second late, as behind the slots of another language
 }
 
 func newOutage(t *testing.T, typ dispatch.Type, wait time.Duration, limits ...dispatch.Use) *outage {
@@ -36,6 +37,12 @@ func newOutage(t *testing.T, typ dispatch.Type, wait time.Duration, limits ...di
 		return stateless(func(try *dispatch.Attempt) {
 			if try.Method() != "m" {
 				return
+			}
+			if o.slow.Load() {
+				time.Sleep(time.Second) //nolint:forbidigo // virtual time
+				if !try.HasRoom() && try.AwaitRoom() != nil {
+					return
+				}
 			}
 			o.runs.Add(1)
 			a, err := try.BeginAction(try, "a", nil, limits...)
@@ -130,4 +137,19 @@ func TestDeclaredAndLongWaitsHoldUpNothing(t *testing.T) {
 			o.want(19, 10)
 		})
 	}
+}
+
+func TestDrainDoesNotWaitForRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOutage(t, dispatch.Type{}, time.Second)
+		o.slow.Store(true)
+		o.tell(10, "a")
+		o.pass(time.Minute)
+		o.want(3, 0)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if err := o.Drain(ctx); err != nil {
+			t.Errorf("the drain has waited for attempts whose code has not begun: %v", err)
+		}
+	})
 }
