@@ -100,6 +100,7 @@ type Type struct {
 	Strict            bool          // a method begins, and continues after a call, only on committed records
 	ActionsOnly       bool          // see engine.Type and early.go
 	Keep              time.Duration // see engine.Type
+	Stateless         bool          // it has no cells, as a workflow, so a new instance reads none
 	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
 }
 

@@ -291,9 +291,9 @@ func (attempt *Attempt) activate() (Result, bool) {
 	return Result{}, true
 }
 
-// firstCells reads the cells for a new instance. A workflow has none.
+// firstCells reads the cells for a new instance.
 func (attempt *Attempt) firstCells() ([]engine.Cell, error) {
-	if attempt.InWorkflow() {
+	if attempt.e.actor.typ.Stateless {
 		return nil, nil
 	}
 	since := attempt.c.since()

@@ -130,8 +130,8 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 		return nil, err
 	}
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration(), ParkOnPanic: d.ParkOnPanic}
-	t.ActionsOnly, t.Keep = d.ActionsOnly, d.Keep.Duration()
-	if slices.Contains(d.Methods, engine.WorkflowMethod) && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
+	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
+	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
 		return nil, errorf(engine.ErrBadMethod, "the workflow %s has fields or further methods: keep its state in local variables, or in an actor that it calls", name)
 	}
 	t.New = func(id string) dispatch.Instance {

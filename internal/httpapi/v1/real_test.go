@@ -67,6 +67,7 @@ func boxesIn(t *testing.T, dir string) (func(status int, method, path, body stri
 		t.Fatal(err)
 	}
 	pawl.Register[Box](app)
+	pawl.RegisterWorkflow(app, "echo", func(_ context.Context, n int) (int, error) { return n, nil })
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -38,7 +38,7 @@ type invocation struct {
 	failures map[int]int // counts the failed attempts of each script
 
 	isRun   bool              // of a workflow
-	way     map[string]*sight // what the attempts of a run have got, by place
+	way     map[string]*sight // the results that the attempts of a run have got, by place
 	hurried int               // counts the times that an operator has ended a wait of it
 	woken   int               // counts its sleeps that have ended early
 	sentAt  string            // the place at which a run has sent it, or empty
