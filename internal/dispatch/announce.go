@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -127,6 +128,37 @@ func (e *entry) promiseBegin() bool {
 // announceWaiting tells the engine that a request has not begun. If the message is lost, a crash counts an attempt.
 func (c *Component) announceWaiting(r *engine.Request) {
 	_, _ = c.session.Send(engine.Attempt{ID: r.ID, Step: r.Step}, &engine.Effects{Announces: true, Progress: &engine.Progress{Lazy: true}})
+}
+
+// announceClaimed calls announceWaiting for a claimed entry that is about to wait. mu is held, and is released
+// during the call.
+func (c *Component) announceClaimed(e *entry) {
+	sent := make(chan struct{})
+	c.mu.announcements[e] = sent
+	c.mu.Unlock()
+	c.announceWaiting(e.d.Request)
+	c.mu.Lock()
+	delete(c.mu.announcements, e)
+	close(sent)
+}
+
+// awaitAnnouncements waits, after a drain, for the calls of announceClaimed that are under way. The engine would
+// refuse their announcements once the component has left, and count an attempt for each request. It does not wait for
+// later calls, since requests may keep arriving.
+func (c *Component) awaitAnnouncements(ctx context.Context) {
+	var underWay []chan struct{}
+	c.mu.Lock()
+	if c.mu.draining {
+		underWay = slices.Collect(maps.Values(c.mu.announcements))
+	}
+	c.mu.Unlock()
+	for _, sent := range underWay {
+		select {
+		case <-sent:
+		case <-c.ended:
+		case <-ctx.Done():
+		}
+	}
 }
 
 // announceUnbegun calls announceWaiting for the requests that are next on their actors after a drain.

@@ -70,6 +70,8 @@ type Component struct {
 		before    *Component    // the incarnation before, until it holds nothing any more
 
 		blocked []*engine.Frame // nested calls for which a drain does not wait
+
+		announcements map[*entry]chan struct{} // those that announceClaimed is sending; closed when sent
 	}
 }
 
@@ -96,6 +98,7 @@ func newIncarnation(cfg Config, l *life) *Component {
 	}
 	c.mu.actors = actors.NewTable[*actor]()
 	c.mu.releasing = map[engine.Actor]bool{}
+	c.mu.announcements = map[*entry]chan struct{}{}
 	c.mu.waits = map[engine.ID]*Wait{}
 	for _, t := range cfg.Types {
 		c.types[t.Name] = &hosted{Type: t}
@@ -237,6 +240,7 @@ func (c *Component) quit(ctx context.Context, leave func(engine.Session, context
 	select {
 	case <-c.joined:
 		c.announceUnbegun(ctx)
+		c.awaitAnnouncements(ctx)
 		c.leaving.Store(true)
 		err = leave(c.session, ctx)
 		if errors.Is(err, engine.ErrFenced) {

@@ -62,9 +62,7 @@ func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if e.promiseBegin() {
-		c.mu.Unlock()
-		c.announceWaiting(e.d.Request)
-		c.mu.Lock()
+		c.announceClaimed(e)
 	}
 	if asked.granted {
 		return asked, nil

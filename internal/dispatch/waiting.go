@@ -195,9 +195,7 @@ func (c *Component) holdIfFull(e *entry, m *Method) (next *entry, holds bool) {
 		return nil, false
 	}
 	if !passes(s) && e.promiseBegin() {
-		c.mu.Unlock()
-		c.announceWaiting(e.d.Request)
-		c.mu.Lock()
+		c.announceClaimed(e)
 		s = c.shareOf(e, m)
 	}
 	if passes(s) {

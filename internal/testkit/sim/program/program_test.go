@@ -107,6 +107,7 @@ func TestRareSeeds(t *testing.T) {
 		"a start moves to a component that closes":       {program.RandomWorkflows(1928), program.Record},
 		"a cancel ends an action that was cut off":       {program.RandomWorkflows(3260), program.Record},
 		"a resume uses an action that was abandoned":     {program.RandomTwin(1389), program.RunTwins},
+		"a close meets the announcement of a waiter":     {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
