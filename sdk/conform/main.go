@@ -110,7 +110,7 @@ type player struct {
 
 // The beginning of every connection, and the end of every case: no further line has been sent.
 const (
-	greeting = `> {"op":"hello","v":1,"sdk":"*","can?":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"readonly":["peek"],"inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"inputs?":"*"}}}
+	greeting = `> {"op":"hello","v":1,"sdk":"*","can?":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"inputs?":"*","threads?":"*"}}}
 < {"op":"hello","v":1,"can":"$can"}`
 	silence = `< {"op":"ping"}
 > {"op":"pong"}`

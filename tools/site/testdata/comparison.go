@@ -13,20 +13,17 @@ var (
 )
 
 type (
-	Order    struct{}
+	Till     struct{}
 	Purchase struct{}
 )
 
-func (o *Order) Refund(context.Context, Purchase) (_ pawl.None, _ error) { return }
+var till = pawl.Actor[*Till]("shop")
 
-func (o *Order) Place(ctx context.Context, p Purchase) (string, error) {
-	pawl.Act(ctx, "charge", charge, pawl.Undo(pawl.Self(ctx, o), (*Order).Refund, p))
-	approval := pawl.Ask[bool](ctx, "approval", p, pawl.Within(72*time.Hour))
-	return pawl.OnAnswer(ctx, approval, (*Order).Decided)
-}
+func (*Till) Refund(context.Context, Purchase) (_ pawl.None, _ error) { return }
 
-func (o *Order) Decided(ctx context.Context, ok pawl.Result[bool]) (string, error) {
-	if !ok.Value {
+func place(ctx context.Context, p Purchase) (string, error) {
+	pawl.Act(ctx, "charge", charge, pawl.Undo(till, (*Till).Refund, p))
+	if ok, _ := pawl.Receive[bool](ctx, "approval", pawl.Within(72*time.Hour)); !ok {
 		return "", ErrRefused
 	}
 	return "approved", nil

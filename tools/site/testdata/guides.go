@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -285,4 +286,60 @@ func _(chat pawl.Ref[*Chat], cursor string, show func(any, error)) {
 	for count, err := range pawl.Watch(ctx, chat, (*Chat).Count, pawl.None{}) {
 		show(count, err)
 	}
+}
+
+type Trip struct {
+	Agency struct {
+		Book   func(ctx context.Context, key, item string) (string, error)
+		Cancel func(ctx context.Context, key string) error
+	}
+}
+
+// Book books one item after the other. After an error, the earlier ones are refunded.
+func (t *Trip) Book(ctx context.Context, items []string) (tickets []string, _ error) {
+	for _, item := range items {
+		ticket, err := pawl.Act(ctx, "book/"+item, func(ctx context.Context) (string, error) {
+			return t.Agency.Book(ctx, pawl.StepID(ctx), item)
+		}, pawl.Undo(pawl.Self(ctx, t), (*Trip).Refund, pawl.None{}))
+		if err != nil {
+			return nil, err
+		}
+		tickets = append(tickets, ticket)
+	}
+	return tickets, nil
+}
+
+// Refund cancels one booking, by its key.
+func (t *Trip) Refund(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	return pawl.None{}, pawl.Retry(t.Agency.Cancel(ctx, pawl.UndoneID(ctx)))
+}
+
+type Payment struct{ Plan string }
+
+const day = 24 * time.Hour
+
+var mail func(to, text string) func(context.Context) (string, error)
+
+func (*Account) Upgrade(context.Context, string) (_ string, _ error) { return }
+
+const Trial pawl.Workflow[string, string] = "trial"
+
+func trial(ctx context.Context, email string) (string, error) {
+	if err := pawl.Sleep(ctx, "trial", 3*day); err != nil {
+		return "", err
+	}
+	for range 3 {
+		if _, err := pawl.Act(ctx, "remind", mail(email, "Please pay")); err != nil {
+			return "", err
+		}
+		payment, err := pawl.Receive[Payment](ctx, "paid", pawl.Within(7*day))
+		if errors.Is(err, pawl.ErrExpired) {
+			continue
+		}
+		if err != nil {
+			return "", err
+		}
+		return pawl.Call(ctx, pawl.Actor[*Account](email), (*Account).Upgrade, payment.Plan)
+	}
+	return "lapsed", nil
 }

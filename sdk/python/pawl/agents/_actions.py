@@ -63,7 +63,9 @@ class AgentActions:
     ) -> None:
         run = context.get().run
         if not (isinstance(actor, Actor) or (actor is None and run and run.is_workflow)):
-            raise TypeError("the first argument must be the actor whose method runs the agent: pass self. Only a workflow needs none")
+            raise TypeError(
+                "the first argument must be the actor whose method runs the agent: pass self. Only a workflow needs none"
+            )
         if isinstance(plain_tools, str):
             raise TypeError(f"plain_tools must be a list of names: write plain_tools=[{plain_tools!r}]")
         self._actor, self._name, self._preview, self._limits = actor, name, preview, limits
