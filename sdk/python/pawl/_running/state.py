@@ -61,12 +61,13 @@ class Type:
         self.attributes = {"id", *self.fields, *self.maps, *self.logs}
         self.blank = State(self, "blank").first
         policies = {name: policy.members for name, m in self.methods.items() if (policy := policy_of(m.function))}
+        plain = [name for name, m in self.methods.items() if not m.is_async]
         self.description: Message = {
             "methods": list(self.methods),
             "readonly": [name for name, m in self.methods.items() if hasattr(m.function, "__pawl_read_only__")],
             "limits": {name: limit for name, m in self.methods.items() if (limit := getattr(m.function, "__pawl_limit__", None))},
             "inputs": {name: schema for name, m in self.methods.items() if (schema := m.schema())},
-            **({"threads": plain} if (plain := [name for name, m in self.methods.items() if not m.is_async]) else {}),
+            **({"threads": plain} if plain else {}),
             **({"backoff": policies} if policies else {}),
             "fields": [*self.fields, *self.maps],
             **({"logs": list(self.logs)} if self.logs else {}),
