@@ -35,6 +35,10 @@ class Payer(pawl.Actor):
         await pawl.act("charge", charge)
         return [self.paid, pawl.current().attempt]
 
+    async def pay_in_time(self):
+        await asyncio.wait_for(pawl.act("charge", charge), 1000)
+        return pawl.current().attempt
+
 
 class Retries(unittest.TestCase):
     def test_a_method_that_hangs_times_out(self):
@@ -48,10 +52,10 @@ class Retries(unittest.TestCase):
                 pawl.close()
         self.assertEqual((caught.exception.code, tries["hang"]), ("expired", 2))
 
-    def test_a_method_rests_without_effects(self):
+    def test_a_method_rests_without_effects_unless_it_has_a_timer(self):
         def scenario():
             payer = Payer.ref("a")
-            ends = [pawl.start(method).result() for method in (payer.pay, payer.pay_async)]
-            self.assertEqual(ends, [[1, 3], [2, 3]])
+            ends = [pawl.start(method).result() for method in (payer.pay, payer.pay_async, payer.pay_in_time)]
+            self.assertEqual(ends, [[1, 3], [2, 3], 1])
 
         explore([Payer], scenario, failures=0, rests=True)

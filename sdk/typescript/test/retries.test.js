@@ -30,6 +30,10 @@ class Payer extends pawl.Actor {
     await pawl.act('charge', charge)
     return `paid ${this.paid} in attempt ${pawl.current().attempt}`
   }
+  async payInTime() {
+    await Promise.race([pawl.act('charge', charge), new Promise(() => {})])
+    return pawl.current().attempt
+  }
 }
 
 test('a method that hangs times out', async t => {
@@ -41,7 +45,8 @@ test('a method that hangs times out', async t => {
   assert.equal(tries.get('hang'), 2)
 })
 
-test('a method rests without effects', () =>
+test('a method rests without effects, unless it has a timer', () =>
   explore([Payer], async () => {
     assert.equal(await Payer.ref('a').pay(), 'paid 1 in attempt 3')
+    assert.equal(await Payer.ref('a').payInTime(), 1)
   }, { failures: 0, rests: true }))

@@ -12,6 +12,7 @@ from .._running.limit import Limit, limit_members
 from .._running.method import Answer, decode_answer
 from .._running.misuse import misuse
 from .._running.run import Run
+from .._running.timers import has_timer
 from .._running.waiting import Done, Work, block, running_loop, tracked
 from .._values.data import Codec, at, codec, hints_of, loose
 from .._values.models import Adapter
@@ -91,6 +92,8 @@ def _act(name: str, code: Callable[[str], Any], *options: Option, undo: Undo | N
     begin |= {member: value for member, value in members.items() if value}
     if policy or len(limits) > 1 or any("cost" in m or "rate_each" in m for m in limits):
         run.link.need("retries")
+    if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
+        begin["stay"] = True
     work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
     return tracked(what, work) if running_loop() else block(work)
 

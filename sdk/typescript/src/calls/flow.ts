@@ -61,9 +61,21 @@ function begin(bound: boolean, args: unknown[]): Promise<unknown> {
   if (undos.length > 1 || policies.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members }
+  const members = { undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
   const action = new Action(run, name, code, policies[0])
   return run.track(`the action "${name}"`, action.perform(members).then(valueOf), true, action.begun)
+}
+
+const racing = new WeakMap<Fn, boolean>()
+
+/**
+ * Reports whether the running method races promises, as for a time-out. Such a time would begin again after a rest.
+ * This guess from the code is no model to follow. It stays because the release 624c154e has promised it to its programs.
+ */
+function hasTimer(run: Run): boolean {
+  const method = run.type.methods.get(run.message.method)
+  if (method && !racing.has(method)) racing.set(method, /\bPromise\.(race|any)\b/.test(String(method)))
+  return !!method && racing.get(method)!
 }
 
 /** @internal The question that a delegate answers. The end of its run names it by its number. */
