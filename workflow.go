@@ -48,7 +48,7 @@ func (w Workflow[In, Out]) Ref(id string) Ref[Workflow[In, Out]] {
 // Run stands for the workflow's function where Pawl takes a method. Calling it directly returns [ErrBadMethod].
 //
 //	child := pawl.Delegate(ctx, "trial", Trial.Ref("ann"), Trial.Run, "ann@example.org")
-func (w Workflow[In, Out]) Run(Workflow[In, Out], context.Context, In) (out Out, err error) {
+func (w Workflow[In, Out]) Run(Workflow[In, Out], context.Context, In) (out Out, err error) { //nolint:revive // the form of a method expression
 	return out, misuse(ErrBadMethod, fmt.Errorf("the workflow %s is not called directly: use its Start", w))
 }
 

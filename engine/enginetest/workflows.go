@@ -54,7 +54,7 @@ var workflows = []test{
 			got += s.sleep("nap") + s.failing(&dispatch.Backoff{First: time.Hour, Attempts: 2})[:5] + " "
 			for range 2 {
 				q, err := s.try.Ask(s.try, "q", nil, nil, 0)
-				got += s.await(true, err, q)
+				got += s.await(true, err, q) //nolint:modernize // a few rounds
 			}
 			return value(got + s.arg)
 		})

@@ -159,7 +159,7 @@ func TestSuspensionIsNoFailure(t *testing.T) {
 			}
 			return fmt.Sprint("attempt ", pawl.Attempt(ctx)), nil
 		})
-		wantWhy(w, run, pawl.StatusWaiting, "sleeps until "+time.Now().Add(3*day).Format("2 January, 15:04 MST")+" (trial)")
+		wantWhy(w, run, pawl.StatusWaiting, "sleeps until "+time.Now().Add(3*day).Format("2 January, 15:04 MST")+" (trial)") //nolint:forbidigo // virtual time
 		if err := w.Admin().TryNow(w.Context(), run.ID()); err != nil {
 			w.Fatal(err)
 		}
