@@ -36,7 +36,7 @@ func (c *Component) Drain(ctx context.Context) error {
 	defer stop()
 	watching.Go(func() { c.watchBlocked(ctx) })
 	for {
-		// A look passes all actors, and each attempt that ends asks for one. So the looks get at most half of the mutex's time.
+		// The check scans all actors, and each attempt that ends requests a check. The pause limits the checks to half of the mutex's time.
 		began := time.Now()
 		if c.lookIfDrained() {
 			return nil

@@ -13,9 +13,9 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
-// The code of a workflow's run begins again from its top after each long wait (suspend.go). So all that it does has a
-// name under which the engine keeps it, and happens once. This file gives the names, and records what is neither an
-// action nor a wait (await.go): tells and reads. Package spec/workflow explores the rules.
+// The code of a workflow's run begins again from its top after each long wait (suspend.go). So the engine records each
+// operation of the run under a name, and no operation is repeated. This file assigns these names, and records tells and
+// reads. Waits are in await.go. Package spec/workflow explores the rules.
 
 // workflowRun is the state of an attempt of a run. Component.mu guards it.
 type workflowRun struct {

@@ -6,8 +6,8 @@
 //	starts      two clients start a run with one id, while runs are suspended, end, lapse and are purged
 //
 // A dispatcher decides on a suspension, and the engine records it later, so other records come in between. A crash
-// ends the attempt, and leaves only what is on record. Each rule has a mutant that breaks it, and for which the
-// exploration finds a violation.
+// ends the attempt, and only the recorded state survives. Each rule has a mutant, and the exploration must find a
+// violation for each mutant.
 package workflow
 
 // mostCrashes bounds the crashes on a path. In the model replay it also bounds the suspensions.
