@@ -92,10 +92,13 @@ func TestPeerThatSpeaksNonsense(t *testing.T) {
 		_ = conn.Close()
 	}
 	c.open(3)
-	if _, err := c.queue(1).TakeOver(c.ctx(), false); err != nil {
-		t.Fatalf("%v\n%s", err, c.events)
+	// Host 2 may have promised a forged epoch of which the source has not heard yet. Its own take-over ends that.
+	for _, id := range []replica.HostID{2, 1} {
+		if _, err := c.queue(id).TakeOver(c.ctx(), false); err != nil {
+			t.Fatalf("%v\n%s", err, c.events)
+		}
+		c.awaitSource(id)
 	}
-	c.awaitSource(1)
 	ms := c.same(c.append(1, "after"))
 	if len(ms) != 2 || ms[0].text != "before" {
 		t.Fatalf("%v", ms)
