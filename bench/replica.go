@@ -88,7 +88,7 @@ func (o *ReplicaOptions) acknowledged(size int) rounds.Job {
 			return figure(load.Run(ctx, func(int, int) error { return p.Ask(m) }))
 		}},
 		{Name: "bare flush", Do: func(ctx context.Context) (f rounds.Figure, err error) {
-			l, err := measure.OpenLog(o.Dir)
+			l, err := measure.OpenLogFor(o.Dir, true)
 			if err != nil {
 				return f, err
 			}

@@ -22,6 +22,9 @@ type flusher struct {
 	}
 	segs []*segment   // cycles of this flush; used by the leader only
 	last atomic.Int64 // when the last flush ended, as time since loaded
+	// alone is true if nobody but its leader has waited for the last flush. The next leader then does not yield, which
+	// would wake another thread. Only the leader uses it.
+	alone bool
 }
 
 type flushWaiter struct {
@@ -32,7 +35,7 @@ type flushWaiter struct {
 
 // WaitDurable returns nil once entry i and all before it are flushed.
 // Concurrent callers share flushes: the first one leads a flush on its own
-// goroutine, after a call of runtime.Gosched that lets others append before it.
+// goroutine. If the last flush was shared, it first lets others append (runtime.Gosched).
 // WaitDurable allocates only when its lists grow.
 //
 // If ctx ends first, WaitDurable returns its error; the entry may still become
@@ -155,11 +158,13 @@ func (f *flusher) seize() {
 // lead flushes all published entries, wakes the waiters whose entries are
 // flushed, and hands over the lead.
 func (q *Queue) lead() {
-	// Let appenders that were just woken join this flush instead of the next.
-	runtime.Gosched()
-	target, err := q.flushPublished()
 	f := &q.flush
+	if !f.alone {
+		runtime.Gosched() // appenders that were just woken join this flush instead of the next
+	}
+	target, err := q.flushPublished()
 	f.mu.Lock()
+	f.alone = len(f.mu.queue) == 0
 	q.served(target, err)
 	f.handOver()
 	f.mu.Unlock()

@@ -256,7 +256,7 @@ func (q *Queue) createCycle(h cycleHeader) (*segment, error) {
 		_, err = f.WriteAt(h.encode(), 0)
 	}
 	if err == nil {
-		m, err = mapCycle(f, size, true)
+		m, err = q.mapToAppend(f, name, size, 0)
 	}
 	if err != nil {
 		err = errors.Join(err, f.Close(), q.dir.Remove(tmp))

@@ -3,6 +3,7 @@
 package queue
 
 import (
+	"errors"
 	"os"
 	"sync/atomic"
 	"unsafe"
@@ -24,12 +25,15 @@ func (f *osFile) Map(n int64, write bool) ([]byte, error) {
 func (f *osFile) Unmap(m []byte) error { return unix.Munmap(m) }
 
 // Drop is safe for a shared mapping: the page cache keeps stores to the dropped pages as dirty.
+// A reader that comes to these pages later gets them read ahead.
 func (f *osFile) Drop(m []byte, off, n int64) error {
 	from, to := (off+systemPage-1)&^(systemPage-1), (off+n)&^(systemPage-1)
 	if from >= to {
 		return nil
 	}
-	return retry(func() error { return unix.Madvise(m[from:to], unix.MADV_DONTNEED) })
+	return errors.Join(
+		retry(func() error { return unix.Madvise(m[from:to], unix.MADV_DONTNEED) }),
+		unix.Madvise(m[from:to], unix.MADV_NORMAL))
 }
 
 // store loads the pages of [off, off+n) by a store to each.

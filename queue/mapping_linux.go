@@ -31,6 +31,12 @@ func (f *osFile) Touch(m []byte, off, n int64) error {
 	return nil
 }
 
+// UseSmallPages turns off reading ahead, and evicts the pages that recovery has read.
+func (f *osFile) UseSmallPages(m []byte, off int64) error {
+	off &^= systemPage - 1
+	return errors.Join(unix.Madvise(m[off:], unix.MADV_RANDOM), unix.Fadvise(int(f.Fd()), off, 0, unix.FADV_DONTNEED))
+}
+
 // Thawed sets the time of the file. That call waits while the file system is frozen, and
 // holds no lock that a page fault or an allocation of memory needs.
 func (f *osFile) Thawed() {

@@ -306,7 +306,7 @@ func (r *recovering) begin() (*segment, error) {
 		if err := f.Allocate(s.size); err != nil {
 			return nil, full(err, q.filePath(s.name), s.size)
 		}
-		m, err := mapCycle(f, s.size, true)
+		m, err := q.mapToAppend(f, s.name, s.size, off)
 		if err != nil {
 			return nil, fmt.Errorf("map cycle %s: %w", s.name, err)
 		}

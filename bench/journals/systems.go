@@ -54,8 +54,8 @@ func Pawl() System {
 // Bare returns a mapped log with allocated pages, without checksums, recovery or other
 // processes: the limit of the machine.
 func Bare() System {
-	return System{Name: "bare mapped log", Open: func(dir string, _ bool) (*Journal, error) {
-		l, err := measure.OpenLog(dir)
+	return System{Name: "bare mapped log", Open: func(dir string, flushed bool) (*Journal, error) {
+		l, err := measure.OpenLogFor(dir, flushed)
 		if err != nil {
 			return nil, err
 		}

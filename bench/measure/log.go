@@ -41,10 +41,13 @@ type Log struct {
 	err      error
 }
 
-// OpenLog creates a log in dir.
-func OpenLog(dir string) (*Log, error) {
+// OpenLog creates a log in dir, for records that nobody waits for.
+func OpenLog(dir string) (*Log, error) { return OpenLogFor(dir, false) }
+
+// OpenLogFor creates a log in dir. Flushed says whether its user calls Wait.
+func OpenLogFor(dir string, flushed bool) (*Log, error) {
 	l := &Log{}
-	if err := l.file.open(filepath.Join(dir, "probe.log"), logSize); err != nil {
+	if err := l.file.open(filepath.Join(dir, "probe.log"), logSize, flushed); err != nil {
 		return nil, fmt.Errorf("open probe log: %w", err)
 	}
 	return l, nil
@@ -134,7 +137,7 @@ func (l *Log) Wait(n int64) error {
 // Flushes measures bare appends of a number of bytes, each with its flush, for about
 // the given time.
 func Flushes(ctx context.Context, dir string, bytes int, about time.Duration) (*hdrhistogram.Histogram, error) {
-	l, err := OpenLog(dir)
+	l, err := OpenLogFor(dir, true)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +164,7 @@ func Flushes(ctx context.Context, dir string, bytes int, about time.Duration) (*
 // each is handed over and appended, but only the outermost waits for the disk, as in
 // Pawl's semantics.
 func Probe(ctx context.Context, dir, durability string, depth, request, outcome int, load Load) (*Result, error) {
-	l, err := OpenLog(dir)
+	l, err := OpenLogFor(dir, durability == Disk)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ type mapped struct {
 	data []byte
 }
 
-func (m *mapped) open(name string, size int) (err error) {
+func (m *mapped) open(name string, size int, flushed bool) (err error) {
 	if m.f, err = os.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600); err != nil {
 		return err
 	}
@@ -24,8 +24,13 @@ func (m *mapped) open(name string, size int) (err error) {
 	if err != nil {
 		return err
 	}
+	if flushed { // small pages, since a flush writes whole pages
+		if err = syscall.Madvise(m.data, syscall.MADV_RANDOM); err != nil {
+			return err
+		}
+	}
 	m.touch()
-	if err = m.f.Sync(); err != nil {
+	if err = m.f.Sync(); err != nil || flushed {
 		return err
 	}
 	m.touch() // a page that was written to disk faults at the next store

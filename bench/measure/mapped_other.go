@@ -11,7 +11,7 @@ type mapped struct {
 	data []byte
 }
 
-func (m *mapped) open(name string, size int) (err error) {
+func (m *mapped) open(name string, size int, _ bool) (err error) {
 	m.f, err = os.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	m.data = make([]byte, size)
 	return err
