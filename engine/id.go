@@ -50,24 +50,35 @@ func (id ID) Compare(other ID) int {
 // uses ("key", "once", "reminder"). Parts are length-prefixed, so they may contain any
 // bytes.
 func Derive(purpose string, parts ...string) ID {
-	h := sha256.New()
-	var n [8]byte
-	for _, p := range append([]string{purpose}, parts...) {
-		binary.BigEndian.PutUint64(n[:], uint64(len(p)))
-		h.Write(n[:])
-		h.Write([]byte(p))
+	var room [192]byte
+	b := appendPart(room[:0], purpose)
+	for _, p := range parts {
+		b = appendPart(b, p)
 	}
-	sum := h.Sum(nil)
-	return ID{
-		Hi: binary.BigEndian.Uint64(sum) | derived,
-		Lo: binary.BigEndian.Uint64(sum[8:]),
-	}
+	return hashOf(b)
+}
+
+// deriveInStep is Derive for a name in a step of an invocation. It allocates nothing, since each action calls it.
+func deriveInStep(purpose string, of ID, step uint32, name string) ID {
+	var room [192]byte
+	var text [idTextBytes]byte
+	b := appendPart(appendPart(room[:0], purpose), of.appendText(text[:0]))
+	return hashOf(appendPart(appendPart(b, strconv.AppendUint(text[:0], uint64(step), 10)), name))
+}
+
+func appendPart[T string | []byte](b []byte, part T) []byte {
+	return append(binary.BigEndian.AppendUint64(b, uint64(len(part))), part...)
+}
+
+func hashOf(parts []byte) ID {
+	sum := sha256.Sum256(parts)
+	return ID{Hi: binary.BigEndian.Uint64(sum[:]) | derived, Lo: binary.BigEndian.Uint64(sum[8:])}
 }
 
 // OnceID returns the id of the nested call named name that the step of the caller makes
 // once: the rule "call once".
 func OnceID(caller ID, step uint32, name string) ID {
-	return Derive("once", caller.String(), fmt.Sprint(step), name)
+	return deriveInStep("once", caller, step, name)
 }
 
 // Again returns the id of the next try of a call made once: the caller has received the
@@ -83,13 +94,23 @@ var idText = base32.NewEncoding("0123456789abcdefghjkmnpqrstvwxyz").WithPadding(
 // ("3sv8t2hm9q4xw-1a"), 26 characters for a derived one, and two short numbers ("2-1a")
 // for one that an earlier version has drawn.
 func (id ID) String() string {
+	var text [idTextBytes]byte
+	return string(id.appendText(text[:0]))
+}
+
+// idTextBytes is the length of the longest text of an id.
+const idTextBytes = 33
+
+func (id ID) appendText(b []byte) []byte {
 	switch {
 	case id.Derived():
-		return idText.EncodeToString(id.bytes())
+		return idText.AppendEncode(b, id.bytes())
 	case id.Hi>>47 == 1:
-		return idText.EncodeToString(binary.BigEndian.AppendUint64(nil, id.series())) + "-" + strconv.FormatUint(id.Lo>>seriesBits, 16)
+		var series [8]byte
+		binary.BigEndian.PutUint64(series[:], id.series())
+		return strconv.AppendUint(append(idText.AppendEncode(b, series[:]), '-'), id.Lo>>seriesBits, 16)
 	}
-	return fmt.Sprintf("%x-%x", id.Hi, id.Lo)
+	return strconv.AppendUint(append(strconv.AppendUint(b, id.Hi, 16), '-'), id.Lo, 16)
 }
 
 // series returns the number of the series from which the id was drawn.

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -48,6 +50,19 @@ func TestOrigin(t *testing.T) {
 	}
 	if Origin(0).Derive("key", "k") != Derive("key", "k") {
 		t.Fatal("the ids of keys have changed for data of an earlier version")
+	}
+}
+
+// Providers have seen these keys, and stored data contain them.
+func TestKeysNeverChange(t *testing.T) {
+	for id, want := range map[ID]string{
+		{Hi: 2, Lo: 26}:                 "2-1a tf4vae2ep77vae393yh31jne4m rmr4vtc9rhhhrg2mz8nr6tkrjc",
+		{Hi: 1<<47 | 5, Lo: 77<<20 | 3}: "0000000018006-268 qfs3tsjwr8pmcsap7s20nn9rer s89g6j88dnn62z2nv0kdbv282g",
+		Derive("key", "a"):              "g6ve91pgvw0r6rk4gbzhz7xptw vcb460mn8pga4mkxd7e4tcxmj0 ysjf55rj5hrcvtvpfv5nx2f1kg",
+	} {
+		if got := fmt.Sprint(id, ActionID(id, 12, "charge"), OnceID(id, 0, strings.Repeat("n", 300))); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 

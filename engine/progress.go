@@ -1,9 +1,6 @@
 package engine
 
-import (
-	"fmt"
-	"time"
-)
+import "time"
 
 // Progress is what an attempt records about its own invocation before its outcome, by
 // Session.Send. The engine ignores the parts that it has already.
@@ -25,7 +22,8 @@ type Progress struct {
 	// Idle is set if the attempt runs no code from now on, until an action of it may go on.
 	Idle Idle
 	// Lazy is true if the sender needs no answer: a Poster may return from Send at once, and
-	// then reports no error.
+	// then reports no error. If there are Results, the effects have nothing else, and the Poster may keep them. It need
+	// not send results that the attempt's next Send repeats.
 	Lazy bool
 
 	// The remaining fields belong to the runs of workflows.
@@ -91,7 +89,7 @@ type Setback struct {
 // ActionID returns the id of the action with a name in a step. It is the action's idempotency
 // key.
 func ActionID(of ID, step uint32, name string) ID {
-	return Derive("action", of.String(), fmt.Sprint(step), name)
+	return deriveInStep("action", of, step, name)
 }
 
 // Undo marks an invocation that takes back an action, or a call made once.

@@ -48,6 +48,9 @@ func (l *Log) Linger() {
 	l.lingers = true
 }
 
+// guessedBytes bounds the room that a new block has for entries that may follow.
+const guessedBytes = 8 << 10
+
 // room returns the block that takes the next entry. mu is held.
 func (l *Log) room(size int) *block {
 	size += binary.MaxVarintLen64
@@ -64,6 +67,9 @@ func (l *Log) room(size int) *block {
 		if b := l.unsent[n-1]; len(b.buf)+size <= headerSize+l.cfg.FrameBytes {
 			return b
 		}
+	}
+	if n := len(l.recent.list); n > 0 { // under load each block is about as long as the last one
+		size = max(size, min(len(l.recent.list[n-1].data()), guessedBytes))
 	}
 	b := &block{first: first, tenure: l.w.Mine(), place: -1, buf: make([]byte, headerSize, headerSize+size)}
 	l.unsent = append(l.unsent, b)

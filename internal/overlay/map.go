@@ -119,28 +119,31 @@ func (m *Map) Len() int { return m.puts.Len() }
 // Puts iterates in order over the entries that the overlay sets, from the first key >=
 // from on. The loop must not write to the overlay.
 func (m *Map) Puts(from string) iter.Seq2[string, []byte] {
-	if m == nil {
-		return func(func(string, []byte) bool) {}
+	return func(yield func(string, []byte) bool) {
+		if m != nil {
+			m.puts.From(from)(yield)
+		}
 	}
-	return m.puts.From(from)
 }
 
 // Deleted iterates in order over the keys that were removed one by one and not set again,
 // unless the overlay was cleared. The loop must not write to the overlay.
 func (m *Map) Deleted() iter.Seq2[string, struct{}] {
-	if m == nil || m.below == nil {
-		return func(func(string, struct{}) bool) {}
+	return func(yield func(string, struct{}) bool) {
+		if m != nil && m.below != nil {
+			m.below.deleted.From("")(yield)
+		}
 	}
-	return m.below.deleted.From("")
 }
 
 // Voids iterates in order over the stretches in which nothing below counts: where each
 // begins, and its end. The loop must not write to the overlay.
 func (m *Map) Voids() iter.Seq2[string, string] {
-	if m == nil || m.below == nil {
-		return func(func(string, string) bool) {}
+	return func(yield func(string, string) bool) {
+		if m != nil && m.below != nil {
+			m.below.void.From("")(yield)
+		}
 	}
-	return m.below.void.From("")
 }
 
 // AppendWrites appends the overlay as writes to the part of an actor's state that it lies

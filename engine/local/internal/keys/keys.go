@@ -67,7 +67,12 @@ func CutPart(k []byte) (s string, rest []byte, ok bool) {
 
 // Actor returns the prefix of the keys of an actor's state.
 func Actor(a engine.Actor) []byte {
-	return AppendPart(AppendPart([]byte{State}, a.Type), a.ID)
+	return AppendActor(make([]byte, 0, len(a.Type)+len(a.ID)+8), a) // with room for the ends of the parts, and for Flat
+}
+
+// AppendActor appends the prefix of the keys of an actor's state.
+func AppendActor(k []byte, a engine.Actor) []byte {
+	return AppendPart(AppendPart(append(k, State), a.Type), a.ID)
 }
 
 // AppendCell appends the rest of a key behind the actor's.

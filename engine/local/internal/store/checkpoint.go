@@ -50,28 +50,28 @@ func RecordsOf(db *pebble.DB) (marker, newest engine.Position, err error) {
 
 // SaveChanges puts the changes of an actor into a batch.
 func SaveChanges(b *pebble.Batch, a engine.Actor, c *flow.Changes) error {
-	base := keys.Actor(a)
+	base := keys.AppendActor(make([]byte, 0, 128), a) // the keys of its cells are written behind it, one after the other
 	if c.Wiped {
 		if err := b.DeleteRange(base, keys.After(base), nil); err != nil {
 			return err
 		}
 	}
-	if err := savePart(b, keys.AppendPrefix(slices.Clip(base), &engine.Key{}), &c.Flat); err != nil {
+	if err := savePart(b, keys.AppendPrefix(base, &engine.Key{}), &c.Flat); err != nil {
 		return err
 	}
 	for cell, m := range c.Maps.From("") {
-		if err := savePart(b, keys.AppendPrefix(slices.Clip(base), &engine.Key{Cell: cell, InMap: true}), m); err != nil {
+		if err := savePart(b, keys.AppendPrefix(base, &engine.Key{Cell: cell, InMap: true}), m); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// savePart puts the changes of a part, whose keys begin with prefix, into a batch.
+// savePart puts the changes of a part, whose keys begin with prefix, into a batch. It uses the room behind prefix.
 func savePart(b *pebble.Batch, prefix []byte, m *overlay.Map) error {
-	key := func(name string) []byte { return append(slices.Clip(prefix), name...) }
+	key := func(name string) []byte { return append(prefix, name...) }
 	for begin, end := range m.Voids() {
-		to := key(end)
+		to := append(slices.Clip(prefix), end...)
 		if end == overlay.End {
 			to = keys.After(prefix)
 		}
