@@ -96,11 +96,11 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	if err = cmp.Or(err, a.app.placed(a.try.CheckLimits(a.limits))); err != nil {
 		return nil, err
 	}
-	ctx, done, err := a.try.OpenAction(ctx)
+	ctx, scope, err := a.try.OpenAction(ctx)
 	if err != nil {
 		return nil, a.app.logged(err)
 	}
-	defer done()
+	defer scope.Close()
 	if a.Action, err = a.try.BeginAction(ctx, name, undo, a.limits...); err != nil {
 		return nil, a.app.placed(err)
 	}
@@ -158,8 +158,11 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	if a.app.probe != nil {
 		f = a.probed(f)
 	}
-	op := opOf(OpAction, a.try)
-	op.Name, op.Attempt = a.Name(), a.Try()
+	var op Op
+	if len(a.app.hooks) > 0 {
+		op = opOf(OpAction, a.try)
+		op.Name, op.Attempt = a.Name(), a.Try()
+	}
 	if a.backoff.Timeout <= 0 {
 		return around(ctx, a.app.hooks, op, f)
 	}

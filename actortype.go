@@ -25,7 +25,8 @@ type actorType struct {
 
 	retryErrors bool // whether RetryErrors was set
 
-	orphans sync.Map // the state keys and cells whose misfits were logged already
+	tails   sync.Mutex // guards the tail calls of attempts, which other goroutines than that of the method may make too
+	orphans sync.Map   // the state keys and cells whose misfits were logged already
 }
 
 func (t *actorType) isWorkflow() bool { return t.rt.Methods[engine.WorkflowMethod] != nil }

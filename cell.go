@@ -43,12 +43,17 @@ func (*noCopy) Unlock() {}
 
 // cell is the part of a Value that does not depend on its type.
 type cell struct {
-	self  *cell // the address at which the cell was bound, to detect copies
-	inst  *instance
-	spec  *cellSpec
-	rec   []byte // recorded bytes, which are shared and never changed
-	flags cellFlags
+	self *cell // the address at which the cell was bound, to detect copies
+	inst *instance
+	spec *cellSpec
+	// The recorded bytes, which are shared and never changed. A slice would make a cell 16 bytes larger.
+	recData *byte
+	recLen  uint32
+	flags   cellFlags
 }
+
+func (c *cell) rec() []byte     { return unsafe.Slice(c.recData, c.recLen) }
+func (c *cell) setRec(b []byte) { c.recData, c.recLen = unsafe.SliceData(b), uint32(len(b)) }
 
 type cellFlags uint8
 
@@ -165,8 +170,8 @@ func (c *Value[T]) current() T {
 func (c *Value[T]) decode() error {
 	var v T
 	if c.is(hasRec) {
-		if err := decode(c.inst.t.codec, c.rec, &v); err != nil {
-			return c.inst.badState(c.spec, len(c.rec), err)
+		if err := decode(c.inst.t.codec, c.rec(), &v); err != nil {
+			return c.inst.badState(c.spec, len(c.rec()), err)
 		}
 		c.flags |= present
 	}
@@ -180,7 +185,7 @@ func (c *Value[T]) decode() error {
 
 // load sets the recorded value, which was found under key.
 func (c *Value[T]) load(rec []byte, key string) error {
-	c.rec = rec
+	c.setRec(rec)
 	c.flags |= hasRec | present
 	if key != c.spec.name {
 		c.flags |= fromOld
@@ -195,14 +200,14 @@ func (c *Value[T]) load(rec []byte, key string) error {
 // bytes returns the encoded current value.
 func (c *Value[T]) bytes() ([]byte, error) {
 	if !c.is(dirty) {
-		return c.rec, nil
+		return c.rec(), nil
 	}
 	b, err := encode(c.inst.t.codec, c.v)
 	if err != nil {
 		return nil, &Error{Code: ErrBadPayload, Err: fmt.Errorf("encode %v: %w", c.spec, err)}
 	}
 	if c.is(hasRec) && c.inst.t.keepsUnknownMembers(c.spec) {
-		if b, err = withUnknownMembers[T](c.inst.t, c.spec, c.rec, b); err != nil {
+		if b, err = withUnknownMembers[T](c.inst.t, c.spec, c.rec(), b); err != nil {
 			return nil, err
 		}
 	}
@@ -217,8 +222,8 @@ func (c *Value[T]) encoded(dst []write) ([]write, []byte, error) {
 	if err != nil {
 		return dst, nil, err
 	}
-	if c.is(hasRec) && !c.is(fromOld) && bytes.Equal(b, c.rec) {
-		return dst, c.rec, nil
+	if c.is(hasRec) && !c.is(fromOld) && bytes.Equal(b, c.rec()) {
+		return dst, c.rec(), nil
 	}
 	dst = append(dst, write{Op: engine.Put, Key: engine.Key{Cell: c.spec.name}, Value: b})
 	return c.migrated(dst), b, nil
@@ -250,9 +255,9 @@ func (c *cell) withoutFormer(dst []write) []write {
 
 func (c *Value[T]) recorded(rec []byte) {
 	c.flags &^= dirty | fromOld | hasRec
-	c.rec = nil
+	c.setRec(nil)
 	if c.is(present) {
-		c.rec = rec
+		c.setRec(rec)
 		c.flags |= hasRec
 	}
 	if c.spec.refs {
@@ -276,7 +281,7 @@ func (c *Value[T]) touched() bool {
 		return false
 	}
 	var was T
-	if c.is(hasRec) && decode(c.inst.t.codec, c.rec, &was) != nil {
+	if c.is(hasRec) && decode(c.inst.t.codec, c.rec(), &was) != nil {
 		return false
 	}
 	// Another version may have encoded the recorded value differently, so encode it again.

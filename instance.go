@@ -14,15 +14,13 @@ import (
 
 type write = engine.Write
 
-// instance is an actor in memory. Except for tails, only the goroutine that has the actor's
-// turn uses it.
+// instance is an actor in memory. Only the goroutine that has the actor's turn uses it.
+// There may be a million: it is kept small, in 48 bytes.
 type instance struct {
 	t         *actorType
 	id        string
 	actor     any
-	tails     sync.Mutex // guards the tail calls of attempts, which other goroutines may make too
-	*progress            // nil while no method runs, to save memory
-	version   uint32     // rises when state is recorded or discarded, for open iterators
+	*progress // nil while no method runs, to save memory
 }
 
 // progress is the changes and decoded values of running methods.
@@ -31,8 +29,9 @@ type progress struct {
 	recs    [][]byte  // encoded values of dirty, from the last Writes
 	decoded []durable // cells whose decoded values the application may have references to
 	loose   *looseState
-	err     error // why a write could not be encoded, which fails the method
-	depth   int32 // nesting of Invoke
+	err     error  // why a write could not be encoded, which fails the method
+	depth   int32  // nesting of Invoke
+	version uint32 // rises when state is recorded or discarded, for open iterators
 	// running is the innermost method. It is set only with a probe.
 	running *dispatch.Attempt
 }

@@ -100,8 +100,8 @@ func (r *request) tail(ctx context.Context, in any, opts []TailOption) error {
 
 // noteTail stores a tail call with its attempt.
 func (i *instance) noteTail(t *tailCall) {
-	i.tails.Lock()
-	defer i.tails.Unlock()
+	i.t.tails.Lock()
+	defer i.t.tails.Unlock()
 	t.also, _ = t.try.Local().(*tailCall)
 	t.try.SetLocal(t)
 }
@@ -111,8 +111,8 @@ func (i *instance) tailOf(try *dispatch.Attempt) *tailCall {
 	if try.Local() == nil {
 		return nil
 	}
-	i.tails.Lock()
-	defer i.tails.Unlock()
+	i.t.tails.Lock()
+	defer i.t.tails.Unlock()
 	t, _ := try.Local().(*tailCall)
 	return t
 }

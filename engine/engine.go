@@ -89,8 +89,8 @@ type Session interface {
 	// Send returns ErrOverloaded for requests of an outside client if too many requests
 	// wait, and ErrKeyReused if a keyed request differs from the first one with its
 	// key. On an error nothing was recorded. Send returns when the record is written,
-	// not when it is committed. The engine then owns the requests of e; e itself and
-	// its slices still belong to the caller.
+	// not when it is committed. The engine then owns the requests of e, and may keep
+	// its slices. The caller may use e itself again, and a slice with a single request.
 	Send(by Attempt, e *Effects) (Position, error)
 
 	// Begin records that an attempt begins. It must be called for every attempt after
@@ -105,7 +105,8 @@ type Session interface {
 	// and answers the components that wait. It returns ErrFenced if the attempt is no
 	// longer the current one (another step, an attempt that has ended, an actor that
 	// has moved). If an operator has ended the invocation meanwhile, Finish records the
-	// operator's outcome and nothing of e, and returns ErrCanceled.
+	// operator's outcome and nothing of e, and returns ErrCanceled. It may keep the same
+	// parts of e as Send.
 	Finish(by Attempt, e *Effects, o *Outcome) (Position, error)
 
 	// Park is called instead of Begin. It removes by's request from the flow, answers
@@ -261,6 +262,8 @@ type Delivery struct {
 	// Paused is true if an operator has paused the actor: begin no request until
 	// Pause(false).
 	Paused bool
+	// Placed is true if the actor has been placed on the component for this request, and has no other requests.
+	Placed bool
 	// Rests is the number of the earlier attempts that count for no bound: see [Idle].
 	Rests uint32
 	// Failures is the number of the earlier attempts that have ended with Session.Retry, and NamedWaits the
@@ -280,7 +283,13 @@ type Delivery struct {
 	Mark *Mark
 	// Token is the actor's fence token: it increases with every placement.
 	Token uint64
+	// State is the recorded state of an actor that is Placed, or nil if the engine has not read it. It spares the
+	// first instance a call of Session.Load, and holds until Handler.Forget.
+	State *State
 }
+
+// State holds the flat cells of an actor, as Session.Load returns them.
+type State struct{ Cells []Cell }
 
 // Made is a call made once, an action or a question, identified by its newest try (see ID.Again).
 type Made struct {

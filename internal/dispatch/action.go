@@ -97,7 +97,7 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if err := a.acquire(ctx); err != nil {
 		return err
 	}
-	if unsure, _ := attempt.unrecorded(); undo != nil || len(unsure) > 0 || attempt.announcing.Load() != 0 {
+	if undo != nil || attempt.announcing.Load() != 0 || attempt.hasLazyResults() {
 		err = attempt.note(g)
 	} else {
 		err = attempt.confirm()
@@ -201,5 +201,5 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 }
 
 func (attempt *Attempt) sendLazily(results []engine.Result) {
-	_, _ = attempt.c.session.Send(attempt.ref(), &engine.Effects{Progress: &engine.Progress{Results: results, Lazy: true}}) // it may be lost
+	_, _ = attempt.c.session.Send(attempt.ref(), effectsOf(engine.Progress{Results: results, Lazy: true})) // it may be lost
 }

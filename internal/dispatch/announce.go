@@ -1,7 +1,6 @@
 package dispatch
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -40,35 +39,56 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 	}
 	attempt.announcing.CompareAndSwap(0, announcing)
 	e.Announces = attempt.announcing.Load() == announcing
-	unsure, open := attempt.unrecorded()
-	if len(unsure)+len(open) > 0 {
-		e.Progress = cmp.Or(e.Progress, &engine.Progress{})
-		e.Progress.Results = slices.Concat(unsure, open, e.Progress.Results)
+	due, lazy := attempt.unrecorded()
+	if len(due) > 0 {
+		if e.Progress == nil {
+			e.Progress = &engine.Progress{}
+		}
+		e.Progress.Results = append(due, e.Progress.Results...)
 	}
 	at, err := attempt.c.session.Send(attempt.ref(), e)
 	if err == nil {
 		attempt.announcing.Store(announced)
-		attempt.recorded(unsure, open)
+		attempt.recorded(due[:lazy], due[lazy:])
 	}
 	return at, err
 }
 
-// unrecorded returns the results that were sent lazily and may be lost, and the announcements of the open actions that
-// are not on record.
-func (attempt *Attempt) unrecorded() (unsure, open []engine.Result) {
+// unrecorded returns the results that were sent lazily and may be lost, followed by the announcements of the open actions
+// that are not on record. It also returns the number of the former.
+func (attempt *Attempt) unrecorded() (due []engine.Result, lazy int) {
 	g := attempt.progress.Load()
 	if g == nil {
-		return nil, nil
+		return nil, 0
 	}
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
+	if lazy = len(g.unsure); lazy > 0 {
+		due = append(make([]engine.Result, 0, lazy+1), g.unsure...) // mostly one announcement follows
+	}
 	for id, a := range g.open {
 		if !a.recorded {
-			open = append(open, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true})
+			due = append(due, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true})
 		}
 	}
-	slices.SortFunc(open, func(x, y engine.Result) int { return x.ID.Compare(y.ID) })
-	return slices.Clone(g.unsure), open
+	slices.SortFunc(due[lazy:], func(x, y engine.Result) int { return x.ID.Compare(y.ID) })
+	return due, lazy
+}
+
+// hasLazyResults reports whether results were sent lazily, and may be lost.
+func (attempt *Attempt) hasLazyResults() bool {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	g := attempt.progress.Load()
+	return g != nil && len(g.unsure) > 0
+}
+
+// RecordResults returns when the engine has the results of the attempt's actions so far, or has refused them. A host whose
+// code has died calls it before Component.Fail, which would lose the results that were sent lazily.
+func (attempt *Attempt) RecordResults() {
+	if attempt.hasLazyResults() {
+		_ = attempt.note(engine.Progress{}) // without the record the actions run again, with the same keys
+	}
 }
 
 // recorded notes that the engine has what unrecorded has returned.
@@ -81,7 +101,7 @@ func (attempt *Attempt) recorded(unsure, open []engine.Result) {
 	defer attempt.c.mu.Unlock()
 	if len(unsure) > 0 {
 		last := unsure[len(unsure)-1].ID
-		g.unsure = g.unsure[1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last }):]
+		g.unsure = slices.Delete(g.unsure, 0, 1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last }))
 	}
 	for _, r := range open {
 		if _, still := g.open[r.ID]; still {
@@ -104,7 +124,7 @@ func (attempt *Attempt) noteProgress() {
 	if g == nil {
 		return
 	}
-	if unsure, open := attempt.unrecorded(); len(unsure)+len(open) > 0 {
+	if due, _ := attempt.unrecorded(); len(due) > 0 {
 		_ = attempt.note(engine.Progress{}) // if it is refused, so is the attempt's next record
 	}
 	attempt.c.mu.Lock()

@@ -55,7 +55,7 @@ type Attempt struct {
 	joining chan struct{} // closed when out is 0
 	waiting bool          // one goroutine waits
 
-	eff engine.Effects // of the outcome; kept here to save an allocation
+	eff *effects // of the outcome, while it is being recorded
 }
 
 type attemptKey struct{}

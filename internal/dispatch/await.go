@@ -328,7 +328,7 @@ func (attempt *Attempt) listen(w *wait) (stop func()) {
 	r.waits = append(r.waits, w)
 	share := attempt.countWait(nil)
 	attempt.stir()
-	c.checkDrained()
+	c.wakeDrain()
 	return func() {
 		c.mu.Lock()
 		r.waits = slices.DeleteFunc(r.waits, func(x *wait) bool { return x == w })

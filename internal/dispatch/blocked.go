@@ -31,7 +31,7 @@ func (c *Component) watchBlocked(ctx context.Context) {
 		members := c.session.Members()
 		c.mu.Lock()
 		c.mu.blocked = c.findBlocked(members, elsewhere)
-		c.checkDrained()
+		c.wakeDrain()
 		c.mu.Unlock()
 	}
 }

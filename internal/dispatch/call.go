@@ -56,6 +56,8 @@ func (attempt *Attempt) sendAdmitted(ctx context.Context, call *Call, inline boo
 	if err := attempt.request(p, call); err != nil {
 		return nil, err
 	}
+	e := effectsOfCall(&p.req, call)
+	defer e.free()
 	if call.Undo != nil {
 		if !p.req.Once {
 			return nil, attempt.errorf(engine.ErrBadMethod, "only a nested call that is made once can have an undo: give the call a name")
@@ -64,7 +66,7 @@ func (attempt *Attempt) sendAdmitted(ctx context.Context, call *Call, inline boo
 		if err != nil {
 			return nil, err
 		}
-		p.eff.Progress = &engine.Progress{Undo: undo}
+		e.Progress = &engine.Progress{Undo: undo}
 	}
 	if !p.req.Once && !p.req.Keyed {
 		if err := attempt.repeat(); err != nil {
@@ -80,7 +82,7 @@ func (attempt *Attempt) sendAdmitted(ctx context.Context, call *Call, inline boo
 		attempt.run().called(p.id, u)
 	}
 	c.mu.Unlock()
-	if _, err := attempt.record(&p.eff); err != nil {
+	if _, err := attempt.record(&e.Effects); err != nil {
 		c.dropWait(p)
 		if p.nested && !p.settled.Load() { // a known id may have been answered meanwhile
 			c.mu.Lock()
@@ -143,7 +145,9 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 		if call.Immediately {
 			return p.id, attempt.sendWithHeld(&p.req)
 		}
-		_, err := attempt.record(&p.eff)
+		e := effectsOfCall(&p.req, &call)
+		defer e.free()
+		_, err := attempt.record(&e.Effects)
 		return p.id, about(err, &p.req)
 	}
 	attempt.mu.Lock()

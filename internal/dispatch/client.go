@@ -50,7 +50,7 @@ func (c *Component) Tell(ctx context.Context, call Call) (engine.ID, error) {
 		return engine.ID{}, err
 	}
 	id, err := p.id, p.acknowledged(ctx, at)
-	if err == nil && p.reqs[0] != nil { // trySend has made it, and nothing refers to it any more
+	if err == nil && p.spare {
 		*p = Wait{}
 		tellWaits.Put(p)
 	}
@@ -186,14 +186,17 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 	}
 	p.c, p.inline = c, inline
 	c.request(p, &call, kind)
-	if p.req.Fresh = true; kind == engine.KindTell {
-		p.reqs[0] = new(p.req)
+	r := &p.req
+	if r.Fresh = true; kind == engine.KindTell {
+		r, p.spare = new(p.req), true
 	} else {
 		c.mu.Lock()
 		c.addWait(p.id, p)
 		c.mu.Unlock()
 	}
-	at, err := c.sendOutside(ctx, &p.eff)
+	e := effectsOfCall(r, &call)
+	at, err := c.sendOutside(ctx, &e.Effects)
+	e.free()
 	if err != nil && kind != engine.KindTell {
 		c.dropWait(p)
 	}
@@ -225,8 +228,6 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 		p.req.ID = c.session.NewID()
 	}
 	p.id = p.req.ID
-	p.reqs[0] = &p.req
-	p.eff.Requests, p.eff.Awaited, p.eff.Person = p.reqs[:], call.Awaited, call.Person
 }
 
 // open reports whether the component takes calls.

@@ -52,7 +52,7 @@ func (c *Component) Deliver(d engine.Delivery) {
 	c.schedule(a)
 	c.queue(e)
 	if e.astray() {
-		c.checkDrained()
+		c.wakeDrain()
 	}
 }
 
@@ -72,7 +72,8 @@ func (c *Component) place(d *engine.Delivery) *actor {
 		a = &actor{id: id.ID, typ: c.types[id.Type], token: d.Token}
 		c.mu.actors.Put(a)
 	}
-	if a.token != d.Token {
+	moved := a.token != d.Token
+	if moved {
 		// The actor was placed again: the instance may be older than the recorded state.
 		a.token = d.Token
 		a.stale.Store(true)
@@ -83,6 +84,9 @@ func (c *Component) place(d *engine.Delivery) *actor {
 	a.typ.removeIdle(a)
 	if a.box == nil {
 		a.box = c.newBox()
+		a.box.state = d.State
+	} else if moved {
+		a.box.state = nil
 	}
 	return a
 }
@@ -289,6 +293,7 @@ func (c *Component) Forget(id engine.Actor) {
 		c.letGo(a)
 	default:
 		a.stale.Store(true)
+		a.box.state = nil
 		if len(a.box.posts.unanswered) > 0 {
 			c.recall(a) // attempts begun since the change would not see it
 			return
@@ -338,13 +343,13 @@ func (c *Component) leaveLine(e *entry) {
 	c.restore(a)
 	c.drop(a)
 	c.settleDown(a)
-	c.checkDrained()
+	c.wakeDrain()
 }
 
 // settleDown puts an actor among the idle if nothing is left of its requests. mu is held.
 func (c *Component) settleDown(a *actor) {
 	if a.box != nil && a.box.line.Len() == 0 && !a.box.posts.away() {
-		a.box.posts.careful = 0
+		a.box.posts.careful, a.box.state = 0, nil
 		if len(c.mu.boxes) < 1024 {
 			c.mu.boxes = append(c.mu.boxes, a.box)
 		}

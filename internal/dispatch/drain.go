@@ -58,7 +58,7 @@ func (c *Component) haltAll() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.mu.closing = true
-	c.checkDrained()
+	c.wakeDrain()
 }
 
 // lookIfDrained reports whether the drain is over, and tells the other callers of Drain so.
@@ -79,8 +79,8 @@ func (c *Component) lookIfDrained() bool {
 	return true
 }
 
-// checkDrained lets a drain look whether it is over. mu is held, as for the functions that follow.
-func (c *Component) checkDrained() {
+// wakeDrain lets a drain look whether it is over. mu is held, as for the functions that follow.
+func (c *Component) wakeDrain() {
 	if c.mu.stirred == nil {
 		return
 	}
@@ -182,6 +182,6 @@ func (a *Action) setActing(on bool) {
 	if a.acting = on; on {
 		g.acting++
 	} else if g.acting--; len(g.waiters) > 0 || g.run != nil {
-		a.attempt.c.checkDrained()
+		a.attempt.c.wakeDrain()
 	}
 }

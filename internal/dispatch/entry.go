@@ -91,7 +91,7 @@ const (
 
 func newEntry(a *actor, d *engine.Delivery) *entry {
 	e := &entry{actor: a, d: *d, history: historyOf(d.Made), await: len(d.Await)}
-	e.d.Made = nil
+	e.d.Made, e.d.State = nil, nil
 	if d.Retrying {
 		e.last = failed
 	} else if d.Resting {

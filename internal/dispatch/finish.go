@@ -83,6 +83,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 
 // record records the outcome of a step.
 func (c *Component) record(attempt *Attempt, v verdict) *entry {
+	attempt.eff = newEffects()
 	if !v.discards {
 		if f := attempt.collect(v.Outcome); f != nil {
 			return c.recordError(attempt, f, attempt.ahead(nil))
@@ -95,7 +96,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 		attempt.noteProgress()
 	}
 	if v.discards {
-		attempt.eff = engine.Effects{}
+		attempt.eff.Effects = engine.Effects{}
 		attempt.discard()
 	}
 	attempt.eff.Began = attempt.began
@@ -119,17 +120,17 @@ func (attempt *Attempt) leavesDoubt(o *engine.Outcome) bool {
 	if o.Tail == nil && !attempt.req.Nested() {
 		return false
 	}
-	_, open := attempt.unrecorded()
-	return len(open) > 0
+	due, lazy := attempt.unrecorded()
+	return len(due) > lazy
 }
 
 // conclude records an outcome and its effects, and waits for that.
 func (c *Component) conclude(attempt *Attempt, v verdict) *entry {
 	o := v.Outcome
-	_, err := c.session.Finish(attempt.ref(), &attempt.eff, o)
+	_, err := c.session.Finish(attempt.ref(), &attempt.eff.Effects, o)
 	if errors.Is(err, engine.ErrUnavailable) {
 		err = c.insist(func() error {
-			_, err := c.session.Finish(attempt.ref(), &attempt.eff, o)
+			_, err := c.session.Finish(attempt.ref(), &attempt.eff.Effects, o)
 			return err
 		})
 	}
@@ -144,6 +145,7 @@ func (c *Component) conclude(attempt *Attempt, v verdict) *entry {
 		return c.unable(attempt.e, attempt.tooLarge(err))
 	}
 	attempt.close(errEnded)
+	attempt.freeEffects()
 	switch {
 	case err != nil:
 		// The attempt does not count: fenced, or ended by an operator.
@@ -161,6 +163,11 @@ func (c *Component) conclude(attempt *Attempt, v verdict) *entry {
 	return c.leave(attempt.e, v.spoils)
 }
 
+func (attempt *Attempt) freeEffects() {
+	attempt.eff.free()
+	attempt.eff = nil
+}
+
 // ahead reports whether an object in another process may hold unrecorded state, which
 // Discard cannot undo: its method succeeded, or returned an unreadable result (f). Such an
 // object is dropped, and the next one loads the recorded state.
@@ -174,7 +181,7 @@ func (attempt *Attempt) ahead(f *engine.Failure) bool {
 
 // collect gathers the effects of the step, and checks their size.
 func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
-	writes, err := attempt.inst.Writes(attempt.eff.Writes[:0])
+	writes, err := attempt.inst.Writes(nil)
 	if err != nil {
 		return failureOf(err)
 	}
@@ -183,7 +190,7 @@ func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()
-	attempt.eff = engine.Effects{Writes: writes, Reminders: attempt.mu.rems, Requests: attempt.mu.held, Stops: attempt.mu.cancels}
+	attempt.eff.Effects = engine.Effects{Writes: writes, Reminders: attempt.mu.rems, Requests: attempt.mu.held, Stops: attempt.mu.cancels}
 	if f := attempt.collectExtras(); f != nil {
 		return f
 	}
@@ -313,7 +320,7 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 		e.next.phase = waiting
 		c.refuseIfOverruled(e.next)
 		c.drop(a)
-		c.checkDrained()
+		c.wakeDrain()
 	} else {
 		c.leaveLine(e)
 	}

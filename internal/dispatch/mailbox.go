@@ -22,6 +22,8 @@ type mailbox struct {
 	line  chain.Line[*entry]
 	turn  *entry
 	posts posts
+	// state is engine.Delivery.State, until an instance takes it or it is out of date.
+	state *engine.State
 	// givenBack is true once the engine may have placed the actor elsewhere.
 	givenBack bool
 }

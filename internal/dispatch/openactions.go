@@ -19,16 +19,25 @@ type openActions struct {
 }
 
 type openGroup struct {
-	mu    sync.Mutex
-	stops map[context.Context]context.CancelCauseFunc
-	idle  chan struct{} // if set, it is closed when the last action ends
+	mu     sync.Mutex
+	open   int                       // actions
+	shared ActionScope               // of the actions that have the attempt itself as their context
+	own    map[*ActionScope]struct{} // of the other open actions
+	idle   chan struct{}             // if set, it is closed when the last action ends
 }
 
-// OpenAction keeps the step from ending until done is called. The returned context ends when the method
+// ActionScope keeps a step from ending while an action is open.
+type ActionScope struct {
+	group *openGroup
+	ctx   context.Context
+	stop  context.CancelCauseFunc
+}
+
+// OpenAction keeps the step from ending until the scope is closed. The returned context ends when the method
 // returns. After that, OpenAction returns ErrEnded.
-func (attempt *Attempt) OpenAction(ctx context.Context) (_ context.Context, done func(), err error) {
+func (attempt *Attempt) OpenAction(ctx context.Context) (context.Context, *ActionScope, error) {
 	if attempt.open.group.Load() == nil {
-		attempt.open.group.CompareAndSwap(nil, &openGroup{stops: map[context.Context]context.CancelCauseFunc{}})
+		attempt.open.group.CompareAndSwap(nil, &openGroup{})
 	}
 	g := attempt.open.group.Load()
 	g.mu.Lock()
@@ -36,16 +45,40 @@ func (attempt *Attempt) OpenAction(ctx context.Context) (_ context.Context, done
 	if err := attempt.Returned(); err != nil {
 		return nil, nil, err
 	}
-	ctx, stop := context.WithCancelCause(ctx)
-	g.stops[ctx] = stop
-	return ctx, func() {
-		stop(nil)
-		g.mu.Lock()
-		defer g.mu.Unlock()
-		if delete(g.stops, ctx); len(g.stops) == 0 && g.idle != nil {
-			close(g.idle)
+	s := &g.shared
+	if ctx != attempt {
+		if s = new(ActionScope); g.own == nil {
+			g.own = map[*ActionScope]struct{}{}
 		}
-	}, nil
+		g.own[s] = struct{}{}
+	}
+	if s.group == nil {
+		s.group = g
+		s.ctx, s.stop = context.WithCancelCause(ctx)
+	}
+	g.open++
+	return s.ctx, s, nil
+}
+
+// Close ends what a call of OpenAction has begun.
+func (s *ActionScope) Close() {
+	g := s.group
+	if s != &g.shared {
+		s.stop(nil)
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	delete(g.own, s)
+	if g.open--; g.open == 0 && g.idle != nil {
+		close(g.idle)
+	}
+}
+
+// end ends the context of the scope, if the scope was used.
+func (s *ActionScope) end(cause error) {
+	if s.stop != nil {
+		s.stop(cause)
+	}
 }
 
 // Returned returns ErrEnded if the method has returned, so that no try of an action may begin.
@@ -64,14 +97,16 @@ func (attempt *Attempt) awaitActions() {
 		return
 	}
 	g.mu.Lock()
-	if len(g.stops) == 0 {
+	if g.open == 0 {
+		g.shared.end(nil)
 		g.mu.Unlock()
 		return
 	}
 	idle := make(chan struct{})
 	g.idle = idle
-	for _, stop := range g.stops {
-		stop(attempt.Returned())
+	g.shared.end(attempt.Returned())
+	for s := range g.own {
+		s.end(attempt.Returned())
 	}
 	g.mu.Unlock()
 	select {

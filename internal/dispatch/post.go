@@ -23,7 +23,7 @@ func (c *Component) post(attempt *Attempt, v verdict) (next *entry, over bool) {
 	e, o := attempt.e, v.Outcome
 	var draft engine.Draft
 	if c.mayPost(e) && !v.spoils && (o.Tail == nil || !o.Tail.InPlace) {
-		draft = c.poster.Draft(attempt.ref(), attempt.req.Actor, &attempt.eff, o)
+		draft = c.poster.Draft(attempt.ref(), attempt.req.Actor, &attempt.eff.Effects, o)
 	}
 	c.mu.Lock()
 	room := maxPosts
@@ -115,6 +115,8 @@ func (c *Component) answered(attempt *Attempt, v verdict, answer engine.Answer) 
 		c.recall(a)
 	}
 	switch {
+	case answer == engine.Recorded:
+		attempt.freeEffects()
 	case answer == engine.Refused:
 		attempt.e.again = func() *entry { return c.conclude(attempt, v) }
 	case answer == engine.Undone && c.trace != nil:
@@ -152,7 +154,7 @@ func (c *Component) unclaim(e *entry) *entry {
 	c.restore(e.actor)
 	next := c.take(e.actor)
 	c.refuseIfOverruled(e)
-	c.checkDrained()
+	c.wakeDrain()
 	return next
 }
 
@@ -161,7 +163,7 @@ func (c *Component) goOn(a *actor) {
 	c.restore(a)
 	c.settleDown(a)
 	c.schedule(a)
-	c.checkDrained()
+	c.wakeDrain()
 }
 
 // restore ends the recall of an actor if it can. mu is held.

@@ -130,9 +130,19 @@ func (c *Component) idly(a *actor, wait func()) {
 // note records progress. A full disk delays it.
 func (attempt *Attempt) note(g engine.Progress) error {
 	return attempt.c.insist(func() error {
-		_, err := attempt.record(&engine.Effects{Progress: new(g)})
+		_, err := attempt.record(effectsOf(g))
 		return err
 	})
+}
+
+// effectsOf returns effects that have only progress.
+func effectsOf(g engine.Progress) *engine.Effects {
+	both := &struct { // one allocation
+		effects  engine.Effects
+		progress engine.Progress
+	}{progress: g}
+	both.effects.Progress = &both.progress
+	return &both.effects
 }
 
 // undo returns the request that takes back an action, a call or a delegate.

@@ -41,7 +41,7 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 		a.share = attempt.countWait(a.permit)
 	}
 	attempt.stir()
-	c.checkDrained()
+	c.wakeDrain()
 	settles := announce || attempt.mayRest()
 	c.mu.Unlock()
 	defer func() {

@@ -38,7 +38,7 @@ func (c *Component) again(attempt *Attempt, r *Retry) *entry {
 	}
 	next := c.take(e.actor)
 	c.refuseIfUnwanted(e)
-	c.checkDrained()
+	c.wakeDrain()
 	c.mu.Unlock()
 	if postpone {
 		c.postpone(attempt)

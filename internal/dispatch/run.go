@@ -296,12 +296,28 @@ func (attempt *Attempt) firstCells() ([]engine.Cell, error) {
 	if attempt.e.actor.typ.Stateless {
 		return nil, nil
 	}
+	var cells []engine.Cell
+	var err error
 	since := attempt.c.since()
-	cells, err := attempt.Load(attempt)
+	if s := attempt.takeDeliveredState(); s != nil {
+		cells, since = s.Cells, min(since, attempt.e.d.At)
+	} else {
+		cells, err = attempt.Load(attempt)
+	}
 	if err == nil && attempt.c.trace != nil {
 		attempt.traceCells(trace.Load, since, engine.TraceCells(cells))
 	}
 	return cells, err
+}
+
+// takeDeliveredState returns the state that has come with the actor's placement, or nil. Only the first instance gets it.
+func (attempt *Attempt) takeDeliveredState() (s *engine.State) {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	if box := attempt.e.actor.box; box != nil && !attempt.read {
+		s, box.state = box.state, nil
+	}
+	return s
 }
 
 // failureOf encodes an error of ours that the dispatcher makes an outcome of.

@@ -136,7 +136,7 @@ func (attempt *Attempt) giveUp() {
 	e.actor.box.yield(e)
 	c.endExtra(e.actor)
 	c.schedule(e.actor)
-	c.checkDrained()
+	c.wakeDrain()
 	c.freeSlot()
 }
 

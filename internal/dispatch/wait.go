@@ -20,6 +20,7 @@ type Wait struct {
 	nested  bool     // counted in Attempt.out
 	// unattached is true if there was no server to say whether the id is known.
 	unattached bool
+	spare      bool   // it comes from tellWaits, and the engine has a copy of its request
 	retry      *entry // not a wait of code: a retry held back until the outcome
 	also       *Wait  // the next one that waits for the same id
 	err        error  // the request did not leave
@@ -32,10 +33,7 @@ type Wait struct {
 	ready  chan struct{} // closed when it is settled; the first waiter creates it
 	resp   engine.Response
 
-	// The request lives in the same allocation.
-	req  engine.Request
-	reqs [1]*engine.Request
-	eff  engine.Effects
+	req engine.Request // here to save an allocation
 }
 
 // ID names the invocation that is waited for.

@@ -239,7 +239,7 @@ func (attempt *Attempt) AwaitRoom() error {
 	if waits {
 		g.held = h
 		s.hold(h)
-		c.checkDrained()
+		c.wakeDrain()
 	}
 	c.mu.Unlock()
 	var err error

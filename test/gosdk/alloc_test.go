@@ -10,8 +10,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// TestCallAllocations checks that a durable call, including engine and JSON, allocates no more
-// than docs/performance.md says.
+// TestCallAllocations holds the number of allocations of a durable call, including engine and JSON.
 func TestCallAllocations(t *testing.T) {
 	ctx := openAccounts(t)
 	alice := pawl.Actor[*account]("alice")
@@ -20,8 +19,8 @@ func TestCallAllocations(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	if n > 12 {
-		t.Errorf("%v allocations a call, want <= 12", n)
+	if n > 11 {
+		t.Errorf("%v allocations a call, want <= 11", n)
 	}
 	t.Logf("%v allocations a call", n)
 }
@@ -36,7 +35,8 @@ func TestOrderAllocations(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	if n > 175 {
-		t.Errorf("%v allocations an order, want <= 175", n)
+	if n > 115 {
+		t.Errorf("%v allocations an order, want <= 115", n)
 	}
+	t.Logf("%v allocations an order", n)
 }

@@ -118,8 +118,9 @@ func (f *Flow) deliverNow(p *Pending) {
 	if f.MayDeliver != nil && (a.Component == nil || !a.Component.distant && !p.Request.InPlace && p.Request.Undo == nil) && f.holdBack(p) {
 		return
 	}
+	placed := a.Component == nil
 	switch {
-	case a.Component != nil:
+	case !placed:
 	case !f.place(a):
 		if a.Next() == p {
 			f.miss(a)
@@ -154,6 +155,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		Mark:       mark,
 		Token:      a.Token,
 		Paused:     f.still(p.Request.Actor),
+		Placed:     placed,
 	}
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
