@@ -30,6 +30,7 @@ type agent struct {
 	answers waits[*wire.Call]
 
 	suspects  suspects
+	preloads  preloads
 	delivered atomic.Pointer[engine.Request]  // the newest delivery
 	responded atomic.Pointer[engine.Response] // the newest response
 
@@ -64,6 +65,7 @@ var _ interface {
 func newAgent(s *Server, h *wire.Hello, secret []byte) *agent {
 	a := &agent{s: s, name: h.Member.Name, revision: h.Revision, secret: secret, serving: make(chan struct{}, 1), joined: make(chan struct{}), told: make(chan struct{}), begun: map[engine.ID]beginning{}}
 	a.early = earlyTypes(h)
+	a.preloads.waiting = make(chan preload, mostPreloads)
 	a.permits = map[uint64]*engine.Permit{}
 	a.ctx, a.cancel = context.WithCancel(s.ctx)
 	a.stream = stream{silence: s.cfg.Heartbeat, wake: make(chan struct{}, 1), take: a.take}
@@ -211,6 +213,8 @@ func (a *agent) Deliver(d engine.Delivery) {
 	m, after := &wire.Delivered{Delivery: d, Early: d.Attempts == 0 && a.beginsEarly(d.Request)}, max(d.At, a.last())
 	if m.Early {
 		after = 0
+	} else if wantsState(&d) {
+		a.preloads.add(m, after)
 	}
 	if mutant.Is(mutant.AnswersFirst) {
 		a.event(wire.Event{Op: wire.EventDeliver, Delivery: &m.Delivery, On: m.Early}, after)
@@ -270,6 +274,7 @@ func (a *agent) Pause(id engine.Actor, on bool) {
 
 // Forget implements engine.Handler.
 func (a *agent) Forget(id engine.Actor) {
+	a.preloads.changes.Add(1)
 	a.suspects.add(id, false)
 	a.event(wire.Event{Op: wire.EventForget, Actor: id}, a.last())
 }

@@ -27,6 +27,12 @@ var calls = sync.Pool{New: func() any { return new(wire.Call) }}
 // post sends a call that has no reply. The caller may reuse c and its slices when post returns.
 func (s *session) post(c *wire.Call) {
 	s.reportStarts(c)
+	s.sendNotes(c)
+	s.queue(c)
+}
+
+// queue is post without the messages that have to precede the call.
+func (s *session) queue(c *wire.Call) {
 	body, err := s.encode(c)
 	switch {
 	case err != nil:
@@ -54,37 +60,47 @@ func (s *session) answer(n uint64, with func() (*engine.Outcome, error)) {
 }
 
 // call sends a call. It returns the call's number, and the channel of its reply.
-func (s *session) call(c *wire.Call) (uint64, <-chan *wire.Reply, error) {
+func (s *session) call(c *wire.Call) (uint64, chan wire.Reply, error) {
 	s.reportStarts(c)
 	body, err := s.encode(c)
 	if err != nil {
 		return 0, nil, err
 	}
-	reply := make(chan *wire.Reply, 1)
+	s.sendNotes(c)
+	reply := s.replyChannel()
 	return s.out.keep(kept{kind: wire.KindCall, op: c.Op, body: body, reply: reply}), reply, nil
 }
 
+// replyChannel returns a channel for one reply.
+func (s *session) replyChannel() chan wire.Reply {
+	if used, ok := s.replies.Get().(chan wire.Reply); ok {
+		return used
+	}
+	return make(chan wire.Reply, 1)
+}
+
 // ask sends a call and waits for its reply.
-func (s *session) ask(ctx context.Context, c *wire.Call) (*wire.Reply, error) {
+func (s *session) ask(ctx context.Context, c *wire.Call) (wire.Reply, error) {
 	n, reply, err := s.call(c)
 	if err != nil {
-		return nil, err
+		return wire.Reply{}, err
 	}
 	select {
-	case r := <-reply:
-		return s.replied(r)
+	case r, ok := <-reply:
+		return s.replied(reply, &r, ok)
 	case <-ctx.Done():
 		s.out.abandon(n)
-		return nil, context.Cause(ctx)
+		return wire.Reply{}, context.Cause(ctx)
 	}
 }
 
-// replied returns a reply with its error. A nil reply means that the session has ended.
-func (s *session) replied(r *wire.Reply) (*wire.Reply, error) {
-	if r == nil {
-		return nil, s.errEnded()
+// replied returns the reply that was received from a channel, with its error. A closed channel means that the session has ended.
+func (s *session) replied(from chan wire.Reply, r *wire.Reply, open bool) (wire.Reply, error) {
+	if !open {
+		return wire.Reply{}, s.errEnded()
 	}
-	return r, r.Error.Err()
+	s.replies.Put(from)
+	return *r, r.Error.Err()
 }
 
 func (s *session) errEnded() error {

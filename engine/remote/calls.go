@@ -78,14 +78,14 @@ type received struct {
 	effects engine.Effects
 }
 
-// decode returns a call. One of OpSend or OpFinish is valid until the next decode.
+// decode returns a call. A frequent call, which the agent performs at once, is valid until the next decode.
 func (in *received) decode(body []byte) (*wire.Call, error) {
 	*in = received{call: wire.Call{Effects: &in.effects}}
 	c := &in.call
 	if err := wire.Decode(body, c); err != nil {
 		return nil, err
 	}
-	if c.Op != wire.OpSend && c.Op != wire.OpFinish {
+	if c.Op != wire.OpSend && c.Op != wire.OpNote && c.Op != wire.OpFinish && c.Op != wire.OpStarting {
 		c = new(*c)
 		c.Effects = new(in.effects)
 	}

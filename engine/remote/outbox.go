@@ -35,7 +35,7 @@ type kept struct {
 	op   wire.Op // 0 for a trace
 	body []byte
 
-	reply    chan *wire.Reply    // of a call: gets one reply, or is closed
+	reply    chan wire.Reply     // of a call: gets one reply, or is closed
 	answered func(engine.Answer) // of a posted outcome
 	recalls  *wire.Suspect       // of OpRecalled
 }
@@ -46,6 +46,13 @@ func (o *outbox) send(m message) {
 	defer o.mu.Unlock()
 	o.last++
 	o.stream.add(m)
+}
+
+// nudge wakes the writer of the present stream.
+func (o *outbox) nudge() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.stream.nudge()
 }
 
 // sendTo is send for the answer to an event of a stream. Another server does not get it.

@@ -38,6 +38,7 @@ func (d *draft) Post(upon bool, answered func(engine.Answer)) {
 	if upon {
 		kind = wire.KindPostUpon
 	}
+	d.s.sendNotes(&wire.Call{Op: wire.OpFinish, By: d.by})
 	d.s.starts.ended(d.by)
 	d.s.out.keep(kept{kind: kind, op: wire.OpFinish, body: d.body, answered: answered})
 }

@@ -70,7 +70,7 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 }
 
 func (s *session) newStream(w *wire.Welcome) *stream {
-	return &stream{silence: time.Duration(w.Heartbeat), wake: make(chan struct{}, 1), take: s.take}
+	return &stream{silence: time.Duration(w.Heartbeat), wake: make(chan struct{}, 1), take: s.take, collect: func() { s.sendNotes(nil) }}
 }
 
 // mayRejoin reports whether the component may join again after the error that has ended its
@@ -154,28 +154,29 @@ const replyWait = time.Second
 
 // askWithin is ask, but after the end of ctx it waits for up to d while there is a connection. If
 // it gives up, the call may be performed all the same.
-func (s *session) askWithin(ctx context.Context, d time.Duration, c *wire.Call) (*wire.Reply, error) {
+func (s *session) askWithin(ctx context.Context, d time.Duration, c *wire.Call) (wire.Reply, error) {
 	_, reply, err := s.call(c)
 	if err != nil {
-		return nil, err
+		return wire.Reply{}, err
 	}
 	select {
-	case r := <-reply:
-		return s.replied(r)
+	case r, ok := <-reply:
+		return s.replied(reply, &r, ok)
 	case <-ctx.Done():
 	}
 	if l := s.link.Load(); l.up {
 		select {
-		case r := <-reply:
-			return s.replied(r)
+		case r, ok := <-reply:
+			return s.replied(reply, &r, ok)
 		case <-l.over:
 		case <-time.After(d):
 		}
 	}
 	if len(reply) > 0 || s.ctx.Err() != nil {
-		return s.replied(<-reply)
+		r, ok := <-reply
+		return s.replied(reply, &r, ok)
 	}
-	return nil, &engine.Error{Code: engine.ErrOutcomeUnknown, Err: fmt.Errorf("the server has not answered: %w", context.Cause(ctx))}
+	return wire.Reply{}, &engine.Error{Code: engine.ErrOutcomeUnknown, Err: fmt.Errorf("the server has not answered: %w", context.Cause(ctx))}
 }
 
 // leaveWait is how long a component that leaves waits for a server. If it leaves without

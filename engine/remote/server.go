@@ -312,6 +312,7 @@ func (s *Server) enrol(a *agent, session engine.Lasting) {
 	s.noteEarly(a)
 	s.mu.Unlock()
 	s.owned.Go(a.watch)
+	s.owned.Go(a.preload)
 }
 
 func newSecret() []byte {

@@ -28,6 +28,8 @@ type session struct {
 	out      outbox
 	permits  permits
 	starts   starts
+	notes    notes
+	replies  sync.Pool     // of the channels that have brought their reply
 	posts    bool          // the server takes posted outcomes
 	traced   atomic.Uint64 // the number of the newest event of the trace
 	ids      *engine.Series
@@ -89,7 +91,8 @@ func (s *session) end() {
 func (s *session) take(f wire.Frame) error {
 	switch f.Kind {
 	case wire.KindReply:
-		r := &wire.Reply{}
+		r := &s.incoming.reply
+		*r = wire.Reply{}
 		if err := wire.Decode(f.Body, r); err != nil {
 			return err
 		}
@@ -103,7 +106,7 @@ func (s *session) take(f wire.Frame) error {
 			delete(s.parts, r.N)
 		}
 		if reply := s.out.settle(r.N).reply; reply != nil {
-			reply <- r
+			reply <- *r
 		}
 		return nil
 	case wire.KindEvent:
@@ -118,8 +121,9 @@ func (s *session) take(f wire.Frame) error {
 	return wire.ErrMalformed
 }
 
-// incoming is the memory into which a session decodes its events.
+// incoming is the memory into which a session decodes its replies and events.
 type incoming struct {
+	reply    wire.Reply
 	event    wire.Event
 	delivery engine.Delivery
 	response engine.Response
@@ -127,7 +131,8 @@ type incoming struct {
 
 // decode returns an event. A delivery or a response is valid until the next call.
 func (in *incoming) decode(body []byte) (*wire.Event, error) {
-	*in = incoming{event: wire.Event{Delivery: &in.delivery, Response: &in.response}}
+	in.delivery, in.response = engine.Delivery{}, engine.Response{}
+	in.event = wire.Event{Delivery: &in.delivery, Response: &in.response}
 	e := &in.event
 	if err := wire.Decode(body, e); err != nil || e.Op == wire.EventDeliver || e.Op == wire.EventRespond {
 		return e, err
@@ -219,11 +224,15 @@ func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision))
 
 // Send implements engine.Session.
 func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, error) {
-	if e.Progress != nil && e.Progress.Lazy && s.Posts() {
+	switch g := e.Progress; {
+	case g == nil || !g.Lazy || !s.Posts():
+		return s.record(&wire.Call{Op: wire.OpSend, By: by, Effects: e})
+	case len(g.Results) > 0:
+		s.holdNote(by, e)
+	default:
 		s.post(&wire.Call{Op: wire.OpNote, By: by, Effects: e})
-		return 0, nil
 	}
-	return s.record(&wire.Call{Op: wire.OpSend, By: by, Effects: e})
+	return 0, nil
 }
 
 // Begin implements engine.Session.

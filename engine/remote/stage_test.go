@@ -35,6 +35,7 @@ type stage struct {
 
 	processes sync.Map                            // *process, by the name of the component
 	wrap      func(engine.Session) engine.Session // nil: sessions are not wrapped
+	wrapHost  func(remote.Host) remote.Host       // nil: the engine of a server is not wrapped
 }
 
 // A server is killed; or it is closed, and the next one opens a checkpoint; or the next
@@ -92,7 +93,11 @@ func (s *stage) start() {
 	var err error
 	s.eng, err = s.disk.Open(queue.Process, s.options)
 	s.must(err)
-	s.server, err = remote.NewServer(s.eng.(remote.Host), remote.ServerConfig{App: s.options.App, Logger: s.options.Logger})
+	host := s.eng.(remote.Host)
+	if s.wrapHost != nil {
+		host = s.wrapHost(host)
+	}
+	s.server, err = remote.NewServer(host, remote.ServerConfig{App: s.options.App, Logger: s.options.Logger})
 	s.must(err)
 	s.host = s.net.Host()
 	l, _ := s.host.Listen(s.Context(), "")

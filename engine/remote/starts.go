@@ -17,6 +17,9 @@ type starts struct {
 	lingering bool // a timer runs that reports them
 }
 
+// keptStarts bounds the room that the map keeps, since each call passes over all of it.
+const keptStarts = 8
+
 // Starting notes that an attempt begins, so that the server can answer an operator's questions.
 // The dispatcher calls it (dispatch.Gate).
 func (s *session) Starting(by engine.Attempt, _ *engine.Request) error {
@@ -46,9 +49,14 @@ func (b *starts) ended(by engine.Attempt) {
 	delete(b.attempts, by)
 }
 
-// reportStarts queues the starts before a call, unless that is a plain request of a client.
+// isClientRequest reports whether a call is a plain request of a client, which depends on no attempt.
+func isClientRequest(c *wire.Call) bool {
+	return c.Op == wire.OpSend && c.By.ID.IsZero() && len(c.Effects.Stops) == 0
+}
+
+// reportStarts queues the starts before a call that may depend on them.
 func (s *session) reportStarts(before *wire.Call) {
-	if before.Op == wire.OpSend && before.By.ID.IsZero() && len(before.Effects.Stops) == 0 {
+	if isClientRequest(before) {
 		return
 	}
 	s.starts.mu.Lock()
@@ -62,7 +70,8 @@ func (s *session) sendStarts(lazy bool) {
 		body, _ := s.encode(&wire.Call{Op: wire.OpStarting, By: by}) // it is small
 		s.out.send(message{kind: wire.KindCall, body: body, lazy: lazy})
 	}
-	if len(s.starts.attempts) > 0 {
+	if len(s.starts.attempts) > keptStarts {
 		s.starts.attempts = nil
 	}
+	clear(s.starts.attempts)
 }

@@ -29,8 +29,10 @@ type stream struct {
 	committed func(engine.Position) bool
 	// take handles a numbered frame, once and in order. It must not keep the body. Its error ends the session.
 	take func(wire.Frame) error
-	wake chan struct{} // one slot: there is something to write
-	busy atomic.Bool   // the last read from the connection brought a burst of frames
+	// collect queues the messages that are held back until the writer runs. It may be nil.
+	collect func()
+	wake    chan struct{} // one slot: there is something to write
+	busy    atomic.Bool   // the last read from the connection brought a burst of frames
 
 	mu    sync.Mutex
 	queue []message // not acknowledged, oldest first

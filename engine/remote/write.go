@@ -36,6 +36,9 @@ func (s *stream) write(connected context.Context, c net.Conn) error {
 		if s.busy.Load() {
 			runtime.Gosched() // the goroutines that the burst has woken add their messages to this write
 		}
+		if s.collect != nil {
+			s.collect()
+		}
 		var err error
 		if b, err = s.gather(c, commits, b[:0]); err != nil {
 			return err

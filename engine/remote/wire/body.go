@@ -63,7 +63,7 @@ func Encode(message any) (b []byte, err error) {
 	case frequent:
 		s := scratches.Get().(*scratch)
 		defer s.free()
-		s.b = s.room[:0]
+		s.b, s.next = s.room[:0], none
 		m.fields(&s.coder)
 		if b, err = s.b, s.err; len(b) <= len(s.room) {
 			b = bytes.Clone(b)
@@ -88,7 +88,7 @@ func AppendMessage(b []byte, f Frame, message any) (_ []byte, size int, err erro
 	}
 	s := scratches.Get().(*scratch)
 	defer s.free()
-	s.b = Append(b, f)
+	s.b, s.next = Append(b, f), none
 	m.fields(&s.coder)
 	if size = len(s.b) - len(b) - headerBytes; s.err == nil && size > BodyLimit {
 		return nil, 0, tooLarge(size)

@@ -1,6 +1,10 @@
 package wire
 
-import "github.com/pawl-go/pawl/engine"
+import (
+	"sync/atomic"
+
+	"github.com/pawl-go/pawl/engine"
+)
 
 // The messages that a server sends for every call have small types of their own. Each is written as
 // the message that it stands for, and read as that.
@@ -9,10 +13,15 @@ import "github.com/pawl-go/pawl/engine"
 type Delivered struct {
 	engine.Delivery
 	Early bool
+	// Preloaded is written as Delivery.State. Another goroutine may set it while the message waits.
+	Preloaded atomic.Pointer[engine.State]
 }
 
 func (m *Delivered) fields(c *coder) {
 	number(c, 1, new(EventDeliver))
+	if s := m.Preloaded.Load(); s != nil {
+		m.State = s
+	}
 	c.begin(3, true)
 	delivery(c, &m.Delivery)
 	c.end(3)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
-	"reflect"
 	"slices"
 	"time"
 
@@ -19,7 +18,8 @@ type coder struct {
 	reading bool
 	err     error // the first one
 
-	// The tag of the next field, which is no longer in b. Next is none at the end of the input, and after an error.
+	// The tag of the next field, which is no longer in b. Next is none at the end of the input, after an error,
+	// and while writing.
 	next protowire.Number
 	typ  protowire.Type
 }
@@ -56,7 +56,7 @@ func (c *coder) skip(n protowire.Number) {
 
 // field reports whether the value of field n is to be read or written now. Set says whether there is one to write.
 func (c *coder) field(n protowire.Number, typ protowire.Type, set bool) bool {
-	return (set || c.reading && c.next <= n) && c.tag(n, typ)
+	return (set || c.next <= n) && c.tag(n, typ)
 }
 
 func (c *coder) tag(n protowire.Number, typ protowire.Type) bool {
@@ -89,9 +89,22 @@ func (c *coder) end(n protowire.Number) {
 	c.advance(0)
 }
 
-func number[T ~uint8 | ~uint32 | ~uint64 | ~int | ~int32 | ~int64](c *coder, n protowire.Number, p *T) {
+// Most fields of a message are absent. So the function for a kind of field has only the test for that, which the compiler
+// inlines, and leaves the work to a second function.
+
+type integer interface {
+	~uint8 | ~uint32 | ~uint64 | ~int | ~int32 | ~int64
+}
+
+func number[T integer](c *coder, n protowire.Number, p *T) {
+	if *p != 0 || c.next <= n {
+		codeNumber(c, n, p)
+	}
+}
+
+func codeNumber[T integer](c *coder, n protowire.Number, p *T) {
 	switch {
-	case !c.field(n, protowire.VarintType, *p != 0):
+	case !c.tag(n, protowire.VarintType):
 	case c.reading:
 		v, size := protowire.ConsumeVarint(c.b)
 		*p = T(v)
@@ -102,11 +115,15 @@ func number[T ~uint8 | ~uint32 | ~uint64 | ~int | ~int32 | ~int64](c *coder, n p
 }
 
 func (c *coder) flag(n protowire.Number, p *bool) {
-	if *p || c.reading && c.next <= n {
-		v := protowire.EncodeBool(*p)
-		if number(c, n, &v); c.reading {
-			*p = v != 0
-		}
+	if *p || c.next <= n {
+		c.codeFlag(n, p)
+	}
+}
+
+func (c *coder) codeFlag(n protowire.Number, p *bool) {
+	v := protowire.EncodeBool(*p)
+	if codeNumber(c, n, &v); c.reading {
+		*p = v != 0
 	}
 }
 
@@ -118,8 +135,14 @@ func (c *coder) delimited() []byte {
 }
 
 func (c *coder) text(n protowire.Number, p *string) {
+	if *p != "" || c.next <= n {
+		c.codeText(n, p)
+	}
+}
+
+func (c *coder) codeText(n protowire.Number, p *string) {
 	switch {
-	case !c.field(n, protowire.BytesType, *p != ""):
+	case !c.tag(n, protowire.BytesType):
 	case c.reading:
 		*p = string(c.delimited())
 	default:
@@ -153,10 +176,23 @@ func (c *coder) time(n protowire.Number, p *time.Time) {
 	}
 }
 
-// rare codes the value that p points to as CBOR, which takes any type and is slow.
-func (c *coder) rare(n protowire.Number, p any) {
+// rare codes a value as CBOR, which takes any type and is slow.
+func rare[T any](c *coder, n protowire.Number, p **T) {
+	if *p != nil || c.next <= n {
+		c.codeCBOR(n, p)
+	}
+}
+
+// rareList is rare for a list. It keeps nil and empty apart.
+func rareList[T any](c *coder, n protowire.Number, p *[]T) {
+	if *p != nil || c.next <= n {
+		c.codeCBOR(n, p)
+	}
+}
+
+func (c *coder) codeCBOR(n protowire.Number, p any) {
 	switch {
-	case !c.field(n, protowire.BytesType, !c.reading && !reflect.ValueOf(p).Elem().IsZero()):
+	case !c.tag(n, protowire.BytesType):
 	case c.reading:
 		c.fail(decoding.Unmarshal(c.delimited(), p))
 	default:

@@ -12,7 +12,7 @@ func (m *Call) fields(c *coder) {
 	nested(c, 4, &m.Under, attempt)
 	optional(c, 5, &m.Effects, effects)
 	optional(c, 6, &m.Outcome, outcome)
-	c.rare(7, &m.Failure)
+	rare(c, 7, &m.Failure)
 	repeated(c, 8, &m.Writes, write)
 	nested(c, 9, &m.ID, id)
 	nested(c, 10, &m.Actor, actor)
@@ -20,25 +20,25 @@ func (m *Call) fields(c *coder) {
 	c.text(12, &m.From)
 	number(c, 13, &m.Limit)
 	optional(c, 14, &m.Request, request)
-	c.rare(15, &m.Query)
+	rare(c, 15, &m.Query)
 	c.text(16, &m.Reason)
 	c.flag(17, &m.Force)
-	c.rare(18, &m.Error)
+	rare(c, 18, &m.Error)
 	number(c, 19, &m.At)
-	c.rare(20, &m.Events)
+	rare(c, 20, &m.Events)
 	number(c, 21, &m.Wait)
 	number(c, 22, &m.Ran)
-	c.rare(23, &m.Question)
+	rare(c, 23, &m.Question)
 	number(c, 24, &m.Settled)
 	number(c, 25, &m.Token)
-	c.rare(26, &m.Asks)
-	c.rare(27, &m.Inquiry)
+	rare(c, 26, &m.Asks)
+	rare(c, 27, &m.Inquiry)
 	c.text(28, &m.Person)
 	optional(c, 29, &m.Permit, permit)
 	c.text(30, &m.Name)
 	nested(c, 31, &m.Override, override)
 	c.flag(32, &m.On)
-	c.rare(34, &m.Search)
+	rare(c, 34, &m.Search)
 	optional(c, 35, &m.Preview, preview)
 	optional(c, 36, &m.Seen, seen)
 	c.flag(40, &m.KeepsRefusals)
@@ -49,22 +49,22 @@ func (m *Call) fields(c *coder) {
 
 func (m *Reply) fields(c *coder) {
 	number(c, 1, &m.N)
-	c.rare(2, &m.Error)
+	rare(c, 2, &m.Error)
 	number(c, 3, &m.At)
 	c.flag(4, &m.More)
 	repeated(c, 5, &m.Cells, cell)
 	c.bytes(6, &m.Value)
 	c.flag(7, &m.OK)
-	c.rare(8, &m.Reminders)
+	rareList(c, 8, &m.Reminders)
 	optional(c, 9, &m.Outcome, outcome)
-	c.rare(11, &m.Infos)
+	rareList(c, 11, &m.Infos)
 	repeated(c, 12, &m.Actors, actor)
-	c.rare(13, &m.Types)
-	c.rare(14, &m.Stats)
-	c.rare(15, &m.Events)
-	c.rare(16, &m.Maps)
-	c.rare(17, &m.Asks)
-	c.rare(24, &m.Hits)
+	rareList(c, 13, &m.Types)
+	rare(c, 14, &m.Stats)
+	rareList(c, 15, &m.Events)
+	rareList(c, 16, &m.Maps)
+	rareList(c, 17, &m.Asks)
+	rare(c, 24, &m.Hits)
 	optional(c, 25, &m.Present, present)
 	repeated(c, 26, &m.IDs, id)
 }
@@ -79,9 +79,9 @@ func (m *Event) fields(c *coder) {
 	nested(c, 7, &m.Actor, actor)
 	c.flag(8, &m.On)
 	c.text(9, &m.What)
-	c.rare(10, &m.Joined)
-	c.rare(11, &m.Ended)
-	c.rare(12, &m.Question)
+	rareList(c, 10, &m.Joined)
+	rareList(c, 11, &m.Ended)
+	rare(c, 12, &m.Question)
 	number(c, 13, &m.Grant)
 }
 
@@ -145,10 +145,8 @@ func request(c *coder, m *engine.Request) {
 	c.flag(12, &m.Relative)
 	c.time(13, &m.Created)
 	c.text(14, (*string)(&m.Labels))
-	if c.reading || m.Undo != nil || m.After != nil {
-		c.rare(15, &m.Undo)
-		c.rare(16, &m.After)
-	}
+	rare(c, 15, &m.Undo)
+	rare(c, 16, &m.After)
 	c.flag(17, &m.Tracked)
 	c.text(18, &m.Reminder)
 	number(c, 19, &m.Generation)
@@ -166,7 +164,7 @@ func delegation(c *coder, m *engine.Delegation) {
 	c.text(3, &m.Name)
 	number(c, 4, &m.Index)
 	c.flag(5, &m.Any)
-	c.rare(6, &m.Undo)
+	rare(c, 6, &m.Undo)
 	repeated(c, 7, &m.Above, id)
 	c.time(8, &m.Deadline)
 }
@@ -174,7 +172,7 @@ func delegation(c *coder, m *engine.Delegation) {
 // effects leaves out Began, which is a time of the sender's clock: see Call.Ran.
 func effects(c *coder, m *engine.Effects) {
 	repeated(c, 1, &m.Writes, write)
-	c.rare(2, &m.Reminders)
+	rareList(c, 2, &m.Reminders)
 	repeated(c, 3, &m.Requests, func(c *coder, r **engine.Request) { optional(c, 1, r, request) })
 	c.flag(4, &m.Awaited)
 	c.progress(5, &m.Progress)
@@ -206,7 +204,7 @@ func mark(c *coder, m *engine.Mark) {
 
 func outcome(c *coder, m *engine.Outcome) {
 	c.bytes(1, &m.Value)
-	c.rare(2, &m.Failure)
+	rare(c, 2, &m.Failure)
 	optional(c, 3, &m.Tail, request)
 }
 
@@ -216,7 +214,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	number(c, 3, &m.Attempts)
 	number(c, 4, &m.Lost)
 	repeated(c, 5, &m.Await, id)
-	c.rare(6, &m.Made)
+	rareList(c, 6, &m.Made)
 	number(c, 7, &m.Token)
 	c.flag(8, &m.Paused)
 	c.flag(9, &m.Undos)
@@ -229,7 +227,11 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(16, &m.Retrying)
 	number(c, 17, &m.Within)
 	c.flag(18, &m.Resting)
+	c.flag(19, &m.Placed)
+	optional(c, 20, &m.State, state)
 }
+
+func state(c *coder, m *engine.State) { repeated(c, 1, &m.Cells, cell) }
 
 func response(c *coder, m *engine.Response) {
 	nested(c, 1, &m.ID, id)
@@ -250,7 +252,7 @@ func permit(c *coder, m *engine.Permit) {
 	c.flag(10, &m.Held)
 	number(c, 11, &m.Limit.RateEach)
 	number(c, 12, &m.Cost)
-	c.rare(13, &m.With)
+	rare(c, 13, &m.With)
 	optional(c, 14, &m.Crowd, crowd)
 }
 

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
-	"reflect"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -12,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Progress is CBOR in every revision, and each action sends it twice. Coding it by reflection takes a quarter of
+// Progress is CBOR in every revision, and each action sends it. Coding it by reflection takes a quarter of
 // the processor time of an order on PostgreSQL. This file writes and reads the CBOR of the frequent case directly:
 // the announcements of actions, and their values. It leaves all other progress to the library, which reads both forms.
 
@@ -45,7 +44,7 @@ const (
 func (c *coder) progress(n protowire.Number, p **engine.Progress) {
 	switch {
 	case !c.reading && *p != nil && !isPlainProgress(*p):
-		c.rare(n, p)
+		rare(c, n, p)
 	case !c.field(n, protowire.BytesType, *p != nil):
 	case c.reading:
 		b := c.delimited()
@@ -61,19 +60,16 @@ func (c *coder) progress(n protowire.Number, p **engine.Progress) {
 }
 
 // isPlainProgress reports whether g has no other fields than those of the direct form.
+// TestOtherProgressIsNotPlain finds a field that was forgotten here.
 func isPlainProgress(g *engine.Progress) bool {
-	for _, r := range g.Results {
-		if r.Ran < 0 {
-			return false
-		}
-		r.ID, r.Name, r.Outcome.Value, r.Ran, r.Next, r.Doubt = engine.ID{}, "", nil, 0, time.Time{}, false
-		if !reflect.ValueOf(&r).Elem().IsZero() {
+	for i := range g.Results {
+		r := &g.Results[i]
+		if r.Ran < 0 || r.Outcome.Failure != nil || r.Outcome.Tail != nil || r.Tries != 0 || r.NamedWaits != 0 || r.Withdrawn || r.Note != 0 {
 			return false
 		}
 	}
-	rest := *g
-	rest.Results, rest.Lazy = nil, false
-	return len(g.Results) > 0 && reflect.ValueOf(&rest).Elem().IsZero()
+	return len(g.Results) > 0 && g.Undo == nil && g.Abandoned.IsZero() && g.Ask == nil && !g.Waits && g.Idle == 0 &&
+		g.Awaits == nil && g.Join == nil && g.Withdraw.IsZero()
 }
 
 func appendPlainProgress(b []byte, g *engine.Progress) []byte {
@@ -119,7 +115,12 @@ func readPlainProgress(b []byte) (*engine.Progress, bool) {
 	if !in.skip(progressBegin) {
 		return nil, false
 	}
-	g := &engine.Progress{}
+	room := &struct { // one allocation for a result and the announcement of the next action
+		engine.Progress
+		results [2]engine.Result
+	}{}
+	g := &room.Progress
+	g.Results = room.results[:0]
 	for !in.skip(cborClose) {
 		r, ok := in.result()
 		if !ok || len(g.Results) == maxElements {

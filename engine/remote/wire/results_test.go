@@ -2,6 +2,7 @@ package wire
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -31,16 +32,39 @@ func TestLibraryReadsPlainProgress(t *testing.T) {
 }
 
 func TestOtherProgressIsNotPlain(t *testing.T) {
-	for _, g := range []*engine.Progress{
-		{},
-		{Results: []engine.Result{{}}, Waits: true},
-		{Results: []engine.Result{{}, {Tries: 1}}},
-		{Results: []engine.Result{{Ran: -1}}},
-		{Results: []engine.Result{{Outcome: engine.Outcome{Failure: &engine.Failure{}}}}},
-	} {
+	for _, g := range []*engine.Progress{{}, {Results: []engine.Result{{Ran: -1}}}} {
 		if isPlainProgress(g) {
 			t.Errorf("the direct form would lose a part of %+v", g)
 		}
+	}
+	g := &engine.Progress{Results: make([]engine.Result, 2)}
+	direct := []string{"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt"}
+	for _, part := range []any{g, &g.Results[1], &g.Results[1].Outcome} {
+		for field, value := range reflect.ValueOf(part).Elem().Fields() {
+			if slices.Contains(direct, field.Name) {
+				continue
+			}
+			if setSomehow(value); isPlainProgress(g) {
+				t.Errorf("the direct form would lose the field %s", field.Name)
+			}
+			value.SetZero()
+		}
+	}
+}
+
+// setSomehow gives v a value that is not zero.
+func setSomehow(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+	case reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+	case reflect.Struct:
+		setSomehow(v.Field(0))
+	case reflect.Bool:
+		v.SetBool(true)
+	default:
+		v.Set(reflect.ValueOf(1).Convert(v.Type()))
 	}
 }
 
