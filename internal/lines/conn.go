@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -29,9 +31,14 @@ const (
 	closeWait  = 2 * time.Second // for an application that does not read
 )
 
-// stream is a Conn on a stream of bytes. Messages that are ready together leave in one write.
+// stream is a Conn on a stream of bytes. Messages that are ready together leave in one write, on the goroutine of the writer.
+//
+// While application and engine take turns with single messages, the sender writes its message itself: waking the
+// writer would take longer than the write. A second message without a received one in between ends that.
 type stream struct {
 	rw      io.ReadWriteCloser
+	outlet  outlet      // rw, if it can write without waiting; else nil
+	heard   atomic.Bool // a message has been received since a sender last wrote
 	in      *bufio.Scanner
 	wake    chan struct{}
 	written chan struct{} // closed when the writer has ended
@@ -39,13 +46,22 @@ type stream struct {
 	mu struct {
 		sync.Mutex
 		out    []byte
+		queued int  // the messages in out
+		single bool // the writer is idle, and its last write had at most one message
 		closed bool
 	}
+}
+
+// outlet is a writer that can also write without waiting, such as a socket.Outlet.
+type outlet interface {
+	// Try writes as much of b as fits at once, possibly nothing.
+	Try(b []byte) (n int, err error)
 }
 
 // NewConn returns a connection on rw, which it owns.
 func NewConn(rw io.ReadWriteCloser) Conn {
 	s := &stream{rw: rw, in: bufio.NewScanner(rw), wake: make(chan struct{}, 1), written: make(chan struct{})}
+	s.outlet, _ = rw.(outlet)
 	s.in.Buffer(make([]byte, 64<<10), lineLimit)
 	s.in.Split(func(b []byte, _ bool) (int, []byte, error) {
 		return bufio.ScanLines(b, false) // a process that is killed may leave half a line
@@ -56,6 +72,7 @@ func NewConn(rw io.ReadWriteCloser) Conn {
 
 func (s *stream) Receive() (*Message, error) {
 	if s.in.Scan() {
+		s.heard.Store(true)
 		return Decode(s.in.Bytes())
 	}
 	if errors.Is(s.in.Err(), bufio.ErrTooLong) {
@@ -66,12 +83,18 @@ func (s *stream) Receive() (*Message, error) {
 
 func (s *stream) Send(m *Message) {
 	s.mu.Lock()
-	first := len(s.mu.out) == 0
-	if !s.mu.closed {
-		s.mu.out = m.Append(s.mu.out)
+	defer s.mu.Unlock()
+	if s.mu.closed {
+		return
 	}
-	s.mu.Unlock()
-	if first {
+	s.mu.out = m.Append(s.mu.out)
+	if s.mu.queued == 0 && s.mu.single && s.outlet != nil && s.heard.Swap(false) {
+		n, _ := s.outlet.Try(s.mu.out) // the reader notices the end
+		if s.mu.out = slices.Delete(s.mu.out, 0, n); len(s.mu.out) == 0 {
+			return
+		}
+	}
+	if s.mu.queued++; s.mu.queued == 1 {
 		signal(s.wake)
 	}
 }
@@ -87,10 +110,15 @@ func (s *stream) write() {
 		}
 		s.mu.Lock()
 		batch, s.mu.out, closed = s.mu.out, batch[:0], s.mu.closed
+		single := s.mu.queued <= 1
+		s.mu.queued, s.mu.single = 0, false
 		s.mu.Unlock()
 		if len(batch) > 0 {
 			_, _ = s.rw.Write(batch) // the reader notices the end
 		}
+		s.mu.Lock()
+		s.mu.single = single
+		s.mu.Unlock()
 	}
 }
 

@@ -52,11 +52,14 @@ func (l *link) awaitLastRecords(ctx context.Context) {
 	var pending []chan struct{}
 	l.mu.Lock()
 	for _, r := range l.mu.runs {
-		r.mu.Lock()
-		if recorded := r.mu.unanswered.recorded; recorded != nil {
-			pending = append(pending, recorded)
-		}
-		r.mu.Unlock()
+		recorded := make(chan struct{})
+		pending = append(pending, recorded)
+		l.wg.Go(func() {
+			defer close(recorded)
+			if r.awaitRecords() == nil {
+				r.try.RecordResults()
+			}
+		})
 	}
 	l.mu.Unlock()
 	for _, recorded := range pending {

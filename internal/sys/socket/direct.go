@@ -1,9 +1,17 @@
 package socket
 
 import (
+	"io"
 	"net"
 	"syscall"
 )
+
+// Outlet is a writer that can also write without waiting.
+type Outlet interface {
+	io.Writer
+	// Try is that of Direct.
+	Try(b []byte) (n int, err error)
+}
 
 // Direct writes to a connection without waiting, on the goroutine of the sender: waking another one for a frame that
 // is alone costs more than the write. One goroutine may use it at a time.

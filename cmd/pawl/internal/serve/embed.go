@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -30,7 +29,6 @@ import (
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/lines/explore"
 	"github.com/pawl-go/pawl/internal/sys/socket"
-	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -73,41 +71,6 @@ With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 	f.IntVar(&o.Runs, "runs", 2000, "with --explore: runs, at most")
 	f.IntSliceVar(&o.Schedule, "schedule", nil, "with --explore: make only the run that a report names")
 	return cmd
-}
-
-// parent returns standard input and output. If they are sockets, no thread blocks on them.
-func (c *commands) parent() io.ReadWriteCloser {
-	p := &stdio{Writer: c.Out}
-	if conn := socketOf(c.Out); conn != nil {
-		p.Writer = conn
-	}
-	if conn := socketOf(c.In); conn != nil {
-		p.ReadCloser = conn
-		return p
-	}
-	r, w := io.Pipe() // closing a file does not interrupt its read
-	go func() {
-		_, err := io.Copy(w, c.In)
-		w.CloseWithError(err)
-	}()
-	p.ReadCloser = r
-	return p
-}
-
-type stdio struct {
-	io.ReadCloser
-	io.Writer
-}
-
-func socketOf(stream any) net.Conn {
-	if f, ok := stream.(*os.File); ok {
-		if info, err := f.Stat(); err == nil && info.Mode()&os.ModeSocket != 0 {
-			if conn, err := net.FileConn(f); err == nil {
-				return socket.Quick(conn)
-			}
-		}
-	}
-	return nil
 }
 
 // exploreAndExit runs an exploration as a test, since Go offers virtual time only to tests.
@@ -177,18 +140,6 @@ func (c *commands) linkParent(ctx context.Context, parent io.ReadWriteCloser, en
 		m.Outlast(func() { detach(parent, filepath.Join(dir, "embed.log"), o.Logger) })
 	}
 	return err
-}
-
-// detach ends the standard streams, for whose end the parent and its own parent may wait.
-func detach(parent io.Closer, logFile string, log *slog.Logger) {
-	if p, ok := parent.(*stdio); ok {
-		if socket, ok := p.Writer.(net.Conn); ok {
-			_ = socket.Close() // all is written
-		}
-	}
-	if err := system.Detach(logFile); err != nil {
-		log.Warn("the engine goes on for other processes, and cannot detach from its parent", "error", err)
-	}
 }
 
 // embedded returns the URL of an engine that is named by URL or directory, and its directory
