@@ -80,22 +80,35 @@ def _act(name: str, code: Callable[[str], Any], *options: Option, undo: Undo | N
     if not callable(code):
         raise TypeError(f"{what} needs a function: write act(self, name, lambda key: ...)")
     if returns is None:
-        returns = hints_of(code).get("return", Any) if inspect.isroutine(code) else Any
+        returns = _result_type(code)
+    begin: Message = {"op": "act", "name": name}
+    policy = _add_options(run, what, begin, options, undo, limit) if options or undo is not None or limit is not None else None
+    if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
+        begin["stay"] = True
+    work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
+    return tracked(what, work) if running_loop() else block(work)
+
+
+def _result_type(code: Callable[[str], Any]) -> object:
+    """Returns the annotation of a function's result. Resolving annotations is slow, and most code of actions has none."""
+    annotated = "return" in getattr(code, "__annotations__", ()) and inspect.isroutine(code)
+    return hints_of(code).get("return", Any) if annotated else Any
+
+
+def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...], undo: Undo | None, limit: Limit | None) -> Backoff | None:
+    """Adds the members for the options of an action to its message, and returns its policy."""
     policies = [o for o in options if isinstance(o, Backoff)]
     limits = [limit_members(o) for o in (*(o for o in options if isinstance(o, Limit)), limit) if o is not None]
     undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit))]
     if len(policies) > 1 or len(undos) > 1:
         raise TypeError(f"{what} can have one undo(...) and one backoff(...)")
-    begin: Message = {"op": "act", "name": name, **undo_members(run, next(iter(undos), None))}
+    begin |= undo_members(run, next(iter(undos), None))
     policy = next(iter(policies), None)
     members: Message = {"backoff": policy and policy.members, "under": limits and limits[0], "also": limits[1:]}
     begin |= {member: value for member, value in members.items() if value}
     if policy or len(limits) > 1 or any("cost" in m or "rate_each" in m for m in limits):
         run.link.need("retries")
-    if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
-        begin["stay"] = True
-    work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
-    return tracked(what, work) if running_loop() else block(work)
+    return policy
 
 
 class Question(Done, Generic[T]):

@@ -13,7 +13,7 @@ from .._wire.errors import PawlError, Retry, meaning_of, set_doubt
 from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
-from .context import Try, context, hooked, within
+from .context import Context, Try, context, hooked
 from .guard import Watch
 from .misuse import misuse
 from .run import Run
@@ -33,7 +33,7 @@ class Action:
         self._task: asyncio.Task[None] | None = None
         self._outcome: asyncio.Future[Any] | None = None  # on a loop; it is cancelled with the task that awaits it
         self._try: Try | None = None  # while the code runs
-        self._watch = Watch(run, self._name)
+        self._watch: Watch | None = None  # of the newest try
         self._waiting = False  # for the engine to allow a try
         self._tried = False
 
@@ -42,7 +42,8 @@ class Action:
         if run.work.add(self, self._notice) != "running":
             run.work.remove(self)
             raise self._error() if run.failed else misuse("bad_method", str(self._error()))
-        with within(self._context):
+        outer = context.set(self._context)
+        try:
             if not self._loop:
                 try:
                     return await self._tries()
@@ -50,6 +51,8 @@ class Action:
                     run.work.remove(self)
             self._outcome = self._loop.create_future()
             self._task = self._loop.create_task(self._deliver(self._outcome))
+        finally:
+            context.reset(outer)
         _tasks.add(self._task)
         self._task.add_done_callback(self._finished)
         try:
@@ -109,8 +112,8 @@ class Action:
             self._run.work.remove(self)
         elif (own := self._try) and not own.stop and (self._unwanted() or self._run.interrupted):
             own.stop = True
-            if not self._run.interrupted and (thread := self._watch.awaited_thread()):  # it would outlive its try
-                thread.add_done_callback(lambda _: self._cancel(own))
+            if not self._run.interrupted and self._watch and (thread := self._watch.awaited_thread()):
+                thread.add_done_callback(lambda _: self._cancel(own))  # the thread would outlive its try
             else:
                 self._cancel(own)
 
@@ -168,14 +171,16 @@ class Action:
         self._try, value, error = own, None, None
         if run.interrupted or self._unwanted():
             self._notice()
+        c = context.get()
+        outer = context.set(Context(c.run, c.labels, self._name, c.origin, own))
         try:
-            inside = context.get()._replace(action=self._name, own=own)
-            with within(inside), hooked("action", run.message["to"], self._name):
+            with hooked("action", run.message["to"], self._name):
                 value = await self._call(key)
         except BaseException as e:
             if not isinstance(error := meaning_of(e), (Exception, asyncio.CancelledError)):
                 raise
         finally:
+            context.reset(outer)
             self._try = None
             if timer:
                 timer.cancel()
@@ -194,7 +199,7 @@ class Action:
 
     async def _call(self, key: str) -> Any:
         self._watch = Watch(self._run, self._name)
-        with self._watch.step():
+        with self._watch:
             value = self._code(key)
         if not inspect.isawaitable(value):
             return value

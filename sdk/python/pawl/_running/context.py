@@ -50,7 +50,7 @@ def within(c: Context) -> Generator[None, None, None]:
 
 def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
-    run, _, action, *_ = context.get()
+    run, _, action, _, _ = context.get()
     if run and run.is_workflow and run.over and (run.rests or not run.ended):
         raise asyncio.CancelledError  # a finally block does its work when a later attempt really leaves it
     if run and (run.over or run.failed):

@@ -5,7 +5,6 @@ and before a method begins.
 """
 
 import asyncio
-import contextlib
 import threading
 import time
 import weakref
@@ -101,25 +100,30 @@ def context_of(actor: object, what: str, here: Context) -> Context:
 
 
 class Watch:
-    """Finds the changes of one try of an action. Other tasks of the method may change fields between its steps."""
+    """Finds the changes of one try of an action. Other tasks of the method may change fields between its steps.
+
+    Each step of the code runs in a `with` of the watch.
+    """
 
     def __init__(self, run: "Run", action: str) -> None:
         self._run, self._action, self._spent = run, action, 0.0
+        self._guard = None if run.is_workflow else _guards.get(id(run.actor))  # a workflow has no fields
+        self._before: dict[str, str] | None = None
+        self._begun = 0  # that of the guard, at the beginning of the step
         self.awaited: object = None  # the future for which the code waits
 
-    @contextlib.contextmanager
-    def step(self) -> Generator[None, None, None]:
-        guard, began = _guards.get(id(self._run.actor)), time.thread_time()
-        before = guard.texts() if guard and self._spent < _BUDGET else None
-        begun = guard and guard.begun
-        self._spent += 2 * (time.thread_time() - began)
-        try:
-            yield
-        finally:
-            if guard and before is not None and guard.begun == begun:
-                for name, text in (guard.texts() or {}).items():
-                    if text != before[name]:
-                        guard.in_action(self._run, self._action, name)
+    def __enter__(self) -> None:
+        self._before = None
+        if self._guard and self._spent < _BUDGET:
+            began = time.thread_time()
+            self._before, self._begun = self._guard.texts(), self._guard.begun
+            self._spent += 2 * (time.thread_time() - began)
+
+    def __exit__(self, *_: object) -> None:
+        if (guard := self._guard) and self._before is not None and guard.begun == self._begun:
+            for name, text in (guard.texts() or {}).items():
+                if text != self._before[name]:
+                    guard.in_action(self._run, self._action, name)
 
     def steps(self, work: Awaitable[Any]) -> Awaitable[Any]:
         return _Steps(self, work)
@@ -150,7 +154,7 @@ class _Steps:
         thrown: BaseException | None = None
         sent = None
         while True:
-            with self._watch.step():
+            with self._watch:
                 try:
                     yielded = work.send(sent) if thrown is None else work.throw(thrown)
                 except StopIteration as end:
