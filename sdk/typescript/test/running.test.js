@@ -58,6 +58,13 @@ test('a method ends only after its calls, and the code that awaits them', async 
   assert.equal(await inside('waits', () => pawl.ask('never').then(q => Promise.race([q.wait(), tick().then(() => 'late')]))), 'late')
 })
 
+test('a busy method names the place of a missing await from its second mistake on', async () => {
+  const forgets = () => void act('forgotten', () => 1)
+  await inside('busy', () => Promise.all(Array.from({ length: 1001 }, (_, i) => act(`a${i}`, () => i))))
+  await assert.rejects(inside('busy', forgets), error => /does not await the action "forgotten"/.test(error.message) && !/running.test.js/.test(error.message))
+  await assert.rejects(inside('busy', forgets), /does not await the action "forgotten".*running.test.js:\d+/)
+})
+
 test('an action that changes a field is a warning, and an error in explore', async t => {
   const warned = t.mock.method(console, 'warn', () => {})
   for (const script of [

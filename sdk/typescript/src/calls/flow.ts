@@ -13,7 +13,6 @@ import { present } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
 import { Backoff } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
-import { valueOf } from './link.js'
 import type { Run } from '../running/run.js'
 import { handOver } from '../running/schemas.js'
 import { parsed, validatorOf, type AnswerSchema } from '../values/shape.js'
@@ -61,9 +60,9 @@ function begin(bound: boolean, args: unknown[]): Promise<unknown> {
   if (undos.length > 1 || policies.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
+  const members = { op: 'act', undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
   const action = new Action(run, name, code, policies[0])
-  return run.track(`the action "${name}"`, action.perform(members).then(valueOf), true, action.begun)
+  return run.track(`the action "${name}"`, action.perform(members), true, action.begun)
 }
 
 const racing = new WeakMap<Fn, boolean>()

@@ -1,13 +1,12 @@
 // Clients that follow a log, or watch a read-only method.
 
 import { maybeRunning } from '../running/context.js'
-import { received } from '../values/data.js'
+import { received, valueOf } from '../values/data.js'
 import { Failure, PawlError } from '../wire/errors.js'
 import { restore } from '../wire/marks.js'
 import type { Fields, Fn } from '../wire/messages.js'
 import { logOf, targetOf, type LogRef } from './actor.js'
 import type { Args, Method } from './calls.js'
-import { valueOf } from './link.js'
 import { link } from './process.js'
 
 /** A change of a log or of its preview. `follow` continues behind its cursor. */

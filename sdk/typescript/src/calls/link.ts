@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { context } from '../running/context.js'
-import { received } from '../values/data.js'
+import { valueOf } from '../values/data.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { mark, restored } from '../wire/marks.js'
 import { Execution, type Hosted, type Instance } from '../running/execution.js'
@@ -306,9 +306,4 @@ export class Link implements Receiver, Host {
     await this.#leaving
     await Promise.all(this.#deactivating)
   }
-}
-
-export function valueOf(answer: Message): unknown {
-  if (answer.error) throw errorOf(answer.error)
-  return received('the result', answer.value)
 }

@@ -1,7 +1,6 @@
 // The waits of a workflow: for a time, for an answer, and for all or the first of several.
 
 import { maybeRunning, runningWorkflow } from '../running/context.js'
-import { at } from '../running/place.js'
 import type { Run } from '../running/run.js'
 import { received } from '../values/data.js'
 import { parsed, validatorOf, type Schema } from '../values/shape.js'
@@ -34,10 +33,10 @@ export class Wait<T> implements Promise<T> {
 
 /** Sends the request that begins a sleep or a question. */
 function begin<T>(run: Run, what: string, m: Fields & { name: string }, validator?: Schema): Wait<T> {
-  const [wait, begun] = [new Wait<T>(), new Error()]
+  const [wait, begun] = [new Wait<T>(), run.places.note()]
   const id = run.link.value(m, run) as Promise<string>
   id.catch(() => {}) // the wait throws the error
-  const complaint = () => `${run.name} does not await ${what}${at(begun)}: add await, or pass it to all or any`
+  const complaint = () => `${run.name} does not await ${what}${run.places.at(begun)}: add await, or pass it to all or any`
   run.unawaited.add(complaint)
   parts.set(wait, { run, name: m.name, id, validator, awaited: () => run.unawaited.delete(complaint) })
   return wait

@@ -1,13 +1,13 @@
 // Performs an action: asks the engine for each try, runs the code, and reports its end.
+// This file makes few promises, since AsyncLocalStorage calls hooks for each of them.
 
-import { data } from '../values/data.js'
+import { data, valueOf } from '../values/data.js'
 import { ofNetwork } from '../values/network.js'
 import { problemOf } from '../values/problem.js'
 import { inDoubt, meaningOf, PawlError, Retry } from '../wire/errors.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
-import { at } from './place.js'
 import type { Run } from './run.js'
 
 /** The end of a try: the members of its `acted`, and the exception that the method gets. */
@@ -18,21 +18,22 @@ interface Ending {
 
 export class Action {
   readonly #where: string | undefined
-  readonly begun = new Error() // for its stack
+  readonly begun: Error | undefined // of Places
 
   constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy?: Backoff) {
     this.#where = run.link.where?.()
+    this.begun = run.places.note()
   }
 
-  /** Returns the last message, which has the result. */
-  async perform(options: Fields): Promise<Message> {
+  /** Sends the message act, and returns the result. */
+  async perform(act: Fields): Promise<unknown> {
     const { run } = this
     if (run.stage !== 'running') throw this.#givenUp(false)
-    let reply = await this.#nextTry(this.#request({ op: 'act', ...options }), !options['under'] && !run.message.retrying, false)
+    let reply = await this.#nextTry(this.#request(act), !act['under'] && !run.message.retrying, false)
     while (reply.key) {
       const { members, thrown } = await this.#try(reply)
       if (reply.quiet && !members['error']) {
-        reply = await run.link.report({ op: 'acted', name: this.name, ...members }, run)
+        reply = await run.link.report({ op: 'acted', name: this.name, value: members['value'] }, run)
         break
       }
       const reported = this.#request({ op: 'acted', ...members })
@@ -40,7 +41,7 @@ export class Action {
       if (thrown && !reply.error) throw inDoubt(thrown[0], reply.unknown)
     }
     if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not go on
-    return reply
+    return valueOf(reply)
   }
 
   #request(m: Fields): Promise<Message> {
@@ -53,40 +54,52 @@ export class Action {
     const { run, name } = this
     const text = run.failed
       ? `the action "${name}" is stopped, since ${run.name} has failed`
-      : `${run.name} has returned before a try of the action "${name}"${at(this.begun)}: await all of its work, with for...of, Promise.all or Promise.allSettled instead of forEach`
+      : `${run.name} has returned before a try of the action "${name}"${run.places.at(this.begun)}: await all of its work, with for...of, Promise.all or Promise.allSettled instead of forEach`
     return inDoubt(new PawlError(run.failed ? 'ended' : 'bad_method', text), tried)
   }
 
   /** Waits for an answer that may allow a try. The end of the method ends the wait; its return spares a prompt one, which waits for no limit and no time. */
-  async #nextTry(answer: Promise<Message>, prompt: boolean, tried: boolean): Promise<Message> {
+  #nextTry(answer: Promise<Message>, prompt: boolean, tried: boolean): Promise<Message> {
     const { run } = this
     const givenUp = () => run.failed || (run.stage === 'returned' && !prompt)
-    const reply = await new Promise<Message | undefined>((resolve, reject) => {
-      const check = () => givenUp() && resolve(undefined)
+    return new Promise((resolve, reject) => {
+      const giveUp = () => {
+        const error = this.#givenUp(tried)
+        answer.then(({ key }) => (key ? this.#request({ op: 'acted', error: problemOf(error) }) : undefined)).catch(() => {}) // frees its permit
+        reject(error)
+      }
+      const check = () => givenUp() && run.onStage.delete(check) && giveUp()
       run.onStage.add(check)
-      answer.then(resolve, reject).finally(() => run.onStage.delete(check))
+      answer.then(
+        reply => run.onStage.delete(check) && (reply.key && givenUp() ? giveUp() : resolve(reply)),
+        e => run.onStage.delete(check) && reject(e),
+      )
       check()
     })
-    if (reply && !(reply.key && givenUp())) return reply
-    const error = this.#givenUp(tried)
-    answer.then(({ key }) => (key ? this.#request({ op: 'acted', error: problemOf(error) }) : undefined)).catch(() => {}) // frees its permit
-    throw error
   }
 
   async #try({ key, turn }: Message): Promise<Ending> {
     const { run, name, policy } = this
-    const own: Try = { turn }
+    const own: Try = { turn, signal: undefined, listens: false }
     const once = (signal?: AbortSignal) => {
       own.signal = signal
-      return context.run({ ...context.getStore(), action: name, try: own }, () => hooked('action', run.message.to, name, () => this.code(key!)))
+      const { run: outer, origin, labels } = context.getStore() ?? {}
+      return context.run({ run: outer, origin, labels, action: name, try: own }, () => hooked('action', run.message.to, name, () => this.code(key!)))
     }
-    const timed = async () => (policy ? policy.timed(run.signal(true), once) : once())
-    const [end] = await Promise.allSettled([run.guard?.watch(run, name, timed) ?? timed()])
+    const checkFields = run.guard?.watch(run, name)
+    let value: unknown
+    let thrown: [unknown] | undefined
+    try {
+      value = await (policy ? policy.timed(run.signal(true), once) : once())
+    } catch (e) {
+      thrown = [e]
+    }
+    checkFields?.()
     // Code that has obeyed the signal of a failed method has no result: it may return half of one.
     if (run.failed && own.listens) return this.#ending(this.#givenUp(true))
-    if (end.status === 'rejected') return this.#ending(meaningOf(end.reason))
+    if (thrown) return this.#ending(meaningOf(thrown[0]))
     try {
-      return { members: { value: data(`the result of the action "${name}"`, end.value) } }
+      return { members: { value: data(`the result of the action "${name}"`, value) } }
     } catch (e) {
       return { members: { error: problemOf(e), happened: true }, thrown: [e] }
     }

@@ -11,7 +11,6 @@ import { problemOf } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { handedOver, ownLabels } from './schemas.js'
 import { parsed, type Schema } from '../values/shape.js'
-import { at } from './place.js'
 import type { State } from './state.js'
 import { restored } from '../wire/marks.js'
 import type { Fields, Fn, Message } from '../wire/messages.js'
@@ -135,13 +134,13 @@ export class Execution extends Run {
   /** Reports whether some selected work is open. If so, it calls next when that work and the code that awaits it have run. */
   #waitsFor(selects: (work: Work) => boolean, next: () => void): boolean {
     const open = this.open?.size ? [...this.open].filter(work => !work.settled && selects(work)) : []
-    if (open.length > 0) void Promise.all(open.map(work => work.done)).then(() => setImmediate(next))
+    if (open.length > 0) void Promise.allSettled(open.map(work => work.promise)).then(() => setImmediate(next))
     return open.length > 0
   }
 
   #notAwaited({ what, begun }: Work): Error {
     const advice = 'add await, or use tell for a call that nobody waits for. An async callback of forEach is not awaited'
-    return new PawlError('bad_method', `${this.name} does not await ${what === 'await' ? 'a wait' : what}: ${advice}${at(begun)}`)
+    return new PawlError('bad_method', `${this.name} does not await ${what === 'await' ? 'a wait' : what}: ${advice}${this.places.at(begun)}`)
   }
 
   #commit(m: Fields): void {

@@ -105,31 +105,32 @@ export class Guard {
     this.#turns++
   }
 
-  /** Runs the code of an action, and complains if it has changed a field. */
-  async watch<T>(run: Run, action: string, code: () => T): Promise<Awaited<T>> {
-    const before = this.#texts()
+  /** Notes that the code of an action begins. Call the result at its end: it complains if the code has changed a field. */
+  watch(run: Run, action: string): () => void {
+    const before = this.#snapshot()
     const turns = this.#runs.length > 1 ? -1 : this.#turns
     this.#actions++
-    const [outcome] = await Promise.allSettled([(async () => code())()])
-    this.#actions--
-    for (const [name, text] of turns === this.#turns ? this.#texts() : []) {
-      if (text !== before.get(name)) this.#inAction(run, action, name)
+    return () => {
+      this.#actions--
+      if (turns !== this.#turns) return
+      this.#snapshot().forEach((now, name) => Object.is(now, before.get(name)) || this.#inAction(run, action, name))
     }
-    if (outcome.status === 'rejected') throw outcome.reason
-    return outcome.value as Awaited<T>
   }
 
-  #texts(): Map<string, string | undefined> {
-    const texts = new Map<string, string | undefined>()
+  /** Returns the values of the fields, with texts in place of objects. */
+  #snapshot(): Map<string, unknown> {
+    const { object } = this.state
+    const values = new Map<string, unknown>()
     this.#comparing = true
-    for (const [name, value] of Object.entries(this.state.object)) {
+    for (const name of Object.keys(object)) {
+      const value = object[name]
       try {
-        texts.set(name, textOf(data(name, value)))
+        values.set(name, isObject(value) || typeof value === 'function' ? textOf(data(name, value)) : value)
       } catch {
         // It is not data for now; the end of the method decides.
       }
     }
     this.#comparing = false
-    return texts
+    return values
   }
 }

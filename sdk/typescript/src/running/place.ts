@@ -15,6 +15,26 @@ export function placeOf(error: unknown): string | undefined {
   return found && `${relative('.', found[0])}:${found[1]}`
 }
 
+/**
+ * Notes where a method begins its actions, calls and waits, for the message if it does not await them. A stack costs more than
+ * the rest of an action. So a method notes its first 1,000 places, and as many again after a message has lacked its place.
+ */
+export class Places {
+  static readonly #most = 1000
+  #left = Places.#most
+
+  note(): Error | undefined {
+    return this.#left-- > 0 ? new Error() : undefined
+  }
+
+  /** Is `at` for a result of note. */
+  at(noted: Error | undefined): string {
+    if (noted) return at(noted)
+    this.#left = Places.#most
+    return ''
+  }
+}
+
 /** Returns ` (file:line)` for a message, or nothing. */
 export function at(error: Error): string {
   const place = placeOf(error)

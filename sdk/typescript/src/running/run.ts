@@ -4,6 +4,7 @@ import type { Schema } from '../values/shape.js'
 import { PawlError } from '../wire/errors.js'
 import { workflowMethod, type Fields, type Fn, type Labels, type Message } from '../wire/messages.js'
 import { logOnce, misuse } from './misuse.js'
+import { Places } from './place.js'
 import { ifUnhandled } from './unhandled.js'
 
 /** The part of a link that its runs use. */
@@ -31,7 +32,7 @@ export interface Signature {
 interface Guarding {
   turn(): void
   leave(run: Run): void
-  watch<T>(run: Run, action: string, code: () => T): Promise<Awaited<T>>
+  watch(run: Run, action: string): () => void
 }
 
 /** The result of `tail`, which a method must return. */
@@ -49,17 +50,24 @@ class Watched<T> extends Promise<T> {
     this.awaited?.()
     return super.then(ok, failed)
   }
+
+  /** Keeps a rejection from ending the process. It does not count as an await. */
+  ignoreRejection(): void {
+    void super.then(undefined, () => {})
+  }
 }
 
 /** A request or an action that a method has begun. */
 export interface Work {
   what: string
-  begun: Error // for its stack
-  done: Promise<unknown> // never rejects
+  begun?: Error // of Places
+  promise: Promise<unknown>
   action: boolean
-  awaited?: boolean
-  settled?: boolean
+  awaited: boolean
+  settled: boolean
 }
+
+const placesOfMethods = new WeakMap<object, Places>()
 
 /** The runs of each actor in memory, the outermost first. */
 export const runsOfActors = new WeakMap<object, readonly Run[]>()
@@ -95,6 +103,13 @@ export class Run {
   /** Has a function that returns a complaint for each sleep and receive for which the code has not waited yet. */
   get unawaited(): Set<() => string> {
     return (this.#unawaited ??= new Set())
+  }
+
+  get places(): Places {
+    const method = this.type.methods.get(this.message.method)
+    if (!method || this.link.where) return new Places() // an exploration notes every place
+    if (!placesOfMethods.has(method)) placesOfMethods.set(method, new Places())
+    return placesOfMethods.get(method)!
   }
 
   get failed(): boolean {
@@ -154,27 +169,31 @@ export class Run {
   }
 
   /** Returns a promise that fails the method unless it is awaited. After the end of the step it never settles. */
-  track<T>(what: string, promise: Promise<T>, action = false, begun = new Error()): Promise<T> {
-    const work: Work = { what, action, begun, done: promise.catch(() => {}) }
+  track<T>(what: string, promise: Promise<T>, action = false, begun = this.places.note()): Promise<T> {
+    const work: Work = { what, action, begun, promise, awaited: false, settled: false }
     const open = (this.open ??= new Set()).add(work)
-    const advance = (step: 'awaited' | 'settled') => {
-      work[step] = true
+    const advance = () => {
       if (work.awaited && work.settled) open.delete(work)
       this.guard?.turn()
     }
-    const watched = new Watched<T>((resolve, reject) => {
-      const settle = <V>(pass: (v: V) => void) => (v: V) => {
-        advance('settled')
-        if (!this.ended && (action || !this.failed)) pass(v)
-      }
+    const settles = () => {
+      work.settled = true
+      advance()
+      return !this.ended && (action || !this.failed)
+    }
+    const watched: Watched<T> = new Watched<T>((resolve, reject) => {
       const fail = (e: unknown) => {
+        if (!settles()) return
         if (this.stage !== 'running') ifUnhandled(e, () => (this.mistake ??= e))
+        watched.ignoreRejection() // the method reports the missing await
         reject(e)
       }
-      promise.then(settle(resolve), settle(fail))
+      promise.then(value => settles() && resolve(value), fail)
     })
-    watched.catch(() => {}) // the method reports the missing await; the process must not end
-    watched.awaited = () => advance('awaited')
+    watched.awaited = () => {
+      work.awaited = true
+      advance()
+    }
     return watched
   }
 }

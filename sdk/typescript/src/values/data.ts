@@ -1,9 +1,9 @@
 // Data are values that come back as they were. Anything else is refused, never changed.
 
 import { types } from 'node:util'
-import { PawlError } from '../wire/errors.js'
+import { errorOf, PawlError } from '../wire/errors.js'
 import { Marked, MarkWriter, nameMark } from '../wire/marks.js'
-import type { Fields } from '../wire/messages.js'
+import type { Fields, Message } from '../wire/messages.js'
 
 const maxDepth = 200
 
@@ -134,4 +134,10 @@ export const present = (what: string, v: unknown): unknown => (v === undefined ?
 export function received<T>(what: string, v: T): T {
   data(what, v)
   return v
+}
+
+/** Returns the value of the engine's answer, or throws its error. */
+export function valueOf(answer: Message): unknown {
+  if (answer.error) throw errorOf(answer.error)
+  return received('the result', answer.value)
 }
