@@ -86,7 +86,11 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 	}
 	jobs, orders := make([]rounds.Job, len(languageClients)), make([]rounds.Job, len(languageClients))
 	for _, c := range contenders {
-		p, err := o.start(ctx, c, language, JobCounter)
+		own := []string{JobCounter}
+		if language == "node" && c.name != karClient {
+			own = append(own, JobOrder)
+		}
+		p, err := o.start(ctx, c, language, own...)
 		if err != nil {
 			return nil, err
 		}
@@ -94,7 +98,7 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 		for i, n := range languageClients {
 			jobs[i].Name = fmt.Sprintf("%s, %s, clients %d", language, durability, n)
 			jobs[i].Sides = append(jobs[i].Sides, o.side(c.name, p, n, JobCounter))
-			if language == "node" && c.name != karClient {
+			if slices.Contains(own, JobOrder) {
 				orders[i].Name = jobs[i].Name + ", order"
 				orders[i].Sides = append(orders[i].Sides, o.side(c.name, p, n, JobOrder))
 			}
@@ -116,13 +120,13 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 	return rounds.Run(ctx, "an application calls its own actors", jobs, o.Rounds, o.Progress)
 }
 
-// start starts a program, and warms it up with a job.
-func (o *LanguagesOptions) start(ctx context.Context, c contender, language, job string) (*spawn.Process, error) {
+// start starts a program, and warms it up with each job that it is to run.
+func (o *LanguagesOptions) start(ctx context.Context, c contender, language string, jobs ...string) (*spawn.Process, error) {
 	p, err := spawn.Start(c.name, c.env, c.command[0], c.command[1:]...)
 	if err != nil {
 		return nil, err
 	}
-	for range warmUps[language] {
+	for _, job := range slices.Repeat(jobs, warmUps[language]) {
 		if _, err := o.round(ctx, p, slices.Max(languageClients), job); err != nil {
 			p.KillGroup()
 			return nil, err
