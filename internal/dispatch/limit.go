@@ -64,25 +64,31 @@ func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 	if e.promiseBegin() {
 		c.announceClaimed(e)
 	}
-	if asked.granted {
-		return asked, nil
-	}
+	// The claim ends even if the grant has come by now: an operator may have paused the actor before the grant.
 	e.seat = asked
 	if e.last == justSent {
 		e.last = 0
 	}
-	return nil, c.unclaim(e)
+	next = c.unclaim(e)
+	c.freeIfHindered(e, asked)
+	return nil, next
 }
 
-// admitted lets an entry begin whose permit is granted. If something else hinders it now, the
-// permit is freed, and the entry asks again later.
+// admitted lets an entry begin whose permit is granted.
 func (c *Component) admitted(e *entry, s *seat) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s.granted = true; e.seat != s || c.mu.stopped {
 		return
 	}
-	if c.schedule(e.actor); !e.claimed() {
+	c.schedule(e.actor)
+	c.freeIfHindered(e, s)
+}
+
+// freeIfHindered frees a granted permit if something else keeps its entry from beginning. The entry asks
+// again later. mu is held.
+func (c *Component) freeIfHindered(e *entry, s *seat) {
+	if s.granted && !e.claimed() && !c.mu.stopped {
 		e.seat = nil
 		c.wg.Go(s.close)
 	}

@@ -117,6 +117,41 @@ func TestResumedWhileParked(t *testing.T) {
 	w.Open("second")
 }
 
+// TestPausedBeforeItsPermitIsGranted: an operator pauses an actor whose request waits for a permit, and the permit is
+// granted before the dispatcher has noted the wait. The request does not begin, and keeps no permit.
+func TestPausedBeforeItsPermitIsGranted(t *testing.T) {
+	asked, goOn := make(chan struct{}), make(chan struct{})
+	var waiters atomic.Int32
+	w := enginetest.NewWorld(t, &operated{Harness: process, after: func(op string, _ engine.Session, _ engine.Attempt) {
+		if op == "wait for a permit" && waiters.Add(1) == 1 {
+			close(asked)
+			<-goOn
+		}
+	}})
+	w.On("A.hold", func(s *scene) result { s.Pass(s.Arg()); return enginetest.Value("") })
+	w.Limit(engine.Limit{Name: "l", AtOnce: 1}, "A.hold")
+	client, n := w.Node("None"), w.Node("A")
+	op, paused := n.Session().Operator(), engine.Actor{Type: "A", ID: "paused"}
+	first := client.Start("A/a", "hold", "first")
+	w.Hear("at first")
+	client.Tell("A/paused", "hold", "second")
+	<-asked
+	if err := op.Pause(t.Context(), paused); err != nil {
+		t.Error(err)
+	}
+	w.Open("first")
+	w.Wait(first)
+	n.Permits(1, 0)
+	close(goOn)
+	n.Permits(0, 0)
+	w.Times("at second", 0)
+	if err := op.Unpause(t.Context(), paused); err != nil {
+		t.Fatal(err)
+	}
+	w.Hear("at second")
+	w.Open("second")
+}
+
 // operated is an engine on which an operator acts around what sessions record.
 type operated struct {
 	localtest.Harness
@@ -167,4 +202,12 @@ func (s operatedSession) Finish(by engine.Attempt, e *engine.Effects, o *engine.
 
 func (s operatedSession) Park(by engine.Attempt, f *engine.Failure) (engine.Position, error) {
 	return s.around("park", by, func() (engine.Position, error) { return s.Session.Park(by, f) })
+}
+
+func (s operatedSession) Acquire(p *engine.Permit, granted func(engine.Grant)) engine.Grant {
+	g := s.Session.Acquire(p, granted)
+	if g == engine.GrantLater && s.h.after != nil {
+		s.h.after("wait for a permit", s.Session, engine.Attempt{ID: p.For})
+	}
+	return g
 }
