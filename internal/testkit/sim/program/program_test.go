@@ -180,7 +180,7 @@ func TestRepeats(t *testing.T) {
 		}
 		x, y := records(one.Trace), records(two.Trace)
 		for i := range max(len(x), len(y)) {
-			if i >= len(x) || i >= len(y) || !same(x[i], y[i]) {
+			if i >= len(x) || i >= len(y) || !reflect.DeepEqual(x[i], y[i]) {
 				t.Fatalf("seed %d: the records part at %d:\n%v\n%v", s, i, x[i:min(i+3, len(x))], y[i:min(i+3, len(y))])
 			}
 		}
@@ -205,10 +205,4 @@ func TestReach(t *testing.T) {
 	if len(missing) > 0 {
 		t.Errorf("never seen: %q", missing)
 	}
-}
-
-// same compares events but for the hash of an outcome: a panic has a stack.
-func same(x, y trace.Event) bool {
-	x.Hash, y.Hash = "", ""
-	return reflect.DeepEqual(x, y)
 }

@@ -66,12 +66,12 @@ func (r *run) do() dispatch.Result {
 	switch r.script.End {
 	case Stumble:
 		if r.happens("panic", 1) {
-			panic("stumbled " + r.stamp.Key)
+			panic(scripted("stumbled " + r.stamp.Key))
 		}
 	case Fail:
 		return failed("failed " + r.stamp.Key)
 	case Panic:
-		panic("panicked " + r.stamp.Key)
+		panic(scripted("panicked " + r.stamp.Key))
 	}
 	if r.try.InWorkflow() { // the dispatcher loads no state for a workflow, and the stamp joins those of earlier steps
 		cells, err := r.try.Load(r.try)
@@ -98,6 +98,12 @@ func (r *run) doActs() *dispatch.Result {
 		}
 	}
 	return nil
+}
+
+// scripted returns the panic of a script. It has no real stack, since that is recorded and has addresses and numbers of
+// goroutines. Their lengths would shift the later records, and so decide which of them a power cut loses.
+func scripted(message string) *dispatch.Panic {
+	return &dispatch.Panic{Value: message, Stack: []byte("the stack of a script")}
 }
 
 // reportPanic is deferred. The dispatcher would take a fault of its own for a panic of the script.
