@@ -60,8 +60,7 @@ func nonsense(r *mrand.Rand) *core.Message {
 // TestPeerThatSpeaksNonsense: a host of the set that knows the secret, and has lost
 // its mind, stops nobody for long and takes nothing back that counts.
 func TestPeerThatSpeaksNonsense(t *testing.T) {
-	seed := mrand.Uint64()
-	t.Logf("seed %d", seed)
+	const seed = 10025361551734000860 // leaves host 2 with a promise for a forged epoch
 	r := mrand.New(mrand.NewPCG(seed, 3))
 	c := newCluster(t, 3, fast)
 	c.openAll()
