@@ -41,10 +41,10 @@ type Log struct {
 	err      error
 }
 
-// OpenLog creates a log in dir, for records that nobody waits for.
+// OpenLog creates a log in dir, for a caller that appends and never calls Wait.
 func OpenLog(dir string) (*Log, error) { return OpenLogFor(dir, false) }
 
-// OpenLogFor creates a log in dir. Flushed says whether its user calls Wait.
+// OpenLogFor creates a log in dir. Set flushed if the caller will call Wait, which flushes the log.
 func OpenLogFor(dir string, flushed bool) (*Log, error) {
 	l := &Log{}
 	if err := l.file.open(filepath.Join(dir, "probe.log"), logSize, flushed); err != nil {

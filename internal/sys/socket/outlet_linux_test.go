@@ -28,7 +28,7 @@ func TestOutletTriesWithoutWaitingAndWritesTheRest(t *testing.T) {
 	sent := make([]byte, 8<<20)
 	rand.Read(sent)
 	rest := sent
-	for n, err := 1, error(nil); n > 0; rest = rest[n:] { // nobody reads
+	for n, err := 1, error(nil); n > 0; rest = rest[n:] { // the peer does not read yet, so this fills the socket's buffer
 		if n, err = outlet.Try(rest); err != nil {
 			t.Fatal(err)
 		}
