@@ -119,6 +119,7 @@ func (l *Line[T]) Add(x T) {
 	}
 	l.lengthen()
 	l.long.add(x)
+	l.long.changed(x, +1)
 }
 
 // AddFirst adds a request before all others, for one that returns to the place it
@@ -130,6 +131,7 @@ func (l *Line[T]) AddFirst(x T) {
 	}
 	l.lengthen()
 	l.long.addFirst(x)
+	l.long.changed(x, +1)
 }
 
 // AddBehind adds a request directly behind the first run of requests for which is holds, or
@@ -137,7 +139,9 @@ func (l *Line[T]) AddFirst(x T) {
 func (l *Line[T]) AddBehind(x T, is func(T) bool) {
 	if l.long == nil || !l.long.addBehind(x, is) {
 		l.Add(x)
+		return
 	}
+	l.long.changed(x, +1)
 }
 
 // Insert adds a request before the first one for which later holds, or at the end. later holds for
@@ -151,6 +155,7 @@ func (l *Line[T]) Insert(x T, later func(T) bool) {
 	line := l.long.head[l.long.at:]
 	i := sort.Search(len(line), func(i int) bool { return later(line[i]) })
 	l.long.head = slices.Insert(l.long.head, l.long.at+i, x)
+	l.long.changed(x, +1)
 }
 
 // lengthen converts a line with one request to the long form.
@@ -167,7 +172,12 @@ func (l *Line[T]) lengthen() {
 // x was there.
 func (l *Line[T]) Replace(x, y T) bool {
 	if l.long != nil {
-		return l.long.replace(x, y)
+		there := l.long.replace(x, y)
+		if there {
+			l.long.changed(x, -1)
+			l.long.changed(y, +1)
+		}
+		return there
 	}
 	if !l.single() || l.only != x {
 		return false
@@ -187,6 +197,9 @@ func (l *Line[T]) Remove(x T) bool {
 		return there
 	}
 	there := l.long.remove(x)
+	if there {
+		l.long.changed(x, -1)
+	}
 	if l.long.len() == 0 {
 		l.long = nil
 	}

@@ -11,6 +11,8 @@ type long[T Item] struct {
 	nested []T
 	// held are those of nested that are in the chain: held[i] is h(i+1).
 	held []T
+	// index is nil unless the line has been searched recently.
+	index *index[T]
 }
 
 // len returns the number of requests in the line.

@@ -150,12 +150,12 @@ func (m *mailbox) find(r *engine.Request) (found *entry) {
 	if found = m.posts.find(r); found != nil {
 		return found
 	}
-	for e := range m.line.All {
+	m.line.WithID(r.ID, func(e *entry) {
 		for ; e != nil && e.d.Request.ID == r.ID; e = e.next {
 			if e.d.Request.Step == r.Step {
 				found = e
 			}
 		}
-	}
+	})
 	return found
 }

@@ -175,3 +175,21 @@ func checkMailbox(t *rapid.T, m *mailbox, all []*entry) {
 		above = above || h == m.turn
 	}
 }
+
+// A census asks for each request of a paused actor, so a search must not look at the other requests.
+func TestFindInALongLine(t *testing.T) {
+	var m mailbox
+	for id := range uint64(1000) {
+		m.line.Add(testEntry(id, nil))
+	}
+	want := m.line.At(500)
+	m.find(want.d.Request)
+	for e := range m.line.All {
+		if e != want {
+			e.d.Request = nil // a look at it panics
+		}
+	}
+	if got := m.find(want.d.Request); got != want {
+		t.Errorf("find gave %v, want %v", got, want)
+	}
+}

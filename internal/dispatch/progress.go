@@ -189,11 +189,7 @@ func (c *Component) addUndo(e *entry) {
 }
 
 // has reports whether an invocation is in the line.
-func (m *mailbox) has(id engine.ID) bool {
-	for e := range m.line.All {
-		if e.d.Request.ID == id {
-			return true
-		}
-	}
-	return false
+func (m *mailbox) has(id engine.ID) (found bool) {
+	m.line.WithID(id, func(*entry) { found = true })
+	return found
 }
