@@ -20,6 +20,7 @@ type watch struct {
 	sync.Mutex
 	census   report.Census
 	acts     uint64           // Source.Acts before the census
+	finished time.Time        // is the time at which the census was complete
 	waits    *report.Waits    // is the picture of the census; nil until it is computed
 	problems *report.Problems // are the problems of the census; nil until they are computed
 	past     report.Past
@@ -29,7 +30,8 @@ type watch struct {
 }
 
 const (
-	// A census is used again for reusePerCall times its size, which bounds its share of a core.
+	// A census is used again for reusePerCall times its size, which bounds its share of a core. That time counts from
+	// its end, so the inquiries that have waited for a slow census all use it.
 	reusePerCall = 100 * time.Microsecond
 	smallCensus  = 256 // is the size up to which a census is always taken anew
 	longestReuse = 5 * time.Second
@@ -40,7 +42,7 @@ const (
 func (v *Views) census() *report.Census {
 	w, acts := &v.watch, v.src.Acts()
 	c := &w.census
-	age := v.now().Sub(c.At)
+	age := v.now().Sub(w.finished)
 	if n := len(c.Calls); n > smallCensus && acts == w.acts && age > 0 && age < min(time.Duration(n)*reusePerCall, longestReuse) {
 		return c
 	}
@@ -52,6 +54,7 @@ func (v *Views) census() *report.Census {
 	c.At, c.Calls, c.Lines = v.now(), c.Calls[:0], map[string]int{}
 	w.acts, w.waits, w.problems = acts, nil, nil
 	v.src.TakeCensus(c)
+	w.finished = v.now()
 	return c
 }
 
