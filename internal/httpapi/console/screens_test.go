@@ -207,6 +207,25 @@ func TestServerKilledAndBack(t *testing.T) {
 	p.Wait(`window.sameDocument && !document.querySelector(".offline")`)
 }
 
+// The answers to other polls do not hide that the poll of a screen has none.
+func TestOnePollWithoutAnswer(t *testing.T) {
+	p := embedded(t).open("waits")
+	p.Shows(".say", "No call is held up.")
+	p.Eval(`const send = fetch, mended = new Promise(done => (window.mend = done))
+		window.others = 0
+		fetch = (url, how) => {
+			if (url.endsWith("/limits") && window.broken) others++
+			if (!url.endsWith("/waits")) return send(url, how)
+			if (window.broken) return mended.then(() => send(url, how))
+			window.broken = true
+			return Promise.reject(new TypeError("no answer"))
+		}`, nil)
+	p.Wait(`others >= 2`) // so the first of them has had its answer
+	p.Shows(".offline", "not up to date")
+	p.Eval(`mend()`, nil)
+	p.Shows("nav", "live")
+}
+
 // The console of a host that is not the keeper shows the hosts, and the keeper's reports.
 func TestHosts(t *testing.T) {
 	s := &shop{T: t}

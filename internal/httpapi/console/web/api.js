@@ -4,6 +4,7 @@ import { useEffect, useState } from 'preact/hooks'
 
 const root = new URL('../v1/', import.meta.url).pathname
 
+/** Is false while the last request of any poll has had no answer. */
 export const online = signal(true)
 /** The answer of /v1/session; null if a login is needed, undefined before the first answer. */
 export const session = signal(undefined)
@@ -62,6 +63,13 @@ function acceptedAge(every, stale) {
   return `max-age=${age}, max-stale=${Math.min(stale, sinceAct - age)}`
 }
 
+const unanswered = new Set()
+function noteAnswered(ask, answered) {
+  if (answered) unanswered.delete(ask)
+  else unanswered.add(ask)
+  online.value = unanswered.size === 0
+}
+
 function poll(path, every, stale, show) {
   const end = new AbortController()
   let timer, etag
@@ -74,14 +82,15 @@ function poll(path, every, stale, show) {
       const signal = AbortSignal.any([end.signal, AbortSignal.timeout(20000)])
       const answer = await inTurn(() => request('GET', path, { headers, signal }))
       etag = answer.headers.get('ETag')
-      online.value = true
+      noteAnswered(ask, true)
       show(answer.status === 304 ? {} : { value: answer.value, error: null })
       pause = Math.max(every * 1000, Math.min(4 * (Date.now() - began), (stale + 5) * 1000))
     } catch (error) {
       if (end.signal.aborted) return
       etag = null
-      online.value = error.status <= 500
-      if (online.peek()) show({ value: undefined, error })
+      const answered = error.status <= 500
+      noteAnswered(ask, answered)
+      if (answered) show({ value: undefined, error })
     }
     if (!end.signal.aborted) timer = setTimeout(ask, pause)
   }
@@ -89,6 +98,7 @@ function poll(path, every, stale, show) {
   return () => {
     end.abort()
     clearTimeout(timer)
+    noteAnswered(ask, true)
   }
 }
 
