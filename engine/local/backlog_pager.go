@@ -145,8 +145,8 @@ func (e *Engine) saveMoves() {
 	}
 }
 
-// keepPace makes a sender do a part of the pager's work, and a client wait briefly for the checkpoint, since
-// they would outrun both otherwise. After an error the pager tries again. mu is held, and released meanwhile.
+// keepPace makes a sender of tells or reminders do a part of the pager's work, and such a client wait briefly for the
+// checkpoint, since they would outrun both otherwise. After an error the pager tries again. mu is held, and released meanwhile.
 func (e *Engine) keepPace(client bool) {
 	pg := &e.mu.flow.Pages
 	_ = e.storeLeaving(4 * pagedAtOnce)

@@ -165,6 +165,38 @@ func TestTimersLeaveBesideManySenders(t *testing.T) {
 	}
 }
 
+// While the pager is behind, only those who add to the backlog do the pager's work.
+func TestCallsDoNotWorkForThePager(t *testing.T) {
+	t.Parallel()
+	const timers = 1000
+	w := newTimed(t)
+	for range timers {
+		w.delay("later", time.Hour)
+	}
+	w.e.pager.busy <- struct{}{} // stops the pager
+	defer func() { <-w.e.pager.busy }()
+	w.e.mu.Lock()
+	w.e.mu.flow.Pages.Limit = 2
+	w.e.mu.Unlock()
+	inMemory := func() int {
+		w.e.mu.Lock()
+		defer w.e.mu.Unlock()
+		return len(w.e.mu.flow.Due.Items)
+	}
+
+	quiet := call(w.s, "A", "quiet")
+	w.send(w.s, engine.Attempt{}, quiet)
+	w.p.delivery(t, quiet.ID, 1)
+	w.finish(w.s, attempt(quiet, 1), nil, value(""))
+	if n := inMemory(); n != timers {
+		t.Errorf("a call has stored %d timers", timers-n)
+	}
+	w.delay("later", time.Hour)
+	if n := inMemory(); n >= timers {
+		t.Errorf("%d timers are in memory: the sender of a further timer has stored none", n)
+	}
+}
+
 func TestClosingEngineStoresNoTimers(t *testing.T) {
 	t.Parallel()
 	w := newTimed(t)

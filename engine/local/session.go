@@ -98,7 +98,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	}
 	at, err := s.send(p, by, ef, w)
 	if err == nil {
-		s.follow(p.WritesTo(), ef.Calls(), nil)
+		s.follow(ef, p.WritesTo(), ef.Calls(), nil)
 	}
 	return at, err
 }
@@ -121,7 +121,7 @@ func (s *session) send(p *flow.Pending, by engine.Attempt, ef *flow.Effects, w *
 // follow does the long work once a record is applied and delivered, and shares the mutex meanwhile:
 // the late work and the late writes, and the search for deadlocks through the new calls,
 // and through an invocation that has gone to another actor. mu is held.
-func (s *session) follow(written *flow.ActorEntry, calls []*engine.Request, moved *flow.Pending) {
+func (s *session) follow(ef *flow.Effects, written *flow.ActorEntry, calls []*engine.Request, moved *flow.Pending) {
 	s.e.mu.finishOwn()
 	s.e.catchUp(written)
 	for _, r := range calls {
@@ -135,7 +135,9 @@ func (s *session) follow(written *flow.ActorEntry, calls []*engine.Request, move
 	if moved != nil {
 		s.e.searchDeadlock(moved)
 	}
-	s.e.keepPace(written == nil)
+	if ef.MayGrowBacklog() {
+		s.e.keepPace(written == nil)
+	}
 }
 
 // encoder gives an encoder for a record that an attempt has made.
@@ -296,7 +298,7 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	written := p.Actor
 	at, err := s.finish(p, by, ef, x, w)
 	if err == nil {
-		s.follow(written, ef.Calls(), p)
+		s.follow(ef, written, ef.Calls(), p)
 	}
 	return at, err
 }

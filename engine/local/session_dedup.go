@@ -124,7 +124,7 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 	if o == nil {
 		p = nil // it is where it was
 	}
-	s.follow(written, calls, p)
+	s.follow(&ef, written, calls, p)
 	return at, nil, nil
 }
 

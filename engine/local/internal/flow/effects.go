@@ -53,6 +53,11 @@ func (ef *Effects) Calls() []*engine.Request {
 	return ef.Requests
 }
 
+// MayGrowBacklog reports whether ef has a tell or a reminder: nothing else can go to the backlog.
+func (ef *Effects) MayGrowBacklog() bool {
+	return len(ef.Reminders) > 0 || slices.ContainsFunc(ef.Requests, func(r *engine.Request) bool { return r.Kind == engine.KindTell })
+}
+
 // DependsOnFlow reports whether an id or a reminder of ef may be known already: then the record
 // depends on the flow.
 func DependsOnFlow(ef *engine.Effects) bool {
