@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -144,9 +145,11 @@ func (e *Engine) purgeTell(id engine.ID) error {
 	return e.purgeOne(p)
 }
 
-// forEach calls do for each value, until the sequence or do fails.
+// forEach calls do for each value, until the sequence or do fails. It shares its processor, so mu must not be held.
 func forEach[T any](values iter.Seq2[T, error], do func(T) error) error {
+	var pacer pace.Pacer
 	for x, err := range values {
+		pacer.Step()
 		if err == nil {
 			err = do(x)
 		}
