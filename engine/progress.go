@@ -77,8 +77,8 @@ type Setback struct {
 	// KeepsRefusals is true unless the method itself has asked for the retry. The next attempt then finds
 	// its refused actions and failed calls as they are, apart from calls with a temporary error of Pawl.
 	KeepsRefusals bool
-	// Unseen lists the questions whose errors the attempt has not seen, if they have any. These are not asked anew. In a run
-	// it also lists the refusals after which a wait has ended.
+	// Unseen lists the questions whose errors the attempt has not seen, if they have any. These are not asked anew.
+	// It also lists the final refusals: those that an effect or a wait has followed.
 	Unseen []ID
 	// NamedWait is true if the method has chosen Next. Such a wait does not double the next one.
 	NamedWait bool

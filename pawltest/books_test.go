@@ -154,15 +154,14 @@ func TestSecondCardAfterARetry(t *testing.T) {
 	}
 }
 
-// A resume of a failed tell asks again for the refusal with which it has failed, and not for one that it has got over.
+// A resume of a failed tell asks again for its last refusal, and not for one that an effect has followed.
 func TestResumeOfAFailedTell(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		b, _ := newTill(w)
 		b.code["buy"] = func(ctx context.Context) (string, error) {
 			b.twoCards(ctx)
-			_, err := b.charge(ctx, "fee", []error{fmt.Errorf("fee: %w", errDeclined)})
 			_, _ = b.charge(ctx, "tip", nil)
-			return "", err
+			return b.charge(ctx, "fee", []error{errDeclined})
 		}
 		_ = pawl.Tell(w.Context(), payer("a"), (*Payer).Do, "buy")
 		w.Settle()

@@ -203,8 +203,7 @@ func (e *Engine) concludeFor(call *record.SessionOp, p *flow.Pending, o *engine.
 		Earlier: max(attempts, 1) - 1, Lost: p.Lost, Keep: e.mu.flow.KeepOf(p),
 	}
 	flow.Balance(x, p, false)
-	w.Outcome(record.OpOutcome, x)
-	w.Patch(p.Asked, x.Flags)
+	e.writeImposed(w, p, x)
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err

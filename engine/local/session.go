@@ -366,8 +366,7 @@ func (s *session) overruled(p *flow.Pending, x *record.Ending, w *record.Encoder
 		w.Call = nil // the call has failed, and fails again if it is sent again
 	}
 	w.Reset()
-	w.Outcome(record.OpOutcome, x)
-	w.Patch(p.Asked, x.Flags)
+	s.e.writeImposed(w, p, x)
 	at, err := s.e.append(w)
 	if err != nil {
 		return 0, err
@@ -405,8 +404,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 		x = new(endingOf(by, &engine.Effects{}, p.Ending, when))
 		x.Flags, x.Finger, x.Lost = x.Flags|record.FlagOperator, p.Fingerprint, p.Lost
 		flow.Balance(x, p, true)
-		w.Outcome(record.OpOutcome, x)
-		w.Patch(p.Asked, x.Flags)
+		s.e.writeImposed(w, p, x)
 		return nil
 	}, func(p *flow.Pending, at engine.Position) {
 		if x != nil {

@@ -3,6 +3,7 @@ package local
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // recordCancels is Send, and Finish (with o), for effects that cancel invocations.
@@ -27,6 +29,9 @@ func (s *session) recordCancels(by engine.Attempt, made *engine.Effects, o *engi
 		defer e.mu.Unlock()
 		for _, x := range open.Stops {
 			e.spreadOrLeave(x.ID)
+		}
+		if open.Stops != nil && len(e.mu.flow.UntoldJoins) > 0 && !mutant.Is(mutant.LosersBySweep) {
+			e.interruptLosers()
 		}
 	}
 	return at, err
@@ -137,6 +142,25 @@ func (e *Engine) interruptDelegates(join engine.ID) error {
 		e.shareMutex()
 	}
 	return err
+}
+
+// interruptLosers is interruptDelegates for the closed joins that the sweep has not reached, each once. A cancel cannot find
+// their delegates from above, since the invocation that has waited for them may have ended. mu is held, and released meanwhile.
+func (e *Engine) interruptLosers() {
+	joins := slices.Collect(maps.Keys(e.mu.flow.UntoldJoins))
+	e.mu.Unlock()
+	slices.SortFunc(joins, engine.ID.Compare) // so that a simulation repeats
+	e.mu.Lock()
+	for _, join := range joins {
+		if _, untold := e.mu.flow.UntoldJoins[join]; !untold {
+			continue
+		}
+		if err := e.interruptDelegates(join); err != nil { // the sweep cancels them
+			e.again.Warn("local engine: a cancel arrives late", "join", join.String(), "error", err)
+			return
+		}
+		delete(e.mu.flow.UntoldJoins, join)
+	}
 }
 
 // interruptTree is interruptDelegates for one invocation. mu is held, and released meanwhile.

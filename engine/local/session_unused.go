@@ -12,10 +12,14 @@ import (
 // writeUnused adds the undos and reports of the effects that a step of p leaves behind to its ending x, and
 // the ops that go with them to w. It reports whether there are any. mu is held.
 func (e *Engine) writeUnused(w *record.Encoder, p *flow.Pending, unreached []engine.ID, x *record.Ending) bool {
-	if unreached == nil && p.Request.KeyScope == 0 || x.Flags&record.FlagKept != 0 || mutant.Is(mutant.UnreachedStays) {
+	imposed := x.Ran == 0 && x.Outcome.Failure != nil // the component has ended p between two attempts
+	if !imposed && unreached == nil && p.Request.KeyScope == 0 || x.Flags&record.FlagKept != 0 || mutant.Is(mutant.UnreachedStays) {
 		return false // a failed tell may still reach them, after a resume
 	}
 	undos, reports := p.Unused(unreached, x.Outcome)
+	if imposed {
+		undos, reports = nil, p.UnusedWithoutAttempt(x.Outcome)
+	}
 	if undos == nil && reports == nil {
 		return false
 	}
@@ -26,6 +30,15 @@ func (e *Engine) writeUnused(w *record.Encoder, p *flow.Pending, unreached []eng
 	w.Effected, w.Books = len(w.Buf), true
 	x.Undos = append(x.Undos, e.sendable(append(undos, reports...), x.Ended)...)
 	return true
+}
+
+// writeImposed writes an ending of p that the engine or an operator imposes, with the reports of its unused effects. mu is held.
+func (e *Engine) writeImposed(w *record.Encoder, p *flow.Pending, x *record.Ending) {
+	if reports := p.UnusedWithoutAttempt(x.Outcome); reports != nil {
+		w.Books, x.Undos = true, append(x.Undos, e.sendable(reports, x.Ended)...)
+	}
+	w.Outcome(record.OpOutcome, x)
+	w.Patch(p.Asked, x.Flags)
 }
 
 // sendable logs the undos and reports of unused effects, and returns those that may be recorded now. A host of

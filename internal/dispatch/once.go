@@ -19,6 +19,9 @@ func (attempt *Attempt) once(p *Wait, call *Call) {
 	if m := attempt.e.history.reach(p.req.ID); m != nil {
 		p.req.ID = m.ID
 	}
+	if p.req.Nested() {
+		attempt.way = append(attempt.way, waypoint{id: p.req.ID})
+	}
 	attempt.c.mu.Unlock()
 	p.id = p.req.ID
 }

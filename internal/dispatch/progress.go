@@ -73,6 +73,9 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 		g.size += len(m.Result.Value)
 	}
 	g.named[m.ID] = true
+	if what != "question" {
+		attempt.way = append(attempt.way, waypoint{id: m.ID})
+	}
 	if g.run != nil && what == "action" {
 		g.run.reached = append(g.run.reached, m.ID)
 	}

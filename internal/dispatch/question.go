@@ -90,6 +90,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		attempt.progress.Load().asking--
+		attempt.way = append(attempt.way, waypoint{id: p.id, waited: true})
 	}()
 	defer func() {
 		if c.dropWait(p); !p.settled.Load() {
@@ -117,7 +118,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 
 // unrenewed returns engine.Setback.Unseen. Component.mu is held.
 func (attempt *Attempt) unrenewed() []engine.ID {
-	ids := attempt.sealedRefusals()
+	ids := append(attempt.sealedRefusals(), attempt.finalRefusals()...)
 	if g := attempt.progress.Load(); g != nil {
 		for id := range g.asked {
 			if !slices.Contains(g.sawErrors, id) {
@@ -126,7 +127,7 @@ func (attempt *Attempt) unrenewed() []engine.ID {
 		}
 	}
 	slices.SortFunc(ids, engine.ID.Compare)
-	return ids
+	return slices.Compact(ids)
 }
 
 // tail returns the request of the attempt's next step.

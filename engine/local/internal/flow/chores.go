@@ -17,6 +17,7 @@ func (f *Flow) addChore(c ledger.Chore) {
 		f.cancelDelegates(c.Join, c.Text)
 	case ledger.JoinClosed:
 		f.cancelDelegates(c.Join, UnwantedReason)
+		f.UntoldJoins[c.Join] = struct{}{}
 	}
 	f.Ledger.Chores.Add(&c)
 	if !f.Sweeping {
@@ -29,7 +30,10 @@ func (f *Flow) HasChores() bool { return f.Ledger.Chores.Any() || len(f.Nudged) 
 
 // ApplyBooked applies the op booked, which has the decisions of the sweep.
 func (f *Flow) ApplyBooked(x *record.BookedOp) {
-	f.Ledger.Apply(x, func(join engine.ID) { delete(f.canceledJoins, join) })
+	f.Ledger.Apply(x, func(join engine.ID) {
+		delete(f.canceledJoins, join)
+		delete(f.UntoldJoins, join)
+	})
 	if x.Chore != nil {
 		c, _ := ledger.DecodeChore(x.Chore) // the sweep reports a chore that has no kind
 		f.addChore(c)

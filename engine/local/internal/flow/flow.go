@@ -75,6 +75,9 @@ type recorded struct {
 	Ledger *ledger.Ledger
 	// canceledJoins has the cancel of each join whose delegates are canceled, until the sweep has removed the join.
 	canceledJoins map[engine.ID]*cancelMark
+	// UntoldJoins has the closed joins among these whose running delegates may not have been interrupted yet. It is not stored,
+	// since a component that joins or resumes gets the cancels with its requests.
+	UntoldJoins map[engine.ID]struct{}
 	// Limits has the changes that operators have made to limits.
 	Limits Limits
 	// Indexes has the declared indexes, and the writes that they do not reflect yet.
@@ -153,6 +156,7 @@ func New(done *completed.Index) *Flow {
 			Tombs:         map[engine.ID]*Pending{},
 			Reminders:     Reminders{ByActor: map[engine.Actor]map[string]*Reminder{}, firings: map[ReminderKey][]*Pending{}},
 			canceledJoins: map[engine.ID]*cancelMark{},
+			UntoldJoins:   map[engine.ID]struct{}{},
 			Limits:        Limits{Overrides: map[string]engine.Override{}},
 		},
 		volatile: volatile{

@@ -134,22 +134,17 @@ func (p *Pending) renew(which func(*Kept) bool) {
 	}
 }
 
-// StayAtResume returns the failed entries that an operator's resume does not renew: those that the method has
-// got over. Another entry has had an effect after them, or a run has waited, and the invocation has not ended with their error.
+// StayAtResume returns the final refusals, which an operator's resume does not renew: the failed entries that an effect
+// or a wait has followed. The code has acted on them, so another result would give the later entries to other work.
 func (p *Pending) StayAtResume() (stay []engine.ID) {
-	passed := false
+	followed := false
 	for _, k := range slices.Backward(p.Keeps) {
-		if k.failed() && passed && !contains(p.End.Outcome.Failure, k.Outcome.Failure) && !mutant.Is(mutant.AnyRetryRenews) {
+		if k.failed() && followed && !mutant.Is(mutant.FinalRefusalRenewed) {
 			stay = append(stay, k.ID)
 		}
-		passed = passed || k.stands() || k.kind == keptSleep || p.Request.IsRun() && k.isAnswer()
+		followed = followed || k.stands() || k.kind == keptSleep || k.isAnswer()
 	}
 	return stay
-}
-
-// contains reports whether f, which may be nil, is an error or has it among its causes.
-func contains(f, cause *engine.Failure) bool {
-	return f != nil && (f.Code == cause.Code && f.Message == cause.Message || slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return contains(c, cause) }))
 }
 
 // cutOff puts the actions in doubt that an attempt may have begun without announcing them. The row is touched already.

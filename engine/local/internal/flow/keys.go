@@ -31,6 +31,9 @@ type keyFact struct {
 	state keyState
 	doubt bool // a try of the action, or of one below the call, has had no answer
 
+	inherited bool // it comes from an earlier repetition of the invocation, and the present one has not reached it
+	reported  bool // operators have got a report of the unused effect
+
 	call  bool
 	cut   bool      // the call may have begun actions that are not on record
 	below []keyFact // the facts of the call's last repetition
@@ -122,7 +125,11 @@ func (p *Pending) wasCut() bool {
 // knownKeys returns the facts of p's earlier repetitions, ended steps and calls.
 func (p *Pending) knownKeys() []keyFact {
 	if before := p.earlier(); before != nil {
-		return mergeKeys(before.below, p.ownKeys())
+		facts := slices.Clone(before.below)
+		for i := range facts {
+			facts[i].inherited = true
+		}
+		return mergeKeys(facts, p.ownKeys())
 	}
 	return p.ownKeys()
 }
@@ -216,7 +223,7 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 		return
 	default:
 		fact = keyFact{key: p.Request.Keys(), name: p.Request.Method, call: true, doubt: doubt, cut: p.unrecorded(x)}
-		fact.below = withSpent(mergeKeys(p.knownKeys(), p.stepKeys()), undone)
+		fact.below = f.lastKeys(p, undone)
 		if failure == nil {
 			fact.state = keyStands
 		}
@@ -226,6 +233,16 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 		caller.learn(doubtBelow)
 	}
 	caller.learn(fact)
+}
+
+// lastKeys returns the facts that p leaves to its next repetition. The reports of its ending are in the flow already.
+func (f *Flow) lastKeys(p *Pending, undone []*engine.Request) []keyFact {
+	facts := withSpent(mergeKeys(p.knownKeys(), p.stepKeys()), undone)
+	for i := range facts {
+		x := &facts[i]
+		x.reported = x.reported || x.state == keyStands && f.Count[Failed] > 0 && f.Requests[reportID(p.Request, x.key)] != nil
+	}
+	return facts
 }
 
 // withSpent marks the facts that undos take back.
@@ -281,6 +298,8 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 			encodeID(w, 9, x.parked)
 		}
 		w.Flag(10, x.resumed)
+		w.Flag(11, x.inherited)
+		w.Flag(12, x.reported)
 		w.Shut(at)
 	}
 }
@@ -331,6 +350,10 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.parked, d.Err = decodeID(d.Body)
 		case 10:
 			x.resumed = d.Num != 0
+		case 11:
+			x.inherited = d.Num != 0
+		case 12:
+			x.reported = d.Num != 0
 		}
 	}
 	return x, d.Err

@@ -131,7 +131,7 @@ func (f *Flow) bequeathResumed(p *Pending, end *record.Ending, undone []*engine.
 	if p.parkedCall() == nil {
 		return
 	}
-	below := withSpent(mergeKeys(p.knownKeys(), p.stepKeys()), undone)
+	below := f.lastKeys(p, undone)
 	linked := parks && anySpent(below)
 	f.amendCallers(p, func(x *keyFact) {
 		x.below, x.cut, x.resumed = below, p.unrecorded(end), false

@@ -3,9 +3,11 @@ package flow
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // A recorded effect is used, undone or reported (docs/internals/books.md, rule 2). This file has the effects that
@@ -29,7 +31,7 @@ func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, repor
 			continue
 		}
 		switch undo := p.undoOf(k.ID); {
-		case undo != nil && (o.Failure != nil || undo.Undo.When == engine.UndoAlways): // the end sends it
+		case sentAt(undo, o):
 		case undo != nil && k.fallback && replaced:
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
 		default:
@@ -47,15 +49,63 @@ func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, repor
 			reports = append(reports, newReport(p.Request, nil, id, "a delegate has succeeded", "the wait for it has ended with an error, and the workflow has gone on"))
 		}
 	}
-	if before := p.earlier(); before != nil && o.Tail == nil && o.Failure == nil {
-		for _, x := range before.below {
-			if x.state == keyStands && findKey(p.ownKeys(), x.key) == nil && p.keptAs(x.key) == nil {
-				reports = append(reports, newReport(p.Request, nil, x.key, describeEffect(x.call, x.name, x.doubt),
-					"its caller has made the call again, which has ended without reaching it"))
+	return undos, append(reports, p.leftByRepetitions(o)...)
+}
+
+// UnusedWithoutAttempt returns the reports for an ending that no attempt makes, such as a cancel between two attempts or a
+// skip. No attempt says what it has reached, so a fallback counts as unused once the renewed entry before it may have an effect.
+func (p *Pending) UnusedWithoutAttempt(o *engine.Outcome) (reports []*engine.Request) {
+	replaced := false
+	for i := range p.Keeps {
+		k := &p.Keeps[i]
+		if replaced && k.fallback && k.stands() {
+			if undo := p.undoOf(k.ID); !sentAt(undo, o) {
+				reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),
+					"it has followed a refusal, and the method has since made the refused action or call again"))
 			}
 		}
+		replaced = replaced || k.renewed && k.stands()
 	}
-	return undos, reports
+	return append(reports, p.leftByRepetitions(o)...)
+}
+
+// sentAt reports whether an outcome sends an undo, which may be nil.
+func sentAt(undo *engine.Request, o *engine.Outcome) bool {
+	return undo != nil && (o.Failure != nil || undo.Undo.When == engine.UndoAlways)
+}
+
+// leftByRepetitions returns the reports for the effects of p's earlier repetitions that p, which ends with o, has not reached.
+// A repetition that fails without a new effect leaves them to the next one, since it has replaced none of them.
+func (p *Pending) leftByRepetitions(o *engine.Outcome) (reports []*engine.Request) {
+	if p.Request.KeyScope == 0 || o.Tail != nil {
+		return nil
+	}
+	facts := mergeKeys(p.knownKeys(), p.stepKeys())
+	if o.Failure != nil && (!p.hasNewEffect(facts) || mutant.Is(mutant.OnlySuccessSettles)) {
+		return nil
+	}
+	for _, x := range facts {
+		if x.inherited && !x.reported && x.state == keyStands && p.keptAs(x.key) == nil {
+			reports = append(reports, newReport(p.Request, nil, x.key, describeEffect(x.call, x.name, x.doubt),
+				"its caller has made the call again, which has ended without reaching it"))
+		}
+	}
+	return reports
+}
+
+// hasNewEffect reports whether the facts of p have an effect that the repetition before p has not had.
+func (p *Pending) hasNewEffect(facts []keyFact) bool {
+	stood := map[engine.ID]bool{}
+	if before := p.earlier(); before != nil {
+		for _, x := range before.below {
+			stood[x.key] = x.state == keyStands
+		}
+	}
+	return slices.ContainsFunc(facts, func(x keyFact) bool { return !x.inherited && x.state == keyStands && !stood[x.key] })
+}
+
+func reportID(of *engine.Request, key engine.ID) engine.ID {
+	return engine.Derive("report", of.ID.String(), key.String())
 }
 
 // describe says which effect an entry has had.
@@ -93,7 +143,7 @@ func newReport(of, undo *engine.Request, key engine.ID, effect, why string) *eng
 	if undo != nil {
 		r, advice = SentAs(undo, engine.UndoHeld), "Resume this report to send its undo, or skip it to keep the effect"
 	}
-	r.ID = engine.Derive("report", of.ID.String(), key.String())
+	r.ID = reportID(of, key)
 	r.After = &engine.After{Failure: &engine.Failure{
 		Code: engine.CodeUnusedEffect, Message: fmt.Sprintf("%s (key %v), but %s. %s", effect, key, why, advice),
 		Invocation: of.ID.String(), Actor: of.Actor.String(), Method: of.Method,

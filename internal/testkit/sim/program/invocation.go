@@ -2,7 +2,6 @@ package program
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -19,8 +18,6 @@ type invocation struct {
 	name     string
 	above    *invocation // the caller, or the step that has delegated it; nil for none
 	nested   bool        // above is its caller
-	join     engine.ID   // the wait of above for this delegate
-	waited   []engine.ID // its own waits for any that are over
 	cleansUp bool        // it is an undo or a deferred method, or is below one
 	deadline time.Time   // zero for none
 
@@ -44,7 +41,6 @@ type invocation struct {
 	sentAt  string            // the place at which a run has sent it, or empty
 	wasCall bool              // it has begun as a nested call
 	hasUndo bool              // it is a delegate with an undo
-	mayLose bool              // a run waits for it or for something else, and withdraws it in its own time
 }
 
 // calledBy reports whether v is above, or is nested in it.
@@ -70,8 +66,6 @@ func (v *invocation) stopped() string {
 			return "the cancel of " + x.name + " has returned"
 		case !x.deadline.IsZero() && time.Now().After(x.deadline):
 			return "the deadline of " + x.name + " has passed"
-		case x.mayLose, x.above != nil && slices.Contains(x.above.waited, x.join): // a loser of a wait for any, which the sweep cancels
-			return ""
 		}
 	}
 	return ""
@@ -91,9 +85,6 @@ func (w *world) invocation(id engine.ID) *invocation {
 func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	req := try.Request()
 	v := w.invocation(req.ID)
-	if req.After != nil && req.After.Join != nil && !req.After.Join.All {
-		v.waited = append(v.waited, req.After.Question)
-	}
 	if v.name != "" {
 		return v
 	}
@@ -102,8 +93,8 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	case req.Caller != nil:
 		v.above, v.nested = w.invocation(req.Caller.ID), true
 	case req.Delegation != nil:
-		v.above, v.join = w.invocation(req.Delegation.For), req.Delegation.Join
-		v.hasUndo, v.mayLose = req.Delegation.Undo != nil, req.Delegation.Any && v.above.isRun
+		v.above = w.invocation(req.Delegation.For)
+		v.hasUndo = req.Delegation.Undo != nil
 	}
 	v.cleansUp, v.deadline = req.Undo != nil || v.above != nil && v.above.cleansUp, req.Deadline()
 	v.isRun, v.wasCall = try.InWorkflow(), v.nested

@@ -1,0 +1,139 @@
+package pawltest_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// billMonths charges two months, with two tries each. January is declined once and February twice, all with one error.
+// The actions are numbered, as a workflow numbers a name that it uses again.
+func (b *till) billMonths(ctx context.Context) (err error) {
+	actions := 0
+	for i, month := range []string{"January", "February"} {
+		for range 2 {
+			actions++
+			_, err = pawl.Act(ctx, fmt.Sprint("charge", actions), func(ctx context.Context) (string, error) {
+				b.Lock()
+				defer b.Unlock()
+				if b.asked[month]++; b.asked[month] <= i+1 {
+					return "", errDeclined
+				}
+				b.charges[pawl.StepID(ctx)] = month
+				return month, nil
+			})
+			if err == nil {
+				break
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var billing = pawl.Workflow[string, string]("Billing")
+
+func TestRefusalBeforeAnEffectIsFinal(t *testing.T) {
+	for _, name := range []string{"resume of a run", "retry of a run", "resume of a method", "retry of a method"} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			b, _ := newTill(w)
+			b.code["bill"] = func(ctx context.Context) (string, error) {
+				if strings.HasPrefix(name, "retry") {
+					return "", pawl.Retry(b.billMonths(ctx))
+				}
+				return "", b.billMonths(ctx)
+			}
+			if strings.HasSuffix(name, "run") {
+				w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, billing, (&Payer{b}).Do) })
+				billing.Start(w.Context(), "a", "bill")
+			} else {
+				_ = pawl.Tell(w.Context(), payer("a"), (*Payer).Do, "bill")
+			}
+			if w.Advance(time.Minute); strings.HasPrefix(name, "resume") {
+				_ = w.Admin().Resume(w.Context(), w.Pending()[0].ID)
+			}
+			if got := b.standing(w); got != "February January" || len(w.Pending()) > 0 {
+				w.Errorf("after the %s these stand: %q; pending: %v", name, got, w.Pending())
+			}
+		})
+	}
+}
+
+// A method charges all its customers, and asks for a retry because the first was declined.
+func TestRetryOfABatch(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		b, _ := newTill(w, pawl.Backoff{Attempts: 2})
+		b.code["batch"] = func(ctx context.Context) (string, error) {
+			_, ann := b.charge(ctx, "Ann", []error{errDeclined})
+			_, bob := b.charge(ctx, "Bob", nil)
+			return "", pawl.Retry(errors.Join(ann, bob))
+		}
+		if _, err := pawl.Call(w.Context(), payer("a"), (*Payer).Do, "batch"); err != nil || b.standing(w) != "Ann Bob" {
+			w.Errorf("%v; these stand: %q", err, b.standing(w))
+		}
+	})
+}
+
+// wantReportOfSecondCard requires that both cards stand, and that the second has exactly one report.
+func (b *till) wantReportOfSecondCard(w *pawltest.World, ending string) {
+	w.Helper()
+	got := b.standing(w)
+	reports := slices.DeleteFunc(w.Pending(), func(in pawl.Invocation) bool { return !strings.Contains(in.Why, `the action "second" has happened`) })
+	if got != "first second" || len(reports) != 1 {
+		w.Errorf("after %s these stand: %q; pending: %+v", ending, got, w.Pending())
+	}
+}
+
+// A call made once pays by the second card and fails. Its repetitions pay by the first card, and do not succeed either.
+func TestFailedRepetitionReportsAnUnusedEffect(t *testing.T) {
+	for ending, err := range map[string]error{"an error": errors.New("no mail"), "a deadline": pawl.RetryAfter(errors.New("no mail"), time.Hour)} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			b, _ := newTill(w, pawl.Backoff{Attempts: 3})
+			b.code["pay"] = func(ctx context.Context) (string, error) {
+				b.twoCards(ctx)
+				return "", err
+			}
+			b.code["order"] = func(ctx context.Context) (string, error) {
+				_, err := pawl.Call(ctx, payer("b"), (*Payer).Do, "pay", pawl.Once("pay"), pawl.Within(time.Minute))
+				return "", pawl.Retry(err)
+			}
+			_, _ = pawl.Call(w.Context(), payer("a"), (*Payer).Do, "order")
+			b.wantReportOfSecondCard(w, ending)
+		})
+	}
+}
+
+// A method pays by the second card, and after a retry by the first. Then it ends without its code.
+func TestEveryEndingReportsAnUnusedEffect(t *testing.T) {
+	for _, ending := range []string{"a skip", "a cancel", "an operator's cancel"} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			b, _ := newTill(w)
+			b.code["pay"] = func(ctx context.Context) (string, error) {
+				if b.twoCards(ctx); ending == "a skip" && pawl.Attempt(ctx) > 1 {
+					return "", errors.New("no mail")
+				}
+				return "", pawl.RetryAfter(errors.New("no mail"), time.Hour)
+			}
+			_ = pawl.Tell(w.Context(), payer("a"), (*Payer).Do, "pay")
+			w.Advance(90 * time.Minute)
+			switch id := w.Pending()[0].ID; ending {
+			case "a skip":
+				_ = w.Admin().Skip(w.Context(), id)
+			case "a cancel":
+				_ = pawl.Cancel(w.Context(), payer("a"), "stop")
+			default:
+				_ = w.Admin().Cancel(w.Context(), id, "stop")
+			}
+			b.wantReportOfSecondCard(w, ending)
+		})
+	}
+}
