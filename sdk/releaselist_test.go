@@ -37,4 +37,5 @@ var releases = []release{
 			"aMethodThatEndsWithWorkOpenFailsAndSaysWhere", "anActionCannotChangeAField", "integerKeysIterateAsNumbersAndChangedCopiesAreRefused",
 		},
 	}},
+	{commit: "a6e1fcd9", goTests: "test/gosdk", leftOut: map[string][]string{}},
 }

@@ -1,14 +1,11 @@
 package main
 
 import (
-	"archive/zip"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -31,33 +28,7 @@ var goldenFlags = []string{"--keys", century.String(), "--offers", century.Strin
 //	v1.txt        the routes, parameters and fields of /v1
 func TestGoldenData(t *testing.T) {
 	t.Parallel()
-	eachGolden(t, "testdata/golden", func(dir string) { writeGolden(t, dir) }, readGolden)
-}
-
-// eachGolden unpacks the archive of each release in a folder, and reads it. With -golden it first
-// adds an archive of the files that write makes.
-func eachGolden(t *testing.T, folder string, write func(dir string), read func(t *testing.T, dir string)) {
-	if *golden != "" {
-		dir := t.TempDir()
-		write(dir)
-		f, err := os.Create(filepath.Join(folder, *golden+".zip"))
-		succeeds(t, err)
-		z := zip.NewWriter(f)
-		succeeds(t, errors.Join(z.AddFS(os.DirFS(dir)), z.Close(), f.Close()))
-	}
-	files, _ := filepath.Glob(folder + "/*.zip")
-	if len(files) == 0 {
-		t.Fatal("there are no golden data")
-	}
-	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			dir := t.TempDir()
-			z, err := zip.OpenReader(file)
-			succeeds(t, err)
-			succeeds(t, errors.Join(os.CopyFS(dir, z), z.Close()))
-			read(t, dir)
-		})
-	}
+	rig.EachGolden(t, "testdata/golden", *golden, func(dir string) { writeGolden(t, dir) }, readGolden)
 }
 
 func readGolden(t *testing.T, dir string) {
@@ -98,11 +69,7 @@ func writeGolden(t *testing.T, dir string) {
 	}
 
 	for _, data := range []string{dir + "/server", h.data(0), h.data(1), h.data(2)} {
-		sockets, _ := filepath.Glob(data + "/*.sock")
-		locks, _ := filepath.Glob(data + "/journal/*lock")
-		for _, ofTheProcess := range append(sockets, locks...) {
-			succeeds(t, os.Remove(ofTheProcess))
-		}
+		rig.RemoveLocks(t, data)
 	}
 }
 

@@ -29,7 +29,7 @@ import (
 //	redis.json     its keys, as DUMP returns them
 func TestGoldenSystems(t *testing.T) {
 	t.Parallel()
-	eachGolden(t, "testdata/goldensystems", func(dir string) {
+	rig.EachGolden(t, "testdata/goldensystems", *golden, func(dir string) {
 		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
 		for _, url := range []string{pg.URL() + "?", k.url()} {
 			server := goldenKeeper(t, url)

@@ -22,10 +22,7 @@ import (
 )
 
 // releases are the released commits with several hosts, and their formats.
-var releases = map[string]int{"7d67aab": 37, "624c154e": 40}
-
-// lastRelease is the newest of them.
-const lastRelease = "624c154e"
+var releases = map[string]int{"7d67aab": 37, "624c154e": 40, "a6e1fcd9": 42}
 
 // upgrade restarts a host with this build.
 func (h *trio) upgrade(i int) {
@@ -134,11 +131,12 @@ func offerIsRefused(t *testing.T, engineURL string) {
 	}
 }
 
-// A host of this build starts once without its disk, and then loses it, among hosts of the last release.
+// A host of this build starts once without its disk, and then loses it, among hosts of 624c154e, which do not wait
+// for an empty directory to catch up.
 func TestEmptyDirectoryAmongOlderHosts(t *testing.T) {
 	t.Parallel()
 	h := newTrio(t, "")
-	older := rig.Released(t, lastRelease)
+	older := rig.Released(t, "624c154e")
 	h.program = older
 	h.start(0, 1, 2)
 	h.keeper(2)
@@ -167,11 +165,19 @@ func TestEmptyDirectoryAmongOlderHosts(t *testing.T) {
 	h.hosts[1].Line("another data directory has replaced this one")
 }
 
-// TestUpgradeOnPostgres lets this build take over from the real program of the last release.
+// TestUpgradeOnPostgres lets this build take over from the real program of each release that has all that bequeath uses.
 func TestUpgradeOnPostgres(t *testing.T) {
 	t.Parallel()
+	for commit, format := range releases {
+		if format >= 40 {
+			t.Run(commit, func(t *testing.T) { upgradeOnPostgres(t, commit) })
+		}
+	}
+}
+
+func upgradeOnPostgres(t *testing.T, commit string) {
 	url := rig.Postgres(t, "").URL() + "?"
-	older := rig.Start(t, lastRelease, nil, rig.Released(t, lastRelease), append([]string{"serve", "--app", "orders", "--engine", url, "--listen", "127.0.0.1:0"}, goldenFlags...)...)
+	older := rig.Start(t, commit, nil, rig.Released(t, commit), append([]string{"serve", "--app", "orders", "--engine", url, "--listen", "127.0.0.1:0"}, goldenFlags...)...)
 	older.Line("/ui/ tcp=")
 	newer := goldenKeeper(t, url)
 	bequeath(t, url+"keeper=no", "before")

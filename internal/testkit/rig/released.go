@@ -11,19 +11,22 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
+// ReleasedNames returns the lines of a list in the folder api.
+func ReleasedNames(t testing.TB, list string) []string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(Root(t), "api", list))
+	must(t, err)
+	return strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
+}
+
 // Keeps fails the test for each line of a list in the folder api that is not among the names of
 // today. With record, it first adds these names to the list.
 func Keeps(t testing.TB, list string, today []string, record bool) {
 	t.Helper()
-	file := filepath.Join(Root(t), "api", list)
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	released := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
+	released := ReleasedNames(t, list)
 	if record {
 		released = slices.Compact(slices.Sorted(slices.Values(append(released, today...))))
-		if err := os.WriteFile(file, []byte(strings.Join(released, "\n")+"\n"), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(Root(t), "api", list), []byte(strings.Join(released, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
