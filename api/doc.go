@@ -2,7 +2,7 @@
 // It has no code to import.
 //
 //	go.txt           the exported names of the Go packages for users, with their types
-//	machinery.txt    the exported names of the other importable packages
+//	machinery.txt    the exported names of the other importable packages, to which none may be added
 //	commands.txt     the commands of pawl and their flags
 //	typescript.txt   the public names of the three SDKs
 //	python.txt

@@ -48,6 +48,7 @@ func TestNamesInGo(t *testing.T) {
 		t.Fatal(err)
 	}
 	var public, machinery []string
+	released := rig.ReleasedNames(t, "machinery.txt")
 	const note = "Pawl's machinery"
 	for line := range strings.Lines(string(out)) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
@@ -62,6 +63,11 @@ func TestNamesInGo(t *testing.T) {
 		label := path.Join("pawl", dir)
 		if slices.Contains(forUsers, dir) {
 			public = append(public, describe(label, pkg)...)
+			continue
+		}
+		if !slices.Contains(released, label) {
+			t.Errorf("package %s is new and can be imported, so a release would freeze its names: move it below a folder internal, "+
+				"or add it to forUsers if it is meant for applications", dir)
 			continue
 		}
 		if !strings.Contains(firstParagraph(t, f[3]), note) {
