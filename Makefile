@@ -156,6 +156,10 @@ evaluation-all: ## all 6,100 failures of docs/reference/evaluation.md (4 hours);
 sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; SEED=42 tells of one program
 	$(GO) test ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test(Programs|Books|Twins)$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
 
+.PHONY: ordinary
+ordinary: ## ROUNDS=20 times 225 random workflows in each language, judged by their debts; PLAYER=python or python/kills: a part; ONLY=race-7: one program
+	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestOrdinary/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
+
 CLUSTERS ?= 1000
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
 	$(GO) test ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -clusters $(CLUSTERS)
@@ -199,7 +203,7 @@ site: ## the guides and examples as HTML, with a search and llms.txt, in dist/si
 	cd tools/site && $(GO) run . --out $(CURDIR)/dist/site
 
 golden: ## VERSION=v0.1.0: records the names, data, messages and routes of this release, which later builds must understand
-	$(GO) test -tags systems,packages -count=1 ./api ./cmd/pawl ./engine/remote/wire -run 'TestGolden|TestNames' -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
+	$(GO) test -tags systems,packages -count=1 ./api ./cmd/pawl ./engine/remote/wire ./test/ordinary -run 'TestGolden|TestNames' -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
 
 .PHONY: packages npm wheel jars
 PACK = $(GO) run ./sdk/pack $(if $(VERSION),--version $(VERSION))

@@ -1,0 +1,107 @@
+//go:build packages
+
+package ordinary_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/test/ordinary"
+)
+
+var (
+	seed         = flag.Int("seed", 0, "the number of the first program of each habit")
+	each         = flag.Int("each", 3, "the programs of each habit that run side by side")
+	rounds       = flag.Int("rounds", 1, "how often each scenario runs, with further programs")
+	only         = flag.String("only", "", "run and print one program, such as race-7")
+	pace         = flag.Int("pace", 1, "multiplies the sleeps of 50 to 300 ms")
+	suspendAfter = flag.String("suspend-after", "0", "PAWL_SUSPEND_AFTER of the players")
+	patience     = flag.Duration("patience", rig.Patience, "the time without a payment after which open runs count as stopped")
+)
+
+// scenario is what happens to a player while its programs run.
+type scenario struct {
+	name     string
+	postgres bool
+	kills    int
+	release  bool // whether the player comes back from its first kill with the second release
+}
+
+var scenarios = []scenario{
+	{name: "calm"},
+	{name: "kills", kills: 3},
+	{name: "release", kills: 2, release: true},
+	{name: "postgres", postgres: true},
+	{name: "takeovers", postgres: true, kills: 2},
+}
+
+func TestOrdinary(t *testing.T) {
+	eachLanguage(t, func(t *testing.T, _ string, player []string) {
+		for round := range *rounds {
+			for i, sc := range scenarios {
+				names := ordinary.Names(*seed+(round*len(scenarios)+i)**each, *each)
+				if *only != "" {
+					names = []string{*only}
+				}
+				t.Run(sc.name, func(t *testing.T) { sc.play(t, player, names) })
+			}
+		}
+	})
+}
+
+func (sc scenario) play(t *testing.T, player, names []string) {
+	w := &world{stage: newStage(t, t.TempDir(), player)}
+	if sc.postgres {
+		w.engine = rig.Postgres(t, "").URL() + "?schema=ordinary"
+	}
+	var changed []ordinary.Program
+	owed := 0
+	for _, name := range names {
+		first, second, err := ordinary.Generate(name, *pace)
+		succeeds(t, err)
+		w.programs, changed, owed = append(w.programs, first), append(changed, second), owed+len(ordinary.Owed(first.Steps))
+		if sc.release && *only != "" {
+			t.Log("the first release:", listing(first.Steps, "\n"))
+		}
+	}
+	w.start(w.programs)
+	for kill := range sc.kills {
+		due := func(ctx context.Context) bool { return len(w.paid) > owed*(kill+1)/(sc.kills+1) || w.settled(ctx) }
+		if !w.playUntil(*patience, due) {
+			t.Errorf("nothing was paid for %v before kill %d", *patience, kill+1)
+		}
+		w.kill()
+		if sc.release && kill == 0 {
+			w.deploy(changed)
+		}
+		w.start(w.programs)
+	}
+	w.judge(w.settled)
+}
+
+// deploy gives the second release to the runs that have not paid their last debt. The others may have ended, and are
+// judged by the first release.
+func (w *world) deploy(changed []ordinary.Program) {
+	w.readLedger()
+	for i, p := range w.programs {
+		if !w.paid[p.Steps[len(p.Steps)-1].Debt] {
+			w.programs[i] = changed[i]
+		}
+	}
+}
+
+// listing returns steps as indented text.
+func listing(steps []ordinary.Step, indent string) string {
+	var text strings.Builder
+	for _, s := range steps {
+		fmt.Fprintf(&text, "%s%s %q %s %dms undo=%t%s", indent, s.Verb, s.Name, s.Debt, s.Millis, s.Undo, listing(s.Items, indent+"  item "))
+		for i, branch := range s.Branches {
+			text.WriteString(listing(branch, fmt.Sprint(indent, "  ", i, ": ")))
+		}
+	}
+	return text.String()
+}
