@@ -54,8 +54,8 @@ func TestJudge(t *testing.T) {
 
 func TestProgramsFollowFromTheirNames(t *testing.T) {
 	for _, name := range Names(0, 20) {
-		first, second, err := Generate(name, 1)
-		if _, again, _ := Generate(name, 1); err != nil || !reflect.DeepEqual(second, again) {
+		first, second, err := Generate(name, 1, true)
+		if _, again, _ := Generate(name, 1, true); err != nil || !reflect.DeepEqual(second, again) {
 			t.Fatalf("%s differs from itself: %v", name, err)
 		}
 		if !second.Changed && !reflect.DeepEqual(first, second) {

@@ -6,6 +6,8 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -18,6 +20,7 @@ var (
 	each         = flag.Int("each", 3, "the programs of each habit that run side by side")
 	rounds       = flag.Int("rounds", 1, "how often each scenario runs, with further programs")
 	only         = flag.String("only", "", "run and print one program, such as race-7")
+	onlyPlain    = flag.Bool("plain", true, "declare no workflow as checked, and use only the names of a6e1fcd9")
 	pace         = flag.Int("pace", 1, "multiplies the sleeps of 50 to 300 ms")
 	suspendAfter = flag.String("suspend-after", "0", "PAWL_SUSPEND_AFTER of the players")
 	patience     = flag.Duration("patience", rig.Patience, "the time without a payment after which open runs count as stopped")
@@ -40,20 +43,20 @@ var scenarios = []scenario{
 }
 
 func TestOrdinary(t *testing.T) {
-	eachLanguage(t, func(t *testing.T, _ string, player []string) {
+	eachLanguage(t, func(t *testing.T, language string, player []string) {
 		for round := range *rounds {
 			for i, sc := range scenarios {
 				names := ordinary.Names(*seed+(round*len(scenarios)+i)**each, *each)
 				if *only != "" {
 					names = []string{*only}
 				}
-				t.Run(sc.name, func(t *testing.T) { sc.play(t, player, names) })
+				t.Run(sc.name, func(t *testing.T) { sc.play(t, language, player, names) })
 			}
 		}
 	})
 }
 
-func (sc scenario) play(t *testing.T, player, names []string) {
+func (sc scenario) play(t *testing.T, language string, player, names []string) {
 	w := &world{stage: newStage(t, t.TempDir(), player)}
 	if sc.postgres {
 		w.engine = rig.Postgres(t, "").URL() + "?schema=ordinary"
@@ -61,7 +64,7 @@ func (sc scenario) play(t *testing.T, player, names []string) {
 	var changed []ordinary.Program
 	owed := 0
 	for _, name := range names {
-		first, second, err := ordinary.Generate(name, *pace)
+		first, second, err := ordinary.Generate(name, *pace, sc.isChecked(language, name))
 		succeeds(t, err)
 		w.programs, changed, owed = append(w.programs, first), append(changed, second), owed+len(ordinary.Owed(first.Steps))
 		if sc.release && *only != "" {
@@ -81,6 +84,17 @@ func (sc scenario) play(t *testing.T, player, names []string) {
 		w.start(w.programs)
 	}
 	w.judge(w.settled)
+}
+
+// orderless are the habits whose code does not depend on the order in which its branches run.
+var orderless = []string{"straight", "branches", "calls", "pool"}
+
+// isChecked reports whether a program is a checked workflow. Every third one is plain, where Pawl promises the same for
+// that: a closure hides a change of its input by a release, and the order of plain goroutines is not Pawl's to repeat.
+func (sc scenario) isChecked(language, name string) bool {
+	habit, number, _ := strings.Cut(name, "-")
+	n, _ := strconv.Atoi(number)
+	return !*onlyPlain && (n%3 != 0 || sc.release || language == "go" && !slices.Contains(orderless, habit))
 }
 
 // deploy gives the second release to the runs that have not paid their last debt. The others may have ended, and are

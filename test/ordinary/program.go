@@ -23,6 +23,8 @@ const (
 	Bids      Verb = "bids"      // receives three offers, and decides how many came before a timer of Millis
 	Delegate  Verb = "delegate"  // delegates Items[0] to a child workflow and Items[1] to a desk, and waits for both
 	First     Verb = "first"     // delegates the Items to child workflows, and decides by the first; the loser is undone
+	Stamp     Verb = "stamp"     // decides by the recorded clock, a random number and a UUID; only in checked programs
+	Patched   Verb = "patched"   // pays if the patch named Debt applies; only in checked programs
 	Fail      Verb = "fail"      // ends the run with a refusal
 
 	All     Verb = "all"     // runs the Branches side by side
@@ -41,13 +43,17 @@ type Step struct {
 	Undo     bool     `json:"undo"` // whether a run that fails must refund the debt
 	Items    []Step   `json:"items"`
 	Branches [][]Step `json:"branches"`
+
+	optional bool // a patch that the second release has added, which a run may have passed
 }
 
 // Program is the code of one run, and what the outside world does to that run.
 type Program struct {
-	Name   string
-	Steps  []Step
-	Offers []Offer // in the order in which they are made
+	Name string
+	// Checked says that the workflow is declared so, its actions take inputs, and Pawl starts its branches in Go.
+	Checked bool
+	Steps   []Step
+	Offers  []Offer // in the order in which they are made
 	// Ending is the status with which the run must end: done, failed or canceled.
 	Ending string
 	// CancelAfter is the debt after whose payment the run is canceled, if any.
@@ -90,7 +96,7 @@ func Owed(steps []Step) (debts []string) {
 		switch s.Verb {
 		case Sleep, Fail, Delegate, All, Pool, Collect:
 		default:
-			if certain {
+			if certain && !s.optional {
 				debts = append(debts, s.Debt)
 			}
 		}

@@ -28,7 +28,9 @@ func eachLanguage(t *testing.T, test func(t *testing.T, language string, player 
 	for language, player := range map[string]func(t *testing.T) []string{
 		"go":     func(t *testing.T) []string { return spawn.Command(t.Context(), "player").Args },
 		"python": func(t *testing.T) []string { return []string{rig.Python(t), "players/player.py"} },
-		"java":   func(t *testing.T) []string { return append(rig.Java(t, "players", rig.Maven(t, "../../sdk/java")), "Player") },
+		"java": func(t *testing.T) []string {
+			return append(rig.Java(t, "players", rig.Maven(t, "../../sdk/java")), "Player")
+		},
 		"typescript": func(t *testing.T) []string {
 			rig.Node(t)
 			_, err := spawn.TypeScript(t.Context(), "players")

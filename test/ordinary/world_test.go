@@ -43,7 +43,12 @@ func patient(t *testing.T) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(t.Context(), rig.Patience)
 }
 
-func actorOf(p ordinary.Program) engine.Actor { return engine.Actor{Type: "plain", ID: p.Name} }
+func actorOf(p ordinary.Program) engine.Actor {
+	if p.Checked {
+		return engine.Actor{Type: "checked", ID: p.Name}
+	}
+	return engine.Actor{Type: "plain", ID: p.Name}
+}
 
 // playUntil acts until a condition holds. It returns false if no further debt is paid for the time of patience.
 func (w *world) playUntil(patience time.Duration, condition func(context.Context) bool) bool {
