@@ -1,0 +1,20 @@
+// Package replay makes each attempt of a workflow's run take the way that the earlier attempts took, or stop. It is pure:
+// it has no goroutine, clock or session. The dispatcher drives it, and package spec/workflow explores it.
+//
+// A step is an action, call, tell, sleep, question or delegate. The end of a step is what the code learns of it. The
+// engine keeps the results. This package keeps the trail: the order in which steps began and ended, with a digest of
+// each input. The frontier is the point at which a replay has used up the trail.
+//
+//	steps.go     rule 2: a step finds its record by its name and its input, or borrows a record
+//	ends.go      rule 1: the code gets one end at a time, while it is idle, in the recorded order
+//	frontier.go  rule 3: when a run is parked, and which refusals are final
+//	stay.go      rule 4: whether an attempt that waits stays in memory, rests or is suspended
+//	trail.go     the stored form, which load.go reads
+//	input.go     the digest of an input
+//
+// The trail is stored in pages, each of which is a note (engine.NoteRead) in a record that the run makes anyway. So the
+// trail costs no commit, and no effect is committed without the ends that led to it. A run of format 42 has no trail. Its
+// steps are new here, and find their results because new steps get the counted names of that format.
+//
+// No type of this package is safe for concurrent use.
+package replay

@@ -1,0 +1,152 @@
+package replay
+
+import "time"
+
+// Code says what the code of a run does, apart from the code of its actions.
+type Code uint8
+
+// The states of the code.
+const (
+	Busy       Code = iota // it may run, or the driver does not know
+	Idle                   // it can only go on with an end
+	IdleForNow             // it has a timer of its language, and may go on by itself
+)
+
+// ends has the open waits. Its queues may also have waits that are over.
+type ends struct {
+	prompt   []*Wait // ready, and not recorded
+	replayed []*Wait // with a recorded end, in its order
+	held     []*Wait
+	fresh    []*Wait // ready with a new end, in the order in which those happened
+	foreign  []*Wait // likewise, of foreign threads
+	count    [stages]int
+	inPlace  int // counts the waits for added steps, which the replay waits for
+
+	atFrontier  bool
+	impatient   bool // see StopWaiting
+	lastWasNew  bool // the last end was not a recorded one
+	waitedUntil int  // the place at which the latest sleep or question began whose end the replay has passed
+}
+
+// Next returns the next wait that may go on, or nil. If its stage is Over, its code gets the end, and is busy from then
+// on. Otherwise it is no longer held. The driver calls Next after each change until it returns nil. An error is a Conflict.
+func (r *Run) Next(code Code, now func() time.Time) (*Wait, error) {
+	if w := head(&r.prompt); w != nil && w.mayGoOn(code) {
+		r.close(w)
+		return w, nil
+	}
+	if r.inPlace == 0 {
+		if w := r.nextRecorded(code); w != nil {
+			if w.stage != Ready || !w.mayGoOn(code) || w.recorded.place > r.cursor && !r.asksNoMore(code) {
+				return nil, nil
+			}
+			r.handOver(w, time.Time{})
+			return w, nil
+		}
+		if err := r.tryFrontier(code); err != nil || !r.atFrontier {
+			return nil, err
+		}
+		if w := head(&r.held); w != nil {
+			r.held = r.held[1:]
+			r.Move(w, Looking)
+			return w, nil
+		}
+	}
+	w := head(&r.foreign)
+	if w == nil {
+		w = head(&r.fresh)
+		if w == nil || code == Busy || r.count[Looking] > 0 || w.end.Timer && r.count[Polling] > 0 {
+			return nil, nil
+		}
+	}
+	r.handOver(w, now())
+	return w, nil
+}
+
+func (w *Wait) mayGoOn(code Code) bool { return w.Foreign || code != Busy }
+
+// nextRecorded returns the open wait whose recorded end is first, or nil. A wait that the code does not abandon
+// again loses its recorded end.
+func (r *Run) nextRecorded(code Code) *Wait {
+	for {
+		r.ahead()
+		w := head(&r.replayed)
+		if w == nil || w.stage != Held || !r.asksNoMore(code) {
+			return w
+		}
+		r.renew(w.recorded)
+		w.recorded, r.replayed, r.held = nil, r.replayed[1:], append(r.held, w)
+	}
+}
+
+// asksNoMore reports whether the code will begin no step before its next end, so that the replay may pass over events.
+func (r *Run) asksNoMore(code Code) bool {
+	if r.Unordered() {
+		return r.impatient
+	}
+	return code == Idle
+}
+
+func (r *Run) handOver(w *Wait, now time.Time) {
+	inPlace, isWait := w.inPlace, kinds[w.step.Kind].wait
+	r.close(w)
+	e := w.recorded
+	if r.lastWasNew = e == nil; e != nil {
+		e.done, r.cursor, r.clock = true, max(r.cursor, e.place), e.time
+		if isWait {
+			r.waitedUntil = max(r.waitedUntil, w.step.begin.place)
+		}
+		return
+	}
+	if w.end.How == Unrecorded {
+		return
+	}
+	if !inPlace || isWait { // an added action must not change the times in the inputs of the recorded steps behind it
+		r.clock = max(r.clock, now.UnixMilli())
+	}
+	r.writeEnd(w)
+}
+
+// ahead returns the first event that the replay has neither reached nor passed over, or nil.
+func (r *Run) ahead() *event {
+	for ; r.cursor < len(r.trail); r.cursor++ {
+		if e := r.trail[r.cursor]; !e.done && e.step.marks&(spent|waived) == 0 {
+			return e
+		}
+	}
+	return nil
+}
+
+// endsAhead reports whether the replay still has a recorded end before it.
+func (r *Run) endsAhead() bool {
+	for r.ahead(); r.lastEnd > r.cursor; r.lastEnd-- {
+		if e := r.trail[r.lastEnd-1]; e.end != nil && !e.done && e.step.marks&waived == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// NeedsIdle reports whether Next may depend on the code being idle.
+func (r *Run) NeedsIdle() bool { return !r.atFrontier || r.Count(Held, Ready) > 0 }
+
+// Unordered reports whether code of the run has used threads that do not take turns, in any attempt. The driver then
+// cannot know when the code is idle. So the code gets each recorded end when it has begun the steps that preceded that end.
+func (r *Run) Unordered() bool { return r.flags&unordered != 0 }
+
+// SetUnordered makes Unordered true.
+func (r *Run) SetUnordered() { r.setFlag(unordered) }
+
+// Expects reports whether an unordered run holds an end back for a step that the code has not begun.
+func (r *Run) Expects() bool {
+	if !r.Unordered() || r.impatient || r.inPlace > 0 || r.ahead() == nil {
+		return false
+	}
+	if w := head(&r.replayed); w != nil {
+		return w.stage == Held || w.recorded.place > r.cursor
+	}
+	return r.Count(Held, Ready) > 0
+}
+
+// StopWaiting lets an unordered run pass over the steps that its code has not begun, since a release may have removed them.
+func (r *Run) StopWaiting() { r.impatient = true }

@@ -1,0 +1,100 @@
+package replay
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/pawl-go/pawl/internal/args"
+)
+
+// Input stands for the input of a step. The zero value is that of a step without an input.
+type Input struct {
+	Digest  uint64
+	Excerpt string // for messages
+}
+
+// excerptBytes bounds Input.Excerpt, which is read at each wake.
+const excerptBytes = 120
+
+// With adds an encoded value to the input. Equal JSON values give equal digests, whatever the order of their members.
+func (in Input) With(value []byte) Input {
+	value, _ = args.CutMarks(value)
+	digest := hash(value)
+	if json.Valid(value) {
+		digest, _ = hashJSON(value)
+	}
+	in.Digest = max(1, mix(in.Digest*prime+digest))
+	if in.Excerpt == "" {
+		in.Excerpt = strings.ToValidUTF8(string(value[:min(len(value), excerptBytes)]), "")
+		if len(value) > excerptBytes {
+			in.Excerpt += "..."
+		}
+	}
+	return in
+}
+
+// To adds the id of the actor that gets the input.
+func (in Input) To(id string) Input {
+	in.Digest = max(1, mix(in.Digest*prime+hash(id)))
+	return in
+}
+
+// The digests are stored, so the functions below must not change.
+
+const offset, prime = 14695981039346656037, 1099511628211 // of FNV-1a
+
+func hash[T string | []byte](text T) uint64 {
+	h := uint64(offset)
+	for i := range len(text) {
+		h = (h ^ uint64(text[i])) * prime
+	}
+	return mix(h)
+}
+
+// mix is the finalizer of SplitMix64.
+func mix(h uint64) uint64 {
+	h = (h ^ h>>30) * 0xbf58476d1ce4e5b9
+	h = (h ^ h>>27) * 0x94d049bb133111eb
+	return h ^ h>>31
+}
+
+// hashJSON returns the digest of the valid JSON value with which b begins, and the bytes behind that value.
+func hashJSON(b []byte) (uint64, []byte) {
+	b = skipSeparators(b)
+	n := 1
+	switch first := b[0]; first {
+	case '[', '{':
+		sum := uint64(first)
+		for b = skipSeparators(b[1:]); b[0] != ']' && b[0] != '}'; b = skipSeparators(b) {
+			var item, value uint64
+			if item, b = hashJSON(b); first == '[' {
+				sum = mix(sum*prime + item)
+				continue
+			}
+			value, b = hashJSON(b)
+			sum += mix(item*prime + value)
+		}
+		return mix(sum), b[1:]
+	case '"':
+		for ; b[n] != '"'; n++ {
+			if b[n] == '\\' {
+				n++
+			}
+		}
+		n++
+	default:
+		for n < len(b) && !isSeparator(b[n]) && b[n] != ']' && b[n] != '}' {
+			n++
+		}
+	}
+	return hash(b[:n]), b[n:]
+}
+
+func isSeparator(c byte) bool { return c <= ' ' || c == ',' || c == ':' }
+
+func skipSeparators(b []byte) []byte {
+	for isSeparator(b[0]) {
+		b = b[1:]
+	}
+	return b
+}

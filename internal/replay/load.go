@@ -1,0 +1,180 @@
+package replay
+
+import (
+	"math"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Run is the replay of one attempt, and the trail that the attempt adds.
+type Run struct {
+	// Checked is true for a workflow that is parked at each difference from its trail.
+	Checked bool
+	// Mutant is a deliberate fault, for package spec/workflow.
+	Mutant Mutant
+
+	trail   []*event // of the earlier attempts, in order
+	cursor  int      // the place of the first event that the replay has not passed
+	lastEnd int      // the place behind the last end
+	clock   int64    // in Unix milliseconds
+	flags   runFlags
+	accepts Acceptance
+	patches map[string]*patch
+
+	page          []byte // the entries that are on no page yet
+	pages         int
+	decisive      bool // see Unsaved
+	insertsBefore int  // the number of the last entry inserts
+
+	records
+	ends
+}
+
+// runFlags are recorded facts about a whole run.
+type runFlags uint8
+
+const (
+	unordered runFlags = 1 << iota // see Run.Unordered
+	reported                       // operators know of a borrowed record
+)
+
+// Mutant is a rule that is left out on purpose.
+type Mutant uint8
+
+// The mutants.
+const (
+	EndsInAnyOrder Mutant = iota + 1
+	AddedStepsEndLate
+	InputsIgnored
+	LoansUnsettled
+	OpenStepsRunAtOnce
+	RefusalsNeverFinal
+)
+
+// Load reads the trail of a run. Page returns the note with an id, or nil. After an error the run has an empty trail.
+func Load(page func(engine.ID) *engine.Outcome) (*Run, error) {
+	l := loader{Run: &Run{}}
+	for ; ; l.pages++ {
+		o := page(PageID(l.pages))
+		if o == nil {
+			break
+		}
+		for l.rest = o.Value; len(l.rest) > 0; {
+			l.readEntry()
+		}
+		if l.bad {
+			return &Run{}, ErrTrail
+		}
+	}
+	l.arrange(l.appended)
+	for _, s := range l.steps[l.settledSteps:] {
+		s.added = true
+	}
+	l.atFrontier = len(l.trail) == 0
+	return l.Run, nil
+}
+
+type loader struct {
+	*Run
+	reader
+	events   []*event // by their numbers
+	appended []*event // that were not inserted
+	// settledSteps counts the steps up to the last appended event. A replay has added the others, and has not come to its frontier.
+	settledSteps int
+}
+
+func (l *loader) readEntry() {
+	switch l.number() {
+	case tagBegins:
+		s := l.newStep(Kind(l.below(len(kinds))), l.text(), l.input())
+		s.begin = &event{step: s}
+		l.add(s.begin)
+	case tagEnds:
+		l.readEnd()
+	case tagInserts:
+		l.insertsBefore = l.below(len(l.events) + 1)
+	case tagRenews:
+		l.step().forgetEnd(l.below(math.MaxInt32))
+	case tagMarks:
+		l.step().marks |= mark(l.number())
+	case tagRebinds:
+		l.step().rebind(l.input())
+	case tagPatches:
+		l.patch(l.text()).from = l.below(math.MaxInt32)
+	case tagStarts:
+		l.clock = int64(l.number())
+	case tagFlags:
+		l.flags |= runFlags(l.number())
+	case tagAccepts:
+		l.accepts = Acceptance(l.number())
+	default:
+		l.rest, l.bad = nil, true
+	}
+}
+
+func (l *loader) step() *Step {
+	if n := l.below(len(l.steps)); !l.bad {
+		return l.steps[n]
+	}
+	return &Step{}
+}
+
+func (l *loader) readEnd() {
+	e := &event{step: l.step(), wait: l.below(math.MaxInt32), time: int64(l.number()), end: &End{How: How(l.below(int(Unrecorded)))}}
+	if e.end.isRefusal() {
+		e.end.Refusal = engine.ID{Hi: l.number(), Lo: l.number()}
+	} else if e.end.How == Failed {
+		e.end.Failure = engine.Fail(engine.Code(l.text()), l.text())
+	}
+	e.step.forgetEnd(e.wait)
+	e.step.ends = append(e.step.ends, e)
+	l.add(e)
+}
+
+func (l *loader) add(e *event) {
+	l.events = append(l.events, e)
+	if e.number = len(l.events); l.insertsBefore == 0 {
+		l.appended, l.settledSteps = append(l.appended, e), len(l.steps)
+		return
+	}
+	next := l.events[l.insertsBefore-1]
+	next.before = append(next.before, e)
+}
+
+// arrange adds events to the trail, each behind those that were inserted before it.
+func (l *loader) arrange(events []*event) {
+	for _, e := range events {
+		l.arrange(e.before)
+		e.place, l.trail = len(l.trail), append(l.trail, e)
+		if s := e.step; e.end == nil {
+			s.name.records = append(s.name.records, s)
+		}
+	}
+	l.lastEnd = len(l.trail)
+}
+
+// Fresh reports whether no earlier attempt has left a trail.
+func (r *Run) Fresh() bool { return len(r.trail) == 0 }
+
+// StartAt sets the clock, unless an earlier attempt has recorded its start. The time is recorded if another attempt
+// might pass another time.
+func (r *Run) StartAt(t time.Time, record bool) {
+	if r.clock != 0 {
+		return
+	}
+	if r.clock = t.UnixMilli(); record {
+		r.write(tagStarts, uint64(r.clock))
+	}
+}
+
+// Now returns the recorded clock: the time at which the code got its last end.
+func (r *Run) Now() time.Time { return time.UnixMilli(r.clock) }
+
+func (r *Run) setFlag(f runFlags) (changed bool) {
+	if changed = r.flags&f == 0; changed {
+		r.flags |= f
+		r.write(tagFlags, uint64(f))
+	}
+	return changed
+}

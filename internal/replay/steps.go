@@ -1,0 +1,308 @@
+package replay
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Kind says what a step is. The numbers are stored.
+type Kind uint8
+
+// The kinds of steps.
+const (
+	Action          Kind = iota // whose code is a closure, so that only its undo has an input
+	ActionWithInput             // it shares its names with Action
+	Call
+	ReadOnlyCall // it shares its names with Call
+	Tell
+	Offer
+	Schedule
+	Cancel
+	Delegate
+	Sleep
+	Question
+	All
+	Any
+	Read
+)
+
+var kinds = [...]struct {
+	word                 string
+	effect, result, wait bool
+}{
+	Action:          {word: "action", effect: true, result: true},
+	ActionWithInput: {word: "action", effect: true, result: true},
+	Call:            {word: "call", effect: true, result: true},
+	ReadOnlyCall:    {word: "call", result: true},
+	Tell:            {word: "tell", effect: true},
+	Offer:           {word: "offer", effect: true},
+	Schedule:        {word: "schedule", effect: true},
+	Cancel:          {word: "cancel", effect: true},
+	Delegate:        {word: "delegate", effect: true, result: true, wait: true},
+	Sleep:           {word: "sleep", wait: true},
+	Question:        {word: "question", result: true, wait: true},
+	All:             {word: "all", wait: true},
+	Any:             {word: "any", result: true, wait: true},
+	Read:            {word: "read", result: true},
+}
+
+// String returns the word for a kind. The ids of stored notes are derived from it.
+func (k Kind) String() string { return kinds[k].word }
+
+// Step is the record of a step.
+type Step struct {
+	Kind Kind
+	Name string
+	// Unique is the name under which the engine keeps the result: "remind", and then "remind#2".
+	Unique string
+	Input  Input
+
+	name   *name
+	number int
+	begin  *event   // nil for a step of this attempt
+	ends   []*event // of earlier attempts
+	waits  int      // counts those of this attempt
+	marks  mark
+	added  bool // a release has added it before the frontier
+	lent   bool
+	open   bool // it counts in name.open
+}
+
+// mark is a recorded fact about a record.
+type mark uint8
+
+const (
+	reserved mark = 1 << iota // only a step with its input may take the record
+	misused                   // the run has gone on with the borrowed result
+	spent                     // its refusal was renewed, so it has no effect, and fits every input
+	waived                    // an operator has accepted that the code does not reach it
+)
+
+// records finds the records of steps.
+type records struct {
+	steps  []*Step // by their numbers
+	names  map[nameKey]*name
+	begun  int // counts the steps of the attempt, apart from delegates
+	last   *Step
+	loans  []*Conflict // that are not settled
+	report *Conflict
+}
+
+type nameKey struct{ word, name string }
+
+// name has the steps that share a name.
+type name struct {
+	count   int
+	records []*Step            // of earlier attempts, in order, from the first that may be borrowed
+	byInput map[uint64][]*Step // nil until an input differs
+	reached int                // the place of the latest record that its owner has taken
+	open    int                // counts the open steps without an input
+}
+
+// The errors of Begin, besides a Conflict.
+var (
+	// ErrAgain says that the replay has to begin again, with the trail that this attempt has added.
+	ErrAgain = errors.New("a step has borrowed the record of a later step")
+	// ErrTooMany says that the run has engine.ProgressLimit steps.
+	ErrTooMany = errors.New("too many steps")
+	// ErrAmbiguous says that an unordered run has two open steps with one name and no input.
+	ErrAmbiguous = errors.New("two open steps have one name")
+)
+
+// Begin returns the record of a step to which the code has come. That is the oldest free record with the name and the
+// input. Otherwise the step borrows the oldest free record with the name, and without one it is new.
+func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
+	if r.Mutant == InputsIgnored {
+		in = Input{}
+	}
+	n := r.names[nameKey{kind.String(), text}]
+	anonymous := kind == Action || kind == Sleep || kind == Question
+	if anonymous && n != nil && n.open > 0 && r.Unordered() {
+		return nil, ErrAmbiguous
+	}
+	if kind != Delegate {
+		if r.begun++; r.begun > engine.ProgressLimit {
+			return nil, ErrTooMany
+		}
+	}
+	if n != nil {
+		s, err = r.match(n, kind, in)
+	}
+	if s == nil && err == nil {
+		s, err = r.add(kind, text, in)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if r.last, s.open = s, anonymous; anonymous {
+		s.name.open++
+	}
+	return s, nil
+}
+
+// match takes a record of a name, or returns nil.
+func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
+	own, lent := n.withInput(in.Digest)
+	switch {
+	case own != nil:
+		n.reached = max(n.reached, own.begin.place)
+		return r.take(own, in), nil
+	case lent == nil:
+	case lent.marks&misused == 0:
+		r.mark(lent, reserved)
+		return nil, ErrAgain
+	case r.accepts == 0:
+		return nil, &Conflict{Step: lent, Reason: OwnerCameLate}
+	default:
+		r.rebind(lent, Input{})
+	}
+	for ; len(n.records) > 0; n.records = n.records[1:] {
+		switch s := n.records[0]; {
+		case s.begin.done || s.marks&reserved != 0:
+		case s.marks&spent != 0 || s.Input.Digest == 0 || in.Digest == 0 || kind != s.Kind:
+			return r.take(s, in), nil
+		case r.accepts == AsNew && s.marks&misused == 0:
+			r.mark(s, reserved|waived)
+		default:
+			outOfPlace := s.begin.place < max(n.reached, r.waitedUntil)
+			s.lent, r.loans = true, append(r.loans, &Conflict{Step: s, Reason: InputDiffers, Input: in, parks: kind == ActionWithInput || outOfPlace})
+			return r.take(s, in), nil
+		}
+	}
+	return nil, nil
+}
+
+// withInput returns the oldest free record with an input. If there is none, it returns such a record that is lent.
+func (n *name) withInput(digest uint64) (own, lent *Step) {
+	if n.byInput == nil {
+		if len(n.records) == 0 {
+			return nil, nil
+		}
+		if s := n.records[0]; s.Input.Digest == digest {
+			n.records = n.records[1:]
+			return s, nil
+		}
+		n.byInput = map[uint64][]*Step{}
+		for _, s := range n.records {
+			n.byInput[s.Input.Digest] = append(n.byInput[s.Input.Digest], s)
+		}
+	}
+	list := n.byInput[digest]
+	for len(list) > 0 && list[0].begin.done && !list[0].lent {
+		list = list[1:]
+		n.byInput[digest] = list
+	}
+	if i := slices.IndexFunc(list, func(s *Step) bool { return !s.begin.done }); i >= 0 {
+		return list[i], nil
+	}
+	if len(list) > 0 {
+		return nil, list[0]
+	}
+	return nil, nil
+}
+
+func (r *Run) take(s *Step, in Input) *Step {
+	if s.begin.done = true; s.marks&spent != 0 {
+		r.rebind(s, in)
+	}
+	return s
+}
+
+// add records a new step.
+func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
+	if err := r.settleLoans(); err != nil {
+		return nil, err
+	}
+	added := r.endsAhead()
+	if !added && !r.atFrontier {
+		if err := r.checkReached(r.cursor); err != nil {
+			return nil, err
+		}
+	}
+	s := r.newStep(kind, text, in)
+	s.added = added
+	r.writeBegin(s)
+	return s, nil
+}
+
+// newStep gives a step its number and its unique name.
+func (r *Run) newStep(kind Kind, text string, in Input) *Step {
+	if r.names == nil {
+		r.names = map[nameKey]*name{}
+	}
+	key := nameKey{kind.String(), text}
+	n := r.names[key]
+	if n == nil {
+		n = &name{}
+		r.names[key] = n
+	}
+	for n.count++; n.count > 1; n.count++ { // the code may have used a name such as "remind#2" itself
+		if key.name = text + "#" + strconv.Itoa(n.count); r.names[key] == nil {
+			r.names[key] = &name{count: 1}
+			break
+		}
+	}
+	s := &Step{Kind: kind, Name: text, Unique: key.name, Input: in, name: n, number: len(r.steps)}
+	r.steps = append(r.steps, s)
+	return s
+}
+
+// Last returns the step to which the code has come last, or nil.
+func (r *Run) Last() *Step { return r.last }
+
+// Close says that the code has stopped waiting for a step. See ErrAmbiguous.
+func (s *Step) Close() {
+	if s.open {
+		s.open = false
+		s.name.open--
+	}
+}
+
+// String names the step in a message.
+func (s *Step) String() string {
+	if s.Kind == All || s.Kind == Any {
+		return fmt.Sprintf("a wait for %v", s.Kind)
+	}
+	return fmt.Sprintf("the %v %q", s.Kind, s.Unique)
+}
+
+func (r *Run) mark(s *Step, m mark) {
+	if s.marks&m != m {
+		s.marks |= m
+		r.write(tagMarks, uint64(s.number), uint64(m))
+	}
+}
+
+func (r *Run) rebind(s *Step, in Input) {
+	s.rebind(in)
+	r.write(tagRebinds, uint64(s.number))
+	r.writeInput(in)
+}
+
+func (s *Step) rebind(in Input) { s.Input, s.marks, s.lent = in, s.marks&^spent, false }
+
+// recordedEnd returns the end of the step's n-th wait, or nil.
+func (s *Step) recordedEnd(n int) *event {
+	for _, e := range s.ends {
+		if e.wait == n && !e.done {
+			return e
+		}
+	}
+	return nil
+}
+
+func (s *Step) forgetEnd(n int) {
+	if e := s.recordedEnd(n); e != nil {
+		e.done = true
+		s.ends = slices.DeleteFunc(s.ends, func(x *event) bool { return x == e })
+	}
+}
+
+// stands reports whether the step of an earlier attempt may have an effect.
+func (s *Step) stands() bool {
+	return kinds[s.Kind].effect && s.marks&spent == 0 && !slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How == Refused })
+}
