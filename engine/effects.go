@@ -78,6 +78,7 @@ type Outcome struct {
 // it.
 type Response struct {
 	ID      ID
-	Outcome *Outcome // never a tail call
-	At      Position // the record of the outcome
+	Outcome *Outcome  // never a tail call
+	At      Position  // the record of the outcome
+	When    time.Time // see Made.When
 }

@@ -303,6 +303,8 @@ type Made struct {
 	NamedWaits uint32 `cbor:",omitempty"` // see Result.NamedWaits
 	Temporary  bool   `cbor:",omitempty"` // the error of the call is a temporary one of Pawl
 	Note       Note   `cbor:",omitempty"` // see Result.Note
+	// When is the time of the answer to a run's question or join, or at which the offer for it was made; zero if unknown.
+	When time.Time `cbor:",omitzero"`
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for

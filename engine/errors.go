@@ -61,6 +61,9 @@ const (
 // CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].
 const CodeUnusedEffect = "unused_effect"
 
+// CodeInputDiffers is the code of the report of a run that has used the record of a step with another input.
+const CodeInputDiffers = "input_differs"
+
 // Retryable reports whether a method that returns an error of this code, unwrapped, is
 // run again: the error is not caused by the request itself.
 func (c Code) Retryable() bool {

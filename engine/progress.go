@@ -31,6 +31,8 @@ type Progress struct {
 	// Awaits lists open questions and joins, for the first of whose answers the attempt now waits, until Session.Detach.
 	// Together they take one [Offer], the oldest. With Suspends it also lists sleeps and actions.
 	Awaits []ID `cbor:",omitempty"`
+	// Poll, if set, gets an empty response once the offers that are there have had their chance to answer Awaits.
+	Poll ID `cbor:",omitzero"`
 	// Join opens a join for the delegates among the requests of the same record.
 	Join *Delegated `cbor:",omitempty"`
 	// Withdraw is a join that gets the answer ErrCanceled if it is still open.

@@ -32,6 +32,12 @@ type WorkflowLacker interface {
 	LacksWorkflows() bool
 }
 
+// ReplayLacker is an optional interface of a Session whose engine may be of format 42 or older.
+type ReplayLacker interface {
+	// LacksReplay reports whether the engine would ignore Progress.Poll.
+	LacksReplay() bool
+}
+
 // Note says what a Result of a run is, if it is not that of an action.
 type Note uint8
 

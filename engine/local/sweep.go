@@ -21,7 +21,7 @@ func (e *Engine) doChores() (err error) {
 	e.mu.Lock()
 	f := e.mu.flow
 	next, end := f.Ledger.Chores.Range()
-	nudged := f.Nudged
+	nudged, polls := f.Nudged, len(f.Polls)
 	f.Nudged = nil
 	e.mu.Unlock()
 	s := sweeper{operator{e: e}}
@@ -45,8 +45,14 @@ func (e *Engine) doChores() (err error) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	f.Nudged = append(f.Nudged, nudged...)
-	return err
+	if f.Nudged = append(f.Nudged, nudged...); err != nil {
+		return err
+	}
+	for _, x := range f.Polls[:polls] {
+		x.Answer()
+	}
+	f.Polls = f.Polls[polls:]
+	return nil
 }
 
 // doPage does the chores of a page, of which the first has the number n.
@@ -102,13 +108,6 @@ func (s sweeper) bookIfFull(x *ledger.Changes) error {
 		return nil
 	}
 	return s.book(x.TakeEntries())
-}
-
-// reply records the outcome of an open question of p, in one record with changes of the ledger. mu is held.
-func (s sweeper) reply(p *flow.Pending, a *engine.Ask, answer engine.Answered, changes *ledger.Changes) (engine.Position, error) {
-	w := record.NewEncoder()
-	defer w.Free()
-	return s.recordReply(w, p, s.replyOp(a, answer), changes)
 }
 
 func (s sweeper) replyOp(a *engine.Ask, answer engine.Answered) *record.ProgressOp {

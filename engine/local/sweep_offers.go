@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // remove adds the removal of an offer to x. Its key stays.
@@ -185,7 +186,10 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 		x := last.TakeEntries()
 		s.remove(b, x)
 		closed = true
-		return s.reply(p, a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: b.Value}}, x)
+		w, reply := record.NewEncoder(), s.replyOp(a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: b.Value}})
+		defer w.Free()
+		reply.Due = b.Made
+		return s.recordReply(w, p, reply, x)
 	})
 	return closed, err
 }

@@ -219,6 +219,9 @@ func (s *session) ForgetsKeys() bool { return s.revision.Load() < 2 }
 // LacksWorkflows implements engine.WorkflowLacker.
 func (s *session) LacksWorkflows() bool { return s.revision.Load() < 3 }
 
+// LacksReplay implements engine.ReplayLacker.
+func (s *session) LacksReplay() bool { return s.revision.Load() < 4 }
+
 // noteRevision keeps the revision of the server that has welcomed the session.
 func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision)) }
 

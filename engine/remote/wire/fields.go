@@ -237,6 +237,7 @@ func response(c *coder, m *engine.Response) {
 	nested(c, 1, &m.ID, id)
 	optional(c, 2, &m.Outcome, outcome)
 	number(c, 3, &m.At)
+	c.time(4, &m.When)
 }
 
 func permit(c *coder, m *engine.Permit) {

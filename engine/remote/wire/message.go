@@ -10,8 +10,8 @@ import (
 
 // Revision rises with the ops, events and fields that the other side must not meet unprepared. An
 // unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40, 2 to format 41,
-// and 3 to format 42.
-const Revision = 3
+// 3 to format 42, and 4 has engine.Progress.Poll.
+const Revision = 4
 
 // Hello is a component's first message. With Resume it comes back as the
 // session Session, whose Secret it knows; with Probe it only asks whether it

@@ -13,7 +13,7 @@ import (
 
 // Progress is CBOR in every revision, and each action sends it. Coding it by reflection takes a quarter of
 // the processor time of an order on PostgreSQL. This file writes and reads the CBOR of the frequent case directly:
-// the announcements of actions, and their values. It leaves all other progress to the library, which reads both forms.
+// the announcements of actions, their values, and notes. It leaves all other progress to the library, which reads both forms.
 
 // The major types of CBOR, and its bytes that stand alone (RFC 8949).
 const (
@@ -37,6 +37,7 @@ const (
 	resultValue   = "\x67Outcome\xa1\x65Value"
 	resultRan     = "\x63Ran"
 	resultNext    = "\x64Next"
+	resultNote    = "\x64Note"
 	resultDoubt   = "\x65Doubt" + cborTrue
 )
 
@@ -64,12 +65,12 @@ func (c *coder) progress(n protowire.Number, p **engine.Progress) {
 func isPlainProgress(g *engine.Progress) bool {
 	for i := range g.Results {
 		r := &g.Results[i]
-		if r.Ran < 0 || r.Outcome.Failure != nil || r.Outcome.Tail != nil || r.Tries != 0 || r.NamedWaits != 0 || r.Withdrawn || r.Note != 0 {
+		if r.Ran < 0 || r.Outcome.Failure != nil || r.Outcome.Tail != nil || r.Tries != 0 || r.NamedWaits != 0 || r.Withdrawn {
 			return false
 		}
 	}
 	return len(g.Results) > 0 && g.Undo == nil && g.Abandoned.IsZero() && g.Ask == nil && !g.Waits && g.Idle == 0 &&
-		g.Awaits == nil && g.Join == nil && g.Withdraw.IsZero()
+		g.Awaits == nil && g.Poll.IsZero() && g.Join == nil && g.Withdraw.IsZero()
 }
 
 func appendPlainProgress(b []byte, g *engine.Progress) []byte {
@@ -92,6 +93,9 @@ func appendPlainProgress(b []byte, g *engine.Progress) []byte {
 		}
 		if r.Doubt {
 			b = append(b, resultDoubt...)
+		}
+		if r.Note != 0 {
+			b = appendHead(b, resultNote, cborNumber, uint64(r.Note))
 		}
 		b = append(b, cborClose...)
 	}
@@ -149,7 +153,9 @@ func (in *plainReader) result() (r engine.Result, ok bool) {
 		return r, false
 	}
 	r.Doubt = in.skip(resultDoubt)
-	return r, ran <= math.MaxInt64 && in.skip(cborClose)
+	note, _ := in.head(resultNote, cborNumber)
+	r.Note = engine.Note(note)
+	return r, note <= math.MaxUint8 && ran <= math.MaxInt64 && in.skip(cborClose)
 }
 
 func (in *plainReader) skip(part string) (ok bool) {

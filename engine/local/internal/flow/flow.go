@@ -105,6 +105,7 @@ type volatile struct {
 	Awaited map[engine.ID][]engine.ID
 	// Nudged lists the slots of such questions, in which the next sweep has to look for offers.
 	Nudged []ledger.Slot
+	Polls  []Poll // that wait for this
 	// lastCause is the cause of the newest failed try. Equal causes share its memory.
 	lastCause *engine.Failure
 	// Decided lists the invocations that have an operator's outcome, and whose callees have ended. The engine ends those

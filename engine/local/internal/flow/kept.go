@@ -2,6 +2,7 @@ package flow
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -16,6 +17,7 @@ type Kept struct {
 	Outcome *engine.Outcome // nil for a tell, and for an action that has no outcome
 	At      engine.Position
 	kind    keptKind
+	when    int64 // engine.Made.When, in Unix nanoseconds
 
 	// again is true if o is an error that was renewed: the next try has the id id.Again().
 	again bool
@@ -62,6 +64,18 @@ func (k *Kept) stands() bool {
 // temporary reports whether a call has failed for a reason that lies with Pawl, such as a missing host.
 func (k *Kept) temporary() bool {
 	return k.kind == keptCall && k.failed() && k.Outcome.Failure.Temporary()
+}
+
+func (k *Kept) answeredAt() time.Time {
+	if k.when == 0 {
+		return time.Time{}
+	}
+	return time.Unix(0, k.when)
+}
+
+// response returns the answer of a question or a join for the component.
+func (k *Kept) response() engine.Response {
+	return engine.Response{ID: k.ID, Outcome: k.Outcome, At: k.At, When: k.answeredAt()}
 }
 
 // KeptOf returns an entry of p's step by the id of its newest try, or nil.
@@ -137,9 +151,10 @@ func (p *Pending) renew(which func(*Kept) bool) {
 // StayAtResume returns the final refusals, which an operator's resume does not renew: the failed entries that an effect
 // or a wait has followed. The code has acted on them, so another result would give the later entries to other work.
 func (p *Pending) StayAtResume() (stay []engine.ID) {
-	followed := false
+	followed, seen := false, p.Trail().Refusals()
 	for _, k := range slices.Backward(p.Keeps) {
-		if k.failed() && followed && !mutant.Is(mutant.FinalRefusalRenewed) {
+		final, known := seen[k.ID] // the order of the entries does not show which branches ran side by side
+		if k.failed() && (final || !known && followed) && !mutant.Is(mutant.FinalRefusalRenewed) {
 			stay = append(stay, k.ID)
 		}
 		followed = followed || k.stands() || k.kind == keptSleep || k.isAnswer()
@@ -191,7 +206,7 @@ func (k *Kept) made(ofRun bool) engine.Made {
 	if k.again {
 		return engine.Made{ID: k.ID.Again()}
 	}
-	m := engine.Made{ID: k.ID, Failed: k.failed(), Doubt: k.doubt, Temporary: k.temporary(), Note: notes[k.kind]}
+	m := engine.Made{ID: k.ID, Failed: k.failed(), Doubt: k.doubt, Temporary: k.temporary(), Note: notes[k.kind], When: k.answeredAt()}
 	if k.kind == keptAction || ofRun && k.kind != keptCall {
 		m.Result = k.Outcome
 	}
@@ -214,6 +229,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Str(12, k.name)
 	w.Flag(13, k.renewed)
 	w.Flag(14, k.fallback)
+	w.Uint(15, uint64(k.when))
 	w.OutcomeBody(k.Outcome)
 	w.Shut(at)
 }
@@ -241,6 +257,8 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.renewed = d.Num != 0
 		case 14:
 			k.fallback = d.Num != 0
+		case 15:
+			k.when = int64(d.Num)
 		case 9:
 			if k.kind = keptKind(d.Num); d.Num >= uint64(len(notes)) {
 				return k, record.ErrBad

@@ -62,11 +62,12 @@ func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 		f.wake(p, x.When, at)
 		return
 	}
-	f.keep(p, Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: kind})
+	k := Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: kind, when: record.Nanos(cmp.Or(x.Due, x.When))}
+	f.keep(p, k)
 	if p.Suspended() {
 		f.wake(p, x.When, at)
 	} else if p.Component != nil {
-		p.Component.Respond(engine.Response{ID: x.ID, Outcome: &x.Out, At: at})
+		p.Component.Respond(k.response())
 	}
 }
 
@@ -81,7 +82,7 @@ func answered(r *engine.Request, o *engine.Outcome) *engine.Request {
 func (p *Pending) repeatAnswers() {
 	for _, k := range p.Keeps {
 		if k.isAnswer() {
-			p.Component.Respond(engine.Response{ID: k.ID, Outcome: k.Outcome, At: k.At})
+			p.Component.Respond(k.response())
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -131,8 +132,35 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 		w.Progress(record.OpWorkflow, x)
 		return nil
 	}
-	f.awaitFirst(p, g.Awaits, answers)
+	nudged := len(f.Nudged)
+	switch f.awaitFirst(p, g.Awaits, answers); {
+	case g.Poll.IsZero():
+	case len(f.Nudged) > nudged:
+		f.Polls = append(f.Polls, Poll{p.Component, g.Poll})
+	default:
+		*answers = append(*answers, engine.Response{ID: g.Poll, Outcome: &engine.Outcome{}})
+	}
 	return nil
+}
+
+// Poll is an engine.Progress.Poll that waits for the sweep.
+type Poll struct {
+	from *Member
+	id   engine.ID
+}
+
+// Answer is called when the sweep has looked at the slots that were nudged before the poll.
+func (x Poll) Answer() { x.from.Respond(engine.Response{ID: x.id, Outcome: &engine.Outcome{}}) }
+
+// Trail returns the recorded order of a run's steps. It is empty for a method, and if it cannot be read.
+func (p *Pending) Trail() *replay.Run {
+	trail, _ := replay.Load(func(id engine.ID) *engine.Outcome {
+		if k := p.KeptOf(id); k != nil {
+			return k.Outcome
+		}
+		return nil
+	})
+	return trail
 }
 
 // waitsOn reports whether the reason for a suspension still holds. An answer or a cancel may have crossed it.
@@ -149,7 +177,7 @@ func (f *Flow) awaitFirst(p *Pending, questions []engine.ID, answers *[]engine.R
 	known := len(*answers)
 	for _, id := range questions {
 		if k := p.KeptOf(id); k != nil {
-			*answers = append(*answers, engine.Response{ID: id, Outcome: k.Outcome, At: k.At})
+			*answers = append(*answers, k.response())
 		} else if p.OpenAsk(id) == nil { // the run has failed, which has closed its joins, and an operator has resumed it
 			*answers = append(*answers, engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, UnwantedReason)}, At: p.At})
 		}
