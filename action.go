@@ -60,13 +60,34 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 	if err != nil {
 		return out, err
 	}
-	a := action{origin: o}
+	return perform(ctx, action{origin: o}, name, f, opts)
+}
+
+// ActOn is [Act] for a function that takes an input. Prefer it in a [Workflow]:
+//
+//	receipt, err := pawl.ActOn(ctx, "charge", bank.Charge, order)
+//
+// A replay finds the result by the name and the input, so it cannot get the result of another order. If the run has
+// this action on record with another input, it is parked. The input must be encodable like the argument of a call.
+func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, In) (T, error), in In, opts ...ActOption) (out T, err error) {
+	o, err := stepOrigin(ctx, "ActOn")
+	if err != nil {
+		return out, err
+	}
+	input, err := encode(o.app.cfg.Codec, in)
+	if err != nil {
+		return out, badPayload("encode", "input", in, err)
+	}
+	return perform(ctx, action{origin: o, input: input}, name, func(ctx context.Context) (T, error) { return f(ctx, in) }, opts)
+}
+
+func perform[T any](ctx context.Context, a action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
+	o := a.origin
 	for _, opt := range opts {
 		opt.actOption(&a)
 	}
 	res, err := a.outcome(ctx, name, func(ctx context.Context) (any, error) { return f(ctx) })
-	if err != nil {
-		leaveIfResting(o.try)
+	if o.run().LeaveIfResting(); err != nil {
 		return out, err
 	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
@@ -85,6 +106,7 @@ type ActOption interface{ actOption(*action) }
 type action struct {
 	origin
 	*dispatch.Action
+	input   []byte // nil for none
 	backoff dispatch.Backoff
 	undo    *UndoOption
 	limits  []dispatch.Use
@@ -101,7 +123,10 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		return nil, a.app.logged(err)
 	}
 	defer scope.Close()
-	if a.Action, err = a.try.BeginAction(ctx, name, undo, a.limits...); err != nil {
+	if a.Action, err = a.try.NewAction(name, a.input, undo); err == nil {
+		err = a.Begin(ctx, a.limits...)
+	}
+	if err != nil {
 		return nil, a.app.placed(err)
 	}
 	if a.Kept != nil {
@@ -137,7 +162,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 				return a.giveUp(ctx, stop)
 			case last == nil:
 				continue
-			case a.try.InWorkflow():
+			case a.run() != nil:
 				return last, nil
 			}
 		}
@@ -147,7 +172,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 
 // giveUp ends an action without an answer. If the workflow has ended ctx itself, it may go on, and so records the error.
 func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error) {
-	if a.try.InWorkflow() && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.try.Canceled()) == nil {
+	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.try.Canceled()) == nil {
 		return a.GiveUp(failureOf(err))
 	}
 	return nil, err

@@ -45,6 +45,7 @@ func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption
 		return &Question[T]{err: err}
 	}
 	q, err := o.try.Ask(ctx, name, about, expected, within)
+	o.run().LeaveIfResting()
 	return &Question[T]{o.app, q, o.app.placed(err)}
 }
 
@@ -94,7 +95,7 @@ func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 	if q.err != nil {
 		return answer, q.err
 	}
-	if try := dispatch.From(ctx); try != nil && try.InWorkflow() {
+	if try := dispatch.From(ctx); try != nil && try.Run() != nil {
 		results, err := All(ctx, q)
 		if err != nil {
 			return answer, err

@@ -24,7 +24,7 @@ import (
 // to wait for it again.
 //
 // Call is safe for concurrent use outside of methods. In a method, only one goroutine may wait
-// at a time.
+// at a time; in a [Workflow], any number.
 func Call[A, In, Out any](
 	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...CallOption,
 ) (out Out, err error) {
@@ -206,7 +206,7 @@ func Attach[Out any](ctx context.Context, id string) *Future[Out] {
 	if err != nil {
 		return &Future[Out]{app: o.app, err: &Error{Code: ErrNotFound, Invocation: id, Err: err}}
 	}
-	if o.inWorkflow() {
+	if o.run() != nil {
 		return &Future[Out]{app: o.app, later: &attachment{o, parsed}}
 	}
 	return &Future[Out]{app: o.app, p: o.comp.Attach(parsed)}
@@ -249,7 +249,7 @@ func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
 	default:
 		err = misuse(ErrNotFound, errors.New("the future is a zero value"))
 	}
-	if err != nil {
+	if runOf(ctx).LeaveIfResting(); err != nil {
 		return out, err
 	}
 	return resultOf[Out](f.app, o)

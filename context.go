@@ -77,7 +77,13 @@ func (o *origin) caller() caller {
 	return o.comp
 }
 
-func (o *origin) inWorkflow() bool { return o.try != nil && o.try.InWorkflow() }
+// run returns the workflow's run that the caller is, or nil.
+func (o *origin) run() *dispatch.Run {
+	if o.try == nil {
+		return nil
+	}
+	return o.try.Run()
+}
 
 // originOf returns the origin of calls with ctx. If ctx carries an app and belongs to a method
 // of another app, the caller is a client of the former.
@@ -93,7 +99,7 @@ func originOf(ctx context.Context) (origin, error) {
 				return origin{}, a.refuse("call, tell, ask, wait or act")
 			}
 			o.detached, _ = ctx.Value(detachedKey{}).(bool)
-			return o, nil
+			return o, canceledBranch(ctx, o.run())
 		}
 	}
 	if app == nil {
@@ -107,7 +113,7 @@ func originOf(ctx context.Context) (origin, error) {
 }
 
 func methodOrigin(try *dispatch.Attempt) (origin, error) {
-	leaveIfResting(try)
+	try.Run().LeaveIfResting()
 	app, ok := try.Component().Owner().(*App)
 	if !ok {
 		return origin{}, misuse(ErrNoApp, errors.New("the method is not hosted by an App"))

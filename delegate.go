@@ -53,6 +53,7 @@ func Delegate[A, In, Out any](
 		return &Question[Out]{err: err}
 	}
 	q, err := r.delegate(ctx, name)
+	r.run().LeaveIfResting()
 	return &Question[Out]{r.app, q, r.app.placed(err)}
 }
 

@@ -96,7 +96,7 @@ func (k Type[A]) Count(ctx context.Context, cell string) (map[string]int, error)
 // searchOrigin is originOf for a search.
 func searchOrigin(ctx context.Context) (origin, error) {
 	o, err := originOf(ctx)
-	if err == nil && o.inWorkflow() {
+	if err == nil && o.run() != nil {
 		err = misuse(ErrBadMethod, errors.New("a workflow cannot search, since the result would change whenever its function runs again: call a method that does"))
 	}
 	return o, err

@@ -17,16 +17,26 @@ type reading struct {
 	err  error
 	// called replaces o and err if the method turns out not to be read-only any more.
 	called *dispatch.Wait
+	step   *dispatch.Reading // nil outside of workflows
 }
 
 // read begins a reading. It copies r.
 func (r request) read(ctx context.Context) *reading {
 	g := &reading{of: r, done: make(chan struct{})}
-	read := r.reader() // a workflow names the call now
+	if run := r.run(); run != nil {
+		step, err := run.Read(r.call)
+		if g.err = r.about(err); err == nil {
+			g.step = step
+		}
+		if err != nil || step.Recorded() {
+			close(g.done)
+			return g
+		}
+	}
 	go func() {
 		defer close(g.done)
-		g.o, g.err = hooked(ctx, r, OpCall, func(_ *request, ctx context.Context) (*engine.Outcome, error) { return read(ctx) })
-		if errors.Is(g.err, ErrNoMethod) { // it is no longer read-only
+		g.o, g.err = hooked(ctx, r, OpCall, func(_ *request, ctx context.Context) (*engine.Outcome, error) { return r.comp.Read(ctx, r.call) })
+		if errors.Is(g.err, ErrNoMethod) && g.step == nil { // it is no longer read-only
 			r.readOnly = false
 			g.called, g.err = r.send(ctx)
 		}
@@ -37,10 +47,27 @@ func (r request) read(ctx context.Context) *reading {
 
 // wait returns the outcome. If ctx ends, only the wait ends.
 func (g *reading) wait(ctx context.Context) (*engine.Outcome, error) {
+	if g.step == nil {
+		return g.result(ctx)
+	}
+	if g.called == nil {
+		o, err := g.step.Await(g.result).Outcome(ctx)
+		if !errors.Is(err, ErrNoMethod) {
+			return o, err
+		}
+		g.of.readOnly = false
+		if g.called, err = g.of.send(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return g.called.Outcome(ctx)
+}
+
+func (g *reading) result(ctx context.Context) (*engine.Outcome, error) {
 	select {
 	case <-g.done:
 	case <-ctx.Done():
-		return nil, g.of.about(context.Cause(ctx))
+		return nil, g.of.describe(context.Cause(ctx))
 	}
 	if g.called != nil {
 		return g.called.Outcome(ctx)

@@ -38,6 +38,9 @@ func newRequest(ctx context.Context, to engine.Actor, ref *methodRef) (request, 
 		return request{}, nil, err
 	}
 	r := request{origin: o, hooks: o.app.hooks, call: dispatch.Call{To: to, Method: ref.name, Detached: o.detached}}
+	if r.hooks != nil && Replaying(ctx) { // they have seen the request in an earlier attempt
+		r.hooks = nil
+	}
 	if err := to.Check(); err != nil {
 		return r, nil, misuse(ErrBadMethod, err)
 	}
@@ -64,7 +67,7 @@ func (r *request) checkOptions() error {
 	switch c := &r.call; {
 	case c.Once != "" && r.try == nil:
 		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make: use Key outside of methods")))
-	case c.Undo != nil && (c.Once == "" && !r.inWorkflow() || c.Detached || r.readOnly):
+	case c.Undo != nil && (c.Once == "" && r.run() == nil || c.Detached || r.readOnly):
 		return r.about(misuse(ErrBadMethod, errors.New("only a nested call with Once can have an Undo, and its method must not be read-only")))
 	case c.Within > 0 && r.readOnly:
 		return r.about(misuse(ErrBadMethod, errors.New("a read-only method cannot have Within: give its context a deadline")))
@@ -83,7 +86,7 @@ func (r *request) wait(ctx context.Context) (*engine.Outcome, error) {
 		return hooked(ctx, *r, OpCall, (*request).wait)
 	}
 	if r.readOnly {
-		o, err := r.reader()(ctx)
+		o, err := r.readNow(ctx)
 		if !errors.Is(err, ErrNoMethod) {
 			return o, r.about(err)
 		} // the method is no longer read-only
@@ -92,13 +95,12 @@ func (r *request) wait(ctx context.Context) (*engine.Outcome, error) {
 	return o, r.about(err)
 }
 
-// reader returns the function that calls the read-only method.
-func (r *request) reader() func(context.Context) (*engine.Outcome, error) {
-	if r.try != nil {
-		return r.try.Read(r.call)
+// readNow calls the read-only method. A workflow's run records the result.
+func (r *request) readNow(ctx context.Context) (*engine.Outcome, error) {
+	if r.run() != nil {
+		return r.read(ctx).wait(ctx)
 	}
-	comp, call := r.comp, r.call
-	return func(ctx context.Context) (*engine.Outcome, error) { return comp.Read(ctx, call) }
+	return r.comp.Read(ctx, r.call)
 }
 
 // send makes the call without waiting for its outcome.
@@ -135,11 +137,18 @@ func (r *request) inFlow() error {
 	return r.about(misuse(ErrNoMethod, errors.New("the method is read-only: use Call or Go")))
 }
 
-// about adds the actor and the method of the request to an error.
+// about adds the actor and the method of the request to an error, which may be nil. The code of a run that has left
+// memory gets no error, but ends.
 func (r *request) about(err error) error {
 	if err == nil {
 		return nil
 	}
+	r.run().LeaveIfResting()
+	return r.describe(err)
+}
+
+// describe is about for a goroutine that must not end here.
+func (r *request) describe(err error) error {
 	e, ok := err.(*Error) //nolint:errorlint // only the outermost is ours to complete
 	if !ok {
 		e = &Error{Code: engine.CodeOf(err), Err: err}

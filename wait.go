@@ -3,6 +3,7 @@ package pawl
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -28,7 +29,12 @@ func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 	if err != nil {
 		return &Question[None]{err: err}
 	}
-	q, err := o.try.Sleep(name, end.moment())
+	run, err := o.try.RunFor(fmt.Sprintf("sleep (%q)", name), "continue with a delayed tell")
+	if err != nil {
+		return &Question[None]{err: o.app.placed(err)}
+	}
+	q, err := run.Sleep(name, end.moment())
+	run.LeaveIfResting()
 	return &Question[None]{o.app, q, o.app.placed(err)}
 }
 
@@ -107,12 +113,16 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 	if err != nil {
 		return nil, 0, err
 	}
+	run, err := o.try.RunFor("wait for all or any in its code", "continue in another method when the answers are there")
+	if err != nil {
+		return nil, 0, o.app.placed(err)
+	}
 	own, _ := o.try.Deadline()
-	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) && o.try.InWorkflow() {
+	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
 		return nil, 0, misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, which begins anew whenever the function runs again: "+
 			"use Within, or Any with a Timer"))
 	}
-	answers, first, err = o.try.Await(ctx, j)
-	leaveIfResting(o.try)
+	answers, first, err = run.Await(ctx, j)
+	run.LeaveIfResting()
 	return answers, first, o.app.placed(err)
 }

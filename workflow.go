@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"runtime"
-	"runtime/debug"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -23,17 +21,17 @@ import (
 //			return "", err
 //		}
 //		...
-//	})
+//	}, pawl.Checked())
 //	plan, err := Trial.Start(ctx, "ann", "ann@example.org").Wait(ctx)
 //
 // Each run has an id, which is its idempotency key: while the run is open, and for 7 days after its end ([Keep]), a start
 // with that id finds the run, whatever its argument.
 //
-// When a run has only waited for a second, it goes to disk: its goroutines end in their waits, and run their deferred
-// functions. When the wait is over, the function runs again from its top and finds the results of all that it has done.
-// So it must touch the outside, the clock and chance only in actions ([Act]), and keep no state but its local variables.
-// Its calls, also read-only ones, and its tells happen once, and a tell leaves at once. A name that comes again after its
-// earlier use has ended counts up, so a loop needs no names of its own. Two open uses of one name are [ErrKeyReused].
+// A run goes to disk for a wait of more than two minutes (the variable PAWL_SUSPEND_AFTER): its function ends in the wait, and
+// runs its deferred functions. When the wait is over, the function runs again from its top, and gets the recorded results in
+// the recorded order. So it must touch the outside only in actions ([ActOn]), use [Now], [Random] and [UUID], start goroutines
+// with [Branches], and keep no state but its local variables. Its calls, also read-only ones, and its tells happen once,
+// and a tell leaves at once. A name may come again, so loops and branches need no names of their own.
 //
 // A run has at most 10,000 actions, calls, tells and waits. An endless loop continues with
 // TailSelf(ctx, Trial.Run, in).
@@ -94,10 +92,14 @@ type attachment struct {
 // wait returns the outcome. A run records it.
 func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 	outcome := func(ctx context.Context) (*engine.Outcome, error) { return a.comp.Await(ctx, a.id) }
-	if a.try == nil {
+	if a.run() == nil {
 		return outcome(ctx)
 	}
-	return a.try.Observe(ctx, "attach "+a.id.String(), outcome)
+	step, err := a.run().Observe("attach " + a.id.String())
+	if err != nil {
+		return nil, err
+	}
+	return step.Await(outcome).Outcome(ctx)
 }
 
 // RegisterWorkflow makes the app host a workflow, whose code is f. Call it as [Register]. Besides [Keep], it takes the
@@ -120,6 +122,18 @@ func Keep(d time.Duration) TypeOption {
 	})
 }
 
+// Checked makes a bug stop the runs of a workflow, and is recommended for every workflow. A run is then parked with its results
+// and undos if it panics, if a step has another input than in the record, or if a replay does not reach an effect that has
+// happened. A corrected release and a resume continue it. Without Checked a panic sends the undos, and the other two are reported.
+func Checked() TypeOption {
+	return typeFunc(func(r *registration) {
+		if !r.t.isWorkflow() {
+			r.mistake("Checked is for workflows: an actor type has ParkOnPanic")
+		}
+		r.t.rt.Checked = true
+	})
+}
+
 // stateless is the actor of a workflow.
 type stateless struct{}
 
@@ -135,30 +149,15 @@ func (g *registry) addWorkflow(app *App, name string, of reflect.Type, host *met
 	g.complete(r, opts)
 }
 
-// runApart runs the function of a workflow on a goroutine of its own, which a suspension ends (see leaveIfResting).
+// errExited is the result of code that has neither returned nor panicked.
+var errExited = errors.New("the workflow has ended its goroutine (runtime.Goexit)")
+
+// runApart runs the function of a workflow on a goroutine of its own, which a suspension ends. That is no error for hooks.
 func runApart[In, Out any](ctx context.Context, f func(context.Context, In) (Out, error), in In) (out Out, err error) {
-	var panicked *dispatch.Panic
-	err = errors.New("the workflow has ended its goroutine (runtime.Goexit)")
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		defer func() {
-			if v := recover(); v != nil {
-				panicked = &dispatch.Panic{Value: v, Stack: debug.Stack()}
-			}
-		}()
-		out, err = f(ctx, in)
-	}()
-	if <-done; panicked != nil {
-		panic(panicked)
+	try := dispatch.From(ctx)
+	err = errExited
+	if try.Run().Main(func() { out, err = f(ctx, in) }); try.Resting() {
+		err = nil
 	}
 	return out, err
-}
-
-// leaveIfResting ends the calling goroutine if it belongs to a run that has gone to disk. An error in place of that would
-// run the workflow's handling of errors at each long wait.
-func leaveIfResting(try *dispatch.Attempt) {
-	if try.InWorkflow() && try.Resting() {
-		runtime.Goexit()
-	}
 }

@@ -37,5 +37,7 @@ var releases = []release{
 			"aMethodThatEndsWithWorkOpenFailsAndSaysWhere", "anActionCannotChangeAField", "integerKeysIterateAsNumbersAndChangedCopiesAreRefused",
 		},
 	}},
-	{commit: "a6e1fcd9", goTests: "test/gosdk", leftOut: map[string][]string{}},
+	{commit: "a6e1fcd9", goTests: "test/gosdk", leftOut: map[string][]string{
+		"go": {"TestMistakesInWorkflows"}, // it wants a refusal of two open questions with one name
+	}},
 }

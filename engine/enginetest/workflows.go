@@ -13,7 +13,7 @@ const flow = "A." + engine.WorkflowMethod
 
 // sleep lets a run sleep for an hour, and returns the error of that.
 func (s *Scene) sleep(name string) string {
-	q, err := s.try.Sleep(name, time.Now().Add(time.Hour))
+	q, err := s.try.Run().Sleep(name, time.Now().Add(time.Hour))
 	return s.await(true, err, q)
 }
 
@@ -21,7 +21,7 @@ func (s *Scene) sleep(name string) string {
 func (s *Scene) await(all bool, err error, parts ...*dispatch.Question) string {
 	var answers []engine.Answered
 	if err == nil {
-		answers, _, err = s.try.Await(s.try, &dispatch.Join{All: all, Parts: parts})
+		answers, _, err = s.try.Run().Await(s.try, &dispatch.Join{All: all, Parts: parts})
 	}
 	if err != nil {
 		return "?" + string(engine.CodeOf(err)) + " "

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Action is an action of an attempt on the outside world: the rule act. The binding runs its
@@ -15,11 +16,17 @@ type Action struct {
 	// Kept is the outcome that an earlier attempt has recorded. If it is set, the code must not run.
 	Kept *engine.Outcome
 
+	// Handover is the wait of a run's code for the action; nil in a method.
+	Handover *Handover
+
 	showing showing
 
 	attempt *Attempt
 	id      engine.ID
 	name    string
+	undo    *Call
+	next    time.Time       // when its first try in this attempt is due
+	outcome *engine.Outcome // once it is recorded
 	began   time.Time
 	tries   int            // that have ended without an answer
 	named   int            // those of them after which the provider has named the wait
@@ -33,51 +40,96 @@ type Action struct {
 	timer  *time.Timer // while it waits for the next try
 	stays  bool        // its wait keeps the attempt in memory
 	closed bool
-	use    *use   // of its name in a run
 	share  *share // counts the action from its first wait on
 
 	onCancel func() // guarded by Component.mu
 }
 
-// BeginAction returns when the code of the named action may run: it has a permit of the limits, which have passed
-// CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns ErrKeyReused if the attempt has
-// used the name before (in a run: still uses it), and ErrCanceled after a cancel. The caller must
-// call Close.
+// BeginAction is NewAction without an input, and Action.Begin.
 func (attempt *Attempt) BeginAction(ctx context.Context, name string, undo *Call, limits ...Use) (*Action, error) {
-	u, unique, err := attempt.beginUse("action", name)
+	a, err := attempt.NewAction(name, nil, undo)
+	if err == nil {
+		err = a.Begin(ctx, limits...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return a, nil
+}
+
+// NewAction finds the record of an action. The input is nil if the code is a closure. It returns ErrKeyReused if a method
+// has used the name before. The caller must call Begin.
+func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Action, error) {
+	kind := replay.Action
+	if input != nil {
+		kind = replay.ActionWithInput
+	}
+	step, unique, err := attempt.run.begin(kind, name, func() (in replay.Input) {
+		if input != nil {
+			in = in.With(input)
+		}
+		return withUndo(in, undo)
+	})
 	if err != nil {
 		return nil, err
 	}
 	m, err := attempt.name("action", name, attempt.firstKey(unique))
 	if err != nil {
-		attempt.endUse(u)
 		return nil, err
 	}
-	a := &Action{Kept: m.Result, attempt: attempt, id: m.ID, name: unique, use: u, doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits)}
+	a := &Action{
+		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, next: m.Next, outcome: m.Result, closed: true,
+		doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits),
+	}
 	if undo == nil && attempt.listsKeys() {
 		attempt.noteWithoutUndo(a)
 	}
-	a.closed = a.Kept != nil
-	if a.closed {
-		attempt.endUse(u)
-		return a, nil
+	a.Handover = attempt.run.open(step, nil)
+	return a, nil
+}
+
+// Begin returns when the method may go on with Kept, or else when the code of the action may run: it has a permit of the limits,
+// which have passed CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns
+// ErrCanceled after a cancel. The caller must call Close if the code may run.
+func (a *Action) Begin(ctx context.Context, limits ...Use) error {
+	attempt := a.attempt
+	recorded, err := a.Handover.admit(a.Kept != nil)
+	if err == nil && recorded != nil && recorded.How == replay.Abandoned {
+		return a.Handover.abandonAgain(ctx)
 	}
-	if err := a.abandon(); err != nil {
-		attempt.endUse(u)
-		return nil, err
+	if err == nil && a.Kept == nil {
+		err = a.abandon()
+	}
+	if err != nil || a.Kept != nil {
+		return cmp.Or(a.handOver(replay.Ended), err)
 	}
 	attempt.c.mu.Lock()
+	a.closed = false
 	attempt.progress.Load().live++
 	attempt.c.mu.Unlock()
 	if len(limits) > 0 {
 		a.permit = permitOf(limits, attempt.req.ID, attempt.labels(ctx))
 		attempt.seat.leave()
 	}
-	if err := cmp.Or(a.begin(ctx, undo, m.Next), attempt.Check()); err != nil {
-		a.Close()
-		return nil, err
+	if err = cmp.Or(a.begin(ctx, a.undo, a.next), attempt.Check()); err == nil {
+		return nil
 	}
-	return a, nil
+	if a.release(); ctx.Err() != nil {
+		return cmp.Or(a.handOver(replay.Abandoned), err)
+	}
+	return cmp.Or(a.handOver(replay.Ended), err)
+}
+
+// handOver returns when the code of a run may go on behind the action. Without an outcome, the wait has ended as how says.
+func (a *Action) handOver(how replay.How) error {
+	if a.Handover == nil {
+		return nil
+	}
+	end := a.attempt.run.endOf(a.id, a.outcome, a.Kept != nil)
+	if a.outcome == nil {
+		end.How = how
+	}
+	return a.Handover.take(end)
 }
 
 // begin returns when the first try of this attempt may run, which is not before next.
@@ -125,6 +177,17 @@ func (a *Action) withdraw() {
 
 // Close ends an action, and returns when its method may go on.
 func (a *Action) Close() {
+	how := replay.Unrecorded
+	if a.attempt.e.canceled() != nil {
+		how = replay.Ended
+	}
+	if a.release() {
+		_ = a.handOver(how) // the attempt has ended, which its next step finds
+	}
+}
+
+// release frees what Begin has taken, and reports whether that was still to do.
+func (a *Action) release() bool {
 	a.stopListening()
 	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
@@ -136,13 +199,19 @@ func (a *Action) Close() {
 		g.unfinished = g.unfinished || !a.ended
 	}
 	c.mu.Unlock()
-	if !again {
-		a.attempt.endUse(a.use)
-	}
 	if a.permit != nil && !again {
 		a.free()
 		a.attempt.seat.retake()
 	}
+	return !again
+}
+
+// GiveUp records that an action of a run has ended without an answer, and returns its outcome. Otherwise the next
+// attempt would run the action again, and might take another way.
+func (a *Action) GiveUp(cause *engine.Failure) (*engine.Outcome, error) {
+	a.doubt = true
+	o := &engine.Outcome{Failure: cause}
+	return o, a.end(o, uint32(a.Try()))
 }
 
 // Key returns the action's idempotency key, of 26 characters. It changes only when the record shows that
@@ -196,7 +265,7 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	}
 	delete(g.open, a.id)
 	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: tries})
-	a.ended = tries == 0
+	a.ended, a.outcome = tries == 0, o
 	return nil
 }
 

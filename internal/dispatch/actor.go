@@ -46,6 +46,8 @@ type hosted struct {
 
 	rooms     map[*Method]*waitingRoom // see waiting.go
 	fullRooms atomic.Int32
+
+	warnedOfGoroutines bool
 }
 
 // method finds the method of a request; nil if this component lacks it.

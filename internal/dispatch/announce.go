@@ -63,6 +63,7 @@ func (attempt *Attempt) unrecorded() (due []engine.Result, lazy int) {
 	}
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
+	attempt.run.cutPage()
 	if lazy = len(g.unsure); lazy > 0 {
 		due = append(make([]engine.Result, 0, lazy+1), g.unsure...) // mostly one announcement follows
 	}
@@ -80,7 +81,7 @@ func (attempt *Attempt) hasLazyResults() bool {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	g := attempt.progress.Load()
-	return g != nil && len(g.unsure) > 0
+	return g != nil && len(g.unsure) > 0 || attempt.run != nil && attempt.run.replay.Unsaved()
 }
 
 // RecordResults returns when the engine has the results of the attempt's actions so far, or has refused them. A host whose
@@ -100,8 +101,8 @@ func (attempt *Attempt) recorded(unsure, open []engine.Result) {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	if len(unsure) > 0 {
-		last := unsure[len(unsure)-1].ID
-		g.unsure = slices.Delete(g.unsure, 0, 1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last }))
+		last := &unsure[len(unsure)-1]
+		g.unsure = slices.Delete(g.unsure, 0, 1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last.ID && r.Next.Equal(last.Next) }))
 	}
 	for _, r := range open {
 		if _, still := g.open[r.ID]; still {

@@ -25,6 +25,7 @@ type Attempt struct {
 	m    *Method
 	inst Instance
 	seat *seat
+	run  *Run // nil unless the attempt is that of a workflow
 	read bool // read-only: bound to a copy
 
 	began time.Time
@@ -208,7 +209,7 @@ func (attempt *Attempt) Step() uint32 { return attempt.req.Step }
 
 // Number counts the attempts of the step, from 1. A run that goes on after a wait has the same number.
 func (attempt *Attempt) Number() int {
-	if attempt.InWorkflow() {
+	if attempt.run != nil {
 		return max(1, int(attempt.n)-int(attempt.e.d.Rests))
 	}
 	return int(attempt.n)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -16,61 +17,102 @@ import (
 
 // inRun has the fields of a Question that only runs use. Component.mu guards them.
 type inRun struct {
-	use    *use   // nil once the name may belong to a later question
-	unique string // see beginUse
-	sleep  bool
-	join   engine.ID       // of a delegate that has left
-	taken  *engine.Outcome // the answer, once a wait has returned it
+	step  *replay.Step
+	sleep bool
+	join  engine.ID       // of a delegate that has left
+	taken *engine.Outcome // the answer, once a wait has returned it
 }
 
-// wait is a goroutine of a run that waits.
-type wait struct {
-	questions []engine.ID // and joins
-	sleeps    []engine.ID
-	until     time.Time     // the end of the first of these sleeps
-	over      chan struct{} // has an element after an answer
+// Sleep begins a sleep, unless an earlier attempt has. The run waits for its end with Await.
+func (r *Run) Sleep(name string, until time.Time) (*Question, error) {
+	if name == "" {
+		return nil, r.attempt.errorf(engine.ErrBadMethod, "the sleep has no name")
+	}
+	if err := engine.CheckName("name of the sleep", name, engine.KeyLimit); err != nil {
+		return nil, err
+	}
+	n, err := r.beginNote(replay.Sleep, name, nil)
+	if err == nil && n.Note == 0 {
+		now := time.Now()
+		until = now.Add(min(max(until.Sub(now), 0), longestWait)).Round(0)
+		err = r.keep(engine.Result{ID: n.ID, Name: n.step.Unique, Note: engine.NoteSleep, Next: until})
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.sleeps.Store(true)
+	return &Question{attempt: r.attempt, ask: engine.Ask{ID: n.ID, Name: name}, inRun: inRun{step: n.step, sleep: true}}, nil
 }
 
-// Await waits in a run for all of some questions, sleeps and delegates, and returns their answers in that order. Or it
-// waits for the first, and returns its answer and its position. The delegates leave now. A wait for the first cancels
-// the other delegates, and leaves the other questions and sleeps open. After a cancel, Await returns ErrCanceled when
-// the delegates have ended.
-func (attempt *Attempt) Await(ctx context.Context, j *Join) (answers []engine.Answered, first int, err error) {
-	if err := attempt.checkAwait(j); err != nil || len(j.Parts) == 0 {
+// longestWait bounds a sleep, a delay and a deadline, so that their times can be recorded.
+const longestWait = 100 * 365 * 24 * time.Hour
+
+// Awaiting is a wait for all of some questions, sleeps and delegates, or for the first.
+type Awaiting struct {
+	*Handover
+	join     *Join
+	number   int   // orders the waits of an attempt
+	decision *note // nil for one question or sleep, whose own record says how it has ended
+	known    bool  // the code has had the answers before
+
+	// The goroutine that calls Answers sets these before it takes its turn.
+	first  int
+	end    replay.End
+	isOver bool
+
+	answers []engine.Answered // set in that turn
+}
+
+// Await is BeginAwait and Awaiting.Answers.
+func (r *Run) Await(ctx context.Context, j *Join) (answers []engine.Answered, first int, err error) {
+	w, err := r.BeginAwait(j)
+	if err != nil {
 		return nil, 0, err
 	}
-	attempt.c.mu.Lock()
-	q := j.Parts[0]
-	single := len(j.Parts) == 1 && (q.delegate == nil || q.taken != nil)
-	attempt.c.mu.Unlock()
-	if single {
-		_, err = attempt.first(ctx, j.Parts)
-	} else {
-		first, err = attempt.decideOnce(ctx, j)
-	}
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	defer attempt.stir()
-	for i, q := range j.Parts {
-		won := err == nil && (j.All || i == first)
-		if q.leave(won); won {
-			answers = append(answers, engine.Answered{Name: q.Name(), Outcome: *q.taken})
-		}
-	}
-	if err == nil {
-		attempt.sealRefusals()
-	}
-	if single && err == nil && q.delegate == nil && q.taken.Failure != nil && q.taken.Failure.Is(engine.ErrCanceled) {
-		return nil, 0, attempt.errorf(engine.ErrCanceled, "%s", q.taken.Failure.Message) // an error of the wait, as for several
-	}
-	return answers, first, err
+	return w.Answers(ctx)
 }
 
-func (attempt *Attempt) checkAwait(j *Join) error {
+// BeginAwait gives a wait its place among those of the run. Answers must be called once.
+func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
+	if err := r.checkAwait(j); err != nil {
+		return nil, err
+	}
+	r.c.mu.Lock()
+	r.awaits++
+	w := &Awaiting{join: j, number: r.awaits, known: len(j.Parts) == 0 || len(j.Parts) == 1 && j.Parts[0].taken != nil}
+	r.c.mu.Unlock()
+	var step *replay.Step
 	switch {
-	case !attempt.InWorkflow():
-		return attempt.onlyInWorkflows("wait for all or any in its code", "continue in another method when the answers are there")
-	case len(j.Parts) == 0 && !j.All:
+	case w.known:
+		w.isOver = true
+	case len(j.Parts) == 1 && !j.Parts[0].IsDelegate():
+		step = j.Parts[0].step
+	default:
+		kind := replay.Any
+		if j.All {
+			kind = replay.All
+		}
+		n, err := r.beginNote(kind, engine.Derive(kind.String(), slices.Sorted(slices.Values(j.ids()))...).String(), nil)
+		if err != nil {
+			return nil, err
+		}
+		w.decision, step = &n, n.step
+	}
+	w.Handover = r.open(step, w.leave)
+	return w, nil
+}
+
+func (j *Join) ids() []string {
+	ids := make([]string, len(j.Parts))
+	for i, q := range j.Parts {
+		ids[i] = q.ID().String()
+	}
+	return ids
+}
+
+func (r *Run) checkAwait(j *Join) error {
+	attempt := r.attempt
+	if len(j.Parts) == 0 && !j.All {
 		return attempt.errorf(engine.ErrBadMethod, "the workflow waits for the first of no answers, which would never come")
 	}
 	seen := make(map[*Question]bool, len(j.Parts))
@@ -83,65 +125,91 @@ func (attempt *Attempt) checkAwait(j *Join) error {
 	return attempt.Check()
 }
 
-// leave ends the part of a question in a wait. Component.mu is held.
-func (q *Question) leave(won bool) {
-	if won {
-		q.taken, _ = q.outcome()
+// Answers returns the answers in the order of the parts, or the first answer and its position. The delegates leave now.
+// A wait for the first cancels the other delegates, and leaves the other questions and sleeps open. After a cancel, Answers
+// returns ErrCanceled when the delegates have ended.
+func (w *Awaiting) Answers(ctx context.Context) (answers []engine.Answered, first int, err error) {
+	if w.known {
+		err = w.Take()
+	} else {
+		err = w.do(ctx, true, w.work)
 	}
-	u := q.use
-	if u == nil {
-		return
+	if err != nil {
+		return nil, 0, err
 	}
-	u.open, u.lost = false, q
-	if won || q.sleep || q.delegate != nil { // the next use of the name is another one
-		u.lost, q.use = nil, nil
+	if parts := w.join.Parts; len(parts) == 1 && !parts[0].IsDelegate() {
+		if f := w.answers[0].Failure; f != nil && f.Is(engine.ErrCanceled) {
+			return nil, 0, w.run.attempt.errorf(engine.ErrCanceled, "%s", f.Message) // an error of the wait, as for several
+		}
+	}
+	return w.answers, w.first, nil
+}
+
+func (w *Awaiting) work(ctx context.Context) (_ replay.End, err error) {
+	if w.decision == nil {
+		_, err = w.firstOf(ctx, w.join.Parts)
+	} else {
+		err = w.decide(ctx)
+	}
+	if w.isOver = err == nil; err != nil {
+		return replay.End{Happened: time.Now()}, err
+	}
+	return w.end, nil
+}
+
+// leave is Handover.ended. A question whose answer the code does not get stays open for the next Ask with its name.
+func (w *Awaiting) leave(got bool) {
+	for i, q := range w.join.Parts {
+		won := got && w.isOver && (w.join.All || i == w.first)
+		switch q.step.Close(); {
+		case won:
+			q.taken, _ = q.outcome()
+			w.answers = append(w.answers, engine.Answered{Name: q.Name(), Outcome: *q.taken})
+		case !got && !w.known && w.answers != nil: // the end has crossed the abandonment
+			q.taken = nil
+		}
+		if !q.sleep && !q.IsDelegate() {
+			q.attempt.run.setLost(q, q.taken == nil)
+		}
 	}
 }
 
-// decideOnce ends a wait for several, or for a delegate, as an earlier attempt has, if one has. It returns the position
-// of the first part.
-func (attempt *Attempt) decideOnce(ctx context.Context, j *Join) (first int, err error) {
-	ids := make([]string, len(j.Parts))
-	for i, q := range j.Parts {
-		ids[i] = q.ID().String()
-	}
-	what := "any"
-	if j.All {
-		what = "all"
-	}
-	n, err := attempt.beginNote(what, engine.Derive(what, slices.Sorted(slices.Values(ids))...).String())
-	if err != nil {
-		return 0, err
-	}
-	attempt.endUse(n.use)
+// decide ends a wait for several, or for a delegate, as an earlier attempt has, if one has.
+func (w *Awaiting) decide(ctx context.Context) (err error) {
+	r, j, n := w.run, w.join, w.decision
 	if n.Result != nil && !mutant.Is(mutant.WinnerForgotten) {
-		return max(0, slices.Index(ids, string(n.Result.Value))), nil
+		w.first, w.end = max(0, slices.Index(j.ids(), string(n.Result.Value))), r.endOf(n.ID, nil, true)
+		if !j.All { // a resume may have renewed a question that had expired
+			_, err = w.firstOf(ctx, j.Parts[w.first:w.first+1])
+			return err
+		}
+		return w.all(ctx)
 	}
-	if attempt.Canceled() == nil {
-		if err := attempt.sendDelegates(j); err != nil {
-			return 0, err
+	if r.attempt.Canceled() == nil {
+		if err := r.sendDelegates(j); err != nil {
+			return err
 		}
 	}
 	if j.All {
-		err = attempt.all(ctx, j.Parts)
+		err = w.all(ctx)
 	} else {
-		first, err = attempt.any(ctx, j.Parts)
+		w.first, err = w.any(ctx)
 	}
-	if err = cmp.Or(err, attempt.Canceled()); err != nil {
-		return 0, err
+	if err = cmp.Or(err, r.attempt.Canceled()); err != nil {
+		return err
 	}
-	defer attempt.work()()
-	return first, attempt.keep(engine.Result{ID: n.ID, Name: what, Note: engine.NoteRead, Outcome: engine.Outcome{Value: []byte(ids[first])}})
+	return r.keep(engine.Result{ID: n.ID, Name: n.step.Kind.String(), Note: engine.NoteRead, Outcome: engine.Outcome{Value: []byte(j.Parts[w.first].ID().String())}})
 }
 
 // all waits for each part. The delegates go first, so that they have ended when a cancel ends a sleep.
-func (attempt *Attempt) all(ctx context.Context, parts []*Question) error {
+func (w *Awaiting) all(ctx context.Context) error {
+	parts := w.join.Parts
 	for _, delegates := range []bool{true, false} {
 		for i, q := range parts {
 			if q.IsDelegate() != delegates {
 				continue
 			}
-			if _, err := attempt.first(ctx, parts[i:i+1]); err != nil {
+			if _, err := w.firstOf(ctx, parts[i:i+1]); err != nil {
 				return err
 			}
 		}
@@ -151,8 +219,9 @@ func (attempt *Attempt) all(ctx context.Context, parts []*Question) error {
 
 // any waits for the first part, and withdraws the joins that are still open. A delegate that has succeeded by then wins,
 // since nothing else would use its effect.
-func (attempt *Attempt) any(ctx context.Context, parts []*Question) (first int, err error) {
-	if first, err = attempt.first(ctx, parts); err != nil {
+func (w *Awaiting) any(ctx context.Context) (first int, err error) {
+	attempt, parts := w.run.attempt, w.join.Parts
+	if first, err = w.firstOf(ctx, parts); err != nil {
 		return 0, err
 	}
 	for i, q := range parts {
@@ -164,12 +233,10 @@ func (attempt *Attempt) any(ctx context.Context, parts []*Question) (first int, 
 			continue
 		}
 		if attempt.Canceled() == nil {
-			done := attempt.work()
 			err = attempt.note(engine.Progress{Withdraw: join})
-			done()
 		}
 		if err == nil {
-			_, err = attempt.first(ctx, parts[i:i+1])
+			_, err = w.firstOf(ctx, parts[i:i+1])
 		}
 		if err != nil {
 			return 0, err
@@ -183,195 +250,29 @@ func (attempt *Attempt) any(ctx context.Context, parts []*Question) (first int, 
 	return first, nil
 }
 
-// rank orders the parts of a wait that are all over when the run looks at them. The lowest is first.
-type rank int
-
-const (
-	succeeded rank = iota // a delegate
-	slept                 // a sleep whose end is on record
-	answered              // a question, or a delegate with an error; among these the order of the record counts
-	due                   // a sleep whose time is over
-	withdrawn             // a delegate that has lost an earlier wait
-	open
-)
-
-// outcome returns the answer to a question of a run, or nil. Component.mu is held.
-func (q *Question) outcome() (*engine.Outcome, rank) {
-	if q.delegate != nil {
-		return q.attempt.resultOfDelegate(q)
+// setLost is called with Component.mu held.
+func (r *Run) setLost(q *Question, lost bool) {
+	list := slices.DeleteFunc(r.lost[q.Name()], func(x *Question) bool { return x == q })
+	if lost {
+		list = append(list, q)
 	}
-	switch m := q.attempt.e.history.find(q.ask.ID); {
-	case m == nil || m.ID != q.ask.ID:
-	case m.Result != nil && q.sleep:
-		return m.Result, slept
-	case m.Result != nil:
-		return m.Result, answered
-	case q.sleep && !m.Next.After(time.Now()) && q.attempt.e.canceled() == nil:
-		return nil, due
+	if r.lost == nil {
+		r.lost = map[string][]*Question{}
 	}
-	return nil, open
+	r.lost[q.Name()] = list
 }
 
-// readiest returns the position and the rank of the first part that is over. Component.mu is held.
-func readiest(parts []*Question) (first int, best rank) {
-	best = open
-	var earliest *made
-	for i, q := range parts {
-		_, r := q.outcome()
-		m := q.attempt.e.history.find(cmp.Or(q.join, q.ask.ID))
-		if r < best || r == best && r != open && cmp.Or(m.Next.Compare(earliest.Next), cmp.Compare(m.order, earliest.order)) < 0 {
-			first, best, earliest = i, r, m
-		}
-	}
-	return first, best
-}
-
-// first waits until one of some parts is over, and returns its position. A cancel ends a sleep at once. Questions and
-// joins get their answers from the engine then, so that each attempt finds the same.
-func (attempt *Attempt) first(ctx context.Context, parts []*Question) (int, error) {
-	for {
-		attempt.c.mu.Lock()
-		i, r := readiest(parts)
-		var w *wait
-		if r == open {
-			w = attempt.waitFor(parts)
-		}
-		attempt.c.mu.Unlock()
-		switch {
-		case r == due:
-			defer attempt.work()()
-			return i, attempt.keep(engine.Result{ID: parts[i].ID(), Name: parts[i].unique, Note: engine.NoteSleep})
-		case r != open:
-			return i, nil
-		case w.questions == nil && w.sleeps == nil:
-			return 0, attempt.Canceled()
-		}
-		if err := attempt.block(ctx, w); err != nil {
-			return 0, err
-		}
-	}
-}
-
-// waitFor returns the wait for some open parts. It is empty if a cancel has ended them all. Component.mu is held.
-func (attempt *Attempt) waitFor(parts []*Question) *wait {
-	w := &wait{over: make(chan struct{}, 1)}
-	for _, q := range parts {
-		switch {
-		case q.delegate != nil:
-			if !q.join.IsZero() && !slices.Contains(w.questions, q.join) {
-				w.questions = append(w.questions, q.join)
-			}
-		case !q.sleep:
-			w.questions = append(w.questions, q.ID())
-		case attempt.e.canceled() == nil:
-			w.sleeps = append(w.sleeps, q.ID())
-			if end := attempt.e.history.find(q.ID()).Next; w.until.IsZero() || end.Before(w.until) {
-				w.until = end
-			}
-		}
-	}
-	return w
-}
-
-// block returns when a wait may be over.
-func (attempt *Attempt) block(ctx context.Context, w *wait) error {
-	c, g := attempt.c, attempt.progress.Load()
-	canceled := g.canceled
-	if w.sleeps == nil && attempt.Canceled() != nil {
-		canceled = nil
-	}
-	defer attempt.listen(w)()
-	err := cmp.Or(attempt.beginWait(w), attempt.overruled())
-	if err != nil {
-		return err
-	}
-	var timeUp <-chan time.Time
-	if !w.until.IsZero() {
-		timer := time.NewTimer(time.Until(w.until))
-		defer timer.Stop()
-		timeUp = timer.C
-	}
-	attempt.seat.leave()
-	c.idly(attempt.e.actor, func() {
-		select {
-		case <-w.over:
-		case <-timeUp:
-		case <-canceled:
-		case <-attempt.Done():
-		case <-ctx.Done():
-			err = context.Cause(ctx)
-		}
-	})
-	attempt.seat.retake()
-	return cmp.Or(attempt.Check(), attempt.overruled(), err)
-}
-
-// beginWait tells the engine of a wait. The answers that are there already have been heard when it returns.
-func (attempt *Attempt) beginWait(w *wait) error {
-	defer attempt.work()()
-	if w.questions == nil {
-		return attempt.announce()
-	}
-	return attempt.note(engine.Progress{Awaits: w.questions})
-}
-
-// listen makes w one of the run's waits, and lets it hear of its answers, until the result is called.
-func (attempt *Attempt) listen(w *wait) (stop func()) {
-	c, r := attempt.c, attempt.run()
-	waits := make([]*Wait, len(w.questions))
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for i, id := range w.questions {
-		waits[i] = &Wait{c: c, id: id, attempt: attempt}
-		c.addWait(id, waits[i])
-	}
-	r.waits = append(r.waits, w)
-	share := attempt.countWait(nil)
-	attempt.stir()
-	c.wakeDrain()
-	return func() {
-		c.mu.Lock()
-		r.waits = slices.DeleteFunc(r.waits, func(x *wait) bool { return x == w })
-		share.leave()
-		attempt.stir()
-		for _, p := range waits {
-			c.removeWait(p)
-		}
-		waits = slices.DeleteFunc(waits, func(p *Wait) bool { return p.settled.Load() || c.mu.waits[p.id] != nil })
-		c.mu.Unlock()
-		for _, p := range waits {
-			c.session.Detach(p.id) // it takes no more offers
-		}
-	}
-}
-
-// hear takes the answer to a question or a join of a run. Component.mu is held.
-func (attempt *Attempt) hear(answer engine.Response) {
-	g := attempt.progress.Load()
-	if m := attempt.e.history.find(answer.ID); m == nil || m.Result == nil {
-		g.size += len(answer.Outcome.Value)
-		attempt.e.history.note(engine.Made{ID: answer.ID, Result: answer.Outcome})
-	}
-	attempt.stir()
-	for _, w := range g.run.waits {
-		if slices.Contains(w.questions, answer.ID) && len(w.over) == 0 {
-			w.over <- struct{}{}
-		}
-	}
-}
-
-// lostQuestion returns the question with a name that has lost a wait for any, or nil. It becomes open again.
-func (attempt *Attempt) lostQuestion(name string) *Question {
-	r := attempt.run()
+// takeLost returns the oldest open question with a name for which the code has stopped waiting, or nil. The run may be nil.
+func (r *Run) takeLost(name string) *Question {
 	if r == nil {
 		return nil
 	}
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	u := r.uses[useKey{"question", name}]
-	if u == nil || u.open || u.lost == nil {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if len(r.lost[name]) == 0 {
 		return nil
 	}
-	u.open = true
-	return u.lost
+	q := r.lost[name][0]
+	r.setLost(q, false)
+	return q
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -60,7 +61,7 @@ func (b *Backoff) spent(n int) bool { return b.Attempts > 0 && n >= b.Attempts }
 // a random part of up to a tenth, so that requests which failed together do not return together.
 func (b *Backoff) wait(n int, jitter func(time.Duration) time.Duration) time.Duration {
 	d, part := cmp.Or(max(b.First, 0), 100*time.Millisecond), time.Duration(10)
-	most := cmp.Or(max(b.Max, 0), max(longestOwnWait, d))
+	most := cmp.Or(max(b.Max, 0), max(replay.LongestOwnWait, d))
 	if mutant.Is(mutant.FirstBelowMax) {
 		most = cmp.Or(b.Max, time.Minute)
 	}

@@ -28,7 +28,7 @@ type Config struct {
 	// Sleepers is the number of actions that wait in memory before the methods that may rest do so (rest.go);
 	// default 1,000. If it is negative, as in tests, every method rests at every wait.
 	Sleepers int
-	// Linger is the time for which the run of a workflow waits in memory before it is suspended (suspend.go); default 1 s.
+	// Linger is the longest wait for which the run of a workflow stays in memory (suspend.go); default 2 min.
 	Linger time.Duration
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
@@ -57,7 +57,7 @@ func (c *Config) validate() error {
 	}
 	setDefault(&c.Depth, 1000)
 	setDefault(&c.Sleepers, 1000)
-	setDefault(&c.Linger, time.Second)
+	setDefault(&c.Linger, 2*time.Minute)
 	setDefault(&c.PayloadLimit, 4<<20)
 	setDefault(&c.OutcomeLimit, 16<<20)
 	if c.Jitter == nil {
@@ -100,6 +100,8 @@ type Type struct {
 	Strict            bool          // a method begins, and continues after a call, only on committed records
 	ActionsOnly       bool          // see engine.Type and early.go
 	Keep              time.Duration // see engine.Type
+	Linger            time.Duration // of a workflow; 0 for Config.Linger
+	Checked           bool          // see Run.Checked
 	Stateless         bool          // it has no cells, as a workflow, so a new instance reads none
 	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Call makes a nested call and waits for its outcome: the rules call (or call
@@ -18,7 +19,7 @@ func (attempt *Attempt) Call(ctx context.Context, call Call) (*engine.Outcome, e
 	if err != nil {
 		return nil, err
 	}
-	return attempt.await(ctx, p)
+	return p.Outcome(ctx)
 }
 
 // Go makes a nested call beside the method.
@@ -35,28 +36,16 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if err := attempt.c.admitCall(ctx, &call); err != nil {
 		return nil, err
 	}
-	if !attempt.InWorkflow() {
-		return attempt.sendAdmitted(ctx, &call, inline, nil)
-	}
-	u, err := attempt.beginCall(&call)
+	step, err := attempt.run.beginCall(&call)
 	if err != nil {
 		return nil, err
 	}
-	p, err := attempt.sendAdmitted(ctx, &call, inline, u)
-	if err != nil {
-		attempt.endUse(u)
-	}
-	return p, err
-}
-
-// sendAdmitted is the rest of send. In a run, u is the use of the call's name.
-func (attempt *Attempt) sendAdmitted(ctx context.Context, call *Call, inline bool, u *use) (*Wait, error) {
 	c := attempt.c
-	p := &Wait{c: c, attempt: attempt, nested: !call.Detached, inline: inline}
-	if err := attempt.request(p, call); err != nil {
+	p := &Wait{c: c, attempt: attempt, nested: !call.Detached, inline: inline, step: step}
+	if err := attempt.request(p, &call); err != nil {
 		return nil, err
 	}
-	e := effectsOfCall(&p.req, call)
+	e := effectsOfCall(&p.req, &call)
 	defer e.free()
 	if call.Undo != nil {
 		if !p.req.Once {
@@ -77,9 +66,6 @@ func (attempt *Attempt) sendAdmitted(ctx context.Context, call *Call, inline boo
 	c.addWait(p.id, p)
 	if p.nested {
 		attempt.out.Add(1)
-	}
-	if u != nil {
-		attempt.run().called(p.id, u)
 	}
 	c.mu.Unlock()
 	if _, err := attempt.record(&e.Effects); err != nil {
@@ -134,8 +120,8 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	p := &Wait{c: attempt.c}
 	attempt.c.request(p, &call, engine.KindTell)
 	p.req.Fresh = attempt.req.Fresh
-	if attempt.InWorkflow() {
-		return attempt.tellOnce(call.Once, &p.req)
+	if attempt.run != nil {
+		return attempt.run.tell(&call, &p.req)
 	}
 	attempt.once(p, &call)
 	if call.AtOnce || call.Immediately {
@@ -175,8 +161,8 @@ func (attempt *Attempt) Remind(ctx context.Context, ch engine.ReminderChange) er
 	if err := cmp.Or(attempt.writable("set reminders"), attempt.c.checkReminder(&ch)); err != nil {
 		return err
 	}
-	if attempt.InWorkflow() {
-		_, err := attempt.sendOnce("schedule", nameOf(ch.Actor, ch.Name), nil, engine.Effects{Reminders: []engine.ReminderChange{ch}})
+	if attempt.run != nil {
+		_, err := attempt.run.sendOnce(replay.Schedule, nameOf(ch.Actor, ch.Name), inputOf(&Call{Payload: ch.Payload}), nil, engine.Effects{Reminders: []engine.ReminderChange{ch}})
 		return err
 	}
 	attempt.mu.Lock()

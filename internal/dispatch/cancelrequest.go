@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // This file has the side that asks for a cancel, a deadline or a deferred method. cancel.go has the
@@ -52,16 +53,16 @@ func (attempt *Attempt) Holders(ctx context.Context, a engine.Actor) ([]engine.I
 	if err := cmp.Or(attempt.writable("cancel"), attempt.mayAsk()); err != nil {
 		return nil, err
 	}
-	o, err := attempt.Observe(ctx, "holders of "+a.String(), func(ctx context.Context) (*engine.Outcome, error) {
+	list, err := attempt.run.Remember("holders of "+a.String(), func() ([]byte, error) {
 		ids, err := attempt.c.Holders(ctx, a)
 		list, _ := json.Marshal(slices.DeleteFunc(ids, func(id engine.ID) bool { return id == attempt.req.ID || attempt.req.NestedIn(id) })) // ids always encode
-		return &engine.Outcome{Value: list}, err
+		return list, err
 	})
 	if err != nil {
 		return nil, err
 	}
 	var ids []engine.ID
-	return ids, json.Unmarshal(o.Value, &ids)
+	return ids, json.Unmarshal(list, &ids)
 }
 
 // Stop cancels invocations from outside of methods, and returns when that is committed.
@@ -103,9 +104,9 @@ func (attempt *Attempt) Stop(_ context.Context, ids []engine.ID, reason string) 
 	if err = cmp.Or(attempt.writable("cancel"), err); err != nil {
 		return err
 	}
-	if attempt.InWorkflow() {
+	if attempt.run != nil {
 		for i := 0; i < len(cancels) && err == nil; i++ {
-			_, err = attempt.sendOnce("cancel", "of "+cancels[i].ID.String(), nil, engine.Effects{Stops: cancels[i : i+1]})
+			_, err = attempt.run.sendOnce(replay.Cancel, "of "+cancels[i].ID.String(), nil, nil, engine.Effects{Stops: cancels[i : i+1]})
 		}
 		return err
 	}
@@ -147,7 +148,7 @@ func (attempt *Attempt) Defer(ctx context.Context, method string) error {
 	if err := cmp.Or(attempt.writable("defer"), attempt.c.Needs("a deferred method")); err != nil {
 		return err
 	}
-	if attempt.InWorkflow() {
+	if attempt.run != nil {
 		return attempt.errorf(engine.ErrBadMethod, "a workflow has no other method to defer: give its actions and calls undos")
 	}
 	r := attempt.req

@@ -50,24 +50,25 @@ type Component struct {
 
 	mu struct {
 		sync.Mutex
-		actors    *actors.Table[*actor]
-		waits     map[engine.ID]*Wait   // the waits for outcomes; linked by also
-		boxes     []*mailbox            // free
-		running   int                   // runners not waiting in the dispatcher
-		runQueue  runQueue              // claimed, no runner yet
-		sleepers  int                   // actions that wait in memory
-		idle      []*runner             // without work
-		left      []outOfUse            // not deactivated yet
-		retiring  []*actor              // idle ones that the sweeper deactivates
-		releasing map[engine.Actor]bool // those of them that it releases: nothing begins there
-		suspects  suspects
-		draining  bool
-		closing   bool          // half of the drain's time is over
-		stopped   bool          // nothing begins any more
-		asleep    bool          // the sweeper: it has nothing to look after
-		drained   chan struct{} // closed when draining and nothing runs
-		stirred   chan struct{} // has a value if that may have become true
-		before    *Component    // the incarnation before, until it holds nothing any more
+		actors      *actors.Table[*actor]
+		waits       map[engine.ID]*Wait   // the waits for outcomes; linked by also
+		boxes       []*mailbox            // free
+		running     int                   // runners not waiting in the dispatcher
+		runQueue    runQueue              // claimed, no runner yet
+		waitingRuns int                   // runs of workflows that wait in memory for a sleep or an answer
+		sleepers    int                   // actions that wait in memory
+		idle        []*runner             // without work
+		left        []outOfUse            // not deactivated yet
+		retiring    []*actor              // idle ones that the sweeper deactivates
+		releasing   map[engine.Actor]bool // those of them that it releases: nothing begins there
+		suspects    suspects
+		draining    bool
+		closing     bool          // half of the drain's time is over
+		stopped     bool          // nothing begins any more
+		asleep      bool          // the sweeper: it has nothing to look after
+		drained     chan struct{} // closed when draining and nothing runs
+		stirred     chan struct{} // has a value if that may have become true
+		before      *Component    // the incarnation before, until it holds nothing any more
 
 		blocked []*engine.Frame // nested calls for which a drain does not wait
 

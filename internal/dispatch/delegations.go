@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // The delegates of a run leave when it begins to wait for them, as one join. A note in the same record lists their names,
@@ -29,36 +30,36 @@ type departure struct {
 func joinOf(note engine.ID) engine.ID { return engine.Derive("join", note.String()) }
 
 // delegateOnce is the part of Delegate that belongs to a run. It gives the request its id.
-func (attempt *Attempt) delegateOnce(q *Question, r *engine.Request) (err error) {
-	if q.use, q.unique, err = attempt.beginUse("delegate", q.Name()); err != nil {
+func (r *Run) delegateOnce(q *Question, call *Call) (err error) {
+	req := q.delegate
+	if q.step, _, err = r.begin(replay.Delegate, q.Name(), inputOf(call)); err != nil {
 		return err
 	}
-	if r.Delegation.Name = q.unique; !r.Keyed {
-		r.ID = attempt.idOf("delegate", q.unique)
+	if req.Delegation.Name = q.step.Unique; !req.Keyed {
+		req.ID = r.idOf("delegate", q.step.Unique)
 	}
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	attempt.run().made = append(attempt.run().made, q)
-	d := attempt.departures()[q.unique]
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.made = append(r.made, q)
+	d := r.departures()[q.step.Unique]
 	if d == nil {
 		return nil
 	}
 	q.join = d.join
-	attempt.e.history.reach(d.join)
+	r.attempt.e.history.reach(d.join)
 	if d.unreached--; d.unreached == 0 {
-		attempt.e.history.reach(d.note)
+		r.attempt.e.history.reach(d.note)
 	}
 	return nil
 }
 
 // departures returns delegations.left. Component.mu is held.
-func (attempt *Attempt) departures() map[string]*departure {
-	r := attempt.run()
+func (r *Run) departures() map[string]*departure {
 	if r.left != nil {
 		return r.left
 	}
 	r.left, r.results = map[string]*departure{}, map[engine.ID]map[string]*engine.Outcome{}
-	for _, m := range attempt.e.history {
+	for _, m := range r.attempt.e.history {
 		var names []string
 		if m.Note != engine.NoteDelegates || json.Unmarshal(m.Result.Value, &names) != nil {
 			continue
@@ -72,42 +73,42 @@ func (attempt *Attempt) departures() map[string]*departure {
 }
 
 // sendDelegates opens a join for the delegates of a wait that have not left.
-func (attempt *Attempt) sendDelegates(j *Join) error {
+func (r *Run) sendDelegates(j *Join) error {
 	var parts []*Question
 	var names []string
 	var effects engine.Effects
 	opened, size := &engine.Delegated{Join: engine.Join{All: j.All}}, 0
-	attempt.c.mu.Lock()
+	r.c.mu.Lock()
 	for _, q := range j.Parts {
 		if q.delegate != nil && q.join.IsZero() {
-			parts, names, effects.Requests = append(parts, q), append(names, q.unique), append(effects.Requests, q.delegate)
+			parts, names, effects.Requests = append(parts, q), append(names, q.step.Unique), append(effects.Requests, q.delegate)
 			opened.Delegates, size = append(opened.Delegates, q.ID()), size+len(q.delegate.Payload)
 		}
 	}
-	attempt.c.mu.Unlock()
+	r.c.mu.Unlock()
 	if parts == nil {
 		return nil
 	}
 	if len(parts) > engine.DelegateLimit {
-		return attempt.errorf(engine.ErrTooLarge, "the wait has %d delegates, and the limit is %d: wait for them page by page", len(parts), engine.DelegateLimit)
+		return r.attempt.errorf(engine.ErrTooLarge, "the wait has %d delegates, and the limit is %d: wait for them page by page", len(parts), engine.DelegateLimit)
 	}
-	if err := cmp.Or(engine.CheckSize("the list of the delegates", size, attempt.c.cfg.OutcomeLimit), attempt.checkRuns(effects.Requests)); err != nil {
+	if err := cmp.Or(engine.CheckSize("the list of the delegates", size, r.c.cfg.OutcomeLimit), r.attempt.checkRuns(effects.Requests)); err != nil {
 		return err
 	}
-	id := attempt.idOf("delegates", names[0])
+	id := r.idOf("delegates", names[0])
 	opened.Question, opened.Total = joinOf(id), len(parts)
-	for i, r := range effects.Requests {
-		r.Delegation.Join, r.Delegation.Index, r.Delegation.Any = opened.Question, i, !j.All
+	for i, req := range effects.Requests {
+		req.Delegation.Join, req.Delegation.Index, req.Delegation.Any = opened.Question, i, !j.All
 	}
 	list, _ := json.Marshal(names) // they are UTF-8
-	err := attempt.sendNoted(effects, engine.Progress{Join: opened, Results: []engine.Result{
+	err := r.sendNoted(effects, engine.Progress{Join: opened, Results: []engine.Result{
 		{ID: id, Name: names[0], Note: engine.NoteDelegates, Outcome: engine.Outcome{Value: list}},
 	}})
 	if err != nil {
 		return err
 	}
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
 	for _, q := range parts {
 		q.join = opened.Question
 	}
@@ -136,15 +137,14 @@ func (attempt *Attempt) checkRuns(requests []*engine.Request) error {
 var lostDelegate = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "the delegate has lost a wait for any")}
 
 // resultOfDelegate is Question.outcome for a delegate. Component.mu is held.
-func (attempt *Attempt) resultOfDelegate(q *Question) (*engine.Outcome, rank) {
-	m := attempt.e.history.find(q.join)
+func (r *Run) resultOfDelegate(q *Question) (*engine.Outcome, rank) {
+	m := r.attempt.e.history.find(q.join)
 	switch {
 	case q.join.IsZero() || m == nil || m.Result == nil:
 		return nil, open
 	case m.Result.Failure != nil:
 		return m.Result, withdrawn
 	}
-	r := attempt.run()
 	if r.results[q.join] == nil {
 		all, _ := engine.DecodeAnswers(m.Result.Value) // the engine has encoded them
 		r.results[q.join] = make(map[string]*engine.Outcome, len(all))
@@ -152,7 +152,7 @@ func (attempt *Attempt) resultOfDelegate(q *Question) (*engine.Outcome, rank) {
 			r.results[q.join][all[i].Name] = &all[i].Outcome
 		}
 	}
-	switch o := r.results[q.join][q.unique]; {
+	switch o := r.results[q.join][q.step.Unique]; {
 	case o == nil:
 		return lostDelegate, withdrawn
 	case o.Failure != nil:
@@ -163,13 +163,12 @@ func (attempt *Attempt) resultOfDelegate(q *Question) (*engine.Outcome, rank) {
 }
 
 // unusedDelegates returns the delegates of a run that have succeeded, and whose wait has ended with an error such as a cancel.
-func (attempt *Attempt) unusedDelegates() (ids []engine.ID) {
-	r := attempt.run()
+func (r *Run) unusedDelegates() (ids []engine.ID) {
 	if r == nil {
 		return nil
 	}
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
 	for _, q := range r.made {
 		if _, rank := q.outcome(); rank == succeeded && q.taken == nil {
 			ids = append(ids, q.ID())
@@ -179,16 +178,15 @@ func (attempt *Attempt) unusedDelegates() (ids []engine.ID) {
 }
 
 // unsentDelegate returns an error if a run that succeeds has made a delegate for which it has never waited.
-func (attempt *Attempt) unsentDelegate() *engine.Failure {
-	r := attempt.run()
+func (r *Run) unsentDelegate() *engine.Failure {
 	if r == nil {
 		return nil
 	}
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
 	for _, q := range r.made {
-		if q.join.IsZero() && attempt.e.canceled() == nil {
-			return failureOf(attempt.errorf(engine.ErrBadMethod,
+		if q.join.IsZero() && r.attempt.e.canceled() == nil {
+			return failureOf(r.attempt.errorf(engine.ErrBadMethod,
 				"the workflow has ended without waiting for the delegate %q, which leaves only then: wait for it, or use a tell", q.Name()))
 		}
 	}

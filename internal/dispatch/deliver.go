@@ -200,8 +200,8 @@ func (c *Component) settle(p *Wait, r engine.Response) {
 			p.attempt.e.history.ended(r.ID, r.Outcome.Failure)
 		}
 		p.attempt.returned()
-	} else if p.attempt != nil && p.attempt.InWorkflow() {
-		p.attempt.hear(r)
+	} else if p.ofRun != nil {
+		p.ofRun.hear(r)
 	}
 }
 

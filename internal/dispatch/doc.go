@@ -15,7 +15,16 @@
 //
 // Actions are in action.go, questions in question.go, and undos in progress.go. history.go has what the attempts
 // of a step have made, announce.go how doubt gets on record, and cancel.go how a cancel ends an invocation.
-// The runs of workflows are in workflow.go, their waits in await.go and delegations.go, and suspend.go takes them to disk.
+//
+// # Workflows
+//
+// A Run drives package replay, which has the rules.
+//
+//	workflow.go, runstart.go     the steps of a run, its end, and its start
+//	handover.go, branches.go     the code gets one end at a time
+//	notes.go, runcalls.go        tells; calls and reads
+//	await.go, awaitfirst.go      sleeps and questions; delegations.go has the delegates
+//	suspend.go                   when a run goes to disk
 //
 // # The actor lock, turns and goroutines
 //

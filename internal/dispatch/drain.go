@@ -122,7 +122,7 @@ func (c *Component) halted(e *entry) bool {
 		return false
 	}
 	g := attempt.progress.Load()
-	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.held != nil || g.run != nil && len(g.run.waits) > 0) && c.halts(attempt)
+	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.held != nil || attempt.run != nil && len(attempt.run.blocked) > 0) && c.halts(attempt)
 }
 
 // halts reports whether a drain keeps an attempt from beginning actions.
@@ -181,7 +181,7 @@ func (a *Action) setActing(on bool) {
 	g := a.attempt.progress.Load()
 	if a.acting = on; on {
 		g.acting++
-	} else if g.acting--; len(g.waiters) > 0 || g.run != nil {
+	} else if g.acting--; g.acting == 0 {
 		a.attempt.c.wakeDrain()
 	}
 }

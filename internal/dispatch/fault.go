@@ -34,7 +34,7 @@ func (attempt *Attempt) fault(f *engine.Failure) *engine.Failure {
 	case g != nil && g.fault != nil:
 		return g.fault
 	case f == nil:
-	case f.Is(engine.ErrBadState), attempt.e.actor.typ.ParkOnPanic && attempt.e.d.Undos && isBug(f):
+	case f.Is(engine.ErrBadState), attempt.e.actor.typ.ParkOnPanic && attempt.e.d.Undos && isBug(f), attempt.run.parksFor(f):
 		return f
 	}
 	return nil
@@ -50,6 +50,11 @@ var mistakes = []engine.Code{
 // parked does not count: a caller that is resumed would make the call a second time.
 func isBug(f *engine.Failure) bool {
 	return f.Kind == engine.FailurePanic || slices.ContainsFunc(mistakes, f.Is) || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, isBug)
+}
+
+// isMistake is isBug without the panics.
+func isMistake(f *engine.Failure) bool {
+	return slices.ContainsFunc(mistakes, f.Is) || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, isMistake)
 }
 
 // recordError records the error with which the code of an attempt ends, unless that parks the invocation.

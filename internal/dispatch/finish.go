@@ -38,6 +38,7 @@ type verdict struct {
 // calls still out, records effects and outcome in one step (the rules end,
 // tail-other and tail-self), or has it run again (the rule retry).
 func (c *Component) finish(attempt *Attempt, end ending) *entry {
+	attempt.run.Returned()
 	attempt.awaitActions()
 	if res, late := attempt.stopTimeout(); late {
 		end = ending{Result: res, how: timedOut}
@@ -47,6 +48,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	}
 	overruling, err := attempt.join()
 	res := attempt.afterCancel(end)
+	attempt.run.conclude(end)
 	spoils := end.how != returned || attempt.ahead(res.Failure)
 	switch fault := attempt.fault(res.Failure); {
 	case err != nil:
@@ -59,7 +61,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 		return c.record(attempt, verdict{Outcome: overruling, discards: true, spoils: spoils})
 	case fault != nil:
 		return c.park(attempt, fault)
-	case end.how == rests && attempt.InWorkflow() && attempt.run().suspendedFor != nil:
+	case end.how == rests && attempt.run != nil && attempt.run.suspendedFor != nil:
 		return c.recordSuspension(attempt)
 	case end.how == rests:
 		return c.recordRest(attempt)
@@ -105,7 +107,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 		attempt.eff.Unreached = attempt.e.history.unreached()
 		c.mu.Unlock()
 	}
-	attempt.eff.Unreached = append(attempt.eff.Unreached, attempt.unusedDelegates()...)
+	attempt.eff.Unreached = append(attempt.eff.Unreached, attempt.run.unusedDelegates()...)
 	if c.poster != nil {
 		if next, over := c.post(attempt, v); over {
 			return next
@@ -185,7 +187,7 @@ func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
 	if err != nil {
 		return failureOf(err)
 	}
-	if f := attempt.unsentDelegate(); f != nil {
+	if f := attempt.run.unsentDelegate(); f != nil {
 		return f
 	}
 	attempt.mu.Lock()

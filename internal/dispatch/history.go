@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -84,4 +85,22 @@ func (h history) renew(s *engine.Setback) {
 			m.Made = engine.Made{ID: m.ID.Again()}
 		}
 	}
+}
+
+// newestResult returns the entry with a result that was made last, or nil.
+func (h history) newestResult() (newest *made) {
+	for _, m := range h {
+		if m.unreached && (m.Result != nil || m.Note != 0) && (newest == nil || m.order > newest.order) {
+			newest = m
+		}
+	}
+	return newest
+}
+
+// happened returns the time of an answer, or the end of a sleep that is not over on record; zero if that is unknown.
+func (m *made) happened() time.Time {
+	if m.Note == engine.NoteSleep {
+		return m.Next
+	}
+	return m.When
 }

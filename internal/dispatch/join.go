@@ -33,8 +33,8 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 	r.Delegation = &engine.Delegation{For: attempt.req.ID, Name: name}
 	r.CleansUp = attempt.cleansUp()
 	q := &Question{attempt: attempt, ask: engine.Ask{Name: name}, delegate: r}
-	if attempt.InWorkflow() {
-		if err := attempt.delegateOnce(q, r); err != nil {
+	if attempt.run != nil {
+		if err := attempt.run.delegateOnce(q, &call); err != nil {
 			return nil, err
 		}
 	}
@@ -46,7 +46,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		}
 		r.Delegation.Undo = undo
 	}
-	if attempt.InWorkflow() {
+	if attempt.run != nil {
 		return q, nil
 	}
 	attempt.mu.Lock()

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 func (c *Component) checkOffer(o *engine.Offer) error {
@@ -66,8 +67,8 @@ func (attempt *Attempt) Offer(_ context.Context, o engine.Offer) error {
 	if err := cmp.Or(attempt.writable("offer"), attempt.c.checkOffer(&o)); err != nil {
 		return err
 	}
-	if attempt.InWorkflow() {
-		_, err := attempt.sendOnce("offer", nameOf(o.Actor, o.Name), nil, engine.Effects{Offers: []engine.Offer{o}})
+	if attempt.run != nil {
+		_, err := attempt.run.sendOnce(replay.Offer, nameOf(o.Actor, o.Name), inputOf(&Call{Payload: o.Value}), nil, engine.Effects{Offers: []engine.Offer{o}})
 		return err
 	}
 	attempt.mu.Lock()

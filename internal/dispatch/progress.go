@@ -36,7 +36,6 @@ type progress struct {
 	stays      bool                    // see Stay
 	rests      bool                    // see rest.go
 	timeout    atomic.Pointer[timeout] // nil for none
-	run        *workflowRun            // nil unless the attempt is that of a run; it is set before the code begins
 }
 
 // progressing returns the progress of the attempt, which it creates if necessary. Component.mu is held.
@@ -75,9 +74,6 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 	g.named[m.ID] = true
 	if what != "question" {
 		attempt.way = append(attempt.way, waypoint{id: m.ID})
-	}
-	if g.run != nil && what == "action" {
-		g.run.reached = append(g.run.reached, m.ID)
 	}
 	return m, attempt.overruled()
 }

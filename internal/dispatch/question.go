@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Question is a question that an attempt has asked: the rule ask. The step waits for the answer
@@ -22,20 +23,18 @@ type Question struct {
 // positive. See engine.Ask for subject and example, and BeginAction for the errors.
 func (attempt *Attempt) Ask(_ context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
 	c, r := attempt.c, attempt.req
-	if q := attempt.lostQuestion(name); q != nil {
+	if q := attempt.run.takeLost(name); q != nil {
 		return q, nil
 	}
-	u, unique, err := attempt.beginUse("question", name)
+	step, unique, err := attempt.run.begin(replay.Question, name, nil)
 	if err != nil {
 		return nil, err
 	}
-	defer attempt.work()()
 	m, err := attempt.name("question", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, unique)})
 	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
-		attempt.endUse(u)
 		return nil, err
 	}
-	q := &Question{attempt: attempt, inRun: inRun{use: u}, ask: engine.Ask{
+	q := &Question{attempt: attempt, inRun: inRun{step: step}, ask: engine.Ask{
 		ID: m.ID, Name: name, Invocation: r.ID, Actor: r.Actor, Method: r.Method, Subject: subject, Example: example, Asked: time.Now(),
 	}}
 	if within > 0 {
@@ -43,7 +42,6 @@ func (attempt *Attempt) Ask(_ context.Context, name string, subject, example []b
 	}
 	if m.Result == nil { // else a run has the answer
 		if err := attempt.note(engine.Progress{Ask: &q.ask}); err != nil {
-			attempt.endUse(u)
 			return nil, err
 		}
 	}
@@ -63,8 +61,8 @@ func (q *Question) ID() engine.ID { return q.ask.ID }
 // Wait waits for the answer, or the failure ErrExpired. A method keeps its actor meanwhile. In a run, Wait is Await.
 func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	attempt, c := q.attempt, q.attempt.c
-	if attempt.InWorkflow() {
-		answers, _, err := attempt.Await(ctx, &Join{All: true, Parts: []*Question{q}})
+	if q.step != nil {
+		answers, _, err := attempt.run.Await(ctx, &Join{All: true, Parts: []*Question{q}})
 		if err != nil {
 			return nil, err
 		}
@@ -116,9 +114,15 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	return p.resp.Outcome, nil
 }
 
-// unrenewed returns engine.Setback.Unseen. Component.mu is held.
-func (attempt *Attempt) unrenewed() []engine.ID {
-	ids := append(attempt.sealedRefusals(), attempt.finalRefusals()...)
+// unrenewed returns engine.Setback.Unseen.
+func (attempt *Attempt) unrenewed() (ids []engine.ID) {
+	if attempt.run != nil {
+		ids = attempt.run.finalRefusals()
+	} else {
+		ids = attempt.finalRefusals()
+	}
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
 	if g := attempt.progress.Load(); g != nil {
 		for id := range g.asked {
 			if !slices.Contains(g.sawErrors, id) {
@@ -132,12 +136,13 @@ func (attempt *Attempt) unrenewed() []engine.ID {
 
 // tail returns the request of the attempt's next step.
 func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
-	if attempt.InWorkflow() {
-		if err := attempt.checkTailOfRun(t); err != nil {
+	if attempt.run != nil {
+		if err := attempt.run.checkTail(t); err != nil {
 			return nil, err
 		}
+		t.Release = true
 	}
-	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil && !attempt.InWorkflow())
+	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
 	if t.Labels != nil {
 		r.Labels = *t.Labels
 	}

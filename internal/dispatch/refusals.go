@@ -8,7 +8,8 @@ import (
 )
 
 // A refusal that an effect or a wait has followed is final (docs/internals/books.md, rule 2): the code has acted on the
-// refusal, so the next attempt has to find it again. This file applies the rule to a retry, and the engine to a resume.
+// refusal, so the next attempt has to find it again. This file applies the rule to a method's retry, and the engine to its
+// resume. For the runs of workflows, package replay decides.
 
 // waypoint is an action, a call made once or a note that an attempt has come to, or a question for which a method has waited.
 type waypoint struct {
@@ -17,8 +18,10 @@ type waypoint struct {
 }
 
 // finalRefusals returns the failed entries that the attempt's request for a retry does not renew. A method without a
-// later refusal has none: a batch that asks for a retry because of its first item would never end. Component.mu is held.
+// later refusal has none: a batch that asks for a retry because of its first item would never end.
 func (attempt *Attempt) finalRefusals() (final []engine.ID) {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
 	followed, renewsLater := false, false
 	for _, point := range slices.Backward(attempt.way) {
 		m := attempt.e.history.find(point.id)
@@ -29,14 +32,10 @@ func (attempt *Attempt) finalRefusals() (final []engine.ID) {
 		default:
 			renewsLater = true
 		}
-		followed = followed || point.waited || m != nil && m.mayHaveEffect()
+		followed = followed || point.waited || m != nil && (!m.Failed || m.Doubt)
 	}
-	if !renewsLater && !attempt.InWorkflow() || mutant.Is(mutant.FinalRefusalRenewed) {
+	if !renewsLater || mutant.Is(mutant.FinalRefusalRenewed) {
 		return nil
 	}
 	return final
-}
-
-func (m *made) mayHaveEffect() bool {
-	return m.Note != engine.NoteRead && m.Note != engine.NoteSleep && (!m.Failed || m.Doubt)
 }

@@ -1,12 +1,14 @@
 package dispatch
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // A method of a type with ActionsOnly may run again at any time. So beyond Config.Sleepers waiting actions its attempt
@@ -16,9 +18,6 @@ import (
 //
 // Other methods wait in memory (waiting.go). They rest only in a wait that is longer than any of Pawl's own, which
 // their policy or provider has named: such waits would fill the method's room, and hold it up for hours.
-
-// longestOwnWait is the default of Backoff.Max.
-const longestOwnWait = time.Minute
 
 // restAfter is the time for which an attempt waits before it rests, so that its other goroutines can
 // begin their actions.
@@ -40,7 +39,7 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 	if a.share == nil && until != nil {
 		a.share = attempt.countWait(a.permit)
 	}
-	attempt.stir()
+	attempt.run.advance()
 	c.wakeDrain()
 	settles := announce || attempt.mayRest()
 	c.mu.Unlock()
@@ -49,7 +48,7 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 		defer c.mu.Unlock()
 		g.waiters = slices.DeleteFunc(g.waiters, func(x *Action) bool { return x == a })
 		c.mu.sleepers--
-		attempt.stir()
+		attempt.run.advance()
 	}()
 	if settles {
 		select {
@@ -82,26 +81,38 @@ func (attempt *Attempt) settle(announce bool) {
 }
 
 // quiet reports whether the attempt waits for no callee and no answer. Component.mu is held, as for
-// the two functions that follow.
+// the three functions that follow.
 func (attempt *Attempt) quiet() bool {
 	return attempt.out.Load() == 0 && !attempt.waiting && attempt.progress.Load().asking == 0
 }
 
+// mayRest reports whether the attempt of a method may leave memory now. A run decides that later (suspend.go).
 func (attempt *Attempt) mayRest() bool {
-	c, e, g := attempt.c, attempt.e, attempt.progress.Load()
-	if g.run != nil || c.mu.sleepers <= c.cfg.Sleepers || attempt.over.Load() || e.overruling.Load() != nil || e.canceled() != nil || g.fault != nil {
+	c, g := attempt.c, attempt.progress.Load()
+	if attempt.run != nil || c.mu.sleepers <= c.cfg.Sleepers || attempt.repeats.Load() || g.unfinished || g.stays || attempt.e.under != nil {
 		return false
 	}
-	if g.live > len(g.waiters) || !attempt.quiet() || attempt.repeats.Load() || g.unfinished || g.stays || e.under != nil {
-		return false
+	s, waits := attempt.idleness()
+	s.Crowded = true
+	where, _ := s.Where()
+	return waits && where == replay.Rest
+}
+
+// idleness describes the waiting actions of an attempt, and reports whether it has no other action and no call.
+func (attempt *Attempt) idleness() (s replay.Idleness, waits bool) {
+	e, g := attempt.e, attempt.progress.Load()
+	if attempt.over.Load() || e.overruling.Load() != nil || e.canceled() != nil || g.fault != nil || g.live > len(g.waiters) || !attempt.quiet() {
+		return s, false
 	}
-	declared := e.actor.typ.ActionsOnly || c.cfg.Sleepers < 0
-	return !slices.ContainsFunc(g.waiters, func(a *Action) bool {
+	s.Now, s.Repeatable = time.Now(), e.actor.typ.ActionsOnly || attempt.c.cfg.Sleepers < 0
+	for _, a := range g.waiters {
 		if a.timer == nil {
-			return a.stays || !declared || len(g.waiters) > 1 || !a.mayRestForPermit()
+			s.Pauses = append(s.Pauses, replay.Pause{Permit: true, Stays: a.stays || !a.mayRestForPermit()})
+		} else {
+			s.Pauses = append(s.Pauses, replay.Pause{Until: cmp.Or(e.history.find(a.id).Next, s.Now), Stays: a.stays})
 		}
-		return a.stays || !declared && time.Until(e.history.find(a.id).Next) <= longestOwnWait
-	})
+	}
+	return s, true
 }
 
 // beginRest ends the attempt as a context, and delays its entry.
@@ -156,6 +167,7 @@ func (c *Component) recordRest(attempt *Attempt) *entry {
 		attempt.traceKind(trace.Gone)
 	}
 	_ = attempt.note(engine.Progress{Idle: engine.Rests}) // if it is refused, so is the beginning of the next attempt
+	attempt.noteProgress()                                // a replay that begins again may have cut an action off
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.d.Rests++

@@ -20,8 +20,8 @@ func (c *Component) again(attempt *Attempt, r *Retry) *entry {
 	}
 	after := attempt.wait(r)
 	s := engine.Setback{Next: time.Now().Add(after), KeepsRefusals: r.Unasked, NamedWait: r.NamedWait, CleansUp: r.Unasked && e.canceled() != nil}
-	c.mu.Lock()
 	s.Unseen = attempt.unrenewed()
+	c.mu.Lock()
 	c.backoff(e, after) // before an operator can end it
 	c.mu.Unlock()
 	c.tellRetry(attempt, r.Cause, s)

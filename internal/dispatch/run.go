@@ -118,7 +118,9 @@ func (c *Component) prepare(e *entry) (*Attempt, *engine.Failure) {
 		e.history.begin()
 		c.mu.Unlock()
 	}
-	attempt.prepareRun()
+	if err := c.prepareRun(attempt); err != nil {
+		return nil, failureOf(err)
+	}
 	e.inv.Store(attempt)
 	select {
 	case <-c.ended: // before inv was there to be closed
@@ -209,7 +211,7 @@ func (attempt *Attempt) invoke() (end ending) {
 			return ending{Result: r, how: broke}
 		}
 	}
-	if attempt.m.Name == engine.WorkflowMethod && !attempt.InWorkflow() {
+	if attempt.m.Name == engine.WorkflowMethod && attempt.run == nil {
 		return ending{Result: attempt.startRun()}
 	}
 	return ending{Result: attempt.inst.Invoke(attempt, attempt.m, attempt.req.Payload)}

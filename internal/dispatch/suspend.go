@@ -1,132 +1,124 @@
 package dispatch
 
 import (
+	"cmp"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// A run is suspended when all that it has begun has only waited for Config.Linger, and will wait for as long again. Its
-// attempt then ends like one that rests, and the engine takes the request to disk. An open call keeps the run in memory,
-// since the callee refers to its caller. A run that waits for one permit rests, so that it keeps its place under the limit.
+// A run is suspended when its code is idle, and all that it has begun waits for long (replay.Idleness). Its attempt then
+// ends like one that rests, and the engine takes the request to disk. An open call keeps the run in memory, since the callee
+// refers to its caller.
 
-// idleness says whether a run only waits.
+// idleness times how long a run has only waited.
 type idleness struct {
-	waits   []*wait
-	working int    // counts the records and reads that are under way
-	changes uint64 // counts the calls of stir
-	timer   *time.Timer
-	// quiet is the function of ConfirmIdle, or nil.
-	quiet func(waits int) bool
+	idleSince time.Time
+	timer     *time.Timer
 	// suspendedFor is engine.Progress.Awaits once the attempt has ended in order to be suspended.
 	suspendedFor []engine.ID
 }
 
-// ConfirmIdle is for a binding that can tell whether the code of a run still has work. The run is suspended only if
-// quiet reports that the code waits for nothing but a number of its actions and waits. After the answer false, the binding must
-// call Stir when that may have changed. Quiet is called without locks, and may block.
-func (attempt *Attempt) ConfirmIdle(quiet func(waits int) bool) {
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	attempt.run().quiet = quiet
+// patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
+const patience = time.Second
+
+func (r *Run) suspendAfter() time.Duration {
+	return cmp.Or(r.attempt.e.actor.typ.Linger, r.c.cfg.Linger)
 }
 
-// Stir says that the code of a run has done something.
-func (attempt *Attempt) Stir() {
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	attempt.stir()
-}
-
-// stir begins the time of Config.Linger anew, if the attempt is that of a run. Component.mu is held.
-func (attempt *Attempt) stir() {
-	r := attempt.run()
-	if r == nil {
+// watchIdleness begins the idle time anew. Component.mu is held, as for stopWatching.
+func (r *Run) watchIdleness() {
+	after := replay.Grace(r.suspendAfter())
+	switch {
+	case r.replay.Expects():
+		after = patience
+	case len(r.blocked)+len(r.attempt.progress.Load().waiters) == 0:
+		r.stopWatching()
 		return
+	case r.host != nil:
+		r.askIdle()
 	}
-	r.changes++
-	switch waits := len(r.waits)+len(attempt.progress.Load().waiters) > 0; {
-	case waits && r.timer == nil:
-		r.timer = time.AfterFunc(attempt.c.cfg.Linger, attempt.suspendIfIdle)
-	case waits:
-		r.timer.Reset(attempt.c.cfg.Linger)
-	case r.timer != nil:
+	if r.idleSince = time.Now(); r.timer == nil {
+		r.timer = time.AfterFunc(after, r.leaveIfIdle)
+	} else {
+		r.timer.Reset(after)
+	}
+}
+
+func (r *Run) stopWatching() {
+	if r.timer != nil {
 		r.timer.Stop()
 	}
 }
 
-// work keeps a run in memory until done is called.
-func (attempt *Attempt) work() (done func()) {
-	add := func(n int) {
-		if r := attempt.run(); r != nil {
-			attempt.c.mu.Lock()
-			defer attempt.c.mu.Unlock()
-			r.working += n
-			attempt.stir()
-		}
+// leaveIfIdle ends the attempt of a run that only waits.
+func (r *Run) leaveIfIdle() {
+	attempt := r.attempt
+	r.c.mu.Lock()
+	where, again := r.whereabouts()
+	switch {
+	case where == replay.Suspend:
+		r.beginSuspension()
+	case where == replay.Rest:
+		attempt.beginRest()
+	case again > 0:
+		r.timer.Reset(again)
+	case r.replay.Expects() && time.Since(r.idleSince) >= patience:
+		r.replay.StopWaiting()
+		r.advance()
 	}
-	add(1)
-	return func() { add(-1) }
-}
-
-// suspendIfIdle ends the attempt of a run that only waits.
-func (attempt *Attempt) suspendIfIdle() {
-	c, r := attempt.c, attempt.run()
-	c.mu.Lock()
-	idle, changes, quiet, waits := attempt.idle(), r.changes, r.quiet, len(r.waits)+len(attempt.progress.Load().waiters)
-	c.mu.Unlock()
-	if !idle || quiet != nil && !quiet(waits) {
-		return
-	}
-	c.mu.Lock()
-	if idle = r.changes == changes && attempt.idle(); idle {
-		attempt.beginSuspension()
-	}
-	c.mu.Unlock()
-	if idle {
+	r.c.mu.Unlock()
+	if where != replay.Stay {
 		attempt.seat.close()
 	}
 }
 
-// idle reports whether a run may leave memory now. Component.mu is held, as for the function that follows.
-func (attempt *Attempt) idle() bool {
-	e, g := attempt.e, attempt.progress.Load()
-	r, soon := g.run, time.Now().Add(attempt.c.cfg.Linger)
-	if attempt.over.Load() || e.overruling.Load() != nil || e.canceled() != nil || g.fault != nil {
-		return false
+// whereabouts returns what replay.Idleness.Where returns. Component.mu is held, as for the functions that follow.
+func (r *Run) whereabouts() (replay.Whereabouts, time.Duration) {
+	s, waits := r.attempt.idleness()
+	if !waits || r.returned || r.replay.Expects() {
+		return replay.Stay, 0
 	}
-	waits := len(r.waits) + len(g.waiters)
-	if waits == 0 || g.live > len(g.waiters) || r.working > 0 || !attempt.quiet() {
-		return false
+	s.SuspendAfter, s.For = r.suspendAfter(), s.Now.Sub(r.idleSince)
+	s.Crowded = r.c.mu.sleepers+r.c.mu.waitingRuns > r.c.cfg.Sleepers
+	for w := range r.blocked {
+		s.Pauses = append(s.Pauses, replay.Pause{Until: w.until, Answer: w.questions != nil, Stays: w.ended})
 	}
-	return !slices.ContainsFunc(r.waits, func(w *wait) bool { return len(w.over) > 0 || !w.until.IsZero() && !w.until.After(soon) }) &&
-		!slices.ContainsFunc(g.waiters, func(a *Action) bool {
-			if a.timer == nil {
-				return a.stays || waits > 1 || !a.mayRestForPermit()
-			}
-			return a.stays || !e.history.find(a.id).Next.After(soon)
-		})
+	if r.replay.Count(replay.Looking, replay.Polling) > 0 || r.replay.Count(replay.Working) != len(s.Pauses) {
+		return replay.Stay, 0
+	}
+	where, again := s.Where()
+	if where != replay.Stay && (r.foreignWaits > 0 || r.sawForeign && !s.Crowded) {
+		r.warnOfGoroutines()
+		return replay.Stay, 0
+	}
+	if r.code() != replay.Idle {
+		return replay.Stay, 0
+	}
+	return where, again
+}
+
+func (r *Run) warnOfGoroutines() {
+	if t := r.attempt.e.actor.typ; !t.warnedOfGoroutines {
+		t.warnedOfGoroutines = true
+		r.c.log.Warn("the runs of a workflow wait in memory, since they use goroutines that Pawl has not started: start them with pawl.Branches", "workflow", t.Name)
+	}
 }
 
 // beginSuspension ends the attempt of an idle run as a context.
-func (attempt *Attempt) beginSuspension() {
-	g := attempt.progress.Load()
-	r := g.run
-	if len(g.waiters) == 1 && g.waiters[0].timer == nil {
-		attempt.beginRest()
-		return
-	}
-	for _, w := range r.waits {
+func (r *Run) beginSuspension() {
+	g := r.attempt.progress.Load()
+	for _, w := range r.blockedInOrder() {
 		r.suspendedFor = append(append(r.suspendedFor, w.sleeps...), w.questions...)
 	}
 	for _, a := range g.waiters {
 		r.suspendedFor = append(r.suspendedFor, a.id)
 	}
 	g.rests = true
-	attempt.close(errRests)
+	r.attempt.close(errRests)
 }
 
 // recordSuspension hands the request of a suspended attempt, whose code has returned, back to the engine.
@@ -137,7 +129,7 @@ func (c *Component) recordSuspension(attempt *Attempt) *entry {
 		attempt.traceKind(trace.Rest)
 		attempt.traceKind(trace.Gone)
 	}
-	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: attempt.run().suspendedFor})
+	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: attempt.run.suspendedFor})
 	switch {
 	case err == nil:
 		return c.leave(e, true)

@@ -76,7 +76,6 @@ func (attempt *Attempt) took(p *Wait) (*engine.Outcome, error) {
 	if attempt.c.trace != nil {
 		attempt.traceReturn(p)
 	}
-	attempt.endCall(p.id)
 	return p.resp.Outcome, nil
 }
 
@@ -123,7 +122,7 @@ func (attempt *Attempt) join() (cancel *engine.Outcome, err error) {
 
 // returned counts a nested call that has ended. Component.mu is held.
 func (attempt *Attempt) returned() {
-	attempt.stir()
+	attempt.run.advance()
 	if attempt.out.Add(-1) == 0 && attempt.joining != nil {
 		close(attempt.joining)
 		attempt.joining = nil

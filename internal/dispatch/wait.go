@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Wait is the wait for the outcome of one invocation. It is made by the
@@ -24,6 +25,9 @@ type Wait struct {
 	retry      *entry // not a wait of code: a retry held back until the outcome
 	also       *Wait  // the next one that waits for the same id
 	err        error  // the request did not leave
+
+	step  *replay.Step // of a run's call
+	ofRun *wait        // for the answer to a run's question
 
 	claimed atomic.Pointer[entry] // the entry that the caller is to run itself
 	settled atomic.Bool           // resp is there
@@ -46,6 +50,8 @@ func (p *Wait) Outcome(ctx context.Context) (*engine.Outcome, error) {
 	switch {
 	case p.err != nil:
 		return nil, p.err
+	case p.step != nil:
+		return p.attempt.run.AwaitCall(p).Outcome(ctx)
 	case p.attempt != nil:
 		return p.attempt.await(ctx, p)
 	}

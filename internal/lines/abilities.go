@@ -24,6 +24,7 @@ var Abilities = []string{
 	abilityDecode,
 	abilityDelegateUndo,
 	abilityWorkflows,
+	abilityReplay,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -13,7 +13,7 @@
 //	slots.go              the bound on the attempts that run at once
 //	turn.go               its nested calls, and calls that come back to its actor
 //	flow.go               actions and questions
-//	workflow.go           the sleeps and waits of a workflow, and when it is idle
+//	workflow.go           the order of the messages of a workflow; workflowsteps.go has its steps
 //	unanswered.go         the records for which the application does not wait
 //	workers.go            the goroutines of requests
 //	problem.go            errors

@@ -5,12 +5,13 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// flow holds the actions of a run whose code runs, by name, and its questions, by id.
+// flow holds the actions of a run whose code runs, by actionID, and its questions, by id.
 type flow struct {
 	actions   map[string]*action
 	questions map[string]*dispatch.Question
@@ -20,6 +21,7 @@ type flow struct {
 type action struct {
 	*dispatch.Action
 	backoff dispatch.Backoff
+	ctx     context.Context // of its waits, in a workflow
 }
 
 // describeFlow adds the labels and the due time of a request to its run, and whether it is an undo or an answer.
@@ -77,18 +79,20 @@ func (r *run) tail(m *Message) (*dispatch.Tail, error) {
 // step returns the answer to a request about an action or a question.
 func (r *run) step(ctx context.Context, m *Message) *Message {
 	refused := r.awaitRecords()
-	if refused != nil && (m.Op == "act" || m.Op == "ask" || m.Op == "sleep") {
+	if refused != nil && (m.Op == "act" || m.Op == "ask") {
 		return done(m.N, nil, refused)
 	}
 	switch m.Op {
 	case "act":
-		return r.act(ctx, m)
+		a, err := r.newAction(m)
+		if err != nil {
+			return done(m.N, nil, err)
+		}
+		return r.act(m.labelled(ctx), m, a)
 	case "acted":
-		return r.acted(ctx, m)
+		return r.acted(ctx, m, r.takeAction(m))
 	case "ask":
 		return r.ask(ctx, m)
-	case "sleep":
-		return r.sleep(m)
 	case "answer":
 		return done(m.N, nil, answerQuestion(ctx, r.try.Component(), m))
 	}
@@ -102,26 +106,35 @@ func (r *run) step(ctx context.Context, m *Message) *Message {
 	return done(m.N, o, err)
 }
 
-func (r *run) act(ctx context.Context, m *Message) *Message {
+func (r *run) newAction(m *Message) (*action, error) {
 	undo, err := m.undo()
-	limits := m.limits()
-	if err = cmp.Or(err, r.try.CheckLimits(limits)); err != nil {
-		return done(m.N, nil, err)
+	if err = cmp.Or(err, r.try.CheckLimits(m.limits())); err != nil {
+		return nil, err
 	}
 	if m.Stay {
 		r.try.Stay()
 	}
-	a, err := r.try.BeginAction(m.labelled(ctx), m.Name, undo, limits...)
-	switch {
-	case err != nil:
-		return done(m.N, nil, err)
-	case a.Kept != nil:
-		return done(m.N, a.Kept, nil)
+	a, err := r.try.NewAction(m.Name, m.Input, undo)
+	return &action{Action: a, backoff: m.Backoff.policy()}, err
+}
+
+func (r *run) act(ctx context.Context, m *Message, a *action) *Message {
+	limits := m.limits()
+	if err := a.Begin(ctx, limits...); err != nil || a.Kept != nil {
+		return done(m.N, a.Kept, err)
 	}
-	r.interruptOnCancel(a)
-	reply := r.perform(m, &action{a, m.Backoff.policy()})
+	r.interruptOnCancel(a.Action)
+	reply := r.perform(m, a)
 	reply.Quiet = len(limits) == 0 // after an action with limits, the method has to wait for its seat
 	return reply
+}
+
+// actionID returns what tells the running actions apart: their keys, if they may have the same name.
+func (r *run) actionID(name, key string) string {
+	if r.workflow != nil && r.workflow.ordered {
+		return key
+	}
+	return name
 }
 
 // perform returns the answer that lets the code of an action run.
@@ -131,16 +144,18 @@ func (r *run) perform(m *Message, a *action) *Message {
 	if r.mu.actions == nil {
 		r.mu.actions = map[string]*action{}
 	}
-	r.mu.actions[m.Name] = a
-	return &Message{Op: "done", N: m.N, Key: a.Key(), Turn: a.Turn()}
+	key := a.Key()
+	r.mu.actions[r.actionID(m.Name, key)] = a
+	return &Message{Op: "done", N: m.N, Key: key, Turn: a.Turn()}
 }
 
-// takeAction removes an action from those whose code runs. It returns nil for another name.
-func (r *run) takeAction(name string) *action {
+// takeAction removes an action from those whose code runs. It returns nil for another action.
+func (r *run) takeAction(m *Message) *action {
+	id := r.actionID(m.Name, m.Key)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	a := r.mu.actions[name]
-	delete(r.mu.actions, name)
+	a := r.mu.actions[id]
+	delete(r.mu.actions, id)
 	return a
 }
 
@@ -150,18 +165,21 @@ func notRunning(action string) error {
 
 // keepValue records the value of an acted that needs no answer.
 func (r *run) keepValue(m *Message) error {
-	a := r.takeAction(m.Name)
+	a := r.takeAction(m)
 	if a == nil {
 		return notRunning(m.Name)
 	}
 	defer a.Close()
-	return a.End(&engine.Outcome{Value: m.Value})
+	err := a.End(&engine.Outcome{Value: m.Value})
+	if a.Handover != nil {
+		a.Handover.Taken(time.UnixMilli(cmp.Or(m.Now, time.Now().UnixMilli())))
+	}
+	return err
 }
 
 // acted takes the end of an action's code. An error without a code of the application leaves
 // it open whether the action has happened: it is not recorded, so the undo and the key stay.
-func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
-	a := r.takeAction(m.Name)
+func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message) {
 	if m.Happened && m.Error != nil { // also for a recorded result, whose action does not run
 		_ = r.try.Fault(m.Name, &dispatch.FailureError{Failure: m.Error.failure()})
 		if a != nil {
@@ -190,14 +208,14 @@ func (r *run) acted(ctx context.Context, m *Message) (reply *Message) {
 		return done(m.N, o, a.End(o))
 	case m.Retry:
 		return r.tryAgain(ctx, m, a)
-	case m.Error.Code == "" && r.talk != nil:
+	case r.workflow != nil && (m.Error.Code == "" || m.Error.Pawl && m.Error.Code != string(engine.ErrEnded) && !engine.Code(m.Error.Code).Retryable()):
 		return endInDoubt(m, a.Action)
 	case m.Error.Code == "" || m.Error.Pawl:
 		return &Message{Op: "done", N: m.N, Rest: Rest{Unknown: true}}
 	}
 	refusal := &engine.Outcome{Failure: m.Error.failure()}
 	err := a.End(refusal)
-	if reply = done(m.N, nil, err); r.talk != nil { // each attempt of a workflow gets the same error
+	if reply = done(m.N, nil, err); r.workflow != nil { // each attempt of a workflow gets the same error
 		reply = done(m.N, refusal, err)
 	}
 	reply.Unknown = refusal.Failure.InDoubt()

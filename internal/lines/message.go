@@ -31,6 +31,10 @@ type Message struct {
 	Value json.RawMessage `json:"value,omitempty"`
 	Turn  int             `json:"turn,omitempty"`  // see dispatch.Action.Turn
 	Quiet bool            `json:"quiet,omitempty"` // the value of this try may come in an acted without n
+
+	Now     int64  `json:"now,omitempty"`     // the recorded clock of a workflow's run, in Unix milliseconds
+	Replays bool   `json:"replays,omitempty"` // an earlier attempt has run the code that follows
+	Seed    string `json:"seed,omitempty"`    // of the run's random values
 	Rest
 }
 
@@ -78,8 +82,10 @@ type Rest struct {
 	All     []json.RawMessage `json:"all,omitzero"`
 	Any     []json.RawMessage `json:"any,omitzero"`
 	Answers []Answered        `json:"answers,omitzero"`
-	First   *int              `json:"first,omitempty"` // the position of the answer to a wait for any
-	Rests   bool              `json:"rests,omitempty"` // the cancel is that of a workflow's run which goes to disk
+	First   *int              `json:"first,omitempty"`   // the position of the answer to a wait for any
+	Rests   bool              `json:"rests,omitempty"`   // the cancel is that of a workflow's run which goes to disk
+	Of      int64             `json:"of,omitempty"`      // the request that is abandoned
+	Threads bool              `json:"threads,omitempty"` // of an idle: the run has threads that Pawl has not started
 
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`
@@ -230,6 +236,11 @@ func (m *Message) Append(b []byte) []byte {
 	if m.Quiet {
 		b = append(b, `,"quiet":true`...)
 	}
+	number(`,"now":`, m.Now)
+	if m.Replays {
+		b = append(b, `,"replays":true`...)
+	}
+	text(`,"seed":`, m.Seed)
 	return append(m.Rest.append(b), '}', '\n')
 }
 

@@ -18,7 +18,11 @@ type Problem struct {
 	Detail  json.RawMessage `json:"detail,omitempty"`
 	Stack   string          `json:"stack,omitempty"`
 	Unknown bool            `json:"unknown,omitempty"` // an action may have happened
+	Thrown  json.RawMessage `json:"thrown,omitempty"`  // from which the SDK makes the same exception again
 }
+
+// asThrown is the message of the cause whose detail is Problem.Thrown.
+const asThrown = "the exception as it was thrown"
 
 func errorf(code engine.Code, format string, args ...any) error {
 	return &engine.Error{Code: code, Err: fmt.Errorf(format, args...)}
@@ -33,6 +37,9 @@ func (p *Problem) failure() *engine.Failure {
 	case p.Code == "" && p.Stack != "":
 		f = &engine.Failure{Kind: engine.FailurePanic, Message: p.Message, Detail: []byte(p.Stack)}
 	}
+	if p.Thrown != nil {
+		f.Causes = []*engine.Failure{{Message: asThrown, Detail: p.Thrown}}
+	}
 	if p.Unknown {
 		return f.Doubted()
 	}
@@ -42,7 +49,7 @@ func (p *Problem) failure() *engine.Failure {
 // setback returns p as the cause of a retry, which is no panic.
 func (p *Problem) setback() *engine.Failure {
 	cause := *p
-	cause.Stack = ""
+	cause.Stack, cause.Thrown = "", nil
 	return cause.failure()
 }
 
@@ -50,6 +57,9 @@ func (p *Problem) setback() *engine.Failure {
 // code of its first registered cause.
 func problemOf(f *engine.Failure) *Problem {
 	p := &Problem{Code: f.Code, Message: cmp.Or(f.Message, f.Code), Pawl: f.Kind == engine.FailurePawl, Unknown: f.InDoubt()}
+	if len(f.Causes) > 0 && f.Causes[0].Message == asThrown {
+		p.Thrown, _ = inline("", f.Causes[0].Detail) // as for Detail below
+	}
 	switch {
 	case f.Kind == engine.FailurePanic:
 		p.Stack = string(f.Detail)

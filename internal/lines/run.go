@@ -14,14 +14,14 @@ import (
 // run is an attempt whose code runs in the application. The reader of the connection takes
 // its messages, and passes those that need the actor's turn to the goroutine of the attempt.
 type run struct {
-	l      *link
-	inst   *instance
-	try    *dispatch.Attempt
-	number int64
-	method *dispatch.Method
-	wake   chan struct{}    // the inbox has something
-	calls  map[int64]waiter // unanswered nested calls, by request
-	talk   *talk            // nil unless the run is that of a workflow
+	l        *link
+	inst     *instance
+	try      *dispatch.Attempt
+	number   int64
+	method   *dispatch.Method
+	wake     chan struct{}    // the inbox has something
+	calls    map[int64]waiter // unanswered nested calls, by request
+	workflow *workflowRun     // nil unless the run is that of a workflow
 
 	mistake error           // the first effect that was refused; the reader sets it
 	ctx     context.Context // of helpers; the first one sets it, with mu held
@@ -51,14 +51,13 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 			return again(Refusal(err))
 		}
 	}
-	if try.InWorkflow() {
-		r.talk = &talk{}
-		try.ConfirmIdle(r.isIdle)
-	}
 	m, err := r.first(method, payload)
 	if err != nil {
 		r.release()
 		return failed(Refusal(err))
+	}
+	if try.Run() != nil {
+		r.workflow = newWorkflowRun(r, m)
 	}
 	l.mu.Lock()
 	l.mu.runs[r.number] = r
@@ -72,6 +71,8 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 		return r.lost()
 	}
 	if r.cancel != nil {
+		_ = r.awaitRecords() // result reports the error
+		try.Run().Returned()
 		r.cancel()
 		r.helpers.Wait()
 	}
@@ -118,24 +119,18 @@ func (r *run) lost() dispatch.Result {
 
 // take handles a message of the run, on the goroutine of the reader.
 func (r *run) take(m *Message) error {
-	if r.talk != nil {
-		r.talk.hear(m)
+	if r.workflow != nil && r.workflow.take(m) {
+		return nil
 	}
 	switch m.Op {
-	case "idle":
+	case "idle", "abandon":
 	case "end", "changes":
 		r.inst.change(m)
 		r.changed(m)
 	case "call", "start":
 		r.release()
 		r.post(m)
-	case "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
-		if r.talk != nil {
-			r.send(m)
-			break
-		}
-		fallthrough
-	case "delegate", "put", "remove", "clear":
+	case "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe", "delegate", "put", "remove", "clear":
 		r.mistake = cmp.Or(r.mistake, r.hold(m))
 	case "append", "trim":
 		r.mistake = cmp.Or(r.mistake, r.inst.writeLog(m))
@@ -147,22 +142,21 @@ func (r *run) take(m *Message) error {
 		r.answer(m, r.readEntries(m))
 	case "attach":
 		r.release()
-		r.observe(m, attach(r.try.Component(), m))
+		r.answer(m, attach(r.try.Component(), m))
 	case "select", "count":
-		r.observe(m, search(r.try.Component(), m))
+		r.answer(m, search(r.try.Component(), m))
 	case "holders", "stop":
 		r.answer(m, cancelRequest(r.try, m))
 	case "status":
-		r.observe(m, status(r.try.Component(), m))
+		r.answer(m, status(r.try.Component(), m))
 	case "defer":
 		r.deferMethod(m)
 	case "find":
 		r.answer(m, findQuestion(r.try.Component(), m))
-	case "wait":
-		r.release()
-		mistake := r.mistake
-		r.beside(func(ctx context.Context) { r.reply(r.wait(ctx, m, mistake)) })
-	case "act", "acted", "ask", "sleep", "await", "answer":
+	case "wait", "sleep", "patched":
+		_, err := r.try.RunFor("use "+m.Op, "continue in another method")
+		r.l.send(done(m.N, nil, err))
+	case "act", "acted", "ask", "await", "answer":
 		if m.Op == "acted" && m.N == 0 && m.Error == nil {
 			r.recordInOrder(func() error { return r.keepValue(m) })
 			break
@@ -170,7 +164,7 @@ func (r *run) take(m *Message) error {
 		if m.Op == "await" || m.Under != nil || m.Retry {
 			r.release()
 		}
-		r.beside(func(ctx context.Context) { r.reply(r.step(ctx, m)) })
+		r.beside(func(ctx context.Context) { r.l.send(r.step(ctx, m)) })
 	default:
 		return unknownOp(m)
 	}
@@ -191,7 +185,7 @@ func (r *run) beside(f func(context.Context)) {
 func (r *run) answer(m *Message, wait waiter) {
 	r.beside(func(ctx context.Context) {
 		o, err := wait(ctx)
-		r.reply(done(m.N, o, err))
+		r.l.send(done(m.N, o, err))
 	})
 }
 

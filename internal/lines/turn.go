@@ -33,7 +33,7 @@ func (r *run) attend() *Message {
 			case <-r.wake:
 			case <-over:
 				over = nil
-				r.l.send(&Message{Op: "cancel", Run: r.number, Rest: Rest{Rests: r.talk != nil && r.try.Resting()}})
+				r.l.send(&Message{Op: "cancel", Run: r.number, Rest: Rest{Rests: r.workflow != nil && r.try.Resting()}})
 			case <-r.l.ctx.Done():
 				return nil
 			}
@@ -50,7 +50,7 @@ func (r *run) attend() *Message {
 				r.collect(r.try, m.N)
 			default:
 				if err := r.begin(m); err != nil {
-					r.reply(done(m.N, nil, err))
+					r.l.send(done(m.N, nil, err))
 				}
 			}
 		}
@@ -91,26 +91,23 @@ func (r *run) collect(ctx context.Context, n int64) {
 			m = done(n, nil, err)
 		}
 	}
-	r.reply(m)
+	r.l.send(m)
 }
 
 // begin records a request of the run. The requests so enter the flow in the order of their lines.
 func (r *run) begin(m *Message) error {
 	c := r.try.Component()
-	call, err := m.request()
-	undo, badUndo := m.undo()
-	call.Once, call.Undo = m.Name, undo
-	if err = cmp.Or(err, badUndo, r.awaitRecords()); err != nil {
+	call, err := m.nestedCall()
+	if err = cmp.Or(err, r.awaitRecords()); err != nil {
 		return err
 	}
 	switch {
 	case m.Op == "start":
 		call.AtOnce = true
 		id, err := r.try.Tell(m.labelled(r.try), call)
-		r.reply(done(m.N, valued(id.String()), err))
+		r.l.send(done(m.N, valued(id.String()), err))
 	case readOnly(c, &call):
-		read := r.try.Read(call)
-		r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return read(m.labelled(ctx)) })
+		r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return c.Read(m.labelled(ctx), call) })
 	default:
 		p, err := r.try.Go(m.labelled(r.try), call)
 		if err != nil {
@@ -129,6 +126,14 @@ func (r *run) begin(m *Message) error {
 		})
 	}
 	return nil
+}
+
+// nestedCall returns the request of a run's call or start.
+func (m *Message) nestedCall() (dispatch.Call, error) {
+	call, err := m.request()
+	undo, badUndo := m.undo()
+	call.Once, call.Undo = m.Name, undo
+	return call, cmp.Or(err, badUndo)
 }
 
 // flush asks for the changes of the run so far, and waits for them.

@@ -14,20 +14,27 @@ type unanswered struct {
 
 // recordInOrder runs record beside the reader, after the records of the earlier unanswered messages.
 func (r *run) recordInOrder(record func() error) {
+	r.inOrder(func(context.Context, error) (later, error) { return nil, record() })
+}
+
+// inOrder is recordInOrder for a function that gets the first refusal so far. The next message does not wait for its later part.
+func (r *run) inOrder(begin func(ctx context.Context, refused error) (later, error)) {
 	recorded := make(chan struct{})
 	r.mu.Lock()
 	before := r.mu.unanswered.recorded
 	r.mu.unanswered.recorded = recorded
 	r.mu.Unlock()
-	r.beside(func(context.Context) {
-		defer close(recorded)
+	r.beside(func(ctx context.Context) {
 		if before != nil {
 			<-before
 		}
-		err := record()
+		rest, err := begin(ctx, r.mu.unanswered.refused) // only these functions change it, one after the other
 		r.mu.Lock()
-		defer r.mu.Unlock()
 		r.mu.unanswered.refused = cmp.Or(r.mu.unanswered.refused, err)
+		r.mu.Unlock()
+		if close(recorded); rest != nil {
+			rest()
+		}
 	})
 }
 

@@ -3,7 +3,7 @@ package lines
 import (
 	"cmp"
 	"context"
-	"sync"
+	"errors"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -12,142 +12,174 @@ import (
 // abilityWorkflows has the method engine.WorkflowMethod, keep in a type, the ops sleep, wait and idle, and rests in a cancel.
 const abilityWorkflows = "workflows"
 
-// talk counts the messages of a workflow's run, so that the run is suspended only when its code has nothing left to do.
-// The engine cannot see that by itself: the application may be slow, or about to send its next request.
-type talk struct {
-	mu         sync.Mutex
-	heard      int           // messages of the application
-	unanswered int           // its requests
-	idle       chan struct{} // is closed by the application's idle; nil unless the engine has asked for one
+// abilityReplay has the ops abandon, patched, note and park, the input of an action, and the recorded clock. An
+// application with it answers idle while its actions run.
+const abilityReplay = "replay"
+
+// workflowRun is the run of a workflow. Its messages begin their steps in the order of their lines, and each answer that
+// lets its code go on leaves in its turn (dispatch.Handover).
+type workflowRun struct {
+	*run
+	steps   *dispatch.Run
+	ordered bool // the application has abilityReplay
+	// waits has the requests that the application may abandon. Only functions of inOrder use it.
+	waits map[int64]abandonable
 }
 
-// hear counts a message of a workflow's run, on the goroutine of the reader.
-func (t *talk) hear(m *Message) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	switch {
-	case m.Op != "idle":
-		t.heard++
-	case t.idle != nil:
-		close(t.idle)
-		t.idle = nil
+type abandonable struct {
+	*dispatch.Handover
+	stop context.CancelFunc
+}
+
+// later is the part of a request that may wait. It is nil for none.
+type later func()
+
+// newWorkflowRun adds the clock and the seed to first, the message that begins the run.
+func newWorkflowRun(r *run, first *Message) *workflowRun {
+	w := &workflowRun{run: r, steps: r.try.Run(), ordered: r.l.can(abilityReplay), waits: map[int64]abandonable{}}
+	w.steps.SetHost(&dispatch.Host{Unordered: !w.ordered, AskIdle: func() { r.l.send(&Message{Op: "idle", Run: r.number}) }})
+	if w.stamp(first); w.ordered {
+		first.Seed = w.steps.Seed()
 	}
-	if m.N > 0 {
-		t.unanswered++
+	return w
+}
+
+func (w *workflowRun) stamp(m *Message) {
+	if w.ordered {
+		now, replays := w.steps.Now()
+		m.Now, m.Replays = now.UnixMilli(), replays
 	}
 }
 
-// reply answers a request of the run.
-func (r *run) reply(m *Message) {
-	t := r.talk
-	if t == nil {
-		r.l.send(m)
-		return
-	}
-	if r.try.Resting() { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
-		return
-	}
-	t.mu.Lock()
-	t.unanswered--
-	r.l.send(m)
-	t.mu.Unlock()
-	r.try.Stir()
-}
-
-// isIdle implements dispatch.Attempt.ConfirmIdle. It asks the application to send all that it can.
-func (r *run) isIdle(waits int) bool {
-	t := r.talk
-	t.mu.Lock()
-	if t.unanswered != waits {
-		t.mu.Unlock()
+// take handles a message on the goroutine of the reader. It returns false for an op that is the same as in a method.
+func (w *workflowRun) take(m *Message) bool {
+	switch m.Op {
+	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
+	case "ask", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
+	case "call", "start", "attach", "wait", "await":
+		w.release()
+	case "act", "acted":
+		if m.Under != nil || m.Retry {
+			w.release()
+		}
+	default:
 		return false
 	}
-	if t.idle != nil { // its answer may be older than the last reply
-		earlier := t.idle
-		t.mu.Unlock()
-		return r.awaitIdle(earlier) && r.isIdle(waits)
-	}
-	heard, idle := t.heard, make(chan struct{})
-	t.idle = idle
-	r.l.send(&Message{Op: "idle", Run: r.number})
-	t.mu.Unlock()
-	if !r.awaitIdle(idle) {
-		return false
-	}
-	t.mu.Lock()
-	same := t.heard == heard && t.unanswered == waits
-	t.mu.Unlock()
-	if !same {
-		r.try.Stir() // the dispatcher may know nothing of that message
-	}
-	return same
+	w.inOrder(func(ctx context.Context, refused error) (later, error) {
+		if m.Op != "idle" && (m.Op != "acted" || m.N == 0) {
+			w.steps.Busy()
+		}
+		if m.N == 0 {
+			return nil, w.takeUnanswered(m)
+		}
+		rest, err := w.beginRequest(ctx, m, refused)
+		if err != nil {
+			rest = w.prompt(done(m.N, nil, err))
+		}
+		return rest, nil
+	})
+	return true
 }
 
-func (r *run) awaitIdle(idle <-chan struct{}) bool {
-	select {
-	case <-idle:
-		return true
-	case <-r.try.Done():
-	case <-r.l.ctx.Done():
+func (w *workflowRun) takeUnanswered(m *Message) error {
+	switch m.Op {
+	case "idle":
+		w.steps.Idle(m.Stay, m.Threads)
+	case "abandon":
+		if wait, open := w.waits[m.Of]; open {
+			delete(w.waits, m.Of)
+			wait.Abandon()
+			wait.stop()
+		}
+	case "park":
+		w.steps.Park(errors.New(cmp.Or(m.Error, &Problem{Message: "the application has parked the run"}).Message))
+	case "note":
+		_, err := w.note(m)
+		return err
+	case "acted":
+		return w.keepValue(m)
+	default:
+		return w.hold(m)
 	}
-	return false
+	return nil
 }
 
-// send takes an effect of a workflow's run, which leaves at once.
-func (r *run) send(m *Message) {
-	r.recordInOrder(func() error { return r.hold(m) })
+// beginRequest begins the step of a request. Refused is the error of an earlier message without an answer.
+func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused error) (later, error) {
+	if m.Op == "acted" {
+		return w.beginActed(ctx, m), nil
+	}
+	if refused != nil {
+		return nil, refused
+	}
+	switch c := w.try.Component(); m.Op {
+	case "act":
+		return w.beginAct(ctx, m)
+	case "call", "start":
+		return w.beginCall(ctx, m)
+	case "wait", "await":
+		return w.beginWait(ctx, m)
+	case "attach":
+		return w.beginRead(ctx, m, attach(c, m))
+	case "select", "count":
+		return w.beginRead(ctx, m, search(c, m))
+	case "status":
+		return w.beginRead(ctx, m, status(c, m))
+	}
+	return w.prompt(w.answerAtOnce(ctx, m)), nil
 }
 
-// observe answers a request that reads something else than an actor's result. A workflow's run records the answer.
-func (r *run) observe(m *Message, read waiter) {
-	if r.talk == nil {
-		r.answer(m, read)
+// answerAtOnce returns the answer to a request that waits for nothing but the engine.
+func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
+	var o *engine.Outcome
+	var err error
+	switch m.Op {
+	case "ask":
+		return w.ask(ctx, m)
+	case "sleep":
+		return w.sleep(m)
+	case "patched":
+		o = valued(w.steps.Patched(m.Name))
+	case "note":
+		o, err = w.note(m)
+	case "answer":
+		err = answerQuestion(ctx, w.try.Component(), m)
+	case "find":
+		o, err = findQuestion(w.try.Component(), m)(ctx)
+	case "holders", "stop":
+		o, err = cancelRequest(w.try, m)(ctx)
+	default:
+		err = w.takeUnanswered(m)
+	}
+	return done(m.N, o, err)
+}
+
+// prompt returns the function that sends an answer in its turn.
+func (w *workflowRun) prompt(reply *Message) later {
+	h := w.steps.Prompt()
+	return func() {
+		_ = h.Take() // the attempt has ended, and so has the order of its answers
+		w.deliver(h, reply)
+	}
+}
+
+// deliver sends the answer of a wait.
+func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
+	if w.try.Resting() { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
 		return
 	}
-	asked := *m
-	asked.N, asked.Run, asked.Where, asked.Labels = 0, 0, "", nil
-	name := string(encode(&asked))
-	r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return r.try.Observe(ctx, name, read) })
+	if reply.Key != "" || !h.Handed() {
+		w.l.send(reply)
+		return
+	}
+	w.stamp(reply)
+	w.l.send(reply)
+	h.Delivered()
 }
 
-// sleep begins a sleep. Its answer is the id for a wait.
-func (r *run) sleep(m *Message) *Message {
-	if m.due().IsZero() {
-		return done(m.N, nil, errorf(engine.ErrBadMethod, "the sleep %q needs a duration or a time", m.Name))
-	}
-	q, err := r.try.Sleep(m.Name, m.due())
-	if err != nil {
-		return done(m.N, nil, err)
-	}
-	return r.remember(m, q)
-}
-
-// wait waits for all or any of some questions, sleeps and delegates. Mistake is the first refusal of an earlier delegate.
-func (r *run) wait(ctx context.Context, m *Message, mistake error) *Message {
-	if err := cmp.Or(mistake, r.awaitRecords()); err != nil {
-		return done(m.N, nil, err)
-	}
-	r.mu.Lock()
-	j, err := r.join(m)
-	r.mu.Unlock()
-	if err != nil || j == nil {
-		return done(m.N, nil, cmp.Or(err, errorf(engine.ErrBadMethod, "a wait has all or any")))
-	}
-	answers, first, err := r.try.Await(m.labelled(ctx), j)
-	if err != nil {
-		return done(m.N, nil, err)
-	}
-	reply := &Message{Op: "done", N: m.N, Rest: Rest{Answers: describeAnswers(answers)}}
-	if !j.All {
-		reply.First = &first
-	}
-	return reply
-}
-
-// endInDoubt records an action of a workflow's run whose code has raised an unexpected error.
-func endInDoubt(m *Message, a *dispatch.Action) *Message {
-	o, err := a.GiveUp(m.Error.failure())
-	reply := done(m.N, o, err)
-	reply.Unknown = true
-	return reply
+// abandonableContext returns the context of a wait, which ends if the application abandons the request.
+func (w *workflowRun) abandonableContext(ctx context.Context, m *Message, h *dispatch.Handover) context.Context {
+	ctx, stop := context.WithCancel(ctx)
+	w.waits[m.N] = abandonable{h, stop}
+	return m.labelled(ctx)
 }

@@ -83,6 +83,9 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}
+	if err := setSuspendAfter(&c); err != nil {
+		return nil, err
+	}
 	if len(c.Types) > 0 {
 		c.Types = append(c.Types, topics.Types(c.OutcomeLimit)...)
 	}

@@ -453,8 +453,11 @@ func TestMistakesInWorkflows(t *testing.T) {
 	t.Parallel()
 	for advice, mistake := range map[string]func(context.Context) error{
 		"give each its own name": func(ctx context.Context) error {
-			_, err := pawl.All(ctx, pawl.Ask[int](ctx, "paid", nil), pawl.Ask[int](ctx, "paid", nil))
-			return err
+			errs := make(chan error, 2)
+			go func() { errs <- pawl.Sleep(ctx, "nap", day) }()
+			_ = pawl.Sleep(ctx, "first", time.Hour)
+			go func() { errs <- pawl.Sleep(ctx, "nap", 2*day) }()
+			return <-errs
 		},
 		"do that after Act": func(ctx context.Context) error {
 			_, err := pawl.Act(ctx, "slow", func(ctx context.Context) (int, error) { return 0, pawl.Sleep(ctx, "nap", day) })

@@ -70,7 +70,7 @@ func (w *world) refuseTry(m *lines.Message) *lines.Message {
 		delete(a.doomed, m.Key)
 		a.refused[m.N] = true
 		w.story.event(fmt.Sprintf("the next try of the action %q is refused", request.Name))
-		acted := &lines.Message{Op: "acted", N: m.N, Run: request.Run}
+		acted := &lines.Message{Op: "acted", N: m.N, Run: request.Run, Key: m.Key}
 		acted.Name, acted.Error = request.Name, new(refused)
 		w.life.give(acted)
 		return nil

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -84,7 +85,7 @@ func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (e
 	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()
 	var review dev.Review
 	m, err := member.New(eng, member.Config{
-		Component: dispatch.Config{Logger: s.log}, API: v1.Config{App: s.app},
+		Component: dispatch.Config{Logger: s.log, Linger: time.Second}, API: v1.Config{App: s.app}, // developers see replays first
 		Hosted: func(ctx context.Context, session engine.Session, types map[string]*lines.Type) {
 			for _, line := range review.Of(ctx, session, types) {
 				loop.Say("%s", cli.VisibleLines(line))

@@ -149,7 +149,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, _ *dispatch.Method, arg []byte)
 	if cleansUp(try.Method()) {
 		return i.cleanUp(try, arg)
 	}
-	if try.Method() != "run" && !try.InWorkflow() {
+	if try.Method() != "run" && try.Run() == nil {
 		arg = []byte(try.Method())
 	}
 	n, cause, err := parsePayload(arg)

@@ -47,7 +47,7 @@ func (r *run) caught(a Act, f *engine.Failure) *dispatch.Result {
 	switch {
 	case f == nil:
 		return nil
-	case a.Catch == Retry && r.try.InWorkflow():
+	case a.Catch == Retry && r.try.Run() != nil:
 		r.retryFor = f
 		return &dispatch.Result{}
 	case a.Catch == Retry:

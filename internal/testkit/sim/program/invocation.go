@@ -97,7 +97,7 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 		v.hasUndo = req.Delegation.Undo != nil
 	}
 	v.cleansUp, v.deadline = req.Undo != nil || v.above != nil && v.above.cleansUp, req.Deadline()
-	v.isRun, v.wasCall = try.InWorkflow(), v.nested
+	v.isRun, v.wasCall = try.Run() != nil, v.nested
 	_, cause, _ := parsePayload(req.Payload)
 	if cause != "" && w.p.Bank && !v.isRun {
 		v.sentAt = fmt.Sprintf("for script %d from %s", script, cause)

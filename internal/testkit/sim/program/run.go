@@ -73,7 +73,7 @@ func (r *run) do() dispatch.Result {
 	case Panic:
 		panic(scripted("panicked " + r.stamp.Key))
 	}
-	if r.try.InWorkflow() { // the dispatcher loads no state for a workflow, and the stamp joins those of earlier steps
+	if r.try.Run() != nil { // the dispatcher loads no state for a workflow, and the stamp joins those of earlier steps
 		cells, err := r.try.Load(r.try)
 		if err = errors.Join(err, r.inst.Load(cells)); err != nil {
 			return *r.broken(err)
@@ -88,9 +88,13 @@ func (r *run) do() dispatch.Result {
 	return dispatch.Result{Value: []byte(r.stamp.Key)}
 }
 
-func (r *run) doActs() *dispatch.Result {
-	if r.try.InWorkflow() {
-		return r.loop()
+func (r *run) doActs() (res *dispatch.Result) {
+	if r.try.Run() != nil {
+		r.try.Run().Main(func() {
+			defer r.reportPanic()
+			res = r.loop()
+		})
+		return res
 	}
 	for i, a := range r.script.Acts {
 		if res := r.act(i, a); res != nil {
@@ -200,10 +204,10 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 // request returns the request of an act. A run leaves the name to Pawl, and passes its step and round as the cause.
 func (r *run) request(a Act) dispatch.Call {
 	c := dispatch.Call{To: r.w.actorOf(a.Script), Method: r.w.p.methodOf(a.Script), Payload: payload(a.Script, "")}
-	if r.try.InWorkflow() {
+	if r.try.Run() != nil {
 		c.Payload = payload(a.Script, r.counted(r.stamp.Key))
 	}
-	if a.Verb == Once && (a.Beside || !r.try.InWorkflow()) {
+	if a.Verb == Once && (a.Beside || r.try.Run() == nil) {
 		c.Once = fmt.Sprint(a.Script)
 	}
 	if a.After > 0 {

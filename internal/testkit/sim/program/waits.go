@@ -45,7 +45,7 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 
 // delegate does the act Delegate.
 func (r *run) delegate(a Act) *dispatch.Result {
-	if !r.script.joins() && !r.try.InWorkflow() {
+	if !r.script.joins() && r.try.Run() == nil {
 		return nil
 	}
 	q, err := r.try.Delegate(r.try, strconv.Itoa(a.Script), r.request(a))
@@ -99,7 +99,7 @@ func (r *run) heard(a engine.Answered) {
 		text = a.Name + ": " + describe(f)
 	} else if _, err := strconv.Atoi(a.Name); err == nil {
 		r.stamp.Won = append(r.stamp.Won, string(a.Value))
-	} else if r.try.InWorkflow() && len(a.Value) > 0 {
+	} else if r.try.Run() != nil && len(a.Value) > 0 {
 		text += " " + string(a.Value)
 	}
 	r.stamp.Heard = append(r.stamp.Heard, text)

@@ -27,7 +27,7 @@ func (r *run) placeOf(name string) string { return r.stamp.Key + " " + r.counted
 func (w *world) passes(r *run, name, text string, failed bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !r.try.InWorkflow() || !r.counts() {
+	if r.try.Run() == nil || !r.counts() {
 		return
 	}
 	v, place := r.invocation, r.placeOf(name)

@@ -2,6 +2,7 @@ package program
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"strconv"
 	"time"
@@ -69,10 +70,25 @@ func (r *run) doRound() (res *dispatch.Result) {
 func (r *run) branch(index int, a Act) (join func() *dispatch.Result) {
 	b := &run{w: r.w, try: r.try, inst: r.inst, script: r.script, invocation: r.invocation, round: r.round, isBranch: true}
 	b.stamp = stamp{Key: r.stamp.Key, Script: r.stamp.Script, Attempt: r.stamp.Attempt}
-	done := make(chan *dispatch.Result)
-	go func() { done <- b.actInRun(index, a) }()
+	var res *dispatch.Result
+	var waiter *dispatch.Handover
+	ended := false
+	r.try.Run().Branch(func(err error) {
+		if err == nil {
+			res = b.actInRun(index, a)
+		}
+		if ended = true; waiter != nil {
+			waiter.Wake()
+		}
+	})
 	return func() *dispatch.Result {
-		res, s := <-done, &r.stamp
+		if !ended {
+			waiter = r.try.Run().Rendezvous()
+			if err := waiter.Wait(); err != nil {
+				return r.broken(err)
+			}
+		}
+		s := &r.stamp
 		s.Paid, s.Calls, s.Heard = append(s.Paid, b.stamp.Paid...), append(s.Calls, b.stamp.Calls...), append(s.Heard, b.stamp.Heard...)
 		return res
 	}
@@ -83,7 +99,7 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 	case Timer, Sleep:
 		name := fmt.Sprintf("s%d.%d", r.stamp.Script, index)
 		r.w.sleepBegins(r, name, a.After)
-		q, err := r.try.Sleep(name, time.Now().Add(a.After))
+		q, err := r.try.Run().Sleep(name, time.Now().Add(a.After))
 		if err != nil {
 			return r.broken(err)
 		}
@@ -110,7 +126,7 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 	if r.parts = nil; len(join.Parts) == 0 {
 		return nil
 	}
-	answers, _, err := r.try.Await(r.try, join)
+	answers, _, err := r.try.Run().Await(r.try, join)
 	if stop := r.inst.c.pass(r.try); stop != nil {
 		err = stop
 	}
@@ -140,8 +156,12 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 
 // read does the act Read.
 func (r *run) read(index int, a Act) *dispatch.Result {
-	name := when(a.Beside, "read%d", index) // branches need names of their own
-	o, err := r.try.Read(dispatch.Call{To: r.helper(), Method: methodRead, Once: name})(r.try)
+	var o *engine.Outcome
+	call := dispatch.Call{To: r.helper(), Method: methodRead}
+	step, err := r.try.Run().Read(call)
+	if err == nil {
+		o, err = step.Await(func(ctx context.Context) (*engine.Outcome, error) { return r.try.Component().Read(ctx, call) }).Outcome(r.try)
+	}
 	if err == nil && o.Failure != nil {
 		err = &dispatch.FailureError{Failure: o.Failure}
 	}
@@ -155,7 +175,7 @@ func (r *run) read(index int, a Act) *dispatch.Result {
 
 // helper returns the actor for the undos and reads of a script. A workflow has no methods for them.
 func (r *run) helper() engine.Actor {
-	if r.try.InWorkflow() {
+	if r.try.Run() != nil {
 		return engine.Actor{Type: r.w.p.Types[0].Name, ID: "for" + r.inst.id.ID}
 	}
 	return r.inst.id

@@ -1,0 +1,139 @@
+package pawl
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// Group is a set of branches of a [Workflow], each with a result of type T: see [Branches].
+type Group[T any] struct {
+	run    *dispatch.Run
+	ctx    context.Context
+	cancel context.CancelCauseFunc
+	limit  int
+	err    error // why the group cannot be used
+
+	// The branch that has the turn uses these.
+	queued  []func(error) // branches beyond the limit
+	running int
+	results []Result[T] // in the order of Go
+	ended   []int       // the positions of the results that are there and not taken, in the order of their ends
+	waiter  *dispatch.Handover
+}
+
+// Branches returns a group of branches that run side by side in a workflow. At most limit of them are under way at a time; 0 is no limit.
+//
+//	g := pawl.Branches[Parcel](ctx, 10)
+//	for _, item := range order.Items {
+//		g.Go(func(ctx context.Context) (Parcel, error) { return pawl.ActOn(ctx, "ship", ship, item) })
+//	}
+//	parcels, err := g.Wait()
+//
+// The actions, calls and waits of the branches overlap. Their other code takes turns: one branch runs until it waits for Pawl, and a
+// replay has the same turns. So branches may share variables without a mutex, and must not wait for each other with channels or
+// locks. Branches that are still under way when the workflow returns get [ErrEnded] from their waits.
+func Branches[T any](ctx context.Context, limit int) *Group[T] {
+	g := &Group[T]{run: runOf(ctx), limit: limit}
+	if g.ctx, g.cancel = context.WithCancelCause(ctx); g.run == nil {
+		g.err = misuse(ErrBadMethod, errors.New("Branches is for the function of a workflow: use goroutines in methods and actions"))
+	}
+	return g
+}
+
+// Go adds a branch, which begins when the calling code waits. A branch may call Go too.
+func (g *Group[T]) Go(f func(context.Context) (T, error)) {
+	if g.err != nil {
+		return
+	}
+	i := len(g.results)
+	g.results = append(g.results, Result[T]{Err: errExited})
+	g.queued = append(g.queued, func(err error) {
+		defer g.end(i)
+		var value T
+		if err = cmp.Or(err, canceledBranch(g.ctx, g.run)); err == nil {
+			value, err = f(g.ctx)
+		}
+		g.results[i] = Result[T]{Value: value, Err: err}
+	})
+	g.startNext()
+}
+
+func (g *Group[T]) startNext() {
+	if len(g.queued) > 0 && (g.limit <= 0 || g.running < g.limit) {
+		g.running++
+		g.run.Branch(g.queued[0])
+		g.queued = g.queued[1:]
+	}
+}
+
+func (g *Group[T]) end(i int) {
+	g.running--
+	if g.ended = append(g.ended, i); g.waiter != nil { // the waiter goes first, and may cancel the next branch
+		g.waiter.Wake()
+		g.waiter = nil
+	}
+	g.startNext()
+}
+
+// Wait waits for all branches, and returns their values in the order of Go. The first error cancels the context of the
+// other branches: their waits end, and they begin no further step. Wait returns that error when they have ended.
+func (g *Group[T]) Wait() ([]T, error) {
+	var first error
+	for _, err := range g.Results() {
+		if err != nil && first == nil {
+			first = err
+			g.cancel(errBranchCanceled)
+		}
+	}
+	values := make([]T, len(g.results))
+	for i := range values {
+		values[i] = g.results[i].Value
+	}
+	return values, first
+}
+
+// Results yields the result of each branch as it ends. An error cancels no other branch. After a break, the branches go on, and
+// Results or Wait takes the remaining results. Only one branch at a time may wait for a group.
+func (g *Group[T]) Results() iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		err := g.err
+		for err == nil && g.running+len(g.ended) > 0 {
+			if len(g.ended) == 0 {
+				err = g.awaitEnd()
+				continue
+			}
+			next := g.results[g.ended[0]]
+			if g.ended = g.ended[1:]; !yield(next.Get()) {
+				return
+			}
+		}
+		if err != nil {
+			yield(*new(T), err)
+		}
+	}
+}
+
+func (g *Group[T]) awaitEnd() error {
+	if g.waiter != nil {
+		return misuse(ErrBadMethod, errors.New("two branches wait for one group: let one of them wait, and share its results"))
+	}
+	g.waiter = g.run.Rendezvous()
+	err := g.waiter.Wait()
+	g.run.LeaveIfResting()
+	return err
+}
+
+var errBranchCanceled = fmt.Errorf("another branch of the group has failed: %w", context.Canceled)
+
+// canceledBranch returns an error if ctx is that of a branch whose group has failed. The run may be nil.
+func canceledBranch(ctx context.Context, run *dispatch.Run) error {
+	if run != nil && ctx.Err() != nil && errors.Is(context.Cause(ctx), errBranchCanceled) {
+		return errBranchCanceled
+	}
+	return nil
+}

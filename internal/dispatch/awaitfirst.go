@@ -1,0 +1,290 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// This file has the wait for the first of some parts, from which await.go makes all others.
+
+// waits is the part of a Run that knows what it waits for.
+type waits struct {
+	awaits   int // counts the calls of BeginAwait
+	blocked  map[*wait]bool
+	lost     map[string][]*Question // see takeLost
+	sleeps   atomic.Bool            // the attempt has come to a sleep
+	callTurn chan struct{}          // see awaitCall
+}
+
+// wait is a goroutine of a run that waits.
+type wait struct {
+	of        *Awaiting
+	questions []engine.ID // and joins
+	sleeps    []engine.ID
+	until     time.Time // the end of the first of these sleeps
+	poll      engine.ID // engine.Progress.Poll, until the engine has answered it
+	begun     bool      // the engine knows of it
+	timer     *time.Timer
+	ended     bool          // an answer has come, or the time is up
+	over      chan struct{} // is closed then
+}
+
+// rank orders the parts of a wait that are all over when the run looks at them. The lowest is first.
+type rank int
+
+const (
+	succeeded rank = iota // a delegate
+	slept                 // a sleep whose end is on record
+	answered              // a question, or a delegate with an error; among these and the next the time counts
+	due                   // a sleep whose time is over
+	withdrawn             // a delegate that has lost an earlier wait
+	open
+)
+
+// outcome returns the answer to a question of a run, or nil. Component.mu is held, as for the two functions that follow.
+func (q *Question) outcome() (*engine.Outcome, rank) {
+	if q.delegate != nil {
+		return q.attempt.run.resultOfDelegate(q)
+	}
+	switch m := q.record(); {
+	case m == nil || m.ID != q.ask.ID:
+	case m.Result != nil && q.sleep:
+		return m.Result, slept
+	case m.Result != nil:
+		return m.Result, answered
+	case q.sleep && !m.Next.After(time.Now()) && q.attempt.e.canceled() == nil:
+		return nil, due
+	}
+	return nil, open
+}
+
+func (q *Question) record() *made { return q.attempt.e.history.find(cmp.Or(q.join, q.ask.ID)) }
+
+// readiest returns the position and the rank of the first part that is over.
+func readiest(parts []*Question) (first int, best rank) {
+	best = open
+	var earliest *made
+	for i, q := range parts {
+		_, r := q.outcome()
+		m, byTime := q.record(), r == best && r != open || min(r, best) == answered && max(r, best) == due
+		if byTime && cmp.Or(m.happened().Compare(earliest.happened()), cmp.Compare(r, best), cmp.Compare(m.order, earliest.order)) < 0 || !byTime && r < best {
+			first, best, earliest = i, r, m
+		}
+	}
+	return first, best
+}
+
+// firstOf waits until one of some parts is over, and returns its position. A cancel ends a sleep at once. Questions and
+// joins get their answers from the engine then, so that each attempt finds the same.
+func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) {
+	r := w.run
+	for polled := false; ; polled = true {
+		r.c.mu.Lock()
+		i, rank := readiest(parts)
+		var blocked *wait
+		if rank == open || rank == due && !polled {
+			blocked = w.waitFor(parts)
+		}
+		if rank == due && blocked != nil && !blocked.poll.IsZero() { // an offer may have come before the end of the sleep
+			rank = open
+		}
+		if rank != open {
+			w.noteEnd(parts[i], rank)
+		}
+		r.c.mu.Unlock()
+		switch {
+		case rank == due:
+			return i, r.keep(engine.Result{ID: parts[i].ID(), Name: parts[i].step.Unique, Note: engine.NoteSleep})
+		case rank != open:
+			return i, nil
+		case blocked.questions == nil && blocked.sleeps == nil:
+			return 0, r.attempt.Canceled()
+		}
+		if err := r.block(ctx, blocked); err != nil {
+			return 0, err
+		}
+	}
+}
+
+// noteEnd makes the end of a part that of the wait, if it is the latest. Component.mu is held, as for waitFor.
+func (w *Awaiting) noteEnd(q *Question, r rank) {
+	m := q.record()
+	if !m.happened().Before(w.end.Happened) {
+		w.end = replay.End{Happened: m.happened(), Order: max(w.end.Order, m.order), Timer: r == due}
+	}
+	if m.Failed && w.decision == nil {
+		w.end.How, w.end.Refusal = replay.Refused, m.ID
+	}
+}
+
+// waitFor returns the wait for some parts. It is empty if a cancel has ended them all.
+func (w *Awaiting) waitFor(parts []*Question) *wait {
+	r, x := w.run, &wait{of: w, over: make(chan struct{})}
+	for _, q := range parts {
+		switch o, _ := q.outcome(); {
+		case o != nil:
+		case q.delegate != nil:
+			if !q.join.IsZero() && !slices.Contains(x.questions, q.join) {
+				x.questions = append(x.questions, q.join)
+			}
+		case !q.sleep:
+			if x.questions = append(x.questions, q.ID()); x.poll.IsZero() && r.sleeps.Load() && r.c.polls() {
+				x.poll = r.c.session.NewID()
+			}
+		case r.attempt.e.canceled() == nil:
+			x.sleeps = append(x.sleeps, q.ID())
+			if end := q.record().Next; x.until.IsZero() || end.Before(x.until) {
+				x.until = end
+			}
+		}
+	}
+	return x
+}
+
+// polls reports whether the engine answers engine.Progress.Poll.
+func (c *Component) polls() bool {
+	s, ok := c.session.(engine.ReplayLacker)
+	return !ok || !s.LacksReplay()
+}
+
+// block returns when a wait may be over.
+func (r *Run) block(ctx context.Context, w *wait) error {
+	attempt, poll := r.attempt, w.poll
+	canceled := attempt.progress.Load().canceled
+	if w.sleeps == nil && attempt.Canceled() != nil {
+		canceled = nil
+	}
+	defer r.listen(w)()
+	if err := cmp.Or(r.beginWait(w, poll), attempt.overruled()); err != nil {
+		return err
+	}
+	r.c.mu.Lock()
+	gone := r.whenReturned()
+	w.begun = true
+	w.settle()
+	r.c.mu.Unlock()
+	var err error
+	attempt.seat.leave()
+	r.c.idly(attempt.e.actor, func() {
+		select {
+		case <-w.over:
+		case <-canceled:
+		case <-attempt.Done():
+		case <-gone:
+			err = errEnded
+		case <-ctx.Done():
+			err = context.Cause(ctx)
+		}
+	})
+	attempt.seat.retake()
+	return cmp.Or(attempt.Check(), attempt.overruled(), err)
+}
+
+// beginWait tells the engine of a wait. The answers that are there already have been heard when it returns.
+func (r *Run) beginWait(w *wait, poll engine.ID) error {
+	if w.questions == nil && !r.attempt.hasLazyResults() {
+		return r.attempt.announce()
+	}
+	return r.attempt.note(engine.Progress{Awaits: w.questions, Poll: poll})
+}
+
+// settle lets the time of a wait run, once the engine has said that no answer is there. Component.mu is held, as for end.
+func (w *wait) settle() {
+	if !w.begun || !w.poll.IsZero() || w.ended || w.timer != nil {
+		return
+	}
+	if c := w.of.run.c; w.sleeps != nil {
+		w.timer = time.AfterFunc(time.Until(w.until), func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			w.end()
+		})
+	}
+	if w.sleeps == nil || w.until.After(time.Now()) {
+		w.of.move(replay.Working)
+	}
+}
+
+func (w *wait) end() {
+	if !w.ended {
+		w.ended = true
+		close(w.over)
+	}
+}
+
+// listen makes w one of the run's waits, and lets it hear of its answers, until the result is called.
+func (r *Run) listen(w *wait) (stop func()) {
+	c, ids := r.c, w.questions
+	if !w.poll.IsZero() {
+		ids = append(slices.Clip(ids), w.poll)
+	}
+	waits := make([]*Wait, len(ids))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i, id := range ids {
+		waits[i] = &Wait{c: c, id: id, ofRun: w}
+		c.addWait(id, waits[i])
+	}
+	if r.blocked == nil {
+		r.blocked = map[*wait]bool{}
+	}
+	r.blocked[w] = true
+	var share *share
+	if len(r.blocked) == 1 {
+		c.mu.waitingRuns++
+	}
+	if r.host != nil || !w.of.wait.Foreign { // a foreign goroutine may wait for months, and must not keep other runs from beginning
+		share = r.attempt.countWait(nil)
+	}
+	w.of.move(replay.Polling)
+	c.wakeDrain()
+	return func() {
+		c.mu.Lock()
+		if delete(r.blocked, w); len(r.blocked) == 0 {
+			c.mu.waitingRuns--
+		}
+		if w.timer != nil {
+			w.timer.Stop()
+		}
+		share.leave()
+		w.of.move(replay.Looking)
+		for _, p := range waits {
+			c.removeWait(p)
+		}
+		waits = slices.DeleteFunc(waits[:len(w.questions)], func(p *Wait) bool { return p.settled.Load() || c.mu.waits[p.id] != nil })
+		c.mu.Unlock()
+		for _, p := range waits {
+			c.session.Detach(p.id) // it takes no more offers
+		}
+	}
+}
+
+// hear takes the answer to a question, a join or a poll. Component.mu is held, as for blockedInOrder.
+func (w *wait) hear(answer engine.Response) {
+	if answer.ID == w.poll {
+		w.poll = engine.ID{}
+		w.settle()
+		return
+	}
+	attempt := w.of.run.attempt
+	if m := attempt.e.history.find(answer.ID); m == nil || m.Result == nil {
+		attempt.progress.Load().size += len(answer.Outcome.Value)
+		attempt.e.history.note(engine.Made{ID: answer.ID, Result: answer.Outcome, Failed: answer.Outcome.Failure != nil && !w.isJoin(answer.ID), When: answer.When})
+	}
+	w.end()
+}
+
+func (r *Run) blockedInOrder() []*wait {
+	return slices.SortedFunc(maps.Keys(r.blocked), func(x, y *wait) int { return cmp.Compare(x.of.number, y.of.number) })
+}
+
+func (w *wait) isJoin(id engine.ID) bool {
+	return slices.ContainsFunc(w.of.join.Parts, func(q *Question) bool { return q.join == id })
+}

@@ -1,0 +1,127 @@
+package dispatch
+
+import (
+	"cmp"
+	"strconv"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
+)
+
+// A run records its tells, reads and sleeps as notes (engine.Note), so that no later attempt repeats them.
+
+// idOf returns the id of something of a run that is neither an action nor a question.
+func (r *Run) idOf(what, unique string) engine.ID {
+	req := r.attempt.req
+	return engine.Derive(what, req.Scope().String(), strconv.Itoa(int(req.Step)), unique)
+}
+
+// note is a step whose result is an engine.Note.
+type note struct {
+	engine.Made
+	step *replay.Step
+}
+
+// beginNote begins a step, and returns what earlier attempts have recorded for it.
+func (r *Run) beginNote(kind replay.Kind, name string, in func() replay.Input) (n note, err error) {
+	if n.step, name, err = r.begin(kind, name, in); err == nil {
+		what := kind.String()
+		n.Made, err = r.attempt.name(what, what, engine.Made{ID: r.idOf(what, name)})
+	}
+	return n, err
+}
+
+// keep lets the attempt's next record have the result of a note. Nothing outside depends on the result before that.
+func (r *Run) keep(result engine.Result) error {
+	g := r.attempt.progress.Load()
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	g.size += len(result.Outcome.Value)
+	err := cmp.Or(r.attempt.Check(), engine.CheckSize("the list of the run's results", g.size, r.c.cfg.OutcomeLimit))
+	if err == nil {
+		r.keepLater(&result)
+	}
+	return err
+}
+
+// keepLater is the part of keep with Component.mu held.
+func (r *Run) keepLater(result *engine.Result) {
+	g := r.attempt.progress.Load()
+	g.unsure = append(g.unsure, *result)
+	r.noted(result)
+}
+
+// noted adds the result of a note to the history. Component.mu is held.
+func (r *Run) noted(result *engine.Result) {
+	m := engine.Made{ID: result.ID, Note: result.Note, Next: result.Next}
+	if result.Next.IsZero() {
+		m.Result = new(result.Outcome)
+	}
+	r.attempt.e.history.note(m)
+}
+
+// sendOnce records effects at once, unless an earlier attempt has. It returns the value that was noted with them.
+func (r *Run) sendOnce(kind replay.Kind, name string, in func() replay.Input, value []byte, effects engine.Effects) ([]byte, error) {
+	r.noteGoroutine()
+	n, err := r.beginNote(kind, name, in)
+	if err != nil {
+		return nil, err
+	}
+	if n.Result != nil && !mutant.Is(mutant.TellRepeated) {
+		return n.Result.Value, nil
+	}
+	return value, r.sendNoted(effects, engine.Progress{Results: []engine.Result{
+		{ID: n.ID, Name: kind.String() + " " + n.step.Unique, Note: engine.NoteSent, Outcome: engine.Outcome{Value: value}},
+	}})
+}
+
+// sendNoted records effects together with the note that stands for them, which is the only result of g.
+func (r *Run) sendNoted(effects engine.Effects, g engine.Progress) error {
+	err := r.c.insist(func() error {
+		e := effects
+		e.Progress = new(g)
+		_, err := r.attempt.record(&e)
+		return err
+	})
+	if err == nil {
+		r.c.mu.Lock()
+		defer r.c.mu.Unlock()
+		r.noted(&g.Results[0])
+	}
+	return err
+}
+
+// tell is Attempt.Tell in a run.
+func (r *Run) tell(call *Call, req *engine.Request) (engine.ID, error) {
+	id, err := r.sendOnce(replay.Tell, call.stepName(), inputOf(call), []byte(req.ID.String()), engine.Effects{Requests: []*engine.Request{req}})
+	if err != nil {
+		return engine.ID{}, about(err, req)
+	}
+	return engine.ParseID(string(id))
+}
+
+// stepName returns the name of a call or a tell in a run.
+func (call *Call) stepName() string { return cmp.Or(call.Once, nameOf(call.To, call.Method)) }
+
+func nameOf(to engine.Actor, method string) string { return to.String() + "." + method }
+
+// Remember returns the value that an earlier attempt has recorded under a name. Otherwise it records the result of get, which
+// must not wait for long. Outside of runs, with a nil r, it only calls get.
+func (r *Run) Remember(name string, get func() ([]byte, error)) ([]byte, error) {
+	if r == nil {
+		return get()
+	}
+	n, err := r.beginNote(replay.Read, name, nil)
+	if err != nil {
+		return nil, err
+	}
+	if n.Result != nil {
+		return n.Result.Value, nil
+	}
+	value, err := get()
+	if err != nil {
+		return nil, err
+	}
+	return value, r.keep(engine.Result{ID: n.ID, Name: n.step.Unique, Note: engine.NoteRead, Outcome: engine.Outcome{Value: value}})
+}

@@ -1,0 +1,148 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
+)
+
+// This file has the calls and the reads of a run. Any number of its branches may wait for them at the same time.
+
+// Pending is a wait for an outcome that has taken its place among the waits of a run. Outcome must be called once.
+type Pending struct {
+	*Handover
+	Outcome func(context.Context) (*engine.Outcome, error)
+}
+
+// beginCall makes a call of a run one that is made once. Outside of runs, with a nil r, it does nothing.
+func (r *Run) beginCall(call *Call) (s *replay.Step, err error) {
+	switch {
+	case r == nil:
+		return nil, nil
+	case call.Method == engine.WorkflowMethod:
+		return nil, r.attempt.errorf(engine.ErrBadMethod, "a workflow cannot call the workflow %v, which may wait for months: delegate to it, and wait for the delegate", call.To)
+	case call.Key != "" || call.Detached:
+		return nil, r.attempt.errorf(engine.ErrBadMethod, "the calls of a workflow happen once by themselves, and cannot have a key or be detached: leave that out, or use a tell")
+	}
+	s, call.Once, err = r.begin(replay.Call, call.stepName(), inputOf(call))
+	return s, err
+}
+
+// AwaitCall begins the wait for a call of the run.
+func (r *Run) AwaitCall(p *Wait) Pending {
+	h, stored := r.open(p.step, nil), p.settled.Load()
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if r.callTurn == nil {
+		r.callTurn = make(chan struct{}, 1)
+	}
+	if r.host != nil && !r.host.Unordered { // the answer then comes while the callee runs
+		r.askIdle()
+	}
+	if h.wait.Stage() == replay.Held || h.wait.Recorded() != nil {
+		p.leaveToOthers()
+	}
+	return Pending{h, func(ctx context.Context) (o *engine.Outcome, err error) {
+		err = h.do(ctx, stored, func(ctx context.Context) (_ replay.End, err error) {
+			o, err = r.awaitCall(ctx, p)
+			return r.endOf(p.id, o, stored), err
+		})
+		if err != nil && engine.CodeOf(err) == "" {
+			err = p.unknown(err)
+		}
+		return o, err
+	}}
+}
+
+// awaitCall lets one of the waiting branches at a time give up the turn of the actor.
+func (r *Run) awaitCall(ctx context.Context, p *Wait) (*engine.Outcome, error) {
+	select {
+	case r.callTurn <- struct{}{}:
+	default:
+		r.c.mu.Lock()
+		p.leaveToOthers()
+		r.c.mu.Unlock()
+		select {
+		case r.callTurn <- struct{}{}:
+		case <-p.Settled():
+			return p.resp.Outcome, r.attempt.awaitCommitted()
+		case <-ctx.Done():
+			return nil, p.unknown(context.Cause(ctx))
+		}
+	}
+	defer func() { <-r.callTurn }()
+	return r.attempt.await(ctx, p)
+}
+
+// Reading is a step that reads something outside of the run. Later attempts get the same result.
+type Reading struct {
+	run  *Run
+	note note
+}
+
+// Read begins the step of a read-only call.
+func (r *Run) Read(call Call) (*Reading, error) {
+	n, err := r.beginNote(replay.ReadOnlyCall, call.stepName(), inputOf(&call))
+	return &Reading{r, n}, err
+}
+
+// Observe begins the step of any other read. The name must have all its arguments.
+func (r *Run) Observe(name string) (*Reading, error) {
+	n, err := r.beginNote(replay.Read, name, nil)
+	return &Reading{r, n}, err
+}
+
+// Recorded reports whether the run has the result.
+func (g *Reading) Recorded() bool { return g.note.Result != nil && !mutant.Is(mutant.ReadRepeated) }
+
+// Await begins a wait for the result, which calls read unless that result is recorded.
+func (g *Reading) Await(read func(context.Context) (*engine.Outcome, error)) Pending {
+	h, stored := g.run.open(g.note.step, nil), g.Recorded()
+	return Pending{h, func(ctx context.Context) (*engine.Outcome, error) {
+		err := h.do(ctx, stored, func(ctx context.Context) (_ replay.End, err error) {
+			if !stored {
+				g.note.Result, err = g.learn(ctx, read)
+			}
+			end := g.run.endOf(g.note.ID, nil, stored)
+			if err != nil {
+				end.How, end.Failure = replay.Failed, engine.FailureOf(err)
+			}
+			return end, err
+		})
+		return g.note.Result, err
+	}}
+}
+
+// learn calls read, and records its result.
+func (g *Reading) learn(ctx context.Context, read func(context.Context) (*engine.Outcome, error)) (*engine.Outcome, error) {
+	attempt := g.run.attempt
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	attempt.c.mu.Lock()
+	canceled, returned := attempt.progress.Load().canceled, g.run.whenReturned()
+	attempt.c.mu.Unlock()
+	if attempt.Canceled() != nil { // a read that cleans up may go on
+		canceled = nil
+	}
+	go func() {
+		defer stop()
+		select {
+		case <-canceled:
+		case <-returned:
+		case <-ctx.Done():
+		}
+	}()
+	o, err := read(ctx)
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return nil, cmp.Or(attempt.Check(), attempt.Canceled(), err)
+	case err != nil || o == nil:
+		return nil, err
+	case o.Failure != nil && o.Failure.Temporary():
+		return nil, attempt.errorf(engine.Code(o.Failure.Code), "%s", o.Failure.Message)
+	}
+	return o, g.run.keep(engine.Result{ID: g.note.ID, Name: g.note.step.Unique, Note: engine.NoteRead, Outcome: *o})
+}

@@ -1,0 +1,134 @@
+package lines
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// This file has the requests of a workflow's run. The functions are called in the order of the lines.
+
+func (w *workflowRun) beginAct(ctx context.Context, m *Message) (later, error) {
+	a, err := w.newAction(m)
+	if err != nil {
+		return nil, err
+	}
+	a.ctx = w.abandonableContext(ctx, m, a.Handover)
+	return func() { w.deliver(a.Handover, w.act(a.ctx, m, a)) }, nil
+}
+
+func (w *workflowRun) beginActed(ctx context.Context, m *Message) later {
+	a := w.takeAction(m)
+	if a == nil {
+		return w.prompt(w.acted(ctx, m, nil))
+	}
+	return func() { w.deliver(a.Handover, w.acted(a.ctx, m, a)) }
+}
+
+// endInDoubt records an action of a workflow's run whose code has raised an unexpected error.
+func endInDoubt(m *Message, a *dispatch.Action) *Message {
+	o, err := a.GiveUp(m.Error.failure())
+	reply := done(m.N, o, err)
+	reply.Unknown = true
+	return reply
+}
+
+func (w *workflowRun) beginCall(ctx context.Context, m *Message) (later, error) {
+	call, err := m.nestedCall()
+	switch c := w.try.Component(); {
+	case err != nil:
+		return nil, err
+	case m.Op == "start":
+		id, err := w.try.Tell(m.labelled(ctx), call)
+		return w.prompt(done(m.N, valued(id.String()), err)), nil
+	case readOnly(c, &call):
+		reading, err := w.steps.Read(call)
+		if err != nil {
+			return nil, err
+		}
+		return w.awaitOutcome(ctx, m, reading.Await(func(ctx context.Context) (*engine.Outcome, error) { return c.Read(ctx, call) })), nil
+	}
+	p, err := w.try.Go(m.labelled(ctx), call)
+	if err != nil {
+		return nil, err
+	}
+	return w.awaitOutcome(ctx, m, w.steps.AwaitCall(p)), nil
+}
+
+// beginRead begins a request that reads something else than an actor's result.
+func (w *workflowRun) beginRead(ctx context.Context, m *Message, read waiter) (later, error) {
+	asked := *m
+	asked.N, asked.Run, asked.Where, asked.Labels = 0, 0, "", nil
+	reading, err := w.steps.Observe(string(encode(&asked)))
+	if err != nil {
+		return nil, err
+	}
+	return w.awaitOutcome(ctx, m, reading.Await(read)), nil
+}
+
+func (w *workflowRun) awaitOutcome(ctx context.Context, m *Message, p dispatch.Pending) later {
+	ctx = w.abandonableContext(ctx, m, p.Handover)
+	return func() {
+		o, err := p.Outcome(ctx)
+		w.deliver(p.Handover, done(m.N, o, err))
+	}
+}
+
+// sleep begins a sleep. Its answer is the id for a wait.
+func (w *workflowRun) sleep(m *Message) *Message {
+	if m.due().IsZero() {
+		return done(m.N, nil, errorf(engine.ErrBadMethod, "the sleep %q needs a duration or a time", m.Name))
+	}
+	q, err := w.steps.Sleep(m.Name, m.due())
+	if err != nil {
+		return done(m.N, nil, err)
+	}
+	return w.remember(m, q)
+}
+
+// beginWait begins a wait for all or any of some questions, sleeps and delegates, or the await of one question.
+func (w *workflowRun) beginWait(ctx context.Context, m *Message) (later, error) {
+	if m.Op == "await" {
+		m = new(*m)
+		m.All, m.Inv = []json.RawMessage{encode(m.Inv)}, ""
+	}
+	w.mu.Lock()
+	j, err := w.join(m)
+	w.mu.Unlock()
+	if err != nil || j == nil {
+		return nil, cmp.Or(err, errorf(engine.ErrBadMethod, "a wait has all or any"))
+	}
+	wait, err := w.steps.BeginAwait(j)
+	if err != nil {
+		return nil, err
+	}
+	ctx = w.abandonableContext(ctx, m, wait.Handover)
+	return func() {
+		answers, first, err := wait.Answers(ctx)
+		reply := done(m.N, nil, err)
+		switch {
+		case err != nil:
+		case m.Op == "await":
+			reply = done(m.N, &answers[0].Outcome, nil)
+		case j.All:
+			reply.Answers = describeAnswers(answers)
+		default:
+			reply.Answers, reply.First = describeAnswers(answers), &first
+		}
+		w.deliver(wait.Handover, reply)
+	}, nil
+}
+
+// note returns the value that is recorded under a name, after recording that of m if there is none.
+func (w *workflowRun) note(m *Message) (*engine.Outcome, error) {
+	value, err := w.steps.Remember("note "+m.Name, func() ([]byte, error) {
+		if m.Value == nil {
+			return nil, errorf(engine.ErrNotFound, "the run has not recorded %q", m.Name)
+		}
+		return m.Value, nil
+	})
+	return &engine.Outcome{Value: value}, err
+}
