@@ -73,6 +73,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Live", lives},
 		{"Stops", stops},
 		{"Defers", defers},
+		{"Restores", restores},
 	}
 	for _, s := range suites {
 		t.Run(s.name, func(t *testing.T) {
@@ -82,6 +83,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 					var w *World
 					t.Cleanup(func() { w.Allowed() }) // when all has ended
 					w = NewWorld(t, newHarness(t))
+					w.newHarness = newHarness
 					tc.run(w)
 				})
 			}

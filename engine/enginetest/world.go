@@ -36,6 +36,8 @@ type World struct {
 	nodes    []*Node
 	trace    trace.Memory // of all lives
 
+	newHarness func(*testing.T) Harness // for the engine that a backup is restored into
+
 	mu     sync.Mutex
 	said   []string
 	heard  chan struct{} // closed and replaced at each event

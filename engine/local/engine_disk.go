@@ -93,3 +93,21 @@ func (e *Engine) Die(snapshot func()) {
 	snapshot()
 	e.fail(errDied)
 }
+
+// SkipCycles ends n cycles of the journal early. A simulation gets the positions of a long journal that way.
+func (e *Engine) SkipCycles(n int) error {
+	log := e.log
+	if a, ok := log.(admitted); ok {
+		log = a.Journal
+	}
+	q, ok := log.(alone)
+	if !ok {
+		return errors.New("skip cycles: the journal is not the engine's own")
+	}
+	for range n {
+		if err := errors.Join(q.Roll(), e.prove()); err != nil { // only a cycle with a record ends
+			return err
+		}
+	}
+	return nil
+}

@@ -182,7 +182,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	}
 	if p := f.Requests[r.ID]; p != nil {
 		k.skip[i] = true
-		return k.join(p, r, finger, sender)
+		return k.join(f, p, r, finger, sender)
 	}
 	if sender != nil {
 		if kept := sender.KeptOf(r.ID); kept != nil {
@@ -201,7 +201,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		return nil
 	case l.stored != nil:
 		k.skip[i] = true
-		return k.join(l.stored, r, finger, sender)
+		return k.join(f, l.stored, r, finger, sender)
 	case l.At == 0:
 		if l.generation > 0 { // only then: the sender may be reading r
 			r.Generation = l.generation
@@ -220,7 +220,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 }
 
 // join handles a request whose invocation has not ended, or is kept.
-func (k *known) join(p *flow.Pending, r *engine.Request, finger uint64, sender *flow.Pending) error {
+func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger uint64, sender *flow.Pending) error {
 	if r.Keyed && !flow.SameRequest(r, finger, p.Fingerprint) {
 		return keyReused(r)
 	}
@@ -229,7 +229,7 @@ func (k *known) join(p *flow.Pending, r *engine.Request, finger uint64, sender *
 	case p.Status == flow.Parked:
 		k.answer(r, &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}, p.At)
 	case p.Status == flow.Failed:
-		k.answer(r, p.End.Outcome, p.At)
+		k.answer(r, p.End.Outcome, f.RecordOf(p))
 	case p.Parent != nil && p.Parent == sender && p.Nested(): // its caller asks again
 	default:
 		k.joins = append(k.joins, p)

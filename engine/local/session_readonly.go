@@ -200,7 +200,7 @@ func (s *session) attachPending(id engine.ID) (done bool, err error) {
 	case p.Status == flow.Parked:
 		s.m.Respond(engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}, At: p.At})
 	case p.Status == flow.Failed:
-		s.m.Respond(engine.Response{ID: id, Outcome: p.End.Outcome, At: p.At})
+		s.m.Respond(engine.Response{ID: id, Outcome: p.End.Outcome, At: s.e.mu.flow.RecordOf(p)})
 	default:
 		s.e.mu.flow.Watch(p, s.m)
 	}

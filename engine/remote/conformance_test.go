@@ -21,6 +21,7 @@ type harness struct {
 	local   *localtest.Harness
 	app     string
 	server  *remote.Server
+	served  engine.Engine
 }
 
 func newHarness(network, durability string) *harness {
@@ -46,11 +47,13 @@ func (h *harness) Fail(t *testing.T, s engine.Session) {
 	<-s.Fenced() // it has heard of it: a dead process does nothing any more
 }
 
+func (h *harness) Archive() engine.Archive { return h.served.(engine.Archive) }
+
 // connect serves an engine, and gives it as a client sees it.
 func (h *harness) connect(t *testing.T, eng engine.Engine) engine.Engine {
 	t.Helper()
 	server, url := serve(t, eng, h.network, remote.ServerConfig{App: h.app, Heartbeat: 20 * time.Second, Gather: time.Millisecond})
-	h.server = server
+	h.server, h.served = server, eng
 	c, err := engine.Open(t.Context(), url, engine.Options{App: h.app})
 	if err != nil {
 		t.Fatal(err)

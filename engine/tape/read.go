@@ -69,7 +69,7 @@ func (l *Log) Read(i queue.Index) ([]byte, error) {
 		l.mu.Unlock()
 	}
 	if err == nil && (!ok || at != i) {
-		err = fmt.Errorf("read entry %v: there is none", i)
+		err = fmt.Errorf("read entry %v: %w", i, queue.ErrNotFound)
 	}
 	return p, err
 }

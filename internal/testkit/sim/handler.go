@@ -33,8 +33,9 @@ func (s *Session) Delivered() []*engine.Request {
 	return slices.Collect(maps.Values(s.mu.requests))
 }
 
+// Respond treats an answer as a server does: an answer that depends on a record beyond the journal never arrives.
 func (h *handler) Respond(r engine.Response) {
-	if !h.s.dead.Load() {
+	if !h.s.dead.Load() && r.At <= h.s.Session.Last() {
 		h.Handler.Respond(r)
 	}
 }

@@ -63,3 +63,8 @@ func Fail(eng engine.Engine, s engine.Session) error {
 
 // Archive returns the side of an engine of [Open] that makes and restores backups.
 func Archive(eng engine.Engine) engine.Archive { return eng.(*opened).Engine.(engine.Archive) }
+
+// SkipCycles moves the positions of an engine of [Open] ahead, as n files of journal would.
+func SkipCycles(eng engine.Engine, n int) error {
+	return eng.(*opened).Engine.(interface{ SkipCycles(int) error }).SkipCycles(n)
+}

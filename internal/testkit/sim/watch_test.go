@@ -24,7 +24,10 @@ type harness struct {
 	options engine.Options
 	disk    *sim.Disk
 	eng     engine.Engine
+	archive engine.Archive
 }
+
+func (h *harness) Archive() engine.Archive { return h.archive }
 
 func (h *harness) Open(t *testing.T, o engine.Options) engine.Engine {
 	h.options, h.disk = o, sim.NewDisk(1)
@@ -38,7 +41,7 @@ func (h *harness) open(t *testing.T) engine.Engine {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { eng.Close() })
-	h.eng = sim.Watch(eng, h.at)
+	h.eng, h.archive = sim.Watch(eng, h.at), sim.Archive(eng)
 	return h.eng
 }
 

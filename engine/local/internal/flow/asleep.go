@@ -79,6 +79,7 @@ func (f *Flow) TakeIn(p *Pending, at engine.Position) {
 	}
 	delete(f.Watchers, id)
 	p.Asked, p.Request.Waiter = at, engine.ID{}
+	p.dependUpTo(at)
 	f.Rows.add(p)
 	f.list.stand(p, at)
 	f.Requests[id] = p

@@ -71,6 +71,20 @@ func (p *Pending) rebase(at engine.Position) {
 	}
 }
 
+// The rows of the ledger are restored as they are, with the positions of the old journal. An answer that waited for the
+// commit of such a position would block its connection. So a row depends on no later record than the one that brings it
+// into memory, or than the newest record while the row is stored.
+
+// dependUpTo bounds the positions of the outcomes that p keeps.
+func (p *Pending) dependUpTo(at engine.Position) {
+	for i := range p.Keeps {
+		p.Keeps[i].At = min(p.Keeps[i].At, at)
+	}
+}
+
+// RecordOf returns the record that an answer about p depends on. p may be a copy of a stored invocation.
+func (f *Flow) RecordOf(p *Pending) engine.Position { return min(p.At, f.Last) }
+
 // ImportedRequest returns the request in an op imported if that is the row of an invocation, or else nil.
 func ImportedRequest(b []byte, id engine.ID) (*engine.Request, error) {
 	var step uint64

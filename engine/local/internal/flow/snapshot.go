@@ -110,6 +110,7 @@ func (f *Flow) Restore(rows iter.Seq2[[]byte, []byte]) error {
 			if err := s.Decode(value, &f.Names); err != nil {
 				return err
 			}
+			s.p.dependUpTo(f.Last) // a6e1fcd9 has saved restored rows as they were
 			saved = append(saved, s)
 		case rowReminder:
 			r := &Reminder{}

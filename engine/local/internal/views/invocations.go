@@ -242,28 +242,3 @@ func (l *openList) give(place engine.Cursor, give func(*engine.Info) bool) (more
 		}
 	}
 }
-
-// eachWithStored is each, merged with the stored invocations.
-func (v *Views) eachWithStored(ctx context.Context, q *engine.Query, give func(*engine.Info) bool) error {
-	if q.Order != "" || !v.src.MayBeStored(q) {
-		return v.each(ctx, q, give)
-	}
-	pull, stop := iter.Pull2(v.src.Stored(ctx, q.Behind))
-	defer stop()
-	next, failed, _ := pull()
-	more := true
-	upTo := func(c engine.Cursor) bool {
-		for ; more && next != nil && !next.Cursor.Behind(c); next, failed, _ = pull() {
-			more = !q.Selects(next, v.src.Origin()) || give(next)
-		}
-		return more && failed == nil
-	}
-	err := v.each(ctx, q, func(in *engine.Info) bool {
-		more = upTo(in.Cursor) && give(in)
-		return more
-	})
-	if err == nil {
-		upTo(engine.Cursor{})
-	}
-	return cmp.Or(err, failed)
-}

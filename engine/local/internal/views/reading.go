@@ -141,6 +141,9 @@ func (v *Views) stepsOf(id engine.ID) (steps []recordedStep, err error) {
 	}
 	for at := newest.at; at != 0 && len(steps) < mostListed; at = v.askedOf(id, at) {
 		r, err := v.readRequest(id, at)
+		if errors.Is(err, queue.ErrNotFound) { // a restored row names a record of the old journal
+			break
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -184,7 +187,7 @@ func (v *Views) askedOf(id engine.ID, at engine.Position) engine.Position {
 			continue
 		}
 		if loaded, err := record.DecodeProgress(d.Body); err == nil {
-			if p, _ := flow.DecodeStored(loaded.Body); p != nil {
+			if p, _ := flow.DecodeStored(loaded.Body); p != nil && p.Asked < at { // else it is a position of the journal before a restore
 				return p.Asked
 			}
 		}

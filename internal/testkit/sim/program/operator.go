@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -158,6 +159,7 @@ func (w *world) restore() error {
 	return w.reopen("a backup is restored", 0, func() *sim.Disk {
 		w.disk.Kill()
 		w.traced, w.res.restored = nil, true
+		w.journals.restored++
 		return fresh
 	})
 }
@@ -173,7 +175,9 @@ func (w *world) open() (list []engine.Info, err error) {
 			list = append(list, in)
 		}
 	}
-	slices.SortStableFunc(list, func(x, y engine.Info) int { return scriptOf(x.Request) - scriptOf(y.Request) })
+	slices.SortStableFunc(list, func(x, y engine.Info) int {
+		return cmp.Or(scriptOf(x.Request)-scriptOf(y.Request), y.Request.Created.Compare(x.Request.Created))
+	})
 	return list, nil
 }
 

@@ -36,6 +36,8 @@ type Result struct {
 
 // world is a program being run.
 type world struct {
+	journals journals
+
 	p      *Program
 	disk   *sim.Disk
 	life   *life
@@ -276,6 +278,9 @@ func (w *world) begin() error {
 	w.mu.Lock()
 	w.life = l
 	w.mu.Unlock()
+	if err := w.ageJournal(eng); err != nil {
+		return fmt.Errorf("age the journal in life %d: %w", w.res.Lives, err)
+	}
 	if l.checker, err = eng.Join(context.Background(), engine.Component{Name: "checker"}, nil); err != nil {
 		return fmt.Errorf("join in life %d: %w", w.res.Lives, err)
 	}

@@ -1,0 +1,86 @@
+package views
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"math"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/queue"
+)
+
+// eachWithStored is each, with the stored invocations. Those that a restore has brought have their places from the
+// old journal. A place beyond this journal is therefore older than any other, and comes at the end of the list.
+func (v *Views) eachWithStored(ctx context.Context, q *engine.Query, give func(*engine.Info) bool) error {
+	if q.Order != "" {
+		return v.each(ctx, q, give)
+	}
+	if end := v.endOfCycle(); end.Behind(q.Behind) {
+		return v.eachStored(ctx, q, q.Behind, end, give)
+	}
+	if !v.src.MayBeStored(q) {
+		return v.each(ctx, q, give)
+	}
+	first, err := v.firstStored(ctx)
+	if err != nil {
+		return err
+	}
+	end := v.endOfCycle() // after the read, so only a restored place is beyond it
+	if !end.Behind(first) {
+		_, err := v.mergeStored(ctx, q, q.Behind, give)
+		return err
+	}
+	if more, err := v.mergeStored(ctx, q, cmp.Or(q.Behind, end), give); !more || err != nil {
+		return err
+	}
+	return v.eachStored(ctx, q, engine.Cursor{}, end, give)
+}
+
+// endOfCycle returns the newest place that the present cycle of the journal can have.
+func (v *Views) endOfCycle() engine.Cursor {
+	return engine.Cursor{At: engine.Position(queue.NewIndex(queue.Index(v.src.Applied()).Cycle(), math.MaxUint32))}
+}
+
+// firstStored returns the highest place of a stored invocation, or the zero place.
+func (v *Views) firstStored(ctx context.Context) (engine.Cursor, error) {
+	for in, err := range v.src.Stored(ctx, engine.Cursor{}) {
+		if err != nil {
+			return engine.Cursor{}, err
+		}
+		return in.Cursor, nil
+	}
+	return engine.Cursor{}, nil
+}
+
+// eachStored is each for the stored invocations between two places.
+func (v *Views) eachStored(ctx context.Context, q *engine.Query, from, to engine.Cursor, give func(*engine.Info) bool) error {
+	for in, err := range v.src.Stored(ctx, from) {
+		if err != nil || in.Cursor.Behind(to) || q.Selects(in, v.src.Origin()) && !give(in) {
+			return err
+		}
+	}
+	return nil
+}
+
+// mergeStored is each, merged with the stored invocations behind a place. It reports whether give wants more.
+func (v *Views) mergeStored(ctx context.Context, q *engine.Query, from engine.Cursor, give func(*engine.Info) bool) (bool, error) {
+	pull, stop := iter.Pull2(v.src.Stored(ctx, from))
+	defer stop()
+	next, failed, _ := pull()
+	more := true
+	upTo := func(c engine.Cursor) bool {
+		for ; more && next != nil && !next.Cursor.Behind(c); next, failed, _ = pull() {
+			more = !q.Selects(next, v.src.Origin()) || give(next)
+		}
+		return more && failed == nil
+	}
+	err := v.each(ctx, q, func(in *engine.Info) bool {
+		more = upTo(in.Cursor) && give(in)
+		return more
+	})
+	if err == nil {
+		upTo(engine.Cursor{})
+	}
+	return more, cmp.Or(err, failed)
+}

@@ -1,0 +1,36 @@
+package program
+
+import (
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
+)
+
+// journals counts the journals of a run: the first one, and one for each restore.
+type journals struct{ restored, aged int }
+
+// cyclesAhead is the distance between the first positions of a journal and those of the next one.
+const cyclesAhead = 4
+
+// ageJournal moves a new journal ahead of those that its backups will be restored into, as in production.
+func (w *world) ageJournal(eng engine.Engine) error {
+	coming := w.p.restores() - w.journals.restored
+	if coming <= 0 || w.journals.aged > w.journals.restored {
+		return nil
+	}
+	w.journals.aged++
+	return sim.SkipCycles(eng, coming*cyclesAhead)
+}
+
+func (p *Program) restores() (n int) {
+	for _, f := range p.Failures {
+		if f.Trouble == Restore {
+			n++
+		}
+	}
+	for _, m := range p.Moments {
+		if m.Trouble == Restore {
+			n++
+		}
+	}
+	return n
+}
