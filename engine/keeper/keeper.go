@@ -26,6 +26,13 @@ type System interface {
 	Shelf(ctx context.Context) (shelf.Shelf, error)
 }
 
+// Attended is a System that knows which processes have worked with its data. While one of them runs, the system does
+// not replace missing data with empty ones.
+type Attended interface {
+	// Attend counts this process among them, until leave is called.
+	Attend() (leave func())
+}
+
 // Role says whether a process may be the keeper.
 type Role string
 

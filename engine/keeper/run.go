@@ -16,6 +16,9 @@ import (
 // run watches the log, and keeps it when it is this process's turn, until Close.
 func (e *Engine) run(p *part) {
 	defer close(e.done)
+	if sys, ok := e.sys.(Attended); ok {
+		defer sys.Attend()()
+	}
 	const least, most = 20 * time.Millisecond, time.Second
 	for pause := least; ; pause = min(2*pause, most) {
 		var err error

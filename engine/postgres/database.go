@@ -25,6 +25,8 @@ type database struct {
 	log    *slog.Logger
 	now    func() time.Time
 
+	listener listener
+
 	schema    string
 	unsettled bool // the URL says public: see settle
 
@@ -99,6 +101,8 @@ const (
 	codeConnections = "53300"
 	codeNoPrivilege = "42501"
 	codeTableExists = "42P07"
+	codeNoTable     = "42P01"
+	codeNoSchema    = "3F000"
 	codeProtocol    = "08P01"
 	codePassword    = "28P01"
 )
@@ -135,6 +139,8 @@ func advised(err error) error {
 		return fmt.Errorf("%w; a password file (passfile, PGPASSFILE) is read again for each connection, a password in the URL or in PGPASSWORD needs a restart", err)
 	case codeTableExists:
 		return fmt.Errorf("%w; the schema has tables of another program: name a new one with schema=NAME", err)
+	case codeNoTable, codeNoSchema:
+		return fmt.Errorf("%w; %s", err, goneAdvice)
 	case codeNoPrivilege:
 		return fmt.Errorf("%w; have an administrator run CREATE SCHEMA name AUTHORIZATION role", err)
 	}

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -127,7 +128,7 @@ func (d *database) clock(ctx context.Context, conn *pgx.Conn) (engine.Finding, e
 func (d *database) tables(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
 	v, err := d.version(ctx, conn)
 	if err == nil && v == 0 {
-		err = errors.New("schema " + d.schema + " has no tables; the first process of the application creates them")
+		err = cmp.Or(d.checkUnused(ctx, conn), errors.New("schema "+d.schema+" has no tables; the first process of the application creates them"))
 	}
 	return engine.Found("schema", engine.Fine, "%s, version %d", d.schema, v), err
 }

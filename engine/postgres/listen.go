@@ -1,6 +1,8 @@
 package postgres
 
 import (
+	"context"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -14,33 +16,83 @@ const (
 	pollEvery = 100 * time.Millisecond
 )
 
-// listen wakes the readers at each notification, until Close.
-func (t *table) listen() {
+// inUse is the key of the advisory lock that all processes of the schema $1 share. The lock outlasts the schema.
+const inUse = `hashtext('pawl in use'), hashtext($1)`
+
+// listener is the connection of a process that receives the notifications and holds the lock inUse.
+type listener struct {
+	mu    sync.Mutex
+	users int
+	stop  func()        // ends the connection, and waits for that
+	news  chan struct{} // closed at the next notification; nil if no reader waits
+}
+
+// Attend implements keeper.Attended. The listener runs until its last user has left.
+func (d *database) Attend() (leave func()) {
+	l := &d.listener
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.users++; l.users == 1 {
+		ctx, cancel := context.WithCancel(context.Background())
+		var running sync.WaitGroup
+		running.Go(func() { d.listen(ctx) })
+		l.stop = func() {
+			cancel()
+			running.Wait()
+		}
+	}
+	return sync.OnceFunc(l.leave)
+}
+
+func (l *listener) leave() {
+	l.mu.Lock()
+	l.users--
+	last, stop := l.users == 0, l.stop
+	l.mu.Unlock()
+	if last {
+		stop()
+	}
+}
+
+// listen wakes the readers at each notification, until ctx ends.
+func (d *database) listen(ctx context.Context) {
 	for {
-		_ = t.with(t.life, t.relay) // readers poll meanwhile, and report the error themselves
+		_ = d.with(ctx, func(conn *pgx.Conn) error { return d.relay(ctx, conn) }) // readers poll meanwhile, and report the error themselves
 		select {
 		case <-time.After(time.Second):
-		case <-t.life.Done():
+		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-func (t *table) relay(conn *pgx.Conn) error {
-	_, err := conn.Exec(t.life, `LISTEN "`+t.schema+`"`)
+func (d *database) relay(ctx context.Context, conn *pgx.Conn) error {
+	if _, err := conn.Exec(ctx, `SELECT pg_advisory_lock_shared(`+inUse+`)`, d.schema); err != nil {
+		return err
+	}
+	_, err := conn.Exec(ctx, `LISTEN "`+d.schema+`"`)
 	for err == nil {
-		t.mu.Lock()
-		close(t.news)
-		t.news = make(chan struct{})
-		t.mu.Unlock()
-		_, err = conn.WaitForNotification(t.life)
+		d.listener.wake()
+		_, err = conn.WaitForNotification(ctx)
 	}
 	return err
 }
 
+func (l *listener) wake() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.news != nil {
+		close(l.news)
+		l.news = nil
+	}
+}
+
 // nextNews returns a channel that the next notification closes.
-func (t *table) nextNews() <-chan struct{} {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.news
+func (l *listener) nextNews() <-chan struct{} {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.news == nil {
+		l.news = make(chan struct{})
+	}
+	return l.news
 }

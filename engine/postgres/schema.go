@@ -87,6 +87,12 @@ func (d *database) migrate(ctx context.Context, conn *pgx.Conn) error {
 // create creates the table of versions, and the schema only if it is missing: a role that owns its schema may not
 // run CREATE SCHEMA IF NOT EXISTS.
 func (d *database) create(ctx context.Context, conn *pgx.Conn) error {
+	if err := d.checkUnused(ctx, conn); err != nil {
+		return err
+	}
+	if err := d.announceNew(ctx, conn); err != nil {
+		return err
+	}
 	found, err := conn.Exec(ctx, `SELECT FROM pg_namespace WHERE nspname = $1`, d.schema)
 	if err == nil && found.RowsAffected() == 0 {
 		_, err = conn.Exec(ctx, `CREATE SCHEMA "`+d.schema+`"`)

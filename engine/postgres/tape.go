@@ -24,12 +24,12 @@ type table struct {
 	life   context.Context
 	stop   context.CancelFunc
 	wg     sync.WaitGroup
+	leave  func() // ends the use of the listener
 
 	mu     sync.Mutex
-	newest tape.Frame    // that was written or read here; At is -1 before the first
-	news   chan struct{} // closed at the next notification
-	warned time.Time     // of an error
-	cause  string        // its code
+	newest tape.Frame // that was written or read here; At is -1 before the first
+	warned time.Time  // of an error
+	cause  string     // its code
 }
 
 type handed struct {
@@ -45,7 +45,7 @@ const insert = `INSERT INTO pawl.log SELECT next, $1 FROM (SELECT coalesce(max(p
 const insertNext = `INSERT INTO pawl.log SELECT $2, $1 WHERE $2 = (SELECT place + 1 FROM pawl.log ORDER BY place DESC LIMIT 1)`
 
 func (d *database) Tape(context.Context) (_ tape.Tape, err error) {
-	t := &table{database: d, insertSQL: d.sql(insert), nextSQL: d.sql(insertNext), handed: make(chan handed, 1), newest: tape.Frame{At: -1}, news: make(chan struct{})}
+	t := &table{database: d, insertSQL: d.sql(insert), nextSQL: d.sql(insertNext), handed: make(chan handed, 1), newest: tape.Frame{At: -1}}
 	if t.writer, err = d.pool(1, t.sameLog); err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func (d *database) Tape(context.Context) (_ tape.Tape, err error) {
 	}
 	t.life, t.stop = context.WithCancel(context.Background())
 	t.wg.Go(t.write)
-	t.wg.Go(t.listen)
+	t.leave = d.Attend()
 	return t, nil
 }
 
@@ -173,7 +173,7 @@ const read = `SELECT place, frame FROM (
 
 func (t *table) Read(ctx context.Context, from int64) (frames []tape.Frame, err error) {
 	for {
-		news := t.nextNews()
+		news := t.listener.nextNews()
 		err := t.try(ctx, t.readers, func(ctx context.Context) (err error) {
 			rows, _ := t.readers.Query(ctx, t.sql(read), from) // CollectRows returns the error
 			frames, err = pgx.CollectRows(rows, pgx.RowToStructByPos[tape.Frame])
@@ -222,6 +222,7 @@ func (t *table) Trim(ctx context.Context, before int64) error {
 func (t *table) Close() error {
 	t.stop()
 	t.wg.Wait()
+	t.leave()
 	t.writer.Close()
 	t.readers.Close()
 	return nil

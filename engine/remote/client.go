@@ -33,6 +33,9 @@ const SocketName = "engine.sock"
 // went away.
 const defaultRejoin = 5 * time.Minute
 
+// forever is the time for joining again that has no limit in practice.
+const forever = 100 * 365 * 24 * time.Hour
+
 func init() {
 	engine.Register("pawl", Open)
 	engine.Register("pawl+unix", Open)
@@ -57,6 +60,7 @@ type Client struct {
 
 	origin    atomic.Pointer[engine.Origin] // nil before the first join
 	anyOrigin bool                          // origin stays nil
+	refusing  atomic.Bool                   // a server has had other data since the last join
 	refusedAt atomic.Int64                  // when it last logged that a server has other data, Unix ns
 
 	mu       sync.Mutex

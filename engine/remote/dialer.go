@@ -17,10 +17,12 @@ type Dialer interface {
 }
 
 // Connect is Open for an engine whose server a dialer finds. When the server ends, or has moved, the component
-// resumes its session at the next one.
+// resumes its session at the next one. It waits for that server without a limit: a process that ended would be restarted,
+// and would then create empty data in the place of missing ones.
 func Connect(ctx context.Context, d Dialer, o engine.Options) (*Client, error) {
 	c := emptyClient(o)
 	c.dialer, c.addr, c.mostPause = d, d.String(), 20*time.Millisecond
+	c.rejoin = forever
 	if err := c.probe(ctx); err != nil {
 		return nil, err
 	}

@@ -36,6 +36,9 @@ func (c *Client) checkOrigin(h *wire.Hello, w *wire.Welcome, err error) error {
 			err = errOtherData
 		}
 	}
+	if other := errors.Is(err, engine.ErrOtherData); other || err == nil && !h.Probe {
+		c.refusing.Store(other)
+	}
 	if now := time.Now().UnixNano(); errors.Is(err, engine.ErrOtherData) && time.Duration(now-c.refusedAt.Load()) > sayEvery {
 		c.refusedAt.Store(now)
 		c.log.Error("this component refuses the engine's server, and waits", "address", c.addr, "error", err)

@@ -90,10 +90,13 @@ func (s *session) mayRejoin(err error) bool {
 
 // Rejoin implements dispatch.Rejoiner.
 func (s *session) Rejoin() time.Duration {
-	if s.lost.Load() {
-		return s.c.rejoin
+	switch {
+	case !s.lost.Load() || s.c.rejoin == 0:
+		return 0
+	case s.c.refusing.Load(): // also while those servers are stopped: a restarted process would join their data
+		return forever
 	}
-	return 0
+	return s.c.rejoin
 }
 
 // comeBack connects to the session's server or to the next one. It tries often, since the

@@ -15,7 +15,7 @@ import (
 // this process.
 type Rejoiner interface {
 	// Rejoin says, once the session has ended, for how long the component may try
-	// to join the engine again. 0: not at all; it was declared failed, or has left.
+	// to join the engine again. 0: not at all; it was declared failed, or has left. The time may grow meanwhile.
 	Rejoin() time.Duration
 }
 
@@ -148,8 +148,8 @@ func (c *Component) rejoin(limit time.Duration) bool {
 			case <-ctx.Done():
 			}
 		}
-		if c.life.ctx.Err() == nil && errors.Is(err, engine.ErrOtherData) {
-			return c.rejoin(limit) // a process that ended would be restarted, and would then join those data
+		if longer := c.returns(); longer > limit {
+			return c.rejoin(longer)
 		}
 		if c.life.ctx.Err() == nil {
 			log.Error("could not join again: the component has ended", "after", time.Since(began), "error", err)
