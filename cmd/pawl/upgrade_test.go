@@ -100,6 +100,7 @@ func TestUpgradeOfHosts(t *testing.T) {
 			bequeath(t, h.url(), "mixed")
 			load.after("the keeper is upgraded")
 			h.allRun()
+			comesToPrint(t, v1.ReleaseUnstated+" on ", "doctor", "--engine", h.url())
 			if format < local.Format {
 				comesToPrint(t, fmt.Sprintf("%s reads up to format %d", h.addrs[1], format), "doctor", "--engine", h.url())
 			}
@@ -111,7 +112,7 @@ func TestUpgradeOfHosts(t *testing.T) {
 			h.upgrade(1)
 			h.allRun()
 			inherit(t, h.url(), "mixed")
-			if out, _ := command(t, "doctor", "--engine", h.url()); strings.Contains(out, "reads up to format") {
+			if out, _ := command(t, "doctor", "--engine", h.url()); strings.Contains(out, "reads up to format") || strings.Contains(out, "older release") {
 				t.Errorf("the upgrade is not over:\n%s", out)
 			}
 		})

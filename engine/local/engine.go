@@ -80,6 +80,8 @@ type Engine struct {
 	// origin identifies the data. It is set before any component joins.
 	origin engine.Origin
 
+	// examineServer returns the findings of the server that offers this engine; nil without a server.
+	examineServer atomic.Pointer[func() []engine.Finding]
 	// strangers lists the components that refuse this engine, since they have known other data.
 	strangers strangers
 

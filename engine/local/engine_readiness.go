@@ -108,3 +108,15 @@ func (e *Engine) recordProof() (engine.Position, error) {
 	}
 	return at, err
 }
+
+// ExamineWith implements remote.Examined.
+func (e *Engine) ExamineWith(server func() []engine.Finding) { e.examineServer.Store(&server) }
+
+// findings returns the conditions that need an operator. mu is not held.
+func (e *Engine) findings() []engine.Finding {
+	found := append(e.examineIdentity(), e.examineFormats()...)
+	if server := e.examineServer.Load(); server != nil {
+		found = append(found, (*server)()...)
+	}
+	return found
+}

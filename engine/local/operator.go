@@ -330,7 +330,7 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 	for _, c := range e.log.Cycles() {
 		bytes, records = bytes+c.Bytes, records+int64(c.Entries)
 	}
-	paused, found := e.pausedActors(), append(e.examineIdentity(), e.examineFormats()...)
+	paused, found := e.pausedActors(), e.findings()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	f := e.mu.flow

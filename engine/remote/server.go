@@ -96,6 +96,9 @@ func NewServer(eng Host, cfg ServerConfig) (*Server, error) {
 	s := &Server{eng: eng, cfg: cfg, trace: trace.Of(eng), id: binary.NativeEndian.Uint64(newSecret())}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	s.mu.listeners, s.mu.conns, s.mu.agents = map[net.Listener]bool{}, map[net.Conn]bool{}, map[uint64]*agent{}
+	if x, ok := eng.(Examined); ok {
+		x.ExamineWith(s.examineConnections)
+	}
 	eng.Gather(cfg.Gather)
 	return s, nil
 }

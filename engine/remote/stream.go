@@ -43,6 +43,8 @@ type stream struct {
 	// flying are the bytes sent over this connection and not acknowledged, heard
 	// those taken since the other end was told. See window.
 	flying, heard int
+	// moved is the time at which the first of queue became the first.
+	moved time.Time
 	// closed: further messages are dropped
 	closed bool
 	// due is the number of the newest message that must be sent without delay, with all before it.
@@ -112,6 +114,9 @@ func (s *stream) add(m message) {
 	}
 	s.last++
 	m.seq = s.last
+	if len(s.queue) == 0 {
+		s.moved = time.Now()
+	}
 	s.queue = append(s.queue, m)
 	switch {
 	case !m.lazy:
@@ -169,6 +174,9 @@ func (s *stream) acknowledge(ack uint64) error {
 	for n < len(s.queue) && s.queue[n].seq <= ack {
 		s.flying -= s.queue[n].size
 		n++
+	}
+	if 0 < n && n < len(s.queue) {
+		s.moved = time.Now()
 	}
 	switch rest := s.queue[n:]; {
 	case len(rest) > 4*n: // too many to move

@@ -95,6 +95,7 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	}
 	if kept, ok := eng.(engine.Kept); ok && !cfg.guest {
 		answers[v1.QuestionKeepers] = v1.AnswerKeepers(kept)
+		answers[v1.QuestionRelease] = v1.AnswerRelease
 	}
 	if cfg.API.Schema != nil {
 		answers[v1.QuestionSchemas] = v1.AnswerSchemas(cfg.API.Schema)

@@ -27,11 +27,12 @@ func (h *Handler) components(w http.ResponseWriter, r *http.Request) error {
 	for _, f := range st.Findings {
 		out.Engine.Findings = append(out.Engine.Findings, EngineFinding{Check: f.Check, Says: f.Says})
 	}
+	var releases map[string]string
 	if st.Durability == "replicated" {
-		out.Keepers = keepers(r.Context(), s)
+		out.Keepers, releases = keepers(r.Context(), s)
 	}
 	for _, m := range s.Members().All() {
-		c := Component{Name: m.Name, Version: m.Version, Session: m.Session, Joined: m.Joined, Live: st.Live[m.Session], Types: []string{}}
+		c := Component{Name: m.Name, Version: m.Version, Release: releases[m.Name], Session: m.Session, Joined: m.Joined, Live: st.Live[m.Session], Types: []string{}}
 		for _, t := range m.Types {
 			if !topics.IsReserved(t.Name) {
 				c.Types = append(c.Types, t.Name)

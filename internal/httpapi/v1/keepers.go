@@ -46,12 +46,13 @@ func AnswerKeepers(eng engine.Kept) dispatch.Answer {
 	}
 }
 
-// keepers asks all components for the keeper and the candidates.
-func keepers(ctx context.Context, s engine.Session) (all []Keeper) {
+// keepers asks all components for the keeper and the candidates. It also returns the releases of these, by component.
+func keepers(ctx context.Context, s engine.Session) (all []Keeper, releases map[string]string) {
 	ctx, cancel := context.WithTimeout(ctx, keepersWait)
 	defer cancel()
 	members := s.Members().All()
 	answers := make([][]Keeper, len(members))
+	stated := make([]string, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {
 		asking.Go(func() {
@@ -59,13 +60,20 @@ func keepers(ctx context.Context, s engine.Session) (all []Keeper) {
 			if err == nil && json.Unmarshal(b, &answers[i]) == nil && len(answers[i]) == 1 { // it speaks for itself
 				answers[i][0].Component = m.Name
 			}
+			if err == nil && (len(answers[i]) > 0 || len(m.Types) == 0) { // the keeper speaks for a standby of pawl serve, which hosts no types
+				stated[i] = releaseOf(ctx, s, m.Name)
+			}
 		})
 	}
 	asking.Wait()
+	releases = map[string]string{}
+	for i, m := range members {
+		releases[m.Name] = stated[i]
+	}
 	for _, k := range slices.Concat(answers...) { // the components of one process give the same answer
 		if k.Address == "" || !slices.ContainsFunc(all, func(have Keeper) bool { return have.Address == k.Address }) {
 			all = append(all, k)
 		}
 	}
-	return all
+	return all, releases
 }

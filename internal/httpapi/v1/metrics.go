@@ -75,7 +75,7 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	)
 	var hosts []Keeper
 	if t.Replicated {
-		hosts = keepers(ctx, s)
+		hosts, _ = keepers(ctx, s)
 	}
 	var x exposition
 	for _, g := range append(list, replicationGauges(hosts)...) {

@@ -68,6 +68,7 @@ type Cell struct {
 type Component struct {
 	Name    string    `json:"name"`
 	Version string    `json:"version,omitempty"` // of its build
+	Release string    `json:"release,omitempty"` // of Pawl, if its process can keep an engine on many hosts
 	Session uint64    `json:"session"`
 	Joined  time.Time `json:"joined,omitzero"`
 	Live    int       `json:"live"` // actors placed there now

@@ -1,0 +1,27 @@
+package doctor
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+)
+
+// examineReleases names the hosts by their releases while an upgrade is unfinished, also if their formats are the same.
+func examineReleases(components []v1.Component) []finding {
+	hosts := map[string][]string{}
+	for _, c := range components {
+		if c.Release != "" && c.Release != "(devel)" { // an unstamped build may be of any release
+			hosts[c.Release] = append(hosts[c.Release], c.Name)
+		}
+	}
+	if len(hosts) < 2 && hosts[v1.ReleaseUnstated] == nil {
+		return nil
+	}
+	var groups []string
+	for _, release := range slices.Sorted(maps.Keys(hosts)) {
+		groups = append(groups, release+" on "+strings.Join(hosts[release], ", "))
+	}
+	return []finding{{"releases", false, "upgrade the hosts of an older release, since its faults return when such a host is the keeper: " + strings.Join(groups, "; ")}}
+}

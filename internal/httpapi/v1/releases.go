@@ -1,0 +1,30 @@
+package v1
+
+import (
+	"context"
+	"errors"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/release"
+)
+
+// QuestionRelease asks a component for the release of Pawl in its process.
+const QuestionRelease = "release"
+
+// ReleaseUnstated stands for the releases that have no answer to QuestionRelease.
+const ReleaseUnstated = "a6e1fcd9 or earlier"
+
+// AnswerRelease answers QuestionRelease.
+func AnswerRelease(context.Context, *dispatch.Component, []byte) ([]byte, error) {
+	return []byte(release.Version()), nil
+}
+
+// releaseOf returns the release of a component, or "" if the component does not answer.
+func releaseOf(ctx context.Context, s engine.Session, component string) string {
+	b, err := s.Ask(ctx, &engine.Question{Component: component, Name: QuestionRelease})
+	if errors.Is(err, engine.ErrNoMethod) {
+		return ReleaseUnstated
+	}
+	return string(b)
+}
