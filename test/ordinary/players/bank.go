@@ -80,6 +80,10 @@ func act(ctx context.Context, name string, pay payment, bill Bill, opts ...pawl.
 	return pawl.Act(ctx, name, code, append(opts, refundOf[pawl.ActOption](bill)...)...)
 }
 
+func actOn(ctx context.Context, name string, pay payment, bill Bill, opts ...pawl.ActOption) (string, error) {
+	return pawl.ActOn(ctx, name, pay, bill, append(opts, refundOf[pawl.ActOption](bill)...)...)
+}
+
 func (b *bank) runErrand(ctx context.Context, bill Bill) (string, error) {
 	if err := pawl.Sleep(ctx, "way", bill.Time); err != nil {
 		return "", err

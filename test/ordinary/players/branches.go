@@ -6,11 +6,20 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/test/ordinary"
 )
 
-// sideBySide runs count branches, at most limit at a time. The first error cancels the others, and is returned.
-func (p *play) sideBySide(ctx context.Context, count, limit int, branch func(ctx context.Context, n int) error) (first error) {
+func inBranches(ctx context.Context, count, limit int, branch func(ctx context.Context, n int) error) error {
+	group := pawl.Branches[pawl.None](ctx, limit)
+	for n := range count {
+		group.Go(func(ctx context.Context) (pawl.None, error) { return pawl.None{}, branch(ctx, n) })
+	}
+	_, err := group.Wait()
+	return err
+}
+
+func inGoroutines(ctx context.Context, count, limit int, branch func(ctx context.Context, n int) error) (first error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var running sync.WaitGroup
@@ -79,7 +88,7 @@ func (p *play) decline(ctx context.Context, s ordinary.Step) error {
 		}
 		err := sleep(ctx, s)
 		if err == nil {
-			_, err = act(ctx, "card "+s.Name, refuse, Bill{})
+			_, err = p.act(ctx, "card "+s.Name, refuse, Bill{})
 		}
 		return err
 	})

@@ -13,6 +13,10 @@ import (
 // play is one attempt of a run.
 type play struct {
 	*bank
+	act func(ctx context.Context, name string, pay payment, bill Bill, opts ...pawl.ActOption) (string, error)
+	// sideBySide runs count branches, at most limit at a time. The first error cancels the others, and is returned.
+	sideBySide func(ctx context.Context, count, limit int, branch func(ctx context.Context, n int) error) error
+
 	mu    sync.Mutex
 	books ordinary.Books
 }
@@ -30,7 +34,7 @@ func (p *play) block(ctx context.Context, steps []ordinary.Step) error {
 		ordinary.Charge: p.charge, ordinary.Retry: p.retry, ordinary.Fallback: p.fallback, ordinary.Timeout: p.timeout,
 		ordinary.Tell: p.tell, ordinary.Call: p.call, ordinary.Impatient: p.impatient, ordinary.Fail: fail,
 		ordinary.Sleep: sleep, ordinary.Receive: p.receive, ordinary.Ask: p.ask, ordinary.Bids: p.bids,
-		ordinary.Delegate: p.delegate, ordinary.First: p.first,
+		ordinary.Delegate: p.delegate, ordinary.First: p.first, ordinary.Stamp: p.stamp, ordinary.Patched: p.patched,
 		ordinary.All: p.all, ordinary.Pool: p.pool, ordinary.Collect: p.collect, ordinary.Race: p.race, ordinary.Decline: p.decline,
 	}
 	for _, s := range steps {
@@ -53,7 +57,7 @@ func decided(s ordinary.Step, decision any) ordinary.Step {
 }
 
 func (p *play) chargeBy(ctx context.Context, s ordinary.Step, pay payment, opts ...pawl.ActOption) error {
-	receipt, err := act(ctx, s.Name, pay, billOf(s), opts...)
+	receipt, err := p.act(ctx, s.Name, pay, billOf(s), opts...)
 	p.enter(s.Debt, receipt)
 	return err
 }
@@ -107,6 +111,17 @@ func (p *play) impatient(ctx context.Context, s ordinary.Step) error {
 	defer cancel()
 	err := p.call(limited, s.Items[0])
 	return p.decideUnlessLate(ctx, s, "prompt", errors.Is(err, context.DeadlineExceeded), err)
+}
+
+func (p *play) stamp(ctx context.Context, s ordinary.Step) error {
+	return p.charge(ctx, decided(s, fmt.Sprintf("%d,%v,%s", pawl.Now(ctx).UnixNano(), pawl.Random(ctx, ""), pawl.UUID(ctx, s.Name))))
+}
+
+func (p *play) patched(ctx context.Context, s ordinary.Step) error {
+	if !pawl.Patched(ctx, s.Debt) {
+		return nil
+	}
+	return p.charge(ctx, s)
 }
 
 func fail(context.Context, ordinary.Step) error { return errDeclined }

@@ -21,8 +21,9 @@ import (
 )
 
 const (
-	plain  pawl.Workflow[string, ordinary.Books] = "plain"
-	errand pawl.Workflow[Bill, string]           = "errand"
+	plain   pawl.Workflow[string, ordinary.Books] = "plain"
+	checked pawl.Workflow[string, ordinary.Books] = "checked"
+	errand  pawl.Workflow[Bill, string]           = "errand"
 )
 
 // Serve is the player for Go. It returns after SIGTERM.
@@ -51,8 +52,11 @@ func Serve() error {
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{b} })
 	pawl.RegisterWorkflow(app, errand, b.runErrand)
 	pawl.RegisterWorkflow(app, plain, func(ctx context.Context, name string) (ordinary.Books, error) {
-		return (&play{bank: b}).run(ctx, name, programs[name])
+		return (&play{bank: b, act: act, sideBySide: inGoroutines}).run(ctx, name, programs[name])
 	})
+	pawl.RegisterWorkflow(app, checked, func(ctx context.Context, name string) (ordinary.Books, error) {
+		return (&play{bank: b, act: actOn, sideBySide: inBranches}).run(ctx, name, programs[name])
+	}, pawl.Checked())
 	if err := app.Start(ctx); err != nil {
 		return err
 	}
