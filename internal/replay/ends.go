@@ -89,13 +89,12 @@ func (r *Run) asksNoMore(code Code) bool {
 
 func (r *Run) handOver(w *Wait, now time.Time) {
 	inPlace, isWait := w.inPlace, kinds[w.step.Kind].wait
-	r.close(w)
+	if r.close(w); isWait && w.step.begin != nil {
+		r.waitedUntil = max(r.waitedUntil, w.step.begin.place)
+	}
 	e := w.recorded
 	if r.lastWasNew = e == nil; e != nil {
 		e.done, r.cursor, r.clock = true, max(r.cursor, e.place), e.time
-		if isWait {
-			r.waitedUntil = max(r.waitedUntil, w.step.begin.place)
-		}
 		return
 	}
 	if w.end.How == Unrecorded {
@@ -117,10 +116,10 @@ func (r *Run) ahead() *event {
 	return nil
 }
 
-// endsAhead reports whether the replay still has a recorded end before it.
-func (r *Run) endsAhead() bool {
-	for r.ahead(); r.lastEnd > r.cursor; r.lastEnd-- {
-		if e := r.trail[r.lastEnd-1]; e.end != nil && !e.done && e.step.marks&waived == 0 {
+// catchingUp reports whether the replay still has a recorded end or effect before it.
+func (r *Run) catchingUp() bool {
+	for r.ahead(); r.lastDue > r.cursor; r.lastDue-- {
+		if e := r.trail[r.lastDue-1]; !e.done && (e.end != nil || e.step.stands()) && e.step.marks&waived == 0 {
 			return true
 		}
 	}

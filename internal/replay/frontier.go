@@ -192,7 +192,7 @@ func (r *Run) Refusals() map[engine.ID]bool {
 			followed = followed || e.step.stands()
 		default:
 			if e.end.isRefusal() {
-				final[e.end.Refusal] = followed && r.Mutant != RefusalsNeverFinal
+				final[e.end.Refusal] = followed
 			}
 			followed = followed || kinds[e.step.Kind].wait && e.end.How != Abandoned
 		}

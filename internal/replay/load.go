@@ -16,7 +16,7 @@ type Run struct {
 
 	trail   []*event // of the earlier attempts, in order
 	cursor  int      // the place of the first event that the replay has not passed
-	lastEnd int      // the place behind the last end
+	lastDue int      // the place behind the last event that counts for catchingUp
 	clock   int64    // in Unix milliseconds
 	flags   runFlags
 	accepts Acceptance
@@ -49,7 +49,6 @@ const (
 	InputsIgnored
 	LoansUnsettled
 	OpenStepsRunAtOnce
-	RefusalsNeverFinal
 )
 
 // Load reads the trail of a run. Page returns the note with an id, or nil. After an error the run has an empty trail.
@@ -151,7 +150,7 @@ func (l *loader) arrange(events []*event) {
 			s.name.records = append(s.name.records, s)
 		}
 	}
-	l.lastEnd = len(l.trail)
+	l.lastDue = len(l.trail)
 }
 
 // Fresh reports whether no earlier attempt has left a trail.

@@ -217,7 +217,7 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	if err := r.settleLoans(); err != nil {
 		return nil, err
 	}
-	added := r.endsAhead()
+	added := r.catchingUp()
 	if !added && !r.atFrontier {
 		if err := r.checkReached(r.cursor); err != nil {
 			return nil, err
