@@ -44,7 +44,7 @@ type Step struct {
 	Items    []Step   `json:"items"`
 	Branches [][]Step `json:"branches"`
 
-	optional bool // a patch that the second release has added, which a run may have passed
+	optional bool // a patch in a changed program, whose place a run may have passed
 }
 
 // Program is the code of one run, and what the outside world does to that run.

@@ -20,6 +20,9 @@ func (g *generator) nextRelease() Program {
 		block := pick(g.random, blocks)
 		*block, next.Changed = g.change(*block), true
 	}
+	for s := range Walk(next.Steps) { // a change may move any patch before the frontier, where it is false by definition
+		s.optional = next.Changed && s.Verb == Patched
+	}
 	return next
 }
 
@@ -28,7 +31,7 @@ func (g *generator) change(steps []Step) []Step {
 	if kind == "add" || len(steps) < 2 {
 		added := g.step(pick(g.random, []Verb{Charge, Tell, Call, Sleep}), 0)
 		if g.Checked && added.Verb == Charge && g.random.IntN(2) == 0 {
-			added.Verb, added.optional = Patched, true
+			added.Verb = Patched
 		}
 		return slices.Insert(steps, g.random.IntN(len(steps)), g.withDebts([]Step{added})...)
 	}
