@@ -90,6 +90,11 @@ func perform[T any](ctx context.Context, a action, name string, f func(context.C
 	if o.run().LeaveIfResting(); err != nil {
 		return out, err
 	}
+	if run := o.run(); run != nil && a.Kept != nil {
+		if err := parkIfLossy[T](run, o.app, fmt.Sprintf("the action %q", a.Name()), res.Value, !run.Checked()); err != nil {
+			return out, err
+		}
+	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
 		err = o.try.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, err)))
 	}
@@ -173,7 +178,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 // giveUp ends an action without an answer. If the workflow has ended ctx itself, it may go on, and so records the error.
 func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error) {
 	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.try.Canceled()) == nil {
-		return a.GiveUp(failureOf(err))
+		return a.GiveUp(a.failureOf(err))
 	}
 	return nil, err
 }
@@ -205,7 +210,7 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 func (a *action) end(v any, err error) (*engine.Outcome, error) {
 	o := &engine.Outcome{}
 	if err != nil {
-		o.Failure = failureOf(err)
+		o.Failure = a.failureOf(err)
 	} else if o.Value, err = encode(a.app.cfg.Codec, v); err != nil {
 		return nil, a.try.Fault(a.Name(), badPayload("encode", "result", v, err))
 	}

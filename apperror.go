@@ -12,7 +12,8 @@ import (
 
 // AppError is an error that a method has returned, as its callers receive it. errors.Is and
 // errors.As find registered errors in it ([RegisterError], [RegisterErrorType]), even if they
-// were wrapped or joined. Of other errors only the message is kept.
+// were wrapped or joined. Of other errors only the message is kept, unless the action of a workflow
+// has returned them ([AppError.As]).
 //
 // A method may also create and return an AppError. Its code and detail reach all callers,
 // including those of the HTTP API.

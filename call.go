@@ -42,7 +42,7 @@ func Call[A, In, Out any](
 	if err != nil {
 		return out, err
 	}
-	return resultOf[Out](r.app, o)
+	return stepResultOf[Out](ctx, r.app, o)
 }
 
 // Go begins a call, and returns a [Future] for the result. Outside of methods it returns once
@@ -252,5 +252,5 @@ func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
 	if runOf(ctx).LeaveIfResting(); err != nil {
 		return out, err
 	}
-	return resultOf[Out](f.app, o)
+	return stepResultOf[Out](ctx, f.app, o)
 }

@@ -6,14 +6,17 @@ import (
 	"encoding/binary"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // runOf returns the run whose function has ctx. It is nil in an action, and outside of workflows.
 func runOf(ctx context.Context) *dispatch.Run {
-	if try := dispatch.From(ctx); try != nil && actionOf(ctx) == nil {
+	if try := dispatch.From(ctx); try != nil && try.Run() != nil && actionOf(ctx) == nil {
 		return try.Run()
 	}
 	return nil
@@ -90,4 +93,32 @@ func (h silentInReplay) WithAttrs(attrs []slog.Attr) slog.Handler {
 
 func (h silentInReplay) WithGroup(name string) slog.Handler {
 	return silentInReplay{h.Handler.WithGroup(name)}
+}
+
+// parkIfLossy parks a run, which may be nil, if T would lose a member of a recorded value. With onlyRenamed it accepts
+// that a release has removed a field, since the compiler has found all uses of that field.
+func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, onlyRenamed bool) error {
+	t := reflect.TypeFor[T]()
+	if run == nil || !hasMembers(t) || decodeStrictly(app.cfg.Codec, value, t) == nil {
+		return nil
+	}
+	member := exactjson.LostMember(value, t, onlyRenamed)
+	if member == "" {
+		return nil
+	}
+	err := fmt.Errorf("the recorded result of %s has the member %q, which %v lacks: give the field the tag `json:%q`, and resume the run", of, member, t, member)
+	run.Park(err)
+	run.LeaveIfResting()
+	return misuse(ErrBadState, err)
+}
+
+// stepResultOf is resultOf for a call or a delegate. Its type may be narrower than that of the callee, so only a
+// checked run looks for a renamed field.
+func stepResultOf[T any](ctx context.Context, app *App, o *engine.Outcome) (out T, err error) {
+	if run := runOf(ctx); run != nil && run.Checked() && Replaying(ctx) {
+		if err := parkIfLossy[T](run, app, "a call or a delegate", o.Value, true); err != nil {
+			return out, err
+		}
+	}
+	return resultOf[T](app, o)
 }

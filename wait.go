@@ -74,7 +74,12 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 	}
 	results := make([]Result[T], len(answers))
 	for i := range answers {
-		results[i].setAnswer(qs[i].app, answers[i].Name, &answers[i].Outcome)
+		if r := &results[i]; qs[i].q.IsDelegate() {
+			r.Name = answers[i].Name
+			r.Value, r.Err = stepResultOf[T](ctx, qs[i].app, &answers[i].Outcome)
+		} else {
+			r.setAnswer(qs[i].app, answers[i].Name, &answers[i].Outcome)
+		}
 	}
 	return results, nil
 }

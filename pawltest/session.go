@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
@@ -19,6 +20,7 @@ type session struct {
 	handler engine.Handler
 	killed  atomic.Bool // the component has died
 	left    atomic.Bool // it has left, or tried to
+	polled  sync.Map    // the questions whose answers must not be overtaken by that of their engine.Progress.Poll
 	asking  sync.Map    // the permits that the engine has not been asked for yet
 }
 
@@ -72,6 +74,11 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 		s.reach(BeforeSync, run)
 		after = place{step: AfterSync, run: run}
 	}
+	if g := e.Progress; g != nil && !g.Poll.IsZero() {
+		for _, id := range g.Awaits {
+			s.polled.Store(id, true)
+		}
+	}
 	at, err := s.Session.Send(by, e)
 	if err != nil {
 		return at, err
@@ -84,7 +91,9 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 }
 
 // answers reports whether r is the end of a try, and not only says that it begins.
-func answers(r engine.Result) bool { return !r.Withdrawn && (!r.Doubt || r.Outcome.Failure != nil) }
+func answers(r engine.Result) bool {
+	return !r.Withdrawn && (!r.Doubt || r.Outcome.Failure != nil) && !replay.IsPage(r.ID)
+}
 
 // onlyAnnounces reports whether effects without results say only that an action is about to begin, or that something
 // waits. The place of that action follows.
@@ -163,7 +172,13 @@ type hearer struct {
 }
 
 // Respond implements engine.Handler.
-func (h hearer) Respond(r engine.Response) { h.s.c.w.post(&answer{to: h.s, resp: r}) }
+func (h hearer) Respond(r engine.Response) {
+	if _, polled := h.s.polled.LoadAndDelete(r.ID); polled {
+		h.Handler.Respond(r)
+		return
+	}
+	h.s.c.w.post(&answer{to: h.s, resp: r})
+}
 
 // post queues an answer. It may be called with the engine's locks held.
 func (w *World) post(a *answer) {

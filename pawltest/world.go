@@ -153,7 +153,7 @@ func (w *World) logger() *slog.Logger {
 			case slog.TimeKey:
 				return slog.Attr{}
 			case dispatch.LogMistake:
-				w.Fail()
+				w.Error(a.Value)
 			}
 			return a
 		},

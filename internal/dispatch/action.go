@@ -92,7 +92,12 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 // which have passed CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns
 // ErrCanceled after a cancel. The caller must call Close if the code may run.
 func (a *Action) Begin(ctx context.Context, limits ...Use) error {
-	attempt := a.attempt
+	attempt, mayRun := a.attempt, false
+	defer func() {
+		if !mayRun {
+			a.Handover.takeIfBroken()
+		}
+	}()
 	recorded, err := a.Handover.admit(a.Kept != nil)
 	if err == nil && recorded != nil && recorded.How == replay.Abandoned {
 		return a.Handover.abandonAgain(ctx)
@@ -112,6 +117,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		attempt.seat.leave()
 	}
 	if err = cmp.Or(a.begin(ctx, a.undo, a.next), attempt.Check()); err == nil {
+		mayRun = true
 		return nil
 	}
 	if a.release(); ctx.Err() != nil {

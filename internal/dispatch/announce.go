@@ -37,6 +37,10 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 	if err := attempt.confirm(); err != nil {
 		return 0, err
 	}
+	if r := attempt.run; r != nil {
+		r.recording <- struct{}{}
+		defer func() { <-r.recording }()
+	}
 	attempt.announcing.CompareAndSwap(0, announcing)
 	e.Announces = attempt.announcing.Load() == announcing
 	due, lazy := attempt.unrecorded()

@@ -144,6 +144,7 @@ type Handover struct {
 	wait   replay.Wait
 	run    *Run
 	wake   chan struct{} // nil until a goroutine waits
+	taken  bool          // its goroutine has called take
 	handed bool          // the code has got the end
 	owed   bool          // it counts in undelivered
 	// ended, if set, is called with Component.mu held when the code gets the end, and when it abandons the wait.
@@ -252,10 +253,11 @@ func (h *Handover) move(to replay.Stage) {
 
 // take returns when the code may go on with an end. After an error it has not got that end.
 func (h *Handover) take(end replay.End) error {
-	if h == nil {
+	if h == nil || h.taken {
 		return nil
 	}
 	r := h.run
+	h.taken = true
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	r.replay.End(&h.wait, end)
@@ -267,8 +269,12 @@ func (h *Handover) take(end replay.End) error {
 	return err
 }
 
+// takeIfBroken is deferred. A goroutine that panics or ends in a wait needs the turn for its deferred functions.
+func (h *Handover) takeIfBroken() { _ = h.take(replay.End{How: replay.Unrecorded}) }
+
 // do runs the work of a wait between admit and take. In a replay the recorded end decides whether ctx has ended the wait.
 func (h *Handover) do(ctx context.Context, looks bool, work func(context.Context) (replay.End, error)) error {
+	defer h.takeIfBroken()
 	var end replay.End
 	recorded, err := h.admit(looks)
 	switch {

@@ -32,20 +32,24 @@ func (r *Run) beginNote(kind replay.Kind, name string, in func() replay.Input) (
 	return n, err
 }
 
-// keep lets the attempt's next record have the result of a note. Nothing outside depends on the result before that.
+// keep records the result of a note. With an engine elsewhere it leaves that to the attempt's next record, before which
+// nothing outside depends on the result.
 func (r *Run) keep(result engine.Result) error {
 	g := r.attempt.progress.Load()
 	r.c.mu.Lock()
-	defer r.c.mu.Unlock()
 	g.size += len(result.Outcome.Value)
 	err := cmp.Or(r.attempt.Check(), engine.CheckSize("the list of the run's results", g.size, r.c.cfg.OutcomeLimit))
-	if err == nil {
+	if err == nil && r.c.poster != nil {
 		r.keepLater(&result)
 	}
-	return err
+	r.c.mu.Unlock()
+	if err != nil || r.c.poster != nil {
+		return err
+	}
+	return r.sendNoted(engine.Effects{}, engine.Progress{Results: []engine.Result{result}})
 }
 
-// keepLater is the part of keep with Component.mu held.
+// keepLater lets the attempt's next record have a result. Component.mu is held.
 func (r *Run) keepLater(result *engine.Result) {
 	g := r.attempt.progress.Load()
 	g.unsure = append(g.unsure, *result)

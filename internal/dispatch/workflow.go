@@ -22,6 +22,7 @@ type Run struct {
 	replay  *replay.Run
 	// inherited is the newest result of a run of format 42, which has no trail; else nil.
 	inherited *made
+	recording chan struct{}  // has an element for each record that is under way
 	draws     map[string]int // counts the random values by their names
 	tooMany   bool           // the code has been told of the limit of steps
 
@@ -30,6 +31,10 @@ type Run struct {
 	delegations
 	idleness
 }
+
+// recordsAtOnce bounds the records of a run that are under way. Each repeats the results and pages of the others, so
+// thousands of branches would otherwise send millions.
+const recordsAtOnce = 32
 
 // Run returns the run of a workflow that the attempt belongs to, or nil for an ordinary method.
 func (attempt *Attempt) Run() *Run { return attempt.run }
@@ -48,7 +53,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	if !req.IsRun() || attempt.m.Name != engine.WorkflowMethod || req.ID != c.session.Origin().RunID(req.Actor) {
 		return nil
 	}
-	r := &Run{attempt: attempt, c: c, handovers: handovers{active: 1}}
+	r := &Run{attempt: attempt, c: c, recording: make(chan struct{}, recordsAtOnce), handovers: handovers{active: 1}}
 	if r.replay, err = r.loadTrail(); err != nil {
 		return &engine.Error{Code: engine.ErrBadState, Err: err}
 	}
@@ -215,7 +220,7 @@ func (r *Run) report(conflict *replay.Conflict) error {
 		Message: conflict.Difference() + ". The run has gone on with the recorded result. Check its effects, and then skip this report. " +
 			"An input must be the same in each replay: take times and random values from Pawl, and sort the keys of a map",
 	}
-	r.c.log.Warn("a step of a workflow has another input than its record", "actor", req.Actor, "invocation", req.ID, "report", id, "difference", conflict.Difference())
+	r.c.log.Warn("a step of a workflow has another input than its record", "actor", req.Actor, "invocation", req.ID, "report", id, LogMistake, conflict.Difference())
 	return r.c.insist(func() error {
 		_, err := attempt.record(&engine.Effects{Requests: []*engine.Request{{
 			Frame: engine.Frame{ID: id, Actor: req.Actor}, Kind: engine.KindTell, Step: 1, Method: req.Method, Labels: req.Labels, Created: time.Now(),

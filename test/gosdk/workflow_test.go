@@ -28,17 +28,7 @@ type outside struct {
 }
 
 func (o *outside) act(ctx context.Context, name string, opts ...pawl.ActOption) error {
-	_, err := pawl.Act(ctx, name, func(ctx context.Context) (pawl.None, error) {
-		o.mu.Lock()
-		defer o.mu.Unlock()
-		if o.keys == nil {
-			o.keys = map[string]bool{}
-		}
-		if key := pawl.StepID(ctx); !o.keys[key] {
-			o.keys[key], o.done = true, append(o.done, name)
-		}
-		return pawl.None{}, nil
-	}, opts...)
+	_, err := pawl.Act(ctx, name, func(ctx context.Context) (string, error) { return o.pay(ctx, name) }, opts...)
 	return err
 }
 

@@ -62,7 +62,9 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 // suspend ends the attempt of a run that waits. All its actions are on record, and its component has not died.
 func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 	p.Attempts, p.rests, p.Lost = max(p.Attempts, x.Attempt), p.rests+1, 0
-	p.Begun, p.cut, p.Retrying, p.Announced, p.idle, p.Setback = false, false, false, 0, engine.Suspends, p.nextTry()
+	// The actions that a lost attempt has begun unannounced are the first of the run. They may lie behind this wait.
+	p.cut = p.cut && !slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptAction })
+	p.Begun, p.Retrying, p.Announced, p.idle, p.Setback = false, false, 0, engine.Suspends, p.nextTry()
 	f.release(p, false)
 	f.list.stand(p, at)
 	actor := p.Actor
