@@ -92,6 +92,23 @@ func (a *Admin) Resume(ctx context.Context, id string) error {
 	return a.on(id, "resume", func(op engine.Operator, id engine.ID) error { return op.Resume(ctx, id) })
 }
 
+// Acceptance is a decision for [Admin.ResumeAccepting].
+type Acceptance string
+
+// With both decisions the run goes on without the recorded effects that its code no longer reaches.
+const (
+	AcceptRecorded Acceptance = "recorded" // a step with another input gets the recorded result
+	AcceptNew      Acceptance = "new"      // such a step runs as a new step
+)
+
+// ResumeAccepting is [Admin.Resume] for the run of a workflow that is parked because its replay differs from its record. The
+// decision holds for all differences of the next replay.
+func (a *Admin) ResumeAccepting(ctx context.Context, id string, accept Acceptance) error {
+	return a.on(id, "resume", func(op engine.Operator, id engine.ID) error {
+		return op.ResumeAccepting(ctx, id, engine.Acceptance(accept))
+	})
+}
+
 // TryNow ends the wait of an invocation for its next attempt, or for the next tries of its actions.
 // It returns [ErrNotFound] if the invocation is not retrying.
 func (a *Admin) TryNow(ctx context.Context, id string) error {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -40,7 +41,7 @@ func (e *MisfitError) Error() string {
 //
 // Check reads all state of the types. Of each cell and method it decodes the first 1,000
 // different values, and those of a further shape. Ignore lists the types ("Cart"), cells and
-// methods ("Order.note") that were changed on purpose.
+// methods ("Order.note") that were changed on purpose. Check logs a note for each workflow that is not [Checked].
 func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	types, err := a.reg.types()
 	if err != nil {
@@ -49,6 +50,9 @@ func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	build := fit.Build{Judge: a.reg.judge, Ignore: ignore, Logger: a.cfg.Logger}
 	for _, t := range types {
 		build.Types = append(build.Types, t.Name)
+		if t.Methods[engine.WorkflowMethod] != nil && !t.Checked {
+			build.Unchecked = append(build.Unchecked, t.Name)
+		}
 	}
 	reader, err := dispatch.New(dispatch.Config{Name: "check-" + rand.Text(), Version: a.cfg.Version, Logger: a.cfg.Logger})
 	if err == nil {

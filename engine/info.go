@@ -83,7 +83,8 @@ type Info struct {
 	// Question is the open question for whose answer the next step waits; nil for none.
 	Question *Ask
 	Tally    *Tally // nil unless the next step waits for several answers, or for a delegate
-	Waits    []Wait `cbor:",omitempty"` // of a suspended run of a workflow
+	Waits    []Wait `cbor:",omitempty"` // of a run of a workflow
+	Stalled  string `cbor:",omitempty"` // see Stay
 	Cursor   Cursor
 }
 

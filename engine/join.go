@@ -30,7 +30,7 @@ type Part struct {
 }
 
 // Delegation marks a tell whose outcome is an answer of a Join. An error of it is not parked. If it is parked for
-// another reason, the answer is ErrParked, and it goes on as a plain tell when it is resumed.
+// another reason, the answer is ErrParked, and it goes on as a plain tell when it is resumed; but see OfRun.
 type Delegation struct {
 	For   ID // the invocation that waits
 	Join  ID // its After.Question
@@ -47,6 +47,8 @@ type Delegation struct {
 	// of those above it; zero for none.
 	Above    []ID
 	Deadline time.Time
+	// OfRun is set by the engine if For is the run of a workflow, which goes on waiting while the delegate is parked.
+	OfRun bool
 }
 
 // Limits of a Join.

@@ -44,6 +44,8 @@ type Operator interface {
 	// Resume puts a parked invocation at the end of the flow. It refuses a call made once that
 	// its caller has repeated with new keys for some actions, since both together could do those twice.
 	Resume(ctx context.Context, id ID) error
+	// ResumeAccepting is Resume with a decision for the next replay of a run. Other invocations ignore the decision.
+	ResumeAccepting(ctx context.Context, id ID, a Acceptance) error
 	// TryNow makes the next attempt of an invocation due, or the next tries of its actions. It returns
 	// ErrNotFound unless an attempt or a try of its step has failed, and another one is to follow.
 	TryNow(ctx context.Context, id ID) error

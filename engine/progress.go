@@ -37,6 +37,8 @@ type Progress struct {
 	Join *Delegated `cbor:",omitempty"`
 	// Withdraw is a join that gets the answer ErrCanceled if it is still open.
 	Withdraw ID `cbor:",omitzero"`
+	// Stay replaces what the attempt has last said about its stay in memory.
+	Stay *Stay `cbor:",omitempty"`
 }
 
 // Limits of an invocation's progress.

@@ -15,6 +15,9 @@ import (
 //	2 before it on Order/17; waits for Order/17.Ship, which is running since 14:03:22 UTC
 //	no component has Order.GiveUp
 func (in *Info) Explain(now time.Time) string {
+	if in.Stalled != "" {
+		return in.Stalled
+	}
 	if len(in.Waits) > 0 {
 		return in.explainWaits(now)
 	}
@@ -79,7 +82,7 @@ func (in *Info) Explain(now time.Time) string {
 // mostWaits bounds the waits of a run that Explain names.
 const mostWaits = 4
 
-// explainWaits is Explain for a suspended run.
+// explainWaits is Explain for a run that waits.
 func (in *Info) explainWaits(now time.Time) string {
 	var reasons []string
 	if in.LastError != nil {

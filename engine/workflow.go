@@ -34,7 +34,7 @@ type WorkflowLacker interface {
 
 // ReplayLacker is an optional interface of a Session whose engine may be of format 42 or older.
 type ReplayLacker interface {
-	// LacksReplay reports whether the engine would ignore Progress.Poll.
+	// LacksReplay reports whether the engine would ignore the fields of format 43, such as Progress.Poll.
 	LacksReplay() bool
 }
 
@@ -60,7 +60,30 @@ type Delegated struct {
 	Join
 }
 
-// Wait is one of the things for which a suspended run waits, apart from the next try of an action.
+// Stay says why the attempt of a run is in memory and makes no step. The zero Stay says that the attempt has gone on.
+type Stay struct {
+	Awaits  []ID   // the questions, joins, sleeps and actions, if the run only waits
+	Stalled string // otherwise the explanation for operators
+}
+
+// Acceptance is an operator's decision about a run whose replay differs from its record.
+type Acceptance string
+
+// With both decisions the run goes on without the recorded effects that its code does not reach.
+const (
+	AcceptRecorded Acceptance = "recorded" // a step with another input gets the recorded result
+	AcceptNew      Acceptance = "new"      // such a step runs as a new step
+)
+
+// Check returns ErrBadPayload unless a is one of the decisions, or empty.
+func (a Acceptance) Check() error {
+	if a == "" || a == AcceptRecorded || a == AcceptNew {
+		return nil
+	}
+	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("a resume accepts %q or %q, and not %q", AcceptRecorded, AcceptNew, a)}
+}
+
+// Wait is one of the things for which a run waits, apart from the next try of an action.
 type Wait struct {
 	Name  string    // of a sleep or a question; empty for delegates
 	Sleep bool      // it is a sleep

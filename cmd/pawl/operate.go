@@ -199,13 +199,22 @@ func (c *commands) cancelCommand() *cobra.Command {
 }
 
 func (c *commands) resumeCommand() *cobra.Command {
-	return c.bulkCommand(bulk{
+	var in v1.Resume
+	cmd := c.bulkCommand(bulk{
 		verb: "resume", short: "Run parked invocations again", done: "resumed",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
-			return cl.Resume(cmd.Context(), id)
+			return cl.Resume(cmd.Context(), id, in)
 		},
-		many: func() v1.Many { return v1.Many{} },
+		many: func() v1.Many { return v1.Many{Resume: in} },
 	})
+	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for runs whose replay differs from their record: a step with another input gets the recorded result (recorded), or runs as a new step (new)")
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if in.Accept.Check() != nil {
+			return cli.Usagef("--accept is recorded or new")
+		}
+		return nil
+	}
+	return cmd
 }
 
 func (c *commands) retryCommand() *cobra.Command {

@@ -58,6 +58,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 	for _, p := range all.Suspects {
 		add(p, "suspect", fmt.Sprint(p.Deaths), "-")
 	}
+	for _, p := range all.Stalls {
+		add(p, "stalled", "-", "-")
+	}
 	for _, p := range all.Failing {
 		next := "now"
 		if wait := time.Until(p.Next); wait > 0 {
@@ -67,6 +70,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 	}
 	for _, p := range all.Items {
 		add(p, engine.StatusParked, "-", "-")
+	}
+	for _, p := range all.Stalls[:min(len(all.Stalls), 3)] {
+		l.Say("%s/%s (%s): %s", p.Type, p.Actor, p.ID, p.Error)
 	}
 	if all.Dying {
 		l.Say("%s", all.DeathsText())

@@ -108,6 +108,27 @@ var workflows = []test{
 			w.Times(once, 1)
 		}
 	}},
+	{"a run that waits in memory is shown, woken and purged, and a crash loses no attempt of it", func(w *World) {
+		w.linger = 24 * time.Hour
+		w.On(flow, func(s *Scene) dispatch.Result { return value(s.sleep("nap") + s.sleep("night")) })
+		n := w.Node()
+		id := n.Tell("A/a", engine.WorkflowMethod, "")
+		sleeps := func(name string) {
+			in := w.shown(n, id, func(in *engine.Info) bool { return len(in.Waits) == 1 && in.Waits[0].Name == name })
+			if in.Status != engine.StatusWaiting || in.Attempts != 1 || in.Lost != 0 {
+				w.Errorf("in the sleep %s: %+v", name, in)
+			}
+		}
+		sleeps("nap")
+		w.tryNow(n, id)
+		sleeps("night")
+		w.ends(n.Session().Operator().Purge(w.ctx, engine.Actor{Type: "A", ID: "a"}), nil)
+		n.Tell("A/a", engine.WorkflowMethod, "")
+		sleeps("nap")
+		n.Offer("commits the records before it", "")
+		n = w.restart(n)
+		sleeps("nap")
+	}},
 	{"a cancel wakes a run, and a purge ends it and frees its id", func(w *World) {
 		w.On(flow, func(s *Scene) dispatch.Result { return value(s.sleep("nap") + s.arg) })
 		n := w.Node()

@@ -1,6 +1,7 @@
 package enginetest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -28,6 +29,7 @@ type World struct {
 	options  engine.Options
 	ctx      context.Context
 	scripts  map[string]Script // "Type.method"
+	linger   time.Duration     // dispatch.Config.Linger of the nodes; 0 for 5 ms
 	sleepers int               // see dispatch.Config
 	types    map[string]dispatch.Type
 	readers  map[string]bool          // names of scripts that only read
@@ -126,7 +128,7 @@ func (w *World) Node(types ...string) *Node {
 		return []byte(n.name + " hears " + string(body)), nil
 	}
 	c, err := dispatch.New(dispatch.Config{
-		Name: n.name, Logger: w.options.Logger, Types: n.hosted(types), Sleepers: w.sleepers, Linger: 5 * time.Millisecond,
+		Name: n.name, Logger: w.options.Logger, Types: n.hosted(types), Sleepers: w.sleepers, Linger: cmp.Or(w.linger, 5*time.Millisecond),
 		Answers: map[string]dispatch.Answer{"who": who},
 	})
 	if err != nil {

@@ -233,6 +233,14 @@ func (e *Engine) cancelCallees(p *flow.Pending) {
 
 // Resume implements engine.Operator.
 func (o operator) Resume(ctx context.Context, id engine.ID) error {
+	return o.ResumeAccepting(ctx, id, "")
+}
+
+// ResumeAccepting implements engine.Operator.
+func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Acceptance) error {
+	if err := a.Check(); err != nil {
+		return err
+	}
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchWithCallers(id)
 		if p == nil || err != nil {
@@ -249,9 +257,11 @@ func (o operator) Resume(ctx context.Context, id engine.ID) error {
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
+		f.WriteResumedTrail(w, p, a)
 		w.Resumed(id, stay)
 		return o.e.recordOp(w, func(at engine.Position) {
 			p.Timing = flow.Timing{Entered: record.Nanos(o.e.set.Now())}
+			f.ApplyProgress(w, at)
 			f.Resume(p, stay, at)
 		})
 	})
@@ -404,7 +414,7 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	o.e.hearAll(ctx)
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.find(id)
-		if p == nil || (p.Status != flow.InFlow || p.Setback == nil) && p.WakesAt().IsZero() {
+		if p == nil || (p.Status != flow.InFlow || p.Setback == nil) && p.GoesOnAt(o.e.set.Now()).IsZero() {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying or sleeps has this id")})
 		}
 		if p, err = o.e.takeIn(p); err != nil {

@@ -28,6 +28,7 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 	defer e.mu.Unlock()
 	e.mu.flow.Purging[id]++
 	defer e.endPurge(id)
+	e.awaitSuspension(ctx, id)
 	if err := e.idle(id); err != nil {
 		return 0, err
 	}

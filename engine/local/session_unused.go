@@ -73,15 +73,17 @@ func (e *Engine) placeDelegates(by engine.Attempt, ef *engine.Effects) error {
 	e.mu.Lock()
 	var above []engine.ID
 	var deadline time.Time
+	var ofRun bool
 	var err error
 	if p := e.mu.flow.Requests[by.ID]; p != nil {
 		above, deadline = p.Above()
+		ofRun = p.Request.IsRun() && e.mayWrite(record.OpRuns)
 		err = p.RoomForUndos(undos...)
 	}
 	e.mu.Unlock()
 	for _, r := range ef.Requests {
 		if g := r.Delegation; g != nil {
-			g.Above, g.Deadline = above, deadline
+			g.Above, g.Deadline, g.OfRun = above, deadline, ofRun
 		}
 	}
 	return err

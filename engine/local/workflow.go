@@ -1,6 +1,7 @@
 package local
 
 import (
+	"context"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -82,6 +83,25 @@ func (e *Engine) endedRun(id engine.ID) (*views.EndedRecord, error) {
 // EndedRun implements views.Source.
 func (s source) EndedRun(id engine.ID) (*ledger.EndedRun, error) { return s.e.ledger.EndedRun(id) }
 
+// awaitSuspension lets a run that waits in memory go to disk, which its component does when the purge pauses the actor. It
+// gives up after 5 s, since a run with threads of its own cannot leave memory. mu is held, and released meanwhile.
+func (e *Engine) awaitSuspension(ctx context.Context, a engine.Actor) {
+	const pause, pauses = 5 * time.Millisecond, 1000
+	id := e.origin.RunID(a)
+	for i := 0; i < pauses && ctx.Err() == nil; i++ {
+		p := e.mu.flow.Requests[id]
+		if p == nil || !p.WaitsInMemory(e.set.Now()) || !p.Runs() {
+			return
+		}
+		if i == 0 {
+			e.mu.flow.TellPause(p.Actor)
+		}
+		e.mu.Unlock()
+		time.Sleep(pause)
+		e.mu.Lock()
+	}
+}
+
 // purgeRun cancels the suspended run of an actor, if there is one. mu is held, and released meanwhile.
 func (e *Engine) purgeRun(a engine.Actor) error {
 	p, err := e.find(e.origin.RunID(a))
@@ -104,7 +124,7 @@ func (o operator) addRun(ids []engine.ID, a engine.Actor) ([]engine.ID, error) {
 	return ids, err
 }
 
-// addJoinsOfRun counts the delegates for which a suspended run waits. mu is not held.
+// addJoinsOfRun counts the delegates for which a run waits. mu is not held.
 func (e *Engine) addJoinsOfRun(in *engine.Info, links bool, now time.Time) error {
 	for i := range in.Waits {
 		w := &in.Waits[i]

@@ -300,7 +300,7 @@ func (a *agent) operate(c *wire.Call) {
 	case wire.OpReply:
 		err = o.Reply(ctx, c.ID, cmp.Or(c.Outcome, &engine.Outcome{}).Value)
 	case wire.OpResume:
-		err = o.Resume(ctx, c.ID)
+		err = o.ResumeAccepting(ctx, c.ID, engine.Acceptance(c.Name))
 	case wire.OpTryNow:
 		err = o.TryNow(ctx, c.ID)
 	case wire.OpSkip:

@@ -86,6 +86,14 @@ func (o operator) Resume(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpResume, ID: id})
 }
 
+// ResumeAccepting implements engine.Operator.
+func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Acceptance) error {
+	if a != "" && o.s.LacksReplay() {
+		return unavailable("a resume that accepts a difference needs a newer release of Pawl at the server: upgrade it first")
+	}
+	return o.act(ctx, &wire.Call{Op: wire.OpResume, ID: id, Name: string(a)})
+}
+
 // TryNow implements engine.Operator.
 func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpTryNow, ID: id})

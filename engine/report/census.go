@@ -44,9 +44,10 @@ type Stop struct {
 	Began       time.Time `json:"began,omitzero"`
 	Attempts    uint32    `json:"attempts,omitempty"`
 	NextAttempt time.Time `json:"next_attempt,omitzero"`
-	Action      string    `json:"action,omitempty"` // that is tried again
-	Tries       uint32    `json:"tries,omitempty"`  // of that action, or else attempts, that have ended with an error
-	Paused      bool      `json:"paused,omitempty"` // of a limit: by an operator
+	Action      string    `json:"action,omitempty"`  // that is tried again
+	Tries       uint32    `json:"tries,omitempty"`   // of that action, or else attempts, that have ended with an error
+	Paused      bool      `json:"paused,omitempty"`  // of a limit: by an operator
+	Stalled     string    `json:"stalled,omitempty"` // why a run of a workflow makes no step
 }
 
 // The states of a Stop that are not statuses.

@@ -21,6 +21,9 @@ type Problems struct {
 	Dying    bool       `json:"dying"`    // processes die repeatedly
 	Deaths   int        `json:"deaths"`   // in the last 10 minutes
 	Suspects []*Problem `json:"suspects"` // by method, the invocations that have run during three deaths or more
+
+	Stalled int        `json:"stalled,omitempty"` // runs of workflows whose code neither goes on nor waits for Pawl
+	Stalls  []*Problem `json:"stalls,omitempty"`  // the 100 largest causes of those
 }
 
 // Problem is the invocations that have one cause. Name and Error are those of the oldest.
@@ -47,15 +50,20 @@ func (x *Call) failing() bool {
 	return x.Status == engine.StatusRetrying && x.Stop != nil && x.Stop.Tries > 0
 }
 
-// Problems groups the parked and the failing invocations.
+// Problems groups the parked, the stalled and the failing invocations.
 func (c *Census) Problems() *Problems {
 	out, parked, failing := &Problems{OnDisk: c.ParkedOnDisk}, map[string]*Problem{}, map[string]*Problem{}
+	stalls := map[string]*Problem{}
 	of := make([]*Problem, len(c.Calls))
 	for i := len(c.Calls) - 1; i >= 0; i-- {
 		switch x := &c.Calls[i]; {
 		case x.Status == engine.StatusParked:
 			out.Parked++
 			of[i] = x.join(parked, x.Ended)
+		case x.Stop != nil && x.Stop.Stalled != "":
+			out.Stalled++
+			stalled := Call{Request: x.Request, Error: &engine.Failure{Message: x.Stop.Stalled}}
+			of[i] = stalled.join(stalls, x.Since)
 		case x.failing():
 			out.Retrying++
 			g := x.join(failing, x.Since)
@@ -67,6 +75,7 @@ func (c *Census) Problems() *Problems {
 	}
 	c.countHeld(of)
 	c.countDeaths(out)
+	out.Stalls = largest(stalls)
 	out.Causes, out.Items, out.Failing = len(parked), largest(parked), largest(failing)
 	return out
 }

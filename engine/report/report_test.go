@@ -171,3 +171,11 @@ func TestDeathsWithoutASuspect(t *testing.T) {
 		t.Error("old deaths are a problem")
 	}
 }
+
+func TestStalledRunsAreProblems(t *testing.T) {
+	run := Call{Request: &engine.Request{}, Status: engine.StatusRunning, On: -1, Stop: &Stop{Stalled: "no step"}}
+	c := Census{Calls: []Call{run, run}}
+	if p := c.Problems(); p.Stalled != 2 || len(p.Stalls) != 1 || p.Stalls[0].Error != "no step" {
+		t.Errorf("the problems are %+v", p)
+	}
+}

@@ -184,7 +184,12 @@ func (r *Run) block(ctx context.Context, w *wait) error {
 		}
 	})
 	attempt.seat.retake()
-	return cmp.Or(attempt.Check(), attempt.overruled(), err)
+	if attempt.overruled() != nil { // the code of a suspended run would not see an operator's answer either
+		r.c.mu.Lock()
+		r.halt(replay.ErrAgain)
+		r.c.mu.Unlock()
+	}
+	return cmp.Or(attempt.Check(), err)
 }
 
 // beginWait tells the engine of a wait. The answers that are there already have been heard when it returns.

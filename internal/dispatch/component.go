@@ -51,11 +51,12 @@ type Component struct {
 	mu struct {
 		sync.Mutex
 		actors      *actors.Table[*actor]
-		waits       map[engine.ID]*Wait   // the waits for outcomes; linked by also
-		boxes       []*mailbox            // free
-		running     int                   // runners not waiting in the dispatcher
-		runQueue    runQueue              // claimed, no runner yet
-		waitingRuns int                   // runs of workflows that wait in memory for a sleep or an answer
+		waits       map[engine.ID]*Wait // the waits for outcomes; linked by also
+		boxes       []*mailbox          // free
+		running     int                 // runners not waiting in the dispatcher
+		runQueue    runQueue            // claimed, no runner yet
+		waitingRuns int                 // runs of workflows that wait in memory for a sleep or an answer
+		stalls      stallWatch
 		sleepers    int                   // actions that wait in memory
 		idle        []*runner             // without work
 		left        []outOfUse            // not deactivated yet

@@ -278,6 +278,7 @@ func (c *Component) Pause(id engine.Actor, on bool) {
 	defer c.mu.Unlock()
 	if a := c.mu.actors.Get(id); a != nil {
 		a.paused = on
+		a.suspendWaitingRun()
 		c.schedule(a)
 	}
 }

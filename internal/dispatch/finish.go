@@ -39,6 +39,7 @@ type verdict struct {
 // tail-other and tail-self), or has it run again (the rule retry).
 func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.Returned()
+	attempt.run.unwatch()
 	attempt.awaitActions()
 	if res, late := attempt.stopTimeout(); late {
 		end = ending{Result: res, how: timedOut}

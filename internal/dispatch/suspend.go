@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -31,6 +32,8 @@ func (r *Run) suspendAfter() time.Duration {
 
 // watchIdleness begins the idle time anew. Component.mu is held, as for stopWatching.
 func (r *Run) watchIdleness() {
+	r.setStay(nil)
+	r.watchForStall()
 	after := replay.Grace(r.suspendAfter())
 	switch {
 	case r.replay.Expects():
@@ -70,6 +73,11 @@ func (r *Run) leaveIfIdle() {
 		r.replay.StopWaiting()
 		r.advance()
 	}
+	if where != replay.Stay {
+		r.watchForStall()
+	} else if r.stay == nil && r.onlyWaits() && !slices.ContainsFunc(attempt.progress.Load().waiters, (*Action).awaitsPermit) {
+		r.setStay(&engine.Stay{Awaits: r.awaited()})
+	}
 	r.c.mu.Unlock()
 	if where != replay.Stay {
 		attempt.seat.close()
@@ -79,19 +87,17 @@ func (r *Run) leaveIfIdle() {
 // whereabouts returns what replay.Idleness.Where returns. Component.mu is held, as for the functions that follow.
 func (r *Run) whereabouts() (replay.Whereabouts, time.Duration) {
 	s, waits := r.attempt.idleness()
-	if !waits || r.returned || r.replay.Expects() {
+	if !waits || !r.onlyWaits() {
 		return replay.Stay, 0
 	}
 	s.SuspendAfter, s.For = r.suspendAfter(), s.Now.Sub(r.idleSince)
+	s.Paused = r.attempt.e.actor.paused
 	s.Crowded = r.c.mu.sleepers+r.c.mu.waitingRuns > r.c.cfg.Sleepers
 	for w := range r.blocked {
 		s.Pauses = append(s.Pauses, replay.Pause{Until: w.until, Answer: w.questions != nil, Stays: w.ended})
 	}
-	if r.replay.Count(replay.Looking, replay.Polling) > 0 || r.replay.Count(replay.Working) != len(s.Pauses) {
-		return replay.Stay, 0
-	}
 	where, again := s.Where()
-	if where != replay.Stay && (r.foreignWaits > 0 || r.sawForeign && !s.Crowded) {
+	if where != replay.Stay && (r.foreignWaits > 0 || r.sawForeign && !s.Crowded && !s.Paused) {
 		r.warnOfGoroutines()
 		return replay.Stay, 0
 	}
@@ -99,6 +105,24 @@ func (r *Run) whereabouts() (replay.Whereabouts, time.Duration) {
 		return replay.Stay, 0
 	}
 	return where, again
+}
+
+// onlyWaits reports whether all open steps of the run wait for a time, an answer or a permit.
+func (r *Run) onlyWaits() bool {
+	pauses := len(r.blocked) + len(r.attempt.progress.Load().waiters)
+	return pauses > 0 && r.replay.Count(replay.Working) == pauses && r.replay.Count(replay.Looking, replay.Polling) == 0 &&
+		!r.returned && !r.attempt.over.Load() && !r.replay.Expects()
+}
+
+// awaited returns the sleeps, questions, joins and actions for which the run waits.
+func (r *Run) awaited() (ids []engine.ID) {
+	for _, w := range r.blockedInOrder() {
+		ids = append(append(ids, w.sleeps...), w.questions...)
+	}
+	for _, a := range r.attempt.progress.Load().waiters {
+		ids = append(ids, a.id)
+	}
+	return ids
 }
 
 func (r *Run) warnOfGoroutines() {
@@ -110,14 +134,7 @@ func (r *Run) warnOfGoroutines() {
 
 // beginSuspension ends the attempt of an idle run as a context.
 func (r *Run) beginSuspension() {
-	g := r.attempt.progress.Load()
-	for _, w := range r.blockedInOrder() {
-		r.suspendedFor = append(append(r.suspendedFor, w.sleeps...), w.questions...)
-	}
-	for _, a := range g.waiters {
-		r.suspendedFor = append(r.suspendedFor, a.id)
-	}
-	g.rests = true
+	r.suspendedFor, r.attempt.progress.Load().rests = r.awaited(), true
 	r.attempt.close(errRests)
 }
 
@@ -140,3 +157,5 @@ func (c *Component) recordSuspension(attempt *Attempt) *entry {
 	}
 	return c.abandon(e)
 }
+
+func (a *Action) awaitsPermit() bool { return a.timer == nil }

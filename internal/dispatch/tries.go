@@ -118,6 +118,9 @@ func (c *Component) TryNow(r *engine.Request) {
 	if e == nil {
 		return
 	}
+	if attempt := e.inv.Load(); attempt != nil {
+		attempt.run.endNextSleep()
+	}
 	for _, m := range e.history {
 		if m.Note != engine.NoteSleep { // the engine ends only the sleep that would wake the run next
 			m.Next = time.Time{}

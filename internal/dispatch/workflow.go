@@ -30,6 +30,7 @@ type Run struct {
 	waits
 	delegations
 	idleness
+	staying
 }
 
 // recordsAtOnce bounds the records of a run that are under way. Each repeats the results and pages of the others, so
@@ -73,6 +74,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	}
 	attempt.progressing()
 	attempt.run = r
+	r.watchForStall()
 	return nil
 }
 

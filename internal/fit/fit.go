@@ -17,6 +17,8 @@ import (
 // Build describes the code that is compared.
 type Build struct {
 	Types []string
+	// Unchecked lists those of the types that are workflows and not checked.
+	Unchecked []string
 	// Judge returns a sentence for each of the names of a type that the code would not understand.
 	Judge func(typ string, uses []*report.Use) []string
 	// Ignore lists the types ("Order") and their names ("Order.note") that are not judged.
@@ -33,6 +35,7 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 	if err != nil {
 		return nil, err
 	}
+	b.recommendChecked()
 	var unhosted []string
 	for _, typ := range slices.Compact(slices.Sorted(slices.Values(append(types, b.Types...)))) {
 		own := slices.Contains(b.Types, typ)
@@ -55,6 +58,15 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 		misfits = append(misfits, fmt.Sprintf("nobody hosts these recorded types now: %s. If you have renamed one, declare its old name", strings.Join(unhosted, ", ")))
 	}
 	return misfits, nil
+}
+
+// recommendChecked logs a note, which is no misfit.
+func (b *Build) recommendChecked() {
+	for _, name := range slices.Sorted(slices.Values(b.Unchecked)) {
+		if !b.Serving && !slices.Contains(b.Ignore, name) {
+			b.Logger.Warn("declare this workflow as checked, so that a bug or a changed step parks its runs before any harm", "workflow", name)
+		}
+	}
 }
 
 // recordedTypes returns the types that the data name, some of them twice. A type without state may

@@ -16,7 +16,7 @@ func TestRunGoesToDiskWithoutAnErrorOfItsWait(t *testing.T) {
 		w.call("a", engine.WorkflowMethod, "")
 		run := a.gets("run")
 		of := `"run":` + strconv.FormatInt(run.Run, 10)
-		io.WriteString(a, `{"op":"sleep","n":1,"name":"nap","after":60,`+of+"}\n")
+		io.WriteString(a, `{"op":"sleep","n":1,"name":"nap","after":3600,`+of+"}\n")
 		io.WriteString(a, `{"op":"wait","n":2,"all":[`+string(a.gets("done").Value)+`],`+of+"}\n")
 		a.gets("idle")
 		io.WriteString(a, `{"op":"idle",`+of+"}\n")

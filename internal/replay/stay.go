@@ -16,6 +16,8 @@ type Idleness struct {
 	Now    time.Time
 	// Crowded is true if many attempts of the process wait in memory.
 	Crowded bool
+	// Paused is true if an operator has paused or is purging the actor of a run, which then stays for no wait.
+	Paused bool
 	// Repeatable is true if the type has declared that its methods may run again at any time.
 	Repeatable bool
 	// SuspendAfter is the longest wait for which a workflow's run stays in memory; 0 for a method.
@@ -51,6 +53,8 @@ func (s *Idleness) Where() (Whereabouts, time.Duration) {
 		return Stay, 0
 	case !isRun:
 		short = LongestOwnWait
+	case s.Paused:
+		short = 0
 	case s.Crowded:
 		short = Grace(short)
 	}

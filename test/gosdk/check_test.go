@@ -3,6 +3,7 @@ package gosdk
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"strconv"
 	"strings"
 	"testing"
@@ -159,5 +160,19 @@ func TestCheckFindsTypesWithoutState(t *testing.T) {
 				wantMisfits(w, w.Check(registerSale), "the type errand is gone, but is named in "+where)
 			})
 		})
+	}
+}
+
+func TestCheckRecommendsChecked(t *testing.T) {
+	var log strings.Builder
+	cfg := pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}
+	app, ctx := openIn(t, t.TempDir(), cfg, func(app *pawl.App) {
+		code := func(context.Context, int) (string, error) { return "", nil }
+		pawl.RegisterWorkflow(app, aFlow, code)
+		pawl.RegisterWorkflow(app, aChild, code, pawl.Checked())
+	})
+	must(t, errors.Join(app.Check(ctx), app.Close()))
+	if got := log.String(); strings.Count(got, "as checked") != 1 || !strings.Contains(got, "workflow=flow") {
+		t.Errorf("the log has %s", got)
 	}
 }

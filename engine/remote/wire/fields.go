@@ -167,6 +167,7 @@ func delegation(c *coder, m *engine.Delegation) {
 	rare(c, 6, &m.Undo)
 	repeated(c, 7, &m.Above, id)
 	c.time(8, &m.Deadline)
+	c.flag(9, &m.OfRun)
 }
 
 // effects leaves out Began, which is a time of the sender's clock: see Call.Ran.

@@ -10,7 +10,7 @@ import (
 
 // Revision rises with the ops, events and fields that the other side must not meet unprepared. An
 // unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40, 2 to format 41,
-// 3 to format 42, and 4 has engine.Progress.Poll.
+// 3 to format 42, and 4 to format 43.
 const Revision = 4
 
 // Hello is a component's first message. With Resume it comes back as the
@@ -196,7 +196,7 @@ type Call struct {
 	Search  *engine.Search
 
 	Permit   *engine.Permit
-	Name     string // of a limit or a reminder
+	Name     string // of a limit or a reminder; of OpResume, the engine.Acceptance
 	Override engine.Override
 	On       bool // of OpPauseReminder
 

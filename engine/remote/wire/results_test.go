@@ -15,6 +15,7 @@ var plainProgress = []*engine.Progress{
 	{Results: []engine.Result{
 		{Name: "charge", Outcome: engine.Outcome{Value: make([]byte, 1000)}},
 		{Name: "ship", Next: time.Unix(1e9, 1).UTC(), Doubt: true},
+		{Name: "nap", Note: engine.NoteSleep},
 	}},
 }
 
@@ -38,7 +39,7 @@ func TestOtherProgressIsNotPlain(t *testing.T) {
 		}
 	}
 	g := &engine.Progress{Results: make([]engine.Result, 2)}
-	direct := []string{"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt"}
+	direct := []string{"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note"}
 	for _, part := range []any{g, &g.Results[1], &g.Results[1].Outcome} {
 		for field, value := range reflect.ValueOf(part).Elem().Fields() {
 			if slices.Contains(direct, field.Name) {

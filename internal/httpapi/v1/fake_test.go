@@ -253,7 +253,7 @@ func (f *fake) Answer(_ context.Context, id engine.ID, o *engine.Outcome) error 
 	return f.act(what, id, engine.StatusDone)
 }
 
-func (f *fake) Resume(_ context.Context, id engine.ID) error {
+func (f *fake) ResumeAccepting(_ context.Context, id engine.ID, _ engine.Acceptance) error {
 	return f.act("resume", id, engine.StatusQueued)
 }
 

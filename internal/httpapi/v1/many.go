@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -23,6 +24,13 @@ type Many struct {
 	DryRun bool              `json:"dry_run,omitempty"`
 	Cancel
 	Answer
+	Resume
+}
+
+// Resume is the body of POST /v1/invocations/{inv}/resume.
+type Resume struct {
+	// Accept is "recorded" or "new", for a run whose replay differs from its record.
+	Accept engine.Acceptance `json:"accept,omitempty"`
 }
 
 // Acted is the answer of an act on many. Refused says why some could not be.
@@ -72,8 +80,8 @@ var bulks = map[string]bulk{
 		}
 		return err
 	}},
-	"resume": {on: isParked, namedReports: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
-		return op.Resume(ctx, id)
+	"resume": {on: isParked, namedReports: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
+		return op.ResumeAccepting(ctx, id, in.Accept)
 	}},
 	"retry": {on: isRetrying, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
 		return op.TryNow(ctx, id)
@@ -103,7 +111,7 @@ func (h *Handler) many(verb string) serve {
 				return err
 			}
 		}
-		if err := in.check(); err != nil {
+		if err := cmp.Or(in.check(), in.Accept.Check()); err != nil {
 			return err
 		}
 		b := bulks[verb]

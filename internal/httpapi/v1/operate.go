@@ -45,8 +45,12 @@ func (h *Handler) answer(w http.ResponseWriter, r *http.Request) error {
 
 // resume serves POST /v1/invocations/{inv}/resume.
 func (h *Handler) resume(w http.ResponseWriter, r *http.Request) error {
+	var in Resume
+	if err := body(r, &in); err != nil {
+		return err
+	}
 	return h.act(w, r, func(ctx context.Context, op engine.Operator, id engine.ID) error {
-		return op.Resume(ctx, id)
+		return op.ResumeAccepting(ctx, id, in.Accept)
 	})
 }
 

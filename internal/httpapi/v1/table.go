@@ -54,7 +54,7 @@ func (h *Handler) table() []described {
 		{"GET", inv + "/outcome", h.outcome, "The outcome; a long poll", "wait", nil, result{}, 0},
 		{"POST", inv + "/cancel", h.cancel, "End an invocation with the error canceled", "", Cancel{}, acted{}, 0},
 		{"POST", inv + "/answer", h.answer, "End an invocation with an outcome of one's own", "", Answer{}, acted{}, 0},
-		{"POST", inv + "/resume", h.resume, "Run a parked invocation again", "", nil, acted{}, 0},
+		{"POST", inv + "/resume", h.resume, "Run a parked invocation again", "", Resume{}, acted{}, 0},
 		{"POST", inv + "/retry", h.tryNow, "Begin the next try of a retrying invocation now, or end the sleep of a workflow", "", nil, acted{}, 0},
 		{"POST", inv + "/skip", h.skip, "Drop a parked step and release its actor", "", nil, acted{}, 0},
 		{"GET", "/v1/questions", h.listQuestions, "List open questions, by actor and name", "type id name limit cursor", nil, Page[Question]{}, 0},

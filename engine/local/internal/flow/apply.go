@@ -67,6 +67,7 @@ func (f *Flow) Begin(id engine.ID, n uint32) {
 		f.Rows.touch(p)
 		p.Attempts, p.Begun, p.idle, p.Timing.waited = n, true, 0, 0
 		p.Announced, p.Retrying = 0, false
+		p.endStay()
 		f.release(p, true)
 	}
 }
@@ -96,6 +97,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	}
 	t.KeyScope, t.CleansUp = p.Request.KeyScope, p.Request.CleansUp // a component of format 40 does not know these
 	p.closeStep()
+	p.endStay()
 	f.withdraw(p, t.After)
 	var early []Kept
 	if t.After != nil && t.After.Join != nil {

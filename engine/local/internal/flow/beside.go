@@ -96,14 +96,28 @@ func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time
 	if parent != nil && p.Nested() && p.Request.Once {
 		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at})
 	}
+	awaited := p.awaitedWhileParked()
+	if awaited != nil { // its join gets no answer
+		p.Request = Independent(p.Request)
+	}
 	f.answer(p, parent, engine.Response{ID: p.Request.ID, Outcome: o, At: at})
 	p.End = &record.Ending{ID: p.Request.ID, Step: p.Request.Step, Outcome: &engine.Outcome{Failure: fail}, Ended: when}
 	p.Request = Independent(p.Request)
+	p.Request.Delegation = awaited
 	p.Ending, p.Begun, p.Attempts = nil, false, max(p.Attempts, attempts)
 	if p.Gone != nil {
 		close(p.Gone)
 		p.Gone = nil
 	}
+}
+
+// awaitedWhileParked returns the delegation that p keeps when it is parked, or nil. A cancel that has
+// reached p would not come again, so a canceled delegate answers that it is parked.
+func (p *Pending) awaitedWhileParked() *engine.Delegation {
+	if g := p.Request.Delegation; g != nil && g.OfRun && p.CancelMark == nil {
+		return g
+	}
+	return nil
 }
 
 // Independent is r without a return address.
@@ -128,7 +142,10 @@ func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
 	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
 	p.renew(func(k *Kept) bool { return !slices.Contains(stay, k.ID) })
 	f.list.stand(p, at)
+	p.endStay()
+	awaited := p.Request.Delegation
 	p.Request = Independent(p.Request)
+	p.Request.Delegation = awaited
 	if p.Status == Failed {
 		p.Request.Within = 0 // its deadline has ended with it
 	}

@@ -112,14 +112,14 @@ func (c *counter) oldestCallee(p *Pending) (oldest *Pending) {
 func (c *counter) end(x *report.Call, p *Pending) {
 	f, in := c.f, p.Brief(c.At)
 	x.Status, x.Error, x.GivenUp = in.Status, in.LastError, in.GivenUp
-	s := report.Stop{State: string(in.Status), Began: in.Began, Attempts: in.Attempts, NextAttempt: in.NextAttempt}
+	s := report.Stop{State: string(in.Status), Began: in.Began, Attempts: in.Attempts, NextAttempt: in.NextAttempt, Stalled: in.Stalled}
 	if x.Status == engine.StatusRetrying {
 		s.Action, s.Tries = in.Action, failedTries(&in)
 	}
 	switch limit := f.Limits.Limiter.Awaited(p.Request.ID); {
 	case p.Status == Ended && f.Tombs[p.Request.ID] == nil: // it has ended while the mutex was shared
 		s.State = string(engine.StatusRunning)
-	case p.Status == Asleep && x.Status == engine.StatusWaiting:
+	case (p.Status == Asleep || in.Waits != nil) && x.Status == engine.StatusWaiting:
 		s.State = report.Question
 	case p.End != nil:
 		x.Ended, s.Began = record.Nanos(in.Ended), in.Ended

@@ -75,7 +75,7 @@ func (p *Pending) Brief(now time.Time) engine.Info {
 	case Asleep:
 		in.Status = engine.StatusWaiting
 		if p.Suspended() {
-			p.describeSuspended(&in)
+			p.describeWaits(&in, p.owed.suspension.awaits)
 		} else if p.Join() != nil {
 			in.Tally = p.tally()
 		} else if len(p.Asks()) > 0 {
@@ -85,6 +85,7 @@ func (p *Pending) Brief(now time.Time) engine.Info {
 		in.Status = engine.StatusCanceled
 	default:
 		p.progress(&in, now)
+		p.describeStay(&in, now)
 	}
 	if p.Request.IsRun() && in.Attempts > 0 { // a suspension is no attempt that people count
 		in.Attempts = max(1, in.Attempts-min(in.Attempts, p.rests))

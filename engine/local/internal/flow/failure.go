@@ -71,7 +71,7 @@ func (f *Flow) ApplyLosses(l *record.Losses, at engine.Position) {
 			f.Rows.touch(p)
 			if c.Lost > p.Lost {
 				p.Setback = &setback{cause: ComponentLost}
-			} else if p.idle == engine.Sleeps {
+			} else if p.idle == engine.Sleeps || p.WaitsInMemory(l.When) {
 				p.rests++
 			}
 			if p.Announced == 0 {

@@ -19,8 +19,9 @@ type owed struct {
 	keys  []keyFact         // see keys.go
 	index *undoIndex        // nil while there are few undos
 
-	parked     *parkedCall // see parkedcalls.go
-	suspension *suspension // nil unless the invocation is a suspended run
+	parked     *parkedCall  // see parkedcalls.go
+	suspension *suspension  // nil unless the invocation is a suspended run
+	stay       *engine.Stay // see stay.go
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.

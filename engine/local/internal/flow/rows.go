@@ -198,6 +198,9 @@ func (p *Taken) Encode() []byte {
 	if p.Suspended() {
 		p.owed.suspension.encode(w)
 	}
+	if p.owed != nil && p.owed.stay != nil {
+		w.Progress(fieldStay, stayOp(engine.ID{}, p.owed.stay))
+	}
 	for _, u := range p.Undos() {
 		w.Progress(record.OpUndo, record.UndoOp(engine.ID{}, u))
 	}
@@ -291,6 +294,10 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().keys, d.Err = keys, err
 		case fieldParkedCall:
 			p.owing().parked, d.Err = decodeParkedCall(d.Body)
+		case fieldStay:
+			x, err := record.DecodeProgress(d.Body)
+			p.setStay(x)
+			d.Err = err
 		case fieldSuspension:
 			p.owing().suspension, d.Err = decodeSuspension(d.Body)
 		case record.OpStop:

@@ -61,6 +61,7 @@ func (f *Flow) Retry(p *Pending, attempt uint32, s engine.Setback) {
 	p.Setback = &setback{cause: f.sharedCause(s.Cause), next: s.Next}
 	p.Attempts, p.Begun, p.Announced, p.Retrying = max(p.Attempts, attempt), false, 0, !s.CleansUp
 	p.failures++
+	p.endStay()
 	if s.NamedWait && p.namedWaits < math.MaxUint16 {
 		p.namedWaits++
 	}
@@ -144,8 +145,9 @@ func (p *Pending) tryNow(now time.Time) {
 		}
 		return &setback{s.cause, now, s.action, s.tries, s.namedWaits}
 	}
+	first := p.GoesOnAt(now)
 	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.kind != keptSleep || k.failing != nil && k.failing.next.Equal(p.WakesAt()) {
+		if k := &p.Keeps[i]; k.kind != keptSleep || k.failing != nil && k.failing.next.Equal(first) {
 			k.failing = hurry(k.failing)
 		}
 	}
@@ -166,9 +168,9 @@ func (p *Pending) awaitsCallsMadeOnce() bool {
 	return p.Callee() != nil && p.Ending == nil
 }
 
-// sleeps reports whether the attempt of p only waits for a try at a time.
+// sleeps reports whether the attempt of p only waits at a time, for a try or as a run.
 func (p *Pending) sleeps(at time.Time) bool {
-	return p.idle == engine.Sleeps && p.Setback != nil && p.Setback.next.After(at)
+	return p.idle == engine.Sleeps && p.Setback != nil && p.Setback.next.After(at) || p.WaitsInMemory(at)
 }
 
 // wait returns engine.Delivery.Wait. An attempt that was cut off runs again at once, and then waits for

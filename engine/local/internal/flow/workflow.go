@@ -52,6 +52,10 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 		if p.Status == InFlow {
 			f.suspend(p, x, at)
 		}
+	case record.Stays:
+		if p.setStay(x); len(x.Body) > 0 { // as in suspend
+			p.Lost, p.Setback = 0, p.nextTry()
+		}
 	case record.Wakes:
 		if p.Suspended() {
 			f.wake(p, x.When, at)
@@ -65,6 +69,7 @@ func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 	// The actions that a lost attempt has begun unannounced are the first of the run. They may lie behind this wait.
 	p.cut = p.cut && !slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptAction })
 	p.Begun, p.Retrying, p.Announced, p.idle, p.Setback = false, false, 0, engine.Suspends, p.nextTry()
+	p.endStay()
 	f.release(p, false)
 	f.list.stand(p, at)
 	actor := p.Actor
@@ -77,12 +82,7 @@ func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 		return
 	}
 	s := &suspension{awaits: record.UnpackIDs(x.Body)}
-	for _, id := range s.awaits {
-		if k := p.KeptOf(id); k != nil && k.failing != nil {
-			s.until = firstOf(s.until, k.failing.next)
-		}
-	}
-	if !s.until.IsZero() {
+	if s.until = p.firstDue(s.awaits); !s.until.IsZero() {
 		f.Ledger.Workflows.WakeAt(s.until, p.Request.ID)
 	}
 	p.owing().suspension = s
@@ -113,6 +113,9 @@ func (f *Flow) WakeOp(p *Pending) *record.ProgressOp {
 // are there already are appended to answers.
 func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
 	id := p.Request.ID
+	if g.Stay != nil {
+		w.Progress(record.OpWorkflow, stayOp(id, g.Stay))
+	}
 	if j := g.Join; j != nil {
 		if err := p.roomForQuestion(); err != nil {
 			return err
@@ -165,6 +168,18 @@ func (p *Pending) Trail() *replay.Run {
 	return trail
 }
 
+// WriteResumedTrail adds an operator's decision, which may be empty, to the trail of a run that is resumed.
+func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Acceptance) {
+	trail := p.Trail()
+	if trail.Fresh() {
+		return
+	}
+	trail.Accept(map[engine.Acceptance]replay.Acceptance{engine.AcceptRecorded: replay.AsRecorded, engine.AcceptNew: replay.AsNew}[a])
+	if page, ok := trail.CutPage(); ok {
+		w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, &page, f.Now()))
+	}
+}
+
 // waitsOn reports whether the reason for a suspension still holds. An answer or a cancel may have crossed it.
 func (f *Flow) waitsOn(p *Pending, awaits []engine.ID) bool {
 	answered := slices.ContainsFunc(awaits, func(id engine.ID) bool {
@@ -195,9 +210,9 @@ func (f *Flow) awaitFirst(p *Pending, questions []engine.ID, answers *[]engine.R
 	}
 }
 
-// waits returns engine.Info.Waits of a suspended run.
-func (p *Pending) waits() (list []engine.Wait) {
-	for _, id := range p.owed.suspension.awaits {
+// waits returns engine.Info.Waits.
+func (p *Pending) waits(awaits []engine.ID) (list []engine.Wait) {
+	for _, id := range awaits {
 		switch a, k := p.OpenAsk(id), p.KeptOf(id); {
 		case a != nil && a.Name == "":
 			list = append(list, engine.Wait{Join: id})
@@ -210,13 +225,13 @@ func (p *Pending) waits() (list []engine.Wait) {
 	return list
 }
 
-// describeSuspended is the part of Brief for a suspended run.
-func (p *Pending) describeSuspended(in *engine.Info) {
-	in.Status, in.Waits = engine.StatusWaiting, p.waits()
+// describeWaits is the part of Brief for a run that waits.
+func (p *Pending) describeWaits(in *engine.Info, awaits []engine.ID) {
+	in.Status, in.Waits = engine.StatusWaiting, p.waits(awaits)
 	if s := p.Setback; s != nil {
 		in.Status, in.LastError, in.Action, in.Tries, in.NextAttempt = engine.StatusRetrying, s.cause, s.action, s.tries, s.next
 	}
-	for _, id := range p.owed.suspension.awaits {
+	for _, id := range awaits {
 		if a := p.OpenAsk(id); a != nil && a.Name != "" {
 			in.Question = cmp.Or(in.Question, a)
 		}

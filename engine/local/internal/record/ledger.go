@@ -135,6 +135,7 @@ func (w *Encoder) joinFields(r *engine.Request) {
 		}
 		w.Bytes(9, PackIDs(g.Above))
 		w.Time(10, g.Deadline)
+		w.Flag(11, g.OfRun)
 		w.Shut(at)
 	}
 	if r.After == nil {
@@ -202,6 +203,8 @@ func decodeDelegation(b []byte) (*engine.Delegation, error) {
 			g.Above = UnpackIDs(d.Body)
 		case 10:
 			g.Deadline = d.Time()
+		case 11:
+			g.OfRun = d.Num != 0
 		default:
 			d.part(&p)
 		}

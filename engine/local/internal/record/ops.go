@@ -45,10 +45,11 @@ const (
 	OpPaged     protowire.Number = 40
 	OpBooks     protowire.Number = 41
 	OpWorkflow  protowire.Number = 42
+	OpRuns      protowire.Number = 43
 )
 
 // Newest is the highest kind of op that this version writes.
-const Newest = OpWorkflow
+const Newest = OpRuns
 
 // Guard writes the op guard, at which a build of format 37 stops. Write it before an op with a new
 // field that a reader must not skip, since decoders ignore unknown fields, and before a new op below 37,
@@ -74,6 +75,9 @@ func (w *Encoder) Format() (format int) {
 
 // GuardBooks writes the op books, at which a build of format 40 stops. See Encoder.Books.
 func (w *Encoder) GuardBooks() { w.Shut(w.Open(OpBooks)) }
+
+// GuardRuns writes the op runs, at which a build of format 42 stops.
+func (w *Encoder) GuardRuns() { w.Shut(w.Open(OpRuns)) }
 
 // ErrBad is the error for bytes that cannot be decoded.
 var ErrBad = errors.New("not a record of ours")

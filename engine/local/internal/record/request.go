@@ -29,6 +29,9 @@ func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
 	if r.IsRun() {
 		w.GuardWorkflow()
 	}
+	if r.Delegation != nil && r.Delegation.OfRun {
+		w.GuardRuns()
+	}
 	w.Books = w.Books || r.KeyScope != 0
 	w.Timed = true
 	at := w.Open(OpRequest)

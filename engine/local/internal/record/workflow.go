@@ -28,6 +28,8 @@ const (
 	RunsAgain
 	// Wakes: a suspended run enters the flow again.
 	Wakes
+	// Stays is engine.Stay, with the ids in Body and the explanation in Name. A build of format 42 may skip it.
+	Stays
 )
 
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.

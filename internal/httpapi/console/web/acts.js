@@ -11,7 +11,7 @@ import { Reach, Undos } from './undos.js'
 const verbs = {
   retry: { label: 'Try now', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
   wake: { label: 'Wake now', route: 'retry', done: 'Ended the sleep of', effect: 'Each goes on as if the time of its sleep were over.' },
-  resume: { label: 'Run again', done: 'Resumed', effect: 'Each is queued again, with the same input.' },
+  resume: { label: 'Run again', done: 'Resumed', effect: 'Each is queued again, with the same input.', body: ({ accept }) => (accept ? { accept } : {}) },
   skip: { label: 'Skip', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
   answer: {
     label: 'Set result',
@@ -32,6 +32,13 @@ const verbs = {
 }
 
 const offered = { parked: ['resume', 'skip', 'answer', 'cancel'], retrying: ['retry', 'answer', 'cancel'] }
+
+const Accept = () => html`
+  <label>If the replay differs from the run's record<select name="accept">
+    <option value="">Park the run again</option>
+    <option value="recorded">Go on with the recorded result</option>
+    <option value="new">Run the step as a new step</option>
+  </select></label>`
 
 /** Asks about the invocations that a dry run has found, and acts on exactly those. */
 function Confirm({ verb, found, owed, reach, then }) {
@@ -66,6 +73,7 @@ function Confirm({ verb, found, owed, reach, then }) {
       <${Reach} of=${reach} />
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
+      ${verb === 'resume' && found.some(x => x.invocation.method === '@workflow') && html`<${Accept} />`}
     <//>`
 }
 

@@ -105,8 +105,8 @@ func (c *Client) Answer(ctx context.Context, id string, in v1.Answer) (Act, erro
 }
 
 // Resume puts a parked invocation back into the flow.
-func (c *Client) Resume(ctx context.Context, id string) (Act, error) {
-	return c.act(ctx, id, "resume", nil)
+func (c *Client) Resume(ctx context.Context, id string, in v1.Resume) (Act, error) {
+	return c.act(ctx, id, "resume", in)
 }
 
 // TryNow begins the next attempt or try of a retrying invocation.

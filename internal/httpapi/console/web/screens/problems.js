@@ -35,22 +35,24 @@ const Cause = ({ of }) => html`
     <${Acts} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} />
   </article>`
 
-const Suspect = ({ of }) => html`
+/** The band of running invocations that no filter selects. Its buttons act on the oldest. */
+const Running = ({ of, why }) => html`
   <article class="cause">
     <p class="large red">${number(of.count)}</p>
     <div>
       <p><a class="row strong" href=${link('invocations/' + of.id)}>${of.type}.${of.method}</a> <span class="third"> since ${clock(of.since)}</span></p>
-      <pre tabindex="0">A suspect: its process has died ${many(of.deaths, 'time')} while it ran.</pre>
+      <pre tabindex="0">${why}</pre>
       <p>${commas(of.actors.map(actor => html`<${ActorLink} of=${{ type: of.type, actor }} />`))}</p>
     </div>
     <${Acts} on=${{ ids: [of.id] }} offer=${['answer', 'cancel']} />
   </article>`
 
 /** The sentence about all problems. With `to`, its counts are links. */
-export function ProblemsSentence({ of: { retrying, parked, causes, dying, on_disk }, to }) {
+export function ProblemsSentence({ of: { retrying, parked, causes, dying, stalled, on_disk }, to }) {
   const part = text => (to ? html`<a href=${to}>${text}</a>` : text)
   return html`
     ${dying && html`${part('Processes keep dying')}.${' '}`}
+    ${stalled > 0 && html`${part(many(stalled, 'run is', 'runs are') + ' stalled')}.${' '}`}
     ${retrying > 0 && html`${part(many(retrying, 'call keeps', 'calls keep') + ' failing')}.${' '}`}
     ${parked > 0 && html`${part(many(parked, 'call is', 'calls are') + ' parked')}${!to && ` for ${many(causes, 'reason')}`}.${' '}`}
     ${on_disk > 0 && html`${part(many(on_disk, 'more failed tell is', 'more failed tells are') + ' parked on disk')}.${' '}`}`
@@ -59,12 +61,13 @@ export function ProblemsSentence({ of: { retrying, parked, causes, dying, on_dis
 export function Problems() {
   const [all, error] = useLive('problems', { stale: 0 })
   const bands = list => list?.toSorted((a, b) => time(a.since) - time(b.since)).map(p => html`<${Cause} key=${p.cause + Boolean(p.tries)} of=${p} />`)
-  const calm = all && !all.parked && !all.retrying && !all.dying && !all.on_disk
+  const calm = all && !all.parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk
   const say = all && (calm ? 'Nothing is failing or parked.' : html`<${ProblemsSentence} of=${all} />
-    <em>${all.parked || all.on_disk ? 'A parked call waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : 'They are tried again automatically.'}</em>`)
+    <em>${all.parked || all.on_disk ? 'A parked call waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : 'They are tried again automatically.'}</em>`)
   return html`
     <${Screen} title="Problems" say=${say} error=${error}>
-      ${all?.suspects?.map(p => html`<${Suspect} key=${p.cause} of=${p} />`)}
+      ${all?.suspects?.map(p => html`<${Running} key=${p.cause} of=${p} why="A suspect: its process has died ${many(p.deaths, 'time')} while it ran." />`)}
+      ${all?.stalls?.map(p => html`<${Running} key=${p.cause} of=${p} why="Stalled: ${p.error}." />`)}
       ${bands(all?.failing)}${bands(all?.items)}
       ${(all?.causes > 100 || all?.failing?.length === 100) && html`<p class="second">These are the 100 most frequent causes.</p>`}
       ${calm && html`<${Empty} title="Failing and parked calls appear here" command="pawl problems">

@@ -1,0 +1,166 @@
+package dispatch
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// The engine is told why a run is in memory and makes no step (engine.Stay): it only waits, or it is stalled. One timer of
+// the component looks for the stalled runs.
+
+// staying is the part of a Run that operators see.
+type staying struct {
+	stay      *engine.Stay // nil while the run goes on
+	telling   bool         // a goroutine sends stay
+	looksLeft int          // until the run is examined; 0 unless it is in stallWatch.runs
+	warned    bool
+}
+
+// stallWatch has the runs that have changed lately. Component.mu guards it.
+type stallWatch struct {
+	runs  map[*Run]struct{}
+	timer *time.Timer // nil while none runs
+}
+
+// A run is examined at the third look after its last change, which is after 60 to 90 s.
+const (
+	stallLookEvery = 30 * time.Second
+	stallLooks     = 3
+)
+
+// setStay tells the engine of a change in the background. Component.mu is held.
+func (r *Run) setStay(s *engine.Stay) {
+	if r.stay == s || !r.c.polls() {
+		return
+	}
+	if r.stay = s; !r.telling {
+		r.telling = true
+		go r.tellStay(s)
+	}
+}
+
+// tellStay sends the changes one at a time, so that the last one counts.
+func (r *Run) tellStay(s *engine.Stay) {
+	for again := true; again; {
+		_, _ = r.c.session.Send(r.attempt.ref(), effectsOf(engine.Progress{Stay: cmp.Or(s, &engine.Stay{})})) // the run goes on without it
+		r.c.mu.Lock()
+		again = r.stay != s
+		s, r.telling = r.stay, again
+		r.c.mu.Unlock()
+	}
+}
+
+// watchForStall is called after a change of the run. Component.mu is held.
+func (r *Run) watchForStall() {
+	if w := &r.c.mu.stalls; r.looksLeft == 0 {
+		if w.timer == nil {
+			w.runs, w.timer = map[*Run]struct{}{}, time.AfterFunc(stallLookEvery, r.c.lookForStalls)
+		}
+		w.runs[r] = struct{}{}
+	}
+	r.looksLeft = stallLooks
+}
+
+// unwatch is called when the code of a run, which may be nil, has ended.
+func (r *Run) unwatch() {
+	if r != nil {
+		r.c.mu.Lock()
+		defer r.c.mu.Unlock()
+		delete(r.c.mu.stalls.runs, r)
+	}
+}
+
+func (c *Component) lookForStalls() {
+	for r, why := range c.findStalls() {
+		c.log.Warn("the run of a workflow is stalled", "actor", r.attempt.req.Actor, "invocation", r.attempt.req.ID, "why", why)
+	}
+}
+
+// findStalls tells the engine of the stalled runs, and returns those that are not logged yet.
+func (c *Component) findStalls() map[*Run]string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	w, found := &c.mu.stalls, map[*Run]string{}
+	for r := range w.runs {
+		if r.looksLeft--; r.looksLeft > 0 {
+			continue
+		}
+		delete(w.runs, r)
+		if why := r.stall(); why != "" {
+			if r.setStay(&engine.Stay{Stalled: why}); !r.warned {
+				r.warned, found[r] = true, why
+			}
+		}
+	}
+	if len(w.runs) == 0 {
+		*w = stallWatch{}
+	} else {
+		w.timer.Reset(stallLookEvery)
+	}
+	return found
+}
+
+// stall explains why a run that has not changed for a minute is stalled, or returns "". Component.mu is held.
+func (r *Run) stall() string {
+	attempt, g := r.attempt, r.attempt.progress.Load()
+	works := r.replay.Count(replay.Looking, replay.Polling, replay.Working) > 0
+	var what, remedy string
+	switch {
+	case r.c.mu.stopped, attempt.e.inv.Load() != attempt, g.held != nil, attempt.over.Load() && !g.rests:
+		return ""
+	case g.rests:
+		what = "has not ended a minute after Pawl has ended its attempt"
+		remedy = "Its code catches the signal that suspends a run, or blocks in its clean-up: let that signal pass, and restart the process"
+	case r.replay.Count(replay.Held, replay.Ready) > 0 && (!works || r.code() == replay.Busy && !r.replay.Unordered()):
+		what = "has a step that cannot go on, since its code has not been idle for a minute"
+		remedy = "Wait with Pawl's functions, and not with a loop, a lock, a channel or a timer of the language"
+	case !works && attempt.out.Load() == 0:
+		what = "has made no step for a minute, and waits for nothing of Pawl's"
+		remedy = "Move slow work into an action, and replace a lock or a limiter that runs share with a limit of Pawl"
+	default:
+		return ""
+	}
+	if last := r.replay.Last(); last != nil {
+		return fmt.Sprintf("the run %s. Its last step is %v. %s", what, last, remedy)
+	}
+	return fmt.Sprintf("the run %s. It has not come to its first step. %s", what, remedy)
+}
+
+// endNextSleep makes the sleep due with which a waiting run would go on next, as the engine does for TryNow. The run
+// may be nil. Component.mu is held.
+func (r *Run) endNextSleep() {
+	if r == nil || r.stay == nil {
+		return
+	}
+	var first time.Time
+	for _, id := range r.stay.Awaits {
+		if m := r.attempt.e.history.find(id); m != nil && !m.Next.IsZero() && (first.IsZero() || m.Next.Before(first)) {
+			first = m.Next
+		}
+	}
+	now := time.Now()
+	for w := range r.blocked {
+		for _, id := range w.sleeps {
+			if m := r.attempt.e.history.find(id); m.Next.Equal(first) {
+				m.Next = now
+				w.end()
+			}
+		}
+	}
+}
+
+// suspendWaitingRun lets the run of a paused actor leave memory if it only waits. Component.mu is held.
+func (a *actor) suspendWaitingRun() {
+	if a.box == nil || !a.paused {
+		return
+	}
+	for e := range a.box.line.Held {
+		if attempt := e.inv.Load(); attempt != nil && attempt.run != nil && attempt.run.timer != nil {
+			attempt.run.timer.Reset(0)
+		}
+	}
+}
