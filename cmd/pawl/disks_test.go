@@ -126,8 +126,9 @@ func TestDatabaseStartsWithoutItsDisk(t *testing.T) {
 	worker.Apply(system.Pause)
 	server.Kill()
 	rename("pawl", "disk")
+	// As after a restart of the database, the paused worker has no connection, and so no lock that would hold the new server back.
+	postgresTool(t, "psql", nil, "-c", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND datname = 'postgres'", pg.URL())
 	serve()
-	postgresTool(t, "psql", nil, "-c", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_start < now() - interval '0.1s' AND datname = 'postgres'", pg.URL())
 	worker.Apply(system.Resume)
 	refuses(t, worker, pg.URL())
 }

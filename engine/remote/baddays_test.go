@@ -105,6 +105,21 @@ func TestWaitForDataHasNoLimit(t *testing.T) {
 	})
 }
 
+// A component that has refused other data keeps waiting while their server is stopped for the repair.
+func TestRejoinOutlastsTheRepairOfOtherData(t *testing.T) {
+	onVirtualSite(t, func(s *virtualSite) {
+		disk := memdisk.New(1)
+		stop := s.serve(s.open(disk))
+		worker := s.join("worker", remote.RejoinByDefault)
+		stop()
+		time.Sleep(time.Minute)
+		stop = s.serve(s.open(memdisk.New(2)))
+		time.Sleep(time.Second)
+		stop()
+		s.comesBackLate(disk, worker)
+	})
+}
+
 // blockable is an engine that can give the component "worker" an answer whose record is never committed.
 type blockable struct {
 	remote.Host

@@ -12,7 +12,6 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/localtest"
-	"github.com/pawl-go/pawl/engine/local/memdisk"
 	"github.com/pawl-go/pawl/engine/remote"
 )
 
@@ -202,21 +201,6 @@ func TestRejoinGivesUp(t *testing.T) {
 			}
 		})
 	}
-}
-
-// A component that has refused other data keeps waiting while their server is stopped for the repair.
-func TestRejoinOutlastsTheRepairOfOtherData(t *testing.T) {
-	onVirtualSite(t, func(s *virtualSite) {
-		disk := memdisk.New(1)
-		stop := s.serve(s.open(disk))
-		worker := s.join("worker", remote.RejoinByDefault)
-		stop()
-		time.Sleep(time.Minute)
-		stop = s.serve(s.open(memdisk.New(2)))
-		time.Sleep(time.Second)
-		stop()
-		s.comesBackLate(disk, worker)
-	})
 }
 
 // TestFailedDoesNotRejoin: a component that a living server has declared failed
