@@ -9,11 +9,12 @@ PROGRAMS ?= 10000
 FAILOVER = $(GO) run ./test/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
 
 # Tests, linters and releases compile with the same settings, and so share Go's build cache.
+# With GOGC=400 the compiler and the linker take about a quarter less time; their output is the same.
 export CGO_ENABLED ?= 0
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath '-toolexec=env GOGC=400'
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo demo20 test test-systems test-packages test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-keepers release clean
+.PHONY: help build demo demo20 test test-long test-systems test-packages test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-keepers release clean
 
 help: ## list these targets
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -41,8 +42,11 @@ demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)
 		echo "$$d, seed $$s: $$(tail -n 1 bin/airline.out)"; \
 	done; done
 
-test: ## the tests that need only Go; installs nothing
+test: ## the quick tests that need only Go; installs nothing, and repeats no test whose inputs are unchanged
 	@tools/test go
+
+test-long: ## the other tests that need only Go: all variants of the engine suite, deep explorations, soaks, and programs that are built
+	@tools/test long
 
 test-systems: ## the tests on PostgreSQL, Kafka and Redis, mutants and benchmarks; installs what they need, after a question
 	@tools/needs systems
@@ -53,7 +57,7 @@ test-packages: ## the tests of the SDKs, KAR's clients, the console, the release
 	@tools/needs packages
 	@tools/test packages
 
-test-all: test test-systems test-packages cross ## these three, and what takes longer: data races, every path of the semantics, fuzzing, and hundreds of processes killed
+test-all: test test-long test-systems test-packages cross ## these four, and what takes longer: data races, every path of the semantics, fuzzing, and hundreds of processes killed
 	$(GO) test -tags systems -count=1 -timeout 20m ./engine/kafka -long -run 'TestLeaderKilled|TestRealServers/broker_killed'
 	$(GO) test -count=1 -timeout 20m ./engine/local -v -run TestQuestionsTakeDisk -questions 1000000
 	cd examples/uploads && $(GO) test . -mib 1024
@@ -71,14 +75,23 @@ test-all: test test-systems test-packages cross ## these three, and what takes l
 	$(MAKE) soak demo evaluation ENGINE=kafka KILLS=100
 
 mutants: ## the faults built into the runtime on purpose: the check of traces, and the simulation, catch each
-	$(GO) test -count=1 -tags mutants ./engine/local ./engine/remote ./internal/testkit/sim/program ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
+	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./engine/local ./engine/remote ./internal/testkit/sim/program ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
 
 plainfiles: ## the queue and the engine suite without mapped files, as on Windows
-	$(GO) test -tags plainfiles ./queue ./queue/memfs
-	$(GO) test -tags plainfiles ./engine/local -run 'TestConformance$$|Disk|Killed|Gone'
+	$(GO) test -vet=off -tags plainfiles ./queue ./queue/memfs
+	$(GO) test -vet=off -tags plainfiles ./engine/local -run 'TestConformance(WithoutFlushes)?$$|Disk|Killed|Gone'
 
 race: ## all tests with the race detector; needs a C compiler
 	CGO_ENABLED=1 $(GO) test -race -tags systems,packages -timeout 20m ./...
+
+# CI compiles ahead while it waits for installations and for other tests.
+.PHONY: compile compile-rest
+COMPILE = $(GO) list -export -test -deps >/dev/null
+compile:
+	$(COMPILE) ./...
+compile-rest:
+	for m in otelpawl examples/uploads $(dir $(wildcard bench/*/go.mod)) deploy/test tools/release tools/site; do \
+		(cd $$m && $(COMPILE) -tags systems,packages ./...) || exit 1; done
 
 SYSTEMS := linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 # Code for another system is not run, and compiles faster without optimization.
@@ -154,7 +167,7 @@ evaluation-all: ## all 6,100 failures of docs/reference/evaluation.md (4 hours);
 	$(SHIPPING) publish --from chaos-results
 
 sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; SEED=42 tells of one program
-	$(GO) test ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test(Programs|Books|Twins)$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test(Programs|Books|Twins)$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
 
 .PHONY: ordinary
 ordinary: ## ROUNDS=20 times 225 random workflows in each language, judged by their debts; PLAYER=python or python/kills: a part; ONLY=race-7: one program
@@ -162,7 +175,7 @@ ordinary: ## ROUNDS=20 times 225 random workflows in each language, judged by th
 
 CLUSTERS ?= 1000
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
-	$(GO) test ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -clusters $(CLUSTERS)
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -clusters $(CLUSTERS)
 
 bench: build ## the durable counter, both durabilities, beside a bare probe; and beside DBOS Transact
 	bin/pawl bench call --clients 1 --durability process

@@ -38,6 +38,9 @@ func isMachinery(dir, name string) bool {
 }
 
 func TestNamesInGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the go command, whose inputs the cache of test results does not see")
+	}
 	t.Parallel()
 	exports := map[string]string{}
 	compiled := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })

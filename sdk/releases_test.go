@@ -94,9 +94,13 @@ func (r release) testGo(t *testing.T, tree string, leftOut []string) {
 	runGoTests(p, r.goTests, strings.NewReplacer(r.converted...), "-test.short", "-test.timeout=5m", "-test.skip", "^"+anyOf(leftOut)+"$")
 	if dir := "examples/tutorial"; exists(tree, dir) {
 		p.copy("../go.mod", "../go.sum") // it makes a module from these, which must require this checkout
-		runGoTests(p, dir, strings.NewReplacer(`filepath.Abs("../..")`, fmt.Sprintf("filepath.Abs(%q)", rig.Root(t))))
+		runGoTests(p, dir, strings.NewReplacer(`filepath.Abs("../..")`, fmt.Sprintf("filepath.Abs(%q)", rig.Root(t)),
+			`m.write("go.sum",`, inWorkspace+`; m.write("go.sum",`))
 	}
 }
+
+// inWorkspace is a statement for the test of a released tutorial, whose module then reuses the compiled packages of this checkout.
+const inWorkspace = `m.write("go.work", regexp.MustCompile("(?m)^go .*\n").FindString(m.read("go.mod"))+fmt.Sprintf("use .\nuse %q\n", root))`
 
 var insideGoSDK = regexp.MustCompile(`(?m)^package pawl$`)
 

@@ -9,6 +9,9 @@ import (
 )
 
 func TestSmoke(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a benchmark")
+	}
 	bare := journals.Bare()
 	noReader := journals.System{Name: "cannot read", Open: func(dir string, flushed bool) (*journals.Journal, error) {
 		j, err := bare.Open(dir, flushed)

@@ -28,6 +28,9 @@ func run(t *testing.T, systems ...messages.System) (*rounds.Report, error) {
 
 // TestSmoke: each system runs the jobs for which it has actors.
 func TestSmoke(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a benchmark")
+	}
 	r, err := run(t, systems...)
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,9 @@ import (
 	"github.com/pawl-go/pawl/engine/keeper/keepertest"
 )
 
-func TestConformance(t *testing.T) {
+func TestConformanceOnATape(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further variant of the engine suite")
+	}
 	keepertest.Conformance(t, func(t *testing.T) keeper.System { return process{system: newSystem(t)} })
 }

@@ -8,17 +8,23 @@ import (
 )
 
 // TestConformance holds the local engine to the suite that every engine must
-// pass, in both durabilities.
+// pass.
 func TestConformance(t *testing.T) {
-	for _, durability := range []string{"process", "disk"} {
-		t.Run(durability, func(t *testing.T) {
-			enginetest.Run(t, func(*testing.T) enginetest.Harness { return localtest.New(durability) })
-		})
+	enginetest.Run(t, func(*testing.T) enginetest.Harness { return localtest.New("disk") })
+}
+
+func TestConformanceWithoutFlushes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further variant of the engine suite")
 	}
+	enginetest.Run(t, func(*testing.T) enginetest.Harness { return localtest.New("process") })
 }
 
 // TestConformanceWithBacklog runs the suite with every tell and timer on disk that may be there.
 func TestConformanceWithBacklog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further variant of the engine suite")
+	}
 	enginetest.Run(t, func(*testing.T) enginetest.Harness { return localtest.New("process&in_memory=1") })
 }
 

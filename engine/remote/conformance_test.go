@@ -110,12 +110,17 @@ func listen(t *testing.T, s *remote.Server, dir string) (url string) {
 // TestConformance holds the engine, as components elsewhere see it, to the suite
 // that every engine must pass.
 func TestConformance(t *testing.T) {
-	for _, network := range []string{"unix", "tcp"} {
-		for _, durability := range []string{"process", "disk"} {
-			t.Run(network+" "+durability, func(t *testing.T) {
-				enginetest.Run(t, func(*testing.T) enginetest.Harness { return newHarness(network, durability) })
-			})
-		}
+	enginetest.Run(t, func(*testing.T) enginetest.Harness { return newHarness("unix", "process") })
+}
+
+func TestConformanceOfOtherServers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further variant of the engine suite")
+	}
+	for _, c := range []struct{ network, durability string }{{"unix", "disk"}, {"tcp", "process"}, {"tcp", "disk"}} {
+		t.Run(c.network+" "+c.durability, func(t *testing.T) {
+			enginetest.Run(t, func(*testing.T) enginetest.Harness { return newHarness(c.network, c.durability) })
+		})
 	}
 }
 

@@ -67,10 +67,11 @@ var built struct {
 // and so on.
 func builds(t *testing.T) string {
 	t.Helper()
+	command := rig.Pawl(t)
 	built.Do(func() {
-		built.dir = filepath.Join(filepath.Dir(rig.Pawl(t)), "releases") // deleted with the program pawl
+		built.dir = filepath.Join(filepath.Dir(command), "releases") // deleted with the program pawl
 		for _, release := range []string{"first", "second", "third"} {
-			if _, err := spawn.Build(t.Context(), filepath.Join(built.dir, release), "./examples/releases", "-tags", release); err != nil {
+			if _, err := spawn.Build(t.Context(), filepath.Join(built.dir, release), "./examples/releases", "-ldflags=-w", "-tags", release); err != nil {
 				built.err = errors.Join(built.err, err)
 			}
 		}

@@ -40,6 +40,9 @@ func (a *agency) Cancel(ctx context.Context, key string) error {
 }
 
 func TestRefundedOnceWhateverDies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a deep exploration")
+	}
 	pawltest.Explore(t, func(w *pawltest.World) {
 		a := &agency{booked: map[string]string{}, refunds: map[string]string{}}
 		w.Host(func(app *pawl.App) { Register(app, a) })

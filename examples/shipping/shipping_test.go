@@ -49,6 +49,9 @@ func TestTimetable(t *testing.T) {
 
 // TestOneOrder follows an order to its end, with a failure at each step.
 func TestOneOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a deep exploration")
+	}
 	pawltest.Explore(t, func(w *pawltest.World) {
 		s := stocked(w)
 		b := must(w, Orders, (*OrderManager).Book, Booking{Sailing: s, Count: 2})

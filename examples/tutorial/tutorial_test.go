@@ -89,9 +89,10 @@ func (m *module) build() string {
 	if err != nil {
 		m.Fatal(err)
 	}
-	const pawl = "github.com/pawl-go/pawl"
-	m.write("go.mod", strings.Replace(m.read("go.mod"), pawl, "tour", 1)+fmt.Sprintf("require %s v0.0.0\nreplace %[1]s => %q\n", pawl, root))
-	m.write("go.sum", m.read("go.sum"))
+	// In a workspace Pawl's packages keep their build ids. With a replace directive they would be compiled again.
+	version := regexp.MustCompile(`(?m)^go .*\n`).FindString(m.read("go.mod"))
+	m.write("go.mod", "module tour\n"+version)
+	m.write("go.work", version+fmt.Sprintf("use .\nuse %q\n", root))
 	m.write("all/main.go", fmt.Sprintf("package main\nimport (\"os\"; \"regexp\"; \"testing\")\n%s\nfunc main() { switch os.Getenv(\"ENTRY\") {\n%s} }\n", &m.imports, &m.cases))
 	command := filepath.Join(m.dir, "all.exe")
 	if out, err := exec.CommandContext(m.Context(), "go", "-C", m.dir, "build", "-buildvcs=false", "-ldflags=-s", "-o", command, "./all").CombinedOutput(); err != nil {
@@ -114,6 +115,9 @@ func matches(got, want string) bool {
 }
 
 func TestPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the go command, whose inputs the cache of test results does not see")
+	}
 	m := &module{T: t, dir: t.TempDir(), imported: map[string]bool{}}
 	if n := m.follow("docs/go.md", ""); n != 10 {
 		t.Errorf("docs/go.md has %d programs", n)

@@ -462,6 +462,9 @@ func TestEveryWayOfPostedOutcomes(t *testing.T) {
 }
 
 func TestFaultsOfPostedOutcomes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an exhaustive search")
+	}
 	for _, fault := range []postFault{
 		acceptsAll, acceptsStale, neverVoid, callsAhead, keepsInstance, goesBehind, sendsAllAgain, runsAgain,
 	} {

@@ -10,6 +10,9 @@ import (
 // TestJournal: every path of the second machine, without the records that a crash has
 // lost, is a path of the first, and all properties hold.
 func TestJournal(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an exhaustive search")
+	}
 	for _, c := range Journaled(Config{MaxStates: 300_000, Timeout: time.Minute}) {
 		if n := c.Program.Name; (n == "main-task" || n == "tells") && len(c.Journal.Outside) == 0 {
 			continue // takes a minute: "make spec" runs them
@@ -33,6 +36,9 @@ func TestJournal(t *testing.T) {
 
 // TestJournalMutants: the walk detects events that do not wait for their commit.
 func TestJournalMutants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an exhaustive search")
+	}
 	for _, m := range journal.AllMutants() {
 		t.Run(m.String(), func(t *testing.T) {
 			r := RefuteJournal(m, Config{MaxStates: 300_000})

@@ -15,6 +15,9 @@ func TestMain(m *testing.M) {
 
 // TestSoak is a short version of make soak.
 func TestSoak(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a soak")
+	}
 	s := soak{kills: 48, round: 3, seed: rand.Uint64(), trace: true, tell: func(line string) { t.Log(line) }}
 	t.Logf("seed %d", s.seed)
 	sum, err := s.run(t.Context())

@@ -121,7 +121,8 @@ func TestRelease(t *testing.T) {
 func program(t *testing.T, out string) {
 	s := &shell{t: t, dir: t.TempDir()}
 	known := strings.Fields(s.run("go env GOMODCACHE GOPROXY"))
-	s.env = []string{"GONOSUMDB=" + modulePath, "GOFLAGS=-modcacherw", "GOMODCACHE=" + filepath.Join(t.TempDir(), "modules"),
+	// With the flags of the release, the program reuses its compiled packages.
+	s.env = []string{"GONOSUMDB=" + modulePath, "CGO_ENABLED=0", "GOFLAGS=-trimpath -modcacherw", "GOMODCACHE=" + filepath.Join(t.TempDir(), "modules"),
 		"GOPROXY=file://" + out + "/go,file://" + known[0] + "/cache/download," + known[1]}
 	root, err := filepath.Abs("../..")
 	if err != nil {

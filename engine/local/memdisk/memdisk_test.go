@@ -85,8 +85,11 @@ func (h *harness) Crash(t *testing.T) engine.Engine {
 	return h.open(t)
 }
 
-// TestConformance: an engine on a disk in memory is an engine.
-func TestConformance(t *testing.T) {
+// TestConformanceInMemory: an engine on a disk in memory is an engine.
+func TestConformanceInMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further variant of the engine suite")
+	}
 	for _, d := range []queue.Durability{queue.Process, queue.Disk} {
 		t.Run(d.String(), func(t *testing.T) {
 			enginetest.Run(t, func(*testing.T) enginetest.Harness { return &harness{durability: d} })

@@ -49,6 +49,9 @@ type process struct {
 // Every interleaving of three processes on a short log: every frame that a keeper relies on counts for every
 // reader, for ever. Frames are appended twice, acknowledgements come late, and deposed keepers write on.
 func TestEveryInterleaving(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an exhaustive search")
+	}
 	states, broken := explore(none)
 	if broken != "" {
 		t.Fatalf("after %d states: %s", states, broken)

@@ -107,6 +107,9 @@ func TestTheClientKeepsACursorWithoutAnUpdate(t *testing.T) {
 }
 
 func TestFollowersThatDoNotReadHaveABudget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a test under load")
+	}
 	t.Parallel()
 	const size, followers = 4_000_000, 50
 	url, note := boxConsole(t)

@@ -26,6 +26,9 @@ func TestReadmeShowsTheExamples(t *testing.T) {
 // TestReadmeCommands runs the commands whose output the README shows, in a checkout without data.
 // The others run this test or take minutes, so it checks that .ci/run has them.
 func TestReadmeCommands(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the go command, whose inputs the cache of test results does not see")
+	}
 	t.Parallel()
 	checkout, ran := linkedCheckout(t), 0
 	for _, b := range readmeBlock.FindAllStringSubmatch(read(t, "README.md"), -1) {

@@ -15,6 +15,16 @@ import (
 var beyondGo = regexp.MustCompile(`\b(rig\.(Postgres|Kafka|Redis|Fleet|Nginx|Node|NPM|PIP|Python|Java|Maven)|servers\.Start\w+|` +
 	`stage\.(Node|NPM|PIP|Python|Java\w*|Maven|TypeScript)|browser\.Open)\(`)
 
+// hiddenInputs matches the calls whose inputs Go's cache of test results does not see, and skipsIfShort those that
+// keep a test out of make test.
+var (
+	hiddenInputs = regexp.MustCompile(`\bspawn\.(Build|Pawl|Released)\(|\bexec\.Command.*"(go|git|make)"`)
+	skipsIfShort = regexp.MustCompile(`\btesting\.Short\(|\brig\.(Pawl|Build|Released)\(`)
+)
+
+// shorteners are the files other than tests that look at the flag -short. tools/tests.awk knows their functions.
+var shorteners = []string{"pawltest/explore.go", "internal/testkit/rig/build.go"}
+
 // foreignTests are the folders with tests in other languages, which the tests of package sdk run.
 var foreignTests = []string{"sdk/python/tests", "sdk/typescript/test", "sdk/java/test", "sdk/java/spring/test", "examples/spring/src/test"}
 
@@ -45,9 +55,13 @@ func TestEveryTestHasASuite(t *testing.T) {
 				t.Errorf("%s is in no suite: its build tags never hold", file)
 			case suite == "go" && call != "":
 				t.Errorf("%s calls %s), so it needs the build tag systems or packages", file, call)
+			case suite == "go" && hiddenInputs.MatchString(text) && !skipsIfShort.MatchString(text):
+				t.Errorf("%s has %s, so it must skip under -short: a cached result would hide a change", file, hiddenInputs.FindString(text))
 			case suite == "mutants" && !regexp.MustCompile(`-tags mutants .*\./`+path.Dir(file)+` `).MatchString(makefile):
 				t.Errorf("make mutants does not run %s", file)
 			}
+		case strings.HasSuffix(name, ".go") && !slices.Contains(shorteners, file) && skipsIfShort.MatchString(read(t, file)):
+			t.Errorf("%s depends on -short, and make test-long would miss the tests that use it: add its functions to tools/tests.awk", file)
 		}
 		return nil
 	})
@@ -89,4 +103,12 @@ func isRunByGo(t *testing.T, file string) bool {
 	}
 	runner := read(t, "sdk/sdk_test.go")
 	return !strings.Contains(file, ".test.") || strings.Contains(runner, path.Base(file)) || strings.Contains(runner, "*.test"+path.Ext(file))
+}
+
+func TestCIRunsEverySuite(t *testing.T) {
+	for _, target := range []string{"test", "test-long", "test-systems", "test-packages"} {
+		if !strings.Contains(read(t, ".ci/run"), "\nstep make "+target+"\n") {
+			t.Errorf(".ci/run does not run make %s", target)
+		}
+	}
 }

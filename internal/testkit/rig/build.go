@@ -13,10 +13,19 @@ import (
 // or else one that is built once for this test binary.
 func Pawl(t testing.TB) string {
 	t.Helper()
+	skipIfShort(t)
 	if shared := os.Getenv("PAWL_TEST_BIN"); shared != "" {
 		return shared
 	}
 	return Build(t, "./cmd/pawl")
+}
+
+// skipIfShort keeps a test out of make test, whose cached results would not notice a change of a built program.
+func skipIfShort(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("builds a program")
+	}
 }
 
 // built is the result of building a command.
@@ -35,6 +44,7 @@ var builds = struct {
 // once for each test binary, and returns its path.
 func Build(t testing.TB, pkg string) string {
 	t.Helper()
+	skipIfShort(t)
 	builds.Lock()
 	defer builds.Unlock()
 	if builds.dir == "" {

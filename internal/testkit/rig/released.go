@@ -45,6 +45,7 @@ func Keeps(t testing.TB, list string, today []string, record bool) {
 // continuous integration.
 func Released(t testing.TB, commit string) string {
 	t.Helper()
+	skipIfShort(t)
 	name, err := spawn.Released(t.Context(), commit)
 	if errors.Is(err, spawn.ErrNoHistory) && os.Getenv("CI") == "" {
 		t.Skip(err)

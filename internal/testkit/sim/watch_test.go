@@ -57,8 +57,11 @@ func (h *harness) Crash(t *testing.T) engine.Engine {
 	return h.open(t)
 }
 
-// TestConformance: a watched engine is an engine.
-func TestConformance(t *testing.T) {
+// TestConformanceWhenWatched: a watched engine is an engine.
+func TestConformanceWhenWatched(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further variant of the engine suite")
+	}
 	for _, d := range []queue.Durability{queue.Process, queue.Disk} {
 		t.Run(d.String(), func(t *testing.T) {
 			enginetest.Run(t, func(*testing.T) enginetest.Harness {

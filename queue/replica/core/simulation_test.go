@@ -51,6 +51,9 @@ func TestSimulationOtherwise(t *testing.T) {
 // simSeeds is which seeds to run: PAWL_SEED and PAWL_SEEDS say so.
 func simSeeds(t *testing.T) (first, n uint64) {
 	n = 20
+	if testing.Short() {
+		n = 2
+	}
 	for name, v := range map[string]*uint64{"PAWL_SEED": &first, "PAWL_SEEDS": &n} {
 		if text := os.Getenv(name); text != "" {
 			x, err := strconv.ParseUint(text, 10, 64)

@@ -32,6 +32,9 @@ const ownNetwork = "PAWL_QUEUE_SOAK_NETWORK"
 //
 // It takes the right to make namespaces, and ip and nsenter; it is skipped otherwise.
 func TestRealCuts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a soak")
+	}
 	if os.Getenv(ownNetwork) == "" {
 		inOwnNetwork(t)
 		return
