@@ -268,7 +268,6 @@ class WorkflowTest {
   @Test
   void mistakesInTheFunctionSayWhatToWrite() {
     Map<String, Block<?>> mistakes = Map.of(
-        "give each its own name", () -> all(ask("paid", Integer.class, null, null), ask("paid", Integer.class, null, null)),
         "move it behind the action", () -> act("slow", key -> sleep("nap", ofDays(1))),
         "delegate to it", () -> ref(Child.class, "c").call(Child::run, 1),
         "first of no answers", () -> any(List.<Question<?>>of()),

@@ -3,7 +3,6 @@ import static pawl.Workflow.parallel;
 import static pawl.Workflow.parallelMap;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +21,16 @@ class Play {
     Target<String, RuntimeException> booking() { return ref(Player.Desk.class, name).target(Player.Desk::book, bill()); }
   }
 
+  interface Payer {
+    String act(String name, Player.Bank bank, Player.Bill bill, ActOption... options);
+  }
+
   private final Map<String, String> books = new HashMap<>();
+  private final Payer payer;
+
+  Play(Payer payer) {
+    this.payer = payer;
+  }
 
   Map<String, String> run(String name) {
     Player.note("attempt", name, "-");
@@ -45,6 +53,10 @@ class Play {
       case "bids" -> decide(step, bids(step));
       case "delegate" -> delegate(step);
       case "first" -> decide(step, first(step));
+      case "stamp" -> decide(step, Pawl.now() + "," + Pawl.random() + "," + Pawl.uuid(step.name));
+      case "patched" -> {
+        if (Pawl.patched(step.debt)) charge(step, Player::pay);
+      }
       case "fail" -> throw new Player.Declined();
       case "all" -> each(step, n -> {});
       case "pool" -> pool(step);
@@ -57,7 +69,7 @@ class Play {
 
   private void charge(Step step, Player.Bank bank, ActOption... options) {
     books.put(step.debt, "");
-    books.put(step.debt, Player.act(step.name, bank, step.bill(), options));
+    books.put(step.debt, payer.act(step.name, bank, step.bill(), options));
   }
 
   private void decide(Step step, Object decision) {
@@ -178,11 +190,10 @@ class Play {
   }
 
   private void pool(Step step) {
-    var queue = new ArrayDeque<>(step.branches);
-    Pawl.Block<RuntimeException> work = () -> {
-      while (!queue.isEmpty()) queue.remove().forEach(this::step);
-    };
-    parallel(work, work);
+    parallelMap(step.branches, 2, branch -> {
+      branch.forEach(this::step);
+      return null;
+    });
   }
 
   private void collect(Step step) {
@@ -198,7 +209,7 @@ class Play {
     parallel(() -> each(step, n -> {}), () -> {
       sleep(step);
       try {
-        Player.act("card " + step.name, Player::refuse, step.withoutUndo().bill());
+        payer.act("card " + step.name, Player::refuse, step.withoutUndo().bill());
       } catch (Player.Declined e) {
         decide(step, books.size());
       }

@@ -21,7 +21,7 @@ public class Player {
 
   /** The code of an action, which returns a receipt. */
   interface Bank {
-    String pay(String key, Bill bill) throws Exception;
+    String pay(Bill bill, String key) throws InterruptedException;
   }
 
   static class Declined extends Failure {
@@ -36,29 +36,37 @@ public class Player {
     ledger.print(kind + " " + debt + " " + key + "\n");
   }
 
-  static String pay(String key, Bill bill) throws InterruptedException {
+  static String pay(Bill bill, String key) throws InterruptedException {
     note("pay", bill.debt, key);
     Thread.sleep(bill.millis);
     return bill.debt;
   }
 
-  static String loseFirstAnswer(String key, Bill bill) {
+  static String loseFirstAnswer(Bill bill, String key) {
     note("pay", bill.debt, key);
     if (TRIED.add(bill.debt)) throw new Retry("the answer is lost", Duration.ofMillis(bill.millis));
     return bill.debt;
   }
 
-  static String refuse(String key, Bill bill) {
+  static String refuse(Bill bill, String key) {
     throw new Declined();
   }
 
-  static String refuseOnce(String key, Bill bill) throws InterruptedException {
-    return TRIED.add(bill.debt) ? refuse(key, bill) : pay(key, bill);
+  static String refuseOnce(Bill bill, String key) throws InterruptedException {
+    return TRIED.add(bill.debt) ? refuse(bill, key) : pay(bill, key);
   }
 
   /** Makes a payment in a lambda, which hides the bill from Pawl. */
   static String act(String name, Bank bank, Bill bill, ActOption... options) {
-    return Pawl.act(name, new TypeOf<String>() {}, key -> bank.pay(key, bill), bill.refund(), options);
+    return Pawl.act(name, new TypeOf<String>() {}, key -> bank.pay(bill, key), bill.refund(), options);
+  }
+
+  static String actOn(String name, Bank bank, Bill bill, ActOption... options) {
+    try {
+      return Pawl.actOn(name, String.class, bank::pay, bill, bill.refund(), options);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   static class Desk extends Actor {
@@ -82,7 +90,15 @@ public class Player {
   @Name("plain")
   static class Plain extends Workflow {
     public Map<String, String> run(String name) {
-      return new Play().run(name);
+      return new Play(Player::act).run(name);
+    }
+  }
+
+  @Name("checked")
+  @Checked
+  static class Careful extends Workflow {
+    public Map<String, String> run(String name) {
+      return new Play(Player::actOn).run(name);
     }
   }
 
@@ -90,7 +106,7 @@ public class Player {
     Path folder = Path.of(System.getenv("ORDINARY"));
     programs = new ObjectMapper().readValue(folder.resolve("programs.json").toFile(), new TypeReference<>() {});
     ledger = new PrintStream(new FileOutputStream(folder.resolve("ledger").toFile(), true));
-    Pawl.serve(Desk.class, Errand.class, Plain.class);
+    Pawl.serve(Desk.class, Errand.class, Plain.class, Careful.class);
     System.out.println("the player is ready");
     Pawl.await();
   }

@@ -4,20 +4,36 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Runs the code of actions. */
+/** Runs the code of an action, and converts its end. */
 final class Actions {
   private static final Backoff DEFAULT = new Backoff();
 
-  private Actions() {}
+  private final Run run = Context.running("act");
+  private final ActionExchange exchange = new ActionExchange(run);
+  private final String name;
+  private final Json input; // null for an action without one
+  private final Codec result;
+
+  private Actions(String name, Json input, Codec result) {
+    this.name = Objects.requireNonNull(name);
+    this.input = input;
+    this.result = result;
+  }
 
   static <T> T perform(String name, Codec result, Pawl.Action<T> code, Target<?, ?> undo, ActOption option, ActOption... more) {
-    Run run = Context.running("act");
-    String path = "the result of the action \"" + name + "\"";
-    var inside = new Context(run, Context.get().labels(), Objects.requireNonNull(name));
-    var begin = Message.of("act").with("name", name).with("undo", undo == null ? null : undo.members);
+    return new Actions(name, null, result).perform(code, undo, option, more);
+  }
+
+  static <I, T> T performOn(String name, Codec result, Pawl.ActionOn<I, T, ?> code, I input, Target<?, ?> undo, ActOption... options) {
+    var action = new Actions(name, Codec.loose("the input of the action \"" + name + "\"", input), result);
+    Context.need("replay");
+    return action.perform(key -> code.run(input, key), undo, null, options);
+  }
+
+  private <T> T perform(Pawl.Action<T> code, Target<?, ?> undo, ActOption option, ActOption[] more) {
+    var begin = Message.of("act").with("name", name).with("input", input).with("undo", undo == null ? null : undo.members);
     List<ActOption> options = Stream.concat(Stream.ofNullable(option), Stream.of(more)).toList();
     List<Backoff> policies = options.stream().filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
     if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Backoff");
@@ -27,67 +43,136 @@ final class Actions {
     if (policy != DEFAULT) begin.with("backoff", policy.members);
     if (!limits.isEmpty()) begin.with("under", limits.get(0).members);
     if (limits.size() > 1) begin.with("also", limits.stream().skip(1).map(l -> l.members).toList());
-    Message reply = open(begin);
-    while (reply.has("key")) {
-      String key = reply.text("key");
-      var ofTry = inside.inTurn(reply.number("turn"));
-      var end = Message.of("acted").with("name", name);
-      T value = null;
-      try {
-        Callable<T> oneTry = () -> ofTry.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, () -> run.interruptible(() -> policy.timed(run, () -> code.run(key)))));
-        value = run.isWorkflow() ? run.withoutTurn(oneTry) : run.instance.guard.watch(run, name, oneTry); // the actions of branches overlap
-        if (strayInterrupt(run)) throw new InterruptedException("the thread was interrupted, so the result may be incomplete");
-      } catch (Throwable thrown) {
-        Throwable e = Errors.unwrapped(thrown, null);
-        if (strayInterrupt(run) || e instanceof InterruptedException && !run.interrupted) end.with(Errors.again(e));
-        else if (e instanceof Retry || policy.selects(thrown)) end.with(Errors.ending(e, null)).with("retry", true);
-        else if (Network.caused(e)) end.with(Errors.again(e));
-        else throw failed(run, end, e);
-      }
-      T returned = value;
-      if (!end.has("error")) end.with("value", convert(name, () -> result.write(path, returned).orAbsent()));
-      reply = reply.has("quiet") && !end.has("error") ? run.report(end) : Context.request(end).await();
+    try (exchange) {
+      Message reply = open(begin);
+      boolean recorded = !reply.has("key");
+      while (reply.has("key")) reply = tryOnce(reply, code, policy);
+      return decode(reply.get("value"), recorded);
     }
-    Message last = reply;
-    return convert(name, () -> result.read(path, last.get("value")));
+  }
+
+  /** Runs the try that the engine has permitted, and returns the answer to its end. */
+  private Message tryOnce(Message permit, Pawl.Action<?> code, Backoff policy) {
+    var inside = new Context(run, Context.get().labels(), name, permit.number("turn"));
+    Callable<Object> timed = () -> run.interruptible(() -> policy.timed(run, () -> code.run(permit.text("key"))));
+    Callable<Object> oneTry = () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, timed));
+    Object value;
+    try {
+      run.check();
+      value = run.isWorkflow() ? oneTry.call() : run.instance.guard.watch(run, name, oneTry);
+      if (strayInterrupt()) throw new InterruptedException("the thread was interrupted, so the result may be incomplete");
+    } catch (Throwable thrown) {
+      Throwable e = Errors.unwrapped(thrown, null);
+      if (strayInterrupt() || e instanceof InterruptedException && !run.interrupted) return request(acted().with(Errors.again(e)));
+      if (e instanceof Retry || policy.selects(thrown)) return request(acted(Errors.ending(e, null), e).with("retry", true));
+      if (Network.caused(e)) return request(acted(Errors.again(e), e));
+      throw failed(e);
+    }
+    Message end = acted().with("value", encode(value));
+    return permit.has("quiet") ? orThrow(exchange.report(end)) : request(end);
   }
 
   /** Clears and reports an interrupt that is not Pawl's. Those of a cancel and a time-out end with the code of the action. */
-  private static boolean strayInterrupt(Run run) {
+  private boolean strayInterrupt() {
     return !run.over && Thread.interrupted();
   }
 
   /** Sends the request that begins an action. */
-  private static Message open(Message act) {
+  private Message open(Message act) {
     try {
-      return Context.request(act).await();
+      return request(act);
     } catch (PawlError e) {
       throw e.code().equals("key_reused") ? Misuse.refused(e) : e;
     }
   }
 
-  /** Encodes or decodes the result of an action. An error parks the invocation, since the action has happened. */
-  private static <T> T convert(String name, Supplier<T> conversion) {
-    try {
-      return conversion.get();
-    } catch (RuntimeException e) {
-      Context.request(Message.of("acted").with("name", name).with("happened", true).with(Errors.ending(e, null))).await();
-      throw e;
+  private Message acted() {
+    return Message.of("acted").with("name", name);
+  }
+
+  /** Returns the end of a failed try. The code and the detail of a refusal describe all but its cause. */
+  private Message acted(Message ending, Throwable e) {
+    boolean needed = e instanceof Failure f ? f.problem == null && f.getCause() != null : run.isWorkflow() && !(e instanceof Retry);
+    if (needed && run.link.can("replay")) ending.<Message>get("error").with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
+    return acted().with(ending);
+  }
+
+  private Message request(Message m) {
+    return orThrow(exchange.request(m));
+  }
+
+  private Message orThrow(Message answer) {
+    if (answer.get("error") instanceof Message problem) throw Unchecked.rethrow(Errors.inDoubt(exception(problem), problem.has("unknown")));
+    return answer;
+  }
+
+  /** Returns the exception for a recorded error. A workflow that has opted for neither Checked nor actOn may rely on catching Failure. */
+  private Throwable exception(Message problem) {
+    Exception plain = Errors.exception(problem, null);
+    Thrown thrown = Thrown.of(problem).orElse(null);
+    if (thrown == null) return plain;
+    ClassLoader loader = run.type().of.getClassLoader();
+    if (!problem.text("code").isEmpty()) {
+      thrown.restoreCause(plain, loader);
+      return plain;
     }
+    Throwable restored = thrown.restore(loader).orElse(null);
+    if (restored != null && plain.getCause() != null) restored.addSuppressed(plain.getCause()); // the stack in the action
+    if (run.replay == null || input == null && !run.type().isChecked) return restored == null ? plain : new Failure(problem, restored);
+    if (restored == null) throw run.park("the action \"" + name + "\" has thrown a " + thrown.javaClass() + ", which this release lacks: restore that class, and resume the run");
+    return declarable(restored);
+  }
+
+  /** Wraps a checked exception that the calling code cannot expect. That of an action with an input is in the signature of actOn. */
+  private Throwable declarable(Throwable e) {
+    boolean passes = input != null || e instanceof RuntimeException || e instanceof Error || e instanceof InterruptedException || run.method.declared(e) != null;
+    return passes ? e : new CompletionException(e);
+  }
+
+  private String resultPath() {
+    return "the result of the action \"" + name + "\"";
+  }
+
+  private Json encode(Object value) {
+    try {
+      return result.write(resultPath(), value).orAbsent();
+    } catch (RuntimeException e) {
+      throw unfit(e);
+    }
+  }
+
+  private <T> T decode(Json json, boolean recorded) {
+    boolean replayed = recorded && run.replay != null;
+    try {
+      T value = result.read(resultPath(), json);
+      if (replayed && value != null && json != null && json.hasParts()) {
+        LostMembers.find(json, result.writeUncompared(resultPath(), value), run.type().isChecked).ifPresent(member -> {
+          throw new Mismatch(member + " is recorded, and its type lacks that field").at(resultPath());
+        });
+      }
+      return value;
+    } catch (RuntimeException e) {
+      throw replayed ? run.park(e.getMessage() + ": restore the type, and resume the run") : unfit(e);
+    }
+  }
+
+  /** Parks the invocation for a result that cannot be converted, since the action has happened. */
+  private RuntimeException unfit(RuntimeException e) {
+    request(acted().with("happened", true).with(Errors.ending(e, null)));
+    return e;
   }
 
   /** Reports the exception of an action, and throws it in the form that the method gets. For a workflow, the reply throws the recorded error. */
-  private static RuntimeException failed(Run run, Message end, Throwable e) {
+  private RuntimeException failed(Throwable e) {
     if (e instanceof Failure f && f.problem == null && f.getClass() != Failure.class && run.type().failure(f.code()) != f.getClass()) {
       e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);
     }
-    boolean unknown = Context.request(end.with(Errors.ending(Errors.inDoubt(e, false), null))).await().has("unknown");
-    boolean passes = e instanceof RuntimeException || e instanceof Error || e instanceof InterruptedException || run.method.declared(e) != null;
-    throw Unchecked.rethrow(Errors.inDoubt(passes ? e : new CompletionException(e), unknown));
+    boolean unknown = request(acted(Errors.ending(Errors.inDoubt(e, false), null), e)).has("unknown");
+    throw Unchecked.rethrow(Errors.inDoubt(declarable(e), unknown));
   }
 
   /** Sends a request about an answer, which a method may make only inside an action. */
-  static Reply request(Message m) {
+  static Reply requestAboutAnswer(Message m) {
     var c = Context.get();
     if (c.run() != null && c.action() == null) throw new PawlError("bad_method", "an answer counts at once, whatever becomes of the method: give it inside act");
     return Context.request(m, c.run());

@@ -24,6 +24,7 @@ final class ActorType {
   final Class<? extends Actor> of;
   final String name;
   final boolean isWorkflow;
+  final boolean isChecked;
   final Map<String, ActorMethod> methods = new TreeMap<>();
   private final Map<Class<?>, ActorMethod> byReference = new ConcurrentHashMap<>();
 
@@ -35,6 +36,8 @@ final class ActorType {
     this.of = of;
     name = Shape.nameOf(of);
     isWorkflow = Workflow.class.isAssignableFrom(of);
+    isChecked = of.isAnnotationPresent(Checked.class);
+    if (isChecked && !isWorkflow) throw new PawlError("bad_method", "@Checked of " + name + " is for a workflow: for an actor there is @ParkOnPanic");
     // A method that is inherited from a class that is not public shows only as a bridge.
     for (Class<?> c = of; c != Actor.class; c = c.getSuperclass()) {
       var seen = new HashSet<String>();

@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.PriorityBlockingQueue;
@@ -122,7 +124,23 @@ final class Containers {
     } catch (Mismatch e) {
       throw e.in("[" + to.size() + "]");
     }
-    return to;
+    return from instanceof Set<?> set && Replay.current() != null && hasNoOrder(set) ? sorted(to) : to;
+  }
+
+  private static boolean hasNoOrder(Set<?> set) {
+    return !(set instanceof EnumSet) && !set.spliterator().hasCharacteristics(Spliterator.ORDERED);
+  }
+
+  /** A replay compares the inputs of steps, and the order of a set such as Set.of differs between JVMs. */
+  private static List<Object> sorted(List<Object> trees) {
+    var byText = new TreeMap<String, List<Object>>();
+    for (Object tree : trees) byText.computeIfAbsent(Json.of(withSortedMembers(tree)).text(), text -> new ArrayList<>()).add(tree);
+    return byText.values().stream().flatMap(List::stream).toList();
+  }
+
+  private static Object withSortedMembers(Object tree) {
+    if (tree instanceof Map<?, ?> map) return new TreeMap<>(entries(map, name -> name, Containers::withSortedMembers));
+    return tree instanceof List<?> list ? items(list, Containers::withSortedMembers) : tree;
   }
 
   static Map<Object, Object> entries(Map<?, ?> from, UnaryOperator<Object> convertKey, UnaryOperator<Object> convert) {

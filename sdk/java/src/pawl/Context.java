@@ -12,8 +12,9 @@ record Context(Run run, Map<String, String> labels, String action, long turn) {
     this(run, labels, action, 0);
   }
 
-  Context inTurn(long turn) {
-    return new Context(run, labels, action, turn);
+  /** Returns the run if this is the code of a workflow outside of its actions, and otherwise null. */
+  Run workflow() {
+    return run != null && run.isWorkflow() && action == null ? run : null;
   }
 
   static Context get() {
@@ -66,7 +67,8 @@ record Context(Run run, Map<String, String> labels, String action, long turn) {
     throw Misuse.refused(new PawlError("bad_method", use + " works only in a workflow, and " + run + " is a method of an actor: write a class that extends Workflow, or " + instead));
   }
 
-  private static PawlError stray(String message) {
+  /** Logs a misuse whose exception may reach nobody, and fails an exploration. */
+  static PawlError stray(String message) {
     var error = Misuse.refused(new PawlError("not_in_method", message));
     var exploring = App.exploring;
     if (exploring != null) exploring.strayed(error);

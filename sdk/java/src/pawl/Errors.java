@@ -18,15 +18,11 @@ final class Errors {
   private static final int TEXT_LIMIT = 64 << 10;
   private static final int DETAIL_LIMIT = 4 << 20;
 
-  /** Constructors that run only that of Exception, since an error's own may have any parameters. */
+  /** Constructors that run only that of Throwable, since an error's own may have any parameters. */
   private static final ClassValue<Constructor<?>> BLANKS = new ClassValue<>() {
     @Override
     protected Constructor<?> computeValue(Class<?> type) {
-      return (Constructor<?>) Unchecked.call(() -> {
-        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory"); // the JDK exports it for this purpose
-        return factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-            .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, Exception.class.getConstructor(String.class));
-      });
+      return Unchecked.call(() -> inherited(type, Throwable.class.getConstructor(String.class)));
     }
   };
 
@@ -34,6 +30,18 @@ final class Errors {
   private static final Set<Throwable> DOUBTED = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   private Errors() {}
+
+  /** Returns a constructor of a type that runs only one of a superclass. */
+  static Constructor<?> inherited(Class<?> type, Constructor<?> ofSuperclass) throws ReflectiveOperationException {
+    Class<?> factory = Class.forName("sun.reflect.ReflectionFactory"); // the JDK exports it for this purpose
+    return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+        .invoke(factory.getMethod("getReflectionFactory").invoke(null), type.asSubclass(ofSuperclass.getDeclaringClass()), ofSuperclass);
+  }
+
+  /** Returns an exception whose own fields are not set. */
+  static Throwable blank(Class<?> type, String message) {
+    return (Throwable) Unchecked.call(() -> BLANKS.get(type).newInstance(message));
+  }
 
   static boolean doubted(Throwable e) {
     return DOUBTED.contains(e);
@@ -76,7 +84,7 @@ final class Errors {
     return new Message().with("message", cut(message)).with("unknown", doubted(e) ? Boolean.TRUE : null);
   }
 
-  private static String cut(String text) {
+  static String cut(String text) {
     return text.substring(0, Math.min(text.length(), TEXT_LIMIT));
   }
 
@@ -104,8 +112,7 @@ final class Errors {
     Run run = Context.get().run();
     if (type == null && run != null) type = run.type().failure(code);
     if (type == null || Modifier.isAbstract(type.getModifiers())) return new Failure(problem);
-    var blank = BLANKS.get(type);
-    var e = (Exception) Unchecked.call(() -> blank.newInstance(problem.text("message")));
+    var e = (Exception) blank(type, problem.text("message"));
     if (problem.get("detail") instanceof Json json && json.text().startsWith("{")) {
       var in = new JsonReader(json.text());
       var detail = in.object(name -> in.raw());
@@ -114,12 +121,12 @@ final class Errors {
     return e;
   }
 
-  private static void eachField(Throwable e, BiConsumer<Field, Codec> visit) {
+  static void eachField(Throwable e, BiConsumer<Field, Codec> visit) {
     var shape = Shape.of(e.getClass());
     for (var field : shape.fields()) {
       try {
         visit.accept(field, Codec.of(shape.resolve(field.getGenericType()), "detail"));
-      } catch (PawlError notData) {
+      } catch (RuntimeException | LinkageError notData) {
         // Code and message are of use without this field.
       }
     }

@@ -60,7 +60,15 @@ final class ExploringLink extends Link {
 
   /** Fails the scenario after a misuse on another thread, whose future may swallow the error. */
   synchronized void strayed(PawlError error) {
-    if (Thread.currentThread() != playing) stray = error;
+    if (!isScenario()) stray = error;
+  }
+
+  synchronized boolean isScenario() {
+    return Thread.currentThread() == playing;
+  }
+
+  synchronized List<Run> runs() {
+    return List.copyOf(runs.values());
   }
 
   private synchronized void failIfStrayed() {
@@ -118,7 +126,7 @@ final class ExploringLink extends Link {
   /** Reports whether the scenario and all methods wait for answers. */
   private synchronized boolean atRest() {
     long waiting = replies.values().stream().filter(reply -> (reply.run() == null || !reply.run().isWorkflow()) && reply.done().getNumberOfDependents() > 0).count();
-    long idleWorkflows = runs.values().stream().filter(run -> run.isWorkflow() && run.idleness.isIdle()).count();
+    long idleWorkflows = runs.values().stream().filter(run -> run.isWorkflow() && run.turns.allWait()).count();
     return waiting + idleWorkflows >= runs.size() + scenarios;
   }
 }

@@ -18,9 +18,13 @@ public class Failure extends RuntimeException {
   }
 
   Failure(Message problem) {
+    this(problem, problem.has("stack") ? new Remote(problem.text("stack")) : null);
+  }
+
+  Failure(Message problem, Throwable cause) {
     super(problem.text("message"));
     this.problem = problem;
-    if (problem.has("stack")) initCause(new Remote(problem.text("stack")));
+    if (cause != null) initCause(cause);
   }
 
   /** Returns the simple name of the error's class, or its {@link Name}. */

@@ -101,6 +101,8 @@ class Layout {
         .with("park_on_panic", type.of.isAnnotationPresent(ParkOnPanic.class) ? Boolean.TRUE : null)
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds())
+        .with("checked", type.isChecked ? Boolean.TRUE : null)
+        .with("suspend_after", type.isWorkflow ? SuspendAfter.parse(System.getenv("PAWL_SUSPEND_AFTER")) : null)
         .with("keep", keep());
     if (type.isWorkflow) described.members().keySet().removeAll(List.of("readonly", "fields", "was")); // it has none of these
     return described;

@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 class Link {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final List<String> ABILITIES = List.of("cancel", "decode"); // the newer ops that this package understands
+  private static final List<String> ABILITIES = List.of("cancel", "decode", "replay"); // the newer ops that this package understands
   private static final Set<String> KEYED = Set.of("call", "start", "publish", "offer");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -70,6 +70,7 @@ class Link {
     hello();
     if (more.stream().anyMatch(Layout::needsRetries)) need("retries");
     if (more.stream().anyMatch(hosted -> hosted.type.isWorkflow)) need("workflows");
+    if (more.stream().anyMatch(hosted -> hosted.type.isChecked)) need("replay");
   }
 
   /** Returns the layout of a class. That of a hosted one leaves out the services that its factory knows. */
@@ -93,6 +94,10 @@ class Link {
     } else if (!abilities.contains(ability)) {
       throw new PawlError("bad_method", "the engine lacks the ability " + ability + ": use an engine that is as new as the SDK");
     }
+  }
+
+  synchronized boolean can(String ability) {
+    return abilities != null && abilities.contains(ability);
   }
 
   /** Waits until the engine knows all hosted types. */
@@ -129,15 +134,23 @@ class Link {
   }
 
   Reply request(Message m, Run run) {
+    return request(m, run, new CompletableFuture<>());
+  }
+
+  Reply request(Message m, Run run, CompletableFuture<Message> done) {
     long n = numbers.incrementAndGet();
-    if (run == null && m.text("key").isEmpty() && KEYED.contains(m.text("op"))) m.with("key", keys + n); // so it counts once
-    var reply = new Reply(run, addressed(m.with("n", n), run).line(), new CompletableFuture<>());
+    if (run == null && m.text("key").isEmpty() && KEYED.contains(m.text("op"))) {
+      ForeignThreads.check(m);
+      m.with("key", keys + n); // so it counts once
+    }
+    var reply = new Reply(run, addressed(m.with("n", n), run).line(), done);
     LineWriter out;
     synchronized (this) {
       if (run != null && run.over) throw run.cancellation();
       if (failure != null) throw new PawlError(failure.code(), failure.getMessage());
       replies.put(n, reply);
       if (run != null) run.requests.add(n);
+      if (run != null && run.isWorkflow()) run.turns.requested();
       if ((out = writer) == null) return reply;
       out.add(reply.line());
     }
@@ -243,7 +256,7 @@ class Link {
   void take(Message m) throws IOException {
     switch (m.text("op")) {
       case "run" -> start(begin(m));
-      case "done" -> answered(m).ifPresent(reply -> reply.done().complete(m));
+      case "done" -> answered(m).ifPresent(reply -> reply.complete(m));
       default -> control(m);
     }
   }
@@ -266,7 +279,7 @@ class Link {
     switch (m.text("op")) {
       case "flush" -> run.ifPresent(r -> threads.execute(r::flush));
       case "cancel" -> run.ifPresent(r -> cancel(r, m.has("rests")));
-      case "idle" -> run.ifPresent(r -> r.idleness.ask());
+      case "idle" -> run.ifPresent(r -> r.turns.askIdle());
       case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);

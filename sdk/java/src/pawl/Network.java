@@ -12,7 +12,7 @@ final class Network {
   private static final Set<String> CLASSES = Set.of(
       "java.net.SocketException", "java.net.UnknownHostException", "java.io.InterruptedIOException", "java.io.EOFException",
       "java.nio.channels.ClosedChannelException", "java.net.http.HttpTimeoutException", "java.util.concurrent.TimeoutException",
-      "java.sql.SQLTransientException", "java.sql.SQLRecoverableException");
+      "java.sql.SQLTransientException", "java.sql.SQLRecoverableException", "com.stripe.exception.ApiConnectionException");
 
   /** Of Apache HttpClient 4 and 5, and of Reactor Netty. */
   private static final Set<String> SIMPLE_NAMES = Set.of(

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** The entry points, for {@code import static pawl.Pawl.*}. All are safe for concurrent use. */
 public final class Pawl {
@@ -19,6 +20,16 @@ public final class Pawl {
   /** The code of an action without a result. */
   public interface VoidAction {
     void run(String key) throws Exception;
+  }
+
+  /** The code of an action with an input: see {@link #actOn}. */
+  public interface ActionOn<I, T, X extends Exception> {
+    T run(I input, String key) throws X;
+  }
+
+  /** The code of an action with an input and without a result. */
+  public interface VoidActionOn<I, X extends Exception> {
+    void run(I input, String key) throws X;
   }
 
   /** Code with a result. */
@@ -131,8 +142,8 @@ public final class Pawl {
    * <p>After a try that may have happened, a Failure keeps the undo and the key: see {@link #outcomeUnknown}. A result
    * that does not fit its type parks the invocation.
    *
-   * <p>A {@link Workflow} must take the same way in each attempt. So there any other exception is recorded too, and arrives as
-   * a Failure with an empty code, whose outcome is unknown.
+   * <p>A {@link Workflow} must take the same way in each attempt. So there any other exception is recorded too, and its outcome is
+   * unknown. Unless the workflow is {@link Checked}, it arrives as the cause of a Failure with an empty code.
    */
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, Limit limit) {
     return Actions.perform(name, Codec.of(result), code, undo, limit);
@@ -179,6 +190,40 @@ public final class Pawl {
     act(name, code, null);
   }
 
+  /**
+   * Is {@link #act} with an input, which must be data: {@code actOn("charge", Receipt.class, bank::charge, order)}. A {@link
+   * Workflow} finds the recorded result by name and input, so it never takes the result for another order. Operators see the input.
+   *
+   * <p>An exception of the code arrives with its own class, also a checked one. A workflow gets a copy, the same in each replay,
+   * with the message, the causes, and the fields that are data. The undo may be null.
+   */
+  public static <I, T, X extends Exception> T actOn(String name, Class<T> result, ActionOn<I, T, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
+    return Actions.performOn(name, Codec.of(result), code, input, undo, options);
+  }
+
+  public static <I, T, X extends Exception> T actOn(String name, Class<T> result, ActionOn<I, T, X> code, I input) throws X {
+    return actOn(name, result, code, input, null);
+  }
+
+  public static <I, T, X extends Exception> T actOn(String name, TypeOf<T> result, ActionOn<I, T, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
+    return Actions.performOn(name, result.codec(), code, input, undo, options);
+  }
+
+  public static <I, T, X extends Exception> T actOn(String name, TypeOf<T> result, ActionOn<I, T, X> code, I input) throws X {
+    return actOn(name, result, code, input, null);
+  }
+
+  public static <I, X extends Exception> void actOn(String name, VoidActionOn<I, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
+    Pawl.<I, Void, X>actOn(name, Void.class, (given, key) -> {
+      code.run(given, key);
+      return null;
+    }, input, undo, options);
+  }
+
+  public static <I, X extends Exception> void actOn(String name, VoidActionOn<I, X> code, I input) throws X {
+    actOn(name, code, input, null);
+  }
+
   /** Tells whether the action or request that has failed with this exception may still have happened. */
   public static boolean outcomeUnknown(Throwable thrown) {
     Throwable e = Errors.unwrapped(thrown, null);
@@ -211,7 +256,7 @@ public final class Pawl {
 
   /** Answers a question by its id. The first answer counts. A method gives it inside an action. */
   public static void answer(String id, Object value) {
-    Actions.request(Message.of("answer").with("inv", id).with("value", Codec.loose("the answer", value))).await();
+    Actions.requestAboutAnswer(Message.of("answer").with("inv", id).with("value", Codec.loose("the answer", value))).await();
   }
 
   /** Describes the running method. It is empty outside of methods, and on threads that a method has started. */
@@ -231,10 +276,47 @@ public final class Pawl {
     return run != null && (run.over || (run.interrupted || run.isLate()) && Context.get().action() != null);
   }
 
-  /** Returns the time of the machine, and in an exploration the virtual one. */
+  /**
+   * Returns the time of the machine, and in an exploration the virtual one. The code of a {@link Workflow}, outside of its actions,
+   * gets the same time in each replay: that of the run's start, or of the end of its last action, call or wait, in whole milliseconds.
+   */
   public static Instant now() {
-    var exploring = App.exploring;
-    return exploring == null || exploring.now == null ? Instant.now() : exploring.now;
+    return Replay.now();
+  }
+
+  /**
+   * Returns a number in [0, 1) that is the same in each replay of a {@link Workflow}. Each call returns another number. The name
+   * says what the number is for, so that a release can add a use without changing the others. Make secrets in an action instead.
+   */
+  public static double random(String name) {
+    return Replay.random(name);
+  }
+
+  public static double random() {
+    return random("");
+  }
+
+  /** Is {@link #random(String)} for a UUID of version 4. */
+  public static UUID uuid(String name) {
+    return Replay.uuid(name);
+  }
+
+  public static UUID uuid() {
+    return uuid("");
+  }
+
+  /**
+   * Lets a release change a {@link Workflow} only for the future of its open runs. It is false where the run has already passed
+   * without the change, and true from the run's present place on. Each replay gets the same answers. Outside of workflows it is true.
+   */
+  public static boolean patched(String name) {
+    return Replay.patched(name);
+  }
+
+  /** Reports whether an earlier attempt of a workflow's run has already run this code. It is for logs and metrics, and must not decide on a step. */
+  public static boolean replaying() {
+    Replay replay = Replay.current();
+    return replay != null && replay.replays;
   }
 
   /** Returns a label of the request, such as {@code traceparent} or a tenant. */

@@ -135,7 +135,7 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
 
   /** Answers the open question of this actor that has a name. See {@link Pawl#answer}. */
   public void answer(String name, Object value) {
-    Pawl.answer(Actions.request(Message.of("find").with("to", to()).with("name", name)).id(), value);
+    Pawl.answer(Actions.requestAboutAnswer(Message.of("find").with("to", to()).with("name", name)).id(), value);
   }
 
   /**

@@ -5,15 +5,27 @@ import java.util.concurrent.ExecutionException;
 
 /** The coming answer to a request. The run is null outside of methods, and the line is then sent again on a new connection. */
 record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
+  void complete(Message answer) {
+    if (run != null && run.replay != null) run.replay.update(answer);
+    if (run != null && run.isWorkflow()) run.turns.answer(done, answer);
+    else done.complete(answer);
+  }
+
   Message await() {
     return await(null);
   }
 
   /** Waits for the answer, and throws its error with a class that the callee declares. */
   Message await(ActorMethod callee) {
-    Message answer = run != null && run.instance.turn.isHeldByCurrentThread() ? getWithoutTurn() : get();
+    Message answer = answer();
     if (answer.has("error")) throw Unchecked.rethrow(Errors.exception(answer.get("error"), callee));
     return answer;
+  }
+
+  /** Waits for the answer, which may have an error. */
+  Message answer() {
+    if (run != null && run == Context.get().workflow()) run.turns.await(done);
+    return run != null && run.instance.turn.isHeldByCurrentThread() ? getWithoutTurn() : get();
   }
 
   <T> T value(Codec codec, ActorMethod callee) {
@@ -25,9 +37,11 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
   }
 
   private Message getWithoutTurn() {
+    run.instance.turn.unlock();
     try {
-      return run.withoutTurn(() -> run.waiting(done, this::get));
+      return get();
     } finally {
+      run.instance.turn.lock();
       run.instance.refresh();
     }
   }
@@ -36,6 +50,7 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
     try {
       return done.get();
     } catch (ExecutionException e) {
+      if (run != null) run.check();
       throw Unchecked.rethrow(e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** One attempt of a method, on a thread of its own. That of a workflow has a further thread for each branch. */
 final class Run implements Runnable {
@@ -18,7 +16,8 @@ final class Run implements Runnable {
   final Message message;
   final long number;
   final Set<Long> requests = new HashSet<>(); // unanswered; guarded by the link
-  final Idleness idleness; // null unless it is a workflow
+  final Turns turns; // null unless it is a workflow
+  final Replay replay; // null unless it is a workflow, and the engine has the ability replay
   volatile boolean over; // it has ended, or no longer counts
   volatile PawlError mistake; // it fails the method, even if that catches it
   ActorMethod method;
@@ -29,7 +28,8 @@ final class Run implements Runnable {
   private final List<Thread> acting = new ArrayList<>(); // those that run the code of an action
   private final List<Thread> late = new ArrayList<>(); // those whose try of an action has timed out
   volatile boolean interrupted; // a cancel has reached its actions
-  private volatile boolean rests; // it is over since its workflow goes to disk
+  volatile boolean rests; // it is over since its workflow goes to disk
+  private int ignoredEnds; // counts the uses of Pawl by a workflow that is over
   private Message tail;
   private boolean ended;
 
@@ -39,11 +39,12 @@ final class Run implements Runnable {
     this.instance = instance;
     this.message = message;
     number = message.number("run");
-    idleness = message.text("method").equals(Workflow.METHOD) ? new Idleness(this::confirmIdle) : null;
+    replay = message.has("seed") ? new Replay(message) : null;
+    turns = message.text("method").equals(Workflow.METHOD) ? new Turns(replay != null, this::confirmIdle) : null;
   }
 
   boolean isWorkflow() {
-    return idleness != null;
+    return turns != null;
   }
 
   private void confirmIdle() {
@@ -63,7 +64,7 @@ final class Run implements Runnable {
   @Override
   public void run() {
     try {
-      withTurn(() -> {
+      onThisThread(() -> {
         byte[] end = new Context(this, message.get("labels"), null).within(this::attempt);
         ended = true;
         link.end(this, writer, end);
@@ -75,44 +76,31 @@ final class Run implements Runnable {
     writer.flush(link.quiet());
   }
 
-  /** Runs code of this run on the calling thread, which meanwhile holds the turn, and is interrupted if the run no longer counts. */
-  void withTurn(Runnable code) {
+  /** Runs code of this run on the calling thread, which is interrupted if the run no longer counts. A method holds the turn of its actor. */
+  void onThisThread(Runnable code) {
     synchronized (this) {
       threads.add(Thread.currentThread());
     }
-    instance.turn.lock();
+    if (isWorkflow()) ForeignThreads.watch();
+    else instance.turn.lock();
     try {
       code.run();
     } finally {
-      instance.turn.unlock();
+      if (!isWorkflow()) instance.turn.unlock();
       synchronized (this) {
         threads.remove(Thread.currentThread());
       }
     }
   }
 
-  /** Gives up the turn while some code runs. */
-  <T> T withoutTurn(Callable<T> code) {
-    instance.turn.unlock();
-    try {
-      return Unchecked.call(code);
-    } finally {
-      instance.turn.lock();
-    }
+  /** Parks the run of a workflow, and ends its code without an exception that it could handle. */
+  RuntimeException park(String why) {
+    report(Message.of("park").with("error", new Message().with("message", why)));
+    link.cancel(this, true);
+    throw cancellation();
   }
 
-  /** Runs code that blocks until a future is complete. The thread of a workflow counts as idle meanwhile. */
-  <T> T waiting(CompletableFuture<?> until, Supplier<T> block) {
-    if (!isWorkflow()) return block.get();
-    idleness.beginWait(until);
-    try {
-      return block.get();
-    } finally {
-      idleness.endWait(until);
-    }
-  }
-
-  /** Ends a run that cannot begin now. */
+  /** Ends a run that cannot begin or go on now. */
   void postpone(String why) {
     link.end(this, writer, Message.of("end").with("run", number).with(Errors.again(new Retry(why))).line());
     writer.flush(false);
@@ -174,23 +162,13 @@ final class Run implements Runnable {
       method = type().named(message.text("method"));
       instance.refresh();
       if (!instance.active && message.has("obj")) activate();
-      Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), this::invoke);
+      Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), () -> method.invoke(instance.actor, message));
       return success(value);
     } catch (Throwable e) {
       instance.rollBack();
       return failure(Errors.unwrapped(e, method));
     } finally {
       instance.guard.leave();
-    }
-  }
-
-  /** Calls the method. For the hooks, which count errors, a workflow that goes to disk has returned null. */
-  private Object invoke() {
-    try {
-      return method.invoke(instance.actor, message);
-    } catch (AttemptOver e) {
-      if (rests) return null;
-      throw e;
     }
   }
 
@@ -253,6 +231,7 @@ final class Run implements Runnable {
 
   /** Throws unless the method may still use Pawl. */
   void check() {
+    if (over && isWorkflow()) AttemptOver.slowDownLoop(this, ++ignoredEnds);
     if (over) throw cancellation();
     if (tail != null) throw tailMisuse();
   }

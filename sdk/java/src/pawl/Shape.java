@@ -73,6 +73,7 @@ record Shape(Class<?> raw, List<Shape> arguments) {
       if (hides && !Throwable.class.isAssignableFrom(raw)) { // an error must be reported in any case
         throw new PawlError("bad_payload", field + " hides a field of a superclass: rename one");
       }
+      if (Throwable.class.isAssignableFrom(raw) && !field.trySetAccessible()) continue;
       field.setAccessible(true);
       fields.add(field);
     }

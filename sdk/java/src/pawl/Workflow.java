@@ -2,7 +2,6 @@ package pawl;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -13,7 +12,7 @@ import java.util.Objects;
  * that another process hosts.
  *
  * <pre>{@code
- * class Trial extends Workflow {
+ * public @Checked class Trial extends Workflow {
  *   public String run(String email) {
  *     sleep("trial", Duration.ofDays(3));
  *     return receive("paid", Payment.class, Duration.ofDays(7)).plan();
@@ -26,19 +25,25 @@ import java.util.Objects;
  * <p>The id of a run is its idempotency key: while the run is open, and for 7 days after its end ({@link Keep}), a start with
  * that id finds the run, whatever its input.
  *
- * <p>When a run has only waited for a second, it goes to disk. Its waits then throw an {@link Error}, which passes {@code catch
+ * <p>For a wait of over two minutes (PAWL_SUSPEND_AFTER), a run goes to disk. Its waits then throw an {@link Error}, which passes {@code catch
  * (Exception e)}. Finally blocks run, but cannot use Pawl. When the wait is over, the function runs again from its top, on a new
- * object, and finds the results of all that it has done. So it must use the network, the clock and random numbers only in
- * actions. Its calls and tells happen once, and a tell leaves at once.
+ * object, and finds the results of all that it has done. So it must take the same steps with the same inputs: use the network
+ * only in actions, and take the time and random values from {@link Pawl#now}, {@link Pawl#random} and {@link Pawl#uuid}. Its calls and
+ * tells happen once, and a tell leaves at once.
  *
- * <p>A name that comes again after its earlier use has ended counts up, so a loop needs no names of its own. Two open uses of
- * one name are the error {@code key_reused}. A run has at most 10,000 names: an endless loop continues with a tail call to itself.
+ * <p>A step is found by its name and its input ({@link Pawl#actOn}), so loops and branches need no names of their own.
+ * A run has at most 10,000 steps: an endless loop continues with a tail call to itself.
  * After a cancel, each wait throws a {@link PawlError} with the code {@code canceled}.
  */
 public abstract class Workflow extends Actor {
   /** The code of one branch of {@link #parallelMap}. */
   public interface Branch<I, O, X extends Exception> {
     O run(I item) throws X;
+  }
+
+  /** The code that takes the result of a branch of {@link #parallelAsCompleted}. */
+  public interface Arrival<I, O, X extends Exception> {
+    void accept(I item, O result) throws X;
   }
 
   /** The name under which the engine knows the function of every workflow. */
@@ -125,13 +130,27 @@ public abstract class Workflow extends Actor {
 
   /**
    * Runs a branch for each item, side by side, and returns the results in the order of the items. Unlike the code of other
-   * threads, a branch belongs to the run: it can act, call and wait. Put the item into each name, such as {@code "ship/" + sku}.
+   * threads, a branch belongs to the run: it can act, call and wait.
    *
-   * <p>The branches take turns, so the variables that they share need no locks. Only the code of their actions runs at the same
-   * time. When all branches have ended, this throws the exception of the first one in the list that has failed.
+   * <p>The branches take turns: one runs until it waits for Pawl, and a replay has the same turns. So the variables that they share
+   * need no locks, and they must not wait for each other with locks or futures. Only the code of their actions runs at the same time.
+   * When all branches have ended, this throws the exception of the first one in the list that has failed.
    */
   public static <I, O, X extends Exception> List<O> parallelMap(Collection<? extends I> items, Branch<I, O, X> code) throws X {
-    return Branches.run(new ArrayList<I>(items), code);
+    return parallelMap(items, 0, code);
+  }
+
+  /** At most limit branches are under way at a time; 0 is no limit. */
+  public static <I, O, X extends Exception> List<O> parallelMap(Collection<? extends I> items, int limit, Branch<I, O, X> code) throws X {
+    return new Branches<>(items, limit, code).run((item, result) -> {});
+  }
+
+  /**
+   * Runs branches as {@link #parallelMap} does, and passes their results on as they come, one at a time. The code that takes
+   * them may act, call and wait. If it throws, no further branch is started, and its exception follows the end of the others.
+   */
+  public static <I, O, X extends Exception> void parallelAsCompleted(Collection<? extends I> items, int limit, Branch<I, O, ? extends X> code, Arrival<I, O, ? extends X> each) throws X {
+    new Branches<>(items, limit, code).run(each);
   }
 
   /** Runs different branches side by side, as {@link #parallelMap} does. */

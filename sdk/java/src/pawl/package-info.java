@@ -4,6 +4,6 @@
  *
  * <p>Inside, a Link speaks docs/reference/protocol.md with the engine over a Connection. It starts a Run on a thread for each
  * attempt of a method. An Instance holds an actor and finds the changes of its fields, which a Codec converts. The Run of a
- * workflow may have Branches, and its Idleness tells the engine when it can go to disk.
+ * workflow may have Branches, which take Turns in an order that each replay repeats.
  */
 package pawl;

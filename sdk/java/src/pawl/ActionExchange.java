@@ -1,0 +1,62 @@
+package pawl;
+
+import java.util.concurrent.CompletableFuture;
+
+/** The messages of one action. In a workflow its thread gives up the turn with the first message, and gets it back with the action's end. */
+final class ActionExchange implements AutoCloseable {
+  private final Run run;
+  private final Turns turns; // null in a method
+  private String key; // of the try that runs without the turn, or null
+
+  ActionExchange(Run run) {
+    this.run = run;
+    turns = run.turns;
+  }
+
+  /** Sends act or acted, and returns the answer: the key of the next try, or the action's end. */
+  Message request(Message m) {
+    if (turns == null) return Context.request(m).answer();
+    run.check();
+    var done = new CompletableFuture<Message>();
+    var goOn = new CompletableFuture<Void>();
+    done.whenComplete((answer, error) -> {
+      if (error == null && answer.has("key")) {
+        turns.beginTry();
+        goOn.complete(null);
+      } else {
+        turns.queue(goOn);
+      }
+    });
+    Reply reply = run.link.request(keyed(m), run, done);
+    if (key == null) turns.pass();
+    else turns.endTry();
+    key = null;
+    goOn.join();
+    Message answer = reply.answer();
+    key = answer.get("key");
+    return answer;
+  }
+
+  /** Sends an acted for which the engine requires no answer. A workflow still waits for one, unless the place of this end is certain. */
+  Message report(Message acted) {
+    if (turns == null) return run.report(acted);
+    if (!turns.endTryIfAlone()) return request(acted);
+    if (run.replay != null) keyed(acted).with("now", run.replay.advance());
+    key = null;
+    return run.report(acted);
+  }
+
+  private Message keyed(Message m) {
+    return run.replay == null ? m : m.with("key", key);
+  }
+
+  /** Takes the turn back after a try whose end could not be sent. */
+  @Override
+  public void close() {
+    if (key == null) return;
+    var turn = new CompletableFuture<Void>();
+    turns.queue(turn);
+    turns.endTry();
+    turn.join();
+  }
+}
