@@ -186,8 +186,10 @@ func (c *Component) awaitAnnouncements(ctx context.Context) {
 	}
 }
 
-// announceUnbegun calls announceWaiting for the requests that are next on their actors after a drain.
+// announceUnbegun calls announceWaiting for the requests that are next on their actors after a drain. It also records
+// the ends that halted runs have seen, so that their replays see the same.
 func (c *Component) announceUnbegun(ctx context.Context) {
+	var runs []*Attempt
 	var waiting []*engine.Request
 	c.mu.Lock()
 	for a := range c.mu.actors.All {
@@ -201,11 +203,18 @@ func (c *Component) announceUnbegun(ctx context.Context) {
 			if (!e.claimed() || e.phase == refusing) && e.promiseBegin() {
 				waiting = append(waiting, e.d.Request)
 			}
+			if attempt := e.inv.Load(); attempt != nil && attempt.run != nil {
+				runs = append(runs, attempt)
+			}
 		}
 	}
 	c.mu.Unlock()
 	slices.SortFunc(waiting, func(x, y *engine.Request) int { return x.ID.Compare(y.ID) })
 	for i := 0; i < len(waiting) && ctx.Err() == nil; i++ {
 		c.announceWaiting(waiting[i])
+	}
+	slices.SortFunc(runs, func(x, y *Attempt) int { return x.req.ID.Compare(y.req.ID) })
+	for i := 0; i < len(runs) && ctx.Err() == nil; i++ {
+		runs[i].RecordResults()
 	}
 }

@@ -6,6 +6,7 @@ import "github.com/pawl-go/pawl/spec/model"
 const (
 	DelegatesBySweep   model.Mutant = "delegates-by-sweep"  // rule 4: a cancel holds for a delegate once the sweep has reached it
 	WaitersUnannounced model.Mutant = "waiters-unannounced" // rule 3: a crash counts an attempt of a delegate that waits for its permit
+	LosersBySweep      model.Mutant = "losers-by-sweep"     // rule 4: a cancel leaves the running losers of a closed join to the sweep
 	LosersStay         model.Mutant = "losers-stay"         // rule 2: a success after the first answer is dropped
 	RemovedFirst       model.Mutant = "removed-first"       // rule 2: the sweep removes a result, and sends its undo in a later record
 )
@@ -33,6 +34,7 @@ type Batch struct {
 		booked, undone, everBegun bool // in the history
 	}
 	stopped, canceled bool // the join is closed or cancelled; a client's cancel has returned
+	interrupted       bool // the components have been told to stop the running delegates
 	crashed           bool
 
 	beganMarked, falseDoubt bool // in the history
@@ -45,7 +47,7 @@ func (b Batch) Steps(m model.Mutant, step func(string, Batch)) {
 	for _, d := range b.of {
 		free = free && d.place != begun && d.place != acting
 	}
-	rule("cancel", !b.stopped, func(b *Batch) { b.stopped, b.canceled = true, true })
+	rule("cancel", !b.canceled, func(b *Batch) { b.stopped, b.canceled, b.interrupted = true, true, !b.stopped || m != LosersBySweep })
 	rule("crash", !b.crashed, func(b *Batch) {
 		b.crashed = true
 		for i := range b.of {
@@ -58,7 +60,7 @@ func (b Batch) Steps(m model.Mutant, step func(string, Batch)) {
 	})
 	for i, name := range []string{"a", "b", "c"} {
 		d := b.of[i]
-		marked := d.marked || b.stopped && m != DelegatesBySweep
+		marked := d.marked || (b.interrupted || b.stopped && d.place == queued) && m != DelegatesBySweep
 		rule(name+" begins", d.place == queued && free && !marked, func(b *Batch) { b.of[i].place, b.of[i].everBegun = begun, true })
 		rule(name+" acts", d.place == begun && !marked, func(b *Batch) { b.of[i].place, b.beganMarked = acting, b.beganMarked || b.canceled })
 		rule(name+" succeeds", d.place == acting, func(b *Batch) { b.of[i].place, b.of[i].succeeded, b.of[i].booked = ended, true, true })

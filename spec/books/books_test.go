@@ -27,14 +27,22 @@ func TestPurchase(t *testing.T) {
 	holds(t, Purchase{}, map[model.Mutant]string{
 		RepetitionHasNewKeys: "an error has no doubt", RefusalEndsDoubt: "an error has no doubt", TimeOutRenews: "a refusal is renewed",
 		UnreachedStays: "both cards stand", DoubtFromCode: "an error has no doubt", BeginsUnannounced: "an error has no doubt",
+		OnlySuccessSettles: "both cards stand", OnlyAttemptsSettle: "both cards stand",
 		WaitersAreCut: "an error is in doubt", CancelLetsRun: "an action begins",
 	})
 	holds(t, Purchase{Undo: true}, map[model.Mutant]string{UndoneKeyStays: "a key is sent", UnreachedStays: "both cards stand"})
 }
 
+func TestBilling(t *testing.T) {
+	t.Parallel()
+	holds(t, Billing{}, map[model.Mutant]string{RetryRenewsAll: "a debt is paid twice", ResumeByText: "a debt is paid twice"})
+	holds(t, Billing{Waits: true}, map[model.Mutant]string{WaitIsIgnored: "the run leaves out a wait"})
+}
+
 func TestBatch(t *testing.T) {
 	t.Parallel()
 	holds(t, Batch{}, map[model.Mutant]string{
+		LosersBySweep:    "an action begins",
 		DelegatesBySweep: "an action begins", WaitersUnannounced: "a delegate that has never", LosersStay: "a success is not", RemovedFirst: "a success is not",
 	})
 }

@@ -13,6 +13,8 @@ const (
 	RefusalEndsDoubt     model.Mutant = "refusal-ends-doubt"      // rule 1: a refusal spends a key that is in doubt
 	TimeOutRenews        model.Mutant = "time-out-renews"         // rule 2: a time-out of the attempt renews refusals
 	UnreachedStays       model.Mutant = "unreached-stays"         // rule 2: a second card that is not reached again stays
+	OnlySuccessSettles   model.Mutant = "only-success-settles"    // rule 2: an error leaves an unused effect unreported
+	OnlyAttemptsSettle   model.Mutant = "only-attempts-settle"    // rule 2: so does an end between two attempts
 	DoubtFromCode        model.Mutant = "doubt-from-code"         // rule 3: an end between two attempts has no doubt
 	BeginsUnannounced    model.Mutant = "begins-unannounced"      // rule 3: a try begins before it is on record
 	WaitersAreCut        model.Mutant = "waiters-are-cut"         // rules 3 and 5: a crash puts an action in doubt that has not begun
@@ -85,6 +87,7 @@ func (p Purchase) Steps(m model.Mutant, step func(string, Purchase)) {
 	runs := p.place >= before && p.place <= unpaid
 	rule("begin", p.place == between && (!p.canceled || m == CancelLetsRun), func(p *Purchase) { p.place, p.at, p.reached = before, 0, [cards]bool{} })
 	rule("end between two attempts", p.place == between && p.canceled, func(p *Purchase) {
+		p.settleWithoutAttempt(m)
 		p.fail(m)
 		p.inDoubt = p.inDoubt && m != DoubtFromCode
 	})
@@ -159,10 +162,11 @@ func (p *Purchase) goOn() {
 func (p *Purchase) again(renews bool) {
 	p.place, p.retries = between, p.retries+1
 	behind := false
+	firstIsFinal := p.card[1].result == refusal && p.card[1].doubt // an effect has followed, and a later refusal is renewed
 	for i := range p.card {
 		c := &p.card[i]
 		c.fallback = c.fallback || behind && (c.result == value || c.doubt)
-		if renews && c.result == refusal {
+		if renews && c.result == refusal && (i > 0 || !firstIsFinal) {
 			if !c.doubt {
 				c.key, c.inherits = c.key+1, false
 			}
@@ -177,11 +181,26 @@ func (p *Purchase) settle(m model.Mutant, succeeds bool) {
 		switch c := &p.card[i]; {
 		case p.reached[i] || c.result != value && !c.doubt && !c.inherits || m == UnreachedStays:
 		case c.owed && !succeeds: // the error sends its undo
+		case !succeeds && (m == OnlySuccessSettles || c.inherits && c.result == none && !p.hasNewEffect(1-i)):
 		case c.owed && c.fallback && p.card[0].renewed && p.card[0].result == value:
 			p.refunded[i] |= 1 << c.key
 		default:
 			c.reported = true
 		}
+	}
+}
+
+// hasNewEffect reports whether this repetition may have charged a card that no earlier one has charged.
+func (p *Purchase) hasNewEffect(card int) bool {
+	c := p.card[card]
+	return !c.inherits && (c.result == value || c.doubt)
+}
+
+// settleWithoutAttempt reports the effects that the record shows to be replaced.
+func (p *Purchase) settleWithoutAttempt(m model.Mutant) {
+	for i := range p.card {
+		c := &p.card[i]
+		c.reported = c.reported || !c.owed && (c.fallback || c.inherits) && p.hasNewEffect(1-i) && m != OnlyAttemptsSettle
 	}
 }
 
@@ -222,7 +241,7 @@ func (p Purchase) Violation() string {
 		return "an action begins after the cancel"
 	case p.succeeded && standing[0]+standing[1] == 0:
 		return "the call succeeds, and no charge stands"
-	case p.succeeded && standing[0]+standing[1] > 1 && !p.card[0].reported && !p.card[1].reported:
+	case p.place >= failed && standing[0]+standing[1] > 1 && !p.card[0].reported && !p.card[1].reported:
 		return "both cards stand, and neither is reported"
 	case p.place != failed:
 	case open && !p.inDoubt:

@@ -101,7 +101,7 @@ type Checker struct {
 	debts     map[spec.ID][]debt       // the undos of each invocation
 	decided   map[spec.ID]bool         // invocations whose outcome an operator has set
 	outcomes  map[spec.ID]outcome      // final outcomes, and the answers for parked invocations
-	resumed   map[spec.ID][]outcome    // the answers that resumed invocations have had before, which may still be on their way
+	resumed   map[spec.ID][]outcome    // the answers that parked invocations have had before, which may still be on their way
 
 	atOnce         bool   // a record is committed when it is made
 	newest, commit uint64 // positions of records

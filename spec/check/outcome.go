@@ -160,6 +160,9 @@ func (c *Checker) belowDecided(id spec.ID) bool {
 // ended records a final outcome.
 func (c *Checker) ended(id spec.ID, v spec.Value) {
 	c.report.Outcomes++
+	if parked, was := c.outcomes[id]; was { // a parked invocation is skipped or canceled, and its caller keeps the earlier answer
+		put(c, c.resumed, id, append(slices.Clip(c.resumed[id]), parked))
+	}
 	put(c, c.outcomes, id, outcome{v})
 	take(c, c.rests, id)
 	take(c, c.early, id)

@@ -17,13 +17,12 @@ type handler struct {
 
 // Deliver notes the delivered request, so that points can name it.
 func (h *handler) Deliver(d engine.Delivery) {
-	if h.s.dead.Load() {
-		return
-	}
 	h.s.mu.Lock()
 	h.s.mu.requests[d.Request.ID] = d.Request
 	h.s.mu.Unlock()
-	h.Handler.Deliver(d)
+	if !h.s.dead.Load() {
+		h.Handler.Deliver(d)
+	}
 }
 
 // Delivered returns the newest request of each invocation that was delivered to the session.

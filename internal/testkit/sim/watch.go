@@ -310,3 +310,10 @@ func (s *Session) Leave(ctx context.Context) error {
 	}
 	return s.Session.Leave(ctx)
 }
+
+// Retry implements engine.Session. The engine must not hear of a dead component's retry, since it lacks the records before it.
+func (s *Session) Retry(by engine.Attempt, setback engine.Setback) {
+	if !s.dead.Load() {
+		s.Session.Retry(by, setback)
+	}
+}

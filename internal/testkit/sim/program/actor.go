@@ -165,5 +165,9 @@ func (i *instance) Invoke(try *dispatch.Attempt, _ *dispatch.Method, arg []byte)
 	defer r.reportPanic()
 	try.StartTimeout()
 	r.hear()
-	return r.do()
+	res := r.do()
+	if res.Retry == nil {
+		w.returns(r)
+	}
+	return res
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// bank is the world outside of Pawl. It honours idempotency keys, and knows which charges stand.
+// bank is the world outside of Pawl. It honours idempotency keys, and knows which charges stand for each debt.
 // The seed decides how it treats each request. world.mu guards it.
 type bank struct {
 	seed     uint64
@@ -22,8 +22,10 @@ type bank struct {
 type charge struct {
 	key      string
 	name     string        // of the action; empty if the bank has seen only a refund
+	debt     string        // the debt that the program means to pay with it
 	by       []*invocation // have sent the key
 	undo     bool          // the action has an undo
+	undoDue  bool          // an error without doubt relies on that undo
 	paid     bool
 	refunded bool // the key is cancelled, also for later requests
 }
@@ -59,6 +61,16 @@ func (b *bank) of(key string) *charge {
 	return b.charges[key]
 }
 
+// paidByAnother reports whether another key has paid the debt of c.
+func (b *bank) paidByAnother(c *charge) bool {
+	for _, x := range b.charges {
+		if x != c && x.paid && x.debt == c.debt {
+			return true
+		}
+	}
+	return false
+}
+
 // treat draws the treatment of the next request for a name. It depends on nothing but the name and
 // the number of its earlier requests, so that twins meet the same bank.
 func (b *bank) treat(name string) treatment {
@@ -73,13 +85,16 @@ func (b *bank) treat(name string) treatment {
 }
 
 // charge sends one request to the bank. It returns nil, errRefused or errNoAnswer.
-func (w *world) charge(ctx context.Context, by *invocation, name, key string, undo bool) error {
+func (w *world) charge(ctx context.Context, by *invocation, debt, name, key string, undo bool) error {
 	w.mu.Lock()
 	c, t := w.bank.of(key), w.bank.treat(name)
 	if c.name != "" && c.name != name {
 		w.failLocked("the key %s is sent for %s and for %s", key, c.name, name)
 	}
-	c.name, c.undo = name, undo
+	if c.paid && c.debt != debt {
+		w.failLocked("rule 1: the key %s has paid the debt %s, and is sent for %s", key, c.debt, debt)
+	}
+	c.name, c.debt, c.undo = name, debt, undo
 	if !slices.Contains(c.by, by) {
 		c.by = append(c.by, by)
 	}

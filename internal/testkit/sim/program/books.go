@@ -22,15 +22,23 @@ func (w *world) attemptBegins(r *run) {
 	v := r.invocation
 	waited := !v.began && r.try.Step() == 1 || v.retries
 	presumed := r.try.Step() == v.lateStep && r.try.Step() != v.step && r.try.Number() > 1 // see noteLateCalls
-	v.doubted = v.doubted || presumed
-	switch {
-	case !waited || w.cutOff || presumed:
+	v.late = v.late || presumed
+	switch overdue := !v.deadline.IsZero() && time.Since(v.deadline) > 0; {
+	case !waited || !v.dropped && !overdue:
+	case w.exempt(resumedAlone, v.id, !v.dropped && v.parked):
+	case w.exempt(lateCall, v.id, presumed):
+	case w.exempt(cancelOnItsWay, v.id, w.p.Keepers):
+	case w.exempt(cutOffBegins, v.id, v.cut):
 	case v.dropped:
 		w.failLocked("rule 4: %s begins, although it was cancelled while it waited to begin", r.text())
-	case !v.deadline.IsZero() && time.Since(v.deadline) > 0 && !v.parked:
+	default:
 		w.failLocked("rule 4: %s begins, although its deadline has passed while it waited to begin", r.text())
 	}
-	if owner := w.deferring[r.inst.id]; owner != nil && !w.cutOff && !v.within(owner) && !owner.parked {
+	switch owner := w.deferring[r.inst.id]; {
+	case owner == nil || v.within(owner):
+	case w.exempt(deferredLater, owner.id, owner.yields):
+	case w.exempt(cutOffForgets, owner.id, owner.cut):
+	default:
 		w.failLocked("rule 4: %s begins before the deferred method of %s", r.text(), owner.name)
 	}
 	v.began, v.retries, v.step = true, false, r.try.Step()
@@ -49,15 +57,17 @@ func (w *world) attemptFails(r *run, repeated bool) {
 		w.failLocked("rule 5: %s is given up after %d failures, and its policy allows %d", r.text(), n, policy.Attempts)
 	}
 	v.retries = repeated
-	v.renews(false)
+	if repeated {
+		r.renews()
+	}
 }
 
 // deferred notes that nothing else may begin on the actor of r before its deferred method.
 func (w *world) deferred(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	passes := slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Name == r.inst.id.Type && (t.Pass || t.Parks) })
-	if r.counts() && !r.try.Request().Nested() && !r.script.tails() && !passes {
+	if r.counts() && !r.try.Request().Nested() && !r.script.tails() {
+		r.invocation.yields = slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Name == r.inst.id.Type && (t.Pass || t.Parks) })
 		w.deferring[r.inst.id] = r.invocation
 	}
 }
@@ -88,10 +98,17 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	for _, s := range r.sights {
 		s.sure = true
 	}
-	if why := r.invocation.stopped(); why != "" && !w.p.Keepers {
+	v := r.invocation
+	switch why, by := v.stopped(); {
+	case why == "":
+	case w.exempt(resumedAlone, v.id, by.parked && !by.canceled):
+	case w.exempt(cancelOnItsWay, v.id, w.p.Keepers && !r.actedLate):
+		r.actedLate = true
+	default:
 		w.failLocked("rule 4: %s begins the action %s, although %s", r.text(), action.Name(), why)
 	}
-	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && !w.cutOff && r.invocation.hurried == 0 && time.Since(last) < a.After*9/10 {
+	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && v.hurried == 0 && time.Since(last) < a.After*9/10 &&
+		!w.exempt(cutOffForgets, v.id, v.cut) {
 		w.failLocked("rule 5: %s tries the action %s again after %v, and its policy says %v", r.text(), action.Name(), time.Since(last), a.After)
 	}
 	w.lastTry[action.Key()] = time.Now()
@@ -116,39 +133,51 @@ func (w *world) tryEnded(r *run, key string, answer error) {
 		for _, x := range w.invocations {
 			x.open = slices.DeleteFunc(x.open, func(k string) bool { return k == key })
 		}
-		// The second card is now unused, and its undo settles its doubt.
-		v.open = slices.DeleteFunc(v.open, func(k string) bool { return w.bank.of(k).undo && w.bank.of(k).name == w.bank.of(key).name+secondCard })
 	}
 }
 
-// actionEnded checks the error of an action, if it has one.
-func (w *world) actionEnded(r *run, name string, f *engine.Failure) {
+// actionEnded checks the outcome that an action for a debt returns to its script.
+func (w *world) actionEnded(r *run, debt string, o *engine.Outcome) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if f == nil || !r.counts() || !f.InDoubt() || w.mayDoubt(r.invocation) {
-		return
-	}
-	for _, c := range w.bank.charges {
-		if c.name == r.invocation.name+":"+name && c.paid { // in an earlier repetition of the call
-			return
+	switch {
+	case !r.counts():
+	case o.Failure == nil:
+		if paid := w.bank.of(string(o.Value)).debt; paid != debt {
+			w.failLocked("rule 1: %s gets the receipt of the debt %s for %s", r.text(), paid, debt)
 		}
+	case o.Failure.InDoubt() && !w.mayDoubt(r.invocation):
+		w.failLocked("rule 3: the action for %s of %s is in doubt, although all its tries have had answers", debt, r.text())
 	}
-	w.failLocked("rule 3: the action %s of %s is in doubt, although all its tries have had answers", name, r.text())
+}
+
+// passesOn notes an error that a script returns unchanged. Its doubt is checked where it has arisen.
+func (w *world) passesOn(r *run, f *engine.Failure) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	r.invocation.doubted = r.invocation.doubted || f.InDoubt()
 }
 
 // mayDoubt reports whether an action of v, or below it, may have been left without an answer. mu is held.
 func (w *world) mayDoubt(v *invocation) bool {
-	if w.cutOff {
-		return true
-	}
+	var unanswered, late, cut, forced, inherited bool
 	for _, x := range w.invocations {
-		unplaced := x.name == "" || v.name == "" // its code has never begun, so its place in the tree is unknown
-		if (unplaced || x.below(v)) && (x.doubted || x.forced) || x.forced && v.within(x) {
-			return true
+		if x.below(v) {
+			unanswered, late, cut, forced = unanswered || x.doubted, late || x.late || x.lateStep > x.step, cut || x.cut, forced || x.forced
 		}
+		forced = forced || x.forced && v.below(x)
 	}
 	for _, c := range w.bank.charges {
-		if c.paid && len(c.by) > 1 && (v.under(c.name) || c.by[0].below(v)) { // a repetition may have been refused
+		inherited = inherited || c.paid && c.by[0].below(v) && w.repeated(c.by[0])
+	}
+	return unanswered || w.exempt(inheritedKey, v.id, inherited) || w.exempt(forcedInDoubt, v.id, forced) ||
+		w.exempt(lateCall, v.id, late) || w.exempt(cutOffInDoubt, v.id, cut)
+}
+
+// repeated reports whether v is a call made once that has another repetition. mu is held.
+func (w *world) repeated(v *invocation) bool {
+	for _, x := range w.invocations {
+		if x != v && x.once != 0 && x.once == v.once {
 			return true
 		}
 	}
@@ -166,21 +195,25 @@ func (w *world) checkDoubt(id engine.ID, f *engine.Failure) {
 	}
 	for _, x := range w.invocations {
 		for _, key := range x.open {
-			if c := w.bank.of(key); x.calledBy(v) && (x == v || !c.undo && !c.refunded) && !w.p.Keepers {
+			switch c := w.bank.of(key); {
+			case !x.calledBy(v):
+			case w.exempt(undoneDoubt, x.id, c.undo && (x != v || w.bank.paidByAnother(c))):
+				c.undoDue = true
+			default:
 				w.failLocked("rule 3: %s (%s) ends without doubt, although %s has had no answer: %s", v.id, v.name, c.name, f.Text())
 			}
 		}
 	}
 }
 
-// outcomeSeen checks an outcome that a caller has got.
-func (w *world) outcomeSeen(id engine.ID, f *engine.Failure) {
+// parkingSeen checks the error of a parked invocation that the caller of a script has got.
+func (w *world) parkingSeen(script int, id engine.ID, f *engine.Failure) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if f.Is(engine.ErrParked) {
-		w.invocation(id).parked = true
+	v := w.invocation(id)
+	if v.parked = true; v.script == script { // else the script has passed the error on, with its own doubt
+		w.checkDoubt(id, f)
 	}
-	w.checkDoubt(id, f)
 }
 
 // answerSeen checks the answer of a question or a delegate.
@@ -216,24 +249,29 @@ func (w *world) offerFrom(r *run, name string) {
 
 // checkBooks checks the bank at the end of a run.
 func (c *checker) checkBooks() {
+	for id, f := range c.failures {
+		c.checkDoubt(id, f)
+	}
 	standing := map[string][]*charge{}
 	for _, key := range slices.Sorted(maps.Keys(c.bank.charges)) {
 		if x := c.bank.charges[key]; x.stands() {
-			standing[x.name] = append(standing[x.name], x)
+			standing[x.debt] = append(standing[x.debt], x)
 		}
 	}
-	for name, list := range standing {
-		if len(list) > 1 {
-			c.wrong("rule 1: %d charges stand for %s", len(list), name)
+	for debt, list := range standing {
+		if n := len(slices.DeleteFunc(slices.Clone(list), func(x *charge) bool { return c.reported[x.key] })); n > 1 {
+			c.wrong("rule 2: %d charges stand for the debt %s, and none is reported", n, debt)
 		}
-		first, second := strings.CutSuffix(name, secondCard)
-		if x := list[0]; second && standing[first] != nil && !c.excused(x) && !c.excused(standing[first][0]) {
-			c.wrong("rule 2: both cards stand for %s, and neither is reported", first)
-		}
-		for _, x := range list {
+		for i, x := range list {
+			if slices.ContainsFunc(list[:i], func(y *charge) bool { return y.name == x.name }) {
+				c.wrong("rule 1: two charges stand for the action %s", x.name)
+			}
+			if x.undoDue && !c.reported[x.key] {
+				c.wrong("rule 3: %s has had no answer and stands, although an error above it has no doubt", x.name)
+			}
 			used := slices.ContainsFunc(x.by, func(v *invocation) bool { return c.done[v.id] })
 			if last := x.by[len(x.by)-1]; x.undo && c.failed[last.id] && !used {
-				c.wrong("rule 2: %s stands, although it has an undo and %s has failed", name, last.id)
+				c.wrong("rule 2: %s stands, although it has an undo and %s has failed", x.name, last.id)
 			}
 		}
 	}
@@ -241,15 +279,6 @@ func (c *checker) checkBooks() {
 		c.checkUsed(s)
 	}
 	c.checkRuns()
-	for id, f := range c.failures {
-		c.checkDoubt(id, f)
-	}
-}
-
-// excused reports whether Pawl has told somebody of a charge: by a report, or by the failure of its invocation.
-func (c *checker) excused(x *charge) bool {
-	last := x.by[len(x.by)-1]
-	return c.reported[x.key] || c.failed[last.id]
 }
 
 // checkUsed checks that nothing is taken back on which a completed step relies, and that no
@@ -257,20 +286,19 @@ func (c *checker) excused(x *charge) bool {
 func (c *checker) checkUsed(s *stamp) {
 	id, step, _ := strings.Cut(s.Key, "/")
 	v := c.invocations[id]
-	if c.p.loose(s.Script) {
-		return
-	}
 	for _, key := range s.Paid {
 		x := c.bank.of(key)
 		undone := slices.ContainsFunc(x.by, func(by *invocation) bool {
-			for above := by; above != nil; above = above.above {
+			for above := by; above != nil; above = above.origin {
 				if above.undone {
 					return true
 				}
 			}
-			return c.failed[by.id]
+			return false
 		})
-		if !x.stands() && !undone {
+		shared := slices.ContainsFunc(x.by, func(by *invocation) bool { return by.parked }) &&
+			slices.ContainsFunc(x.by, func(by *invocation) bool { return c.failed[by.id] })
+		if !x.stands() && !undone && !c.failed[id] && !c.exempt(sharedKeys, id, shared) {
 			c.wrong("rule 2: %s has used %s, which was taken back", v.name, x.name)
 		}
 	}
@@ -281,10 +309,10 @@ func (c *checker) checkUsed(s *stamp) {
 	}
 	for _, d := range s.Delegates {
 		by := c.invocations[d.ID]
-		if next == nil || by == nil || by.above != v && by.isRun || !c.done[d.ID] || by.parked || by.undone || c.reported[d.ID] {
+		if next == nil || by == nil || by.origin != v && by.isRun || !c.done[d.ID] || by.undone || c.reported[d.ID] {
 			continue
 		}
-		if !slices.ContainsFunc(next.Won, func(key string) bool { return strings.HasPrefix(key, d.ID+"/") }) {
+		if !slices.ContainsFunc(next.Won, func(key string) bool { return strings.HasPrefix(key, d.ID+"/") }) && !c.exempt(resumedAlone, by.id, by.parked) {
 			c.wrong("rule 2: the delegate %s has succeeded, and is neither used, undone nor reported", by.name)
 		}
 	}
@@ -292,11 +320,15 @@ func (c *checker) checkUsed(s *stamp) {
 
 // readOutcomes reads how the invocations have ended, and the reports of effects.
 func (c *checker) readOutcomes() error {
+	c.listed = map[engine.Actor]bool{}
 	c.failures, c.failed, c.done = map[engine.ID]*engine.Failure{}, map[string]bool{}, map[string]bool{}
 	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{}) {
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
+		}
+		c.place(in.Request)
+		c.listed[in.Request.Actor] = true
+		switch {
 		case in.Outcome == nil:
 		case in.GivenUp:
 			c.invocation(in.Request.ID).parked = true

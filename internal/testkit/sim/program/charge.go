@@ -26,21 +26,30 @@ const (
 	methodEnded    = "ended" // a deferred method
 )
 
-// buy does the act Charge, which has an index in its script.
+// buy does the act Charge, which has an index in its script. The act has one debt in each round, however many actions it takes.
 func (r *run) buy(index int, a Act) *dispatch.Result {
-	name := fmt.Sprintf("%d.%d", r.stamp.Script, index)
-	failure, res := r.pay(name, r.counted(name), a)
-	if res == nil && failure != nil && a.Catch == SecondCard && !failure.InDoubt() && !failure.Is(engine.ErrCanceled) {
-		failure, res = r.pay(r.counted(name)+secondCard, r.counted(name)+secondCard, a)
+	act, most := fmt.Sprintf("%d.%d", r.stamp.Script, index), a.UntilPaid
+	if a.Catch == SecondCard {
+		most = 2
 	}
-	if res != nil {
-		return res
+	for n := 0; ; n++ {
+		place := r.counted(act) + when(n > 0, "%c", 'a'+n)
+		name := place
+		switch {
+		case a.UntilPaid > 0 && r.try.Run() != nil && !a.Beside: // Pawl counts the uses of the name
+			name = fmt.Sprint("charge", r.stamp.Script)
+		case n == 0:
+			name = act
+		}
+		f, res := r.pay(r.invocation.name+":"+r.counted(act), name, place, a)
+		if res != nil {
+			return res
+		}
+		if f == nil || n+1 >= most || f.InDoubt() || f.Is(engine.ErrCanceled) {
+			return r.caught(a, f)
+		}
 	}
-	return r.caught(a, failure)
 }
-
-// secondCard ends the name of the action that follows a refusal.
-const secondCard = "b"
 
 // caught returns the result with which an error of an act ends the method, or nil.
 func (r *run) caught(a Act, f *engine.Failure) *dispatch.Result {
@@ -52,6 +61,9 @@ func (r *run) caught(a Act, f *engine.Failure) *dispatch.Result {
 		return &dispatch.Result{}
 	case a.Catch == Retry:
 		return new(r.retry(f, -1))
+	case a.Pass && a.Unchanged:
+		r.w.passesOn(r, f)
+		return &dispatch.Result{Failure: new(*f)}
 	case a.Pass: // as text, which says nothing of doubt
 		return new(failed("passed on by " + r.stamp.Key + ": " + failureText(f)))
 	}
@@ -80,8 +92,8 @@ func (r *run) undo(a Act) *dispatch.Call {
 }
 
 // pay runs an action as the SDKs do. It returns the error of the action, or a result that ends the method.
-// Unique is the name with the count of a loop.
-func (r *run) pay(name, unique string, a Act) (*engine.Failure, *dispatch.Result) {
+// Place names the action within its step, as the program sees it.
+func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.Result) {
 	var limits []dispatch.Use
 	if a.Limit {
 		limits = append(limits, dispatch.Use{Limit: actionLimit})
@@ -92,32 +104,36 @@ func (r *run) pay(name, unique string, a Act) (*engine.Failure, *dispatch.Result
 	}
 	outcome := action.Kept
 	if outcome == nil {
-		defer action.Close()
-		if outcome, err = r.tries(action, a); err != nil {
+		outcome, err = r.tries(action, debt, a)
+		if action.Close(); err != nil {
 			return r.interrupted(err)
 		}
 	}
 	if outcome.Failure == nil {
 		r.stamp.Paid = append(r.stamp.Paid, string(outcome.Value))
 	}
-	r.w.actionEnded(r, unique, outcome.Failure)
-	if f := outcome.Failure; f != nil {
-		r.w.passes(r, unique, describe(f), true)
+	r.w.actionEnded(r, debt, outcome)
+	f := outcome.Failure
+	if f == nil || f.InDoubt() {
+		r.w.seals(r)
+	}
+	if f != nil {
+		r.w.passes(r, place, describe(f), true)
 	} else {
-		r.w.passes(r, unique, string(outcome.Value), false)
+		r.w.passes(r, place, string(outcome.Value), false)
 	}
 	return outcome.Failure, nil
 }
 
 // tries tries an action until it has an outcome.
-func (r *run) tries(action *dispatch.Action, a Act) (*engine.Outcome, error) {
+func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcome, error) {
 	ctx, cancel := context.WithCancel(r.try)
 	defer cancel()
 	action.OnCancel(cancel)
 	policy := &dispatch.Backoff{Attempts: a.Tries, First: a.After}
 	for {
 		r.w.tryBegins(r, action, a)
-		answer := r.w.charge(ctx, r.invocation, r.invocation.name+":"+action.Name(), action.Key(), a.Undo)
+		answer := r.w.charge(ctx, r.invocation, debt, r.invocation.name+":"+action.Name(), action.Key(), a.Undo)
 		r.w.tryEnded(r, action.Key(), answer)
 		if err := r.inst.c.pass(r.try); err != nil {
 			return nil, err

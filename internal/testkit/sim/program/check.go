@@ -23,6 +23,7 @@ type checker struct {
 	errs   []error
 
 	failures     map[engine.ID]*engine.Failure // of the invocations that have ended with one
+	listed       map[engine.Actor]bool         // the actors of all invocations
 	failed, done map[string]bool               // the ids of those, and of the others
 }
 
@@ -36,19 +37,21 @@ func (w *world) check() error {
 			return fmt.Errorf("read %v: %w", a, err)
 		}
 	}
+	if err := c.readOutcomes(); err != nil {
+		return err
+	}
 	for who, a := range w.answers {
 		c.answered(who, a.script, a.value, a.failed)
 	}
 	for _, t := range w.told {
-		c.ran("a client", t)
+		c.ran("a client", t, 1)
 	}
 	for key, s := range c.stamps {
 		c.step(key, s)
 	}
 	if w.p.Bank {
 		var err error
-		w.res.seen, err = c.visible()
-		if err = errors.Join(err, c.readOutcomes()); err != nil {
+		if w.res.seen, err = c.visible(); err != nil {
 			return err
 		}
 		c.checkBooks()
@@ -131,7 +134,8 @@ func (c *checker) readJournal(a engine.Actor) error {
 
 // stamp takes a line of a log: no step is there twice.
 func (c *checker) stamp(a engine.Actor, s *stamp, early string) {
-	if at, twice := c.where[s.Key]; twice && !c.p.loose(s.Script) {
+	at, twice := c.where[s.Key]
+	if twice && !c.exempt(calledBack, s.Key, c.p.loose(s.Script)) {
 		c.wrong("step %s (script %d) counts twice: on %v and on %v", s.Key, s.Script, at, a)
 	}
 	c.stamps[s.Key], c.where[s.Key] = s, a
@@ -150,7 +154,7 @@ func (c *checker) stamp(a engine.Actor, s *stamp, early string) {
 	if got != s.Early {
 		c.wrong("step %s on %v: %d early writes of the attempt that counts, %d are there", s.Key, a, s.Early, got)
 	}
-	if s.Cause != "" {
+	if s.Cause != "" && !twice {
 		c.fired[s.Cause+" "+strconv.Itoa(s.Script)]++
 	}
 }
@@ -164,7 +168,7 @@ func (c *checker) answered(who string, script int, value, failure string) {
 		}
 	case c.p.fails(script):
 		c.wrong("%s was answered %q, and script %d fails", who, value, script)
-	case s == nil && c.wiped(c.p.last(script)):
+	case s == nil && c.wiped(value, c.p.last(script)):
 	case s == nil:
 		c.wrong("%s was answered by step %q of script %d, of which nothing is recorded", who, value, script)
 	case s.Script != c.p.last(script):
@@ -174,9 +178,9 @@ func (c *checker) answered(who string, script int, value, failure string) {
 
 // wiped reports whether an operator has purged the actor of a script: completed steps may
 // be missing there.
-func (c *checker) wiped(script int) bool {
+func (c *checker) wiped(step string, script int) bool {
 	_, purged := c.purged[c.actorOf(script)]
-	return purged
+	return c.exempt(purgedState, step, purged)
 }
 
 // last is the script that answers for one, at the end of its tail calls.
@@ -187,15 +191,28 @@ func (p *Program) last(script int) int {
 	return script
 }
 
-// ran checks that a tell has run.
-func (c *checker) ran(who string, t told) {
-	if !c.p.Ordered {
-		return // it may have ended with a deadlock
+// ran checks that a tell or a tail call is not lost: its step has completed, or its invocation has failed for a reason.
+func (c *checker) ran(who string, t told, step int) {
+	key := fmt.Sprintf("%s/%d", t.ID, step)
+	v, fails := c.invocations[t.ID], c.p.stepFails(t.Script)
+	switch {
+	case c.stamps[key] != nil:
+		if fails {
+			c.wrong("%s has sent %s (script %d), which fails, and it is recorded", who, key, t.Script)
+		}
+	case v != nil && (c.failed[t.ID] || v.parked) && c.mayFail(v, t.Script):
+	case !c.wiped(key, t.Script):
+		c.wrong("%s has sent %s (script %d), which is lost: it is not recorded, and listed as failed: %v", who, key, t.Script, c.failed[t.ID])
 	}
-	there := c.stamps[t.ID+"/1"] != nil
-	if fails := c.p.stepFails(t.Script); there == fails && (there || !c.canceled) {
-		c.wrong("%s told %s (script %d): it is recorded: %v, it fails: %v", who, t.ID, t.Script, there, fails)
+}
+
+// mayFail reports whether an invocation has a reason to end with an error at a script.
+func (c *checker) mayFail(v *invocation, script int) bool {
+	if c.p.Bank { // the books check the errors of code that has run
+		why, _ := v.stopped()
+		return v.began || why != "" || v.overruled || v.origin != nil
 	}
+	return c.p.stepFails(script) || c.isOverruled(script) || !c.p.Ordered // the last for a deadlock
 }
 
 // step checks the stamp of a completed step against its callees, its tells and the next
@@ -206,7 +223,7 @@ func (c *checker) step(key string, s *stamp) {
 		c.answered(who, x.Script, x.Value, x.Failed)
 	}
 	for _, t := range s.Told {
-		c.ran(who, t)
+		c.ran(who, t, 1)
 	}
 	for _, script := range s.Set {
 		// A Sync may have recorded it in earlier attempts too.
@@ -217,19 +234,26 @@ func (c *checker) step(key string, s *stamp) {
 		if c.p.stepFails(script) {
 			least, most = 0, 0
 		}
-		if c.canceled {
+		got := c.fired[key+" "+strconv.Itoa(script)]
+		if got == 0 && c.firingHasEnded(key, script) {
 			least = 0
 		}
-		if got := c.fired[key+" "+strconv.Itoa(script)]; (got < least || got > most) && c.p.Ordered {
+		if got > most || got < least && !c.wiped(key, script) {
 			c.wrong("%s set a reminder of script %d, which was run %d times, want %d to %d", who, script, got, least, most)
 		}
 	}
-	if sc := &c.p.Scripts[s.Script]; sc.tails() && c.p.Ordered {
+	if sc := &c.p.Scripts[s.Script]; sc.tails() {
 		id, step, _ := strings.Cut(key, "/")
 		n, _ := strconv.Atoi(step)
-		next := c.stamps[fmt.Sprintf("%s/%d", id, n+1)]
-		if fails := c.p.stepFails(sc.Next); (next != nil) == fails && (next != nil || !c.canceled) {
-			c.wrong("%s ends with a tail call to script %d: it is recorded: %v, it fails: %v", who, sc.Next, next != nil, fails)
-		}
+		c.ran(who, told{id, sc.Next}, n+1)
 	}
+}
+
+// firingHasEnded reports whether the reminder that a step has set has a reason to leave no stamp.
+func (c *checker) firingHasEnded(cause string, script int) bool {
+	if c.p.inWorkflow(script) { // the run may have another cause
+		return c.listed[c.actorOf(script)]
+	}
+	began := slices.ContainsFunc(c.begun, func(r *run) bool { return r.stamp.Cause == cause && r.stamp.Script == script })
+	return c.isOverruled(script) || began && !c.p.Ordered
 }

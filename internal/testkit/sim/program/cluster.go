@@ -157,27 +157,38 @@ func (c *cluster) component(slot int) {
 func (w *world) undisturbed() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Early || t.Workflow }) {
-		return nil // all components are in the keeper's process here, so a lost request may end their sessions
-	}
+	early := slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Early || t.Workflow })
+	rejoined := map[*component]bool{}
 	for _, c := range w.life.comps {
-		if !c.gone.Load() && c.Session().Number() != c.session {
+		// All components are in the keeper's process here, so a lost request that has begun early may end their sessions.
+		rejoined[c] = !c.gone.Load() && c.Session().Number() != c.session
+		if rejoined[c] && !w.exempt(lostEarlyBegin, c.name, early) {
 			return fmt.Errorf("%s has not failed, and has lost its session", c.name)
 		}
 	}
-	if w.canceled || w.edited { // an operator's act undoes the steps that have run ahead
+	if w.p.Bank { // its scripts do not say how often they run; ways.go checks their attempts
 		return nil
 	}
 	runs := map[string]int{}
 	for _, r := range w.begun {
-		if r.inst.c.gone.Load() {
+		if r.inst.c.gone.Load() || rejoined[r.inst.c] {
 			continue
 		}
-		if runs[r.stamp.Key]++; runs[r.stamp.Key] > r.script.Again+1 {
+		if runs[r.stamp.Key]++; runs[r.stamp.Key] > r.script.Again+1 && !w.exempt(ranAhead, r.stamp.Key, w.operatedOn(r.inst.id)) {
 			return fmt.Errorf("%s repeats a step that has run in a component which has not failed", r.text())
 		}
 	}
 	return nil
+}
+
+// operatedOn reports whether an operator's act can have reached an actor. mu is held.
+func (w *world) operatedOn(a engine.Actor) bool {
+	for n := range w.p.Scripts {
+		if w.actorOf(n) == a && w.isOverruled(n) {
+			return true
+		}
+	}
+	return w.edited[a]
 }
 
 // probed is an actor that only an operator writes, and that every component can read.

@@ -47,7 +47,7 @@ func RandomKeepers(seed uint64) *Program {
 
 // RandomWorkflowKeepers makes a program of [RandomWorkflows] for several processes. It has only short waits, and no deadlines.
 func RandomWorkflowKeepers(seed uint64) *Program {
-	p := RandomWorkflows(seed)
+	p := WithHabits(RandomWorkflows(seed))
 	p.Keepers, p.Failures, p.Moments = true, nil, nil
 	for _, requests := range p.Clients {
 		requests[0].Within, requests[0].After = 0, requests[0].After%time.Minute
@@ -62,7 +62,7 @@ func RandomWorkflowKeepers(seed uint64) *Program {
 			}
 		}
 	}
-	p.failKeepers(rand.New(rand.NewPCG(seed, 0xfa11)), []Trouble{Death, Suspicion, Cancel, Force, Pause}, 8*len(p.Scripts))
+	p.failKeepers(rand.New(rand.NewPCG(seed, 0xfa11)), []Trouble{Death, Suspicion, Cancel, Force, Pause, Stop, Stop, Stop}, 8*len(p.Scripts))
 	return p
 }
 
@@ -95,6 +95,9 @@ func (c *cluster) begin(f Failure) {
 	c.owned.Go(func() {
 		defer c.busy.Add(-1)
 		time.Sleep(c.latency())
+		if slices.Contains(ofKeepers, f.Trouble) || f.ofComponent() {
+			c.w.cutOffInCluster()
+		}
 		var err error
 		switch {
 		case f.Trouble == Outage:
@@ -171,14 +174,20 @@ func (c *cluster) failComponent(t Trouble) {
 func (c *cluster) operate(t Trouble) error {
 	w, op := c.w, c.operator.Session().Operator()
 	a := w.p.Actors[c.draw(len(w.p.Actors))]
+	back := c.draw(3)
 	w.mu.Lock()
-	w.edited, w.canceled = w.edited || t == Edit, w.canceled || t != Edit && t != Pause
-	if t == Purge {
-		w.purged[a] = nil
+	var target *engine.Request
+	if n := len(w.begun); n > 0 {
+		target = w.begun[max(0, n-1-back)].try.Request()
 	}
-	var ids []engine.ID
-	for _, r := range w.begun[max(0, len(w.begun)-3):] {
-		ids = append(ids, r.try.ID())
+	switch {
+	case t == Edit:
+		w.edited[a] = true
+	case t == Purge:
+		w.purged[a] = nil
+		w.overruleActor(a)
+	case target != nil && (t == Cancel || t == Force):
+		w.overrule(target, t == Force)
 	}
 	w.mu.Unlock()
 	switch {
@@ -190,8 +199,11 @@ func (c *cluster) operate(t Trouble) error {
 		if err := op.Purge(c.life, a); engine.CodeOf(err) != "" { // without a code: a method runs there
 			return err
 		}
-	case len(ids) > 0:
-		if err := op.Cancel(c.life, ids[c.draw(len(ids))], "", t == Force); !errors.Is(err, engine.ErrNotFound) {
+	case target == nil:
+	case t == Stop:
+		return w.cancel([]engine.ID{target.ID})
+	default:
+		if err := op.Cancel(c.life, target.ID, "", t == Force); !errors.Is(err, engine.ErrNotFound) {
 			return err
 		}
 	}

@@ -17,22 +17,32 @@ type invocation struct {
 	// of the invocation's actions begin with it.
 	name     string
 	above    *invocation // the caller, or the step that has delegated it; nil for none
+	script   int         // of its first step
+	origin   *invocation // is above, and stays after a resume
 	nested   bool        // above is its caller
+	placed   bool        // the fields from its request are set
+	once     uint64      // the same for all repetitions of a call made once; 0 for other invocations
 	cleansUp bool        // it is an undo or a deferred method, or is below one
 	deadline time.Time   // zero for none
 
-	began    bool        // code of it has run
-	step     uint32      // the step of its newest attempt
-	lateStep uint32      // the step that has arrived between a drain and the close of its component
-	retries  bool        // its last attempt has asked for another one, which has not begun
-	canceled bool        // a cancel of it has returned
-	dropped  bool        // that cancel has found it before its first attempt or between two
-	forced   bool        // an operator has cancelled it, so its attempts may be cut off
-	undone   bool        // the bank has got the undo of this call or delegate
-	parked   bool        // it was given up once
-	doubted  bool        // a try of an action of it has ended without an answer
-	open     []string    // the keys of such tries that have had no answer since
-	failures map[int]int // counts the failed attempts of each script
+	began      bool        // code of it has run
+	step       uint32      // the step of its newest attempt
+	lateStep   uint32      // the step that has arrived between a drain and the close of its component
+	late       bool        // such a step has counted as begun
+	yields     bool        // its type gives the actor up when it retries or panics
+	retries    bool        // its last attempt has asked for another one, which has not begun
+	canceled   bool        // a cancel of it has returned
+	dropped    bool        // that cancel has found it before its first attempt or between two
+	overruled  bool        // an operator has cancelled it
+	forced     bool        // and by force
+	cut        bool        // a component has failed that held it
+	returnedAt time.Time   // when its newest attempt has returned an outcome; zero if it has not
+	tails      bool        // the script of that attempt ends with a tail call
+	undone     bool        // the bank has got the undo of this call or delegate
+	parked     bool        // it was given up once
+	doubted    bool        // a try of an action of it has ended without an answer
+	open       []string    // the keys of such tries that have had no answer since
+	failures   map[int]int // counts the failed attempts of each script
 
 	isRun   bool              // of a workflow
 	way     map[string]*sight // the results that the attempts of a run have got, by place
@@ -55,20 +65,20 @@ func (v *invocation) within(above *invocation) bool {
 
 // below is within for any repetition of above.
 func (v *invocation) below(above *invocation) bool {
-	return v == above || v.name != "" && v.name == above.name || v.above != nil && v.above.below(above)
+	return v == above || v.once != 0 && v.once == above.once || v.origin != nil && v.origin.below(above)
 }
 
-// stopped returns why no action may begin in v now, or "".
-func (v *invocation) stopped() string {
-	for x := v; x != nil && !x.parked; x = x.above {
+// stopped returns why no action may begin in v now, or "", and the invocation for which that holds.
+func (v *invocation) stopped() (why string, _ *invocation) {
+	for x := v; x != nil; x = x.above {
 		switch {
 		case x.canceled:
-			return "the cancel of " + x.name + " has returned"
+			return "the cancel of " + x.name + " has returned", x
 		case !x.deadline.IsZero() && time.Now().After(x.deadline):
-			return "the deadline of " + x.name + " has passed"
+			return "the deadline of " + x.name + " has passed", x
 		}
 	}
-	return ""
+	return "", nil
 }
 
 // invocation finds or makes the entry of an id. mu is held.
@@ -81,13 +91,13 @@ func (w *world) invocation(id engine.ID) *invocation {
 	return v
 }
 
-// meet returns the entry of the invocation whose attempt begins. mu is held.
-func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
-	req := try.Request()
+// place returns the entry of a request's invocation, with its place in the tree. mu is held.
+func (w *world) place(req *engine.Request) *invocation {
 	v := w.invocation(req.ID)
-	if v.name != "" {
+	if v.placed {
 		return v
 	}
+	v.placed, v.cut = true, v.cut || !w.recoversAt.IsZero() && req.Created.Before(w.recoversAt)
 	switch {
 	case req.Undo != nil:
 	case req.Caller != nil:
@@ -97,7 +107,21 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 		v.hasUndo = req.Delegation.Undo != nil
 	}
 	v.cleansUp, v.deadline = req.Undo != nil || v.above != nil && v.above.cleansUp, req.Deadline()
-	v.isRun, v.wasCall = try.Run() != nil, v.nested
+	if v.origin = v.above; v.nested && req.Once {
+		v.once = req.ID.Hi
+	}
+	return v
+}
+
+// meet returns the entry of the invocation whose attempt begins. mu is held.
+func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
+	req := try.Request()
+	v := w.place(req)
+	if v.returnedAt = (time.Time{}); v.name != "" {
+		return v
+	}
+	v.deadline = req.Deadline() // a crash may have lost the request that place has seen
+	v.script, v.isRun, v.wasCall = script, try.Run() != nil, v.nested
 	_, cause, _ := parsePayload(req.Payload)
 	if cause != "" && w.p.Bank && !v.isRun {
 		v.sentAt = fmt.Sprintf("for script %d from %s", script, cause)
@@ -109,9 +133,4 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	w.runs[script]++
 	v.name = fmt.Sprintf("%d#%d", script, w.runs[script])
 	return v
-}
-
-// under reports whether a name is that of v, or of an action or a call made once below it.
-func (v *invocation) under(name string) bool {
-	return name == v.name || strings.HasPrefix(name, v.name+"/") || strings.HasPrefix(name, v.name+":")
 }

@@ -41,7 +41,7 @@ func TestKeepers(t *testing.T) {
 			t.Fatal(p)
 		}
 	}
-	t.Log(c)
+	t.Log(c.summary())
 	if c.lives < 2*c.programs {
 		t.Errorf("the keeper has hardly changed: %v", c)
 	}

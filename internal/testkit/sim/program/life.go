@@ -96,6 +96,7 @@ func (c *component) host(t Type) *dispatch.Type {
 		IdleAfter:         5 * time.Second,
 		PassWhileRetrying: t.Pass,
 		ActionsOnly:       t.Early,
+		Checked:           t.Checked,
 		ParkOnPanic:       t.Parks,
 	}
 	if !c.life.w.p.Bank {
@@ -143,6 +144,7 @@ func (l *life) find(session uint64) *component {
 // it makes.
 func (l *life) fail(c *component) error {
 	l.w.setFull(false)
+	l.w.cutOff(c)
 	if err := sim.Fail(l.eng, c.Session()); err != nil {
 		return fmt.Errorf("declare %s failed: %w", c.name, err)
 	}

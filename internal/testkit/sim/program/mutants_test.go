@@ -25,7 +25,9 @@ func TestMutantsOfBooks(t *testing.T) {
 	byTwins := []mutant.Fault{mutant.ImportedUnnamed}
 	catch(t, byTwins, program.RandomTwin, program.RunTwins)
 	byBank := slices.DeleteFunc(mutant.OfBooks(), func(f mutant.Fault) bool { return slices.Contains(byTwins, f) || program.HasRareCase(f) })
-	catch(t, byBank, program.RandomBooks, program.Run)
+	byHabits := []mutant.Fault{mutant.FinalRefusalRenewed, mutant.OnlySuccessSettles}
+	catch(t, byHabits, inTurns(program.RandomBooks, program.RandomWorkflows), program.Run)
+	catch(t, slices.DeleteFunc(byBank, func(f mutant.Fault) bool { return slices.Contains(byHabits, f) }), program.RandomBooks, program.Run)
 }
 
 // TestMutantsOfWorkflows: the programs with workflows catch each fault of workflows.

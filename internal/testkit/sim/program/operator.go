@@ -82,11 +82,14 @@ func (w *world) drain(leaving []*component, next func() error) {
 			}
 			w.setFull(false)
 			w.mu.Lock()
-			w.cutOff = w.cutOff || err != nil || w.filled
+			cut := err != nil || w.filled // a full disk refuses the announcements
 			w.mu.Unlock()
 			w.isGone(c)
 			_ = c.Close(context.Background()) // it fails if the process dies meanwhile
 			closed()
+			if cut {
+				w.cutOff(c)
+			}
 			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil {
 				return
 			}
@@ -114,7 +117,7 @@ func (w *world) noteLateCalls(c *component) (done func()) {
 		defer w.mu.Unlock()
 		for _, r := range s.Delivered() {
 			if (r.Nested() || !slices.Contains(before, r)) && !slices.Contains(waiting, r) {
-				w.invocation(r.ID).lateStep = r.Step
+				w.place(r).lateStep = r.Step
 			}
 		}
 	}
@@ -158,7 +161,8 @@ func (w *world) restore() error {
 	}
 	return w.reopen("a backup is restored", 0, func() *sim.Disk {
 		w.disk.Kill()
-		w.traced, w.res.restored = nil, true
+		w.traced = nil
+		w.exempt(untracedRestore, "", true)
 		w.journals.restored++
 		return fresh
 	})
@@ -226,6 +230,12 @@ func (w *world) cancel(ids []engine.ID) error {
 	if err == nil {
 		err = w.life.checker.Wait(context.Background(), at)
 	}
+	if w.p.Keepers { // an invocation may have ended before the cancel, which then has no effect
+		ids = slices.DeleteFunc(ids, func(id engine.ID) bool {
+			in, err := w.life.checker.Operator().Invocation(context.Background(), id)
+			return err != nil || in.Status != engine.StatusCanceled && (in.Status.Over() || in.Status == engine.StatusParked)
+		})
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, id := range ids {
@@ -282,13 +292,10 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	skips := strings.Contains(in.Why, "skip it")
 	w.mu.Lock()
 	v := w.invocation(id)
-	for above := v.above; above != nil; above = above.above { // the error parked has passed the doubt of v to its callers
-		above.doubted = above.doubted || w.mayDoubt(v)
-		v.undone = v.undone || above.undone && v.calledBy(above) // the undo of a call takes back the charges of its callees
-	}
 	if !skips {
 		v.renews(true)
-		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero() || v.canceled, nil, map[int]int{}
+		v.returnedAt = time.Time{}
+		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero(), nil, map[int]int{}
 	}
 	w.mu.Unlock()
 	w.note("an operator resumes %v", id)
@@ -300,6 +307,23 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	}
 	w.note("that is refused, and the operator skips %v", id)
 	return op.Skip(ctx, id)
+}
+
+// skipAll has an operator skip the invocations that are parked again after their resume, so that each has an ending.
+func (w *world) skipAll() (skipped bool, _ error) {
+	open, err := w.open()
+	for _, in := range open {
+		if id := in.Request.ID; in.Status == engine.StatusParked && w.resumed[id] && err == nil {
+			if !in.GivenUp {
+				w.mu.Lock()
+				w.checkDoubt(id, in.Outcome.Failure)
+				w.mu.Unlock()
+			}
+			w.note("an operator skips %v", id)
+			skipped, err = true, w.life.checker.Operator().Skip(context.Background(), id)
+		}
+	}
+	return skipped, err
 }
 
 // webhook makes an offer for each question in the scripts of runs.

@@ -26,8 +26,8 @@
 //   - all writes of a step that counts are there, and none of any other;
 //   - nothing is left pending, scheduled or parked.
 //
-// Invocations that an operator has cancelled or purged may be missing, as may callers that
-// pass that error on. A purged actor must not come back.
+// Invocations that an operator has cancelled or purged end with an error, as may callers that
+// pass that error on. A purged actor must not come back. Wherever a check accepts less, it counts an [Exemption].
 //
 // While it runs: two invocations do not run code on one actor at once, no
 // attempt begins while something nested in its invocation runs, or after its
@@ -38,7 +38,7 @@
 //
 // A program of [RandomBooks] also has actions, undos, policies, limits, questions, offers, delegates,
 // deferred methods, deadlines and cancels. Its actions charge a bank, which refuses, loses answers and
-// answers late by the seed. The bank knows which charges stand, and the run is checked against it by the
+// answers late by the seed. The bank knows which charges stand for each debt, and the run is checked against it by the
 // rules in docs/internals/books.md. [RunTwins] makes two runs of one such program, with and without restarts
 // at moments when every invocation waits: nobody may see a difference. A feature of Pawl is not done until it
 // is a verb of these programs.
@@ -107,6 +107,7 @@ type Type struct {
 	Parks bool // it has the option ParkOnPanic
 
 	Timeout  time.Duration // of an attempt; 0 for none
+	Checked  bool          // the workflow has that option
 	Workflow bool          // its scripts are the steps of runs
 }
 
@@ -167,13 +168,15 @@ type Act struct {
 	Pass   bool          // a failure of the callee is one of the caller
 	After  time.Duration // the delay of a reminder, tell or delegate; the first wait of an action
 
-	Catch   Reaction
-	Undo    bool          // the action, call or delegate has an undo
-	Limit   bool          // the action is under actionLimit
-	Tries   int           // bounds the tries of the action; 0 for no bound
-	Within  time.Duration // the deadline of the request, or the time after which the question expires
-	Offered bool          // an offer is made before the question is asked
-	Beside  bool          // a run does the act on a goroutine of its own, for which the end of the round waits
+	Catch     Reaction
+	UntilPaid int           // a charge makes up to so many actions, until one is not refused
+	Unchanged bool          // an error that the script passes on is the error that it has got
+	Undo      bool          // the action, call or delegate has an undo
+	Limit     bool          // the action is under actionLimit
+	Tries     int           // bounds the tries of the action; 0 for no bound
+	Within    time.Duration // the deadline of the request, or the time after which the question expires
+	Offered   bool          // an offer is made before the question is asked
+	Beside    bool          // a run does the act on a goroutine of its own, for which the end of the round waits
 }
 
 // End is how a script ends.

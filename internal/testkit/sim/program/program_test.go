@@ -3,6 +3,7 @@ package program_test
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"reflect"
 	"runtime"
@@ -35,6 +36,7 @@ type tally struct {
 	began                             time.Time
 	programs, failures, points, lives int
 	failed                            bool
+	exempted                          map[program.Exemption]int
 }
 
 func (c *tally) add(r *program.Result) {
@@ -44,6 +46,12 @@ func (c *tally) add(r *program.Result) {
 	c.failures += r.Failures
 	c.points += r.Steps
 	c.lives += r.Lives
+	if c.exempted == nil {
+		c.exempted = map[program.Exemption]int{}
+	}
+	for e, n := range r.Exempted {
+		c.exempted[e] += n
+	}
 	c.failed = c.failed || r.Err != nil
 	if c.programs%progressEvery == 0 && c.programs < *programs {
 		fmt.Fprintln(os.Stderr, c)
@@ -59,6 +67,15 @@ func (c *tally) stop() bool {
 func (c *tally) String() string {
 	took := time.Since(c.began) //nolint:forbidigo // how long the programs take is told, not waited for
 	return fmt.Sprintf("%d programs: %d failures in %d lives, %d points passed, %.1f s", c.programs, c.failures, c.lives, c.points, took.Seconds())
+}
+
+// summary adds a line for each exemption that was needed.
+func (c *tally) summary() string {
+	lines := []string{c.String()}
+	for _, e := range slices.Sorted(maps.Keys(c.exempted)) {
+		lines = append(lines, fmt.Sprintf("%7d exempted: %s", c.exempted[e], e))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // TestPrograms runs random programs, the first few hundred seeds by default:
@@ -77,13 +94,13 @@ func TestBooks(t *testing.T) {
 	runAll(t, *programs, inTurns(program.RandomBooks, program.RandomWorkflows), program.Record)
 }
 
-// inTurns gives workflows to the programs of even seeds.
+// inTurns gives workflows to the programs of even seeds, and habits to all.
 func inTurns(without, with func(uint64) *program.Program) func(uint64) *program.Program {
 	return func(seed uint64) *program.Program {
 		if seed%2 == 0 || *workflows {
-			return with(seed)
+			return program.WithHabits(with(seed))
 		}
-		return without(seed)
+		return program.WithHabits(without(seed))
 	}
 }
 
@@ -98,16 +115,18 @@ func TestRareSeeds(t *testing.T) {
 		program *program.Program
 		run     runner
 	}{
-		"a call that cleans up is canceled itself":       {program.RandomBooks(2552), program.Record},
-		"a canceled request is refused during a drain":   {program.RandomBooks(3214), program.Record},
-		"an operator cancels the caller of a paged call": {program.RandomBooks(6841), program.Record},
-		"an expiry that no attempt has seen, a restart":  {program.RandomTwin(3023), program.RunTwins},
-		"a call arrives after a drain, and is canceled":  {program.RandomBooks(5016), program.Record},
-		"a step is about to begin when a drain ends":     {program.RandomBooks(6056), program.Record},
-		"a start moves to a component that closes":       {program.RandomWorkflows(1928), program.Record},
-		"a cancel ends an action that was cut off":       {program.RandomWorkflows(3260), program.Record},
-		"a resume uses an action that was abandoned":     {program.RandomTwin(1389), program.RunTwins},
-		"a close meets the announcement of a waiter":     {program.RandomWorkflowTwin(4396), program.RunTwins},
+		"a call that cleans up is canceled itself":          {program.RandomBooks(2552), program.Record},
+		"a canceled request is refused during a drain":      {program.RandomBooks(3214), program.Record},
+		"an operator cancels the caller of a paged call":    {program.RandomBooks(6841), program.Record},
+		"an expiry that no attempt has seen, a restart":     {program.RandomTwin(3023), program.RunTwins},
+		"a call arrives after a drain, and is canceled":     {program.RandomBooks(5016), program.Record},
+		"a step is about to begin when a drain ends":        {program.RandomBooks(6056), program.Record},
+		"a start moves to a component that closes":          {program.RandomWorkflows(1928), program.Record},
+		"a cancel ends an action that was cut off":          {program.RandomWorkflows(3260), program.Record},
+		"a resume uses an action that was abandoned":        {program.RandomTwin(1389), program.RunTwins},
+		"a parked call is canceled, and its caller retries": {program.WithHabits(program.RandomBooks(8927)), program.Record},
+		"a drain ends a run behind an unsaved read":         {program.WithHabits(program.RandomWorkflows(1948)), program.Record},
+		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
@@ -148,7 +167,7 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 			})
 		}
 	})
-	fmt.Fprintln(os.Stderr, c)
+	fmt.Fprintln(os.Stderr, c.summary())
 }
 
 type runner func(*testing.T, *program.Program) *program.Result

@@ -16,6 +16,7 @@ import (
 // rule makes up for it so that the books still balance. Each function returns an error if it sees the fault.
 var rareCases = map[mutant.Fault]func(t *testing.T, seed uint64) error{
 	mutant.AnyRetryRenews:  timeOutKeepsARefusal,
+	mutant.LosersBySweep:   loserStopsAtACancel,
 	mutant.UndoneKeyStays:  undoneKeyIsSpent,
 	mutant.ForcedUndoLast:  deferredMethodGoesFirst,
 	mutant.PlacesForgotten: callAfterACancelAndARestore,
@@ -68,6 +69,16 @@ func undoneKeyIsSpent(t *testing.T, seed uint64) error {
 		}
 	}
 	return r.Err
+}
+
+// A delegate loses a wait for any while it waits for its next try. Its run is canceled before the sweep has reached the loser.
+func loserStopsAtACancel(t *testing.T, seed uint64) error {
+	p := calm([]Request{{Verb: Tell}}, []Moment{{At: 5500 * time.Millisecond, Trouble: Stop}},
+		Script{Acts: []Act{{Verb: Delegate, Script: 1}, {Verb: Timer, After: 5 * time.Second}, {Verb: AwaitAny}, {Verb: Sleep, After: longWait}}, End: Value},
+		Script{Acts: slices.Repeat([]Act{{Verb: Charge, After: 6200 * time.Millisecond}}, 8), End: Value})
+	withRuns(p, 0)
+	p.Seed, p.Calm, p.Linger = seed, false, never
+	return Run(t, p).Err
 }
 
 // A method with a deferred method is canceled by force. The deferred method runs before the actor's next request.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -38,7 +39,7 @@ func (w *world) begins(r *run) {
 			w.failLocked("%s begins, and %s, which is nested in it, has not ended", r.text(), o.text())
 		}
 	}
-	if strings.Contains(r.inst.get(cellLog), `{"key":"`+r.stamp.Key+`"`) && !w.p.loose(r.stamp.Script) {
+	if strings.Contains(r.inst.get(cellLog), `{"key":"`+r.stamp.Key+`"`) && !w.exempt(calledBack, r.stamp.Key, w.p.loose(r.stamp.Script)) {
 		w.failLocked("%s begins after its outcome", r.text())
 	}
 	w.running[r], w.begun = struct{}{}, append(w.begun, r)
@@ -71,12 +72,22 @@ func (w *world) leaves(r *run) {
 	}
 }
 
+// returns is called when the code of an attempt returns an outcome.
+func (w *world) returns(r *run) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if r.counts() {
+		r.invocation.returnedAt, r.invocation.tails = time.Now(), r.script.tails()
+	}
+}
+
 // over is called when the code of an attempt has ended.
 func (w *world) over(r *run) {
 	w.leaves(r)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.running, r)
+	r.endedAt = time.Now()
 }
 
 // brokenOff is called when an error of the runtime ends an attempt.
@@ -86,16 +97,20 @@ func (w *world) brokenOff(r *run, err error) {
 	if !r.invocation.isRun || !r.try.Resting() { // a suspension is no failure
 		r.invocation.failures[r.stamp.Script]++
 	}
-	if r.counts() && !w.canceled && !(w.filled && errors.Is(err, engine.ErrUnavailable)) {
+	canceled := errors.Is(err, engine.ErrCanceled) && (w.isOverruled(r.stamp.Script) || r.try.Canceled() != nil)
+	switch {
+	case !r.counts(), canceled, w.filled && errors.Is(err, engine.ErrUnavailable):
+	case w.exempt(ranAhead, r.stamp.Key, w.p.Keepers && errors.Is(err, engine.ErrEnded) && w.operatedOn(r.inst.id)):
+	default:
 		w.failLocked("%s: %w, although its component has not failed", r.text(), err)
 	}
 }
 
-// someCanceled reports whether an operator has cancelled anything.
-func (w *world) someCanceled() bool {
+// mayBeCanceled is isOverruled without mu.
+func (w *world) mayBeCanceled(script int) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.canceled
+	return w.isOverruled(script)
 }
 
 // expectFailure checks that a failure is one that the script makes.
@@ -103,10 +118,10 @@ func (w *world) expectFailure(script int, f *engine.Failure, who string) {
 	switch {
 	case w.p.Bank: // the books check these
 		if id, err := engine.ParseID(f.Invocation); err == nil && f.Is(engine.ErrParked) {
-			w.outcomeSeen(id, f)
+			w.parkingSeen(script, id, f)
 		}
-	case f.Code == "" && (w.p.fails(script) || !w.p.Ordered || w.someCanceled()):
-	case f.Code == string(engine.ErrCanceled) && w.someCanceled():
+	case f.Code == "" && (w.p.fails(script) || !w.p.Ordered || w.mayBeCanceled(script)):
+	case f.Code == string(engine.ErrCanceled) && w.mayBeCanceled(script):
 	case (f.Code == string(engine.ErrDeadlock) || f.Code == string(engine.ErrParked)) && !w.p.Ordered:
 	default:
 		w.fail("%s of script %d was answered %q", who, script, failureText(f))

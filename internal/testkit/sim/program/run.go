@@ -25,13 +25,15 @@ type run struct {
 	out    []beside
 
 	invocation *invocation
+	sights     []*sight             // all that it has got so far
+	endedAt    time.Time            // when its code has ended
+	actedLate  bool                 // it has begun a try after its cancel
 	parts      []*dispatch.Question // the questions and delegates for which its end, or the next wait of a run, waits
 
 	// The rest is for the runs of workflows.
 	retryFor *engine.Failure // the error for which it asks for a retry when its branches have ended
 	isBranch bool            // see branch
 	round    int             // of its loop, from 0
-	sights   []*sight        // all that it has got so far
 	offers   []string        // that have answered its questions
 }
 
@@ -184,7 +186,8 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 		if err != nil {
 			return r.broken(err)
 		}
-		if !r.w.p.inWorkflow(a.Script) {
+		if r.try.Run() != nil && !r.w.p.inWorkflow(a.Script) {
+			r.w.seals(r)
 			r.w.passes(r, "tell "+strconv.Itoa(a.Script), id.String(), false)
 		}
 		r.stamp.Told = append(r.stamp.Told, told{id.String(), a.Script})
@@ -258,7 +261,12 @@ func (r *run) answered(a Act, o *engine.Outcome) *dispatch.Result {
 		}
 	}
 	r.stamp.Calls = append(r.stamp.Calls, c)
-	r.w.passes(r, "call "+strconv.Itoa(a.Script), fmt.Sprintf("%+v", c), o.Failure != nil)
+	if a.Verb == Once && r.w.p.Bank {
+		if o.Failure == nil {
+			r.w.seals(r)
+		}
+		r.w.passes(r, "call "+strconv.Itoa(a.Script), fmt.Sprintf("%+v", c), o.Failure != nil)
+	}
 	return r.caught(a, o.Failure)
 }
 

@@ -189,9 +189,9 @@ func (w *world) drained() (bool, error) {
 // trouble lets a failure happen where a goroutine is held.
 func (w *world) trouble(f Failure, c *component, h *sim.Held) error {
 	w.res.Failures++
-	w.mu.Lock()
-	w.cutOff = w.cutOff || !w.p.Calm && slices.Contains([]Trouble{Crash, Death, Suspicion, Restore}, f.Trouble)
-	w.mu.Unlock()
+	if !w.p.Calm && (f.Trouble == Crash || f.Trouble == Restore) {
+		defer w.cutOffProcess(w.life, time.Now())
+	}
 	switch f.Trouble {
 	case Crash:
 		where := "while all wait"
@@ -202,6 +202,7 @@ func (w *world) trouble(f Failure, c *component, h *sim.Held) error {
 	case Death:
 		w.note("%s dies %v", c.name, h.Point)
 		w.isGone(c)
+		w.cutOff(c)
 		w.life.gates.Open(h, errDied)
 		w.later(f.Notice, c.name+" is declared failed", func() error {
 			w.later(f.Back, "a component takes the place of "+c.name, func() error { return w.life.join(c.slot) })
@@ -253,7 +254,7 @@ func (w *world) purge() error {
 	w.note("an operator purges %v", a)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.canceled = true
+	w.overruleActor(a)
 	w.purged[a] = append(w.purged[a], gone...)
 	return nil
 }
@@ -274,10 +275,11 @@ func (w *world) operate(f Failure) error {
 	if len(open) == 0 || err != nil {
 		return err
 	}
-	id, force := open[w.choose.IntN(len(open))].Request.ID, f.Trouble == Force
+	target := open[w.choose.IntN(len(open))].Request
+	id, force := target.ID, f.Trouble == Force
 	w.note("an operator cancels %v, by force: %v", id, force)
 	w.mu.Lock()
-	w.canceled, w.invocation(id).forced = true, true
+	w.overrule(target, force)
 	w.mu.Unlock()
 	go func() {
 		switch err := op.Cancel(ctx, id, "", force); { // it waits for the code of the invocation

@@ -51,13 +51,13 @@ func when(holds bool, format string, args ...any) string {
 
 func (t Type) text() string {
 	return t.Name + when(t.Early, " (begins early)") + when(t.Pass, " (passes while retrying)") + when(t.Limit, " (limited)") +
-		when(t.Parks, " (parks on panic)") + when(t.Timeout > 0, " (times out after %v)", t.Timeout)
+		when(t.Checked, " (checked)") + when(t.Parks, " (parks on panic)") + when(t.Timeout > 0, " (times out after %v)", t.Timeout)
 }
 
 func (a Act) text() string {
 	return string(a.Verb) + when(a.Beside, " beside") + when(a.Undo, " with undo") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
 		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +
-		when(a.Pass, " or fail") + when(a.Catch != "", " or %s", a.Catch)
+		when(a.UntilPaid > 0, " up to %d times", a.UntilPaid) + when(a.Pass, " or fail") + when(a.Unchanged, " (with its error)") + when(a.Catch != "", " or %s", a.Catch)
 }
 
 func (p *Program) write(b *strings.Builder, script int, indent string) {

@@ -39,6 +39,9 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 		}
 		o = &engine.Outcome{Failure: f}
 	}
+	if err == nil {
+		r.w.seals(r)
+	}
 	r.heard(engine.Answered{Name: name, Outcome: *o})
 	return r.caught(a, o.Failure)
 }

@@ -9,14 +9,18 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// This file checks the runs of workflows: every attempt takes the same way, and what a run sends happens once.
+// This file checks that every attempt of a method or a run takes the same way, and what a run sends happens once.
 // Each violation begins with "a run:".
 
-// sight is what an attempt of a run has got from an action, a call, a tell, a read or a wait.
+// sight is what an attempt has got from an action, a call, a tell, a read or a wait.
 type sight struct {
 	text   string
 	failed bool
-	sealed bool // a wait has ended behind it, so a retry does not renew it
+	sealed bool // an effect or a wait has followed it, so nothing renews it
+	ofWait bool // only a resume asks the expired questions of a run anew
+	waited bool // a wait of a run has ended with it or after it
+	batch  bool // its code has since asked for a retry without a later refusal
+	cut    bool // a failure has since cut its invocation off
 	sure   bool // an action has begun behind it, so it is committed
 }
 
@@ -27,23 +31,51 @@ func (r *run) placeOf(name string) string { return r.stamp.Key + " " + r.counted
 func (w *world) passes(r *run, name, text string, failed bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if r.try.Run() == nil || !r.counts() {
+	if !r.counts() {
 		return
 	}
 	v, place := r.invocation, r.placeOf(name)
 	old := v.way[place]
-	if old != nil && old.text != text && (old.sure || !w.cutOff) {
+	switch {
+	case old == nil || old.text == text:
+	case w.exempt(retryOfABatch, v.id, old.batch):
+	case w.exempt(cutOffForgets, v.id, old.cut && !old.sure):
+	default:
 		w.failLocked("a run: %s gets %s at %s, where an earlier attempt has got %s", r.text(), text, r.counted(name), old.text)
 	}
-	if old == nil || old.text != text {
-		v.way[place] = &sight{text: text, failed: failed}
+	if old == nil || old.text != text || old.batch {
+		v.way[place] = &sight{text: text, failed: failed, cut: time.Now().Before(w.recoversAt)}
 	}
 	r.sights = append(r.sights, v.way[place])
 }
 
-// renews forgets the errors that the next attempt of a run may find renewed. world.mu is held.
-func (v *invocation) renews(alsoSealed bool) {
-	maps.DeleteFunc(v.way, func(_ string, s *sight) bool { return s.failed && (alsoSealed || !s.sealed) })
+// seals is called for an effect or the end of a wait. It makes the refusals final that an attempt has got so far.
+func (w *world) seals(r *run) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, s := range r.sights {
+		s.sealed = s.sealed || r.counts()
+	}
+}
+
+func (s *sight) renewable() bool { return s.failed && !s.sealed }
+
+// renews forgets the errors that the next attempt may find renewed. world.mu is held.
+func (v *invocation) renews(resumed bool) {
+	maps.DeleteFunc(v.way, func(_ string, s *sight) bool { return s.renewable() && (resumed || !s.ofWait) })
+}
+
+// renews is called when an attempt asks for another one. world.mu is held.
+func (r *run) renews() {
+	run := r.try.Run()
+	branches := slices.ContainsFunc(r.script.Acts, func(a Act) bool { return a.Beside }) // their effects may follow any refusal
+	later := slices.ContainsFunc(r.sights, func(s *sight) bool { return s.renewable() && !s.ofWait })
+	if (branches || !later) && (run == nil || !run.Checked()) {
+		for _, s := range r.invocation.way {
+			s.batch = s.failed && !s.waited
+		}
+	}
+	r.invocation.renews(false)
 }
 
 // sleepBegins notes the earliest time at which a sleep may end.
@@ -62,8 +94,9 @@ func (w *world) waitEnded(r *run, answers []engine.Answered) {
 	if !r.counts() {
 		return
 	}
+	r.sights[len(r.sights)-1].ofWait = true
 	for _, s := range r.sights {
-		s.sealed = true
+		s.waited = true
 	}
 	for _, a := range answers {
 		if v, place := r.invocation, r.placeOf(a.Name); time.Until(w.sleeps[place]) > 0 {
@@ -88,7 +121,7 @@ func (c *checker) checkRuns() {
 		if v.sentAt != "" && (!v.wasCall || c.done[v.id] && !v.parked && !v.undone) { // a call that has failed may be repeated
 			sent[v.sentAt] = append(sent[v.sentAt], v)
 		}
-		if v.hasUndo && v.above != nil && v.above.isRun && c.failed[v.above.id] && c.done[v.id] && !v.parked && !v.undone && !c.reported[v.id] {
+		if v.hasUndo && v.above != nil && v.above.isRun && c.failed[v.above.id] && c.done[v.id] && !v.undone && !c.reported[v.id] {
 			c.wrong("rule 2: the delegate %s has succeeded and has an undo, and stands although its run has failed", v.name)
 		}
 	}

@@ -149,6 +149,7 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 			seen += fmt.Sprintf("%s: %q; ", x.Name, x.Value)
 		}
 	}
+	r.w.seals(r)
 	r.w.passes(r, place, seen, failure != nil)
 	r.w.waitEnded(r, answers)
 	return r.caught(a, failure)

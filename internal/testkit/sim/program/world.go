@@ -30,25 +30,27 @@ type Result struct {
 	Points []string
 	Trace  []trace.Event // of all lives
 
-	restored bool     // a life has begun with a backup, which ends the trace
-	seen     []string // see checker.visible
+	Exempted map[Exemption]int // counts the invocations that have needed each
+
+	seen []string // see checker.visible
 }
 
 // world is a program being run.
 type world struct {
 	journals journals
 
-	p      *Program
-	disk   *sim.Disk
-	life   *life
-	pick   *rand.Rand // draws the schedule
-	choose *rand.Rand // draws the targets of troubles
-	began  time.Time
-	record bool
-	noting sync.Mutex // guards res.Points
-	trace  *trace.Memory
-	traced *trace.Life
-	res    *Result
+	p        *Program
+	disk     *sim.Disk
+	life     *life
+	pick     *rand.Rand // draws the schedule
+	choose   *rand.Rand // draws the targets of troubles
+	began    time.Time
+	record   bool
+	noting   sync.Mutex // guards res.Points, res.Exempted and exempted
+	exempted map[exemptedSubject]bool
+	trace    *trace.Memory
+	traced   *trace.Life
+	res      *Result
 
 	failures []Failure          // still to come
 	due      []due              // the pending consequences of failures
@@ -57,24 +59,24 @@ type world struct {
 	names    int
 	paused   []engine.Actor // by an operator
 
-	mu       sync.Mutex
-	wrong    error
-	busy     map[engine.Actor]*run     // whose code runs there
-	running  map[*run]struct{}         // attempts that have begun, and not ended
-	begun    []*run                    // all attempts
-	edited   bool                      // an operator has written the state of an actor
-	clients  int                       // still at it
-	changed  chan struct{}             // closed when a component has joined, or a life has ended
-	answers  map[string]answer         // by client and number of its request
-	told     []told                    // by clients, acknowledged
-	full     bool                      // the disk
-	filled   bool                      // it was, at any time
-	canceled bool                      // an operator has cancelled something
-	purged   map[engine.Actor][]string // by an operator: the steps and firings that were not to come any more
+	mu        sync.Mutex
+	wrong     error
+	busy      map[engine.Actor]*run     // whose code runs there
+	running   map[*run]struct{}         // attempts that have begun, and not ended
+	begun     []*run                    // all attempts
+	edited    map[engine.Actor]bool     // an operator has written their state
+	clients   int                       // still at it
+	changed   chan struct{}             // closed when a component has joined, or a life has ended
+	answers   map[string]answer         // by client and number of its request
+	told      []told                    // by clients, acknowledged
+	full      bool                      // the disk
+	filled    bool                      // it was, at any time
+	overruled map[int]bool              // see isOverruled
+	purged    map[engine.Actor][]string // by an operator: the steps and firings that were not to come any more
 
 	// The rest is for programs with a bank.
 	bank        bank
-	cutOff      bool                             // a failure may have cut off running attempts
+	recoversAt  time.Time                        // see cutOffInCluster
 	invocations map[string]*invocation           // by id
 	runs        map[int]int                      // counts the invocations of each script that have names of their own
 	happened    map[string]int                   // see run.happens
@@ -103,12 +105,9 @@ func Run(t *testing.T, p *Program) *Result { return runProgram(t, p, false) }
 func Record(t *testing.T, p *Program) *Result { return runProgram(t, p, true) }
 
 func runProgram(t *testing.T, p *Program, record bool) *Result {
-	res := &Result{}
+	res := &Result{Exempted: map[Exemption]int{}}
 	inBubble(t, p, record, res)
-	if res.restored {
-		return res
-	}
-	if _, err := check.Events(asInAFile(res.Trace), check.Options{Settled: res.Err == nil}); err != nil {
+	if _, err := check.Events(asInAFile(res.Trace), check.Options{Settled: res.Err == nil && res.Exempted[untracedRestore] == 0}); err != nil {
 		res.Err = errors.Join(res.Err, err)
 	}
 	return res
@@ -138,7 +137,8 @@ func inBubble(t *testing.T, p *Program, record bool, res *Result) {
 			p: p, disk: sim.NewDisk(p.Seed), pick: rand.New(rand.NewPCG(p.Seed, 1)), record: record, res: res,
 			failures: p.Failures, changed: make(chan struct{}),
 			answers: map[string]answer{}, purged: map[engine.Actor][]string{}, trace: &trace.Memory{},
-			choose: rand.New(rand.NewPCG(p.Seed, 2)), began: time.Now(), resumed: map[engine.ID]bool{}, canceled: p.Bank, cutOff: p.Keepers,
+			choose: rand.New(rand.NewPCG(p.Seed, 2)), began: time.Now(), resumed: map[engine.ID]bool{},
+			exempted: map[exemptedSubject]bool{}, overruled: map[int]bool{}, edited: map[engine.Actor]bool{},
 			bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
 			invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
 			sleeps:  map[string]time.Time{},
@@ -185,11 +185,15 @@ func (w *world) run() error {
 	return err
 }
 
-// resumeAll has an operator resume invocations, and lets the flow drain, until nothing more is parked.
+// resumeAll has an operator resume each parked invocation once and then skip it, until only reports are parked.
 func (w *world) resumeAll(drain func() error) (err error) {
-	for resumed := -1; err == nil && w.p.Bank && resumed < len(w.resumed); {
-		resumed = len(w.resumed)
-		if err = w.resume(-1); err == nil {
+	for acted := w.p.Bank; acted && err == nil; {
+		resumed := len(w.resumed)
+		err = w.resume(-1)
+		if acted = resumed < len(w.resumed); !acted && err == nil {
+			acted, err = w.skipAll()
+		}
+		if err == nil {
 			err = drain()
 		}
 	}
