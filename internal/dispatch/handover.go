@@ -359,6 +359,9 @@ func (r *Run) endOf(id engine.ID, o *engine.Outcome, stored bool) (end replay.En
 		defer r.c.mu.Unlock()
 		if m := r.attempt.e.history.find(id); m != nil {
 			end.Order = m.order
+			if r.inherited == nil { // a call may have ended after a sleep, while no attempt ran
+				end.Happened = m.When
+			}
 		}
 	}
 	if o != nil && o.Failure != nil {

@@ -52,7 +52,11 @@ func (h *history) note(m engine.Made) {
 
 // ended notes the outcome of a call made once, or of a question.
 func (h *history) ended(id engine.ID, f *engine.Failure) {
-	h.note(engine.Made{ID: id, Failed: f != nil, Temporary: f != nil && f.Temporary()})
+	when := time.Now()
+	if old := h.find(id); old != nil && old.ID == id && !old.When.IsZero() { // the engine repeats a recorded outcome
+		when = old.When
+	}
+	h.note(engine.Made{ID: id, Failed: f != nil, Temporary: f != nil && f.Temporary(), When: when})
 }
 
 // begin is called when an attempt begins.

@@ -26,6 +26,9 @@ type idleness struct {
 // patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
 const patience = time.Second
 
+// saveAfter is the time after which a run that waits for a call records the ends that it has seen since its last record.
+const saveAfter = time.Second
+
 func (r *Run) suspendAfter() time.Duration {
 	return cmp.Or(r.attempt.e.actor.typ.Linger, r.c.cfg.Linger)
 }
@@ -39,8 +42,10 @@ func (r *Run) watchIdleness() {
 	case r.replay.Expects():
 		after = patience
 	case len(r.blocked)+len(r.attempt.progress.Load().waiters) == 0:
-		r.stopWatching()
-		return
+		if after = saveAfter; !r.replay.Unsaved() {
+			r.stopWatching()
+			return
+		}
 	case r.host != nil:
 		r.askIdle()
 	}
@@ -57,7 +62,7 @@ func (r *Run) stopWatching() {
 	}
 }
 
-// leaveIfIdle ends the attempt of a run that only waits.
+// leaveIfIdle ends the attempt of a run that only waits. A run that stays in memory records its trail.
 func (r *Run) leaveIfIdle() {
 	attempt := r.attempt
 	r.c.mu.Lock()
@@ -78,9 +83,12 @@ func (r *Run) leaveIfIdle() {
 	} else if r.stay == nil && r.onlyWaits() && !slices.ContainsFunc(attempt.progress.Load().waiters, (*Action).awaitsPermit) {
 		r.setStay(&engine.Stay{Awaits: r.awaited()})
 	}
+	saves := !r.returned && !attempt.over.Load() && r.replay.Unsaved() && r.replay.Count(replay.Working) > 0
 	r.c.mu.Unlock()
 	if where != replay.Stay {
 		attempt.seat.close()
+	} else if saves {
+		attempt.RecordResults()
 	}
 }
 

@@ -184,14 +184,20 @@ func (r *Run) Patched(name string, replays bool) bool {
 // Refusals returns the refusals that the code has seen, and for each whether it is final: an effect has begun, or a
 // wait has ended, since the code saw it. It is called before any replay.
 func (r *Run) Refusals() map[engine.ID]bool {
-	final, followed := map[engine.ID]bool{}, false
+	final, followed, effect := map[engine.ID]bool{}, false, false
+	newest := map[*Step]engine.ID{}
 	for _, e := range slices.Backward(r.trail) {
 		switch {
-		case e.done:
+		case e.done: // a renewed step keeps the place of its first beginning, which is behind the refusal's first end
+			if id, refused := newest[e.step]; refused && effect && e.end != nil && e.end.isRefusal() {
+				final[id] = true
+			}
 		case e.end == nil:
-			followed = followed || e.step.stands()
+			effect = effect || e.step.stands()
+			followed = followed || effect
 		default:
 			if e.end.isRefusal() {
+				newest[e.step] = e.end.Refusal
 				final[e.end.Refusal] = followed
 			}
 			followed = followed || kinds[e.step.Kind].wait && e.end.How != Abandoned

@@ -94,7 +94,7 @@ func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time
 	}
 	f.setAside(p, Parked)
 	if parent != nil && p.Nested() && p.Request.Once {
-		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at})
+		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at, when: record.Nanos(when)})
 	}
 	awaited := p.awaitedWhileParked()
 	if awaited != nil { // its join gets no answer

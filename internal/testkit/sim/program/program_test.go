@@ -126,6 +126,9 @@ func TestRareSeeds(t *testing.T) {
 		"a resume uses an action that was abandoned":        {program.RandomTwin(1389), program.RunTwins},
 		"a parked call is canceled, and its caller retries": {program.WithHabits(program.RandomBooks(8927)), program.Record},
 		"a drain ends a run behind an unsaved read":         {program.WithHabits(program.RandomWorkflows(1948)), program.Record},
+		"a renewed action follows a renewed refusal":        {program.WithHabits(program.RandomWorkflows(2644)), program.Record},
+		"a sleep and a call end while no attempt runs":      {program.WithHabits(program.RandomWorkflowTwin(1006)), program.RunTwins},
+		"a sleep ends beside a call, before a restore":      {program.WithHabits(program.RandomWorkflowTwin(1389)), program.RunTwins},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {

@@ -39,6 +39,7 @@ func (w *world) passes(r *run, name, text string, failed bool) {
 	switch {
 	case old == nil || old.text == text:
 	case w.exempt(retryOfABatch, v.id, old.batch):
+	case w.exempt(resumedAlone, v.id, v.parked && old.failed && strings.Contains(old.text, "error "+string(engine.ErrCanceled))):
 	case w.exempt(cutOffForgets, v.id, old.cut && !old.sure):
 	default:
 		w.failLocked("a run: %s gets %s at %s, where an earlier attempt has got %s", r.text(), text, r.counted(name), old.text)
