@@ -108,7 +108,7 @@ func (r *Run) code() replay.Code {
 	return r.hostCode
 }
 
-// advance is called after each change of a run, which may be nil. It hands over what is due.
+// advance is called after each change of a run, which may be nil. It wakes each wait whose turn has come.
 func (r *Run) advance() {
 	if r == nil {
 		return
