@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
@@ -46,7 +47,7 @@ func TestPrune(t *testing.T) {
 	s.expect(names, "callee, pending, undo")
 
 	s.exec("ALTER TABLE hidden RENAME TO taken_back")
-	_, err := s.app.Resume(t.Context(), undo)
+	_, err := s.app.Resume(t.Context(), undo, v1.Resume{})
 	s.must(err)
 	_, err = s.app.Wait(t.Context(), undo, -1)
 	s.must(err)

@@ -20,7 +20,7 @@ const Order pawl.Workflow[int, string] = "order"
 // order charges the customer, waits for the warehouse, and ships. If it ends with an error, Pawl sends the undo of the charge.
 func order(ctx context.Context, cents int) (string, error) {
 	refund := pawl.Undo(till, (*Till).Refund, cents)
-	if _, err := pawl.Act(ctx, "charge", charge(cents), refund); err != nil {
+	if _, err := pawl.ActOn(ctx, "charge", charge, cents, refund); err != nil {
 		return "", err
 	}
 	if _, err := pawl.Receive[bool](ctx, "packed", pawl.Within(72*time.Hour)); err != nil {
@@ -43,11 +43,9 @@ func (t *Till) Refund(_ context.Context, cents int) (pawl.None, error) {
 // Settled returns when the earlier requests of the till have ended.
 func (t *Till) Settled(context.Context, pawl.None) (pawl.None, error) { return pawl.None{}, nil }
 
-func charge(cents int) func(context.Context) (string, error) {
-	return func(ctx context.Context) (string, error) {
-		fmt.Println("charged", cents)
-		return pawl.StepID(ctx), nil // the idempotency key for the bank
-	}
+func charge(ctx context.Context, cents int) (string, error) {
+	fmt.Println("charged", cents)
+	return pawl.StepID(ctx), nil // the idempotency key for the bank
 }
 
 func ship(context.Context) (string, error) { return "", errors.New("no carrier goes there") }
@@ -65,7 +63,7 @@ func run(ctx context.Context) error {
 	}
 	defer app.Close()
 	pawl.Register[Till](app)
-	pawl.RegisterWorkflow(app, Order, order)
+	pawl.RegisterWorkflow(app, Order, order, pawl.Checked())
 	if err := app.Start(ctx); err != nil {
 		return err
 	}

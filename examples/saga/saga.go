@@ -26,16 +26,16 @@ type Desk struct{ agency Agency }
 // Register makes an app host trips.
 func Register(app *pawl.App, agency Agency) {
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{agency} })
-	pawl.RegisterWorkflow(app, Trip, (&Desk{agency}).book, pawl.ParkOnPanic())
+	pawl.RegisterWorkflow(app, Trip, (&Desk{agency}).book, pawl.Checked())
 }
 
 // book books one item after the other, and gives the traveler three days to pay. After an error, or
 // without a payment, all bookings are refunded.
 func (d *Desk) book(ctx context.Context, items []string) (tickets []string, _ error) {
 	for _, item := range items {
-		ticket, err := pawl.Act(ctx, "book", func(ctx context.Context) (string, error) {
+		ticket, err := pawl.ActOn(ctx, "book", func(ctx context.Context, item string) (string, error) {
 			return d.agency.Book(ctx, pawl.StepID(ctx), item)
-		}, pawl.Undo(pawl.Actor[*Desk](item), (*Desk).Refund, pawl.None{}))
+		}, item, pawl.Undo(pawl.Actor[*Desk](item), (*Desk).Refund, pawl.None{}))
 		if err != nil {
 			return nil, err
 		}

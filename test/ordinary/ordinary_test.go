@@ -20,7 +20,7 @@ var (
 	each         = flag.Int("each", 3, "the programs of each habit that run side by side")
 	rounds       = flag.Int("rounds", 1, "how often each scenario runs, with further programs")
 	only         = flag.String("only", "", "run and print one program, such as race-7")
-	onlyPlain    = flag.Bool("plain", true, "declare no workflow as checked, and use only the names of a6e1fcd9")
+	onlyPlain    = flag.Bool("plain", false, "declare no workflow as checked, and use only the names of a6e1fcd9")
 	pace         = flag.Int("pace", 1, "multiplies the sleeps of 50 to 300 ms")
 	suspendAfter = flag.String("suspend-after", "0", "PAWL_SUSPEND_AFTER of the players")
 	patience     = flag.Duration("patience", rig.Patience, "the time without a payment after which open runs count as stopped")

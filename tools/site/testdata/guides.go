@@ -318,7 +318,7 @@ type Payment struct{ Plan string }
 
 const day = 24 * time.Hour
 
-var mail func(to, text string) func(context.Context) (string, error)
+var remind func(ctx context.Context, email string) (string, error)
 
 func (*Account) Upgrade(context.Context, string) (_ string, _ error) { return }
 
@@ -329,7 +329,7 @@ func trial(ctx context.Context, email string) (string, error) {
 		return "", err
 	}
 	for range 3 {
-		if _, err := pawl.Act(ctx, "remind", mail(email, "Please pay")); err != nil {
+		if _, err := pawl.ActOn(ctx, "remind", remind, email); err != nil {
 			return "", err
 		}
 		payment, err := pawl.Receive[Payment](ctx, "paid", pawl.Within(7*day))
