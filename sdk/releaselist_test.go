@@ -39,5 +39,8 @@ var releases = []release{
 	}},
 	{commit: "a6e1fcd9", goTests: "test/gosdk", leftOut: map[string][]string{
 		"go": {"TestMistakesInWorkflows"}, // it wants a refusal of two open questions with one name
+		"java": {
+			"mistakesInTheFunctionSayWhatToWrite", // it wants a refusal of two open questions with one name
+		},
 	}},
 }

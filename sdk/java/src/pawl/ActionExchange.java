@@ -43,7 +43,9 @@ final class ActionExchange implements AutoCloseable {
     if (!turns.endTryIfAlone()) return request(acted);
     if (run.replay != null) keyed(acted).with("now", run.replay.advance());
     key = null;
-    return run.report(acted);
+    Message end = run.report(acted);
+    end.members().remove("key"); // in an answer it would permit another try
+    return end;
   }
 
   private Message keyed(Message m) {
