@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math"
 	"slices"
 	"sync"
 	"testing/synctest"
@@ -101,9 +102,17 @@ func (l *life) take() []*lines.Message {
 	default:
 	}
 	slices.SortStableFunc(out, func(a, b *lines.Message) int {
-		return cmp.Or(cmp.Compare(a.N, b.N), slices.Compare(a.To[:], b.To[:]), cmp.Compare(a.Method, b.Method))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), slices.Compare(a.To[:], b.To[:]), cmp.Compare(a.Method, b.Method))
 	})
 	return out
+}
+
+// rank orders answers by their requests. The question idle goes last, since it is about the code behind those answers.
+func rank(m *lines.Message) int64 {
+	if m.Op == "idle" {
+		return math.MaxInt64
+	}
+	return m.N
 }
 
 // parked returns an error if an invocation needs an operator. After a lost answer, that is the right
