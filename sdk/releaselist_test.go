@@ -39,6 +39,9 @@ var releases = []release{
 	}},
 	{commit: "a6e1fcd9", goTests: "test/gosdk", leftOut: map[string][]string{
 		"go": {"TestMistakesInWorkflows"}, // it wants a refusal of two open questions with one name
+		"python": {
+			"test_mistakes_in_a_run_say_what_to_write", // it wants a refusal of two open sleeps with one name
+		},
 		"java": {
 			"mistakesInTheFunctionSayWhatToWrite", // it wants a refusal of two open questions with one name
 		},

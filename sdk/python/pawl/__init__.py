@@ -9,9 +9,12 @@ from ._calls.calls import Invocation, Status, WorkflowRef, attach, call, later, 
 from ._calls.cancel import cancel, defer
 from ._calls.database import Database, outbox
 from ._calls.find import Found, Range, Search, acount, count, find
-from ._calls.flow import Question, act, answer, ask, on_answer, undone_id
+from ._calls.flow import Question, act, act_on, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
 from ._calls.many import delegate, offer, on_all, on_any
+from ._calls.replay import patched, replaying, silent_in_replay
+from ._calls.replay import random as random  # not in __all__, like uuid: `import *` would hide the standard modules
+from ._calls.replay import uuid as uuid
 from ._calls.schedule import Months, Topic, months, schedule, unschedule
 from ._calls.target import Undo, undo
 from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
@@ -40,5 +43,5 @@ __all__ = [
     "Found", "Range", "Search", "acount", "count", "find",
     "Events", "Log", "Stream", "Update", "follow", "sse", "watch",
     "Answers", "Expired", "First", "Workflow", "WorkflowRef", "all_of", "any_of", "receive", "sleep", "timer", "workflow",
-    "workflow_id",
+    "workflow_id", "act_on", "patched", "replaying", "silent_in_replay",
 ]  # fmt: skip

@@ -168,7 +168,7 @@ class _Exploration(Link):
 
     def _pong(self, turns: int) -> None:
         loop = self.workers.loop()
-        if turns or any(run.is_workflow for run in queued_runs(loop) or ()):
+        if turns or any(run.is_workflow for run in queued_runs(loop, with_actions=True) or ()):
             loop.call_soon(self._pong, max(turns - 1, 0))
         else:
             self.send({"op": "pong"})

@@ -3,6 +3,7 @@
 import asyncio
 import contextvars
 import gc
+import os
 import sys
 import tempfile
 import unittest
@@ -10,6 +11,7 @@ import warnings
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from datetime import timedelta
+from unittest import mock
 
 import pawl
 from pawl import act, all_of, any_of, ask, delegate, offer, receive, sleep, start, timer, workflow
@@ -263,7 +265,7 @@ class Workflows(unittest.TestCase):
                 pool.submit(contextvars.copy_context().run, sleep, "nap", "2.5s").result()
             return len(attempts)
 
-        with tempfile.TemporaryDirectory() as data:
+        with tempfile.TemporaryDirectory() as data, mock.patch.dict(os.environ, PAWL_SUSPEND_AFTER="0"):
             pawl.connect(f"local:{data}?durability=process")
             try:
                 pawl.serve(flow)
@@ -320,9 +322,6 @@ class Workflows(unittest.TestCase):
         self.play(billing, scenario)
 
     def test_mistakes_in_a_run_say_what_to_write(self):
-        async def twice():
-            await asyncio.gather(sleep("nap", 5), sleep("nap", 6))
-
         def inside():
             act("work", lambda key: sleep("nap", 5))
 
@@ -339,7 +338,6 @@ class Workflows(unittest.TestCase):
             child.ref("a")(1)
 
         texts = {
-            twice: "give each its own name",
             inside: "move it behind the action",
             forgotten: 'the workflow forgotten does not await the sleep "nap": add await',
             no_timer: "timer and attach must be awaited",

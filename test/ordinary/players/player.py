@@ -46,7 +46,7 @@ FOLDER = Path(os.environ["ORDINARY"])
 PROGRAMS = json.loads((FOLDER / "programs.json").read_text(), object_hook=lambda o: Step(**o) if "verb" in o else o)
 LEDGER = os.open(FOLDER / "ledger", os.O_WRONLY | os.O_APPEND)
 tried: set[str] = set()
-Bank = Callable[[str, Bill], Awaitable[str]]
+Bank = Callable[[Bill, str], Awaitable[str]]
 
 
 class Declined(pawl.Failure): ...
@@ -56,13 +56,13 @@ async def note(kind: str, debt: str, key: str) -> None:
     os.write(LEDGER, f"{kind} {debt} {key}\n".encode())
 
 
-async def pay(key: str, bill: Bill) -> str:
+async def pay(bill: Bill, key: str) -> str:
     await note("pay", bill.debt, key)
     await asyncio.sleep(bill.millis / 1000)
     return bill.debt
 
 
-async def lose_first_answer(key: str, bill: Bill) -> str:
+async def lose_first_answer(bill: Bill, key: str) -> str:
     await note("pay", bill.debt, key)
     if bill.debt in tried:
         return bill.debt
@@ -70,14 +70,14 @@ async def lose_first_answer(key: str, bill: Bill) -> str:
     raise pawl.Retry("the answer is lost", after=bill.millis / 1000)
 
 
-async def refuse(key: str, bill: Bill) -> str:
+async def refuse(bill: Bill, key: str) -> str:
     raise Declined("declined")
 
 
-async def refuse_once(key: str, bill: Bill) -> str:
+async def refuse_once(bill: Bill, key: str) -> str:
     bank = pay if bill.debt in tried else refuse
     tried.add(bill.debt)
-    return await bank(key, bill)
+    return await bank(bill, key)
 
 
 def refund_of(bill: Bill) -> Any:
@@ -86,9 +86,13 @@ def refund_of(bill: Bill) -> Any:
 
 async def act(name: str, bank: Bank, bill: Bill, *options: Any) -> str:
     async def code(key: str) -> str:
-        return await bank(key, bill)
+        return await bank(bill, key)
 
     return await pawl.act(name, code, *filter(None, [refund_of(bill), *options]))
+
+
+async def act_on(name: str, bank: Bank, bill: Bill, *options: Any) -> str:
+    return await pawl.act_on(name, bank, bill, *filter(None, [refund_of(bill), *options]))
 
 
 class Desk(pawl.Actor):
@@ -111,7 +115,8 @@ async def errand(bill: Bill) -> str:
 class Play:
     """One attempt of a run, with a method for each verb."""
 
-    def __init__(self) -> None:
+    def __init__(self, act: Callable[..., Awaitable[str]]) -> None:
+        self.act = act
         self.books: dict[str, str] = {}
 
     async def run(self, name: str) -> dict[str, str]:
@@ -125,7 +130,7 @@ class Play:
 
     async def charge(self, step: Step, bank: Bank = pay, *options: Any) -> None:
         self.books[step.debt] = ""
-        self.books[step.debt] = await act(step.name, bank, step.bill, *options)
+        self.books[step.debt] = await self.act(step.name, bank, step.bill, *options)
 
     async def retry(self, step: Step) -> None:
         await self.charge(step, lose_first_answer)
@@ -215,6 +220,13 @@ class Play:
         del self.books[step.items[1 - winner].debt]
         await self.charge(step.decided(winner))
 
+    async def stamp(self, step: Step) -> None:
+        await self.charge(step.decided(f"{pawl.now().timestamp()},{pawl.random()},{pawl.uuid(step.name)}"))
+
+    async def patched(self, step: Step) -> None:
+        if await pawl.patched(step.debt):
+            await self.charge(step)
+
     async def fail(self, step: Step) -> None:
         raise Declined("the order is off")
 
@@ -254,17 +266,22 @@ class Play:
                 for branch in step.branches:
                     group.create_task(self.block(branch))
                 await self.sleep(step)
-                await act(f"card {step.name}", refuse, Bill(step.debt, 0, False))
+                await self.act(f"card {step.name}", refuse, Bill(step.debt, 0, False))
         except* Declined:
             await self.charge(step.decided(len(self.books)))
 
 
 @pawl.workflow
 async def plain(name: str) -> dict[str, str]:
-    return await Play().run(name)
+    return await Play(act).run(name)
+
+
+@pawl.workflow(checked=True)
+async def checked(name: str) -> dict[str, str]:
+    return await Play(act_on).run(name)
 
 
 if __name__ == "__main__":
-    pawl.serve(Desk, errand, plain)
+    pawl.serve(Desk, errand, plain, checked)
     print("the player is ready", flush=True)
     pawl.wait()

@@ -3,6 +3,7 @@ from datetime import datetime
 from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar, overload
 
 from .._running.context import hooked, maybe_running, running
+from .._running.recorded import decode_result
 from .._running.waiting import Done, Work, block, tracked
 from .._values.data import Codec, at, codec
 from .._values.models import Adapter
@@ -19,7 +20,7 @@ async def request(m: Message, result: Codec | None = None) -> Any:
     """Makes a request, from a method or from outside, and returns its value."""
     run = maybe_running(m["op"])
     value = (await (run.link if run else link()).request(m, run)).get("value")
-    return at("the result", result.decode, value) if result else value
+    return decode_result(run, result, value) if result else value
 
 
 async def _call(target: Target, m: Message) -> Any:

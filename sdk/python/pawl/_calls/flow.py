@@ -1,6 +1,6 @@
 """Flows from top to bottom: actions and questions."""
 
-import inspect
+import functools
 from collections.abc import Callable, Iterable
 from typing import Any, Generic, TypeVar, cast, overload
 
@@ -11,13 +11,15 @@ from .._running.guard import context_of
 from .._running.limit import Limit, limit_members
 from .._running.method import Answer, decode_answer
 from .._running.misuse import misuse
+from .._running.recorded import decode_result
 from .._running.run import Run
 from .._running.timers import has_timer
 from .._running.waiting import Done, Work, block, running_loop, tracked
-from .._values.data import Codec, at, codec, hints_of, loose
+from .._values.data import Codec, at, codec, loose
 from .._values.models import Adapter
 from .._values.decoders import decoder_of
 from .._values.shape import shape_of
+from .._values.signature import encode_input, result_type
 from .._wire.errors import PawlError
 from .._wire.marks import restored
 from .._wire.messages import Duration, Message, seconds, text
@@ -68,31 +70,51 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
     shared queue. Without it, the action belongs to the method in whose context act is called.
     """
     if not isinstance(name, Actor):
-        return _act(name, code, *options, undo=undo, limit=limit, returns=returns)
+        return _act(name, code, (), *options, undo=undo, limit=limit, returns=returns)
     actor, name = name, code  # the bound form has one more argument in front
     code, *rest = options or (None,)
     with within(context_of(actor, "act", context.get())):
-        return _act(name, code, *rest, undo=undo, limit=limit, returns=returns)
+        return _act(name, code, (), *rest, undo=undo, limit=limit, returns=returns)
 
 
-def _act(name: str, code: Callable[[str], Any], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
+@overload
+def act_on(
+    actor: Actor, name: str, code: Callable[[T, str], R], input: T, /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
+) -> R: ...
+@overload
+def act_on(
+    name: str, code: Callable[[T, str], R], input: T, /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
+) -> R: ...
+def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
+    """Is `act` with an input, which must be data: `act_on("charge", charge, order)` runs `charge(order, key)`.
+
+    A workflow finds the record of the action by its name and its input, so a replay never gets the result for another
+    input. If the input differs from the recorded one, the run is parked.
+    """
+    if args and isinstance(args[0], Actor):
+        with within(context_of(args[0], "act_on", context.get())):
+            return cast(Any, act_on)(*args[1:], undo=undo, limit=limit, returns=returns)
+    if len(args) < 3 or not callable(args[1]):
+        raise TypeError('act_on needs a name, a function and its input: write act_on("charge", charge, order)')
+    return _act(args[0], args[1], args[2:3], *args[3:], undo=undo, limit=limit, returns=returns)
+
+
+def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
     run, what = running("act"), f'the action "{text("the name of an action", name)}"'
     if not callable(code):
         raise TypeError(f"{what} needs a function: write act(self, name, lambda key: ...)")
     if returns is None:
-        returns = _result_type(code)
+        returns = result_type(code)
     begin: Message = {"op": "act", "name": name}
+    if input:
+        run.link.need("replay")
+        begin["input"] = encode_input(f"the input of {what}", code, input[0])
+        code = functools.partial(code, input[0])
     policy = _add_options(run, what, begin, options, undo, limit) if options or undo is not None or limit is not None else None
     if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
         begin["stay"] = True
     work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
     return tracked(what, work) if running_loop() else block(work)
-
-
-def _result_type(code: Callable[[str], Any]) -> object:
-    """Returns the annotation of a function's result. Resolving annotations is slow, and most code of actions has none."""
-    annotated = "return" in getattr(code, "__annotations__", ()) and inspect.isroutine(code)
-    return hints_of(code).get("return", Any) if annotated else Any
 
 
 def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...], undo: Undo | None, limit: Limit | None) -> Backoff | None:
@@ -123,6 +145,12 @@ class Question(Done, Generic[T]):
         """Identifies the question for `answer`, in a link or for a webhook."""
         return self._id()
 
+    def __bool__(self) -> bool:
+        if run := context.get().run:
+            advice = "test its answer, from receive, wait or aresult, or write `is not None`"
+            run.complain("bad_method", f"{run.name} tests a question, which is true whatever its answer: {advice}")
+        return True
+
     def wait(self) -> T:
         """Waits for the answer. A workflow waits on disk. A method holds its actor, so beyond seconds use `on_answer`."""
         return block(self.aresult(), "await question.aresult()")
@@ -140,7 +168,10 @@ class Question(Done, Generic[T]):
 
 def answer_of(question: Question[T], one: Message) -> Answer[T]:
     """Decodes an answer in the `done` of a wait."""
-    return decode_answer(question._answer, restored(one))  # pyright: ignore[reportPrivateUsage]
+    kind, one = question._answer, restored(one)  # pyright: ignore[reportPrivateUsage]
+    if isinstance(question, Delegated) and question.run.checks_replay and "error" not in one:
+        return Answer(decode_result(question.run, kind, one.get("value")), name=one["name"])
+    return decode_answer(kind, one)
 
 
 class Delegated(Question[T]):

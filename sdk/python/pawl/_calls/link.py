@@ -20,16 +20,19 @@ from .._running.misuse import log_once
 from .._running.run import Run, line_of, log
 from .._running.state import Type
 from .._running.waiting import Reply, block, running_loop
+from .._running.wakers import watch_pools
 from .._running.workers import Workers
 from .._values.decoders import verdict
+from .._values.thrown import raised_by
 from .._wire.errors import PawlError, error_of
 from .._wire.messages import Message
 from .._wire.transport import Connection, Writer
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
-_ABILITIES = ["cancel", "decode"]  # the newer ops that this package understands
-_UNTRACKED = ("await", "wait", "attach", "act", "acted")  # a step does not wait for answers, and actions track themselves
+_ABILITIES = ["cancel", "decode", "replay"]  # the newer ops that this package understands
+_OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
+_UNTRACKED = ("await", "wait", "attach")  # a step does not wait for answers
 
 
 class Link:
@@ -75,6 +78,9 @@ class Link:
                 self.need("retries")
             if any(WORKFLOW in t.methods for t in types):
                 self.need("workflows")
+                watch_pools()
+            if any("checked" in t.description for t in types):
+                self.need("replay")
             if self._writer:
                 self._writer.flush()
 
@@ -92,6 +98,9 @@ class Link:
         if self._writer:
             self._writer.add(line_of({"op": "hello", "v": 1, "sdk": "python", "can": _ABILITIES, "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
 
+    def can(self, ability: str) -> bool:
+        return ability in (self._abilities or ())
+
     def need(self, ability: str) -> None:
         """Raises if the engine lacks an ability. Call it before sending an op or a member that older engines do not know."""
         with self._lock:
@@ -107,6 +116,13 @@ class Link:
                 self._writer.add(line_of(m))
                 self._writer.flush()
 
+    def notify(self, run: Run, m: Message) -> None:
+        """Sends a message of a run that gets no answer, unless the run is over."""
+        with self._lock:
+            if not run.over:
+                run.writer.add(line_of(m | {"run": run.message["run"]}))
+        run.writer.flush_soon(alone=len(self.runs) == 1)
+
     def where(self, error: BaseException | None = None) -> Message:
         """In an exploration: returns the application's file and line, of an error or of the caller."""
         return {}
@@ -117,17 +133,21 @@ class Link:
             self.need("workflows")
         if run:
             m["run"] = run.message["run"]
+            if run.replay and not run.is_own_thread() and not context.get().action:
+                run.replay.threads = True
         if (labels := context.get().labels) is not (run and run.message.get("labels")):
             m["labels"] = labels
         return self.where() | m
 
     async def request(self, m: Message, run: Run | None = None) -> Message:
         """Sends a request, and returns its answer or raises its error."""
+        if run and (run.over or run.failed) and m["op"] != "acted":
+            await run.halt_if_spinning()
         n = m["n"] = next(self._numbers)
         if not run and m["op"] in ("call", "start", "publish", "offer") and "key" not in m:
             m["key"] = f"{self._keys}{n}"  # so it counts once, however often it is sent
         line = line_of(self.addressed(m, run))
-        reply = Reply(None if run else line)
+        reply = Reply(line, run)
         with self._lock:
             if run and run.over:
                 raise asyncio.CancelledError
@@ -136,26 +156,39 @@ class Link:
             self._waits[n] = reply
             if run:
                 run.requests.append(n)
+                if run.replay and m["op"] not in _OF_ACTIONS:
+                    run.replay.waits.add(n)
             if writer := self._writer:
                 writer.add(line)
             if run and run.is_workflow and not run.loop:
-                self._blocks(self.runs[run.message["run"]], n)
+                if run.thread == threading.get_ident():
+                    run.blocked_on = n
+                self.answer_owed_idle(run)
         if writer:
             writer.flush_soon(alone=len(self._waits) == 1)
-        if run and m["op"] not in _UNTRACKED:
-            run.work.add(n)
-            try:
-                answer = await reply
-            finally:
-                run.work.remove(n)
-        else:
-            answer = await reply
+        answer = await (self._await_step(run, m, reply) if run and m["op"] not in _OF_ACTIONS else reply)
         if "error" in answer:
+            if run and m["op"] in _OF_ACTIONS and "thrown" in answer["error"]:
+                raise raised_by(answer["error"], exact=run.checked)
             error = error_of(answer["error"])
             if run and error.code == "key_reused":  # a misuse, such as two actions with one name
                 log_once(logging.ERROR, str(error))
             raise error
         return answer
+
+    async def _await_step(self, run: Run, m: Message, reply: Reply) -> Message:
+        if m["op"] not in _UNTRACKED:
+            run.work.add(m["n"])
+        try:
+            return await reply
+        except asyncio.CancelledError:
+            if run.replay:
+                self.notify(run, {"op": "abandon", "of": m["n"]})
+            raise
+        finally:
+            run.work.remove(m["n"])
+            if run.replay:
+                run.replay.waits.discard(m["n"])
 
     def _live(self) -> None:
         why: Exception = PawlError("outcome_unknown", "the connection was closed before the answer; the request may still run")
@@ -235,7 +268,7 @@ class Link:
                 for waiting in list(self.runs.values()) if "state" in m else ():
                     if m["n"] in waiting.requests and waiting.instance.state:
                         waiting.instance.state.load(m["state"])
-                self._settle(m["n"], m)
+                self._done(m)
             case "flush":
                 if run := self.runs.get(m["run"]):
                     self.workers.on_loop(run.loop, Execution.flush, run) if run.loop else run.flush()
@@ -279,33 +312,35 @@ class Link:
                 self._instances[m["obj"]] = instance
         run = self.runs[m["run"]] = Execution(self, self._writer, self.types[m["to"][0]], instance, m)
         run.begin()
+        if run.is_workflow and run.loop and run.loop not in self._idle_runs:  # the loop gets the run at the next wake
+            self._idle_runs[run.loop] = IdleRuns(run.loop, self._say_idle)
+
+    def _done(self, m: Message) -> None:
+        if (reply := self._waits.get(m["n"])) and (run := reply.run) and run.replay:
+            if "now" in m:
+                run.replay.advance(m)
+            elif "quiet" in m and run.loop and run.loop is reply.loop and self._waits.pop(m["n"], None):
+                self.workers.on_loop(run.loop, self._idle_runs[run.loop].allow_try, (reply, m))
+        self._settle(m["n"], m)
 
     def _ask_idle(self, run: Execution) -> None:
         """Answers the engine's `idle` as soon as the code of a workflow can do nothing without a further answer."""
         if loop := run.loop:
-            if loop not in self._idle_runs:
-                self._idle_runs[loop] = IdleRuns(loop, self._say_idle)
             self.workers.on_loop(loop, self._idle_runs[loop].add, run)
-            return
-        with self._lock:
-            # A thread that waits for other threads may go on at any time. An exploration cannot wait for that: its time stands still.
-            run.owes_idle = run.blocked_on not in self._waits and not self.explores
-            if not run.owes_idle:
-                self._say_idle(run)
+        else:
+            run.owes_idle = True
+            self.answer_owed_idle(run)
 
-    def _blocks(self, run: Execution, n: int) -> None:
-        """Notes a request of a plain workflow. Its run is idle while its own thread waits for an answer."""
-        if run.thread == threading.get_ident():
-            run.blocked_on = n
-            if run.owes_idle:
+    def answer_owed_idle(self, run: Run) -> None:
+        """A plain workflow is idle while its thread waits for an answer or is in an action. With threads nobody can know."""
+        with self._lock:
+            at_once = run.replay.acting or run.replay.threads if run.replay else self.explores
+            if run.owes_idle and (at_once or run.blocked_on in self._waits):
                 run.owes_idle = False
                 self._say_idle(run)
 
     def _say_idle(self, run: Run) -> None:
-        with self._lock:
-            if not run.over:
-                run.writer.add(line_of({"op": "idle", "run": run.message["run"]}))
-        run.writer.flush_soon(alone=False)
+        self.notify(run, {"op": "idle", **(run.replay.idleness() if run.replay else {})})
 
     def _decode(self, m: Message, writer: Writer) -> None:
         """Tries an answer before it counts."""

@@ -73,16 +73,27 @@ class _Decorator:
 @overload
 def workflow(function: Callable[P, R], /) -> Workflow[P, R]: ...
 @overload
-def workflow(*, name: str | None = None, keep: Duration | None = None, park_on_panic: bool = False) -> _Decorator: ...
 def workflow(
-    function: Any = None, /, *, name: str | None = None, keep: Duration | None = None, park_on_panic: bool = False
+    *, name: str | None = None, checked: bool = False, keep: Duration | None = None, park_on_panic: bool = False
+) -> _Decorator: ...
+def workflow(
+    function: Any = None,
+    /,
+    *,
+    name: str | None = None,
+    checked: bool = False,
+    keep: Duration | None = None,
+    park_on_panic: bool = False,
 ) -> Any:
     """Declares a plain or an async function as a workflow, which may wait for months.
 
-    A run that has only waited for a second goes to disk: its waits raise CancelledError, and so does each use of Pawl
-    in a `finally`. Later the function runs again from its top, and finds the results of all that it has done. So it must
-    use the network, the clock and random numbers only in `act`, and keep its state in local variables.
+    A run goes to disk for a wait of over two minutes, or PAWL_SUSPEND_AFTER: its waits raise CancelledError, and so does
+    each use of Pawl in a `finally`. Later the function runs again from its top, and gets the results of its steps in
+    their recorded order. So it must use the network only in actions, take times and random values from `now`, `random`
+    and `uuid`, and keep its state in local variables.
 
+    checked: parks a run, with nothing undone, at an unexpected exception and if a replay differs from the record.
+        Declare it for each new workflow.
     name: that of the workflow in the engine. Default: that of the function.
     keep: the time for which an ended run keeps its id and its result. Default: 7 days.
     park_on_panic: as for an actor. `@retried` and `@limited` work as on a method.
@@ -90,6 +101,8 @@ def workflow(
     A process that only starts the workflow declares it with the body `...`, and does not serve it.
     """
     options: Message = {"park_on_panic": True} if park_on_panic else {}
+    if checked:
+        options["checked"] = True
     if keep is not None:
         if not 0 < seconds(keep) < float("inf"):
             raise ValueError(f"keep of a workflow must be positive; it is {keep!r}")

@@ -3,19 +3,21 @@
 import asyncio
 import inspect
 import time
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from typing import Any
 
 from .._values.data import Codec, at
 from .._values.ending import ending
 from .._values.network import of_network
-from .._wire.errors import PawlError, Retry, meaning_of, set_doubt
+from .._values.thrown import thrown_of
+from .._wire.errors import Failure, PawlError, Retry, meaning_of, set_doubt
 from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
-from .context import Context, Try, context, hooked
+from .context import Clock, Context, Try, context, hooked
 from .guard import Watch
 from .misuse import misuse
+from .recorded import decode_or_park
 from .run import Run
 
 _tasks: set["asyncio.Task[None]"] = set()  # a loop refers to its tasks only weakly
@@ -28,6 +30,7 @@ class Action:
         self._run, self._begin, self._code, self._policy, self._result = run, begin, code, policy, result
         self._name: str = begin["name"]
         self._about: Message = {"name": self._name} | run.link.where()
+        self._begin |= self._about
         self._context = context.get()
         self._loop: asyncio.AbstractEventLoop | None = None
         self._task: asyncio.Task[None] | None = None
@@ -39,16 +42,20 @@ class Action:
 
     async def perform(self) -> Any:
         run, self._loop = self._run, running_loop()
+        if run.over or run.failed:
+            await run.halt_if_spinning()
         if run.work.add(self, self._notice) != "running":
             run.work.remove(self)
             raise self._error() if run.failed else misuse("bad_method", str(self._error()))
+        if run.replay:
+            run.replay.waits.add(self)
         outer = context.set(self._context)
         try:
             if not self._loop:
                 try:
                     return await self._tries()
                 finally:
-                    run.work.remove(self)
+                    self._close()
             self._outcome = self._loop.create_future()
             self._task = self._loop.create_task(self._deliver(self._outcome))
         finally:
@@ -58,6 +65,8 @@ class Action:
         try:
             return await self._outcome
         except asyncio.CancelledError:
+            if run.replay and "n" in self._begin:
+                run.link.notify(run, {"op": "abandon", "of": self._begin["n"]})
             self._react()
             raise
 
@@ -75,7 +84,12 @@ class Action:
         assert self._outcome
         _tasks.discard(task)
         self._outcome.cancel()  # unless it is done
+        self._close()
+
+    def _close(self) -> None:
         self._run.work.remove(self)
+        if self._run.replay:
+            self._run.replay.waits.discard(self)
 
     def _notice(self) -> None:
         """Any thread calls it after a change of the run."""
@@ -131,21 +145,37 @@ class Action:
             except Exception as e:
                 if not (isinstance(e, Retry) or of_network(e) or (self._policy and self._policy.selects(e))):
                     set_doubt(e, False)  # in a workflow the next line raises the error as it is recorded
-                    set_doubt(e, (await self._acted(ending(e))).get("unknown"))
+                    set_doubt(e, (await self._acted(self._ending(e))).get("unknown"))
                     raise
                 failed = ending(e)
             else:
                 value = await self._convert(self._result.encode, value)
-                result = {} if value is None else {"value": value}
-                if reply.get("quiet"):
-                    reply = await self._run.report({"op": "acted"} | self._about | result)
-                else:
-                    reply = await self._acted(result)
-                continue
-            reply = await self._next_try({"op": "acted", **failed, "retry": True})
+                reply = await self._succeeded({} if value is None else {"value": value}, reply.get("quiet", False))
+                break
+            reply = await self._next_try({"op": "acted", **self._about, **failed, "retry": True})
         if self._run.failed:  # the code behind the action must not go on
             raise self._error()
+        if self._run.replay and not self._tried:
+            what = f'the result of the action "{self._name}"'
+            return decode_or_park(self._run, what, self._result, reply.get("value"), only_renamed=not self._run.checked)
         return await self._convert(self._result.decode, reply.get("value"))
+
+    def _ending(self, e: Exception) -> Message:
+        """A workflow records each exception of an action, and a method only a Failure."""
+        m, run = ending(e), self._run
+        if "pawl" not in m["error"] and (run.replay or (isinstance(e, Failure) and run.link.can("replay"))):
+            m["error"] |= thrown_of(e)
+        return m
+
+    def _succeeded(self, result: Message, quiet: bool) -> Awaitable[Message]:
+        """Reports a value. A workflow with other open steps waits for its turn, whatever the engine has allowed."""
+        replay = self._run.replay
+        if not quiet or (replay and (replay.threads or len(replay.waits) > 1)):
+            return self._acted(result)
+        if replay:
+            result["now"] = max(replay.now, Clock.millis())
+            replay.advance(result)
+        return self._run.report({"op": "acted"} | self._about | result)
 
     async def _acted(self, members: Message) -> Message:
         return await self._run.request({"op": "acted"} | self._about | members)
@@ -155,8 +185,10 @@ class Action:
         self._waiting = True
         if self._tried:
             self._react()
-        reply = await self._run.request(self._about | m)
+        reply = await self._run.request(m)
         self._waiting = False
+        if self._run.replay and "key" in reply:  # two open actions may have one name
+            self._about["key"] = reply["key"]
         if reply.get("key") and not self._may_try():
             await self._acted(ending(self._error()))  # it frees the permit
             raise self._error()
@@ -165,7 +197,6 @@ class Action:
     async def _one_try(self, key: str, own: Try) -> Any:
         """Runs the code once. Only after a cancel of the invocation does the result of stopped code count."""
         run, timeout = self._run, self._policy and self._policy.members.get("timeout")
-        timer = self._loop.call_later(timeout, self._cancel, own) if self._loop and timeout else None
         if timeout:
             own.deadline = time.monotonic() + timeout
         self._try, value, error = own, None, None
@@ -173,6 +204,8 @@ class Action:
             self._notice()
         c = context.get()
         outer = context.set(Context(c.run, c.labels, self._name, c.origin, own))
+        timer = self._loop.call_later(timeout, self._cancel, own) if self._loop and timeout else None
+        self._set_acting(True)
         try:
             with hooked("action", run.message["to"], self._name):
                 value = await self._call(key)
@@ -181,6 +214,7 @@ class Action:
                 raise
         finally:
             context.reset(outer)
+            self._set_acting(False)
             self._try = None
             if timer:
                 timer.cancel()
@@ -196,6 +230,12 @@ class Action:
         if error:
             raise error
         return value
+
+    def _set_acting(self, acting: bool) -> None:
+        if (run := self._run).replay and not run.loop:
+            run.replay.acting = acting
+            if run.owes_idle:
+                run.link.answer_owed_idle(run)
 
     async def _call(self, key: str) -> Any:
         self._watch = Watch(self._run, self._name)

@@ -8,13 +8,16 @@ from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from datetime import datetime, timezone
-from typing import Literal, NamedTuple
+from datetime import datetime, timedelta, timezone
+from typing import Any, Literal, NamedTuple
 
 from .._values.times import read_datetime
 from .._wire.messages import text
 from .misuse import misuse
+from .replay import Replay
 from .run import Run
+
+_EPOCH = datetime.fromtimestamp(0, timezone.utc)
 
 
 @dataclass
@@ -34,6 +37,7 @@ class Context(NamedTuple):
     action: str = ""
     origin: "Run | None" = None  # the method that has begun this code with outside
     own: Try | None = None  # of the action
+    submitter: "Run | None" = None  # the workflow that has given this code to a pool of threads
 
 
 context = ContextVar("pawl", default=Context())
@@ -48,9 +52,22 @@ def within(c: Context) -> Generator[None, None, None]:
         context.reset(token)
 
 
+def replay_here() -> Replay | None:
+    """Returns the replay of the calling code, if that is part of a workflow and of no action."""
+    c = context.get()
+    return c.run.replay if c.run and not c.action else None
+
+
 def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
-    run, _, action, _, _ = context.get()
+    run, _, action, _, _, submitter = context.get()
+    if submitter and not run:
+        advice = "write pool.submit(contextvars.copy_context().run, job), or put the job's code in `with outside()`"
+        submitter.complain("bad_method", f"{submitter.name} uses {what} in a pool's thread, where each replay repeats it: {advice}")
+    if run and run.is_workflow and (run.over or run.failed):
+        run.refusals.count()
+        if run.refusals.ignored:
+            return run  # an error would not let the event loop go on
     if run and run.is_workflow and run.over and (run.rests or not run.ended):
         raise asyncio.CancelledError  # a finally block does its work when a later attempt really leaves it
     if run and (run.over or run.failed):
@@ -126,9 +143,20 @@ def with_label(name: str, value: str) -> AbstractContextManager[None]:
 class Clock:
     virtual: datetime | None = None  # the time of an exploration
 
+    @classmethod
+    def millis(cls) -> int:
+        """Returns the present time in Unix milliseconds."""
+        return (cls.virtual - _EPOCH) // timedelta(milliseconds=1) if cls.virtual else time.time_ns() // 1_000_000
+
 
 def now() -> datetime:
-    """Returns the time in UTC: that of the machine, and in `explore` the virtual one."""
+    """Returns the time in UTC: that of the machine, and in `explore` the virtual one.
+
+    The code of a workflow gets the same time in each replay: that at which the run was started, or at which its last
+    action, call or wait has ended. It has whole milliseconds.
+    """
+    if replay := replay_here():
+        return _EPOCH + timedelta(milliseconds=replay.now)
     return Clock.virtual or datetime.now(timezone.utc)
 
 
@@ -150,9 +178,19 @@ def around(hook: Callable[[Operation], AbstractContextManager[object]]) -> None:
 
 
 def hooked(kind: Literal["method", "action", "call"], to: list[str], name: str) -> AbstractContextManager[object]:
-    if not _hooks:
+    if not _hooks or (kind == "call" and (replay := replay_here()) and replay.replays):
         return _no_hook
-    with contextlib.ExitStack() as stack:
+    with _Hooks() as stack:
         for hook in _hooks:
             stack.enter_context(hook(Operation(kind, "/".join(to), name)))
         return stack.pop_all()
+
+
+class _Hooks(contextlib.ExitStack):
+    """The hooks of one operation. A suspension is no error to them."""
+
+    def __exit__(self, *raised: Any) -> bool | None:
+        if (run := context.get().run) and run.rests:
+            super().__exit__(None, None, None)
+            return False
+        return super().__exit__(*raised)

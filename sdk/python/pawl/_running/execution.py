@@ -15,6 +15,8 @@ from .._wire.transport import Writer
 from .backoff import policy_of
 from .context import Context, context, hooked
 from .guard import Guard
+from .recorded import parsed_arguments
+from .replay import Replay
 from .run import Host, Run, TailCall, line_of, log
 from .state import State, Type
 from .waiting import block, running_loop
@@ -36,9 +38,8 @@ class Execution(Run):
         self.guard: Guard | None = None
         self._task: asyncio.Task[None] | None = None
         self._begun = False
-        self.thread = 0  # the identity of the thread that runs a plain method
-        self.blocked_on = 0  # the number of that thread's last request, in a workflow
-        self.owes_idle = False  # the engine has asked while that thread was busy
+        if "seed" in message:
+            self.replay = Replay(message, "checked" in of.description)
 
     def begin(self) -> None:
         method = self.type.methods.get(self.message["method"])
@@ -72,7 +73,8 @@ class Execution(Run):
                 raise PawlError("no_method", f"{self.type.name} has no method {m['method']}")
             value = None
             with hooked("method", m["to"], m["method"]):
-                value = method.invoke(self.actor, m)
+                arguments = await parsed_arguments(self, method) if self.replay and method.parser else method.arguments(m)
+                value = method.invoke(self.actor, arguments)
                 if method.is_async:
                     value = await value
                     await asyncio.sleep(0)  # tasks that it has left behind begin their work

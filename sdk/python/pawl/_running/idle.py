@@ -1,16 +1,19 @@
-"""Finds out when the code of an async workflow has done all that it can, so that its run may go to disk."""
+"""Finds out when the code of an async workflow has done all that it can, so that it may get its next end, or go to disk."""
 
 import asyncio
 from collections.abc import Callable
 from typing import Any
 
+from .._wire.messages import Message
 from .context import context
 from .run import Run
+from .waiting import Reply
+from .wakers import watch_timers
 
 _TURNS = 64  # of a loop that hides its queue, such as uvloop, in which a run must have sent no request
 
 
-def queued_runs(loop: asyncio.AbstractEventLoop) -> set[Run] | None:
+def queued_runs(loop: asyncio.AbstractEventLoop, with_actions: bool = False) -> set[Run] | None:
     """Returns the runs that have a callback in the queue of a loop, or None if the loop hides its queue.
 
     All tasks of a run, and all callbacks that they add to futures, inherit the run in their context.
@@ -19,7 +22,7 @@ def queued_runs(loop: asyncio.AbstractEventLoop) -> set[Run] | None:
     if queue is None:
         return None
     contexts = (handle._context.get(context) for handle in queue.copy())  # other threads append to the queue
-    return {c.run for c in contexts if c and c.run}
+    return {c.run for c in contexts if c and c.run and (with_actions or not c.action)}
 
 
 class IdleRuns:
@@ -31,6 +34,18 @@ class IdleRuns:
     def __init__(self, loop: asyncio.AbstractEventLoop, answer: Callable[[Run], None]) -> None:
         self._loop, self._answer = loop, answer
         self._asked: dict[Run, tuple[int, int]] = {}  # the number of its requests, and the turns since that has changed
+        self._queued: set[Run] | None = None  # holds until the callbacks that were then in the queue have run
+        watch_timers(loop)
+
+    def allow_try(self, allowed: tuple[Reply, Message]) -> None:
+        """Passes on the answer that allows a quiet try. The try stays quiet only if no other code of its run can go on."""
+        reply, done = allowed
+        if self._queued is None and (queued := queued_runs(self._loop)) is not None:
+            self._queued = queued
+            self._loop.call_soon(setattr, self, "_queued", None)
+        assert reply.run and reply.run.replay
+        done["quiet"] = self._queued is not None and reply.run not in self._queued and len(reply.run.replay.waits) == 1
+        reply.settle(done)
 
     def add(self, run: Run) -> None:
         if not self._asked:

@@ -11,6 +11,7 @@ from typing import Any, Generic, NoReturn, TypeVar, cast
 
 from .._values.data import Codec, at, codec, hints_of
 from .._values.decoders import decoder_of
+from .._values.hints import parser_of
 from .._values.shape import shape_of
 from .._wire.errors import Failure, Mismatch, PawlError, error_of
 from .._wire.marks import restored
@@ -70,6 +71,7 @@ class Method:
         for answer in (hint, *typing.get_args(hint)) if is_list else (hint,):  # for questions of earlier processes
             decoder_of(answer)
         self._input: Codec = at(f"the parameter of {self.name}", codec, hint)
+        self.parser = parser_of(hint) if is_workflow else ""
         self.result: Codec = at(f"the result of {self.name}", codec, hints.get("return", Any))
         if hints.get("return") is types.NoneType:  # its last step may return anything
             self.result = Codec(self.result.encode, lambda _: None)
@@ -94,8 +96,7 @@ class Method:
             raise TypeError(f"{self.name} takes {f'one argument, {p.name}' if p else 'no argument'}")
         return {}
 
-    def invoke(self, actor: object, run: Message) -> Any:
-        arguments = self.arguments(run)
+    def invoke(self, actor: object, arguments: tuple[Any, ...]) -> Any:
         return self.function(*arguments) if self.is_workflow else self.function(actor, *arguments)
 
     def arguments(self, run: Message) -> tuple[Any, ...]:

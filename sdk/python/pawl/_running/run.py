@@ -1,10 +1,12 @@
 """One attempt of a method, as the code of that method uses it."""
 
 import asyncio
+import functools
 import logging
+import threading
 from collections.abc import Coroutine, Mapping
 from dataclasses import dataclass
-from typing import Any, Protocol
+from typing import Any, NoReturn, Protocol
 
 from .._values.copies import Copies
 from .._wire.errors import PawlError
@@ -15,6 +17,8 @@ from .._wire.transport import Writer, running_loop
 from .method import WORKFLOW, Method
 from .misuse import log_once, misuse
 from .open_work import OpenWork
+from .replay import Replay
+from .spinning import Refusals, wait_for_ever
 from .workers import Workers
 
 log = logging.getLogger("pawl")
@@ -45,10 +49,13 @@ class Host(Protocol):
     @property
     def runs(self) -> Mapping[int, "Run"]: ...
     def where(self, error: BaseException | None = None) -> Message: ...
+    def can(self, ability: str) -> bool: ...
     def need(self, ability: str) -> None: ...
     def addressed(self, m: Message, run: "Run | None") -> Message: ...
     async def request(self, m: Message, run: "Run | None" = None) -> Message: ...
     async def finish(self, result: Any) -> None: ...
+    def notify(self, run: "Run", m: Message) -> None: ...
+    def answer_owed_idle(self, run: "Run") -> None: ...
     def ended(self, run: "Run") -> None: ...
 
 
@@ -70,6 +77,10 @@ class Run:
         self.requests: list[int] = []
         self.awaitables: list[tuple[str, str, Coroutine[Any, Any, Any]]] = []  # with their descriptions and places
         self.loop: asyncio.AbstractEventLoop | None = None  # of an async method
+        self.thread = 0  # the identity of the thread that runs a plain method
+        self.blocked_on = 0  # the number of that thread's last request, in a workflow
+        self.owes_idle = False  # the engine has asked while that thread was busy
+        self.replay: Replay | None = None  # of a workflow, if the engine has that ability
         self._tails: list[TailCall] = []
 
     @property
@@ -81,8 +92,40 @@ class Run:
         """Reports whether the method has failed. The step may still wait for open actions."""
         return self.work.stage == "failed"
 
+    @property
+    def checked(self) -> bool:
+        return self.replay is not None and self.replay.checked
+
+    @property
+    def checks_replay(self) -> bool:
+        """Reports whether the run is of a checked workflow, and replays."""
+        return self.replay is not None and self.replay.checked and self.replay.replays
+
+    @functools.cached_property
+    def refusals(self) -> Refusals:
+        return Refusals(self.name)
+
+    async def halt_if_spinning(self) -> None:
+        if self.refusals.ignored:
+            await wait_for_ever()
+
+    def is_own_thread(self) -> bool:
+        """Reports whether the caller runs where the function does: on its event loop, or in its thread without a loop."""
+        return running_loop() is self.loop and (self.loop is not None or self.thread == threading.get_ident())
+
+    def park(self, why: str) -> NoReturn:
+        """Parks the run of a workflow, and ends its code as a suspension does."""
+        self.link.notify(self, {"op": "park", "error": {"message": why}})
+        self.rests = self.over = True
+        raise asyncio.CancelledError
+
     def complain(self, code: str, text: str, warning: str = "") -> None:
-        """Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning."""
+        """Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning.
+
+        A checked workflow is parked.
+        """
+        if self.checked and not self.over:
+            self.park(text)
         if self.link.explores:
             self.mistake = self.mistake or PawlError(code, text)
         else:
@@ -99,6 +142,8 @@ class Run:
         """Sends something that is recorded with the outcome, or in a workflow at once."""
         if "read" in self.message:
             raise self._read_only(m["op"])
+        if self.is_workflow and self.refusals.ignored:
+            return
         self.writer.add(line_of(self.link.addressed(m, self)))
         if self.is_workflow and m["op"] != "delegate":  # a delegate leaves with its wait
             self.writer.flush()

@@ -1,8 +1,10 @@
 """Hosted classes, and the state of their objects. Changes are found by comparing fields with their recorded text."""
 
+import contextlib
 import copy
 import dataclasses
 import inspect
+import os
 import sys
 import typing
 from collections.abc import Callable
@@ -13,7 +15,7 @@ from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, hints_o
 from .._values.unknown import Unknown, unknown_of
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
-from .._wire.messages import Message
+from .._wire.messages import Message, seconds
 from .backoff import policy_of
 from .log import Log
 from .map import Map
@@ -74,7 +76,16 @@ class Type:
             **cls.__pawl_options__,
         }
         if WORKFLOW in self.methods:
-            self.description = {member: value for member, value in self.description.items() if value}
+            self.description = {member: value for member, value in self.description.items() if value} | _suspend_after()
+
+
+def _suspend_after() -> Message:
+    if not (setting := os.environ.get("PAWL_SUSPEND_AFTER")):
+        return {}
+    with contextlib.suppress(ValueError):
+        if 0 <= seconds(setting) < float("inf"):
+            return {"suspend_after": seconds(setting)}
+    raise ValueError(f"PAWL_SUSPEND_AFTER must be a duration such as 0, 1s or 2m; it is {setting!r}")
 
 
 class State:

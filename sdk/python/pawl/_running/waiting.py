@@ -16,6 +16,7 @@ from .._wire.messages import Message
 from .._wire.transport import running_loop as running_loop
 from .context import context
 from .misuse import misuse
+from .run import Run
 
 T = TypeVar("T")
 D = TypeVar("D", bound="Done")
@@ -27,10 +28,11 @@ _OWN_FILES = os.path.dirname(os.path.dirname(__file__)) + os.sep
 class Reply:
     """The answer to a request, for the thread or task that makes the object."""
 
-    __slots__ = ("line", "background", "loop", "_answer", "_future", "_gate")
+    __slots__ = ("line", "run", "background", "loop", "_answer", "_future", "_gate")
 
-    def __init__(self, line: bytes | None = None) -> None:
-        self.line = line  # the request, if it is to be repeated on a new connection
+    def __init__(self, line: bytes, run: Run | None) -> None:
+        self.run = run
+        self.line = None if run else line  # the request, if it is to be repeated on a new connection
         self.background = context.get().origin is not None  # a method has begun its code with outside
         self.loop = running_loop()
         if self.loop:

@@ -3,7 +3,7 @@
 import contextlib
 import traceback
 
-from .._wire.errors import DOUBT, Failure, Mismatch, PawlError, Retry
+from .._wire.errors import DOUBT, PROBLEM, Failure, Mismatch, PawlError, Retry
 from .._wire.messages import Message
 from .data import loose
 
@@ -25,6 +25,8 @@ def ending(e: BaseException) -> Message:
 
 
 def _describe(e: BaseException) -> Message:
+    if PROBLEM in vars(e):
+        return {"error": dict(vars(e)[PROBLEM])}
     if isinstance(e, Retry):
         m: Message = {"error": {"message": str(e)}, "retry": True}
         return m if e.after is None else m | {"after": e.after}

@@ -13,6 +13,7 @@ from .._wire.marks import Marked, marked, marks_of
 from .._wire.messages import dumps
 from .codec import Codec, Mismatch, at, comparing, expect, storing
 from .compare import difference, is_dict, is_sequence
+from .hints import has_set
 from .times import read_datetime, zone_of, zoned
 
 T = TypeVar("T", covariant=True)  # noqa: PLC0105
@@ -92,7 +93,25 @@ def _codec(hint: Any, dump: Any, validate: Any, validate_json: Any) -> Codec:
             raise Mismatch(found)
         return plain
 
-    return Codec(encode, decode)
+    return Codec((lambda value: _with_sorted_sets(value, encode(value))) if has_set(hint) else encode, decode)
+
+
+def _with_sorted_sets(value: Any, plain: Any) -> Any:
+    """Pydantic writes a set in the order of its hashes, which differs between processes."""
+    kind: Any = value.__class__
+    if getattr(kind, "__pydantic_root_model__", False):
+        return _with_sorted_sets(value.root, plain)
+    if plain.__class__ is list and (kind in (set, frozenset) or is_sequence(value)) and len(value) == len(plain):
+        items = list(map(_with_sorted_sets, value, plain))
+        return items if is_sequence(value) else sorted(items, key=dumps)
+    if plain.__class__ is not dict:
+        return plain
+    if is_dict(value):
+        members = value if value.keys() >= plain.keys() else dict(zip(plain, value.values()))
+    else:
+        fields = {_names(name, field)[0]: name for name, field in getattr(kind, "model_fields", {}).items()}
+        members = {name: getattr(value, fields.get(name) or name, None) for name in plain}
+    return {name: _with_sorted_sets(members.get(name), member) for name, member in plain.items()}
 
 
 def _marked(value: Any, plain: Any) -> Any:

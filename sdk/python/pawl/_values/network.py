@@ -15,6 +15,7 @@ _CLASSES = {
     "httpx": {"RemoteProtocolError", "ReadError", "WriteError", "TimeoutException"},
     "httpcore": {"RemoteProtocolError", "ReadError", "WriteError", "TimeoutException"},
     "aiohttp": {"ServerConnectionError", "ContentLengthError", "TransferEncodingError"},
+    "stripe": {"APIConnectionError"},
     "urllib": {"ProtocolError", "TimeoutError"},
 }
 _UNREACHABLE = {errno.EHOSTUNREACH, errno.EHOSTDOWN, errno.ENETUNREACH, errno.ENETDOWN, errno.ENETRESET}

@@ -6,6 +6,7 @@ from .messages import Duration, Message, seconds
 _classes: dict[str, type["Failure"]] = {}
 
 DOUBT = "_pawl_doubt"  # the attribute of an exception whose action may have happened
+PROBLEM = "_pawl_problem"  # the attribute with the recorded error from which an unexpected exception was made
 
 
 class Failure(Exception):

@@ -1,0 +1,79 @@
+"""Values that are the same in each replay of a workflow, and changes of workflows with open runs."""
+
+import logging
+import os
+from collections.abc import Generator
+from typing import Any, NoReturn
+from uuid import UUID
+
+from .._running.context import context, replay_here
+from .._running.misuse import misuse
+from .._running.waiting import Work, block, running_loop, tracked
+from .._wire.messages import text
+from .calls import request
+
+
+def _in_workflow() -> bool:
+    """Reports whether the caller is the code of a workflow, and raises if the engine is too old for that code."""
+    c = context.get()
+    if c.run is None or not c.run.is_workflow or c.action:
+        return False
+    c.run.link.need("replay")
+    return True
+
+
+def _draw(name: str) -> bytes:
+    return replay.draw(name) if _in_workflow() and (replay := replay_here()) else os.urandom(16)
+
+
+def random(name: str = "") -> float:
+    """Returns a number in [0, 1) that is the same in each replay of a workflow. Each call returns another number.
+
+    The name says what the number is for, so that a release can add a use without changing the others. In an action
+    and outside of workflows the number comes from the system. Make secrets in an action.
+    """
+    return (int.from_bytes(_draw(name)[:8], "big") >> 11) / (1 << 53)
+
+
+def uuid(name: str = "") -> str:
+    """Is `random` for a UUID of version 4."""
+    return str(UUID(bytes=_draw(name)[:16], version=4))
+
+
+def replaying() -> bool:
+    """Reports whether an earlier attempt of a workflow has run this code. It is for logs, and must not decide on a step."""
+    replay = replay_here()
+    return replay is not None and replay.replays
+
+
+def silent_in_replay(record: logging.LogRecord) -> bool:
+    """A filter that drops the application's records while `replaying` is true: `handler.addFilter(silent_in_replay)`."""
+    return record.name == "pawl" or not replaying()
+
+
+class _Patched:
+    """Unlike a coroutine, it is not true when its await is forgotten."""
+
+    def __init__(self, work: Work[bool]) -> None:
+        self._work = work
+
+    def __await__(self) -> Generator[Any, None, bool]:
+        return self._work.__await__()
+
+    def __bool__(self) -> NoReturn:
+        self._work.close()
+        raise misuse("bad_method", "on an event loop, patched must be awaited: write if await patched(name)")
+
+
+def patched(name: str) -> Any:
+    """Lets a release change a workflow only for the future of its open runs: `if await patched("audit")`.
+
+    It is false where the run has already passed without the change, and true from the run's present place on. Each
+    replay gets the same answers. Plain code needs no await. Outside of workflows it is true.
+    """
+    m = {"op": "patched", "name": text("the name of a patch", name)}
+
+    async def work() -> bool:
+        return not _in_workflow() or bool(await request(m))
+
+    return _Patched(tracked(f'patched("{name}")', work())) if running_loop() else block(work())

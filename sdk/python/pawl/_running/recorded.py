@@ -1,0 +1,58 @@
+"""Reads the recorded values of a workflow's run, whose types a release may have changed."""
+
+import contextlib
+from typing import Any
+
+from .._values.codec import FAULTS, Codec, Mismatch, at, uncompared
+from .._values.compare import dropped
+from .._values.data import ANY
+from .._values.snapshot import Snapshot, rebuilt
+from .._wire.errors import PawlError
+from .._wire.messages import Message
+from .method import Method
+from .run import Run, line_of
+
+
+def decode_or_park(run: Run, what: str, kind: Codec, plain: Any, only_renamed: bool) -> Any:
+    """Parks the run if a recorded value does not fit its type, or would lose a member."""
+    try:
+        value = at(what, kind.decode, plain)
+    except Mismatch as e:
+        run.park(f"{e}: correct the type, and resume the run")
+    if kind is not ANY and plain.__class__ in (dict, list):
+        with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared
+            for path in dropped(what, plain, uncompared(what, kind, value), only_renamed):
+                run.park(f"{path} is recorded, but its type lacks that member: restore the field, and resume the run")
+    return value
+
+
+def decode_result(run: Run | None, kind: Codec, plain: Any) -> Any:
+    """Decodes the result of a call. Its type may be narrower than the callee's, so only a checked run is parked."""
+    if run and run.checks_replay:
+        return decode_or_park(run, "the result", kind, plain, only_renamed=True)
+    return at("the result", kind.decode, plain)
+
+
+async def parsed_arguments(run: Run, method: Method) -> tuple[Any, ...]:
+    """Returns the arguments of a workflow as its first attempt has parsed them, unless their type has changed since.
+
+    A validator or a default factory may depend on the time, as one that demands a date in the future does.
+    """
+    assert run.replay
+    note: Message = {"op": "note", "name": "input", "run": run.message["run"]}
+    if not run.replay.replays:
+        arguments = method.arguments(run.message)
+        with contextlib.suppress(*FAULTS):  # without a note, each attempt parses the input
+            value = {"type": method.parser, "arguments": Snapshot().of(arguments)}
+            run.writer.add(line_of(note | {"value": value}))
+        return arguments
+    try:
+        noted = (await run.request(note))["value"]
+    except PawlError as e:
+        if e.code != "not_found":
+            raise
+    else:
+        with contextlib.suppress(*FAULTS):  # a class has moved
+            if noted["type"] == method.parser:
+                return tuple(rebuilt(noted["arguments"]))
+    return method.arguments(run.message)

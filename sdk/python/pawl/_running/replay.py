@@ -1,0 +1,43 @@
+"""The state of a workflow's attempt on an engine with the ability `replay`, which hands over one end at a time."""
+
+import hashlib
+from collections.abc import Callable
+
+from .._wire.messages import Message
+
+
+class Replay:
+    def __init__(self, run: Message, checked: bool) -> None:
+        self.checked = checked
+        self.now: int = run["now"]  # the recorded clock, in Unix milliseconds
+        self.replays: bool = run.get("replays", False)  # an earlier attempt has run the code that runs now
+        self.waits: set[object] = set()  # the requests and actions whose ends the code has not got
+        self.threads = False  # a step has come from another thread or event loop than that of the function
+        self.acting = False  # a plain function is in the code of an action
+        # The timers and pool jobs of the code, each with a function that reports whether it is over.
+        self.wakers: dict[object, Callable[[], bool]] = {}
+        self._seed: str = run["seed"]
+        self._draws: dict[str, int] = {}
+
+    def advance(self, m: Message) -> None:
+        """Takes the clock from the message with which a step ends."""
+        self.now, self.replays = m["now"], m.get("replays", False)
+
+    def draw(self, name: str) -> bytes:
+        """Returns the next random bytes with a name."""
+        n = self._draws[name] = self._draws.get(name, 0) + 1
+        return hashlib.sha256(f"{self._seed}\n{name}\n{n}".encode()).digest()
+
+    def idleness(self) -> Message:
+        """Returns the members of the answer to `idle`. Code without an open step waits for something of its own."""
+        if self.threads:
+            return {"threads": True}
+        return {"stay": True} if self._has_waker() or not self.waits else {}
+
+    def _has_waker(self) -> bool:
+        while self.wakers:
+            waker, is_over = self.wakers.popitem()
+            if not is_over():
+                self.wakers[waker] = is_over
+                return True
+        return False

@@ -1,0 +1,61 @@
+"""Notices the timers and pool jobs that the code of a workflow starts.
+
+The run may go on by itself while one is pending, and must stay in memory. Python has no hook for either, so this module
+wraps the methods that start them. The wrappers pass on all calls from other code unchanged.
+"""
+
+import asyncio
+import contextlib
+import functools
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from .context import context, replay_here, within
+
+
+def watch_timers(loop: asyncio.AbstractEventLoop) -> None:
+    """Call it once for a loop. In asyncio call_later uses call_at, and in uvloop call_at uses call_later."""
+    name = "call_at" if isinstance(loop, asyncio.BaseEventLoop) else "call_later"
+    schedule = getattr(loop, name)
+
+    def watched(*args: Any, **options: Any) -> Any:
+        if len(args) < 2 or (replay := replay_here()) is None:
+            return schedule(*args, **options)
+        when, callback, *arguments = args
+        fired = False
+
+        def fire() -> None:
+            nonlocal fired
+            fired = True
+            callback(*arguments)
+
+        timer = schedule(when, fire, **options)
+        replay.wakers[fire] = lambda: fired or timer.cancelled()
+        return timer
+
+    with contextlib.suppress(AttributeError):  # a loop of an extension module may have no attributes
+        setattr(loop, name, watched)
+
+
+@functools.cache
+def watch_pools() -> None:
+    """A job also gets its submitter, since its requests are not recorded unless it has copied the context."""
+    pools: Any = ThreadPoolExecutor
+    submit = pools.submit
+
+    @functools.wraps(submit)
+    def watched(pool: Any, job: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+        if (replay := replay_here()) is None:
+            return submit(pool, job, *args, **kwargs)
+        run = context.get().run
+
+        def marked() -> Any:
+            with within(context.get()._replace(submitter=run)):
+                return job(*args, **kwargs)
+
+        future = submit(pool, marked)
+        replay.wakers[future] = future.done
+        return future
+
+    pools.submit = watched

@@ -1,0 +1,63 @@
+"""Questions about a type and all the types in it."""
+
+import contextlib
+import dataclasses
+import hashlib
+import types
+import typing
+from collections import abc
+from typing import Any
+
+_JSON: tuple[Any, ...] = (
+    Any, object, str, int, float, bool, types.NoneType, list, dict, abc.Sequence, abc.Mapping,
+    typing.Union, types.UnionType, typing.Literal,
+)  # fmt: skip
+
+
+def _field_types(kind: Any) -> dict[str, Any]:
+    if hasattr(kind, "model_fields"):
+        return {name: field.annotation for name, field in kind.model_fields.items()}
+    if any(hasattr(kind, mark) for mark in ("__dataclass_fields__", "__required_keys__", "_fields")):
+        with contextlib.suppress(NameError):  # pydantic also resolves the local names of a function
+            return typing.get_type_hints(kind)
+    return {}
+
+
+def _kinds(hint: Any) -> list[Any]:
+    """Returns a type and the types of its items and fields, at any depth, without their arguments."""
+    hints = [hint]
+    for each in hints:
+        kind = typing.get_origin(each) or each
+        aliased = [getattr(kind, name) for name in ("__supertype__", "__value__") if hasattr(kind, name)]
+        arguments = () if kind is typing.Literal else typing.get_args(each)
+        hints.extend(part for part in (*arguments, *aliased, *_field_types(kind).values()) if part not in hints)
+    return [typing.get_origin(each) or each for each in hints]
+
+
+def is_json(hint: Any) -> bool:
+    """Reports whether the values of a type come back from JSON without that type."""
+    return all(kind in _JSON or hasattr(kind, "__required_keys__") for kind in _kinds(hint))
+
+
+def has_set(hint: Any) -> bool:
+    return any(kind in (set, frozenset, abc.Set, abc.MutableSet) for kind in _kinds(hint))
+
+
+def _runs_code(kind: Any) -> bool:
+    factories = (field.default_factory for field in getattr(kind, "__dataclass_fields__", {}).values())
+    validates = any(hasattr(kind, name) for name in ("__pydantic_validator__", "validate_json", "__post_init__"))
+    return validates or any(factory not in (dataclasses.MISSING, list, dict, set) for factory in factories)
+
+
+def parser_of(hint: Any) -> str:
+    """Returns a digest of a type's fields if decoding runs a validator or a default factory, and otherwise ""."""
+    kinds = _kinds(hint)
+    if not any(map(_runs_code, kinds)):
+        return ""
+    layout = [(_name(kind), {name: _name(of) for name, of in _field_types(kind).items()}) for kind in kinds]
+    return hashlib.sha256(repr(layout).encode()).hexdigest()[:16]
+
+
+def _name(hint: Any) -> str:
+    """Unlike repr, the name has no address of a validator."""
+    return f"{getattr(hint, '__name__', '')}[{','.join(map(_name, typing.get_args(hint)))}]"

@@ -1,0 +1,148 @@
+"""Records the exception of an action with its class, attributes and causes, and makes it again from that record."""
+
+import contextlib
+import functools
+import types
+from collections.abc import Mapping
+from typing import Any
+
+from .._wire.errors import PROBLEM, Failure, RemoteTraceback, error_of, set_doubt
+from .._wire.messages import Message
+from .snapshot import Snapshot, class_name, class_named, rebuilt
+
+_TEXT_LIMIT = 1 << 16
+_TEXT = "_pawl_text"  # the attribute with the result of str
+
+
+class Attributes(dict[str, Any]):
+    """Stands for an attribute of an exception that is not data, such as a response."""
+
+    def __getattr__(self, name: str) -> Any:
+        if name not in self:
+            raise AttributeError(f"{name} is not recorded with the exception: read it inside the action")
+        value = self[name]
+        return Attributes(value) if value.__class__ is dict else value
+
+
+class _Thrown(Snapshot):
+    """Foreign objects may raise anything while they are read. Their parts are then left out."""
+
+    def of_object(self, value: Any) -> list[Any]:
+        kind: Any = value.__class__
+        if isinstance(value, Exception):
+            return ["exception", self._of_exception(value)]
+        with contextlib.suppress(Exception):
+            return super().of_object(value)
+        if issubclass(kind, Mapping):
+            return ["object", self.of(dict(value))]
+        if hasattr(value, "to_dict"):
+            return ["object", self.of(dict(value.to_dict()))]
+        # Only numbers, such as a status: the texts of a request or a client may be credentials.
+        members: Message = getattr(value, "__dict__", {})
+        return ["object", self.of({n: v for n, v in members.items() if n[0] != "_" and isinstance(v, (int, float))})]
+
+    def _of_exception(self, e: Exception) -> Message:
+        return {
+            "classes": [class_name(c) for c in type(e).__mro__ if issubclass(c, Exception)],
+            "text": str(e)[:_TEXT_LIMIT],
+            "attributes": {name: self.or_none(value) for name, value in _attributes(e).items()},
+            "args": list(map(self.or_none, e.args)),
+            "cause": self.or_none(e.__cause__),
+        }
+
+    def or_none(self, value: object) -> Any:
+        room = self.room
+        with contextlib.suppress(Exception):
+            return self.of(value)
+        self.room = max(self.room, room // 2)  # a large attribute leaves room for the others
+        return None
+
+
+def _attributes(e: Exception) -> Message:
+    """Includes the slots, such as errno, but not the object of an AttributeError."""
+    slots = [n for c in type(e).__mro__ for n, slot in vars(c).items() if isinstance(slot, types.MemberDescriptorType)]
+    found = {n: v for n in slots if n[:2] != "__" and n != "obj" and (v := getattr(e, n, None)) is not None}
+    private = "_" if isinstance(e, Failure) else "_pawl"
+    return {name: value for name, value in (found | vars(e)).items() if not name.startswith(private)}
+
+
+def thrown_of(e: Exception) -> Message:
+    """Returns the member `thrown` of an error, unless the other members have all of the exception."""
+    if isinstance(e, Failure) and not e.__cause__ and e.args in ((), (str(e),)):
+        scalars = (str, int, bool, types.NoneType)
+        if all(value.__class__ in scalars for value in _attributes(e).values()):
+            return {}
+    form = _Thrown().or_none(e)
+    return {"thrown": {"python": form[1]}} if form else {}
+
+
+def raised_by(problem: Message, exact: bool) -> Exception:
+    """Returns the exception of an action's recorded error.
+
+    Unless it is exact, an unexpected exception is also a Failure, whose text begins with the name of the class.
+    """
+    failure, thrown = error_of(problem), problem["thrown"]
+    if thrown.__class__ is not dict or "python" not in thrown:
+        return failure
+    if failure.code:
+        return _filled(failure, thrown["python"])
+    e = _exception(thrown["python"], None if exact else str(failure))
+    vars(e)[PROBLEM] = {name: problem[name] for name in ("message", "stack") if name in problem}
+    set_doubt(e, problem.get("unknown"))
+    if "stack" in problem:
+        first: BaseException = e
+        while first.__cause__:
+            first = first.__cause__
+        first.__cause__ = RemoteTraceback(problem["stack"])
+    return e
+
+
+def _part(plain: Any) -> Any:
+    form = plain[0] if plain.__class__ is list else ""
+    with contextlib.suppress(Exception):  # a release has changed the class of this part
+        if form == "exception":
+            return _exception(plain[1], None)
+        return Attributes(_part(plain[1])) if form == "object" else rebuilt(plain, _part)
+    return None
+
+
+def _exception(thrown: Message, failure_text: str | None) -> Exception:
+    """Makes an exception of the recorded class, or of its nearest base that can be made without its constructor."""
+    args = tuple(map(_part, thrown["args"]))
+    for cls in filter(None, map(class_named, thrown["classes"])):
+        with contextlib.suppress(Exception):
+            if failure_text is None and str(e := _filled(cls.__new__(cls, *args), thrown)) == thrown["text"]:
+                return e
+        with contextlib.suppress(Exception):
+            subclass = _with_recorded_text(cls, failure_text is not None)
+            e = _filled(subclass.__new__(subclass, *args), thrown)
+            vars(e)[_TEXT] = failure_text or thrown["text"]
+            return e
+    return error_of({"message": failure_text or thrown["text"]})
+
+
+def _filled(e: Exception, thrown: Message) -> Exception:
+    cause = _part(thrown["cause"])
+    args = tuple(map(_part, thrown["args"]))
+    members = {name: _part(value) for name, value in thrown["attributes"].items()}
+    for name, value in (members | {"args": args, "__cause__": cause}).items():
+        with contextlib.suppress(AttributeError, TypeError):  # a slot may be read-only
+            Exception.__setattr__(e, name, value)
+    return e
+
+
+class _Unexpected(Failure):
+    def __init_subclass__(cls) -> None:
+        """A subclass has no code by which other errors could find it."""
+
+
+_Unexpected.code = ""
+
+
+@functools.cache
+def _with_recorded_text(cls: type, is_failure: bool) -> Any:
+    def text(e: Exception) -> str:
+        return str(vars(e).get(_TEXT, ""))
+
+    bases = (cls,) if not is_failure else (_Unexpected,) if issubclass(_Unexpected, cls) else (cls, _Unexpected)
+    return type(cls.__name__, bases, {"__str__": text, "__module__": cls.__module__, "__qualname__": cls.__qualname__})
