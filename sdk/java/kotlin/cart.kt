@@ -30,6 +30,7 @@ abstract class OldCart : Actor() {
     abstract fun add(wish: Wish)
 }
 
+@Checked
 class Reminder : Workflow() {
     fun run(customer: String): String {
         sleep("patience", Duration.ofMillis(10))
