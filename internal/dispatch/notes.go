@@ -2,7 +2,6 @@ package dispatch
 
 import (
 	"cmp"
-	"strconv"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -13,8 +12,7 @@ import (
 
 // idOf returns the id of something of a run that is neither an action nor a question.
 func (r *Run) idOf(what, unique string) engine.ID {
-	req := r.attempt.req
-	return engine.Derive(what, req.Scope().String(), strconv.Itoa(int(req.Step)), unique)
+	return replay.NoteID(r.attempt.req, what, unique)
 }
 
 // note is a step whose result is an engine.Note.

@@ -70,7 +70,7 @@ func Load(page func(engine.ID) *engine.Outcome) (*Run, error) {
 	for _, s := range l.steps[l.settledSteps:] {
 		s.added = true
 	}
-	l.atFrontier = len(l.trail) == 0
+	l.atFrontier = l.Fresh()
 	return l.Run, nil
 }
 
@@ -89,6 +89,10 @@ func (l *loader) readEntry() {
 		s := l.newStep(Kind(l.below(len(kinds))), l.text(), l.input())
 		s.begin = &event{step: s}
 		l.add(s.begin)
+	case tagRedoes:
+		l.readRedo()
+	case tagBeginsAgain:
+		l.readBeginAgain()
 	case tagEnds:
 		l.readEnd()
 	case tagInserts:
@@ -144,7 +148,9 @@ func (l *loader) add(e *event) {
 // arrange adds events to the trail, each behind those that were inserted before it.
 func (l *loader) arrange(events []*event) {
 	for _, e := range events {
-		l.arrange(e.before)
+		if l.arrange(e.before); e.number <= e.step.voidUpTo {
+			continue
+		}
 		e.place, l.trail = len(l.trail), append(l.trail, e)
 		if s := e.step; e.end == nil {
 			s.name.records = append(s.name.records, s)
@@ -153,8 +159,8 @@ func (l *loader) arrange(events []*event) {
 	l.lastDue = len(l.trail)
 }
 
-// Fresh reports whether no earlier attempt has left a trail.
-func (r *Run) Fresh() bool { return len(r.trail) == 0 }
+// Fresh reports whether no earlier attempt has left a trail. It is called before the replay.
+func (r *Run) Fresh() bool { return len(r.steps) == 0 }
 
 // StartAt sets the clock, unless an earlier attempt has recorded its start. The time is recorded if another attempt
 // might pass another time.

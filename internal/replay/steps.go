@@ -70,10 +70,12 @@ type Step struct {
 	added  bool // a release has added it before the frontier
 	lent   bool
 	open   bool // it counts in name.open
+
+	voidUpTo int // the number of the last event that a redo has taken from it
 }
 
 // mark is a recorded fact about a record.
-type mark uint8
+type mark uint16
 
 const (
 	reserved mark = 1 << iota // only a step with its input may take the record
@@ -101,6 +103,7 @@ type name struct {
 	byInput map[uint64][]*Step // nil until an input differs
 	reached int                // the place of the latest record that its owner has taken
 	open    int                // counts the open steps without an input
+	redone  []redone           // the first is the last element
 }
 
 // The errors of Begin, besides a Conflict.
@@ -223,9 +226,15 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 			return nil, err
 		}
 	}
-	s := r.newStep(kind, text, in)
+	s, err := r.takeLoose(kind, text, in)
+	if err != nil {
+		return nil, err
+	}
+	if s == nil {
+		s = r.newStep(kind, text, in)
+		r.writeBegin(s)
+	}
 	s.added = added
-	r.writeBegin(s)
 	return s, nil
 }
 

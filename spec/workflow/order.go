@@ -26,9 +26,10 @@ type program func(a *attempt, later bool)
 
 // world is what outlasts an attempt.
 type world struct {
-	checked bool
-	mutant  core.Mutant
-	choose  func(n int) int
+	checked  bool
+	mutant   core.Mutant
+	choose   func(n int) int
+	operator *operator // nil if nobody redoes the run
 
 	pages     map[engine.ID]*engine.Outcome
 	debts     map[string]string // by the keys under which they were paid
@@ -172,17 +173,22 @@ func (a *attempt) goOn(w *openStep) {
 	w.then()
 }
 
+func (w *world) load() *core.Run {
+	run, err := core.Load(func(id engine.ID) *engine.Outcome { return w.pages[id] })
+	w.require(err == nil, "the trail cannot be read")
+	run.Checked, run.Mutant = w.checked, w.mutant
+	return run
+}
+
 // finish runs a program to its end, and reports whether it was parked.
 func (w *world) finish(p program) (parked bool) {
 	for interruptions := mostCrashes; ; {
-		run, err := core.Load(func(id engine.ID) *engine.Outcome { return w.pages[id] })
-		w.require(err == nil, "the trail cannot be read")
-		run.Checked, run.Mutant = w.checked, w.mutant
-		a := &attempt{world: w, run: run}
+		a := &attempt{world: w, run: w.load()}
 		p(a, interruptions < mostCrashes)
 		switch err := a.play(interruptions); {
 		case errors.Is(err, errInterrupted):
 			interruptions--
+			w.redo()
 		case errors.Is(err, core.ErrAgain):
 		case err != nil:
 			return true
@@ -194,11 +200,11 @@ func (w *world) finish(p program) (parked bool) {
 }
 
 // explore runs a program on every path. It returns their number, and the number of those that end parked.
-func explore(p program, checked bool, m core.Mutant) (paths, parked int, err error) {
+func explore(p program, checked bool, m core.Mutant, o *operator) (paths, parked int, err error) {
 	for open := [][]int{nil}; len(open) > 0; paths++ {
 		path, made := open[len(open)-1], 0
 		open = open[:len(open)-1]
-		w := &world{checked: checked, mutant: m, pages: map[engine.ID]*engine.Outcome{}, debts: map[string]string{}, ended: map[string]bool{}, abandoned: map[string]bool{}}
+		w := &world{checked: checked, mutant: m, operator: o, pages: map[engine.ID]*engine.Outcome{}, debts: map[string]string{}, ended: map[string]bool{}, abandoned: map[string]bool{}}
 		w.choose = func(n int) int {
 			if made++; made > len(path) {
 				for other := 1; other < n; other++ {

@@ -64,14 +64,14 @@ func TestOrderOfEnds(t *testing.T) {
 		"a release removes a call": {refutes: core.LoansUnsettled, program: calls("abc", "bc"), mayPark: true},
 		"the order of a map":       {refutes: core.LoansUnsettled, program: calls("abcd", "dcab"), mayPark: true},
 	} {
-		paths, parked, err := explore(c.program, true, 0)
+		paths, parked, err := explore(c.program, true, 0, nil)
 		if t.Logf("%s: %d paths, %d parked", name, paths, parked); err != nil || parked > 0 && !c.mayPark {
 			t.Errorf("%s: %d parked, %v", name, parked, err)
 		}
-		if _, _, err := explore(c.program, false, 0); err != nil && !c.mayPark {
+		if _, _, err := explore(c.program, false, 0, nil); err != nil && !c.mayPark {
 			t.Errorf("%s, not checked: %v", name, err)
 		}
-		if _, _, err := explore(c.program, c.mayPark, c.refutes); err == nil {
+		if _, _, err := explore(c.program, c.mayPark, c.refutes, nil); err == nil {
 			t.Errorf("%s: the mutant %d is not refuted", name, c.refutes)
 		}
 	}

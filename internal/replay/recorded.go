@@ -1,0 +1,45 @@
+package replay
+
+import "time"
+
+// Recorded is a step as the trail has it.
+type Recorded struct {
+	*Step
+	// Began is the run's clock at the beginning of the step. It is zero before the first end, unless the trail has the start.
+	Began time.Time
+	// End is the step's last end, or nil, and Ended is the run's clock then.
+	End   *End
+	Ended time.Time
+}
+
+// Steps returns the steps of the trail in the order of their beginnings, without those that a redo has taken out of that
+// order. It is called before any replay.
+func (r *Run) Steps() []Recorded {
+	var clock time.Time
+	if r.clock != 0 {
+		clock = r.Now()
+	}
+	list, index := make([]Recorded, 0, len(r.steps)), make([]int, len(r.steps))
+	for _, e := range r.trail {
+		switch {
+		case e.end == nil:
+			list = append(list, Recorded{Step: e.step, Began: clock})
+			index[e.step.number] = len(list)
+		case !e.done && index[e.step.number] > 0:
+			clock = time.UnixMilli(e.time)
+			x := &list[index[e.step.number]-1]
+			x.End, x.Ended = e.end, clock
+		}
+	}
+	return list
+}
+
+// Loose returns the steps that keep their records after a redo, and to which the code has not come again.
+func (r *Run) Loose() (list []*Step) {
+	for _, s := range r.steps {
+		if s.marks&loose != 0 {
+			list = append(list, s)
+		}
+	}
+	return list
+}

@@ -1,0 +1,122 @@
+package replay
+
+import "slices"
+
+// A redo takes the trail back to the beginning of a step. That step and the later ones are dropped, so their successors
+// get new names, and with these new keys. A step whose effect is unknown, or whose answer must not be lost, is loose
+// instead: its record leaves the order, and waits for the step that takes its place.
+
+// The entries of a redo, which continue the list in trail.go.
+const (
+	tagRedoes      = iota + 20 // step, marks: the events of the step so far do not count
+	tagBeginsAgain             // step, digest, excerpt: a loose step has a new beginning
+)
+
+// The marks of a redo.
+const (
+	dropped  mark = 1 << (iota + 8)
+	loose         // it waits for a successor, which takes its record
+	replaced      // a successor of the dropped step has begun
+)
+
+// Redo takes the trail back to the beginning of a step, and drops the steps from there on, unless keeps is true for them.
+// It is called in place of a replay: afterwards the run is good only for CutPage.
+func (r *Run) Redo(from *Step, keeps func(*Step) bool) {
+	for _, e := range slices.Backward(r.trail[from.begin.place:]) {
+		switch s := e.step; {
+		case e.end != nil:
+			if !e.done && s.begin.place < from.begin.place {
+				r.renew(e)
+			}
+		case keeps(s):
+			r.write(tagRedoes, uint64(s.number), uint64(loose))
+		case s.Kind == Question && s != from: // a later answer to its name need not wait for another expiry
+			r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
+		default:
+			r.write(tagRedoes, uint64(s.number), uint64(dropped))
+		}
+	}
+}
+
+// Unrecognizable returns the actions whose records might go to other work after a redo from a step. They have no input, and
+// follow an end that may then come in another order.
+func (r *Run) Unrecognizable(from *Step) map[*Step]bool {
+	found, open, raced := map[*Step]bool{}, map[*Step]bool{}, false
+	for _, e := range r.trail {
+		switch s := e.step; {
+		case e.done:
+		case e.end != nil:
+			delete(open, s)
+			raced = raced || e.place > from.begin.place && len(open) > 0
+		case s.Kind == Action && raced:
+			found[s] = true
+		case kinds[s.Kind].wait || kinds[s.Kind].result && s.Kind != Read || len(s.ends) > 0:
+			open[s] = true
+		}
+	}
+	return found
+}
+
+func (l *loader) readRedo() {
+	s := l.step()
+	if s.marks = mark(l.number()); !l.bad {
+		s.voidUpTo, s.ends = len(l.events), nil
+		s.name.redone = append(s.name.redone, redone{s, s.voidUpTo})
+	}
+}
+
+func (l *loader) readBeginAgain() {
+	s := l.step()
+	s.marks, s.Input, s.begin = 0, l.input(), &event{step: s}
+	l.add(s.begin)
+}
+
+// redone is a step that a redo has dropped or made loose.
+type redone struct {
+	*Step
+	by int // Step.voidUpTo after that redo
+}
+
+func (x redone) hasSuccessor() bool {
+	return x.by != x.voidUpTo || x.marks&(dropped|loose) == 0 || x.marks&replaced != 0
+}
+
+// predecessor returns the redone step whose place a new step takes, or nil: the first with the input, or else the first.
+func (n *name) predecessor(digest uint64) *Step {
+	for len(n.redone) > 0 && n.redone[len(n.redone)-1].hasSuccessor() {
+		n.redone = n.redone[:len(n.redone)-1]
+	}
+	for _, x := range slices.Backward(n.redone) {
+		if x.Input.Digest == digest && !x.hasSuccessor() {
+			return x.Step
+		}
+	}
+	if len(n.redone) == 0 {
+		return nil
+	}
+	return n.redone[len(n.redone)-1].Step
+}
+
+// takeLoose returns the loose record that a new step takes, or nil.
+func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
+	n := r.names[nameKey{kind.String(), text}]
+	if n == nil {
+		return nil, nil
+	}
+	s := n.predecessor(in.Digest)
+	if s == nil {
+		return nil, nil
+	}
+	switch differs := s.Input.Digest != in.Digest && s.Kind == kind; {
+	case s.marks&dropped != 0, differs && r.accepts == AsNew:
+		r.mark(s, replaced)
+		return nil, nil
+	case differs && r.accepts == 0:
+		return nil, &Conflict{Step: s, Reason: InputDiffers, Input: in}
+	}
+	s.marks, s.Input, s.begin = 0, in, nil
+	r.writePlace()
+	r.write(tagBeginsAgain, uint64(s.number))
+	r.writeInput(in)
+	return s, nil
+}

@@ -1,0 +1,38 @@
+package workflow
+
+import (
+	"testing"
+
+	core "github.com/pawl-go/pawl/internal/replay"
+)
+
+func TestRedo(t *testing.T) {
+	t.Parallel()
+	withInput := func(debt string) step { return step{kind: core.ActionWithInput, name: "pay", debt: debt, shown: true} }
+	branches := func(pay func(string) step) program {
+		return func(a *attempt, _ bool) {
+			a.sequence(nothing, nap("nap"), pay("a"))
+			a.sequence(nothing, nap("nap"), pay("b"))
+		}
+	}
+	for name, c := range map[string]struct {
+		program
+		refutes operator
+		mayPark bool // another branch may come first to the name of an action in doubt
+	}{
+		"calls": {program: calls("abc", "abc"), refutes: operator{leavesEffects: true}},
+		"a loop of closures": {refutes: operator{dropsDoubt: true}, program: func(a *attempt, _ bool) {
+			a.sequence(nothing, closure("a"), nap("nap"), closure("b"), closure("c"))
+		}},
+		"branches with closures": {program: branches(closure), refutes: operator{trustsClosures: true}},
+		"branches with inputs":   {program: branches(withInput), refutes: operator{dropsDoubt: true}, mayPark: true},
+	} {
+		paths, parked, err := explore(c.program, true, 0, &operator{})
+		if t.Logf("%s: %d paths, %d parked", name, paths, parked); err != nil || parked > 0 && !c.mayPark {
+			t.Errorf("%s: %d parked, %v", name, parked, err)
+		}
+		if _, _, err := explore(c.program, true, 0, &c.refutes); err == nil {
+			t.Errorf("%s: the fault %+v is not refuted", name, c.refutes)
+		}
+	}
+}
