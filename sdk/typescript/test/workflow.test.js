@@ -193,7 +193,6 @@ test('mistakes get an error that says what to write', async t => {
   t.mock.method(console, 'error', () => {})
   const mistakes = {
     'local variables': function () { this.count = 1 },
-    'give each its own name': () => Promise.all([receive('paid'), receive('paid')]),
     'move it behind the action': () => act('slow', () => sleep('nap', '1d')),
     'a wait is used inside the action': async () => {
       const nap = sleep('nap', '1d')
@@ -207,11 +206,8 @@ test('mistakes get an error that says what to write', async t => {
     'delegate to it': () => child.ref('c')(1),
     'write a workflow, or continue with later': () => tally.nap(),
   }
-  const codes = Object.values(mistakes)
-  const flow = workflow('flow', function (i) { return codes[i].call(this) })
-  await explore([flow, child, Tally], async () => {
-    for (const [i, advice] of Object.keys(mistakes).entries()) await assert.rejects(flow.ref(`${i}`)(i), new RegExp(advice))
-  }, { failures: 0 })
+  // A mistake behind a step parks the run, which fails the exploration.
+  for (const [advice, code] of Object.entries(mistakes)) await assert.rejects(play(code, run => run.result()), new RegExp(`^.*${advice}`))
   assert.throws(() => workflow('flow', () => {}, { kep: '1d' }), /use keep/)
   await assert.rejects(explore([workflow('flow')], () => {}), /without its function/)
 })
@@ -248,6 +244,7 @@ test('neither going to disk nor a close runs a handler or logs, and the memory o
       handled.push(local.attempt)
     }
   })
+  process.env.PAWL_SUSPEND_AFTER = '0'
   pawl.connect({ engine: `local:${data}?durability=process` })
   await pawl.serve(flow)
   const run = await start(flow.ref('a'))

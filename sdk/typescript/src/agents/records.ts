@@ -1,6 +1,6 @@
 // The recorded forms of the results and the errors of a framework's models and tools.
 
-import { data } from '../values/data.js'
+import { isData } from '../values/data.js'
 import { Failure } from '../wire/errors.js'
 
 /** @internal A value that is data, or else its JSON, which is all that a model would see of it. */
@@ -8,12 +8,7 @@ export type Recorded = { value: unknown } | { json: string }
 
 /** @internal */
 export function recorded(value: unknown): Recorded {
-  try {
-    data('', value)
-    return { value }
-  } catch {
-    return { json: JSON.stringify(value, bytesAsBase64) ?? 'null' }
-  }
+  return isData(value) ? { value } : { json: JSON.stringify(value, bytesAsBase64) ?? 'null' }
 }
 
 function bytesAsBase64(this: Record<string, unknown>, name: string, value: unknown): unknown {

@@ -1,6 +1,6 @@
 import { Actor, construct, type ActorClass } from '../calls/actor.js'
 import { nameOf } from '../calls/names.js'
-import { noFields, Workflow } from '../calls/workflow.js'
+import { noFields, Workflow, WorkflowRun } from '../calls/workflow.js'
 import { backoffsOf } from '../running/backoff.js'
 import { context } from '../running/context.js'
 import type { Hosted } from '../running/execution.js'
@@ -20,21 +20,28 @@ const workflowTypes = new WeakMap<Workflow, Hosted>()
 
 function workflowType(workflow: Workflow): Hosted {
   if (workflowTypes.has(workflow)) return workflowTypes.get(workflow)!
-  const { name, code, options: { keep, input, retried, limit, parkOnPanic } } = workflow
+  const { name, code, options: { keep, input, retried, limit, parkOnPanic, checked, errors } } = workflow
   if (!code) throw new TypeError(`the workflow ${name} is declared without its function, so this process cannot host it: write workflow(name, async input => { ... })`)
   const byMethod = <V>(value?: V) => value && { [workflowMethod]: value }
   const of = { input: byMethod(input), limits: byMethod(limit), retried: byMethod(retried) }
   const self = noFields(name)
+  const method = (given: unknown) => {
+    const run = context.getStore()!.run!
+    return code.call(self, given, run.message.to[1], new WorkflowRun(run))
+  }
   const type: Hosted = {
     name,
     of,
-    methods: new Map([[workflowMethod, given => code.call(self, given, context.getStore()!.run!.message.to[1])]]),
+    checked,
+    errors: errors ?? (checked ? [] : undefined),
+    methods: new Map([[workflowMethod, method]]),
     description: {
       methods: [workflowMethod],
       keep: keep && seconds(keep),
       limits: of.limits && limitsOf(of.limits),
       backoff: of.retried && backoffsOf(of.retried),
       park_on_panic: parkOnPanic,
+      checked,
     },
     make: () => new State(name, {}),
   }

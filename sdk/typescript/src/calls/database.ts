@@ -1,19 +1,15 @@
 // Transactions in the application's own PostgreSQL as actions, and tells as a part of a transaction.
 
-import { Actor, targetOf } from './actor.js'
-import type { Args, Method, Undo } from './calls.js'
-import { act, undoneId } from './flow.js'
-import type { Backoff } from '../running/backoff.js'
+import { targetOf } from './actor.js'
+import type { Args, Method } from './calls.js'
+import { act, isOwner, undoneId, type ActOption as Option, type Owner } from './flow.js'
 import { context } from '../running/context.js'
-import type { Limit } from '../running/limit.js'
 import { misuse } from '../running/misuse.js'
 import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable } from '../running/transaction.js'
 import { data, present } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
 import type { Fn } from '../wire/messages.js'
-
-type Option = Undo | Limit | Backoff | undefined
 
 const levels: Isolation[] = ['read committed', 'repeatable read', 'serializable']
 
@@ -37,7 +33,7 @@ export class Database<C extends PoolClient> {
    * exception rolls the transaction back, and means the same as in `act`. The options are those of `act`; the method
    * that an undo names should call `revert`.
    */
-  transact<T>(actor: Actor, name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
+  transact<T>(owner: Owner, name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact<T>(name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact(...args: unknown[]): Promise<unknown> {
     return actWith(args, (name, code, key) => tryTransaction(this.#pool, this.#isolation, key, async (tx, row) => {
@@ -53,7 +49,7 @@ export class Database<C extends PoolClient> {
    * code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
    * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs.
    */
-  revert<T>(actor: Actor, name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
+  revert<T>(owner: Owner, name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert<T>(name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert(...args: unknown[]): Promise<unknown> {
     return actWith(args, (_, code) => {
@@ -69,11 +65,11 @@ export class Database<C extends PoolClient> {
 
 /** Calls act with the arguments of transact or revert, and with `perform` in place of their code. */
 function actWith(args: unknown[], perform: (name: string, code: Fn, key: string) => unknown): Promise<unknown> {
-  const actor = args[0] instanceof Actor ? args[0] : undefined
-  const [name, code, ...options] = args.slice(actor ? 1 : 0) as [string, Fn, ...Option[]]
+  const owner = isOwner(args[0]) ? args[0] : undefined
+  const [name, code, ...options] = args.slice(owner ? 1 : 0) as [string, Fn, ...Option[]]
   if (typeof code !== 'function') throw new TypeError(`the transaction "${name}" needs a function: write db.transact(this, name, tx => ...)`)
   const oneTry = (key: string) => perform(name, code, key)
-  return actor ? act(actor, name, oneTry, ...options) : act(name, oneTry, ...options)
+  return owner ? act(owner, name, oneTry, ...options) : act(name, oneTry, ...options)
 }
 
 function resultOf({ result }: KeyRow): unknown {

@@ -6,30 +6,38 @@ import { undoOf, type Undo } from './calls.js'
 import { parts, questionOf, type Answer, type Question } from './question.js'
 import { request } from './request.js'
 import { awaitOne } from './waits.js'
+import { WorkflowRun } from './workflow.js'
 import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
-import { present } from '../values/data.js'
+import { comparable, present } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
 import { Backoff } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
 import type { Run } from '../running/run.js'
 import { handOver } from '../running/schemas.js'
-import { parsed, validatorOf, type AnswerSchema } from '../values/shape.js'
+import { parsed, validatorOf, type AnswerSchema, type Schema } from '../values/shape.js'
 import { text, type Duration, type Fields, type Fn } from '../wire/messages.js'
 
 /** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
 
-type ActOption = Undo | Limit | Backoff | undefined
+export type ActOption = Undo | Limit | Backoff | Schema | undefined
+
+/** The owner of an action: `this` in a method, or the third argument of a workflow's function. */
+export type Owner = Actor | WorkflowRun
+
+/** @internal */
+export const isOwner = (first: unknown): first is Owner => first instanceof Actor || first instanceof WorkflowRun
 
 /**
  * Does something outside of Pawl, and records the result: a later attempt of the method gets that
  * result instead. If the process dies in between, the code runs again with the same key.
  *
  * A Failure is a result too. After an error of the network or `retry`, the code runs again. Any
- * other exception is passed on and the undo stays; only a workflow records it, and gets it as a Failure with an empty code.
- * The options are an undo, a `backoff`, and up to four limits, for which each try waits.
+ * other exception is passed on and the undo stays; only a workflow records it (see its option `errors`).
+ * The options are an undo, a `backoff`, up to four limits, for which each try waits, and a Standard Schema of the result.
+ * A result that does not fit the schema parks the invocation, also if an earlier release has recorded the result.
  *
  * After a try that may have happened, a Failure keeps the undo and the key: see `outcomeUnknown`. A result that
  * is not data parks the invocation.
@@ -41,27 +49,52 @@ type ActOption = Undo | Limit | Backoff | undefined
  * the `signal()` of the running tries is aborted.
  *
  * The first argument, `this`, ties the action to the method that holds this actor, also behind a shared queue or pool.
+ * There a workflow passes its run.
  */
-export function act<T>(actor: Actor, name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
+export function act<T>(owner: Owner, name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
 /** Makes an action of the workflow or method in whose async context it is called. Behind a shared queue that is another method: pass `this` first. */
 export function act<T>(name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
 export function act(...args: unknown[]): Promise<unknown> {
-  const [first, ...rest] = args
-  return first instanceof Actor ? inMethodOf(first, 'act', () => begin(true, rest)) : begin(false, args)
+  return withOwner('act', args, begin)
 }
 
-function begin(bound: boolean, args: unknown[]): Promise<unknown> {
+/**
+ * Is `act` with an input, which must be data: `actOn('charge', charge, order)` calls `charge(order, key)`. A replay finds the
+ * record by the name and the input, and parks the run instead of using the result for another input.
+ */
+export function actOn<I, T>(name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
+export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
+export function actOn(...args: unknown[]): Promise<unknown> {
+  return withOwner('actOn', args, (bound, [name, code, input, ...options]) => {
+    running('actOn').link.need('replay')
+    if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function, and then its input: write actOn(name, (input, key) => ..., input)`)
+    return begin(bound, [name, (key: string) => code(input, key), ...options], comparable(`the input of the action "${name}"`, input))
+  })
+}
+
+/** Calls use in the context of the owner, if the arguments begin with an owner. */
+function withOwner<T>(what: string, args: unknown[], use: (bound: boolean, rest: unknown[]) => T): T {
+  const first = args[0]
+  if (!isOwner(first)) return use(false, args)
+  const code = () => use(true, args.slice(1))
+  return first instanceof Actor ? inMethodOf(first, what, code) : first.enter(code)
+}
+
+const isSchema = (option: ActOption): option is Schema => !!(option as Partial<Schema> | undefined)?.['~standard']
+
+function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknown> {
   const [name, code, ...options] = args as [string, (key: string) => unknown, ...ActOption[]]
   const run = running('act')
   text('the name of an action', name)
   if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function: write act(this, name, key => ...)`)
   const [limits, policies] = [options.filter(o => o instanceof Limit).map(l => l.members), options.filter(o => o instanceof Backoff)]
-  const undos = options.filter(o => o && !(o instanceof Limit || o instanceof Backoff)) as Undo[]
-  if (undos.length > 1 || policies.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits`)
+  const schemas = options.filter(isSchema)
+  const undos = options.filter(o => o && !(o instanceof Limit || o instanceof Backoff || isSchema(o))) as Undo[]
+  if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { op: 'act', undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
-  const action = new Action(run, name, code, policies[0])
+  const members = { op: 'act', input, undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
+  const action = new Action(run, name, code, policies[0], schemas[0])
   return run.track(`the action "${name}"`, action.perform(members), true, action.begun)
 }
 

@@ -3,9 +3,11 @@
 import { randomUUID } from 'node:crypto'
 import { context } from '../running/context.js'
 import { valueOf } from '../values/data.js'
+import { suspendAfter } from '../wire/duration.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { mark, restored } from '../wire/marks.js'
 import { Execution, type Hosted, type Instance } from '../running/execution.js'
+import { confirmIdle } from '../running/idleness.js'
 import { logOnce } from '../running/misuse.js'
 import type { Host, Run } from '../running/run.js'
 import { schemaOf } from '../running/schemas.js'
@@ -24,7 +26,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel', 'decode', 'workflows'] // the newer ops that this package understands
+const abilities = ['cancel', 'decode', 'workflows', 'replay'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -44,6 +46,7 @@ export class Link implements Receiver, Host {
   #hellos = 0 // unanswered
   #abilities?: string[] // of the engine; undefined until it has answered on this connection
   readonly #needed = new Set<string>() // while those are unknown
+  #suspendAfter?: number // an exploration has none
   #last = 0
   #out = ''
   #held?: boolean
@@ -65,16 +68,19 @@ export class Link implements Receiver, Host {
   host(types: Hosted[]): Promise<unknown> {
     for (const type of types) {
       if ((this.types.get(type.name) ?? type).of !== type.of) throw new TypeError(`two classes or workflows have the name ${type.name}: rename one, or give a class a static type = '...'`)
+      if (type.methods.has(workflowMethod)) this.#suspendAfter = suspendAfter()
       this.types.set(type.name, type)
     }
     if (this.connection) this.#hello()
     if (types.some(({ of }) => of.retried || Object.values(of.limits ?? {}).some(l => l.members['rate_each']))) this.need('retries')
+    if (types.some(type => type.checked || type.errors)) this.need('replay')
     return new Promise((resolve, reject) => this.#greetings.push({ resolve, reject }))
   }
 
   #hello(): void {
     this.#hellos++
-    this.send({ op: 'hello', v: 1, sdk: 'node', can: abilities, version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, t.description])) })
+    const describe = (t: Hosted) => (t.methods.has(workflowMethod) ? { ...t.description, suspend_after: this.#suspendAfter } : t.description)
+    this.send({ op: 'hello', v: 1, sdk: 'node', can: abilities, version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, describe(t)])) })
     this.#hold()
   }
 
@@ -136,6 +142,7 @@ export class Link implements Receiver, Host {
   request(m: Fields, run?: Run): Promise<Message> {
     return new Promise((resolve, reject) => {
       this.#checkOpen(run)
+      if (run?.muted && m['op'] !== 'acted') return
       const n = (m['n'] = ++this.#last)
       if (run) m['run'] = run.message.run
       else if (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish' || m['op'] === 'offer') m['key'] ??= this.#keys + n
@@ -143,6 +150,7 @@ export class Link implements Receiver, Host {
       if (this.where) m['where'] ??= this.where()
       this.waits.set(n, { run, background: !!context.getStore()?.origin, line: this.send(m), resolve, reject })
       run?.requests.push(n)
+      run?.replay?.requested(m)
       this.#hold()
     })
   }
@@ -181,7 +189,7 @@ export class Link implements Receiver, Host {
       case 'flush':
         return this.runs.get(m.run)?.flush()
       case 'idle':
-        return this.runs.get(m.run)?.confirmIdle()
+        return this.runs.has(m.run) ? confirmIdle(this.runs.get(m.run)!) : undefined
       case 'cancel':
         if (m.rests) return this.runs.get(m.run)?.goToDisk()
         return this.#cancel(this.runs.get(m.run), new PawlError('canceled', 'this attempt no longer counts'))
@@ -232,6 +240,7 @@ export class Link implements Receiver, Host {
     this.waits.delete(m.n)
     if (wait.run && m.error?.pawl && m.error.code === 'key_reused') logOnce('error', m.error.message) // a misuse, such as two actions with one name
     if (m.state) (wait.run as Execution | undefined)?.instance.state?.load(m.state)
+    wait.run?.replay?.answered(m)
     wait.resolve(m)
     this.#hold()
   }
@@ -244,6 +253,7 @@ export class Link implements Receiver, Host {
   ended(run: Run): void {
     run.over = run.ended = true
     run.guard?.leave(run)
+    run.openHooks?.forEach(end => end(undefined))
     this.runs.delete(run.message.run)
     for (const n of run.requests) this.waits.delete(n)
   }

@@ -1,9 +1,10 @@
 // The waits of a workflow: for a time, for an answer, and for all or the first of several.
 
 import { maybeRunning, runningWorkflow } from '../running/context.js'
+import { parsedOnce } from '../running/parsing.js'
 import type { Run } from '../running/run.js'
 import { received } from '../values/data.js'
-import { parsed, validatorOf, type Schema } from '../values/shape.js'
+import { validatorOf, type Schema } from '../values/shape.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { restored } from '../wire/marks.js'
 import { moment, text, type Duration, type Fields, type Message } from '../wire/messages.js'
@@ -87,7 +88,7 @@ export function all(waits: Iterable<Awaitable>): Promise<unknown> {
  *     const first = await any({ paid: receive<Payment>('paid'), late: sleep('grace', '7d') })
  *     if (first.name === 'paid') ...
  *
- * Which one was first is recorded, unlike the winner of `Promise.race`. The other delegates are cancelled as by `onAny`.
+ * A `receive` that loses takes no offer, whereas the loser of `Promise.race` still waits. The other delegates are cancelled as by `onAny`.
  * The other sleeps and questions stay open: wait for them again, or `receive` with the same name again.
  */
 export function any<W extends Record<string, Awaitable>>(waits: W): Promise<{ [K in keyof W]-?: Answer<ValueOf<W[K]>> & { name: K } }[keyof W]>
@@ -131,7 +132,7 @@ function wait<T>(run: Run, member: 'all' | 'any', listed: Part[], read: (reply: 
 
 async function valueOf(part: Part, answer: Message): Promise<unknown> {
   if (answer.error) throw errorOf(answer.error)
-  return parsed('the answer', part.validator, received('the answer', restored(answer).value))
+  return parsedOnce(part.run, part.validator, received('the answer', restored(answer).value), part.name)
 }
 
 /** An answer that does not fit its schema must not hide the others. */

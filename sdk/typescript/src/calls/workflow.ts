@@ -4,16 +4,29 @@ import { methodOf } from './actor.js'
 import { attach, type Invocation } from './calls.js'
 import { request } from './request.js'
 import { Backoff } from '../running/backoff.js'
+import { context } from '../running/context.js'
 import { Limit } from '../running/limit.js'
 import { misuse } from '../running/misuse.js'
+import type { Run } from '../running/run.js'
 import type { Schema } from '../values/shape.js'
+import type { ErrorClass } from '../values/thrown.js'
 import { seconds, text, workflowMethod, type Duration, type Fn } from '../wire/messages.js'
 
 /** The options of `workflow`. */
 export interface WorkflowOptions {
+  /**
+   * Parks a run, with its results and undos, after an unexpected exception and at each difference between a replay and the record.
+   * The function gets the exceptions of its actions as with `errors`. Declare every new workflow checked.
+   */
+  checked?: boolean
+  /**
+   * The classes of the exceptions that the function catches from its actions, besides Failures and the classes of JavaScript. An exception
+   * then has its nearest listed class, its message, its causes and its fields that are data, the first time and in a replay.
+   */
+  errors?: readonly ErrorClass[]
   /** How long an ended run keeps its id and its result. Default: 7 days. */
   keep?: Duration
-  /** A validator of the input, such as a schema of Zod. The function gets the input as the validator parses it. */
+  /** A validator of the input, such as a schema of Zod. The function gets the input as the validator has parsed it the first time. */
   input?: Schema
   /** A policy for retries of the function as a whole. Each action has its own. */
   retried?: Backoff
@@ -28,6 +41,23 @@ export interface WorkflowOptions {
  * an actor for `offer`, `answer` and `cancel`. Calling it starts the run and waits for the result.
  */
 export type WorkflowRef<I, O> = (...input: undefined extends I ? [input?: I] : [input: I]) => Promise<O>
+
+/** The third argument of a workflow's function. The task of a shared queue passes it first to `actOn`, `act` or `transact`. */
+export class WorkflowRun {
+  readonly #run: Run
+
+  /** @internal */
+  constructor(run: Run) {
+    this.#run = run
+  }
+
+  /** @internal Runs code as a part of this run, in whichever context a queue has called the task. */
+  enter<T>(code: () => T): T {
+    const run = this.#run
+    if (run.replay) run.replay.named = true
+    return context.getStore()?.run === run ? code() : context.run({ run, labels: run.message.labels }, code)
+  }
+}
 
 /** The result of `workflow`. */
 export class Workflow<I = any, O = unknown> {
@@ -54,30 +84,33 @@ export class Workflow<I = any, O = unknown> {
 }
 
 /**
- * Declares a workflow: a function that may wait for months. It gets the input and the id of its run. Pass the result to `serve`.
+ * Declares a workflow: a function that may wait for months. It gets the input, the id of its run, and the run. Pass the result to `serve`.
  *
  * The id of a run is its idempotency key. While the run is open, and for 7 days after its end, a start with that id finds
  * the run, whatever its input.
  *
- * When a run has only waited for a second, it goes to disk: its promises never settle, so no `catch` or `finally` runs. When
- * the wait is over, the function runs again from its top and finds the results of all that it has done. So it must use the
- * network, the clock and random numbers only in `act`, keep its state in local variables, and wait with `sleep`, `receive`,
- * `all` and `any` instead of `setTimeout` and `Promise.race`. Its calls and tells happen once.
+ * For a wait of over two minutes, a run goes to disk: its promises never settle, so no `catch` or `finally` runs. When the wait
+ * is over, the function runs again from its top, and gets the recorded results in their first order. So it must use the network
+ * only in actions, take times and random values from `now`, `random` and `uuid`, keep its state in local variables, and wait with
+ * `sleep` instead of `setTimeout`. Its calls and tells happen once.
  */
-export function workflow<I = void, O = void>(name: string, code: (input: I, id: string) => O, options?: WorkflowOptions): Workflow<I, Awaited<O>>
+export function workflow<I = void, O = void>(name: string, code: (input: I, id: string, run: WorkflowRun) => O, options?: WorkflowOptions): Workflow<I, Awaited<O>>
 /** Declares a workflow that another process hosts, in any language: `workflow<string, Plan>('trial')`. */
 export function workflow<I = any, O = unknown>(name: string): Workflow<I, O>
 export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOptions]): Workflow {
   text('the name of a workflow', name)
-  const [code, { keep, input, retried, limit, parkOnPanic, ...unknown } = {}] = rest
+  const [code, { keep, input, retried, limit, parkOnPanic, checked, errors, ...unknown } = {}] = rest
   const mistake = (what: string) => new TypeError(`the workflow ${name} ${what}`)
   if (rest.length > 0 && typeof code !== 'function') throw mistake('needs a function: write workflow(name, async input => { ... }, options)')
-  for (const other in unknown) throw mistake(`has the option ${other}: use keep, input, retried, limit and parkOnPanic`)
+  for (const other in unknown) throw mistake(`has the option ${other}: use keep, input, retried, limit, parkOnPanic, checked and errors`)
   if (keep !== undefined && seconds(keep) <= 0) throw mistake(`must keep its runs for a positive time, not ${keep}`)
   if (input !== undefined && !input?.['~standard']?.validate) throw mistake('needs a Standard Schema as its option input, such as one of Zod')
   if (retried !== undefined && !(retried instanceof Backoff)) throw mistake('needs a policy as its option retried: write backoff({ attempts: 5 })')
   if (limit !== undefined && !(limit instanceof Limit)) throw mistake('needs a limit as its option limit: write limit(name, { atOnce: 10 })')
-  return new Workflow(name, code, { keep, input, retried, limit, parkOnPanic })
+  if (errors !== undefined && !(Array.isArray(errors) && errors.every(c => typeof c === 'function' && c.prototype))) throw mistake('needs classes as its option errors: write errors: [CardError]')
+  const twin = errors?.find(c => errors.some(other => other !== c && other.name === c.name))
+  if (twin) throw mistake(`has two classes with the name ${twin.name} in its option errors: catch one of them in its action, and throw a Failure`)
+  return new Workflow(name, code, { keep, input, retried, limit, parkOnPanic, checked, errors })
 }
 
 /** @internal Returns the `this` of a workflow's function, which refuses every use. */

@@ -4,10 +4,14 @@
 import { data, valueOf } from '../values/data.js'
 import { ofNetwork } from '../values/network.js'
 import { problemOf } from '../values/problem.js'
-import { inDoubt, meaningOf, PawlError, Retry } from '../wire/errors.js'
+import type { Schema } from '../values/shape.js'
+import { exceptionOf, knownClass, thrownOf } from '../values/thrown.js'
+import { Failure, inDoubt, meaningOf, PawlError, Retry } from '../wire/errors.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
+import { logOnce } from './misuse.js'
+import { parsedRecord, parsedResult } from './parsing.js'
 import type { Run } from './run.js'
 
 /** The end of a try: the members of its `acted`, and the exception that the method gets. */
@@ -20,7 +24,7 @@ export class Action {
   readonly #where: string | undefined
   readonly begun: Error | undefined // of Places
 
-  constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy?: Backoff) {
+  constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy?: Backoff, readonly schema?: Schema) {
     this.#where = run.link.where?.()
     this.begun = run.places.note()
   }
@@ -29,19 +33,41 @@ export class Action {
   async perform(act: Fields): Promise<unknown> {
     const { run } = this
     if (run.stage !== 'running') throw this.#givenUp(false)
+    const { replay } = run
+    const requestsIfAlone = replay?.open === 0 ? run.requests.length + 1 : undefined
     let reply = await this.#nextTry(this.#request(act), !act['under'] && !run.message.retrying, false)
+    const recorded = !reply.key
     while (reply.key) {
+      const key = replay && reply.key
       const { members, thrown } = await this.#try(reply)
-      if (reply.quiet && !members['error']) {
-        reply = await run.link.report({ op: 'acted', name: this.name, value: members['value'] }, run)
+      // The engine orders the ends of a workflow's steps, unless no other code of the run can have gone on since the act.
+      const alone = !replay || (run.requests.length === requestsIfAlone && !replay.hasTimer && !replay.validating)
+      if (reply.quiet && alone && !members['error']) {
+        reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now: replay?.endQuietly() }, run)
         break
       }
-      const reported = this.#request({ op: 'acted', ...members })
+      const reported = this.#request({ op: 'acted', key, ...members })
       reply = await (members['retry'] ? this.#nextTry(reported, false, true) : reported)
       if (thrown && !reply.error) throw inDoubt(thrown[0], reply.unknown)
     }
     if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not go on
-    return valueOf(reply)
+    if (reply.error?.thrown) throw await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors))
+    const value = valueOf(reply)
+    return recorded && this.schema ? this.#fitting(() => parsedRecord('the result', this.schema!, value, !!run.type.checked)) : value
+  }
+
+  /** Returns the result of decode. If that fails, the record does not fit the code, and the invocation is parked. */
+  async #fitting<T>(decode: () => Promise<T>): Promise<T> {
+    const { run } = this
+    try {
+      return await (run.replay ? run.replay.validate(decode()) : decode())
+    } catch (e) {
+      const text = `the record of the action "${this.name}" does not fit the code: ${problemOf(e).message}. Let the code accept the record, and resume the invocation`
+      if (run.replay) return run.park(text)
+      const error = new PawlError('bad_state', text)
+      await this.#request({ op: 'acted', error: problemOf(error), happened: true })
+      throw error
+    }
   }
 
   #request(m: Fields): Promise<Message> {
@@ -65,7 +91,7 @@ export class Action {
     return new Promise((resolve, reject) => {
       const giveUp = () => {
         const error = this.#givenUp(tried)
-        answer.then(({ key }) => (key ? this.#request({ op: 'acted', error: problemOf(error) }) : undefined)).catch(() => {}) // frees its permit
+        answer.then(({ key }) => (key ? this.#request({ op: 'acted', key: run.replay && key, error: problemOf(error) }) : undefined)).catch(() => {}) // frees its permit
         reject(error)
       }
       const check = () => givenUp() && run.onStage.delete(check) && giveUp()
@@ -80,26 +106,31 @@ export class Action {
 
   async #try({ key, turn }: Message): Promise<Ending> {
     const { run, name, policy } = this
+    if (run.onDisk) return this.#ending(this.#givenUp(false))
     const own: Try = { turn, signal: undefined, listens: false }
     const once = (signal?: AbortSignal) => {
       own.signal = signal
-      const { run: outer, origin, labels } = context.getStore() ?? {}
-      return context.run({ run: outer, origin, labels, action: name, try: own }, () => hooked('action', run.message.to, name, () => this.code(key!)))
+      return hooked('action', run.message.to, name, () => this.code(key!))
     }
+    const { run: outer, origin, labels } = context.getStore() ?? {}
+    const inAction = { run: outer, origin, labels, action: name, try: own }
     const checkFields = run.guard?.watch(run, name)
     let value: unknown
     let thrown: [unknown] | undefined
+    run.tries++
     try {
-      value = await (policy ? policy.timed(run.signal(true), once) : once())
+      value = await context.run(inAction, () => (policy ? policy.timed(run.signal(true), once) : once()))
     } catch (e) {
       thrown = [e]
     }
+    if (--run.tries === 0) run.afterTries?.()
     checkFields?.()
     // Code that has obeyed the signal of a failed method has no result: it may return half of one.
     if (run.failed && own.listens) return this.#ending(this.#givenUp(true))
     if (thrown) return this.#ending(meaningOf(thrown[0]))
     try {
-      return { members: { value: data(`the result of the action "${name}"`, value) } }
+      const what = `the result of the action "${name}"`
+      return { members: { value: data(what, this.schema ? await parsedResult(what, this.schema, value) : value) } }
     } catch (e) {
       return { members: { error: problemOf(e), happened: true }, thrown: [e] }
     }
@@ -110,6 +141,12 @@ export class Action {
     const cause = ofNetwork(e)
     if (e instanceof Retry) return { members: { error, retry: true, after: e.after } }
     if (cause) return { members: { error: { message: cause === e ? String(e) : `${e}: ${cause}` }, retry: true } }
-    return this.policy?.selects(e) ? { members: { error, retry: true } } : { members: { error }, thrown: [e] }
+    if (this.policy?.selects(e)) return { members: { error, retry: true } }
+    const { replay, type, name } = this.run
+    if (replay || e instanceof Failure) error.thrown = thrownOf(e, type.errors)
+    if (replay && e instanceof Error && !(e instanceof Failure) && knownClass(e, type.errors ?? []) !== e.constructor) {
+      logOnce('warn', `an action of ${name} has thrown a ${e.constructor.name}, which loses its class: to catch it with instanceof, list the class in the workflow's option errors`)
+    }
+    return { members: { error }, thrown: [e] }
   }
 }

@@ -1,7 +1,7 @@
 // The method, action and labels of the code that runs. They follow the code through every await.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { misuse } from './misuse.js'
+import { logOnce, misuse } from './misuse.js'
 import { runsOfActors, type Run } from './run.js'
 import { text, type Labels } from '../wire/messages.js'
 
@@ -27,10 +27,29 @@ export const context = new AsyncLocalStorage<Context>()
 /** @internal Returns the run of the calling code, if it is part of a method. */
 export function maybeRunning(what: string): Run | undefined {
   const c = context.getStore()
-  if (c?.run?.onDisk) throw misuse('ended', `${what} is used after ${c.run.name} has gone to disk, as happens behind a timer of its own: wait with sleep, and do other work in act`)
+  if (c?.run?.inWorkflow && !c.action && mutes(c.run)) return c.run
+  if (c?.run?.onDisk) throw misuse('ended', `${what} is used after ${c.run.name} has gone to disk, as happens behind a promise that is not Pawl's: wait with sleep, and do other work in act`)
   if (c?.run?.over || c?.run?.failed) throw misuse('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
   if (c?.action) throw misuse('read_only', `${what} is used inside the action "${c.action}", which a later attempt may skip: move it behind the action`)
+  if (c?.run?.replay?.wokenByOthers()) {
+    logOnce('warn', `${c.run.name} has waited for a promise that is not Pawl's, so a replay may repeat that work: do the work in an action. In the task of a shared queue, write actOn(run, name, ...) with the third argument of the workflow's function`)
+  }
   return c?.run
+}
+
+/** Counts a step that a workflow begins after its end, and reports whether the run is muted. */
+function mutes(run: Run): boolean {
+  if (run.over || run.failed) run.refusals++
+  if (!run.muted) return false
+  logOnce('error', `${run.name} catches the errors of its ended attempt in a loop, and is stopped: throw every error on that the code does not expect`)
+  if (!run.failed) run.goToDisk()
+  return true
+}
+
+/** @internal Returns the run if the calling code is that of a workflow, and not of an action. */
+export function callingWorkflow(): Run | undefined {
+  const c = context.getStore()
+  return c?.run?.inWorkflow && !c.action ? c.run : undefined
 }
 
 /** @internal */
@@ -108,8 +127,11 @@ export function withLabel<T>(name: string, value: string, code: () => T): T {
 /** @internal The time of an exploration. */
 export const clock: { virtual?: string } = {}
 
-/** Returns the time: that of the machine, and in `explore` the virtual one. */
-export const now = (): Date => new Date(clock.virtual ?? Date.now())
+/**
+ * Returns the time: that of the machine, and in `explore` the virtual one. In a workflow, outside of its actions, the time is
+ * the same in each replay: that at which the run was started, or at which its last action, call or wait has ended.
+ */
+export const now = (): Date => new Date(callingWorkflow()?.replay?.now ?? clock.virtual ?? Date.now())
 
 /** The subject of a hook. The name is that of the method or the action. */
 export interface Operation {
@@ -123,11 +145,27 @@ export type Hook = (operation: Operation, next: () => Promise<unknown>) => Promi
 
 const hooks: Hook[] = []
 
-/** Adds a hook around every method, action and call of this process. The first one is the outermost. */
+/**
+ * Adds a hook around every method, action and call of this process. The first one is the outermost. Hooks do not see the
+ * steps that a workflow replays. When a run goes to disk, `next` returns undefined.
+ */
 export const around = (hook: Hook): void => void hooks.push(hook)
 
 /** @internal */
-export function hooked(kind: Operation['kind'], to: string[], name: string, code: () => unknown, i = 0): unknown {
-  if (i === hooks.length) return code()
-  return hooks[i]!({ kind, actor: to.join('/'), name }, async () => hooked(kind, to, name, code, i + 1))
+export function hooked(kind: Operation['kind'], to: string[], name: string, code: () => unknown): unknown {
+  if (hooks.length === 0) return code()
+  const run = callingWorkflow()
+  if (kind === 'call' && run?.replay?.replays) return code()
+  const from = (i: number): unknown => {
+    if (i < hooks.length) return hooks[i]!({ kind, actor: to.join('/'), name }, async () => from(i + 1))
+    return run ? untilEnd(run, code) : code()
+  }
+  return from(0)
+}
+
+function untilEnd(run: Run, code: () => unknown): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const open = (run.openHooks ??= new Set()).add(resolve)
+    void Promise.resolve(code()).then(resolve, reject).then(() => open.delete(resolve))
+  })
 }

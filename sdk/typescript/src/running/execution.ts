@@ -6,11 +6,13 @@ import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
 import { errorOf, Failure, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
 import { Guard } from './guard.js'
+import { timerHook } from './idleness.js'
 import type { Limit } from './limit.js'
+import { parsedOnce } from './parsing.js'
 import { problemOf } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { handedOver, ownLabels } from './schemas.js'
-import { parsed, type Schema } from '../values/shape.js'
+import type { Schema } from '../values/shape.js'
 import type { State } from './state.js'
 import { restored } from '../wire/marks.js'
 import type { Fields, Fn, Message } from '../wire/messages.js'
@@ -41,6 +43,7 @@ export class Execution extends Run {
 
   constructor(link: Host, type: Hosted, readonly instance: Instance, message: Message) {
     super(link, type, message)
+    if (this.replay) timerHook.enable()
   }
 
   /** Runs the method, and sends its end. */
@@ -99,7 +102,7 @@ export class Execution extends Run {
     const m = this.message
     const schema = this.type.of.input?.[m.method] ?? (m.answer || m.answers ? handedOver(m, name) : undefined)
     received('input', input)
-    return schema ? parsed('input', schema, input).then(use) : use(input)
+    return schema ? parsedOnce(this, schema, input).then(use) : use(input)
   }
 
   #invoke(input: unknown): unknown {
@@ -110,7 +113,7 @@ export class Execution extends Run {
   }
 
   #end(value: unknown): void {
-    if (!this.link.counts(this)) return
+    if (this.ended || !this.link.counts(this)) return
     try {
       if (this.tails?.some(tail => tail !== value)) {
         throw new PawlError('tail_misuse', `${this.name} makes a tail call and does not return it: write return tail(...) or return onAnswer(...)`)
@@ -151,7 +154,7 @@ export class Execution extends Run {
   }
 
   #fail(thrown: unknown): void {
-    if (!this.link.counts(this)) return
+    if (this.ended || !this.link.counts(this)) return
     this.reach('failed')
     if (this.#waitsFor(work => work.action, () => this.#fail(thrown))) return this.interrupt(new PawlError('ended', `${this.name} has failed`))
     const e = meaningOf(thrown)
@@ -163,16 +166,17 @@ export class Execution extends Run {
     this.link.ended(this)
   }
 
-  /** Answers the engine's idle, after the promises of the run have done all that they can. A run that has returned or failed sends its end instead. */
-  confirmIdle(): void {
-    setImmediate(() => this.link.counts(this) && this.stage === 'running' && this.link.send({ op: 'idle', run: this.message.run }))
-  }
-
-  /** Ends a run that goes to disk. Its promises never settle, so none of its code runs, and the garbage collector takes them. */
+  /** A parked run may have running actions. Its end waits for them, so that the next attempt does not run beside them. */
   goToDisk(): void {
-    this.onDisk = true
-    this.link.send({ op: 'end', run: this.message.run, error: { message: 'the run goes to disk' }, retry: true })
-    this.link.ended(this)
+    if (this.ended) return
+    this.onDisk = this.over = this.ended = true
+    this.afterTries = () => {
+      if (!this.link.counts(this)) return
+      this.link.send({ op: 'end', run: this.message.run, error: { message: 'the run goes to disk' }, retry: true })
+      this.link.ended(this)
+    }
+    if (this.tries === 0) this.afterTries()
+    else this.interrupt(new PawlError('ended', `this attempt of ${this.name} has ended`))
   }
 
   /** Sends the changes so far: a call is about to come back to the actor. */

@@ -1,10 +1,12 @@
 // One attempt of a method, as the code of that method uses it.
 
 import type { Schema } from '../values/shape.js'
+import type { ErrorClass } from '../values/thrown.js'
 import { PawlError } from '../wire/errors.js'
 import { workflowMethod, type Fields, type Fn, type Labels, type Message } from '../wire/messages.js'
 import { logOnce, misuse } from './misuse.js'
 import { Places } from './place.js'
+import { Replay } from './replay.js'
 import { ifUnhandled } from './unhandled.js'
 
 /** The part of a link that its runs use. */
@@ -26,6 +28,9 @@ export interface Signature {
   readonly of: { input?: Record<string, Schema> }
   readonly name: string
   readonly methods: Map<string, Fn>
+  readonly checked?: boolean
+  /** Undefined unless the type is a workflow that gets the exceptions of its actions as they were thrown. */
+  readonly errors?: readonly ErrorClass[]
 }
 
 /** The part of a guard that the runs of its actor use. */
@@ -67,12 +72,17 @@ export interface Work {
   settled: boolean
 }
 
+/** After so many refused steps, the code of an ended workflow is taken to catch the refusals in a loop. */
+const mostRefusals = 100
+
 const placesOfMethods = new WeakMap<object, Places>()
 
 /** The runs of each actor in memory, the outermost first. */
 export const runsOfActors = new WeakMap<object, readonly Run[]>()
 
-export class Run {
+export abstract class Run {
+  /** Undefined in a method, and on an engine without the ability replay. */
+  readonly replay: Replay | undefined
   readonly requests: number[] = []
   over = false // it has ended, or no longer counts
   ended = false
@@ -80,6 +90,11 @@ export class Run {
   /** How far the code of the method is. After its return or failure, the step still waits for open actions. */
   stage: 'running' | 'returned' | 'failed' = 'running'
   delegates = 0 // so far
+  refusals = 0 // of the steps that a workflow has begun after its end
+  tries = 0 // counts the actions whose code runs
+  afterTries?: () => void
+  /** Ends the open hooks of a workflow, whose promises would never settle after its end. */
+  openHooks?: Set<(value: undefined) => void>
   actor?: Fields
   guard?: Guarding
   mistake?: unknown // it fails the method, even if that catches it
@@ -90,7 +105,23 @@ export class Run {
   #abort?: AbortController
   #abortActions?: AbortController
 
-  constructor(readonly link: Host, readonly type: Signature, readonly message: Message) {}
+  constructor(readonly link: Host, readonly type: Signature, readonly message: Message) {
+    this.replay = message.seed === undefined ? undefined : new Replay(message)
+  }
+
+  /** Ends the attempt of a workflow. Its promises never settle, so none of its code runs, and the garbage collector takes them. */
+  abstract goToDisk(): void
+
+  /** Whether further steps neither begin nor throw, so that a loop around them cannot block the process. */
+  get muted(): boolean {
+    return this.refusals > mostRefusals
+  }
+
+  /** Parks the run of a workflow. The promise never settles. */
+  park(message: string): Promise<never> {
+    if (!this.over) this.link.send({ op: 'park', run: this.message.run, error: { message } })
+    return new Promise(() => {})
+  }
 
   get name(): string {
     return this.inWorkflow ? `the workflow ${this.type.name}` : `${this.type.name}.${this.message.method}`
@@ -126,9 +157,9 @@ export class Run {
     this.#onStage?.forEach(f => f())
   }
 
-  /** Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning. */
+  /** Reports code that is probably wrong, but may be meant: an error in `explore` and in a checked workflow, and otherwise a warning. */
   complain(code: string, text: string, warning = text): void {
-    if (this.link.where) this.mistake ??= new PawlError(code, text)
+    if (this.link.where || this.type.checked) this.mistake ??= new PawlError(code, text)
     else logOnce('warn', warning)
   }
 
@@ -159,6 +190,7 @@ export class Run {
 
   /** Sends something that is recorded with the outcome. */
   effect(m: Fields): void {
+    if (this.muted) return
     if (this.message.read) throw this.readOnly(String(m['op']))
     this.link.send({ ...m, run: this.message.run, where: this.link.where?.(), labels: this.link.labels() })
   }
@@ -179,7 +211,7 @@ export class Run {
     const settles = () => {
       work.settled = true
       advance()
-      return !this.ended && (action || !this.failed)
+      return !this.ended && !this.muted && (action || !this.failed)
     }
     const watched: Watched<T> = new Watched<T>((resolve, reject) => {
       const fail = (e: unknown) => {

@@ -127,6 +127,35 @@ export function data(what: string, v: unknown, advice = '', pairs = false): unkn
   }
 }
 
+export function isData(v: unknown): boolean {
+  try {
+    data('', v)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Reports whether v is an object without a class. */
+export const isRecord = (v: unknown): v is Fields => typeof v === 'object' && !!v && !Object.getPrototypeOf(Object.getPrototypeOf(v) ?? Object.prototype)
+
+/** Is `data` for a value that is only compared and shown. Equal sets and maps give equal JSON, whatever their order. */
+export function comparable(what: string, v: unknown): unknown {
+  const encoded = data(what, v ?? null)
+  return encoded instanceof Marked ? data(what, sorted(v)) : encoded
+}
+
+function sorted(v: unknown): unknown {
+  const inOrder = <T>(items: T[]): T[] => items.map(item => sorted(item) as T)
+    .map(item => ({ item, text: JSON.stringify(data('', [item])) }))
+    .sort((a, b) => Number(a.text > b.text) - Number(a.text < b.text))
+    .map(({ item }) => item)
+  if (types.isSet(v)) return inOrder([...v])
+  if (types.isMap(v)) return new Map(inOrder([...v]))
+  if (Array.isArray(v)) return v.map(sorted)
+  return isRecord(v) ? Object.fromEntries(Object.keys(v).sort().map(name => [name, sorted(v[name])])) : v
+}
+
 /** Is `data` for a place that must have a value. */
 export const present = (what: string, v: unknown): unknown => (v === undefined ? new Marked(null, '0u') : data(what, v))
 

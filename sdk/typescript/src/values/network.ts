@@ -5,8 +5,8 @@ import type { Fields } from '../wire/messages.js'
 
 const codes = /^(ECONN|ETIMEDOUT|EPIPE|ENOTFOUND|EAI_AGAIN|E(HOST|NET)(UNREACH|DOWN|RESET)|ERR_STREAM_PREMATURE_CLOSE|ERR_HTTP2_STREAM_(CANCEL|ERROR)|UND_ERR_(SOCKET|RES_CONTENT_LENGTH_MISMATCH|.*TIMEOUT))/
 
-/** Of the platform, and of the clients of OpenAI and Anthropic. */
-const classes = /^(TimeoutError|APIConnectionTimeoutError)$/
+/** Of the platform, and of the clients of OpenAI, Anthropic and Stripe. Stripe has the name in `type`, which survives a minifier. */
+const classes = /^(TimeoutError|APIConnectionTimeoutError|StripeConnectionError)$/
 
 /** Of axios, node-postgres and the parser of fetch, whose errors have no code of their own for it. */
 const messages = /^(stream has been aborted|Connection terminated unexpectedly)$|Invalid EOF state/
@@ -14,8 +14,8 @@ const messages = /^(stream has been aborted|Connection terminated unexpectedly)$
 /** Returns the error of the network among an error and its causes, if there is one. */
 export function ofNetwork(e: unknown, depth = 0): object | undefined {
   if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return undefined
-  const { name, code, message, cause } = e as Fields
-  if (codes.test(String(code)) || classes.test(String(name)) || classes.test(e.constructor?.name) || messages.test(String(message))) return e
+  const { name, type, code, message, cause } = e as Fields
+  if (codes.test(String(code)) || [name, type, e.constructor?.name].some(text => typeof text === 'string' && classes.test(text)) || messages.test(String(message))) return e
   if (e instanceof AggregateError && e.errors?.length > 0 && e.errors.every(member => ofNetwork(member, depth + 1))) return ofNetwork(e.errors[0], depth + 1)
   return ofNetwork(cause, depth + 1)
 }

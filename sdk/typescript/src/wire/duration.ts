@@ -26,3 +26,12 @@ export function seconds(d: Duration): number {
   if (!Number.isFinite(s)) throw new TypeError(`${d} is not a duration: write milliseconds, or '30s', '15m', '1h30m', '7d'`)
   return s
 }
+
+/** Returns the seconds of PAWL_SUSPEND_AFTER, if that is set. */
+export function suspendAfter(): number | undefined {
+  const text = process.env['PAWL_SUSPEND_AFTER']
+  if (!text) return undefined
+  const s = read(text)
+  if (!(s >= 0)) throw new TypeError(`PAWL_SUSPEND_AFTER is "${text}": write a duration such as 0, 1s or 2m`)
+  return s
+}

@@ -4,7 +4,10 @@ type FailureClass = Function & { code?: string }
 
 const codeOf = (c: FailureClass): string => (Object.hasOwn(c, 'code') ? c.code! : c.name)
 export const inherits = (e: unknown, c: Function): boolean => Function.prototype[Symbol.hasInstance].call(c, e)
-const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true })
+export const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true })
+
+/** The recorded exceptions of actions that have their own classes. A handler of Failure matches them too. */
+export const rebuilt = new WeakSet<object>()
 
 /** The classes that this process has thrown, by code. */
 const classes = new Map<string, Function>()
@@ -25,7 +28,7 @@ export class Failure extends Error {
 
   /** A failure from another process becomes an instance of the class with its code. */
   static override [Symbol.hasInstance](e: unknown): boolean {
-    if (inherits(e, this)) return true
+    if (inherits(e, this) || (this === Failure && rebuilt.has(e as object))) return true
     if (!inherits(e, Failure) || inherits(e, PawlError) || (e as Failure).code !== codeOf(this)) return false
     Object.setPrototypeOf(e, this.prototype)
     return true

@@ -22,6 +22,7 @@ export interface Problem {
   pawl?: boolean
   detail?: unknown
   stack?: string
+  thrown?: { node?: string } // other languages have other members
   unknown?: boolean
 }
 
@@ -56,6 +57,9 @@ export interface Message extends Target {
   within?: number
   at?: string
   due?: string
+  seed?: string // of the random values of a workflow's run
+  now?: number // the recorded clock, in Unix milliseconds
+  replays?: boolean
 }
 
 /** Where the engine is. */

@@ -44,9 +44,13 @@ export function dialer({ engine = process.env['PAWL_ENGINE'] || './data', token 
   return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token, PAWL_EMBED_STAYS: '1', ...(outbox && { PAWL_OUTBOX: outbox }) }) // arguments would show a password to all users
 }
 
+/** Counts the chunks that have come from engines. The promises that one chunk settles have run before the next chunk. */
+export const arrivals = { count: 0 }
+
 function readLines(from: Socket, receiver: Receiver): void {
   let rest = ''
   from.setEncoding('utf8').on('data', (chunk: string) => {
+    arrivals.count++
     let start = 0
     for (let end; (end = chunk.indexOf('\n', start)) >= 0; start = end + 1, rest = '') receiver.line(rest + chunk.slice(start, end))
     rest += chunk.slice(start)

@@ -1,0 +1,42 @@
+// The values that are the same in each replay of a workflow.
+
+import { randomBytes } from 'node:crypto'
+import { callingWorkflow } from '../running/context.js'
+import type { Replay } from '../running/replay.js'
+import { text } from '../wire/messages.js'
+import { request } from './request.js'
+
+function callingReplay(): Replay | undefined {
+  const run = callingWorkflow()
+  run?.link.need('replay')
+  return run?.replay
+}
+
+const draw = (name: string): Buffer => callingReplay()?.draw(name) ?? randomBytes(16)
+
+/**
+ * Returns a number in [0, 1) that is the same in each replay of a workflow. Each call returns another number. The name says what
+ * the number is for, so that a release can add a use without changing the others. Make secrets in an action instead.
+ * In an action and outside of workflows, the number is not repeatable.
+ */
+export const random = (name = ''): number => Number(draw(name).readBigUInt64BE() >> 11n) / 2 ** 53
+
+/** Is `random` for a UUID of version 4. */
+export function uuid(name = ''): string {
+  const bytes = draw(name)
+  bytes[6] = (bytes[6]! & 0x0f) | 0x40
+  bytes[8] = (bytes[8]! & 0x3f) | 0x80
+  return bytes.toString('hex', 0, 16).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+}
+
+/**
+ * Lets a release change a workflow only for the future of its open runs: `if (await patched('audit')) ...`. The result is false
+ * where the run has already passed without the change, and true from the run's present place on. Outside of workflows it is true.
+ */
+export function patched(name: string): Promise<boolean> {
+  text('the name of a patch', name)
+  return callingReplay() ? request({ op: 'patched', name }) : Promise.resolve(true)
+}
+
+/** Reports whether an earlier attempt of a workflow's run has already run this code. It is for logs and metrics, and must not decide on a step. */
+export const replaying = (): boolean => callingReplay()?.replays ?? false

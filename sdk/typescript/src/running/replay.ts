@@ -1,0 +1,95 @@
+// The state that an attempt of a workflow needs for a replay. The engine matches and orders the steps.
+
+import { AsyncResource, executionAsyncResource } from 'node:async_hooks'
+import { createHash } from 'node:crypto'
+import type { Fields, Message } from '../wire/messages.js'
+import { arrivals } from '../wire/transport.js'
+
+/** A Timeout or an Immediate. Only `_destroyed` shows its end: a destroy hook would slow down every promise of the process. */
+export interface Timer {
+  hasRef(): boolean
+  _destroyed: boolean
+}
+
+const firstSweep = 64
+
+export class Replay {
+  /** The recorded clock, in Unix milliseconds. */
+  now = 0
+  /** An earlier attempt has run the code that runs now. */
+  replays = false
+  /** Counts the unanswered requests and the running actions. */
+  open = 0
+  /** The code has named its run, so a shared queue may wake the code. */
+  named = false
+  /** Settles when the running validators have ended. */
+  validating?: Promise<unknown>
+  readonly #seed: string
+  #draws?: Map<string, number>
+  #timers?: Timer[]
+  #sweepAt = firstSweep
+  #wokenAt = 0 // of arrivals
+
+  constructor(first: Message) {
+    this.#seed = first.seed!
+    this.#wake(first)
+  }
+
+  #wake({ now, replays = false }: { now?: number; replays?: boolean }): void {
+    this.#wokenAt = arrivals.count
+    if (now === undefined) return
+    this.now = now
+    this.replays = replays
+  }
+
+  requested(m: Fields): void {
+    if (m['op'] !== 'acted') this.open++
+  }
+
+  answered(done: Message): void {
+    if (done.key) return
+    this.open--
+    this.#wake(done)
+  }
+
+  /** Ends an action whose value gets no answer, and returns the new time. */
+  endQuietly(): number {
+    this.open--
+    this.#wake({ now: Math.max(this.now, Date.now()) })
+    return this.now
+  }
+
+  /** Keeps the run from being idle while a validator, which may be asynchronous, works on the end of a step. */
+  async validate<T>(parsing: Promise<T>): Promise<T> {
+    const all = (this.validating = Promise.allSettled([this.validating, parsing]))
+    await all
+    if (this.validating === all) this.validating = undefined
+    this.#wake({})
+    return parsing
+  }
+
+  /** Returns the next 32 random bytes with a name. */
+  draw(name: string): Buffer {
+    const n = ((this.#draws ??= new Map()).get(name) ?? 0) + 1
+    this.#draws.set(name, n)
+    return createHash('sha256').update(`${this.#seed}\n${name}\n${n}`).digest()
+  }
+
+  addTimer(timer: Timer): void {
+    if ((this.#timers ??= []).push(timer) < this.#sweepAt) return
+    this.#timers = this.#timers.filter(t => !t._destroyed)
+    this.#sweepAt = firstSweep + 2 * this.#timers.length
+  }
+
+  /** Whether the code may go on by itself. Libraries call `unref` on their background timers, so those do not count. */
+  get hasTimer(): boolean {
+    return !!this.#timers?.some(t => !t._destroyed && t.hasRef())
+  }
+
+  /** Reports whether the running code was woken by neither Pawl nor a timer, and has not named its run. */
+  wokenByOthers(): boolean {
+    if (this.#wokenAt === arrivals.count || this.#timers) return false
+    this.named ||= executionAsyncResource() instanceof AsyncResource // the task is bound to its context
+    return !this.named
+  }
+}
