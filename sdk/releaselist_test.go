@@ -39,6 +39,8 @@ var releases = []release{
 	}},
 	{commit: "a6e1fcd9", goTests: "test/gosdk", leftOut: map[string][]string{
 		"go": {"TestMistakesInWorkflows"}, // it wants a refusal of two open questions with one name
+		// It wants that refusal too, and that a mistake behind a step fails the run and sends its undos. Such a run is parked.
+		"typescript": {"mistakes get an error that says what to write"},
 		"python": {
 			"test_mistakes_in_a_run_say_what_to_write", // it wants a refusal of two open sleeps with one name
 		},

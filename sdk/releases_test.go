@@ -146,7 +146,8 @@ func testOldTypeScript(t *testing.T, tree string, leftOut []string) {
 	dir := filepath.Join(tree, "sdk/typescript")
 	run(t, dir, nil, "sh", "-ec", `rm -rf src bin; cp "$0/package.json" .; ln -s "$0/dist" "$0/node_modules" .`, today)
 	others := "^(?!" + anyOf(append(leftOut, "<root>")) + "$)" // Node runs each test whose parent matches
-	run(t, dir, sources(t), "sh", "-c", `exec node --test --test-name-pattern="$0" test/*.test.js`, others)
+	// A test waits until a run goes to disk, which takes two minutes by default.
+	run(t, dir, append(sources(t), "PAWL_SUSPEND_AFTER=1s"), "sh", "-c", `exec node --test --test-name-pattern="$0" test/*.test.js`, others)
 }
 
 func testOldPython(t *testing.T, tree string, leftOut []string) {
