@@ -1,10 +1,9 @@
 """Collects an invoice: four reminders, each with a late fee, until the bank's webhook reports a payment."""
 
 from dataclasses import dataclass
-from functools import partial
 
-from partners import bank, mail
-from pawl import Expired, act, receive, workflow
+from partners import Entry, Letter, bank, mail
+from pawl import Expired, act_on, receive, workflow
 
 
 @dataclass
@@ -14,18 +13,18 @@ class Invoice:
     term: str = "14d"  # the time to pay, after the invoice and after each reminder
 
 
-@workflow
+@workflow(checked=True)
 async def dunning(invoice: Invoice) -> str:
-    await act("invoice", partial(mail, to=invoice.customer, subject="Invoice"))
+    await act_on("invoice", mail, Letter(invoice.customer, "Invoice"))
     for reminder in range(5):
         if reminder > 0:
-            await act("fee", partial(bank, book="fees", cents=500))
-            await act("remind", partial(mail, to=invoice.customer, subject=f"Reminder {reminder}"))
+            await act_on("fee", bank, Entry("fees", 500))
+            await act_on("remind", mail, Letter(invoice.customer, f"Reminder {reminder}"))
         try:
             payment = await receive("paid", str, within=invoice.term)
         except Expired:
             continue
-        await act("book", partial(bank, book="payments", cents=invoice.cents, payment=payment))
+        await act_on("book", bank, Entry("payments", invoice.cents, payment))
         return "paid"
-    await act("write off", partial(bank, book="write-offs", cents=invoice.cents))
+    await act_on("write off", bank, Entry("write-offs", invoice.cents))
     return "written off"

@@ -11,6 +11,7 @@ from zoneinfo import ZoneInfo
 
 import pawl
 from pawl._values.data import codec
+from test_replay import Explored, seen
 from test_values import VIENNA, OnEngine, Store, inside
 
 try:
@@ -228,3 +229,32 @@ class Range(BaseModel):
 class Gauge(pawl.Actor):
     def read(self, of: Range) -> float:
         return of.most
+
+
+class Trip(BaseModel):
+    day: datetime
+    stops: set[str] = Field(alias="Stops")
+
+    @field_validator("day")
+    @classmethod
+    def is_ahead(cls, day):
+        if "expired" in seen:
+            raise ValueError("the day has passed")
+        return day
+
+
+class InWorkflows(Explored):
+    def setUp(self):
+        seen.clear()
+        self.trip = Trip(day=pawl.now(), Stops=set("abcdefghij"))
+
+    def test_a_replay_does_not_validate_the_input(self):
+        def flow(trip: Trip):
+            pawl.act("book", lambda key: seen.append("expired"))
+            pawl.sleep("until", "1d")
+            return trip == self.trip
+
+        self.play(flow, self.assertTrue, self.trip)
+
+    def test_a_set_has_the_same_order_in_each_process(self):
+        self.assertEqual(codec(Trip).encode(self.trip)["Stops"], list("abcdefghij"))

@@ -108,7 +108,7 @@ class Chat(pawl.Actor):
         return result.final_output
 
 
-@pawl.workflow
+@pawl.workflow(checked=True)
 async def advice(prompt: str) -> str:
     adviser = Agent("adviser", model=model, tools=[function_tool(shop.think_it_over), find_order])
     return (await DurableRunner(plain_tools=["think_it_over"]).run(adviser, prompt)).final_output

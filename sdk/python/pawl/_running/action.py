@@ -119,7 +119,7 @@ class Action:
     def _react(self) -> None:
         """Gives up a wait for a try that must not begin, or tells the code of a try to stop."""
         if self._waiting and not self._may_try():
-            if self._outcome and self._run.rests:
+            if self._outcome and (self._run.rests or (self._run.is_workflow and self._run.over)):
                 self._outcome.cancel()
             elif self._outcome and not self._outcome.done():
                 self._outcome.set_exception(self._error())

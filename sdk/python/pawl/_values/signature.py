@@ -3,10 +3,15 @@
 import contextlib
 import functools
 import inspect
+import weakref
 from typing import Any
 
 from .data import Mismatch, at, codec, hints_of, loose
 from .hints import is_json
+
+# The types of results by function, since resolving annotations is slow.
+_declared = weakref.WeakKeyDictionary[Any, object]()
+_inferred = weakref.WeakKeyDictionary[Any, object]()
 
 
 def _function_of(code: Any) -> Any:
@@ -17,15 +22,27 @@ def _function_of(code: Any) -> Any:
 
 
 def result_type(code: Any) -> object:
-    """Returns the annotation of the result. Resolving annotations is slow, and most code of actions has none."""
+    """Returns the annotation of the result."""
     function = _function_of(code)
     if "return" not in getattr(function, "__annotations__", ()):
         return Any
-    if function is code:
-        return hints_of(code)["return"]
-    # A partial or an object may return plain JSON, whatever a library has annotated.
+    known, resolve = (_declared, _declared_type) if function is code else (_inferred, _inferred_type)
+    function = getattr(function, "__func__", function)
+    if not inspect.isfunction(function):
+        return resolve(function)
+    if function not in known:
+        known[function] = resolve(function)
+    return known[function]
+
+
+def _declared_type(function: Any) -> object:
+    return hints_of(function).get("return", Any)
+
+
+def _inferred_type(function: Any) -> object:
+    """A partial or an object may return plain JSON, whatever a library has annotated."""
     with contextlib.suppress(NameError, TypeError):
-        codec(hint := hints_of(function)["return"])
+        codec(hint := _declared_type(function))
         return Any if is_json(hint) else hint
     return Any
 

@@ -8,6 +8,7 @@ from typing import Any
 
 from .._wire.errors import PROBLEM, Failure, RemoteTraceback, error_of, set_doubt
 from .._wire.messages import Message
+from .codec import FAULTS
 from .snapshot import Snapshot, class_name, class_named, rebuilt
 
 _TEXT_LIMIT = 1 << 16
@@ -81,12 +82,14 @@ def raised_by(problem: Message, exact: bool) -> Exception:
 
     Unless it is exact, an unexpected exception is also a Failure, whose text begins with the name of the class.
     """
-    failure, thrown = error_of(problem), problem["thrown"]
-    if thrown.__class__ is not dict or "python" not in thrown:
+    failure = error_of(problem)
+    try:
+        thrown = problem["thrown"]["python"]
+        if failure.code:
+            return _filled(failure, thrown)
+        e = _exception(thrown, None if exact else str(failure))
+    except (*FAULTS, AttributeError):  # another language or release has recorded the error
         return failure
-    if failure.code:
-        return _filled(failure, thrown["python"])
-    e = _exception(thrown["python"], None if exact else str(failure))
     vars(e)[PROBLEM] = {name: problem[name] for name in ("message", "stack") if name in problem}
     set_doubt(e, problem.get("unknown"))
     if "stack" in problem:
@@ -109,7 +112,9 @@ def _part(plain: Any) -> Any:
 def _exception(thrown: Message, failure_text: str | None) -> Exception:
     """Makes an exception of the recorded class, or of its nearest base that can be made without its constructor."""
     args = tuple(map(_part, thrown["args"]))
-    for cls in filter(None, map(class_named, thrown["classes"])):
+    for cls in map(class_named, thrown["classes"]):
+        if Exception not in getattr(cls, "__mro__", ()):
+            continue
         with contextlib.suppress(Exception):
             if failure_text is None and str(e := _filled(cls.__new__(cls, *args), thrown)) == thrown["text"]:
                 return e
