@@ -56,6 +56,7 @@ def setUpModule():
     server, data = Server(), scratch_directory()
     os.environ.update(
         PAWL_ENGINE=data.name,
+        PAWL_SUSPEND_AFTER="1s",
         SHOP=server.url + "/tool",
         OPENAI_BASE_URL=server.url + "/v1",
         OPENAI_API_KEY="none",

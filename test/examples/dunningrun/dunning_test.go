@@ -73,7 +73,7 @@ func TestBooksAreExact(t *testing.T) {
 					if engine == "postgres" {
 						at = rig.Postgres(t, "").URL()
 					}
-					collect(t, append(slices.Clone(env), "PAWL_BIN="+rig.Pawl(t), "PAWL_ENGINE="+at, "PORT=0"), command)
+					collect(t, append(slices.Clone(env), "PAWL_BIN="+rig.Pawl(t), "PAWL_ENGINE="+at, "PAWL_SUSPEND_AFTER=1s", "PORT=0"), command)
 				})
 			})
 		}
