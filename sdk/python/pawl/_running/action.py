@@ -138,7 +138,7 @@ class Action:
 
     async def _tries(self) -> Any:
         reply = await self._next_try(self._begin)
-        while reply.get("key"):
+        while reply["op"] == "done" and reply.get("key"):  # a quiet report comes back with its own key
             self._tried = True
             try:
                 value = await self._one_try(reply["key"], Try(reply.get("turn", 0)))
@@ -151,7 +151,7 @@ class Action:
             else:
                 value = await self._convert(self._result.encode, value)
                 reply = await self._succeeded({} if value is None else {"value": value}, reply.get("quiet", False))
-                break
+                continue
             reply = await self._next_try({"op": "acted", **self._about, **failed, "retry": True})
         if self._run.failed:  # the code behind the action must not go on
             raise self._error()
