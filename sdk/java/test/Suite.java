@@ -40,6 +40,9 @@ public class Suite extends Actor {
           var x = B.delegate("x", Suite::add, 1L);
           yield any(timer("limit", MINUTE), x).name();
         }
+        case "charge" -> List.of(actOn("charge", String.class, (order, key) -> order + " " + key, "order"), now().toEpochMilli(), replaying());
+        case "draw" -> List.of(random(), uuid("order").toString(), uuid("order").toString());
+        case "patch" -> patched("audit");
         default -> ref(this).tail(Flow::run, "nap");
       };
     }

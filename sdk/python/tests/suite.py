@@ -374,6 +374,13 @@ def flow(how: str):
         case "any":
             x = pawl.delegate("x", b.add, 1)
             return pawl.any_of([pawl.timer("limit", 60), x]).name
+        case "charge":
+            receipt = pawl.act_on("charge", lambda order, key: f"{order} {key}", "order")
+            return [receipt, round(pawl.now().timestamp() * 1000), pawl.replaying()]
+        case "draw":
+            return [pawl.random(), pawl.uuid("order"), pawl.uuid("order")]
+        case "patch":
+            return pawl.patched("audit")
     return pawl.tail(flow, "nap")
 
 
@@ -398,6 +405,13 @@ async def async_flow(how: str):
         case "any":
             x = pawl.delegate("x", b.add, 1)
             return (await pawl.any_of([await pawl.timer("limit", 60), x])).name
+        case "charge":
+            receipt = await pawl.act_on("charge", lambda order, key: f"{order} {key}", "order")
+            return [receipt, round(pawl.now().timestamp() * 1000), pawl.replaying()]
+        case "draw":
+            return [pawl.random(), pawl.uuid("order"), pawl.uuid("order")]
+        case "patch":
+            return await pawl.patched("audit")
     return pawl.tail(async_flow, "nap")
 
 

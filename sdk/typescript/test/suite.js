@@ -240,6 +240,12 @@ const flow = pawl.workflow('flow', async (how, id) => {
       const x = pawl.delegate('x', b.add, 1)
       return (await pawl.any([pawl.sleep('limit', '1m'), x])).name
     }
+    case 'charge':
+      return [await pawl.actOn('charge', (order, key) => `${order} ${key}`, 'order'), Number(pawl.now()), pawl.replaying()]
+    case 'draw':
+      return [pawl.random(), pawl.uuid('order'), pawl.uuid('order')]
+    case 'patch':
+      return await pawl.patched('audit')
   }
   return pawl.tail(flow.ref(id), 'nap')
 }, { keep: '1m' })
