@@ -169,6 +169,9 @@ func (r *request) applyTell(opts []TellOption) error {
 		return nil
 	}
 	for _, o := range opts {
+		if _, ok := o.(offerOption); ok {
+			return r.about(misuse(ErrBadMethod, errors.New("UnlessEnded and OrStart are options of Offer")))
+		}
 		r.call = o.tellOption(r.call)
 	}
 	if r.call.Undo != nil {

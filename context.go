@@ -67,7 +67,7 @@ type caller interface {
 	Remind(ctx context.Context, ch engine.ReminderChange) error
 	Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error)
 	Stop(ctx context.Context, ids []engine.ID, reason string) error
-	Offer(ctx context.Context, o engine.Offer) error
+	Offer(ctx context.Context, o dispatch.Offer) error
 }
 
 func (o *origin) caller() caller {

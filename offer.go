@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -22,9 +23,12 @@ import (
 // waits for ([OnAnswer], [OnAll], [OnAny], [Question.Wait]). An offer of another shape than the question expects is
 // passed over. Put the provider's id into the name, so that a late event cannot answer the next question.
 //
-// The only option is [Key]. Of the offers with one actor, name and key the first counts, whatever its value; the
+// The options are [Key], [UnlessEnded] and [Workflow.OrStart]. Of the offers with one actor, name and key the first counts, whatever its value; the
 // others are no error. Offers and their keys last 7 days (the engine's parameter offers). [Admin.Offers] lists the
 // unused ones.
+//
+// An offer to a [Workflow] lasts while the run is open. If the run ends without receiving it, or has ended, operators get a
+// report with the code unused_event, and no later run takes the offer.
 //
 // Outside of methods, Offer returns when the offer is committed, or [ErrOverloaded] while [Limits] Pending offers are
 // unused. In a method the offer leaves with the outcome, like a tell; a step has at most 100.
@@ -33,17 +37,53 @@ func Offer[A any](ctx context.Context, to Ref[A], name string, answer any, opts 
 	if err != nil {
 		return err
 	}
+	offer := dispatch.Offer{Offer: engine.Offer{Actor: to.actor(), Name: name}}
 	var call dispatch.Call
 	for _, opt := range opts {
-		if call = opt.tellOption(call); call.Once != "" || call.Within != 0 || call.Undo != nil || !call.NotBefore.IsZero() {
-			return misuse(ErrBadMethod, errors.New("the only option of an offer is Key"))
+		if apply, ok := opt.(offerOption); ok {
+			err = cmp.Or(err, apply(&offer, o.app))
+		} else if call = opt.tellOption(call); call.Once != "" || call.Within != 0 || call.Undo != nil || !call.NotBefore.IsZero() {
+			return misuse(ErrBadMethod, errors.New("the only options of an offer are Key, UnlessEnded and OrStart"))
 		}
 	}
-	value, err := encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer)
-	if err != nil {
+	if offer.Key = call.Key; err != nil {
+		return err
+	}
+	if offer.Value, err = encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer); err != nil {
 		return badPayload("encode", "offer", answer, err)
 	}
-	return o.caller().Offer(ctx, engine.Offer{Actor: to.actor(), Name: name, Key: call.Key, Value: value})
+	return o.caller().Offer(ctx, offer)
+}
+
+// offerOption is an option that only Offer takes.
+type offerOption func(*dispatch.Offer, *App) error
+
+// tellOption changes nothing: request.applyTell refuses the option.
+func (offerOption) tellOption(c dispatch.Call) dispatch.Call { return c }
+
+// UnlessEnded makes an [Offer] to an ended run of a workflow fail with [ErrNotFound], in place of a report. If the run has
+// received an offer with that name and [Key], there is no error. So a sender that repeats its offer after the run's end learns
+// whether the run has received it. The option is for clients: in a method the error is [ErrBadMethod].
+func UnlessEnded() TellOption {
+	return offerOption(func(o *dispatch.Offer, _ *App) error {
+		o.UnlessEnded = true
+		return nil
+	})
+}
+
+// OrStart lets an [Offer] start its run with the argument in, unless there is a run, in the same commit:
+//
+//	err := pawl.Offer(ctx, Trial.Ref("ann"), "paid", payment, pawl.Key(event.ID), Trial.OrStart("ann@example.org"))
+func (w Workflow[In, Out]) OrStart(in In) TellOption {
+	return offerOption(func(o *dispatch.Offer, app *App) (err error) {
+		if o.Starts = true; o.Actor.Type != string(w) {
+			return misuse(ErrBadMethod, fmt.Errorf("the offer goes to %v, so it cannot start the workflow %s", o.Actor, w))
+		}
+		if o.Input, err = encode(app.cfg.Codec, in); err != nil {
+			return badPayload("encode", "argument", in, err)
+		}
+		return nil
+	})
 }
 
 // UnusedOffer describes an offer that no question has taken yet. The HTTP API and the command line show the same fields.

@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -97,13 +98,28 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 //	}
 //
 // Which one was first is recorded, unlike the choice of a select. The other delegates are canceled as by [OnAny]. The
-// other timers and questions stay open, and the next Ask with the name of such a question continues it.
+// other timers and questions stay open, and the next Ask with the name of such a question continues it, with the earlier of
+// their two expiries. Its answer also outlasts a tail call. See [Question.Close] for a question that is no longer needed.
 func Any(ctx context.Context, qs ...Awaitable) (Awaitable, error) {
 	_, first, err := await(ctx, "Any", qs)
 	if err != nil {
 		return nil, err
 	}
 	return qs[first], nil
+}
+
+// Close ends a question of a workflow that has lost an [Any]. Later answers get [ErrNotFound], Wait returns [ErrExpired], and the question
+// no longer counts among the 256 open ones. An answer that has come already waits, as an [Offer], for the next question with the name.
+// Close does nothing for a timer, and for a question whose answer the code has received. For a delegate it returns [ErrBadMethod].
+func (q *Question[T]) Close(ctx context.Context) error {
+	o, err := stepOrigin(ctx, "Close")
+	asked, unasked := q.question()
+	if err = cmp.Or(err, unasked); err != nil {
+		return err
+	}
+	err = asked.Close()
+	o.run().LeaveIfResting()
+	return o.app.placed(err)
 }
 
 func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.Answered, first int, err error) {

@@ -38,7 +38,8 @@ import (
 type Workflow[In, Out any] string
 
 // Ref returns the actor of the run with an id, for [Offer], [Answer] and [Cancel]. With [Workflow.Run] it is the target of
-// [Call], [Tell], [Delegate], [Schedule] and [Undo].
+// [Call], [Tell], [Delegate], [Schedule] and [Undo]. Each firing of a repeating schedule starts a run whose id is this id, the
+// name of the schedule and the due time: "ann@monthly@2026-05-01T09:00:00Z".
 func (w Workflow[In, Out]) Ref(id string) Ref[Workflow[In, Out]] {
 	return Ref[Workflow[In, Out]]{Type: string(w), ID: id}
 }

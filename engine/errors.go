@@ -61,6 +61,9 @@ const (
 // CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].
 const CodeUnusedEffect = "unused_effect"
 
+// CodeUnusedEvent is the code of the report of an offer or an answer that no run of its workflow has received.
+const CodeUnusedEvent = "unused_event"
+
 // CodeInputDiffers is the code of the report of a run that has used the record of a step with another input.
 const CodeInputDiffers = "input_differs"
 

@@ -15,11 +15,16 @@ import (
 //     One that the question's Check refuses is passed over.
 //   - Of those with one Key the first counts, whatever its value.
 //   - An offer and its key last until Expires. A purge of the actor drops both.
+//   - The engine renews both while the actor is an open run of a workflow. An offer that the run has not received by its
+//     end becomes a report with CodeUnusedEvent, and so does an offer that comes while the ended run keeps its id.
 type Offer struct {
 	Actor Actor
 	Name  string // of the question
 	Key   string // may be empty
 	Value []byte
+	// UnlessEnded makes the engine refuse a client's offer to an ended run with ErrNotFound, unless the run has received an
+	// offer with this name and key. It is not recorded.
+	UnlessEnded bool `cbor:",omitempty"`
 
 	Made, Expires time.Time // set by the engine
 }

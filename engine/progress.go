@@ -37,6 +37,10 @@ type Progress struct {
 	Join *Delegated `cbor:",omitempty"`
 	// Withdraw is a join that gets the answer ErrCanceled if it is still open.
 	Withdraw ID `cbor:",omitzero"`
+	// Hastens is true if Ask replaces the open question with its id, provided that it expires earlier.
+	Hastens bool `cbor:",omitempty"`
+	// Close is a question that ends with ClosedQuestion. An answer that the question has already becomes an [Offer].
+	Close ID `cbor:",omitzero"`
 	// Stay replaces what the attempt has last said about its stay in memory.
 	Stay *Stay `cbor:",omitempty"`
 }

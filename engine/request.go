@@ -114,6 +114,9 @@ type Request struct {
 	// Tracked is true for a tell whose sender can ask for its outcome. An error with a code of
 	// the application is then an answer, and is not parked.
 	Tracked bool
+	// Repeats is true for a request to a workflow that starts its run under an id of its own: the firing of a repeating
+	// reminder, or an undo that has found its id taken.
+	Repeats bool
 	// InPlace is true if the step was entered by a tail call to its own actor that kept
 	// the lock: it takes the place of the step before it.
 	InPlace bool

@@ -34,7 +34,7 @@ func TraceSend(r *Request, by Attempt, scheduled bool) trace.Event {
 	case KindCall:
 		e.Form = trace.FormCall
 	}
-	if r.Undo != nil {
+	if r.Undo != nil && !r.IsRun() { // the undo is the request that has started the run
 		e.Callee, e.InPlace = r.Undo.Of.traced(), !r.Replaces().IsZero()
 		if r.IsReport() {
 			e.Op = trace.OpReport

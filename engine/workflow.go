@@ -26,6 +26,14 @@ func (o Origin) RunID(a Actor) ID { return o.KeyID(a, WorkflowMethod) }
 // IsRun reports whether the request is a step of a workflow's run.
 func (r *Request) IsRun() bool { return r.Keyed && r.Method == WorkflowMethod }
 
+// ClosedQuestion is the outcome of a question that its run has closed.
+var ClosedQuestion = Outcome{Failure: Fail(ErrExpired, "the workflow has closed the question")}
+
+// HowToFreeID returns the advice for a run whose id is needed for another start.
+func HowToFreeID(run Actor) string {
+	return fmt.Sprintf("a start with this id finds this run, whatever its input: free the id with `pawl purge %s`, which also drops its offers", oneLine(run.String()))
+}
+
 // WorkflowLacker is an optional interface of a Session whose engine may be of format 41 or older.
 type WorkflowLacker interface {
 	// LacksWorkflows reports whether the engine would run a workflow as an ordinary method.

@@ -23,6 +23,7 @@ import (
 	"maps"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // Schema creates the table, unless it exists. Run it with your migrations. Other programs and
@@ -68,6 +69,41 @@ func tell[A, In, Out, Tag any](
 	if err != nil {
 		return err
 	}
+	return add(ctx, exec, to, method, input)
+}
+
+// offerMethod is the method of a row that is an offer. Its input is an offerInput.
+const offerMethod = "@offer"
+
+type offerInput struct {
+	Name  string          `json:"name"`
+	Value json.RawMessage `json:"value"`
+	Key   string          `json:"key,omitempty"`
+}
+
+// Offer is pawl.Offer as a part of the transaction tx. The key is that of pawl.Key, and may be empty. To start a
+// workflow with the offer, [Tell] its Run in the same transaction.
+func Offer[A any](ctx context.Context, tx Tx, to pawl.Ref[A], name string, value any, key string) error {
+	return offer(ctx, tx.ExecContext, to, name, value, key)
+}
+
+// OfferPgx is [Offer] for a transaction of pgx.
+func OfferPgx[A, Tag any](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[A], name string, value any, key string) error {
+	return offer(ctx, tx.Exec, to, name, value, key)
+}
+
+func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], name string, value any, key string) error {
+	encoded, err := exactjson.Marshal(value, exactjson.PlainJSON)
+	if err == nil {
+		encoded, err = json.Marshal(offerInput{name, encoded, key})
+	}
+	if err != nil {
+		return fmt.Errorf("encode the offer %q: %w", name, err)
+	}
+	return add(ctx, exec, to, offerMethod, encoded)
+}
+
+func add[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], method string, input []byte) error {
 	labels, _ := json.Marshal(maps.Collect(pawl.Labels(ctx))) // strings always encode
 	if _, err := exec(ctx, insert, to.Type, to.ID, method, string(input), string(labels)); err != nil {
 		return fmt.Errorf("put the tell to %v.%s into the outbox: %w", to, method, err)

@@ -5,6 +5,7 @@ package outbox_test
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -40,6 +41,9 @@ func (b *Inbox) Take(ctx context.Context, n int) (pawl.None, error) {
 
 func (b *Inbox) All(ctx context.Context, _ pawl.None) ([]int, error) { return b.got.Get(ctx), nil }
 
+// sum adds two offers to its input.
+const sum pawl.Workflow[int, int] = "sum"
+
 func TestMain(m *testing.M) {
 	spawn.Main(spawn.Roles{"relay": func(args []string) error {
 		_, relay, err := start(context.Background(), args[0], args[1])
@@ -63,6 +67,11 @@ func start(ctx context.Context, engine, database string) (*pawl.App, *outbox.Rel
 		return nil, nil, err
 	}
 	pawl.Register[Inbox](app)
+	pawl.RegisterWorkflow(app, sum, func(ctx context.Context, n int) (int, error) {
+		x, err1 := pawl.Receive[int](ctx, "more")
+		y, err2 := pawl.Receive[int](ctx, "more")
+		return n + x + y, errors.Join(err1, err2)
+	})
 	relay := outbox.Register(app, db)
 	relay.Every, relay.Logger = 5*time.Millisecond, quiet
 	return app, relay, app.Start(ctx)
@@ -125,6 +134,26 @@ func (s *site) expect(engine string, want map[string][]int) {
 		if got, err := pawl.Call(ctx, pawl.Actor[*Inbox](id), (*Inbox).All, pawl.None{}); !slices.Equal(got, want) {
 			s.Errorf("inbox %s has %v, %v; want %v", id, got, err, want)
 		}
+	}
+}
+
+func TestStartAndOffers(t *testing.T) {
+	s, ctx, engine := newSite(t, rig.Postgres(t, "").URL()), t.Context(), "local:"+t.TempDir()
+	s.exec(`INSERT INTO pawl_outbox (type, id, method, input) VALUES ('sum', 'a', '@offer', '7'), ('sum', 'a', '@offer', '{"value": 7}')`)
+	for _, more := range []int{10, 10, 200} { // a webhook that comes twice, and another one
+		tx, err := s.db.BeginTx(ctx, nil)
+		s.must(err)
+		s.must(outbox.Tell(ctx, tx, sum.Ref("a"), sum.Run, 1))
+		s.must(outbox.Offer(ctx, tx, sum.Ref("a"), "more", more, fmt.Sprint(more)))
+		s.must(tx.Commit())
+	}
+	s.expect(engine, nil)
+	s.until("(SELECT count(*) = 2 FROM pawl_outbox WHERE error LIKE '%name%')")
+	app, _, err := start(ctx, engine, s.url)
+	s.must(err)
+	defer func() { s.must(app.Close()) }()
+	if got, err := sum.Attach(app.Context(ctx), "a").Wait(ctx); got != 211 {
+		t.Errorf("the run gives %d, %v", got, err)
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	batchRows  = 100
+	batchRows  = 100              // is also the most offers that a step may make
 	batchBytes = 1 << 20          // a batch ends with the row that reaches it
 	patience   = 30 * time.Second // with the database
 )
@@ -143,6 +143,13 @@ func (x *row) tell(ctx context.Context) error {
 	}
 	for _, k := range slices.Sorted(maps.Keys(labels)) {
 		ctx = pawl.WithLabel(ctx, k, labels[k])
+	}
+	if x.method == offerMethod {
+		var o offerInput
+		if err := json.Unmarshal(x.input, &o); err != nil {
+			return fmt.Errorf("the input of an offer is an object with name, value and perhaps key: %w", err)
+		}
+		return pawl.Offer(ctx, pawl.Ref[any]{Type: x.typ, ID: x.id}, o.Name, o.Value, pawl.Key(cmp.Or(o.Key, x.key)))
 	}
 	key := fmt.Sprintf("%s %s %x", x.key, x.method, sha256.Sum256(x.input)) // a key must not return with other content
 	return pawl.TellRaw(ctx, x.typ, x.id, x.method, x.input, pawl.Key(key))

@@ -13,7 +13,7 @@ func (n *Node) Offer(value, key string) { n.offerTo("q", value, key) }
 
 func (n *Node) offerTo(name, value, key string) {
 	n.w.Helper()
-	n.w.ends(n.Component.Offer(n.w.ctx, engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: name, Key: key, Value: []byte(value)}), nil)
+	n.w.ends(n.Component.Offer(n.w.ctx, dispatch.Offer{Offer: engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: name, Key: key, Value: []byte(value)}}), nil)
 }
 
 // unused requires that the unused offers have these values.
@@ -97,7 +97,7 @@ var offers = []test{
 	}},
 	{"the offer of a method leaves with its outcome", func(w *World) {
 		w.On("B.offer", func(s *Scene) dispatch.Result {
-			_ = s.try.Offer(s.try, engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: "q", Value: []byte(s.arg)})
+			_ = s.try.Offer(s.try, dispatch.Offer{Offer: engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: "q", Value: []byte(s.arg)}})
 			switch {
 			case s.arg == "fails":
 				return failure("no")

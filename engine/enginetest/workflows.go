@@ -1,6 +1,8 @@
 package enginetest
 
 import (
+	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,6 +33,35 @@ func (s *Scene) await(all bool, err error, parts ...*dispatch.Question) string {
 		got.WriteString(answers[i].Name + "=" + text(&answers[i].Outcome) + " ")
 	}
 	return got.String()
+}
+
+// AwaitInMemory is the script of a run that stays in memory, and waits for the question q in two waits at once.
+func AwaitInMemory(s *Scene) dispatch.Result {
+	run, answers := s.try.Run(), make(chan string, 2)
+	var got []string
+	run.Main(func() {
+		one, err1 := s.try.Ask(s.try, "q", nil, nil, 0)
+		two, err2 := s.try.Ask(s.try, "q", nil, nil, 0)
+		go func() { answers <- s.await(true, err1, one) }()
+		go func() { answers <- s.await(true, err2, two) }()
+		got = []string{<-answers, <-answers}
+		slices.Sort(got)
+	})
+	return value(strings.Join(got, ""))
+}
+
+// AwaitTimeUp is the script of a run that lets a question lose against a sleep, behind the gate "race".
+func AwaitTimeUp(s *Scene) dispatch.Result {
+	nap, err1 := s.try.Run().Sleep("nap", time.Now())
+	q, err2 := s.try.Ask(s.try, "q", nil, nil, 0)
+	s.Pass("race")
+	return value(s.await(false, errors.Join(err1, err2), q, nap))
+}
+
+// Waiting returns when a run is shown with a number of waits.
+func (w *World) Waiting(n *Node, id engine.ID, waits int) {
+	w.Helper()
+	w.shown(n, id, func(in *engine.Info) bool { return len(in.Waits) == waits })
 }
 
 // echo says its argument, and returns it.
@@ -128,6 +159,32 @@ var workflows = []test{
 		n.Offer("commits the records before it", "")
 		n = w.restart(n)
 		sleeps("nap")
+	}},
+	{"an answer that a run has not received outlasts its tail call, and restarts", func(w *World) {
+		w.On(flow, func(s *Scene) dispatch.Result {
+			if s.arg == "first" {
+				_, _ = s.try.Ask(s.try, "q", nil, nil, 0)
+				s.sleep("nap")
+				return dispatch.Result{Tail: &dispatch.Tail{To: s.try.Self(), Method: engine.WorkflowMethod}}
+			}
+			got := s.sleep("night")
+			q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+			return value(got + s.await(true, err, q))
+		})
+		n := w.Node()
+		id := n.Tell("A/a", engine.WorkflowMethod, "first")
+		w.suspended(n, id, "(nap)")
+		n.answer("A/a", "q", "early")
+		n.Offer("late", "key")
+		for _, why := range []string{"(nap)", "(night)"} {
+			w.suspended(n, id, why)
+			n = w.restart(n)
+			w.suspended(n, id, why)
+			w.tryNow(n, id)
+		}
+		w.gives(w.Wait(n.Attach(id)), "night= q=early ")
+		late := engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: "q", Key: "key", UnlessEnded: true}
+		w.ends(n.Component.Offer(w.ctx, dispatch.Offer{Offer: late}), engine.ErrNotFound)
 	}},
 	{"a cancel wakes a run, and a purge ends it and frees its id", func(w *World) {
 		w.On(flow, func(s *Scene) dispatch.Result { return value(s.sleep("nap") + s.arg) })

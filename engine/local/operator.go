@@ -251,7 +251,7 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		}
 		if p.Request.IsReport() && p.Request.Undo.When == engine.UndoNone {
 			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New(
-				"it reports an effect that has no undo: take the effect back by hand if it is not wanted, and skip the report")}
+				"it reports an event, or an effect that has no undo: deal with that by hand, and skip the report")}
 		}
 		stay := p.StayAtResume()
 		w := record.NewEncoder()

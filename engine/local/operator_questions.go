@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -69,10 +70,13 @@ func (o operator) close(question engine.ID, outcome func(*engine.Ask) (engine.Ou
 		if p == nil || err != nil {
 			return 0, err
 		}
-		at, err := o.e.recordProgress(o.call, record.OpReply, &record.ProgressOp{
-			Invocation: a.Invocation, ID: a.ID, Name: a.Name, Out: out, When: o.e.set.Now(), Actor: a.Actor, Method: a.Method,
-		})
-		o.e.searchDeadlock(p)
-		return at, err
+		s, w, x := sweeper{o}, record.NewEncoder(), &ledger.Changes{}
+		defer w.Free()
+		w.Call = o.call
+		reply := s.replyOp(a, engine.Answered{Name: a.Name, Outcome: out})
+		if out.Failure == nil && o.e.keepsEvents(p) {
+			reply.Body = o.e.numberAnswer(a, x).Envelope()
+		}
+		return s.recordReply(w, p, reply, x)
 	})
 }

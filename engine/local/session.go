@@ -79,6 +79,12 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 			return 0, err
 		}
 	}
+	if g := sent.Progress; g != nil && g.Hastens {
+		g.Hastens = e.mayWrite(record.OpRuns)
+	}
+	if err := e.refuseLateOffers(sent.Offers); err != nil {
+		return 0, err
+	}
 	ef := new(e.effectsOf(by, sent))
 	if flow.DependsOnFlow(sent) || sent.Progress != nil {
 		return s.record(by, ef, nil)
@@ -341,6 +347,7 @@ func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x
 		w.DropOutcome()
 		w.Outcome(record.OpOutcome, x)
 	}
+	e.flagEvents(w, p, x, ef.Effects)
 	w.Patch(p.Asked, x.Flags)
 	at, err := e.append(w)
 	if err != nil {

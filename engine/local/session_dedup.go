@@ -157,6 +157,12 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 			r.ID, r.Keyed, k.skip[i] = engine.Derive("refused", g.Join.String(), r.ID.String()), false, false
 			delete(ef.Fingerprints, r)
 		}
+		if k.skip[i] && r.Undo != nil && r.IsRun() && p != nil {
+			flow.HoldUndo(r, p.Request.ID)
+			s.e.set.Logger.Warn("an undo has not run: its workflow has a run with this id", "actor", r.Actor.String(), "report", r.ID.String())
+			k.skip[i] = false
+			delete(ef.Fingerprints, r)
+		}
 		// A component that announces nothing is of format 40, and would not use the keys.
 		if !k.skip[i] && r.Once && r.Nested() && p != nil && (ef.Announces || p.Announced != 0) {
 			if scope := p.KeyScope(r); scope != 0 { // only then: the sender may be reading r
@@ -223,6 +229,9 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger uint64, sender *flow.Pending) error {
 	if r.Keyed && !flow.SameRequest(r, finger, p.Fingerprint) {
 		return keyReused(r)
+	}
+	if err := p.RefusesCorrection(finger); err != nil && sender == nil {
+		return err
 	}
 	switch {
 	case r.Kind == engine.KindTell:

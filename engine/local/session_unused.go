@@ -38,6 +38,7 @@ func (e *Engine) writeImposed(w *record.Encoder, p *flow.Pending, x *record.Endi
 		w.Books, x.Undos = true, append(x.Undos, e.sendable(reports, x.Ended)...)
 	}
 	w.Outcome(record.OpOutcome, x)
+	e.flagEvents(w, p, x, nil)
 	w.Patch(p.Asked, x.Flags)
 }
 

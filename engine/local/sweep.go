@@ -79,6 +79,11 @@ func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error
 		return s.admit(c.Slot, n, last)
 	case ledger.QuestionWaits:
 		return s.match(c.Slot, n, last)
+	case ledger.OfferReturned:
+		s.e.passed.forget(c.Slot)
+		return s.match(c.Slot, n, last)
+	case ledger.RunEnded:
+		return s.reportLeftOffers(c.Slot, n)
 	case ledger.ActorPurged:
 		return s.dropOffers(c.Slot, n)
 	case ledger.DelegateEnded, ledger.JoinChanged:
@@ -118,7 +123,7 @@ func (s sweeper) replyOp(a *engine.Ask, answer engine.Answered) *record.Progress
 func (s sweeper) recordReply(w *record.Encoder, p *flow.Pending, reply *record.ProgressOp, changes *ledger.Changes) (engine.Position, error) {
 	e := s.e
 	w.Progress(record.OpReply, reply)
-	if changes.Entries != nil {
+	if changes.Entries != nil || changes.Chore != nil {
 		w.Booked(&changes.BookedOp)
 	}
 	at, err := e.recordOp(w, func(at engine.Position) {

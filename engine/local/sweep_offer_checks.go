@@ -3,6 +3,7 @@ package local
 import (
 	"fmt"
 	"hash/maphash"
+	"maps"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -42,6 +43,11 @@ func (m *passedOver) note(in shapeIn, number uint64) {
 		}
 	}
 	(*m)[in] = number
+}
+
+// forget lets the offers of a slot be checked again, since one has returned to an earlier place.
+func (m *passedOver) forget(slot ledger.Slot) {
+	maps.DeleteFunc(*m, func(in shapeIn, _ uint64) bool { return in.slot == slot })
 }
 
 // misfit returns the reason why an offer does not fit a question, or "". The reason is for logs and for the role
@@ -92,7 +98,7 @@ func (e *Engine) addPassedOver(in *engine.Info) error {
 }
 
 // offerBytes counts the bytes of the unused offers that the sweep has seen. The count is not recorded: the first
-// sweep of an engine reads the offers. Only the sweep changes it.
+// sweep of an engine reads the offers. Only the sweep changes it, so it leaves out the returned offers.
 type offerBytes struct {
 	sum   atomic.Int64
 	known bool
@@ -100,14 +106,14 @@ type offerBytes struct {
 }
 
 func (c *offerBytes) add(b *ledger.Offer) {
-	if b.Number >= c.end {
+	if b.Number >= c.end && !b.Returned {
 		c.end = b.Number + 1
 		c.sum.Add(int64(len(b.Value)))
 	}
 }
 
 func (c *offerBytes) drop(b *ledger.Offer) {
-	if c.known && b.Number < c.end {
+	if c.known && b.Number < c.end && !b.Returned {
 		c.sum.Add(-int64(len(b.Value)))
 	}
 }
@@ -122,7 +128,7 @@ func (e *Engine) countOffers(end uint64) error {
 		if err != nil {
 			return err
 		}
-		if b.Number < end {
+		if b.Number < end && !b.Returned {
 			sum += len(b.Value)
 		}
 	}

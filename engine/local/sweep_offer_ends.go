@@ -18,8 +18,11 @@ func (s sweeper) lapseOffer(due *ledger.DueEntry) error {
 		return err
 	}
 	if o != nil {
+		if kept, err := s.outlastLapse(o); kept || err != nil {
+			return err
+		}
 		s.e.again.Warn("an offer has lapsed: no question has taken it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "made", o.Made)
-		s.e.offerBytes.drop(o)
+		s.remove(o, x)
 	}
 	return s.book(x)
 }
@@ -36,11 +39,21 @@ func (s sweeper) dropOffers(of ledger.Slot, end uint64) error {
 			return err
 		}
 	}
+	all := true
 	for key, err := range s.e.ledger.OfferKeys(of) {
 		if err == nil {
-			x.RemoveOfferKey(key)
+			all = x.RemoveOfferKey(key) && all
 			err = s.bookIfFull(x)
 		}
+		if err != nil {
+			return err
+		}
+	}
+	if !all {
+		err := forEach(s.e.ledger.Due(0), func(due *ledger.DueEntry) error {
+			x.RemoveKeyAt(due, of, end)
+			return s.bookIfFull(x)
+		})
 		if err != nil {
 			return err
 		}

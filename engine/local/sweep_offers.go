@@ -25,6 +25,7 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) error {
 	}
 	if b != nil && b.Key != "" {
 		var duplicate bool
+		last.Guarded = s.e.mayWrite(record.OpRuns)
 		if duplicate, err = s.e.ledger.ClaimKey(b, last); duplicate {
 			s.remove(b, last)
 			return nil
@@ -32,6 +33,11 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) error {
 	}
 	if err != nil {
 		return err
+	}
+	if b != nil {
+		if late, err := s.reportIfEnded(b, last); late || err != nil {
+			return err
+		}
 	}
 	return s.match(at, n+1, last)
 }
@@ -188,7 +194,9 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 		closed = true
 		w, reply := record.NewEncoder(), s.replyOp(a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: b.Value}})
 		defer w.Free()
-		reply.Due = b.Made
+		if reply.Due = b.Made; s.e.keepsEvents(p) {
+			reply.Body, x.Guarded = b.Envelope(), true
+		}
 		return s.recordReply(w, p, reply, x)
 	})
 	return closed, err

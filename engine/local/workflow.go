@@ -48,6 +48,9 @@ func (s sweeper) wakeRun(due *ledger.DueEntry) error {
 // lapseRun frees the id of an ended run whose time is over. After a purge the id may belong to a later run.
 func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	ended, err := s.e.ledger.EndedRun(due.ID)
+	if err == nil {
+		err = s.e.doChores() // they report the offers of the run, which a later run must not get
+	}
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,8 @@ func TestResumeFlows(t *testing.T) {
 		}
 		t.Run("answer/"+ending, func(t *testing.T) { perform(t, ending, answerOverRestart) })
 		t.Run("offer/"+ending, func(t *testing.T) { perform(t, ending, offerOverRestart) })
+		t.Run("run/offers/"+ending, func(t *testing.T) { perform(t, ending, offersToRunOverRestart) })
+		t.Run("run/poll/"+ending, func(t *testing.T) { perform(t, ending, pollOverRestart) })
 	}
 }
 
@@ -62,4 +64,31 @@ func offerOverRestart(s *stage) {
 	s.client.Offer("yes", "")
 	s.is(s.Wait(p), "yes")
 	s.Expect("asked")
+}
+
+// The answer to one wait of a run does not keep its other wait from taking an offer at the next server.
+func offersToRunOverRestart(s *stage) {
+	s.On("A."+engine.WorkflowMethod, enginetest.AwaitInMemory)
+	s.Node()
+	id := s.client.Tell("A/a", engine.WorkflowMethod, "")
+	s.Waiting(s.client, id, 2)
+	s.settle()
+	s.restart()
+	s.client.Offer("1", "")
+	s.client.Offer("2", "")
+	s.is(s.Wait(s.client.Attach(id)), "q=1 q=2 ")
+}
+
+// A sleep ends although the server has died before it could say that no offer was there first.
+func pollOverRestart(s *stage) {
+	s.On("A."+engine.WorkflowMethod, enginetest.AwaitTimeUp)
+	s.Node()
+	p := s.client.Start("A/a", engine.WorkflowMethod, "")
+	s.Hear("at race")
+	s.settle()
+	s.mute()
+	s.Open("race")
+	s.settle()
+	s.restart()
+	s.is(s.Wait(p), "nap= ")
 }

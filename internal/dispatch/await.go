@@ -17,10 +17,11 @@ import (
 
 // inRun has the fields of a Question that only runs use. Component.mu guards them.
 type inRun struct {
-	step  *replay.Step
-	sleep bool
-	join  engine.ID       // of a delegate that has left
-	taken *engine.Outcome // the answer, once a wait has returned it
+	step   *replay.Step
+	sleep  bool
+	closed bool            // see Question.Close
+	join   engine.ID       // of a delegate that has left
+	taken  *engine.Outcome // the answer, once a wait has returned it
 }
 
 // Sleep begins a sleep, unless an earlier attempt has. The run waits for its end with Await.
@@ -164,12 +165,14 @@ func (w *Awaiting) leave(got bool) {
 		switch q.step.Close(); {
 		case won:
 			q.taken, _ = q.outcome()
+			q.noteReceipt(true)
 			w.answers = append(w.answers, engine.Answered{Name: q.Name(), Outcome: *q.taken})
 		case !got && !w.known && w.answers != nil: // the end has crossed the abandonment
+			q.noteReceipt(false)
 			q.taken = nil
 		}
 		if !q.sleep && !q.IsDelegate() {
-			q.attempt.run.setLost(q, q.taken == nil)
+			q.attempt.run.setLost(q, q.taken == nil && !q.closed)
 		}
 	}
 }

@@ -28,9 +28,10 @@ type wait struct {
 	of        *Awaiting
 	questions []engine.ID // and joins
 	sleeps    []engine.ID
-	until     time.Time // the end of the first of these sleeps
-	poll      engine.ID // engine.Progress.Poll, until the engine has answered it
-	begun     bool      // the engine knows of it
+	until     time.Time   // the end of the first of these sleeps
+	poll      engine.ID   // engine.Progress.Poll, until the engine has answered it
+	begun     bool        // the engine knows of it
+	forgotten atomic.Bool // another server has taken over, and does not know of it
 	timer     *time.Timer
 	ended     bool          // an answer has come, or the time is up
 	over      chan struct{} // is closed then
@@ -85,7 +86,7 @@ func readiest(parts []*Question) (first int, best rank) {
 // joins get their answers from the engine then, so that each attempt finds the same.
 func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) {
 	r := w.run
-	for polled := false; ; polled = true {
+	for polled := false; ; {
 		r.c.mu.Lock()
 		i, rank := readiest(parts)
 		var blocked *wait
@@ -110,6 +111,7 @@ func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) 
 		if err := r.block(ctx, blocked); err != nil {
 			return 0, err
 		}
+		polled = !blocked.forgotten.Load()
 	}
 }
 

@@ -49,6 +49,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	}
 	overruling, err := attempt.join()
 	res := attempt.afterCancel(end)
+	res.Failure = attempt.run.explainMisfit(res.Failure)
 	attempt.run.conclude(end)
 	spoils := end.how != returned || attempt.ahead(res.Failure)
 	switch fault := attempt.fault(res.Failure); {
@@ -95,7 +96,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	if f := attempt.withReleasedKeys(c.shortened(v.Failure)); f != v.Failure {
 		v.Outcome = &engine.Outcome{Failure: f}
 	}
-	if v.discards || attempt.leavesDoubt(v.Outcome) {
+	if v.discards || attempt.leavesDoubt(v.Outcome) || attempt.run.owesReceipt() {
 		attempt.noteProgress()
 	}
 	if v.discards {

@@ -62,6 +62,13 @@ func (h handler) List(take func([]engine.ListedActor, []engine.ListedWait)) {
 	}
 	waits := make([]engine.ListedWait, 0, len(h.mu.waits))
 	for id, p := range h.mu.waits {
+		if p.ofRun != nil { // a listing has neither its rivals nor its poll, so the wait begins again
+			for ; p != nil && p.ofRun != nil; p = p.also {
+				p.ofRun.forgotten.Store(true)
+				p.ofRun.end()
+			}
+			continue
+		}
 		w := engine.ListedWait{ID: id}
 		for ; p != nil; p = p.also {
 			w.Nested = w.Nested || p.nested || p.retry != nil

@@ -9,12 +9,34 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-func (c *Component) checkOffer(o *engine.Offer) error {
-	return cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit), c.Needs("an offer"))
+// Offer is an offer to make, from a method or from outside.
+type Offer struct {
+	engine.Offer
+	// Starts is true if the same record starts the run of the offer's actor with the argument Input, unless there is a run.
+	Starts bool
+	Input  []byte
+}
+
+// effectsOfOffer checks an offer, and returns its effects. The labels are those of a start.
+func (c *Component) effectsOfOffer(ctx context.Context, o *Offer, labels engine.Labels) (engine.Effects, error) {
+	e := engine.Effects{Offers: []engine.Offer{o.Offer}}
+	err := cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit), c.Needs("an offer"))
+	if err == nil && o.UnlessEnded {
+		err = c.needsRuns("an offer that an ended run refuses")
+	}
+	if err != nil || !o.Starts {
+		return e, err
+	}
+	start, p := Call{To: o.Actor, Method: engine.WorkflowMethod, Payload: o.Input, Tracked: true, labels: labels}, &Wait{c: c}
+	if err = c.admitCall(ctx, &start); err == nil {
+		c.request(p, &start, engine.KindTell)
+		e.Requests = []*engine.Request{new(p.req)}
+	}
+	return e, err
 }
 
 // Offer makes an offer from outside of methods, and returns when that is committed.
-func (c *Component) Offer(ctx context.Context, o engine.Offer) error {
+func (c *Component) Offer(ctx context.Context, o Offer) error {
 	committed, err := c.SendOffer(ctx, o)
 	if err != nil {
 		return err
@@ -23,12 +45,16 @@ func (c *Component) Offer(ctx context.Context, o engine.Offer) error {
 }
 
 // SendOffer is Offer up to the record. The function that it returns waits for the commit.
-func (c *Component) SendOffer(ctx context.Context, o engine.Offer) (committed func(context.Context) error, err error) {
+func (c *Component) SendOffer(ctx context.Context, o Offer) (committed func(context.Context) error, err error) {
 	n, err := c.present(ctx)
 	for err == nil {
 		var at engine.Position
-		if err = cmp.Or(n.open(), n.checkOffer(&o)); err == nil {
-			at, err = n.sendOutside(ctx, &engine.Effects{Offers: []engine.Offer{o}, Person: engine.PersonOf(ctx)})
+		var e engine.Effects
+		if err = n.open(); err == nil {
+			e, err = n.effectsOfOffer(ctx, &o, LabelsOf(ctx))
+		}
+		if e.Person = engine.PersonOf(ctx); err == nil {
+			at, err = n.sendOutside(ctx, &e)
 			if o.Key == "" && errors.Is(err, engine.ErrFenced) {
 				return nil, unknownOffer(&o, err)
 			}
@@ -44,7 +70,7 @@ func (c *Component) SendOffer(ctx context.Context, o engine.Offer) (committed fu
 }
 
 // offered waits for the commit of an offer. If the session ends first, one with a key is made again.
-func (c *Component) offered(ctx context.Context, o engine.Offer, at engine.Position) error {
+func (c *Component) offered(ctx context.Context, o Offer, at engine.Position) error {
 	err := c.commit(ctx, at)
 	if errors.Is(err, engine.ErrFenced) && o.Key != "" {
 		if next, gone := c.after(ctx); gone == nil {
@@ -57,18 +83,22 @@ func (c *Component) offered(ctx context.Context, o engine.Offer, at engine.Posit
 	return nil
 }
 
-func unknownOffer(o *engine.Offer, cause error) error {
+func unknownOffer(o *Offer, cause error) error {
 	return &engine.Error{Code: engine.ErrOutcomeUnknown, Actor: o.Actor.String(), Err: errors.Join(
 		errors.New("the offer may or may not be recorded: only one with a key is safe to repeat"), cause)}
 }
 
 // Offer makes an offer with the outcome of the attempt. That of a run leaves now, and once.
-func (attempt *Attempt) Offer(_ context.Context, o engine.Offer) error {
-	if err := cmp.Or(attempt.writable("offer"), attempt.c.checkOffer(&o)); err != nil {
+func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
+	if o.UnlessEnded {
+		return attempt.errorf(engine.ErrBadMethod, "only a client can have its offer refused by an ended run: leave the option out, and operators get a report of a late offer")
+	}
+	e, err := attempt.c.effectsOfOffer(ctx, &o, attempt.labels(ctx))
+	if err = cmp.Or(attempt.writable("offer"), err); err != nil {
 		return err
 	}
 	if attempt.run != nil {
-		_, err := attempt.run.sendOnce(replay.Offer, nameOf(o.Actor, o.Name), inputOf(&Call{Payload: o.Value}), nil, engine.Effects{Offers: []engine.Offer{o}})
+		_, err := attempt.run.sendOnce(replay.Offer, nameOf(o.Actor, o.Name), inputOf(&Call{Payload: o.Value}), nil, e)
 		return err
 	}
 	attempt.mu.Lock()
@@ -77,7 +107,7 @@ func (attempt *Attempt) Offer(_ context.Context, o engine.Offer) error {
 	if len(x.offers) >= engine.OfferLimit {
 		return attempt.errorf(engine.ErrTooLarge, "the step has %d offers, which is the limit: continue with a tail call", len(x.offers))
 	}
-	x.offers = append(x.offers, o)
+	x.offers, attempt.mu.held = append(x.offers, o.Offer), append(attempt.mu.held, e.Requests...)
 	return nil
 }
 

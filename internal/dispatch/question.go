@@ -24,7 +24,7 @@ type Question struct {
 func (attempt *Attempt) Ask(_ context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
 	c, r := attempt.c, attempt.req
 	if q := attempt.run.takeLost(name); q != nil {
-		return q, nil
+		return q, q.hasten(within)
 	}
 	step, unique, err := attempt.run.begin(replay.Question, name, nil)
 	if err != nil {

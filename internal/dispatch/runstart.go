@@ -1,7 +1,9 @@
 package dispatch
 
 import (
+	"cmp"
 	"errors"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -26,10 +28,59 @@ func (attempt *Attempt) startRun() Result {
 	case r.Kind != engine.KindTell:
 		err = attempt.errorf(engine.ErrBadMethod, "a tail call cannot lead to a workflow, and neither can a call of an older release: start it, or delegate to it")
 	default:
-		_, err = attempt.Tell(attempt, Call{To: r.Actor, Method: engine.WorkflowMethod, Payload: r.Payload})
+		err = attempt.holdStart()
 	}
 	if err != nil {
 		return Result{Failure: failureOf(err)}
 	}
 	return Result{}
+}
+
+// holdStart lets the attempt's outcome start a run with all that the attempt's request has.
+func (attempt *Attempt) holdStart() error {
+	r := attempt.req
+	call := Call{To: runActor(r), Method: r.Method}
+	if err := cmp.Or(engine.CheckNames(call.To, call.Method), attempt.c.asStart(&call)); err != nil {
+		return err
+	}
+	start := &engine.Request{
+		Frame: engine.Frame{ID: call.keyID, Actor: call.To}, Step: 1, Keyed: true, Method: r.Method, Payload: r.Payload, Labels: r.Labels,
+		Created: r.Created, NotBefore: r.NotBefore, Within: r.Within, Tracked: r.Tracked, CleansUp: r.CleansUp, Fresh: r.Fresh,
+	}
+	if r.Undo != nil {
+		start.Undo = &engine.Undo{Of: r.Undo.Of}
+	}
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	attempt.mu.held = append(attempt.mu.held, start)
+	return nil
+}
+
+// runActor returns the actor of the run that a request starts. Two reminders of an actor may be due at the same time,
+// so the id for a firing has the reminder's name too.
+func runActor(r *engine.Request) engine.Actor {
+	a := r.Actor
+	switch {
+	case !r.Repeats:
+	case r.Undo != nil:
+		a.ID += "@" + r.Undo.Of.String()
+	default:
+		a.ID += "@" + r.Reminder + "@" + r.NotBefore.UTC().Format(time.RFC3339Nano)
+	}
+	return a
+}
+
+// explainMisfit adds the remedy to the failure of a run whose input does not fit. The run and the failure may be nil.
+func (r *Run) explainMisfit(f *engine.Failure) *engine.Failure {
+	if r == nil || f == nil || f.Code != string(engine.ErrBadPayload) || r.attempt.req.Step > 1 {
+		return f
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if r.replay.Last() != nil || !r.replay.Fresh() || r.inherited != nil {
+		return f
+	}
+	explained := *f
+	explained.Message += "; " + engine.HowToFreeID(r.attempt.req.Actor)
+	return &explained
 }

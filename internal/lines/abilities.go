@@ -21,6 +21,7 @@ var Abilities = []string{
 	abilityCancel,
 	"console",
 	abilityOffers,
+	abilityEvents,
 	abilityDecode,
 	abilityDelegateUndo,
 	abilityWorkflows,

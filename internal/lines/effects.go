@@ -16,7 +16,7 @@ func (r *run) hold(m *Message) error {
 	case "put", "remove", "clear":
 		return r.inst.writeEntry(m)
 	case "offer":
-		return r.try.Offer(r.try, m.offer())
+		return r.try.Offer(m.labelled(r.try), m.offer())
 	case "delegate":
 		return r.delegate(m)
 	case "schedule", "unschedule":

@@ -12,6 +12,9 @@ import (
 // abilityOffers has the ops offer and delegate, all and any in an end, and answers in a run.
 const abilityOffers = "offers"
 
+// abilityEvents has the op close, and the members method, input and unless_ended in an offer.
+const abilityEvents = "events"
+
 // abilityDelegateUndo has the member undo in a delegate.
 const abilityDelegateUndo = "delegate_undo"
 
@@ -23,8 +26,22 @@ type Answered struct {
 	Marks map[string]string `json:"marks,omitempty"` // as in a Message
 }
 
-func (m *Message) offer() engine.Offer {
-	return engine.Offer{Actor: m.actor(), Name: m.Name, Key: m.Key, Value: m.Value}
+func (m *Message) offer() dispatch.Offer {
+	return dispatch.Offer{
+		Offer:  engine.Offer{Actor: m.actor(), Name: m.Name, Key: m.Key, Value: m.Value, UnlessEnded: m.UnlessEnded},
+		Starts: m.Method == engine.WorkflowMethod, Input: m.Input,
+	}
+}
+
+// closeQuestion closes a question of the run.
+func (r *run) closeQuestion(m *Message) error {
+	r.mu.Lock()
+	q := r.mu.questions[m.Inv]
+	r.mu.Unlock()
+	if q == nil {
+		return errorf(engine.ErrBadMethod, "a workflow can only close a question of this attempt, and %.80q is not one", m.Inv)
+	}
+	return q.Close()
 }
 
 // delegate takes a delegate of the run. The end names it by its number, from 0.

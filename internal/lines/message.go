@@ -87,6 +87,8 @@ type Rest struct {
 	Of      int64             `json:"of,omitempty"`      // the request that is abandoned
 	Threads bool              `json:"threads,omitempty"` // of an idle: the run has threads that Pawl has not started
 
+	UnlessEnded bool `json:"unless_ended,omitempty"` // of an offer: see engine.Offer
+
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`
 	Limit int    `json:"limit,omitempty"`

@@ -55,7 +55,7 @@ func (w *workflowRun) stamp(m *Message) {
 func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
-	case "ask", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
+	case "ask", "close", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
 	case "call", "start", "attach", "wait", "await":
 		w.release()
 	case "act", "acted":
@@ -136,6 +136,8 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 	switch m.Op {
 	case "ask":
 		return w.ask(ctx, m)
+	case "close":
+		err = w.closeQuestion(m)
 	case "sleep":
 		return w.sleep(m)
 	case "patched":

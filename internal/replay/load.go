@@ -27,6 +27,7 @@ type Run struct {
 	decisive      bool // see Unsaved
 	insertsBefore int  // the number of the last entry inserts
 
+	receipts
 	records
 	ends
 }
@@ -109,6 +110,8 @@ func (l *loader) readEntry() {
 		l.clock = int64(l.number())
 	case tagFlags:
 		l.flags |= runFlags(l.number())
+	case tagReceives:
+		l.noteReceipt(engine.ID{Hi: l.number(), Lo: l.number()}, l.number() != 0)
 	case tagAccepts:
 		l.accepts = Acceptance(l.number())
 	default:

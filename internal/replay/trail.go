@@ -19,6 +19,7 @@ import (
 //	starts    time                           the clock before the first end
 //	flags     flags                          see runFlags
 //	accepts   acceptance                     an operator's decision; 0 once it is used up
+//	receives  question, received             1: the code has got the answer; 0: it had abandoned the wait by then
 //
 // The entries begins and ends are events, numbered from 1. Times are Unix milliseconds. All numbers here are stored.
 const (
@@ -32,6 +33,7 @@ const (
 	tagStarts
 	tagFlags
 	tagAccepts
+	tagReceives
 )
 
 // event is the beginning or an end of a step, from an earlier attempt.

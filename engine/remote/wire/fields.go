@@ -156,6 +156,7 @@ func request(c *coder, m *engine.Request) {
 	c.flag(31, &m.Tentative)
 	number(c, 32, &m.KeyScope)
 	c.flag(33, &m.CleansUp)
+	c.flag(34, &m.Repeats)
 }
 
 func delegation(c *coder, m *engine.Delegation) {
@@ -191,6 +192,7 @@ func offer(c *coder, m *engine.Offer) {
 	c.bytes(4, &m.Value)
 	c.time(5, &m.Made)
 	c.time(6, &m.Expires)
+	c.flag(7, &m.UnlessEnded)
 }
 
 func stop(c *coder, m *engine.Stop) {

@@ -206,6 +206,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{204, "POST", actor + "/call/{method}", box + "/call/Keep", `"x"`},
 		{202, "POST", actor + "/tell/{method}", box + "/tell/Add?delay=1h", "1"},
 		{202, "POST", "/v1/workflows/{type}/{id}", "/v1/workflows/echo/a", "1"},
+		{204, "POST", "/v1/workflows/{type}/{id}/offers/{name}", "/v1/workflows/echo/b/offers/paid", `{"input":1,"value":2}`},
 		{200, "GET", inv + "/outcome", "/v1/invocations/echo%2Fa/outcome?wait=1m", ""},
 		{200, "POST", "/v1/invocations", "/v1/invocations", `{"type": "Box", "id": "a", "method": "Add", "input": 1}`},
 		{202, "POST", "/v1/invocations", "/v1/invocations", `{"type": "Box", "id": "a", "method": "Add", "input": 1, "verb": "tell"}`},

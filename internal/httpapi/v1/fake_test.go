@@ -305,4 +305,4 @@ func (f *fake) Reply(_ context.Context, id engine.ID, _ []byte) error {
 
 func (f *fake) Report(context.Context, engine.Inquiry) ([]byte, error) { return []byte("{}"), nil }
 
-func (*fake) Offer(context.Context, engine.Offer) error { return nil }
+func (*fake) Offer(context.Context, dispatch.Offer) error { return nil }

@@ -32,7 +32,7 @@ type Runtime interface {
 	Go(ctx context.Context, c dispatch.Call) (Wait, error)
 	// Tell returns when the request is committed.
 	Tell(ctx context.Context, c dispatch.Call) (engine.ID, error)
-	Offer(ctx context.Context, o engine.Offer) error
+	Offer(ctx context.Context, o dispatch.Offer) error
 	// Attach waits for an invocation. Its errors surface at Outcome.
 	Attach(id engine.ID) Wait
 	// Call makes a call from outside and waits for its outcome.

@@ -3,9 +3,11 @@ package v1
 import (
 	"cmp"
 	"encoding/base64"
+	"encoding/json"
 	"net/http"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
@@ -15,11 +17,41 @@ type Offer = view.Offer
 // Part is a question or a delegate that an invocation waits for.
 type Part = view.Part
 
+// StartingOffer is the body of an offer that also starts its run.
+type StartingOffer struct {
+	Input json.RawMessage `json:"input,omitempty"` // of the run
+	Value json.RawMessage `json:"value"`           // of the offer
+}
+
 // offer serves POST /v1/actors/{type}/{id}/offers/{name}.
 func (h *Handler) offer(w http.ResponseWriter, r *http.Request) error {
 	value, err := h.valueOf(r)
+	if err != nil {
+		return err
+	}
+	return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(value)}})
+}
+
+// startAndOffer serves POST /v1/workflows/{type}/{id}/offers/{name}.
+func (h *Handler) startAndOffer(w http.ResponseWriter, r *http.Request) error {
+	var in StartingOffer
+	if err := body(r, &in); err != nil {
+		return err
+	}
+	if in.Value == nil {
+		return problem(CodeBadRequest, `the body needs the "value" of the offer, and may have the "input" of the run`)
+	}
+	if _, err := h.methodOf(actorOf(r).Type, engine.WorkflowMethod); err != nil {
+		return err
+	}
+	return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(in.Value)}, Starts: true, Input: in.Input})
+}
+
+// doOffer completes an offer from the path, the query and the header, and makes it.
+func (h *Handler) doOffer(w http.ResponseWriter, r *http.Request, o dispatch.Offer) (err error) {
 	key, badKey := keyOf(r)
-	o := engine.Offer{Actor: actorOf(r), Name: r.PathValue("name"), Key: key, Value: compact(value)}
+	o.Actor, o.Name, o.Key = actorOf(r), r.PathValue("name"), key
+	o.UnlessEnded, err = flag(r.URL.Query().Get, "unless_ended")
 	if o.Actor.Check() != nil || o.Name == "" {
 		return problem(CodeBadRequest, "an offer needs the type and the id of an actor, and a name")
 	}

@@ -34,6 +34,19 @@ func TestOffersOverREST(t *testing.T) {
 	}
 }
 
+func TestOfferStartsItsRunOverREST(t *testing.T) {
+	do := boxes(t)
+	const more = "/v1/workflows/sum/a/offers/more"
+	do(400, "POST", more, `{"input":1}`)
+	do(404, "POST", "/v1/workflows/Box/a/offers/more", `{"value":2}`)
+	do(204, "POST", more, `{"input":1,"value":2}`, "Idempotency-Key: first")
+	if got, _ := do(200, "POST", "/v1/actors/sum/a/call/@workflow", "9"); got != "3" {
+		t.Error(got)
+	}
+	do(204, "POST", more+"?unless_ended=true", `{"input":1,"value":2}`, "Idempotency-Key: first")
+	do(404, "POST", "/v1/actors/sum/a/offers/more?unless_ended=true", "5", "Idempotency-Key: second")
+}
+
 func TestDelegatesOverREST(t *testing.T) {
 	do := boxes(t)
 	_, header := do(202, "POST", "/v1/actors/Box/out/tell/Survey", "")

@@ -67,6 +67,10 @@ func boxesIn(t *testing.T, dir string) (func(status int, method, path, body stri
 		t.Fatal(err)
 	}
 	pawl.Register[Box](app)
+	pawl.RegisterWorkflow(app, "sum", func(ctx context.Context, n int) (int, error) {
+		more, err := pawl.Receive[int](ctx, "more")
+		return n + more, err
+	})
 	pawl.RegisterWorkflow(app, "echo", func(_ context.Context, n int) (int, error) { return n, nil })
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)

@@ -75,6 +75,7 @@ func (f *Flow) Begin(id engine.ID, n uint32) {
 // ApplyOutcome applies the op outcome: the rules end, tail-other and tail-self.
 func (f *Flow) ApplyOutcome(p *Pending, x *record.Ending, at engine.Position) {
 	f.measure(p, x)
+	f.leaveEvents(p, x)
 	f.SendUndos(x, at)
 	if x.Outcome.Tail != nil {
 		f.tail(p, x.Outcome.Tail, at)
@@ -252,6 +253,7 @@ func (f *Flow) Conclude(p *Pending, x *record.Ending, at engine.Position) {
 		return
 	}
 	f.answer(p, nil, engine.Response{ID: x.ID, Outcome: x.Outcome, At: at})
+	f.leaveEvents(p, x)
 	f.settle(p)
 	f.complete(p.Request, at)
 	f.keepRun(p, x)

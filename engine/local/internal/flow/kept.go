@@ -19,6 +19,9 @@ type Kept struct {
 	kind    keptKind
 	when    int64 // engine.Made.When, in Unix nanoseconds
 
+	// envelope is ledger.Offer.Envelope of the answer to a question of a run; else empty. See events.go.
+	envelope string
+
 	// again is true if o is an error that was renewed: the next try has the id id.Again().
 	again bool
 	// doubt is true for an action with a try that has had no answer: see engine.Result.Doubt.
@@ -38,7 +41,7 @@ const (
 	keptAction
 	keptAnswer
 
-	// The remaining kinds belong to runs. The first is the answer to a join, and the others are notes (engine.Note).
+	// The remaining kinds belong to runs. The first is the answer to a join or a closed question, and the others are notes (engine.Note).
 
 	keptJoin
 	keptRead
@@ -230,6 +233,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Flag(13, k.renewed)
 	w.Flag(14, k.fallback)
 	w.Uint(15, uint64(k.when))
+	w.Str(16, k.envelope)
 	w.OutcomeBody(k.Outcome)
 	w.Shut(at)
 }
@@ -259,6 +263,8 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.fallback = d.Num != 0
 		case 15:
 			k.when = int64(d.Num)
+		case 16:
+			k.envelope = string(d.Body)
 		case 9:
 			if k.kind = keptKind(d.Num); d.Num >= uint64(len(notes)) {
 				return k, record.ErrBad

@@ -48,8 +48,8 @@ func (f *Flow) Await(a *engine.Ask, rivals ...engine.ID) {
 	}
 }
 
-// AwaitListed is Await for a question of p that a resumed component has listed. A listing does not say which questions of
-// a run are in one wait for any, so all count as rivals. A question of another wait then gets its offer when the run is suspended.
+// AwaitListed is Await for a question of p that a resumed component has listed. Only components of format 42 list the
+// questions of runs. They do not say which are in one wait for any, so all count as rivals until the run is suspended.
 func (f *Flow) AwaitListed(p *Pending, a *engine.Ask) {
 	if f.Await(a); !p.Request.IsRun() {
 		return

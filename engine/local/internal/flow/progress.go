@@ -110,6 +110,7 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	case record.OpWorkflow:
 		f.applyWorkflow(p, x, at)
 	case record.OpAsk:
+		f.dropHastened(p, x.ID)
 		f.Ledger.Questions.Open(x)
 		fallthrough
 	default:
@@ -173,6 +174,9 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 		case answer != nil:
 			*answers = append(*answers, engine.Response{ID: a.ID, Outcome: answer.Outcome, At: answer.At})
 		case p.OpenAsk(a.ID) != nil:
+			if g.Hastens {
+				writeHastened(w, p.OpenAsk(a.ID), a)
+			}
 			if g.Waits {
 				f.Await(a)
 			}
@@ -196,7 +200,7 @@ func (p *Pending) roomForQuestion() error {
 	case n < engine.OpenLimit, p.Request.IsRun() && n < engine.OpenLimitOfRun:
 		return nil
 	case p.Request.IsRun():
-		advice = "wait for many delegates with one all, and ask many questions in delegates"
+		advice = "close the questions that have lost a wait, wait for many delegates with one all, and ask many questions in delegates"
 	}
 	return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: %s", len(p.Asks()), advice)}
 }

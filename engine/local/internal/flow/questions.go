@@ -36,7 +36,7 @@ func (f *Flow) withdraw(p *Pending, but *engine.After) {
 func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 	joined := p.Join() != nil && x.ID == p.Request.After.Question
 	kind := keptAnswer
-	if a := p.OpenAsk(x.ID); a != nil && a.Name == "" {
+	if a := p.OpenAsk(x.ID); a != nil && a.Name == "" || x.Workflow == record.Closes {
 		kind = keptJoin
 	}
 	for _, rival := range f.Awaited[x.ID] {
@@ -62,7 +62,7 @@ func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 		f.wake(p, x.When, at)
 		return
 	}
-	k := Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: kind, when: record.Nanos(cmp.Or(x.Due, x.When))}
+	k := Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: kind, when: record.Nanos(cmp.Or(x.Due, x.When)), envelope: string(x.Body)}
 	f.keep(p, k)
 	if p.Suspended() {
 		f.wake(p, x.When, at)

@@ -128,6 +128,7 @@ func (r *Reminder) Firing(now time.Time, o engine.Origin) *engine.Request {
 	return &engine.Request{
 		Frame: engine.Frame{ID: r.FiringID(r.Due, o), Actor: r.Actor},
 		Step:  1, Kind: engine.KindTell, Method: r.Method, Payload: r.Payload, Created: now, NotBefore: r.Due, Labels: r.Labels, Reminder: r.Name,
+		Repeats: r.Method == engine.WorkflowMethod && r.Repeats(),
 	}
 }
 

@@ -56,6 +56,9 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 		if p.setStay(x); len(x.Body) > 0 { // as in suspend
 			p.Lost, p.Setback = 0, p.nextTry()
 		}
+	case record.Closes:
+		f.returnAnswer(p.KeptOf(x.ID))
+		f.reply(p, x, at)
 	case record.Wakes:
 		if p.Suspended() {
 			f.wake(p, x.When, at)
@@ -128,6 +131,9 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 	}
 	if a := p.OpenAsk(g.Withdraw); a != nil {
 		w.Progress(record.OpReply, f.CanceledReply(a, &engine.Mark{Reason: UnwantedReason}))
+	}
+	if !g.Close.IsZero() {
+		f.writeClose(w, p, g.Close)
 	}
 	if g.Idle == engine.Suspends {
 		x := &record.ProgressOp{Invocation: id, Attempt: by.N, When: f.Now(), Body: record.PackIDs(g.Awaits), Workflow: record.Suspends}

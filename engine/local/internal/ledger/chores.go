@@ -60,6 +60,8 @@ const (
 	JoinChanged   ChoreKind = 5 // a join has begun, or one of its questions has an answer
 	JoinCanceled  ChoreKind = 6 // the delegates of a join have to be canceled
 	JoinClosed    ChoreKind = 7 // no step waits for a join any longer
+	OfferReturned ChoreKind = 8 // an answer that a run has not received is an offer again
+	RunEnded      ChoreKind = 9 // the offers of a run have to be reported
 )
 
 // Encode returns the stored form of the chore.

@@ -13,7 +13,7 @@
 //	           a          type, id, name, question        question
 //	           r          question                        digest of its answer
 //	Offers     offers     type, id, name, number          its op offer
-//	           keys       type, id, name, key             number of the first offer with that key
+//	           keys       type, id, name, key             number, expiry and fate of its first offer
 //	Joins      tallies    join                            JoinCount
 //	           tallies    join, "u"                       the results that its step has received
 //	           delegates  join                            ids of its delegates

@@ -94,7 +94,7 @@ func decodeDue(c engine.Cell) (*DueEntry, error) {
 	if len(c.Entry) != numberSize+idSize {
 		return nil, record.ErrBad
 	}
-	e, value := &DueEntry{When: time.Unix(0, int64(firstNumber(c.Entry))), ID: firstID(c.Entry[numberSize:])}, string(c.Value)
+	e, value := &DueEntry{When: firstTime(c.Entry), ID: firstID(c.Entry[numberSize:])}, string(c.Value)
 	e.cell, e.entry, _ = strings.Cut(value, beforeEntry)
 	switch {
 	case value == mapOpen:

@@ -51,6 +51,9 @@ func timeKey(t time.Time) string { return numberKey(uint64(record.Nanos(t))) }
 func firstNumber(key string) uint64 { return binary.BigEndian.Uint64([]byte(key[:numberSize])) }
 func lastNumber(key string) uint64  { return firstNumber(key[len(key)-numberSize:]) }
 
+// firstTime reads the time at the beginning of a key.
+func firstTime(key string) time.Time { return time.Unix(0, int64(firstNumber(key))) }
+
 // firstID reads the id at the beginning of a key.
 func firstID(key string) engine.ID {
 	return engine.ID{Hi: firstNumber(key), Lo: firstNumber(key[numberSize:])}

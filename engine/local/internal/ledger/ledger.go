@@ -46,7 +46,7 @@ type Changes struct{ record.BookedOp }
 
 // TakeEntries moves the changes of entries into new Changes, for a record of their own.
 func (x *Changes) TakeEntries() *Changes {
-	taken := &Changes{record.BookedOp{Entries: x.Entries}}
+	taken := &Changes{record.BookedOp{Entries: x.Entries, Guarded: x.Guarded}}
 	x.Entries = nil
 	return taken
 }
@@ -56,8 +56,10 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 	for _, e := range x.Entries {
 		l.set(e.Map, e.Key, e.Value)
 		switch {
-		case e.Map == mapOffers:
+		case e.Map == mapOffers && e.Value == nil:
 			l.Offers.unused--
+		case e.Map == mapDue && e.Value != nil && len(e.Key) >= numberSize:
+			l.Due.LookAgain(firstTime(e.Key))
 		case e.Map == mapDelegates && len(e.Key) == idSize:
 			removed(firstID(e.Key))
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -24,18 +25,17 @@ func (s Slot) prefix() string { return partsKey(s.Actor.Type, s.Actor.ID, s.Name
 // Offer is an unused offer.
 type Offer struct {
 	engine.Offer
-	Number uint64 // is the number of the offer's chore, so older offers have lower numbers
+	Number   uint64 // is the number of the offer's chore, so older offers have lower numbers
+	Returned bool   // see Offers.Return
 }
 
 func (o *Offer) slot() Slot { return Slot{o.Actor, o.Name} }
 
-// entry and keyEntry return the offer's keys in mapOffers and mapOfferKeys.
-func (o *Offer) entry() string    { return o.slot().prefix() + numberKey(o.Number) }
-func (o *Offer) keyEntry() string { return o.slot().prefix() + o.Key }
+// entry returns the offer's key in mapOffers.
+func (o *Offer) entry() string { return o.slot().prefix() + numberKey(o.Number) }
 
-// due and keyDue return the ids under which these two entries are in Due.
-func (o *Offer) due() engine.ID    { return engine.ID{Hi: 0, Lo: o.Number} }
-func (o *Offer) keyDue() engine.ID { return engine.ID{Hi: 1, Lo: o.Number} }
+// due returns the id under which that entry is in Due.
+func (o *Offer) due() engine.ID { return engine.ID{Hi: 0, Lo: o.Number} }
 
 // Offers owns the unused offers, and the idempotency keys of all recent offers.
 type Offers struct {
@@ -54,16 +54,33 @@ func (s *Offers) Any() bool { return s.any }
 
 // Add stores an offer. The caller must add the returned chore before any other, since the offer has the chore's number.
 func (s *Offers) Add(made *engine.Offer) Chore {
-	o := Offer{*made, s.chores.end}
-	var w record.Encoder
-	w.OfferBody(made)
-	s.set(mapOffers, o.entry(), w.Buf)
-	s.due.add(o.Expires, o.due(), mapOffers+beforeEntry+o.entry())
-	if o.Key != "" {
-		s.due.add(o.Expires, o.keyDue(), mapOfferKeys+beforeEntry+o.keyEntry())
+	o := &Offer{Offer: *made, Number: s.chores.end}
+	if s.store(o); o.Key != "" {
+		s.due.add(o.Expires, o.key().due(), mapOfferKeys+beforeEntry+o.key().entry)
 	}
-	s.unused, s.any = s.unused+1, true
 	return Chore{Kind: OfferMade, Slot: o.slot()}
+}
+
+// Envelope returns all that Offers.Return needs beside the value. A run keeps it with the answer.
+func (o *Offer) Envelope() []byte {
+	empty := *o
+	empty.Value, empty.Returned = nil, true
+	return empty.encode()
+}
+
+// Return puts an answer that a run has not received back among the offers, at its former place in their order.
+func (s *Offers) Return(envelope, value []byte) Chore {
+	o := &Offer{}
+	_ = o.decode(envelope) // an offer without a name is never taken, and lapses
+	o.Value = value
+	s.store(o)
+	return Chore{Kind: OfferReturned, Slot: o.slot()}
+}
+
+func (s *Offers) store(o *Offer) {
+	s.set(mapOffers, o.entry(), o.encode())
+	s.due.add(o.Expires, o.due(), mapOffers+beforeEntry+o.entry())
+	s.unused, s.any = s.unused+1, true
 }
 
 // RemoveOffer removes an offer. Its key stays.
@@ -72,53 +89,71 @@ func (x *Changes) RemoveOffer(o *Offer) {
 	x.Set(mapDue, dueKey(o.Expires, o.due()), nil)
 }
 
-// ClaimKey makes an offer the first with its key. If an older offer has that key, ClaimKey reports a duplicate instead,
-// and the caller must remove the offer.
-func (r Reader) ClaimKey(o *Offer, x *Changes) (duplicate bool, _ error) {
-	first, err := r.state.Lookup(mapOfferKeys, o.keyEntry())
-	if first != nil && string(first) != numberKey(o.Number) {
-		x.Set(mapDue, dueKey(o.Expires, o.keyDue()), nil)
-		return true, nil
+// RenewOffer lets an offer and its key last until a later time.
+func (r Reader) RenewOffer(o *Offer, until time.Time, x *Changes) error {
+	k, err := r.keyOf(o)
+	renewed := *o
+	renewed.Expires, x.Guarded = until, true
+	x.Set(mapDue, dueKey(o.Expires, o.due()), nil)
+	x.Set(mapOffers, o.entry(), renewed.encode())
+	x.Set(mapDue, dueKey(until, o.due()), []byte(mapOffers+beforeEntry+o.entry()))
+	if k != nil {
+		k.expires = until
+		x.setOfferKey(k)
+		x.Set(mapDue, dueKey(o.Expires, k.due()), nil)
+		x.Set(mapDue, dueKey(until, k.due()), []byte(mapOfferKeys+beforeEntry+k.entry))
 	}
-	x.Set(mapOfferKeys, o.keyEntry(), []byte(numberKey(o.Number)))
-	return false, err
+	return err
 }
 
-// OfferKey is the stored idempotency key of an offer.
-type OfferKey struct{ entry string }
-
-// OfferKeys yields the keys of a slot's offers.
-func (r Reader) OfferKeys(s Slot) iter.Seq2[OfferKey, error] {
-	return each(context.Background(), r, mapOfferKeys, s.prefix(), "", smallPage, func(c engine.Cell) (OfferKey, error) { return OfferKey{c.Entry}, nil })
-}
-
-// RemoveOfferKey removes the key of an offer.
-func (x *Changes) RemoveOfferKey(k OfferKey) { x.Set(mapOfferKeys, k.entry, nil) }
-
-// Lapse adds the changes for an entry of the kind OfferLapses to x. It returns the offer that lapses unused, or nil
-// if the entry is for a key, or the offer is gone.
+// Lapse handles an entry of the kind OfferLapses. It returns the entry's offer if that is unused, and the caller must then
+// remove or renew the offer. Otherwise it adds the changes to x.
 func (r Reader) Lapse(e *DueEntry, x *Changes) (*Offer, error) {
-	x.Set(mapDue, dueKey(e.When, e.ID), nil)
 	value, err := r.state.Lookup(e.cell, e.entry)
+	c := engine.Cell{Key: engine.Key{Entry: e.entry}, Value: value}
 	switch {
-	case err != nil:
-		return nil, err
-	case e.cell == mapOffers && value != nil:
-		o, _ := record.DecodeOffer(value) // the caller only logs and counts it
-		x.Set(e.cell, e.entry, nil)
-		return &Offer{o, e.ID.Lo}, nil
-	case e.cell == mapOfferKeys && string(value) == numberKey(e.ID.Lo): // otherwise the key has come again after a purge
-		x.Set(e.cell, e.entry, nil)
+	case value == nil:
+	case e.cell == mapOffers:
+		return decodeOffer(c)
+	default:
+		var k *OfferKey
+		// A key has another number if it has come again after a purge, and a later expiry if it was just renewed.
+		if k, err = decodeOfferKey(c); k != nil && k.number == e.ID.Lo && !k.expires.After(e.When) {
+			x.Set(e.cell, e.entry, nil)
+		}
 	}
-	return nil, nil
+	x.Set(mapDue, dueKey(e.When, e.ID), nil)
+	return nil, err
+}
+
+// fieldNumber is the field that a returned offer has beside those of the op offer: its number plus 1.
+const fieldNumber = 8
+
+func (o *Offer) encode() []byte {
+	var w record.Encoder
+	if w.OfferBody(&o.Offer); o.Returned {
+		w.Uint(fieldNumber, o.Number+1)
+	}
+	return w.Buf
+}
+
+func (o *Offer) decode(b []byte) (err error) {
+	for d := (record.Decoder{Rest: b}); d.Next(); {
+		if d.Field == fieldNumber {
+			o.Returned, o.Number = true, d.Num-1
+		}
+	}
+	o.Offer, err = record.DecodeOffer(b)
+	return err
 }
 
 func decodeOffer(c engine.Cell) (*Offer, error) {
-	o, err := record.DecodeOffer(c.Value)
-	if err != nil || len(c.Entry) < numberSize {
+	o := &Offer{}
+	if err := o.decode(c.Value); err != nil || len(c.Entry) < numberSize {
 		return nil, cmp.Or(err, record.ErrBad)
 	}
-	return &Offer{o, lastNumber(c.Entry)}, nil
+	o.Number = lastNumber(c.Entry)
+	return o, nil
 }
 
 // Offer returns the offer of a slot with a number, or nil.

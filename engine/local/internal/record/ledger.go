@@ -53,6 +53,8 @@ type BookedOp struct {
 	Entries []Entry
 	Done    uint64 // the number of items that leave the sweep's queue
 	Chore   []byte // an item for the end of that queue; nil for none
+	// Guarded is true if a build of format 42 would misread the entries. It is not stored.
+	Guarded bool
 }
 
 // Entry is a change of an entry of the ledger. A nil value removes it.
@@ -68,6 +70,9 @@ func (x *BookedOp) Set(cell, key string, value []byte) {
 
 // Booked writes the op booked.
 func (w *Encoder) Booked(x *BookedOp) {
+	if x.Guarded {
+		w.GuardRuns()
+	}
 	at := w.Open(OpBooked)
 	for _, e := range x.Entries {
 		from := w.Open(1)

@@ -18,6 +18,7 @@ const (
 	FlagKept                 // a tell that failed, and is kept for an operator
 	flagUnbegun              // no attempt of the step has begun
 	FlagStopped              // an error of an invocation for which a cancel holds
+	FlagEvents               // the step of a run leaves events behind: see flow.Flow.LeavesEvents
 )
 
 // Ending is an outcome as it is recorded.

@@ -18,7 +18,7 @@ type ProgressOp struct {
 	Out        engine.Outcome
 	When, Due  time.Time
 	Ran        time.Duration
-	Body       []byte // of undo: the request; ask: the example; loaded: the row
+	Body       []byte // of undo: the request; ask: the example; reply: see ledger.Offer.Envelope; loaded: the row
 	Actor      engine.Actor
 	Method     string
 	Workflow   WorkflowKind // of the op workflow

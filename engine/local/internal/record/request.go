@@ -15,6 +15,7 @@ const (
 	flagRelative
 	flagTracked
 	flagCleansUp
+	flagRepeats
 )
 
 // Request writes the op by which a request enters the flow (or the schedule).
@@ -86,6 +87,9 @@ func RequestFlags(r *engine.Request, scheduled bool) (v uint64) {
 	}
 	if r.CleansUp {
 		v |= flagCleansUp
+	}
+	if r.Repeats {
+		v |= flagRepeats
 	}
 	return v
 }
@@ -190,7 +194,7 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			r.Once, r.Keyed = d.Num&flagOnce != 0, d.Num&flagKeyed != 0
 			r.InPlace, x.Scheduled = d.Num&flagInPlace != 0, d.Num&flagScheduled != 0
 			r.Relative, r.Tracked = d.Num&flagRelative != 0, d.Num&flagTracked != 0
-			r.CleansUp = d.Num&flagCleansUp != 0
+			r.CleansUp, r.Repeats = d.Num&flagCleansUp != 0, d.Num&flagRepeats != 0
 		case 12, 13:
 			d.ID(&r.Waiter, d.Field-12)
 		case 14:

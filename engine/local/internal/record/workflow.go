@@ -30,6 +30,8 @@ const (
 	Wakes
 	// Stays is engine.Stay, with the ids in Body and the explanation in Name. A build of format 42 may skip it.
 	Stays
+	// Closes is engine.Progress.Close for a question that has an answer. An open question gets an op reply with this kind.
+	Closes
 )
 
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.

@@ -41,6 +41,7 @@ type stamp struct {
 	Delegates []told   `json:"delegates,omitempty"` // that it has sent
 	Won       []string `json:"won,omitempty"`       // the values of the delegates with which it has begun
 	Heard     []string `json:"heard,omitempty"`     // describes the answers that it has got
+	Events    []event  `json:"events,omitempty"`    // that a run has received
 }
 
 type told struct {
@@ -74,7 +75,7 @@ func scriptOf(r *engine.Request) int {
 	if r.Method == "run" || r.Method == engine.WorkflowMethod {
 		n, _, err = parsePayload(r.Payload)
 	}
-	if err != nil {
+	if err != nil || reportsEvent(r) {
 		return -1
 	}
 	return n

@@ -239,7 +239,9 @@ func (w *world) askedOnce(name string) bool {
 
 // offerFrom makes the offer for a question that a script is about to ask, as a webhook would that comes early.
 func (w *world) offerFrom(r *run, name string) {
-	err := r.inst.c.Offer(r.try, engine.Offer{Actor: r.inst.id, Name: name, Key: r.counted(r.invocation.id), Value: []byte(r.counted("1"))})
+	o := engine.Offer{Actor: r.inst.id, Name: name, Key: r.counted(r.invocation.id), Value: []byte(r.counted("1"))}
+	err := r.inst.c.Offer(r.try, dispatch.Offer{Offer: o})
+	w.sent(err, o)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if _, known := w.offered[r.invocation.id+name]; !known {

@@ -28,6 +28,7 @@ type checker struct {
 }
 
 func (w *world) check() error {
+	w.awaitReports()
 	if err := w.nothingLeft(); err != nil {
 		return err
 	}
@@ -55,6 +56,7 @@ func (w *world) check() error {
 			return err
 		}
 		c.checkBooks()
+		c.errs = append(c.errs, c.checkEvents())
 		c.errs = append(c.errs, w.state())
 		c.errs = slices.DeleteFunc(c.errs, func(err error) bool { return err == nil })
 	}

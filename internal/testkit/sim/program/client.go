@@ -85,7 +85,7 @@ func (a *asking) try(ctx context.Context, c *dispatch.Component) (*engine.Outcom
 	}
 	switch a.Verb {
 	case Tell:
-		id, err := c.Tell(ctx, call)
+		id, err := a.tell(ctx, c, call)
 		if err == nil {
 			a.id, a.acked = id.String(), true
 		}

@@ -333,7 +333,7 @@ func (w *world) webhook() error {
 	for n, s := range w.p.Scripts {
 		for i, a := range s.Acts {
 			if (a.Verb == Ask || a.Verb == Await) && w.p.inWorkflow(n) {
-				offers = append(offers, engine.Offer{Actor: w.actorOf(n), Name: questionName(n, i), Value: fmt.Appendf(nil, "webhook%d", w.webhooks)})
+				offers = append(offers, engine.Offer{Actor: w.actorOf(n), Name: questionName(n, i, a), Value: fmt.Appendf(nil, "webhook%d.%d", w.webhooks, len(offers))})
 			}
 		}
 	}
@@ -342,7 +342,11 @@ func (w *world) webhook() error {
 	}
 	w.setFull(false)
 	w.note("webhook %d makes its offers", w.webhooks)
-	_, err := w.life.checker.Send(engine.Attempt{}, &engine.Effects{Offers: offers})
+	at, err := w.life.checker.Send(engine.Attempt{}, &engine.Effects{Offers: offers})
+	if err == nil {
+		err = w.life.checker.Wait(context.Background(), at)
+	}
+	w.sent(err, offers...)
 	return err
 }
 
@@ -353,7 +357,7 @@ func (w *world) reply() error {
 	for _, q := range open {
 		w.setFull(false)
 		w.webhooks++
-		w.note("an operator answers %s: %v", q.Name, op.Reply(ctx, q.ID, fmt.Appendf(nil, "reply%d", w.webhooks))) // it may have expired
+		w.note("an operator answers %s: %v", q.Name, w.answer(op, &q, fmt.Sprint("reply", w.webhooks))) // it may have expired
 	}
 	return err
 }

@@ -45,7 +45,7 @@
 //
 // A program of [RandomWorkflows] has workflows beside all that. Every attempt of a run must get what the earlier attempts
 // have got, and its tells, calls and reads happen once. In twins, the runs of one program are suspended, and those of the
-// other stay in memory.
+// other stay in memory. Every acknowledged offer or answer to a run is received once, still waits, or is reported.
 //
 // # Several processes
 //
@@ -176,6 +176,9 @@ type Act struct {
 	Tries     int           // bounds the tries of the action; 0 for no bound
 	Within    time.Duration // the deadline of the request, or the time after which the question expires
 	Offered   bool          // an offer is made before the question is asked
+	Shared    bool          // the question of a run has the name sharedName
+	Late      bool          // the questions that lose the wait are answered right after it
+	Closes    bool          // and then closed
 	Beside    bool          // a run does the act on a goroutine of its own, for which the end of the round waits
 }
 
@@ -199,6 +202,7 @@ type Request struct {
 	Verb   Verb // Call, Go (and wait), Tell
 	Script int
 	Key    string        // idempotency key
+	Offers bool          // the tell to a workflow is an offer that starts the run
 	Within time.Duration // its deadline; 0 for none
 	After  time.Duration // the time for which the client waits first
 }

@@ -98,7 +98,7 @@ func TestBooks(t *testing.T) {
 func inTurns(without, with func(uint64) *program.Program) func(uint64) *program.Program {
 	return func(seed uint64) *program.Program {
 		if seed%2 == 0 || *workflows {
-			return program.WithHabits(with(seed))
+			return program.WithEvents(program.WithHabits(with(seed)))
 		}
 		return program.WithHabits(without(seed))
 	}

@@ -9,11 +9,16 @@ import (
 )
 
 // questionName is the name of all questions of a script, and of the offers for them.
-func questionName(script, act int) string { return fmt.Sprintf("q%d.%d", script, act) }
+func questionName(script, index int, a Act) string {
+	if a.Shared {
+		return sharedName
+	}
+	return fmt.Sprintf("q%d.%d", script, index)
+}
 
 // ask does the acts Ask and Await.
 func (r *run) ask(index int, a Act) *dispatch.Result {
-	name := questionName(r.stamp.Script, index)
+	name := questionName(r.stamp.Script, index, a)
 	if a.Offered {
 		r.w.offerFrom(r, name)
 	}
@@ -104,6 +109,7 @@ func (r *run) heard(a engine.Answered) {
 		r.stamp.Won = append(r.stamp.Won, string(a.Value))
 	} else if r.try.Run() != nil && len(a.Value) > 0 {
 		text += " " + string(a.Value)
+		r.receives(a)
 	}
 	r.stamp.Heard = append(r.stamp.Heard, text)
 	r.w.answerSeen(r, a)

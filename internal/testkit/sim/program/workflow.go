@@ -89,6 +89,7 @@ func (r *run) branch(index int, a Act) (join func() *dispatch.Result) {
 			}
 		}
 		s := &r.stamp
+		s.Events = append(s.Events, b.stamp.Events...)
 		s.Paid, s.Calls, s.Heard = append(s.Paid, b.stamp.Paid...), append(s.Calls, b.stamp.Calls...), append(s.Heard, b.stamp.Heard...)
 		return res
 	}
@@ -108,7 +109,7 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 		}
 		return nil
 	case Await:
-		if res := r.ask(index, Act{Verb: Ask, Within: a.Within, Offered: a.Offered}); res != nil {
+		if res := r.ask(index, Act{Verb: Ask, Within: a.Within, Offered: a.Offered, Shared: a.Shared}); res != nil {
 			return res
 		}
 		return r.await(index, a)
@@ -126,7 +127,7 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 	if r.parts = nil; len(join.Parts) == 0 {
 		return nil
 	}
-	answers, _, err := r.try.Run().Await(r.try, join)
+	answers, first, err := r.try.Run().Await(r.try, join)
 	if stop := r.inst.c.pass(r.try); stop != nil {
 		err = stop
 	}
@@ -152,6 +153,9 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 	r.w.seals(r)
 	r.w.passes(r, place, seen, failure != nil)
 	r.w.waitEnded(r, answers)
+	if err := r.leaveLosers(a, join.Parts, first); err != nil {
+		return r.broken(err)
+	}
 	return r.caught(a, failure)
 }
 

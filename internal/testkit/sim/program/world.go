@@ -38,6 +38,7 @@ type Result struct {
 // world is a program being run.
 type world struct {
 	journals journals
+	events   events
 
 	p        *Program
 	disk     *sim.Disk

@@ -1,0 +1,126 @@
+package flow
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// An event is an offer or an answer to a run of a workflow. It belongs to the run until the code has received it, which
+// the trail records. When a step ends or a question is closed, an answer that was not received goes back among the offers.
+// When the run ends, the sweep turns its offers into reports.
+
+// LeavesEvents reports whether the ending x of p needs record.FlagEvents. The effects of the same record may be nil.
+func (f *Flow) LeavesEvents(p *Pending, x *record.Ending, ef *engine.Effects) bool {
+	switch {
+	case !p.Request.IsRun() || x.Flags&record.FlagKept != 0: // a failed tell may be resumed
+		return false
+	case ef != nil && slices.Contains(ef.Unreached, replay.PageID(0)): // a component of format 42 does not say what it has received
+		return false
+	}
+	return x.Outcome.Tail == nil && f.Ledger.Offers.Unused() > 0 || p.unreceived() != nil
+}
+
+// unreceived returns the answers of p's step that its code has not received.
+func (p *Pending) unreceived() (answers []*Kept) {
+	var trail *replay.Run
+	for i := range p.Keeps {
+		k := &p.Keeps[i]
+		if k.envelope == "" {
+			continue
+		}
+		if trail == nil {
+			trail = p.Trail()
+		}
+		if !trail.Fresh() && !trail.Received(k.ID) {
+			answers = append(answers, k)
+		}
+	}
+	return answers
+}
+
+// leaveEvents applies record.FlagEvents.
+func (f *Flow) leaveEvents(p *Pending, x *record.Ending) {
+	if x.Flags&record.FlagEvents == 0 {
+		return
+	}
+	returned := map[engine.ID]bool{}
+	for _, k := range p.unreceived() {
+		f.returnAnswer(k)
+		returned[k.ID] = true
+	}
+	if len(returned) > 0 { // a failed run that is opened again asks these questions anew
+		f.Rows.touch(p)
+		p.replaceKeeps(slices.DeleteFunc(slices.Clone(p.Keeps), func(k Kept) bool { return returned[k.ID] }))
+	}
+	if x.Outcome.Tail == nil {
+		f.addChore(ledger.Chore{Kind: ledger.RunEnded, Slot: ledger.Slot{Actor: p.Request.Actor}})
+	}
+}
+
+// returnAnswer makes an offer of an entry, which may be nil, if that is an event.
+func (f *Flow) returnAnswer(k *Kept) {
+	if k != nil && k.envelope != "" && k.succeeded() {
+		f.addChore(f.Ledger.Offers.Return([]byte(k.envelope), k.Outcome.Value))
+	}
+}
+
+// writeClose writes the op for engine.Progress.Close, unless the question is closed already.
+func (f *Flow) writeClose(w *record.Encoder, p *Pending, question engine.ID) {
+	r := p.Request
+	x := &record.ProgressOp{Invocation: r.ID, ID: question, Out: engine.ClosedQuestion, When: f.Now(), Actor: r.Actor, Method: r.Method, Workflow: record.Closes}
+	if a, k := p.OpenAsk(question), p.KeptOf(question); a != nil {
+		x.Name = a.Name
+		w.GuardRuns()
+		w.Progress(record.OpReply, x)
+	} else if k != nil && k.kind == keptAnswer {
+		w.GuardRuns()
+		w.Progress(record.OpWorkflow, x)
+	}
+}
+
+// writeHastened writes the op for engine.Progress.Hastens.
+func writeHastened(w *record.Encoder, open, again *engine.Ask) {
+	if open.Expires.IsZero() || again.Expires.Before(open.Expires) {
+		w.GuardRuns()
+		w.Progress(record.OpAsk, record.AskOp(again))
+	}
+}
+
+// dropHastened closes the open question that an op ask replaces, if there is one. A wait for the question goes on.
+func (f *Flow) dropHastened(p *Pending, question engine.ID) {
+	if a := p.OpenAsk(question); a != nil {
+		f.Ledger.Questions.Close(a)
+		rest := slices.DeleteFunc(slices.Clone(p.Asks()), func(x engine.Ask) bool { return x.ID == question })
+		p.owing().asks = rest
+	}
+}
+
+// IsWorkflow reports whether a living component hosts a type as a workflow.
+func (f *Flow) IsWorkflow(typ string) bool {
+	return slices.ContainsFunc(f.Placement.Hosts[typ], func(h Hosting) bool { return h.methods[engine.WorkflowMethod] })
+}
+
+// EventReport returns the report of an offer that no run will receive. The value is the report's argument, and is not
+// in its message, which the log and the role monitor show.
+func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
+	run, event := f.Origin.RunID(o.Actor), fmt.Sprintf("the event %q of %s", o.Name, o.Made.UTC().Format(time.RFC3339))
+	if o.Key != "" {
+		event += fmt.Sprintf(" (key %q)", o.Key)
+	}
+	id := engine.Derive("event", run.String(), strconv.FormatUint(o.Number, 10))
+	return &engine.Request{
+		Frame: engine.Frame{ID: id, Actor: o.Actor}, Step: 1, Method: engine.WorkflowMethod, Payload: o.Value, Created: f.Now(),
+		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
+		After: &engine.After{Failure: &engine.Failure{
+			Code: engine.CodeUnusedEvent, Invocation: run.String(), Actor: o.Actor.String(), Method: engine.WorkflowMethod,
+			Message: fmt.Sprintf("%s was not received: %s. Its value is the input of this report. Deal with the event by hand, and then skip the report", event, why),
+		}},
+	}
+}

@@ -1,0 +1,169 @@
+package local
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// This file has the decisions about the events of runs that need the ledger. The rule is in internal/flow/events.go. While a
+// host of format 42 exists, a run treats its offers as any actor does.
+
+// keepsEvents reports whether the answers to the questions of p are recorded so that they can become offers.
+func (e *Engine) keepsEvents(p *flow.Pending) bool {
+	return p.Request.IsRun() && e.mayWrite(record.OpRuns)
+}
+
+// flagEvents sets record.FlagEvents in an ending that needs it, before the flags in w are patched. mu is held.
+func (e *Engine) flagEvents(w *record.Encoder, p *flow.Pending, x *record.Ending, ef *engine.Effects) {
+	if e.keepsEvents(p) && e.mu.flow.LeavesEvents(p, x, ef) {
+		x.Flags |= record.FlagEvents
+		w.GuardRuns()
+	}
+}
+
+// numberAnswer gives the answer to a question a place in the order of the offers. The chore that it adds to x only
+// takes up that number. mu is held until x is recorded.
+func (e *Engine) numberAnswer(a *engine.Ask, x *ledger.Changes) *ledger.Offer {
+	_, number := e.mu.flow.Ledger.Chores.Range()
+	x.Chore, x.Guarded = (&ledger.Chore{Kind: ledger.QuestionWaits, Slot: ledger.SlotOf(a)}).Encode(), true
+	now := e.set.Now()
+	return &ledger.Offer{Number: number, Offer: engine.Offer{Actor: a.Actor, Name: a.Name, Made: now, Expires: now.Add(e.set.offers)}}
+}
+
+// refuseLateOffers implements engine.Offer.UnlessEnded. mu is not held, so an offer that crosses the end of its run is reported instead.
+func (e *Engine) refuseLateOffers(offers []engine.Offer) error {
+	for i := range offers {
+		o := &offers[i]
+		if !o.UnlessEnded {
+			continue
+		}
+		ended, err := e.ledger.EndedRun(e.origin.RunID(o.Actor))
+		received := false
+		if ended != nil {
+			received, err = e.ledger.WasReceived(o)
+		}
+		if err != nil {
+			return err
+		}
+		if ended != nil && !received {
+			return e.lateOffer(o, ended)
+		}
+	}
+	return nil
+}
+
+// lateOffer returns the refusal of an offer, once no crash can undo the end of its run.
+func (e *Engine) lateOffer(o *engine.Offer, run *ledger.EndedRun) error {
+	if err := e.wait(context.Background(), engine.Position(e.last.Load())); err != nil {
+		return err
+	}
+	return &engine.Error{Code: engine.ErrNotFound, Actor: o.Actor.String(), Err: fmt.Errorf(
+		"the run has ended at %s, and has not received this event %q", run.Ended.UTC().Format(time.RFC3339), o.Name)}
+}
+
+// runState is the state of the run of an actor at one moment.
+type runState struct {
+	id    engine.ID
+	ended bool   // it has ended, and keeps its id
+	moves uint32 // is ledger.Stored.Moves, which a purge changes
+}
+
+func (s sweeper) runOf(a engine.Actor) (runState, error) {
+	run := runState{id: s.e.origin.RunID(a)}
+	s.e.mu.Lock()
+	f := s.e.mu.flow
+	mayHaveEnded := f.Ledger.Runs.Any() && f.Requests[run.id] == nil
+	run.moves = f.Ledger.Stored.Moves(run.id)
+	s.e.mu.Unlock()
+	if !mayHaveEnded || !s.e.mayWrite(record.OpRuns) {
+		return run, nil
+	}
+	ended, err := s.e.ledger.EndedRun(run.id)
+	run.ended = ended != nil
+	return run, err
+}
+
+// reportLeftOffers reports the offers of an ended run with numbers below end.
+func (s sweeper) reportLeftOffers(of ledger.Slot, end uint64) error {
+	return forEach(s.e.ledger.Offers(of), func(o *ledger.Offer) (err error) {
+		if o.Number < end {
+			_, err = s.reportIfEnded(o, &ledger.Changes{})
+		}
+		return err
+	})
+}
+
+// reportIfEnded turns an offer into a report if its run has ended. The entries of earlier are then recorded first. After a
+// purge there is no report, which would bring the actor's data back.
+func (s sweeper) reportIfEnded(o *ledger.Offer, earlier *ledger.Changes) (reported bool, err error) {
+	for !reported && err == nil {
+		var run runState
+		if run, err = s.runOf(o.Actor); !run.ended {
+			break
+		}
+		if earlier.Entries != nil {
+			err = s.book(earlier.TakeEntries())
+			continue
+		}
+		reported, err = s.reportIf(o, "the run has ended", func(f *flow.Flow) bool { return f.Ledger.Stored.Moves(run.id) == run.moves })
+	}
+	return reported, err
+}
+
+// reportIf turns an offer into a report if a condition holds under the mutex.
+func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bool) (reported bool, _ error) {
+	x := &ledger.Changes{}
+	if err := s.e.ledger.NoteReport(o, x); err != nil {
+		return false, err
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	s.e.awaitRoom(len(o.Value))
+	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+		if reported = holds(f); !reported {
+			return 0, nil
+		}
+		report := f.EventReport(o, why)
+		s.remove(o, x)
+		w.Booked(&x.BookedOp)
+		w.Request(report, engine.ID{}, false)
+		s.e.again.Warn("a workflow has not received an event", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "report", report.ID.String())
+		return s.e.recordOp(w, func(at engine.Position) {
+			f.ApplyBooked(&x.BookedOp)
+			f.ApplyRequest(report, 0, engine.ID{}, false, at)
+		})
+	})
+	return reported, err
+}
+
+// shortestRenewal keeps a short parameter offers from filling the journal with renewals.
+const shortestRenewal = time.Minute
+
+// outlastLapse renews an offer whose time is over if its run is open, and reports any other offer to a workflow. It
+// returns false if the offer has to lapse.
+func (s sweeper) outlastLapse(o *ledger.Offer) (bool, error) {
+	if !s.e.mayWrite(record.OpRuns) {
+		return false, nil
+	}
+	open := false
+	if err := s.look(s.e.origin.RunID(o.Actor), func(p *flow.Pending) { open = p.Request.IsRun() }); err != nil {
+		return false, err
+	}
+	if open {
+		x := &ledger.Changes{}
+		if err := s.e.ledger.RenewOffer(o, s.e.set.Now().Add(max(s.e.set.offers, shortestRenewal)), x); err != nil {
+			return false, err
+		}
+		return true, s.book(x)
+	}
+	if reported, err := s.reportIfEnded(o, &ledger.Changes{}); reported || err != nil {
+		return reported, err
+	}
+	return s.reportIf(o, "no run with this id has started", func(f *flow.Flow) bool { return f.IsWorkflow(o.Actor.Type) })
+}
