@@ -52,7 +52,7 @@ import (
 // when the wait is over. It stays if that would repeat a call or a write, or if ctx has a deadline.
 //
 // A cancel ([Future.Cancel]) ends the context of f. Act then returns [ErrCanceled], unless f
-// returns a value or has a recorded result. If the result cannot be
+// returns a value or has a recorded result; see also [CleanUp]. If the result cannot be
 // encoded, is too large, or does not fit T any more ([ErrBadState]), the invocation is parked with
 // its undos, whatever the method returns.
 func Act[T any](ctx context.Context, name string, f func(context.Context) (T, error), opts ...ActOption) (out T, err error) {
@@ -177,7 +177,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 
 // giveUp ends an action without an answer. If the workflow has ended ctx itself, it may go on, and so records the error.
 func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error) {
-	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.try.Canceled()) == nil {
+	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.Canceled()) == nil {
 		return a.GiveUp(a.failureOf(err))
 	}
 	return nil, err

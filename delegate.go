@@ -28,8 +28,9 @@ import (
 // run continues page by page. An error of Delegate is returned by the wait, and by [Question.Err]. It is
 // [ErrDeadlock] for an actor that a caller of the method holds.
 //
-// A [Workflow] waits for its delegates with [Question.Wait], [All] or [Any], and they leave when that wait begins. A
-// delegate to a workflow starts the run; its answer is [ErrKeyReused] if the id has one already.
+// A [Workflow] waits for its delegates with [Question.Wait], [All] or [Any], and they leave at its next wait of any kind.
+// A delegate to a workflow starts the run; its answer is [ErrKeyReused] if the id has one already. A retry or a resume of the
+// workflow resumes a failed delegate, which repeats only its refused and undone steps.
 func Delegate[A, In, Out any](
 	ctx context.Context, name string, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TellOption,
 ) *Question[Out] {

@@ -34,7 +34,7 @@ func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 	if err != nil {
 		return &Question[None]{err: o.app.placed(err)}
 	}
-	q, err := run.Sleep(name, end.moment())
+	q, err := run.Sleep(ctx, name, end.moment())
 	run.LeaveIfResting()
 	return &Question[None]{o.app, q, o.app.placed(err)}
 }
@@ -62,7 +62,7 @@ func (q *Question[T]) question() (*dispatch.Question, error) {
 }
 
 // All lets a workflow wait until all the questions, timers or delegates have their answers, and returns them in that
-// order, each with its value or its error. The delegates leave now, and the limits of [OnAll] hold for them. After a cancel,
+// order, each with its value or its error. The limits of [OnAll] hold for the delegates. After a cancel,
 // All returns [ErrCanceled] when the delegates have ended.
 func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 	parts := make([]Awaitable, len(qs))

@@ -24,6 +24,7 @@ type Ask struct {
 	Example    []byte // of Expect, or only an empty answer as JSON; nil if answers are not checked
 	Asked      time.Time
 	Expires    time.Time // zero: never
+	Shielded   bool      `cbor:",omitempty"` // a cancel leaves the question open
 
 	Offer *Offer // only for AskQuery.Offers; the other fields are then zero
 }

@@ -156,3 +156,12 @@ func parseID(s string) (id ID, ok bool) {
 	}
 	return ID{}, false
 }
+
+// SetOf returns some ids as a set.
+func SetOf(ids []ID) map[ID]bool {
+	set := make(map[ID]bool, len(ids))
+	for _, id := range ids {
+		set[id] = true
+	}
+	return set
+}

@@ -35,6 +35,10 @@ type Progress struct {
 	Poll ID `cbor:",omitzero"`
 	// Join opens a join for the delegates among the requests of the same record.
 	Join *Delegated `cbor:",omitempty"`
+	// Shielded is true, with Suspends, if a cancel ends none of Awaits.
+	Shielded bool `cbor:",omitempty"`
+	// DropUndos drops the undos that only an error would send.
+	DropUndos *DropUndos `cbor:",omitempty"`
 	// Withdraw is a join that gets the answer ErrCanceled if it is still open.
 	Withdraw ID `cbor:",omitzero"`
 	// Hastens is true if Ask replaces the open question with its id, provided that it expires earlier.

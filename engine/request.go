@@ -111,6 +111,8 @@ type Request struct {
 	// CleansUp is true for the calls and delegates of an undo or a deferred method, at any depth. A
 	// cancel of their actor spares them.
 	CleansUp bool
+	// Shielded is true for a call or a delegate from a scope for clean-up. It inherits no cancel and no deadline.
+	Shielded bool
 	// Tracked is true for a tell whose sender can ask for its outcome. An error with a code of
 	// the application is then an answer, and is not parked.
 	Tracked bool
@@ -190,6 +192,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		Generation: r.Generation,
 		KeyScope:   r.KeyScope,
 		CleansUp:   r.CleansUp,
+		Shielded:   r.Shielded,
 		Delegation: r.Delegation,
 	}
 }

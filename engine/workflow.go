@@ -17,8 +17,11 @@ const WorkflowMethod = "@workflow"
 // DefaultKeep is the default of Type.Keep.
 const DefaultKeep = 7 * 24 * time.Hour
 
-// OpenLimitOfRun takes the place of OpenLimit in a run, whose branches may each wait for a question or for delegates.
+// OpenLimitOfRun takes the place of OpenLimit in a run, whose branches may each wait for a question.
 const OpenLimitOfRun = 256
+
+// JoinLimit bounds the open joins of a run. A delegate that is awaited alone has a join of its own.
+const JoinLimit = DelegateLimit + OpenLimitOfRun
 
 // RunID returns the id of the runs of a workflow's actor.
 func (o Origin) RunID(a Actor) ID { return o.KeyID(a, WorkflowMethod) }
@@ -66,6 +69,19 @@ const (
 type Delegated struct {
 	Question ID // names the join
 	Join
+	Shielded bool     `cbor:",omitempty"` // a cancel of the run does not reach the delegates
+	Renews   *Renewal `cbor:",omitempty"` // nil unless the only delegate has failed before
+}
+
+// Renewal asks the engine to resume a failed delegate with its record, so that it repeats no step that stands.
+type Renewal struct {
+	Joins   []ID     // the earlier joins of the delegate
+	Failure *Failure // its last error, which answers the join if the delegate cannot be resumed
+}
+
+// DropUndos declares the effects of a run final.
+type DropUndos struct {
+	Except []ID // the actions, calls and delegates whose successes the code has not got
 }
 
 // Stay says why the attempt of a run is in memory and makes no step. The zero Stay says that the attempt has gone on.

@@ -15,7 +15,7 @@ const flow = "A." + engine.WorkflowMethod
 
 // sleep lets a run sleep for an hour, and returns the error of that.
 func (s *Scene) sleep(name string) string {
-	q, err := s.try.Run().Sleep(name, time.Now().Add(time.Hour))
+	q, err := s.try.Run().Sleep(s.try, name, time.Now().Add(time.Hour))
 	return s.await(true, err, q)
 }
 

@@ -238,7 +238,7 @@ func (e *Engine) applied(p engine.Position) {
 	for len(f.Decided) > 0 {
 		d := f.Decided[0]
 		f.Decided = f.Decided[1:]
-		if d.Status != flow.InFlow || d.Child != nil || d.Hosted() && !mutant.Is(mutant.EndedAtOnce) {
+		if d.Status != flow.InFlow || d.Child != nil || d.OwesCleanUp() || d.Hosted() && !mutant.Is(mutant.EndedAtOnce) {
 			continue
 		}
 		if _, err := e.conclude(d, d.Ending, record.FlagOperator); err != nil {

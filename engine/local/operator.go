@@ -220,7 +220,7 @@ func decided(p *flow.Pending) error {
 // mu is held.
 func (e *Engine) cancelCallees(p *flow.Pending) {
 	for c := range e.awaited(p) {
-		if !c.Nested() || c.Request.Undo != nil {
+		if !c.InheritsCancel() {
 			continue
 		}
 		if c.HasBegun() || c.Request.Step > 1 {

@@ -78,6 +78,9 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 		if err := e.placeDelegates(by, sent); err != nil {
 			return 0, err
 		}
+		if g.Join.Renews != nil {
+			return s.renew(by, sent)
+		}
 	}
 	if g := sent.Progress; g != nil && g.Hastens {
 		g.Hastens = e.mayWrite(record.OpRuns)

@@ -92,7 +92,7 @@ func (e *Engine) spread(p *flow.Pending) error {
 		return err
 	}
 	e.mu.flow.Interrupt(p)
-	for _, join := range p.OpenJoins() {
+	for _, join := range p.JoinsToCancel() {
 		if err := cmp.Or(e.cancelJoin(join, m.Reason), e.interruptDelegates(join)); err != nil {
 			return err
 		}
@@ -102,7 +102,7 @@ func (e *Engine) spread(p *flow.Pending) error {
 	}
 	var replies []*record.ProgressOp
 	for _, a := range p.Asks() {
-		if a.Name != "" { // a join waits for the answers of the cancelled
+		if a.Name != "" && !a.Shielded { // a join waits for the answers of the cancelled
 			replies = append(replies, e.mu.flow.CanceledReply(&a, m))
 		}
 	}
@@ -113,7 +113,7 @@ func (e *Engine) spread(p *flow.Pending) error {
 		e.searchDeadlock(p)
 	}
 	for c := range e.awaited(p) {
-		if c.Nested() && c.Request.Undo == nil {
+		if c.InheritsCancel() {
 			if err := e.spread(c); err != nil {
 				return err
 			}
@@ -168,13 +168,13 @@ func (e *Engine) interruptTree(p *flow.Pending) error {
 	if p.Status == flow.InFlow {
 		e.mu.flow.Interrupt(p)
 	}
-	for _, join := range p.OpenJoins() {
+	for _, join := range p.JoinsToCancel() {
 		if err := e.interruptDelegates(join); err != nil {
 			return err
 		}
 	}
 	for c := range e.awaited(p) {
-		if c.Nested() && c.Request.Undo == nil {
+		if c.InheritsCancel() {
 			if err := e.interruptTree(c); err != nil {
 				return err
 			}

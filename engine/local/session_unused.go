@@ -84,7 +84,9 @@ func (e *Engine) placeDelegates(by engine.Attempt, ef *engine.Effects) error {
 	e.mu.Unlock()
 	for _, r := range ef.Requests {
 		if g := r.Delegation; g != nil {
-			g.Above, g.Deadline, g.OfRun = above, deadline, ofRun
+			if g.OfRun = ofRun; !r.Shielded {
+				g.Above, g.Deadline = above, deadline
+			}
 		}
 	}
 	return err

@@ -129,6 +129,7 @@ func (o operator) addRun(ids []engine.ID, a engine.Actor) ([]engine.ID, error) {
 
 // addJoinsOfRun counts the delegates for which a run waits. mu is not held.
 func (e *Engine) addJoinsOfRun(in *engine.Info, links bool, now time.Time) error {
+	counted := 0
 	for i := range in.Waits {
 		w := &in.Waits[i]
 		if w.Join.IsZero() {
@@ -139,6 +140,9 @@ func (e *Engine) addJoinsOfRun(in *engine.Info, links bool, now time.Time) error
 			return err
 		}
 		in.Tally, in.Why = w.Tally, in.Explain(now)
+		if counted++; counted == engine.TallyLinks { // each count reads the ledger
+			break
+		}
 	}
 	return nil
 }

@@ -266,5 +266,7 @@ const (
 // The values of Event.Op in a note about the run of a workflow.
 const (
 	OpSuspends = "suspends" // the run leaves the line of its actor
+	OpReopens  = "reopens"  // an invocation that has ended with an error is resumed
+	OpFinal    = "final"    // the run drops the undo of Callee
 	OpWakes    = "wakes"    // the run enters that line again, at the end
 )

@@ -21,19 +21,20 @@ type Action struct {
 
 	showing showing
 
-	attempt *Attempt
-	id      engine.ID
-	name    string
-	undo    *Call
-	next    time.Time       // when its first try in this attempt is due
-	outcome *engine.Outcome // once it is recorded
-	began   time.Time
-	tries   int            // that have ended without an answer
-	named   int            // those of them after which the provider has named the wait
-	doubt   bool           // an earlier try may have happened
-	acting  bool           // it counts in progress.acting
-	ended   bool           // it has a value or a refusal
-	permit  *engine.Permit // that each try needs; nil without a limit
+	attempt  *Attempt
+	id       engine.ID
+	name     string
+	undo     *Call
+	next     time.Time       // when its first try in this attempt is due
+	outcome  *engine.Outcome // once it is recorded
+	began    time.Time
+	tries    int            // that have ended without an answer
+	named    int            // those of them after which the provider has named the wait
+	doubt    bool           // an earlier try may have happened
+	shielded bool           // see cleanup.go
+	acting   bool           // it counts in progress.acting
+	ended    bool           // it has a value or a refusal
+	permit   *engine.Permit // that each try needs; nil without a limit
 
 	// Guarded by Component.mu.
 	claim  *claim      // of the present try
@@ -84,6 +85,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	if undo == nil && attempt.listsKeys() {
 		attempt.noteWithoutUndo(a)
 	}
+	attempt.run.noteUndo(a.id, step, undo)
 	a.Handover = attempt.run.open(step, nil)
 	return a, nil
 }
@@ -93,6 +95,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 // ErrCanceled after a cancel. The caller must call Close if the code may run.
 func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	attempt, mayRun := a.attempt, false
+	a.shielded = shielded(ctx)
 	defer func() {
 		if !mayRun {
 			a.Handover.takeIfBroken()
@@ -103,7 +106,9 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		return a.Handover.abandonAgain(ctx)
 	}
 	if err == nil && a.Kept == nil {
-		err = a.abandon()
+		if err = a.abandon(); err != nil && recorded == nil {
+			a.logRefused()
+		}
 	}
 	if err != nil || a.Kept != nil {
 		return cmp.Or(a.handOver(replay.Ended), err)
@@ -133,7 +138,9 @@ func (a *Action) handOver(how replay.How) error {
 	}
 	end := a.attempt.run.endOf(a.id, a.outcome, a.Kept != nil)
 	if a.outcome == nil {
-		end.How = how
+		if end.How = how; how == replay.Ended && a.cancelHolds() {
+			end.How = replay.Canceled
+		}
 	}
 	return a.Handover.take(end)
 }
@@ -184,7 +191,7 @@ func (a *Action) withdraw() {
 // Close ends an action, and returns when its method may go on.
 func (a *Action) Close() {
 	how := replay.Unrecorded
-	if a.attempt.e.canceled() != nil {
+	if a.cancelHolds() {
 		how = replay.Ended
 	}
 	if a.release() {

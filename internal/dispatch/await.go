@@ -20,12 +20,12 @@ type inRun struct {
 	step   *replay.Step
 	sleep  bool
 	closed bool            // see Question.Close
-	join   engine.ID       // of a delegate that has left
 	taken  *engine.Outcome // the answer, once a wait has returned it
+	departing
 }
 
 // Sleep begins a sleep, unless an earlier attempt has. The run waits for its end with Await.
-func (r *Run) Sleep(name string, until time.Time) (*Question, error) {
+func (r *Run) Sleep(ctx context.Context, name string, until time.Time) (*Question, error) {
 	if name == "" {
 		return nil, r.attempt.errorf(engine.ErrBadMethod, "the sleep has no name")
 	}
@@ -42,7 +42,7 @@ func (r *Run) Sleep(name string, until time.Time) (*Question, error) {
 		return nil, err
 	}
 	r.sleeps.Store(true)
-	return &Question{attempt: r.attempt, ask: engine.Ask{ID: n.ID, Name: name}, inRun: inRun{step: n.step, sleep: true}}, nil
+	return &Question{attempt: r.attempt, ask: engine.Ask{ID: n.ID, Name: name, Shielded: shielded(ctx)}, inRun: inRun{step: n.step, sleep: true}}, nil
 }
 
 // longestWait bounds a sleep, a delay and a deadline, so that their times can be recorded.
@@ -54,6 +54,8 @@ type Awaiting struct {
 	join     *Join
 	number   int   // orders the waits of an attempt
 	decision *note // nil for one question or sleep, whose own record says how it has ended
+	shielded bool  // no cancel ends the wait
+	due      int   // counts the delegates that the code has made before the wait
 	known    bool  // the code has had the answers before
 
 	// The goroutine that calls Answers sets these before it takes its turn.
@@ -80,7 +82,7 @@ func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
 	}
 	r.c.mu.Lock()
 	r.awaits++
-	w := &Awaiting{join: j, number: r.awaits, known: len(j.Parts) == 0 || len(j.Parts) == 1 && j.Parts[0].taken != nil}
+	w := &Awaiting{join: j, number: r.awaits, shielded: j.shielded(), known: len(j.Parts) == 0 || len(j.Parts) == 1 && j.Parts[0].taken != nil}
 	r.c.mu.Unlock()
 	var step *replay.Step
 	switch {
@@ -89,18 +91,26 @@ func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
 	case len(j.Parts) == 1 && !j.Parts[0].IsDelegate():
 		step = j.Parts[0].step
 	default:
-		kind := replay.Any
-		if j.All {
-			kind = replay.All
-		}
+		kind := j.kind()
 		n, err := r.beginNote(kind, engine.Derive(kind.String(), slices.Sorted(slices.Values(j.ids()))...).String(), nil)
 		if err != nil {
 			return nil, err
 		}
 		w.decision, step = &n, n.step
 	}
+	r.groupDelegates(w)
 	w.Handover = r.open(step, w.leave)
 	return w, nil
+}
+
+func (j *Join) kind() replay.Kind {
+	switch {
+	case !j.All:
+		return replay.Any
+	case slices.ContainsFunc(j.Parts, func(q *Question) bool { return !q.IsDelegate() }):
+		return replay.All
+	}
+	return replay.AllDelegates
 }
 
 func (j *Join) ids() []string {
@@ -126,7 +136,7 @@ func (r *Run) checkAwait(j *Join) error {
 	return attempt.Check()
 }
 
-// Answers returns the answers in the order of the parts, or the first answer and its position. The delegates leave now.
+// Answers returns the answers in the order of the parts, or the first answer and its position. The delegates of the run leave now.
 // A wait for the first cancels the other delegates, and leaves the other questions and sleeps open. After a cancel, Answers
 // returns ErrCanceled when the delegates have ended.
 func (w *Awaiting) Answers(ctx context.Context) (answers []engine.Answered, first int, err error) {
@@ -147,14 +157,19 @@ func (w *Awaiting) Answers(ctx context.Context) (answers []engine.Answered, firs
 }
 
 func (w *Awaiting) work(ctx context.Context) (_ replay.End, err error) {
-	if w.decision == nil {
+	switch err = w.sendDelegates(); {
+	case err != nil:
+	case w.decision == nil:
 		_, err = w.firstOf(ctx, w.join.Parts)
-	} else {
+	default:
 		err = w.decide(ctx)
 	}
-	if w.isOver = err == nil; err != nil {
+	if w.isOver = err == nil; engine.CodeOf(err) == engine.ErrCanceled {
+		return replay.End{How: replay.Canceled, Happened: time.Now()}, err
+	} else if err != nil {
 		return replay.End{Happened: time.Now()}, err
 	}
+	w.noteFailedDelegates()
 	return w.end, nil
 }
 
@@ -181,27 +196,30 @@ func (w *Awaiting) leave(got bool) {
 func (w *Awaiting) decide(ctx context.Context) (err error) {
 	r, j, n := w.run, w.join, w.decision
 	if n.Result != nil && !mutant.Is(mutant.WinnerForgotten) {
-		w.first, w.end = max(0, slices.Index(j.ids(), string(n.Result.Value))), r.endOf(n.ID, nil, true)
-		if !j.All { // a resume may have renewed a question that had expired
+		w.first, w.end = w.recordedWinner(), r.endOf(n.ID, nil, true)
+		if !j.All { // a resume may have renewed a question that had expired, or a delegate
 			_, err = w.firstOf(ctx, j.Parts[w.first:w.first+1])
 			return err
 		}
 		return w.all(ctx)
-	}
-	if r.attempt.Canceled() == nil {
-		if err := r.sendDelegates(j); err != nil {
-			return err
-		}
 	}
 	if j.All {
 		err = w.all(ctx)
 	} else {
 		w.first, err = w.any(ctx)
 	}
-	if err = cmp.Or(err, r.attempt.Canceled()); err != nil {
+	if !w.shielded {
+		err = cmp.Or(err, r.attempt.Canceled())
+	}
+	if err != nil {
 		return err
 	}
 	return r.keep(engine.Result{ID: n.ID, Name: n.step.Kind.String(), Note: engine.NoteRead, Outcome: engine.Outcome{Value: []byte(j.Parts[w.first].ID().String())}})
+}
+
+// recordedWinner returns the position of the part that the recorded decision names.
+func (w *Awaiting) recordedWinner() int {
+	return max(0, slices.Index(w.join.ids(), string(w.decision.Result.Value)))
 }
 
 // all waits for each part. The delegates go first, so that they have ended when a cancel ends a sleep.
@@ -235,7 +253,7 @@ func (w *Awaiting) any(ctx context.Context) (first int, err error) {
 		if o != nil || join.IsZero() {
 			continue
 		}
-		if attempt.Canceled() == nil {
+		if !q.cancelHolds() {
 			err = attempt.note(engine.Progress{Withdraw: join})
 		}
 		if err == nil {
@@ -266,16 +284,17 @@ func (r *Run) setLost(q *Question, lost bool) {
 }
 
 // takeLost returns the oldest open question with a name for which the code has stopped waiting, or nil. The run may be nil.
-func (r *Run) takeLost(name string) *Question {
+func (r *Run) takeLost(name string, shielded bool) *Question {
 	if r == nil {
 		return nil
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if len(r.lost[name]) == 0 {
+	i := slices.IndexFunc(r.lost[name], func(q *Question) bool { return q.ask.Shielded == shielded })
+	if i < 0 {
 		return nil
 	}
-	q := r.lost[name][0]
+	q := r.lost[name][i]
 	r.setLost(q, false)
 	return q
 }

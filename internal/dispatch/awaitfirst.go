@@ -35,6 +35,9 @@ type wait struct {
 	timer     *time.Timer
 	ended     bool          // an answer has come, or the time is up
 	over      chan struct{} // is closed then
+
+	joins        map[engine.ID]bool // among the questions
+	endsAtCancel bool               // a sleep is not shielded
 }
 
 // rank orders the parts of a wait that are all over when the run looks at them. The lowest is first.
@@ -52,7 +55,7 @@ const (
 // outcome returns the answer to a question of a run, or nil. Component.mu is held, as for the two functions that follow.
 func (q *Question) outcome() (*engine.Outcome, rank) {
 	if q.delegate != nil {
-		return q.attempt.run.resultOfDelegate(q)
+		return q.attempt.run.resultIn(q.join, q.step.Unique)
 	}
 	switch m := q.record(); {
 	case m == nil || m.ID != q.ask.ID:
@@ -60,7 +63,7 @@ func (q *Question) outcome() (*engine.Outcome, rank) {
 		return m.Result, slept
 	case m.Result != nil:
 		return m.Result, answered
-	case q.sleep && !m.Next.After(time.Now()) && q.attempt.e.canceled() == nil:
+	case q.sleep && !m.Next.After(time.Now()) && !q.cancelHolds():
 		return nil, due
 	}
 	return nil, open
@@ -128,19 +131,20 @@ func (w *Awaiting) noteEnd(q *Question, r rank) {
 
 // waitFor returns the wait for some parts. It is empty if a cancel has ended them all.
 func (w *Awaiting) waitFor(parts []*Question) *wait {
-	r, x := w.run, &wait{of: w, over: make(chan struct{})}
+	r, x := w.run, &wait{of: w, joins: map[engine.ID]bool{}, over: make(chan struct{})}
 	for _, q := range parts {
 		switch o, _ := q.outcome(); {
 		case o != nil:
 		case q.delegate != nil:
-			if !q.join.IsZero() && !slices.Contains(x.questions, q.join) {
-				x.questions = append(x.questions, q.join)
+			if !q.join.IsZero() && !x.joins[q.join] {
+				x.questions, x.joins[q.join] = append(x.questions, q.join), true
 			}
 		case !q.sleep:
 			if x.questions = append(x.questions, q.ID()); x.poll.IsZero() && r.sleeps.Load() && r.c.polls() {
 				x.poll = r.c.session.NewID()
 			}
-		case r.attempt.e.canceled() == nil:
+		case !q.cancelHolds():
+			x.endsAtCancel = x.endsAtCancel || !q.ask.Shielded
 			x.sleeps = append(x.sleeps, q.ID())
 			if end := q.record().Next; x.until.IsZero() || end.Before(x.until) {
 				x.until = end
@@ -160,7 +164,7 @@ func (c *Component) polls() bool {
 func (r *Run) block(ctx context.Context, w *wait) error {
 	attempt, poll := r.attempt, w.poll
 	canceled := attempt.progress.Load().canceled
-	if w.sleeps == nil && attempt.Canceled() != nil {
+	if !w.endsAtCancel && attempt.Canceled() != nil {
 		canceled = nil
 	}
 	defer r.listen(w)()
@@ -273,25 +277,24 @@ func (r *Run) listen(w *wait) (stop func()) {
 	}
 }
 
-// hear takes the answer to a question, a join or a poll. Component.mu is held, as for blockedInOrder.
+// hear takes the answer to a question, a join or a poll. Component.mu is held, as for the functions that follow.
 func (w *wait) hear(answer engine.Response) {
 	if answer.ID == w.poll {
 		w.poll = engine.ID{}
 		w.settle()
 		return
 	}
-	attempt := w.of.run.attempt
+	w.of.run.attempt.noteAnswer(answer, w.joins[answer.ID])
+	w.end()
+}
+
+func (attempt *Attempt) noteAnswer(answer engine.Response, join bool) {
 	if m := attempt.e.history.find(answer.ID); m == nil || m.Result == nil {
 		attempt.progress.Load().size += len(answer.Outcome.Value)
-		attempt.e.history.note(engine.Made{ID: answer.ID, Result: answer.Outcome, Failed: answer.Outcome.Failure != nil && !w.isJoin(answer.ID), When: answer.When})
+		attempt.e.history.note(engine.Made{ID: answer.ID, Result: answer.Outcome, Failed: answer.Outcome.Failure != nil && !join, Join: join, When: answer.When})
 	}
-	w.end()
 }
 
 func (r *Run) blockedInOrder() []*wait {
 	return slices.SortedFunc(maps.Keys(r.blocked), func(x, y *wait) int { return cmp.Compare(x.of.number, y.of.number) })
-}
-
-func (w *wait) isJoin(id engine.ID) bool {
-	return slices.ContainsFunc(w.of.join.Parts, func(q *Question) bool { return q.join == id })
 }

@@ -45,6 +45,10 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if err := attempt.request(p, &call); err != nil {
 		return nil, err
 	}
+	if shielded(ctx) {
+		p.req.Shielded, p.req.CleansUp = true, true
+	}
+	attempt.run.noteUndo(p.id, step, call.Undo)
 	e := effectsOfCall(&p.req, &call)
 	defer e.free()
 	if call.Undo != nil {

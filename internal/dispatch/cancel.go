@@ -120,7 +120,10 @@ func (a *Action) OnCancel(f func()) {
 	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if a.attempt.e.canceled() != nil {
+	if a.shielded {
+		return
+	}
+	if a.cancelHolds() {
 		f()
 		return
 	}
@@ -149,7 +152,7 @@ func (attempt *Attempt) interruptActions() {
 // returns the error for the method, and the caller records nothing: whatever the code says, the
 // cancel may have cut it off after its effect.
 func (a *Action) Interrupted() error {
-	if a.attempt.e.canceled() == nil {
+	if !a.cancelHolds() {
 		return nil
 	}
 	a.doubt = true
@@ -159,8 +162,11 @@ func (a *Action) Interrupted() error {
 // abandon returns ErrCanceled if a cancel holds: the rule abandon. The undo of an action in doubt is
 // then sent at every end, since the method may catch the error.
 func (a *Action) abandon() error {
+	if !a.cancelHolds() {
+		return nil
+	}
 	err := a.attempt.canceled(a.doubt)
-	if err == nil || !a.doubt {
+	if !a.doubt {
 		return err
 	}
 	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true} // the try of a lost attempt may not be on record

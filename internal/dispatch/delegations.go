@@ -3,22 +3,26 @@ package dispatch
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// The delegates of a run leave when it begins to wait for them, as one join. A note in the same record lists their names,
-// so a later attempt finds each delegate by its name, also if a release has changed the wait.
+// The delegates of a run leave in joins (departures.go). A note in the same record lists their names, so a later attempt finds
+// each delegate by its name, also if a release has changed the wait. A renewed delegate leaves again, in a new join.
 
-// delegations knows the delegates of a run that have left.
+// delegations knows the delegates of a run.
 type delegations struct {
-	// left has the delegates of earlier attempts, by name. It is nil before the attempt's first delegate.
-	left map[string]*departure
+	// left has the departures of earlier attempts by the names of their delegates, the oldest first. It is filled on demand.
+	left map[string][]*departure
 	// results has the decoded answers of joins.
 	results map[engine.ID]map[string]*engine.Outcome
 	// made lists the delegates that the attempt has made.
 	made []*Question
+	// grouped counts those that a wait has followed, and handled those of them that have had their chance to leave.
+	grouped, handled int
+	sending          chan struct{} // has an element while delegates leave; nil before the first delegate
 }
 
 // departure is the note of a join.
@@ -29,7 +33,7 @@ type departure struct {
 
 func joinOf(note engine.ID) engine.ID { return engine.Derive("join", note.String()) }
 
-// delegateOnce is the part of Delegate that belongs to a run. It gives the request its id.
+// delegateOnce begins the step of a delegate, and gives the request its id.
 func (r *Run) delegateOnce(q *Question, call *Call) (err error) {
 	req := q.delegate
 	if q.step, _, err = r.begin(replay.Delegate, q.Name(), inputOf(call)); err != nil {
@@ -38,121 +42,149 @@ func (r *Run) delegateOnce(q *Question, call *Call) (err error) {
 	if req.Delegation.Name = q.step.Unique; !req.Keyed {
 		req.ID = r.idOf("delegate", q.step.Unique)
 	}
-	r.c.mu.Lock()
-	defer r.c.mu.Unlock()
-	r.made = append(r.made, q)
-	d := r.departures()[q.step.Unique]
-	if d == nil {
-		return nil
-	}
-	q.join = d.join
-	r.attempt.e.history.reach(d.join)
-	if d.unreached--; d.unreached == 0 {
-		r.attempt.e.history.reach(d.note)
-	}
 	return nil
 }
 
-// departures returns delegations.left. Component.mu is held.
-func (r *Run) departures() map[string]*departure {
+// addDelegate takes a delegate whose request is complete, and finds its join.
+func (r *Run) addDelegate(q *Question) {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if r.sending == nil {
+		r.sending = make(chan struct{}, 1)
+	}
+	q.number, r.made = len(r.made), append(r.made, q)
+	for _, d := range r.departures()[q.step.Unique] {
+		q.join = d.join
+		r.attempt.e.history.reach(d.join)
+		if d.unreached--; d.unreached == 0 {
+			r.attempt.e.history.reach(d.note)
+		}
+	}
+	if q.renewal = r.renewalOf(q.step.Unique); q.renewal != nil {
+		q.join = engine.ID{}
+	}
+}
+
+// departures returns delegations.left. Component.mu is held, as for renewalOf.
+func (r *Run) departures() map[string][]*departure {
 	if r.left != nil {
 		return r.left
 	}
-	r.left, r.results = map[string]*departure{}, map[engine.ID]map[string]*engine.Outcome{}
+	r.left, r.results = map[string][]*departure{}, map[engine.ID]map[string]*engine.Outcome{}
+	var notes []*made
 	for _, m := range r.attempt.e.history {
-		var names []string
-		if m.Note != engine.NoteDelegates || json.Unmarshal(m.Result.Value, &names) != nil {
-			continue
+		if m.Note == engine.NoteDelegates {
+			notes = append(notes, m)
 		}
+	}
+	slices.SortFunc(notes, func(x, y *made) int { return cmp.Compare(x.order, y.order) })
+	for _, m := range notes {
+		var names []string
+		_ = json.Unmarshal(m.Result.Value, &names) // openJoin has encoded them
 		d := &departure{note: m.ID, join: joinOf(m.ID), unreached: len(names)}
 		for _, name := range names {
-			r.left[name] = d
+			r.left[name] = append(r.left[name], d)
 		}
 	}
 	return r.left
 }
 
-// sendDelegates opens a join for the delegates of a wait that have not left.
-func (r *Run) sendDelegates(j *Join) error {
-	var parts []*Question
-	var names []string
-	var effects engine.Effects
-	opened, size := &engine.Delegated{Join: engine.Join{All: j.All}}, 0
-	r.c.mu.Lock()
-	for _, q := range j.Parts {
-		if q.delegate != nil && q.join.IsZero() {
-			parts, names, effects.Requests = append(parts, q), append(names, q.step.Unique), append(effects.Requests, q.delegate)
-			opened.Delegates, size = append(opened.Delegates, q.ID()), size+len(q.delegate.Payload)
-		}
-	}
-	r.c.mu.Unlock()
-	if parts == nil {
+// renewalOf returns nil unless a delegate has failed, and a retry or a resume has renewed its last join.
+func (r *Run) renewalOf(name string) *engine.Renewal {
+	all := r.departures()[name]
+	if len(all) == 0 || !r.c.polls() {
 		return nil
 	}
-	if len(parts) > engine.DelegateLimit {
-		return r.attempt.errorf(engine.ErrTooLarge, "the wait has %d delegates, and the limit is %d: wait for them page by page", len(parts), engine.DelegateLimit)
+	last := all[len(all)-1].join
+	if m := r.attempt.e.history.find(last); m == nil || !m.Renewed {
+		return nil
 	}
-	if err := cmp.Or(engine.CheckSize("the list of the delegates", size, r.c.cfg.OutcomeLimit), r.attempt.checkRuns(effects.Requests)); err != nil {
-		return err
+	o, _ := r.resultIn(last, name)
+	if o.Failure == nil {
+		return nil
 	}
-	id := r.idOf("delegates", names[0])
-	opened.Question, opened.Total = joinOf(id), len(parts)
-	for i, req := range effects.Requests {
-		req.Delegation.Join, req.Delegation.Index, req.Delegation.Any = opened.Question, i, !j.All
+	renewal := &engine.Renewal{Failure: o.Failure}
+	for _, d := range all {
+		renewal.Joins = append(renewal.Joins, d.join)
 	}
-	list, _ := json.Marshal(names) // they are UTF-8
-	err := r.sendNoted(effects, engine.Progress{Join: opened, Results: []engine.Result{
-		{ID: id, Name: names[0], Note: engine.NoteDelegates, Outcome: engine.Outcome{Value: list}},
-	}})
-	if err != nil {
-		return err
-	}
-	r.c.mu.Lock()
-	defer r.c.mu.Unlock()
-	for _, q := range parts {
-		q.join = opened.Question
-	}
-	return nil
+	return renewal
 }
 
-// checkRuns returns an error if two delegates of one record would start the same run.
-func (attempt *Attempt) checkRuns(requests []*engine.Request) error {
-	var seen map[engine.ID]bool
-	for _, r := range requests {
-		if r.Delegation == nil || !r.Keyed {
-			continue
+// noteFailedDelegates makes the end of a wait a refusal if the code gets the error of a delegate.
+func (w *Awaiting) noteFailedDelegates() {
+	var joins []engine.ID
+	w.run.c.mu.Lock()
+	defer w.run.c.mu.Unlock()
+	for i, q := range w.join.Parts {
+		if o, _ := q.outcome(); q.IsDelegate() && (w.join.All || i == w.first) && o.Failure != nil {
+			joins = append(joins, q.join)
 		}
-		if seen[r.ID] {
-			return attempt.errorf(engine.ErrKeyReused, "two delegates would start the workflow %v: give each run its own id", r.Actor)
-		}
-		if seen == nil {
-			seen = map[engine.ID]bool{}
-		}
-		seen[r.ID] = true
 	}
-	return nil
+	if joins = slices.Compact(joins); joins != nil {
+		w.end.How, w.end.Refusal, w.end.Also = replay.Refused, joins[0], joins[1:]
+	}
+}
+
+// unheardJoins returns the joins whose answers the attempt does not have. The engine may have them.
+func (r *Run) unheardJoins() (joins []engine.ID) {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	h := r.attempt.e.history
+	for _, m := range h {
+		if m.Note == engine.NoteDelegates && h.find(joinOf(m.ID)) == nil {
+			joins = append(joins, joinOf(m.ID))
+		}
+	}
+	slices.SortFunc(joins, engine.ID.Compare)
+	return joins
+}
+
+// withdrawJoins gets the answers to all joins of a run, which may be nil, before its step succeeds. Otherwise unusedDelegates
+// would miss a success for which no wait has listened.
+func (r *Run) withdrawJoins() {
+	if r == nil {
+		return
+	}
+	for _, join := range r.unheardJoins() {
+		p := &Wait{c: r.c, id: join, ready: make(chan struct{})}
+		r.c.mu.Lock()
+		r.c.addWait(join, p)
+		r.c.mu.Unlock()
+		if r.attempt.note(engine.Progress{Withdraw: join, Awaits: []engine.ID{join}}) == nil { // if it is refused, so is the outcome
+			select {
+			case <-p.ready:
+			case <-r.attempt.Done():
+			}
+		}
+		if r.c.dropWait(p); !p.settled.Load() {
+			return
+		}
+		r.c.mu.Lock()
+		r.attempt.noteAnswer(p.resp, true)
+		r.c.mu.Unlock()
+	}
 }
 
 // lostDelegate is the answer of a delegate that was canceled, since something else was first.
 var lostDelegate = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "the delegate has lost a wait for any")}
 
-// resultOfDelegate is Question.outcome for a delegate. Component.mu is held.
-func (r *Run) resultOfDelegate(q *Question) (*engine.Outcome, rank) {
-	m := r.attempt.e.history.find(q.join)
+// resultIn is Question.outcome for a delegate in a join, which is zero until the delegate has left. Component.mu is held.
+func (r *Run) resultIn(join engine.ID, name string) (*engine.Outcome, rank) {
+	m := r.attempt.e.history.find(join)
 	switch {
-	case q.join.IsZero() || m == nil || m.Result == nil:
+	case join.IsZero() || m == nil || m.Result == nil:
 		return nil, open
 	case m.Result.Failure != nil:
 		return m.Result, withdrawn
 	}
-	if r.results[q.join] == nil {
+	if r.results[join] == nil {
 		all, _ := engine.DecodeAnswers(m.Result.Value) // the engine has encoded them
-		r.results[q.join] = make(map[string]*engine.Outcome, len(all))
+		r.results[join] = make(map[string]*engine.Outcome, len(all))
 		for i := range all {
-			r.results[q.join][all[i].Name] = &all[i].Outcome
+			r.results[join][all[i].Name] = &all[i].Outcome
 		}
 	}
-	switch o := r.results[q.join][q.step.Unique]; {
+	switch o := r.results[join][name]; {
 	case o == nil:
 		return lostDelegate, withdrawn
 	case o.Failure != nil:
@@ -162,7 +194,7 @@ func (r *Run) resultOfDelegate(q *Question) (*engine.Outcome, rank) {
 	}
 }
 
-// unusedDelegates returns the delegates of a run that have succeeded, and whose wait has ended with an error such as a cancel.
+// unusedDelegates returns the delegates of a run that have succeeded, and whose results the code has not got.
 func (r *Run) unusedDelegates() (ids []engine.ID) {
 	if r == nil {
 		return nil
@@ -177,17 +209,17 @@ func (r *Run) unusedDelegates() (ids []engine.ID) {
 	return ids
 }
 
-// unsentDelegate returns an error if a run that succeeds has made a delegate for which it has never waited.
-func (r *Run) unsentDelegate() *engine.Failure {
+// unawaitedDelegate returns an error if a run that succeeds has made a delegate for which it has never waited.
+func (r *Run) unawaitedDelegate() *engine.Failure {
 	if r == nil {
 		return nil
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	for _, q := range r.made {
-		if q.join.IsZero() && r.attempt.e.canceled() == nil {
+		if !q.awaited && r.attempt.e.canceled() == nil {
 			return failureOf(r.attempt.errorf(engine.ErrBadMethod,
-				"the workflow has ended without waiting for the delegate %q, which leaves only then: wait for it, or use a tell", q.Name()))
+				"the workflow has ended without waiting for the delegate %q, which cannot outlive it: wait for it, or use a tell", q.Name()))
 		}
 	}
 	return nil

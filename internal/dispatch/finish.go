@@ -103,6 +103,9 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 		attempt.eff.Effects = engine.Effects{}
 		attempt.discard()
 	}
+	if v.Failure == nil {
+		attempt.run.withdrawJoins()
+	}
 	attempt.eff.Began = attempt.began
 	if attempt.n > 1 {
 		c.mu.Lock()
@@ -189,7 +192,7 @@ func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
 	if err != nil {
 		return failureOf(err)
 	}
-	if f := attempt.run.unsentDelegate(); f != nil {
+	if f := attempt.run.unawaitedDelegate(); f != nil {
 		return f
 	}
 	attempt.mu.Lock()

@@ -80,9 +80,12 @@ func (h history) unreached() (ids []engine.ID) {
 // renew has the next attempt make anew what has failed, as the engine does after Session.Retry. An action in doubt
 // keeps its key, and counts its tries from the beginning.
 func (h history) renew(s *engine.Setback) {
+	unseen := engine.SetOf(s.Unseen)
 	for _, m := range h {
 		switch {
-		case m.Note != 0, s.KeepsRefusals && !m.Temporary, slices.Contains(s.Unseen, m.ID):
+		case m.Note != 0, s.KeepsRefusals && !m.Temporary, unseen[m.ID]:
+		case m.Join:
+			m.Renewed = true
 		case m.Doubt:
 			m.Made = engine.Made{ID: m.ID, Doubt: true}
 		case m.Failed:

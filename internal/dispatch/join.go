@@ -15,7 +15,7 @@ type Join struct {
 }
 
 // Delegate makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the
-// attempt, which must be a Tail with the question in its Join. In a run it leaves with Await. For call.Undo see engine.Delegation.
+// attempt, which must be a Tail with the question in its Join. In a run it leaves at the next wait. For call.Undo see engine.Delegation.
 func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
 	c := attempt.c
 	call.labels = attempt.labels(ctx)
@@ -31,8 +31,9 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 	c.request(p, &call, engine.KindTell)
 	r := new(p.req) // 10,000 of them do not keep their Waits alive
 	r.Delegation = &engine.Delegation{For: attempt.req.ID, Name: name}
-	r.CleansUp = attempt.cleansUp()
-	q := &Question{attempt: attempt, ask: engine.Ask{Name: name}, delegate: r}
+	r.Shielded = attempt.run != nil && shielded(ctx)
+	r.CleansUp = attempt.cleansUp() || r.Shielded
+	q := &Question{attempt: attempt, ask: engine.Ask{Name: name, Shielded: r.Shielded}, delegate: r}
 	if attempt.run != nil {
 		if err := attempt.run.delegateOnce(q, &call); err != nil {
 			return nil, err
@@ -47,6 +48,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		r.Delegation.Undo = undo
 	}
 	if attempt.run != nil {
+		attempt.run.addDelegate(q)
 		return q, nil
 	}
 	attempt.mu.Lock()

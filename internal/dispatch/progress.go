@@ -20,9 +20,10 @@ type progress struct {
 	// withoutUndo has the names of the actions without an undo, by their keys. It is filled only if listsKeys.
 	withoutUndo map[engine.ID]string
 	// unsure holds the results that were sent lazily, and may not be recorded.
-	unsure    []engine.Result
-	canceled  chan struct{} // closed by a cancel, and when an operator has ended the invocation
-	listening []*Action     // see OnCancel
+	unsure        []engine.Result
+	canceled      chan struct{} // closed by a cancel, and when an operator has ended the invocation
+	refusalLogged atomic.Bool   // see logRefused
+	listening     []*Action     // see OnCancel
 
 	open    map[engine.ID]openAction
 	fault   *engine.Failure // why the invocation is parked when its code has returned
@@ -66,7 +67,7 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 		return m, attempt.errorf(engine.ErrBadMethod, "the %s has no name", what)
 	case used:
 		return m, attempt.errorf(engine.ErrKeyReused, "the step has the %s %q twice: give each its own name, in a loop with the key of the item", what, name)
-	case len(g.named) >= engine.ProgressLimit:
+	case len(g.named) >= engine.ProgressLimit && attempt.run == nil: // package replay counts the steps of a run
 		return m, attempt.errorf(engine.ErrTooLarge, "the step has %d actions and questions, which is the limit: continue with a tail call", len(g.named))
 	case m.Result != nil:
 		g.size += len(m.Result.Value)
@@ -98,16 +99,22 @@ func (attempt *Attempt) interrupt() {
 	}
 }
 
-// pause waits for a channel. The attempt keeps its turn, but does not count as running.
-func pause[T any](ctx context.Context, attempt *Attempt, until <-chan T) (err error) {
+// pause waits for a channel, or for a cancel unless the wait is shielded. The attempt keeps its turn, but does not count as running.
+func pause[T any](ctx context.Context, attempt *Attempt, until <-chan T, shielded bool) (err error) {
 	attempt.seat.leave()
 	attempt.c.idly(attempt.e.actor, func() {
-		select {
-		case <-until:
-		case <-attempt.progress.Load().canceled:
-		case <-attempt.Done():
-		case <-ctx.Done():
-			err = context.Cause(ctx)
+		for canceled := attempt.progress.Load().canceled; ; canceled = nil {
+			select {
+			case <-until:
+			case <-canceled:
+				if shielded && attempt.overruled() == nil {
+					continue
+				}
+			case <-attempt.Done():
+			case <-ctx.Done():
+				err = context.Cause(ctx)
+			}
+			return
 		}
 	})
 	attempt.seat.retake()

@@ -21,9 +21,9 @@ type Question struct {
 
 // Ask records a question, unless an earlier attempt has. It expires after within, if that is
 // positive. See engine.Ask for subject and example, and BeginAction for the errors.
-func (attempt *Attempt) Ask(_ context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
+func (attempt *Attempt) Ask(ctx context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
 	c, r := attempt.c, attempt.req
-	if q := attempt.run.takeLost(name); q != nil {
+	if q := attempt.run.takeLost(name, shielded(ctx)); q != nil {
 		return q, q.hasten(within)
 	}
 	step, unique, err := attempt.run.begin(replay.Question, name, nil)
@@ -35,7 +35,7 @@ func (attempt *Attempt) Ask(_ context.Context, name string, subject, example []b
 		return nil, err
 	}
 	q := &Question{attempt: attempt, inRun: inRun{step: step}, ask: engine.Ask{
-		ID: m.ID, Name: name, Invocation: r.ID, Actor: r.Actor, Method: r.Method, Subject: subject, Example: example, Asked: time.Now(),
+		ID: m.ID, Name: name, Invocation: r.ID, Actor: r.Actor, Method: r.Method, Subject: subject, Example: example, Asked: time.Now(), Shielded: shielded(ctx),
 	}}
 	if within > 0 {
 		q.ask.Expires = q.ask.Asked.Add(within)
@@ -98,7 +98,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	if err := attempt.note(engine.Progress{Ask: &q.ask, Waits: true}); err != nil { // for an answer that is there
 		return nil, err
 	}
-	if err := pause(ctx, attempt, p.ready); err != nil {
+	if err := pause(ctx, attempt, p.ready, q.ask.Shielded); err != nil {
 		return nil, err
 	}
 	if !p.settled.Load() {
@@ -117,7 +117,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 // unrenewed returns engine.Setback.Unseen.
 func (attempt *Attempt) unrenewed() (ids []engine.ID) {
 	if attempt.run != nil {
-		ids = attempt.run.finalRefusals()
+		ids = append(attempt.run.finalRefusals(), attempt.run.unheardJoins()...)
 	} else {
 		ids = attempt.finalRefusals()
 	}

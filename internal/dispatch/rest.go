@@ -57,7 +57,7 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 			attempt.settle(announce)
 		}
 	}
-	if err := pause(ctx, attempt, until); err != nil {
+	if err := pause(ctx, attempt, until, a.shielded); err != nil {
 		return err
 	}
 	return a.abandon()
@@ -101,7 +101,7 @@ func (attempt *Attempt) mayRest() bool {
 // idleness describes the waiting actions of an attempt, and reports whether it has no other action and no call.
 func (attempt *Attempt) idleness() (s replay.Idleness, waits bool) {
 	e, g := attempt.e, attempt.progress.Load()
-	if attempt.over.Load() || e.overruling.Load() != nil || e.canceled() != nil || g.fault != nil || g.live > len(g.waiters) || !attempt.quiet() {
+	if attempt.over.Load() || e.overruling.Load() != nil || e.canceled() != nil && !attempt.run.onlyCleansUp() || g.fault != nil || g.live > len(g.waiters) || !attempt.quiet() {
 		return s, false
 	}
 	s.Now, s.Repeatable = time.Now(), e.actor.typ.ActionsOnly || attempt.c.cfg.Sleepers < 0

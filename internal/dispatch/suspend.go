@@ -20,11 +20,15 @@ type idleness struct {
 	idleSince time.Time
 	timer     *time.Timer
 	// suspendedFor is engine.Progress.Awaits once the attempt has ended in order to be suspended.
-	suspendedFor []engine.ID
+	suspendedFor      []engine.ID
+	suspendedShielded bool // is engine.Progress.Shielded then
 }
 
 // patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
 const patience = time.Second
+
+// mostInStay bounds engine.Stay.Awaits, which a run with thousands of delegates records again after each answer.
+const mostInStay = 512
 
 // saveAfter is the time after which a run that waits for a call records the ends that it has seen since its last record.
 const saveAfter = time.Second
@@ -65,6 +69,7 @@ func (r *Run) stopWatching() {
 // leaveIfIdle ends the attempt of a run that only waits. A run that stays in memory records its trail.
 func (r *Run) leaveIfIdle() {
 	attempt := r.attempt
+	r.sendForOpenWaits()
 	r.c.mu.Lock()
 	where, again := r.whereabouts()
 	switch {
@@ -81,7 +86,8 @@ func (r *Run) leaveIfIdle() {
 	if where != replay.Stay {
 		r.watchForStall()
 	} else if r.stay == nil && r.onlyWaits() && !slices.ContainsFunc(attempt.progress.Load().waiters, (*Action).awaitsPermit) {
-		r.setStay(&engine.Stay{Awaits: r.awaited()})
+		awaited := r.awaited()
+		r.setStay(&engine.Stay{Awaits: awaited[:min(len(awaited), mostInStay)]})
 	}
 	saves := !r.returned && !attempt.over.Load() && r.replay.Unsaved() && r.replay.Count(replay.Working) > 0
 	r.c.mu.Unlock()
@@ -95,7 +101,7 @@ func (r *Run) leaveIfIdle() {
 // whereabouts returns what replay.Idleness.Where returns. Component.mu is held, as for the functions that follow.
 func (r *Run) whereabouts() (replay.Whereabouts, time.Duration) {
 	s, waits := r.attempt.idleness()
-	if !waits || !r.onlyWaits() {
+	if !waits || !r.onlyWaits() || r.owesDelegates() {
 		return replay.Stay, 0
 	}
 	s.SuspendAfter, s.For = r.suspendAfter(), s.Now.Sub(r.idleSince)
@@ -122,15 +128,20 @@ func (r *Run) onlyWaits() bool {
 		!r.returned && !r.attempt.over.Load() && !r.replay.Expects()
 }
 
-// awaited returns the sleeps, questions, joins and actions for which the run waits.
+// awaited returns the sleeps, questions, joins and actions for which the run waits. The waits for only delegates are last.
 func (r *Run) awaited() (ids []engine.ID) {
+	var joins []engine.ID
 	for _, w := range r.blockedInOrder() {
-		ids = append(append(ids, w.sleeps...), w.questions...)
+		if ids = append(ids, w.sleeps...); len(w.joins) == len(w.questions) {
+			joins = append(joins, w.questions...)
+		} else {
+			ids = append(ids, w.questions...)
+		}
 	}
 	for _, a := range r.attempt.progress.Load().waiters {
 		ids = append(ids, a.id)
 	}
-	return ids
+	return append(ids, joins...)
 }
 
 func (r *Run) warnOfGoroutines() {
@@ -143,6 +154,7 @@ func (r *Run) warnOfGoroutines() {
 // beginSuspension ends the attempt of an idle run as a context.
 func (r *Run) beginSuspension() {
 	r.suspendedFor, r.attempt.progress.Load().rests = r.awaited(), true
+	r.suspendedShielded = r.onlyCleansUp()
 	r.attempt.close(errRests)
 }
 
@@ -154,7 +166,7 @@ func (c *Component) recordSuspension(attempt *Attempt) *entry {
 		attempt.traceKind(trace.Rest)
 		attempt.traceKind(trace.Gone)
 	}
-	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: attempt.run.suspendedFor})
+	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: attempt.run.suspendedFor, Shielded: attempt.run.suspendedShielded})
 	switch {
 	case err == nil:
 		return c.leave(e, true)

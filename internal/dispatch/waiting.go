@@ -244,7 +244,7 @@ func (attempt *Attempt) AwaitRoom() error {
 	c.mu.Unlock()
 	var err error
 	if waits {
-		err = pause(context.Background(), attempt, admit)
+		err = pause(context.Background(), attempt, admit, false)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -24,6 +24,7 @@ type Run struct {
 	inherited *made
 	recording chan struct{}  // has an element for each record that is under way
 	draws     map[string]int // counts the random values by their names
+	undoable  []undoable     // see openUndos
 	tooMany   bool           // the code has been told of the limit of steps
 
 	handovers
@@ -67,8 +68,9 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	defer c.mu.Unlock()
 	r.replay.Renew(func(id engine.ID) bool {
 		m := e.history.find(id)
-		return m == nil || m.ID != id || !m.Failed
+		return m == nil || m.ID != id || m.Renewed || !m.Failed && !m.Join
 	})
+	r.replay.RenewDelegates(func(name string) bool { return r.renewalOf(name) != nil })
 	if r.replay.Fresh() {
 		r.inherited = e.history.newestResult()
 	}

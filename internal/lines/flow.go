@@ -43,6 +43,9 @@ func describeFlow(m *Message, r *engine.Request) {
 
 // labelled returns ctx with the labels of m, if it has its own.
 func (m *Message) labelled(ctx context.Context) context.Context {
+	if m.CleanUp {
+		ctx = dispatch.Shield(ctx)
+	}
 	if m.Labels == nil {
 		return ctx
 	}
@@ -227,7 +230,7 @@ func (r *run) ask(ctx context.Context, m *Message) *Message {
 	if err != nil {
 		return done(m.N, nil, err)
 	}
-	q, err := r.try.Ask(ctx, m.Name, m.Input, expected, m.Within.deadline())
+	q, err := r.try.Ask(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
 	if err != nil {
 		return done(m.N, nil, err)
 	}

@@ -75,8 +75,9 @@ type Rest struct {
 	Reason string   `json:"reason,omitempty"`
 
 	Backoff *Backoff          `json:"backoff,omitempty"`
-	Also    []Limit           `json:"also,omitempty"` // the limits of an action besides Under
-	Stay    bool              `json:"stay,omitempty"` // the method must not rest
+	Also    []Limit           `json:"also,omitempty"`     // the limits of an action besides Under
+	CleanUp bool              `json:"clean_up,omitempty"` // the step begins in a scope for clean-up
+	Stay    bool              `json:"stay,omitempty"`     // the method must not rest
 	Months  int               `json:"months,omitempty"`
 	Due     time.Time         `json:"due,omitzero"`
 	All     []json.RawMessage `json:"all,omitzero"`

@@ -12,7 +12,7 @@ import (
 // abilityWorkflows has the method engine.WorkflowMethod, keep in a type, the ops sleep, wait and idle, and rests in a cancel.
 const abilityWorkflows = "workflows"
 
-// abilityReplay has the ops abandon, patched, note and park, the input of an action, and the recorded clock. An
+// abilityReplay has the ops abandon, patched, drop_undos, note and park, the member clean_up, the input of an action, and the recorded clock. An
 // application with it answers idle while its actions run.
 const abilityReplay = "replay"
 
@@ -55,7 +55,7 @@ func (w *workflowRun) stamp(m *Message) {
 func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
-	case "ask", "close", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
+	case "ask", "close", "sleep", "patched", "drop_undos", "note", "answer", "find", "holders", "stop", "select", "count", "status":
 	case "call", "start", "attach", "wait", "await":
 		w.release()
 	case "act", "acted":
@@ -140,6 +140,8 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 		err = w.closeQuestion(m)
 	case "sleep":
 		return w.sleep(m)
+	case "drop_undos":
+		err = w.steps.DropUndos()
 	case "patched":
 		o = valued(w.steps.Patched(m.Name))
 	case "note":

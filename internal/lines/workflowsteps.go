@@ -82,7 +82,7 @@ func (w *workflowRun) sleep(m *Message) *Message {
 	if m.due().IsZero() {
 		return done(m.N, nil, errorf(engine.ErrBadMethod, "the sleep %q needs a duration or a time", m.Name))
 	}
-	q, err := w.steps.Sleep(m.Name, m.due())
+	q, err := w.steps.Sleep(m.labelled(w.try), m.Name, m.due())
 	if err != nil {
 		return done(m.N, nil, err)
 	}

@@ -92,6 +92,7 @@ func (r *Run) handOver(w *Wait, now time.Time) {
 	if r.close(w); isWait && w.step.begin != nil {
 		r.waitedUntil = max(r.waitedUntil, w.step.begin.place)
 	}
+	w.step.got = w.end.How == Ended
 	e := w.recorded
 	if r.lastWasNew = e == nil; e != nil {
 		e.done, r.cursor, r.clock = true, max(r.cursor, e.place), e.time

@@ -182,25 +182,27 @@ func (r *Run) Patched(name string, replays bool) bool {
 }
 
 // Refusals returns the refusals that the code has seen, and for each whether it is final: an effect has begun, or a
-// wait has ended, since the code saw it. It is called before any replay.
+// wait has ended, since the code saw it. The end of a delegate is no such wait, as that of a call is none. It is called before any replay.
 func (r *Run) Refusals() map[engine.ID]bool {
 	final, followed, effect := map[engine.ID]bool{}, false, false
-	newest := map[*Step]engine.ID{}
+	newest := map[*Step][]engine.ID{}
 	for _, e := range slices.Backward(r.trail) {
 		switch {
 		case e.done: // a renewed step keeps the place of its first beginning, which is behind the refusal's first end
-			if id, refused := newest[e.step]; refused && effect && e.end != nil && e.end.isRefusal() {
-				final[id] = true
+			for _, id := range newest[e.step] {
+				final[id] = final[id] || effect && e.end != nil && e.end.isRefusal()
 			}
 		case e.end == nil:
 			effect = effect || e.step.stands()
 			followed = followed || effect
 		default:
 			if e.end.isRefusal() {
-				newest[e.step] = e.end.Refusal
-				final[e.end.Refusal] = followed
+				newest[e.step] = e.end.refusals()
+				for _, id := range newest[e.step] {
+					final[id] = followed
+				}
 			}
-			followed = followed || kinds[e.step.Kind].wait && e.end.How != Abandoned
+			followed = followed || kinds[e.step.Kind].wait && e.step.Kind != AllDelegates && e.end.How != Abandoned
 		}
 	}
 	return final
@@ -239,7 +241,7 @@ func (r *Run) Renew(renewed func(refusal engine.ID) bool) {
 	for _, e := range r.trail {
 		switch {
 		case e.done || e.end == nil:
-		case e.end.isRefusal() && renewed(e.end.Refusal):
+		case e.end.isRefusal() && slices.ContainsFunc(e.end.refusals(), renewed):
 			if behind = true; e.end.How == Refused {
 				r.mark(e.step, spent)
 			}

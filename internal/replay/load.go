@@ -130,6 +130,10 @@ func (l *loader) readEnd() {
 	e := &event{step: l.step(), wait: l.below(math.MaxInt32), time: int64(l.number()), end: &End{How: How(l.below(int(Unrecorded)))}}
 	if e.end.isRefusal() {
 		e.end.Refusal = engine.ID{Hi: l.number(), Lo: l.number()}
+		for len(l.rest) > 0 && l.rest[0] == tagAlso {
+			l.rest = l.rest[1:]
+			e.end.Also = append(e.end.Also, engine.ID{Hi: l.number(), Lo: l.number()})
+		}
 	} else if e.end.How == Failed {
 		e.end.Failure = engine.Fail(engine.Code(l.text()), l.text())
 	}

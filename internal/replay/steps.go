@@ -28,6 +28,8 @@ const (
 	All
 	Any
 	Read
+	AllDelegates // All for delegates only; it shares its names with All
+	DropUndos
 )
 
 var kinds = [...]struct {
@@ -48,6 +50,8 @@ var kinds = [...]struct {
 	All:             {word: "all", wait: true},
 	Any:             {word: "any", result: true, wait: true},
 	Read:            {word: "read", result: true},
+	AllDelegates:    {word: "all", wait: true},
+	DropUndos:       {word: "drop", effect: true},
 }
 
 // String returns the word for a kind. The ids of stored notes are derived from it.
@@ -69,6 +73,7 @@ type Step struct {
 	marks  mark
 	added  bool // a release has added it before the frontier
 	lent   bool
+	got    bool // see Succeeded
 	open   bool // it counts in name.open
 
 	voidUpTo int // the number of the last event that a redo has taken from it
@@ -88,7 +93,8 @@ const (
 type records struct {
 	steps  []*Step // by their numbers
 	names  map[nameKey]*name
-	begun  int // counts the steps of the attempt, apart from delegates
+	begun  int // counts the steps of the attempt, apart from delegates and joins
+	joins  int // counts the first waits for delegates, so that each of engine.DelegateLimit can have its own
 	last   *Step
 	loans  []*Conflict // that are not settled
 	report *Conflict
@@ -127,7 +133,9 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 	if anonymous && n != nil && n.open > 0 && r.Unordered() {
 		return nil, ErrAmbiguous
 	}
-	if kind != Delegate {
+	if kind == AllDelegates && r.joins < engine.DelegateLimit {
+		r.joins++
+	} else if kind != Delegate {
 		if r.begun++; r.begun > engine.ProgressLimit {
 			return nil, ErrTooMany
 		}
@@ -263,6 +271,12 @@ func (r *Run) newStep(kind Kind, text string, in Input) *Step {
 // Last returns the step to which the code has come last, or nil.
 func (r *Run) Last() *Step { return r.last }
 
+// Added reports whether a release has added the step before the frontier.
+func (s *Step) Added() bool { return s.added }
+
+// Succeeded reports whether the code has got the value of an action or a call in this attempt.
+func (s *Step) Succeeded() bool { return s.got }
+
 // Close says that the code has stopped waiting for a step. See ErrAmbiguous.
 func (s *Step) Close() {
 	if s.open {
@@ -273,7 +287,7 @@ func (s *Step) Close() {
 
 // String names the step in a message.
 func (s *Step) String() string {
-	if s.Kind == All || s.Kind == Any {
+	if s.Kind == All || s.Kind == AllDelegates || s.Kind == Any {
 		return fmt.Sprintf("a wait for %v", s.Kind)
 	}
 	return fmt.Sprintf("the %v %q", s.Kind, s.Unique)

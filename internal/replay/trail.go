@@ -11,6 +11,7 @@ import (
 //
 //	begins    kind, name, digest, excerpt    a step; steps are numbered from 0
 //	ends      step, wait, time, how, ...     the end of a step's n-th wait; then the id of a refusal, or a code and a message
+//	also      id                             a further refusal of the end before it
 //	inserts   event                          the next events stand before this one; 0: at the end
 //	renews    step, wait                     that end no longer counts
 //	marks     step, marks                    see mark
@@ -35,6 +36,8 @@ const (
 	tagAccepts
 	tagReceives
 )
+
+const tagAlso = 16
 
 // event is the beginning or an end of a step, from an earlier attempt.
 type event struct {
@@ -121,6 +124,9 @@ func (r *Run) writeEnd(w *Wait) {
 	r.write(tagEnds, uint64(w.step.number), uint64(w.nth), uint64(r.clock), uint64(w.end.How))
 	if w.end.isRefusal() {
 		r.writeNumbers(w.end.Refusal.Hi, w.end.Refusal.Lo)
+		for _, id := range w.end.Also {
+			r.write(tagAlso, id.Hi, id.Lo)
+		}
 	} else if w.end.How == Failed {
 		r.writeText(w.end.Failure.Code)
 		r.writeText(w.end.Failure.Message)

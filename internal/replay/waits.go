@@ -13,18 +13,20 @@ type How uint8
 
 // The ways in which a wait ends.
 const (
-	Ended          How = iota // with something that each attempt finds again: a value, or a cancel
+	Ended          How = iota // with something that each attempt finds again, such as a value
 	Refused                   // with a recorded error, which a retry or a resume may renew
 	RefusedInDoubt            // likewise, and the step may have happened
 	Failed                    // with an error of Pawl that only the trail has
 	Abandoned                 // the code has stopped waiting
+	Canceled                  // with the cancel of the run, which each attempt finds again
 	Unrecorded                // with nothing that another attempt could use, as after a panic
 )
 
 // End is the end of a wait.
 type End struct {
 	How     How
-	Refusal engine.ID       // of the refused action, call or question
+	Refusal engine.ID       // of the refused action, call or question, or of a join with a failed delegate
+	Also    []engine.ID     // the further such joins of the wait
 	Failure *engine.Failure // for Failed
 	// Happened and then Order sort the new ends that are ready together.
 	Happened time.Time
@@ -34,6 +36,8 @@ type End struct {
 }
 
 func (e *End) isRefusal() bool { return e.How == Refused || e.How == RefusedInDoubt }
+
+func (e *End) refusals() []engine.ID { return append(slices.Clip(e.Also), e.Refusal) }
 
 // Wait is the wait of a piece of code for an end. The driver owns the memory, and sets the exported fields before Open.
 type Wait struct {
@@ -151,7 +155,9 @@ func (r *Run) Taken(w *Wait, now time.Time) {
 
 // Abandon ends a wait that its code has given up. The end may have been handed over, if the two have crossed.
 func (r *Run) Abandon(w *Wait) error {
-	r.close(w)
+	if r.close(w); w.step != nil {
+		w.step.got = false
+	}
 	switch e := w.recorded; {
 	case w.step == nil:
 	case e == nil:

@@ -87,21 +87,22 @@ type Checker struct {
 	failed error // the first violation; later events are not checked
 	recent recent
 
-	s         spec.State
-	cells     cells                    // S, by hashes
-	sessions  map[uint64]bool          // sessions that have joined; true while they live
-	seen      map[seenKey]uint64       // a bit for each numbered event
-	of        map[spec.Attempt]uint64  // the session of an attempt in E
-	retried   map[spec.ID]spec.Attempt // attempts that asked for another one; in E until it is known which rule applies
-	caller    map[spec.ID]spec.ID      // the caller of each nested invocation without an outcome
-	scheduled map[spec.ID]spec.Message // tells that are not in F yet
-	reminders map[reminder]bool        // reminders that are set, or have been due for the last time
-	early     map[spec.ID]uint64       // the record for which an early attempt has not waited
-	rests     map[spec.ID]uint64       // the record on which the next attempt depends
-	debts     map[spec.ID][]debt       // the undos of each invocation
-	decided   map[spec.ID]bool         // invocations whose outcome an operator has set
-	outcomes  map[spec.ID]outcome      // final outcomes, and the answers for parked invocations
-	resumed   map[spec.ID][]outcome    // the answers that parked invocations have had before, which may still be on their way
+	s          spec.State
+	cells      cells                    // S, by hashes
+	sessions   map[uint64]bool          // sessions that have joined; true while they live
+	seen       map[seenKey]uint64       // a bit for each numbered event
+	of         map[spec.Attempt]uint64  // the session of an attempt in E
+	retried    map[spec.ID]spec.Attempt // attempts that asked for another one; in E until it is known which rule applies
+	caller     map[spec.ID]spec.ID      // the caller of each nested invocation without an outcome
+	scheduled  map[spec.ID]spec.Message // tells that are not in F yet
+	reminders  map[reminder]bool        // reminders that are set, or have been due for the last time
+	early      map[spec.ID]uint64       // the record for which an early attempt has not waited
+	rests      map[spec.ID]uint64       // the record on which the next attempt depends
+	debts      map[spec.ID][]debt       // the undos of each invocation
+	decided    map[spec.ID]bool         // invocations whose outcome an operator has set
+	outcomes   map[spec.ID]outcome      // final outcomes, and the answers for parked invocations
+	reopenable map[spec.ID]failedTell   // the tells that have ended with an error, and may be reopened
+	resumed    map[spec.ID][]outcome    // the answers that parked invocations have had before, which may still be on their way
 
 	atOnce         bool   // a record is committed when it is made
 	newest, commit uint64 // positions of records
@@ -121,21 +122,22 @@ type outcome struct{ value spec.Value }
 // New returns a checker of an empty trace.
 func New(o Options) *Checker {
 	return &Checker{
-		o:         o,
-		cells:     cells{},
-		sessions:  map[uint64]bool{},
-		seen:      map[seenKey]uint64{},
-		of:        map[spec.Attempt]uint64{},
-		retried:   map[spec.ID]spec.Attempt{},
-		caller:    map[spec.ID]spec.ID{},
-		scheduled: map[spec.ID]spec.Message{},
-		reminders: map[reminder]bool{},
-		early:     map[spec.ID]uint64{},
-		rests:     map[spec.ID]uint64{},
-		debts:     map[spec.ID][]debt{},
-		decided:   map[spec.ID]bool{},
-		resumed:   map[spec.ID][]outcome{},
-		outcomes:  map[spec.ID]outcome{},
+		o:          o,
+		cells:      cells{},
+		sessions:   map[uint64]bool{},
+		seen:       map[seenKey]uint64{},
+		of:         map[spec.Attempt]uint64{},
+		retried:    map[spec.ID]spec.Attempt{},
+		caller:     map[spec.ID]spec.ID{},
+		scheduled:  map[spec.ID]spec.Message{},
+		reminders:  map[reminder]bool{},
+		early:      map[spec.ID]uint64{},
+		rests:      map[spec.ID]uint64{},
+		debts:      map[spec.ID][]debt{},
+		decided:    map[spec.ID]bool{},
+		reopenable: map[spec.ID]failedTell{},
+		resumed:    map[spec.ID][]outcome{},
+		outcomes:   map[spec.ID]outcome{},
 	}
 }
 

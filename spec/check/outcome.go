@@ -36,6 +36,9 @@ func (c *Checker) outcome(e *trace.Event) error {
 			return broken(2, "the outcome is %s, but an operator has set it to %s", v, q.Verdict)
 		}
 	}
+	if e.End == trace.EndError && !e.Forced {
+		c.noteFailed(id)
+	}
 	var kept []spec.Message
 	if e.Kept {
 		kept = slices.DeleteFunc(slices.Clone(c.s.Kept), func(m spec.Message) bool { return m.Return != id })

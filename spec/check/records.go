@@ -97,6 +97,10 @@ func (c *Checker) noted(e *trace.Event) error {
 	switch e.Op {
 	case trace.OpSuspends:
 		return c.s.Suspend(spec.ID(e.ID))
+	case trace.OpReopens:
+		return c.reopen(e)
+	case trace.OpFinal:
+		c.forgive(spec.ID(e.ID), e.Callee)
 	case trace.OpWakes:
 		c.s.Wake(spec.ID(e.ID))
 	}
@@ -289,6 +293,7 @@ func (c *Checker) resume(e *trace.Event) error {
 	id := spec.ID(e.ID)
 	put(c, c.resumed, id, append(slices.Clip(c.resumed[id]), c.outcomes[id]))
 	take(c, c.outcomes, id)
+	take(c, c.reopenable, id)
 	put(c, c.rests, id, e.At)
 	if err := c.s.Resume(id); err != nil {
 		return err

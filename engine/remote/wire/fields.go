@@ -157,6 +157,7 @@ func request(c *coder, m *engine.Request) {
 	number(c, 32, &m.KeyScope)
 	c.flag(33, &m.CleansUp)
 	c.flag(34, &m.Repeats)
+	c.flag(41, &m.Shielded)
 }
 
 func delegation(c *coder, m *engine.Delegation) {

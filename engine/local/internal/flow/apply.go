@@ -97,6 +97,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 		t.Delegation = g
 	}
 	t.KeyScope, t.CleansUp = p.Request.KeyScope, p.Request.CleansUp // a component of format 40 does not know these
+	t.Shielded = p.Request.Shielded
 	p.closeStep()
 	p.endStay()
 	f.withdraw(p, t.After)

@@ -2,7 +2,6 @@ package flow
 
 import (
 	"iter"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -140,7 +139,8 @@ func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
 	p.reclaimAbandoned()
 	p.End, p.Lost, p.Attempts = nil, 0, max(1, p.Attempts)
 	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
-	p.renew(func(k *Kept) bool { return !slices.Contains(stay, k.ID) })
+	final := engine.SetOf(stay)
+	p.renew(func(k *Kept) bool { return !final[k.ID] })
 	f.list.stand(p, at)
 	p.endStay()
 	awaited := p.Request.Delegation

@@ -39,7 +39,7 @@ func (f *Flow) applyCancel(p *Pending, x *record.ProgressOp) {
 		}
 		f.Rows.touch(p)
 		p.CancelMark = &cancelMark{x.Name, f.Places, due}
-		for _, join := range p.OpenJoins() {
+		for _, join := range p.JoinsToCancel() {
 			f.cancelDelegates(join, x.Name)
 		}
 	}
@@ -83,10 +83,18 @@ func (p *Pending) recordedCancel() *engine.Mark {
 
 // lineage yields p, and then the callers from which it inherits a cancel.
 func (p *Pending) lineage(yield func(*Pending) bool) {
-	for c := p; c != nil && yield(c) && c.Nested() && c.Request.Undo == nil; {
+	for c := p; c != nil && yield(c) && c.InheritsCancel(); {
 		c = c.Parent
 	}
 }
+
+// InheritsCancel reports whether p is a callee that a cancel of its caller reaches.
+func (p *Pending) InheritsCancel() bool {
+	return p.Nested() && p.Request.Undo == nil && !p.Request.Shielded
+}
+
+// OwesCleanUp reports whether p is a canceled run whose code must run to its end, also if an operator has set the outcome.
+func (p *Pending) OwesCleanUp() bool { return p.CancelMark != nil && p.Request.IsRun() && p.hasTrail() }
 
 func (p *Pending) unbegun() bool { return p.Request.Step == 1 && p.Attempts == 0 }
 
@@ -138,7 +146,7 @@ func (f *Flow) inheritedCancel(g *engine.Delegation) *cancelMark {
 			return s
 		}
 	}
-	if by := f.Requests[g.For]; by != nil && by.Status == InFlow { // the record that opens the join is being applied
+	if by := f.Requests[g.For]; by != nil && by.Status == InFlow && !by.shieldsJoin(g.Join) { // the record that opens the join is being applied
 		if m := by.recordedCancel(); m != nil {
 			return &cancelMark{reason: m.Reason, place: f.Places}
 		}

@@ -38,7 +38,7 @@ func PartOf(j *engine.Join, question engine.ID) *engine.Part {
 // answers that are there already. The row is touched already.
 func (f *Flow) openJoin(p *Pending, t *engine.Request) (_ *engine.Request, early []Kept) {
 	id, j := t.After.Question, *t.After.Join
-	f.beginJoin(p, t, id, &j)
+	f.beginJoin(p, t, id, &j, false)
 	f.addChore(ledger.Chore{Kind: ledger.JoinChanged, Join: id})
 	for _, k := range p.Keeps {
 		if k.kind == keptAnswer && k.Outcome != nil && PartOf(&j, k.ID) != nil {
@@ -54,12 +54,12 @@ func (f *Flow) openJoin(p *Pending, t *engine.Request) (_ *engine.Request, early
 }
 
 // beginJoin opens the question of a join for which a step of p waits. The row is touched already.
-func (f *Flow) beginJoin(p *Pending, step *engine.Request, id engine.ID, j *engine.Join) {
-	x := record.AskOp(&engine.Ask{ID: id, Invocation: step.ID, Actor: step.Actor, Method: p.Request.Method})
+func (f *Flow) beginJoin(p *Pending, step *engine.Request, id engine.ID, j *engine.Join, shielded bool) {
+	x := record.AskOp(&engine.Ask{ID: id, Invocation: step.ID, Actor: step.Actor, Method: p.Request.Method, Shielded: shielded})
 	f.Ledger.Questions.Open(x)
 	_ = p.owe(record.OpAsk, x, nil) // only an undo is decoded
 	f.Ledger.Joins.Open(id, step.ID, j)
-	if m := p.recordedCancel(); m != nil {
+	if m := p.recordedCancel(); m != nil && !shielded {
 		f.addChore(ledger.Chore{Kind: ledger.JoinCanceled, Join: id, Text: m.Reason})
 	}
 }
@@ -70,6 +70,9 @@ func (p *Pending) OpenJoins() (joins []engine.ID) {
 		if a.Name == "" {
 			joins = append(joins, a.ID)
 		}
+	}
+	for _, j := range p.joinsInOrder() {
+		joins = append(joins, j.ID)
 	}
 	return joins
 }

@@ -29,6 +29,8 @@ type Kept struct {
 	// renewed is true if an earlier try has failed, and was renewed. fallback is true if the entry had
 	// begun after such a try at that time, as a second card does after the first is declined.
 	renewed, fallback bool
+	// final is true if the code has dropped the undo, which a replay must not add again.
+	final bool
 
 	failing *setback // the last failed try of an action that has no other outcome; of a sleep, only its end
 }
@@ -135,10 +137,14 @@ func (p *Pending) renew(which func(*Kept) bool) {
 	if p.Setback != nil && p.Setback.action != "" {
 		p.Setback = nil
 	}
+	renewsJoins := p.hasTrail()
 	behind := false // an earlier entry is renewed
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		k.fallback = k.fallback || behind && k.stands()
+		if k.kind == keptJoin && renewsJoins && which(k) {
+			k.renewed = true
+		}
 		if !which(k) || k.kind >= keptJoin {
 			continue
 		}
@@ -157,7 +163,7 @@ func (p *Pending) StayAtResume() (stay []engine.ID) {
 	followed, seen := false, p.Trail().Refusals()
 	for _, k := range slices.Backward(p.Keeps) {
 		final, known := seen[k.ID] // the order of the entries does not show which branches ran side by side
-		if k.failed() && (final || !known && followed) && !mutant.Is(mutant.FinalRefusalRenewed) {
+		if (final || k.failed() && k.kind != keptJoin && !known && followed) && !mutant.Is(mutant.FinalRefusalRenewed) {
 			stay = append(stay, k.ID)
 		}
 		followed = followed || k.stands() || k.kind == keptSleep || k.isAnswer()
@@ -213,6 +219,9 @@ func (k *Kept) made(ofRun bool) engine.Made {
 	if k.kind == keptAction || ofRun && k.kind != keptCall {
 		m.Result = k.Outcome
 	}
+	if k.kind == keptJoin {
+		m.Join, m.Renewed, m.Failed = true, k.renewed, false
+	}
 	if s := k.failing; s != nil {
 		m.Tries, m.NamedWaits, m.Next = s.tries, s.namedWaits, s.next
 	}
@@ -230,6 +239,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Uint(9, uint64(k.kind))
 	k.failing.encode(w, 11)
 	w.Str(12, k.name)
+	w.Flag(41, k.final)
 	w.Flag(13, k.renewed)
 	w.Flag(14, k.fallback)
 	w.Uint(15, uint64(k.when))
@@ -257,6 +267,8 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.failing, d.Err = decodeSetback(d.Body)
 		case 12:
 			k.name = string(d.Body)
+		case 41:
+			k.final = d.Num != 0
 		case 13:
 			k.renewed = d.Num != 0
 		case 14:

@@ -175,10 +175,13 @@ func (p *Pending) closeStep() {
 	}
 }
 
+// undoneOutcome takes the place of the result of an action or call whose undo was sent.
+var undoneOutcome = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "it was undone")}
+
 // spend notes that the undo of an action or call is sent while p goes on. The row is touched already.
 func (p *Pending) spend(of engine.ID) {
 	if k := p.KeptOf(of); k != nil && k.kind == keptAction {
-		k.Outcome, k.doubt = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "it was undone")}, false
+		k.Outcome, k.doubt = undoneOutcome, false
 	} else if x := findKey(p.ownKeys(), of); x != nil {
 		p.learn(spent(*x))
 	}

@@ -147,7 +147,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		Failures:   p.failures,
 		NamedWaits: uint32(p.namedWaits),
 		Retrying:   p.Retrying && !mutant.Is(mutant.RetryForgotten),
-		Resting:    p.Rests() || p.awaitsCallsMadeOnce(),
+		Resting:    p.Rests() || p.awaitsCallsMadeOnce() || p.OwesCleanUp(),
 		Within:     within,
 		Rests:      p.rests,
 		Wait:       f.wait(p),

@@ -16,6 +16,7 @@ import (
 type owed struct {
 	undos []*engine.Request // in the order in which they were given
 	asks  []engine.Ask      // without subjects and examples
+	joins runJoins          // of a run; they are not among asks
 	keys  []keyFact         // see keys.go
 	index *undoIndex        // nil while there are few undos
 
@@ -46,8 +47,11 @@ func (p *Pending) Asks() []engine.Ask {
 	return p.owed.asks
 }
 
-// OpenAsk returns an open question of p, or nil.
+// OpenAsk returns an open question or join of p, or nil.
 func (p *Pending) OpenAsk(id engine.ID) *engine.Ask {
+	if j := p.runJoins()[id]; j != nil {
+		return &j.Ask
+	}
 	if i := slices.IndexFunc(p.Asks(), func(a engine.Ask) bool { return a.ID == id }); i >= 0 {
 		return &p.owed.asks[i]
 	}
@@ -58,6 +62,10 @@ func (p *Pending) OpenAsk(id engine.ID) *engine.Ask {
 func (p *Pending) owe(op protowire.Number, x *record.ProgressOp, names *record.Names) error {
 	if op == record.OpAsk {
 		a := x.Ask()
+		if a.Name == "" && a.Method == engine.WorkflowMethod {
+			p.addRunJoin(a)
+			return nil
+		}
 		a.Subject, a.Example = nil, nil
 		asks := append(p.Asks(), a)
 		p.owing().asks = asks
@@ -90,6 +98,8 @@ func (f *Flow) replayProgress(op protowire.Number, b []byte, at engine.Position)
 func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	p, op := f.Requests[x.Invocation], x.Op
 	switch {
+	case op == record.OpLoaded && x.Workflow == record.Reopens:
+		return f.reopen(x, at)
 	case op == record.OpLoaded:
 		return f.load(x.Body, at)
 	case op == record.OpLapsed:
@@ -164,6 +174,9 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 		}
 		writeUndo(w, p, u)
 	}
+	if g.DropUndos != nil {
+		f.writeDropUndos(w, p, g.DropUndos)
+	}
 	if !g.Abandoned.IsZero() {
 		if u := p.abandonedUndo(g.Abandoned); u != nil {
 			writeUndo(w, p, u)
@@ -185,7 +198,9 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 				return err
 			}
 			w.Progress(record.OpAsk, record.AskOp(a))
-			if m := f.CancelOf(p); m != nil {
+			if a.Shielded {
+				w.GuardRuns()
+			} else if m := f.CancelOf(p); m != nil {
 				w.Progress(record.OpReply, f.CanceledReply(a, m))
 			}
 		}
@@ -193,14 +208,14 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 	return f.writeWaits(w, p, by, g, answers)
 }
 
-// roomForQuestion returns ErrTooLarge unless p may open another question or join.
+// roomForQuestion returns ErrTooLarge unless p may open another question.
 func (p *Pending) roomForQuestion() error {
 	advice := "ask each in an invocation of its own"
 	switch n := len(p.Asks()); {
 	case n < engine.OpenLimit, p.Request.IsRun() && n < engine.OpenLimitOfRun:
 		return nil
 	case p.Request.IsRun():
-		advice = "close the questions that have lost a wait, wait for many delegates with one all, and ask many questions in delegates"
+		advice = "close the questions that have lost a wait, and ask many questions in delegates"
 	}
 	return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: %s", len(p.Asks()), advice)}
 }

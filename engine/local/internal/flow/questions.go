@@ -28,6 +28,7 @@ func (f *Flow) closeQuestions(p *Pending, which func(engine.ID) bool) {
 // withdraw closes the questions of a step that ends, but for those that the next step waits for.
 func (f *Flow) withdraw(p *Pending, but *engine.After) {
 	if p.owed != nil {
+		f.closeRunJoins(p)
 		f.closeQuestions(p, func(id engine.ID) bool { return !waitsFor(but, id) })
 	}
 }
@@ -38,6 +39,7 @@ func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 	kind := keptAnswer
 	if a := p.OpenAsk(x.ID); a != nil && a.Name == "" || x.Workflow == record.Closes {
 		kind = keptJoin
+		f.closeRunJoin(p, x.ID)
 	}
 	for _, rival := range f.Awaited[x.ID] {
 		delete(f.Awaited, rival)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -149,6 +150,9 @@ type Taken struct {
 func (p *Pending) Taken() Taken {
 	t := Taken{Pending: *p, holds: p.Actor != nil && p.Actor.holder == p, called: p.Parent != nil && &p.Parent.Request.Frame == p.Request.Caller}
 	t.Keeps = slices.Clone(p.Keeps)
+	if open := p.runJoins(); open != nil {
+		t.owing().joins.open = maps.Clone(open)
+	}
 	return t
 }
 
@@ -206,6 +210,9 @@ func (p *Taken) Encode() []byte {
 	}
 	for _, a := range p.Asks() {
 		w.Progress(record.OpAsk, record.AskOp(&a))
+	}
+	for _, j := range p.joinsInOrder() {
+		w.Progress(record.OpAsk, record.AskOp(&j.Ask))
 	}
 	return w.Buf
 }

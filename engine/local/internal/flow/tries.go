@@ -3,7 +3,6 @@ package flow
 import (
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -57,7 +56,8 @@ func decodeSetback(b []byte) (*setback, error) {
 func (f *Flow) Retry(p *Pending, attempt uint32, s engine.Setback) {
 	f.Rows.touch(p)
 	f.measureFailedTry(p)
-	p.renew(func(k *Kept) bool { return !s.KeepsRefusals && !slices.Contains(s.Unseen, k.ID) || k.temporary() })
+	unseen := engine.SetOf(s.Unseen)
+	p.renew(func(k *Kept) bool { return !s.KeepsRefusals && !unseen[k.ID] || k.temporary() })
 	p.Setback = &setback{cause: f.sharedCause(s.Cause), next: s.Next}
 	p.Attempts, p.Begun, p.Announced, p.Retrying = max(p.Attempts, attempt), false, 0, !s.CleansUp
 	p.failures++

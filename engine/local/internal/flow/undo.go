@@ -19,7 +19,7 @@ func (p *Pending) LacksUndo(of engine.ID) bool {
 		}
 	}
 	k := p.KeptOf(of)
-	return (k == nil || !k.failed()) && p.undoOf(of) == nil
+	return (k == nil || !k.failed() && !k.final) && p.undoOf(of) == nil
 }
 
 // undoOf returns the undo of an action or call of p, or nil.
@@ -117,6 +117,32 @@ const deferredFailure = 16 << 10
 // dropUndo drops the undo of an action or call that has failed. The row is touched already.
 func (p *Pending) dropUndo(of engine.ID) {
 	p.replaceUndos(slices.DeleteFunc(slices.Clone(p.Undos()), undoing(of)))
+}
+
+// writeDropUndos adds the op for engine.Progress.DropUndos to a record.
+func (f *Flow) writeDropUndos(w *record.Encoder, p *Pending, d *engine.DropUndos) {
+	var dropped []engine.ID
+	except := engine.SetOf(d.Except)
+	for _, u := range p.Undos() {
+		if u.Undo.When == engine.UndoOnError && !except[u.Undo.Of] {
+			dropped = append(dropped, u.Undo.Of)
+		}
+	}
+	if dropped != nil {
+		w.GuardRuns()
+		w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: p.Request.ID, When: f.Now(), Body: record.PackIDs(dropped), Workflow: record.DropsUndos})
+	}
+}
+
+// dropUndos applies that op. The row is touched already.
+func (p *Pending) dropUndos(of []engine.ID) {
+	for _, id := range of {
+		if k := p.KeptOf(id); k != nil {
+			k.final = true
+		}
+	}
+	dropped := engine.SetOf(of)
+	p.replaceUndos(slices.DeleteFunc(slices.Clone(p.Undos()), func(u *engine.Request) bool { return dropped[u.Undo.Of] }))
 }
 
 // Balance completes an ending of p from the record, whoever makes it: an error gets the doubt of p, and the ending

@@ -19,10 +19,7 @@ import (
 // Unused returns the undos and the reports for the effects that a step of p leaves behind. The step ends with o,
 // and has not reached some entries of its earlier attempts. A run also lists the delegates whose successes it has not got.
 func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, reports []*engine.Request) {
-	missed := make(map[engine.ID]bool, len(unreached))
-	for _, id := range unreached {
-		missed[id] = true
-	}
+	missed := engine.SetOf(unreached)
 	replaced := false // an earlier entry has succeeded since it was renewed
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
@@ -46,7 +43,7 @@ func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, repor
 		if undo := p.undoOf(id); undo != nil { // it is a delegate, since these have no entries
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
 		} else {
-			reports = append(reports, newReport(p.Request, nil, id, "a delegate has succeeded", "the wait for it has ended with an error, and the workflow has gone on"))
+			reports = append(reports, newReport(p.Request, nil, id, "a delegate has succeeded", "the workflow has gone on without its result"))
 		}
 	}
 	return undos, append(reports, p.leftByRepetitions(o)...)

@@ -168,7 +168,7 @@ func (f *Flow) Describe(b *strings.Builder) {
 		for _, u := range p.Undos() {
 			w.Request(u, engine.ID{}, false)
 		}
-		fmt.Fprintf(b, " owes %x %v within %v cancel %v", w.Buf, p.Asks(), r.Within, p.recordedCancel())
+		fmt.Fprintf(b, " owes %x %v %v within %v cancel %v", w.Buf, p.Asks(), p.OpenJoins(), r.Within, p.recordedCancel())
 		if p.Ending != nil {
 			fmt.Fprintf(b, " ending %s", describeOutcome(p.Ending))
 		}

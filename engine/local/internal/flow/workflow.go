@@ -47,7 +47,9 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 		f.keep(p, Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow]})
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
-		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates})
+		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates}, x.Shielded)
+	case record.DropsUndos:
+		p.dropUndos(record.UnpackIDs(x.Body))
 	case record.Suspends, record.RunsAgain:
 		if p.Status == InFlow {
 			f.suspend(p, x, at)
@@ -119,15 +121,10 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 	if g.Stay != nil {
 		w.Progress(record.OpWorkflow, stayOp(id, g.Stay))
 	}
-	if j := g.Join; j != nil {
-		if err := p.roomForQuestion(); err != nil {
+	if g.Join != nil {
+		if err := f.writeJoin(w, p, g.Join); err != nil {
 			return err
 		}
-		x := &record.ProgressOp{Invocation: id, ID: j.Question, When: f.Now(), Body: record.PackIDs(j.Delegates), Workflow: record.OpensAny}
-		if j.All {
-			x.Workflow = record.OpensAll
-		}
-		w.Progress(record.OpWorkflow, x)
 	}
 	if a := p.OpenAsk(g.Withdraw); a != nil {
 		w.Progress(record.OpReply, f.CanceledReply(a, &engine.Mark{Reason: UnwantedReason}))
@@ -137,7 +134,7 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 	}
 	if g.Idle == engine.Suspends {
 		x := &record.ProgressOp{Invocation: id, Attempt: by.N, When: f.Now(), Body: record.PackIDs(g.Awaits), Workflow: record.Suspends}
-		if !f.waitsOn(p, g.Awaits) {
+		if !f.waitsOn(p, g.Awaits, g.Shielded) {
 			x.Workflow = record.RunsAgain
 		}
 		w.Progress(record.OpWorkflow, x)
@@ -187,12 +184,12 @@ func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Accepta
 }
 
 // waitsOn reports whether the reason for a suspension still holds. An answer or a cancel may have crossed it.
-func (f *Flow) waitsOn(p *Pending, awaits []engine.ID) bool {
+func (f *Flow) waitsOn(p *Pending, awaits []engine.ID, shielded bool) bool {
 	answered := slices.ContainsFunc(awaits, func(id engine.ID) bool {
 		k := p.KeptOf(id)
 		return k != nil && k.isAnswer() && !mutant.Is(mutant.AnswerCrossesSuspension)
 	})
-	return !answered && p.Child == nil && p.Ending == nil && f.CancelOf(p) == nil
+	return !answered && p.Child == nil && p.Ending == nil && (shielded || f.CancelOf(p) == nil)
 }
 
 // awaitFirst lets some questions take an offer, unless one of them has its answer.
@@ -202,7 +199,7 @@ func (f *Flow) awaitFirst(p *Pending, questions []engine.ID, answers *[]engine.R
 		if k := p.KeptOf(id); k != nil {
 			*answers = append(*answers, k.response())
 		} else if p.OpenAsk(id) == nil { // the run has failed, which has closed its joins, and an operator has resumed it
-			*answers = append(*answers, engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, UnwantedReason)}, At: p.At})
+			*answers = append(*answers, engine.Response{ID: id, Outcome: unwanted, At: p.At})
 		}
 	}
 	if len(*answers) > known {
@@ -256,14 +253,18 @@ func (f *Flow) KeepOf(p *Pending) time.Duration {
 	return keep
 }
 
-// keepRun stores the outcome of a run that has ended for good, so that a later start finds it.
+// keepRun stores the outcome of a run that has ended for good, so that a later start finds it. See also reopen.go.
 func (f *Flow) keepRun(p *Pending, x *record.Ending) {
-	if !p.Request.IsRun() || x.Flags&record.FlagKept != 0 {
+	reopens := p.mayReopenAfter(x)
+	if !p.Request.IsRun() && !reopens || x.Flags&record.FlagKept != 0 {
 		return
 	}
 	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x}
 	ended.Request.Payload, ended.Request.Delegation, ended.Keep = nil, nil, cmp.Or(x.Keep, engine.DefaultKeep)
 	f.Ledger.Workflows.Keep(&ended)
+	if reopens {
+		f.Ledger.Workflows.KeepRow(x.ID, p.lastRow(x))
+	}
 }
 
 // fieldSuspension is the field of a row for a suspension.

@@ -25,6 +25,7 @@ const (
 	mapFailed    = "f"
 	mapRuns      = "g"
 	mapEndedRuns = "w"
+	mapEndedRows = "wr"
 	mapQueued    = "bq"
 	mapDelayed   = "bd"
 	mapReminders = "br"

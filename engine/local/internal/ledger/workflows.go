@@ -1,6 +1,8 @@
 package ledger
 
 import (
+	"context"
+	"iter"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -31,7 +33,7 @@ func (s *Workflows) WakeAt(t time.Time, run engine.ID) { s.due.add(t, wakeID(run
 // Woken undoes WakeAt.
 func (s *Workflows) Woken(t time.Time, run engine.ID) { s.due.Remove(t, wakeID(run)) }
 
-// EndedRun is a run that has ended, and still has its id.
+// EndedRun is a run that has ended, and still has its id. A failed delegate of a run is kept in the same way.
 type EndedRun struct {
 	Request *engine.Request // has no argument
 	record.Ending
@@ -55,6 +57,7 @@ func (s *Workflows) Keep(x *EndedRun) {
 // Forget frees the id of a run, if it has ended. Its entry of Due stays.
 func (s *Workflows) Forget(run engine.ID) {
 	s.set(mapEndedRuns, idKey(run), nil)
+	s.set(mapEndedRows, idKey(run), nil)
 	s.stored.moves[stripe(run)]++
 }
 
@@ -90,4 +93,20 @@ func (x *Changes) RemoveRunEntry(e *DueEntry) {
 }
 
 // RemoveEndedRun frees the id of an ended run.
-func (x *Changes) RemoveEndedRun(run engine.ID) { x.Set(mapEndedRuns, idKey(run), nil) }
+func (x *Changes) RemoveEndedRun(run engine.ID) {
+	x.Set(mapEndedRuns, idKey(run), nil)
+	x.Set(mapEndedRows, idKey(run), nil)
+}
+
+// KeepRow stores the last row of an invocation that Keep has stored, for the same time.
+func (s *Workflows) KeepRow(id engine.ID, row []byte) { s.set(mapEndedRows, idKey(id), row) }
+
+// EndedRow returns the row that KeepRow has stored, or nil.
+func (r Reader) EndedRow(id engine.ID) ([]byte, error) {
+	return r.state.Lookup(mapEndedRows, idKey(id))
+}
+
+// EndedRows yields all rows that KeepRow has stored.
+func (r Reader) EndedRows(ctx context.Context) iter.Seq2[[]byte, error] {
+	return each(ctx, r, mapEndedRows, "", "", smallPage, func(c engine.Cell) ([]byte, error) { return c.Value, nil })
+}

@@ -22,6 +22,7 @@ type ProgressOp struct {
 	Actor      engine.Actor
 	Method     string
 	Workflow   WorkflowKind // of the op workflow
+	Shielded   bool         // of a question or a join
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
@@ -55,6 +56,7 @@ func (w *Encoder) ProgressBody(x *ProgressOp) {
 	w.Str(14, x.Method)
 	w.resultFields(x)
 	w.Uint(21, uint64(x.Workflow))
+	w.Flag(41, x.Shielded)
 }
 
 // DecodeProgress reads an op of progress.
@@ -87,6 +89,8 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 			x.Actor.ID = string(d.Body)
 		case 14:
 			x.Method = string(d.Body)
+		case 41:
+			x.Shielded = d.Num != 0
 		case 21:
 			x.Workflow = WorkflowKind(d.Num)
 		default:
@@ -101,7 +105,7 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 func AskOp(a *engine.Ask) *ProgressOp {
 	return &ProgressOp{
 		Invocation: a.Invocation, ID: a.ID, Name: a.Name, Out: engine.Outcome{Value: a.Subject}, Body: a.Example,
-		When: a.Asked, Due: a.Expires, Actor: a.Actor, Method: a.Method,
+		When: a.Asked, Due: a.Expires, Actor: a.Actor, Method: a.Method, Shielded: a.Shielded,
 	}
 }
 
@@ -109,7 +113,7 @@ func AskOp(a *engine.Ask) *ProgressOp {
 func (x *ProgressOp) Ask() engine.Ask {
 	return engine.Ask{
 		Invocation: x.Invocation, ID: x.ID, Name: x.Name, Subject: x.Out.Value, Example: x.Body,
-		Asked: x.When, Expires: x.Due, Actor: x.Actor, Method: x.Method,
+		Asked: x.When, Expires: x.Due, Actor: x.Actor, Method: x.Method, Shielded: x.Shielded,
 	}
 }
 

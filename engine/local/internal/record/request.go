@@ -18,6 +18,9 @@ const (
 	flagRepeats
 )
 
+// flagShielded is the bit for engine.Request.Shielded.
+const flagShielded = 1 << 10
+
 // Request writes the op by which a request enters the flow (or the schedule).
 // Sender is the attempt that made it, kept for tells made once.
 func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
@@ -30,7 +33,7 @@ func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
 	if r.IsRun() {
 		w.GuardWorkflow()
 	}
-	if r.Delegation != nil && r.Delegation.OfRun {
+	if r.Shielded || r.Delegation != nil && r.Delegation.OfRun {
 		w.GuardRuns()
 	}
 	w.Books = w.Books || r.KeyScope != 0
@@ -67,6 +70,9 @@ func (w *Encoder) RequestBody(r *engine.Request, sender engine.ID, scheduled boo
 
 // RequestFlags returns the bits of the flags of a request.
 func RequestFlags(r *engine.Request, scheduled bool) (v uint64) {
+	if r.Shielded {
+		v |= flagShielded
+	}
 	if r.Once {
 		v |= flagOnce
 	}
@@ -191,6 +197,7 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 		case 10:
 			r.Kind = engine.Kind(d.Num)
 		case 11:
+			r.Shielded = d.Num&flagShielded != 0
 			r.Once, r.Keyed = d.Num&flagOnce != 0, d.Num&flagKeyed != 0
 			r.InPlace, x.Scheduled = d.Num&flagInPlace != 0, d.Num&flagScheduled != 0
 			r.Relative, r.Tracked = d.Num&flagRelative != 0, d.Num&flagTracked != 0

@@ -34,6 +34,14 @@ const (
 	Closes
 )
 
+// The kinds for the children and the undos of a run. Their records have the op runs.
+const (
+	// Reopens marks an op loaded whose row is that of an ended invocation, which is resumed. Out.Value has the ids of the final refusals.
+	Reopens WorkflowKind = iota + 16
+	// DropsUndos drops the undos of the actions, calls and delegates whose ids Body has.
+	DropsUndos
+)
+
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
 func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
 

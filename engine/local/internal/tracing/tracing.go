@@ -290,18 +290,26 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 		e.Op = map[engine.UndoWhen]string{engine.UndoAlways: trace.OpAlways, engine.UndoDeferred: trace.OpDeferred, engine.UndoUnused: trace.OpUnused}[u.Undo.When]
 	}
 	x.add(e)
-	x.suspension(op, p)
+	x.notesOfRun(op, p)
 	return nil
 }
 
-// suspension adds the notes for an op of progress that suspends or wakes a run.
-func (x *traced) suspension(op protowire.Number, p *record.ProgressOp) {
+// notesOfRun adds the notes for an op of progress that suspends, wakes or reopens a run, or drops its undos.
+func (x *traced) notesOfRun(op protowire.Number, p *record.ProgressOp) {
 	note := func(what string) {
 		e := x.about(trace.Note, p.Invocation)
 		e.Op = what
 		x.add(e)
 	}
 	switch run := x.f.Requests[p.Invocation]; {
+	case p.Workflow == record.Reopens:
+		note(trace.OpReopens)
+	case p.Workflow == record.DropsUndos:
+		for _, of := range record.UnpackIDs(p.Body) {
+			e := x.about(trace.Note, p.Invocation)
+			e.Op, e.Callee = trace.OpFinal, of.String()
+			x.add(e)
+		}
 	case run == nil:
 	case run.Suspended():
 		if op == record.OpReply || p.Workflow == record.Wakes || op == record.OpResult && p.Kind == record.TriesNow {

@@ -100,7 +100,7 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 	case Timer, Sleep:
 		name := fmt.Sprintf("s%d.%d", r.stamp.Script, index)
 		r.w.sleepBegins(r, name, a.After)
-		q, err := r.try.Run().Sleep(name, time.Now().Add(a.After))
+		q, err := r.try.Run().Sleep(r.try, name, time.Now().Add(a.After))
 		if err != nil {
 			return r.broken(err)
 		}

@@ -1,0 +1,141 @@
+package flow
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// A run renews a failed delegate by resuming it (engine.Renewal). A new invocation would pay the delegate's standing charges
+// again. So the ledger keeps the last row of such a delegate, and the op loaded brings that row back.
+
+// mayReopenAfter reports whether the ledger keeps the row of p, which ends with x. After a forced end the row may lack actions.
+func (p *Pending) mayReopenAfter(x *record.Ending) bool {
+	g := p.Request.Delegation
+	return g != nil && g.OfRun && x.Outcome.Failure != nil && x.Flags&record.FlagForced == 0
+}
+
+// lastRow returns the row of p, which has ended with x, as that of a failed tell. Its undos are those that x has sent.
+func (p *Pending) lastRow(x *record.Ending) []byte {
+	t, attempts := p.Taken(), x.Attempts()
+	if p.Request.IsRun() { // as in keepFailed
+		attempts += p.rests
+	}
+	t.Status, t.Attempts, t.Begun, t.holds = Failed, max(p.Attempts, attempts), false, false
+	t.CancelMark, t.Ending, t.End, t.Setback = nil, nil, nil, nil
+	return t.Encode()
+}
+
+// RenewalOp returns the op that resumes a failed delegate as the request r. p is its decoded last row, or nil. An error says
+// why the delegate cannot be resumed.
+func RenewalOp(p *Pending, r *engine.Request, earlierJoins []engine.ID) (*record.ProgressOp, error) {
+	if p == nil || !slices.ContainsFunc(earlierJoins, p.DelegateOf) {
+		return nil, errors.New("it has not ended with an error, or its record is no longer kept")
+	}
+	old := p.Request
+	if old.After != nil {
+		return nil, errors.New("it has failed in a method that continues after a wait, and would get the same answers")
+	}
+	if old.Step == 1 {
+		if old.Actor != r.Actor || old.Method != r.Method {
+			return nil, errors.New("the code now delegates to another actor or method")
+		}
+		old.Payload = r.Payload
+	}
+	if old.NotBefore.After(r.Created) {
+		return nil, errors.New("it was canceled before its time, which has not come yet")
+	}
+	if old.Delegation, old.Shielded, old.Within = r.Delegation, r.Shielded, 0; r.Within != 0 {
+		old.Within = r.Deadline().Sub(old.Created)
+	}
+	undone, err := p.spendUndone()
+	if err == nil {
+		err = p.reopenTrail(undone)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p.ReopenOp(slices.DeleteFunc(p.StayAtResume(), func(id engine.ID) bool { return undone[id] })), nil
+}
+
+// spendUndone turns the actions and calls of a last row whose undos were sent into refusals, and returns their ids.
+func (p *Pending) spendUndone() (map[engine.ID]bool, error) {
+	if anyParked(p.ownKeys()) {
+		return nil, errors.New("one of its calls is parked, and may be resumed alone")
+	}
+	p.reindex(0)
+	undone := map[engine.ID]bool{}
+	for _, u := range p.Undos() {
+		switch k := p.KeptOf(u.Undo.Of); {
+		case u.Undo.When == engine.UndoDeferred && p.Request.Step == 1: // the code defers the method again
+		case k == nil:
+			return nil, errors.New("it has sent the undo of a delegate, or an undo from before a tail call")
+		default:
+			if k.doubt {
+				p.learn(doubtBelow)
+			}
+			p.spend(k.ID)
+			k.Outcome, k.failing, undone[k.ID] = undoneOutcome, nil, true
+		}
+	}
+	p.replaceUndos(nil)
+	return undone, nil
+}
+
+func anyParked(facts []keyFact) bool {
+	return slices.ContainsFunc(facts, func(x keyFact) bool { return !x.parked.IsZero() || anyParked(x.below) })
+}
+
+// reopenTrail adds the page of replay.Run.Reopen to a last row.
+func (p *Pending) reopenTrail(undone map[engine.ID]bool) error {
+	r, trail := p.Request, p.Trail()
+	if r.IsRun() && trail.Fresh() && len(p.Keeps) > 0 {
+		return errors.New("an older release has run it, which has not recorded the order of its steps")
+	}
+	err := trail.Reopen(func(s *replay.Step) replay.Fate {
+		id := engine.ActionID(r.Keys(), r.Step, s.Unique)
+		if s.Kind == replay.Call {
+			id = engine.OnceID(r.Scope(), r.Step, s.Unique)
+		}
+		switch k := p.keptAs(id); {
+		case k != nil && undone[k.ID]:
+			return replay.Undone
+		case k != nil && k.stands():
+			return replay.Stands
+		}
+		return replay.NoEffect
+	})
+	if page, ok := trail.CutPage(); ok {
+		p.Keeps = append(p.Keeps, Kept{ID: page.ID, Outcome: &page.Outcome, kind: keptRead})
+		p.reindex(0)
+	}
+	return err
+}
+
+// ReopenOp returns the op loaded that resumes a decoded last row. For stay, see Resume.
+func (p *Pending) ReopenOp(stay []engine.ID) *record.ProgressOp {
+	row := p.Taken()
+	return &record.ProgressOp{Invocation: p.Request.ID, Body: row.Encode(), Out: engine.Outcome{Value: record.PackIDs(stay)}, Workflow: record.Reopens}
+}
+
+// reopen applies that op.
+func (f *Flow) reopen(x *record.ProgressOp, at engine.Position) error {
+	p, err := DecodeStored(x.Body)
+	if p == nil || f.Requests[x.Invocation] != nil {
+		return err
+	}
+	f.Ledger.Workflows.Forget(x.Invocation)
+	f.outdateKey(x.Invocation)
+	f.bookDeadline(p.Request)
+	p.Asked, p.Timing.Entered = at, record.Nanos(x.When)
+	p.dependUpTo(at)
+	p.reindex(0)
+	f.Rows.add(p)
+	f.Requests[x.Invocation] = p
+	f.setAside(p, Parked) // unlike a failed tell, it keeps its deadline
+	f.Resume(p, record.UnpackIDs(x.Out.Value), at)
+	return nil
+}

@@ -1,0 +1,94 @@
+package local
+
+import (
+	"context"
+	"errors"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// renew is Send for a join with an engine.Renewal. The rules are in internal/flow/reopen.go.
+func (s *session) renew(by engine.Attempt, sent *engine.Effects) (engine.Position, error) {
+	if len(sent.Requests) != 1 || sent.Requests[0].Delegation == nil || sent.Progress.Join.Renews.Failure == nil {
+		return 0, errors.New("send: a renewal needs one delegate and its error")
+	}
+	for {
+		if at, err := s.tryRenew(by, *sent); !errors.Is(err, errOutdated) {
+			return at, err
+		}
+	}
+}
+
+// tryRenew returns errOutdated if the ledger has changed since the row of the delegate was read.
+func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Position, error) {
+	e, r, join := s.e, sent.Requests[0], sent.Progress.Join
+	e.mu.Lock()
+	moves := e.mu.flow.Ledger.Stored.Moves(r.ID)
+	e.mu.Unlock()
+	ended, err := e.lastRow(r.ID)
+	if err != nil {
+		return 0, err
+	}
+	reopens, refusal := flow.RenewalOp(ended, r, join.Renews.Joins)
+	if refusal == nil {
+		e.awaitRoom(len(reopens.Body))
+	}
+	sent.Requests = nil
+	ef, w := new(e.effectsOf(by, &sent)), s.encoder(by)
+	defer w.Free()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	p, err := s.author(by, &sent, nil)
+	if err != nil {
+		return 0, err
+	}
+	if moves != e.mu.flow.Ledger.Stored.Moves(r.ID) {
+		return 0, errOutdated
+	}
+	if err := e.mu.flow.WriteProgress(w, p, by, sent.Progress, new([]engine.Response)); err != nil {
+		return 0, err
+	}
+	if refusal == nil {
+		reopens.When = e.set.Now()
+		w.GuardRuns()
+		w.Progress(record.OpLoaded, reopens)
+	} else {
+		e.set.Logger.Warn("a delegate is not renewed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())
+		w.Progress(record.OpReply, &record.ProgressOp{
+			Invocation: by.ID, ID: join.Question, When: e.set.Now(), Actor: p.Request.Actor, Method: p.Request.Method, Out: engine.Outcome{Failure: join.Renews.Failure},
+		})
+	}
+	flow.WriteEffects(w, by.ID, ef)
+	return s.send(p, by, ef, w)
+}
+
+// lastRow returns the row that the ledger keeps of an ended invocation, or nil. mu is not held.
+func (e *Engine) lastRow(id engine.ID) (*flow.Pending, error) {
+	row, err := e.ledger.EndedRow(id)
+	if err != nil {
+		return nil, err
+	}
+	return flow.DecodeStored(row)
+}
+
+// forgetDelegates removes the failed delegates that have ended in a method of an actor. mu is not held.
+func (e *Engine) forgetDelegates(ctx context.Context, a engine.Actor) error {
+	for row, err := range e.ledger.EndedRows(ctx) {
+		var p *flow.Pending
+		if err == nil {
+			p, err = flow.DecodeStored(row)
+		}
+		if err == nil && p.Request.Actor == a && !p.Request.IsRun() {
+			x := &ledger.Changes{}
+			x.RemoveEndedRun(p.Request.ID)
+			err = sweeper{operator{e: e}}.book(x)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,48 @@
+package check
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/spec"
+)
+
+// failedTell is the last request of a failed invocation as a tell, with the results of its step.
+type failedTell struct {
+	request spec.Message
+	kept    []spec.Message
+}
+
+// noteFailed is called before an invocation ends with an error.
+func (c *Checker) noteFailed(id spec.ID) {
+	request, found := c.scheduled[id]
+	if q := c.s.Request(id); q != nil {
+		request, found = *q, true
+	} else if i := slices.IndexFunc(c.s.Parked, func(m spec.Message) bool { return m.ID == id }); i >= 0 {
+		request, found = c.s.Parked[i], true
+	}
+	if !found {
+		return
+	}
+	request.Kind, request.Return, request.Sender, request.InPlace = spec.Tell, "", spec.Attempt{}, false
+	request.Decided, request.Verdict = false, ""
+	x := failedTell{request: request}
+	for _, m := range c.s.Kept {
+		if m.Return == id {
+			x.kept = append(x.kept, m)
+		}
+	}
+	put(c, c.reopenable, id, x)
+}
+
+// reopen resumes an invocation that has ended with an error.
+func (c *Checker) reopen(e *trace.Event) error {
+	id := spec.ID(e.ID)
+	x, failed := c.reopenable[id]
+	if _, ended := c.outcomes[id]; !failed || !ended {
+		return edge("%s is reopened, but has not ended with an error", id)
+	}
+	take(c, c.decided, id)
+	c.s.Parked, c.s.Kept = append(slices.Clip(c.s.Parked), x.request), append(slices.Clip(c.s.Kept), x.kept...)
+	return c.resume(e)
+}

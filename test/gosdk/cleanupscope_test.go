@@ -1,0 +1,119 @@
+package gosdk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+func wantCanceled(w *pawltest.World, run *pawl.Future[string], days int) {
+	w.Helper()
+	w.Advance(time.Duration(days) * day)
+	if _, err := run.Wait(w.Context()); !errors.Is(err, pawl.ErrCanceled) {
+		w.Errorf("the run ends with %v, want a cancel", err)
+	}
+}
+
+// rent sleeps for ten days, and then cleans up with a step of each kind.
+func (f *family) rent(ctx context.Context, _ int) (_ string, err error) {
+	defer func() {
+		err = cmp.Or(pawl.CleanUp(ctx, func(ctx context.Context) error {
+			drained := pawl.Ask[string](ctx, "drained", nil, pawl.Within(4*day))
+			_, slept := napDays(ctx, 1)
+			_, delegated := childRun(ctx, 1).Wait(ctx)
+			_, called := pawl.Call(ctx, aDepot, (*depot).Do, "detach")
+			if _, err := drained.Wait(ctx); !errors.Is(err, pawl.ErrExpired) {
+				return fmt.Errorf("the question has not expired: %w", err)
+			}
+			if err := cmp.Or(slept, delegated, called); err != nil {
+				return err
+			}
+			return f.act(ctx, "delete")
+		}), err, f.act(ctx, "outside of the scope"))
+	}()
+	return napDays(ctx, 10)
+}
+
+func TestCleanUpActsAndWaitsAfterACancel(t *testing.T) {
+	for name, after := range map[string]time.Duration{"before the scope": day, "in its sleep": 10*day + time.Hour, "in its delegate": 11*day + time.Hour} {
+		for _, by := range []string{"client", "operator"} {
+			t.Run(name+" by the "+by, func(t *testing.T) {
+				exploreFamily(t, func(w *pawltest.World, f *family) {
+					f.parent = f.rent
+					run, _ := f.start(w)
+					if w.Advance(after); by == "client" {
+						wantNoError(w, run.Cancel(w.Context(), "enough"))
+					} else {
+						wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), "enough"))
+					}
+					wantCanceled(w, run, 5)
+					f.want(w, "detach", "delete")
+				})
+			})
+		}
+	}
+}
+
+// billMonthly has an undo of each kind in each month, and makes a tail call after the first.
+func (f *family) billMonthly(drops *bool) flowCode {
+	return func(ctx context.Context, month int) (string, error) {
+		for month++; ; month++ {
+			_, called := pawl.Call(ctx, aTally, (*tally).Add, 1, pawl.Undo(aTally, (*tally).Add, -1))
+			_, delegated := pawl.Delegate(ctx, "add", aTally, (*tally).Add, 100, pawl.Undo(aTally, (*tally).Add, -100)).Wait(ctx)
+			err := cmp.Or(called, delegated, f.act(ctx, "charge", undoBy(fmt.Sprint("refund ", month))), pawl.Sleep(ctx, "month", 30*day))
+			if err == nil && month == 1 {
+				return pawl.TailSelf(ctx, aFlow.Run, month)
+			}
+			if err == nil && *drops {
+				err = pawl.DropUndos(ctx)
+			}
+			if err != nil {
+				return "", err
+			}
+		}
+	}
+}
+
+func TestACancelTakesBackOnlyTheEffectsSinceDropUndos(t *testing.T) {
+	exploreFamily(t, func(w *pawltest.World, f *family) {
+		f.parent = f.billMonthly(new(true))
+		run, _ := f.start(w)
+		w.Advance(70 * day)
+		wantNoError(w, run.Cancel(w.Context(), "enough"))
+		wantCanceled(w, run, 1)
+		f.want(w, "charge", "charge", "charge", "refund 3")
+		wantSum(w, 202)
+	})
+}
+
+func TestDropUndosThatAReleaseAddsSparesLaterSteps(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		f, drops := &family{}, false
+		f.parent = f.billMonthly(&drops)
+		run, _ := f.start(w)
+		w.Advance(70 * day)
+		drops = true
+		wantNoError(w, run.Cancel(w.Context(), "enough"))
+		wantCanceled(w, run, 1)
+		wantSum(w, 0)
+	})
+}
+
+func TestDropUndosSparesAChildWhoseResultIsNotTaken(t *testing.T) {
+	exploreFamily(t, func(w *pawltest.World, f *family) {
+		f.parent = func(ctx context.Context, _ int) (string, error) {
+			childRun(ctx, 1, undoBy("release"))
+			return "", cmp.Or(pawl.Sleep(ctx, "nap", 2*day), pawl.DropUndos(ctx), errors.New("no"))
+		}
+		f.start(w)
+		w.Advance(3 * day)
+		f.want(w, "release")
+	})
+}
