@@ -52,7 +52,7 @@ func AwaitInMemory(s *Scene) dispatch.Result {
 
 // AwaitTimeUp is the script of a run that lets a question lose against a sleep, behind the gate "race".
 func AwaitTimeUp(s *Scene) dispatch.Result {
-	nap, err1 := s.try.Run().Sleep("nap", time.Now())
+	nap, err1 := s.try.Run().Sleep(s.try, "nap", time.Now())
 	q, err2 := s.try.Ask(s.try, "q", nil, nil, 0)
 	s.Pass("race")
 	return value(s.await(false, errors.Join(err1, err2), q, nap))

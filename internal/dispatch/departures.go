@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -80,6 +81,9 @@ func (w *Awaiting) sendDelegates() error {
 	w.run.c.mu.Lock()
 	if w.wait.Recorded() != nil {
 		due = 0
+	}
+	if _, rank := readiest(needed); !w.join.All && rank <= answered { // a renewed delegate would only lose again
+		needed = slices.DeleteFunc(slices.Clone(needed), func(q *Question) bool { return q.renewal != nil })
 	}
 	w.run.c.mu.Unlock()
 	return w.run.depart(due, needed)

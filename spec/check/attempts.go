@@ -85,6 +85,8 @@ func (c *Checker) begin(e *trace.Event) error {
 func (c *Checker) beginsElsewhere(e *trace.Event, a spec.Attempt) error {
 	q := c.s.Request(a.ID)
 	switch {
+	case q != nil && q.Method == workflowMethod && c.cleansUp[a.ID]:
+		q.Rested = true
 	case !e.Elsewhere:
 	case q == nil && c.decided[a.ID]:
 		return nil

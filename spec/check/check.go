@@ -101,6 +101,7 @@ type Checker struct {
 	debts      map[spec.ID][]debt       // the undos of each invocation
 	decided    map[spec.ID]bool         // invocations whose outcome an operator has set
 	outcomes   map[spec.ID]outcome      // final outcomes, and the answers for parked invocations
+	cleansUp   map[spec.ID]bool         // an operator has canceled it: a run then begins again after a failure, to clean up
 	reopenable map[spec.ID]failedTell   // the tells that have ended with an error, and may be reopened
 	resumed    map[spec.ID][]outcome    // the answers that parked invocations have had before, which may still be on their way
 
@@ -135,6 +136,7 @@ func New(o Options) *Checker {
 		rests:      map[spec.ID]uint64{},
 		debts:      map[spec.ID][]debt{},
 		decided:    map[spec.ID]bool{},
+		cleansUp:   map[spec.ID]bool{},
 		reopenable: map[spec.ID]failedTell{},
 		resumed:    map[spec.ID][]outcome{},
 		outcomes:   map[spec.ID]outcome{},

@@ -64,6 +64,7 @@ func (c *Checker) apply(e *trace.Event) error {
 		return c.outcome(e)
 	case trace.Overrule:
 		put(c, c.decided, id, true)
+		put(c, c.cleansUp, id, e.Code == "canceled")
 		c.s.Wake(id)
 		return c.s.Overrule(id, valueOf(e))
 	case trace.Park:

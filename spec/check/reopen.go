@@ -25,7 +25,7 @@ func (c *Checker) noteFailed(id spec.ID) {
 		return
 	}
 	request.Kind, request.Return, request.Sender, request.InPlace = spec.Tell, "", spec.Attempt{}, false
-	request.Decided, request.Verdict = false, ""
+	request.Decided, request.Verdict, request.Step = false, "", max(request.Step, 1) // a scheduled request has no step yet
 	x := failedTell{request: request}
 	for _, m := range c.s.Kept {
 		if m.Return == id {

@@ -26,6 +26,9 @@ type charge struct {
 	by       []*invocation // have sent the key
 	undo     bool          // the action has an undo
 	undoDue  bool          // an error without doubt relies on that undo
+	step     uint32        // of the invocation that has sent it last
+	final    bool          // a committed DropUndos has followed it
+	undoSent bool          // the bank has got its own undo
 	paid     bool
 	refunded bool // the key is cancelled, also for later requests
 }
@@ -94,7 +97,7 @@ func (w *world) charge(ctx context.Context, by *invocation, debt, name, key stri
 	if c.paid && c.debt != debt {
 		w.failLocked("rule 1: the key %s has paid the debt %s, and is sent for %s", key, c.debt, debt)
 	}
-	c.name, c.debt, c.undo = name, debt, undo
+	c.name, c.debt, c.undo, c.step = name, debt, undo, by.step
 	if !slices.Contains(c.by, by) {
 		c.by = append(c.by, by)
 	}
@@ -140,7 +143,7 @@ func (w *world) refund(of string) {
 	w.note("the bank cancels %s", of)
 	whole := w.invocations[of]
 	if whole == nil {
-		w.bank.of(of).refunded = true
+		w.bank.of(of).refunded, w.bank.of(of).undoSent = true, true
 		return
 	}
 	whole.undone = true

@@ -98,9 +98,12 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	for _, s := range r.sights {
 		s.sure = true
 	}
+	for _, key := range r.final {
+		w.bank.of(key).final = true
+	}
 	v := r.invocation
 	switch why, by := v.stopped(); {
-	case why == "":
+	case why == "" || a.CleanUp:
 	case w.exempt(resumedAlone, v.id, by.parked && !by.canceled):
 	case w.exempt(cancelOnItsWay, v.id, w.p.Keepers && !r.actedLate):
 		r.actedLate = true
@@ -272,7 +275,7 @@ func (c *checker) checkBooks() {
 				c.wrong("rule 3: %s has had no answer and stands, although an error above it has no doubt", x.name)
 			}
 			used := slices.ContainsFunc(x.by, func(v *invocation) bool { return c.done[v.id] })
-			if last := x.by[len(x.by)-1]; x.undo && c.failed[last.id] && !used {
+			if last := x.by[len(x.by)-1]; x.undo && c.failed[last.id] && !used && !last.mayKeep(x.key, x.step) {
 				c.wrong("rule 2: %s stands, although it has an undo and %s has failed", x.name, last.id)
 			}
 		}
@@ -281,6 +284,7 @@ func (c *checker) checkBooks() {
 		c.checkUsed(s)
 	}
 	c.checkRuns()
+	c.checkFinal()
 }
 
 // checkUsed checks that nothing is taken back on which a completed step relies, and that no
@@ -325,6 +329,9 @@ func (c *checker) readOutcomes() error {
 	c.listed = map[engine.Actor]bool{}
 	c.failures, c.failed, c.done = map[engine.ID]*engine.Failure{}, map[string]bool{}, map[string]bool{}
 	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{}) {
+		if err == nil && in.Request.Delegation != nil { // a renewed delegate has had several outcomes
+			in, err = c.life.checker.Operator().Invocation(context.Background(), in.Request.ID)
+		}
 		if err != nil {
 			return err
 		}

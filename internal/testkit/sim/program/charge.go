@@ -98,7 +98,10 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 	if a.Limit {
 		limits = append(limits, dispatch.Use{Limit: actionLimit})
 	}
-	action, err := r.try.BeginAction(r.try, name, r.undo(a), limits...)
+	action, err := r.try.BeginAction(r.scope(a), name, r.undo(a), limits...)
+	if a.CleanUp && errors.Is(err, engine.ErrCanceled) && r.try.Check() == nil && r.try.Canceled() != nil {
+		r.w.fail("rule 4: a cancel keeps %s from cleaning up with the action %s", r.text(), name)
+	}
 	if err != nil {
 		return r.interrupted(err)
 	}

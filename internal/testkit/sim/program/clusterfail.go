@@ -47,7 +47,7 @@ func RandomKeepers(seed uint64) *Program {
 
 // RandomWorkflowKeepers makes a program of [RandomWorkflows] for several processes. It has only short waits, and no deadlines.
 func RandomWorkflowKeepers(seed uint64) *Program {
-	p := WithHabits(RandomWorkflows(seed))
+	p := WithChildren(WithHabits(RandomWorkflows(seed)))
 	p.Keepers, p.Failures, p.Moments = true, nil, nil
 	for _, requests := range p.Clients {
 		requests[0].Within, requests[0].After = 0, requests[0].After%time.Minute

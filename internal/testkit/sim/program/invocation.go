@@ -51,6 +51,12 @@ type invocation struct {
 	sentAt  string            // the place at which a run has sent it, or empty
 	wasCall bool              // it has begun as a nested call
 	hasUndo bool              // it is a delegate with an undo
+
+	shielded    bool              // it has begun in a scope for clean-up
+	join        engine.ID         // of its newest attempt, if it is a delegate
+	delegatedAt map[string]uint32 // the step of each of its delegates
+	dropsAt     uint32            // the last step that has come to a DropUndos
+	declared    []string          // the charges and delegates that it had got by then
 }
 
 // calledBy reports whether v is above, or is nested in it.
@@ -76,6 +82,8 @@ func (v *invocation) stopped() (why string, _ *invocation) {
 			return "the cancel of " + x.name + " has returned", x
 		case !x.deadline.IsZero() && time.Now().After(x.deadline):
 			return "the deadline of " + x.name + " has passed", x
+		case x.shielded:
+			return "", nil
 		}
 	}
 	return "", nil
@@ -85,7 +93,7 @@ func (v *invocation) stopped() (why string, _ *invocation) {
 func (w *world) invocation(id engine.ID) *invocation {
 	v := w.invocations[id.String()]
 	if v == nil {
-		v = &invocation{id: id.String(), failures: map[int]int{}, way: map[string]*sight{}}
+		v = &invocation{id: id.String(), failures: map[int]int{}, way: map[string]*sight{}, delegatedAt: map[string]uint32{}}
 		w.invocations[v.id] = v
 	}
 	return v
@@ -104,9 +112,10 @@ func (w *world) place(req *engine.Request) *invocation {
 		v.above, v.nested = w.invocation(req.Caller.ID), true
 	case req.Delegation != nil:
 		v.above = w.invocation(req.Delegation.For)
-		v.hasUndo = req.Delegation.Undo != nil
+		v.hasUndo, v.join = req.Delegation.Undo != nil, req.Delegation.Join
 	}
 	v.cleansUp, v.deadline = req.Undo != nil || v.above != nil && v.above.cleansUp, req.Deadline()
+	v.shielded = req.Shielded
 	if v.origin = v.above; v.nested && req.Once {
 		v.once = req.ID.Hi
 	}
@@ -117,6 +126,7 @@ func (w *world) place(req *engine.Request) *invocation {
 func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	req := try.Request()
 	v := w.place(req)
+	w.noteRenewal(v, req)
 	if v.returnedAt = (time.Time{}); v.name != "" {
 		return v
 	}

@@ -145,11 +145,13 @@ const (
 	Append   Verb = "append"   // an entry of a log, which is a map to the engine
 
 	// Only runs have the verbs that follow. Their Ask and Delegate are for the next wait.
-	Sleep    Verb = "sleep"
-	Timer    Verb = "timer" // a sleep for the next wait
-	AwaitAll Verb = "await all"
-	AwaitAny Verb = "await any"
-	Read     Verb = "read" // a read-only call
+	Sleep     Verb = "sleep"
+	Timer     Verb = "timer" // a sleep for the next wait
+	AwaitAll  Verb = "await all"
+	AwaitAny  Verb = "await any"
+	Nap       Verb = "nap" // a sleep that leaves the questions, timers and delegates to the next wait
+	DropUndos Verb = "drop undos"
+	Read      Verb = "read" // a read-only call
 )
 
 // Reaction is what a script does with the error of an act, other than to go on or to fail.
@@ -179,6 +181,7 @@ type Act struct {
 	Shared    bool          // the question of a run has the name sharedName
 	Late      bool          // the questions that lose the wait are answered right after it
 	Closes    bool          // and then closed
+	CleanUp   bool          // a run does the act in a scope for clean-up
 	Beside    bool          // a run does the act on a goroutine of its own, for which the end of the round waits
 }
 

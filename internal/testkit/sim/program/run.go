@@ -34,6 +34,8 @@ type run struct {
 	retryFor *engine.Failure // the error for which it asks for a retry when its branches have ended
 	isBranch bool            // see branch
 	round    int             // of its loop, from 0
+	final    []string        // the keys of the charges whose undos it has dropped
+	undoing  bool            // its present act has an undo
 	offers   []string        // that have answered its questions
 }
 
@@ -150,6 +152,8 @@ func (r *run) sign() error {
 
 // act does one act; a result ends the method.
 func (r *run) act(index int, a Act) *dispatch.Result {
+	r.undoing = a.Undo
+	defer func() { r.undoing = false }()
 	switch a.Verb {
 	case Charge:
 		return r.buy(index, a)
@@ -224,7 +228,7 @@ func (r *run) request(a Act) dispatch.Call {
 func (r *run) call(a Act) *dispatch.Result {
 	var o *engine.Outcome
 	res := r.wait(func() (err error) {
-		if o, err = r.try.Call(r.try, r.request(a)); errors.Is(err, engine.ErrParked) { // the earlier call is resumed, and still runs
+		if o, err = r.try.Call(r.scope(a), r.request(a)); errors.Is(err, engine.ErrParked) { // the earlier call is resumed, and still runs
 			o, err = &engine.Outcome{Failure: engine.Fail(engine.ErrParked, err.Error())}, nil
 		}
 		return err

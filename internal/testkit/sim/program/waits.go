@@ -22,7 +22,7 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 	if a.Offered {
 		r.w.offerFrom(r, name)
 	}
-	q, err := r.try.Ask(r.try, name, nil, nil, a.Within)
+	q, err := r.try.Ask(r.scope(a), name, nil, nil, a.Within)
 	if err != nil {
 		return r.broken(err)
 	}
@@ -56,9 +56,15 @@ func (r *run) delegate(a Act) *dispatch.Result {
 	if !r.script.joins() && r.try.Run() == nil {
 		return nil
 	}
-	q, err := r.try.Delegate(r.try, strconv.Itoa(a.Script), r.request(a))
+	q, err := r.try.Delegate(r.scope(a), strconv.Itoa(a.Script), r.request(a))
 	if err != nil {
 		return r.broken(err)
+	}
+	if r.try.Run() != nil {
+		r.w.seals(r)
+		r.w.mu.Lock()
+		r.invocation.delegatedAt[q.ID().String()] = r.try.Step()
+		r.w.mu.Unlock()
 	}
 	r.parts, r.stamp.Delegates = append(r.parts, q), append(r.stamp.Delegates, told{q.ID().String(), a.Script})
 	return nil

@@ -14,14 +14,15 @@ import (
 
 // sight is what an attempt has got from an action, a call, a tell, a read or a wait.
 type sight struct {
-	text   string
-	failed bool
-	sealed bool // an effect or a wait has followed it, so nothing renews it
-	ofWait bool // only a resume asks the expired questions of a run anew
-	waited bool // a wait of a run has ended with it or after it
-	batch  bool // its code has since asked for a retry without a later refusal
-	cut    bool // a failure has since cut its invocation off
-	sure   bool // an action has begun behind it, so it is committed
+	text    string
+	failed  bool
+	sealed  bool // an effect or a wait has followed it, so nothing renews it
+	ofWait  bool // only a resume asks the expired questions of a run anew
+	waited  bool // a wait of a run has ended with it or after it
+	batch   bool // its code has since asked for a retry without a later refusal
+	hasUndo bool // the renewal of a delegate repeats its step
+	cut     bool // a failure has since cut its invocation off
+	sure    bool // an action has begun behind it, so it is committed
 }
 
 // placeOf returns the key of invocation.way for the present round.
@@ -45,7 +46,7 @@ func (w *world) passes(r *run, name, text string, failed bool) {
 		w.failLocked("a run: %s gets %s at %s, where an earlier attempt has got %s", r.text(), text, r.counted(name), old.text)
 	}
 	if old == nil || old.text != text || old.batch {
-		v.way[place] = &sight{text: text, failed: failed, cut: time.Now().Before(w.recoversAt)}
+		v.way[place] = &sight{text: text, failed: failed, hasUndo: r.undoing, cut: time.Now().Before(w.recoversAt)}
 	}
 	r.sights = append(r.sights, v.way[place])
 }
@@ -95,7 +96,7 @@ func (w *world) waitEnded(r *run, answers []engine.Answered) {
 	if !r.counts() {
 		return
 	}
-	r.sights[len(r.sights)-1].ofWait = true
+	r.sights[len(r.sights)-1].ofWait = !slices.ContainsFunc(answers, func(a engine.Answered) bool { return a.Failure != nil && !strings.HasPrefix(a.Name, "q") })
 	for _, s := range r.sights {
 		s.waited = true
 	}
@@ -122,7 +123,8 @@ func (c *checker) checkRuns() {
 		if v.sentAt != "" && (!v.wasCall || c.done[v.id] && !v.parked && !v.undone) { // a call that has failed may be repeated
 			sent[v.sentAt] = append(sent[v.sentAt], v)
 		}
-		if v.hasUndo && v.above != nil && v.above.isRun && c.failed[v.above.id] && c.done[v.id] && !v.undone && !c.reported[v.id] {
+		if v.hasUndo && v.above != nil && v.above.isRun && c.failed[v.above.id] && c.done[v.id] && !v.undone && !c.reported[v.id] &&
+			!v.above.mayKeep(v.id, v.above.delegatedAt[v.id]) {
 			c.wrong("rule 2: the delegate %s has succeeded and has an undo, and stands although its run has failed", v.name)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -97,10 +98,17 @@ func (r *run) branch(index int, a Act) (join func() *dispatch.Result) {
 
 func (r *run) actInRun(index int, a Act) *dispatch.Result {
 	switch a.Verb {
+	case DropUndos:
+		return r.dropUndos()
+	case Nap:
+		open := r.parts
+		defer func() { r.parts = open }()
+		r.parts, a.Verb = nil, Sleep
+		return r.actInRun(index, a)
 	case Timer, Sleep:
 		name := fmt.Sprintf("s%d.%d", r.stamp.Script, index)
 		r.w.sleepBegins(r, name, a.After)
-		q, err := r.try.Run().Sleep(r.try, name, time.Now().Add(a.After))
+		q, err := r.try.Run().Sleep(r.scope(a), name, time.Now().Add(a.After))
 		if err != nil {
 			return r.broken(err)
 		}
@@ -109,7 +117,7 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 		}
 		return nil
 	case Await:
-		if res := r.ask(index, Act{Verb: Ask, Within: a.Within, Offered: a.Offered, Shared: a.Shared}); res != nil {
+		if res := r.ask(index, Act{Verb: Ask, Within: a.Within, Offered: a.Offered, Shared: a.Shared, CleanUp: a.CleanUp}); res != nil {
 			return res
 		}
 		return r.await(index, a)
@@ -150,7 +158,9 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 			seen += fmt.Sprintf("%s: %q; ", x.Name, x.Value)
 		}
 	}
-	r.w.seals(r)
+	if !join.All || slices.ContainsFunc(join.Parts, func(q *dispatch.Question) bool { return !q.IsDelegate() }) {
+		r.w.seals(r)
+	}
 	r.w.passes(r, place, seen, failure != nil)
 	r.w.waitEnded(r, answers)
 	if err := r.leaveLosers(a, join.Parts, first); err != nil {

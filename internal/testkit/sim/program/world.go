@@ -21,6 +21,8 @@ import (
 
 // Result is the result of a run.
 type Result struct {
+	Renewals int // counts the delegates that have run again after their error
+
 	Err      error // the first violation, or nil
 	Steps    int   // of the schedule
 	Failures int   // that happened
