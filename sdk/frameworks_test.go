@@ -25,10 +25,7 @@ const terminated = 128 + 15
 func testSpring(t *testing.T, packages, version string) {
 	p := newJavaProject(t)
 	p.copyExample("spring")
-	defer p.sh("rm -rf ~/.m2/repository/io/github/pawl-go/*/" + version)
-	if out := p.sh("mvn -B -ntp package -Dpawl.sdk=" + version + " -Dpawl.repository=" + packages + "/maven"); !strings.Contains(out, "Tests run: 3, Failures: 0") {
-		t.Errorf("the tests of the application have not run:\n%s", out)
-	}
+	p.mavenPackage(packages, version, 3)
 	p.sells("env PAWL_ENGINE=seats java -jar target/tickets-1.jar --server.port=$PORT", terminated)
 	p.sh("test -d seats/journal")
 }

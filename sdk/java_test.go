@@ -4,6 +4,7 @@ package sdk
 
 import (
 	"flag"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -51,6 +52,15 @@ func newJavaProject(t *testing.T) *project {
 	p := newProject(t, "bin")
 	p.env = append(p.env, "JDK_JAVA_OPTIONS="+strings.Join(spawn.QuickJVM, " "), "XDG_CACHE_HOME="+t.TempDir())
 	return p
+}
+
+// mavenPackage builds an application with the packages of Pawl, and requires that this many tests pass.
+func (p *project) mavenPackage(packages, version string, tests int) {
+	defer p.sh("rm -rf ~/.m2/repository/io/github/pawl-go/*/" + version)
+	out := p.sh("mvn -B -ntp package -Dpawl.sdk=" + version + " -Dpawl.repository=" + packages + "/maven")
+	if !strings.Contains(out, fmt.Sprintf("Tests run: %d, Failures: 0", tests)) {
+		p.Errorf("the tests of the application have not run:\n%s", out)
+	}
 }
 
 func testJars(t *testing.T, packages string) {

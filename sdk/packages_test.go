@@ -52,6 +52,7 @@ func TestPackages(t *testing.T) {
 	})
 	t.Run("jars", func(t *testing.T) { testJars(t, packages) })
 	t.Run("spring", func(t *testing.T) { testSpring(t, packages, version) })
+	t.Run("spring-data", func(t *testing.T) { testSpringData(t, packages, version) })
 	t.Run("django", func(t *testing.T) { testDjango(t, packages) })
 	t.Run("nextjs", func(t *testing.T) { testNext(t, packages) })
 }

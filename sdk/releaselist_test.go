@@ -15,6 +15,9 @@ var releases = []release{
 			"frozendisk_test.go", "fulldisk_test.go", "report_test.go", // they import internal packages that have moved
 		},
 		"typescript": {"mistakes say what to do"}, // it wants a refusal of a Date, which is data now
+		"java": {
+			"mistakesSayWhatToDo", // it wants a refusal of an action's Failure of another package, which keeps its class now
+		},
 	}},
 	{commit: "624c154e", goTests: "test/gosdk", leftOut: map[string][]string{
 		"go": {
@@ -35,6 +38,7 @@ var releases = []release{
 		},
 		"java": {
 			"aMethodThatEndsWithWorkOpenFailsAndSaysWhere", "anActionCannotChangeAField", "integerKeysIterateAsNumbersAndChangedCopiesAreRefused",
+			"mistakesSayWhatToDo", // it wants a refusal of an action's Failure of another package, which keeps its class now
 		},
 	}},
 	{commit: "a6e1fcd9", goTests: "test/gosdk", leftOut: map[string][]string{
@@ -45,6 +49,7 @@ var releases = []release{
 			"test_mistakes_in_a_run_say_what_to_write", // it wants a refusal of two open sleeps with one name
 		},
 		"java": {
+			"mistakesSayWhatToDo",                 // it wants a refusal of an action's Failure of another package, which keeps its class now
 			"mistakesInTheFunctionSayWhatToWrite", // it wants a refusal of two open questions with one name
 		},
 	}},

@@ -1,4 +1,4 @@
-<!-- The libraries against which sdk/pack compiles the starter. examples/spring has its tests. -->
+<!-- The libraries against which sdk/pack compiles the starter. Its tests are in test, jpa and examples/spring. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
@@ -22,6 +22,10 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-configuration-processor</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
     </dependency>
   </dependencies>
 </project>

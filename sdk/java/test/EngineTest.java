@@ -191,8 +191,7 @@ class EngineTest {
         "static if it is nested", () -> serve(Inner.class),
         ".start(key)", () -> box("a").tell(Box::refuse),
         "goes on after its tail call", inside("a", box -> box("b").tail(Box::push, 1) + box("b").call(Box::push, 1))::call,
-        "declare its type instead of Object", inside("a", box -> box.token)::call,
-        "add it to the throws of Box.run", inside("a", box -> act("a", Void.class, key -> { throw new Suite.Refused(1); }))::call
+        "declare its type instead of Object", inside("a", box -> box.token)::call
     ).forEach((says, code) -> {
       String message = assertThrows(PawlError.class, code, says).getMessage();
       assertTrue(message.contains(says), message);

@@ -39,6 +39,11 @@ class ReplayTest {
 
   static class Desk extends Actor {
     public String book(String debt) { return charge(debt); }
+
+    public void refuse() {
+      throw assertThrows(WorkflowTest.Declined.class, () -> act("card", key -> { throw new WorkflowTest.Declined(); }));
+    }
+
     public String hang() { return ask("never", String.class, null, null).await(); }
   }
 
@@ -168,6 +173,15 @@ class ReplayTest {
       var e = assertThrows(CardException.class, () -> actOn("charge", (order, key) -> { throw thrown; }, "order"));
       assertEquals(List.of(thrown.getMessage(), "stolen_card", 402, new BigDecimal("1.50"), "23514"),
           List.of(e.getMessage(), e.getDeclineCode(), e.getStatusCode(), ((Overdrawn) e.getCause()).by, ((SQLException) e.getCause().getCause()).getSQLState()));
+      return nap(1);
+    });
+  }
+
+  @Test
+  void aFailureThatNoActorDeclaresKeepsItsClass() {
+    gives("1 paid []", () -> {
+      assertThrows(WorkflowTest.Declined.class, () -> act("card", key -> { throw new WorkflowTest.Declined(); }));
+      assertThrows(WorkflowTest.Declined.class, () -> ref(Desk.class, "d").call(Desk::refuse));
       return nap(1);
     });
   }

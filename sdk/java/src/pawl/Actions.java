@@ -43,9 +43,11 @@ final class Actions {
     if (policy != DEFAULT) begin.with("backoff", policy.members);
     if (!limits.isEmpty()) begin.with("under", limits.get(0).members);
     if (limits.size() > 1) begin.with("also", limits.stream().skip(1).map(l -> l.members).toList());
+    OpenTransactions.check(run, "action", name);
     try (exchange) {
       Message reply = open(begin);
       boolean recorded = !reply.has("key");
+      if (recorded && run.replay != null) OpenTransactions.skipped(name);
       while (reply.has("key")) reply = tryOnce(reply, code, policy);
       return decode(reply.get("value"), recorded);
     }
@@ -164,7 +166,7 @@ final class Actions {
 
   /** Reports the exception of an action, and throws it in the form that the method gets. For a workflow, the reply throws the recorded error. */
   private RuntimeException failed(Throwable e) {
-    if (e instanceof Failure f && f.problem == null && f.getClass() != Failure.class && run.type().failure(f.code()) != f.getClass()) {
+    if (e instanceof Failure f && !run.type().finds(f) && !run.link.can("replay")) {
       e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);
     }
     boolean unknown = request(acted(Errors.ending(Errors.inDoubt(e, false), null), e)).has("unknown");

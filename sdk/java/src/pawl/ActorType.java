@@ -82,6 +82,11 @@ final class ActorType {
         .filter(c -> Failure.class.isAssignableFrom(c) && Shape.nameOf(c).equals(code)).findFirst().orElse(null);
   }
 
+  /** Reports whether the code of a Failure is enough to find its class. */
+  boolean finds(Failure f) {
+    return f.getClass() == Failure.class || f instanceof PawlError || failure(f.code()) == f.getClass();
+  }
+
   private Stream<Class<?>> neighbour(String simpleName) {
     try {
       String prefix = of.getPackageName().isEmpty() ? "" : of.getPackageName() + ".";

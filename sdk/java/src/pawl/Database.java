@@ -2,6 +2,7 @@ package pawl;
 
 import java.sql.Connection;
 import java.util.Objects;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
@@ -24,7 +25,27 @@ public final class Database {
     void run(Connection tx, T result) throws Exception;
   }
 
-  private final DataSource source;
+  /** The transactions of a framework, which belong to threads. The starter for Spring Boot has an implementation. */
+  public interface Framework {
+    /**
+     * Runs code in a new transaction, which the framework's own statements on this thread join. It returns only after the commit,
+     * and rolls back after any exception. It throws a {@link Retry} if the rollback fails, or if an exception follows the commit.
+     */
+    <T> T inNewTransaction(DataSource source, Statements<T> code) throws Exception;
+
+    /** Returns the connection of this thread's open transaction on a source. The caller does not close it. */
+    Optional<Connection> connection(DataSource source);
+
+    /** Returns an object that stands for this thread's open transaction, or null if there is none that can write. */
+    Object current();
+  }
+
+  /** Lets a framework begin and end the transactions of each Database in this process. With null, Pawl does that with JDBC. */
+  public static void use(Framework framework) {
+    OpenTransactions.framework = framework;
+  }
+
+  final DataSource source;
   private final String isolation; // or null
 
   /** Its transactions have the isolation level of the connection. */

@@ -73,7 +73,13 @@ final class Errors {
     }
     boolean own = declared == null || e instanceof Failure && method.owner().failure(Shape.nameOf(e.getClass())) == e.getClass();
     String code = Shape.nameOf(own ? e.getClass() : declared);
-    return new Message().with("error", problem(e, Objects.toString(e.getMessage(), code)).with("code", code).with("detail", detail(e)));
+    return new Message().with("error", problem(e, Objects.toString(e.getMessage(), code)).with("code", code).with("detail", detail(e)).with("thrown", own ? distant((Failure) e) : null));
+  }
+
+  /** Returns the record of a Failure whose class the running actor cannot find by its code, and otherwise null. */
+  private static Json distant(Failure f) {
+    Run run = Context.get().run();
+    return run == null || run.type().finds(f) || !run.link.can("replay") ? null : Thrown.encode(f, run.type().of.getClassLoader());
   }
 
   static Message again(Throwable e) {
@@ -95,7 +101,7 @@ final class Errors {
     return detail.members().isEmpty() || length > DETAIL_LIMIT ? null : detail;
   }
 
-  /** Returns the exception for an error. Its class is one that the callee, which may be null, or the running actor knows. */
+  /** Returns the exception for an error. Its class is the recorded one, or one that the callee, which may be null, or the running actor knows. */
   static Exception exception(Message problem, ActorMethod callee) {
     return inDoubt(make(problem, callee), problem.has("unknown"));
   }
@@ -108,8 +114,10 @@ final class Errors {
   private static Exception make(Message problem, ActorMethod callee) {
     String code = problem.text("code");
     if (problem.has("pawl")) return code.equals(Expired.CODE) ? new Expired(problem.text("message")) : new PawlError(code, problem.text("message"));
-    Class<?> type = callee == null ? null : callee.error(code);
     Run run = Context.get().run();
+    ActorType near = callee != null ? callee.owner() : run == null ? null : run.type();
+    Class<?> type = near == null ? null : Thrown.of(problem).flatMap(thrown -> thrown.failureClass(code, near.of.getClassLoader())).orElse(null);
+    if (type == null && callee != null) type = callee.error(code);
     if (type == null && run != null) type = run.type().failure(code);
     if (type == null || Modifier.isAbstract(type.getModifiers())) return new Failure(problem);
     var e = (Exception) blank(type, problem.text("message"));

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 final class Injection {
   private static final String SPRING = "org.springframework.";
   private static final Set<String> INJECTED = Set.of(SPRING + "beans.factory.annotation.Autowired",
-      "jakarta.inject.Inject", "javax.inject.Inject", "jakarta.annotation.Resource", "javax.annotation.Resource");
+      "jakarta.inject.Inject", "javax.inject.Inject", "jakarta.annotation.Resource", "javax.annotation.Resource",
+      "jakarta.persistence.PersistenceContext", "jakarta.persistence.PersistenceUnit");
   private static final Set<String> BEAN = Set.of(SPRING + "stereotype.Component", SPRING + "boot.context.properties.ConfigurationProperties");
   private static final Set<String> SETTING = Set.of(SPRING + "beans.factory.annotation.Value");
 

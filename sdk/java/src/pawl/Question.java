@@ -81,7 +81,10 @@ public final class Question<T> {
   }
 
   private static Message waitFor(Run run, String member, List<? extends Question<?>> questions) {
-    return Context.request(Message.of("wait").with(member, questions.stream().map(q -> q.part(run)).toList()), run).await();
+    if (!questions.isEmpty()) OpenTransactions.check(run, "wait for", questions.get(0).name());
+    Message done = Context.request(Message.of("wait").with(member, questions.stream().map(q -> q.part(run)).toList()), run).await();
+    OpenTransactions.checkAfterWait(run);
+    return done;
   }
 
   /** Decodes the answer that a question has received. A value that does not fit its type is the error of that result. */

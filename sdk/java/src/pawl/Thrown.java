@@ -76,6 +76,16 @@ record Thrown(String javaClass, String message, Map<String, String> fields, Sql 
     }
   }
 
+  /** Returns the recorded class if it exists, and is the subclass of Failure with a code. */
+  Optional<Class<?>> failureClass(String code, ClassLoader loader) {
+    try {
+      Class<?> type = Class.forName(javaClass, false, loader);
+      return type != Failure.class && Failure.class.isAssignableFrom(type) && Shape.nameOf(type).equals(code) ? Optional.of(type) : Optional.empty();
+    } catch (ClassNotFoundException | LinkageError gone) {
+      return Optional.empty();
+    }
+  }
+
   void restoreCause(Throwable of, ClassLoader loader) {
     if (cause != null && of.getCause() == null) cause.restore(loader).ifPresent(of::initCause);
   }

@@ -32,8 +32,8 @@ record Transaction(Connection connection, String key, boolean inserted, String r
   /** Makes one try of an action: it runs work in a transaction that holds the row of a key. The isolation level may be null. */
   static <T> T attempt(DataSource source, String isolation, String key, Work<T> work) throws Exception {
     for (int runs = 1; ; runs++) {
-      try (Connection connection = source.getConnection()) {
-        return run(connection, isolation, key, work);
+      try {
+        return inNewTransaction(source, connection -> run(connection, isolation, key, work));
       } catch (Exception e) {
         String state = stateOf(e);
         if (!CONFLICT.matcher(state).matches() || runs == CONFLICT_RUNS) throw TRANSIENT.matcher(state).matches() ? new Retry(e) : e;
@@ -42,17 +42,30 @@ record Transaction(Connection connection, String key, boolean inserted, String r
   }
 
   private static <T> T run(Connection connection, String isolation, String key, Work<T> work) throws Exception {
+    if (isolation != null) {
+      try (var set = connection.createStatement()) {
+        set.execute("SET TRANSACTION ISOLATION LEVEL " + isolation);
+      }
+    }
+    T value = work.run(claim(connection, key));
+    if (Pawl.cancelled()) throw new Retry("the transaction was stopped before its commit"); // drivers ignore interrupts
+    return value;
+  }
+
+  private static <T> T inNewTransaction(DataSource source, Database.Statements<T> code) throws Exception {
+    var framework = OpenTransactions.framework;
+    if (framework != null) return framework.inNewTransaction(source, code);
+    try (Connection connection = source.getConnection()) {
+      return commitOrRollBack(connection, code);
+    }
+  }
+
+  private static <T> T commitOrRollBack(Connection connection, Database.Statements<T> code) throws Exception {
     boolean autoCommit = connection.getAutoCommit();
     connection.setAutoCommit(false);
     T value;
     try {
-      if (isolation != null) {
-        try (var set = connection.createStatement()) {
-          set.execute("SET TRANSACTION ISOLATION LEVEL " + isolation);
-        }
-      }
-      value = work.run(claim(connection, key));
-      if (Pawl.cancelled()) throw new Retry("the transaction was stopped before its commit"); // drivers ignore interrupts
+      value = code.run(connection);
       connection.commit();
     } catch (Exception | Error e) {
       try {

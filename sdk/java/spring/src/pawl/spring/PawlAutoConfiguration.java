@@ -2,23 +2,37 @@ package pawl.spring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import javax.sql.DataSource;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import pawl.Database;
 import pawl.Pawl;
 
-/** Connects to Pawl, and hosts the application's actors. With Actuator it adds a health indicator and metrics. */
-@AutoConfiguration
+/** Connects to Pawl, and hosts the application's actors. With a DataSource it adds a Database, and with Actuator a health indicator and metrics. */
+@AutoConfiguration(afterName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
 @EnableConfigurationProperties(PawlProperties.class)
 public class PawlAutoConfiguration {
   @Bean
   static PawlLifecycle pawlLifecycle() {
     return new PawlLifecycle();
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnSingleCandidate(DataSource.class)
+  static class DatabaseConfiguration {
+    @Bean
+    @ConditionalOnMissingBean
+    Database pawlDatabase(DataSource source) {
+      return new Database(source);
+    }
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -16,6 +16,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.filter.AssignableTypeFilter;
 import org.springframework.util.ClassUtils;
 import pawl.Actor;
+import pawl.Database;
 import pawl.Pawl;
 
 /**
@@ -24,6 +25,7 @@ import pawl.Pawl;
  */
 final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, DisposableBean {
   private static final int BEFORE_THE_WEB_SERVER = DEFAULT_PHASE - 4096;
+  private static final boolean HAS_JDBC = ClassUtils.isPresent("org.springframework.jdbc.datasource.DataSourceUtils", PawlLifecycle.class.getClassLoader());
   private static volatile PawlLifecycle owner;
 
   private ConfigurableListableBeanFactory beans;
@@ -43,6 +45,7 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
     if (owner != null) owner.stop();
     String outbox = beans.getBean(Environment.class).getProperty("pawl.outbox", "");
     Pawl.connect(outbox.isEmpty() ? properties.options() : properties.options().outbox(outbox));
+    if (HAS_JDBC) Database.use(new SpringTransactions(beans));
     owner = this;
   }
 
@@ -87,6 +90,7 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
   @Override
   public void destroy() {
     stop();
+    if (HAS_JDBC && owner == this) Database.use(null);
   }
 
   @Override

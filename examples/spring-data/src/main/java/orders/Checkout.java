@@ -1,0 +1,50 @@
+package orders;
+
+import java.time.Duration;
+import orders.bank.Accounts;
+import orders.bank.Declined;
+import pawl.Checked;
+import pawl.Database;
+import pawl.Workflow;
+
+/** Reserves a product, and charges for it or puts it back. The id of a run is that of its purchase. */
+@Checked
+public class Checkout extends Workflow {
+  public record Wish(String customer, String product) {}
+
+  private final Database db;
+  private final Purchases purchases;
+  private final Products products;
+  private final Accounts accounts;
+
+  Checkout(Database db, Purchases purchases, Products products, Accounts accounts) {
+    this.db = db;
+    this.purchases = purchases;
+    this.products = products;
+    this.accounts = accounts;
+  }
+
+  public void run(Wish wish) {
+    int cents = db.transact("reserve", Integer.class, tx -> {
+      Product product = products.findLockedByName(wish.product());
+      product.stock--;
+      return product.cents;
+    });
+    sleep("packing", Duration.ofSeconds(1));
+    try {
+      db.transact("charge", tx -> {
+        setStatus("paid");
+        accounts.charge(wish.customer(), id(), cents);
+      });
+    } catch (Declined e) {
+      db.transact("put back", tx -> {
+        products.findLockedByName(wish.product()).stock++;
+        setStatus("declined");
+      });
+    }
+  }
+
+  private void setStatus(String status) {
+    purchases.findById(id()).orElseThrow().status = status;
+  }
+}
