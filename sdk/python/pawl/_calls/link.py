@@ -163,7 +163,8 @@ class Link:
             if run and run.is_workflow and not run.loop:
                 if run.thread == threading.get_ident():
                     run.blocked_on = n
-                self.answer_owed_idle(run)
+                if run.owes_idle:
+                    self.answer_owed_idle(run)
         if writer:
             writer.flush_soon(alone=len(self._waits) == 1)
         answer = await (self._await_step(run, m, reply) if run and m["op"] not in _OF_ACTIONS else reply)

@@ -160,7 +160,9 @@ class Run:
         if len(self.link.runs) > 1 and running_loop():
             await asyncio.sleep(0)  # the other tasks add their lines first
         self.writer.flush()
-        return messages_of(line[:-1])[0]
+        value = m.get("value")
+        unchanged = value is None or value.__class__ in (int, bool) or (value.__class__ is str and value.isascii())
+        return m if unchanged else messages_of(line[:-1])[0]
 
     def request(self, m: Message) -> Coroutine[Any, Any, Message]:
         return self.link.request(m, self)

@@ -4,6 +4,7 @@ import contextlib
 import functools
 import inspect
 import weakref
+from types import FunctionType
 from typing import Any
 
 from .data import Mismatch, at, codec, hints_of, loose
@@ -18,7 +19,7 @@ def _function_of(code: Any) -> Any:
     """Returns the function behind a partial or a callable object."""
     while issubclass(code.__class__, functools.partial):
         code = code.func
-    return code if inspect.isroutine(code) else code.__call__
+    return code if code.__class__ is FunctionType or inspect.isroutine(code) else code.__call__
 
 
 def result_type(code: Any) -> object:
@@ -28,11 +29,11 @@ def result_type(code: Any) -> object:
         return Any
     known, resolve = (_declared, _declared_type) if function is code else (_inferred, _inferred_type)
     function = getattr(function, "__func__", function)
-    if not inspect.isfunction(function):
+    if function.__class__ is not FunctionType:
         return resolve(function)
-    if function not in known:
-        known[function] = resolve(function)
-    return known[function]
+    if (hint := known.get(function)) is None:
+        hint = known[function] = resolve(function)
+    return hint
 
 
 def _declared_type(function: Any) -> object:
