@@ -7,6 +7,7 @@ import queue
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from dataclasses import dataclass
 from unittest import mock
@@ -138,6 +139,17 @@ class OpenRuns(unittest.TestCase):
                 return await receive("go", bool)
 
         self.assertEqual((self.upgraded(flow, flow), list(world.values())), (True, ["remind"]))
+
+    def test_a_run_goes_to_disk_after_its_last_timer_and_job(self):
+        async def dawdle():
+            await asyncio.sleep(0.1)
+            await asyncio.to_thread(time.sleep, 0.1)
+
+        async def flow():
+            with self.suspension():
+                return await asyncio.gather(receive("go", bool), dawdle())
+
+        self.assertEqual(self.upgraded(flow, flow), [True, None])
 
     def test_quiet_actions_record_the_clock(self):
         async def flow():

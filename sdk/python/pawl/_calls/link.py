@@ -341,7 +341,15 @@ class Link:
                 self._say_idle(run)
 
     def _say_idle(self, run: Run) -> None:
-        self.notify(run, {"op": "idle", **(run.replay.idleness() if run.replay else {})})
+        with self._lock:
+            self.notify(run, {"op": "idle", **(run.replay.idleness() if run.replay else {})})
+
+    def withdraw_stay(self, run: Run) -> None:
+        """Makes the engine ask `idle` again, by a request that abandons nothing. Its answer is ignored."""
+        with self._lock:
+            if run.replay and run.replay.stays:
+                run.replay.stays = False
+                self.notify(run, {"op": "abandon", "n": next(self._numbers)})
 
     def _decode(self, m: Message, writer: Writer) -> None:
         """Tries an answer before it counts."""

@@ -14,6 +14,7 @@ class Replay:
         self.waits: set[object] = set()  # the requests and actions whose ends the code has not got
         self.threads = False  # a step has come from another thread or event loop than that of the function
         self.acting = False  # a plain function is in the code of an action
+        self.stays = False  # the last answer to `idle` had `stay`
         # The timers and pool jobs of the code, each with a function that reports whether it is over.
         self.wakers: dict[object, Callable[[], bool]] = {}
         self._seed: str = run["seed"]
@@ -32,7 +33,8 @@ class Replay:
         """Returns the members of the answer to `idle`. Code without an open step waits for something of its own."""
         if self.threads:
             return {"threads": True}
-        return {"stay": True} if self._has_waker() or not self.waits else {}
+        self.stays = self._has_waker() or not self.waits
+        return {"stay": True} if self.stays else {}
 
     def _has_waker(self) -> bool:
         while self.wakers:

@@ -11,7 +11,15 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from .._wire.transport import running_loop
 from .context import context, replay_here, within
+from .run import Run
+
+
+def _withdraw_stay(run: Run | None) -> None:
+    """A timer or a job may end without a further step, after which the engine would ask `idle` again by itself."""
+    if run and run.replay:
+        run.link.withdraw_stay(run)
 
 
 def watch_timers(loop: asyncio.AbstractEventLoop) -> None:
@@ -23,11 +31,12 @@ def watch_timers(loop: asyncio.AbstractEventLoop) -> None:
         if len(args) < 2 or (replay := replay_here()) is None:
             return schedule(*args, **options)
         when, callback, *arguments = args
-        fired = False
+        run, fired = context.get().run, False
 
         def fire() -> None:
             nonlocal fired
             fired = True
+            _withdraw_stay(run)
             callback(*arguments)
 
         timer = schedule(when, fire, **options)
@@ -55,7 +64,18 @@ def watch_pools() -> None:
                 return job(*args, **kwargs)
 
         future = submit(pool, marked)
-        replay.wakers[future] = future.done
+        ended = False
+
+        def end(_: object) -> None:
+            nonlocal ended
+            ended = True
+            _withdraw_stay(run)
+
+        replay.wakers[end] = lambda: ended
+        if loop := running_loop():  # the callback of run_in_executor must wake the code first
+            loop.call_soon(future.add_done_callback, end)
+        else:
+            future.add_done_callback(end)
         return future
 
     pools.submit = watched
