@@ -323,6 +323,16 @@ func (h *Handover) Handed() bool {
 	return h.handed
 }
 
+// KeepsClock reports whether the end of an action leaves the recorded clock as it is, so that Taken cannot set it. h may be nil.
+func (h *Handover) KeepsClock() bool {
+	if h == nil {
+		return false
+	}
+	h.run.c.mu.Lock()
+	defer h.run.c.mu.Unlock()
+	return h.wait.InPlace()
+}
+
 // Taken says that the host's code has gone on with a value at a time, without waiting for its turn.
 func (h *Handover) Taken(at time.Time) {
 	r := h.run

@@ -128,7 +128,7 @@ func (r *run) act(ctx context.Context, m *Message, a *action) *Message {
 	}
 	r.interruptOnCancel(a.Action)
 	reply := r.perform(m, a)
-	reply.Quiet = len(limits) == 0 // after an action with limits, the method has to wait for its seat
+	reply.Quiet = len(limits) == 0 && !a.Handover.KeepsClock() // after an action with limits, the method has to wait for its seat
 	return reply
 }
 

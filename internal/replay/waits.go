@@ -74,6 +74,9 @@ const (
 // Stage returns the stage of the wait.
 func (w *Wait) Stage() Stage { return w.stage }
 
+// InPlace reports whether the wait is open, and is for a step that a release has added before the frontier.
+func (w *Wait) InPlace() bool { return w.inPlace }
+
 // Recorded returns the end that the wait has had in an earlier attempt, or nil.
 func (w *Wait) Recorded() *End {
 	if w.recorded == nil {
