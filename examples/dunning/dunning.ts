@@ -1,6 +1,6 @@
 // Collects an invoice: four reminders, each with a late fee, until the bank's webhook reports a payment.
 
-import { act, Expired, receive, workflow, type Duration } from 'pawl'
+import { actOn, Expired, receive, workflow, type Duration } from 'pawl'
 import { bank, mail } from './partners.js'
 
 export interface Invoice {
@@ -11,20 +11,20 @@ export interface Invoice {
 }
 
 export const dunning = workflow('dunning', async ({ customer, cents, term = '14d' }: Invoice, invoice) => {
-  await act('invoice', key => mail(key, { invoice, to: customer, subject: 'Invoice' }))
+  await actOn('invoice', mail, { invoice, to: customer, subject: 'Invoice' })
   for (let reminder = 0; reminder <= 4; reminder++) {
     if (reminder > 0) {
-      await act('fee', key => bank(key, 'fees', { invoice, cents: 500 }))
-      await act('remind', key => mail(key, { invoice, to: customer, subject: `Reminder ${reminder}` }))
+      await actOn('fee', bank, { book: 'fees', invoice, cents: 500 })
+      await actOn('remind', mail, { invoice, to: customer, subject: `Reminder ${reminder}` })
     }
     try {
       const payment = await receive<string>('paid', { within: term })
-      await act('book', key => bank(key, 'payments', { invoice, cents, payment }))
+      await actOn('book', bank, { book: 'payments', invoice, cents, payment })
       return 'paid'
     } catch (e) {
       if (!(e instanceof Expired)) throw e
     }
   }
-  await act('write off', key => bank(key, 'write-offs', { invoice, cents }))
+  await actOn('write off', bank, { book: 'write-offs', invoice, cents })
   return 'written off'
-})
+}, { checked: true })

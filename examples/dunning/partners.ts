@@ -2,11 +2,11 @@
 
 import { Failure, retry } from 'pawl'
 
-export function mail(key: string, message: { invoice: string; to: string; subject: string }): Promise<void> {
+export function mail(message: { invoice: string; to: string; subject: string }, key: string): Promise<void> {
   return post(key, '/mail', message)
 }
 
-export function bank(key: string, book: 'fees' | 'payments' | 'write-offs', entry: { invoice: string; cents: number; payment?: string }): Promise<void> {
+export function bank({ book, ...entry }: { book: 'fees' | 'payments' | 'write-offs'; invoice: string; cents: number; payment?: string }, key: string): Promise<void> {
   return post(key, `/bank/${book}`, entry)
 }
 

@@ -1,6 +1,6 @@
 // Mistakes that the type checker must refuse. This file is checked, and never run.
 
-import { act, Actor, all, any, ask, defer, delegate, receive, serve, sleep, workflow, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
+import { act, actOn, Actor, all, any, ask, defer, delegate, receive, serve, sleep, workflow, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
 
 export class Shop extends Actor {
   seats = map<number>()
@@ -87,6 +87,14 @@ export class Ticket extends Actor {
 }
 
 const nap = workflow('nap', async () => void (await sleep('nap', '1d')))
+
+export const order = workflow('order', async (cents: number, _id, run) => {
+  const charge = async (amount: number, key: string) => `${key} ${amount}`
+  ;(await actOn(run, 'charge', charge, cents)) satisfies string
+  ;(await actOn('double', n => 2 * n, cents)) satisfies number
+  // @ts-expect-error: a string is no number
+  await actOn('charge', charge, 'five')
+}, { checked: true, errors: [RangeError] })
 
 export const trial = workflow('trial', async (days: number, id): Promise<string> => {
   const first = await any({ paid: receive<number>('paid'), late: sleep('grace', new Date()), ok: await ask<boolean>('ok') })

@@ -68,7 +68,7 @@ export class Replay {
     return parsing
   }
 
-  /** Returns the next 32 random bytes with a name. */
+  /** @internal Returns the next 32 random bytes with a name. */
   draw(name: string): Buffer {
     const n = ((this.#draws ??= new Map()).get(name) ?? 0) + 1
     this.#draws.set(name, n)
