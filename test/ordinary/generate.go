@@ -39,6 +39,8 @@ var (
 		{"delegates", []Verb{loop, Race, Delegate, First}, false, "done"},
 		{"retries", []Verb{loop, Race, Retry, Fallback}, false, "done"},
 		{"timeouts", []Verb{loop, All, Timeout, Impatient}, false, "done"},
+		{"children", []Verb{loop, All, Renew, Arrivals}, false, "done"},
+		{cleanUps, []Verb{loop, All, Call, Delegate}, false, "canceled"},
 		{"undos", everything, false, "failed"},
 		{"cancels", everything, false, "canceled"},
 		{"mixed", everything, true, "done"},
@@ -91,6 +93,9 @@ func Generate(name string, pace int, checked bool) (first, second Program, err e
 		unanswered := g.step(Receive, 0)
 		unanswered.Millis = 0
 		g.Steps = append(g.Steps, unanswered)
+	}
+	if g.habit.name == cleanUps {
+		g.addCleanUp()
 	}
 	return g.Program, g.nextRelease(), nil
 }
@@ -150,7 +155,9 @@ func (g *generator) step(verb Verb, depth int) Step {
 		s.Items = []Step{item}
 	case Delegate:
 		s.Items = []Step{g.errand(), g.step(Call, 0)}
-	case First:
+	case Renew:
+		s.Undo = false
+	case First, Arrivals:
 		s.Items = []Step{g.errand(), g.errand()}
 	case All, Pool, Collect, Race, Decline:
 		for range 2 + g.random.IntN(2) {

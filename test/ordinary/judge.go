@@ -163,8 +163,9 @@ func (a *audit) checkBooks(p Program, books Books) {
 }
 
 func (a *audit) checkUndone(p Program) {
+	final := a.checkCleanUp(p)
 	for s := range Walk(p.Steps) {
-		if s.Undo && a.paid[s.Debt] && !a.refunded[s.Debt] {
+		if s.Undo && a.paid[s.Debt] && !a.refunded[s.Debt] && !final[s.Debt] {
 			a.fault("%s was not refunded", s.Debt)
 		}
 	}

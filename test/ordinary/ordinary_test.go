@@ -21,6 +21,7 @@ var (
 	rounds       = flag.Int("rounds", 1, "how often each scenario runs, with further programs")
 	only         = flag.String("only", "", "run and print one program, such as race-7")
 	onlyPlain    = flag.Bool("plain", false, "declare no workflow as checked, and use only the names of a6e1fcd9")
+	children     = flag.Int("children", 400, "the children of TestCrowd")
 	pace         = flag.Int("pace", 1, "multiplies the sleeps of 50 to 300 ms")
 	suspendAfter = flag.String("suspend-after", "0", "PAWL_SUSPEND_AFTER of the players")
 	patience     = flag.Duration("patience", rig.Patience, "the time without a payment after which open runs count as stopped")
@@ -53,6 +54,23 @@ func TestOrdinary(t *testing.T) {
 				t.Run(sc.name, func(t *testing.T) { sc.play(t, language, player, names) })
 			}
 		}
+	})
+}
+
+// TestCrowd kills the player while a run awaits each of its many children alone.
+func TestCrowd(t *testing.T) {
+	eachLanguage(t, func(t *testing.T, _ string, player []string) {
+		p := ordinary.Crowd(*children)
+		p.Steps = append(p.Steps, ordinary.Step{Verb: ordinary.Ask, Name: "last", Debt: "crowd.last", Items: []ordinary.Step{}, Branches: [][]ordinary.Step{}})
+		w := &world{stage: newStage(t, t.TempDir(), player), programs: []ordinary.Program{p}, ignored: []string{"crowd.last"}}
+		w.start(w.programs)
+		if !w.playUntil(*patience, func(context.Context) bool { return len(w.paid) > *children/2 }) {
+			t.Errorf("only %d children have paid", len(w.paid))
+		}
+		w.kill()
+		w.ignored, w.mailRead = nil, 0 // the run cannot have ended before the kill
+		w.start(w.programs)
+		w.judge(w.settled)
 	})
 }
 

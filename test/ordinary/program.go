@@ -27,6 +27,11 @@ const (
 	Patched   Verb = "patched"   // pays if the patch named Debt applies; only in checked programs
 	Fail      Verb = "fail"      // ends the run with a refusal
 
+	Renew    Verb = "renew"    // a child receives from a grandchild, which pays and fails once; the child's retry renews the grandchild
+	Arrivals Verb = "arrivals" // awaits the child of each of the Items in a branch, beside a sleep, and decides by the first result
+	Final    Verb = "final"    // drops the undos, and pays in a scope for clean-up
+	Rent     Verb = "rent"     // runs Branches[0], and however that ends, Branches[1] in a scope for clean-up
+
 	All     Verb = "all"     // runs the Branches side by side
 	Pool    Verb = "pool"    // the same, two at a time
 	Collect Verb = "collect" // the Branches fill a list, and a loop decides by each entry for one of the Items, and sleeps
@@ -78,7 +83,7 @@ func Walk(steps []Step) iter.Seq2[*Step, bool] {
 func walk(steps []Step, certain bool, yield func(*Step, bool) bool) bool {
 	for i := range steps {
 		s := &steps[i]
-		if !yield(s, certain) || !walk(s.Items, certain && (s.Verb == Delegate || s.Verb == Collect), yield) {
+		if !yield(s, certain) || !walk(s.Items, certain && (s.Verb == Delegate || s.Verb == Arrivals || s.Verb == Collect), yield) {
 			return false
 		}
 		for _, branch := range s.Branches {
@@ -94,7 +99,7 @@ func walk(steps []Step, certain bool, yield func(*Step, bool) bool) bool {
 func Owed(steps []Step) (debts []string) {
 	for s, certain := range Walk(steps) {
 		switch s.Verb {
-		case Sleep, Fail, Delegate, All, Pool, Collect:
+		case Sleep, Fail, Delegate, All, Pool, Collect, Rent:
 		default:
 			if certain && !s.optional {
 				debts = append(debts, s.Debt)

@@ -7,6 +7,7 @@ from ._app.pickles import keep_module_names as _keep_module_names
 from ._calls.actor import Actor, read_only
 from ._calls.calls import Invocation, Status, WorkflowRef, attach, call, later, once, start, tail, tell
 from ._calls.cancel import cancel, defer
+from ._calls.cleanup import clean_up, drop_undos
 from ._calls.database import Database, outbox
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, act_on, answer, ask, on_answer, undone_id
@@ -43,5 +44,5 @@ __all__ = [
     "Found", "Range", "Search", "acount", "count", "find",
     "Events", "Log", "Stream", "Update", "follow", "sse", "watch",
     "Answers", "Expired", "First", "Workflow", "WorkflowRef", "all_of", "any_of", "receive", "sleep", "timer", "workflow",
-    "workflow_id", "act_on", "patched", "replaying", "silent_in_replay",
+    "workflow_id", "act_on", "patched", "replaying", "silent_in_replay", "clean_up", "drop_undos",
 ]  # fmt: skip

@@ -57,6 +57,13 @@ class Play {
       case "patched" -> {
         if (Pawl.patched(step.debt)) charge(step, Player::pay);
       }
+      case "renew" -> books.put(step.debt, ref(Children.Foreman.class, step.debt).target(Children.Foreman::run, step.bill()).delegate(step.name).await());
+      case "arrivals" -> arrivals(step);
+      case "final" -> {
+        Pawl.dropUndos();
+        Pawl.cleanUp(() -> charge(step, Player::pay));
+      }
+      case "rent" -> rent(step);
       case "fail" -> throw new Player.Declined();
       case "all" -> each(step, n -> {});
       case "pool" -> pool(step);
@@ -178,6 +185,24 @@ class Play {
     books.put(step.items.get(winner).debt, questions.get(winner).await());
     books.remove(step.items.get(1 - winner).debt);
     return winner;
+  }
+
+  private void arrivals(Step step) {
+    var children = delegates(step);
+    IntConsumer finish = decideOnce(step);
+    Workflow.parallelAsCompleted(IntStream.rangeClosed(0, children.size()).boxed().toList(), children.size() + 1, n -> {
+      if (n == children.size()) sleep(step);
+      else books.put(step.items.get(n).debt, children.get(n).await());
+      return n;
+    }, (n, result) -> finish.accept(n));
+  }
+
+  private void rent(Step step) {
+    try {
+      step.branches.get(0).forEach(this::step);
+    } finally {
+      Pawl.cleanUp(() -> step.branches.get(1).forEach(this::step));
+    }
   }
 
   /** Runs the branches of a step side by side, each of which ends with a call of then. */

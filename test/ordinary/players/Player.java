@@ -106,7 +106,7 @@ public class Player {
     Path folder = Path.of(System.getenv("ORDINARY"));
     programs = new ObjectMapper().readValue(folder.resolve("programs.json").toFile(), new TypeReference<>() {});
     ledger = new PrintStream(new FileOutputStream(folder.resolve("ledger").toFile(), true));
-    Pawl.serve(Desk.class, Errand.class, Plain.class, Careful.class);
+    Pawl.serve(Desk.class, Children.Foreman.class, Children.Courier.class, Errand.class, Plain.class, Careful.class);
     System.out.println("the player is ready");
     Pawl.await();
   }

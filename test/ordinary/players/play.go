@@ -36,6 +36,7 @@ func (p *play) block(ctx context.Context, steps []ordinary.Step) error {
 		ordinary.Sleep: sleep, ordinary.Receive: p.receive, ordinary.Ask: p.ask, ordinary.Bids: p.bids,
 		ordinary.Delegate: p.delegate, ordinary.First: p.first, ordinary.Stamp: p.stamp, ordinary.Patched: p.patched,
 		ordinary.All: p.all, ordinary.Pool: p.pool, ordinary.Collect: p.collect, ordinary.Race: p.race, ordinary.Decline: p.decline,
+		ordinary.Renew: p.renew, ordinary.Arrivals: p.arrivals, ordinary.Final: p.final, ordinary.Rent: p.rent,
 	}
 	for _, s := range steps {
 		if err := verbs[s.Verb](ctx, s); err != nil {

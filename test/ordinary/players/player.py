@@ -107,6 +107,31 @@ class Desk(pawl.Actor):
 
 
 @pawl.workflow
+async def foreman(bill: Bill) -> str:
+    child = pawl.delegate("courier", courier.ref(bill.debt), bill)
+    await pawl.receive("ready", bool)
+    try:
+        return await child.aresult()
+    except Declined as error:
+        raise pawl.Retry("the courier has failed", after=bill.millis / 1000) from error
+
+
+async def open_at_second_try(bill: Bill, key: str) -> str:
+    if bill.debt in tried:
+        return "open"
+    tried.add(bill.debt)
+    return await refuse(bill, key)
+
+
+@pawl.workflow
+async def courier(bill: Bill) -> str:
+    await pawl.offer(foreman.ref(bill.debt), "ready", True)
+    receipt = await act("pay", pay, bill)
+    await act("gate", open_at_second_try, bill)
+    return receipt
+
+
+@pawl.workflow
 async def errand(bill: Bill) -> str:
     await pawl.sleep("way", bill.millis / 1000)
     return await act("pay", pay, replace(bill, millis=0))
@@ -220,6 +245,31 @@ class Play:
         del self.books[step.items[1 - winner].debt]
         await self.charge(step.decided(winner))
 
+    async def renew(self, step: Step) -> None:
+        self.books[step.debt] = await pawl.delegate(step.name, foreman.ref(step.debt), step.bill).aresult()
+
+    async def arrivals(self, step: Step) -> None:
+        async def arrive(n: int, child: pawl.Question[str]) -> int:
+            self.books[step.items[n].debt] = await child.aresult()
+            return n
+
+        tasks: list[asyncio.Task[Any]] = [asyncio.create_task(arrive(n, child)) for n, child in enumerate(self.delegates(step))]
+        tasks.append(asyncio.create_task(self.sleep(step)))
+        order = [await result for result in asyncio.as_completed(tasks)]
+        await self.charge(step.decided(order[0]))
+
+    async def final(self, step: Step) -> None:
+        await pawl.drop_undos()
+        with pawl.clean_up():
+            await self.charge(step)
+
+    async def rent(self, step: Step) -> None:
+        try:
+            await self.block(step.branches[0])
+        finally:
+            with pawl.clean_up():
+                await self.block(step.branches[1])
+
     async def stamp(self, step: Step) -> None:
         await self.charge(step.decided(f"{pawl.now().timestamp()},{pawl.random()},{pawl.uuid(step.name)}"))
 
@@ -282,6 +332,6 @@ async def checked(name: str) -> dict[str, str]:
 
 
 if __name__ == "__main__":
-    pawl.serve(Desk, errand, plain, checked)
+    pawl.serve(Desk, foreman, courier, errand, plain, checked)
     print("the player is ready", flush=True)
     pawl.wait()

@@ -50,6 +50,8 @@ func Serve() error {
 	b := &bank{ledger: ledger}
 	pawl.RegisterError("declined", errDeclined)
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{b} })
+	pawl.RegisterWorkflow(app, foreman, runForeman)
+	pawl.RegisterWorkflow(app, courier, b.runCourier)
 	pawl.RegisterWorkflow(app, errand, b.runErrand)
 	pawl.RegisterWorkflow(app, plain, func(ctx context.Context, name string) (ordinary.Books, error) {
 		return (&play{bank: b, act: act, sideBySide: inGoroutines}).run(ctx, name, programs[name])

@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /** The run, labels and action of the code on a thread. Each may be null. The turn tells the tries of an action apart. */
-record Context(Run run, Map<String, String> labels, String action, long turn) {
+record Context(Run run, Map<String, String> labels, String action, long turn, boolean cleansUp) {
   private static final Context OUTSIDE = new Context(null, null, null);
   private static final ThreadLocal<Context> CURRENT = ThreadLocal.withInitial(() -> OUTSIDE);
 
   Context(Run run, Map<String, String> labels, String action) {
-    this(run, labels, action, 0);
+    this(run, labels, action, 0, false);
   }
 
   /** Returns the run if this is the code of a workflow outside of its actions, and otherwise null. */

@@ -130,6 +130,7 @@ class Link {
   Message addressed(Message m, Run run) {
     Object labels = Context.get().labels();
     if (run != null) m.with("run", run.number);
+    if (Context.get().cleansUp()) m.with("clean_up", true);
     return m.with("labels", run != null && labels == run.message.get("labels") ? null : labels).with("where", where(null));
   }
 

@@ -273,7 +273,7 @@ public final class Pawl {
   /** Reports whether the running method no longer counts, or a cancel or a time-out has reached the action that asks. Its thread is then interrupted, too. */
   public static boolean cancelled() {
     Run run = Context.get().run();
-    return run != null && (run.over || (run.interrupted || run.isLate()) && Context.get().action() != null);
+    return run != null && (run.over || (run.interrupted && !Context.get().cleansUp() || run.isLate()) && Context.get().action() != null);
   }
 
   /**
@@ -319,6 +319,30 @@ public final class Pawl {
     return replay != null && replay.replays;
   }
 
+  /**
+   * Runs code whose actions, calls, sleeps, questions and delegates no cancel and no deadline reaches, mostly in a {@code finally}.
+   * Without it, a canceled method or workflow begins no action, and neither do its callees. Only a forced cancel ends the code, so
+   * give its waits a limit.
+   */
+  public static <X extends Exception> void cleanUp(Block<X> code) throws X {
+    Run run = Context.running("cleanUp");
+    Context.need("replay");
+    new Context(run, Context.get().labels(), null, 0, true).within(() -> {
+      code.run();
+      return null;
+    });
+  }
+
+  /**
+   * Declares the effects of a {@link Workflow} so far final: a later error or cancel does not send their undos. A loop calls it at the
+   * end of each round. It covers all branches, and the undos from before a tail call. A step that has not returned its result keeps its undo.
+   */
+  public static void dropUndos() {
+    Run run = Context.running("dropUndos");
+    Context.need("replay");
+    Context.request(Message.of("drop_undos"), run).await();
+  }
+
   /** Returns a label of the request, such as {@code traceparent} or a tenant. */
   public static Optional<String> label(String name) {
     return Optional.ofNullable(Context.get().labels()).map(labels -> labels.get(name));
@@ -329,7 +353,7 @@ public final class Pawl {
     var c = Context.get();
     var labels = new TreeMap<String, String>(c.labels() == null ? Map.of() : c.labels());
     labels.put(name, Objects.requireNonNull(value));
-    return new Context(c.run(), labels, c.action(), c.turn()).within(code::run);
+    return new Context(c.run(), labels, c.action(), c.turn(), c.cleansUp()).within(code::run);
   }
 
   public static <X extends Exception> void withLabel(String name, String value, Block<X> code) throws X {

@@ -122,6 +122,7 @@ final class Run implements Runnable {
 
   /** Runs the code of an action. A cancel interrupts the thread only meanwhile. */
   <T> T interruptible(Callable<T> code) throws Exception {
+    if (Context.get().cleansUp()) return code.call();
     beginAction();
     try {
       return code.call();
@@ -135,7 +136,7 @@ final class Run implements Runnable {
     if (now) {
       late.add(action);
       action.interrupt();
-    } else if (late.remove(action) && !over && !interrupted) {
+    } else if (late.remove(action) && !over && !(interrupted && acting.contains(action))) {
       Thread.interrupted();
     }
   }

@@ -133,6 +133,8 @@ class Link:
             self.need("workflows")
         if run:
             m["run"] = run.message["run"]
+            if context.get().cleans_up:
+                m["clean_up"] = True
             if run.replay and not run.is_own_thread() and not context.get().action:
                 run.replay.threads = True
         if (labels := context.get().labels) is not (run and run.message.get("labels")):

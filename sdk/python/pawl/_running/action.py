@@ -124,9 +124,9 @@ class Action:
             elif self._outcome and not self._outcome.done():
                 self._outcome.set_exception(self._error())
             self._run.work.remove(self)
-        elif (own := self._try) and not own.stop and (self._unwanted() or self._run.interrupted):
+        elif (own := self._try) and not own.stop and (self._unwanted() or self._context.interrupted):
             own.stop = True
-            if not self._run.interrupted and self._watch and (thread := self._watch.awaited_thread()):
+            if not self._context.interrupted and self._watch and (thread := self._watch.awaited_thread()):
                 thread.add_done_callback(lambda _: self._cancel(own))  # the thread would outlive its try
             else:
                 self._cancel(own)
@@ -200,10 +200,10 @@ class Action:
         if timeout:
             own.deadline = time.monotonic() + timeout
         self._try, value, error = own, None, None
-        if run.interrupted or self._unwanted():
+        if self._context.interrupted or self._unwanted():
             self._notice()
         c = context.get()
-        outer = context.set(Context(c.run, c.labels, self._name, c.origin, own))
+        outer = context.set(Context(c.run, c.labels, self._name, c.origin, own, cleans_up=c.cleans_up))
         timer = self._loop.call_later(timeout, self._cancel, own) if self._loop and timeout else None
         self._set_acting(True)
         try:
@@ -226,7 +226,7 @@ class Action:
             raise Retry(f"the try has timed out after {timeout:g}s")
         if isinstance(error, asyncio.CancelledError):
             stray = Retry("the code of the action has raised CancelledError")
-            raise PawlError("canceled", "the action was interrupted") if run.interrupted else stray
+            raise PawlError("canceled", "the action was interrupted") if self._context.interrupted else stray
         if error:
             raise error
         return value

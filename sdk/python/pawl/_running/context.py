@@ -38,6 +38,12 @@ class Context(NamedTuple):
     origin: "Run | None" = None  # the method that has begun this code with outside
     own: Try | None = None  # of the action
     submitter: "Run | None" = None  # the workflow that has given this code to a pool of threads
+    cleans_up: bool = False  # the code runs in clean_up
+
+    @property
+    def interrupted(self) -> bool:
+        """Reports whether a cancel has reached the actions of this code."""
+        return bool(self.run and self.run.interrupted and not self.cleans_up)
 
 
 context = ContextVar("pawl", default=Context())
@@ -60,7 +66,7 @@ def replay_here() -> Replay | None:
 
 def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
-    run, _, action, _, _, submitter = context.get()
+    run, _, action, _, _, submitter, _ = context.get()
     if submitter and not run:
         advice = "write pool.submit(contextvars.copy_context().run, job), or put the job's code in `with outside()`"
         submitter.complain("bad_method", f"{submitter.name} uses {what} in a pool's thread, where each replay repeats it: {advice}")
@@ -117,7 +123,7 @@ def cancelled() -> bool:
     A cancel, a time-out and a failure of the method stop an action. Async code also gets a CancelledError.
     """
     run = context.get().run or running("cancelled")
-    if (own := context.get().own) and (own.stop or run.interrupted or time.monotonic() >= own.deadline):
+    if (own := context.get().own) and (own.stop or context.get().interrupted or time.monotonic() >= own.deadline):
         own.stopped = True
         return True
     return run.over

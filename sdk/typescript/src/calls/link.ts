@@ -147,6 +147,7 @@ export class Link implements Receiver, Host {
       if (run) m['run'] = run.message.run
       else if (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish' || m['op'] === 'offer') m['key'] ??= this.#keys + n
       m['labels'] = this.labels()
+      if (context.getStore()?.cleansUp) m['clean_up'] = true
       if (this.where) m['where'] ??= this.where()
       this.waits.set(n, { run, background: !!context.getStore()?.origin, line: this.send(m), resolve, reject })
       run?.requests.push(n)

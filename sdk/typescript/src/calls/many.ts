@@ -1,6 +1,6 @@
 // Answers that come early, and waits for many.
 
-import { maybeRunning, running } from '../running/context.js'
+import { context, maybeRunning, running } from '../running/context.js'
 import { present } from '../values/data.js'
 import { moment, seconds, text, type Fn } from '../wire/messages.js'
 import { actorOf, targetOf } from './actor.js'
@@ -32,7 +32,7 @@ export interface DelegateOptions extends Omit<StartOptions, 'key'> {
  * Makes a tell whose outcome answers the question that it returns. It needs no await.
  *
  * It leaves with the outcome of this method, which must end with `onAll`, `onAny` or `onAnswer` for all its delegates.
- * In a workflow it leaves with its `wait()`, or with `all` or `any`. An error of a delegate is its answer. A step has at most 10,000 delegates.
+ * In a workflow it leaves at the next wait of any kind. An error of a delegate is its answer. A step has at most 10,000 delegates.
  */
 export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: DelegateOptions]>): Question<Awaited<O>>
 export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo }: DelegateOptions = {}): Question<unknown> {
@@ -40,7 +40,7 @@ export function delegate(name: string, method: Fn, input?: unknown, { after, wit
   run.link.need('offers')
   if (undo) run.link.need('delegate_undo')
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
-  run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo) })
+  run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo), clean_up: context.getStore()?.cleansUp })
   return new Delegated(run, name, run.delegates++)
 }
 

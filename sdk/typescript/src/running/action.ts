@@ -112,14 +112,14 @@ export class Action {
       own.signal = signal
       return hooked('action', run.message.to, name, () => this.code(key!))
     }
-    const { run: outer, origin, labels } = context.getStore() ?? {}
-    const inAction = { run: outer, origin, labels, action: name, try: own }
+    const { run: outer, origin, labels, cleansUp } = context.getStore() ?? {}
+    const inAction = { run: outer, origin, labels, cleansUp, action: name, try: own }
     const checkFields = run.guard?.watch(run, name)
     let value: unknown
     let thrown: [unknown] | undefined
     run.tries++
     try {
-      value = await context.run(inAction, () => (policy ? policy.timed(run.signal(true), once) : once()))
+      value = await context.run(inAction, () => (policy ? policy.timed(run.signal(!cleansUp), once) : once()))
     } catch (e) {
       thrown = [e]
     }

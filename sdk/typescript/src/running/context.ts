@@ -19,6 +19,7 @@ export interface Context {
   action?: string
   try?: Try
   labels?: Labels
+  cleansUp?: true // the code runs in cleanUp
 }
 
 /** @internal */
@@ -104,9 +105,9 @@ export function current(): Current | undefined {
  * failure of the method abort it too.
  */
 export function signal(): AbortSignal {
-  const { run = running('signal'), try: own } = context.getStore() ?? {}
+  const { run = running('signal'), try: own, cleansUp } = context.getStore() ?? {}
   if (own) own.listens = true
-  return own?.signal ?? run.signal(!!own)
+  return own?.signal ?? run.signal(!!own && !cleansUp)
 }
 
 /** Runs code that belongs to no method, such as a timer that a method starts. */
