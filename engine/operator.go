@@ -46,6 +46,11 @@ type Operator interface {
 	Resume(ctx context.Context, id ID) error
 	// ResumeAccepting is Resume with a decision for the next replay of a run. Other invocations ignore the decision.
 	ResumeAccepting(ctx context.Context, id ID, a Acceptance) error
+	// PlanRedo returns what Redo would do, or the reason for which it would refuse.
+	PlanRedo(ctx context.Context, id ID, from string) (*RedoPlan, error)
+	// Redo lets the run of a workflow, which waits, is parked or has failed, repeat its steps from the one with a name. Without a name
+	// the run is replayed, and goes on where it is. Unless digest is empty, Redo refuses a plan with another RedoPlan.Digest.
+	Redo(ctx context.Context, id ID, from, digest string) error
 	// TryNow makes the next attempt of an invocation due, or the next tries of its actions. It returns
 	// ErrNotFound unless an attempt or a try of its step has failed, and another one is to follow.
 	TryNow(ctx context.Context, id ID) error

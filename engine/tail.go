@@ -28,6 +28,7 @@ const (
 	EventStop     EventKind = "stop"     // a cancel holds for it, with the reason Name: its waits and actions end
 	EventPark     EventKind = "park"     // given up, and kept for an operator
 	EventResume   EventKind = "resume"   // a parked invocation runs again
+	EventRedo     EventKind = "redo"     // an operator lets a run repeat its steps from the step Name, or replays it
 	EventDrop     EventKind = "drop"     // a failed tell is deleted
 	EventPostpone EventKind = "postpone" // requests behind it may pass until it is retried
 	EventWrite    EventKind = "write"    // Writes changes of Actor's state; without an ID, by an operator
@@ -52,7 +53,7 @@ var EventKinds = []EventKind{
 	EventEpoch, EventJoin, EventLeave, EventLost, EventSend, EventDue, EventBegin, EventRetry, EventOutcome, EventFailure,
 	EventTail, EventCancel, EventOverrule, EventStop, EventPark, EventResume, EventDrop, EventPostpone, EventWrite, EventRemind,
 	EventUnremind, EventFire, EventLimit, EventPause, EventUnpause, EventPurge, EventAction, EventTryNow, EventAsk, EventAnswer,
-	EventSleep, EventWake, EventSuspend,
+	EventSleep, EventWake, EventSuspend, EventRedo,
 }
 
 // Event is a part of a committed record: something that the application has done, or an
@@ -116,7 +117,7 @@ func (e *Event) Status() Status {
 			return StatusScheduled
 		}
 		return StatusQueued
-	case EventDue, EventTail, EventResume:
+	case EventDue, EventTail, EventResume, EventRedo:
 		if e.Name == NameAnswer {
 			return StatusWaiting
 		}

@@ -301,6 +301,8 @@ func (a *agent) operate(c *wire.Call) {
 		err = o.Reply(ctx, c.ID, cmp.Or(c.Outcome, &engine.Outcome{}).Value)
 	case wire.OpResume:
 		err = o.ResumeAccepting(ctx, c.ID, engine.Acceptance(c.Name))
+	case wire.OpPlanRedo, wire.OpRedo:
+		r.Value, err = serveRedo(ctx, o, c)
 	case wire.OpTryNow:
 		err = o.TryNow(ctx, c.ID)
 	case wire.OpSkip:

@@ -136,7 +136,7 @@ func (s *Step) apply(e *engine.Event) {
 		return
 	case engine.EventDue:
 		s.Sent = e.Time
-	case engine.EventResume:
+	case engine.EventResume, engine.EventRedo:
 		s.Ended, s.Error = time.Time{}, ""
 	}
 	if s.Status.Over() || s.Status == engine.StatusParked {

@@ -31,7 +31,7 @@ type departure struct {
 	unreached  int // counts the delegates to which the attempt has not come
 }
 
-func joinOf(note engine.ID) engine.ID { return engine.Derive("join", note.String()) }
+func joinOf(note engine.ID) engine.ID { return replay.JoinID(note) }
 
 // delegateOnce begins the step of a delegate, and gives the request its id.
 func (r *Run) delegateOnce(q *Question, call *Call) (err error) {
@@ -51,6 +51,9 @@ func (r *Run) addDelegate(q *Question) {
 	defer r.c.mu.Unlock()
 	if r.sending == nil {
 		r.sending = make(chan struct{}, 1)
+	}
+	if q.delegate.Keyed {
+		r.replay.StartsRun(q.step, q.delegate.ID)
 	}
 	q.number, r.made = len(r.made), append(r.made, q)
 	for _, d := range r.departures()[q.step.Unique] {

@@ -1,6 +1,9 @@
 package dispatch
 
-import "github.com/pawl-go/pawl/engine"
+import (
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
 
 // once gives a request that is made once its id: the same in every attempt of the step,
 // so that a retry finds the outcome. If that was an error, and the code has asked for
@@ -39,7 +42,7 @@ func (attempt *Attempt) firstKey(action string) engine.Made {
 }
 
 // UndoID returns the id of the invocation that takes back an action or a call.
-func UndoID(of engine.ID) engine.ID { return engine.Derive("undo", of.String()) }
+func UndoID(of engine.ID) engine.ID { return replay.UndoID(of) }
 
 // KeyRoot returns the outermost invocation that may cause the keys of r's actions to be sent again. The caller of a call
 // made once may repeat it with the same keys.

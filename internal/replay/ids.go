@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/pawl-go/pawl/engine"
@@ -11,7 +12,7 @@ func NoteID(run *engine.Request, what, unique string) engine.ID {
 	return engine.Derive(what, run.Scope().String(), strconv.Itoa(int(run.Step)), unique)
 }
 
-// FirstID returns the id under which the engine keeps the first try of a step. A delegate that is a run has the id of that run instead.
+// FirstID returns the id under which the engine keeps the first try of a step.
 func (s *Step) FirstID(origin engine.Origin, run *engine.Request) engine.ID {
 	switch s.Kind {
 	case Action, ActionWithInput:
@@ -21,5 +22,19 @@ func (s *Step) FirstID(origin engine.Origin, run *engine.Request) engine.ID {
 	case Question:
 		return origin.AskID(run.Scope(), run.Step, s.Unique)
 	}
-	return NoteID(run, s.Kind.String(), s.Unique)
+	return cmp.Or(s.run, NoteID(run, s.Kind.String(), s.Unique))
 }
+
+// StartsRun records the id of the run that a delegate is, which does not follow from the name of the step.
+func (r *Run) StartsRun(s *Step, id engine.ID) {
+	if s.run.IsZero() {
+		s.run = id
+		r.write(tagStartsRun, uint64(s.number), id.Hi, id.Lo)
+	}
+}
+
+// JoinID returns the id of the join whose delegates a note lists.
+func JoinID(note engine.ID) engine.ID { return engine.Derive("join", note.String()) }
+
+// UndoID returns the id of the invocation that takes back an action, a call or a delegate.
+func UndoID(of engine.ID) engine.ID { return engine.Derive("undo", of.String()) }

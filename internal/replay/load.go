@@ -20,6 +20,7 @@ type Run struct {
 	clock   int64    // in Unix milliseconds
 	flags   runFlags
 	accepts Acceptance
+	undos   []engine.ID // see AwaitedUndos
 	patches map[string]*patch
 
 	page          []byte // the entries that are on no page yet
@@ -90,6 +91,10 @@ func (l *loader) readEntry() {
 		s := l.newStep(Kind(l.below(len(kinds))), l.text(), l.input())
 		s.begin = &event{step: s}
 		l.add(s.begin)
+	case tagAwaitsUndo:
+		l.readAwaitedUndo()
+	case tagStartsRun:
+		l.step().run = l.id()
 	case tagRedoes:
 		l.readRedo()
 	case tagBeginsAgain:
@@ -111,7 +116,7 @@ func (l *loader) readEntry() {
 	case tagFlags:
 		l.flags |= runFlags(l.number())
 	case tagReceives:
-		l.noteReceipt(engine.ID{Hi: l.number(), Lo: l.number()}, l.number() != 0)
+		l.noteReceipt(l.id(), l.number() != 0)
 	case tagAccepts:
 		l.accepts = Acceptance(l.number())
 	default:
@@ -129,10 +134,10 @@ func (l *loader) step() *Step {
 func (l *loader) readEnd() {
 	e := &event{step: l.step(), wait: l.below(math.MaxInt32), time: int64(l.number()), end: &End{How: How(l.below(int(Unrecorded)))}}
 	if e.end.isRefusal() {
-		e.end.Refusal = engine.ID{Hi: l.number(), Lo: l.number()}
+		e.end.Refusal = l.id()
 		for len(l.rest) > 0 && l.rest[0] == tagAlso {
 			l.rest = l.rest[1:]
-			e.end.Also = append(e.end.Also, engine.ID{Hi: l.number(), Lo: l.number()})
+			e.end.Also = append(e.end.Also, l.id())
 		}
 	} else if e.end.How == Failed {
 		e.end.Failure = engine.Fail(engine.Code(l.text()), l.text())

@@ -1,6 +1,10 @@
 package replay
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+)
 
 // A redo takes the trail back to the beginning of a step. That step and the later ones are dropped, so their successors
 // get new names, and with these new keys. A step whose effect is unknown, or whose answer must not be lost, is loose
@@ -10,6 +14,8 @@ import "slices"
 const (
 	tagRedoes      = iota + 20 // step, marks: the events of the step so far do not count
 	tagBeginsAgain             // step, digest, excerpt: a loose step has a new beginning
+	tagAwaitsUndo              // id: see Run.AwaitedUndos; zero empties the list
+	tagStartsRun               // step, id: see Run.StartsRun
 )
 
 // The marks of a redo.
@@ -35,6 +41,23 @@ func (r *Run) Redo(from *Step, keeps func(*Step) bool) {
 		default:
 			r.write(tagRedoes, uint64(s.number), uint64(dropped))
 		}
+	}
+}
+
+// Release lets the successor of a loose step be a new step.
+func (r *Run) Release(s *Step) { r.mark(s, dropped) }
+
+// AwaitedUndos returns the invocations that must end before the code runs, since they take back what it will repeat.
+func (r *Run) AwaitedUndos() []engine.ID { return r.undos }
+
+// AwaitUndo adds an invocation to those of the next attempts. The zero id says that all have ended.
+func (r *Run) AwaitUndo(id engine.ID) { r.write(tagAwaitsUndo, id.Hi, id.Lo) }
+
+func (l *loader) readAwaitedUndo() {
+	if id := l.id(); id.IsZero() {
+		l.undos = nil
+	} else {
+		l.undos = append(l.undos, id)
 	}
 }
 
@@ -107,7 +130,7 @@ func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
 	if s == nil {
 		return nil, nil
 	}
-	switch differs := s.Input.Digest != in.Digest && s.Kind == kind; {
+	switch differs := s.Input.Digest != in.Digest && s.Kind == kind && s.marks&spent == 0; {
 	case s.marks&dropped != 0, differs && r.accepts == AsNew:
 		r.mark(s, replaced)
 		return nil, nil

@@ -76,7 +76,8 @@ type Step struct {
 	got    bool // see Succeeded
 	open   bool // it counts in name.open
 
-	voidUpTo int // the number of the last event that a redo has taken from it
+	run      engine.ID // see Run.StartsRun
+	voidUpTo int       // the number of the last event that a redo has taken from it
 }
 
 // mark is a recorded fact about a record.

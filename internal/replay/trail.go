@@ -174,3 +174,5 @@ func (d *reader) text() string {
 }
 
 func (d *reader) input() Input { return Input{d.number(), d.text()} }
+
+func (d *reader) id() engine.ID { return engine.ID{Hi: d.number(), Lo: d.number()} }

@@ -140,9 +140,16 @@ const (
 	OpChanges
 )
 
+// The ops of a redo, from Revision 4. From has the step, and Name the digest. The Value of the reply to OpPlanRedo is JSON.
+const (
+	OpPlanRedo Op = iota + 70
+	OpRedo
+)
+
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
-	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow || op == OpHolders
+	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow || op == OpHolders ||
+		op == OpPlanRedo || op == OpRedo
 }
 
 // Unanswered reports whether a call of the op makes a record, and has no reply.
@@ -151,7 +158,7 @@ func (op Op) Unanswered() bool { return op == OpRetry || op == OpNote }
 // Records reports whether a call of the op may make a record, which must not be made twice.
 func (op Op) Records() bool {
 	return op >= OpSend && op <= OpPostpone || op.Unanswered() || op >= OpCancel && op <= OpWrite || op == OpReply ||
-		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow
+		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow || op == OpRedo
 }
 
 // Call is a request of a component to the server. N is the number of the event that it

@@ -35,3 +35,23 @@ func TestWorkflowIsWoken(t *testing.T) {
 	p.Shows(".say", "waiting on disk")
 	picture(p, "workflow-story")
 }
+
+func TestWorkflowIsRedone(t *testing.T) {
+	s := billing(t)
+	s.do("POST", "workflows/trial/ann", `"ann@example.org"`)
+	s.until("invocations/trial%2Fann", `"sleeps_until"`)
+	s.do("POST", "invocations/trial%2Fann/retry", "")
+	p := s.open("invocations")
+	p.Shows("tbody", "waits for paid")
+	p.Click("tbody a.row", "@workflow")
+	p.Click(".side button", "Redo")
+	p.Fill(`[name="from"]`, "trail")
+	p.Click("dialog button", "Show the plan")
+	p.Shows("dialog", `Its last step is the question "paid"`)
+	p.Fill(`[name="from"]`, "trial")
+	p.Click("dialog button", "Show the plan")
+	p.Shows("dialog", "The sleep trial runs again.")
+	picture(p, "workflow-redo")
+	p.Click("dialog button", "Redo")
+	p.Shows(".side", "(trial#2)")
+}

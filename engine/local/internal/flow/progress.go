@@ -100,6 +100,8 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	switch {
 	case op == record.OpLoaded && x.Workflow == record.Reopens:
 		return f.reopen(x, at)
+	case x.Workflow == record.Redoes:
+		return f.redo(p, x, at)
 	case op == record.OpLoaded:
 		return f.load(x.Body, at)
 	case op == record.OpLapsed:

@@ -10,12 +10,12 @@ import (
 )
 
 // A run renews a failed delegate by resuming it (engine.Renewal). A new invocation would pay the delegate's standing charges
-// again. So the ledger keeps the last row of such a delegate, and the op loaded brings that row back.
+// again. So the ledger keeps the last row of such a delegate, and the op loaded brings that row back. It keeps the row of every failed run too, for a redo.
 
 // mayReopenAfter reports whether the ledger keeps the row of p, which ends with x. After a forced end the row may lack actions.
 func (p *Pending) mayReopenAfter(x *record.Ending) bool {
 	g := p.Request.Delegation
-	return g != nil && g.OfRun && x.Outcome.Failure != nil && x.Flags&record.FlagForced == 0
+	return (p.Request.IsRun() || g != nil && g.OfRun) && x.Outcome.Failure != nil && x.Flags&record.FlagForced == 0
 }
 
 // lastRow returns the row of p, which has ended with x, as that of a failed tell. Its undos are those that x has sent.

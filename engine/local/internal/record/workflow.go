@@ -42,6 +42,10 @@ const (
 	DropsUndos
 )
 
+// Redoes is an operator's redo from the step Name. Body has the run's row with its new results and undos, unless the record reopens
+// the run. Out.Value lists the ended children whose ids become free.
+const Redoes WorkflowKind = 24
+
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
 func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
 

@@ -386,6 +386,7 @@ func (t *Teller) idOp(op protowire.Number, x *record.SmallOp) {
 // workflowEvents has the kinds of the op workflow that are events.
 var workflowEvents = map[record.WorkflowKind]engine.EventKind{
 	record.SleepBegins: engine.EventSleep, record.SleepEnds: engine.EventWake, record.Suspends: engine.EventSuspend, record.RunsAgain: engine.EventSuspend,
+	record.Redoes: engine.EventRedo,
 }
 
 // progress makes the event of an op.

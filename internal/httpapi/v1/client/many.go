@@ -13,15 +13,20 @@ import (
 
 // Many does an act on many invocations: cancel, resume, skip or answer.
 func (c *Client) Many(ctx context.Context, verb string, in v1.Many) (v1.Acted, error) {
-	return c.acted(ctx, "/v1/invocations:"+verb, in)
+	return posted[v1.Acted](ctx, c, "/v1/invocations:"+verb, in)
 }
 
 // PurgeMany purges many actors.
 func (c *Client) PurgeMany(ctx context.Context, in v1.PurgeMany) (v1.Acted, error) {
-	return c.acted(ctx, "/v1/actors:purge", in)
+	return posted[v1.Acted](ctx, c, "/v1/actors:purge", in)
 }
 
-func (c *Client) acted(ctx context.Context, path string, in any) (out v1.Acted, err error) {
+// Redo plans or does the redo of runs.
+func (c *Client) Redo(ctx context.Context, in v1.Redo) (v1.Redone, error) {
+	return posted[v1.Redone](ctx, c, "/v1/invocations:redo", in)
+}
+
+func posted[T any](ctx context.Context, c *Client, path string, in any) (out T, err error) {
 	b, err := json.Marshal(in)
 	if err != nil {
 		return out, fmt.Errorf("encode %s: %w", path, err)

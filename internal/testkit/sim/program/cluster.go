@@ -157,7 +157,7 @@ func (c *cluster) component(slot int) {
 func (w *world) undisturbed() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	early := slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Early || t.Workflow })
+	early := w.p.beginsEarly()
 	rejoined := map[*component]bool{}
 	for _, c := range w.life.comps {
 		// All components are in the keeper's process here, so a lost request that has begun early may end their sessions.
@@ -198,4 +198,9 @@ func (c *component) hostProbe() *dispatch.Type {
 	t := c.host(Type{Name: probed.Type})
 	t.Methods = map[string]*dispatch.Method{"read": {Name: "read", ReadOnly: true}}
 	return t
+}
+
+// beginsEarly reports whether a request of the program may begin before its commit.
+func (p *Program) beginsEarly() bool {
+	return slices.ContainsFunc(p.Types, func(t Type) bool { return t.Early || t.Workflow })
 }

@@ -100,6 +100,7 @@ func (w *world) brokenOff(r *run, err error) {
 	canceled := errors.Is(err, engine.ErrCanceled) && (w.isOverruled(r.stamp.Script) || r.try.Canceled() != nil)
 	switch {
 	case !r.counts(), canceled, w.filled && errors.Is(err, engine.ErrUnavailable):
+	case w.exempt(lostEarlyBegin, r.inst.c.name, w.p.Keepers && w.p.beginsEarly() && errors.Is(err, engine.ErrFenced)): // see undisturbed
 	case w.exempt(ranAhead, r.stamp.Key, w.p.Keepers && errors.Is(err, engine.ErrEnded) && w.operatedOn(r.inst.id)):
 	default:
 		w.failLocked("%s: %w, although its component has not failed", r.text(), err)

@@ -12,7 +12,7 @@ const kinds = [
   ['', 'All'],
   [trouble.join(), 'Errors'],
   ['action', 'Actions'],
-  ['resume,try_now,cancel,overrule,pause,unpause,limit,purge', 'Repairs'],
+  ['resume,redo,try_now,cancel,overrule,pause,unpause,limit,purge', 'Repairs'],
   ['write', 'Writes'],
   ['join,leave,lost,epoch', 'Components'],
 ]

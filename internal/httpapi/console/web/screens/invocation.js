@@ -4,6 +4,7 @@ import { link, parameters } from '../address.js'
 import { useLive } from '../api.js'
 import { clock, duration, most, nanoseconds, nextTry, number, time } from '../format.js'
 import { Act, ActorLink, commas, Facts, html, Json, Screen, Status } from '../parts.js'
+import { RedoButton } from '../redo.js'
 import { Origin, rowLink, StepLink, Story, UndoOf } from './story.js'
 import { axisOf, length, rowsOf } from './timeline.js'
 
@@ -103,6 +104,7 @@ function StepDetails({ row, info, first }) {
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
       ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} offer=${info.sleeps_until && ['wake', 'answer', 'cancel']} />`}
+      ${info?.method === '@workflow' && !['done', 'canceled'].includes(info.status) && html`<${RedoButton} on=${{ ids: [step.id] }} />`}
       ${over && first && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
       <${Events} title="Events" of=${notesOf(row)} />
       ${!step.question && html`<h3>Input</h3><${Json} of=${step.input} />`}

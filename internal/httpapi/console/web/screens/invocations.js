@@ -5,6 +5,7 @@ import { invocationLink, parameters, pick, query } from '../address.js'
 import { now, useLive } from '../api.js'
 import { clock, duration, many, number, sum, time, whenNext } from '../format.js'
 import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
+import { RedoButton } from '../redo.js'
 
 const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until']
 const unended = ['running', 'waiting', 'queued', 'retrying', 'scheduled', 'parked']
@@ -88,6 +89,7 @@ export function Invocations() {
           ${chosen !== 'all' && !unfiltered && fit > ids.length &&
             html`<button class="button quiet" onClick=${() => setChosen('all')}>All ${number(fit)} that match</button>`}
           <${Acts} on=${chosen === 'all' ? { filter } : { ids }} then=${() => setChosen([])} />
+          ${page?.items.some(x => x.method === '@workflow') && html`<${RedoButton} on=${chosen === 'all' ? { filter } : { ids }} then=${() => setChosen([])} />`}
           <button class="button quiet" aria-label="Select none" onClick=${() => setChosen([])}>×</button>
         </div>`}
     <//>`

@@ -58,7 +58,7 @@ export function rowsOf({ steps, at }) {
     const actions = row.step.actions?.map(a => Object.assign(actionRow(a, row), { linked: row.linked })) ?? []
     row.below.push(...actions, ...(row.step.reminders?.map(r => reminderRow(r, row, time(at))) ?? []))
     row.below.sort((a, b) => (a.chain ?? a).sent - (b.chain ?? b).sent)
-    row.parked = spansOf(row.notes, ['park', 'failure'], ['resume'], row.end)
+    row.parked = spansOf(row.notes, ['park', 'failure'], ['resume', 'redo'], row.end)
     row.setbacks = row.notes.filter(n => n.event === 'retry').map(n => time(n.time))
     const lastBegan = row.step.ran_ns ? row.end - row.step.ran_ns / 1e6 : row.end
     row.retrying = row.setbacks.length ? without([row.setbacks[0], lastBegan], row.parked) : []

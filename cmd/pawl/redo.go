@@ -1,0 +1,140 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+)
+
+func (c *commands) redoCommand() *cobra.Command {
+	var f client.Filter
+	var from string
+	var dryRun, yes bool
+	cmd := &cobra.Command{
+		Use: "redo ID... | --type T --status S ...", Short: "Let runs of workflows repeat their steps from one on", Args: cobra.ArbitraryArgs,
+		Example: "  pawl invocations redo order/ann --from ship\n  pawl invocations redo --type order --since 2h --from ship --dry-run",
+	}
+	c.filterFlags(cmd, &f)
+	cmd.Flags().StringVar(&from, "from", "", "the first step that runs again; without it a run is replayed, and goes on where it is")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would happen again, and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.RunE = func(cmd *cobra.Command, ids []string) error {
+		if (len(ids) == 0) == f.Empty() {
+			return cli.Usagef("%s needs either ids, or a filter such as --type or --status", cmd.CommandPath())
+		}
+		if err := checkFilter(f); err != nil {
+			return err
+		}
+		return c.With(cmd, func(cl *client.Client) error {
+			plans, err := cl.Redo(cmd.Context(), v1.Redo{IDs: ids, Filter: f.Fields(), From: from, DryRun: true})
+			if err != nil {
+				return err
+			}
+			return c.redo(cmd.Context(), cl, &plans, from, dryRun, yes)
+		})
+	}
+	return cmd
+}
+
+// redo shows the plans, asks, and does what it has shown. A run that is refused decides on the exit code.
+func (c *commands) redo(ctx context.Context, cl *client.Client, plans *v1.Redone, from string, dryRun, yes bool) error {
+	p := progress{c: c, verb: "is redone", all: len(plans.Items) + len(plans.Refused)}
+	refuse := func(refused map[string]*v1.Problem) {
+		for _, id := range slices.Sorted(maps.Keys(refused)) {
+			p.refused(fmt.Errorf("redo %s: %w", id, refused[id]))
+		}
+	}
+	refuse(plans.Refused)
+	if c.Format == "" {
+		fmt.Fprint(c.Out, describePlans(plans))
+	} else if dryRun {
+		for i := range plans.Items {
+			if err := p.did(plans.Items[i].Run, "", plans.Items[i]); err != nil {
+				return err
+			}
+		}
+	}
+	if dryRun || len(plans.Items) == 0 {
+		return p.end()
+	}
+	if !yes {
+		if err := c.Confirm(fmt.Sprintf("redo %d of %d run(s)?", len(plans.Items), p.all)); err != nil {
+			return err
+		}
+	}
+	for part := range slices.Chunk(plans.Items, manyAtOnce) {
+		in := v1.Redo{From: from, Digests: map[string]string{}}
+		for _, plan := range part {
+			in.IDs, in.Digests[plan.ID] = append(in.IDs, plan.ID), plan.Digest
+		}
+		out, err := cl.Redo(ctx, in)
+		for i := 0; i < len(out.Items) && err == nil; i++ {
+			err = p.did(out.Items[i].Run, "", out.Items[i])
+		}
+		if err != nil {
+			return err
+		}
+		refuse(out.Refused)
+		p.tell()
+	}
+	return p.end()
+}
+
+var fateWords = map[engine.RedoFate]string{
+	engine.RedoAgain:       "runs again",
+	engine.RedoWasUndone:   "was undone, and runs again",
+	engine.RedoUndo:        "is undone first, and runs again",
+	engine.RedoReport:      "happens a second time; its first effect has no undo, and is reported",
+	engine.RedoSameKey:     "may have happened, and runs again with the same key",
+	engine.RedoKeepsAnswer: "keeps its answer",
+	engine.RedoGoesOn:      "goes on",
+}
+
+// describePlans shows the runs with equal plans together.
+func describePlans(plans *v1.Redone) string {
+	if len(plans.Items)+len(plans.Refused) == 0 {
+		return "there are no such runs\n"
+	}
+	runs := map[string][]string{}
+	for i := range plans.Items {
+		text := describePlan(&plans.Items[i], "  ")
+		runs[text] = append(runs[text], cli.Visible(plans.Items[i].Run))
+	}
+	var b strings.Builder
+	for _, text := range slices.Sorted(maps.Keys(runs)) {
+		if b.WriteString(slices.Min(runs[text])); len(runs[text]) > 1 {
+			fmt.Fprintf(&b, " and %d more", len(runs[text])-1)
+		}
+		b.WriteString(text)
+	}
+	return b.String()
+}
+
+func describePlan(plan *engine.RedoPlan, indent string) string {
+	var b strings.Builder
+	switch {
+	case plan.From == "":
+		b.WriteString(": replayed up to the present step\n")
+	case plan.Why == "":
+		fmt.Fprintf(&b, ": from %s\n", cli.Visible(plan.From))
+	default:
+		fmt.Fprintf(&b, ": from %s, since %s\n", cli.Visible(plan.From), plan.Why)
+	}
+	for _, s := range plan.Steps {
+		fmt.Fprintf(&b, "%sthe %s %s %s\n", indent, s.Kind, cli.Visible(s.Name), fateWords[s.Fate])
+	}
+	for i := range plan.Children {
+		workflow, _, _ := strings.Cut(plan.Children[i].Run, "/")
+		fmt.Fprintf(&b, "%sits child %s%s", indent, cli.Visible(workflow), describePlan(&plan.Children[i], indent+"  "))
+	}
+	return b.String()
+}

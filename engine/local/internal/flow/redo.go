@@ -1,0 +1,185 @@
+package flow
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// This file changes the copy of a run as redoplan.go has decided, and has the op that puts the copy in place.
+
+// redoEffects is what a redo does besides changing the trail.
+type redoEffects struct {
+	// Requests has the undos and the reports of the dropped effects, the last effect first.
+	Requests []*engine.Request
+
+	dropped, renewed map[engine.ID]bool // entries, questions and undos
+	freed            []engine.ID        // the ended children that start anew
+	answers          map[engine.ID]map[string]*engine.Failure
+}
+
+// change drops the steps from the position first on. Named is the position of the operator's step. With resumes, it also renews
+// the earlier refusals that a resume would renew.
+func (x *Redo) change(first, named int, resumes bool) {
+	x.dropped, x.renewed = map[engine.ID]bool{}, map[engine.ID]bool{}
+	final := engine.SetOf(x.StayAtResume())
+	for _, k := range x.Keeps {
+		x.renewed[k.ID] = !final[k.ID] && (resumes || k.kind == keptJoin && k.failed() && first < len(x.steps))
+	}
+	for _, s := range x.steps[:first] {
+		if x.renewed[s.ID] && !s.Kept.succeeded() && s.Kind != replay.Sleep {
+			x.show(s, x.fateOf(s, false, true))
+		}
+	}
+	for _, s := range x.looseSteps() {
+		if x.lostAtEnd(s) && x.undos[s.ID] != nil {
+			x.trail.Release(s.Step)
+			x.drop(s, engine.RedoWasUndone)
+		}
+	}
+	if first < len(x.steps) {
+		x.cutTrail(first, named)
+	}
+	x.addChildren()
+	x.forgetDelegates()
+	x.changeRow()
+}
+
+func (x *Redo) show(s Step, fate engine.RedoFate) {
+	if s.hasName() {
+		x.Plan.Steps = append(x.Plan.Steps, engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: fate})
+	}
+}
+
+func (x *Redo) cutTrail(first, named int) {
+	from, loose := x.steps[first].Step, map[*replay.Step]bool{}
+	unrecognizable := x.trail.Unrecognizable(from)
+	for i, s := range x.steps[first:] {
+		fate := x.fateOf(s, first+i == named, !unrecognizable[s.Step])
+		switch x.show(s, fate); {
+		case fate == engine.RedoGoesOn:
+			joins := x.delegates[s.Unique].joins
+			loose[s.Step], x.renewed[joins[len(joins)-1]] = true, true
+		case fate == engine.RedoSameKey, fate == engine.RedoKeepsAnswer:
+			loose[s.Step], x.renewed[s.ID] = true, true
+		case s.Kind == replay.Question && s.Kept == nil: // it is asked again under its id, which somebody may hold as a link
+			loose[s.Step], x.dropped[s.ID] = true, true
+		default:
+			x.drop(s, fate)
+		}
+	}
+	for _, s := range x.steps { // the replay says again which answers the code gets
+		x.trail.SetReceived(s.ID, false)
+	}
+	x.Plan.From = from.Unique
+	x.trail.Redo(from, func(s *replay.Step) bool { return loose[s] })
+	slices.Reverse(x.Requests)
+}
+
+// drop settles the effect of a step that gets a successor.
+func (x *Redo) drop(s Step, fate engine.RedoFate) {
+	x.dropped[s.ID] = true
+	effect := fmt.Sprintf("%v may have happened", s.Step)
+	if s.Kept != nil && s.Kept.doubt {
+		x.learn(doubtBelow)
+	} else if s.Kept != nil {
+		effect = s.Kept.describe()
+	}
+	switch fate {
+	case engine.RedoUndo:
+		x.Requests = append(x.Requests, SentAs(x.undos[s.ID], engine.UndoUnused))
+	case engine.RedoReport:
+		x.Requests = append(x.Requests, newReport(x.Request, nil, s.ID, effect, "an operator has redone the run from an earlier place"))
+	}
+	if u := x.undos[s.ID]; u != nil && fate != engine.RedoAgain {
+		x.trail.AwaitUndo(u.ID)
+	}
+	if s.Kind == replay.Delegate && x.delegates[s.Unique] != nil {
+		if x.undos[s.ID] == nil { // the sweep sends the undo of a success that comes too late
+			x.trail.AwaitUndo(replay.UndoID(s.ID))
+		}
+		if !x.hasFailed(s.Unique) { // else the id may be that of a stranger's run
+			x.freed = append(x.freed, s.ID)
+		}
+		delete(x.delegates, s.Unique)
+	}
+}
+
+func (x *Redo) changeRow() {
+	entries := slices.DeleteFunc(slices.Clone(x.Keeps), func(k Kept) bool { return x.dropped[k.ID] })
+	if page, ok := x.trail.CutPage(); ok {
+		entries = append(entries, Kept{ID: page.ID, Outcome: &page.Outcome, kind: keptRead})
+	}
+	x.replaceKeeps(entries)
+	x.replaceUndos(slices.DeleteFunc(x.Undos(), func(u *engine.Request) bool { return x.dropped[u.Undo.Of] }))
+	asks := slices.DeleteFunc(x.Asks(), func(a engine.Ask) bool { return x.dropped[a.ID] })
+	x.owing().asks = asks
+	x.renew(func(k *Kept) bool { return x.renewed[k.ID] })
+}
+
+// Stay returns the entries that the resume of a stopped run must not renew.
+func (x *Redo) Stay() (ids []engine.ID) {
+	for _, k := range x.Keeps {
+		if !x.renewed[k.ID] && (k.failed() || k.kind == keptJoin) {
+			ids = append(ids, k.ID)
+		}
+	}
+	return ids
+}
+
+// Write adds the ops of progress of the redo to a record. A failed child stays ended until its parent renews it.
+func (x *Redo) Write(w *record.Encoder, now time.Time) {
+	id := x.Request.ID
+	w.GuardRuns()
+	for _, u := range x.Requests {
+		if !u.IsReport() {
+			w.Progress(record.OpUndo, record.UndoOp(id, u))
+		}
+	}
+	op := &record.ProgressOp{
+		Invocation: id, Actor: x.Request.Actor, Method: x.Request.Method, Name: x.Plan.From, When: now,
+		Out: engine.Outcome{Value: record.PackIDs(x.freed)}, Workflow: record.Redoes,
+	}
+	if x.Ended && x.Request.Delegation == nil {
+		x.Request.Within = 0 // its deadline has ended with it
+		reopens := x.ReopenOp(x.Stay())
+		reopens.When = now
+		w.Progress(record.OpLoaded, reopens)
+	} else {
+		row := x.Taken()
+		op.Body = row.Encode()
+	}
+	if w.Progress(record.OpWorkflow, op); x.Suspended() {
+		w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: id, When: now, Workflow: record.Wakes})
+	}
+}
+
+// redo applies the op workflow of the kind Redoes. p is nil for a failed child.
+func (f *Flow) redo(p *Pending, x *record.ProgressOp, at engine.Position) error {
+	for _, child := range record.UnpackIDs(x.Out.Value) {
+		f.Ledger.Workflows.Forget(child)
+	}
+	changed, err := DecodeStored(x.Body)
+	if changed == nil {
+		return err
+	}
+	if p == nil {
+		f.Ledger.Workflows.KeepRow(x.Invocation, x.Body)
+		return nil
+	}
+	f.Rows.touch(p)
+	f.closeQuestions(p, func(id engine.ID) bool { return changed.OpenAsk(id) == nil })
+	p.replaceKeeps(changed.Keeps)
+	p.replaceUndos(changed.Undos())
+	p.owing().keys = changed.ownKeys()
+	p.dependUpTo(at)
+	p.indexKeeps()
+	p.endStay()
+	p.Setback = p.nextTry()
+	f.list.stand(p, at)
+	return nil
+}

@@ -1,0 +1,210 @@
+package local
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// The rules of a redo are in internal/flow/redoplan.go. This file reads the rows, takes the runs from their components, and records.
+
+var (
+	errRunChanged = errors.New("the run has changed since its redo was planned: look at the plan again")
+	errRunBusy    = errors.New("its code is running, or is about to: try again when the run waits")
+)
+
+// PlanRedo implements engine.Operator.
+func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*engine.RedoPlan, error) {
+	x, err := o.planRedo(ctx, id, from)
+	if err != nil {
+		return nil, err
+	}
+	return &x.Plan, nil
+}
+
+func (o operator) planRedo(ctx context.Context, id engine.ID, from string) (*flow.Redo, error) {
+	in, err := o.Invocation(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	run, err := o.e.copyOf(id)
+	switch {
+	case err != nil:
+		return nil, err
+	case in.Status == engine.StatusDone:
+		return nil, errors.New("it has succeeded, and its steps are no longer kept")
+	case run == nil && in.Request.IsRun():
+		return nil, errors.New("its steps are not kept, since it has ended by force or under an older release, or its id has become free")
+	case run == nil || !run.Request.IsRun():
+		return nil, errors.New("it is not the run of a workflow")
+	case in.Status == engine.StatusCanceled:
+		return nil, flow.ErrCanceledRun
+	case run.Status == flow.Scheduled:
+		return nil, errors.New("it has not begun")
+	case run.Ended && run.Request.Delegation != nil:
+		return nil, fmt.Errorf("its parent has got its error: redo the parent %v, which takes the same name of a step", run.Request.Delegation.For)
+	}
+	x, err := flow.PlanRedo(run, from, o.e.origin, o.e.copyOf)
+	if err == nil {
+		text, _ := json.Marshal(x.Plan) // it has only strings
+		x.Plan.Digest = engine.Derive("redo", string(text)).String()
+	}
+	return x, err
+}
+
+// copyOf returns a copy of an invocation that is open, or whose last row the ledger keeps; else nil. mu is not held.
+func (e *Engine) copyOf(id engine.ID) (*flow.Copy, error) {
+	e.mu.Lock()
+	open, row, err := e.findRow(id)
+	e.mu.Unlock()
+	if row == nil {
+		return nil, err
+	}
+	p, err := flow.DecodeStored(row)
+	if err != nil {
+		return nil, err
+	}
+	return &flow.Copy{Pending: p, Row: row, Ended: open == nil}, nil
+}
+
+// findRow is find, and also returns the present or the last row. mu is held, and released meanwhile.
+func (e *Engine) findRow(id engine.ID) (open *flow.Pending, row []byte, err error) {
+	for f := e.mu.flow; ; {
+		if open, err = e.find(id); err != nil {
+			return nil, nil, err
+		}
+		if open != nil {
+			taken := open.Taken()
+			return open, taken.Encode(), nil
+		}
+		moves := f.Ledger.Stored.Moves(id)
+		e.mu.Unlock()
+		row, err = e.ledger.EndedRow(id)
+		e.mu.Lock()
+		if err != nil || f.Requests[id] == nil && moves == f.Ledger.Stored.Moves(id) {
+			return nil, row, err
+		}
+	}
+}
+
+// Redo implements engine.Operator. Each run has a record of its own, the children first. No run begins before the last record.
+func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) error {
+	x, err := o.planRedo(ctx, id, from)
+	if err != nil {
+		return err
+	}
+	if digest != "" && digest != x.Plan.Digest {
+		return errRunChanged
+	}
+	release, err := o.e.takeFromComponents(ctx, childrenFirst(x))
+	defer release()
+	if err != nil {
+		return err
+	}
+	if x, err = o.planRedo(ctx, id, from); err != nil || digest != "" && digest != x.Plan.Digest {
+		return cmp.Or(err, errRunChanged)
+	}
+	for _, run := range childrenFirst(x) {
+		by := operator{e: o.e}
+		if run == x {
+			by = o
+		}
+		o.e.awaitRoom(2 * len(run.Row))
+		if err := o.act(ctx, func(*flow.Flow) (engine.Position, error) { return o.e.recordRedo(by.as(ctx).call, run) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func childrenFirst(x *flow.Redo) (list []*flow.Redo) {
+	for _, child := range x.Children {
+		list = append(list, childrenFirst(child)...)
+	}
+	return append(list, x)
+}
+
+// takeFromComponents pauses some runs until release is called, as a purge does. Those that wait in memory then go to disk. It
+// gives them 5 s for that.
+func (e *Engine) takeFromComponents(ctx context.Context, runs []*flow.Redo) (release func(), err error) {
+	const pause, pauses = 5 * time.Millisecond, 1000
+	release = func() {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		for _, x := range runs {
+			e.endPurge(x.Request.Actor)
+			e.shareMutex()
+		}
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	f := e.mu.flow
+	for _, x := range runs {
+		f.Purging[x.Request.Actor]++
+		if a := f.Actors.Get(x.Request.Actor); a != nil {
+			f.TellPause(a)
+		}
+		e.shareMutex()
+	}
+	waited := 0
+	for _, x := range runs {
+		for ; atComponent(f.Requests[x.Request.ID]); waited++ {
+			if waited == pauses || ctx.Err() != nil {
+				return release, errRunBusy
+			}
+			e.mu.Unlock()
+			time.Sleep(pause)
+			e.mu.Lock()
+		}
+	}
+	return release, nil
+}
+
+// atComponent reports whether a component has p, which may be nil, or one of its calls.
+func atComponent(p *flow.Pending) bool {
+	return p != nil && p.Status == flow.InFlow && (p.Component != nil || p.Child != nil)
+}
+
+// recordRedo records the redo of one run, unless its row has changed. mu is held, and released meanwhile.
+func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Position, error) {
+	f, now := e.mu.flow, e.set.Now()
+	p, row, err := e.findRow(x.Request.ID)
+	switch {
+	case err != nil || !bytes.Equal(row, x.Row):
+		return 0, cmp.Or(err, errRunChanged)
+	case atComponent(p):
+		return 0, errRunBusy
+	case !e.mayWrite(record.OpRuns):
+		return 0, errors.New("a redo needs a newer release of Pawl on all hosts: upgrade them first")
+	case p != nil:
+		if p, err = e.takeIn(p); err != nil {
+			return 0, err
+		}
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Call = call
+	x.Write(w, now)
+	sent, resumes, stay := e.sendable(x.Requests, now), p != nil && x.Stopped(), x.Stay()
+	for _, r := range sent {
+		w.Request(r, engine.ID{}, false)
+	}
+	if resumes {
+		w.Resumed(x.Request.ID, stay)
+	}
+	return e.recordOp(w, func(at engine.Position) {
+		f.ApplyProgress(w, at)
+		if f.SendUndos(&record.Ending{Undos: sent}, at); resumes {
+			p.Timing = flow.Timing{Entered: record.Nanos(now)}
+			f.Resume(p, stay, at)
+		}
+	})
+}

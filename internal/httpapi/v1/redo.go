@@ -1,0 +1,81 @@
+package v1
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"sync"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Redo is the body of POST /v1/invocations:redo. It has either ids or a filter, which selects the parked and the failed runs
+// unless it has a status.
+type Redo struct {
+	IDs    []string          `json:"ids,omitempty"`
+	Filter map[string]string `json:"filter,omitempty"`
+	DryRun bool              `json:"dry_run,omitempty"`
+	// From names the first step that runs again. Without it a run is replayed, and goes on where it is.
+	From string `json:"from,omitempty"`
+	// Digests has the digests of a dry run's plans by their ids. A run whose plan has changed since is refused.
+	Digests map[string]string `json:"digests,omitempty"`
+}
+
+// Redone is the answer to a Redo: the plans of the runs, and the reasons for which others are refused, by their ids.
+type Redone struct {
+	Items   []engine.RedoPlan   `json:"items"`
+	Refused map[string]*Problem `json:"refused,omitempty"`
+	DryRun  bool                `json:"dry_run,omitempty"`
+}
+
+// redosAtOnce is the number of runs that are redone side by side, so that they share flushes.
+const redosAtOnce = 64
+
+// redo serves POST /v1/invocations:redo.
+func (h *Handler) redo(w http.ResponseWriter, r *http.Request) error {
+	var in Redo
+	if err := body(r, &in); err != nil {
+		return err
+	}
+	if len(in.Filter) > 0 && in.Filter["method"] == "" {
+		in.Filter["method"] = engine.WorkflowMethod
+	}
+	stopped := func(s engine.Status) bool { return s == engine.StatusParked || s == engine.StatusFailed }
+	chosen, err := h.chosen(r.Context(), &Many{IDs: in.IDs, Filter: in.Filter}, &bulk{on: stopped, namedReports: true})
+	if err != nil {
+		return err
+	}
+	plans, refusals := make([]*engine.RedoPlan, len(chosen)), make([]error, len(chosen))
+	turns := make(chan struct{}, redosAtOnce)
+	var all sync.WaitGroup
+	for i := range chosen {
+		turns <- struct{}{}
+		all.Go(func() {
+			plans[i], refusals[i] = h.redoOne(r.Context(), chosen[i].ID, &in)
+			<-turns
+		})
+	}
+	all.Wait()
+	out := Redone{Items: []engine.RedoPlan{}, Refused: map[string]*Problem{}, DryRun: in.DryRun}
+	for i, err := range refusals {
+		if err != nil {
+			out.Refused[chosen[i].ID] = problemOf(refused(err))
+		} else {
+			out.Items = append(out.Items, *plans[i])
+		}
+	}
+	return respond(w, http.StatusOK, out)
+}
+
+func (h *Handler) redoOne(ctx context.Context, text string, in *Redo) (*engine.RedoPlan, error) {
+	id, err := h.parseID(text)
+	if err != nil {
+		return nil, err
+	}
+	op := h.rt.Session().Operator()
+	plan, err := op.PlanRedo(ctx, id, in.From)
+	if err != nil || in.DryRun {
+		return plan, err
+	}
+	return plan, op.Redo(ctx, id, in.From, cmp.Or(in.Digests[text], plan.Digest))
+}

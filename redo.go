@@ -1,0 +1,33 @@
+package pawl
+
+import (
+	"context"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// RedoPlan says what [Admin.Redo] will do with each step of a run, and with its children.
+type RedoPlan = engine.RedoPlan
+
+// PlanRedo returns what [Admin.Redo] would do, or the reason for which it would refuse. It changes nothing.
+func (a *Admin) PlanRedo(ctx context.Context, id, from string) (plan *RedoPlan, err error) {
+	err = a.on(id, "redo", func(op engine.Operator, id engine.ID) error {
+		plan, err = op.PlanRedo(ctx, id, from)
+		return err
+	})
+	return plan, err
+}
+
+// Redo lets the run of a workflow repeat its steps from the step with a name on. The run may wait, be parked or have failed.
+// Earlier results stay, but if the failure of the run has undone an earlier step, the redo begins there. The effects of the
+// repeated steps are first undone, or else reported. An action that may have happened keeps its key.
+//
+// If from is empty, the run is replayed on the present code, and goes on where it is. With a plan from [Admin.PlanRedo], Redo
+// returns an error unless it would do just that. The plan may be nil.
+func (a *Admin) Redo(ctx context.Context, id, from string, plan *RedoPlan) error {
+	digest := ""
+	if plan != nil {
+		digest = plan.Digest
+	}
+	return a.on(id, "redo", func(op engine.Operator, id engine.ID) error { return op.Redo(ctx, id, from, digest) })
+}
