@@ -259,7 +259,7 @@ func (c *checker) checkBooks() {
 	}
 	standing := map[string][]*charge{}
 	for _, key := range slices.Sorted(maps.Keys(c.bank.charges)) {
-		if x := c.bank.charges[key]; x.stands() {
+		if x := c.bank.charges[key]; x.stands() && !c.inReportedCall(x) {
 			standing[x.debt] = append(standing[x.debt], x)
 		}
 	}

@@ -98,7 +98,7 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 	if a.Limit {
 		limits = append(limits, dispatch.Use{Limit: actionLimit})
 	}
-	action, err := r.try.BeginAction(r.scope(a), name, r.undo(a), limits...)
+	action, err := r.beginCharge(debt, name, a, limits)
 	if a.CleanUp && errors.Is(err, engine.ErrCanceled) && r.try.Check() == nil && r.try.Canceled() != nil {
 		r.w.fail("rule 4: a cancel keeps %s from cleaning up with the action %s", r.text(), name)
 	}
@@ -126,6 +126,21 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 		r.w.passes(r, place, string(outcome.Value), false)
 	}
 	return outcome.Failure, nil
+}
+
+// beginCharge begins an action. In a checked run the debt is its input, and it stands under a patch that the code has always had.
+func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dispatch.Action, error) {
+	var input []byte
+	if run := r.try.Run(); run != nil && run.Checked() {
+		if input = []byte(debt); !run.Patched("charges") && r.counts() {
+			r.w.fail("a run: %s has not always had its patch", r.text())
+		}
+	}
+	action, err := r.try.NewAction(name, input, r.undo(a))
+	if err == nil {
+		err = action.Begin(r.scope(a), limits...)
+	}
+	return action, err
 }
 
 // tries tries an action until it has an outcome.

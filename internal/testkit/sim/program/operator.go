@@ -50,6 +50,8 @@ func (w *world) intervene(f Failure, c *component) error {
 		return w.webhook()
 	case Reply:
 		return w.reply()
+	case Redo:
+		return w.redo()
 	case TryNow:
 		return w.tryNow()
 	}

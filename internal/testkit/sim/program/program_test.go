@@ -35,7 +35,7 @@ type tally struct {
 	sync.Mutex
 	began                             time.Time
 	programs, failures, points, lives int
-	renewals                          int
+	renewals, redos                   int
 	failed                            bool
 	exempted                          map[program.Exemption]int
 }
@@ -47,6 +47,7 @@ func (c *tally) add(r *program.Result) {
 	c.failures += r.Failures
 	c.points += r.Steps
 	c.lives += r.Lives
+	c.redos += r.Redos
 	c.renewals += r.Renewals
 	if c.exempted == nil {
 		c.exempted = map[program.Exemption]int{}
@@ -68,7 +69,8 @@ func (c *tally) stop() bool {
 
 func (c *tally) String() string {
 	took := time.Since(c.began) //nolint:forbidigo // how long the programs take is told, not waited for
-	return fmt.Sprintf("%d programs: %d failures in %d lives, %d points passed, %d delegates renewed, %.1f s", c.programs, c.failures, c.lives, c.points, c.renewals, took.Seconds())
+	return fmt.Sprintf("%d programs: %d failures in %d lives, %d points passed, %d delegates renewed, %d runs redone, %.1f s",
+		c.programs, c.failures, c.lives, c.points, c.renewals, c.redos, took.Seconds())
 }
 
 // summary adds a line for each exemption that was needed.
@@ -100,7 +102,7 @@ func TestBooks(t *testing.T) {
 func inTurns(without, with func(uint64) *program.Program) func(uint64) *program.Program {
 	return func(seed uint64) *program.Program {
 		if seed%2 == 0 || *workflows {
-			return program.WithChildren(program.WithEvents(program.WithHabits(with(seed))))
+			return program.WithRedos(program.WithChildren(program.WithEvents(program.WithHabits(with(seed)))))
 		}
 		return program.WithHabits(without(seed))
 	}

@@ -129,7 +129,7 @@ func (c *checker) checkRuns() {
 		}
 	}
 	for place, list := range sent {
-		if len(list) > 1 {
+		if c.resends -= len(list) - 1; len(list) > 1 && c.resends < 0 {
 			c.wrong("a run: the request %s has happened %d times", place, len(list))
 		}
 	}

@@ -21,6 +21,7 @@ import (
 
 // Result is the result of a run.
 type Result struct {
+	Redos    int // counts the runs that an operator has redone
 	Renewals int // counts the delegates that have run again after their error
 
 	Err      error // the first violation, or nil
@@ -39,6 +40,8 @@ type Result struct {
 
 // world is a program being run.
 type world struct {
+	resends int // counts the requests of runs that the plans of redos have shown as repeated
+
 	journals journals
 	events   events
 
@@ -171,6 +174,9 @@ func (w *world) run() error {
 		go w.client(i)
 	}
 	err := w.schedule()
+	if err == nil {
+		err = w.redoAtEnd()
+	}
 	if err == nil {
 		err = w.resumeAll(w.schedule)
 	}
