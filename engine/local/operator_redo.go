@@ -200,11 +200,16 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 	if resumes {
 		w.Resumed(x.Request.ID, stay)
 	}
+	returnEvents := func() {}
+	if x.Reopens() {
+		returnEvents = f.WriteReportedEvents(w, x.Request)
+	}
 	return e.recordOp(w, func(at engine.Position) {
 		f.ApplyProgress(w, at)
 		if f.SendUndos(&record.Ending{Undos: sent}, at); resumes {
 			p.Timing = flow.Timing{Entered: record.Nanos(now)}
 			f.Resume(p, stay, at)
 		}
+		returnEvents()
 	})
 }

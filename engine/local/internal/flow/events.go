@@ -118,9 +118,34 @@ func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
 	return &engine.Request{
 		Frame: engine.Frame{ID: id, Actor: o.Actor}, Step: 1, Method: engine.WorkflowMethod, Payload: o.Value, Created: f.Now(),
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
-		After: &engine.After{Failure: &engine.Failure{
+		After: &engine.After{Name: o.Name, Failure: &engine.Failure{
 			Code: engine.CodeUnusedEvent, Invocation: run.String(), Actor: o.Actor.String(), Method: engine.WorkflowMethod,
 			Message: fmt.Sprintf("%s was not received: %s. Its value is the input of this report. Deal with the event by hand, and then skip the report", event, why),
 		}},
+	}
+}
+
+// WriteReportedEvents adds the ops to a record that turn the reports of a run's events back into offers, the oldest first, and
+// returns the function that applies them. It finds only the reports in memory: see FailedInMemory.
+func (f *Flow) WriteReportedEvents(w *record.Encoder, run *engine.Request) (apply func()) {
+	var reports []*Pending
+	for p := range f.about(run.Actor) {
+		if r := p.Request; r.IsReport() && r.After != nil && r.After.Name != "" && !r.Created.Before(run.Created) { // else it is of an earlier run
+			reports = append(reports, p)
+		}
+	}
+	InOrder(reports)
+	offers := make([]engine.Offer, len(reports))
+	for i, p := range reports {
+		r := p.Request
+		offers[i] = engine.Offer{Actor: r.Actor, Name: r.After.Name, Value: r.Payload, Made: r.Created, Expires: f.Now().Add(engine.DefaultKeep)}
+		w.IDOp(record.OpSettled, r.ID)
+		w.Offer(&offers[i])
+	}
+	return func() {
+		for i, p := range reports {
+			f.settle(p)
+			f.offer(&offers[i])
+		}
 	}
 }

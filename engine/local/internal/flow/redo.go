@@ -31,7 +31,7 @@ func (x *Redo) change(first, named int, resumes bool) {
 		x.renewed[k.ID] = !final[k.ID] && (resumes || k.kind == keptJoin && k.failed() && first < len(x.steps))
 	}
 	for _, s := range x.steps[:first] {
-		if x.renewed[s.ID] && !s.Kept.succeeded() && s.Kind != replay.Sleep {
+		if x.renewed[s.ID] && !s.Kept.succeeded() && s.Kept.kind < keptJoin {
 			x.show(s, x.fateOf(s, false, true))
 		}
 	}
@@ -131,7 +131,10 @@ func (x *Redo) Stay() (ids []engine.ID) {
 	return ids
 }
 
-// Write adds the ops of progress of the redo to a record. A failed child stays ended until its parent renews it.
+// Reopens reports whether the redo opens an ended run. A failed child stays ended until its parent renews it.
+func (x *Redo) Reopens() bool { return x.Ended && x.Request.Delegation == nil }
+
+// Write adds the ops of progress of the redo to a record.
 func (x *Redo) Write(w *record.Encoder, now time.Time) {
 	id := x.Request.ID
 	w.GuardRuns()
@@ -144,7 +147,7 @@ func (x *Redo) Write(w *record.Encoder, now time.Time) {
 		Invocation: id, Actor: x.Request.Actor, Method: x.Request.Method, Name: x.Plan.From, When: now,
 		Out: engine.Outcome{Value: record.PackIDs(x.freed)}, Workflow: record.Redoes,
 	}
-	if x.Ended && x.Request.Delegation == nil {
+	if x.Reopens() {
 		x.Request.Within = 0 // its deadline has ended with it
 		reopens := x.ReopenOp(x.Stay())
 		reopens.When = now
@@ -179,7 +182,7 @@ func (f *Flow) redo(p *Pending, x *record.ProgressOp, at engine.Position) error 
 	p.dependUpTo(at)
 	p.indexKeeps()
 	p.endStay()
-	p.Setback = p.nextTry()
+	p.Setback, p.failures, p.namedWaits, p.Retrying = p.nextTry(), 0, 0, false
 	f.list.stand(p, at)
 	return nil
 }

@@ -122,7 +122,18 @@ func (v *Views) endedInfo(c completed.Entry) (*engine.Info, bool, error) {
 	if err != nil {
 		return nil, false, err
 	}
-	return infoOfEnded(r, &f.Ending), true, nil
+	in := infoOfEnded(r, &f.Ending)
+	if mayComeBack(r, in.Status) {
+		if last, err := v.isLast(c); !last || err != nil {
+			return nil, false, err
+		}
+	}
+	return in, true, nil
+}
+
+// mayComeBack reports whether an ended invocation may go on under its id, after a redo or a renewal.
+func mayComeBack(r *engine.Request, s engine.Status) bool {
+	return s != engine.StatusDone && (r.IsRun() || r.Delegation != nil)
 }
 
 // infoOfEnded describes an invocation by its last request and its outcome.

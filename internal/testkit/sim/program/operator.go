@@ -222,6 +222,9 @@ func (w *world) cancel(ids []engine.ID) error {
 		stops = append(stops, engine.Stop{ID: id, Reason: "cancelled by the program"})
 		in, err := w.life.checker.Operator().Invocation(context.Background(), id)
 		if err == nil && in.Began.IsZero() {
+			w.mu.Lock()
+			w.place(in.Request) // so that a renewal is noticed
+			w.mu.Unlock()
 			waiting = append(waiting, id)
 		}
 	}
