@@ -69,17 +69,11 @@ func tell[A, In, Out, Tag any](
 	if err != nil {
 		return err
 	}
-	return add(ctx, exec, to, method, input)
+	return add(ctx, exec, to, method, input, maps.Collect(pawl.Labels(ctx)))
 }
 
-// offerMethod is the method of a row that is an offer. Its input is an offerInput.
+// offerMethod is the method of a row that is an offer. Its input is the value, and its labels are "name" and perhaps "key".
 const offerMethod = "@offer"
-
-type offerInput struct {
-	Name  string          `json:"name"`
-	Value json.RawMessage `json:"value"`
-	Key   string          `json:"key,omitempty"`
-}
 
 // Offer is pawl.Offer as a part of the transaction tx. The key is that of pawl.Key, and may be empty. To start a
 // workflow with the offer, [Tell] its Run in the same transaction.
@@ -94,18 +88,17 @@ func OfferPgx[A, Tag any](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[A], na
 
 func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], name string, value any, key string) error {
 	encoded, err := exactjson.Marshal(value, exactjson.PlainJSON)
-	if err == nil {
-		encoded, err = json.Marshal(offerInput{name, encoded, key})
-	}
 	if err != nil {
 		return fmt.Errorf("encode the offer %q: %w", name, err)
 	}
-	return add(ctx, exec, to, offerMethod, encoded)
+	return add(ctx, exec, to, offerMethod, encoded, map[string]string{"name": name, "key": key})
 }
 
-func add[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], method string, input []byte) error {
-	labels, _ := json.Marshal(maps.Collect(pawl.Labels(ctx))) // strings always encode
-	if _, err := exec(ctx, insert, to.Type, to.ID, method, string(input), string(labels)); err != nil {
+func add[A, Tag any](
+	ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], method string, input []byte, labels map[string]string,
+) error {
+	object, _ := json.Marshal(labels) // strings always encode
+	if _, err := exec(ctx, insert, to.Type, to.ID, method, string(input), string(object)); err != nil {
 		return fmt.Errorf("put the tell to %v.%s into the outbox: %w", to, method, err)
 	}
 	return nil

@@ -139,7 +139,7 @@ func (s *site) expect(engine string, want map[string][]int) {
 
 func TestStartAndOffers(t *testing.T) {
 	s, ctx, engine := newSite(t, rig.Postgres(t, "").URL()), t.Context(), "local:"+t.TempDir()
-	s.exec(`INSERT INTO pawl_outbox (type, id, method, input) VALUES ('sum', 'a', '@offer', '7'), ('sum', 'a', '@offer', '{"value": 7}')`)
+	s.exec(`INSERT INTO pawl_outbox (type, id, method, input) VALUES ('sum', 'a', '@offer', '7')`)
 	for _, more := range []int{10, 10, 200} { // a webhook that comes twice, and another one
 		tx, err := s.db.BeginTx(ctx, nil)
 		s.must(err)
@@ -148,7 +148,7 @@ func TestStartAndOffers(t *testing.T) {
 		s.must(tx.Commit())
 	}
 	s.expect(engine, nil)
-	s.until("(SELECT count(*) = 2 FROM pawl_outbox WHERE error LIKE '%name%')")
+	s.until("(SELECT count(*) = 1 FROM pawl_outbox WHERE error LIKE '%name%')")
 	app, _, err := start(ctx, engine, s.url)
 	s.must(err)
 	defer func() { s.must(app.Close()) }()

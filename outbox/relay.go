@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 const (
@@ -141,15 +143,12 @@ func (x *row) tell(ctx context.Context) error {
 	if err := json.Unmarshal(x.labels, &labels); err != nil {
 		return fmt.Errorf("its labels are no object of strings: %w", err)
 	}
+	if x.method == offerMethod { // pawl.Offer would encode the value anew, and drop the marks of the other SDKs
+		o := engine.Offer{Actor: engine.Actor{Type: x.typ, ID: x.id}, Name: labels["name"], Key: cmp.Or(labels["key"], x.key), Value: x.input}
+		return dispatch.From(ctx).Offer(ctx, dispatch.Offer{Offer: o})
+	}
 	for _, k := range slices.Sorted(maps.Keys(labels)) {
 		ctx = pawl.WithLabel(ctx, k, labels[k])
-	}
-	if x.method == offerMethod {
-		var o offerInput
-		if err := json.Unmarshal(x.input, &o); err != nil {
-			return fmt.Errorf("the input of an offer is an object with name, value and perhaps key: %w", err)
-		}
-		return pawl.Offer(ctx, pawl.Ref[any]{Type: x.typ, ID: x.id}, o.Name, o.Value, pawl.Key(cmp.Or(o.Key, x.key)))
 	}
 	key := fmt.Sprintf("%s %s %x", x.key, x.method, sha256.Sum256(x.input)) // a key must not return with other content
 	return pawl.TellRaw(ctx, x.typ, x.id, x.method, x.input, pawl.Key(key))

@@ -32,6 +32,7 @@ public class Writer extends Actor {
     var written = (job.strict ? DB.isolation(Connection.TRANSACTION_SERIALIZABLE) : DB).transact("write", Written.class, tx -> {
       int n = query(tx, job.sql);
       if (job.ending.contains("tell")) withLabel("tenant", "a", () -> Outbox.tell(tx, ref(this).target(Writer::note, STAMP)));
+      if (job.ending.contains("tell")) Outbox.offer(tx, ref(this), "stamp", STAMP, null);
       if (job.ending.contains("commit")) tx.commit();
       if (job.ending.contains("refuse")) throw new Refused("refused");
       return new Written(n, STAMP);
@@ -50,6 +51,7 @@ public class Writer extends Actor {
   }
 
   public void note(Stamp told) {
+    if (!ask("stamp", Stamp.class, null, null).await().equals(STAMP)) throw new IllegalStateException("the offer has changed");
     if (!told.equals(STAMP) || !label("tenant").orElse("").equals("a")) throw new IllegalStateException("the input is " + told);
     DB.transact("note", tx -> query(tx, "INSERT INTO entries (name) VALUES ('noted') RETURNING n"));
   }

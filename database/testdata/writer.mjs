@@ -1,7 +1,7 @@
 // The actor Writer, as writer_test.go describes it.
 import assert from 'node:assert'
 import pg from 'pg'
-import { Actor, backoff, connect, database, Failure, label, once, outbox, serve, undo, withLabel } from 'pawl'
+import { Actor, ask, backoff, connect, database, Failure, label, once, outbox, outboxOffer, serve, undo, withLabel } from 'pawl'
 
 const { ENGINE, DATABASE, OUTBOX } = process.env
 const pool = new pg.Pool({ connectionString: DATABASE, max: 8 }).on('error', () => {})
@@ -16,6 +16,7 @@ class Writer extends Actor {
     const written = await (strict ? serializable : db).transact(this, 'write', async tx => {
       const { rows } = await tx.query(sql)
       if (ending.includes('tell')) await withLabel('tenant', 'a', () => outbox(tx, this.note, stamp))
+      if (ending.includes('tell')) await outboxOffer(tx, this, 'stamp', stamp, { key: 'k' })
       if (ending.includes('commit')) await tx.query('COMMIT')
       if (ending.includes('refuse')) throw new Refused('refused')
       return { n: rows[0].n, stamp }
@@ -35,6 +36,7 @@ class Writer extends Actor {
 
   async note(told) {
     assert.deepStrictEqual([told, label('tenant')], [stamp, 'a'])
+    assert.deepStrictEqual(await (await ask('stamp')).wait(), stamp)
     await db.transact('note', async tx => void (await tx.query("INSERT INTO entries (name) VALUES ('noted')")))
   }
 }

@@ -85,6 +85,7 @@ class Plain(pawl.Actor, type="Writer"):
             if "tell" in job.ending:
                 with pawl.with_label("tenant", "a"):
                     pawl.outbox(tx, self.note, STAMP)
+                pawl.outbox_offer(tx, self, "stamp", STAMP, key="k")
             if "commit" in job.ending:
                 tx.execute(text("COMMIT; BEGIN; SAVEPOINT sa_savepoint_1"))
             return result(job, n)
@@ -102,6 +103,7 @@ class Plain(pawl.Actor, type="Writer"):
 
     def note(self, told: Stamp) -> None:
         assert (repr(told), pawl.label("tenant")) == (repr(STAMP), "a")
+        assert pawl.ask("stamp", Stamp).wait() == STAMP
         db.transact("note", lambda tx: tx.execute(text(NOTE)).rowcount)
 
 
@@ -113,6 +115,7 @@ class Async(pawl.Actor, type="Writer"):
             if "tell" in job.ending:
                 with pawl.with_label("tenant", "a"):
                     await pawl.outbox(tx, self.note, STAMP)
+                await pawl.outbox_offer(tx, self, "stamp", STAMP)
             if "commit" in job.ending:
                 await tx.execute(text("COMMIT; BEGIN; SAVEPOINT sa_savepoint_1"))
             return result(job, n)
@@ -132,6 +135,7 @@ class Async(pawl.Actor, type="Writer"):
         async def code(tx) -> None:
             await tx.execute(text(NOTE))
 
+        assert await pawl.receive("stamp", Stamp) == STAMP
         assert (repr(told), pawl.label("tenant")) == (repr(STAMP), "a")
         await db.transact("note", code)
 

@@ -114,6 +114,9 @@ func (g *generator) block(depth int) (steps []Step) {
 	verbs := slices.Concat([]Verb{Charge, Tell, Sleep}, g.habit.verbs, g.habit.verbs)
 	if g.Checked {
 		verbs = append(verbs, pick(g.random, []Verb{Stamp, Patched}))
+		if slices.Contains(g.habit.verbs, Ask) {
+			verbs = append(verbs, Poll, Poll)
+		}
 	}
 	if depth == 0 {
 		verbs = slices.DeleteFunc(verbs, func(v Verb) bool { return slices.Contains(nesting, v) })
@@ -135,7 +138,7 @@ func (g *generator) step(verb Verb, depth int) Step {
 	g.names++
 	s := Step{
 		Verb: verb, Name: fmt.Sprint(verb, g.names), Millis: (50 + g.random.Int64N(250)) * g.pace,
-		Undo: verb != Tell && (g.Ending != "done" || g.random.IntN(3) == 0), Items: []Step{}, Branches: [][]Step{},
+		Undo: verb != Tell && verb != Poll && (g.Ending != "done" || g.random.IntN(3) == 0), Items: []Step{}, Branches: [][]Step{},
 	}
 	switch verb {
 	case Charge, Patched:

@@ -119,6 +119,7 @@ func (a *audit) read(entries []Entry) {
 // answers has the decisions that the offers and answers of a program allow.
 var answers = map[Verb]*regexp.Regexp{
 	Receive: regexp.MustCompile(`=(yes|late)$`),
+	Poll:    regexp.MustCompile("=" + PollDecision + "$"),
 	Ask:     regexp.MustCompile(`=yes$`),
 	Bids:    regexp.MustCompile(`=[0-3]abc$`),
 }

@@ -25,6 +25,7 @@ const (
 	First     Verb = "first"     // delegates the Items to child workflows, and decides by the first; the loser is undone
 	Stamp     Verb = "stamp"     // decides by the recorded clock, a random number and a UUID; only in checked programs
 	Patched   Verb = "patched"   // pays if the patch named Debt applies; only in checked programs
+	Poll      Verb = "poll"      // starts a run of the workflow poll by an offer: see PollDecision; only in checked programs
 	Fail      Verb = "fail"      // ends the run with a refusal
 
 	Renew    Verb = "renew"    // a child receives from a grandchild, which pays and fails once; the child's retry renews the grandchild
@@ -38,6 +39,13 @@ const (
 	Race    Verb = "race"    // decides by the first of the Branches, while the others go on
 	Decline Verb = "decline" // a refusal after Millis cancels the Branches, if the language can; decides by their progress
 )
+
+// PollDecision is the decision with which the workflow poll pays: the events that it has received, in order.
+//
+// It receives the letter "a" that has started it, and offers itself the letters "b" and "c". A question for a vote loses against a
+// timer, gets the answer "x", and is closed. The next one gets "y", and is left open at a tail call. The second step receives two
+// votes and a letter. It leaves "c", which must be reported once. A veto loses too, and is then received with a time limit.
+const PollDecision = "axyb"
 
 // Step is a statement of a program. A loop is unrolled: its rounds have the same names and different debts.
 type Step struct {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -159,11 +160,35 @@ func (w *world) settled(ctx context.Context) bool {
 	return true
 }
 
+// judgeReports requires one report from each run of the workflow poll, with the letter that it has left.
+func (w *world) judgeReports() {
+	var got, want map[string]string
+	reported := func(ctx context.Context) bool {
+		got, want = map[string]string{}, map[string]string{}
+		for _, e := range w.entries {
+			if debt, ok := strings.CutSuffix(e.Debt, "="+ordinary.PollDecision); ok {
+				want[debt] = `"c"`
+			}
+		}
+		for inv, err := range w.api.Invocations(ctx, client.Filter{Type: "poll", Status: "parked"}, 0) {
+			if err != nil {
+				return false
+			}
+			got[inv.Actor] += string(inv.Input)
+		}
+		return maps.Equal(got, want)
+	}
+	if !w.playUntil(*patience, reported) {
+		w.t.Errorf("the polls have reported %v, want %v", got, want)
+	}
+}
+
 // judge plays until the condition holds, and fails the test for each run that is wrong or has stopped.
 func (w *world) judge(settled func(context.Context) bool) {
 	if !w.playUntil(*patience, settled) {
 		w.t.Errorf("work is open, and nothing was paid for %v", *patience)
 	}
+	w.judgeReports()
 	ctx, cancel := patient(w.t)
 	defer cancel()
 	w.readLedger()

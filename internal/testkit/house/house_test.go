@@ -71,7 +71,7 @@ var arrows = map[string][]string{
 	"examples":                 {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples/billing":         {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue", "service"},
 	"examples/orders":          {"", "engine/postgres", "examples/orders/...", "test/examples/ordersrun", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/servers", "internal/httpapi/web", "outbox"},
-	"outbox":                   {"", "internal/exactjson"},
+	"outbox":                   {"", "engine", "internal/dispatch", "internal/exactjson"},
 	"database":                 {"", "internal/dispatch", "internal/exactjson"},
 	"examples/database":        {"", "database", "outbox"},
 	"examples/chat":            {"mesh", "mesh/gossip"}, // the mesh stands alone

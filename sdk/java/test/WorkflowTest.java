@@ -283,6 +283,27 @@ class WorkflowTest {
     assertTrue(stray.getMessage().contains("use parallel"), stray::getMessage);
   }
 
+  @Test
+  void eventsStartARunOutlastACloseAndComeTooLate() {
+    code = () -> {
+      int paid = receive("paid", Integer.class);
+      var veto = ask("veto", Integer.class, null, null);
+      any(veto, timer("short", ofHours(1)));
+      sleep("work", ofDays(1));
+      veto.close();
+      assertThrows(Expired.class, veto::await);
+      return paid + " " + receive("veto", Integer.class);
+    };
+    world(0).explore(() -> {
+      FLOW.target(Flow::run).startAndOffer("paid", 1, "first");
+      advance(ofHours(2));
+      FLOW.answer("veto", 2);
+      assertEquals("1 2", result(FLOW.start(Flow::run)));
+      FLOW.offerUnlessEnded("paid", 1, "first");
+      assertEquals("not_found", assertThrows(PawlError.class, () -> FLOW.offerUnlessEnded("paid", 3, null)).code());
+    });
+  }
+
   static class WithState extends Workflow {
     final List<String> sent = new ArrayList<>();
 

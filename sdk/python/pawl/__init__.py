@@ -8,7 +8,7 @@ from ._calls.actor import Actor, read_only
 from ._calls.calls import Invocation, Status, WorkflowRef, attach, call, later, once, start, tail, tell
 from ._calls.cancel import cancel, defer
 from ._calls.cleanup import clean_up, drop_undos
-from ._calls.database import Database, outbox
+from ._calls.database import Database, outbox, outbox_offer
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, act_on, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
@@ -38,7 +38,7 @@ __all__ = [
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
     "Status", "cancel", "defer",
-    "Database", "outbox",
+    "Database", "outbox", "outbox_offer",
     "ConsoleUser", "web_console",
     "delegate", "offer", "on_all", "on_any",
     "Found", "Range", "Search", "acount", "count", "find",

@@ -132,6 +132,29 @@ class Workflows(unittest.TestCase):
 
             self.play(flow, scenario, failures=1)
 
+    def test_events_start_a_run_outlast_a_close_and_come_too_late(self):
+        @workflow
+        def flow(plan: str) -> str:
+            paid, veto = receive("paid", int), ask("veto", int)
+            any_of([veto, timer("short", "1h")])
+            sleep("work", "1d")
+            veto.close()
+            self.assertRaises(pawl.Expired, veto.wait)
+            return f"{plan} {paid} {receive('veto', int)}"
+
+        def scenario():
+            ref = flow.ref("a")
+            self.assertRaisesRegex(TypeError, "arguments of a workflow", offer, ref, "paid", 1, or_start="pro")
+            for plan in "pro", "free":
+                offer(ref, "paid", 1, key="first", or_start=(plan,))
+            advance("2h")
+            pawl.answer(ref, "veto", 2)
+            self.assertEqual(pawl.attach(ref).result(), "pro 1 2")
+            offer(ref, "paid", 1, key="first", unless_ended=True)
+            self.assertRaisesRegex(pawl.PawlError, "has ended", offer, ref, "paid", 3, unless_ended=True)
+
+        self.play(flow, scenario, failures=1)
+
     def test_the_id_is_the_key(self):
         def scenario():
             with self.assertRaises(pawl.PawlError) as raised:

@@ -265,3 +265,23 @@ test('neither going to disk nor a close runs a handler or logs, and the memory o
   await tick()
   assert.deepEqual([handled, logs.map(log => log.callCount())], [[1], [0, 0]])
 })
+
+test('an offer starts its run, a closed question passes its answer on, and a late sender learns of the end', () => {
+  const flow = workflow('flow', async input => {
+    const [paid, veto] = [await receive('paid'), receive('veto')]
+    await any([veto, sleep('short', '1h')])
+    await sleep('work', '1d')
+    await veto.close()
+    return [input, paid, await veto.catch(e => e instanceof Expired), await receive('veto')]
+  })
+  return explore([flow], async () => {
+    const ref = flow.ref('a')
+    assert.throws(() => offer(tally, 'paid', 1, { orStart: 1 }), /the run of a workflow/)
+    for (const input of [7n, 8n]) await offer(ref, 'paid', 1, { key: 'first', orStart: input })
+    await advance('2h')
+    await pawl.answer(ref, 'veto', 2)
+    assert.deepEqual(await ref(), [7n, 1, true, 2])
+    await offer(ref, 'paid', 1, { key: 'first', unlessEnded: true })
+    await assert.rejects(offer(ref, 'paid', 3, { unlessEnded: true }), { code: 'not_found' })
+  }, { failures: 1 })
+})

@@ -50,6 +50,10 @@ class Play {
       case "sleep" -> sleep(step);
       case "receive" -> decide(step, receive(step));
       case "ask" -> decide(step, ask(step));
+      case "poll" -> {
+        ref(Player.Poll.class, step.debt).target(Player.Poll::run, step.bill()).startAndOffer("letter", "a", null);
+        books.put(step.debt + "=axyb", step.debt + "=axyb");
+      }
       case "bids" -> decide(step, bids(step));
       case "delegate" -> delegate(step);
       case "first" -> decide(step, first(step));

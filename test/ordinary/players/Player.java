@@ -87,6 +87,28 @@ public class Player {
     }
   }
 
+  @Name("poll")
+  @Checked
+  static class Poll extends Workflow {
+    public String run(Bill bill) {
+      if (bill.debt.contains("=")) {
+        String events = receive("vote", String.class) + receive("vote", String.class) + receive("letter", String.class);
+        return act("pay", Player::pay, new Bill(bill.debt + events, 0, false));
+      }
+      String letter = receive("letter", String.class);
+      for (String value : List.of("b", "c")) Pawl.ref(this).offer("letter", value, null);
+      var time = Duration.ofMillis(bill.millis);
+      var vote = Pawl.ask("vote", String.class, null, null);
+      any(vote, Pawl.ask("veto", String.class, null, null), timer("end", time));
+      Pawl.act("cast", key -> Pawl.answer(vote.id(), "x"));
+      vote.close();
+      var next = Pawl.ask("vote", String.class, null, null);
+      Pawl.act("cast", key -> Pawl.answer(next.id(), "y"));
+      any(Pawl.ask("veto", String.class, null, time));
+      return Pawl.ref(this).tail(Poll::run, new Bill(bill.debt + "=" + letter, 0, false));
+    }
+  }
+
   @Name("plain")
   static class Plain extends Workflow {
     public Map<String, String> run(String name) {
@@ -106,7 +128,7 @@ public class Player {
     Path folder = Path.of(System.getenv("ORDINARY"));
     programs = new ObjectMapper().readValue(folder.resolve("programs.json").toFile(), new TypeReference<>() {});
     ledger = new PrintStream(new FileOutputStream(folder.resolve("ledger").toFile(), true));
-    Pawl.serve(Desk.class, Children.Foreman.class, Children.Courier.class, Errand.class, Plain.class, Careful.class);
+    Pawl.serve(Desk.class, Children.Foreman.class, Children.Courier.class, Errand.class, Poll.class, Plain.class, Careful.class);
     System.out.println("the player is ready");
     Pawl.await();
   }

@@ -33,7 +33,7 @@ func (p *play) block(ctx context.Context, steps []ordinary.Step) error {
 	verbs := map[ordinary.Verb]func(context.Context, ordinary.Step) error{
 		ordinary.Charge: p.charge, ordinary.Retry: p.retry, ordinary.Fallback: p.fallback, ordinary.Timeout: p.timeout,
 		ordinary.Tell: p.tell, ordinary.Call: p.call, ordinary.Impatient: p.impatient, ordinary.Fail: fail,
-		ordinary.Sleep: sleep, ordinary.Receive: p.receive, ordinary.Ask: p.ask, ordinary.Bids: p.bids,
+		ordinary.Sleep: sleep, ordinary.Receive: p.receive, ordinary.Ask: p.ask, ordinary.Bids: p.bids, ordinary.Poll: p.poll,
 		ordinary.Delegate: p.delegate, ordinary.First: p.first, ordinary.Stamp: p.stamp, ordinary.Patched: p.patched,
 		ordinary.All: p.all, ordinary.Pool: p.pool, ordinary.Collect: p.collect, ordinary.Race: p.race, ordinary.Decline: p.decline,
 		ordinary.Renew: p.renew, ordinary.Arrivals: p.arrivals, ordinary.Final: p.final, ordinary.Rent: p.rent,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import os
 from collections.abc import Awaitable, Callable
@@ -137,6 +138,29 @@ async def errand(bill: Bill) -> str:
     return await act("pay", pay, replace(bill, millis=0))
 
 
+@pawl.workflow(checked=True)
+async def poll(bill: Bill) -> str:
+    if "=" in bill.debt:
+        events = [await pawl.receive(name, str) for name in ("vote", "vote", "letter")]
+        return await act("pay", pay, Bill(bill.debt + "".join(events), 0, False))
+
+    async def cast(vote: list[str], key: str) -> None:
+        await pawl.answer(vote[0], vote[1])
+
+    letter = await pawl.receive("letter", str)
+    for value in "bc":
+        await pawl.offer(poll.ref(bill.debt), "letter", value)
+    vote = await pawl.ask("vote", str)
+    waits: list[pawl.Question[Any]] = [vote, await pawl.ask("veto", str), await pawl.timer("end", bill.millis / 1000)]
+    await pawl.any_of(waits)
+    await pawl.act_on("cast", cast, [vote.id, "x"])
+    await vote.close()
+    await pawl.act_on("cast", cast, [(await pawl.ask("vote", str)).id, "y"])
+    with contextlib.suppress(pawl.Expired):
+        await pawl.receive("veto", str, within=bill.millis / 1000)
+    return pawl.tail(poll.ref(bill.debt), replace(bill, debt=f"{bill.debt}={letter}"))
+
+
 class Play:
     """One attempt of a run, with a method for each verb."""
 
@@ -210,6 +234,11 @@ class Play:
 
         await pawl.act(f"mail {step.name}", mail)
         await self.charge(step.decided(await question.aresult()))
+
+    async def poll(self, step: Step) -> None:
+        pawl.offer(poll.ref(step.debt), "letter", "a", or_start=(step.bill,))
+        debt = step.decided("axyb").debt
+        self.books[debt] = debt
 
     async def bids(self, step: Step) -> None:
         end, bids = await pawl.timer(f"end {step.name}", step.seconds), ""
@@ -332,6 +361,6 @@ async def checked(name: str) -> dict[str, str]:
 
 
 if __name__ == "__main__":
-    pawl.serve(Desk, foreman, courier, errand, plain, checked)
+    pawl.serve(Desk, foreman, courier, errand, poll, plain, checked)
     print("the player is ready", flush=True)
     pawl.wait()

@@ -53,6 +53,7 @@ func Serve() error {
 	pawl.RegisterWorkflow(app, foreman, runForeman)
 	pawl.RegisterWorkflow(app, courier, b.runCourier)
 	pawl.RegisterWorkflow(app, errand, b.runErrand)
+	pawl.RegisterWorkflow(app, poll, b.runPoll, pawl.Checked())
 	pawl.RegisterWorkflow(app, plain, func(ctx context.Context, name string) (ordinary.Books, error) {
 		return (&play{bank: b, act: act, sideBySide: inGoroutines}).run(ctx, name, programs[name])
 	})

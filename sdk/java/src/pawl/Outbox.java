@@ -18,12 +18,21 @@ public final class Outbox {
    * connection in auto-commit mode is logged, and refused in an exploration.
    */
   public static void tell(Connection tx, Target<?, ?> target) throws SQLException {
+    add(tx, Row.of(target));
+  }
+
+  /** Is {@link Ref#offer} as a part of the open transaction. To start a workflow with the offer, also tell its run. */
+  public static void offer(Connection tx, Ref<?> actor, String name, Object value, String key) throws SQLException {
+    add(tx, Row.ofOffer(actor, name, value, key));
+  }
+
+  private static void add(Connection tx, Row row) throws SQLException {
     if (tx.getAutoCommit()) {
       var error = Misuse.refused(new PawlError("bad_method", "the outbox has a connection in auto-commit mode, so no rollback takes the tell back: "
           + "pass the connection of your transaction, after setAutoCommit(false), or in Spring pass the Database"));
       if (App.exploring != null) throw error;
     }
-    insert(tx, target);
+    insert(tx, row);
   }
 
   /**
@@ -31,27 +40,45 @@ public final class Outbox {
    * without such a transaction. An SQLException comes in an IllegalStateException, for which Spring rolls back.
    */
   public static void tell(Database database, Target<?, ?> target) {
+    add(database, Row.of(target));
+  }
+
+  /** Is an offer in the transaction that Spring has open on this thread. */
+  public static void offer(Database database, Ref<?> actor, String name, Object value, String key) {
+    add(database, Row.ofOffer(actor, name, value, key));
+  }
+
+  private static void add(Database database, Row row) {
     Connection tx = Optional.ofNullable(OpenTransactions.framework).flatMap(framework -> framework.connection(database.source)).orElse(null);
     try {
       if (tx == null || tx.getAutoCommit()) {
         throw new PawlError("bad_method", "the outbox needs an open transaction of this Database: tell in a @Transactional method, or pass the connection of your transaction");
       }
-      insert(tx, target);
+      insert(tx, row);
     } catch (SQLException e) {
       throw new IllegalStateException("insert into pawl_outbox: " + e.getMessage(), e);
     }
   }
 
-  private static void insert(Connection tx, Target<?, ?> target) throws SQLException {
-    if (target.within != null) throw new IllegalArgumentException("a tell in the outbox can have no deadline");
-    List<String> to = target.members.get("to");
-    Json input = target.members.get("input");
+  private record Row(List<String> to, String method, Json input, Map<String, String> labels) {
+    static Row of(Target<?, ?> target) {
+      if (target.within != null) throw new IllegalArgumentException("a tell in the outbox can have no deadline");
+      Message m = target.members;
+      return new Row(m.get("to"), m.text("method"), m.get("input"), Objects.requireNonNullElse(Context.get().labels(), Map.of()));
+    }
+
+    static Row ofOffer(Ref<?> actor, String name, Object value, String key) {
+      return new Row(actor.to(), "@offer", Codec.loose("the offer", value), Map.of("name", name, "key", Objects.requireNonNullElse(key, "")));
+    }
+  }
+
+  private static void insert(Connection tx, Row row) throws SQLException {
     try (var insert = tx.prepareStatement(INSERT)) {
-      insert.setString(1, to.get(0));
-      insert.setString(2, to.get(1));
-      insert.setString(3, target.members.text("method"));
-      insert.setString(4, input == null ? null : Recorded.text(input));
-      insert.setString(5, Json.of(Objects.requireNonNullElse(Context.get().labels(), Map.of())).text());
+      insert.setString(1, row.to.get(0));
+      insert.setString(2, row.to.get(1));
+      insert.setString(3, row.method);
+      insert.setString(4, row.input == null ? null : Recorded.text(row.input));
+      insert.setString(5, Json.of(row.labels).text());
       insert.executeUpdate();
     }
   }

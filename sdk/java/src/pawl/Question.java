@@ -62,6 +62,16 @@ public final class Question<T> {
     return Question.<T>resultOf(this).value();
   }
 
+  /**
+   * In a workflow: ends a question that has lost an {@code any}. It takes no more answers, and {@link #await} throws {@link Expired}. An answer
+   * that has come already waits for the next question with the name. It does nothing for a timer, or once the code has received the answer.
+   */
+  public void close() {
+    Run closing = Context.inWorkflow("close");
+    closing.link.need("events");
+    Context.request(Message.of("close").with("inv", id()), closing).await();
+  }
+
   /** Lets a workflow wait until each question has received its answer. */
   static void awaitAll(List<? extends Question<?>> questions) {
     Run run = Context.inWorkflow("all");

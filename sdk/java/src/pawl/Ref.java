@@ -126,11 +126,24 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   /**
    * Gives an answer that waits for its question, as a webhook needs: it may come early, or twice. The offers to one actor and
    * name are used in order, each once, by the oldest question that a step waits for. Of those with one key the first counts; the
-   * key may be null. Offers and keys last 7 days. In a method, an offer leaves with the outcome.
+   * key may be null. Offers and keys last 7 days, or while their run is open. In a method, an offer leaves with the outcome.
    */
   public void offer(String name, Object value, String key) {
     Context.need("offers");
-    Context.change(Message.of("offer").with("to", to()).with("name", name).with("value", Codec.loose("the offer", value)).with("key", key));
+    Context.change(offerOf(name, value, key).with("to", to()));
+  }
+
+  /**
+   * A client's {@link #offer} to a workflow that throws the error not_found if the run has ended, unless the run has received an
+   * offer with this name and key. Of other offers that a run does not receive, operators get a report.
+   */
+  public void offerUnlessEnded(String name, Object value, String key) {
+    Context.need("events");
+    Context.change(offerOf(name, value, key).with("to", to()).with("unless_ended", true));
+  }
+
+  static Message offerOf(String name, Object value, String key) {
+    return Message.of("offer").with("name", name).with("value", Codec.loose("the offer", value)).with("key", key);
   }
 
   /** Answers the open question of this actor that has a name. See {@link Pawl#answer}. */

@@ -147,6 +147,13 @@ public final class Target<O, X extends Exception> {
     return started(message("start").with("key", key).with("at", at));
   }
 
+  /** Starts the run of a workflow, unless there is one, and makes an {@link Ref#offer} to it, in one commit. */
+  public void startAndOffer(String name, Object value, String key) {
+    if (!method.owner().isWorkflow || within != null) throw new IllegalArgumentException("startAndOffer needs the run of a workflow, without a deadline");
+    Context.need("events");
+    Context.change(Ref.offerOf(name, value, key).with(members));
+  }
+
   /** Runs the method at set times. It replaces the actor's schedule with that name, unless that is the same. */
   public void schedule(String name, When when) {
     if (when.members.has("months")) Context.need("retries");

@@ -10,11 +10,12 @@ from .._running.drivers import driver_of, execute, settled
 from .._running.misuse import misuse
 from .._running.transaction import Transaction, Work, try_transaction
 from .._running.waiting import Done, block, running_loop
-from .._values.data import Codec, at, codec, hints_of
+from .._values.data import Codec, at, codec, hints_of, loose
 from .._wire.errors import PawlError
 from .._wire.marks import from_recorded, recorded
-from .._wire.messages import dumps
+from .._wire.messages import dumps, text
 from .actor import Actor
+from .calls import WorkflowRef
 from .flow import Option, act, undone_id
 from .target import target_of
 
@@ -155,5 +156,16 @@ def outbox(tx: object, method: Callable[P, object], /, *args: P.args, **kwargs: 
     row = {"type": tell["to"][0], "id": tell["to"][1], "method": tell["method"]}
     row["input"] = recorded(tell["input"]) if "input" in tell else None
     row["labels"] = dumps(context.get().labels or {})
+    return _insert("outbox", tx, row)
+
+
+def outbox_offer(tx: object, actor: Actor | WorkflowRef[..., Any], name: str, value: object, *, key: str | None = None) -> Done:
+    """Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`."""
+    labels = {"name": text("the name of an offer", name), "key": "" if key is None else text("a key", key)}
+    row = {"type": actor.__pawl_type__, "id": actor.id, "method": "@offer", "labels": dumps(labels)}
+    return _insert("outbox_offer", tx, row | {"input": recorded(loose("the offer", value))})
+
+
+def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
     inserted = execute(tx, _INSERT_TELL, row)
-    return Done("outbox", settled(inserted) if inspect.isawaitable(inserted) else None)
+    return Done(what, settled(inserted) if inspect.isawaitable(inserted) else None)

@@ -162,6 +162,15 @@ class Question(Done, Generic[T]):
             return tracked("aresult", self._wait_in(run, parts_of("wait", run, [self])))
         return tracked("aresult", request({"op": "await", "inv": self.id}, self._answer))
 
+    def close(self) -> Done:
+        """In a workflow: ends a question that has lost an `any_of`. On an event loop, await it.
+
+        The question takes no more answers, and a wait for it raises Expired. An answer that has come already waits for the
+        next question with the name. It does nothing for a timer, or once the code has received the answer.
+        """
+        running("close").link.need("events")
+        return Done("close", request({"op": "close", "inv": self.id}))
+
     async def _wait_in(self, run: Run, parts: list[int | str]) -> T:
         return answer_of(self, (await run.request({"op": "wait", "all": parts}))["answers"][0]).value
 

@@ -19,18 +19,36 @@ T = TypeVar("T")
 R = TypeVar("R")
 
 
-def offer(actor: Actor | WorkflowRef[..., Any], name: str, value: object, *, key: str | None = None) -> Done:
+def offer(
+    actor: Actor | WorkflowRef[..., Any],
+    name: str,
+    value: object,
+    *,
+    key: str | None = None,
+    or_start: tuple[object, ...] | None = None,
+    unless_ended: bool = False,
+) -> Done:
     """Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
 
     The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of
     those with one key the first counts. Offers and keys last 7 days. In a method, an offer leaves with the outcome.
+
+    An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
+    `or_start=(email,)` starts the run with these arguments in the same commit, unless there is a run. With `unless_ended`,
+    a client gets the error `not_found` if the run has ended, unless it has received an offer with this name and key.
     """
     m: Message = {"op": "offer", "to": [actor.__pawl_type__, actor.id], "name": text("the name of an offer", name)}
     m["value"] = loose("the offer", value)
     if key is not None:
         m["key"] = text("a key", key)
+    if or_start is not None:
+        if not isinstance(actor, WorkflowRef) or not isinstance(or_start, tuple):
+            raise TypeError("or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))")
+        m |= actor.members(or_start)
+    if unless_ended:
+        m["unless_ended"] = True
     run = maybe_running("offer")
-    (run.link if run else link()).need("offers")
+    (run.link if run else link()).need("events" if unless_ended or or_start is not None else "offers")
     if not run:
         return Done("offer", request(m))
     run.effect(m)

@@ -1,6 +1,6 @@
 // Transactions in the application's own PostgreSQL as actions, and tells as a part of a transaction.
 
-import { targetOf } from './actor.js'
+import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
 import { act, isOwner, undoneId, type ActOption as Option, type Owner } from './flow.js'
 import { context } from '../running/context.js'
@@ -9,7 +9,7 @@ import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient
 import { data, present } from '../values/data.js'
 import { PawlError } from '../wire/errors.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
-import type { Fn } from '../wire/messages.js'
+import { text, type Fn } from '../wire/messages.js'
 
 const levels: Isolation[] = ['read committed', 'repeatable read', 'serializable']
 
@@ -87,6 +87,8 @@ export function database<C extends PoolClient>(pool: Pool<C>, { isolation }: { i
   return new Database(pool, isolation)
 }
 
+const insertRow = 'INSERT INTO pawl_outbox (type, id, method, input, labels) VALUES ($1, $2, $3, $4, $5)'
+
 /**
  * Tells a method if, and only if, the open transaction of this client commits: `await outbox(client, order.place, input)`.
  * It inserts a row into `pawl_outbox`, and needs no engine. The engine relays the rows if it has the option `outbox`.
@@ -94,7 +96,13 @@ export function database<C extends PoolClient>(pool: Pool<C>, { isolation }: { i
 export function outbox<I extends unknown[]>(tx: Queryable, method: Method<I>, ...input: Args<I>): Promise<void>
 export async function outbox(tx: Queryable, method: Fn, input?: unknown): Promise<void> {
   const { to, method: name } = targetOf(method)
-  await tx.query('INSERT INTO pawl_outbox (type, id, method, input, labels) VALUES ($1, $2, $3, $4, $5)', [
+  await tx.query(insertRow, [
     ...to, name, input === undefined ? null : recorded(data('input', input)), JSON.stringify(context.getStore()?.labels ?? {}),
   ])
+}
+
+/** Is `offer` as a part of the open transaction of this client. To start a workflow with the offer, also pass its run to `outbox`. */
+export async function outboxOffer(tx: Queryable, actor: object, name: string, value: unknown, { key }: { key?: string } = {}): Promise<void> {
+  const labels = { name: text('the name of an offer', name), key: key === undefined ? key : text('a key', key) }
+  await tx.query(insertRow, [...actorOf(actor), '@offer', recorded(present('the offer', value)), JSON.stringify(labels)])
 }

@@ -5,7 +5,7 @@ import { link } from './process.js'
 import { undoOf, type Undo } from './calls.js'
 import { parts, questionOf, type Answer, type Question } from './question.js'
 import { request } from './request.js'
-import { awaitOne } from './waits.js'
+import { awaitOne, closeOne } from './waits.js'
 import { WorkflowRun } from './workflow.js'
 import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
@@ -124,6 +124,10 @@ export class Delegated implements Question<never> {
   wait(): Promise<never> {
     return this.run.inWorkflow ? awaitOne(this) : this.id
   }
+
+  close(): Promise<void> {
+    return closeOne(this)
+  }
 }
 
 /** Returns the tail call to a method that takes the answers to some questions. A single answer comes without its name. */
@@ -159,7 +163,7 @@ export function ask<T>(name: string, subject?: unknown, options: { within?: Dura
   const [run, validator] = [running('ask'), validatorOf(options.schema)]
   return request(questionOf(run, name, subject, options), id => {
     const holdingActor = () => (running('wait'), request({ op: 'await', inv: id }, value => parsed('the answer', validator, value)) as Promise<T>)
-    const question: Question<T> = { id: id as string, wait: () => (run.inWorkflow ? awaitOne(question) : holdingActor()) }
+    const question: Question<T> = { id: id as string, wait: () => (run.inWorkflow ? awaitOne(question) : holdingActor()), close: () => closeOne(question) }
     parts.set(question, { run, name, id: question.id, validator })
     return question
   })

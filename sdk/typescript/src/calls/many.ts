@@ -2,7 +2,7 @@
 
 import { context, maybeRunning, running } from '../running/context.js'
 import { present } from '../values/data.js'
-import { moment, seconds, text, type Fn } from '../wire/messages.js'
+import { moment, seconds, text, workflowMethod, type Fn, type Target } from '../wire/messages.js'
 import { actorOf, targetOf } from './actor.js'
 import { undoOf, type Args, type Method, type StartOptions, type Undo } from './calls.js'
 import { Delegated, waitFor } from './flow.js'
@@ -10,16 +10,37 @@ import { link } from './process.js'
 import type { Question, Result } from './question.js'
 import { request } from './request.js'
 
+/** The options of `offer`. */
+export interface OfferOptions<I = unknown> {
+  key?: string
+  /** Starts the run of a workflow with this input in the same commit, unless there is a run. For no input, write `orStart: undefined`. */
+  orStart?: I
+  /** Throws `not_found` if the run has ended, unless it has received an offer with this name and key. It is for clients only. */
+  unlessEnded?: boolean
+}
+
+function startOf(run: object, input: unknown): Target {
+  const start = typeof run === 'function' ? targetOf(run as Fn, input) : undefined
+  if (start?.method !== workflowMethod) throw new TypeError('orStart needs the run of a workflow: write offer(workflow.ref(id), name, value, { orStart: input })')
+  return start
+}
+
 /**
  * Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
  *
  * The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of those
  * with one key the first counts. Offers and keys last 7 days. In a method, an offer leaves with the outcome.
+ * An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
  */
-export function offer(actor: object, name: string, value: unknown, { key }: { key?: string } = {}): Promise<void> {
-  const m = { op: 'offer', to: actorOf(actor), name: text('the name of an offer', name), value: present('the offer', value), key: key === undefined ? key : text('a key', key) }
+export function offer<A extends object>(actor: A, name: string, value: unknown, options: OfferOptions<A extends Fn ? Parameters<A>[0] : never> = {}): Promise<void> {
+  const { key, unlessEnded } = options
+  const start = 'orStart' in options ? startOf(actor, options.orStart) : undefined
+  const m = {
+    op: 'offer', ...start, to: actorOf(actor), name: text('the name of an offer', name), value: present('the offer', value),
+    key: key === undefined ? key : text('a key', key), unless_ended: unlessEnded || undefined,
+  }
   const run = maybeRunning('offer')
-  ;(run?.link ?? link()).need('offers')
+  ;(run?.link ?? link()).need(start || unlessEnded ? 'events' : 'offers')
   return run ? Promise.resolve(run.effect(m)) : request(m, () => {})
 }
 

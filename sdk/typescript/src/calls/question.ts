@@ -13,6 +13,11 @@ export interface Question<T> {
   readonly id: string
   /** Waits for the answer. A workflow waits on disk. A method holds its actor meanwhile, so use `onAnswer` there unless the answer comes within seconds. */
   wait(): Promise<T>
+  /**
+   * In a workflow: ends a question that has lost an `any`. It takes no more answers, and a wait for it throws `Expired`. An answer that
+   * has come already waits for the next question with the name. It does nothing once the code has received the answer.
+   */
+  close(): Promise<void>
 }
 
 /** The options of a question. */

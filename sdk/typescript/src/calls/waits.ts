@@ -30,6 +30,11 @@ export class Wait<T> implements Promise<T> {
   finally(end?: (() => void) | null): Promise<T> {
     return this.then().finally(end)
   }
+
+  /** Ends a `receive` that has lost an `any`, as `Question.close` does. It does nothing for a sleep. */
+  close(): Promise<void> {
+    return closeOne(this)
+  }
 }
 
 /** Sends the request that begins a sleep or a question. */
@@ -109,6 +114,15 @@ export function awaitOne<T>(awaitable: object): Promise<T> {
   const run = maybeRunning('a wait') ?? parts.get(awaitable)!.run
   const listed = partsOf(run, 'a wait', [awaitable])
   return wait(run, 'all', listed, ({ answers }) => valueOf(listed[0]!, answers![0]!) as Promise<T>)
+}
+
+/** @internal Closes a question of a workflow. */
+export function closeOne(question: object): Promise<void> {
+  const run = runningWorkflow('close', 'let the end of the method withdraw the question')
+  const { id, name } = partsOf(run, 'close', [question])[0]!
+  if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a delegate, and only a question can be closed: cancel its actor`)
+  run.link.need('events')
+  return run.track('close', (async () => void (await run.link.value({ op: 'close', inv: await id }, run)))())
 }
 
 function partsOf(run: Run, what: string, waits: object[]): Part[] {
