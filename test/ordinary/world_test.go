@@ -181,6 +181,9 @@ func (w *world) judgeReports() {
 	if !w.playUntil(*patience, reported) {
 		w.t.Errorf("the polls have reported %v, want %v", got, want)
 	}
+	if len(want) > 0 {
+		w.t.Logf("%d polls", len(want))
+	}
 }
 
 // judge plays until the condition holds, and fails the test for each run that is wrong or has stopped.
