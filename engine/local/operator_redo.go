@@ -35,6 +35,10 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string) (*flo
 	if err != nil {
 		return nil, err
 	}
+	ended, err := o.e.ledger.EndedRun(id)
+	if err != nil {
+		return nil, err
+	}
 	run, err := o.e.copyOf(id)
 	switch {
 	case err != nil:
@@ -45,7 +49,7 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string) (*flo
 		return nil, errors.New("its steps are not kept, since it has ended by force or under an older release, or its id has become free")
 	case run == nil || !run.Request.IsRun():
 		return nil, errors.New("it is not the run of a workflow")
-	case in.Status == engine.StatusCanceled:
+	case in.Status == engine.StatusCanceled, run.Ended && ended != nil && ended.Flags&record.FlagStopped != 0:
 		return nil, flow.ErrCanceledRun
 	case run.Status == flow.Scheduled:
 		return nil, errors.New("it has not begun")

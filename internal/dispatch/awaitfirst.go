@@ -122,9 +122,11 @@ func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) 
 func (w *Awaiting) noteEnd(q *Question, r rank) {
 	m := q.record()
 	if !m.happened().Before(w.end.Happened) {
-		w.end = replay.End{Happened: m.happened(), Order: max(w.end.Order, m.order), Timer: r == due}
+		w.end.Happened, w.end.Order, w.end.Timer = m.happened(), max(w.end.Order, m.order), r == due
 	}
-	if m.Failed && w.decision == nil {
+	if m.Failed && w.end.How == replay.Refused {
+		w.end.Also = append(w.end.Also, m.ID)
+	} else if m.Failed {
 		w.end.How, w.end.Refusal = replay.Refused, m.ID
 	}
 }

@@ -1,19 +1,23 @@
 package dispatch
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
 
-// undoPatience is the time for which an attempt waits for the undos of a redo. Then it asks for a retry, whose cause operators see.
-const undoPatience = 5 * time.Second
+// undoPatience is the time for which an attempt waits for the undos of a redo. Then the run sleeps on disk, each time twice as long, up to
+// undoDoublings times. A retry would count against the run's policy.
+const (
+	undoPatience  = 5 * time.Second
+	undoDoublings = 7
+)
 
-// awaitUndos returns an error while an undo is open whose effect a redone run will repeat. A late refund could otherwise
+// awaitUndos ends the attempt, and returns an error, while an undo is open whose effect a redone run will repeat. A late refund could otherwise
 // take back the new charge. The run may be nil.
 func (r *Run) awaitUndos() (err error) {
 	if r == nil || r.replay.AwaitedUndos() == nil || r.attempt.Canceled() != nil {
@@ -42,5 +46,23 @@ func (r *Run) awaitUndo(ctx context.Context, id engine.ID) error {
 	if errors.Is(err, engine.ErrNotFound) || err == nil && in.Status.Over() {
 		return nil
 	}
-	return cmp.Or(err, fmt.Errorf("the redo waits for the undo %v, which is %s", id, in.Status))
+	if err != nil {
+		return err
+	}
+	return r.sleepOnDisk(fmt.Sprintf("the redo waits for the undo %v, which is %s", id, in.Status))
+}
+
+// sleepOnDisk suspends a run whose code has not begun. Operators see why as the name of a sleep.
+func (r *Run) sleepOnDisk(why string) error {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	n := 0
+	for r.attempt.e.history.find(r.idOf("undos", strconv.Itoa(n))) != nil {
+		n++
+	}
+	id := r.idOf("undos", strconv.Itoa(n))
+	r.keepLater(&engine.Result{ID: id, Name: why, Note: engine.NoteSleep, Next: time.Now().Add(undoPatience << min(n, undoDoublings)).Round(0)})
+	r.beginSuspension()
+	r.suspendedFor = []engine.ID{id}
+	return errRests
 }

@@ -136,7 +136,7 @@ func (c *Checker) reads(e *trace.Event, whole bool) error {
 // wait applies the rule wait: an attempt gives up its turn, for one outcome, or at its
 // end for all its calls.
 func (c *Checker) wait(a spec.Attempt, callee spec.ID) error {
-	if callee == "" {
+	if callee == "" && len(c.s.Process(a).Calls) > 0 { // else it waits for a run that it has joined
 		return c.s.Wait(a, c.s.Process(a).Calls...)
 	}
 	if err := c.joins(a, callee); err != nil {

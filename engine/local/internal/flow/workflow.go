@@ -256,7 +256,7 @@ func (f *Flow) KeepOf(p *Pending) time.Duration {
 // keepRun stores the outcome of a run that has ended for good, so that a later start finds it. See also reopen.go.
 func (f *Flow) keepRun(p *Pending, x *record.Ending) {
 	reopens := p.mayReopenAfter(x)
-	if !p.Request.IsRun() && !reopens || x.Flags&record.FlagKept != 0 {
+	if !p.Request.IsRun() && !reopens || x.Flags&record.FlagKept != 0 || f.Importing != nil { // a backup has the ledger, and also outdated outcomes
 		return
 	}
 	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x}

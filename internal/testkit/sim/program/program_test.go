@@ -102,7 +102,7 @@ func TestBooks(t *testing.T) {
 func inTurns(without, with func(uint64) *program.Program) func(uint64) *program.Program {
 	return func(seed uint64) *program.Program {
 		if seed%2 == 0 || *workflows {
-			return program.WithRedos(program.WithChildren(program.WithEvents(program.WithHabits(with(seed)))))
+			return withEverything(with(seed))
 		}
 		return program.WithHabits(without(seed))
 	}
@@ -139,6 +139,25 @@ func TestRareSeeds(t *testing.T) {
 			t.Errorf("%s: %v", name, r.Err)
 		}
 	}
+}
+
+// TestRareRedos does the same for programs with redos.
+func TestRareRedos(t *testing.T) {
+	for seed, name := range map[uint64]string{
+		565:  "the wait for an undo is no failed attempt",
+		980:  "a skip reports an action in doubt that the redo has not reached",
+		1003: "a canceled run has failed with another error",
+		1232: "a restore brings no outdated row of a child back",
+		1402: "a renewed question renews its wait for any",
+	} {
+		if r := program.Record(t, withEverything(program.RandomWorkflows(seed))); r.Err != nil {
+			t.Errorf("%s: %v", name, r.Err)
+		}
+	}
+}
+
+func withEverything(p *program.Program) *program.Program {
+	return program.WithRedos(program.WithChildren(program.WithEvents(program.WithHabits(p))))
 }
 
 // runAll runs the programs of so many seeds, or that of the flag seed.
