@@ -14,6 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/sqlstate"
 )
 
 // Act runs f, an action on the outside world, and records its result under a name. If the
@@ -35,8 +36,8 @@ import (
 // The name has at most 1 KiB and says what is done, such as "ship/"+sku. The order of actions
 // does not matter. A name that is used twice in one attempt is [ErrKeyReused]; in a [Workflow] it counts up.
 //
-// An error of the network, a time-out, and a [Temporary] error leave it open whether the action
-// has happened. f then runs again with the same key, after 100 ms to 1 minute and without end,
+// An error of the network, a time-out, a deadlock or an outage of a database, and a [Temporary] error leave it open whether
+// the action has happened. f then runs again with the same key, after 100 ms to 1 minute and without end,
 // unless a [Backoff] says otherwise. If Act gives up, the action is in doubt.
 // Any other error, and one marked [Final], is a refusal: it is recorded like a result, and Act
 // returns it as an [AppError]. If the method then returns [Retry], the action runs again with a
@@ -208,6 +209,9 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 
 // end records the result of the action's code.
 func (a *action) end(v any, err error) (*engine.Outcome, error) {
+	if fault, ok := errors.AsType[*dispatch.ActionFault](err); ok {
+		return nil, a.try.Fault(a.Name(), fault.Err)
+	}
 	o := &engine.Outcome{}
 	if err != nil {
 		o.Failure = a.failureOf(err)
@@ -232,6 +236,9 @@ func undecidedBy(err error, b *dispatch.Backoff) (wait time.Duration, open bool)
 		if _, bare := e.(syscall.Errno); !bare { // the error of any file is a net.Error by this cause
 			return -1, true
 		}
+	}
+	if class := sqlstate.ClassOf(err); class == sqlstate.Conflict || class == sqlstate.Outage {
+		return -1, true
 	}
 	return -1, selects(b, err) || slices.ContainsFunc(interruptions, func(target error) bool { return errors.Is(err, target) })
 }

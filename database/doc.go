@@ -15,8 +15,16 @@
 // row before it commits. A later try finds the row, and returns the result without running the statements. While an
 // earlier try is still open, PostgreSQL makes the later one wait for it, since both insert the same primary key.
 //
+// A try finds a row in one of four states. The column result tells them apart, so that all releases can share a table:
+//
+//	new        'open', inserted by this transaction   the code runs
+//	committed  JSON                                   the try returns that result
+//	closed     NULL                                   an undo has run, and no try can commit under the key
+//	open       'open', inserted by another one        the code has committed by itself: the invocation is parked
+//
 // An undo may arrive although the transaction has not committed, or not yet. [Revert] therefore takes the same row, and
-// leaves it without a result. No try can commit under that key afterwards.
+// closes it. First it takes a row of its own, the receipt, whose key is the id of the undo. The result of the receipt is
+// the key of the action that has taken the transaction back, which tells a repeated try from a second Revert.
 //
 // The packages for TypeScript, Python and Java use the same table and statements. Package spec/transaction is the model.
 package database
@@ -25,7 +33,7 @@ package database
 // deletes the rows that are no longer needed.
 const Schema = `CREATE TABLE IF NOT EXISTS pawl_transactions (
 	key        text PRIMARY KEY, -- the idempotency key of the action
-	result     text,             -- JSON; NULL if an undo has closed the key
+	result     text,             -- JSON, or open until the code has returned, or NULL if an undo has closed the key
 	invocation text NOT NULL,    -- the invocation that has inserted the row
 	root       text NOT NULL,    -- its outermost caller, if that may repeat the call; else the invocation
 	created    timestamptz NOT NULL DEFAULT now()

@@ -2,21 +2,23 @@ package database
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
+	"strconv"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-var errClosed = errors.New("the key of the transaction is closed: its undo has run, or its code has committed by itself")
+var errClosed = errors.New("the key of the transaction is closed: its undo has run")
 
 // Transact runs f in a transaction, as the action with this name ([pawl.Act]). The statements of f commit once, together
 // with its result, however often the action is tried. If they have committed before, Transact returns the stored result
 // and does not run f. The result is stored as JSON, whatever the codec of the application is.
 //
-// f must neither commit nor roll back. It may run several times, so it should have no effect outside of tx. It runs
+// If f commits, or rolls back and returns no error, the invocation is parked.
+// f may run several times, so it should have no effect outside of tx. It runs
 // again after a serialization failure, a deadlock, a time-out and a lost connection. Any other error rolls the
 // transaction back, and is the refusal of the action. If an earlier try has had no answer, [pawl.OutcomeUnknown] is
 // true for that refusal, since the earlier try may still commit.
@@ -25,7 +27,7 @@ var errClosed = errors.New("the key of the transaction is closed: its undo has r
 func Transact[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error), opts ...pawl.ActOption) (T, error) {
 	return pawl.Act(ctx, name, func(ctx context.Context) (out T, err error) {
 		err = db.try(ctx, pawl.StepID(ctx), func(tx Tx, key *keyRow) (err error) {
-			if !key.inserted {
+			if key.state != stateNew {
 				out, err = resultOf[T](key)
 				return err
 			}
@@ -36,7 +38,7 @@ func Transact[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(co
 			if err != nil {
 				return pawl.Final(fmt.Errorf("encode the result %T of the transaction %q: %w", out, name, err))
 			}
-			return key.store(ctx, sql.NullString{String: string(result), Valid: true})
+			return key.store(ctx, string(result))
 		})
 		return out, err
 	}, opts...)
@@ -44,7 +46,8 @@ func Transact[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(co
 
 // Revert takes back a transaction, in the method that the [pawl.Undo] of its [Transact] names. If that transaction has
 // committed, f gets its result, and the statements of f commit once. Otherwise f does not run, and the transaction can
-// no longer commit. In all other respects Revert is like Transact.
+// no longer commit. A second Revert of a committed transaction parks the undo. In all other respects
+// Revert is like Transact.
 //
 // In the undo of anything else, such as a call or a plain action, Revert finds no transaction and never runs f.
 func Revert[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx, T) error, opts ...pawl.ActOption) error {
@@ -53,33 +56,49 @@ func Revert[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(cont
 		return &pawl.Error{Code: pawl.ErrBadMethod, Err: errors.New("database.Revert works only in the method that the Undo of a transaction names")}
 	}
 	_, err := pawl.Act(ctx, name, func(ctx context.Context) (pawl.None, error) {
-		return pawl.None{}, db.try(ctx, undone, func(tx Tx, key *keyRow) error {
-			if !key.result.Valid {
-				return nil
-			}
-			result, err := resultOf[T](key)
-			if err != nil {
-				return err
-			}
-			if err := f(ctx, tx, result); err != nil {
-				return err
-			}
-			return key.store(ctx, sql.NullString{})
+		return pawl.None{}, db.try(ctx, dispatch.From(ctx).Request().ID.String(), func(tx Tx, receipt *keyRow) error {
+			return revertOnce(ctx, receipt, undone, func(result T) error { return f(ctx, tx, result) })
 		})
 	}, opts...)
 	return err
 }
 
+// revertOnce closes the key of a transaction. If that has committed, it runs f, and names the action in the undo's receipt.
+func revertOnce[T any](ctx context.Context, receipt *keyRow, undone string, f func(T) error) error {
+	action := strconv.Quote(pawl.StepID(ctx))
+	if receipt.state == stateCommitted && receipt.result.String != action {
+		return fault(pawl.ErrBadMethod, errors.New("another revert has taken this transaction back: move the statements into that revert, or use transact for them"))
+	}
+	if receipt.state != stateNew {
+		return nil
+	}
+	row, err := claim(ctx, receipt.tx, undone)
+	if err != nil {
+		return err
+	}
+	if row.state != stateCommitted {
+		action = ""
+	} else if result, err := resultOf[T](row); err != nil {
+		return err
+	} else if err := f(result); err != nil {
+		return err
+	}
+	if err := receipt.store(ctx, action); err != nil {
+		return err
+	}
+	return row.store(ctx, "")
+}
+
 // resultOf returns the result that an earlier try has committed.
 func resultOf[T any](key *keyRow) (out T, _ error) {
-	if !key.result.Valid {
+	if key.state == stateClosed {
 		return out, errClosed
 	}
 	if _, none := any(out).(pawl.None); none {
 		return out, nil
 	}
 	if err := exactjson.Unmarshal([]byte(key.result.String), &out); err != nil {
-		return out, pawl.Final(fmt.Errorf("decode the committed result of the transaction as %T: %w", out, err))
+		return out, fault(pawl.ErrBadState, fmt.Errorf("decode the committed result of the transaction as %T: %w", out, err))
 	}
 	return out, nil
 }

@@ -7,12 +7,23 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Fault reports that an action has happened, and that the code cannot record or read its result.
+// ActionFault ends the code of an action whose outcome only a person can decide. It is not recorded, and leads to
+// [Attempt.Fault]. Err must not be temporary.
+type ActionFault struct{ Err error }
+
+func (f *ActionFault) Error() string { return f.Err.Error() }
+func (f *ActionFault) Unwrap() error { return f.Err }
+
+// Fault reports an [ActionFault], or that an action has happened and the code cannot record or read its result.
 // The invocation is parked with its undos, whatever its method returns, so that a corrected release
 // can go on. Fault returns err.
 func (attempt *Attempt) Fault(action string, err error) error {
 	f := *failureOf(err)
-	f.Message = fmt.Sprintf("the action %q has happened, but its result cannot be kept: %s", action, f.Message)
+	what := "has happened, but its result cannot be kept"
+	if f.Is(engine.ErrBadMethod) {
+		what = "cannot go on"
+	}
+	f.Message = fmt.Sprintf("the action %q %s: %s", action, what, f.Message)
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	if g := attempt.progress.Load(); g != nil && g.fault == nil {

@@ -65,6 +65,7 @@ final class Actions {
       if (strayInterrupt()) throw new InterruptedException("the thread was interrupted, so the result may be incomplete");
     } catch (Throwable thrown) {
       Throwable e = Errors.unwrapped(thrown, null);
+      if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
       if (strayInterrupt() || e instanceof InterruptedException && !run.interrupted) return request(acted().with(Errors.again(e)));
       if (e instanceof Retry || policy.selects(thrown)) return request(acted(Errors.ending(e, null), e).with("retry", true));
       if (Network.caused(e)) return request(acted(Errors.again(e), e));
@@ -158,7 +159,7 @@ final class Actions {
     }
   }
 
-  /** Parks the invocation for a result that cannot be converted, since the action has happened. */
+  /** Parks the invocation for an ActionFault, or for a result that cannot be converted, since the action has happened. */
   private RuntimeException unfit(RuntimeException e) {
     request(acted().with("happened", true).with(Errors.ending(e, null)));
     return e;

@@ -10,7 +10,7 @@ import javax.sql.DataSource;
  * table that {@code pawl database schema} prints. It is immutable, and safe for concurrent use.
  */
 public final class Database {
-  /** The code of a transaction. It must not commit, roll back or close the connection. */
+  /** The code of a transaction. It must not commit, roll back or close the connection, which dies with the code. */
   public interface Statements<T> {
     T run(Connection tx) throws Exception;
   }
@@ -107,7 +107,8 @@ public final class Database {
   /**
    * Takes back a transaction, in the method that the undo of its {@link #transact} names. If that transaction has committed,
    * the code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
-   * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs.
+   * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs. A second revert of a
+   * committed transaction parks the undo.
    */
   public <T> void revert(String name, Class<T> result, Reversal<T> code, ActOption... options) {
     revert(name, Codec.of(result), code, options);
@@ -119,36 +120,48 @@ public final class Database {
 
   /** Takes back a transaction whose result the code does not need. */
   public void revert(String name, VoidStatements code, ActOption... options) {
-    revertRow(name, row -> code.run(row.connection()), options);
+    revertRow(name, (tx, row) -> code.run(tx), options);
   }
 
   private <T> T transact(String name, Codec result, Statements<T> code, Target<?, ?> undo, ActOption[] options) {
     String path = "the result of the transaction \"" + name + "\"";
-    return Actions.<T>perform(name, result, key -> Transaction.attempt(source, isolation, key, row -> {
-      if (!row.inserted()) return result.read(path, row.found());
-      T value = code.run(row.connection());
+    return Actions.<T>perform(name, result, key -> new Transaction(source, isolation, key).attempt(row -> {
+      if (row.state() != KeyRow.State.NEW) return result.read(path, row.found());
+      T value = row.run(code);
       row.store(Recorded.text(result.write(path, value)));
       return value;
     }), undo, null, options);
   }
 
   private <T> void revert(String name, Codec result, Reversal<T> code, ActOption[] options) {
-    revertRow(name, row -> code.run(row.connection(), result.read("the result that \"" + name + "\" takes back", row.found())), options);
+    revertRow(name, (tx, row) -> code.run(tx, result.read("the result that \"" + name + "\" takes back", row.found())), options);
   }
 
-  private interface RowReversal {
-    void run(Transaction row) throws Exception;
-  }
-
-  private void revertRow(String name, RowReversal code, ActOption[] options) {
+  private void revertRow(String name, Reversal<KeyRow> code, ActOption[] options) {
     String undone = Pawl.undoneId();
     if (undone.isEmpty()) throw Misuse.refused(new PawlError("bad_method", "revert works only in the method that the undo of a transaction names"));
-    Actions.perform(name, Codec.of(Void.class), key -> Transaction.attempt(source, isolation, undone, row -> {
-      if (row.result() != null) {
-        code.run(row);
-        row.store(null);
-      }
+    String undo = Context.get().run().message.text("inv");
+    Actions.perform(name, Codec.of(Void.class), key -> new Transaction(source, isolation, undo).attempt(receipt -> {
+      revertOnce(receipt, '"' + key + '"', undone, code);
       return null;
     }), null, null, options);
+  }
+
+  /** Closes the key of a transaction. If that has committed, it runs the code, and names the action in the undo's receipt. */
+  private static void revertOnce(KeyRow receipt, String action, String undone, Reversal<KeyRow> code) throws Exception {
+    if (receipt.state() == KeyRow.State.COMMITTED && !receipt.result().equals(action)) {
+      throw new ActionFault("another revert has taken this transaction back: move the statements into that revert, or use transact for them");
+    }
+    if (receipt.state() != KeyRow.State.NEW) return;
+    KeyRow row = receipt.claim(undone);
+    boolean committed = row.state() == KeyRow.State.COMMITTED;
+    if (committed) {
+      row.run(tx -> {
+        code.run(tx, row);
+        return null;
+      });
+    }
+    receipt.store(committed ? action : null);
+    row.store(null);
   }
 }

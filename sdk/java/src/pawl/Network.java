@@ -27,6 +27,8 @@ final class Network {
 
   /** Reports whether an error or one of its causes is of the network. Clients wrap these in their own classes. */
   static boolean caused(Throwable e) {
+    SqlState ofDatabase = SqlState.classOf(e);
+    if (ofDatabase == SqlState.CONFLICT || ofDatabase == SqlState.OUTAGE) return true;
     return Stream.iterate(e, cause -> cause != null && !(cause instanceof Failure), Throwable::getCause).limit(8).anyMatch(Network::is);
   }
 

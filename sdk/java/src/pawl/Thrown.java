@@ -14,7 +14,7 @@ import java.util.TreeMap;
 record Thrown(String javaClass, String message, Map<String, String> fields, Sql sql, Thrown cause) {
   private static final int MAX_CAUSES = 8;
   private static final int FIELD_LIMIT = 64 << 10;
-  private static final boolean HAS_SQL = ModuleLayer.boot().findModule("java.sql").isPresent(); // a small runtime may lack it
+  static final boolean HAS_SQL = ModuleLayer.boot().findModule("java.sql").isPresent(); // a small runtime may lack it
 
   /** The fields of the JDK's classes cannot be read. Handlers depend on these two. */
   record Sql(String state, int vendorCode) {}

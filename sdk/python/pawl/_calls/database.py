@@ -11,7 +11,7 @@ from .._running.misuse import misuse
 from .._running.transaction import Transaction, Work, try_transaction
 from .._running.waiting import Done, block, running_loop
 from .._values.data import Codec, at, codec, hints_of, loose
-from .._wire.errors import PawlError
+from .._wire.errors import ActionFault, PawlError
 from .._wire.marks import from_recorded, recorded
 from .._wire.messages import dumps, text
 from .actor import Actor
@@ -76,7 +76,7 @@ class Database(Generic[Tx]):
         kind: Codec = at(what, codec, returns)
 
         async def work(tx: Transaction) -> Any:
-            if not tx.inserted:
+            if tx.state != "new":
                 return at(what, kind.decode, _result_of(tx))
             value = await tx.run(code)
             await tx.store(recorded(at(what, kind.encode, value)))
@@ -96,22 +96,30 @@ class Database(Generic[Tx]):
 
         If that transaction has committed, the code gets its result, as the type of the code's second parameter, and
         the statements of the code commit once. Otherwise the code does not run, and the transaction can no longer
-        commit. In the undo of a call or of a plain action, the code never runs.
+        commit. In the undo of a call or of a plain action, the code never runs. A second revert of a committed
+        transaction parks the undo.
         """
         actor, name, code, options = _parts(args)
         second = [*inspect.signature(code).parameters, "", ""][1]
         what = f'the result that "{name}" takes back'
         kind: Codec = at(what, codec, _hints(code).get(second, Any))
 
-        async def work(tx: Transaction) -> None:
-            if tx.result is not None:
-                await tx.run(code, at(what, kind.decode, _result_of(tx)))
-                await tx.store(None)
+        async def work(receipt: Transaction, action: str) -> None:
+            if receipt.state == "committed" and receipt.result != action:
+                advice = "move the statements into that revert, or use transact for them"
+                raise ActionFault(f"another revert has taken this transaction back: {advice}")
+            if receipt.state == "new":
+                undone = await receipt.claim(undone_id())
+                if committed := undone.state == "committed":
+                    await receipt.run(code, at(what, kind.decode, _result_of(undone)))
+                await receipt.store(action if committed else None)
+                await undone.store(None)
 
-        def one_try(_: str) -> Any:
-            if not undone_id():
+        def one_try(key: str) -> Any:
+            run = context.get().run
+            if not (run and undone_id()):
                 raise misuse("bad_method", "revert works only in the method that the undo of a transaction names")
-            return self._try(undone_id(), work)
+            return self._try(run.message["inv"], lambda receipt: work(receipt, dumps(key)))
 
         return _act(*actor, name, one_try, *options, returns=Any)
 
@@ -140,8 +148,7 @@ def _hints(code: Callable[..., Any]) -> dict[str, Any]:
 
 def _result_of(tx: Transaction) -> Any:
     if tx.result is None:
-        text = "the key of the transaction is closed: its undo has run, or its code has committed by itself"
-        raise PawlError("bad_method", text)
+        raise PawlError("bad_method", "the key of the transaction is closed: its undo has run")
     return from_recorded(tx.result)
 
 

@@ -10,7 +10,7 @@ from .._values.data import Codec, at
 from .._values.ending import ending
 from .._values.network import of_network
 from .._values.thrown import thrown_of
-from .._wire.errors import Failure, PawlError, Retry, meaning_of, set_doubt
+from .._wire.errors import ActionFault, Failure, PawlError, Retry, meaning_of, set_doubt
 from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
@@ -142,6 +142,10 @@ class Action:
             self._tried = True
             try:
                 value = await self._one_try(reply["key"], Try(reply.get("turn", 0)))
+            except ActionFault as fault:
+                error = PawlError("bad_method", str(fault))
+                await self._acted({"happened": True} | ending(error))
+                raise error from fault
             except Exception as e:
                 if not (isinstance(e, Retry) or of_network(e) or (self._policy and self._policy.selects(e))):
                     set_doubt(e, False)  # in a workflow the next line raises the error as it is recorded

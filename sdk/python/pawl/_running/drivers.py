@@ -6,11 +6,10 @@ Each function is a coroutine for plain and async drivers alike. With a plain dri
 import importlib
 import inspect
 import re
-from collections.abc import Iterator
 from contextlib import AsyncExitStack
 from typing import Any, Protocol
 
-from .._wire.errors import Failure
+from .._values.sqlstate import causes, state_of
 
 Parameters = dict[str, str | None]
 
@@ -103,24 +102,9 @@ def driver_of(source: object) -> Driver:
     raise TypeError(f"Database needs a pool of psycopg_pool, or a sessionmaker of SQLAlchemy; it has {type(source)}")
 
 
-def _causes(e: BaseException | None) -> Iterator[BaseException]:
-    """Yields an error and those from which it was raised. The causes of a Failure do not count."""
-    for _ in range(8):
-        if e is None or isinstance(e, Failure):
-            return
-        yield e
-        e = e.__cause__
-
-
-def state_of(e: BaseException) -> str:
-    """Returns the SQLSTATE of an error, or "" if the server has not sent it."""
-    states = (getattr(cause, "sqlstate", None) or getattr(cause, "pgcode", None) for cause in _causes(e))
-    return next(filter(None, states), "")
-
-
 def is_disconnect(e: BaseException) -> bool:
     """Reports whether a driver has lost its connection, or has got none."""
-    for cause in _causes(e):
+    for cause in causes(e):
         of_driver = _is_of(cause, "psycopg") or _is_of(cause, "sqlalchemy")
         named = any(c.__name__ in ("OperationalError", "TimeoutError") for c in type(cause).__mro__)
         if getattr(cause, "connection_invalidated", False) or (of_driver and named and not state_of(e)):

@@ -3,26 +3,27 @@
 from collections.abc import Awaitable, Callable
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Literal
 
-from .._wire.errors import PawlError, Retry
+from .._values.sqlstate import UNDEFINED_TABLE, class_of, state_of
+from .._wire.errors import ActionFault, PawlError, Retry
 from .context import cancelled, context
-from .drivers import Driver, execute, is_disconnect, settled, state_of
+from .drivers import Driver, execute, is_disconnect, settled
+from .loan import Loan
 
-_CLAIM_KEY = """INSERT INTO pawl_transactions AS t (key, invocation, root) VALUES (:key, :invocation, :root)
-ON CONFLICT (key) DO UPDATE SET root = t.root
-RETURNING created = now() AND result IS NULL, result, CAST(pg_current_xact_id() AS text)"""
-_STORE_RESULT = """UPDATE pawl_transactions SET result = :result
-WHERE key = :key AND CAST(pg_current_xact_id() AS text) = :xid RETURNING true"""
+_CLAIM_KEY = """INSERT INTO pawl_transactions AS t (key, invocation, root, result)
+VALUES (:key, :invocation, :root, 'open') ON CONFLICT (key) DO UPDATE SET root = t.root
+RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed'
+WHEN created = now() THEN 'new' ELSE 'open' END,
+result, CAST(pg_current_xact_id() AS text), current_setting('role'), current_setting('search_path')"""
+_SET_SETTINGS = "set_config('role', :role, true) || set_config('search_path', :path, true)"
+_SWAP_SETTINGS = f"""SELECT current_setting('role'), current_setting('search_path'), {_SET_SETTINGS}
+WHERE CAST(pg_current_xact_id() AS text) = :xid"""
+_STORE_RESULT = f"UPDATE pawl_transactions SET result = :result WHERE key = :key RETURNING {_SET_SETTINGS}"
 
 # How often one try runs a transaction that conflicts with others. It has certainly not committed, whereas a failed
 # try is in doubt.
 _CONFLICT_RUNS = 10
-
-# Codes of PostgreSQL (SQLSTATE): a serialization failure or a deadlock; and all errors that a later try may not have.
-_CONFLICTS = ("40001", "40P01")
-_TRANSIENT = ("08", "40", "53", "57", "58", "25006", "25P03", "25P04", "55P03")
-_UNDEFINED_TABLE = "42P01"
 
 _ENDED_BY_CODE = "the code of the transaction has committed or rolled back: leave that to Pawl"
 
@@ -34,36 +35,79 @@ class Transaction:
     driver: Driver
     connection: Any
     key: str
-    inserted: bool  # the row, by this transaction
-    result: str | None  # as it was found
+    state: Literal["new", "committed", "closed", "open"]  # as it was found
+    result: str | None
     xid: str
+    role: str
+    search_path: str
+    loan: Loan | None = None
 
     async def run(self, code: Callable[..., Any], *arguments: object) -> Any:
         """Runs the application's code."""
         async with AsyncExitStack() as stack:
-            value = code(await self.driver.lend(stack, self.connection), *arguments)
-            return await settled(value) if self.driver.is_async else value
+            loan = self.loan = Loan(await self.driver.lend(stack, self.connection))
+            try:
+                value = code(loan.handle, *arguments)
+                if self.driver.is_async:
+                    value = await settled(value)
+                    await loan.drain()
+                return value
+            finally:
+                loan.ended = True
+
+    async def claim(self, key: str) -> "Transaction":
+        """Claims another key in the same transaction."""
+        return await _claim(self.driver, self.connection, key)
 
     async def store(self, result: str | None) -> None:
-        parameters = {"result": result, "key": self.key, "xid": self.xid}
-        if await self.driver.first_row(self.connection, _STORE_RESULT, parameters) is None:
-            raise PawlError("bad_method", _ENDED_BY_CODE)
+        """Writes the result. With None it closes the key."""
+        role, path, _ = await self._row(_SWAP_SETTINGS, role=self.role, path=self.search_path, xid=self.xid)
+        await self._row(_STORE_RESULT, result=result, key=self.key, role=role, path=path)
+
+    async def _row(self, statement: str, **parameters: str | None) -> Any:
+        if (row := await self.driver.first_row(self.connection, statement, parameters)) is None:
+            raise _ended_by_code(self.key)
+        return row
+
+
+def _ended_by_code(key: str) -> ActionFault:
+    advice = f"Then take back its statements, delete the key {key} from pawl_transactions, and resume the invocation"
+    return ActionFault(f"{_ENDED_BY_CODE}. {advice}")
 
 
 Work = Callable[[Transaction], Awaitable[Any]]
 
 
 async def try_transaction(driver: Driver, isolation: str | None, key: str, work: Work) -> Any:
-    """Runs work in a transaction that holds the row of a key."""
+    """Runs work in a transaction that holds the row of a key.
+
+    An error counts only when a second transaction has found no row, since the code may have committed before it failed.
+    """
+    try:
+        return await _run_past_conflicts(driver, isolation, key, work)
+    except Exception as e:
+        if isinstance(e, (Retry, ActionFault)):
+            raise
+        failure = e
+
+    async def confirm(tx: Transaction) -> Any:
+        if tx.state == "new":
+            raise failure
+        return await work(tx)
+
+    return await _run_past_conflicts(driver, isolation, key, confirm)
+
+
+async def _run_past_conflicts(driver: Driver, isolation: str | None, key: str, work: Work) -> Any:
     runs = 0
     while True:
         runs += 1
         try:
             return await _run(driver, isolation, key, work)
         except Exception as e:
-            if state_of(e) in _CONFLICTS and runs < _CONFLICT_RUNS:
+            if class_of(e) == "conflict" and runs < _CONFLICT_RUNS:
                 continue
-            if state_of(e).startswith(_TRANSIENT) or is_disconnect(e):
+            if class_of(e) != "final" or is_disconnect(e):
                 raise Retry(f"{type(e).__name__}: {e}") from e
             raise
 
@@ -73,7 +117,10 @@ async def _run(driver: Driver, isolation: str | None, key: str, work: Work) -> A
         connection = await driver.begin(stack)
         if isolation:
             await settled(execute(connection, f"SET TRANSACTION ISOLATION LEVEL {isolation}", {}))
-        value = await work(await _claim(driver, connection, key))
+        tx = await _claim(driver, connection, key)
+        value = await work(tx)
+        if tx.loan and tx.loan.refusal:
+            raise tx.loan.refusal
         if cancelled():  # plain code is not interrupted
             raise Retry("the transaction was stopped before its commit")
         return value
@@ -86,8 +133,11 @@ async def _claim(driver: Driver, connection: Any, key: str) -> Transaction:
     invocation = run.message["inv"]
     parameters = {"key": key, "invocation": invocation, "root": run.message.get("root", invocation)}
     try:
-        return Transaction(driver, connection, key, *await driver.first_row(connection, _CLAIM_KEY, parameters))
+        tx = Transaction(driver, connection, key, *await driver.first_row(connection, _CLAIM_KEY, parameters))
     except Exception as e:
-        if state_of(e) == _UNDEFINED_TABLE:
+        if state_of(e) == UNDEFINED_TABLE:
             raise PawlError("bad_method", "create the table pawl_transactions, with pawl database create") from e
         raise
+    if tx.state == "open":
+        raise _ended_by_code(key)
+    return tx

@@ -3,6 +3,7 @@
 import errno
 
 from .._wire.errors import Failure, members_of
+from .sqlstate import class_of
 
 # By package and name, since the clients need not be installed. Subclasses count too.
 _CLASSES = {
@@ -33,6 +34,8 @@ def of_network(e: BaseException | None, depth: int = 0) -> bool:
     if any(c.__name__ in _CLASSES.get(_package(c), ()) for c in type(e).__mro__):
         return True
     if isinstance(e, OSError) and e.errno in _UNREACHABLE:
+        return True
+    if class_of(e) in ("conflict", "outage"):
         return True
     if (members := members_of(e)) != [e]:
         return all(of_network(member, depth + 1) for member in members)

@@ -42,6 +42,10 @@ class Expired(PawlError):
 del _classes["Expired"]  # the name is free for the failures of applications
 
 
+class ActionFault(Exception):
+    """Ends the code of an action whose outcome only a person can decide. The invocation is parked."""
+
+
 class Retry(Exception):
     """`raise Retry(cause, after=5)` runs the method or action again. Without a time, the waits grow."""
 

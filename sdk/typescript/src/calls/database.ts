@@ -7,7 +7,7 @@ import { context } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable } from '../running/transaction.js'
 import { data, present } from '../values/data.js'
-import { PawlError } from '../wire/errors.js'
+import { ActionFault, PawlError } from '../wire/errors.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
 import { text, type Fn } from '../wire/messages.js'
 
@@ -28,7 +28,7 @@ export class Database<C extends PoolClient> {
    * Runs code in a transaction, as the action with this name. Its statements commit once, together with its result,
    * however often the action is tried. If they have committed before, the stored result is returned instead.
    *
-   * The code must not commit, roll back or release the client. It runs again after a serialization failure, a
+   * The client dies with the code, which must not commit or roll back. The code runs again after a serialization failure, a
    * deadlock, a time-out and a lost connection, so it should have no effect outside of the transaction. Any other
    * exception rolls the transaction back, and means the same as in `act`. The options are those of `act`; the method
    * that an undo names should call `revert`.
@@ -36,9 +36,9 @@ export class Database<C extends PoolClient> {
   transact<T>(owner: Owner, name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact<T>(name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact(...args: unknown[]): Promise<unknown> {
-    return actWith(args, (name, code, key) => tryTransaction(this.#pool, this.#isolation, key, async (tx, row) => {
-      if (!row.inserted) return resultOf(row)
-      const value = await code(tx)
+    return actWith(args, (name, code, key) => tryTransaction(this.#pool, this.#isolation, key, async (loan, row) => {
+      if (row.state !== 'new') return resultOf(row)
+      const value = await loan.run(code)
       await row.store(recorded(present(`the result of the transaction "${name}"`, value)))
       return value
     }))
@@ -47,17 +47,25 @@ export class Database<C extends PoolClient> {
   /**
    * Takes back a transaction, in the method that the undo of its `transact` names. If that transaction has committed, the
    * code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
-   * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs.
+   * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs. A second revert
+   * of a committed transaction parks the undo.
    */
   revert<T>(owner: Owner, name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert<T>(name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert(...args: unknown[]): Promise<unknown> {
-    return actWith(args, (_, code) => {
+    return actWith(args, (_, code, key) => {
       if (!undoneId()) throw misuse('bad_method', 'revert works only in the method that the undo of a transaction names')
-      return tryTransaction(this.#pool, this.#isolation, undoneId(), async (tx, row) => {
-        if (row.result === null) return
-        await code(tx, resultOf(row))
-        await row.store(null)
+      const action = JSON.stringify(key)
+      return tryTransaction(this.#pool, this.#isolation, context.getStore()!.run!.message.inv, async (loan, receipt) => {
+        if (receipt.state === 'committed' && receipt.result !== action) {
+          throw new ActionFault('another revert has taken this transaction back: move the statements into that revert, or use transact for them')
+        }
+        if (receipt.state !== 'new') return
+        const undone = await receipt.claim(undoneId())
+        const committed = undone.state === 'committed'
+        if (committed) await loan.run(tx => code(tx, resultOf(undone)))
+        await receipt.store(committed ? action : null)
+        await undone.store(null)
       })
     })
   }
@@ -73,7 +81,7 @@ function actWith(args: unknown[], perform: (name: string, code: Fn, key: string)
 }
 
 function resultOf({ result }: KeyRow): unknown {
-  if (result === null) throw new PawlError('bad_method', 'the key of the transaction is closed: its undo has run, or its code has committed by itself')
+  if (result === null) throw new PawlError('bad_method', 'the key of the transaction is closed: its undo has run')
   return fromRecorded(result)
 }
 

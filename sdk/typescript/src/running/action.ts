@@ -6,7 +6,7 @@ import { ofNetwork } from '../values/network.js'
 import { problemOf } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
 import { exceptionOf, knownClass, thrownOf } from '../values/thrown.js'
-import { Failure, inDoubt, meaningOf, PawlError, Retry } from '../wire/errors.js'
+import { ActionFault, Failure, inDoubt, meaningOf, PawlError, Retry } from '../wire/errors.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
@@ -137,6 +137,10 @@ export class Action {
   }
 
   #ending(e: unknown): Ending {
+    if (e instanceof ActionFault) {
+      const fault = new PawlError('bad_method', e.message)
+      return { members: { error: problemOf(fault), happened: true }, thrown: [fault] }
+    }
     const error = problemOf(inDoubt(e, false))
     const cause = ofNetwork(e)
     if (e instanceof Retry) return { members: { error, retry: true, after: e.after } }

@@ -1,8 +1,9 @@
 // One try of a transaction that is an action. The Go package database explains the protocol.
 
-import { Failure, PawlError, Retry } from '../wire/errors.js'
-import type { Fields } from '../wire/messages.js'
+import { classOf, failedTransaction, stateOf, undefinedTable } from '../values/sqlstate.js'
+import { ActionFault, PawlError, Retry } from '../wire/errors.js'
 import { context, signal } from './context.js'
+import { Loan } from './loan.js'
 
 export type Isolation = 'read committed' | 'repeatable read' | 'serializable'
 
@@ -27,49 +28,64 @@ export interface Pool<C extends PoolClient> {
 
 /** @internal The row of a key, which the open transaction has locked. */
 export interface KeyRow {
-  inserted: boolean // by this transaction
-  result: string | null // as it was found
+  state: 'new' | 'committed' | 'closed' // as it was found
+  result: string | null
+  /** Writes the result. With null it closes the key. */
   store(result: string | null): Promise<void>
+  /** Claims another key in the same transaction. */
+  claim(key: string): Promise<KeyRow>
 }
 
-const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root) VALUES ($1, $2, $3) ON CONFLICT (key) DO UPDATE SET root = t.root
-RETURNING created = now() AND result IS NULL AS inserted, result, pg_current_xact_id()::text AS xid`
-const storeResult = 'UPDATE pawl_transactions SET result = $1 WHERE key = $2 AND pg_current_xact_id()::text = $3 RETURNING true'
+const settings = "current_setting('role') AS role, current_setting('search_path') AS path"
+const setSettings = "set_config('role', $1, true) || set_config('search_path', $2, true)"
+const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root, result) VALUES ($1, $2, $3, 'open') ON CONFLICT (key) DO UPDATE SET root = t.root
+RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END AS state,
+result, pg_current_xact_id()::text AS xid, ${settings}`
+const swapSettings = `SELECT ${settings}, ${setSettings} WHERE pg_current_xact_id()::text = $3`
+const storeResult = `UPDATE pawl_transactions SET result = $3 WHERE key = $4 RETURNING ${setSettings}`
 
 /** How often one try runs a transaction that conflicts with others. It has certainly not committed, whereas a failed try is in doubt. */
 const conflictRuns = 10
 
-// Codes of PostgreSQL (SQLSTATE): a serialization failure or a deadlock; and all errors that a later try may not have.
-const conflict = /^(40001|40P01)/
-const transient = /^(08|40|53|57|58|25006|25P03|25P04|55P03)/
-const undefinedTable = '42P01'
-
-/** Returns the SQLSTATE of an error or of one of its causes, or '' if the server has not sent it. */
-function stateOf(e: unknown, depth = 0): string {
-  if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return ''
-  const { severity, code, cause } = e as Fields
-  return severity && typeof code === 'string' ? code : stateOf(cause, depth + 1)
-}
-
 /** Awaits one of Pawl's own steps. Unless the server has sent its error, the connection has failed. */
 const own = <T>(step: Promise<T>): Promise<T> => step.catch(e => Promise.reject(stateOf(e) ? e : new Retry(e)))
 
-type Work<C, T> = (tx: C, row: KeyRow) => Promise<T>
+type Work<C extends PoolClient, T> = (loan: Loan<C>, row: KeyRow) => Promise<T>
 
-/** @internal Runs work in a transaction that holds the row of a key. */
+/**
+ * @internal Runs work in a transaction that holds the row of a key. An error counts only when a second transaction has found no
+ * row, since the code may have committed before it failed.
+ */
 export async function tryTransaction<C extends PoolClient, T>(pool: Pool<C>, isolation: Isolation | undefined, key: string, work: Work<C, T>): Promise<T> {
+  try {
+    return await runPastConflicts(pool, isolation, key, work)
+  } catch (e) {
+    if (e instanceof Retry || e instanceof ActionFault) throw e
+    return runPastConflicts(pool, isolation, key, (loan, row) => (row.state === 'new' ? Promise.reject(e) : work(loan, row)))
+  }
+}
+
+async function runPastConflicts<C extends PoolClient, T>(pool: Pool<C>, isolation: Isolation | undefined, key: string, work: Work<C, T>): Promise<T> {
   for (let runs = 1; ; runs++) {
     try {
       return await withClient(pool, async tx => {
         await own(tx.query(isolation ? `BEGIN ISOLATION LEVEL ${isolation}` : 'BEGIN'))
-        const value = await work(tx, await claim(tx, key))
-        await own(tx.query('COMMIT'))
+        const loan = new Loan(tx)
+        const value = await work(loan, await claim(tx, key)).catch(e => Promise.reject(stateOf(e) === failedTransaction ? loan.failure ?? e : e))
+        if (loan.refusal) throw loan.refusal
+        await commit(tx)
         return value
       })
     } catch (e) {
-      if (!conflict.test(stateOf(e)) || runs === conflictRuns) throw transient.test(stateOf(e)) ? new Retry(e) : e
+      if (classOf(e) !== 'conflict' || runs === conflictRuns) throw classOf(e) === 'final' ? e : new Retry(e)
     }
   }
+}
+
+/** After a failed statement, PostgreSQL answers a COMMIT with ROLLBACK, and without an error. */
+async function commit(tx: Queryable): Promise<void> {
+  const answer = await own(tx.query('COMMIT'))
+  if ('command' in answer && answer.command === 'ROLLBACK') throw new PawlError('bad_method', 'the transaction is rolled back, since a statement has failed: await all statements')
 }
 
 /** Lends a client, and rolls back after an error. A cancel or a time-out closes its connection, which also rolls back. */
@@ -87,7 +103,7 @@ async function withClient<C extends PoolClient, T>(pool: Pool<C>, code: (tx: C) 
     return await code(client)
   } catch (e) {
     await client.query('ROLLBACK').catch(destroy)
-    throw destroyed && !(e instanceof Retry) ? new Retry(e) : e
+    throw destroyed && !(e instanceof Retry || e instanceof ActionFault) ? new Retry(e) : e
   } finally {
     stop.removeEventListener('abort', destroy)
     if (!destroyed) {
@@ -102,13 +118,21 @@ async function claim(tx: Queryable, key: string): Promise<KeyRow> {
   const { rows } = await own(tx.query(claimKey, [key, inv, root])).catch(e => {
     throw stateOf(e) === undefinedTable ? new PawlError('bad_method', `create the table pawl_transactions, with pawl database create: ${e}`) : e
   })
-  const { inserted, result, xid } = rows[0] as { inserted: boolean; result: string | null; xid: string }
+  const { state, result, xid, role, path } = rows[0]
+  if (state === 'open') throw endedByCode(key)
   return {
-    inserted,
+    state,
     result,
+    claim: other => claim(tx, other),
     async store(text) {
-      const stored = await own(tx.query(storeResult, [text, key, xid]))
-      if (stored.rows.length === 0) throw new PawlError('bad_method', 'the code of the transaction has committed or rolled back: leave that to Pawl')
+      const [ofCode] = (await own(tx.query(swapSettings, [role, path, xid]))).rows
+      const stored = ofCode && (await own(tx.query(storeResult, [ofCode.role, ofCode.path, text, key]))).rows[0]
+      if (!stored) throw endedByCode(key)
     },
   }
+}
+
+function endedByCode(key: string): ActionFault {
+  return new ActionFault('the code of the transaction has committed or rolled back: leave that to Pawl. ' +
+    `Then take back its statements, delete the key ${key} from pawl_transactions, and resume the invocation`)
 }

@@ -2,6 +2,7 @@
 
 import { Failure } from '../wire/errors.js'
 import type { Fields } from '../wire/messages.js'
+import { classOf } from './sqlstate.js'
 
 const codes = /^(ECONN|ETIMEDOUT|EPIPE|ENOTFOUND|EAI_AGAIN|E(HOST|NET)(UNREACH|DOWN|RESET)|ERR_STREAM_PREMATURE_CLOSE|ERR_HTTP2_STREAM_(CANCEL|ERROR)|UND_ERR_(SOCKET|RES_CONTENT_LENGTH_MISMATCH|.*TIMEOUT))/
 
@@ -16,6 +17,7 @@ export function ofNetwork(e: unknown, depth = 0): object | undefined {
   if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return undefined
   const { name, type, code, message, cause } = e as Fields
   if (codes.test(String(code)) || [name, type, e.constructor?.name].some(text => typeof text === 'string' && classes.test(text)) || messages.test(String(message))) return e
+  if (['conflict', 'outage'].includes(classOf(e))) return e
   if (e instanceof AggregateError && e.errors?.length > 0 && e.errors.every(member => ofNetwork(member, depth + 1))) return ofNetwork(e.errors[0], depth + 1)
   return ofNetwork(cause, depth + 1)
 }

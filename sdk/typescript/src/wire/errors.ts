@@ -61,6 +61,9 @@ export class Retry extends Error {
 /** `throw retry(cause, '5s')` runs the method or action again. Without a time, the waits grow. */
 export const retry = (cause: unknown, after?: Duration): Error => new Retry(cause, after === undefined ? after : seconds(after))
 
+/** @internal Ends the code of an action whose outcome only a person can decide. The invocation is parked. */
+export class ActionFault extends Error {}
+
 /** The errors of actions that may have happened. */
 export const doubted = new WeakSet<object>()
 

@@ -1,0 +1,64 @@
+// Package sqlstate classifies the errors of a database by their SQLSTATE. Each SDK has a twin. The tests of package
+// database hold all four to the table in docs/guides/database.md.
+package sqlstate
+
+import (
+	"errors"
+	"slices"
+	"strings"
+)
+
+// Class says whether another try may help.
+type Class int
+
+// The classes.
+const (
+	Final    Class = iota // another try would have the same error
+	Conflict              // a serialization failure or a deadlock
+	Outage                // the connection is lost, or the server accepts none
+	Overload              // a time-out, a lack of resources, or a server that has become a replica
+)
+
+// UndefinedTable is the SQLSTATE for a table that does not exist.
+const UndefinedTable = "42P01"
+
+const protocolViolation = "08P01" // such as a missing parameter
+
+// table has the prefixes of each class. The first match counts.
+var table = []struct {
+	class    Class
+	prefixes []string
+}{
+	{Final, []string{protocolViolation, "40002"}},
+	{Conflict, []string{"40001", "40P01"}},
+	{Outage, []string{"08", "40003", "53300", "57P"}},
+	{Overload, []string{"40", "53", "57", "58", "25006", "25P03", "25P04", "55P03"}},
+}
+
+type serverError interface {
+	error
+	SQLState() string
+}
+
+// Of returns the SQLSTATE of an error, or "" if no server has sent the error.
+func Of(err error) string {
+	e, ok := errors.AsType[serverError](err)
+	if !ok {
+		return ""
+	}
+	if e.SQLState() == protocolViolation && strings.HasPrefix(e.Error(), "FATAL") {
+		return "08006" // PgBouncer reports each lost connection as a fatal protocol violation
+	}
+	return e.SQLState()
+}
+
+// ClassOf returns the class of an error. An error without an SQLSTATE is Final.
+func ClassOf(err error) Class {
+	state := Of(err)
+	for _, row := range table {
+		if slices.ContainsFunc(row.prefixes, func(prefix string) bool { return strings.HasPrefix(state, prefix) }) {
+			return row.class
+		}
+	}
+	return Final
+}

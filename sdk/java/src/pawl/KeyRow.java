@@ -1,0 +1,73 @@
+package pawl;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Locale;
+
+/** The row of a key, as the open transaction has found and locked it. The Go package database explains the states and the statements. */
+record KeyRow(Connection connection, Loan loan, String key, State state, String result, String xid, String role, String searchPath) {
+  enum State { NEW, COMMITTED, CLOSED, OPEN }
+
+  private static final String CLAIM_KEY = """
+      INSERT INTO pawl_transactions AS t (key, invocation, root, result) VALUES (?, ?, ?, 'open') ON CONFLICT (key) DO UPDATE SET root = t.root
+      RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END,
+      result, pg_current_xact_id()::text, current_setting('role'), current_setting('search_path')""";
+  private static final String SWAP_SETTINGS = """
+      SELECT current_setting('role'), current_setting('search_path'), set_config('role', ?, true) || set_config('search_path', ?, true)
+      WHERE pg_current_xact_id()::text = ?""";
+  private static final String STORE_RESULT =
+      "UPDATE pawl_transactions SET result = ? WHERE key = ? RETURNING set_config('role', ?, true) || set_config('search_path', ?, true)";
+
+  /** Inserts or locks a row. It throws an ActionFault for a row that is open. */
+  static KeyRow claim(Connection connection, Loan loan, String key) throws SQLException {
+    Message run = Context.get().run().message;
+    try {
+      String[] found = firstRow(connection, CLAIM_KEY, key, run.text("inv"), run.text(run.has("root") ? "root" : "inv"));
+      var row = new KeyRow(connection, loan, key, State.valueOf(found[0].toUpperCase(Locale.ROOT)), found[1], found[2], found[3], found[4]);
+      if (row.state == State.OPEN) throw row.endedByCode();
+      return row;
+    } catch (SQLException e) {
+      if (!SqlState.of(e).equals(SqlState.UNDEFINED_TABLE)) throw e;
+      throw new PawlError("bad_method", "create the table pawl_transactions, with pawl database create: " + e.getMessage());
+    }
+  }
+
+  /** Claims another key in the same transaction. */
+  KeyRow claim(String other) throws SQLException {
+    return claim(connection, loan, other);
+  }
+
+  /** Runs the application's code. */
+  <T> T run(Database.Statements<T> code) throws Exception {
+    return loan.run(connection, code);
+  }
+
+  /** Returns the result that an earlier try has committed. */
+  Json found() {
+    if (state == State.CLOSED) throw new PawlError("bad_method", "the key of the transaction is closed: its undo has run");
+    return Recorded.parse(result);
+  }
+
+  /** Writes the result. With null it closes the key. */
+  void store(String text) throws SQLException {
+    String[] ofCode = firstRow(connection, SWAP_SETTINGS, role, searchPath, xid);
+    if (ofCode == null || firstRow(connection, STORE_RESULT, text, key, ofCode[0], ofCode[1]) == null) throw endedByCode();
+  }
+
+  private ActionFault endedByCode() {
+    return new ActionFault("the code of the transaction has committed or rolled back: leave that to Pawl. "
+        + "Then take back its statements, delete the key " + key + " from pawl_transactions, and resume the invocation");
+  }
+
+  /** Returns null if there is no row. */
+  private static String[] firstRow(Connection connection, String sql, String... parameters) throws SQLException {
+    try (var statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < parameters.length; i++) statement.setString(i + 1, parameters[i]);
+      var rows = statement.executeQuery();
+      if (!rows.next()) return null;
+      var columns = new String[rows.getMetaData().getColumnCount()];
+      for (int i = 0; i < columns.length; i++) columns[i] = rows.getString(i + 1);
+      return columns;
+    }
+  }
+}

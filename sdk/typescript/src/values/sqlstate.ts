@@ -1,0 +1,31 @@
+// The errors of a database by their SQLSTATE, as in the table of docs/guides/database.md.
+
+import { Failure } from '../wire/errors.js'
+import type { Fields } from '../wire/messages.js'
+
+type Class = 'final' | 'conflict' | 'outage' | 'overload'
+
+export const undefinedTable = '42P01'
+export const failedTransaction = '25P02'
+const protocolViolation = '08P01' // such as a missing parameter
+
+/** The prefixes of each class. The first match counts. */
+const table: [Class, string[]][] = [
+  ['final', [protocolViolation, '40002']],
+  ['conflict', ['40001', '40P01']],
+  ['outage', ['08', '40003', '53300', '57P']],
+  ['overload', ['40', '53', '57', '58', '25006', '25P03', '25P04', '55P03']],
+]
+
+/** Returns the SQLSTATE of an error or of one of its causes, or '' if the server has not sent it. */
+export function stateOf(e: unknown, depth = 0): string {
+  if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return ''
+  const { severity, code, cause } = e as Fields
+  if (code === protocolViolation && severity === 'FATAL') return '08006' // PgBouncer reports each lost connection in this way
+  return severity && typeof code === 'string' && code.length === 5 ? code : stateOf(cause, depth + 1)
+}
+
+export function classOf(e: unknown): Class {
+  const state = stateOf(e)
+  return table.find(([, prefixes]) => prefixes.some(prefix => state.startsWith(prefix)))?.[0] ?? 'final'
+}
