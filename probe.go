@@ -28,7 +28,7 @@ func init() {
 		}
 		return typeName(recv)
 	}
-	probe.FailureOf = failureOf
+	probe.FailureOf, probe.AppName, probe.Origin = failureOf, appName, dataOrigin
 	probe.NewApp = func(eng engine.Engine, config any) (any, error) {
 		cfg := config.(Config)
 		if err := cfg.validate(); err != nil {
@@ -36,6 +36,25 @@ func init() {
 		}
 		return newApp(eng, cfg), nil
 	}
+}
+
+func appName(ctx context.Context) string {
+	app, _ := ctx.Value(appKey{}).(*App)
+	if try := dispatch.From(ctx); app == nil && try != nil {
+		app, _ = try.Component().Owner().(*App)
+	}
+	if app == nil {
+		return ""
+	}
+	return app.cfg.App
+}
+
+func dataOrigin(ctx context.Context) (engine.Origin, error) {
+	o, err := originOf(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return o.comp.Session().Origin(), nil
 }
 
 // probeOf returns the engine's probe, or nil. Only engines of tests have one.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -113,11 +114,11 @@ func TestFaults(t *testing.T) {
 			}
 			s.Run(name, func(t *testing.T) {
 				s := site{t, s.installation}
-				s.exec("DELETE FROM entries; DELETE FROM taken_back; DELETE FROM pawl_transactions; SELECT setval('runs', 1, false)")
+				s.reset()
 				test(s)
 			})
 		}
-		for _, c := range faults {
+		for _, c := range slices.Concat(faults, outcomes) {
 			run(c.name, c.test)
 		}
 		run("an undo waits for a commit that is under way", func(s site) {
@@ -160,10 +161,12 @@ func TestFaults(t *testing.T) {
 	})
 }
 
-var faults = []struct {
+type testCase struct {
 	name string
 	test func(s site)
-}{
+}
+
+var faults = []testCase{
 	{"the answer to the commit is lost", func(s site) {
 		lost := s.proxy.lose(commitAnswer, 0, false)
 		s.writesInRun(1, Job{SQL: insert("x", "true")})
@@ -225,9 +228,6 @@ var faults = []struct {
 		s.expect("SELECT last_value FROM runs", "1")
 		s.expect(takenBack, "")
 	}},
-	{"code that commits is refused", func(s site) {
-		s.fails(Job{SQL: insert("x", "true"), Ending: "commit"}, "has committed or rolled back")
-	}},
 	{"an undo whose answer is lost runs once", func(s site) {
 		lost := s.proxy.lose(commitAnswer, 1, false)
 		s.fails(Job{SQL: insert("x", "true"), Ending: "fail"}, "failed")
@@ -247,16 +247,21 @@ var faults = []struct {
 		s.proxy.lose("a notice", 0, false)
 		s.fails(Job{SQL: insert("x", "notice()"), Attempts: 1}, "give up")
 		s.expect(takenBack, "")
-		s.expect("SELECT count(*) FROM pawl_transactions WHERE result IS NULL", "1")
+		s.expect("SELECT count(*) FROM pawl_transactions WHERE result IS NULL AND key <> invocation", "1") // the other row is the receipt
 	}},
 	{"the outbox tells only after a commit", func(s site) {
 		s.fails(Job{SQL: "SELECT 0 AS n", Ending: "tell, refuse"}, "refused")
 		s.proxy.lose(commitAnswer, 0, false)
-		_, err := s.outcome(s.begin("a", "write", Job{SQL: "SELECT 0 AS n", Ending: "tell"}))
-		s.must(err)
-		s.until("NOT EXISTS (TABLE pawl_outbox)")
-		s.settle()
+		s.tells()
 		s.expect(rows, "1 noted")
+	}},
+	{"a released outbox works, and its migration gives rows their owner", func(s site) {
+		s.exec("ALTER TABLE pawl_outbox DROP COLUMN app; DROP TABLE pawl_outbox_relays")
+		s.tells()
+		s.pawl("database", "create", s.url)
+		s.exec("INSERT INTO pawl_outbox_relays VALUES ('other', 'other')") // rows without an owner would wait
+		s.tells()
+		s.expect(rows, "1 noted, 2 noted")
 	}},
 	{"the row names the caller that may repeat the call", func(s site) {
 		id := s.begin("a", "forward", Job{SQL: insert("x", "true")})

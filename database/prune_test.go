@@ -56,6 +56,6 @@ func TestPrune(t *testing.T) {
 	// More rows than one page has, of invocations that the engine has forgotten.
 	s.exec(`INSERT INTO pawl_transactions SELECT 'z' || lpad(i::text, 24, '0') || '0', '1', 'ff-' || to_hex(i), 'ff-' || to_hex(i), now() - interval '8 days'
 		FROM generate_series(1, 1100) AS i`)
-	prunes("deleted 1101 key(s); 2 older key(s) are still needed", "--older=1ms")
+	prunes("deleted 1102 key(s); 2 older key(s) are still needed", "--older=1ms")
 	s.expect(names, "callee, pending")
 }

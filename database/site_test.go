@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 }
 
 // The number of a row counts the runs of its statement, since a rollback leaves a sequence as it is. The commit of a
-// row with the name gated waits for the advisory lock 1.
+// row with the name gated waits for the advisory lock 1, and that of a row with the name tenant checks its settings.
 const tables = `
 CREATE SEQUENCE runs;
 CREATE TABLE entries (n int PRIMARY KEY DEFAULT nextval('runs'), name text CHECK (name <> 'forbidden'));
@@ -41,6 +41,10 @@ CREATE TABLE taken_back (n int);
 CREATE TABLE counter AS SELECT 0 AS n;
 CREATE FUNCTION take_back(m int) RETURNS int LANGUAGE sql AS 'DELETE FROM entries WHERE n = m; INSERT INTO taken_back VALUES (m) RETURNING n';
 CREATE FUNCTION conflict() RETURNS bool LANGUAGE plpgsql AS 'BEGIN RAISE serialization_failure; END';
+CREATE FUNCTION fail(state text) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RAISE USING ERRCODE = state; END';
+CREATE FUNCTION as_tenant() RETURNS trigger LANGUAGE plpgsql AS
+	$$BEGIN ASSERT (current_setting('role'), current_setting('search_path')) = ('pg_monitor', 'tenant'); RETURN NULL; END$$;
+CREATE CONSTRAINT TRIGGER tenant AFTER INSERT ON entries INITIALLY DEFERRED FOR EACH ROW WHEN (NEW.name = 'tenant') EXECUTE FUNCTION as_tenant();
 CREATE FUNCTION notice() RETURNS bool LANGUAGE plpgsql AS 'BEGIN RAISE NOTICE ''a notice''; RETURN true; END';
 CREATE FUNCTION gate() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';
 CREATE CONSTRAINT TRIGGER gate AFTER INSERT ON entries INITIALLY DEFERRED FOR EACH ROW WHEN (NEW.name = 'gated') EXECUTE FUNCTION gate()`
@@ -115,7 +119,7 @@ func newSite(t *testing.T, server *servers.Postgres, driver string) site {
 		"go": spawn.Command(t.Context(), "writer", words[1]).Args, "node": {"testdata/writer.mjs"},
 		"python": append([]string{"testdata/writer.py"}, words[1:]...), "java": {"Writer"},
 	}[s.language]...)
-	s.env = append(s.env, "DATABASE="+strings.Replace(s.url, server.Addr(), s.proxy.addr, 1))
+	s.env = append(s.env, "PAWL_APP=main", "DATABASE="+strings.Replace(s.url, server.Addr(), s.proxy.addr, 1))
 	var err error
 	s.app, err = client.Open(s.data)
 	s.must(err)
@@ -188,13 +192,22 @@ func (s site) expect(value, want string) {
 // until waits for a condition in SQL.
 func (s site) until(condition string) {
 	s.Helper()
-	ctx, cancel := context.WithTimeout(s.Context(), rig.Patience)
-	defer cancel()
-	for holds := false; s.db.QueryRowContext(ctx, "SELECT "+condition).Scan(&holds) != nil || !holds; <-time.After(10 * time.Millisecond) {
-		if ctx.Err() != nil {
+	s.eventually(condition, func() (holds bool) {
+		return s.db.QueryRowContext(s.Context(), "SELECT "+condition).Scan(&holds) == nil && holds
+	})
+}
+
+func (s site) eventually(condition string, holds func() bool) {
+	s.Helper()
+	for began := time.Now(); !holds(); <-time.After(10*time.Millisecond + time.Since(began)/8) {
+		if time.Since(began) > rig.Patience {
 			s.Fatalf("%s does not become true", condition)
 		}
 	}
+}
+
+func (s site) reset() {
+	s.exec("DELETE FROM entries; DELETE FROM taken_back; DELETE FROM pawl_transactions; SELECT setval('runs', 1, false)")
 }
 
 // settle waits until no invocation of Writer is pending, and requires that none is parked.

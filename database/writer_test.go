@@ -29,6 +29,9 @@ type Job struct {
 	Attempts int     `json:"attempts"`
 	Timeout  float64 `json:"timeout"` // in seconds
 	Strict   bool    `json:"strict"`  // the transaction is serializable
+
+	Unheeded string `json:"unheeded,omitempty"` // a second statement, which the code does not await, or whose error it ignores
+	Late     string `json:"late,omitempty"`     // a statement on the code's handle, after the transaction
 }
 
 type written struct {
@@ -53,8 +56,12 @@ func (w *Writer[Tx]) write(ctx context.Context, self string, job Job) (int, erro
 		db = db.WithIsolation(sql.LevelSerializable)
 	}
 	policy := pawl.Backoff{Attempts: job.Attempts, Timeout: time.Duration(job.Timeout * float64(time.Second)), First: 10 * time.Millisecond}
+	var kept Tx
 	got, err := database.Transact(ctx, db, "write", func(ctx context.Context, tx Tx) (out written, err error) {
 		out.Stamp, err = stamp, w.query(ctx, tx, job.SQL).Scan(&out.N)
+		if kept = tx; job.Unheeded != "" {
+			_ = w.query(ctx, tx, job.Unheeded).Scan(new(int))
+		}
 		if err == nil && strings.Contains(job.Ending, "tell") {
 			err = w.tell(pawl.WithLabel(ctx, "tenant", "a"), tx, pawl.Actor[*actor](self))
 		}
@@ -66,6 +73,9 @@ func (w *Writer[Tx]) write(ctx context.Context, self string, job Job) (int, erro
 		}
 		return out, err
 	}, pawl.Undo(pawl.Actor[*actor](self), (*actor).TakeBack, pawl.None{}), policy)
+	if job.Late != "" {
+		_ = w.query(ctx, kept, job.Late).Scan(new(int))
+	}
 	switch {
 	case err != nil:
 		return 0, err
@@ -79,10 +89,18 @@ func (w *Writer[Tx]) write(ctx context.Context, self string, job Job) (int, erro
 	return got.N, nil
 }
 
-func (w *Writer[Tx]) takeBack(ctx context.Context) error {
-	return database.Revert(ctx, w.db, "take back", func(ctx context.Context, tx Tx, got written) error {
-		return w.query(ctx, tx, fmt.Sprintf("SELECT take_back(%d)", got.N)).Scan(new(int))
-	})
+// The actor "commits" commits in its revert, and the actor "twice" reverts twice.
+func (w *Writer[Tx]) takeBack(ctx context.Context, self string) error {
+	code := func(ctx context.Context, tx Tx, got written) error {
+		if err := w.query(ctx, tx, fmt.Sprintf("SELECT take_back(%d)", got.N)).Scan(new(int)); err != nil || self != "commits" {
+			return err
+		}
+		return w.end(ctx, tx)
+	}
+	if err := database.Revert(ctx, w.db, "take back", code); err != nil || self != "twice" {
+		return err
+	}
+	return database.Revert(ctx, w.db, "again", code)
 }
 
 func (w *Writer[Tx]) note(ctx context.Context) error {
@@ -95,9 +113,10 @@ func (w *Writer[Tx]) note(ctx context.Context) error {
 // actor is the type Writer, for either driver.
 type actor struct {
 	id     string
+	onPool func(ctx context.Context, query string) database.Row
 	driver interface {
 		write(ctx context.Context, self string, job Job) (int, error)
-		takeBack(ctx context.Context) error
+		takeBack(ctx context.Context, self string) error
 		note(ctx context.Context) error
 	}
 }
@@ -109,7 +128,15 @@ func (a *actor) Write(ctx context.Context, job Job) (int, error) {
 }
 
 func (a *actor) TakeBack(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	return pawl.None{}, a.driver.takeBack(ctx)
+	return pawl.None{}, a.driver.takeBack(ctx, a.id)
+}
+
+// Plain runs the statement in a plain action.
+func (a *actor) Plain(ctx context.Context, job Job) (int, error) {
+	return pawl.Act(ctx, "plain", func(ctx context.Context) (n int, err error) {
+		err = a.onPool(ctx, job.SQL).Scan(&n)
+		return n, err
+	})
 }
 
 func (a *actor) Forward(ctx context.Context, job Job) (int, error) {
@@ -138,6 +165,7 @@ func hostWriter(args []string) error {
 		}
 		pool.SetMaxOpenConns(8)
 		pool.SetMaxIdleConns(8)
+		template.onPool = func(ctx context.Context, q string) database.Row { return pool.QueryRowContext(ctx, q) }
 		template.driver = &Writer[*sql.Tx]{
 			db:    database.New(pool),
 			query: func(ctx context.Context, tx *sql.Tx, q string) database.Row { return tx.QueryRowContext(ctx, q) },
@@ -151,6 +179,7 @@ func hostWriter(args []string) error {
 		if err != nil {
 			return err
 		}
+		template.onPool = func(ctx context.Context, q string) database.Row { return pool.QueryRow(ctx, q) }
 		template.driver = &Writer[pgx.Tx]{
 			db:    database.NewPgx(pool),
 			query: func(ctx context.Context, tx pgx.Tx, q string) database.Row { return tx.QueryRow(ctx, q) },
@@ -164,7 +193,7 @@ func hostWriter(args []string) error {
 	if err != nil {
 		return err
 	}
-	pawl.RegisterFunc(app, func(id string) *actor { return &actor{id, template.driver} })
+	pawl.RegisterFunc(app, func(id string) *actor { return &actor{id, template.onPool, template.driver} })
 	var relay *outbox.Relay
 	if url := os.Getenv("OUTBOX"); url != "" {
 		db, err := sql.Open("pgx", url)

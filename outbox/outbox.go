@@ -16,17 +16,20 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
 	"fmt"
 	"maps"
+	"os"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/probe"
 )
 
-// Schema creates the table, unless it exists. Run it with your migrations. Other programs and
+// Schema creates the table, unless it exists. Run it and [Owners] with your migrations. Other programs and
 // triggers insert type, id, method and input, and perhaps labels.
 const Schema = `CREATE TABLE IF NOT EXISTS pawl_outbox (
 	n      bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
@@ -39,7 +42,9 @@ const Schema = `CREATE TABLE IF NOT EXISTS pawl_outbox (
 	error  text  -- why the row cannot be sent; set it to NULL for another try
 )`
 
-const insert = `INSERT INTO pawl_outbox (type, id, method, input, labels) VALUES ($1, $2, $3, NULLIF($4::text, '')::json, $5::text::json)`
+// The owner is a setting, which the default of the column app reads. So the statement also fits a table without [Owners].
+const insert = `INSERT INTO pawl_outbox (type, id, method, input, labels)
+SELECT $1::text, $2::text, $3::text, NULLIF($4::text, '')::json, $5::text::json FROM set_config('pawl.sender', $6, true)`
 
 // Tx is a transaction of package database/sql: a *sql.Tx.
 type Tx interface {
@@ -47,7 +52,8 @@ type Tx interface {
 }
 
 // Tell is pawl.Tell as a part of the transaction tx: the request is sent if tx commits, with the
-// labels of ctx. It needs no running app.
+// labels of ctx. It needs no running app. The row belongs to the app of ctx, or else to that
+// which PAWL_APP names.
 func Tell[A, In, Out any](ctx context.Context, tx Tx, to pawl.Ref[A], m func(A, context.Context, In) (Out, error), in In) error {
 	return tell(ctx, tx.ExecContext, to, m, in)
 }
@@ -98,7 +104,7 @@ func add[A, Tag any](
 	ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], method string, input []byte, labels map[string]string,
 ) error {
 	object, _ := json.Marshal(labels) // strings always encode
-	if _, err := exec(ctx, insert, to.Type, to.ID, method, string(input), string(object)); err != nil {
+	if _, err := exec(ctx, insert, to.Type, to.ID, method, string(input), string(object), cmp.Or(probe.AppName(ctx), os.Getenv("PAWL_APP"))); err != nil {
 		return fmt.Errorf("put the tell to %v.%s into the outbox: %w", to, method, err)
 	}
 	return nil

@@ -93,7 +93,7 @@ func newSite(t *testing.T, url string) *site {
 	s.must(err)
 	_, trigger, _ := strings.Cut(string(guide), "```sql\n")
 	trigger, _, _ = strings.Cut(trigger, "```")
-	s.exec(outbox.Schema + "; CREATE TABLE letters (inbox text, number int, PRIMARY KEY (inbox, number));" + trigger)
+	s.exec(outbox.Schema + ";" + outbox.Owners + "; CREATE TABLE letters (inbox text, number int, PRIMARY KEY (inbox, number));" + trigger)
 	return s
 }
 

@@ -12,6 +12,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -32,6 +34,8 @@ type Relay struct {
 
 	app *pawl.App
 	db  *sql.DB
+
+	failing atomic.Bool // the last look of Run has failed
 }
 
 // Register makes the app a host of the actor type "PawlOutbox", before the app starts. An
@@ -43,22 +47,23 @@ func Register(app *pawl.App, db *sql.DB) *Relay {
 	return r
 }
 
-// Run sends rows until ctx ends. It logs errors and tries again. Any number of processes may
-// run it. An empty table causes no record in the engine.
+// Run sends rows until ctx ends. It logs errors, shows them in pawl problems, and tries again.
+// Any number of processes may run it. An empty table causes no record in the engine.
 func (r *Relay) Run(ctx context.Context) {
+	ctx = r.app.Context(ctx)
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	watching.Go(func() { r.watch(ctx) })
 	for failures := 0; ctx.Err() == nil; {
 		moved, err := r.look(ctx)
+		r.failing.Store(err != nil)
 		if failures++; err == nil {
 			failures = 0
 		} else if failures&(failures-1) == 0 && ctx.Err() == nil { // the 1st, 2nd, 4th and so on
 			r.Logger.Warn("outbox: rows wait", "failures", failures, "error", err)
 		}
-		if moved > 0 {
-			continue
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(r.Every):
+		if moved == 0 {
+			pause(ctx, r.Every)
 		}
 	}
 }
@@ -67,11 +72,23 @@ func (r *Relay) Run(ctx context.Context) {
 func (r *Relay) look(ctx context.Context) (moved int, err error) {
 	query, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	var some bool
-	if err := r.db.QueryRowContext(query, `SELECT EXISTS (SELECT FROM pawl_outbox WHERE error IS NULL)`).Scan(&some); err != nil || !some {
+	if some, err := r.hasRows(query, share{}); !some { // an empty table costs one query
 		return 0, err
 	}
-	return pawl.Call(r.app.Context(ctx), pawl.Actor[*mover]("pawl_outbox"), (*mover).Move, pawl.None{})
+	s, err := r.share(query)
+	if err != nil {
+		return 0, err
+	}
+	if some, err := r.hasRows(query, s); !some {
+		return 0, err
+	}
+	return pawl.Call(ctx, pawl.Actor[*mover]("pawl_outbox"), (*mover).Move, pawl.None{})
+}
+
+func (r *Relay) hasRows(ctx context.Context, s share) (some bool, err error) {
+	own, args := s.rows()
+	err = r.db.QueryRowContext(ctx, `SELECT EXISTS (SELECT `+own+` AND error IS NULL)`, args...).Scan(&some)
+	return some, err
 }
 
 // mover is the actor of the relay.
@@ -116,10 +133,15 @@ type row struct {
 	input, labels        []byte
 }
 
-// next reads the oldest rows.
+// next reads the oldest rows of the application.
 func (r *Relay) next(ctx context.Context) (batch []row, err error) {
+	s, err := r.share(ctx)
+	if err != nil {
+		return nil, err
+	}
+	own, args := s.rows()
 	rows, err := r.db.QueryContext(ctx,
-		`SELECT key::text, type, id, method, input::text, COALESCE(labels::text, '{}') FROM pawl_outbox WHERE error IS NULL ORDER BY n LIMIT $1`, batchRows)
+		fmt.Sprint(`SELECT key::text, type, id, method, input::text, COALESCE(labels::text, '{}') `, own, ` AND error IS NULL ORDER BY n LIMIT `, batchRows), args...)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import pawl.*;
 
 /** The actor Writer, as writer_test.go describes it. */
 public class Writer extends Actor {
-  record Job(String sql, String ending, int attempts, double timeout, boolean strict) {}
+  record Job(String sql, String ending, int attempts, double timeout, boolean strict, String unheeded, String late) {}
 
   record Stamp(ZonedDateTime at, String text) {}
 
@@ -26,11 +26,21 @@ public class Writer extends Actor {
   static final Database DB = new Database(POOL);
 
   public int write(Job job) throws Refused {
+    var kept = new Connection[1];
+    try {
+      return transact(job, kept);
+    } finally {
+      unheeded(kept[0], job.late);
+    }
+  }
+
+  private int transact(Job job, Connection[] kept) throws Refused {
     var policy = new Backoff().first(Duration.ofMillis(10));
     if (job.attempts > 0) policy = policy.attempts(job.attempts);
     if (job.timeout > 0) policy = policy.timeout(Duration.ofMillis((long) (job.timeout * 1000)));
     var written = (job.strict ? DB.isolation(Connection.TRANSACTION_SERIALIZABLE) : DB).transact("write", Written.class, tx -> {
       int n = query(tx, job.sql);
+      unheeded(kept[0] = tx, job.unheeded);
       if (job.ending.contains("tell")) withLabel("tenant", "a", () -> Outbox.tell(tx, ref(this).target(Writer::note, STAMP)));
       if (job.ending.contains("tell")) Outbox.offer(tx, ref(this), "stamp", STAMP, null);
       if (job.ending.contains("commit")) tx.commit();
@@ -43,7 +53,20 @@ public class Writer extends Actor {
   }
 
   public void takeBack() {
-    DB.revert("take back", Written.class, (tx, written) -> query(tx, "SELECT take_back(" + written.n + ")"));
+    Database.Reversal<Written> code = (tx, written) -> {
+      query(tx, "SELECT take_back(" + written.n + ")");
+      if (id().equals("commits")) tx.commit();
+    };
+    DB.revert("take back", Written.class, code);
+    if (id().equals("twice")) DB.revert("again", Written.class, code);
+  }
+
+  public int plain(Job job) {
+    return act("plain", Integer.class, key -> {
+      try (var connection = POOL.getConnection()) {
+        return query(connection, job.sql);
+      }
+    });
   }
 
   public int forward(Job job) throws Refused {
@@ -54,6 +77,14 @@ public class Writer extends Actor {
     if (!ask("stamp", Stamp.class, null, null).await().equals(STAMP)) throw new IllegalStateException("the offer has changed");
     if (!told.equals(STAMP) || !label("tenant").orElse("").equals("a")) throw new IllegalStateException("the input is " + told);
     DB.transact("note", tx -> query(tx, "INSERT INTO entries (name) VALUES ('noted') RETURNING n"));
+  }
+
+  static void unheeded(Connection tx, String sql) {
+    try {
+      if (sql != null) query(tx, sql);
+    } catch (SQLException | PawlError ignored) {
+      // The test looks at the tables.
+    }
   }
 
   static int query(Connection tx, String sql) throws SQLException {

@@ -3,6 +3,8 @@
 import asyncio
 import os
 import sys
+import uuid
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from zoneinfo import ZoneInfo
@@ -12,6 +14,7 @@ import pawl
 LIBRARY, STYLE = sys.argv[1:]
 URL = os.environ["DATABASE"]
 NOTE = "INSERT INTO entries (name) VALUES ('noted')"
+COMMIT = "COMMIT; BEGIN; SAVEPOINT sa_savepoint_1"
 
 if LIBRARY == "psycopg":
     from psycopg.rows import namedtuple_row
@@ -27,6 +30,7 @@ else:
     create, maker = (create_engine, orm.sessionmaker) if STYLE == "plain" else (create_async_engine, async_sessionmaker)
     source = maker(create(URL.replace("postgres:", "postgresql+psycopg:", 1), pool_size=8, max_overflow=0))
 
+borrow = source.connection if LIBRARY == "psycopg" else source.begin
 db, serializable = pawl.Database(source), pawl.Database(source, isolation="serializable")
 
 
@@ -41,6 +45,8 @@ class Job:
     attempts: int = 0
     timeout: float = 0
     strict: bool = False
+    unheeded: str = ""
+    late: str = ""
 
 
 @dataclass
@@ -76,27 +82,58 @@ def outcome(job, written):
     return written.n
 
 
+def unheeded(tx, sql):
+    with suppress(Exception):
+        tx.execute(text(sql))
+
+
+async def unheeded_async(tx, sql):
+    with suppress(Exception):
+        await tx.execute(text(sql))
+
+
 class Plain(pawl.Actor, type="Writer"):
     def write(self, job: Job) -> int:
+        kept = []
+
         def code(tx) -> Written:
             n = tx.execute(text(job.sql)).fetchone().n
             if LIBRARY == "sqlalchemy" and job.ending == "":
                 tx.commit()  # a habit, which must do no harm
+            kept.append(tx)
+            if job.unheeded:
+                unheeded(tx, job.unheeded)
             if "tell" in job.ending:
                 with pawl.with_label("tenant", "a"):
                     pawl.outbox(tx, self.note, STAMP)
-                pawl.outbox_offer(tx, self, "stamp", STAMP, key="k")
+                pawl.outbox_offer(tx, self, "stamp", STAMP, key=str(uuid.uuid4()))
             if "commit" in job.ending:
-                tx.execute(text("COMMIT; BEGIN; SAVEPOINT sa_savepoint_1"))
+                tx.execute(text(COMMIT))
             return result(job, n)
 
-        return outcome(job, write(self, job, code))
+        try:
+            return outcome(job, write(self, job, code))
+        finally:
+            if job.late:
+                unheeded(kept[0], job.late)
+
+    def plain(self, job: Job) -> int:
+        def code(_: str) -> int:
+            with borrow() as connection:
+                connection.execute(text(job.sql))
+            return 0
+
+        return pawl.act("plain", code)
 
     def take_back(self) -> None:
         def code(tx, written: Written):
             tx.execute(text(f"SELECT take_back({written.n})"))
+            if self.id == "commits":
+                tx.execute(text(COMMIT))
 
         db.revert(self, "take back", code)
+        if self.id == "twice":
+            db.revert(self, "again", code)
 
     def forward(self, job: Job) -> int:
         return pawl.once("write", Plain.ref("callee").write, job)
@@ -109,24 +146,47 @@ class Plain(pawl.Actor, type="Writer"):
 
 class Async(pawl.Actor, type="Writer"):
     async def write(self, job: Job) -> int:
+        kept = []
+
         async def code(tx) -> Written:
             row = (await tx.execute(text(job.sql))).fetchone()
             n = (await row if LIBRARY == "psycopg" else row).n
+            kept.append(tx)
+            if job.unheeded and LIBRARY == "psycopg":
+                kept.append(asyncio.create_task(unheeded_async(tx, job.unheeded)))
+            elif job.unheeded:  # a session refuses concurrent use
+                await unheeded_async(tx, job.unheeded)
             if "tell" in job.ending:
                 with pawl.with_label("tenant", "a"):
                     await pawl.outbox(tx, self.note, STAMP)
                 await pawl.outbox_offer(tx, self, "stamp", STAMP)
             if "commit" in job.ending:
-                await tx.execute(text("COMMIT; BEGIN; SAVEPOINT sa_savepoint_1"))
+                await tx.execute(text(COMMIT))
             return result(job, n)
 
-        return outcome(job, await write(self, job, code))
+        try:
+            return outcome(job, await write(self, job, code))
+        finally:
+            if job.late:
+                await unheeded_async(kept[0], job.late)
+
+    async def plain(self, job: Job) -> int:
+        async def code(_: str) -> int:
+            async with borrow() as connection:
+                await connection.execute(text(job.sql))
+            return 0
+
+        return await pawl.act("plain", code)
 
     async def take_back(self) -> None:
         async def code(tx, written: Written):
             await tx.execute(text(f"SELECT take_back({written.n})"))
+            if self.id == "commits":
+                await tx.execute(text(COMMIT))
 
         await db.revert(self, "take back", code)
+        if self.id == "twice":
+            await db.revert(self, "again", code)
 
     async def forward(self, job: Job) -> int:
         return await pawl.once("write", Async.ref("callee").write, job)

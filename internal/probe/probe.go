@@ -4,6 +4,7 @@
 package probe
 
 import (
+	"context"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -62,6 +63,10 @@ var (
 	TypeName func(m any) string
 	// NewApp makes a *pawl.App with a pawl.Config on an engine that is open already.
 	NewApp func(eng engine.Engine, config any) (any, error)
+	// AppName gives the name of the application that a context has or whose method it belongs to, or "".
+	AppName func(context.Context) string
+	// Origin gives the identity of that application's data. The app must run.
+	Origin func(context.Context) (engine.Origin, error)
 	// FailureOf encodes an error as an outcome keeps it.
 	FailureOf func(error) *engine.Failure
 )

@@ -19,8 +19,11 @@ const (
 	Overload              // a time-out, a lack of resources, or a server that has become a replica
 )
 
-// UndefinedTable is the SQLSTATE for a table that does not exist.
-const UndefinedTable = "42P01"
+// The SQLSTATEs for a table that does not exist, and for other objects such as a setting.
+const (
+	UndefinedTable  = "42P01"
+	UndefinedObject = "42704"
+)
 
 const protocolViolation = "08P01" // such as a missing parameter
 

@@ -52,6 +52,7 @@ var arrows = map[string][]string{
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},
 	"internal/testkit/sim":     {"engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/testkit/sim/...", "queue", "spec/check"},
+	"internal/sqlstate":        {},
 	"internal/release":         {},
 	"internal/sys/secret":      {"internal/human"},
 	"internal/sys/socket":      {"internal/sys/system"},
@@ -71,8 +72,8 @@ var arrows = map[string][]string{
 	"examples":                 {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples/billing":         {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue", "service"},
 	"examples/orders":          {"", "engine/postgres", "examples/orders/...", "test/examples/ordersrun", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/servers", "internal/httpapi/web", "outbox"},
-	"outbox":                   {"", "engine", "internal/dispatch", "internal/exactjson"},
-	"database":                 {"", "internal/dispatch", "internal/exactjson"},
+	"outbox":                   {"", "engine", "internal/dispatch", "internal/exactjson", "internal/probe"},
+	"database":                 {"", "internal/dispatch", "internal/exactjson", "internal/sqlstate"},
 	"examples/database":        {"", "database", "outbox"},
 	"examples/chat":            {"mesh", "mesh/gossip"}, // the mesh stands alone
 	"bench":                    {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/testkit/servers", "internal/sys/system", "internal/httpapi/web", "mesh", "queue/...", "bench/..."},

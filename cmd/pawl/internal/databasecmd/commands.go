@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/outbox"
 )
 
-const schema = database.Schema + ";\n\n" + outbox.Schema + ";\n"
+const schema = database.Schema + ";\n\n" + outbox.Schema + ";\n\n" + outbox.Owners + ";\n"
 
 type commands struct{ *cli.CLI }
 
@@ -39,7 +39,7 @@ func (c *commands) schemaCommand() *cobra.Command {
 
 func (c *commands) createCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "create URL", Short: "Create the tables pawl_transactions and pawl_outbox, unless they exist", Args: cli.Args(1, 1),
+		Use: "create URL", Short: "Create the tables for transactions and the outbox, or add what they lack", Args: cli.Args(1, 1),
 		Example: "  PGPASSWORD=... pawl database create postgres://shop@db/shop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			db, err := Open(args[0])
@@ -57,7 +57,7 @@ func (c *commands) createCommand() *cobra.Command {
 
 // Open returns a pool for the URL of a database. It does not connect yet.
 func Open(url string) (*sql.DB, error) {
-	cfg, err := pgx.ParseConfig(url)
+	cfg, err := parseURL(url)
 	if err != nil {
 		return nil, cli.Usagef("name the database as postgres://USER@HOST:PORT/NAME: %v", err)
 	}

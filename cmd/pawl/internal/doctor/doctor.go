@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/report"
@@ -140,6 +141,7 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 	if err != nil {
 		return append(out, finding{"types", false, err.Error()})
 	}
+	out = append(out, examineOutbox(&problems, cli.IsHosted(databasecmd.RelayType, types))...)
 	var homeless []string
 	for _, t := range types {
 		if len(t.Hosts) == 0 {

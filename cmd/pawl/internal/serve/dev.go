@@ -58,7 +58,7 @@ reports the recorded fields and the pending methods that the code no longer has.
 // develop serves the engine, and runs the loop until ctx ends.
 func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (err error) {
 	s.log = slog.New(slog.NewTextHandler(s.Errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	if s.outbox, err = s.openOutbox(s.outboxURL); err != nil {
+	if s.outbox, err = s.openOutbox(ctx, s.outboxURL); err != nil {
 		return err
 	}
 	tcp, err := v1.ListenTCP(ctx, s.listen, "", nil)

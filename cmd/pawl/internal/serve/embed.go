@@ -88,7 +88,7 @@ func (c *commands) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 	if err := c.CheckAddress(name); err != nil {
 		return refuse(parent, err)
 	}
-	outbox, err := c.openOutbox("")
+	outbox, err := c.openOutbox(ctx, "")
 	if err != nil {
 		return refuse(parent, err)
 	}

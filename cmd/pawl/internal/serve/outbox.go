@@ -5,17 +5,22 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"time"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/sqlstate"
 )
 
 const outboxHelp = "the `URL` of your PostgreSQL, whose table pawl_outbox this process relays; default $PAWL_OUTBOX"
 
+// firstConnection is how long a database that does not answer may delay the start.
+const firstConnection = 5 * time.Second
+
 // openOutbox returns the database that a flag or PAWL_OUTBOX names, or nil. Its connections end with the process.
-func (c *commands) openOutbox(flag string) (*sql.DB, error) {
+func (c *commands) openOutbox(ctx context.Context, flag string) (*sql.DB, error) {
 	url := cmp.Or(flag, c.Getenv("PAWL_OUTBOX"))
 	if url == "" {
 		return nil, nil
@@ -23,6 +28,11 @@ func (c *commands) openOutbox(flag string) (*sql.DB, error) {
 	db, err := databasecmd.Open(url)
 	if err != nil {
 		return nil, cli.Usagef("the outbox: %v", err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, firstConnection)
+	defer cancel()
+	if err := db.PingContext(ctx); sqlstate.Of(err) == sqlstate.UndefinedObject { // any other error may pass, and the relay reports it
+		return nil, cli.Usagef("the outbox: remove the option that PostgreSQL does not know from the URL: %v", err)
 	}
 	return db, nil
 }

@@ -177,7 +177,7 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 // run serves until ctx ends.
 func (s *serveCLI) run(ctx context.Context) (err error) {
 	s.log = slog.New(slog.NewTextHandler(s.Errs, nil))
-	if s.outbox, err = s.openOutbox(s.outboxURL); err != nil {
+	if s.outbox, err = s.openOutbox(ctx, s.outboxURL); err != nil {
 		return err
 	}
 	tcp, err := s.listenTCP(ctx)

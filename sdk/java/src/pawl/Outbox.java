@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /** Makes a tell a part of a transaction in your own PostgreSQL. The engine relays the rows if it has {@link Options#outbox}. */
 public final class Outbox {
-  private static final String INSERT = "INSERT INTO pawl_outbox (type, id, method, input, labels) VALUES (?, ?, ?, ?::json, ?::json)";
+  private static final String INSERT =
+      "INSERT INTO pawl_outbox (type, id, method, input, labels) SELECT ?, ?, ?, ?::json, ?::json FROM set_config('pawl.sender', ?, true)";
 
   private Outbox() {}
 
@@ -79,6 +80,7 @@ public final class Outbox {
       insert.setString(3, row.method);
       insert.setString(4, row.input == null ? null : Recorded.text(row.input));
       insert.setString(5, Json.of(row.labels).text());
+      insert.setString(6, System.getenv().getOrDefault("PAWL_APP", ""));
       insert.executeUpdate();
     }
   }

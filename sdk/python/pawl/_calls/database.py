@@ -1,6 +1,7 @@
 """Transactions in the application's own PostgreSQL as actions, and tells as a part of a transaction."""
 
 import inspect
+import os
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args, overload
@@ -27,7 +28,8 @@ Tx_co = TypeVar("Tx_co", covariant=True)
 Isolation = Literal["read committed", "repeatable read", "serializable"]
 
 _INSERT_TELL = """INSERT INTO pawl_outbox (type, id, method, input, labels)
-VALUES (:type, :id, :method, CAST(CAST(:input AS text) AS json), CAST(CAST(:labels AS text) AS json))"""
+SELECT :type, :id, :method, CAST(CAST(:input AS text) AS json), CAST(CAST(:labels AS text) AS json)
+FROM set_config('pawl.sender', :app, true)"""
 
 
 class _Pool(Protocol[Tx_co]):
@@ -174,5 +176,5 @@ def outbox_offer(tx: object, actor: Actor | WorkflowRef[..., Any], name: str, va
 
 
 def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
-    inserted = execute(tx, _INSERT_TELL, row)
+    inserted = execute(tx, _INSERT_TELL, row | {"app": os.environ.get("PAWL_APP", "")})
     return Done(what, settled(inserted) if inspect.isawaitable(inserted) else None)

@@ -95,7 +95,9 @@ export function database<C extends PoolClient>(pool: Pool<C>, { isolation }: { i
   return new Database(pool, isolation)
 }
 
-const insertRow = 'INSERT INTO pawl_outbox (type, id, method, input, labels) VALUES ($1, $2, $3, $4, $5)'
+const insertRow = `INSERT INTO pawl_outbox (type, id, method, input, labels)
+SELECT $1, $2, $3, $4::text::json, $5::text::json FROM set_config('pawl.sender', $6, true)`
+const sender = (): string => process.env['PAWL_APP'] ?? ''
 
 /**
  * Tells a method if, and only if, the open transaction of this client commits: `await outbox(client, order.place, input)`.
@@ -105,12 +107,12 @@ export function outbox<I extends unknown[]>(tx: Queryable, method: Method<I>, ..
 export async function outbox(tx: Queryable, method: Fn, input?: unknown): Promise<void> {
   const { to, method: name } = targetOf(method)
   await tx.query(insertRow, [
-    ...to, name, input === undefined ? null : recorded(data('input', input)), JSON.stringify(context.getStore()?.labels ?? {}),
+    ...to, name, input === undefined ? null : recorded(data('input', input)), JSON.stringify(context.getStore()?.labels ?? {}), sender(),
   ])
 }
 
 /** Is `offer` as a part of the open transaction of this client. To start a workflow with the offer, also pass its run to `outbox`. */
 export async function outboxOffer(tx: Queryable, actor: object, name: string, value: unknown, { key }: { key?: string } = {}): Promise<void> {
   const labels = { name: text('the name of an offer', name), key: key === undefined ? key : text('a key', key) }
-  await tx.query(insertRow, [...actorOf(actor), '@offer', recorded(present('the offer', value)), JSON.stringify(labels)])
+  await tx.query(insertRow, [...actorOf(actor), '@offer', recorded(present('the offer', value)), JSON.stringify(labels), sender()])
 }

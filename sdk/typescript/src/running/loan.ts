@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises'
 import { failedTransaction, stateOf } from '../values/sqlstate.js'
 import type { Fn } from '../wire/messages.js'
 import { misuse } from './misuse.js'
+import { ifUnhandled } from './unhandled.js'
 
 export class Loan<C extends { query: Fn }> {
   /** The error of a statement that has come after the end of the code. */
@@ -43,6 +44,7 @@ export class Loan<C extends { query: Fn }> {
       answer.then(() => this.#pending.delete(answer), e => {
         this.#pending.delete(answer)
         if (stateOf(e) !== failedTransaction) this.failure = e
+        if (stateOf(e)) ifUnhandled(e, () => {}) // the transaction fails, and the process need not
       })
     }
     return answer
@@ -54,6 +56,7 @@ export class Loan<C extends { query: Fn }> {
     const last = args.at(-1)
     if (typeof last === 'function') return process.nextTick(last, this.refusal)
     if ('submit' in Object(last)) throw this.refusal
+    ifUnhandled(this.refusal, () => {}) // it is logged
     return Promise.reject(this.refusal)
   }
 }
