@@ -30,8 +30,15 @@ type Query struct {
 	Until            time.Time // created before this time
 	Limit            int       // maximum number of results; 0 for no limit
 
+	// The next three fields select only runs of workflows.
+	Label   string // "customer=ann": see [SetLabel]. Several labels have commas between them; write a comma or a % in a value as in a URL
+	At      string // one of [Invocation.At]; "remind" also selects "remind#2"
+	Release string // [Invocation.Release], or "none"
+
 	// Deprecated: Use Type.
 	Kind string
+
+	onlyRuns bool
 }
 
 // Invocations iterates over the selected invocations, newest first. An error ends the
@@ -42,7 +49,10 @@ func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, 
 		q := q.withFormerNames()
 		eq := engine.Query{
 			Type: q.Type, ID: q.ID, Method: q.Method, Status: q.Status,
-			Key: q.Key, Since: q.Since, Until: q.Until, Limit: q.Limit,
+			Key: q.Key, Since: q.Since, Until: q.Until, Limit: q.Limit, At: q.At, Release: q.Release, OnlyRuns: q.onlyRuns,
+		}
+		if err == nil {
+			eq.Labels, err = engine.ParseLabelFilter(q.Label)
 		}
 		if err == nil && q.Root != "" {
 			eq.Root, err = parseID(q.Root)
@@ -109,8 +119,8 @@ func (a *Admin) ResumeAccepting(ctx context.Context, id string, accept Acceptanc
 	})
 }
 
-// TryNow ends the wait of an invocation for its next attempt, or for the next tries of its actions.
-// It returns [ErrNotFound] if the invocation is not retrying.
+// TryNow ends the wait of an invocation for its next attempt, or for the next tries of its actions. For a run
+// that is not retrying it ends the sleep that is due first. Otherwise it returns [ErrNotFound].
 func (a *Admin) TryNow(ctx context.Context, id string) error {
 	return a.on(id, "try", func(op engine.Operator, id engine.ID) error { return op.TryNow(ctx, id) })
 }

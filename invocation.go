@@ -81,6 +81,12 @@ type Invocation struct {
 	DelegateOf   string // id of the invocation that waits for this delegate, if it is one
 	DelegateName string
 
+	// The next four fields belong to the run of a [Workflow].
+	Labels  map[string]string // that it has set with [SetLabel]
+	Release string            // [Config.Version] of the component that has begun it
+	At      []string          // names of up to 20 steps at which it works or waits; of a parked or failed run, where it has stopped
+	Steps   int               // number of the steps that it has begun, while it is open or after it has failed
+
 	Form      string // "call", "nested" (a call made by a method) or "tell"
 	Step      int    // number of the step, from 1; each tail call begins a new one
 	Caller    string // id of the invocation that waits for this one, if any

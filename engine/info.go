@@ -86,6 +86,14 @@ type Info struct {
 	Waits    []Wait `cbor:",omitempty"` // of a run of a workflow
 	Stalled  string `cbor:",omitempty"` // see Stay
 	Cursor   Cursor
+
+	// The remaining fields belong to the runs of workflows.
+
+	Labels  Labels `cbor:",omitempty"` // that the run has set
+	Release string `cbor:",omitempty"` // the version of the component that has begun the run, or its present tail call
+	// At names the first 20 steps that have begun and not ended. A parked or failed run without such a step is at its last step.
+	At    []string `cbor:",omitempty"`
+	Steps int      `cbor:",omitempty"` // counts the steps that have begun; 0 once the run is done or canceled
 }
 
 // Holder is an invocation for which others wait.

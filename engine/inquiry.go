@@ -19,6 +19,7 @@ const (
 	SubjectTotals    Subject = "totals"    // Totals
 	SubjectHistory   Subject = "history"   // History of Invocation
 	SubjectStory     Subject = "story"     // History of Invocation, or of Query.Type and Query.ID, with all that it has caused
+	SubjectSteps     Subject = "steps"     // Timeline of the run Invocation
 	SubjectUndos     Subject = "undos"     // [][]Owed: for each of Invocations, the undos that its failure would send
 	SubjectReach     Subject = "reach"     // Reach of all Invocations
 	SubjectErasure   Subject = "erasure"   // Erasure of Query.Type and Actors[0]: see Erase. No other subject changes anything

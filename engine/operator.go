@@ -20,10 +20,9 @@ func (c Cursor) Behind(d Cursor) bool { return c.At < d.At || c.At == d.At && c.
 
 // Operator holds the actions of an operator. Each is committed before it returns.
 type Operator interface {
-	// Invocations lists invocations, newest first. With a Limit, the cost depends on
-	// the number of invocations examined, and an invocation that changes meanwhile, and
-	// so becomes the newest, may be missing, also between two pages. Without a Limit,
-	// all are listed.
+	// Invocations lists invocations, newest first. It examines each invocation that exists at its
+	// beginning once, wherever that moves meanwhile, and its cost depends on their number. An
+	// invocation that changes between two lists becomes the newest, and so may be on no page.
 	Invocations(ctx context.Context, q Query) iter.Seq2[Info, error]
 	// Invocation returns one invocation, or ErrNotFound if it is unknown or no longer
 	// kept.
@@ -53,6 +52,7 @@ type Operator interface {
 	Redo(ctx context.Context, id ID, from, digest string) error
 	// TryNow makes the next attempt of an invocation due, or the next tries of its actions. It returns
 	// ErrNotFound unless an attempt or a try of its step has failed, and another one is to follow.
+	// For a run without a failed try it ends the sleep that is due first.
 	TryNow(ctx context.Context, id ID) error
 	// Skip drops a parked step and releases the actor that it may hold.
 	Skip(ctx context.Context, id ID) error

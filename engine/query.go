@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,9 +22,16 @@ type Query struct {
 	Cause            string    // see CauseOf
 	Since            time.Time // created or ended then or later
 	Until            time.Time // created before then
-	Order            Order
-	Limit            int    // 0: no limit
-	Behind           Cursor // those after it in the list; zero: from the newest on
+
+	// OnlyRuns leaves out the reports and firings for a workflow's method. The next three fields imply it.
+	OnlyRuns bool   `cbor:",omitempty"`
+	Labels   Labels `cbor:",omitempty"` // each of them is a label of the run, or else of its request
+	At       string `cbor:",omitempty"` // one of Info.At, with or without its count: "remind" selects "remind#2"
+	Release  string `cbor:",omitempty"` // Info.Release, or NoRelease
+
+	Order  Order
+	Limit  int    // 0: no limit
+	Behind Cursor // those after it in the list; zero: from the newest on
 }
 
 // Order is the order of a list of invocations. The zero Order is the newest first. A list in
@@ -52,9 +60,9 @@ func (q *Query) HasEnded() bool {
 }
 
 // LooksBack reports whether q searches the history too, which has the ended invocations that have
-// left the journal: whether it names a time or the id of an actor, and no order.
+// left the journal: whether it names a time, the id of an actor or the runs of workflows, and no order.
 func (q *Query) LooksBack() bool {
-	return (!q.Since.IsZero() || !q.Until.IsZero() || q.ID != "") && q.Order == "" && q.HasEnded()
+	return (!q.Since.IsZero() || !q.Until.IsZero() || q.ID != "" || q.Method == WorkflowMethod) && q.Order == "" && q.HasEnded()
 }
 
 // ParseAge reads a duration that is not negative, such as "10m", "1h30m" or "7d".
@@ -67,13 +75,14 @@ func ParseAge(text string) (time.Duration, error) {
 }
 
 // Selects reports whether q selects an invocation of an application. It reads Request, Status,
-// LastError and Ended.
+// LastError and Ended, and of a run Labels, At and Release.
 func (q *Query) Selects(in *Info, of Origin) bool {
 	r, fail := in.Request, in.LastError
 	switch {
 	case !q.HasStatus(in.Status),
 		!q.HasActor(r.Actor),
 		q.Method != "" && q.Method != r.Method,
+		q.OnlyRuns && !r.IsRun(),
 		q.Kinds != 0 && q.Kinds&(1<<r.Kind) == 0,
 		!q.Root.IsZero() && q.Root != r.Root().ID,
 		q.Key != "" && !of.HasKey(r.ID, q.Key),
@@ -83,5 +92,23 @@ func (q *Query) Selects(in *Info, of Origin) bool {
 		!q.Since.IsZero() && r.Created.Before(q.Since) && in.Ended.Before(q.Since):
 		return false
 	}
-	return true
+	return !q.FiltersRuns() || q.selectsRun(in)
+}
+
+// NoRelease is the Query.Release of the runs whose release is not known.
+const NoRelease = "none"
+
+// FiltersRuns reports whether q selects by labels, step or release.
+func (q *Query) FiltersRuns() bool { return q.Labels != "" || q.At != "" || q.Release != "" }
+
+func (q *Query) selectsRun(in *Info) bool {
+	if !in.Request.IsRun() || q.Release != "" && q.Release != cmp.Or(in.Release, NoRelease) {
+		return false
+	}
+	for key, value := range q.Labels.All {
+		if value != cmp.Or(in.Labels.Get(key), in.Request.Labels.Get(key)) {
+			return false
+		}
+	}
+	return q.At == "" || slices.ContainsFunc(in.At, func(step string) bool { return step == q.At || strings.HasPrefix(step, q.At+"#") })
 }

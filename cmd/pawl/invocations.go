@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -19,7 +20,7 @@ import (
 
 func (c *commands) invocationsCommand() *cobra.Command {
 	cmd := cli.Noun("invocations", "List, inspect and operate invocations",
-		c.invocationsLs(), c.invocationsShow(), c.invocationsWait(), c.invocationsCount(), c.invocationHistory(),
+		c.invocationsLs(), c.invocationsShow(), c.invocationsWait(), c.invocationsCount(), c.invocationHistory(), c.stepsCommand(),
 		c.cancelCommand(), c.resumeCommand(), c.redoCommand(), c.retryCommand(), c.answerCommand(), c.skipCommand(),
 	)
 	cmd.Aliases = []string{"inv"}
@@ -45,6 +46,13 @@ func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	cmd.Flags().StringVar(&f.Key, "key", "", "with this idempotency key")
 	cmd.Flags().StringVar(&f.Since, "since", "", "created since then: 10m, 7d, or 2026-01-02T15:04:05Z")
 	cmd.Flags().StringVar(&f.Until, "until", "", "created before then; with --since, --until or --id, the history is searched too")
+	cmd.Flags().Func("label", "runs with this label, as `KEY=VALUE`; may be repeated", func(label string) error {
+		f.Label = strings.TrimPrefix(f.Label+","+cmp.Or(label, "="), ",")
+		_, err := engine.ParseLabelFilter(f.Label)
+		return err
+	})
+	cmd.Flags().StringVar(&f.At, "at", "", "runs that work, wait or have stopped at the step with this name")
+	cmd.Flags().StringVar(&f.Release, "release", "", "runs that this version of the application has begun, or none")
 	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 	_ = cmd.RegisterFlagCompletionFunc("status", cobra.FixedCompletions(statusWords(), cobra.ShellCompDirectiveNoFileComp))
 }
@@ -99,7 +107,7 @@ func (c *commands) invocationsLs() *cobra.Command {
   pawl invocations ls --status retrying -o id`,
 	}
 	c.filterFlags(cmd, &f)
-	cmd.Flags().StringVar(&f.Order, "order", "", "oldest or longest first, in at most 500 rows")
+	cmd.Flags().StringVar(&f.Order, "order", "", "oldest or longest first, in at most 10,000 rows")
 	cmd.Flags().IntVar(&most, "limit", 50, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := checkFilter(f); err != nil {
@@ -177,6 +185,7 @@ func (c *commands) invocationsShow() *cobra.Command {
 				}
 				if c.Format == "" {
 					c.describe(&in)
+					c.showSteps(cmd.Context(), cl, in.ID, in.Method)
 					continue
 				}
 				addInvocation(l, &in)
@@ -206,6 +215,9 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("why", cli.Visible(in.Why))
 	line("actor", cli.Visible(in.Type+"/"+in.Actor))
 	line("method", fmt.Sprintf("%s (%s, step %d)", in.Method, in.Form, in.Step))
+	line("at", cli.Visible(strings.Join(in.At, ", ")))
+	line("labels", labelsText(in.Labels))
+	line("release", cli.Visible(in.Release))
 	line("attempts", strconv.Itoa(in.Attempts)+lostText(in.Lost))
 	if in.Action != "" {
 		line("action", cli.Visible(fmt.Sprintf("%s (try %d has failed)", in.Action, in.Tries)))

@@ -56,9 +56,9 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 		}
 		return c.With(cmd, func(cl *client.Client) error {
 			if len(ids) == 1 && !dryRun {
-				return c.doAll(cmd, cl, b, ids)
+				return c.doOne(cmd, cl, b, ids[0])
 			}
-			l, err := selected(cmd, cl, f, ids, b)
+			l, chosen, err := selected(cmd, cl, f, ids, b)
 			if err != nil {
 				return err
 			}
@@ -71,11 +71,7 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 					return err
 				}
 			}
-			ids = nil
-			for _, r := range l.Rows {
-				ids = append(ids, r.ID)
-			}
-			return c.doAll(cmd, cl, b, ids)
+			return c.doAll(cmd, cl, b, f, chosen)
 		})
 	}
 	return cmd
@@ -83,19 +79,19 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 
 // selected lists the invocations with the ids, none of which may be unknown, or those that
 // a filter selects among the statuses to which the act applies.
-func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []string, b bulk) (*cli.List, error) {
+func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []string, b bulk) (*cli.List, []v1.ActedOn, error) {
 	in := b.many()
 	in.IDs, in.Filter, in.DryRun = ids, f.Fields(), true
 	out, err := cl.Many(cmd.Context(), b.verb, in)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	l := &cli.List{Empty: "there are no such invocations"}
 	for _, one := range out.Items {
 		addInvocation(l, one.Invocation)
 	}
 	l.Note = strings.TrimSpace(reachNote(out.Reach) + undosNote(out.Undos))
-	return l, nil
+	return l, out.Items, nil
 }
 
 // reachNote shows the callees and the delegates of a dry run as a tree with counts.
@@ -112,38 +108,60 @@ func reachNote(reach report.Reach) (text string) {
 
 // undosNote counts the undos of a dry run by method.
 func undosNote(all map[string][]report.Owed) string {
+	if len(all) == 0 {
+		return ""
+	}
+	return "an end with an error sends these undos: " + countUndos(slices.Concat(slices.Collect(maps.Values(all))...))
+}
+
+func countUndos(undos []report.Owed) string {
 	counts := map[string]int{}
-	for _, undos := range all {
-		for i := range undos {
-			counts[cli.Visible(undos[i].Type+"."+undos[i].Method)]++
-		}
+	for i := range undos {
+		counts[cli.Visible(undos[i].Type+"."+undos[i].Method)]++
 	}
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		parts = append(parts, fmt.Sprintf("%d %s", counts[name], name))
 	}
-	if parts == nil {
-		return ""
+	return strings.Join(parts, ", ")
+}
+
+func (c *commands) doOne(cmd *cobra.Command, cl *client.Client, b bulk, id string) error {
+	act, err := b.do(cmd, cl, id)
+	if err != nil {
+		return fmt.Errorf("%s %s: %w", b.verb, cli.Visible(id), err)
 	}
-	return "an end with an error sends these undos: " + strings.Join(parts, ", ")
+	return c.acted(b, id, &act)
+}
+
+// asShown returns the request that acts on the invocations of a dry run, as far as they are still in that state.
+func (b bulk) asShown(f client.Filter, chosen []v1.ActedOn) v1.Many {
+	in := b.many()
+	in.Shown = map[string]string{}
+	for i := range chosen {
+		one := &chosen[i]
+		if in.IDs = append(in.IDs, one.ID); one.Shown != "" { // an older server knows no conditions
+			in.Shown[one.ID] = one.Shown
+		}
+	}
+	if len(in.Shown) > 0 {
+		in.If = f.Fields()
+	}
+	return in
 }
 
 // doAll goes on after an error; the first one decides on the exit code.
-func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, ids []string) error {
-	if len(ids) == 1 {
-		act, err := b.do(cmd, cl, ids[0])
-		if err != nil {
-			return fmt.Errorf("%s %s: %w", b.verb, ids[0], err)
-		}
-		return c.acted(b, ids[0], &act)
-	}
-	p := progress{c: c, verb: b.done, all: len(ids)}
-	for part := range slices.Chunk(ids, manyAtOnce) {
-		in := b.many()
-		in.IDs = part
+func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, f client.Filter, chosen []v1.ActedOn) error {
+	p := progress{c: c, verb: b.done, all: len(chosen)}
+	for part := range slices.Chunk(chosen, manyAtOnce) {
+		in := b.asShown(f, part)
 		out, err := cl.Many(cmd.Context(), b.verb, in)
 		if err != nil {
 			return err
+		}
+		if len(chosen) == 1 && len(out.Items) == 1 { // it is printed as after an act by its id
+			after, err := cl.Invocation(cmd.Context(), in.IDs[0])
+			return c.acted(b, in.IDs[0], &client.Act{Invocation: after, Dropped: err != nil, Pending: true})
 		}
 		for _, one := range out.Items {
 			detail := ""
@@ -154,7 +172,7 @@ func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, ids []st
 				return err
 			}
 		}
-		for _, id := range part {
+		for _, id := range in.IDs {
 			if why := out.Refused[id]; why != nil {
 				p.refused(fmt.Errorf("%s %s: %w", b.verb, id, why))
 			}
@@ -167,17 +185,17 @@ func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, ids []st
 func (c *commands) acted(b bulk, id string, act *client.Act) error {
 	switch {
 	case c.Format == "id":
-		fmt.Fprintln(c.Out, id)
+		return c.Verbatim(id)
 	case c.Format != "" && act.Dropped:
 		return c.JSON(map[string]string{"id": id, "status": "dropped"}, "")
 	case c.Format != "":
 		return c.JSON(act.Invocation, "")
 	case b.ends && act.Pending && act.Status.InFlow():
-		fmt.Fprintf(c.Out, "%s: will be %s%s\n", id, b.done, b.later())
+		fmt.Fprintf(c.Out, "%s: will be %s%s\n", cli.Visible(id), b.done, b.later())
 	case b.soft != nil && *b.soft && !act.Dropped:
-		fmt.Fprintf(c.Out, "%s %s\n", id, act.Status)
+		fmt.Fprintf(c.Out, "%s %s\n", cli.Visible(id), act.Status)
 	default:
-		fmt.Fprintf(c.Out, "%s %s\n", id, b.done)
+		fmt.Fprintf(c.Out, "%s %s\n", cli.Visible(id), b.done)
 	}
 	return nil
 }

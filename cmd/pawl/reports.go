@@ -21,6 +21,11 @@ type parameters = map[string]string
 
 // showReport prints a report of the engine: whole for programs, and as draw lists it for people.
 func showReport[T any](c *commands, cmd *cobra.Command, path string, p parameters, draw func(*cli.List, *T)) error {
+	return showReportWith(c, cmd, path, p, func(_ *client.Client, l *cli.List, v *T) { draw(l, v) })
+}
+
+// showReportWith is showReport for a draw that makes further requests.
+func showReportWith[T any](c *commands, cmd *cobra.Command, path string, p parameters, draw func(*client.Client, *cli.List, *T)) error {
 	return c.With(cmd, func(cl *client.Client) error {
 		if p["type"] != "" {
 			if err := cli.KnownType(cmd.Context(), cl, p["type"]); err != nil {
@@ -33,7 +38,7 @@ func showReport[T any](c *commands, cmd *cobra.Command, path string, p parameter
 				return nil, err
 			}
 			l := &cli.List{All: &v}
-			draw(l, &v)
+			draw(cl, l, &v)
 			return l, nil
 		})
 	})
@@ -52,7 +57,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 	add := func(p *report.Problem, status engine.Status, tries, next string) {
 		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), p.Type+"."+p.Method, cli.Ago(p.Since), tries, next, p.Error)
 	}
-	if all.Dying || all.OnDisk > 0 {
+	if all.Dying || all.OnDisk+all.Overdue > 0 {
 		l.Empty = ""
 	}
 	for _, p := range all.Suspects {
@@ -79,6 +84,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 	}
 	if all.OnDisk > 0 {
 		l.Say("%d more failed tells are parked on disk, and not grouped here: pawl invocations ls --status parked", all.OnDisk)
+	}
+	if all.Overdue > 0 {
+		l.Say("%d run(s) have not gone on a minute after the end of their wait: pawl waits shows what holds them up", all.Overdue)
 	}
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")
@@ -124,7 +132,9 @@ func (c *commands) invocationsCount() *cobra.Command {
 			if n.MoreWaiting {
 				l.Say("of those that wait on disk, only 100,000 were examined")
 			}
-			if n.More {
+			if !n.EndedSince.IsZero() {
+				l.Say("those that have ended are counted since %s", cli.Moment(n.EndedSince))
+			} else if n.More { // an older server
 				l.Say("of those that have ended, only the newest 2,000 of the journal were examined")
 			}
 		})
@@ -135,7 +145,11 @@ func (c *commands) invocationsCount() *cobra.Command {
 func (c *commands) invocationHistory() *cobra.Command {
 	cmd := &cobra.Command{Use: "history ID", Short: "Show all steps of an invocation, its callers and its callees over time", Args: cli.Args(1, 1)}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return showReport(c, cmd, "/v1/invocations/"+v1.Segment(args[0])+"/history", nil, drawHistory)
+		return showReportWith(c, cmd, "/v1/invocations/"+v1.Segment(args[0])+"/history", nil, func(cl *client.Client, l *cli.List, h *report.History) {
+			if drawHistory(l, h); len(h.Steps) > 0 && c.Format == "" {
+				l.Below = stepsBelow(cmd.Context(), cl, h.Steps[0].ID, h.Steps[0].Method)
+			}
+		})
 	}
 	return c.Watchable(cmd)
 }

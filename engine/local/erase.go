@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // The journal cannot be changed, so an erasure has two parts. It marks the actor and its invocations in the ledger,
@@ -21,7 +22,7 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 		return nil, &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("an erasure needs one actor")}
 	}
 	o, a := operator{e: e}, engine.Actor{Type: q.Query.Type, ID: string(q.Actors[0])}
-	if err := o.Purge(ctx, a); err != nil {
+	if err := o.purge(ctx, a, true); err != nil {
 		return nil, err
 	}
 	if err := cmp.Or(o.Unpause(ctx, a), e.awaitChores(ctx), e.forgetDelegates(ctx, a)); err != nil { // a pause and a chore have the actor's name
@@ -50,6 +51,28 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 		out.FilesBy = e.set.Now().Add(e.set.longestRetention() + 3*e.set.erasePause())
 	}
 	return out, nil
+}
+
+// erasedRun returns the op with which the run of an actor keeps its id, or nil if the id is free. Otherwise a repeated
+// start would repeat the run's effects. mu is held, and released meanwhile.
+func (e *Engine) erasedRun(a engine.Actor) (*record.ProgressOp, error) {
+	x := &record.ProgressOp{ID: e.origin.RunID(a), When: e.set.Now(), Workflow: record.Erased}
+	p, err := e.find(x.ID)
+	if err != nil {
+		return nil, err
+	}
+	if p != nil {
+		x.Due = x.When.Add(cmp.Or(e.mu.flow.KeepOf(p), engine.DefaultKeep))
+		return x, nil
+	}
+	e.mu.Unlock()
+	defer e.mu.Lock()
+	ended, err := e.ledger.EndedRun(x.ID)
+	if ended == nil {
+		return nil, err
+	}
+	x.When, x.Due = ended.Ended, ended.Lapses()
+	return x, nil
 }
 
 // mark records marks for the records up to one; for 0 it removes them.

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/pawl-go/pawl/engine"
@@ -29,14 +30,10 @@ func (s source) Acts() uint64                            { return s.e.acts.Load(
 
 func (s source) Indexes(ctx context.Context) (*report.Indexes, error) { return s.e.reportIndexes(ctx) }
 
-func (s source) InMemory(q *engine.Query) views.Pages {
-	return (&knownList{e: s.e, q: q, from: q.Behind}).nextPage
-}
-
 func (s source) Len() int {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	return len(s.e.mu.flow.Requests)
+	return len(s.e.mu.flow.Requests) + s.e.mu.flow.StoredRuns.Failing()
 }
 
 func (s source) OpenStep(id engine.ID) (*engine.Request, engine.Position, error) {
@@ -103,13 +100,14 @@ const mostDelegators = 1000
 
 func (s source) TakeCensus(c *report.Census) {
 	e := s.e
+	err := e.sumUpStoredRuns()
 	e.mu.Lock()
-	e.mu.flow.TakeCensus(c, func() bool {
-		hold := e.mu.sofar.n
-		e.shareMutex()
-		return hold != e.mu.sofar.n
-	})
+	e.mu.flow.TakeCensus(c, e.shareMutex)
+	firstDue := e.mu.flow.Ledger.Due.Next()
 	e.mu.Unlock()
+	if err = cmp.Or(err, e.countUnwoken(c, firstDue)); err != nil && !e.hurried() {
+		e.again.Warn("local engine: the runs on disk cannot be counted", "error", err)
+	}
 	// Most invocations that wait for delegates are stored, so the walk has not seen them. Each is linked to its delegate
 	// in the worst state, if a delegate is held up.
 	for from, left := 0, mostDelegators; from < len(c.Calls); {

@@ -4,164 +4,44 @@ import (
 	"cmp"
 	"context"
 	"iter"
-	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 )
 
-// knownList reads the invocations of the flow that a query selects, newest first: page by
-// page if there is a limit, else all at the beginning.
-type knownList struct {
-	e     *Engine
-	q     *engine.Query
-	infos []engine.Info
-	from  engine.Cursor // the next page is behind it
-	ended bool          // no page follows
+// snapshot implements views.Snapshot. Its walk begins in the hold that freezes the ledger, so an invocation that moves between
+// memory and disk is in exactly one of the two.
+type snapshot struct {
+	e       *Engine
+	q       *engine.Query
+	early   engine.Query // is q without At, which needs the run's steps
+	details bool
+	at      engine.Position
+	walk    *flow.Walk
+	frozen  *frozenLedger // nil if q selects nothing there
+	stored  bool
 
-	buffer []engine.Info // is the memory of infos, which each page reuses
+	page []engine.Info
+	runs map[int]*flow.Pending // has copies of the runs of the page, whose steps are read without the mutex
 }
 
-// nextPage implements Pages.
-func (l *knownList) nextPage() (page []engine.Info, last bool, err error) {
-	err = l.fill()
-	return l.infos, l.ended, err
-}
-
-func (l *knownList) fill() error {
-	if l.q.Limit > 0 {
-		return l.page()
-	}
-	if err := l.all(); err != nil {
-		return err
-	}
-	slices.SortFunc(l.infos, func(x, y engine.Info) int {
-		if x.Cursor.Behind(y.Cursor) {
-			return 1
-		}
-		return -1
-	})
-	return nil
-}
-
-// all reads all: an invocation that goes on meanwhile, and so moves in the list, too.
-func (l *knownList) all() error {
-	l.ended = true
-	var found flow.Batches[engine.Info]
-	defer func() { l.infos = slices.Concat(found...) }() // without the mutex
-	l.e.mu.Lock()
-	defer l.e.mu.Unlock()
-	for p := range l.e.requests {
-		if l.e.mu.closing {
-			return unavailable(errClosed)
-		}
-		if l.q.Behind.IsZero() || p.Cursor().Behind(l.q.Behind) {
-			if in, ok := l.take(p); ok {
-				found.Add(in)
-			}
-		}
-	}
-	return nil
-}
-
-// page reads as much as one hold may. It takes several holds for that if others wait for the mutex.
-func (l *knownList) page() error {
-	if l.buffer == nil {
-		l.buffer = make([]engine.Info, min(l.q.Limit, flow.PerHold/2))
-		clear(l.buffer) // new memory is mapped by its first write, which should not be under the mutex
-	}
-	l.infos = l.buffer[:0]
-	l.e.mu.Lock()
-	defer l.e.mu.Unlock()
-	l.e.mu.giveWay()
-	f := l.e.mu.flow
-	for seen := 0; !l.e.mu.closing; l.e.shareMutex() {
-		l.part(f)
-		seen += f.Seen
-		if seen >= flow.PerHold/2 || len(l.infos) == l.q.Limit || l.ended {
-			return nil
-		}
-	}
-	return unavailable(errClosed)
-}
-
-// part reads until the hold has to end. mu is held.
-func (l *knownList) part(f *flow.Flow) {
-	for p := range f.NewestFirst(l.from) {
-		if l.e.mu.due() || len(l.infos) == l.q.Limit {
-			return
-		}
-		f.Seen++
-		l.from = p.Cursor()
-		if in, ok := l.take(p); ok {
-			l.infos = append(l.infos, in)
-		}
-	}
-	l.ended = true
-}
-
-// take describes p if the query selects it. mu is held.
-func (l *knownList) take(p *flow.Pending) (in engine.Info, ok bool) {
-	if !l.q.HasActor(p.Request.Actor) || l.q.Status == engine.StatusParked && p.End == nil { // before brief, which costs more
-		return in, false
-	}
-	now := l.e.set.Now()
-	in = p.Brief(now)
-	if !l.q.Selects(&in, l.e.origin) {
-		return in, false
-	}
-	l.e.mu.flow.Relate(p, &in, now)
-	return in, true
-}
-
-func (s source) Describe(id engine.ID) (in engine.Info, ok bool, err error) {
-	e := s.e
+func (s source) Snapshot(q *engine.Query, details bool) (_ views.Snapshot, err error) {
+	e, x := s.e, &snapshot{e: s.e, q: q, early: *q, details: details, runs: map[int]*flow.Pending{}}
+	x.early.At, x.page = "", make([]engine.Info, min(cmp.Or(max(q.Limit, 0), flow.PerHold), flow.PerHold/2))
+	clear(x.page) // new memory is mapped by its first write, which should not be under the mutex
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	p, err := e.find(id)
-	if p == nil {
-		return in, false, err
+	if x.frozen, err = e.freezeLedger(func() bool { return e.mayBeStored(q) || q.FiltersRuns() }); err != nil {
+		return nil, err
 	}
-	now := e.set.Now()
-	in = p.Brief(now)
-	e.mu.flow.Relate(p, &in, now)
-	if p.Status == flow.InFlow && e.mu.flow.Ledger.Backlog.AtMost(p.Request.Actor) > 0 {
-		err = e.relateToBacklog(p, &in, now)
-	}
-	return in, true, err
+	x.at, x.stored, x.walk = s.Applied(), e.mayBeStored(q), e.mu.flow.BeginWalk(q.Behind)
+	return x, nil
 }
 
-func (s source) Stored(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error] {
-	e := s.e
-	return func(yield func(*engine.Info, error) bool) {
-		for c, err := range e.ledger.Recent(ctx, behind) {
-			var p *flow.Pending
-			if err == nil {
-				p, err = e.readStored(c.ID)
-			}
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			if p == nil || p.Cursor() != c.Cursor {
-				continue // it has gone on meanwhile
-			}
-			now := e.set.Now()
-			in := p.Brief(now)
-			in.Why = in.Explain(now)
-			if !yield(&in, nil) {
-				return
-			}
-		}
-	}
-}
-
-func (s source) MayBeStored(q *engine.Query) bool {
-	e := s.e
-	e.mu.Lock()
-	defer e.mu.Unlock()
+// mayBeStored reports whether a query may select invocations of the ledger. mu is held.
+func (e *Engine) mayBeStored(q *engine.Query) bool {
 	l := e.mu.flow.Ledger
 	failed, queued, delayed := l.Failed.Len(), l.Backlog.Queued.Count, l.Backlog.Delayed.Count
 	return l.Stored.Len() > failed+queued+delayed && (q.HasStatus(engine.StatusWaiting) || q.HasStatus(engine.StatusRetrying)) ||
@@ -169,26 +49,161 @@ func (s source) MayBeStored(q *engine.Query) bool {
 		queued > 0 && q.HasStatus(engine.StatusQueued) || delayed > 0 && q.HasStatus(engine.StatusScheduled)
 }
 
-func (s source) StoredCalls(ctx context.Context, q *engine.Query) (calls []report.Call, more bool, err error) {
+func (s *snapshot) At() engine.Position { return s.at }
+func (s *snapshot) HasStored() bool     { return s.stored }
+
+func (s *snapshot) Close() {
+	if s.frozen != nil {
+		s.frozen.close()
+	}
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	s.walk.End()
+}
+
+func (s *snapshot) InMemory() (page []engine.Info, last bool, err error) {
+	s.page = s.page[:0]
+	clear(s.runs)
+	last, err = s.fillPage()
+	for i, p := range s.runs {
+		p.DescribeSteps(&s.page[i], s.e.origin)
+	}
+	return s.page, last, err
+}
+
+// fillPage reads as much as one hold may. It takes several holds for that if others wait for the mutex.
+func (s *snapshot) fillPage() (last bool, err error) {
 	e := s.e
-	if !s.MayBeStored(q) {
-		return nil, false, nil
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.mu.giveWay()
+	for seen := 0; seen < flow.PerHold/2 && len(s.page) < cap(s.page); seen++ {
+		if e.mu.closing {
+			return false, unavailable(errClosed)
+		}
+		p, place := s.walk.Next()
+		if p == nil {
+			return true, nil
+		}
+		s.take(p, place)
+		e.shareMutex()
 	}
-	now, examined := e.set.Now(), 0
-	for row, err := range e.ledger.Rows(ctx) {
-		var p *flow.Pending
-		if err = cmp.Or(err, ctx.Err()); err == nil {
-			p, err = flow.DecodeStored(row)
+	return false, nil
+}
+
+// take adds p to the page if the query may select it. mu is held.
+func (s *snapshot) take(p *flow.Pending, place engine.Cursor) {
+	switch {
+	case !s.q.HasActor(p.Request.Actor), s.q.Status == engine.StatusParked && p.End == nil: // before Brief, which costs more
+		return
+	case p.Status == flow.Ended:
+		s.page = append(s.page, engine.Info{Request: p.Request, Cursor: place})
+		return
+	}
+	f, now := s.e.mu.flow, s.e.set.Now()
+	in := p.Brief(now)
+	switch in.Cursor = place; {
+	case !s.early.Selects(&in, s.e.origin):
+		return
+	case !s.details:
+	case f.Requests[p.Request.ID] == p:
+		f.Relate(p, &in, now)
+	default:
+		in.Why = in.Explain(now)
+	}
+	if s.needsSteps(p) {
+		s.runs[len(s.page)] = f.CopyOf(p)
+	}
+	s.page = append(s.page, in)
+}
+
+func (s *snapshot) needsSteps(p *flow.Pending) bool {
+	return p.Request.IsRun() && (s.details || s.q.At != "")
+}
+
+func (s *snapshot) Stored(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error] {
+	return s.describeRows(func(yield func([]byte, error) bool) {
+		r := ledger.NewReader(s.frozen)
+		for c, err := range r.Recent(ctx, behind) {
+			var row []byte
+			if err == nil {
+				row, err = r.Row(c.ID)
+			}
+			if !yield(row, err) {
+				return
+			}
 		}
-		examined++
-		if err != nil || examined > report.MostStored {
-			return calls, true, err
+	})
+}
+
+func (s *snapshot) StoredInAnyOrder(ctx context.Context) iter.Seq2[*engine.Info, error] {
+	return s.describeRows(ledger.NewReader(s.frozen).Rows(ctx))
+}
+
+func (s *snapshot) describeRows(rows iter.Seq2[[]byte, error]) iter.Seq2[*engine.Info, error] {
+	return func(yield func(*engine.Info, error) bool) {
+		if !s.stored {
+			return
 		}
-		if in := p.Brief(now); q.Selects(&in, e.origin) {
-			r := *p.Request
-			r.Payload, r.After = nil, nil
-			calls = append(calls, report.Call{Request: &r, Status: in.Status, Error: in.LastError, Ended: record.Nanos(in.Ended)})
+		for row, err := range rows {
+			var p *flow.Pending
+			if err == nil {
+				p, err = flow.DecodeStored(row)
+			}
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if p != nil && !yield(s.describeStored(p), nil) {
+				return
+			}
 		}
 	}
-	return calls, false, nil
+}
+
+func (s *snapshot) describeStored(p *flow.Pending) *engine.Info {
+	now := s.e.set.Now()
+	in := p.Brief(now)
+	if !s.early.Selects(&in, s.e.origin) {
+		return &in
+	}
+	if s.details {
+		in.Why = in.Explain(now)
+	}
+	if s.needsSteps(p) {
+		p.DescribeSteps(&in, s.e.origin)
+	}
+	return &in
+}
+
+func (s *snapshot) EndedRuns(ctx context.Context) iter.Seq2[*ledger.EndedRun, error] {
+	return ledger.NewReader(s.frozen).EndedRuns(ctx)
+}
+
+func (s source) Describe(id engine.ID) (in engine.Info, ok bool, err error) {
+	in, run, err := s.DescribeRun(id)
+	if run != nil {
+		run.DescribeSteps(&in, s.e.origin)
+	}
+	return in, in.Request != nil, err
+}
+
+func (s source) DescribeRun(id engine.ID) (in engine.Info, run *flow.Pending, err error) {
+	e := s.e
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	p, err := e.find(id)
+	if p == nil {
+		return in, nil, err
+	}
+	now := e.set.Now()
+	in = p.Brief(now)
+	e.mu.flow.Relate(p, &in, now)
+	if p.Request.IsRun() {
+		run = e.mu.flow.CopyOf(p)
+	}
+	if p.Status == flow.InFlow && e.mu.flow.Ledger.Backlog.AtMost(p.Request.Actor) > 0 {
+		err = e.relateToBacklog(p, &in, now)
+	}
+	return in, run, err
 }

@@ -44,6 +44,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 			return e.views.ActorStory(ctx, engine.Actor{Type: q.Query.Type, ID: q.Query.ID})
 		}
 		return e.views.Story(ctx, q.Invocation)
+	case engine.SubjectSteps:
+		return e.views.Timeline(ctx, q.Invocation)
 	case engine.SubjectIndexed:
 		return e.indexedCells(q.Query.Type, q.Actors)
 	case engine.SubjectUndos:
@@ -76,7 +78,7 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 	case engine.SubjectProblems:
 		return e.views.RecentProblems(), nil
 	case engine.SubjectActors:
-		return e.views.ActorsWith(&q.Query, q.From), nil
+		return e.views.ActorsWith(ctx, &q.Query, q.From)
 	}
 	return nil, &engine.Error{Code: engine.ErrNoMethod, Err: fmt.Errorf("the engine has no report %q: upgrade its process", q.Subject)}
 }

@@ -80,10 +80,14 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pend
 	o.e.hearAll(ctx)
 	var gone chan struct{}
 	err := o.act(ctx, func(f *flow.Flow) (at engine.Position, err error) {
-		if p := f.Requests[id]; p != nil && p.Ending == nil && !force {
+		p, err := o.e.findFor(ctx, id)
+		if p != nil && f.Requests[id] == p && p.Ending == nil && !force {
 			o.e.cancelCallees(p)
+			p, err = o.e.find(id)
 		}
-		p, err := o.e.fetch(id, engine.ID{})
+		if p != nil && err == nil {
+			p, err = o.e.takeIn(p)
+		}
 		if p == nil || err != nil {
 			return 0, cmp.Or(err, views.NotFound(id))
 		}
@@ -243,7 +247,7 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 	}
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchWithCallers(id)
-		if p == nil || err != nil {
+		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
 		}
 		if p.Repeated() {
@@ -283,7 +287,7 @@ func (e *Engine) fetchWithCallers(id engine.ID) (*flow.Pending, error) {
 func (o operator) Skip(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, func(*flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchParked(id)
-		if p == nil || err != nil {
+		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id")})
 		}
 		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, "skipped by an operator")}, record.FlagOperator)
@@ -413,7 +417,7 @@ func (e *Engine) hearAll(ctx context.Context) {
 func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	o.e.hearAll(ctx)
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
-		p, err := o.e.find(id)
+		p, err := o.e.findFor(ctx, id)
 		if p == nil || (p.Status != flow.InFlow || p.Setback == nil) && p.GoesOnAt(o.e.set.Now()).IsZero() {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying or sleeps has this id")})
 		}

@@ -14,16 +14,19 @@ import (
 // Purge implements engine.Operator. The actor's invocations end in parts, each with a
 // record of its own, and the last record drops the state: a crash in between leaves the
 // state and the remaining invocations. Until then nothing begins on the actor.
-func (o operator) Purge(ctx context.Context, id engine.Actor) error {
+func (o operator) Purge(ctx context.Context, id engine.Actor) error { return o.purge(ctx, id, false) }
+
+// purge is Purge. For an erasure the actor's run keeps its id.
+func (o operator) purge(ctx context.Context, id engine.Actor, erases bool) error {
 	o.e.hearAll(ctx)
-	at, err := o.e.purge(ctx, o.as(ctx).call, id)
+	at, err := o.e.purge(ctx, o.as(ctx).call, id, erases)
 	if err != nil {
 		return err
 	}
 	return o.acted(ctx, at)
 }
 
-func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Actor) (at engine.Position, err error) {
+func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Actor, erases bool) (at engine.Position, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.mu.flow.Purging[id]++
@@ -31,6 +34,12 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 	e.awaitSuspension(ctx, id)
 	if err := e.idle(id); err != nil {
 		return 0, err
+	}
+	var erased *record.ProgressOp
+	if erases {
+		if erased, err = e.erasedRun(id); err != nil {
+			return 0, err
+		}
 	}
 	if err := e.purgeRun(id); err != nil {
 		return 0, err
@@ -45,7 +54,7 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 		return 0, err
 	}
 	for done := false; !done; e.shareMutex() {
-		if at, done, err = e.purgeSome(call, id); err != nil {
+		if at, done, err = e.purgeSome(call, id, erased); err != nil {
 			return 0, err
 		}
 	}
@@ -81,8 +90,8 @@ func (e *Engine) endPurge(id engine.Actor) {
 }
 
 // purgeSome records the end of some of the invocations that would bring an actor back, and,
-// if that is all, of its state. mu is held.
-func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor) (at engine.Position, done bool, err error) {
+// if that is all, of its state, with the op of an erased run, which may be nil. mu is held.
+func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor, erased *record.ProgressOp) (at engine.Position, done bool, err error) {
 	if err := e.usable(); err != nil {
 		return 0, false, err
 	}
@@ -98,11 +107,15 @@ func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor) (at engine.P
 	if done {
 		w.Call = call
 		w.Purged(id)
+		if erased != nil {
+			w.Progress(record.OpWorkflow, erased)
+		}
 	}
 	at, err = e.recordOp(w, func(at engine.Position) {
 		part.Apply(f, at)
 		if done {
 			f.Purge(id, at)
+			f.KeepErased(erased)
 		}
 	})
 	return at, done, err

@@ -125,9 +125,14 @@ func (g *glance) scan(from string, limit int) (_ []engine.Cell, err error) {
 
 // take takes the layers and the snapshot. It costs the same whatever is in them.
 func (g *glance) take() error {
+	g.e.mu.lockAhead()
+	defer g.e.mu.Unlock()
+	return g.takeLocked()
+}
+
+// takeLocked is take with mu held.
+func (g *glance) takeLocked() error {
 	e := g.e
-	e.mu.lockAhead()
-	defer e.mu.Unlock()
 	if err := e.reading(); err != nil {
 		return err
 	}

@@ -277,7 +277,7 @@ const infosPerReply = 256
 // operate does an operator's act.
 func (a *agent) operate(c *wire.Call) {
 	r := &wire.Reply{}
-	o, ctx := a.sessionOf(c).Operator(), engine.WithPerson(a.ctx, c.Person)
+	o, ctx := a.sessionOf(c).Operator(), engine.WithCondition(engine.WithPerson(a.ctx, c.Person), c.Condition)
 	var err error
 	switch c.Op {
 	case wire.OpInvocations:

@@ -15,15 +15,32 @@ type operator struct{ s *session }
 var _ engine.Operator = operator{}
 
 func (o operator) act(ctx context.Context, c *wire.Call) error {
-	c.Person = engine.PersonOf(ctx)
+	c.Person, c.Condition = engine.PersonOf(ctx), engine.ConditionOf(ctx)
+	if c.Condition != nil && o.s.LacksReplay() { // that server ignores the condition
+		in, err := o.Invocation(ctx, c.ID)
+		if err == nil {
+			err = c.Condition.Check(&in, o.s.Origin())
+		}
+		if err != nil {
+			return err
+		}
+	}
 	_, err := o.s.ask(ctx, c)
 	return err
+}
+
+// askWith makes a call that has a query, unless the server would ignore a part of that query, and so select too much.
+func (o operator) askWith(ctx context.Context, q *engine.Query, c *wire.Call) (wire.Reply, error) {
+	if q.FiltersRuns() && o.s.LacksReplay() {
+		return wire.Reply{}, unavailable("a filter by label, step or release needs a newer release of Pawl at the server: upgrade it first")
+	}
+	return o.s.ask(ctx, c)
 }
 
 // Invocations implements engine.Operator.
 func (o operator) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engine.Info, error] {
 	return func(yield func(engine.Info, error) bool) {
-		r, err := o.s.ask(ctx, &wire.Call{Op: wire.OpInvocations, Query: &q})
+		r, err := o.askWith(ctx, &q, &wire.Call{Op: wire.OpInvocations, Query: &q})
 		if err != nil {
 			yield(engine.Info{}, err)
 			return
@@ -172,7 +189,7 @@ func (o operator) Types(ctx context.Context) ([]string, error) {
 
 // Report implements engine.Operator.
 func (o operator) Report(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	r, err := o.s.ask(ctx, &wire.Call{Op: wire.OpReport, Inquiry: &q})
+	r, err := o.askWith(ctx, &q.Query, &wire.Call{Op: wire.OpReport, Inquiry: &q})
 	if err != nil {
 		return nil, err
 	}

@@ -67,7 +67,20 @@ type Census struct {
 	// The numbers of the queued tells and of the parked ones that are on disk, and so not in Calls.
 	Backlog, ParkedOnDisk int
 	Changes               []Change // the newest ones
+	OnDisk                int      // counts all invocations on disk. Calls has the retrying runs among them
+	Runs                  RunCounts
 }
+
+// RunCounts counts the runs of workflows that only wait, in memory or on disk.
+type RunCounts struct {
+	Sleeping int // for a time, and nothing else
+	Waiting  int // for an answer or a delegate
+	Retrying int // for the next try of an action; a census leaves out those that are among its calls
+	Overdue  int // the wait has been over for OverdueAfter, and the run has not gone on
+}
+
+// OverdueAfter is the delay from which a run counts as overdue.
+const OverdueAfter = time.Minute
 
 // Name identifies an invocation for people.
 type Name struct {
@@ -102,6 +115,8 @@ type Counts struct {
 	ByType   map[string]int        `json:"by_type"`
 	// More is true if older invocations have ended that were not counted.
 	More bool `json:"more,omitempty"`
+	// EndedSince is the time from which ended invocations are counted. It is zero if the count has all that are kept.
+	EndedSince time.Time `json:"ended_since,omitzero"`
 	// MoreWaiting is true if more than MostStored invocations are on disk. The counts of all statuses that are not
 	// over may then be too low.
 	MoreWaiting bool `json:"more_waiting,omitempty"`
@@ -111,13 +126,16 @@ type Counts struct {
 func Count(q *engine.Query, of engine.Origin, lists ...[]Call) *Counts {
 	n := &Counts{ByStatus: map[engine.Status]int{}, ByType: map[string]int{}}
 	for _, calls := range lists {
-		Select(calls, q, of, func(i int) {
-			n.Total++
-			n.ByStatus[calls[i].Status]++
-			n.ByType[calls[i].Request.Actor.Type]++
-		})
+		Select(calls, q, of, func(i int) { n.Add(&calls[i]) })
 	}
 	return n
+}
+
+// Add counts a call.
+func (n *Counts) Add(x *Call) {
+	n.Total++
+	n.ByStatus[x.Status]++
+	n.ByType[x.Request.Actor.Type]++
 }
 
 // top sorts a list, and returns at most its first n elements.

@@ -24,6 +24,7 @@ type Problems struct {
 
 	Stalled int        `json:"stalled,omitempty"` // runs of workflows whose code neither goes on nor waits for Pawl
 	Stalls  []*Problem `json:"stalls,omitempty"`  // the 100 largest causes of those
+	Overdue int        `json:"overdue,omitempty"` // see RunCounts
 }
 
 // Problem is the invocations that have one cause. Name and Error are those of the oldest.
@@ -52,7 +53,7 @@ func (x *Call) failing() bool {
 
 // Problems groups the parked, the stalled and the failing invocations.
 func (c *Census) Problems() *Problems {
-	out, parked, failing := &Problems{OnDisk: c.ParkedOnDisk}, map[string]*Problem{}, map[string]*Problem{}
+	out, parked, failing := &Problems{OnDisk: c.ParkedOnDisk, Retrying: c.Runs.Retrying, Overdue: c.Runs.Overdue}, map[string]*Problem{}, map[string]*Problem{}
 	stalls := map[string]*Problem{}
 	of := make([]*Problem, len(c.Calls))
 	for i := len(c.Calls) - 1; i >= 0; i-- {

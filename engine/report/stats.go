@@ -157,6 +157,7 @@ type Totals struct {
 	Limits     []Limit
 	Unhosted   int // calls that are held up because no component has a type or method
 	Longest    time.Duration
+	Runs       RunCounts
 }
 
 // Totals returns the counts since the engine was opened, with the sums of a picture.

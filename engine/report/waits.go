@@ -112,7 +112,7 @@ type holderKey struct {
 // Waits draws the picture.
 func (c *Census) Waits() *Waits {
 	d := drawing{Census: c, groups: make([]*Group, len(c.Calls)), visited: make([]bool, len(c.Calls)), holders: map[holderKey]*Holder{}}
-	retrying := 0
+	retrying := c.Runs.Retrying
 	for i := range c.Calls {
 		x := &c.Calls[i]
 		if x.On >= 0 || x.Stop != nil && (x.InLine || x.stuck(c.At)) {

@@ -138,7 +138,11 @@ func (r *Run) endNextSleep() {
 	}
 	var first time.Time
 	for _, id := range r.stay.Awaits {
-		if m := r.attempt.e.history.find(id); m != nil && !m.Next.IsZero() && (first.IsZero() || m.Next.Before(first)) {
+		switch m := r.attempt.e.history.find(id); {
+		case m == nil || m.Next.IsZero():
+		case m.Note != engine.NoteSleep: // the run is retrying, and the operator means its tries
+			return
+		case first.IsZero() || m.Next.Before(first):
 			first = m.Next
 		}
 	}

@@ -26,6 +26,7 @@ type Run struct {
 	draws     map[string]int // counts the random values by their names
 	undoable  []undoable     // see openUndos
 	tooMany   bool           // the code has been told of the limit of steps
+	labels    runLabels
 
 	handovers
 	waits
@@ -74,6 +75,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	if r.replay.Fresh() {
 		r.inherited = e.history.newestResult()
 	}
+	r.loadLabels()
 	attempt.progressing()
 	attempt.run = r
 	r.watchForStall()
@@ -101,6 +103,7 @@ func (r *Run) cutPage() {
 	if page, ok := r.replay.CutPage(); ok {
 		r.keepLater(&page)
 	}
+	r.noteLabels()
 }
 
 // begin returns the record of a step, and the name under which the engine keeps its result. Outside of runs, with
@@ -203,7 +206,7 @@ func (r *Run) conclude(end ending) {
 	}
 	report := r.replay.TakeReport()
 	r.c.mu.Unlock()
-	_ = r.report(report) // if it is refused, so is the outcome
+	_ = cmp.Or(r.recordLabels(), r.report(report)) // if one is refused, so is the outcome
 }
 
 // parksFor reports whether the error with which a run ends is a bug, and no decision of its code. The run may be nil.

@@ -24,6 +24,7 @@ var Abilities = []string{
 	abilityEvents,
 	abilityDecode,
 	abilityDelegateUndo,
+	abilityOperate,
 	abilityWorkflows,
 	abilityReplay,
 }

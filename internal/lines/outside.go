@@ -21,7 +21,7 @@ type waiter func(context.Context) (*engine.Outcome, error)
 func (l *link) outside(m *Message) error {
 	switch m.Op {
 	case "check", "console", "call", "start", "attach", "select", "count", "find", "answer", "offer", "schedule", "unschedule", "publish", "subscribe", "unsubscribe":
-	case "holders", "stop", "status":
+	case "holders", "stop", "status", "operate":
 	default:
 		return unknownOp(m)
 	}
@@ -81,6 +81,8 @@ func (l *link) record(m *Message, alone bool) (waiter, error) {
 		return search(c, m), nil
 	case "holders", "stop":
 		return cancelRequest(c, m), nil
+	case "operate":
+		return operate(c, m), nil
 	case "status":
 		return status(c, m), nil
 	case "find":

@@ -147,6 +147,8 @@ func (r *run) take(m *Message) error {
 		r.answer(m, search(r.try.Component(), m))
 	case "holders", "stop":
 		r.answer(m, cancelRequest(r.try, m))
+	case "operate":
+		r.answer(m, operate(r.try.Component(), m))
 	case "status":
 		r.answer(m, status(r.try.Component(), m))
 	case "defer":

@@ -56,6 +56,7 @@ func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
 	case "ask", "close", "sleep", "patched", "drop_undos", "note", "answer", "find", "holders", "stop", "select", "count", "status":
+	case "label", "operate":
 	case "call", "start", "attach", "wait", "await":
 		w.release()
 	case "act", "acted":
@@ -91,6 +92,8 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 			wait.Abandon()
 			wait.stop()
 		}
+	case "label":
+		return w.steps.SetLabel(m.Name, m.Text)
 	case "park":
 		w.steps.Park(errors.New(cmp.Or(m.Error, &Problem{Message: "the application has parked the run"}).Message))
 	case "note":
@@ -123,6 +126,8 @@ func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused erro
 		return w.beginRead(ctx, m, attach(c, m))
 	case "select", "count":
 		return w.beginRead(ctx, m, search(c, m))
+	case "operate":
+		return w.beginRead(ctx, m, operate(c, m))
 	case "status":
 		return w.beginRead(ctx, m, status(c, m))
 	}

@@ -152,6 +152,9 @@ func (r *Run) Unreached() *Step {
 // Replaying reports whether an earlier attempt has run the code that runs now.
 func (r *Run) Replaying() bool { return !r.lastWasNew && r.ahead() != nil }
 
+// Behind reports whether the replay has not come to all recorded events, also while it runs an added step.
+func (r *Run) Behind() bool { return r.catchingUp() || r.Replaying() }
+
 // patch counts the calls of Patched with one name.
 type patch struct {
 	calls int

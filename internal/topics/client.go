@@ -47,7 +47,12 @@ func (c Client) UnsubscribeAll(ctx context.Context, a engine.Actor) error {
 // would bring the actor back. An error says that it may still come back: purge it again.
 func (c Client) Purge(ctx context.Context, a engine.Actor) error {
 	op := c.c.Session().Operator()
-	if err := op.Purge(ctx, a); err != nil {
+	return c.remove(ctx, a, func() error { return op.Purge(ctx, a) })
+}
+
+// remove calls purge, and ends the subscriptions of the actor.
+func (c Client) remove(ctx context.Context, a engine.Actor, purge func() error) error {
+	if err := purge(); err != nil {
 		return err
 	}
 	if !c.hosted() { // only the recorded state is available
@@ -60,7 +65,7 @@ func (c Client) Purge(ctx context.Context, a engine.Actor) error {
 	if err != nil || !found {
 		return err
 	}
-	return op.Purge(ctx, a) // events published meanwhile
+	return purge() // events published meanwhile
 }
 
 // hosted reports whether a living component hosts subscribers.
@@ -217,11 +222,13 @@ func EachOfType(ctx context.Context, s engine.Session, typ string, do func(Subsc
 
 // Erase is Purge followed by [engine.Erase], also for the actor that keeps its subscriptions.
 func (c Client) Erase(ctx context.Context, a engine.Actor) (engine.Erasure, error) {
-	if err := c.Purge(ctx, a); err != nil {
-		return engine.Erasure{}, err
-	}
+	var done engine.Erasure
 	op := c.c.Session().Operator()
-	done, err := engine.Erase(ctx, op, a)
+	err := c.remove(ctx, a, func() error { // a purge would free the id of a run
+		part, err := engine.Erase(ctx, op, a)
+		done = engine.Erasure{Invocations: done.Invocations + part.Invocations, FilesBy: part.FilesBy}
+		return err
+	})
 	if err != nil {
 		return done, err
 	}

@@ -45,6 +45,7 @@ func (m *Call) fields(c *coder) {
 	c.flag(41, &m.NamedWait)
 	c.flag(42, &m.CleansUp)
 	repeated(c, 43, &m.Unseen, id)
+	rare(c, 45, &m.Condition)
 }
 
 func (m *Reply) fields(c *coder) {

@@ -202,6 +202,8 @@ type Call struct {
 	Person  string // of an act: see engine.WithPerson
 	Search  *engine.Search
 
+	Condition *engine.Condition // of an act
+
 	Permit   *engine.Permit
 	Name     string // of a limit or a reminder; of OpResume, the engine.Acceptance
 	Override engine.Override

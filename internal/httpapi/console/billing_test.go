@@ -70,6 +70,7 @@ func billing(t *testing.T) *shop {
 	pawl.Register[Run](app)
 	pawl.Register[Customer](app)
 	pawl.RegisterWorkflow(app, "trial", trial)
+	pawl.RegisterWorkflow(app, "parcel", parcel())
 	s.must(app.Start(t.Context()))
 	server := httptest.NewServer(app.Console())
 	t.Cleanup(server.Close)

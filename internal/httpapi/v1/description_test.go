@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/pb33f/libopenapi/datamodel"
-	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
@@ -208,6 +207,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{202, "POST", "/v1/workflows/{type}/{id}", "/v1/workflows/echo/a", "1"},
 		{204, "POST", "/v1/workflows/{type}/{id}/offers/{name}", "/v1/workflows/echo/b/offers/paid", `{"input":1,"value":2}`},
 		{200, "GET", inv + "/outcome", "/v1/invocations/echo%2Fa/outcome?wait=1m", ""},
+		{200, "GET", inv + "/steps", "/v1/invocations/echo%2Fa/steps", ""},
 		{200, "POST", "/v1/invocations", "/v1/invocations", `{"type": "Box", "id": "a", "method": "Add", "input": 1}`},
 		{202, "POST", "/v1/invocations", "/v1/invocations", `{"type": "Box", "id": "a", "method": "Add", "input": 1, "verb": "tell"}`},
 		{200, "GET", "/v1/invocations", "/v1/invocations?limit=2&type=Box", ""},

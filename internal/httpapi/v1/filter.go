@@ -12,7 +12,7 @@ import (
 )
 
 // filter lists the parameters that select invocations.
-const filter = "type id prefix method status form root key error cause since until"
+const filter = "type id prefix method status form root key error cause since until label at release"
 
 // queryOf reads the filter, and the order.
 func queryOf(v url.Values) (q engine.Query, err error) {
@@ -22,7 +22,10 @@ func queryOf(v url.Values) (q engine.Query, err error) {
 	}
 	q = engine.Query{
 		Type: v.Get("type"), ID: v.Get("id"), Prefix: v.Get("prefix"), Method: v.Get("method"), Status: engine.Status(v.Get("status")),
-		Key: v.Get("key"), Error: v.Get("error"), Cause: v.Get("cause"), Order: engine.Order(v.Get("order")),
+		Key: v.Get("key"), Error: v.Get("error"), Cause: v.Get("cause"), Order: engine.Order(v.Get("order")), At: v.Get("at"), Release: v.Get("release"),
+	}
+	if q.Labels, err = engine.ParseLabelFilter(strings.Join(v["label"], ",")); err != nil {
+		return q, err
 	}
 	if _, err := among(v, "status", engine.Statuses...); err != nil {
 		return q, err

@@ -256,8 +256,10 @@ func body(r *http.Request, v any) error {
 }
 
 // limit reads the query parameter limit.
-func limit(r *http.Request) (int, error) {
-	const standard, most = 100, 1000
+func limit(r *http.Request) (int, error) { return limitUpTo(r, 1000) }
+
+func limitUpTo(r *http.Request, most int) (int, error) {
+	const standard = 100
 	text := r.URL.Query().Get("limit")
 	if text == "" {
 		return standard, nil

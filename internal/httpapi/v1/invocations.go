@@ -11,13 +11,20 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
+// A page of invocations is one snapshot, and an invocation that goes on between two pages may be on neither. So a page may be long.
+const (
+	// MostInvocations is the largest limit of such a page.
+	MostInvocations = 10_000
+	mostPageBytes   = 64 << 20 // of inputs and results
+)
+
 // listInvocations serves GET /v1/invocations, newest first.
 func (h *Handler) listInvocations(w http.ResponseWriter, r *http.Request) error {
 	q, err := queryOf(r.URL.Query())
 	if err != nil {
 		return err
 	}
-	n, err := limit(r)
+	n, err := limitUpTo(r, MostInvocations)
 	if err != nil {
 		return err
 	}
@@ -34,15 +41,17 @@ func (h *Handler) listInvocations(w http.ResponseWriter, r *http.Request) error 
 	}
 	p := Page[Invocation]{Items: []Invocation{}}
 	var last engine.Cursor
+	size := 0
 	for in, err := range h.rt.Session().Operator().Invocations(r.Context(), q) {
 		if err != nil {
 			return err
 		}
-		if len(p.Items) == n {
+		if len(p.Items) == n || size > mostPageBytes && q.Order == "" {
 			p.Next = fmt.Sprintf("%d.%d", last.At, last.N)
 			break
 		}
-		p.Items, last = append(p.Items, invocationOf(&in)), in.Cursor
+		item := invocationOf(&in)
+		p.Items, last, size = append(p.Items, item), in.Cursor, size+len(item.Input)+len(item.Value)
 	}
 	if err := h.settle(w, r); err != nil {
 		return err
@@ -69,7 +78,7 @@ func (h *Handler) getInvocation(w http.ResponseWriter, r *http.Request) error {
 	}
 	in, err := h.rt.Session().Operator().Invocation(r.Context(), id)
 	if err != nil {
-		return h.gone(id, err)
+		return h.gone(r.PathValue("inv"), id, err)
 	}
 	if err := h.settle(w, r); err != nil {
 		return err
@@ -91,7 +100,7 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 	}
 	in, err := h.rt.Session().Operator().Invocation(r.Context(), id)
 	if err != nil {
-		return h.gone(id, err)
+		return h.gone(r.PathValue("inv"), id, err)
 	}
 	w.Header().Set(HeaderInvocation, id.String())
 	if in.Status.Over() || in.Status == engine.StatusParked {
@@ -107,7 +116,7 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 	ctx, cancel := context.WithTimeout(r.Context(), min(wait, h.cfg.MaxWait))
 	defer cancel()
 	if err := h.await(ctx, w, r, h.rt.Attach(id)); err != nil {
-		return h.gone(id, err)
+		return h.gone(r.PathValue("inv"), id, err)
 	}
 	return nil
 }
@@ -130,13 +139,13 @@ func (h *Handler) endedAs(w http.ResponseWriter, in *engine.Info, id engine.ID) 
 }
 
 // gone tells an invocation that is no longer kept from one that is not known, as far as
-// that can be told: an id that this session has drawn did exist.
-func (h *Handler) gone(id engine.ID, err error) error {
+// that can be told: an id that this session has drawn did exist. Name is the id as the request has it.
+func (h *Handler) gone(name string, id engine.ID, err error) error {
 	p := problemOf(err)
 	if p.Code != engine.ErrNotFound || p.Kind != KindPawl {
 		return err
 	}
-	p.Detail, p.Invocation = "there is no invocation "+id.String()+", or it ended too long ago", id.String()
+	p.Detail, p.Invocation = "there is no invocation "+name+", or it ended too long ago", id.String()
 	if h.rt.Session().NewID().Follows(id) {
 		p.Status = http.StatusGone
 		p.Detail = id.String() + " is no longer kept: it has ended, and its outcome was dropped after the retention time"

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"strings"
 	"sync"
 	"time"
 
@@ -22,6 +21,10 @@ type Many struct {
 	IDs    []string          `json:"ids,omitempty"`
 	Filter map[string]string `json:"filter,omitempty"`
 	DryRun bool              `json:"dry_run,omitempty"`
+	// If is a filter that must still select each of IDs at its act. A dry run leaves out the others.
+	If map[string]string `json:"if,omitempty"`
+	// Shown has ActedOn.Shown of a dry run by the ids. The act is refused for an invocation that has gone on since.
+	Shown map[string]string `json:"shown,omitempty"`
 	Cancel
 	Answer
 	Resume
@@ -51,6 +54,10 @@ type ActedOn struct {
 	Status engine.Status `json:"status,omitempty"`
 	// Invocation describes one that a dry run selects, without its input and value.
 	Invocation *Invocation `json:"invocation,omitempty"`
+	// Shown stands for the state in which a dry run has found it.
+	Shown string `json:"shown,omitempty"`
+
+	condition engine.Condition
 }
 
 // bulk is an act on many invocations.
@@ -62,6 +69,8 @@ type bulk struct {
 	atOnce int
 	// namedReports is true if a filter selects no reports of unused effects, so that an operator has to name them.
 	namedReports bool
+	// anyStep is true if the act means the same at each step, so that an invocation may go on within the filter.
+	anyStep bool
 }
 
 func notOver(s engine.Status) bool { return !s.Over() }
@@ -71,10 +80,10 @@ func isParked(s engine.Status) bool { return s == engine.StatusParked }
 func isRetrying(s engine.Status) bool { return s == engine.StatusRetrying }
 
 var bulks = map[string]bulk{
-	"cancel": {on: notOver, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
+	"cancel": {on: notOver, anyStep: true, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
 		err := op.Cancel(ctx, id, in.reason(), in.Force)
 		if errors.Is(err, engine.ErrNotFound) {
-			if info, _ := op.Invocation(ctx, id); info.Status == engine.StatusCanceled { // with its caller
+			if info, _ := op.Invocation(ctx, id); info.Status == engine.StatusCanceled || info.Canceled != "" { // with its caller
 				return nil
 			}
 		}
@@ -89,7 +98,7 @@ var bulks = map[string]bulk{
 	"skip": {on: isParked, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
 		return op.Skip(ctx, id)
 	}},
-	"answer": {on: notOver, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
+	"answer": {on: notOver, anyStep: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
 		o, err := in.outcome()
 		if err != nil {
 			return err
@@ -145,57 +154,6 @@ func (h *Handler) many(verb string) serve {
 	}
 }
 
-// chosen are the invocations that a request names, or whose filter selects.
-func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) (list []ActedOn, err error) {
-	if len(in.IDs) > 0 {
-		if len(in.Filter) > 0 {
-			return nil, problem(CodeBadRequest, "either ids or a filter")
-		}
-		return h.named(ctx, in)
-	}
-	q, err := in.query()
-	if err != nil {
-		return nil, err
-	}
-	for info, err := range h.rt.Session().Operator().Invocations(ctx, q) {
-		if err != nil {
-			return nil, err
-		}
-		if (q.Status != "" || b.on(info.Status)) && !(b.namedReports && info.Request.IsReport()) {
-			list = append(list, in.selects(&info))
-		}
-	}
-	return list, nil
-}
-
-// named are the invocations that a request names. It returns an error if one of them is
-// unknown, so that a slip of the keyboard does nothing.
-func (h *Handler) named(ctx context.Context, in *Many) (list []ActedOn, err error) {
-	for _, text := range in.IDs {
-		id, err := h.parseID(text)
-		if err != nil {
-			return nil, err
-		}
-		info, err := h.rt.Session().Operator().Invocation(ctx, id)
-		if err != nil {
-			return nil, h.gone(id, err)
-		}
-		list = append(list, in.selects(&info))
-	}
-	return list, nil
-}
-
-// selects describes an invocation before the act.
-func (m *Many) selects(info *engine.Info) ActedOn {
-	one := ActedOn{ID: info.Request.ID.String(), Status: info.Status}
-	if m.DryRun {
-		all := invocationOf(info)
-		all.Input, all.Value = nil, nil
-		one.Invocation = &all
-	}
-	return one
-}
-
 // actOnAll does the act on all of list, and sets their statuses after it, or why it was
 // refused.
 func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error, in *Many, b *bulk) {
@@ -205,7 +163,7 @@ func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error
 	for i := range list {
 		turns <- struct{}{}
 		acts.Go(func() {
-			list[i].Status, refusals[i] = h.actOn(ctx, op, list[i].ID, in, b)
+			list[i].Status, refusals[i] = h.actOn(engine.WithCondition(ctx, &list[i].condition), op, list[i].ID, in, b)
 			<-turns
 		})
 	}
@@ -219,33 +177,13 @@ func (h *Handler) actOn(ctx context.Context, op engine.Operator, text string, in
 		return "", err
 	}
 	if err := b.do(ctx, op, id, in); err != nil {
-		return "", h.unfit(ctx, id, err)
+		return "", h.unfit(ctx, text, id, err)
 	}
 	info, err := op.Invocation(ctx, id)
 	if errors.Is(err, engine.ErrNotFound) {
 		return "", nil
 	}
 	return info.Status, err
-}
-
-// query reads the filter.
-func (m *Many) query() (engine.Query, error) {
-	const known = " " + filter + " "
-	values := map[string][]string{}
-	for k, v := range m.Filter {
-		if !strings.Contains(known, " "+k+" ") {
-			return engine.Query{}, problem(CodeBadRequest, "filter %s: it is one of%s", k, known)
-		}
-		values[k] = []string{v}
-		if err := selects(k, values[k]); err != nil {
-			return engine.Query{}, err
-		}
-	}
-	q, err := queryOf(values)
-	if err == nil && q == (engine.Query{}) {
-		err = problem(CodeBadRequest, "ids and an empty filter, which would select all: give either ids or a filter")
-	}
-	return q, err
 }
 
 func (c *Cancel) reason() string {

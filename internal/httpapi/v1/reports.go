@@ -24,7 +24,7 @@ func (h *Handler) report(subject engine.Subject) serve {
 		b, err := h.rt.Session().Operator().Report(r.Context(), q)
 		switch {
 		case err != nil && !q.Invocation.IsZero():
-			return h.gone(q.Invocation, err)
+			return h.gone(r.PathValue("inv"), q.Invocation, err)
 		case err != nil:
 			return err
 		}
@@ -45,14 +45,14 @@ func (h *Handler) inquiryOf(r *http.Request, subject engine.Subject) (q engine.I
 	}
 	switch subject {
 	case engine.SubjectWaits:
-		if v.Has("at") {
+		if q.Query.At = ""; v.Has("at") { // here it is a time
 			q.At, err = moment("at", v.Get("at"))
 		}
 	case engine.SubjectStats:
 		if q.Window, err = duration(cmp.Or(v.Get("window"), "10m")); err != nil || q.Window < time.Second || q.Window > report.MaxWindow {
 			err = problem(CodeBadRequest, "window=%s: use a duration of at most 24h, such as 10m", v.Get("window"))
 		}
-	case engine.SubjectHistory:
+	case engine.SubjectHistory, engine.SubjectSteps:
 		q.Invocation, err = h.idOf(r)
 	case engine.SubjectStory:
 		if q.Query.Type, q.Query.ID = r.PathValue("type"), r.PathValue("id"); q.Query.Type == "" {

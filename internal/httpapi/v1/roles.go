@@ -33,7 +33,7 @@ var sights = map[string]sight{
 	"/v1/components": document, "/v1/components:history": document, "/v1/types": document, "/v1/types/{type}": document,
 	"/v1/events:latest": document, "/v1/topics/{topic}": document, "/v1/questions": document, "/v1/questions/{question}": document,
 	"/v1/invocations": document, "/v1/invocations:count": document, "/v1/invocations/{inv}": document,
-	"/v1/invocations/{inv}/tree": document, "/v1/invocations/{inv}/history": document,
+	"/v1/invocations/{inv}/tree": document, "/v1/invocations/{inv}/history": document, "/v1/invocations/{inv}/steps": document,
 	"/v1/invocations/{inv}/story": document, "/v1/actors/{type}/{id}/story": document, "/v1/search": document,
 	"/v1/offers": document, "/v1/history": document, "/v1/indexes": document, "/v1/actors:count": rawPayload,
 	"/v1/actors": document, "/v1/actors/{type}/{id}": document, "/v1/actors/{type}/{id}/history": document,
@@ -46,7 +46,7 @@ var sights = map[string]sight{
 }
 
 // payloadMembers are the members of documents that a monitor does not see.
-var payloadMembers = []string{"input", "value", "old", "entry", "entries", "data", "stack", "subject"}
+var payloadMembers = []string{"input", "value", "old", "entry", "entries", "data", "stack", "subject", "excerpt", "labels"}
 
 // admit returns the handler of a route that checks the sender's role first.
 func (h *Handler) admit(d *described) serve {
@@ -66,7 +66,7 @@ func (h *Handler) admit(d *described) serve {
 			return forbid(v, "only an operator may "+d.method+" "+d.path)
 		case v.Role != access.Operator && strings.HasPrefix(r.PathValue("type"), "\x00"):
 			return forbid(v, "only an operator may read the engine's own actors")
-		case v.Role == access.Monitor && (kind == rawPayload || r.URL.Query().Has("where")):
+		case v.Role == access.Monitor && (kind == rawPayload || r.URL.Query().Has("where") || r.URL.Query().Has("label")):
 			return forbid(v, "it sees no inputs, results or state")
 		case kind == closed && v.Name != "":
 			h.cfg.Logger.Info("request of an operator", "person", v.Name, "method", r.Method, "path", r.URL.EscapedPath())

@@ -44,7 +44,11 @@ func (h *Handler) cancelHolders(w http.ResponseWriter, r *http.Request) error {
 
 // stop is a soft cancel. It refuses an unknown invocation, which the engine would ignore.
 func (h *Handler) stop(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
-	if _, err := op.Invocation(ctx, id); err != nil {
+	info, err := op.Invocation(ctx, id)
+	if err == nil && !info.Status.Over() {
+		err = engine.ConditionOf(ctx).Check(&info, h.rt.Session().Origin())
+	}
+	if err != nil {
 		return err
 	}
 	return h.rt.Stop(ctx, []engine.ID{id}, in.reason())

@@ -52,6 +52,7 @@ func (h *Handler) table() []described {
 		{"POST", "/v1/invocations:answer", h.many("answer"), "End many invocations with an outcome of one's own", "", Many{}, Acted{}, 0},
 		{"GET", inv, h.getInvocation, "One invocation", "", nil, Invocation{}, 0},
 		{"GET", inv + "/tree", h.tree, "Who waits for whom, from the outermost caller", "", nil, Tree{}, 0},
+		{"GET", inv + "/steps", h.report(engine.SubjectSteps), "The steps of a workflow's run, with their inputs, results, tries and times", "", nil, report.Timeline{}, 0},
 		{"GET", inv + "/outcome", h.outcome, "The outcome; a long poll", "wait", nil, result{}, 0},
 		{"POST", inv + "/cancel", h.cancel, "End an invocation with the error canceled", "", Cancel{}, acted{}, 0},
 		{"POST", inv + "/answer", h.answer, "End an invocation with an outcome of one's own", "", Answer{}, acted{}, 0},

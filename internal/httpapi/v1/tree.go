@@ -28,7 +28,7 @@ func (h *Handler) tree(w http.ResponseWriter, r *http.Request) error {
 	op := h.rt.Session().Operator()
 	in, err := op.Invocation(r.Context(), id)
 	if err != nil {
-		return h.gone(id, err)
+		return h.gone(r.PathValue("inv"), id, err)
 	}
 	if root := in.Request.Root().ID; root != id {
 		if above, err := op.Invocation(r.Context(), root); err == nil {

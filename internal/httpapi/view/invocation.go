@@ -5,6 +5,7 @@ package view
 import (
 	"encoding/base64"
 	"encoding/json"
+	"maps"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -59,6 +60,11 @@ type Invocation struct {
 	DelegateOf   string `json:"delegate_of,omitempty"`
 	DelegateName string `json:"delegate_name,omitempty"`
 
+	Labels  map[string]string `json:"labels,omitempty"`
+	Release string            `json:"release,omitempty"`
+	At      []string          `json:"at,omitempty"`
+	Steps   int               `json:"steps,omitempty"`
+
 	Form      string `json:"form"`
 	Step      int    `json:"step"`
 	Caller    string `json:"caller,omitempty"`
@@ -86,6 +92,10 @@ func Of(in *engine.Info) Invocation {
 		Created: r.Created, Due: r.NotBefore, Deadline: r.Deadline(), Began: in.Began, Ran: in.Ran, Ended: in.Ended,
 		Before: in.Before, WaitsFor: texts(in.WaitsFor), Callees: texts(in.Callees), Paused: in.Paused, Missing: in.Missing,
 		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Component, Input: JSON(r.Payload),
+		Release: in.Release, At: in.At, Steps: in.Steps,
+	}
+	if in.Labels != "" {
+		out.Labels = maps.Collect(in.Labels.All)
 	}
 	out.addProgress(in)
 	for _, w := range in.Waits {

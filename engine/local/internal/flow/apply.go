@@ -172,7 +172,7 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	}
 	f.answer(p, parent, engine.Response{ID: p.Request.ID, Outcome: x.Outcome, At: at})
 	f.complete(p.Request, at)
-	f.keepRun(p, x)
+	f.keepRun(p, x, at)
 	if x.Flags&record.FlagKept != 0 {
 		f.keepFailed(p, x, at)
 	} else if !f.Live {
@@ -257,7 +257,7 @@ func (f *Flow) Conclude(p *Pending, x *record.Ending, at engine.Position) {
 	f.leaveEvents(p, x)
 	f.settle(p)
 	f.complete(p.Request, at)
-	f.keepRun(p, x)
+	f.keepRun(p, x, at)
 }
 
 // Purge applies the op purged: the state and the reminders of an actor are dropped. Its

@@ -36,6 +36,7 @@ func (f *Flow) store(p *Pending) (row []byte) {
 	id, taken := p.Request.ID, p.Taken()
 	row = taken.Encode()
 	f.Ledger.Stored.Add(id, p.Cursor(), row)
+	f.StoredRuns.add(p)
 	if p.waiter != nil {
 		f.Watchers[id] = append(p.waiters, p.waiter)
 	}
@@ -74,6 +75,7 @@ func (f *Flow) load(row []byte, at engine.Position) error {
 func (f *Flow) TakeIn(p *Pending, at engine.Position) {
 	id := p.Request.ID
 	f.Ledger.Stored.Remove(id, p.Cursor())
+	f.StoredRuns.remove(p)
 	for _, m := range f.Watchers[id] {
 		p.wait(m)
 	}

@@ -8,22 +8,25 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 )
 
-// TakeCensus counts the requests from the newest to the oldest. It follows each request to the end of its chain at once,
-// so every link and every holder was one when it was noted. It calls between after each request, which reports whether
-// the flow may have changed.
-func (f *Flow) TakeCensus(census *report.Census, between func() (changed bool)) {
-	changed := false
-	c := &counter{Census: census, f: f, between: func() { changed = between() || changed }}
-	c.Backlog, c.ParkedOnDisk, c.Changes = f.Ledger.Backlog.Queued.Count, f.Ledger.Failed.Len(), f.Comings
-	for p := f.list.behind(engine.Cursor{}); p != nil; changed = false {
-		place := p.Cursor()
-		c.follow(p)
-		c.between()
-		if changed {
-			p = f.list.behind(place)
-		} else {
-			p = p.near.older
+// TakeCensus counts the requests that are in memory now, from the newest to the oldest, and the runs that are stored now. It
+// follows each request to the end of its chain at once, so every link and every holder was one when it was noted. It calls
+// between after each request, which lets the flow change.
+func (f *Flow) TakeCensus(census *report.Census, between func()) {
+	c := &counter{Census: census, f: f, between: between}
+	c.Backlog, c.ParkedOnDisk, c.OnDisk, c.Changes = f.Ledger.Backlog.Queued.Count, f.Ledger.Failed.Len(), f.Ledger.Stored.Len(), f.Comings
+	walk := f.BeginWalk(engine.Cursor{})
+	defer walk.End()
+	f.StoredRuns.addTo(census, between)
+	for p, _ := walk.Next(); p != nil; p, _ = walk.Next() {
+		switch {
+		case p.Status == Ended:
+		case p.Status == InFlow && f.Requests[p.Request.ID] != p:
+			c.Backlog, c.OnDisk = c.Backlog+1, c.OnDisk+1
+		default:
+			p.countInMemory(&c.Runs, c.At)
+			c.follow(p)
 		}
+		between()
 	}
 }
 

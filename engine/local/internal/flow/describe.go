@@ -59,6 +59,7 @@ func (p *Pending) Tried() uint32 {
 // Brief describes p, except for the fields that relate adds. The engine's mu is held.
 func (p *Pending) Brief(now time.Time) engine.Info {
 	in := engine.Info{Request: p.Request, Attempts: p.Tried(), Lost: p.Lost, Cursor: p.Cursor()}
+	in.Labels, in.Release = p.labelsAndRelease()
 	if p.Component != nil {
 		in.Component = p.Component.Name
 	}

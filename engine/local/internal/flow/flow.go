@@ -101,6 +101,8 @@ type volatile struct {
 	Sweeping bool
 	// Watchers has the components that wait for the outcome of a stored invocation.
 	Watchers map[engine.ID][]*Member
+	// StoredRuns is nil until a census needs it.
+	StoredRuns *StoredRuns
 	// Awaited has the open questions for which a running attempt waits, each with its rivals.
 	Awaited map[engine.ID][]engine.ID
 	// Nudged lists the slots of such questions, in which the next sweep has to look for offers.

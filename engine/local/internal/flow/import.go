@@ -52,7 +52,7 @@ func (f *Flow) replayImported(b []byte, at engine.Position) error {
 			f.Places = max(f.Places, places)
 		}
 		rows := f.Importing.Rows
-		f.Importing = nil
+		f.Importing, f.StoredRuns = nil, nil
 		for _, s := range rows {
 			f.Rows.add(s.p)
 		}

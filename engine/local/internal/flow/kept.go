@@ -33,6 +33,11 @@ type Kept struct {
 	final bool
 
 	failing *setback // the last failed try of an action that has no other outcome; of a sleep, only its end
+
+	// The remaining fields only serve the timeline of a run.
+
+	failedTries uint32 // of an action, before the try that has the outcome
+	recordedAt  int64  // in Unix nanoseconds. A row has it only for a sleep, since the trail has the ends of actions
 }
 
 // keptKind says whether a kept outcome is that of a call, an action or a question.
@@ -120,6 +125,10 @@ func (f *Flow) keep(p *Pending, k Kept) {
 	i := p.positionOf(k.ID)
 	if i >= 0 {
 		k.renewed, k.fallback = p.Keeps[i].renewed, p.Keeps[i].fallback
+		k.failedTries += p.Keeps[i].failedTries
+		if p.Keeps[i].failed() && p.Keeps[i].ID != k.ID {
+			k.failedTries++
+		}
 		p.Keeps[i] = k
 	} else {
 		i, p.Keeps = len(p.Keeps), append(p.Keeps, k)
@@ -244,6 +253,10 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Flag(14, k.fallback)
 	w.Uint(15, uint64(k.when))
 	w.Str(16, k.envelope)
+	w.Uint(45, uint64(k.failedTries))
+	if k.kind == keptSleep {
+		w.Uint(46, uint64(k.recordedAt))
+	}
 	w.OutcomeBody(k.Outcome)
 	w.Shut(at)
 }
@@ -281,6 +294,10 @@ func decodeKept(b []byte) (k Kept, err error) {
 			if k.kind = keptKind(d.Num); d.Num >= uint64(len(notes)) {
 				return k, record.ErrBad
 			}
+		case 45:
+			k.failedTries = uint32(d.Num)
+		case 46:
+			k.recordedAt = int64(d.Num)
 		case 6:
 			o.Value = d.Bytes()
 		case 7:

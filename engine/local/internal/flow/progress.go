@@ -23,6 +23,9 @@ type owed struct {
 	parked     *parkedCall  // see parkedcalls.go
 	suspension *suspension  // nil unless the invocation is a suspended run
 	stay       *engine.Stay // see stay.go
+
+	labels  engine.Labels // see labels.go, as for release
+	release string
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.
@@ -110,6 +113,9 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	case op == record.OpStop:
 		f.applyCancel(p, x)
 		return nil
+	case op == record.OpWorkflow && x.Workflow == record.Erased:
+		f.KeepErased(x)
+		return nil
 	case p == nil:
 		return nil
 	}
@@ -120,6 +126,7 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	case record.OpReply:
 		f.reply(p, x, at)
 	case record.OpWorkflow:
+		p.relabel(x)
 		f.applyWorkflow(p, x, at)
 	case record.OpAsk:
 		f.dropHastened(p, x.ID)
@@ -153,6 +160,7 @@ func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
 // WriteProgress begins a record with the parts of g that p does not have. An answer that is
 // there already is appended to answers.
 func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
+	writeRelease(w, p)
 	for i := range g.Results {
 		r := &g.Results[i]
 		old := p.KeptOf(r.ID)

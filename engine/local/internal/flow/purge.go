@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -83,4 +84,18 @@ func (x *PurgedPart) Apply(f *Flow, at engine.Position) {
 // BusyError returns the error of a purge that meets the running invocation p.
 func BusyError(p *Pending) error {
 	return fmt.Errorf("purge %s: its invocation %s is running; cancel it first, with force if its code does not return", p.Request.Actor, p.Request.ID)
+}
+
+// ErasedFailure stands for the outcome of an erased invocation.
+var ErasedFailure = engine.Fail(engine.ErrNotFound, "the invocation has ended, and was erased with its actor")
+
+// KeepErased applies the op of an erased run, which may be nil: a start with its id finds ErasedFailure, and nothing else of the run.
+func (f *Flow) KeepErased(x *record.ProgressOp) {
+	if x == nil {
+		return
+	}
+	f.Ledger.Workflows.Keep(&ledger.EndedRun{
+		Request: &engine.Request{Frame: engine.Frame{ID: x.ID}, Step: 1, Keyed: true, Method: engine.WorkflowMethod},
+		Ending:  record.Ending{ID: x.ID, Step: 1, Outcome: &engine.Outcome{Failure: ErasedFailure}, Ended: x.When, Keep: x.Due.Sub(x.When)},
+	})
 }

@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"iter"
 	"math/bits"
 
 	"github.com/pawl-go/pawl/engine"
@@ -19,6 +18,7 @@ type recency struct {
 	last   engine.Cursor   // the newest place given
 	puts   uint64          // chooses the lanes
 	len    int
+	walks  []*Walk // that are under way
 }
 
 const (
@@ -100,6 +100,9 @@ func (l *recency) remove(p *Pending) {
 	if p.near.newer == nil && l.newest[0] != p {
 		return
 	}
+	for _, w := range l.walks {
+		w.leaves(p)
+	}
 	l.len--
 	for i := range int(p.lanes) + 1 {
 		at := p.lane(i)
@@ -129,12 +132,3 @@ func (l *recency) behind(c engine.Cursor) *Pending {
 
 // Cursor is where p stands in a list of invocations.
 func (p *Pending) Cursor() engine.Cursor { return engine.Cursor{At: p.At, N: p.nth} }
-
-// NewestFirst yields the requests in memory that are behind a place in lists. The flow must not change meanwhile.
-func (f *Flow) NewestFirst(behind engine.Cursor) iter.Seq[*Pending] {
-	return func(yield func(*Pending) bool) {
-		for p := f.list.behind(behind); p != nil && yield(p); {
-			p = p.near.older
-		}
-	}
-}

@@ -205,6 +205,9 @@ func (p *Taken) Encode() []byte {
 	if p.owed != nil && p.owed.stay != nil {
 		w.Progress(fieldStay, stayOp(engine.ID{}, p.owed.stay))
 	}
+	labels, release := p.labelsAndRelease()
+	w.Str(fieldLabels, string(labels))
+	w.Str(fieldRelease, release)
 	for _, u := range p.Undos() {
 		w.Progress(record.OpUndo, record.UndoOp(engine.ID{}, u))
 	}
@@ -305,6 +308,10 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			x, err := record.DecodeProgress(d.Body)
 			p.setStay(x)
 			d.Err = err
+		case fieldLabels:
+			p.owing().labels = engine.Labels(d.Body)
+		case fieldRelease:
+			p.owing().release = string(d.Body)
 		case fieldSuspension:
 			p.owing().suspension, d.Err = decodeSuspension(d.Body)
 		case record.OpStop:

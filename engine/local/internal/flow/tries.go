@@ -69,7 +69,7 @@ func (f *Flow) Retry(p *Pending, attempt uint32, s engine.Setback) {
 
 // result applies the op result.
 func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
-	k := Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, doubt: x.Kind.InDoubt(), kind: keptAction}
+	k := Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, doubt: x.Kind.InDoubt(), kind: keptAction, recordedAt: record.Nanos(x.When)}
 	switch x.Kind {
 	case record.TriesNow:
 		p.tryNow(x.Due)
@@ -105,6 +105,9 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 		cause := CauseOf(x.Out.Failure)
 		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
 		k.Outcome, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits}
+		if old := p.KeptOf(x.ID); old == nil || old.failing == nil || old.failing.tries != x.Tries { // a record may repeat a result
+			k.failedTries = 1
+		}
 		f.keep(p, k)
 	}
 	p.Setback = p.nextTry()
@@ -137,7 +140,7 @@ func (p *Pending) nextTry() (first *setback) {
 	return first
 }
 
-// tryNow makes the next attempt and the next tries of p due at now, and the sleep that would wake p next.
+// tryNow makes the next attempt and the next tries of p due at now. Without these it ends the sleep that would wake p next.
 func (p *Pending) tryNow(now time.Time) {
 	hurry := func(s *setback) *setback {
 		if s == nil || !s.next.After(now) {
@@ -147,7 +150,7 @@ func (p *Pending) tryNow(now time.Time) {
 	}
 	first := p.GoesOnAt(now)
 	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.kind != keptSleep || k.failing != nil && k.failing.next.Equal(first) {
+		if k := &p.Keeps[i]; k.kind != keptSleep || p.Setback == nil && k.failing != nil && k.failing.next.Equal(first) {
 			k.failing = hurry(k.failing)
 		}
 	}

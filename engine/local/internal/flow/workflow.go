@@ -44,7 +44,7 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 	case record.SleepBegins:
 		f.keep(p, Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, failing: &setback{next: x.Due}})
 	case record.Read, record.Sent, record.Delegated, record.SleepEnds:
-		f.keep(p, Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow]})
+		f.keep(p, Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], recordedAt: record.Nanos(x.When)})
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
 		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates}, x.Shielded)
@@ -254,12 +254,13 @@ func (f *Flow) KeepOf(p *Pending) time.Duration {
 }
 
 // keepRun stores the outcome of a run that has ended for good, so that a later start finds it. See also reopen.go.
-func (f *Flow) keepRun(p *Pending, x *record.Ending) {
+func (f *Flow) keepRun(p *Pending, x *record.Ending, at engine.Position) {
 	reopens := p.mayReopenAfter(x)
 	if !p.Request.IsRun() && !reopens || x.Flags&record.FlagKept != 0 || f.Importing != nil { // a backup has the ledger, and also outdated outcomes
 		return
 	}
-	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x}
+	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x, At: at}
+	ended.Labels, ended.Release = p.labelsAndRelease()
 	ended.Request.Payload, ended.Request.Delegation, ended.Keep = nil, nil, cmp.Or(x.Keep, engine.DefaultKeep)
 	f.Ledger.Workflows.Keep(&ended)
 	if reopens {

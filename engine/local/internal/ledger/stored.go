@@ -55,6 +55,9 @@ func (r Reader) Row(id engine.ID) ([]byte, error) {
 	return row, err
 }
 
+// ListedMaps are the maps that Row, Rows, Recent and EndedRuns read.
+var ListedMaps = []string{mapStored, mapRecent, mapQueued, mapEndedRuns}
+
 // Rows yields the rows of all stored invocations, in no order.
 func (r Reader) Rows(ctx context.Context) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {

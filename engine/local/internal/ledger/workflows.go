@@ -37,7 +37,17 @@ func (s *Workflows) Woken(t time.Time, run engine.ID) { s.due.Remove(t, wakeID(r
 type EndedRun struct {
 	Request *engine.Request // has no argument
 	record.Ending
+	Labels  engine.Labels // see engine.Info, as for Release
+	Release string
+	At      engine.Position // the record of the outcome; 0 in format 42
 }
+
+// The fields of these in an entry. They stand inside its request, where a build of format 42 skips them.
+const (
+	fieldLabels  = 45
+	fieldRelease = 46
+	fieldAt      = 47
+)
 
 // Lapses returns the time at which the id becomes free.
 func (x *EndedRun) Lapses() time.Time { return x.Ended.Add(x.Keep) }
@@ -47,6 +57,9 @@ func (s *Workflows) Keep(x *EndedRun) {
 	var w record.Encoder
 	at := w.Open(record.OpRequest)
 	w.RequestBody(x.Request, engine.ID{}, false)
+	w.Str(fieldLabels, string(x.Labels))
+	w.Str(fieldRelease, x.Release)
+	w.Uint(fieldAt, uint64(x.At))
 	w.Shut(at)
 	w.Outcome(record.OpOutcome, &x.Ending)
 	s.set(mapEndedRuns, idKey(x.ID), w.Buf)
@@ -67,11 +80,22 @@ func (r Reader) EndedRun(id engine.ID) (*EndedRun, error) {
 	if b == nil {
 		return nil, err
 	}
+	return decodeEndedRun(id, b)
+}
+
+// EndedRuns yields the ended runs that still have their ids, in no order.
+func (r Reader) EndedRuns(ctx context.Context) iter.Seq2[*EndedRun, error] {
+	return each(ctx, r, mapEndedRuns, "", "", largePage, func(c engine.Cell) (*EndedRun, error) { return decodeEndedRun(firstID(c.Entry), c.Value) })
+}
+
+func decodeEndedRun(id engine.ID, b []byte) (*EndedRun, error) {
+	x := &EndedRun{}
 	var request record.RequestOp
 	var outcome record.OutcomeOp
 	d := record.Decoder{Rest: b}
 	for d.Next() {
 		if d.Field == record.OpRequest {
+			x.decodeOwnFields(d.Body)
 			d.Err = request.Decode(d.Body, nil)
 		} else {
 			d.Err = outcome.Decode(d.Body)
@@ -80,7 +104,21 @@ func (r Reader) EndedRun(id engine.ID) (*EndedRun, error) {
 	if d.Err != nil || request.Request == nil || outcome.Outcome == nil {
 		return nil, record.ErrBad
 	}
-	return &EndedRun{request.LooseRequest(id), outcome.Ending}, nil
+	x.Request, x.Ending = request.LooseRequest(id), outcome.Ending
+	return x, nil
+}
+
+func (x *EndedRun) decodeOwnFields(request []byte) {
+	for d := (record.Decoder{Rest: request}); d.Next(); {
+		switch d.Field {
+		case fieldLabels:
+			x.Labels = engine.Labels(d.Body)
+		case fieldRelease:
+			x.Release = string(d.Body)
+		case fieldAt:
+			x.At = engine.Position(d.Num)
+		}
+	}
 }
 
 // RemoveRunEntry removes an entry of Due of the kind RunWakes or RunLapses.

@@ -42,6 +42,14 @@ const (
 	DropsUndos
 )
 
+// The kinds that only serve operators. A build of format 42 may skip them.
+const (
+	// BegunBy: a component with the version Name has begun the run.
+	BegunBy WorkflowKind = iota + 20
+	// Erased: the erased run ID, which has ended at When, keeps its id until Due.
+	Erased
+)
+
 // Redoes is an operator's redo from the step Name. Body has the run's row with its new results and undos, unless the record reopens
 // the run. Out.Value lists the ended children whose ids become free.
 const Redoes WorkflowKind = 24

@@ -1,7 +1,6 @@
 package views
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"sync"
@@ -51,7 +50,7 @@ func (v *Views) census() *report.Census {
 	if cap(c.Calls) < n || cap(c.Calls) > 4*n+smallCensus {
 		c.Calls = make([]report.Call, 0, n+n/4)
 	}
-	c.At, c.Calls, c.Lines = v.now(), c.Calls[:0], map[string]int{}
+	*c = report.Census{At: v.now(), Calls: c.Calls[:0], Lines: map[string]int{}}
 	w.acts, w.waits, w.problems = acts, nil, nil
 	v.src.TakeCensus(c)
 	w.finished = v.now()
@@ -115,39 +114,6 @@ func (v *Views) newestEnded(q *engine.Query) ([]report.Call, error) {
 	return w.ended, nil
 }
 
-// Count counts the invocations that a query selects.
-func (v *Views) Count(ctx context.Context, q *engine.Query) (*report.Counts, error) {
-	stored, more, err := v.src.StoredCalls(ctx, q)
-	if err != nil {
-		return nil, err
-	}
-	v.watch.Lock()
-	defer v.watch.Unlock()
-	ended, err := v.newestEnded(q)
-	n := report.Count(q, v.src.Origin(), v.census().Calls, stored, ended)
-	n.More, n.MoreWaiting = len(ended) == mostEnded || v.reachesPast(q), more
-	return n, err
-}
-
-// ActorsWith returns the first ids of the actors with requests that q selects.
-func (v *Views) ActorsWith(q *engine.Query, from string) (list [][]byte) {
-	v.watch.Lock()
-	defer v.watch.Unlock()
-	var ids []string
-	calls := v.census().Calls
-	report.Select(calls, q, v.src.Origin(), func(i int) {
-		if id := calls[i].Request.Actor.ID; id >= from {
-			ids = append(ids, id)
-		}
-	})
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
-	for _, id := range ids[:min(len(ids), max(0, q.Limit))] {
-		list = append(list, []byte(id))
-	}
-	return list
-}
-
 // WaitsAt returns the picture of the waits at a time, or the present picture for the zero time.
 func (v *Views) WaitsAt(t time.Time) (*report.Waits, error) {
 	w := &v.watch
@@ -182,5 +148,7 @@ func (v *Views) RecentProblems() *report.Problems {
 func (v *Views) Totals(readMeter func() *report.Reading) *report.Totals {
 	v.watch.Lock()
 	defer v.watch.Unlock()
-	return readMeter().Totals(v.waits(), v.problems())
+	t := readMeter().Totals(v.waits(), v.problems())
+	t.Runs = v.watch.census.Runs
+	return t
 }

@@ -21,10 +21,13 @@
 //	V3 All that this package keeps is a bounded cache, which may be dropped at any time. The exceptions are the
 //	   pictures of the last ten minutes' waits, and the marks in [Erased].
 //	V4 Every record is read through [Erased.Strip], so no view shows erased data.
+//	V5 A list or a count reads one [Snapshot], so it has each invocation once, whether that is in memory or on disk.
 //
 // # The files
 //
 //	invocations, order, census   lists, counts, waits and problems
+//	count, stored, endedruns     the parts of these that read the ledger
+//	timeline                     the steps of a run
 //	events                       records as events
 //	history, story, tree         one invocation or actor over time; reading caches these
 //	search                       the search box of the console

@@ -9,17 +9,15 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/queue"
 )
 
-// erasedFailure stands for the outcome of an erased invocation.
-var erasedFailure = engine.Fail(engine.ErrNotFound, "the invocation has ended, and was erased with its actor")
-
 func isErased(f *engine.Failure) bool {
-	return f != nil && f.Kind == erasedFailure.Kind && f.Message == erasedFailure.Message && f.Invocation == ""
+	return f != nil && f.Kind == flow.ErasedFailure.Kind && f.Message == flow.ErasedFailure.Message && f.Invocation == ""
 }
 
 // Erased has the marks of the ledger in memory. It is safe for concurrent use.
@@ -88,7 +86,7 @@ func (x *Erased) Strip(rec []byte, at engine.Position) []byte {
 		}
 		changed = true
 		if o := (record.OutcomeOp{}); d.Field == record.OpOutcome && o.Peek(d.Body) == nil && o.Tail == nil {
-			w.Outcome(record.OpOutcome, &record.Ending{ID: o.ID, Step: o.Step, Ended: o.Ended, Finger: o.Finger, Outcome: &engine.Outcome{Failure: erasedFailure}})
+			w.Outcome(record.OpOutcome, &record.Ending{ID: o.ID, Step: o.Step, Ended: o.Ended, Finger: o.Finger, Outcome: &engine.Outcome{Failure: flow.ErasedFailure}})
 		}
 	}
 }

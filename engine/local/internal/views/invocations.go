@@ -36,46 +36,57 @@ func (v *Views) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engin
 	}
 }
 
-// each calls give for every invocation that q selects, newest first, until it returns
-// false.
-func (v *Views) each(ctx context.Context, q *engine.Query, give func(*engine.Info) bool) error {
-	if q.Order != "" {
-		return v.eachInOrder(ctx, q, give)
+// each calls give for every invocation that q selects, newest first, until it returns false. It leaves out the stored ones.
+func (v *Views) each(ctx context.Context, s Snapshot, q *engine.Query, give func(*engine.Info) bool) error {
+	open, ended := &openList{v: v, s: s, q: q}, v.endedInfos
+	if q.FiltersRuns() {
+		ended = v.endedRunsInOrder
 	}
-	known := &openList{next: v.src.InMemory(q)}
-	if err := known.fill(); err != nil { // before the ended ones, so that one that ends meanwhile is not missed
-		return err
-	}
-	for ended, err := range v.endedFor(ctx, q) {
-		if !q.HasEnded() {
-			break
-		}
-		if err == nil {
-			err = ctx.Err()
-		}
+	for in, err := range ended(ctx, s, q) {
 		if err != nil {
 			return err
 		}
-		if more, err := known.give(ended.Cursor(), give); !more || err != nil {
+		if more, err := open.give(in.Cursor, give); !more || err != nil {
 			return err
 		}
-		if q.Key != "" && !v.src.Origin().HasKey(ended.ID, q.Key) {
-			continue
-		}
-		in, ok, err := v.endedInfo(ended.Entry)
-		if err != nil {
-			return err
-		}
-		if !ok || !q.Selects(in, v.src.Origin()) {
-			continue
-		}
-		in.Cursor = ended.Cursor()
-		if !give(in) {
+		if in.Request != nil && !give(in) {
 			return nil
 		}
 	}
-	_, err := known.give(engine.Cursor{}, give)
+	_, err := open.give(engine.Cursor{}, give)
 	return err
+}
+
+// endedInfos yields the invocations that had ended at a snapshot, the last ended first. One that q does not select has only its place.
+func (v *Views) endedInfos(ctx context.Context, s Snapshot, q *engine.Query) iter.Seq2[*engine.Info, error] {
+	return func(yield func(*engine.Info, error) bool) {
+		if !q.HasEnded() {
+			return
+		}
+		var unselected engine.Info
+		for x, err := range v.endedFor(ctx, q) {
+			var in *engine.Info
+			if err = cmp.Or(err, ctx.Err()); err == nil && x.At <= s.At() {
+				in, err = v.selectEnded(x.Entry, q)
+			}
+			in = cmp.Or(in, &unselected)
+			if in.Cursor = x.Cursor(); !yield(in, err) {
+				return
+			}
+		}
+	}
+}
+
+// selectEnded describes an ended invocation if q selects it, and returns nil otherwise.
+func (v *Views) selectEnded(x completed.Entry, q *engine.Query) (*engine.Info, error) {
+	if q.Key != "" && !v.src.Origin().HasKey(x.ID, q.Key) {
+		return nil, nil
+	}
+	in, ok, err := v.endedInfo(x)
+	if !ok || !q.Selects(in, v.src.Origin()) {
+		return nil, err
+	}
+	return in, v.completeEndedRun(in)
 }
 
 // Invocation is engine.Operator.Invocation.
@@ -86,6 +97,11 @@ func (v *Views) Invocation(id engine.ID) (engine.Info, error) {
 		}
 		return in, err
 	}
+	return v.endedInvocation(id)
+}
+
+// endedInvocation is Invocation for one that has ended.
+func (v *Views) endedInvocation(id engine.ID) (engine.Info, error) {
 	at, err := v.FindEnded(id)
 	if err != nil {
 		return engine.Info{}, err
@@ -96,14 +112,17 @@ func (v *Views) Invocation(id engine.ID) (engine.Info, error) {
 			return engine.Info{}, err
 		}
 		if ok {
-			return *in, nil
+			err = v.completeEndedRun(in)
+			return *in, err
 		}
 	}
 	run, err := v.src.EndedRun(id)
-	if run == nil {
+	if run == nil || isErased(run.Outcome.Failure) {
 		return engine.Info{}, cmp.Or(err, NotFound(id))
 	}
-	return *infoOfEnded(run.Request, &run.Ending), nil
+	in := infoOfEndedRun(run)
+	err = v.addFailedSteps(in)
+	return *in, err
 }
 
 // endedInfo reads an ended invocation from the journal; ok is false if it is
@@ -154,8 +173,8 @@ func infoOfEnded(r *engine.Request, f *record.Ending) *engine.Info {
 	return in
 }
 
-// isLast reports whether the outcome of a tell that was kept as parked is the last word on
-// it: it may be kept still, or have ended anew.
+// isLast reports whether the outcome of an invocation is the last word on
+// it: it may be kept as parked, be open again, or have ended anew.
 func (v *Views) isLast(c completed.Entry) (bool, error) {
 	open, _, err := v.src.OpenStep(c.ID)
 	if open != nil || err != nil {
@@ -221,13 +240,24 @@ func (v *Views) readRequest(id engine.ID, at engine.Position) (*engine.Request, 
 
 // openList passes on the pages of the invocations in memory.
 type openList struct {
-	next  Pages
+	v     *Views
+	s     Snapshot
+	q     *engine.Query
 	infos []engine.Info // are the invocations of the present page that were not given yet
 	ended bool          // no page follows
 }
 
 func (l *openList) fill() (err error) {
-	l.infos, l.ended, err = l.next()
+	l.infos, l.ended, err = l.s.InMemory()
+	for i := 0; i < len(l.infos) && err == nil && l.q.HasEnded(); i++ {
+		if in := &l.infos[i]; in.Status == "" {
+			place := in.Cursor
+			*in, err = l.v.endedInvocation(in.Request.ID)
+			if in.Cursor = place; errors.Is(err, engine.ErrNotFound) {
+				err = nil
+			}
+		}
+	}
 	return err
 }
 
@@ -240,7 +270,7 @@ func (l *openList) give(place engine.Cursor, give func(*engine.Info) bool) (more
 			if in.Cursor.Behind(place) {
 				return true, nil
 			}
-			if !give(in) {
+			if in.Status != "" && l.q.Selects(in, l.v.src.Origin()) && !give(in) {
 				return false, nil
 			}
 			l.infos = l.infos[1:]

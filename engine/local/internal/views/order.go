@@ -3,6 +3,7 @@ package views
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -11,31 +12,21 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 )
 
-// ranked is an invocation with its key in an engine.Order; at is 0 if it has not ended.
+// ranked is an invocation with its key in an engine.Order; At is 0 unless it comes from the journal.
 type ranked struct {
 	completed.Entry
 	key int64
 }
 
 func (v *Views) rank(ctx context.Context, q *engine.Query) (list []ranked, err error) {
-	stored, _, err := v.src.StoredCalls(ctx, q)
-	if err != nil {
-		return nil, err
-	}
-	v.watch.Lock()
-	defer v.watch.Unlock()
-	ended, err := v.newestEnded(q)
-	c := v.census()
-	add := func(x *report.Call, at engine.Position) {
+	now := record.Nanos(v.now())
+	err = v.eachCall(ctx, q, &report.Counts{}, func(x *report.Call, at engine.Position) {
 		key := record.Nanos(x.Request.Created)
 		if q.Order == engine.OrderLongest {
-			key -= cmp.Or(x.Ended, record.Nanos(c.At))
+			key -= cmp.Or(x.Ended, now)
 		}
 		list = append(list, ranked{completed.Entry{ID: x.Request.ID, At: at}, key})
-	}
-	report.Select(c.Calls, q, v.src.Origin(), func(i int) { add(&c.Calls[i], 0) })
-	report.Select(stored, q, v.src.Origin(), func(i int) { add(&stored[i], 0) })
-	report.Select(ended, q, v.src.Origin(), func(i int) { add(&ended[i], v.watch.places[i].At) })
+	})
 	slices.SortFunc(list, func(a, b ranked) int { return cmp.Compare(a.key, b.key) })
 	return list, err
 }
@@ -44,16 +35,25 @@ func (v *Views) rank(ctx context.Context, q *engine.Query) (list []ranked, err e
 func (v *Views) eachInOrder(ctx context.Context, q *engine.Query, give func(*engine.Info) bool) error {
 	list, err := v.rank(ctx, q)
 	for i := 0; i < len(list) && err == nil; i++ {
-		var ok bool
-		in := &engine.Info{}
-		if list[i].At == 0 {
-			*in, ok, err = v.src.Describe(list[i].ID)
-		} else {
-			in, ok, err = v.endedInfo(list[i].Entry)
-		}
-		if ok && q.Selects(in, v.src.Origin()) && !give(in) {
+		var in *engine.Info
+		if in, err = v.selectRanked(list[i].Entry, q); in != nil && err == nil && !give(in) {
 			break
 		}
 	}
 	return err
+}
+
+// selectRanked describes an invocation if q still selects it, and returns nil otherwise.
+func (v *Views) selectRanked(x completed.Entry, q *engine.Query) (*engine.Info, error) {
+	if x.At != 0 {
+		return v.selectEnded(x, q)
+	}
+	in, open, err := v.src.Describe(x.ID)
+	if !open && err == nil {
+		in, err = v.endedInvocation(x.ID)
+	}
+	if errors.Is(err, engine.ErrNotFound) || err == nil && !q.Selects(&in, v.src.Origin()) {
+		return nil, nil
+	}
+	return &in, err
 }

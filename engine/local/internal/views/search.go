@@ -25,20 +25,26 @@ type search struct {
 	items []report.Match
 }
 
-// Search finds the invocations and actors that a text names. With values, it also asks the indexes.
+// Search finds the invocations and actors that a text names. With values, it also asks the indexes and the labels of runs.
 func (v *Views) Search(ctx context.Context, text string, values bool) (*report.Matches, error) {
 	s := &search{v: v, text: text, items: []report.Match{}}
 	if id, err := engine.ParseID(text); err == nil {
 		s.invocation(id, "id")
 	}
-	err := s.records(ctx)
+	err := s.runs(ctx)
+	if err == nil {
+		err = s.records(ctx)
+	}
+	if err == nil && values {
+		err = s.labels(ctx)
+	}
 	if err == nil && values {
 		err = s.indexes(ctx)
 	}
 	if err == nil {
 		err = s.actors(ctx)
 	}
-	rank := []string{"id", "key", "action", "actor", "index", "prefix"}
+	rank := []string{"id", "run", "key", "action", "actor", "label", "index", "prefix"}
 	slices.SortStableFunc(s.items, func(a, b report.Match) int { return slices.Index(rank, a.By) - slices.Index(rank, b.By) })
 	return &report.Matches{Items: s.items}, err
 }
@@ -53,6 +59,35 @@ func (s *search) invocation(id engine.ID, by string) {
 	if in, err := s.v.Invocation(id); err == nil {
 		s.add(report.Match{Name: report.NameOf(in.Request), By: by, Status: in.Status})
 	}
+}
+
+// runs finds the runs with the text as their id, or as "workflow/id", however old their records are.
+func (s *search) runs(ctx context.Context) error {
+	types, err := s.v.src.Types(ctx)
+	typ, id, _ := strings.Cut(s.text, "/")
+	actors := []engine.Actor{{Type: typ, ID: id}}
+	for _, typ := range types {
+		actors = append(actors, engine.Actor{Type: typ, ID: s.text})
+	}
+	for _, a := range actors {
+		s.invocation(s.v.src.Origin().RunID(a), "run")
+	}
+	return err
+}
+
+// labels finds the runs with a label, for a text such as "customer=ann".
+func (s *search) labels(ctx context.Context) error {
+	key, value, _ := strings.Cut(s.text, "=")
+	if key == "" || value == "" {
+		return nil
+	}
+	for in, err := range s.v.Invocations(ctx, engine.Query{Labels: engine.Labels("").With(key, value), Limit: mostMatches}) {
+		if err != nil {
+			return err
+		}
+		s.add(report.Match{Name: report.NameOf(in.Request), By: "label", Status: in.Status})
+	}
+	return nil
 }
 
 // records finds the keys of requests and of actions, and the actors that have had requests but may have no state.

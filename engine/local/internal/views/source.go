@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/queue"
@@ -45,30 +46,30 @@ type Tailer interface {
 type Unended interface {
 	// Describe describes one such invocation, whether it is in memory or in the ledger.
 	Describe(id engine.ID) (in engine.Info, ok bool, err error)
+	// DescribeRun is Describe without the steps of a run. It returns a copy of the run instead.
+	DescribeRun(id engine.ID) (in engine.Info, run *flow.Pending, err error)
 	// AddWaits adds the delegates and the passed-over offers to a description. With links it names open delegates.
 	AddWaits(in *engine.Info, links bool) error
 	// EndedRun returns the ended run of a workflow that still has an id, or nil.
 	EndedRun(id engine.ID) (*ledger.EndedRun, error)
+	// EndedRow returns such a run with its steps, if the ledger has these, or nil.
+	EndedRow(id engine.ID) (*flow.Pending, error)
+	// ResultsOf returns the results of the delegates of an open join that have ended.
+	ResultsOf(join engine.ID) iter.Seq2[ledger.Result, error]
 	// OpenStep returns the present step of an invocation and the record that has the step's request, or nil.
 	OpenStep(id engine.ID) (*engine.Request, engine.Position, error)
 	// PresentStep returns the present step of an invocation in memory and the last record that has moved it, or nil.
 	PresentStep(id engine.ID) (*engine.Request, engine.Position)
 
-	// Len returns the number of the invocations in memory.
+	// Len returns the number of the calls that a census would have.
 	Len() int
-	// InMemory lists the invocations in memory that a query selects.
-	InMemory(q *engine.Query) Pages
+	// Snapshot returns the invocations that exist now, for a query. Without details their descriptions have only what
+	// the query reads. The caller must close the snapshot.
+	Snapshot(q *engine.Query, details bool) (Snapshot, error)
 	// TakeCensus fills an empty census.
 	TakeCensus(c *report.Census)
 	// ExplainHolders adds estimates, and the reasons of limits, to a picture of the waits.
 	ExplainHolders(w *report.Waits)
-
-	// MayBeStored reports whether a query may select invocations of the ledger.
-	MayBeStored(q *engine.Query) bool
-	// Stored yields the invocations of the ledger behind a place in a list, the newest first.
-	Stored(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error]
-	// StoredCalls returns the invocations of the ledger that a query selects, and whether it has stopped at report.MostStored.
-	StoredCalls(ctx context.Context, q *engine.Query) (calls []report.Call, more bool, err error)
 
 	// Line returns the invocations in the line of an actor.
 	Line(a engine.Actor) []engine.ID
@@ -78,8 +79,24 @@ type Unended interface {
 	HolderAndParked(a engine.Actor, newest int) []engine.ID
 }
 
-// Pages returns the next page of a list, the newest invocation first. A page is valid until the next call.
-type Pages func() (page []engine.Info, last bool, err error)
+// Snapshot has each invocation that was in memory or in the ledger at one moment, once. It may leave out those that its
+// query does not select. An invocation of the ledger is described as it was then, and one in memory as it is when it is read.
+type Snapshot interface {
+	// At returns the newest record of that moment.
+	At() engine.Position
+	// InMemory returns the next page, the newest invocation first. A page is valid until the next call. An invocation
+	// that has ended since has only its request and its place.
+	InMemory() (page []engine.Info, last bool, err error)
+	// HasStored reports whether the query may select invocations of the ledger.
+	HasStored() bool
+	// Stored yields the invocations of the ledger behind a place in a list, the newest first.
+	Stored(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error]
+	// StoredInAnyOrder is quicker than Stored.
+	StoredInAnyOrder(ctx context.Context) iter.Seq2[*engine.Info, error]
+	// EndedRuns yields the ended runs that have their ids. The query must filter runs.
+	EndedRuns(ctx context.Context) iter.Seq2[*ledger.EndedRun, error]
+	Close()
+}
 
 // Directory finds actors and questions, as engine.Operator does.
 type Directory interface {

@@ -14,27 +14,32 @@ import (
 // old journal. A place beyond this journal is therefore older than any other, and comes at the end of the list.
 func (v *Views) eachWithStored(ctx context.Context, q *engine.Query, give func(*engine.Info) bool) error {
 	if q.Order != "" {
-		return v.each(ctx, q, give)
+		return v.eachInOrder(ctx, q, give)
 	}
+	s, err := v.src.Snapshot(q, true)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
 	if end := v.endOfCycle(); end.Behind(q.Behind) {
-		return v.eachStored(ctx, q, q.Behind, end, give)
+		return v.eachStored(ctx, s, q, q.Behind, end, give)
 	}
-	if !v.src.MayBeStored(q) {
-		return v.each(ctx, q, give)
+	if !s.HasStored() {
+		return v.each(ctx, s, q, give)
 	}
-	first, err := v.firstStored(ctx)
+	first, err := firstStored(ctx, s)
 	if err != nil {
 		return err
 	}
 	end := v.endOfCycle() // after the read, so only a restored place is beyond it
 	if !end.Behind(first) {
-		_, err := v.mergeStored(ctx, q, q.Behind, give)
+		_, err := v.mergeStored(ctx, s, q, q.Behind, give)
 		return err
 	}
-	if more, err := v.mergeStored(ctx, q, cmp.Or(q.Behind, end), give); !more || err != nil {
+	if more, err := v.mergeStored(ctx, s, q, cmp.Or(q.Behind, end), give); !more || err != nil {
 		return err
 	}
-	return v.eachStored(ctx, q, engine.Cursor{}, end, give)
+	return v.eachStored(ctx, s, q, engine.Cursor{}, end, give)
 }
 
 // endOfCycle returns the newest place that the present cycle of the journal can have.
@@ -43,8 +48,8 @@ func (v *Views) endOfCycle() engine.Cursor {
 }
 
 // firstStored returns the highest place of a stored invocation, or the zero place.
-func (v *Views) firstStored(ctx context.Context) (engine.Cursor, error) {
-	for in, err := range v.src.Stored(ctx, engine.Cursor{}) {
+func firstStored(ctx context.Context, s Snapshot) (engine.Cursor, error) {
+	for in, err := range s.Stored(ctx, engine.Cursor{}) {
 		if err != nil {
 			return engine.Cursor{}, err
 		}
@@ -54,8 +59,8 @@ func (v *Views) firstStored(ctx context.Context) (engine.Cursor, error) {
 }
 
 // eachStored is each for the stored invocations between two places.
-func (v *Views) eachStored(ctx context.Context, q *engine.Query, from, to engine.Cursor, give func(*engine.Info) bool) error {
-	for in, err := range v.src.Stored(ctx, from) {
+func (v *Views) eachStored(ctx context.Context, s Snapshot, q *engine.Query, from, to engine.Cursor, give func(*engine.Info) bool) error {
+	for in, err := range s.Stored(ctx, from) {
 		if err != nil || in.Cursor.Behind(to) || q.Selects(in, v.src.Origin()) && !give(in) {
 			return err
 		}
@@ -64,8 +69,8 @@ func (v *Views) eachStored(ctx context.Context, q *engine.Query, from, to engine
 }
 
 // mergeStored is each, merged with the stored invocations behind a place. It reports whether give wants more.
-func (v *Views) mergeStored(ctx context.Context, q *engine.Query, from engine.Cursor, give func(*engine.Info) bool) (bool, error) {
-	pull, stop := iter.Pull2(v.src.Stored(ctx, from))
+func (v *Views) mergeStored(ctx context.Context, s Snapshot, q *engine.Query, from engine.Cursor, give func(*engine.Info) bool) (bool, error) {
+	pull, stop := iter.Pull2(s.Stored(ctx, from))
 	defer stop()
 	next, failed, _ := pull()
 	more := true
@@ -75,7 +80,7 @@ func (v *Views) mergeStored(ctx context.Context, q *engine.Query, from engine.Cu
 		}
 		return more && failed == nil
 	}
-	err := v.each(ctx, q, func(in *engine.Info) bool {
+	err := v.each(ctx, s, q, func(in *engine.Info) bool {
 		more = upTo(in.Cursor) && give(in)
 		return more
 	})

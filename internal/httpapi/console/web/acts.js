@@ -9,8 +9,8 @@ import { Act, html, Json } from './parts.js'
 import { Reach, Undos } from './undos.js'
 
 const verbs = {
-  retry: { label: 'Try now', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
-  wake: { label: 'Wake now', route: 'retry', done: 'Ended the sleep of', effect: 'Each goes on as if the time of its sleep were over.' },
+  retry: { label: 'Try now', needs: 'retrying', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
+  wake: { label: 'Wake now', route: 'retry', needs: 'waiting', done: 'Ended the sleep of', effect: 'Each goes on as if the time of its sleep were over.' },
   resume: { label: 'Run again', done: 'Resumed', effect: 'Each is queued again, with the same input.', body: ({ accept }) => (accept ? { accept } : {}) },
   skip: { label: 'Skip', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
   answer: {
@@ -40,16 +40,19 @@ const Accept = () => html`
     <option value="new">Run the step as a new step</option>
   </select></label>`
 
-/** Asks about the invocations that a dry run has found, and acts on exactly those. */
-function Confirm({ verb, found, owed, reach, then }) {
+/** Asks about the invocations that a dry run has found, and acts on those that are still in that state, and in the `filter`. */
+function Confirm({ verb, found, filter, owed, reach, then }) {
   const { label, done, effect, fields, body, undos, route = verb } = verbs[verb]
   const [result, setResult] = useState(null)
   const names = new Map(found.map(({ id, invocation: x }) => [id, `${x.type}/${x.actor} ${x.method}`]))
   async function submit(values) {
     const ids = [...names.keys()].reverse() // the oldest first, so that resumed ones keep their order
+    const states = new Map(found.map(x => [x.id, x.shown]))
     const refused = []
     for (let i = 0; i < ids.length; i += 1000) {
-      const { value } = await request('POST', 'invocations:' + route, { body: { ids: ids.slice(i, i + 1000), ...body?.(values) } })
+      const part = ids.slice(i, i + 1000)
+      const shown = Object.fromEntries(part.map(id => [id, states.get(id)]))
+      const { value } = await request('POST', 'invocations:' + route, { body: { ids: part, if: filter, shown, ...body?.(values) } })
       refused.push(...Object.entries(value.refused ?? {}))
     }
     then?.()
@@ -77,12 +80,14 @@ function Confirm({ verb, found, owed, reach, then }) {
     <//>`
 }
 
-/** Buttons for acts on invocations. `on` is {ids} or {filter}. By default their `status` determines the buttons. */
+/** Buttons for acts on invocations. `on` is {filter}, or {ids} with an optional filter `if`. By default their `status` determines the buttons. */
 export function Acts({ on, then, calm, status, offer = offered[status] ?? (status ? ['answer', 'cancel'] : Object.keys(verbs).filter(verb => !verbs[verb].route)) }) {
   const begin = verb => attempt(async () => {
     const { value } = await request('POST', 'invocations:' + (verbs[verb].route ?? verb), { body: { ...on, dry_run: true } })
-    if (!value.items.length) return 'None of them is in a state for that.'
-    open(html`<${Confirm} verb=${verb} found=${value.items} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
+    const { needs } = verbs[verb] // one route tries an action and ends a sleep
+    const found = value.items.filter(x => !needs || x.status === needs)
+    if (!found.length) return 'None of them is in a state for that.'
+    open(html`<${Confirm} verb=${verb} found=${found} filter=${on.filter ?? on.if} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
   })
   return html`<div class="buttons">${offer.map(verb => html`
     <${Act} look=${(verb === 'resume' || verb === 'retry') && !calm && offer.length < 5 ? 'main' : ''} onClick=${() => begin(verb)}>

@@ -19,6 +19,7 @@ import (
 type Filter struct {
 	Type, ID, Method, Status, Root, Key string
 	Prefix, Form, Error, Cause          string
+	Label, At, Release                  string // of runs
 	Order                               string // of a list
 	Since, Until                        string // a time, or how long ago
 }
@@ -32,6 +33,7 @@ func (f Filter) Fields() map[string]string {
 		"type": f.Type, "id": f.ID, "method": f.Method, "status": f.Status,
 		"root": f.Root, "key": f.Key, "since": f.Since, "until": f.Until,
 		"prefix": f.Prefix, "form": f.Form, "error": f.Error, "cause": f.Cause, "order": f.Order,
+		"label": f.Label, "at": f.At, "release": f.Release,
 	}
 	maps.DeleteFunc(fields, func(_, v string) bool { return v == "" })
 	return fields
@@ -39,20 +41,20 @@ func (f Filter) Fields() map[string]string {
 
 // Invocations lists newest first, page by page, at most most of them; 0: all.
 func (c *Client) Invocations(ctx context.Context, f Filter, most int) iter.Seq2[v1.Invocation, error] {
-	return pages[v1.Invocation](ctx, c, "/v1/invocations", valuesOf(f.Fields()), most)
+	return pages[v1.Invocation](ctx, c, "/v1/invocations", valuesOf(f.Fields()), most, v1.MostInvocations)
 }
 
 // Actors lists the actors of a type in byte order of their ids.
 func (c *Client) Actors(ctx context.Context, typ string, most int) iter.Seq2[v1.Actor, error] {
-	return pages[v1.Actor](ctx, c, "/v1/actors", url.Values{"type": {typ}}, most)
+	return pages[v1.Actor](ctx, c, "/v1/actors", url.Values{"type": {typ}}, most, pageSize)
 }
 
 const pageSize = 500
 
-func pages[T any](ctx context.Context, c *Client, path string, q url.Values, most int) iter.Seq2[T, error] {
+func pages[T any](ctx context.Context, c *Client, path string, q url.Values, most, perPage int) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for n := 0; ; {
-			size := pageSize
+			size := perPage
 			if most > 0 {
 				size = min(size, most-n)
 			}

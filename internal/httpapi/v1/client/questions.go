@@ -15,7 +15,7 @@ func (c *Client) Questions(ctx context.Context, a engine.Actor, name string, mos
 	if name != "" {
 		q.Set("name", name)
 	}
-	return pages[v1.Question](ctx, c, "/v1/questions", q, most)
+	return pages[v1.Question](ctx, c, "/v1/questions", q, most, pageSize)
 }
 
 // Reply answers a question by its id.
@@ -46,5 +46,5 @@ func (c *Client) Offers(ctx context.Context, a engine.Actor, name string, most i
 	if name != "" {
 		q.Set("name", name)
 	}
-	return pages[v1.Offer](ctx, c, "/v1/offers", q, most)
+	return pages[v1.Offer](ctx, c, "/v1/offers", q, most, pageSize)
 }

@@ -15,12 +15,12 @@ func (c *Client) Report(ctx context.Context, path string, parameters map[string]
 
 // FindActors is Actors with the parameters of the route. Empty ones are left out.
 func (c *Client) FindActors(ctx context.Context, parameters map[string]string, most int) iter.Seq2[v1.Actor, error] {
-	return pages[v1.Actor](ctx, c, "/v1/actors", valuesOf(parameters), most)
+	return pages[v1.Actor](ctx, c, "/v1/actors", valuesOf(parameters), most, pageSize)
 }
 
 // CountActors counts the actors of a type for at most most values of an indexed cell; 0: all.
 func (c *Client) CountActors(ctx context.Context, typ, by string, most int) iter.Seq2[v1.Tally, error] {
-	return pages[v1.Tally](ctx, c, "/v1/actors:count", url.Values{"type": {typ}, "by": {by}}, most)
+	return pages[v1.Tally](ctx, c, "/v1/actors:count", url.Values{"type": {typ}, "by": {by}}, most, pageSize)
 }
 
 func valuesOf(parameters map[string]string) url.Values {

@@ -135,6 +135,9 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 	if r.parts = nil; len(join.Parts) == 0 {
 		return nil
 	}
+	if err := r.labelWait(join.Parts); err != nil {
+		return r.broken(err)
+	}
 	answers, first, err := r.try.Run().Await(r.try, join)
 	if stop := r.inst.c.pass(r.try); stop != nil {
 		err = stop

@@ -115,6 +115,19 @@ public final class Pawl {
     return ref((Class<A>) actor.getClass(), actor.id());
   }
 
+  /** Refers to the runs of a workflow, to list them and to read their steps. */
+  public static Runs runs(Class<? extends Workflow> workflow) {
+    return new Runs(workflow);
+  }
+
+  /**
+   * Sets a label of the present run of a {@link Workflow}, by which lists find the run. Null or "" removes the label. A label is no step, so a
+   * release may add it for open runs. It is not passed on. A run may use 32 keys, and a key or a value has at most 256 bytes.
+   */
+  public static void setLabel(String key, String value) {
+    Runs.setLabel(key, value);
+  }
+
   /** Refers to the index of a field, to find and count actors. */
   public static <A extends Actor, V> Index<A, V> index(Class<A> type, String field, Class<V> values) {
     return new Index<>(type, field, Codec.of(values), null);

@@ -2,14 +2,16 @@
 
 import functools
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any, Generic, ParamSpec, TypeVar, overload
 
 from .._running.context import context
 from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
+from .._running.waiting import Work, block
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import WorkflowRef
+from .runs import RunInfo, StepInfo, runs_of, steps_of
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -36,6 +38,42 @@ class Workflow(Generic[P, R]):
     def ref(self, id: str) -> WorkflowRef[P, R]:
         """Refers to the run with this id, which need not have started. The id is the run's idempotency key."""
         return WorkflowRef([self.name, text("the id of a run", id)], WORKFLOW, method_of(self._function, True))
+
+    def runs(
+        self,
+        *,
+        status: str | None = None,
+        labels: Mapping[str, str] | None = None,
+        at: str | None = None,
+        release: str | None = None,
+        limit: int = 100,
+    ) -> list[RunInfo]:
+        """Lists up to 10,000 runs, the last changed first: `order.runs(labels={"customer": "ann"}, at="ship")`.
+
+        Status may have several words with commas between them.
+        """
+        work = self.aruns(status=status, labels=labels, at=at, release=release, limit=limit)
+        return block(work, f"await {self.name}.aruns(...)")
+
+    def aruns(
+        self,
+        *,
+        status: str | None = None,
+        labels: Mapping[str, str] | None = None,
+        at: str | None = None,
+        release: str | None = None,
+        limit: int = 100,
+    ) -> Work[list[RunInfo]]:
+        """Is `runs` for an event loop."""
+        return runs_of(self.name, labels, limit, status=status, at=at, release=release)
+
+    def steps(self, id: str) -> list[StepInfo]:
+        """Returns the steps of a run in the order of their beginnings. Raises `not_found` if there is no such run."""
+        return block(self.asteps(id), f"await {self.name}.asteps(id)")
+
+    def asteps(self, id: str) -> Work[list[StepInfo]]:
+        """Is `steps` for an event loop."""
+        return steps_of(self.name, id)
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
         """Raises an error. It only lets a type checker follow `tail(billing, input)`."""

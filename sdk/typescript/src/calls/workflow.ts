@@ -3,6 +3,7 @@
 import { methodOf } from './actor.js'
 import { attach, type Invocation } from './calls.js'
 import { request } from './request.js'
+import { runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
 import { Backoff } from '../running/backoff.js'
 import { context } from '../running/context.js'
 import { Limit } from '../running/limit.js'
@@ -75,6 +76,16 @@ export class Workflow<I = any, O = unknown> {
   /** Refers to the run with this id: `await start(trial.ref('ann'), input)`. */
   ref(id: string): WorkflowRef<I, O> {
     return methodOf([this.name, text('the id of a run', id)], workflowMethod) as WorkflowRef<I, O>
+  }
+
+  /** Lists runs, the last changed first: `await order.runs({ labels: { customer: 'ann' }, at: 'ship' })`. */
+  runs(filter: RunFilter = {}): Promise<RunInfo[]> {
+    return runsOf(this.name, filter)
+  }
+
+  /** Returns the steps of a run in the order of their beginnings. It throws `not_found` if there is no such run. */
+  steps(id: string): Promise<StepInfo[]> {
+    return stepsOf(this.name, id)
   }
 
   /** Refers to the run with this id, and does not start one. If there is none, its `result()` and `status()` throw `not_found`. */

@@ -5,6 +5,7 @@ import { useLive } from '../api.js'
 import { clock, duration, most, nanoseconds, nextTry, number, time } from '../format.js'
 import { Act, ActorLink, commas, Facts, html, Json, Screen, Status } from '../parts.js'
 import { RedoButton } from '../redo.js'
+import { runFacts, Steps } from './steps.js'
 import { Origin, rowLink, StepLink, Story, UndoOf } from './story.js'
 import { axisOf, length, rowsOf } from './timeline.js'
 
@@ -84,6 +85,7 @@ function StepDetails({ row, info, first }) {
         ['Actor', html`<${ActorLink} of=${step} />`],
         ['Status', html`<${Status} of=${step.status} />`],
         ['Why', !step.ended && info?.why],
+        ...runFacts(info),
         ['No answer from', asking && info?.progress?.open && html`<${Parts} of=${info.progress.open} />`],
         ['Errors from', asking && info?.progress?.failures && html`<${Parts} of=${info.progress.failures} />`],
         ['Created', clock(row.sent) + (step.person ? ` by ${step.person}` : '')],
@@ -103,7 +105,7 @@ function StepDetails({ row, info, first }) {
           html`<a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Its question</a>`}
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
-      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} offer=${info.sleeps_until && ['wake', 'answer', 'cancel']} />`}
+      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} offer=${info.sleeps_until && info.status === 'waiting' ? ['wake', 'answer', 'cancel'] : undefined} />`}
       ${info?.method === '@workflow' && !['done', 'canceled'].includes(info.status) && html`<${RedoButton} on=${{ ids: [step.id] }} />`}
       ${over && first && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
       <${Events} title="Events" of=${notesOf(row)} />
@@ -112,12 +114,18 @@ function StepDetails({ row, info, first }) {
     </div>`
 }
 
-export function Invocation({ names: [id] }) {
-  const [story, error] = useLive(`invocations/${id}/story`, { every: 1.5, stale: 3, keep: true })
-  const [info] = useLive('invocations/' + id, { every: 1.5, stale: 3 })
-  const frame = { title: id, above: html`<a href=${link('invocations')}>Invocations</a>`, error }
+export function Invocation({ names: [name] }) {
+  const [story, error] = useLive(`invocations/${name}/story`, { every: 1.5, stale: 3, keep: true })
+  const [info] = useLive('invocations/' + name, { every: 1.5, stale: 3 })
+  const id = info?.id ?? name // the address may name a run as order/ann
+  const isRun = info?.method === '@workflow'
+  const steps = isRun && html`<${Steps} id=${id} />`
+  const frame = { title: isRun ? `${info.type}/${info.actor}` : name, above: html`<a href=${link('invocations')}>Invocations</a>`, error }
   const rows = story?.steps ? rowsOf(story) : []
   const own = rows.filter(r => r.chain && r.step.id === id)
+  if (!own.length && isRun) { // it keeps its id for longer than the history has its story
+    return html`<${Screen} ...${frame} error=${null} say=${`${frame.title} is ${info.status}. ${info.why ?? ''}`}><${Facts} of=${runFacts(info)} />${steps}<//>`
+  }
   if (!own.length) return html`<${Screen} ...${frame} />`
   const { step, action } = parameters()
   const chosen = (action && rows.find(r => r.action?.key === action))
@@ -126,7 +134,7 @@ export function Invocation({ names: [id] }) {
     <${Screen} ...${frame} say=${html`<${Sentence} rows=${rows} />`}>
       ${info?.error && html`<pre class="trace" tabindex="0"><span class="red">${info.error.detail}</span>${info.error.stack && '\n\n' + info.error.stack}</pre>`}
       <div class="split">
-        <div><${Story} rows=${rows} axis=${axisOf(rows)} chosen=${chosen} partial=${story.partial} /></div>
+        <div>${steps}<${Story} rows=${rows} axis=${axisOf(rows)} chosen=${chosen} partial=${story.partial} /></div>
         ${chosen.action ? html`<${ActionDetails} row=${chosen} />`
           : html`<${StepDetails} row=${chosen} info=${info} first=${story.id === id && chosen.step.step === 1 && chosen.step} />`}
       </div>

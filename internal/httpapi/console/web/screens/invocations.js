@@ -7,7 +7,7 @@ import { clock, duration, many, number, sum, time, whenNext } from '../format.js
 import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
 import { RedoButton } from '../redo.js'
 
-const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until']
+const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until', 'label', 'at', 'release']
 const unended = ['running', 'waiting', 'queued', 'retrying', 'scheduled', 'parked']
 const statuses = [...unended, 'failed', 'canceled', 'done']
 
@@ -71,10 +71,10 @@ export function Invocations() {
   const box = html`<input type="checkbox" aria-label="Select all" checked=${ids.length === all.length} onChange=${() => setChosen(ids.length ? [] : all)} />`
   return html`
     <${Screen} title="Invocations" say=${say} tools=${tools} error=${error}>
-      <${Filter} names=${names} example="type:Order  method:Place  error:timeout  since:10m" />
+      <${Filter} names=${names} example="type:Order  method:Place  error:timeout  since:10m  label:customer=ann  at:ship" />
       <${Tabs} name="status" choices=${[['', 'All'], ...statuses.map(tab)]} />
       ${(counts?.more || counts?.more_waiting) && html`<p class="why third">
-        The counts cover ${[counts.more && 'the newest 2,000 that have ended', counts.more_waiting && '100,000 of those that wait on disk'].filter(Boolean).join(', and ')}.</p>`}
+        The counts cover ${[counts.more && `those that have ended since ${clock(counts.ended_since)}`, counts.more_waiting && '100,000 of those that wait on disk'].filter(Boolean).join(', and ')}.</p>`}
       ${rows.length > 0 && html`
         <${Table} class="calls" columns=${[box, 'Status', 'Actor', 'Method', [held ? 'Updates are paused while you use the list' : 'Detail', 'wide'],
           ['Created', 'right wide'], ['Duration', 'right'], ['', 'wide']]}>
@@ -88,7 +88,7 @@ export function Invocations() {
           <b>${number(chosen === 'all' ? fit : ids.length)} selected</b>
           ${chosen !== 'all' && !unfiltered && fit > ids.length &&
             html`<button class="button quiet" onClick=${() => setChosen('all')}>All ${number(fit)} that match</button>`}
-          <${Acts} on=${chosen === 'all' ? { filter } : { ids }} then=${() => setChosen([])} />
+          <${Acts} on=${chosen === 'all' ? { filter } : { ids, if: given }} then=${() => setChosen([])} />
           ${page?.items.some(x => x.method === '@workflow') && html`<${RedoButton} on=${chosen === 'all' ? { filter } : { ids }} then=${() => setChosen([])} />`}
           <button class="button quiet" aria-label="Select none" onClick=${() => setChosen([])}>×</button>
         </div>`}

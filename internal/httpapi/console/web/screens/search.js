@@ -19,14 +19,14 @@ export function SearchField() {
     </form>`
 }
 
-const reasons = { id: 'its id', key: 'its idempotency key', action: 'the key of one of its actions', actor: 'its id', prefix: 'the beginning of its id' }
+const reasons = { id: 'its id', run: 'its id', label: 'its label', key: 'its idempotency key', action: 'the key of one of its actions', actor: 'its id', prefix: 'the beginning of its id' }
 
 const target = (match, q) => (match.id ? link('invocations/' + match.id, { action: match.by === 'action' && q }) : link(actorPath(match.type, match.actor)))
 
 export function Search() {
   const { q = '' } = parameters()
   const [found, error] = useLive(q && 'search' + query({ q }), { every: 60 })
-  const exact = found?.items.filter(m => m.by !== 'prefix')
+  const exact = found?.items.filter(m => m.by !== 'prefix' && !(m.by === 'actor' && found.items.some(r => r.by === 'run' && r.type === m.type)))
   const only = exact?.length === 1 && target(exact[0], q)
   useLayoutEffect(() => void (only && go(only, { replace: true })), [only])
   return html`
@@ -39,6 +39,6 @@ export function Search() {
         </tr>`)}
       <//>`}
       ${(!q || found?.items.length === 0) && html`<${Empty} title="What you can search for">
-        An actor, as 17 or Order/17. The id of an invocation. The idempotency key of a call or of an action. The value of an indexed field.<//>`}
+        An actor, as 17 or Order/17. The id of an invocation. The idempotency key of a call or of an action. The value of an indexed field. The label of a run, as customer=ann.<//>`}
     <//>`
 }

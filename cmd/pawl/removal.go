@@ -1,0 +1,71 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+)
+
+// effectsOfRemoval says in lines what a purge or an erasure of an actor does to its open invocations; "" if it has none.
+func effectsOfRemoval(ctx context.Context, cl *client.Client, a engine.Actor) (string, error) {
+	if a.Type == "" || a.ID == "" { // no filter selects only such an actor
+		return "", nil
+	}
+	open, err := cl.Many(ctx, "cancel", v1.Many{Filter: client.Filter{Type: a.Type, ID: a.ID}.Fields(), DryRun: true})
+	if len(open.Items) == 0 {
+		return "", err
+	}
+	var sent, dropped []report.Owed
+	for _, u := range slices.Concat(slices.Collect(maps.Values(open.Undos))...) {
+		if u.Type == a.Type && u.Actor == a.ID {
+			dropped = append(dropped, u)
+		} else {
+			sent = append(sent, u)
+		}
+	}
+	text := fmt.Sprintf("this cancels %d invocation(s) of %s\n", len(open.Items), cli.Visible(a.String())) + reachNote(open.Reach)
+	if sent != nil {
+		text += "it sends these undos: " + countUndos(sent) + "\n"
+	}
+	if dropped != nil {
+		text += "unless you cancel first, it drops these undos: " + countUndos(dropped) + "\n"
+	}
+	if names := effectsThatStay(timelineOf(ctx, cl, a.String()), sent); names != nil {
+		text += "it does not take back these steps: " + strings.Join(names, ", ") + "\n"
+	}
+	return text, nil
+}
+
+// effectsThatStay names the steps of a run that may have happened, and that none of some undos takes back.
+func effectsThatStay(t *report.Timeline, undos []report.Owed) (names []string) {
+	undone := map[string]bool{}
+	for i := range undos {
+		undone[undos[i].Of] = true
+	}
+	for _, s := range t.Steps {
+		if s.ID != "" && !undone[s.ID] && (s.Status == engine.StatusDone || s.Doubt || s.Tries > 0 && !s.Status.Over()) {
+			names = append(names, cli.Visible(s.Name))
+		}
+	}
+	return names
+}
+
+// sayEffectsOfRemoval prints effectsOfRemoval for each actor.
+func (c *commands) sayEffectsOfRemoval(ctx context.Context, cl *client.Client, actors ...engine.Actor) error {
+	for _, a := range actors {
+		text, err := effectsOfRemoval(ctx, cl, a)
+		if err != nil {
+			return err
+		}
+		fmt.Fprint(c.Errs, text)
+	}
+	return nil
+}

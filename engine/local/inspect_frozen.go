@@ -1,0 +1,66 @@
+package local
+
+import (
+	"context"
+	"sync"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+)
+
+// frozenLedger implements ledger.State with the ledger.ListedMaps of one moment.
+type frozenLedger struct {
+	mu   sync.Mutex
+	maps map[string]*glance // nil once it is closed
+	stop func() bool
+}
+
+// freezeLedger returns the ledger as it is at the return, or nil unless it is needed then. mu is held, and may be shared.
+func (e *Engine) freezeLedger(needed func() bool) (*frozenLedger, error) {
+	if e.settled(ledger.Actor); !needed() {
+		return nil, nil
+	}
+	l := &frozenLedger{maps: map[string]*glance{}}
+	for _, name := range ledger.ListedMaps {
+		g := &glance{e: e, actor: ledger.Actor, part: engine.Key{Cell: name, InMap: true}}
+		if err := g.takeLocked(); err != nil { // then it is the first
+			return nil, err
+		}
+		l.maps[name] = g
+	}
+	l.stop = context.AfterFunc(e.lease.patience, l.release) // the application's loop over a list must not hold up Close
+	return l, nil
+}
+
+func (l *frozenLedger) close() {
+	l.stop()
+	l.release()
+}
+
+func (l *frozenLedger) release() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, g := range l.maps {
+		_ = g.close() // the reads have reported their errors
+	}
+	l.maps = nil
+}
+
+func (l *frozenLedger) Lookup(cell, key string) ([]byte, error) {
+	found, err := l.Scan(cell, key, key+"\x00", 1)
+	if len(found) == 0 {
+		return nil, err
+	}
+	return found[0].Value, err
+}
+
+func (l *frozenLedger) Scan(cell, from, end string, limit int) ([]engine.Cell, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.maps == nil {
+		return nil, unavailable(errClosed)
+	}
+	g := *l.maps[cell]
+	g.end, g.newest = end, nil
+	return g.read(from, limit)
+}

@@ -1,0 +1,163 @@
+package views
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/queue"
+)
+
+// Timeline returns the steps of a run.
+func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, error) {
+	in, run, err := v.src.DescribeRun(id)
+	if in.Request == nil && err == nil {
+		in, err = v.endedInvocation(id)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if !in.Request.IsRun() {
+		return nil, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New("it is no run of a workflow: its history shows what a method has done")}
+	}
+	if run == nil {
+		run, err = v.src.EndedRow(id)
+	}
+	if run == nil && err == nil {
+		run, err = v.recollect(ctx, in.Request)
+	}
+	t := &report.Timeline{Name: report.NameOf(in.Request), Status: in.Status, Steps: []report.RunStep{}, Partial: run == nil}
+	if run == nil || err != nil {
+		return t, err
+	}
+	steps := run.Timeline(v.src.Origin())
+	err = v.addEndedDelegates(steps)
+	for i := range steps {
+		t.Steps = append(t.Steps, v.present(steps[i].RunStep, &in))
+	}
+	return t, err
+}
+
+// addEndedDelegates adds the results that the ledger holds until the other delegates of a wait have ended.
+func (v *Views) addEndedDelegates(steps []flow.TimedStep) error {
+	open, joins := map[string]*flow.TimedStep{}, map[engine.ID]bool{}
+	for i := range steps {
+		if s := &steps[i]; s.Kind == replay.Delegate.String() && !s.Status.Over() {
+			open[s.Name], joins[s.Awaited] = s, true
+		}
+	}
+	for join := range joins {
+		for result, err := range v.src.ResultsOf(join) {
+			var ended *record.ProgressOp
+			if err == nil {
+				ended, err = record.DecodeProgress(result.Encoded)
+			}
+			if err != nil {
+				return err
+			}
+			if s := open[ended.Name]; s != nil {
+				s.End(&ended.Out)
+			}
+		}
+	}
+	return nil
+}
+
+// present gives a step its form for people. A step that the run has left open stops with the run.
+func (v *Views) present(s report.RunStep, run *engine.Info) report.RunStep {
+	if json.Valid([]byte(s.Excerpt)) {
+		s.Input, s.Excerpt = json.RawMessage(s.Excerpt), ""
+	}
+	if whole := view.JSON(s.Value); report.Short(whole) != nil {
+		s.Value = whole
+	} else {
+		s.Value, s.Size = nil, len(s.Value)
+	}
+	switch {
+	case s.Status.Over():
+	case v.hasRunOut(&s, run):
+		s.Status, s.Ended, s.Until = engine.StatusDone, s.Until, time.Time{}
+	case run.Status.Over() || run.Status == engine.StatusParked && !run.GivenUp:
+		s.Status, s.Ended, s.Until, s.Doubt = engine.StatusCanceled, run.Ended, time.Time{}, s.Kind == replay.Action.String()
+	case run.Status == engine.StatusParked && s.Status != engine.StatusWaiting:
+		s.Status, s.Until = engine.StatusParked, time.Time{}
+	}
+	return s
+}
+
+// hasRunOut reports whether a step is a sleep whose time is over, and for which the run no longer waits. No record ends such a sleep.
+func (v *Views) hasRunOut(s *report.RunStep, run *engine.Info) bool {
+	return s.Kind == replay.Sleep.String() && !s.Until.IsZero() && s.Until.Before(cmp.Or(run.Ended, v.now())) &&
+		!slices.ContainsFunc(run.Waits, func(w engine.Wait) bool { return w.Sleep && w.Name == s.Name })
+}
+
+// recollect reads the records of an ended run, from the last one that has all its earlier steps. It returns nil if they
+// are no longer kept.
+func (v *Views) recollect(ctx context.Context, run *engine.Request) (*flow.Pending, error) {
+	end, err := v.FindEnded(run.ID)
+	if end == 0 || err != nil {
+		return nil, err
+	}
+	from := v.askedOf(run.ID, end)
+	if from == 0 || from >= end { // a restore has brought only the outcome
+		return nil, nil
+	}
+	if first, err := v.readRequest(run.ID, from); first == nil {
+		return nil, err
+	}
+	r := &recollection{Recollection: flow.Recollect(run), calls: map[engine.ID]bool{}}
+	var damage error
+	for err = errJournalMoved; errors.Is(err, errJournalMoved); {
+		err = v.scanRecords(ctx, chronicle.Scan{From: queue.Index(from), To: queue.Index(end), Wants: r.wants}, func(b []byte, at engine.Position) bool {
+			from, damage = at+1, r.read(b)
+			return damage == nil
+		})
+	}
+	return r.Run, cmp.Or(err, damage)
+}
+
+// recollection selects the ops for a flow.Recollection.
+type recollection struct {
+	*flow.Recollection
+	calls map[engine.ID]bool // that have not ended
+	begun bool
+}
+
+func (r *recollection) wants(b *chronicle.Block) bool {
+	for id := range r.calls {
+		if b.MayHave(KeyOfID(id)) {
+			return true
+		}
+	}
+	return b.MayHave(KeyOfID(r.Run.Request.ID)) || !r.begun // no key marks an op imported
+}
+
+func (r *recollection) read(ops []byte) error {
+	r.begun = true
+	d, run := record.Decoder{Rest: ops}, r.Run.Request.ID
+	for d.Next() {
+		switch {
+		case d.Field == record.OpImported:
+			d.Err = r.TakeImported(d.Body)
+		case !aboutInvocation(d.Field):
+		case idIn(d.Body, 1) == run:
+			d.Err = r.Take(d.Field, d.Body)
+		case d.Field == record.OpRequest && idIn(d.Body, 7) == run:
+			r.calls[idIn(d.Body, 1)] = true
+		case d.Field == record.OpOutcome && r.calls[idIn(d.Body, 1)] && requestIn(d.Field, d.Body) == nil:
+			delete(r.calls, idIn(d.Body, 1))
+			d.Err = r.Take(d.Field, d.Body)
+		}
+	}
+	return d.Err
+}

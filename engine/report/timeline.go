@@ -1,0 +1,47 @@
+package report
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Timeline has the steps of a workflow's run since its start or its last tail call, in the order of their beginnings.
+type Timeline struct {
+	Name
+	Status engine.Status `json:"status"`
+	Steps  []RunStep     `json:"steps"`
+	// Partial is true if the run has ended, and the history no longer has all its steps.
+	Partial bool `json:"partial,omitempty"`
+}
+
+// RunStep is a step of a run. pawl.Step has the same fields, and explains them.
+type RunStep struct {
+	Name   string        `json:"name"`
+	Kind   string        `json:"kind"`
+	Status engine.Status `json:"status"`
+	ID     string        `json:"id,omitempty"`
+
+	Input   json.RawMessage `json:"input,omitempty"`
+	Excerpt string          `json:"excerpt,omitempty"`
+	Value   json.RawMessage `json:"value,omitempty"`
+	Size    int             `json:"size,omitempty"`
+	Error   string          `json:"error,omitempty"`
+	Doubt   bool            `json:"doubt,omitempty"`
+	Tries   int             `json:"tries,omitempty"`
+
+	Began time.Time `json:"began,omitzero"`
+	Ended time.Time `json:"ended,omitzero"`
+	Until time.Time `json:"until,omitzero"`
+}
+
+// End gives the step an outcome, whose value is not copied.
+func (s *RunStep) End(o *engine.Outcome) {
+	s.Status, s.Value, s.Error = engine.StatusDone, o.Value, text(o.Failure)
+	if o.Failure != nil && o.Failure.Is(engine.ErrCanceled) {
+		s.Status = engine.StatusCanceled
+	} else if o.Failure != nil {
+		s.Status = engine.StatusFailed
+	}
+}

@@ -1,0 +1,57 @@
+//go:build packages
+
+package console_test
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+)
+
+// parcel returns a workflow whose carrier fails once.
+func parcel() func(context.Context, string) (string, error) {
+	var tries atomic.Int32
+	charge := func(_ context.Context, _ map[string]int) (string, error) { return "ch_4821", nil }
+	ship := func(_ context.Context, _ string) (string, error) {
+		if tries.Add(1) == 1 {
+			return "", pawl.RetryAfter(errors.New("the carrier answers 503"), time.Hour)
+		}
+		return "1Z999", nil
+	}
+	return func(ctx context.Context, customer string) (string, error) {
+		_ = pawl.SetLabel(ctx, "customer", customer)
+		_, _ = pawl.ActOn(ctx, "charge", charge, map[string]int{"cents": 4900})
+		_ = pawl.Sleep(ctx, "packing", 300*time.Millisecond)
+		number, _ := pawl.ActOn(ctx, "ship", ship, customer)
+		return number, pawl.Sleep(ctx, "returns", 30*24*time.Hour)
+	}
+}
+
+func TestStepsOfARun(t *testing.T) {
+	s := billing(t)
+	s.do("POST", "workflows/parcel/ann0", `"ann"`)
+	s.until("invocations/parcel%2Fann0", `"retrying"`)
+	p := s.open("invocations/parcel%2Fann0")
+	p.Shows("h1", "parcel/ann0")
+	p.Shows(".run-steps", "the carrier answers 503")
+	p.Click(".run-steps a", "charge")
+	p.Shows(".run-steps .opened", `"cents": 4900`)
+	picture(p, "workflow-steps")
+
+	p.Click(".side button", "Try now")
+	p.Shows("dialog", "begins its next try")
+	s.do("POST", "invocations/parcel%2Fann0/retry", "") // the run recovers while the dialog is open
+	s.until("invocations/parcel%2Fann0", `"sleeps_until"`)
+	p.Click("dialog button", "Try now")
+	p.Shows("dialog", "its state has changed")
+
+	p.Go(s.url + "/ui/search?q=ann0")
+	p.Shows(".run-steps", "1Z999")
+	p.Click(".side a", "customer=ann")
+	p.Shows(".say", "1 invocation matches")
+	p.Shows("tbody", "(returns)")
+}

@@ -1,0 +1,81 @@
+package pawl
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"iter"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// SetLabel sets a label of the present run of a [Workflow], by which lists find the run for as long as it keeps its id. An empty
+// value removes the label. A label is no step, so a release may add it for open runs. Unlike [WithLabel] it is not passed on.
+//
+// A run may use 32 keys, and a key or a value has at most 256 bytes; beyond that SetLabel returns [ErrTooLarge]. In an action
+// and outside of workflows it returns [ErrBadMethod].
+func SetLabel(ctx context.Context, key, value string) error {
+	run := runOf(ctx)
+	if run == nil {
+		return misuse(ErrBadMethod, errors.New("only the code of a workflow can set a label, outside of its actions: an actor is found by an index"))
+	}
+	return run.SetLabel(key, value)
+}
+
+// Runs iterates over the runs of the workflow that a query selects, the last changed first. It sets the query's Type and Method.
+// An error ends the iteration. The result is not recorded, so a workflow calls Runs in an action.
+//
+//	for run, err := range Order.Runs(ctx, pawl.Query{Label: "customer=ann", At: "ship"}) {
+func (w Workflow[In, Out]) Runs(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
+	o, err := originOfView(ctx)
+	if err != nil {
+		return func(yield func(Invocation, error) bool) { yield(Invocation{}, err) }
+	}
+	q.Type, q.Method, q.onlyRuns = string(w), engine.WorkflowMethod, true
+	return o.app.Admin().Invocations(ctx, q)
+}
+
+// Step is a step of a workflow's run, as [Workflow.Steps] returns it.
+type Step struct {
+	Name   string // "remind", and "remind#2" when the name comes again
+	Kind   string // action, call, tell, offer, schedule, cancel, delegate, sleep or question
+	Status Status // running, waiting, retrying, parked, done, failed or canceled
+	ID     string // idempotency key of an action, or id of the invocation of a call, a tell or a delegate
+
+	Input   json.RawMessage // an input of up to 120 bytes
+	Excerpt string          // the beginning of a longer input
+	Value   json.RawMessage // a result of up to 4 KiB
+	Size    int             // the bytes of a longer result
+	Error   string          // of the step, or of its last try while it is retrying
+	Doubt   bool            // the action has no result, and may have happened
+	Tries   int             // of an action
+
+	Began time.Time
+	Ended time.Time
+	Until time.Time // end of an open sleep, expiry of an open question, or next try of an action
+}
+
+// Steps returns the steps of the run with an id, in the order of their beginnings, since its start or its last tail call. A run
+// that is done has them as long as the history has its records. Steps returns [ErrNotFound] if there is no such run. The result is
+// not recorded, so a workflow calls Steps in an action.
+func (w Workflow[In, Out]) Steps(ctx context.Context, id string) ([]Step, error) {
+	o, err := originOfView(ctx)
+	if err != nil {
+		return nil, err
+	}
+	t, err := o.comp.Timeline(ctx, w.Ref(id).actor())
+	var steps []Step
+	for _, s := range t.Steps {
+		steps = append(steps, Step(s))
+	}
+	return steps, err
+}
+
+// originOfView is originOf for a read that a replay could not repeat.
+func originOfView(ctx context.Context) (origin, error) {
+	if runOf(ctx) != nil {
+		return origin{}, misuse(ErrBadMethod, errors.New("runs and their steps differ in each replay: read them in an action"))
+	}
+	return originOf(ctx)
+}

@@ -1,0 +1,99 @@
+package pawl;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Finds the runs of a workflow, and reads their steps: {@code runs(Order.class).label("customer", "ann").list()}. It is immutable. */
+public final class Runs {
+  /**
+   * A run. Status and why are those of an {@link Invocation.Status}. At names the steps at which it works or waits, or at which a parked
+   * or failed run has stopped. Release is the version of the application that has begun it. Ended may be null.
+   */
+  public record Info(String id, String status, String why, Map<String, String> labels, List<String> at, String release, Instant created, Instant ended) {}
+
+  /**
+   * A step of a run. What it lacks is null or 0.
+   *
+   * @param name such as "remind", and "remind#2" when the name comes again
+   * @param kind action, call, tell, offer, schedule, cancel, delegate, sleep or question
+   * @param status running, waiting, retrying, parked, done, failed or canceled
+   * @param id the idempotency key of an action, or the invocation of a call, a tell or a delegate
+   * @param input plain JSON of up to 120 bytes; excerpt has the beginning of a longer input
+   * @param value plain JSON of up to 4 KiB; size has the bytes of a longer result
+   * @param doubt the action has no result, and may have happened
+   * @param until the end of an open sleep, the expiry of an open question, or the next try of an action
+   */
+  public record Step(String name, String kind, String status, String id, Object input, String excerpt, Object value, int size, String error,
+      boolean doubt, int tries, Instant began, Instant ended, Instant until) {}
+
+  private final String workflow;
+  private final Message filter;
+  private final Map<String, String> labels;
+
+  Runs(Class<? extends Workflow> type) {
+    this(Shape.nameOf(type), new Message(), Map.of());
+  }
+
+  private Runs(String workflow, Message filter, Map<String, String> labels) {
+    this.workflow = workflow;
+    this.filter = filter;
+    this.labels = labels;
+  }
+
+  /** Selects the runs with one of some statuses. */
+  public Runs status(String... statuses) {
+    return with("status", String.join(",", statuses));
+  }
+
+  /** Selects the runs with a label: see {@link Pawl#setLabel}. */
+  public Runs label(String key, String value) {
+    var more = new TreeMap<>(labels);
+    more.put(key, Objects.requireNonNull(value, "the value of a label"));
+    return new Runs(workflow, filter, more);
+  }
+
+  /** Selects the runs that work, wait or have stopped at the step with a name. */
+  public Runs at(String step) {
+    return with("at", step);
+  }
+
+  /** Selects the runs that a version of the application has begun, or "none". */
+  public Runs release(String version) {
+    return with("release", version);
+  }
+
+  /** Sets the length of the list, which is 100 by default and at most 10,000. */
+  public Runs limit(int limit) {
+    return with("limit", limit);
+  }
+
+  /** Returns the selected runs, the last changed first. */
+  public List<Info> list() {
+    return List.of(operate("runs", new Message().with(filter).with("labels", labels), Info[].class));
+  }
+
+  /** Returns the steps of a run in the order of their beginnings. It throws {@code not_found} if there is no such run. */
+  public List<Step> steps(String id) {
+    return List.of(operate("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Step[].class));
+  }
+
+  private Runs with(String name, Object value) {
+    return new Runs(workflow, new Message().with(filter).with(name, Objects.requireNonNull(value, name)), labels);
+  }
+
+  /** Calls a function of operators in the engine. */
+  private <T> T operate(String name, Message input, Class<T> result) {
+    Context.need("operate");
+    return Context.request(Message.of("operate").with("name", name).with("input", input.with("workflow", workflow))).value(Codec.of(result), null);
+  }
+
+  static void setLabel(String key, String value) {
+    Run run = Context.maybeRunning("setLabel");
+    if (run == null || !run.isWorkflow()) throw Misuse.refused(new PawlError("bad_method", "setLabel works only in a workflow: an actor is found by an index"));
+    Context.need("operate");
+    run.effect(Message.of("label").with("name", Objects.requireNonNull(key, "the key of a label")).with("text", value));
+  }
+}

@@ -1,0 +1,47 @@
+import static org.junit.jupiter.api.Assertions.*;
+import static pawl.Pawl.*;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pawl.*;
+
+/** Labels, lists of runs and steps on the real engine, which PAWL_BIN names. */
+class RunsTest {
+  @Checked
+  static class Order extends Workflow {
+    public String run(String customer) {
+      setLabel("customer", customer);
+      actOn("charge", String.class, (card, key) -> "paid by " + card, "visa");
+      receive("packed", String.class);
+      return act("ship", String.class, key -> "parcel");
+    }
+  }
+
+  @Test
+  void aProgressPage(@TempDir Path dir) throws InterruptedException {
+    connect(new Options().engine("local:" + dir));
+    try {
+      serve(Order.class);
+      Runs orders = runs(Order.class);
+      var first = ref(Order.class, "1").start(Order::run, "ann");
+      ref(Order.class, "2").start(Order::run, "bo");
+      while (orders.at("packed").limit(5).list().size() < 2) Thread.sleep(10);
+      var found = orders.label("customer", "ann").list().stream().map(r -> List.of(r.id(), r.labels(), r.at()));
+      assertEquals(List.of(List.of("1", Map.of("customer", "ann"), List.of("packed"))), found.toList());
+      Runs.Step charge = orders.steps("1").get(0), packed = orders.steps("1").get(1);
+      assertEquals(List.of("charge", "visa", 1), List.of(charge.name(), charge.input(), charge.tries()));
+      assertEquals(List.of("question", "waiting", charge.ended()), List.of(packed.kind(), packed.status(), packed.began()));
+
+      ref(Order.class, "1").offer("packed", "box", "event-1");
+      first.result();
+      assertEquals(List.of("paid by visa", "box", "parcel"), orders.steps("1").stream().map(Runs.Step::value).toList());
+      assertTrue(assertThrows(PawlError.class, () -> orders.steps("never")).getMessage().contains("no run Order/never"));
+      assertThrows(PawlError.class, () -> setLabel("a", "b"));
+    } finally {
+      close();
+    }
+  }
+}

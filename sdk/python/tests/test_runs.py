@@ -1,0 +1,51 @@
+"""Labels, lists of runs and steps on the real engine, which PAWL_BIN names."""
+
+import asyncio
+import tempfile
+import time
+import unittest
+
+import pawl
+
+
+@pawl.workflow(checked=True)
+def order(customer: str) -> str:
+    pawl.set_label("customer", customer)
+    pawl.act_on("charge", lambda cents, key: cents + 1, 5)
+    pawl.receive("packed", int)
+    return pawl.act("ship", lambda key: "parcel")
+
+
+@pawl.workflow
+async def audit() -> list[str]:
+    return [run.id for run in await order.aruns(status="done")]
+
+
+class Runs(unittest.TestCase):
+    def setUp(self) -> None:
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        pawl.connect(f"local:{directory.name}")
+        self.addCleanup(pawl.close)
+        pawl.serve(order, audit)
+
+    def test_a_progress_page(self) -> None:
+        first = pawl.start(order.ref("1"), "ann")
+        pawl.start(order.ref("2"), "bo")
+        while len(order.runs(at="packed")) < 2:
+            time.sleep(0.01)
+        [run] = order.runs(labels={"customer": "ann"})
+        self.assertEqual((run.id, run.labels, run.at, run.ended), ("1", {"customer": "ann"}, ["packed"], None))
+        charge, packed = order.steps("1")
+        self.assertEqual((charge.name, charge.input, charge.value, charge.tries), ("charge", 5, 6, 1))
+        self.assertEqual((packed.kind, packed.status, packed.began), ("question", "waiting", charge.ended))
+
+        pawl.offer(order.ref("1"), "packed", 2)
+        first.result()
+        self.assertEqual([s.value for s in asyncio.run(order.asteps("1"))], [6, 2, "parcel"])
+        self.assertEqual(pawl.start(audit.ref("a")).result(), ["1"])
+
+    def test_mistakes(self) -> None:
+        self.assertRaisesRegex(pawl.PawlError, "no run order/never", order.steps, "never")
+        self.assertRaisesRegex(pawl.PawlError, "is none of", order.runs, status="open")
+        self.assertRaisesRegex(pawl.PawlError, "only in a workflow", pawl.set_label, "a", "b")

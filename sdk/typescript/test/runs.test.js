@@ -1,0 +1,40 @@
+// Labels, lists of runs and steps on the real engine, which PAWL_BIN names.
+
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
+import * as pawl from 'pawl'
+
+const order = pawl.workflow('order', async customer => {
+  pawl.setLabel('customer', customer)
+  await pawl.actOn('charge', cents => cents + 1, 5)
+  await pawl.receive('packed')
+  return pawl.act('ship', () => 'parcel')
+}, { checked: true })
+
+test('a progress page', async t => {
+  const dir = mkdtempSync(join(tmpdir(), 'pawl'))
+  pawl.connect({ engine: `local:${dir}` })
+  t.after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
+  await pawl.serve(order)
+  const first = await pawl.start(order.ref('1'), 'ann')
+  await pawl.start(order.ref('2'), 'bo')
+  while ((await order.runs({ at: 'packed' })).length < 2) await setTimeout(10)
+  const found = await order.runs({ labels: { customer: 'ann' }, status: ['running', 'waiting'] })
+  assert.deepEqual(found.map(r => [r.id, r.labels, r.at, r.created instanceof Date]), [['1', { customer: 'ann' }, ['packed'], true]])
+  const [charge, packed] = await order.steps('1')
+  assert.deepEqual([charge.name, charge.input, charge.value, charge.tries], ['charge', 5, 6, 1])
+  assert.deepEqual([packed.kind, packed.status, packed.began], ['question', 'waiting', charge.ended])
+
+  await pawl.offer(order.ref('1'), 'packed', 2)
+  await first.result()
+  assert.deepEqual((await order.steps('1')).map(s => s.value), [6, 2, 'parcel'])
+
+  await assert.rejects(order.steps('never'), /no run order\/never/)
+  await assert.rejects(order.runs({ label: 'ann' }), /unknown field "label"/)
+  assert.throws(() => order.runs({ labels: { customer: undefined } }), /the label customer/)
+  assert.throws(() => pawl.setLabel('a', 'b'), /only in a workflow/)
+})
