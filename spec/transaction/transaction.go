@@ -5,7 +5,7 @@
 // One action has one key and up to three tries. The engine gives up on a try after a crash, a time-out or a lost answer,
 // and that try goes on in the database all the same. The invocation may fail at any moment, which sends its undo; the
 // undo has up to two tries. A caller may repeat the invocation with the same key. A pruner reads whether the row is
-// needed, and deletes it later.
+// needed, and deletes it later. The code of the action may commit by itself.
 //
 // The model assumes that no try outlives the time for which the pruner keeps a row after the end of its invocations.
 // Each rule has a mutant that breaks it, and for which the exploration finds a violation.
@@ -24,6 +24,7 @@ const (
 	UndoIsBlind    model.Mutant = "the undo runs its statements whatever the row says"
 	UndoLeavesOpen model.Mutant = "an undo that finds no row inserts none"
 	UndoKeepsValue model.Mutant = "the undo leaves the result in the row"
+	OpenIsClosed   model.Mutant = "a row that the code has committed by itself counts as closed"
 	PruneByAge     model.Mutant = "the pruner deletes old rows without asking the engine"
 	PruneOwnOnly   model.Mutant = "the pruner does not ask for the caller that may repeat the invocation"
 	PruneNoUndo    model.Mutant = "the pruner does not ask for the undo"
@@ -36,6 +37,7 @@ const (
 	absent row = iota
 	withResult
 	closed
+	open // the code has committed by itself
 )
 
 type stage uint8
@@ -61,6 +63,7 @@ const (
 	succeeded
 	undoing
 	undone
+	parked
 )
 
 const actionTries = 3 // the further tries are those of the undo
@@ -109,8 +112,14 @@ func (s State) trySteps(m model.Mutant, i int, rule func(string, bool, func(*Sta
 	})
 	rule(fmt.Sprint("roll back ", i), t.stage == claimed || t.stage == keyPending, func(s *State) { s.tries[i], s.locked = try{stage: over}, false })
 	rule(fmt.Sprint("write the key ", i), t.stage == keyPending, func(s *State) { s.row = withResult; s.answer(i, succeeded) })
+	rule(fmt.Sprint("the code commits ", i), t.stage == claimed && t.found == absent && !isUndo, func(s *State) {
+		s.row, s.effects = open, s.effects+1
+		s.answer(i, parked)
+	})
 	rule(fmt.Sprint("commit ", i), t.stage == claimed, func(s *State) {
 		switch {
+		case t.found == open && m != OpenIsClosed:
+			s.answer(i, parked)
 		case isUndo:
 			s.revert(m, t.found)
 			s.answer(i, undone)
@@ -162,5 +171,5 @@ func (s State) Violation() string {
 
 // Done implements model.Model. The undo may also have used up the tries of the model.
 func (s State) Done() bool {
-	return s.invocation == succeeded || s.invocation == undone || s.tries[len(s.tries)-1].stage == over
+	return s.invocation == succeeded || s.invocation == undone || s.invocation == parked || s.tries[len(s.tries)-1].stage == over
 }
