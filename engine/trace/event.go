@@ -268,5 +268,6 @@ const (
 	OpSuspends = "suspends" // the run leaves the line of its actor
 	OpReopens  = "reopens"  // an invocation that has ended with an error is resumed
 	OpFinal    = "final"    // the run drops the undo of Callee
+	OpRedoes   = "redoes"   // an operator drops steps of the run
 	OpWakes    = "wakes"    // the run enters that line again, at the end
 )

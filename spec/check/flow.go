@@ -71,7 +71,7 @@ func (c *Checker) progress(e *trace.Event) error {
 		c.owe(a.ID, d)
 		return nil
 	case trace.Ask:
-		if c.resumed[a.ID] != nil { // the end of a run takes the answers away that its code has not received
+		if c.resumed[a.ID] != nil { // a redo opens closed questions, and the end of a run takes unreceived answers away
 			c.s.Kept = slices.DeleteFunc(slices.Clone(c.s.Kept), func(m spec.Message) bool { return m.ID == i })
 		}
 		return c.s.Ask(a, i)

@@ -98,6 +98,8 @@ func (c *Checker) noted(e *trace.Event) error {
 	switch e.Op {
 	case trace.OpSuspends:
 		return c.s.Suspend(spec.ID(e.ID))
+	case trace.OpRedoes:
+		put(c, c.resumed, spec.ID(e.ID), append([]outcome{}, c.resumed[spec.ID(e.ID)]...))
 	case trace.OpReopens:
 		return c.reopen(e)
 	case trace.OpFinal:

@@ -72,8 +72,10 @@ func (x *Redo) cutTrail(first, named int) {
 			x.drop(s, fate)
 		}
 	}
-	for _, s := range x.steps { // the replay says again which answers the code gets
-		x.trail.SetReceived(s.ID, false)
+	for _, s := range x.steps { // the replay says again which answers the code gets, and which questions it closes
+		if x.trail.SetReceived(s.ID, false); s.Kind == replay.Question && s.Kept != nil && s.Kept.kind == keptJoin {
+			x.dropped[s.ID] = true
+		}
 	}
 	x.Plan.From = from.Unique
 	x.trail.Redo(from, func(s *replay.Step) bool { return loose[s] })

@@ -302,6 +302,8 @@ func (x *traced) notesOfRun(op protowire.Number, p *record.ProgressOp) {
 		x.add(e)
 	}
 	switch run := x.f.Requests[p.Invocation]; {
+	case p.Workflow == record.Redoes:
+		note(trace.OpRedoes)
 	case p.Workflow == record.Reopens:
 		note(trace.OpReopens)
 	case p.Workflow == record.DropsUndos:

@@ -112,6 +112,9 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 			return r.interrupted(err)
 		}
 	}
+	if outcome.Failure != nil && r.w.isBorrowed(r, action.Key(), debt) {
+		return outcome.Failure, nil
+	}
 	if outcome.Failure == nil {
 		r.stamp.Paid = append(r.stamp.Paid, string(outcome.Value))
 	}

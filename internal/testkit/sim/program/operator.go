@@ -314,6 +314,17 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	return op.Skip(ctx, id)
 }
 
+// resumeOrSkipAll resumes the parked invocations. After half of the time it also skips those that are parked again, since a run
+// waits for its parked child.
+func (w *world) resumeOrSkipAll() error {
+	if time.Since(w.began) > mostTime/2 {
+		if _, err := w.skipAll(); err != nil {
+			return err
+		}
+	}
+	return w.resume(-1)
+}
+
 // skipAll has an operator skip the invocations that are parked again after their resume, so that each has an ending.
 func (w *world) skipAll() (skipped bool, _ error) {
 	open, err := w.open()

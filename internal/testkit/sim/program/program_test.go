@@ -149,6 +149,7 @@ func TestRareRedos(t *testing.T) {
 		1003: "a canceled run has failed with another error",
 		1232: "a restore brings no outdated row of a child back",
 		1402: "a renewed question renews its wait for any",
+		3479: "a question was closed behind the beginning of the redo",
 	} {
 		if r := program.Record(t, withEverything(program.RandomWorkflows(seed))); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)

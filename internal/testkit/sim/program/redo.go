@@ -106,7 +106,10 @@ func (w *world) noteRedo(plan *engine.RedoPlan) {
 	}
 	v.returnedAt, v.retries, v.failures = time.Time{}, false, map[int]int{}
 	if in, err := w.life.checker.Operator().Invocation(context.Background(), id); err == nil {
-		v.deadline = in.Request.Deadline() // that of a failed run has ended with it
+		v.deadline = in.Request.Deadline()                                             // that of a failed run has ended with it
+		if r := in.Request; v.above != nil && r.Caller == nil && r.Delegation == nil { // it has answered, as before a resume
+			v.parked, v.above = true, nil
+		}
 	}
 	for _, s := range plan.Steps {
 		if s.Kind != "action" && (s.Fate == engine.RedoReport || s.Fate == engine.RedoUndo || s.Fate == engine.RedoWasUndone) {

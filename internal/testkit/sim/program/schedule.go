@@ -126,7 +126,7 @@ func (w *world) sleep() error {
 	case passed >= mostTime:
 		return fmt.Errorf("no end after %v of virtual time: %s", mostTime, w.life.pending())
 	case w.p.Bank && passed >= resumeAfter && len(w.life.gates.Held()) == 0: // a parked step may hold its actor
-		return w.resume(-1)
+		return w.resumeOrSkipAll()
 	}
 	return nil
 }

@@ -134,3 +134,12 @@ func (c *checker) checkRuns() {
 		}
 	}
 }
+
+// isBorrowed reports whether a checked run has got the refusal of another debt. Such an attempt begins again or is parked
+// before it has an effect, so its way does not count.
+func (w *world) isBorrowed(r *run, key, debt string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c, run := w.bank.charges[key], r.try.Run()
+	return run != nil && run.Checked() && c != nil && c.debt != "" && c.debt != debt
+}
