@@ -29,6 +29,7 @@ func (r *Run) Main(f func()) {
 	returned := r.whenReturned()
 	r.c.mu.Unlock()
 	r.spawn(func() {
+		growStack(0)
 		defer r.Returned()
 		f()
 	})
@@ -37,6 +38,15 @@ func (r *Run) Main(f func()) {
 	if r.running.Wait(); r.panicked != nil {
 		panic(r.panicked)
 	}
+}
+
+// growStack lets the stack of a new goroutine grow to the 16 KiB that a step needs, while it has few frames to move. Growing
+// three times in the middle of a step costs about an eighth of a short run.
+//
+//go:noinline
+func growStack(i int) byte {
+	var frame [10 << 10]byte
+	return frame[i]
 }
 
 // Branch runs f on a new goroutine, after the branches that were started before it, when the present one waits. If the attempt

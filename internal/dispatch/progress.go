@@ -73,7 +73,7 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 		g.size += len(m.Result.Value)
 	}
 	g.named[m.ID] = true
-	if what != "question" {
+	if what != "question" && attempt.run == nil { // a run has its trail
 		attempt.way = append(attempt.way, waypoint{id: m.ID})
 	}
 	return m, attempt.overruled()

@@ -24,6 +24,7 @@ type operation func(ctx context.Context, c *dispatch.Component, input json.RawMe
 var operations = map[string]operation{
 	"runs":  withInput(listRuns),
 	"steps": withInput(stepsOfRun),
+	"redo":  withInput(redoRun),
 }
 
 func operate(c *dispatch.Component, m *Message) waiter {
@@ -116,4 +117,25 @@ type runName struct {
 func stepsOfRun(ctx context.Context, c *dispatch.Component, run *runName) (any, error) {
 	t, err := c.Timeline(ctx, engine.Actor{Type: run.Workflow, ID: run.ID})
 	return t.Steps, err
+}
+
+// redoInput is the input of the operation redo.
+type redoInput struct {
+	runName
+	From   string `json:"from"`
+	DryRun bool   `json:"dry_run"`
+	Digest string `json:"digest"`
+}
+
+func redoRun(ctx context.Context, c *dispatch.Component, in *redoInput) (any, error) {
+	run, op := engine.Actor{Type: in.Workflow, ID: in.ID}, c.Session().Operator()
+	id := c.Session().Origin().RunID(run)
+	plan, err := op.PlanRedo(ctx, id, in.From)
+	if err == nil && !in.DryRun {
+		err = op.Redo(ctx, id, in.From, cmp.Or(in.Digest, plan.Digest))
+	}
+	if err != nil && engine.CodeOf(err) == "" {
+		err = errorf(engine.ErrBadMethod, "redo %v: %v", run, err)
+	}
+	return plan, err
 }

@@ -27,7 +27,7 @@ class RunsTest {
       serve(Order.class);
       Runs orders = runs(Order.class);
       var first = ref(Order.class, "1").start(Order::run, "ann");
-      ref(Order.class, "2").start(Order::run, "bo");
+      var second = ref(Order.class, "2").start(Order::run, "bo");
       while (orders.at("packed").limit(5).list().size() < 2) Thread.sleep(10);
       var found = orders.label("customer", "ann").list().stream().map(r -> List.of(r.id(), r.labels(), r.at()));
       assertEquals(List.of(List.of("1", Map.of("customer", "ann"), List.of("packed"))), found.toList());
@@ -38,6 +38,15 @@ class RunsTest {
       ref(Order.class, "1").offer("packed", "box", "event-1");
       first.result();
       assertEquals(List.of("paid by visa", "box", "parcel"), orders.steps("1").stream().map(Runs.Step::value).toList());
+
+      while (orders.status("waiting").list().isEmpty()) Thread.sleep(10);
+      Runs.RedoPlan plan = orders.planRedo("2", "charge");
+      assertEquals(new Runs.RedoStep("charge", "action", "report"), plan.steps().get(0));
+      orders.redo("2", "charge", plan);
+      ref(Order.class, "2").offer("packed", "box", "event-2");
+      second.result();
+      assertEquals("charge#2", orders.steps("2").get(0).name());
+
       assertTrue(assertThrows(PawlError.class, () -> orders.steps("never")).getMessage().contains("no run Order/never"));
       assertThrows(PawlError.class, () -> setLabel("a", "b"));
     } finally {

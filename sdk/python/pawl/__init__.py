@@ -16,6 +16,7 @@ from ._calls.many import delegate, offer, on_all, on_any
 from ._calls.replay import patched, replaying, silent_in_replay
 from ._calls.replay import random as random  # not in __all__, like uuid: `import *` would hide the standard modules
 from ._calls.replay import uuid as uuid
+from ._calls.redo import RedoPlan, RedoStep
 from ._calls.runs import RunInfo, StepInfo, set_label
 from ._calls.schedule import Months, Topic, months, schedule, unschedule
 from ._calls.target import Undo, undo
@@ -39,7 +40,7 @@ __all__ = [
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
     "Status", "cancel", "defer",
-    "RunInfo", "StepInfo", "set_label",
+    "RunInfo", "StepInfo", "set_label", "RedoPlan", "RedoStep",
     "Database", "outbox", "outbox_offer",
     "ConsoleUser", "web_console",
     "delegate", "offer", "on_all", "on_any",

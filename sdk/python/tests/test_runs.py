@@ -45,6 +45,18 @@ class Runs(unittest.TestCase):
         self.assertEqual([s.value for s in asyncio.run(order.asteps("1"))], [6, 2, "parcel"])
         self.assertEqual(pawl.start(audit.ref("a")).result(), ["1"])
 
+    def test_a_redo(self) -> None:
+        run = pawl.start(order.ref("1"), "ann")
+        while not order.runs(status="waiting"):
+            time.sleep(0.01)
+        self.assertRaisesRegex(pawl.PawlError, "no such step", order.redo, "1", "ship")
+        plan = order.plan_redo("1", "charge")
+        self.assertEqual([(s.name, s.fate) for s in plan.steps], [("charge", "report"), ("packed", "again")])
+        self.assertEqual(order.redo("1", "charge", plan), plan)
+        pawl.offer(order.ref("1"), "packed", 2)
+        self.assertEqual(run.result(), "parcel")
+        self.assertEqual([s.name for s in order.steps("1")], ["charge#2", "packed", "ship"])
+
     def test_mistakes(self) -> None:
         self.assertRaisesRegex(pawl.PawlError, "no run order/never", order.steps, "never")
         self.assertRaisesRegex(pawl.PawlError, "is none of", order.runs, status="open")

@@ -33,6 +33,14 @@ test('a progress page', async t => {
   await first.result()
   assert.deepEqual((await order.steps('1')).map(s => s.value), [6, 2, 'parcel'])
 
+  while (!(await order.runs({ status: 'waiting' })).length) await setTimeout(10)
+  const plan = await order.planRedo('2', 'charge')
+  assert.deepEqual(plan.steps.map(s => [s.name, s.fate]), [['charge', 'report'], ['packed', 'again']])
+  await order.redo('2', 'charge', plan)
+  await pawl.offer(order.ref('2'), 'packed', 2)
+  await (await order.attach('2')).result()
+  assert.deepEqual((await order.steps('2')).map(s => s.name), ['charge#2', 'packed', 'ship'])
+
   await assert.rejects(order.steps('never'), /no run order\/never/)
   await assert.rejects(order.runs({ label: 'ann' }), /unknown field "label"/)
   assert.throws(() => order.runs({ labels: { customer: undefined } }), /the label customer/)

@@ -29,6 +29,21 @@ public final class Runs {
   public record Step(String name, String kind, String status, String id, Object input, String excerpt, Object value, int size, String error,
       boolean doubt, int tries, Instant began, Instant ended, Instant until) {}
 
+  /**
+   * What a redo does with a run and its children. From is the step at which it begins, and why the reason if another step was named; both
+   * may be null.
+   */
+  public record RedoPlan(String id, String run, String from, String why, List<RedoStep> steps, List<RedoPlan> children, String digest) {
+    /** Takes null for an empty list. */
+    public RedoPlan {
+      steps = Objects.requireNonNullElse(steps, List.of());
+      children = Objects.requireNonNullElse(children, List.of());
+    }
+  }
+
+  /** A step that a redo changes. Its fate is again, was_undone, undo, report, same_key, keeps_answer or goes_on. */
+  public record RedoStep(String name, String kind, String fate) {}
+
   private final String workflow;
   private final Message filter;
   private final Map<String, String> labels;
@@ -78,6 +93,23 @@ public final class Runs {
   /** Returns the steps of a run in the order of their beginnings. It throws {@code not_found} if there is no such run. */
   public List<Step> steps(String id) {
     return List.of(operate("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Step[].class));
+  }
+
+  /** Returns what {@link #redo} would do, and changes nothing. */
+  public RedoPlan planRedo(String id, String from) {
+    return operate("redo", redoOf(id, from).with("dry_run", true), RedoPlan.class);
+  }
+
+  /**
+   * Lets a waiting, parked or failed run repeat its steps from one on, and returns what it has done. If from is null, the run is replayed,
+   * and goes on where it is. Unless plan is null, any other redo is refused.
+   */
+  public RedoPlan redo(String id, String from, RedoPlan plan) {
+    return operate("redo", redoOf(id, from).with("digest", plan == null ? null : plan.digest()), RedoPlan.class);
+  }
+
+  private static Message redoOf(String id, String from) {
+    return new Message().with("id", Objects.requireNonNull(id, "the id of a run")).with("from", from);
   }
 
   private Runs with(String name, Object value) {

@@ -11,6 +11,7 @@ from .._running.misuse import misuse
 from .._running.waiting import Work, block
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import WorkflowRef
+from .redo import RedoPlan, redo_run
 from .runs import RunInfo, StepInfo, runs_of, steps_of
 
 P = ParamSpec("P")
@@ -74,6 +75,25 @@ class Workflow(Generic[P, R]):
     def asteps(self, id: str) -> Work[list[StepInfo]]:
         """Is `steps` for an event loop."""
         return steps_of(self.name, id)
+
+    def plan_redo(self, id: str, from_step: str = "") -> RedoPlan:
+        """Returns what `redo` would do, and changes nothing."""
+        return block(self.aplan_redo(id, from_step), f"await {self.name}.aplan_redo(id, step)")
+
+    def aplan_redo(self, id: str, from_step: str = "") -> Work[RedoPlan]:
+        """Is `plan_redo` for an event loop."""
+        return redo_run(self.name, id, from_step, dry_run=True)
+
+    def redo(self, id: str, from_step: str = "", plan: RedoPlan | None = None) -> RedoPlan:
+        """Lets a waiting, parked or failed run repeat its steps from one on, and returns what it has done.
+
+        Without a step the run is replayed, and goes on where it is. With a plan, any other redo is refused.
+        """
+        return block(self.aredo(id, from_step, plan), f"await {self.name}.aredo(id, step)")
+
+    def aredo(self, id: str, from_step: str = "", plan: RedoPlan | None = None) -> Work[RedoPlan]:
+        """Is `redo` for an event loop."""
+        return redo_run(self.name, id, from_step, digest=plan.digest if plan else "")
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
         """Raises an error. It only lets a type checker follow `tail(billing, input)`."""

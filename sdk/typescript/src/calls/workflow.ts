@@ -3,6 +3,7 @@
 import { methodOf } from './actor.js'
 import { attach, type Invocation } from './calls.js'
 import { request } from './request.js'
+import { redoRun, type RedoPlan } from './redo.js'
 import { runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
 import { Backoff } from '../running/backoff.js'
 import { context } from '../running/context.js'
@@ -86,6 +87,19 @@ export class Workflow<I = any, O = unknown> {
   /** Returns the steps of a run in the order of their beginnings. It throws `not_found` if there is no such run. */
   steps(id: string): Promise<StepInfo[]> {
     return stepsOf(this.name, id)
+  }
+
+  /** Returns what `redo` would do, and changes nothing. */
+  planRedo(id: string, from = ''): Promise<RedoPlan> {
+    return redoRun(this.name, id, { from, dry_run: true })
+  }
+
+  /**
+   * Lets a waiting, parked or failed run repeat its steps from one on, and returns what it has done. Without a step the run is
+   * replayed, and goes on where it is. With a plan, any other redo is refused.
+   */
+  redo(id: string, from = '', plan?: RedoPlan): Promise<RedoPlan> {
+    return redoRun(this.name, id, { from, digest: plan?.digest ?? '' })
   }
 
   /** Refers to the run with this id, and does not start one. If there is none, its `result()` and `status()` throw `not_found`. */
