@@ -4,7 +4,7 @@
 // This package is part of Pawl's machinery, and not meant for applications.
 //
 // The packages for TypeScript and Python have six layers, each a folder that imports only those before it: wire,
-// values, running (the method that runs), calls, app and agents (the adapters for agent frameworks).
+// values, running (the method that runs), calls, app, agents (the adapters for agent frameworks) and django.
 //
 // The tests use node, ruby, a JDK with Maven, python3, and the other versions of Python from 3.10 on that pyenv or the
 // system has. PAWL_NODES lists further programs node, in the form of PATH.

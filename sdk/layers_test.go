@@ -11,7 +11,7 @@ import (
 )
 
 // layers are the folders of a package, from the bottom. The entry points, beside the folders, are above all.
-var layers = []string{"wire", "values", "running", "calls", "app", "agents", "."}
+var layers = []string{"wire", "values", "running", "calls", "app", "agents", "django", "."}
 
 // A language tells where the sources of a package are, and which files one of them imports.
 type language struct {
@@ -51,7 +51,10 @@ func scriptImports(file, text string) (files []string) {
 	return files
 }
 
-func layerOf(file string) int { return slices.Index(layers, strings.TrimPrefix(path.Dir(file), "_")) }
+func layerOf(file string) int {
+	top, _, _ := strings.Cut(path.Dir(file), "/")
+	return slices.Index(layers, strings.TrimPrefix(top, "_"))
+}
 
 // graph returns the imports of each source file.
 func (l language) graph(t *testing.T) map[string][]string {
@@ -77,7 +80,7 @@ func TestLayers(t *testing.T) {
 	t.Parallel()
 	for _, l := range []language{
 		{"python/pawl", ".py", []string{"__init__.py", "__main__.py", "testing.py"}, pythonImports},
-		{"typescript/src", ".ts", []string{"index.ts", "cli.ts", "testing.ts", "vercel-ai.ts"}, scriptImports},
+		{"typescript/src", ".ts", []string{"index.ts", "cli.ts", "next.ts", "testing.ts", "vercel-ai.ts"}, scriptImports},
 	} {
 		graph, acyclic := l.graph(t), map[string]bool{}
 		if len(graph[l.entries[0]]) == 0 {

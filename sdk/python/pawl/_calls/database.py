@@ -1,5 +1,6 @@
 """Transactions in the application's own PostgreSQL as actions, and tells as a part of a transaction."""
 
+import asyncio
 import inspect
 import os
 from collections.abc import Callable
@@ -7,8 +8,8 @@ from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args, overload
 
 from .._running.context import context
-from .._running.drivers import driver_of, execute, settled
-from .._running.misuse import misuse
+from .._running.drivers import Django, driver_of, execute, has_autocommitted
+from .._running.misuse import misuse, suspect
 from .._running.transaction import Transaction, Work, try_transaction
 from .._running.waiting import Done, block, running_loop
 from .._values.data import Codec, at, codec, hints_of, loose
@@ -18,6 +19,7 @@ from .._wire.messages import dumps, text
 from .actor import Actor
 from .calls import WorkflowRef
 from .flow import Option, act, undone_id
+from .process import Process
 from .target import target_of
 
 P = ParamSpec("P")
@@ -40,16 +42,26 @@ class _AsyncPool(Protocol[Tx_co]):
     def connection(self) -> AbstractAsyncContextManager[Tx_co]: ...
 
 
+class _DjangoConnection(Protocol):
+    in_atomic_block: bool
+
+
 class Database(Generic[Tx]):
     """Makes transactions usable as actions: `db = Database(pool)`.
 
     The source is a pool of psycopg_pool, whose connections the code gets, or a sessionmaker of SQLAlchemy 2, whose
     sessions it gets. Plain methods need a plain source, and async methods an async one. The database needs the table
     that `pawl database schema` prints. Without an isolation level, transactions have that of the connection.
+
+    With `django.db.connection` as the source, the code runs inside `atomic()`, so the ORM joins the transaction. That
+    code is always plain; for an async method it runs in a thread.
     """
 
     def __init__(
-        self, source: _Pool[Tx] | _AsyncPool[Tx] | Callable[[], Tx], *, isolation: Isolation | None = None
+        self,
+        source: _Pool[Tx] | _AsyncPool[Tx] | Callable[[], Tx] | _DjangoConnection,
+        *,
+        isolation: Isolation | None = None,
     ) -> None:
         if isolation is not None and isolation not in get_args(Isolation):
             raise ValueError(f"the isolation level is {isolation!r}: use one of {get_args(Isolation)}")
@@ -126,6 +138,8 @@ class Database(Generic[Tx]):
         return _act(*actor, name, one_try, *options, returns=Any)
 
     def _try(self, key: str, work: Work) -> Any:
+        if isinstance(self._driver, Django) and running_loop():  # Django has no async transactions
+            return asyncio.to_thread(self._try, key, work)
         if self._driver.is_async != bool(running_loop()):
             text = "an async method needs an async pool or sessionmaker, and a plain method a plain one"
             raise misuse("bad_method", text)
@@ -157,7 +171,7 @@ def _result_of(tx: Transaction) -> Any:
 def outbox(tx: object, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Done:
     """Tells a method if, and only if, an open transaction commits: `outbox(tx, Order.ref(id).place, purchase)`.
 
-    The first argument is a connection or a cursor of psycopg, or a session or a connection of
+    The first argument is a connection or a cursor of psycopg or Django, or a session or a connection of
     SQLAlchemy. With an async one, await the result. The function inserts a row into `pawl_outbox`, and needs no engine.
     The engine relays the rows if it has the option `outbox`.
     """
@@ -168,7 +182,9 @@ def outbox(tx: object, method: Callable[P, object], /, *args: P.args, **kwargs: 
     return _insert("outbox", tx, row)
 
 
-def outbox_offer(tx: object, actor: Actor | WorkflowRef[..., Any], name: str, value: object, *, key: str | None = None) -> Done:
+def outbox_offer(
+    tx: object, actor: Actor | WorkflowRef[..., Any], name: str, value: object, *, key: str | None = None
+) -> Done:
     """Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`."""
     labels = {"name": text("the name of an offer", name), "key": "" if key is None else text("a key", key)}
     row = {"type": actor.__pawl_type__, "id": actor.id, "method": "@offer", "labels": dumps(labels)}
@@ -177,4 +193,17 @@ def outbox_offer(tx: object, actor: Actor | WorkflowRef[..., Any], name: str, va
 
 def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
     inserted = execute(tx, _INSERT_TELL, row | {"app": os.environ.get("PAWL_APP", "")})
-    return Done(what, settled(inserted) if inspect.isawaitable(inserted) else None)
+
+    def check(result: object) -> None:
+        if has_autocommitted(tx, result):
+            advice = "call it inside connection.transaction() or Django's atomic(), or switch autocommit off"
+            problem = f"{what} is used outside of a transaction, so no rollback takes its row back"
+            suspect(f"{problem}: {advice}", explores=Process.exploration is not None)
+
+    async def finish() -> None:
+        check(await inserted)
+
+    if inspect.isawaitable(inserted):
+        return Done(what, finish())
+    check(inserted)
+    return Done()

@@ -19,7 +19,7 @@ from .._running.method import WORKFLOW
 from .._running.misuse import log_once
 from .._running.run import Run, line_of, log
 from .._running.state import Type
-from .._running.waiting import Reply, block, running_loop
+from .._running.waiting import Reply, before_blocking, block, running_loop
 from .._running.wakers import watch_pools
 from .._running.workers import Workers
 from .._values.decoders import verdict
@@ -145,6 +145,9 @@ class Link:
         """Sends a request, and returns its answer or raises its error."""
         if run and (run.over or run.failed) and m["op"] != "acted":
             await run.halt_if_spinning()
+        if before_blocking and run and not running_loop():
+            for prepare in before_blocking:
+                prepare(run, m["op"])
         n = m["n"] = next(self._numbers)
         if not run and m["op"] in ("call", "start", "publish", "offer") and "key" not in m:
             m["key"] = f"{self._keys}{n}"  # so it counts once, however often it is sent

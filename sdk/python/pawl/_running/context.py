@@ -79,7 +79,8 @@ def maybe_running(what: str) -> "Run | None":
     if run and (run.over or run.failed):
         raise misuse("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
     if action:
-        raise misuse("read_only", f'{what} is used inside the action "{action}", which a later attempt may skip: move it behind the action')
+        advice = ", or write outbox(connection, method, input) in its transaction" if what in ("start", "tell") else ""
+        raise misuse("read_only", f'{what} is used inside the action "{action}", which a later attempt may skip: move it behind the action{advice}')
     return run
 
 

@@ -1,4 +1,4 @@
-"""Transactions of psycopg and SQLAlchemy behind one interface. A library is imported only when its objects are used.
+"""Transactions of psycopg, SQLAlchemy and Django behind one interface. A library is imported only when it is used.
 
 Each function is a coroutine for plain and async drivers alike. With a plain driver it never suspends.
 """
@@ -10,8 +10,12 @@ from contextlib import AsyncExitStack
 from typing import Any, Protocol
 
 from .._values.sqlstate import causes, state_of
+from .binds import main_engine, route_to_transaction
+from .django import outermost_atomic
 
 Parameters = dict[str, str | None]
+
+_IDLE = 0  # the status that libpq gives to a connection without a transaction
 
 
 async def settled(value: Any) -> Any:
@@ -29,11 +33,26 @@ def _is_of(value: object, package: str) -> bool:
     return any(c.__module__.partition(".")[0] == package for c in type(value).__mro__)
 
 
+def _is_django_connection(value: object) -> bool:
+    return _is_of(value, "django") and hasattr(value, "in_atomic_block")
+
+
 def execute(handle: Any, statement: str, parameters: Parameters) -> Any:
     """Runs a statement with parameters such as :key on an object of SQLAlchemy, or on a connection or cursor."""
     if _is_of(handle, "sqlalchemy"):
         return handle.execute(importlib.import_module("sqlalchemy").text(statement), parameters)
+    if _is_django_connection(handle):
+        with handle.cursor() as cursor:
+            return execute(cursor, statement, parameters)
     return handle.execute(re.sub(r":(\w+)", r"%(\1)s", statement), parameters)
+
+
+def has_autocommitted(handle: Any, result: Any) -> bool:
+    """Reports whether the statement that `execute` has just run on a handle was outside of a transaction."""
+    connection = getattr(handle, "connection", handle)
+    if _is_of(handle, "sqlalchemy"):
+        connection = result.connection.connection.driver_connection
+    return getattr(getattr(connection, "info", None), "transaction_status", None) == _IDLE
 
 
 class Driver(Protocol):
@@ -75,9 +94,10 @@ class SQLAlchemy:
         self.is_async = inspect.iscoroutinefunction(sessions.class_.commit)
 
     async def begin(self, stack: AsyncExitStack) -> Any:
-        if (engine := self._sessions.kw.get("bind")) is None:
-            raise TypeError("the sessionmaker has no engine: write sessionmaker(engine)")
-        return await _enter(stack, engine.begin())
+        connection = await _enter(stack, main_engine(self._sessions).begin())
+        if getattr(getattr(connection, "sync_connection", connection).connection, "autocommit", False) is True:
+            raise TypeError("the engine has the isolation level AUTOCOMMIT: give Database an engine with transactions")
+        return connection
 
     async def first_row(self, connection: Any, statement: str, parameters: Parameters) -> Any:
         return (await settled(execute(connection, statement, parameters))).first()
@@ -85,6 +105,7 @@ class SQLAlchemy:
     async def lend(self, stack: AsyncExitStack, connection: Any) -> Any:
         """The session works in a savepoint, so its commit and rollback cannot part the statements from the key."""
         session = await _enter(stack, self._sessions(bind=connection, join_transaction_mode="create_savepoint"))
+        route_to_transaction(getattr(session, "sync_session", session))
 
         async def flush(failure: type[BaseException] | None, *_: object) -> None:
             if failure is None:
@@ -94,18 +115,41 @@ class SQLAlchemy:
         return session
 
 
+class Django:
+    is_async = False
+
+    def __init__(self, connection: Any) -> None:
+        if connection.vendor != "postgresql":
+            raise TypeError(f"Database needs PostgreSQL, and the database {connection.alias!r} is {connection.vendor}")
+        self._alias: str = connection.alias  # each thread has its own connection
+
+    async def begin(self, stack: AsyncExitStack) -> Any:
+        return stack.enter_context(outermost_atomic(self._alias))
+
+    async def first_row(self, connection: Any, statement: str, parameters: Parameters) -> Any:
+        with connection.cursor() as cursor:
+            execute(cursor, statement, parameters)
+            return cursor.fetchone()
+
+    async def lend(self, stack: AsyncExitStack, connection: Any) -> Any:
+        return connection
+
+
 def driver_of(source: object) -> Driver:
+    if _is_django_connection(source):
+        return Django(source)
     if hasattr(source, "getconn") and hasattr(source, "connection"):
         return Psycopg(source)
     if hasattr(source, "kw") and hasattr(source, "class_"):
         return SQLAlchemy(source)
-    raise TypeError(f"Database needs a pool of psycopg_pool, or a sessionmaker of SQLAlchemy; it has {type(source)}")
+    sources = "a pool of psycopg_pool, a sessionmaker of SQLAlchemy, or a connection of Django"
+    raise TypeError(f"Database needs {sources}; it has {type(source)}")
 
 
 def is_disconnect(e: BaseException) -> bool:
     """Reports whether a driver has lost its connection, or has got none."""
     for cause in causes(e):
-        of_driver = _is_of(cause, "psycopg") or _is_of(cause, "sqlalchemy")
+        of_driver = any(_is_of(cause, package) for package in ("psycopg", "psycopg2", "sqlalchemy"))
         named = any(c.__name__ in ("OperationalError", "TimeoutError") for c in type(cause).__mro__)
         if getattr(cause, "connection_invalidated", False) or (of_driver and named and not state_of(e)):
             return True

@@ -21,3 +21,10 @@ def misuse(code: str, text: str) -> PawlError:
     """Logs a misuse, and returns the error to raise."""
     log_once(logging.ERROR, text)
     return PawlError(code, text)
+
+
+def suspect(text: str, *, explores: bool) -> None:
+    """Reports code whose results are right only while nothing fails: an error in `explore`, and otherwise a warning."""
+    if explores:
+        raise misuse("bad_method", text)
+    log_once(logging.WARNING, text)

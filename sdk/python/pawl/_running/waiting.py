@@ -8,7 +8,7 @@ import asyncio
 import os
 import sys
 import threading
-from collections.abc import Coroutine, Generator
+from collections.abc import Callable, Coroutine, Generator
 from typing import Any, TypeVar
 
 from .._wire.errors import PawlError
@@ -23,6 +23,9 @@ D = TypeVar("D", bound="Done")
 Work = Coroutine[Any, Any, T]
 
 _OWN_FILES = os.path.dirname(os.path.dirname(__file__)) + os.sep
+
+# A thread of a run calls these with the op of each request for whose answer it is about to block. They may raise.
+before_blocking: list[Callable[[Run, str], None]] = []
 
 
 class Reply:

@@ -1,0 +1,35 @@
+"""The engines of a sessionmaker of SQLAlchemy, which `binds=` or an own `get_bind` may choose for each model."""
+
+from typing import Any
+
+from .context import context
+from .misuse import suspect
+
+
+def main_engine(sessions: Any) -> Any:
+    """Returns the engine on which the transactions of a sessionmaker hold their keys."""
+    if (engine := sessions.kw.get("bind")) is not None:
+        return engine
+    binds: dict[object, Any] = sessions.kw.get("binds") or {}
+    if len(engines := set(binds.values())) != 1:
+        raise TypeError("the sessionmaker has no engine for the table pawl_transactions: write sessionmaker(engine)")
+    return engines.pop()
+
+
+def route_to_transaction(session: Any) -> None:
+    """Makes a plain session use its connection wherever it would take another connection from the same engine."""
+    connection, choose, run = session.bind, session.get_bind, context.get().run
+
+    def get_bind(*args: Any, **kwargs: Any) -> Any:
+        bind = choose(*args, **kwargs)
+        if bind is connection or bind is connection.engine:
+            return connection
+        if not getattr(kwargs.get("clause"), "is_select", False):
+            text = (
+                f"the session of transact writes through a second engine, {bind.engine.url!r}. That write commits by "
+                "itself, and a later try repeats it: use a Database and a transact for each engine"
+            )
+            suspect(text, explores=bool(run and run.link.explores))
+        return bind
+
+    session.get_bind = get_bind

@@ -1,0 +1,1 @@
+"""Pawl has no models. Django sends the signal pre_migrate only to applications that have this module."""
