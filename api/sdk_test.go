@@ -84,7 +84,7 @@ func TestNamesInTypeScript(t *testing.T) {
 		t.Fatal(err)
 	}
 	var names []string
-	for entry, file := range map[string]string{"pawl": "dist/index.d.ts", "pawl/testing": "dist/testing.d.ts", "pawl/vercel-ai": "dist/vercel-ai.d.ts"} {
+	for entry, file := range map[string]string{"pawl": "dist/index.d.ts", "pawl/testing": "dist/testing.d.ts", "pawl/next": "dist/next.d.ts", "pawl/vercel-ai": "dist/vercel-ai.d.ts"} {
 		var exported []string
 		for _, list := range exportList.FindAllStringSubmatch(texts[file], -1) {
 			for item := range strings.SplitSeq(list[1], ",") {

@@ -3,24 +3,28 @@
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
 import { act, isOwner, undoneId, type ActOption as Option, type Owner } from './flow.js'
+import { exploration } from './process.js'
 import { context } from '../running/context.js'
-import { misuse } from '../running/misuse.js'
-import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable } from '../running/transaction.js'
+import { logOnce, misuse } from '../running/misuse.js'
+import { autocommits, queryableOf, sourceOf, type Drizzle, type Kysely, type OrmTransaction, type Prisma } from '../running/orms.js'
+import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable, type Source } from '../running/transaction.js'
 import { data, present } from '../values/data.js'
 import { ActionFault, PawlError } from '../wire/errors.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
 import { text, type Fn } from '../wire/messages.js'
 
+type Options = { isolation?: Isolation }
+
 const levels: Isolation[] = ['read committed', 'repeatable read', 'serializable']
 
-/** A pool whose transactions are actions. See `database`. */
-export class Database<C extends PoolClient> {
-  readonly #pool: Pool<C>
+/** A pool or an ORM whose transactions are actions. See `database`. */
+export class Database<C> {
+  readonly #source: Source<C>
   readonly #isolation: Isolation | undefined
 
   /** @internal */
-  constructor(pool: Pool<C>, isolation: Isolation | undefined) {
-    this.#pool = pool
+  constructor(source: Source<C>, isolation: Isolation | undefined) {
+    this.#source = source
     this.#isolation = isolation
   }
 
@@ -36,7 +40,7 @@ export class Database<C extends PoolClient> {
   transact<T>(owner: Owner, name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact<T>(name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact(...args: unknown[]): Promise<unknown> {
-    return actWith(args, (name, code, key) => tryTransaction(this.#pool, this.#isolation, key, async (loan, row) => {
+    return actWith(args, (name, code, key) => tryTransaction(this.#source, this.#isolation, key, async (loan, row) => {
       if (row.state !== 'new') return resultOf(row)
       const value = await loan.run(code)
       await row.store(recorded(present(`the result of the transaction "${name}"`, value)))
@@ -56,7 +60,7 @@ export class Database<C extends PoolClient> {
     return actWith(args, (_, code, key) => {
       if (!undoneId()) throw misuse('bad_method', 'revert works only in the method that the undo of a transaction names')
       const action = JSON.stringify(key)
-      return tryTransaction(this.#pool, this.#isolation, context.getStore()!.run!.message.inv, async (loan, receipt) => {
+      return tryTransaction(this.#source, this.#isolation, context.getStore()!.run!.message.inv, async (loan, receipt) => {
         if (receipt.state === 'committed' && receipt.result !== action) {
           throw new ActionFault('another revert has taken this transaction back: move the statements into that revert, or use transact for them')
         }
@@ -89,10 +93,14 @@ function resultOf({ result }: KeyRow): unknown {
  * Makes the transactions of a pool of `pg` usable as actions: `const db = database(new pg.Pool())`. The database needs
  * the table that `pawl database schema` prints. Without an isolation level, transactions have that of the connection.
  */
-export function database<C extends PoolClient>(pool: Pool<C>, { isolation }: { isolation?: Isolation } = {}): Database<C> {
-  if (typeof pool?.connect !== 'function' || 'escapeIdentifier' in pool) throw new TypeError('database needs a pool: write database(new pg.Pool(...))')
+export function database<C extends PoolClient>(pool: Pool<C>, options?: Options): Database<C>
+/** Does the same for Drizzle on a pool of `pg`. The code gets a transaction of Drizzle. */
+export function database<Tx>(orm: Drizzle<Tx>, options?: Options): Database<Tx>
+/** Does the same for Kysely or Prisma. The code gets a transaction of that library. */
+export function database<Tx>(orm: Kysely<Tx> | Prisma<Tx>, options?: Options): Database<Tx>
+export function database(source: object, { isolation }: Options = {}): Database<unknown> {
   if (isolation !== undefined && !levels.includes(isolation)) throw new TypeError(`the isolation level is ${isolation}: use ${levels.join(', ')}`)
-  return new Database(pool, isolation)
+  return new Database(sourceOf(source), isolation)
 }
 
 const insertRow = `INSERT INTO pawl_outbox (type, id, method, input, labels)
@@ -100,19 +108,27 @@ SELECT $1, $2, $3, $4::text::json, $5::text::json FROM set_config('pawl.sender',
 const sender = (): string => process.env['PAWL_APP'] ?? ''
 
 /**
- * Tells a method if, and only if, the open transaction of this client commits: `await outbox(client, order.place, input)`.
+ * Tells a method if, and only if, an open transaction of pg, Drizzle, Kysely or Prisma commits: `await outbox(tx, order.place, input)`.
  * It inserts a row into `pawl_outbox`, and needs no engine. The engine relays the rows if it has the option `outbox`.
  */
-export function outbox<I extends unknown[]>(tx: Queryable, method: Method<I>, ...input: Args<I>): Promise<void>
-export async function outbox(tx: Queryable, method: Fn, input?: unknown): Promise<void> {
+export function outbox<I extends unknown[]>(tx: Queryable | OrmTransaction, method: Method<I>, ...input: Args<I>): Promise<void>
+export async function outbox(tx: Queryable | OrmTransaction, method: Fn, input?: unknown): Promise<void> {
   const { to, method: name } = targetOf(method)
-  await tx.query(insertRow, [
+  await insert(tx, [
     ...to, name, input === undefined ? null : recorded(data('input', input)), JSON.stringify(context.getStore()?.labels ?? {}), sender(),
   ])
 }
 
-/** Is `offer` as a part of the open transaction of this client. To start a workflow with the offer, also pass its run to `outbox`. */
-export async function outboxOffer(tx: Queryable, actor: object, name: string, value: unknown, { key }: { key?: string } = {}): Promise<void> {
+/** Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`. */
+export async function outboxOffer(tx: Queryable | OrmTransaction, actor: object, name: string, value: unknown, { key }: { key?: string } = {}): Promise<void> {
   const labels = { name: text('the name of an offer', name), key: key === undefined ? key : text('a key', key) }
-  await tx.query(insertRow, [...actorOf(actor), '@offer', recorded(present('the offer', value)), JSON.stringify(labels), sender()])
+  await insert(tx, [...actorOf(actor), '@offer', recorded(present('the offer', value)), JSON.stringify(labels), sender()])
+}
+
+async function insert(tx: object, row: unknown[]): Promise<void> {
+  await queryableOf(tx).query(insertRow, row)
+  if (!autocommits(tx)) return
+  const problem = 'the outbox is used outside of a transaction, so no rollback takes its row back: give it the client that has sent BEGIN, or the tx of your ORM'
+  if (exploration.link) throw misuse('bad_method', problem)
+  logOnce('warn', problem)
 }

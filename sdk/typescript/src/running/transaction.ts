@@ -47,45 +47,62 @@ const storeResult = `UPDATE pawl_transactions SET result = $3 WHERE key = $4 RET
 /** How often one try runs a transaction that conflicts with others. It has certainly not committed, whereas a failed try is in doubt. */
 const conflictRuns = 10
 
-/** Awaits one of Pawl's own steps. Unless the server has sent its error, the connection has failed. */
-const own = <T>(step: Promise<T>): Promise<T> => step.catch(e => Promise.reject(stateOf(e) ? e : new Retry(e)))
+/** @internal Awaits one of Pawl's own steps. Unless the server has sent its error, the connection has failed. */
+export const own = <T>(step: Promise<T>): Promise<T> => step.catch(e => Promise.reject(stateOf(e) ? e : new Retry(e)))
 
-type Work<C extends PoolClient, T> = (loan: Loan<C>, row: KeyRow) => Promise<T>
+/** Gives the application's code its object for an open transaction. */
+interface Lender<Tx> {
+  run<T>(code: (tx: Tx) => T): Promise<Awaited<T>>
+}
+
+/** @internal Runs a body in a new transaction, which commits if the body returns. Pawl's own statements use `sql`. */
+export type Source<Tx> = <T>(isolation: Isolation | undefined, body: (sql: Queryable, loan: Lender<Tx>) => Promise<T>) => Promise<T>
+
+type Work<Tx, T> = (loan: Lender<Tx>, row: KeyRow) => Promise<T>
 
 /**
  * @internal Runs work in a transaction that holds the row of a key. An error counts only when a second transaction has found no
  * row, since the code may have committed before it failed.
  */
-export async function tryTransaction<C extends PoolClient, T>(pool: Pool<C>, isolation: Isolation | undefined, key: string, work: Work<C, T>): Promise<T> {
+export async function tryTransaction<Tx, T>(source: Source<Tx>, isolation: Isolation | undefined, key: string, work: Work<Tx, T>): Promise<T> {
   try {
-    return await runPastConflicts(pool, isolation, key, work)
+    return await runPastConflicts(source, isolation, key, work)
   } catch (e) {
     if (e instanceof Retry || e instanceof ActionFault) throw e
-    return runPastConflicts(pool, isolation, key, (loan, row) => (row.state === 'new' ? Promise.reject(e) : work(loan, row)))
+    return runPastConflicts(source, isolation, key, (loan, row) => (row.state === 'new' ? Promise.reject(e) : work(loan, row)))
   }
 }
 
-async function runPastConflicts<C extends PoolClient, T>(pool: Pool<C>, isolation: Isolation | undefined, key: string, work: Work<C, T>): Promise<T> {
+async function runPastConflicts<Tx, T>(source: Source<Tx>, isolation: Isolation | undefined, key: string, work: Work<Tx, T>): Promise<T> {
   for (let runs = 1; ; runs++) {
     try {
-      return await withClient(pool, async tx => {
-        await own(tx.query(isolation ? `BEGIN ISOLATION LEVEL ${isolation}` : 'BEGIN'))
-        const loan = new Loan(tx)
-        const value = await work(loan, await claim(tx, key)).catch(e => Promise.reject(stateOf(e) === failedTransaction ? loan.failure ?? e : e))
-        if (loan.refusal) throw loan.refusal
-        await commit(tx)
-        return value
-      })
+      return await source(isolation, async (sql, loan) => work(loan, await claim(sql, key)))
     } catch (e) {
       if (classOf(e) !== 'conflict' || runs === conflictRuns) throw classOf(e) === 'final' ? e : new Retry(e)
     }
   }
 }
 
+/** @internal Returns the source for a pool of `pg`. The application's code gets the handle of the lent client. */
+export function poolSource<C extends PoolClient, Tx>(pool: Pool<C>, handleOf: (client: C) => Tx | Promise<Tx>): Source<Tx> {
+  return (isolation, body) => withClient(pool, async tx => {
+    await own(tx.query(isolation ? `BEGIN ISOLATION LEVEL ${isolation}` : 'BEGIN'))
+    const loan = new Loan(tx)
+    const lender: Lender<Tx> = { run: code => loan.run(client => Promise.resolve(handleOf(client)).then(code)) }
+    const value = await body(tx, lender).catch(e => Promise.reject(stateOf(e) === failedTransaction ? loan.failure ?? e : e))
+    if (loan.refusal) throw loan.refusal
+    await commit(tx)
+    return value
+  })
+}
+
+/** @internal */
+export const rolledBack = (): PawlError => new PawlError('bad_method', 'the transaction is rolled back, since a statement has failed: await all statements')
+
 /** After a failed statement, PostgreSQL answers a COMMIT with ROLLBACK, and without an error. */
 async function commit(tx: Queryable): Promise<void> {
   const answer = await own(tx.query('COMMIT'))
-  if ('command' in answer && answer.command === 'ROLLBACK') throw new PawlError('bad_method', 'the transaction is rolled back, since a statement has failed: await all statements')
+  if ('command' in answer && answer.command === 'ROLLBACK') throw rolledBack()
 }
 
 /** Lends a client, and rolls back after an error. A cancel or a time-out closes its connection, which also rolls back. */

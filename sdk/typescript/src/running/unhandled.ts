@@ -4,7 +4,8 @@
 const handlers = new Map<unknown, () => void>()
 
 function onUnhandled(reason: unknown): void {
-  if (handlers.has(reason)) handlers.get(reason)!()
+  const handle = handlers.get(reason) ?? handlers.get(Object(reason).cause ?? reason) // Drizzle wraps the errors of its driver
+  if (handle) handle()
   else if (process.listenerCount('unhandledRejection') === 1) throw reason // as Node does without a listener
 }
 

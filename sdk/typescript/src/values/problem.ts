@@ -5,6 +5,7 @@ import { doubted, Failure, inherits, PawlError, Retry } from '../wire/errors.js'
 import type { Marked } from '../wire/marks.js'
 import type { Problem } from '../wire/messages.js'
 import { data } from './data.js'
+import { stateOf } from './sqlstate.js'
 
 /** The length beyond which the texts of an error are cut, and its fields dropped. */
 const textLimit = 1 << 20
@@ -18,9 +19,15 @@ export function problemOf(e: unknown): Problem {
   return { ...rest, message: message.slice(0, textLimit), stack: stack?.slice(0, textLimit), unknown: doubted.has(e as object) || undefined }
 }
 
+/** An error of Drizzle names only the query, and has the answer of the database as its cause. */
+function withAnswerOfDatabase(e: Error | string): string {
+  const [text, { cause }] = [String(e), e as Error]
+  return cause instanceof Error && stateOf(cause) && !text.includes(cause.message) ? `${text}\n${cause.message}` : text
+}
+
 function describe(e: unknown): Problem {
   if (!inherits(e, Failure)) {
-    const message = e instanceof Error || typeof e === 'string' ? String(e) : inspect(e)
+    const message = e instanceof Error || typeof e === 'string' ? withAnswerOfDatabase(e) : inspect(e)
     return { message, stack: String((e as Error | undefined)?.stack ?? message) }
   }
   const { code, message, name: _, cause, ...fields } = e as Failure

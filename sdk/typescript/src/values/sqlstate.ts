@@ -20,8 +20,9 @@ const table: [Class, string[]][] = [
 /** Returns the SQLSTATE of an error or of one of its causes, or '' if the server has not sent it. */
 export function stateOf(e: unknown, depth = 0): string {
   if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return ''
-  const { severity, code, cause } = e as Fields
+  const { severity, code, originalCode, meta, cause = Object(meta).driverAdapterError } = e as Fields
   if (code === protocolViolation && severity === 'FATAL') return '08006' // PgBouncer reports each lost connection in this way
+  if (typeof originalCode === 'string' && originalCode.length === 5) return originalCode // of Prisma
   return severity && typeof code === 'string' && code.length === 5 ? code : stateOf(cause, depth + 1)
 }
 

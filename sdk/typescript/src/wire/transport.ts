@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { Socket } from 'node:net'
+import { resolve, sep } from 'node:path'
 import { PawlError } from './errors.js'
 import { installed } from './home.js'
 import type { Options } from './messages.js'
@@ -29,18 +30,33 @@ export type Dial = (receiver: Receiver) => void
 
 const platformPackage = `@pawl-go/${process.platform}-${process.arch}`
 
-/** Returns the engine's program: that of PAWL_BIN, the one in this package, or that of the package for this platform. */
-export function binary(): string | undefined {
+/** Returns the engine's program in this package, or that of the package for this platform. */
+export function packagedBinary(): string | undefined {
   const program = process.platform === 'win32' ? 'pawl.exe' : 'pawl'
-  return process.env['PAWL_BIN'] || installed(`pawl/bin/${program}`, `${platformPackage}/${program}`)
+  return installed(`pawl/bin/${program}`, `${platformPackage}/${program}`)
 }
 
-export const noBinary = `install pawl with its optional dependency ${platformPackage}, or set PAWL_BIN to the program pawl`
+export const binary = (): string | undefined => process.env['PAWL_BIN'] || packagedBinary()
+
+const inStandaloneNext = '__NEXT_PRIVATE_STANDALONE_CONFIG' in process.env
+
+export const noBinary = inStandaloneNext
+  ? "the standalone output of Next.js lacks it: wrap the configuration in withPawl of 'pawl/next' and build again, or set PAWL_BIN to the program pawl"
+  : `install pawl with its optional dependency ${platformPackage}, or set PAWL_BIN to the program pawl`
+
+/** The standalone server of Next.js makes its own directory the working directory. */
+function warnOfDataInBuild(engine: string): void {
+  const isURL = /^\w\w+:/.test(engine)
+  if (inStandaloneNext && !isURL && resolve(engine).split(sep).includes('.next')) {
+    console.warn(`pawl: the next build deletes the data in ${resolve(engine)}: set PAWL_ENGINE to an absolute path outside of .next`)
+  }
+}
 
 export function dialer({ engine = process.env['PAWL_ENGINE'] || './data', token = process.env['PAWL_TOKEN'], outbox }: Options): Dial {
   const isServer = /^(unix|https?):/.test(engine)
   if (isServer && outbox) throw new PawlError('bad_method', 'the option outbox is for an engine that this process starts: give --outbox to pawl serve')
   if (isServer) return server(engine, token?.trim())
+  warnOfDataInBuild(engine)
   return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token, PAWL_EMBED_STAYS: '1', ...(outbox && { PAWL_OUTBOX: outbox }) }) // arguments would show a password to all users
 }
 
