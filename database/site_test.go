@@ -50,7 +50,10 @@ CREATE FUNCTION gate() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_adv
 CREATE CONSTRAINT TRIGGER gate AFTER INSERT ON entries INITIALLY DEFERRED FOR EACH ROW WHEN (NEW.name = 'gated') EXECUTE FUNCTION gate()`
 
 // drivers are the programs that host Writer.
-var drivers = []string{"go sql", "go pgx", "node pg", "python psycopg plain", "python psycopg async", "python sqlalchemy plain", "python sqlalchemy async", "java jdbc"}
+var drivers = []string{
+	"go sql", "go pgx", "node pg", "node drizzle", "node kysely", "node prisma", "java jdbc",
+	"python psycopg plain", "python psycopg async", "python sqlalchemy plain", "python sqlalchemy async", "python django plain",
+}
 
 // interpreter returns the command that runs the programs of a language in a directory, and its environment.
 func interpreter(t *testing.T, language, dir string) (command, env []string) {
@@ -115,8 +118,11 @@ func newSite(t *testing.T, server *servers.Postgres, driver string) site {
 	s.exec(tables)
 	s.proxy, s.language = newProxy(t, server.Addr()), words[0]
 	s.command, s.env = interpreter(t, s.language, "testdata")
+	if s.language == "node" && words[1] != "pg" {
+		installORMs(t)
+	}
 	s.command = append(s.command, map[string][]string{
-		"go": spawn.Command(t.Context(), "writer", words[1]).Args, "node": {"testdata/writer.mjs"},
+		"go": spawn.Command(t.Context(), "writer", words[1]).Args, "node": {"testdata/writer.mjs", words[1]},
 		"python": append([]string{"testdata/writer.py"}, words[1:]...), "java": {"Writer"},
 	}[s.language]...)
 	s.env = append(s.env, "PAWL_APP=main", "DATABASE="+strings.Replace(s.url, server.Addr(), s.proxy.addr, 1))

@@ -1,12 +1,17 @@
-// The actor Writer, as writer_test.go describes it.
+// The actor Writer, as writer_test.go describes it. The argument chooses pg or an ORM.
 import assert from 'node:assert'
 import crypto from 'node:crypto'
 import pg from 'pg'
 import { act, Actor, ask, backoff, connect, database, Failure, label, once, outbox, outboxOffer, serve, undo, withLabel } from 'pawl'
 
 const { ENGINE, DATABASE, OUTBOX } = process.env
-const pool = new pg.Pool({ connectionString: DATABASE, max: 8 }).on('error', () => {})
-const [db, serializable] = [database(pool), database(pool, { isolation: 'serializable' })]
+const library = process.argv[2]
+const { orm: source, query } = library === 'pg'
+  ? { orm: new pg.Pool({ connectionString: DATABASE, max: 8 }).on('error', () => {}), query: (client, sql) => client.query(sql) }
+  : await (await import('./orms/libraries.mjs'))[library]()
+const [db, serializable] = [database(source), database(source, { isolation: 'serializable' })]
+// Pawl does not see the statements of Kysely and Prisma, so their unhandled rejections end the process as any other does.
+const ignoreUnseen = ['kysely', 'prisma'].includes(library) ? () => {} : undefined
 const stamp = { at: new Date(5), big: 7n, text: "ü\0'" }
 
 class Refused extends Failure {}
@@ -16,15 +21,15 @@ class Writer extends Actor {
     let kept
     const policy = backoff({ attempts: attempts || undefined, timeout: timeout * 1000 || undefined, first: 10 })
     const written = await (strict ? serializable : db).transact(this, 'write', async tx => {
-      const { rows } = await tx.query(sql)
+      const { rows } = await query(tx, sql)
       kept = tx
-      if (unheeded) void tx.query('SELECT 1').then(() => tx.query(unheeded))
+      if (unheeded) void query(tx, 'SELECT 1').then(() => query(tx, unheeded)).catch(ignoreUnseen)
       if (ending.includes('tell')) await withLabel('tenant', 'a', () => outbox(tx, this.note, stamp))
       if (ending.includes('tell')) await outboxOffer(tx, this, 'stamp', stamp, { key: crypto.randomUUID() })
-      if (ending.includes('commit')) await tx.query('COMMIT')
+      if (ending.includes('commit')) await query(tx, 'COMMIT')
       if (ending.includes('refuse')) throw new Refused('refused')
       return { n: rows[0].n, stamp }
-    }, undo(this.takeBack), policy).finally(() => late && kept.query(late).catch(() => {}))
+    }, undo(this.takeBack), policy).finally(() => late && query(kept, late).catch(() => {}))
     assert.deepStrictEqual(written.stamp, stamp)
     if (ending === 'fail') throw new Refused('failed')
     return written.n
@@ -32,15 +37,15 @@ class Writer extends Actor {
 
   async takeBack() {
     const code = async (tx, { n }) => {
-      await tx.query(`SELECT take_back(${n})`)
-      if (this.id === 'commits') await tx.query('COMMIT')
+      await query(tx, `SELECT take_back(${n})`)
+      if (this.id === 'commits') await query(tx, 'COMMIT')
     }
     await db.revert(this, 'take back', code)
     if (this.id === 'twice') await db.revert(this, 'again', code)
   }
 
   plain({ sql }) {
-    return act('plain', async () => (await pool.query(sql)).rows[0].n)
+    return act('plain', async () => (await query(source, sql)).rows[0].n)
   }
 
   forward(job) {
@@ -50,7 +55,7 @@ class Writer extends Actor {
   async note(told) {
     assert.deepStrictEqual([told, label('tenant')], [stamp, 'a'])
     assert.deepStrictEqual(await (await ask('stamp')).wait(), stamp)
-    await db.transact('note', async tx => void (await tx.query("INSERT INTO entries (name) VALUES ('noted')")))
+    await db.transact('note', async tx => void (await query(tx, "INSERT INTO entries (name) VALUES ('noted')")))
   }
 }
 

@@ -1,4 +1,4 @@
-"""The actor Writer, as writer_test.go describes it. The arguments choose psycopg or sqlalchemy, and plain or async."""
+"""The actor Writer, as writer_test.go describes it. The arguments choose the library, and plain or async."""
 
 import asyncio
 import os
@@ -23,14 +23,26 @@ if LIBRARY == "psycopg":
     text = str
     kind = ConnectionPool if STYLE == "plain" else AsyncConnectionPool
     source = kind(URL, min_size=1, max_size=8, open=STYLE == "plain", kwargs={"row_factory": namedtuple_row})
+    borrow = source.connection
+elif LIBRARY == "django":
+    import django
+    from django.conf import settings
+    from django.db import connection as source
+    from psycopg.conninfo import conninfo_to_dict
+
+    options = conninfo_to_dict(URL)
+    default = {"ENGINE": "django.db.backends.postgresql", "NAME": options["dbname"], "OPTIONS": options}
+    settings.configure(INSTALLED_APPS=["pawl.django"], DATABASES={"default": default})
+    django.setup()
+    text, borrow = str, lambda: source.cursor()
 else:
     from sqlalchemy import create_engine, orm, text
     from sqlalchemy.ext.asyncio import async_sessionmaker, create_async_engine
 
     create, maker = (create_engine, orm.sessionmaker) if STYLE == "plain" else (create_async_engine, async_sessionmaker)
     source = maker(create(URL.replace("postgres:", "postgresql+psycopg:", 1), pool_size=8, max_overflow=0))
+    borrow = source.begin
 
-borrow = source.connection if LIBRARY == "psycopg" else source.begin
 db, serializable = pawl.Database(source), pawl.Database(source, isolation="serializable")
 
 
@@ -82,6 +94,11 @@ def outcome(job, written):
     return written.n
 
 
+def executor(tx):
+    """A connection of Django belongs to its thread, and runs SQL through cursors."""
+    return tx.cursor() if LIBRARY == "django" else tx
+
+
 def unheeded(tx, sql):
     with suppress(Exception):
         tx.execute(text(sql))
@@ -97,7 +114,8 @@ class Plain(pawl.Actor, type="Writer"):
         kept = []
 
         def code(tx) -> Written:
-            n = tx.execute(text(job.sql)).fetchone().n
+            tx = executor(tx)
+            n = tx.execute(text(job.sql)).fetchone()[0]
             if LIBRARY == "sqlalchemy" and job.ending == "":
                 tx.commit()  # a habit, which must do no harm
             kept.append(tx)
@@ -127,6 +145,7 @@ class Plain(pawl.Actor, type="Writer"):
 
     def take_back(self) -> None:
         def code(tx, written: Written):
+            tx = executor(tx)
             tx.execute(text(f"SELECT take_back({written.n})"))
             if self.id == "commits":
                 tx.execute(text(COMMIT))
@@ -141,7 +160,7 @@ class Plain(pawl.Actor, type="Writer"):
     def note(self, told: Stamp) -> None:
         assert (repr(told), pawl.label("tenant")) == (repr(STAMP), "a")
         assert pawl.ask("stamp", Stamp).wait() == STAMP
-        db.transact("note", lambda tx: tx.execute(text(NOTE)).rowcount)
+        db.transact("note", lambda tx: executor(tx).execute(text(NOTE)).rowcount)
 
 
 class Async(pawl.Actor, type="Writer"):
