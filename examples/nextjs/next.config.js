@@ -1,2 +1,3 @@
-// All bundles must share one copy of the package, which finds its engine in node_modules.
-export default { serverExternalPackages: ['pawl'] }
+import { withPawl } from 'pawl/next'
+
+export default withPawl({ output: 'standalone' })

@@ -1,33 +1,21 @@
-"""Tickets for shows: no seat is sold twice, and a reservation that is not paid expires."""
+"""Tickets for shows: no seat is sold twice, and a reservation that is not paid expires. And the shop of the theatre."""
 
-from contextlib import contextmanager
 from datetime import timedelta
 from typing import Literal
 
 import pawl
-from django import db
+from django.db import connection
+from django.db.models import F
 
-from .models import Sale
+from .models import Account, Payment, Product, Purchase, Sale
+
+db = pawl.Database(connection)
 
 
 class Conflict(pawl.Failure): ...
 
 
-@contextmanager
-def database():
-    """Ends connections as Django does around a request, and tries the action again while the database is away."""
-    db.close_old_connections()
-    try:
-        yield
-    except (db.OperationalError, db.InterfaceError) as e:
-        raise pawl.Retry(e) from e
-    finally:
-        db.close_old_connections()
-
-
-@database()
-def record_sale(key: str, show: str, seat: str) -> None:
-    Sale.objects.get_or_create(key=key, show=show, seat=seat)
+class Declined(pawl.Failure): ...
 
 
 class Show(pawl.Actor):
@@ -43,7 +31,7 @@ class Show(pawl.Actor):
         if seat not in self.seats:
             raise Conflict(f"{seat} is not held")
         if self.seats[seat] == "held":
-            pawl.act(self, "record", lambda key: record_sale(key, self.id, seat))
+            db.transact(self, "record", lambda _: Sale.objects.create(show=self.id, seat=seat).pk)
             self.seats[seat] = "paid"
 
     def expire(self, seat: str) -> None:
@@ -53,3 +41,33 @@ class Show(pawl.Actor):
     @pawl.read_only
     def list(self) -> dict[str, str]:
         return dict(self.seats)
+
+
+@pawl.workflow(name="Checkout", checked=True)
+def checkout() -> None:
+    """Reserves a product, and charges for it or puts it back. The id of a run is that of its purchase."""
+    id = pawl.workflow_id()
+    cents = db.transact("reserve", lambda _: reserve(id))
+    pawl.sleep("packing", timedelta(seconds=1))
+    try:
+        db.transact("charge", lambda _: charge(id, cents))
+    except Declined:
+        db.transact("put back", lambda _: put_back(id))
+
+
+def reserve(id: str) -> int:
+    Product.objects.filter(purchase=id).update(stock=F("stock") - 1)
+    return Product.objects.get(purchase=id).cents
+
+
+def charge(id: str, cents: int) -> None:
+    Purchase.objects.filter(id=id).update(status="paid")
+    Payment.objects.create(purchase_id=id, cents=cents)
+    Account.objects.filter(purchase=id).update(cents=F("cents") - cents)
+    if Account.objects.get(purchase=id).cents < 0:
+        raise Declined("the customer cannot pay")
+
+
+def put_back(id: str) -> None:
+    Product.objects.filter(purchase=id).update(stock=F("stock") + 1)
+    Purchase.objects.filter(id=id).update(status="declined")
