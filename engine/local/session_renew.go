@@ -51,10 +51,12 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 	if err := e.mu.flow.WriteProgress(w, p, by, sent.Progress, new([]engine.Response)); err != nil {
 		return 0, err
 	}
+	returnEvents := func() {}
 	if refusal == nil {
 		reopens.When = e.set.Now()
 		w.GuardRuns()
 		w.Progress(record.OpLoaded, reopens)
+		returnEvents = e.mu.flow.WriteReportedEvents(w, ended.Request)
 	} else {
 		e.set.Logger.Warn("a delegate is not renewed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())
 		w.Progress(record.OpReply, &record.ProgressOp{
@@ -62,7 +64,10 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 		})
 	}
 	flow.WriteEffects(w, by.ID, ef)
-	return s.send(p, by, ef, w)
+	return e.recordOp(w, func(at engine.Position) {
+		e.mu.flow.ApplyProgress(w, at)
+		returnEvents()
+	})
 }
 
 // lastRow returns the row that the ledger keeps of an ended invocation, or nil. mu is not held.

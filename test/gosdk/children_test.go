@@ -274,3 +274,63 @@ func TestTheSuccessOfAnAbandonedChildIsUndone(t *testing.T) {
 		f.want(w, "release")
 	})
 }
+
+func TestRemindersEndWithTheChildBesideThem(t *testing.T) {
+	exploreFamily(t, func(w *pawltest.World, f *family) {
+		f.child = func(ctx context.Context, days int) (string, error) {
+			for days == 0 {
+				if err := cmp.Or(pawl.Sleep(ctx, "patience", 2*day), f.act(ctx, "remind")); err != nil {
+					return "", err
+				}
+			}
+			return napDays(ctx, days)
+		}
+		f.parent = func(ctx context.Context, _ int) (string, error) {
+			child := childRun(ctx, 5)
+			if _, err := pawl.Any(ctx, child, childRun(ctx, 0)); err != nil {
+				return "", err
+			}
+			return child.Wait(ctx)
+		}
+		run, _ := f.start(w)
+		wantResult(w, run, 9, "5")
+		f.want(w, "remind", "remind")
+	})
+}
+
+func TestAnErasureRemovesTheRecordOfAFailedDelegate(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		f := &family{parent: func(ctx context.Context, _ int) (string, error) {
+			return pawl.Delegate(ctx, "order", aDepot, (*depot).Order, 1).Wait(ctx)
+		}}
+		f.child = func(ctx context.Context, _ int) (string, error) { return f.ship(ctx) }
+		run, _ := f.start(w)
+		w.Advance(time.Hour)
+		_, err := w.Admin().Erase(w.Context(), "depot", "d")
+		f.open.Store(true)
+		wantNoError(w, cmp.Or(err, w.Admin().Resume(w.Context(), run.ID())))
+		w.Advance(time.Hour)
+		f.want(w)
+	})
+}
+
+func TestARenewedChildGetsItsReportedEvents(t *testing.T) {
+	exploreFamily(t, func(w *pawltest.World, f *family) {
+		f.parent = func(ctx context.Context, _ int) (string, error) { return childRun(ctx, 1).Wait(ctx) }
+		f.child = func(ctx context.Context, _ int) (string, error) {
+			_, _ = napDays(ctx, 1)
+			if _, err := f.ship(ctx); err != nil {
+				return "", err
+			}
+			return pawl.Receive[string](ctx, "paid")
+		}
+		run, _ := f.start(w)
+		w.Advance(time.Hour)
+		wantNoError(w, pawl.Offer(w.Context(), aChild.Ref("1"), "paid", "early"))
+		w.Advance(2 * day)
+		f.open.Store(true)
+		wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+		wantResult(w, run, 1, "early")
+	})
+}

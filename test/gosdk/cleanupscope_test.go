@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -116,4 +118,27 @@ func TestDropUndosSparesAChildWhoseResultIsNotTaken(t *testing.T) {
 		w.Advance(3 * day)
 		f.want(w, "release")
 	})
+}
+
+func TestAnActionThatACancelRefusesIsLogged(t *testing.T) {
+	t.Parallel()
+	var log strings.Builder
+	pawltest.Run(t, func(w *pawltest.World) {
+		f := &family{}
+		f.parent = func(ctx context.Context, _ int) (string, error) {
+			_, err := napDays(ctx, 2)
+			_, _ = pawl.Call(ctx, aDepot, (*depot).Do, "detach")
+			return "", cmp.Or(err, f.act(ctx, "delete"))
+		}
+		run, _ := f.start(w)
+		w.Advance(day)
+		wantNoError(w, run.Cancel(w.Context(), "enough"))
+		wantCanceled(w, run, 1)
+		f.want(w)
+	}, pawltest.Config(pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}))
+	for _, want := range []string{"into CleanUp", "action=detach", "action=delete"} {
+		if !strings.Contains(log.String(), want) {
+			t.Errorf("the log lacks %q:\n%s", want, &log)
+		}
+	}
 }

@@ -42,6 +42,11 @@ public class Suite extends Actor {
         }
         case "charge" -> List.of(actOn("charge", String.class, (order, key) -> order + " " + key, "order"), now().toEpochMilli(), replaying());
         case "draw" -> List.of(random(), uuid("order").toString(), uuid("order").toString());
+        case "clean" -> {
+          cleanUp(() -> act("delete", Boolean.class, key -> cancelled() || Thread.interrupted()));
+          dropUndos();
+          yield how;
+        }
         case "patch" -> patched("audit");
         default -> ref(this).tail(Flow::run, "nap");
       };

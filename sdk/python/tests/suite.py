@@ -381,6 +381,11 @@ def flow(how: str):
             return [pawl.random(), pawl.uuid("order"), pawl.uuid("order")]
         case "patch":
             return pawl.patched("audit")
+        case "clean":
+            with pawl.clean_up():
+                pawl.act("delete", lambda key: pawl.cancelled())
+            pawl.drop_undos()
+            return how
     return pawl.tail(flow, "nap")
 
 
@@ -412,6 +417,11 @@ async def async_flow(how: str):
             return [pawl.random(), pawl.uuid("order"), pawl.uuid("order")]
         case "patch":
             return await pawl.patched("audit")
+        case "clean":
+            with pawl.clean_up():
+                await pawl.act("delete", lambda key: pawl.cancelled())
+            await pawl.drop_undos()
+            return how
     return pawl.tail(async_flow, "nap")
 
 

@@ -244,6 +244,10 @@ const flow = pawl.workflow('flow', async (how, id) => {
       return [await pawl.actOn('charge', (order, key) => `${order} ${key}`, 'order'), Number(pawl.now()), pawl.replaying()]
     case 'draw':
       return [pawl.random(), pawl.uuid('order'), pawl.uuid('order')]
+    case 'clean':
+      await pawl.cleanUp(() => pawl.act('delete', () => pawl.signal().aborted))
+      await pawl.dropUndos()
+      return how
     case 'patch':
       return await pawl.patched('audit')
   }

@@ -282,7 +282,9 @@ class Play:
             self.books[step.items[n].debt] = await child.aresult()
             return n
 
-        tasks: list[asyncio.Task[Any]] = [asyncio.create_task(arrive(n, child)) for n, child in enumerate(self.delegates(step))]
+        tasks: list[asyncio.Task[Any]] = [
+            asyncio.create_task(arrive(n, child)) for n, child in enumerate(self.delegates(step))
+        ]
         tasks.append(asyncio.create_task(self.sleep(step)))
         order = [await result for result in asyncio.as_completed(tasks)]
         await self.charge(step.decided(order[0]))

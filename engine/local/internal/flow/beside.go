@@ -137,7 +137,10 @@ func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
 	f.takeUp(p)
 	f.noteResumed(p)
 	p.reclaimAbandoned()
-	p.End, p.Lost, p.Attempts = nil, 0, max(1, p.Attempts)
+	if p.End != nil { // else p is reopened, and may never have begun
+		p.Attempts = max(1, p.Attempts)
+	}
+	p.End, p.Lost = nil, 0
 	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
 	final := engine.SetOf(stay)
 	p.renew(func(k *Kept) bool { return !final[k.ID] })

@@ -26,6 +26,10 @@ func (p *Pending) lastRow(x *record.Ending) []byte {
 	}
 	t.Status, t.Attempts, t.Begun, t.holds = Failed, max(p.Attempts, attempts), false, false
 	t.CancelMark, t.Ending, t.End, t.Setback = nil, nil, nil, nil
+	if g := p.Request.Delegation; g != nil && x.Flags&record.FlagOperator != 0 { // no renewal overrides an operator's decision
+		t.Request = new(*p.Request)
+		t.Request.Delegation = &engine.Delegation{For: g.For, Name: g.Name, OfRun: g.OfRun}
+	}
 	return t.Encode()
 }
 
@@ -33,7 +37,7 @@ func (p *Pending) lastRow(x *record.Ending) []byte {
 // why the delegate cannot be resumed.
 func RenewalOp(p *Pending, r *engine.Request, earlierJoins []engine.ID) (*record.ProgressOp, error) {
 	if p == nil || !slices.ContainsFunc(earlierJoins, p.DelegateOf) {
-		return nil, errors.New("it has not ended with an error, or its record is no longer kept")
+		return nil, errors.New("it has not ended with an error, an operator has ended it, or its record is no longer kept")
 	}
 	old := p.Request
 	if old.After != nil {

@@ -329,9 +329,6 @@ func (c *checker) readOutcomes() error {
 	c.listed = map[engine.Actor]bool{}
 	c.failures, c.failed, c.done = map[engine.ID]*engine.Failure{}, map[string]bool{}, map[string]bool{}
 	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{}) {
-		if err == nil && in.Request.Delegation != nil { // a renewed delegate has had several outcomes
-			in, err = c.life.checker.Operator().Invocation(context.Background(), in.Request.ID)
-		}
 		if err != nil {
 			return err
 		}

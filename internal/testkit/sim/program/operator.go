@@ -221,6 +221,11 @@ func (w *world) cancel(ids []engine.ID) error {
 		w.note("the application cancels %v", id)
 		stops = append(stops, engine.Stop{ID: id, Reason: "cancelled by the program"})
 		in, err := w.life.checker.Operator().Invocation(context.Background(), id)
+		if err == nil && in.Request.Delegation != nil { // the cancel holds until the delegate has another join
+			w.mu.Lock()
+			w.noteRenewal(w.place(in.Request), in.Request)
+			w.mu.Unlock()
+		}
 		if err == nil && in.Began.IsZero() {
 			w.mu.Lock()
 			w.place(in.Request) // so that a renewal is noticed

@@ -133,6 +133,8 @@ func TestRareSeeds(t *testing.T) {
 		"a renewed action follows a renewed refusal":        {program.WithHabits(program.RandomWorkflows(2644)), program.Record},
 		"a sleep and a call end while no attempt runs":      {program.WithHabits(program.RandomWorkflowTwin(1006)), program.RunTwins},
 		"a sleep ends beside a call, before a restore":      {program.WithHabits(program.RandomWorkflowTwin(1389)), program.RunTwins},
+		"a renewed delegate has never begun":                {withChildren(1523), program.Record},
+		"a renewed run asks again for a reported answer":    {withChildren(1943), program.Record},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
@@ -159,6 +161,10 @@ func TestRareRedos(t *testing.T) {
 
 func withEverything(p *program.Program) *program.Program {
 	return program.WithRedos(program.WithChildren(program.WithEvents(program.WithHabits(p))))
+}
+
+func withChildren(seed uint64) *program.Program {
+	return program.WithChildren(program.WithEvents(program.WithHabits(program.RandomWorkflows(seed))))
 }
 
 // runAll runs the programs of so many seeds, or that of the flag seed.

@@ -92,6 +92,12 @@ func (w *world) over(r *run) {
 
 // brokenOff is called when an error of the runtime ends an attempt.
 func (w *world) brokenOff(r *run, err error) {
+	if w.p.Keepers && errors.Is(err, engine.ErrFenced) { // a call may hear of the end of its session before the component does
+		select {
+		case <-r.try.Done():
+		case <-time.After(time.Nanosecond): // virtual time passes only when all goroutines wait
+		}
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !r.invocation.isRun || !r.try.Resting() { // a suspension is no failure

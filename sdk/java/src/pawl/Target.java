@@ -84,7 +84,7 @@ public final class Target<O, X extends Exception> {
   /**
    * Makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the running method, which
    * must end with {@link Ref#onAll}, {@link Ref#onAny} or {@link Ref#onAnswer} for all its delegates. An error of a delegate is
-   * its answer. A step has at most 10,000 delegates. In a {@link Workflow} it leaves when the run begins to wait for it.
+   * its answer. A step has at most 10,000 delegates. In a {@link Workflow} it leaves at the run's next wait of any kind.
    */
   public Question<O> delegate(String name) {
     return delegate(name, null);

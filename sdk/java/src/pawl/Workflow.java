@@ -98,7 +98,7 @@ public abstract class Workflow extends Actor {
 
   /**
    * Waits until all the questions, timers and delegates have their answers, and returns them in that order, each with its value
-   * or its error. The delegates leave now. Afterwards {@link Question#await} returns each answer at once, with its own type.
+   * or its error. Afterwards {@link Question#await} returns each answer at once, with its own type.
    */
   public static <T> List<Result<T>> all(List<? extends Question<? extends T>> questions) {
     Question.awaitAll(questions);

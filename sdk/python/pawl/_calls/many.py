@@ -114,7 +114,7 @@ def delegate(
     The undo takes back a success for which the step no longer waits, as after `on_any`, or when the invocation ends
     with an error.
 
-    In a workflow it leaves with its first wait: `all_of`, `any_of`, or the `wait` or `aresult` of its question.
+    In a workflow it leaves at the next wait of any kind.
     """
     run, target = running("delegate"), target_of(method)
     run.link.need("offers")

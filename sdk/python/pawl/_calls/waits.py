@@ -128,7 +128,7 @@ def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]: ...
 def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]:
     """Lets a workflow wait until all the questions, timers and delegates have their answers, each a value or an error.
 
-    The delegates leave now. After a cancel it raises the error `canceled`, when the delegates have ended.
+    After a cancel it raises the error `canceled`, when the delegates have ended.
     """
     run, listed = _in_workflow("all_of", "on_all"), list(questions)
     m = {"op": "wait", "all": parts_of("all_of", run, listed)}

@@ -146,7 +146,7 @@ class Run:
         if self.is_workflow and self.refusals.ignored:
             return
         self.writer.add(line_of(self.link.addressed(m, self)))
-        if self.is_workflow and m["op"] != "delegate":  # a delegate leaves with its wait
+        if self.is_workflow and m["op"] != "delegate":  # a delegate leaves with the next wait
             self.writer.flush()
 
     async def report(self, m: Message) -> Message:

@@ -75,8 +75,8 @@ export type Awaitable<T = unknown> = Wait<T> | Question<T>
 type ValueOf<W> = W extends Wait<infer T> ? T : W extends Question<infer T> ? T : never
 
 /**
- * Lets a workflow wait until all have their answers, and returns them in that order, each with its value or its error. The
- * delegates leave now, together. After a cancel it throws, when the delegates have ended.
+ * Lets a workflow wait until all have their answers, and returns them in that order, each with its value or its error.
+ * After a cancel it throws, when the delegates have ended.
  */
 export function all<const W extends readonly Awaitable[]>(waits: W): Promise<{ -readonly [K in keyof W]: Result<ValueOf<W[K]>> }>
 export function all<W extends Awaitable>(waits: Iterable<W>): Promise<Result<ValueOf<W>>[]>
