@@ -27,7 +27,7 @@ func TestKeepers(t *testing.T) {
 		}
 		p := program.RandomKeepers(s)
 		if s%8 == 5 || *workflows {
-			p = program.RandomWorkflowKeepers(s)
+			p = program.WithEvents(program.RandomWorkflowKeepers(s))
 		}
 		r := program.Record(t, p)
 		if c.add(r); r.Err == nil {

@@ -43,7 +43,9 @@ def offer(
         m["key"] = text("a key", key)
     if or_start is not None:
         if not isinstance(actor, WorkflowRef) or not isinstance(or_start, tuple):
-            raise TypeError("or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))")
+            raise TypeError(
+                "or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))"
+            )
         m |= actor.members(or_start)
     if unless_ended:
         m["unless_ended"] = True
