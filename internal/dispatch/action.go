@@ -103,7 +103,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	}()
 	recorded, err := a.Handover.admit(a.Kept != nil)
 	if err == nil && recorded != nil && recorded.How == replay.Abandoned {
-		return a.Handover.abandonAgain(ctx)
+		return a.Handover.abandonAgain(ctx, recorded)
 	}
 	if err == nil && a.Kept == nil {
 		if err = a.abandon(); err != nil && recorded == nil {
@@ -125,8 +125,8 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		mayRun = true
 		return nil
 	}
-	if a.release(); ctx.Err() != nil {
-		return cmp.Or(a.handOver(replay.Abandoned), err)
+	if a.release(); ctx.Err() != nil && a.outcome == nil {
+		return cmp.Or(a.Handover.take(abandonedBy(ctx)), err)
 	}
 	return cmp.Or(a.handOver(replay.Ended), err)
 }

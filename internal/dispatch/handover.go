@@ -281,10 +281,10 @@ func (h *Handover) do(ctx context.Context, looks bool, work func(context.Context
 	case err != nil:
 	case recorded == nil:
 		if end, err = work(ctx); err != nil && ctx.Err() != nil {
-			end = replay.End{How: replay.Abandoned, Happened: time.Now()}
+			end = abandonedBy(ctx)
 		}
 	case recorded.How == replay.Abandoned:
-		return h.abandonAgain(ctx)
+		return h.abandonAgain(ctx, recorded)
 	case recorded.How == replay.Failed:
 		err = &engine.Error{Code: engine.Code(recorded.Failure.Code), Err: errors.New(recorded.Failure.Message)}
 	case h.run.host == nil:
@@ -295,13 +295,26 @@ func (h *Handover) do(ctx context.Context, looks bool, work func(context.Context
 	return cmp.Or(h.take(end), err)
 }
 
-// abandonAgain ends a wait that a context has ended in an earlier attempt. It waits for the deadline of ctx, since the code may look at ctx next.
-func (h *Handover) abandonAgain(ctx context.Context) error {
-	own, _ := h.run.attempt.Deadline()
-	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
-		<-ctx.Done()
+// abandonedBy returns the end of a wait whose context has ended.
+func abandonedBy(ctx context.Context) replay.End {
+	return replay.End{How: replay.Abandoned, TimedOut: errors.Is(ctx.Err(), context.DeadlineExceeded), Happened: time.Now()}
+}
+
+// abandonAgain ends a wait that a context has ended in an earlier attempt. It waits for the deadline that has ended it, since the
+// code may look at ctx next. The deadline and a cancel may come in another order in a replay, so the record chooses the error.
+func (h *Handover) abandonAgain(ctx context.Context, recorded *replay.End) error {
+	first := context.Canceled
+	if recorded.TimedOut {
+		first = context.DeadlineExceeded
+		own, _ := h.run.attempt.Deadline()
+		if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
+			<-ctx.Done()
+		}
 	}
-	return cmp.Or(h.take(replay.End{How: replay.Abandoned}), context.Cause(ctx), context.Canceled)
+	if err := h.take(replay.End{How: replay.Abandoned}); err != nil || !errors.Is(ctx.Err(), first) {
+		return cmp.Or(err, first)
+	}
+	return context.Cause(ctx)
 }
 
 // Delivered says that the host has sent the end to its code.

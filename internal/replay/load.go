@@ -141,6 +141,8 @@ func (l *loader) readEnd() {
 		}
 	} else if e.end.How == Failed {
 		e.end.Failure = engine.Fail(engine.Code(l.text()), l.text())
+	} else if len(l.rest) > 0 && l.rest[0] == tagTimedOut {
+		e.end.TimedOut, l.rest = true, l.rest[1:]
 	}
 	e.step.forgetEnd(e.wait)
 	e.step.ends = append(e.step.ends, e)

@@ -20,6 +20,7 @@ import (
 //	starts    time                           the clock before the first end
 //	flags     flags                          see runFlags
 //	accepts   acceptance                     an operator's decision; 0 once it is used up
+//	timed out                                follows an end: see End.TimedOut
 //	receives  question, received             1: the code has got the answer; 0: it had abandoned the wait by then
 //
 // The entries begins and ends are events, numbered from 1. Times are Unix milliseconds. All numbers here are stored.
@@ -35,6 +36,7 @@ const (
 	tagFlags
 	tagAccepts
 	tagReceives
+	tagTimedOut
 )
 
 const tagAlso = 16
@@ -130,6 +132,8 @@ func (r *Run) writeEnd(w *Wait) {
 	} else if w.end.How == Failed {
 		r.writeText(w.end.Failure.Code)
 		r.writeText(w.end.Failure.Message)
+	} else if w.end.TimedOut {
+		r.write(tagTimedOut)
 	}
 }
 

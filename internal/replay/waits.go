@@ -28,6 +28,8 @@ type End struct {
 	Refusal engine.ID       // of the refused action, call or question, or of a join with a failed delegate
 	Also    []engine.ID     // the further such joins of the wait
 	Failure *engine.Failure // for Failed
+	// TimedOut is true for Abandoned if the deadline of a context has ended the wait, and not its cancel.
+	TimedOut bool
 	// Happened and then Order sort the new ends that are ready together.
 	Happened time.Time
 	Order    int

@@ -130,6 +130,33 @@ func TestCaughtTimeoutOfACall(t *testing.T) {
 	})
 }
 
+// A call has a deadline, and its group is canceled at about that time. The replay has another speed, and must give the same error.
+func TestReplayKnowsWhyAContextHasEnded(t *testing.T) {
+	t.Parallel()
+	for _, slowReplay := range []bool{false, true} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
+				g := pawl.Branches[bool](ctx, 0)
+				g.Go(func(ctx context.Context) (bool, error) {
+					short, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+					defer cancel()
+					_, err := pawl.Call(short, aTally, (*tally).Slow, pawl.None{})
+					return errors.Is(err, context.DeadlineExceeded), nil
+				})
+				g.Go(func(ctx context.Context) (bool, error) {
+					if pawl.Replaying(ctx) == slowReplay {
+						<-time.After(200 * time.Millisecond) // virtual time
+					}
+					return false, errors.New("declined")
+				})
+				late, _ := g.Wait()
+				return fmt.Sprint(late[0]), nap(ctx, 1)
+			})
+			wantResult(w, run, 2, fmt.Sprint(!slowReplay))
+		})
+	}
+}
+
 func TestBidsBeforeATimerWithoutAWorker(t *testing.T) {
 	withDeaths(t, func(w *pawltest.World, _ *outside) {
 		code := func(ctx context.Context, _ int) (bids string, _ error) {
