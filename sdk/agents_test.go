@@ -12,7 +12,7 @@ import (
 )
 
 // TestAgentFrameworks runs the same scenarios with each adapter and its real framework, against a scripted model on
-// loopback. They include the programs of docs/guides/agents.md.
+// loopback. They include the programs and the table of patterns in docs/guides/agents.md.
 func TestAgentFrameworks(t *testing.T) {
 	t.Parallel()
 	sdk := filepath.Join(rig.Root(t), "sdk")
@@ -22,12 +22,19 @@ func TestAgentFrameworks(t *testing.T) {
 	if _, err := spawn.TypeScript(t.Context(), dir); err != nil {
 		t.Fatal(err)
 	}
-	for _, folder := range []string{dir, "python/pawl/agents", "../docs/guides"} {
+	for _, folder := range []string{dir, filepath.Join(dir, "patterns"), "python/pawl/agents", "../docs/guides"} {
 		os.ReadDir(folder) // go test then notices their changes
 	}
 	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
 		t.Run(framework, func(t *testing.T) { run(t, dir, env, rig.Python(t), "scenarios.py", framework) })
 	}
+	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai"} {
+		t.Run("patterns/"+framework, func(t *testing.T) { run(t, dir, env, rig.Python(t), "-m", "patterns.compare", framework) })
+	}
+	t.Run("upgrade", func(t *testing.T) {
+		old := release{commit: "a6e1fcd9"}
+		run(t, dir, env, rig.Python(t), "upgrade.py", old.checkOut(t), rig.Released(t, old.commit))
+	})
 	t.Run("vercel_workflow", func(t *testing.T) { run(t, dir, env, "node", "vercel_workflow.mjs") })
 	t.Run("types", func(t *testing.T) {
 		tsc := filepath.Join(sdk, "typescript", "node_modules", ".bin", "tsc")

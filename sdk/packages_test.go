@@ -47,7 +47,7 @@ func TestPackages(t *testing.T) {
 		p.copy("../examples/fastapi/app.py", "../examples/python/bank.py", "python/tests/mistakes.py", "python/pyproject.toml")
 		p.sells("python -m uvicorn app:app --port $PORT --workers 2 --timeout-worker-healthcheck 600", 0)
 		p.sh("mv venv/lib/*/site-packages/pawl . && python -c 'import pawl.agents'")
-		p.sh("rm -r pawl/django pawl/agents/*openai* pawl/agents/pydantic_ai.py") // they import their frameworks, with which sdk/lint checks them
+		p.sh("rm -r pawl/django pawl/agents/*openai* pawl/agents/*pydantic*") // they import their frameworks, with which sdk/lint checks them
 		p.sh("python -m mypy pawl *.py && pyright pawl *.py")
 	})
 	t.Run("jars", func(t *testing.T) { testJars(t, packages) })

@@ -4,6 +4,9 @@ import pawl
 import shop
 from agents import (
     Agent,
+    GuardrailFunctionOutput,
+    InputGuardrail,
+    InputGuardrailTripwireTriggered,
     LocalShellTool,
     OpenAIChatCompletionsModel,
     RunConfig,
@@ -51,7 +54,7 @@ class Carrier(MCPServer):
     connect = cleanup = list_prompts = get_prompt = unused
 
 
-expert = Agent("expert", model="scripted").as_tool(
+expert = Agent("expert", model="scripted", tools=[find_order]).as_tool(
     "ask_expert", "Knows more.", parameters=shop.Order, input_builder=str
 )
 tools = [find_order, refund, expert, function_tool(shop.count), function_tool(shop.weigh), function_tool(shop.wait)]
@@ -69,6 +72,8 @@ class Chat(pawl.Actor):
         pawl.defer(self.ended)
         if "twice" in self.id:
             await DurableRunner(self).run(agent, prompt)
+        if "late" in self.id:
+            await shop.run_late(lambda text: DurableRunner(self).run(agent, text), prompt)
         if "session" in self.id:
             await self._runner().run(agent, prompt, session=SQLiteSession("chat"))
         if "shell" in self.id:
@@ -94,7 +99,12 @@ class Chat(pawl.Actor):
     async def _run(self, runner, items):
         config = RunConfig(model="scripted") if "responses" in self.id else None
         try:
-            result = await runner.run(agent, items, run_config=config)
+            if "streamed" in self.id:
+                result = runner.run_streamed(agent, items, run_config=config)
+                async for _ in result.stream_events():
+                    pass
+            else:
+                result = await runner.run(agent, items, run_config=config)
         except Stopped as stop:
             if "uncaught" in self.id:
                 raise
@@ -114,4 +124,17 @@ async def advice(prompt: str) -> str:
     return (await DurableRunner(plain_tools=["think_it_over"]).run(adviser, prompt)).final_output
 
 
-shop.serve(Chat, advice)
+async def judge(*_):
+    return GuardrailFunctionOutput(await shop.request("judge"), tripwire_triggered=True)
+
+
+@pawl.workflow(checked=True)
+async def guarded(prompt: str) -> str:
+    try:
+        await DurableRunner().run(Agent("guarded", model=model, input_guardrails=[InputGuardrail(judge)]), prompt)
+    except InputGuardrailTripwireTriggered as e:
+        await shop.think_it_over(17)
+        return e.guardrail_result.output.output_info
+
+
+shop.serve(Chat, advice, guarded)

@@ -10,6 +10,7 @@ agent = Agent(
 expert = Agent("openai-responses:scripted")
 
 
+@expert.tool_plain
 @agent.tool_plain
 async def find_order(order: int) -> str:
     if (result := await shop.request("find_order")) == "fail":
@@ -60,6 +61,8 @@ class Chat(pawl.Actor):
 
         if "twice" in self.id:
             await agent.run(prompt, capabilities=[Durable(self)])
+        if "late" in self.id:
+            await shop.run_late(lambda text: agent.run(text, capabilities=[Durable(self)]), prompt)
         durable = Durable(self, **shop.options(self))
         history = ModelMessagesTypeAdapter.validate_json(self.history)
         if "responses" in self.id:

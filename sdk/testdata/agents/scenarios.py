@@ -14,7 +14,7 @@ import unittest
 from pathlib import Path
 
 import pawl
-from scripted_model import PATIENCE, UNANSWERED, Reply, Server, Status
+from scripted_model import PATIENCE, UNANSWERED, Reply, Server, Status, environment
 
 HERE = Path(__file__).resolve().parent
 WORKER, GUIDE_PROGRAM = {
@@ -31,7 +31,7 @@ class Chat(pawl.Actor):
     """The interface of the workers' actor. Words in its id choose other ways to run the agent.
 
     "whole" has no previews, "streamed" is the framework's own streaming run, "responses" uses the Responses API,
-    "uncaught" lets Stopped end the method, "impatient" has a time-out, and "twice" has two adapters of the same name.
+    "uncaught" lets Stopped end the method, "impatient" has a time-out, and "twice" and "late" have adapters of one name.
     """
 
     events: pawl.Log[str]
@@ -41,6 +41,10 @@ class Chat(pawl.Actor):
 
 @pawl.workflow
 def advice(prompt: str) -> str: ...
+
+
+@pawl.workflow
+def guarded(prompt: str) -> str: ...
 
 
 class Idle(pawl.Actor):
@@ -54,16 +58,7 @@ def scratch_directory():
 def setUpModule():
     global server, data
     server, data = Server(), scratch_directory()
-    os.environ.update(
-        PAWL_ENGINE=data.name,
-        PAWL_SUSPEND_AFTER="1s",
-        SHOP=server.url + "/tool",
-        OPENAI_BASE_URL=server.url + "/v1",
-        OPENAI_API_KEY="none",
-        OPENAI_AGENTS_DISABLE_TRACING="1",
-        PYDANTIC_AI_NO_BANNER="1",
-        PYDANTIC_AI_NO_VERSION_CHECK="1",
-    )
+    os.environ.update(environment(server), PAWL_ENGINE=data.name, PAWL_SUSPEND_AFTER="1s", SHOP=server.url + "/tool")
     pawl.serve(Idle)  # it starts the engine
     start_worker()
 
@@ -204,11 +199,10 @@ class Scenarios(unittest.TestCase):
         with self.assertRaisesRegex(pawl.Failure, "timed out"):
             self.send(UNANSWERED).result()
 
-    def test_two_adapters_need_different_names(self):
+    def test_two_adapters_may_have_one_name(self):
         self.use("twice")
         server.play(Reply("One."), Reply("Two."))
-        with self.assertRaisesRegex(pawl.Failure, "agent/model 1"):
-            self.send().result()
+        self.assertEqual(self.send().result(), "Two.")
 
     @unittest.skipUnless("openai_worker.py" in WORKER, "it is about the OpenAI Agents SDK")
     def test_the_runner_refuses_what_would_not_be_durable(self):
@@ -240,12 +234,41 @@ class Scenarios(unittest.TestCase):
     def test_the_result_of_a_tool_need_not_be_plain_json(self):
         server.play(Reply("", "weigh"), Reply("Heavy."))
         self.assertEqual(self.send().result(), "Heavy.")
+        if "openai_worker.py" in WORKER:  # this framework shows the model the text of an object
+            text = f"tool: Weight(grams={2**70}, volume=nan, at=datetime.date(1970, 1, 1))"
+            return self.assertEqual(self.history()[-1], text)
         self.assertRegex(self.history()[-1], r"grams.: ?1\.?18059162.*volume.: ?(null|None).*1970-01-01")
 
-    def test_an_agent_inside_a_tool_is_a_part_of_its_action(self):
-        server.play(Reply("", "ask_expert"), Reply("It is a teapot."), Reply("A teapot."))
-        self.assertEqual(self.send().result(), "A teapot.")
+    def send_until_a_sub_agent_waits(self):
+        replies = Reply("", "ask_expert"), Reply("", "find_order"), Reply("", "find_order")
+        server.play(*replies, Reply("It is a teapot."), Reply("A teapot."), find_order=[None, "hold"])
+        turn = self.send()
+        self.held("find_order")
+        return turn
+
+    def test_a_kill_in_a_sub_agent(self):
+        turn = self.send_until_a_sub_agent_waits()
+        restart_worker()
+        self.assertEqual(turn.result(), "A teapot.")
         self.assertEqual(self.history()[-1], "tool: It is a teapot.")
+        finished, killed, again = server.keys("find_order")
+        self.assertEqual(killed, again)
+        self.assertNotEqual(finished, killed)
+
+    def test_a_stop_in_a_sub_agent(self):
+        self.assertIn(STOPPED, self.stop_and_continue(self.send_until_a_sub_agent_waits())[-1])
+
+    def test_a_method_refuses_runs_whose_order_may_change(self):
+        self.use("late")
+        server.play(Reply("One."), Reply("Two."))
+        with self.assertRaisesRegex(pawl.Failure, "its own name"):
+            self.send(UNANSWERED).result()
+
+    @unittest.skipUnless("openai_worker.py" in WORKER, "it is about the OpenAI Agents SDK")
+    def test_a_model_call_that_a_guardrail_has_stopped_stays_abandoned(self):
+        server.play()
+        self.assertEqual(pawl.start(guarded.ref("17"), UNANSWERED, within=PATIENCE).result(), "judge is done")
+        self.assertEqual(len(server.keys("judge")), 1)
 
     def test_a_tool_keeps_its_key_after_an_error_of_the_network(self):
         server.play(Reply("", "find_order"), Reply("", "find_order"), Reply("Found."), find_order=["drop"])

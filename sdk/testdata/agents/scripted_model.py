@@ -25,8 +25,8 @@ class Status:
 
 
 class Server(ThreadingHTTPServer):
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), Handler)
+    def __init__(self, handler=None):
+        super().__init__(("127.0.0.1", 0), handler or Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.play()
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -38,6 +38,17 @@ class Server(ThreadingHTTPServer):
 
     def keys(self, tool):
         return [key for name, key in self.tool_calls if name == tool]
+
+
+def environment(server):
+    """Returns the variables by which the frameworks use the server, and nothing else on the network."""
+    return {
+        "OPENAI_BASE_URL": server.url + "/v1",
+        "OPENAI_API_KEY": "none",
+        "OPENAI_AGENTS_DISABLE_TRACING": "1",
+        "PYDANTIC_AI_NO_BANNER": "1",
+        "PYDANTIC_AI_NO_VERSION_CHECK": "1",
+    }
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -71,7 +82,9 @@ class Handler(BaseHTTPRequestHandler):
         if UNANSWERED in str(body):
             return self.rfile.read(1)
         self.server.requests.append(body | {"retry": self.headers.get("x-stainless-retry-count", "0")})
-        reply = self.server.replies.pop(0) if self.server.replies else Status(400)
+        self.reply(body, self.server.replies.pop(0) if self.server.replies else Status(400))
+
+    def reply(self, body, reply):
         if isinstance(reply, Reply):
             self.response(body, reply) if self.path.endswith("/responses") else self.completion(body, reply)
         elif reply.code:
@@ -113,14 +126,15 @@ class Handler(BaseHTTPRequestHandler):
                 "index": n,
                 "id": f"call_{len(body['messages'])}_{n}",
                 "type": "function",
-                "function": {"name": name, "arguments": '{"order":17}'},
+                "function": {"name": name, "arguments": arguments or '{"order":17}'},
             }
-            for n, name in enumerate(reply.tools)
+            for n, (name, _, arguments) in enumerate(tool.partition("=") for tool in reply.tools)
         ]
         about = {"id": "chat", "created": 1, "model": "scripted"}
         if not body.get("stream"):
             self.begin()
             message = {"role": "assistant", "content": reply.text, "tool_calls": calls}
+            about["usage"] = {"prompt_tokens": 3, "completion_tokens": 2, "total_tokens": 5}
             choice = {"index": 0, "message": message, "finish_reason": reply.end}
             return self.wfile.write(json.dumps(about | {"object": "chat.completion", "choices": [choice]}).encode())
 

@@ -1,5 +1,6 @@
 """What the workers in Python share."""
 
+import asyncio
 import os
 from dataclasses import dataclass
 from datetime import date
@@ -53,6 +54,16 @@ async def think_it_over(order: int) -> str:
     """A plain tool of a workflow, whose run goes to disk in it."""
     await pawl.sleep("think", "2.5s")
     return "yes"
+
+
+async def run_late(run, unanswered):
+    """Begins a run after another has ended, while a third is under way."""
+    waiting = asyncio.ensure_future(run(unanswered))
+    try:
+        await run("One?")
+        await run("Two?")
+    finally:
+        waiting.cancel()
 
 
 def options(chat):

@@ -42,7 +42,7 @@ const tools = {
   wait: tool({ inputSchema, execute: () => act('wait', key => request('wait', actionSignal(), key)) }),
   weigh: tool({ inputSchema, execute: () => new Weight() }),
   transfer_to_clerk: tool({ inputSchema, execute: () => 'transferred' }),
-  ask_expert: tool({ inputSchema, execute: async () => (await generateText({ model: openai('scripted'), prompt: 'Well?' })).text }),
+  ask_expert: tool({ inputSchema, execute: async () => (await generateText(durable({ model: openai('scripted'), tools, stopWhen: stepCountIs(5), prompt: 'Well?' }))).text }),
 }
 
 async function streamed(settings) {
@@ -83,6 +83,10 @@ class Chat extends Actor {
       limits: [limit('model', { atOnce: 1 })],
     }
     if (this.id.includes('twice')) await generateText(durable(this, { ...agent, messages }))
+    if (this.id.includes('late')) {
+      const run = prompt => generateText(durable(this, { ...agent, prompt }))
+      await Promise.all([run(messages), run('One?').then(() => run('Two?'))])
+    }
     let result
     try {
       if (this.id.includes('streamed')) result = await streamed(durable(this, { ...agent, messages }, options))

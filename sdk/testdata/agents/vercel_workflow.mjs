@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { generateText, stepCountIs, tool } from 'ai'
 import { MockLanguageModelV3 } from 'ai/test'
-import { sleep, workflow } from 'pawl'
+import { act, sleep, workflow } from 'pawl'
 import { explore } from 'pawl/testing'
 import { durable, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
@@ -27,3 +27,14 @@ const weekly = workflow('weekly', async () => {
 
 await explore([weekly], async () => assert.deepEqual(await weekly.ref('a')(), ['done', 'done']), { failures: 0 })
 assert.deepEqual([model.doGenerateCalls.length, keys.length, new Set(keys).size], [4, 2, 2])
+
+// With a death at each point, a sub-agent's tool and the action of a callback keep their keys.
+const report = async settings => (await generateText(durable({ model, tools, prompt: 'Report', stopWhen: stepCountIs(5), ...settings }))).text
+const look = tool({ inputSchema: z.object({}), execute: () => Promise.all([report(), report({ prompt: 'Check' })]) })
+const nested = workflow('nested', () => report({ tools: { look }, onFinish: () => act('save', key => keys.push(key)) }))
+const scenario = async () => {
+  keys.length = 0
+  assert.equal(await nested.ref('a')(), 'done')
+  assert.equal(new Set(keys).size, 3)
+}
+await explore([nested], scenario, { failures: 1 })

@@ -1,14 +1,24 @@
 // The entry point `pawl/vercel-ai`, which makes an agent of the Vercel AI SDK durable.
 
 import { AgentActions, Stopped, type DurableOptions } from './agents/actions.js'
+import { runningStep } from './agents/steps.js'
 import { durableModel, type Model } from './agents/vercel-model.js'
 import { Actor } from './calls/actor.js'
 import { inherits } from './wire/errors.js'
 
-export { Stopped, toolKey, type DurableOptions } from './agents/actions.js'
+export { Stopped, type DurableOptions } from './agents/actions.js'
+export { toolKey } from './agents/steps.js'
+
+/** The argument of a callback, or the second one of a tool. */
+interface Event {
+  toolCall?: { toolCallId: string }
+  context?: unknown
+  runtimeContext?: unknown
+  experimental_context?: unknown // in version 6 of the SDK
+}
 
 interface Tool {
-  execute?(input: unknown, call: { toolCallId: string; abortSignal?: AbortSignal }): unknown
+  execute?(input: unknown, call: Event & { toolCallId: string; abortSignal?: AbortSignal }): unknown
 }
 
 type PrepareStep = (step: { model: Model; messages: unknown[] }) => Promise<{ model?: Model | string } | undefined>
@@ -16,34 +26,76 @@ type PrepareStep = (step: { model: Model; messages: unknown[] }) => Promise<{ mo
 /** The members of the SDK's settings that the adapter changes. */
 interface Settings {
   tools?: Record<string, Tool>
+  prompt?: unknown
+  messages?: unknown
   maxRetries?: number
+  _internal?: object
   prepareStep?: PrepareStep
   experimental_prepareStep?: PrepareStep
   prepareCall?: (call: Settings) => Promise<Settings | undefined>
 }
 
 /**
- * Returns settings with which each model call and each tool is an action of the actor's running method:
+ * Returns settings with which each model call, tool and callback is an action of the actor's running method:
  * `generateText(durable(this, { model, tools, prompt }))`. They are also for `streamText` and `new ToolLoopAgent`.
  *
  * Call it in the method. After a cancel the next model call throws `Stopped`.
  */
 export function durable<S extends { model: unknown }>(actor: Actor, settings: S, options?: DurableOptions): S
-/** Makes the model calls and the tools actions of the running workflow: `generateText(durable({ model, tools, prompt }))`. */
+/** Is `durable` in a workflow, and for a sub-agent in a tool: `generateText(durable({ model, tools, prompt }))`. */
 export function durable<S extends { model: unknown }>(settings: S, options?: DurableOptions): S
 export function durable(...args: unknown[]): unknown {
   const [actor, settings, options = {}] = (args[0] instanceof Actor ? args : [undefined, ...args]) as [Actor | undefined, Settings & { model: unknown }, DurableOptions?]
   const actions = new AgentActions(actor, options)
   if (!settings?.model) throw new TypeError('durable needs the settings of generateText or of a ToolLoopAgent, with their model: write durable(this, { model, tools })')
-  return withActions(settings, actions)
+  watchSubAgents()
+  return withActions(withCallbacks(settings, actions), actions)
+}
+
+/** Marks the tools that run inside a step. `durable` takes the mark off its own, so that toolKey can report the others. */
+const subAgentWatch = {
+  executeTool({ execute }: { execute: () => unknown }): unknown {
+    const running = runningStep.getStore()
+    return running ? runningStep.run({ ...running, stray: {} }, execute) : execute()
+  },
+}
+
+/** Does what `registerTelemetry` of the SDK does. */
+function watchSubAgents(): void {
+  const integrations = ((globalThis as { AI_SDK_TELEMETRY_INTEGRATIONS?: object[] }).AI_SDK_TELEMETRY_INTEGRATIONS ??= [])
+  if (!integrations.includes(subAgentWatch)) integrations.push(subAgentWatch)
+}
+
+/** The callbacks that are steps. The others read a stream or report an error. */
+const callbacks = /^(experimental_)?(on\w*(Start|End|Finish)|prepareStep|repairToolCall)$/
+
+const contextOf = (event: Event): unknown => event.context ?? event.runtimeContext ?? event.experimental_context
+
+const recordedCallbacks = new WeakSet<object>()
+
+function withCallbacks(settings: Settings, actions: AgentActions): Settings {
+  const entries = Object.entries(settings).map(([name, callback]: [string, unknown]) => {
+    if (typeof callback !== 'function' || !callbacks.test(name) || recordedCallbacks.has(callback)) return [name, callback]
+    const call = /(prepareStep|repairToolCall)$/.test(name) ? callback : async (event: Event) => void (await callback(event))
+    const step = (event: Event) => actions.callBack(name, event.toolCall?.toolCallId, contextOf(event), () => call(event))
+    recordedCallbacks.add(step)
+    return [name, step]
+  })
+  return Object.fromEntries(entries)
 }
 
 function withActions(settings: Settings, actions: AgentActions): Settings {
   const { tools, prepareCall, prepareStep = settings.experimental_prepareStep } = settings
-  if (prepareCall) return { ...settings, prepareCall: async call => withActions({ ...((await prepareCall(call)) ?? call), prepareCall: undefined }, actions) }
+  if (prepareCall) return { ...settings, prepareCall: async call => withActions(withCallbacks({ ...((await prepareCall(call)) ?? call), prepareCall: undefined }, actions), actions) }
+  actions.begin(settings.prompt ?? settings.messages)
   return {
     ...settings,
-    maxRetries: 0, // Pawl tries again, and counts the tries over restarts
+    async prepareCall(call) {
+      actions.begin(call.prompt ?? call.messages)
+      return call
+    },
+    ...(!actions.parent && { maxRetries: 0 }), // Pawl tries again, and counts the tries over restarts
+    _internal: { generateId: () => actions.nextId(), ...settings._internal }, // for the ids of approvals
     tools: tools && Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, durableTool(name, tool, actions)])),
     // The model is wrapped here, where the SDK has resolved its name and the application may choose another one.
     async prepareStep(step) {
@@ -66,7 +118,7 @@ function durableTool(name: string, tool: Tool, actions: AgentActions): Tool {
   if (!tool.execute || actions.options.plainTools.includes(name)) return tool
   return {
     ...tool,
-    execute: (input, call) => actions.callTool(name, call.toolCallId, call.abortSignal, abortSignal => finalResult(tool.execute!(input, { ...call, abortSignal }))),
+    execute: (input, call) => actions.callTool(name, call.toolCallId, call.abortSignal, contextOf(call), abortSignal => finalResult(tool.execute!(input, { ...call, abortSignal }))),
   }
 }
 

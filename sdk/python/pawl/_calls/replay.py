@@ -6,7 +6,7 @@ from collections.abc import Generator
 from typing import Any, NoReturn
 from uuid import UUID
 
-from .._running.context import context, replay_here
+from .._running.context import context, leave_action, replay_here
 from .._running.misuse import misuse
 from .._running.waiting import Work, block, running_loop, tracked
 from .._wire.messages import text
@@ -16,7 +16,7 @@ from .calls import request
 def _in_workflow() -> bool:
     """Reports whether the caller is the code of a workflow, and raises if the engine is too old for that code."""
     c = context.get()
-    if c.run is None or not c.run.is_workflow or c.action:
+    if c.run is None or not c.run.is_workflow or (c.action and not leave_action()):
         return False
     c.run.link.need("replay")
     return True

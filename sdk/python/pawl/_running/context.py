@@ -29,6 +29,9 @@ class Try:
     stop: bool = False  # its code is told to stop
     stopped: bool = False  # its code has learnt of that, or of the deadline
     halves: dict[str, str] = field(default_factory=dict[str, str])  # by log: the surrogate with which its preview ends
+    # The adapters for agents set these two.
+    leave: "Callable[[], Context] | None" = None  # ends the action, and returns the context in which its code goes on
+    continued: "Context | None" = None  # of the later action under which the code runs now
 
 
 class Context(NamedTuple):
@@ -64,6 +67,18 @@ def replay_here() -> Replay | None:
     return c.run.replay if c.run and not c.action else None
 
 
+def leave_action() -> bool:
+    """Makes the calling code a part of its method, if its action allows that."""
+    own = context.get().own
+    return bool(own and own.leave and context.set(own.leave()))
+
+
+def acting_context() -> Context:
+    """Returns the context with the try that runs the calling code now."""
+    c = context.get()
+    return (c.own and c.own.continued) or c
+
+
 def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
     run, _, action, _, _, submitter, _ = context.get()
@@ -78,7 +93,7 @@ def maybe_running(what: str) -> "Run | None":
         raise asyncio.CancelledError  # a finally block does its work when a later attempt really leaves it
     if run and (run.over or run.failed):
         raise misuse("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
-    if action:
+    if action and not leave_action():
         advice = ", or write outbox(connection, method, input) in its transaction" if what in ("start", "tell") else ""
         raise misuse("read_only", f'{what} is used inside the action "{action}", which a later attempt may skip: move it behind the action{advice}')
     return run
@@ -124,7 +139,7 @@ def cancelled() -> bool:
     A cancel, a time-out and a failure of the method stop an action. Async code also gets a CancelledError.
     """
     run = context.get().run or running("cancelled")
-    if (own := context.get().own) and (own.stop or context.get().interrupted or time.monotonic() >= own.deadline):
+    if (own := acting_context().own) and (own.stop or context.get().interrupted or time.monotonic() >= own.deadline):
         own.stopped = True
         return True
     return run.over

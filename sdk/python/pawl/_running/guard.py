@@ -8,11 +8,11 @@ import asyncio
 import threading
 import time
 import weakref
-from collections.abc import Awaitable, Generator
+from collections.abc import Awaitable, Callable, Generator
 from typing import Any, cast
 
 from .._wire.errors import PawlError
-from .context import Context
+from .context import Context, leave_action
 from .misuse import misuse
 from .run import Run
 from .state import State
@@ -54,7 +54,7 @@ class Guard:
         if origin := c.run or c.origin:
             if origin.ended:
                 raise self._refusal(name, f"after the end of {origin.name}")
-            if c.action:
+            if c.action and not leave_action():
                 self.in_action(origin, c.action, name)
         elif isinstance(threading.current_thread(), threading.Timer) or not self.runs:
             raise self._refusal(name, "by a thread or task that belongs to no method")
@@ -105,8 +105,9 @@ class Watch:
     Each step of the code runs in a `with` of the watch.
     """
 
-    def __init__(self, run: "Run", action: str) -> None:
+    def __init__(self, run: "Run", action: str, on_change: Callable[[], object] | None = None) -> None:
         self._run, self._action, self._spent = run, action, 0.0
+        self._on_change = on_change  # in place of the complaint
         self._guard = None if run.is_workflow else _guards.get(id(run.actor))  # a workflow has no fields
         self._before: dict[str, str] | None = None
         self._begun = 0  # that of the guard, at the beginning of the step
@@ -123,7 +124,7 @@ class Watch:
         if (guard := self._guard) and self._before is not None and guard.begun == self._begun:
             for name, text in (guard.texts() or {}).items():
                 if text != self._before[name]:
-                    guard.in_action(self._run, self._action, name)
+                    self._on_change() if self._on_change else guard.in_action(self._run, self._action, name)
 
     def steps(self, work: Awaitable[Any]) -> Awaitable[Any]:
         return _Steps(self, work)

@@ -6,7 +6,7 @@ from typing import Generic, TypeVar
 from .._values.codec import Codec, at, to_record
 from .._wire.marks import restore
 from .._wire.messages import Message
-from .context import context, running
+from .context import acting_context, running
 from .misuse import misuse
 from .run import Run, line_of
 from .waiting import Work, block, tracked
@@ -51,7 +51,7 @@ class Log(Generic[T]):
 
         The text is never recorded. Beyond 1 MiB it is dropped, and readers see `cut`.
         """
-        c = context.get()
+        c = acting_context()
         if not c.run or not c.own or c.run.actor is not self._owner:
             raise misuse("not_in_method", "preview works only in an action of the log's actor: call it inside act")
         if not isinstance(text, str):  # pyright: ignore[reportUnnecessaryIsInstance]

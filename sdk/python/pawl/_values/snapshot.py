@@ -6,6 +6,7 @@ A scalar stands for itself. Any other value is a list that begins with its form.
 import dataclasses
 import functools
 import importlib
+import sys
 from typing import Any
 
 from .._wire.marks import from_text, text_of
@@ -19,7 +20,12 @@ _MAX_DEPTH = 32
 
 
 def class_name(cls: type) -> str:
-    return f"{cls.__module__}:{cls.__qualname__}"
+    """A library may give a private class the name of a public one. The module's variable then identifies the class."""
+    name = cls.__qualname__
+    variables: dict[str, object] = getattr(sys.modules.get(cls.__module__), "__dict__", {})
+    if variables.get(name, cls) is not cls:
+        name = next((variable for variable, value in variables.items() if value is cls), name)
+    return f"{cls.__module__}:{name}"
 
 
 def class_named(name: str) -> Any:

@@ -3,6 +3,7 @@
 Each adapter imports its framework, which the application installs. This module needs neither.
 """
 
-from ._actions import Stopped, tool_key
+from ._errors import Stopped
+from ._steps import tool_key
 
 __all__ = ["Stopped", "tool_key"]

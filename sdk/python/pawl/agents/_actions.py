@@ -1,155 +1,189 @@
-"""Runs the model calls and the tools of an agent as actions. The adapters share this part."""
+"""Runs the model calls, the tools and the callbacks of an agent as actions. The adapters share this part."""
 
 import asyncio
-from collections import Counter
-from collections.abc import Awaitable, Callable, Collection, Sequence
+import contextlib
+import zlib
+from collections.abc import Awaitable, Callable, Sequence
 from contextvars import ContextVar
 from typing import Any
 
-from .._calls.actor import Actor
-from .._calls.flow import act
+from .._calls.flow import act, act_on
 from .._running.backoff import Backoff
-from .._running.context import cancelled, context
+from .._running.context import cancelled, context, within
 from .._running.limit import Limit
-from .._running.log import Log
-from .._running.misuse import misuse
+from .._running.run import Run
 from .._values.network import of_network
 from .._wire.errors import Failure, PawlError, Retry, meaning_of, outcome_unknown, set_doubt
-from ._errors import Raised
+from ._errors import Raised, Stopped, error_in, form_of
+from ._journal import Code, End, Journal
+from ._lanes import Lane, Namesakes
+from ._options import Options
+from ._steps import Callback, Shared, Step, running_step
 
 DEFAULT_POLICY = Backoff(attempts=8, first="500ms")
 STOPPED_TOOL = "The user stopped the turn before this tool had finished. It may or may not have taken effect."
 NO_FINISH_REASON = "the model's stream has ended without a finish reason"
 
 Show = Callable[[str], None]
+Work = Callable[[], Awaitable[Any]]
 
-_tool_key = ContextVar("pawl tool key", default="")
-
-
-def tool_key() -> str:
-    """Returns the idempotency key of the running tool call. The key is the same in every try, also after a crash."""
-    if key := _tool_key.get():
-        return key
-    raise misuse("not_in_method", "tool_key works only in a tool of a durable agent that is not among its plain_tools")
+in_plain_code = ContextVar["AgentActions | None"]("pawl plain tool", default=None)
 
 
-class Stopped(PawlError):
-    """A cancel has stopped the agent. The code is `canceled`.
-
-    `messages` is the history so far in the framework's format: the prompt, a result for every tool call, and the text
-    that the model had streamed. A later run can continue from it. `text` is that streamed text alone.
-    """
-
-    code = "canceled"
-
-    def __init__(self, reason: str, text: str = "") -> None:
-        super().__init__("canceled", reason)
-        self.text = text
-        self.messages: list[Any] = []
+def _digest(prompt: str) -> int:
+    return zlib.crc32(prompt.encode(errors="replace"))
 
 
 class AgentActions:
-    """Names and runs the actions of one agent in one attempt of a method. Their results must be plain JSON."""
+    """Names and runs the steps of one run of an agent. The steps of a nested run go to the journal of its parent."""
 
-    def __init__(
-        self,
-        actor: Actor | None,
-        name: str,
-        preview: Log[Any] | None,
-        plain_tools: Collection[str],
-        model_policy: Backoff,
-        tool_policy: Backoff,
-        limits: Sequence[Limit],
-    ) -> None:
-        run = context.get().run
-        if not (isinstance(actor, Actor) or (actor is None and run and run.is_workflow)):
-            raise TypeError(
-                "the first argument must be the actor whose method runs the agent: pass self. Only a workflow needs none"
-            )
-        if isinstance(plain_tools, str):
-            raise TypeError(f"plain_tools must be a list of names: write plain_tools=[{plain_tools!r}]")
-        self._actor, self._name, self._preview, self._limits = actor, name, preview, limits
-        self._model_policy, self._tool_policy = model_policy, tool_policy
-        self._model_calls = 0
-        self._model_is_busy = False
-        self._tool_calls = Counter[str]()
-        self.plain_tools = plain_tools
-        self.streams = preview is not None
+    def __init__(self, adapter: Options, run: Run, lane: Lane, scope: Namesakes | Step, prompt: str) -> None:
+        self.adapter, self.run, self.lane, self._scope, self._prompt = adapter, run, lane, scope, _digest(prompt)
+        self._owns_lane, lane.is_free = lane.is_free, False
+        self._around = running_step()
+        self._inherits = False  # the release a6e1fcd9 has recorded the last answer, and may have begun its tools
+        self.parent = scope if isinstance(scope, Step) else None
+        self.plain_tools = () if self.parent else adapter.plain_tools
+        self.streams = adapter.preview is not None and not self.parent
         self.stop: Stopped | None = None  # once a cancel has reached an action
         self.fault: PawlError | None = None  # any other error of Pawl, which a framework may have shown to the model
 
-    async def call_model(self, request: Callable[[Show], Awaitable[Any]]) -> Any:
-        """Returns the model's answer, or raises Stopped. The request passes streamed text to its argument."""
+    @classmethod
+    def inside(cls, adapter: Options, step: Step, prompt: str) -> "AgentActions":
+        """Begins a run inside a step. No order is recorded there, so the run finds its records by its prompt."""
+        digest = _digest(prompt)
+        step.runs[digest] += 1
+        return cls(adapter, step.owner.run, Lane(f"{step.path}/{digest:x} {step.runs[digest]}"), step, prompt)
 
-        async def one_try(_key: str) -> Any:
+    def end(self) -> None:
+        if self._owns_lane and isinstance(self._scope, Namesakes):
+            self._owns_lane, self.lane.is_free = False, True
+            self._scope.end()
+
+    async def call_model(self, request: Callable[[Show], Awaitable[Any]]) -> Any:
+        """Returns the model's answer as JSON, or raises Stopped. The request passes streamed text to its argument."""
+
+        async def one_try() -> Any:
             pieces: list[str] = []
 
             def show(text: str) -> None:
                 pieces.append(text)
-                if self._preview is not None:
-                    self._preview.preview(text)
+                if self.streams and self.adapter.preview is not None:
+                    self.adapter.preview.preview(text)
 
             try:
-                return {"answer": await request(show)}
+                return {"answer": await request(show), "prompt": self._prompt}
             except asyncio.CancelledError:
-                if not cancelled():
+                if self.parent or not cancelled():
                     raise
                 return {"stopped": "".join(pieces)}  # it is recorded after a cancel, and dropped after a time-out
 
+        if (inner := running_step()) and inner is not self._around and context.get().action:
+            return await self.inside(self.adapter, inner, "").call_model(request)  # a tool uses the model of its run
+        if context.get().action and not self.parent:  # an action of the application does
+            return await request(lambda _: None)
         if self.fault:
             raise self.fault
-        if self._model_is_busy:
-            raise misuse("bad_method", "two runs share one adapter at the same time: give each its own, with a name")
-        self._model_calls += 1
-        self._model_is_busy = True
+        self.lane.model_calls += 1
+        name, step = f"model {self.lane.model_calls}", Step(one_try, Shared())
         try:
-            result = await self._act(f"model {self._model_calls}", one_try, self._model_policy, *self._limits)
-        finally:
-            self._model_is_busy = False
+            result = await self._perform(name, step, self.adapter.model_policy, *self.adapter.limits)
+        except Failure as e:
+            if e.code or self.parent:
+                raise
+            raise await self._with_class(name, e, step.error)
         if "stopped" in result:
             self.stop = Stopped("the agent was stopped while the model was answering", result["stopped"])
             raise self.stop
+        self._inherits = "prompt" not in result
+        if isinstance(self._scope, Namesakes):
+            self._scope.answered(self._inherits or result["prompt"] == self._prompt)
         return result["answer"]
 
-    async def call_tool(self, tool: str, call_id: str, code: Callable[[], Awaitable[Any]]) -> Any:
-        """Returns the result of a tool, or raises Stopped."""
+    async def _with_class(self, name: str, given_up: Failure, last: Exception | None) -> Exception:
+        """Returns a Failure with the class of the last try's error. The engine keeps only the text, so a step has the rest."""
 
-        async def one_try(key: str) -> Any:
-            token = _tool_key.set(key)
-            try:
-                return await code()
-            finally:
-                _tool_key.reset(token)
-
-        name = f"tool {self._model_calls} {tool} {call_id}"
-        self._tool_calls[name] += 1
-        if (count := self._tool_calls[name]) > 1:  # some servers give all calls the same id
-            name += f" {count}"
-        return await self._act(name, one_try, self._tool_policy)
-
-    async def _act(self, name: str, code: Callable[[str], Awaitable[Any]], policy: Backoff, *limits: Limit) -> Any:
-        original: Exception | None = None
-
-        async def recording_errors(key: str) -> Any:
-            nonlocal original
-            try:
-                return await code(key)
-            except Exception as e:
-                if isinstance(meaning_of(e), (Failure, Retry)) or of_network(e) or policy.selects(e):
-                    raise
-                original = e
-                raise Raised(e) from e
+        async def record(_key: str) -> None:
+            cause = last.__cause__ if isinstance(last, Retry) else last
+            raise Raised(given_up, {"raised": form_of(cause)} if isinstance(cause, Exception) else {})
 
         try:
-            if self._actor is None:
-                return await act(f"{self._name}/{name}", recording_errors, policy, *limits)
-            return await act(self._actor, f"{self._name}/{name}", recording_errors, policy, *limits)
+            await self._act(f"{name} error", record)
         except Raised as recorded:
-            error = original or recorded.rebuilt()
-            set_doubt(error, outcome_unknown(recorded))
-        except PawlError as e:
-            if e.code != "canceled":
-                self.fault = e
+            if form := recorded.step_end().get("raised"):
+                set_doubt(error := error_in(form, exact=False), outcome_unknown(given_up))
+                return error
+        return given_up
+
+    async def call_tool(self, tool: str, call_id: str, step: Step) -> Any:
+        """Returns the result of a tool, or raises Stopped. Some servers give all calls the same id."""
+        name = self.lane.counted(f"tool {self.lane.model_calls} {tool} {call_id}")
+        return await self._perform(name, step, self.adapter.tool_policy)
+
+    async def call_store(self, name: str, code: Work) -> Any:
+        """Reads or writes the history, also after a cancel. The result is JSON."""
+        self.run.link.need("replay")
+        return await self._perform(self.lane.counted(name), Step(code, Shared()), DEFAULT_POLICY, cleans_up=True)
+
+    async def call_back(
+        self, name: str, call_id: str | None, function: object, code: Work, shared: Shared, arguments: Sequence[Any]
+    ) -> Any:
+        """Returns the result of a callback, which `code` calls. A cancel does not stop a callback."""
+        if name in self.plain_tools or running_step() is not self._around or not self.run.link.can("replay"):
+            return await code()
+        own = getattr(function, "__self__", None), getattr(function, "__func__", function)
+        shared = shared._replace(objects=[*shared.objects, *own])
+        counted = self.lane.counted(f"callback {name} {call_id}" if call_id else f"callback {name}")
+        return await self._perform(counted, Callback(name, code, shared, arguments), DEFAULT_POLICY, cleans_up=True)
+
+    async def _perform(self, name: str, step: Step, policy: Backoff, *limits: Limit, cleans_up: bool = False) -> Any:
+        def is_temporary(e: Exception) -> bool:
+            lost = of_network(e) and not isinstance(e, self.adapter.signals)
+            return lost or isinstance(meaning_of(e), Retry) or policy.selects(e)
+
+        async def nested() -> End:
+            end = await step.record(objects, lambda _: False)
+            return end | {"temporary": True} if step.error and is_temporary(step.error) else end
+
+        async def outermost() -> End:
+            end = await step.record(objects, lambda e: isinstance(meaning_of(e), Failure) or is_temporary(e))
+            if step.error and "raised" in end:
+                raise Raised(step.error, end)
+            return end
+
+        async def part(suffix: str, code: Code) -> Any:
+            with within(context.get()._replace(cleans_up=True)) if cleans_up else contextlib.nullcontext():
+                return await self._act(name + suffix, code, policy, *limits)
+
+        with self._scope.memory.tracking(step.shared.objects) as objects:
+            if self.parent:
+                step.place(self, self.parent, self.parent.journal, f"{self.lane.name}/{name}")
+                return await step.result(await step.journal.nested(step.path, nested), objects)
+            is_callback = isinstance(step, Callback)
+            step.place(
+                self, None, Journal(is_callback and not self.run.checked, self._inherits and not is_callback), ""
+            )
+            try:
+                end, unknown = await step.journal.perform(part, outermost), False
+            except Raised as recorded:
+                end, unknown = recorded.step_end(), outcome_unknown(recorded)
+            try:
+                return await step.result(end, objects)
+            except Exception as e:
+                set_doubt(e, unknown or outcome_unknown(e))
                 raise
-            error = self.stop = Stopped(str(e))
-        raise error
+
+    async def _act(self, name: str, code: Code, *options: Backoff | Limit) -> Any:
+        name, actor = f"{self.lane.name}/{name}", self.adapter.actor
+        try:
+            if self.run.replay:  # the lanes of a workflow share their names
+                return await act_on(name, lambda _, key: code(key), self.lane.number, *options)
+            return await (act(name, code, *options) if actor is None else act(actor, name, code, *options))
+        except PawlError as e:
+            if e.code == "canceled":
+                self.stop = Stopped(str(e))
+                raise self.stop from None
+            if e.code == "read_only":
+                e.args = (f"{e}, or name the tool or the callback in plain_tools",)
+            self.fault = e
+            raise

@@ -9,24 +9,55 @@ import json
 import sys
 from typing import Any
 
-from .._wire.errors import Failure
+from .._values.ending import ending
+from .._values.thrown import raised_by, thrown_of
+from .._wire.errors import Failure, PawlError
+from .._wire.marks import from_text, text_of
+
+
+class Stopped(PawlError):
+    """A cancel has stopped the agent. The code is `canceled`.
+
+    `messages` is the history so far in the framework's format: the prompt, a result for every tool call, and the text
+    that the model had streamed. A later run can continue from it. `text` is that streamed text alone.
+    """
+
+    code = "canceled"
+
+    def __init__(self, reason: str, text: str = "") -> None:
+        super().__init__("canceled", reason)
+        self.text = text
+        self.messages: list[Any] = []
+
+
+def form_of(error: Exception) -> str:
+    """Returns the recorded form of an exception, with its class, attributes and causes."""
+    problem = ending(error)["error"] | thrown_of(error)
+    problem.pop("stack", None)
+    return text_of(problem)
+
+
+def error_in(form: str, exact: bool = True) -> Exception:
+    """Unless it is exact, the exception is also a Failure."""
+    return raised_by(from_text(form), exact)
 
 
 class Raised(Failure):
-    """The recorded form of an exception: its class, its message, and those attributes that are JSON."""
+    """The failure of an action whose step has ended with an exception."""
 
     code = "AgentException"
+    text: str  # the release a6e1fcd9 has recorded these two and `classes` in place of `end`
+    attributes: dict[str, Any]
 
-    def __init__(self, error: Exception) -> None:
+    def __init__(self, error: Exception, end: dict[str, Any]) -> None:
         super().__init__(f"{type(error).__name__}: {error}")
-        self.classes = [[c.__module__, c.__name__] for c in type(error).__mro__]
-        self.text = str(error)
-        self.attributes: dict[str, Any] = {}
-        for name, value in vars(error).items():
-            with contextlib.suppress(TypeError, ValueError):
-                self.attributes[name] = json.loads(json.dumps(value, allow_nan=False))
+        self.end = json.dumps(end)
 
-    def rebuilt(self) -> Exception:
+    def step_end(self) -> dict[str, Any]:
+        end: dict[str, Any] = json.loads(self.end) if hasattr(self, "end") else {"raised": form_of(self._rebuilt())}
+        return end
+
+    def _rebuilt(self) -> Exception:
         """Returns an exception of the recorded class, or of its nearest base class that this process has imported."""
         for module, name in getattr(self, "classes", ()):  # the attributes of a very large failure are dropped
             cls = getattr(sys.modules.get(module), name, None)

@@ -1,61 +1,54 @@
 """Makes an agent of Pydantic AI durable: `await agent.run(prompt, capabilities=[Durable(self)])`."""
 
-from collections.abc import AsyncGenerator, Collection, Sequence
-from contextlib import asynccontextmanager
+import copy
+import functools
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from pydantic import TypeAdapter, ValidationError
-from pydantic_ai import AgentRunResult, DeferredToolRequests, RunContext, exceptions
+from pydantic_ai import Agent, AgentRunResult, DeferredToolRequests, RunContext, RunUsage, exceptions
 from pydantic_ai.capabilities import AbstractCapability, CapabilityOrdering
+from pydantic_ai.capabilities.abstract import WrapRunHandler, leaf_capabilities
 from pydantic_ai.messages import (
     ModelMessage,
-    ModelMessagesTypeAdapter,
     ModelResponse,
-    PartDeltaEvent,
-    PartStartEvent,
     TextPart,
-    TextPartDelta,
     ToolReturn,
 )
 from pydantic_ai.models import (
-    CompletedStreamedResponse,
     Model,
     ModelRequestContext,
-    ModelRequestParameters,
-    StreamedResponse,
 )
-from pydantic_ai.models.wrapper import WrapperModel
-from pydantic_ai.settings import ModelSettings
 from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
 
 from .._calls.actor import Actor
 from .._running.backoff import Backoff
+from .._running.context import context
 from .._running.limit import Limit
 from .._running.log import Log
-from .._wire.errors import PawlError, Retry, members_of
-from ._actions import DEFAULT_POLICY, NO_FINISH_REASON, STOPPED_TOOL, AgentActions, Show, Stopped
+from .._wire.errors import PawlError
+from ._actions import DEFAULT_POLICY, STOPPED_TOOL, AgentActions, in_plain_code
+from ._adapter import Adapter, enclosing_step
+from ._errors import Stopped
+from ._pydantic_callbacks import Recording, record_functions, record_methods, shared_in
+from ._pydantic_model import DurableModel
+from ._steps import Step, setting
 
 __all__ = ["Durable"]
 
-_TEMPORARY = (
-    exceptions.ModelRateLimitError,
-    exceptions.ModelUnavailableError,
-    exceptions.ModelServerError,
-    exceptions.ModelConnectionError,
-    exceptions.ModelEmptyResponseError,
-)
+_SIGNALS = exceptions.ModelRetry, exceptions.ToolFailed, exceptions.CallDeferred, exceptions.ApprovalRequired
 _TOOL_RETURN: TypeAdapter[ToolReturn[Any]] = TypeAdapter(ToolReturn)
 
 
-class Durable(AbstractCapability[Any]):
-    """A capability that runs each model call and each tool as an action of the actor's running method.
+class Durable(Recording):
+    """A capability that runs each model call, tool and callback as an action of the actor's running method.
 
-    Make it in the method. Two of them in one method need different names. In a workflow, leave out the actor.
+    Make it in the method. In a workflow, leave out the actor.
 
-    The model's text is streamed to the previews of the log `preview`. The tools named in `plain_tools` run as code of
-    the method instead, so they can call actors and make their own actions. Each try of a model call waits for `limits`.
-    After a cancel the run raises `Stopped`.
+    The model's text is streamed to the previews of the log `preview`. The tools and callbacks named in `plain_tools`
+    run as code of the method instead, so they can call actors and make their own actions. Each try of a model call waits
+    for `limits`. After a cancel the run raises `Stopped`.
     """
 
     def __init__(
@@ -70,7 +63,11 @@ class Durable(AbstractCapability[Any]):
         limits: Sequence[Limit] = (),
     ) -> None:
         super().__init__()
-        self._actions = AgentActions(actor, name, preview, plain_tools, model_policy, tool_policy, limits)
+        record_functions()
+        _adapt_nested_runs()
+        self._adapter = Adapter(actor, name, preview, plain_tools, model_policy, tool_policy, limits, _SIGNALS)
+        self._parent: Step | None = None  # of a run that has got the capability because it is nested
+        self._usage = RunUsage()
         self._history: list[ModelMessage] = []  # at the last model call
 
     @classmethod
@@ -80,11 +77,30 @@ class Durable(AbstractCapability[Any]):
     def get_ordering(self) -> CapabilityOrdering:
         return CapabilityOrdering(position="innermost")
 
+    async def for_run(self, ctx: RunContext[Any]) -> "Durable":
+        own, prompt = copy.copy(self), _prompt_of(ctx)
+        own._actions = (
+            AgentActions.inside(self._adapter, self._parent, prompt) if self._parent else self._adapter.begin(prompt)
+        )
+        own._usage = ctx.usage
+        return own
+
+    def _prepare_run_context(self, ctx: RunContext[Any]) -> None:
+        for capability in ctx.capabilities.values():
+            record_methods(capability)
+
+    async def wrap_run(self, ctx: RunContext[Any], *, handler: WrapRunHandler) -> AgentRunResult[Any]:
+        assert self._actions
+        try:
+            return await handler()
+        finally:
+            self._actions.end()
+
     def get_wrapper_model(self, model: Model) -> Model:
-        return _DurableModel(model, self._actions)
+        return DurableModel(model, self._actions, self._usage) if self._actions else model
 
     def get_wrapper_toolset(self, toolset: AbstractToolset[Any]) -> AbstractToolset[Any]:
-        return _DurableToolset(toolset, self._actions)
+        return _DurableToolset(toolset, self._actions) if self._actions else toolset
 
     async def before_model_request(
         self, ctx: RunContext[Any], request_context: ModelRequestContext
@@ -94,7 +110,7 @@ class Durable(AbstractCapability[Any]):
 
     async def after_run(self, ctx: RunContext[Any], *, result: AgentRunResult[Any]) -> AgentRunResult[Any]:
         """Reports a stop of the last tools. A run that waits for an approval learns of the stop from its question."""
-        if (stop := self._actions.stop) and not isinstance(result.output, DeferredToolRequests):
+        if self._actions and (stop := self._actions.stop) and not isinstance(result.output, DeferredToolRequests):
             stop.messages = result.all_messages()
             raise stop
         return result
@@ -107,71 +123,33 @@ class Durable(AbstractCapability[Any]):
         raise error
 
 
-class _DurableModel(WrapperModel):
-    def __init__(self, wrapped: Model, actions: AgentActions) -> None:
-        super().__init__(wrapped)
-        self._actions = actions
-
-    async def request(
-        self,
-        messages: list[ModelMessage],
-        model_settings: ModelSettings | None,
-        model_request_parameters: ModelRequestParameters,
-    ) -> ModelResponse:
-        settings = model_settings or ModelSettings()
-        if "max_retries" not in self.wrapped.unsupported_settings:
-            settings = settings | ModelSettings(max_retries=0)  # Pawl retries, and counts the tries over restarts
-
-        async def one_try(show: Show) -> Any:
-            try:
-                if self._actions.streams:
-                    response = await self._stream(messages, settings, model_request_parameters, show)
-                else:
-                    response = await self.wrapped.request(messages, settings, model_request_parameters)
-            except Exception as e:
-                for member in members_of(e):  # a FallbackModel raises a group
-                    if _is_temporary(member):
-                        raise Retry(member, getattr(member, "retry_after", None)) from e
-                raise
-            return ModelMessagesTypeAdapter.dump_python([response], mode="json")
-
-        (response,) = ModelMessagesTypeAdapter.validate_python(await self._actions.call_model(one_try))
-        assert isinstance(response, ModelResponse)
-        return response
-
-    @asynccontextmanager
-    async def request_stream(
-        self,
-        messages: list[ModelMessage],
-        model_settings: ModelSettings | None,
-        model_request_parameters: ModelRequestParameters,
-        run_context: RunContext[Any] | None = None,
-    ) -> AsyncGenerator[StreamedResponse, None]:
-        """Gives the framework an answer only once it is recorded, since a stream cannot take back a failed try."""
-        response = await self.request(messages, model_settings, model_request_parameters)
-        yield CompletedStreamedResponse(response, model_request_parameters=model_request_parameters, replay_events=True)
-
-    async def _stream(
-        self, messages: list[ModelMessage], settings: ModelSettings, parameters: ModelRequestParameters, show: Show
-    ) -> ModelResponse:
-        async with self.wrapped.request_stream(messages, settings, parameters) as stream:
-            async for event in stream:
-                if isinstance(event, PartStartEvent) and isinstance(event.part, TextPart):
-                    show(event.part.content)
-                elif isinstance(event, PartDeltaEvent) and isinstance(event.delta, TextPartDelta):
-                    show(event.delta.content_delta)
-        response = stream.get()
-        # Pydantic AI reports a chat completion that was cut off as complete. Only this attribute tells the difference.
-        if response.state == "incomplete" or not getattr(stream, "_has_finish_reason", True):
-            raise Retry(NO_FINISH_REASON)
-        return response
+def _prompt_of(ctx: RunContext[Any]) -> str:
+    parts = [ctx.prompt] if isinstance(ctx.prompt, str) else ctx.prompt or ()
+    texts = [part if isinstance(part, str) else getattr(part, "identifier", "") for part in parts]
+    return repr(texts)  # without the agent's name, which the framework may infer from its first caller
 
 
-def _is_temporary(error: BaseException) -> bool:
-    """An error inside a stream is temporary unless the provider has given it a category that says otherwise."""
-    lasting = (exceptions.ModelRequestRejectedError, exceptions.ModelQuotaExceededError)
-    in_stream = isinstance(error, exceptions.ModelAPIError) and error.in_stream
-    return isinstance(error, _TEMPORARY) or (in_stream and not isinstance(error, lasting))
+def _is_durable(capabilities: Sequence[object]) -> bool:
+    roots = (capability for capability in capabilities if isinstance(capability, AbstractCapability))
+    return any(isinstance(leaf, Durable) for root in roots for leaf in leaf_capabilities(root))
+
+
+@functools.cache
+def _adapt_nested_runs() -> None:
+    """Adds the capability to each run that begins inside a step. The framework has no hook for that."""
+    agents: Any = Agent
+    prepare = agents._prepare_run
+
+    @functools.wraps(prepare)
+    def prepare_run(agent: Agent[Any, Any], *args: Any, **options: Any) -> Any:
+        given = options.get("capabilities") or ()
+        if context.get().run and not _is_durable([agent.root_capability, *given]) and (step := enclosing_step()):
+            nested = Durable()
+            nested._parent = step
+            options["capabilities"] = [*given, nested]
+        return prepare(agent, *args, **options)
+
+    agents._prepare_run = prepare_run
 
 
 @dataclass
@@ -183,7 +161,8 @@ class _DurableToolset(WrapperToolset[Any]):
     ) -> Any:
         if name in self.actions.plain_tools:
             try:
-                return await self.wrapped.call_tool(name, tool_args, ctx, tool)
+                with setting(in_plain_code, self.actions):
+                    return await self.wrapped.call_tool(name, tool_args, ctx, tool)
             except PawlError as e:
                 if e.code != "canceled":
                     raise
@@ -199,8 +178,10 @@ class _DurableToolset(WrapperToolset[Any]):
             return {"whole": whole is result, "result": _TOOL_RETURN.dump_python(whole, mode="json", by_alias=True)}
 
         try:
-            recorded = await self.actions.call_tool(name, ctx.tool_call_id or "", run)
+            recorded = await self.actions.call_tool(name, ctx.tool_call_id or "", Step(run, shared_in(ctx)))
         except Stopped:
             return STOPPED_TOOL  # the next model call raises Stopped, with a result for every tool call
+        if self.actions.parent:
+            self.actions.parent.spend(ctx.usage, {"tool_calls": 1})
         result = _TOOL_RETURN.validate_python(recorded["result"])
         return result if recorded["whole"] else result.return_value

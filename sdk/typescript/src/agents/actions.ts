@@ -1,24 +1,30 @@
-// Runs the model calls and the tools of an agent as actions. It knows no framework.
+// Runs the model calls, the tools and the callbacks of an agent as actions. It knows no framework.
 
-import { AsyncLocalStorage } from 'node:async_hooks'
+import { randomUUID } from 'node:crypto'
 import { Actor } from '../calls/actor.js'
-import { act } from '../calls/flow.js'
+import { act, actOn } from '../calls/flow.js'
 import { backoff, type Backoff } from '../running/backoff.js'
-import { context, signal } from '../running/context.js'
+import { context, inMethodOf, leaveAction, signal } from '../running/context.js'
 import type { Limit } from '../running/limit.js'
 import type { Log } from '../running/log.js'
 import { misuse } from '../running/misuse.js'
+import type { Run } from '../running/run.js'
+import { isData } from '../values/data.js'
 import { ofNetwork } from '../values/network.js'
 import { Failure, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
-import { Raised, recorded, restored } from './records.js'
+import { Journal } from './journal.js'
+import { Namesakes } from './lanes.js'
+import { digestOf } from './memory.js'
+import { errorIn, formOf, Raised, recorded, restored, type End } from './records.js'
+import { counted, runningStep, Step } from './steps.js'
 
 /** The options of an adapter. */
 export interface DurableOptions {
-  /** Begins the names of the actions. Two agents in one method need different names. Default: `agent`. */
+  /** Begins the names of the actions. Default: `agent`. */
   name?: string
   /** A log of the actor, to whose previews the model's text is streamed. */
   preview?: Pick<Log<unknown>, 'preview'>
-  /** These tools run as code of the method, not as actions, so they can call actors and make their own actions. */
+  /** These tools and callbacks run as code of the method, not as actions, so they can call actors and make their own actions. */
   plainTools?: readonly string[]
   /** Default: 8 tries, with 500 ms before the second. */
   modelPolicy?: Backoff
@@ -39,96 +45,197 @@ export class Stopped<Message = unknown> extends PawlError {
   }
 }
 
-const toolKeys = new AsyncLocalStorage<string>()
-
-/** Returns the idempotency key of the running tool call. The key is the same in every try, also after a crash. */
-export function toolKey(): string {
-  const key = toolKeys.getStore()
-  if (!key) throw misuse('not_in_method', 'toolKey works only in a tool of a durable agent that is not among its plainTools')
-  return key
-}
-
 const defaultPolicy = backoff({ attempts: 8, first: '500ms' })
 
-/** @internal Names and runs the actions of one agent in one attempt of a method. */
+/** A model call, a tool or a callback. */
+interface Work {
+  name: string
+  code(abort: AbortSignal, step: Step): Promise<End>
+  policy: Backoff
+  limits?: readonly Limit[]
+  /** The application's own signal. Its abort is final, although a time-out otherwise asks for another try. */
+  caller?: AbortSignal
+  /** The context that the code may change. */
+  shared?: unknown
+  /** Runs a callback as code of the method. */
+  again?: () => unknown
+}
+
+/** @internal Names and runs the steps of one agent in one attempt of a method. Those of a nested agent go to the journal of its parent. */
 export class AgentActions {
   readonly #actor: Actor | undefined // undefined in a workflow
-  readonly #toolCalls = new Map<string, number>()
+  readonly #run: Run
+  readonly #namesakes: Namesakes
+  readonly #isLate: boolean // another agent with this name was under way before this one was made
+  readonly #counts = new Map<string, number>()
+  #lane?: { name: string; number: number }
   #modelCalls = 0
   #modelIsBusy = false
+  #inherits = false // the release a6e1fcd9 has recorded the last answer, and may have begun its tools
   #fault?: PawlError // an error of Pawl in a tool, which the framework would only show to the model
+  #prompt = ''
+  #lastId: string = randomUUID()
+  readonly parent: Step | undefined
   readonly options: Required<Omit<DurableOptions, 'preview'>> & DurableOptions
 
   constructor(actor: Actor | undefined, { name = 'agent', preview, plainTools = [], modelPolicy = defaultPolicy, toolPolicy = defaultPolicy, limits = [], ...unknown }: DurableOptions) {
-    if (!(actor instanceof Actor) && !context.getStore()?.run?.inWorkflow) throw new TypeError('the first argument must be the actor whose method runs the agent: pass this')
+    leaveAction()
+    const here = context.getStore()
+    this.parent = here?.action ? runningStep.getStore()?.step : undefined
+    if (!(actor instanceof Actor) && !here?.run?.inWorkflow && !runningStep.getStore()) throw new TypeError('the first argument must be the actor whose method runs the agent: pass this')
     for (const other in unknown) throw new TypeError(`the options have ${other}: use name, preview, plainTools, modelPolicy, toolPolicy and limits`)
     if (!Array.isArray(plainTools)) throw new TypeError(`plainTools must be an array of names: write plainTools: ['${plainTools}']`)
     this.#actor = actor
+    this.#run = (actor ? inMethodOf(actor, 'durable', () => context.getStore()) : here)!.run!
+    this.#namesakes = Namesakes.in(this.#run, name)
+    this.#isLate = this.#namesakes.openSteps > 0
     this.options = { name, preview, plainTools, modelPolicy, toolPolicy, limits }
+    if (this.parent) this.parent.isLasting = true
+  }
+
+  /** Notes the prompt of the run that begins. */
+  begin(prompt: unknown): void {
+    this.#prompt = digestOf(JSON.stringify(prompt ?? null))
+  }
+
+  /** Returns an id. Those that follow an answer of the model are the same in each replay. */
+  nextId(): string {
+    return (this.#lastId = digestOf(this.#lastId))
   }
 
   /** Returns the model's answer, or throws Stopped. The request passes streamed text to `show`. */
   async callModel<T>(caller: AbortSignal | undefined, request: (signal: AbortSignal, show: (text: string) => void) => PromiseLike<T>): Promise<T> {
     if (this.#fault) throw this.#fault
-    if (this.#modelIsBusy) throw misuse('bad_method', 'two runs share one result of durable at the same time: give each its own, with a name')
-    const { preview, modelPolicy, limits } = this.options
-    const oneTry = async (_key: string, abort: AbortSignal) => {
+    if (this.#modelIsBusy && (this.parent || !this.#run.replay)) throw misuse('bad_method', 'two runs share one result of durable at the same time: call durable for each run')
+    const { preview, modelPolicy: policy, limits } = this.options
+    const [name, prompt] = [`model ${++this.#modelCalls}`, this.#prompt]
+    let last: unknown
+    const code = async (abort: AbortSignal): Promise<End> => {
       let text = ''
       const show = (piece: string) => {
         text += piece
         preview?.preview(piece)
       }
       try {
-        return recorded(await request(abort, show))
+        return { ...recorded(await request(abort, show)), prompt, seed: randomUUID() }
       } catch (e) {
         if (signal().aborted) return { stopped: text } // it is recorded after a cancel, and dropped after a time-out
-        throw e
+        last = e instanceof Retry && e.reason instanceof Error ? e.reason : e
+        throw this.parent ? last : e // a nested agent keeps the retries of the framework
       }
     }
     this.#modelIsBusy = true
     try {
-      const result = await this.#act(`model ${++this.#modelCalls}`, caller, oneTry, modelPolicy, ...limits)
-      if ('stopped' in result) throw new Stopped('the agent was stopped while the model was answering', result.stopped)
-      return restored(result) as T
+      const end = await this.#perform({ name, code, policy, limits, caller })
+      if (end.stopped !== undefined) throw new Stopped('the agent was stopped while the model was answering', end.stopped)
+      this.#lastId = end.seed ?? this.#lastId
+      this.#inherits = end.prompt === undefined
+      if (!this.parent) this.#namesakes.answered(this.#inherits || end.prompt === prompt)
+      return restored(end) as T
+    } catch (e) {
+      throw e instanceof Failure && !e.code && !this.parent ? await this.#withMembers(name, e, last) : e
     } finally {
       this.#modelIsBusy = false
     }
   }
 
+  /** Adds the members of the last try's error to a Failure. The engine keeps only the text, so a step has the rest. */
+  async #withMembers(name: string, givenUp: Failure, last: unknown): Promise<unknown> {
+    const failed = await this.#act(`${name} error`, () => Promise.reject(new Raised(givenUp, { raised: formOf(last) }))).catch((e: unknown) => e)
+    return failed instanceof Raised ? Object.assign(givenUp, errorIn(failed.stepEnd().raised!), { code: '', name: givenUp.name }) : failed
+  }
+
   /** Returns the result of a tool. After a cancel it throws an error whose text is meant for the model. */
-  async callTool(tool: string, callId: string, caller: AbortSignal | undefined, code: (signal: AbortSignal) => Promise<unknown>): Promise<unknown> {
-    const name = `tool ${this.#modelCalls} ${tool} ${callId}`
-    const count = (this.#toolCalls.get(name) ?? 0) + 1 // some servers give all calls the same id
-    this.#toolCalls.set(name, count)
-    const oneTry = async (key: string, abort: AbortSignal) => recorded(await toolKeys.run(key, code, abort))
+  async callTool(tool: string, callId: string, caller: AbortSignal | undefined, shared: unknown, execute: (signal: AbortSignal) => Promise<unknown>): Promise<unknown> {
+    const name = counted(this.#counts, `tool ${this.#modelCalls} ${tool} ${callId}`) // some servers give all calls the same id
     try {
-      return restored(await this.#act(count > 1 ? `${name} ${count}` : name, caller, oneTry, this.options.toolPolicy))
+      return restored(await this.#perform({ name, code: async abort => recorded(await execute(abort)), policy: this.options.toolPolicy, caller, shared }))
     } catch (e) {
       throw inherits(e, Stopped) ? new Stopped('The user stopped the turn before this tool had finished. It may or may not have taken effect.') : e
     }
   }
 
-  /** `caller` is the application's own signal. Its abort is final, although a time-out otherwise asks for another try. */
-  async #act<T>(name: string, caller: AbortSignal | undefined, code: (key: string, abort: AbortSignal) => Promise<T>, policy: Backoff, ...limits: Limit[]): Promise<T> {
-    let original: [unknown] | undefined
-    const recordingErrors = async (key: string) => {
-      try {
-        return await code(key, caller ? AbortSignal.any([caller, signal()]) : signal())
-      } catch (e) {
-        const meaning = meaningOf(e)
-        const temporary = meaning instanceof Retry || ofNetwork(e) || policy.selects(e)
-        if (signal().aborted || inherits(meaning, Failure) || (temporary && !caller?.aborted)) throw e
-        original = [e]
-        throw new Raised(e)
-      }
+  /**
+   * Returns the result of a callback. A cancel does not stop a callback. The variables of a closure cannot be recorded, so each
+   * replay runs a callback that has waited for nothing and has taken no key.
+   */
+  async callBack(callback: string, callId: string | undefined, shared: unknown, call: () => unknown): Promise<unknown> {
+    if (this.options.plainTools.includes(callback) || !this.#run.link.can('replay') || this.#run.stage !== 'running') return call()
+    let result: Promise<unknown> | undefined
+    const code = async (_: AbortSignal, step: Step): Promise<End> => {
+      let waited = false
+      const timer = setImmediate(() => (waited = true))
+      const value = await (result = (async () => call())()).finally(() => clearImmediate(timer))
+      if (isData(value)) return waited || step.isLasting ? { value } : { again: true }
+      if (step.isLasting) this.#run.complain('bad_method', `each replay repeats ${callback}, since its result is not data: move its effect to another callback`)
+      return { again: true }
     }
+    const name = counted(this.#counts, callId ? `callback ${callback} ${callId}` : `callback ${callback}`)
+    return (await this.#perform({ name, code, policy: defaultPolicy, shared, again: () => result ?? call() })).value
+  }
+
+  #perform({ name, code, policy, limits = [], caller, shared, again }: Work): Promise<End> {
+    const { parent } = this
+    const { errors, checked } = this.#run.type
+    const journal = parent?.journal ?? new Journal(!!again && !checked, this.#inherits && !again)
+    const path = parent ? `${this.#ownLane().name}/${name}` : ''
+    return (parent ?? this.#namesakes).memory.tracking(shared, async tracked => {
+      let ran: { error?: unknown } | undefined
+      const execute = async (): Promise<End> => {
+        const [step, stop] = [new Step(journal, path), signal()]
+        ran = {}
+        tracked.begin()
+        try {
+          const end = await runningStep.run({ step }, code, caller ? AbortSignal.any([caller, stop]) : stop, step)
+          if (step.strayKeys > 0 && this.#run.mistake) throw this.#run.mistake // no later attempt would find it again
+          return end.again || !shared ? end : { ...end, changes: tracked.changes() }
+        } catch (error) {
+          const meaning = meaningOf(error)
+          const temporary = (meaning instanceof Retry || !!ofNetwork(error) || policy.selects(error)) && !caller?.aborted
+          if (stop.aborted || (!parent && (temporary || inherits(meaning, Failure)))) throw error
+          ran = { error }
+          const end = { raised: formOf(error, errors), changes: tracked.changes(), temporary }
+          if (parent) return end
+          throw new Raised(error, end)
+        }
+      }
+      const part = (suffix: string, oneTry: (key: string) => Promise<End>) =>
+        context.run({ ...context.getStore(), ...(again && { cleansUp: true }) }, () => this.#act(name + suffix, oneTry, policy, ...limits))
+      let unknown = false
+      const end = await (parent ? journal.nested(path, execute) : journal.perform(part, execute)).catch((e: unknown) => {
+        if (!(e instanceof Raised)) throw e
+        unknown = outcomeUnknown(e)
+        return e.stepEnd()
+      })
+      if (!ran) tracked.replay(end.changes ?? [])
+      if (end.raised) throw inDoubt(ran ? ran.error : errorIn(end.raised, errors), unknown)
+      return end.again ? { value: await runningStep.run({ step: new Step(journal, path) }, again!) } : end
+    })
+  }
+
+  /** No order is recorded inside a step, so a nested agent finds its records by its prompt. */
+  #ownLane(): { name: string; number: number } {
+    if (this.#lane) return this.#lane
+    const { parent, options: { name } } = this
+    if (parent) return (this.#lane = { name: `${parent.path}/${counted(parent.runs, `${name} ${this.#prompt}`)}`, number: 1 })
+    this.#namesakes.refuseIf(this.#isLate, 'begins while another is under way')
+    const number = ++this.#namesakes.lanes
+    return (this.#lane = { name: number === 1 || this.#run.inWorkflow ? name : `${name}/run ${number}`, number })
+  }
+
+  async #act(step: string, code: (key: string) => Promise<End>, ...options: (Backoff | Limit)[]): Promise<End> {
+    this.#namesakes.openSteps++
     try {
-      const action = [`${this.options.name}/${name}`, recordingErrors, policy, ...limits] as const
-      return await (this.#actor ? act(this.#actor, ...action) : act(...action))
+      const lane = this.#ownLane()
+      const name = `${lane.name}/${step}`
+      if (this.#run.replay) return await actOn(name, (_, key) => code(key), lane.number, ...options) // the lanes of a workflow share their names
+      return await (this.#actor ? act(this.#actor, name, code, ...options) : act(name, code, ...options))
     } catch (e) {
-      if (e instanceof Raised) throw inDoubt(original ? original[0] : e.rebuilt(), outcomeUnknown(e))
       if (!(e instanceof PawlError)) throw e
+      if (e.code === 'read_only') e.message += ', or name the tool or the callback in plainTools'
       throw e.code === 'canceled' ? new Stopped(e.message) : (this.#fault = e)
+    } finally {
+      this.#namesakes.openSteps--
     }
   }
 }

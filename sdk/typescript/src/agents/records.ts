@@ -1,13 +1,29 @@
 // The recorded forms of the results and the errors of a framework's models and tools.
 
 import { isData } from '../values/data.js'
+import { problemOf } from '../values/problem.js'
+import { exceptionOf, thrownOf, type ErrorClass } from '../values/thrown.js'
 import { Failure } from '../wire/errors.js'
+import type { Problem } from '../wire/messages.js'
+import type { Change } from './memory.js'
 
-/** @internal A value that is data, or else its JSON, which is all that a model would see of it. */
-export type Recorded = { value: unknown } | { json: string }
+/** @internal The end of a step, or of one of its parts. */
+export interface End {
+  value?: unknown // a result that is data
+  json?: string // or else its JSON, which is all that a model would see of it
+  raised?: string // of formOf
+  temporary?: boolean
+  stopped?: string // the text of a model until a cancel
+  prompt?: string // the digest of the run's prompt, in the record of a model
+  seed?: string // likewise, for the ids of approvals
+  changes?: Change[]
+  again?: true // each replay runs the code
+  nested?: Record<string, End> // the step goes on
+  key?: string
+}
 
 /** @internal */
-export function recorded(value: unknown): Recorded {
+export function recorded(value: unknown): End {
   return isData(value) ? { value } : { json: JSON.stringify(value, bytesAsBase64) ?? 'null' }
 }
 
@@ -17,23 +33,36 @@ function bytesAsBase64(this: Record<string, unknown>, name: string, value: unkno
 }
 
 /** @internal */
-export const restored = (record: Recorded): unknown => ('json' in record ? JSON.parse(record.json) : record.value)
+export const restored = (end: End): unknown => (end.json === undefined ? end.value : JSON.parse(end.json))
+
+/** @internal Returns the recorded form of an exception. The SDK recognizes its errors by registered symbols, so the form has these too. */
+export function formOf(error: unknown, classes: readonly ErrorClass[] = []): string {
+  if (!(error instanceof Error)) return JSON.stringify({ value: error })
+  const symbols = Object.getOwnPropertySymbols(error).filter(symbol => Reflect.get(error, symbol) === true).flatMap(symbol => Symbol.keyFor(symbol) ?? [])
+  return JSON.stringify({ problem: { ...problemOf(error), thrown: thrownOf(error, classes) }, symbols })
+}
+
+/** @internal */
+export function errorIn(form: string, classes?: readonly ErrorClass[]): unknown {
+  const { value, problem, symbols } = JSON.parse(form) as { value?: unknown; problem?: Problem; symbols: string[] }
+  return problem ? Object.assign(exceptionOf(problem, classes), Object.fromEntries(symbols.map(name => [Symbol.for(name), true]))) : value
+}
 
 /**
- * @internal The recorded form of an exception. A framework shows the exception of a tool to the model, and continues.
+ * @internal The failure of an action whose step has thrown. A framework shows the exception of a tool to the model, and continues.
  * A later attempt of the method must get the same exception, or it would find answers that were recorded for another history.
  */
 export class Raised extends Failure {
   static code = 'AgentException'
   readonly errorName: string
 
-  constructor(error: unknown) {
+  constructor(error: unknown, readonly end?: End) {
     super(error instanceof Error ? error.message : typeof error === 'string' ? error : JSON.stringify(error))
     this.errorName = error instanceof Error ? error.name : 'Error'
   }
 
-  /** Returns an Error with the recorded name and message. */
-  rebuilt(): Error {
-    return Object.assign(new Error(this.message), { name: this.errorName })
+  /** The release a6e1fcd9 has recorded only a name and a message. */
+  stepEnd(): End {
+    return this.end ?? { raised: formOf(Object.assign(new Error(this.message), { name: this.errorName })) }
   }
 }

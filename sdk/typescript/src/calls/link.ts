@@ -92,6 +92,10 @@ export class Link implements Receiver, Host {
     this.send({ op: 'need', name: ability })
   }
 
+  can(ability: string): boolean {
+    return !!this.#abilities?.includes(ability)
+  }
+
   /** A process that only calls may end as soon as it has its answers. */
   #hold(): void {
     const on = this.types.size + this.waits.size + this.#hellos > 0 || !!this.#leaving

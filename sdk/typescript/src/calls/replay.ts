@@ -1,12 +1,13 @@
 // The values that are the same in each replay of a workflow.
 
 import { randomBytes } from 'node:crypto'
-import { callingWorkflow } from '../running/context.js'
+import { callingWorkflow, context, leaveAction } from '../running/context.js'
 import type { Replay } from '../running/replay.js'
 import { text } from '../wire/messages.js'
 import { request } from './request.js'
 
 function callingReplay(): Replay | undefined {
+  if (context.getStore()?.run?.inWorkflow) leaveAction()
   const run = callingWorkflow()
   run?.link.need('replay')
   return run?.replay

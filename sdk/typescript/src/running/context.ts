@@ -10,6 +10,9 @@ export interface Try {
   turn?: number // tells the tries of an action apart
   signal?: AbortSignal // if it has a time-out
   listens?: boolean // its code has taken the signal
+  // The adapter for agents sets these two.
+  leave?: () => void // ends the action, whose code goes on as code of the method
+  continued?: Context // of the action under which the code runs now
 }
 
 /** @internal */
@@ -25,12 +28,22 @@ export interface Context {
 /** @internal */
 export const context = new AsyncLocalStorage<Context>()
 
+/** @internal Makes the calling code a part of its method, if its action allows that. */
+export function leaveAction(): boolean {
+  const c = context.getStore()
+  if (!c?.try?.leave) return false
+  c.try.leave()
+  c.action = c.try = c.cleansUp = undefined
+  return true
+}
+
 /** @internal Returns the run of the calling code, if it is part of a method. */
 export function maybeRunning(what: string): Run | undefined {
   const c = context.getStore()
   if (c?.run?.inWorkflow && !c.action && mutes(c.run)) return c.run
   if (c?.run?.onDisk) throw misuse('ended', `${what} is used after ${c.run.name} has gone to disk, as happens behind a promise that is not Pawl's: wait with sleep, and do other work in act`)
   if (c?.run?.over || c?.run?.failed) throw misuse('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
+  if (c?.action && leaveAction()) return c.run
   if (c?.action) throw misuse('read_only', `${what} is used inside the action "${c.action}", which a later attempt may skip: move it behind the action`)
   if (c?.run?.replay?.wokenByOthers()) {
     logOnce('warn', `${c.run.name} has waited for a promise that is not Pawl's, so a replay may repeat that work: do the work in an action. In the task of a shared queue, write actOn(run, name, ...) with the third argument of the workflow's function`)

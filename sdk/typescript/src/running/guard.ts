@@ -3,7 +3,7 @@
 
 import { executionAsyncResource } from 'node:async_hooks'
 import { inspect } from 'node:util'
-import { context } from './context.js'
+import { context, leaveAction } from './context.js'
 import { data } from '../values/data.js'
 import { textOf } from '../wire/marks.js'
 import { logOnce } from './misuse.js'
@@ -47,7 +47,8 @@ export class Guard {
     this.#plain &&= !isObject(value)
     Object.defineProperty(object, name, {
       get: () => {
-        if (this.#actions && !this.#comparing && !context.getStore()?.action) this.#turns++
+        // Code that gets an object may change it.
+        if (this.#actions && !this.#comparing && (!context.getStore()?.action || (isObject(value) && leaveAction()))) this.#turns++
         return value
       },
       set: (next: unknown) => {
@@ -59,6 +60,7 @@ export class Guard {
   }
 
   #allows(name: string): boolean {
+    leaveAction()
     const { run, origin = run, action } = context.getStore() ?? {}
     if (origin?.actor === this.state.object && (origin.ended || action) && !inCallbackOfConnection()) {
       if (origin.ended) {

@@ -76,7 +76,7 @@ export class LogField<V> implements Log<V> {
   readonly #halves = new Map<string, string>()
 
   preview(text: string): void {
-    const { run, action, try: own } = context.getStore() ?? {}
+    const { run, action, try: own } = context.getStore()?.try?.continued ?? context.getStore() ?? {}
     if (!run || !action || run.actor !== this.#owner) throw misuse('not_in_method', "preview works only in an action of the log's actor: call it inside act")
     if (typeof text !== 'string') throw new TypeError(`a preview must be a string; it is ${String(text)}`)
     if (!text || run.over) return

@@ -14,6 +14,7 @@ export interface Host {
   readonly types: ReadonlyMap<string, Signature>
   where?: (error?: unknown) => string | undefined
   send(m: Fields, members?: string): string
+  can(ability: string): boolean
   need(ability: string): void
   labels(): Labels | undefined
   request(m: Fields, run?: Run): Promise<Message>

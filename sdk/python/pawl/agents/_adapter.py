@@ -1,0 +1,50 @@
+"""Decides where the steps of a run are recorded: in the method, or in the step around the run."""
+
+from dataclasses import dataclass, field
+
+from .._calls.actor import Actor
+from .._running.context import context, leave_action, running, within
+from .._running.guard import context_of
+from ._actions import AgentActions, in_plain_code
+from ._lanes import Lane, namesakes_in
+from ._options import Options
+from ._steps import Step, running_step
+
+
+@dataclass
+class Adapter(Options):
+    _lanes: list[Lane] = field(default_factory=list[Lane])
+
+    def __post_init__(self) -> None:
+        run = context.get().run
+        if not (isinstance(self.actor, Actor) or (self.actor is None and run and (run.is_workflow or running_step()))):
+            raise TypeError(
+                "the first argument must be the actor whose method runs the agent: pass self. Only a workflow needs none"
+            )
+        if isinstance(self.plain_tools, str):
+            raise TypeError(f"plain_tools must be a list of names: write plain_tools=[{self.plain_tools!r}]")
+
+    def begin(self, prompt: str) -> AgentActions:
+        """Begins a run for which the application has named this adapter. The caller must end the run."""
+        leave_action()
+        if (step := running_step()) and (context.get().action or not step.journal.may_leave):
+            return AgentActions.inside(self, step, prompt)
+        with within(context_of(self.actor, "an agent", context.get()) if self.actor is not None else context.get()):
+            run = running("an agent")
+        namesakes = namesakes_in(run, self.name)
+        if (outer := step.owner if step else in_plain_code.get()) and outer.adapter is self:
+            return AgentActions(self, run, outer.lane, namesakes, prompt)
+        namesakes.begin()
+        if not (lane := next((lane for lane in self._lanes if lane.is_free), None)):
+            n = namesakes.lanes = namesakes.lanes + 1
+            self._lanes.append(lane := Lane(self.name if n == 1 or run.is_workflow else f"{self.name}/run {n}", n))
+        return AgentActions(self, run, lane, namesakes, prompt)
+
+
+def enclosing_step() -> Step | None:
+    """Returns the step that records an agent which begins here without an adapter."""
+    step, c = running_step(), context.get()
+    if not step and in_plain_code.get() and c.run and not c.action:
+        text = f"{c.run.name} runs an agent in a plain tool, which each replay repeats"
+        c.run.complain("bad_method", f"{text}: give that agent an adapter of its own")
+    return step

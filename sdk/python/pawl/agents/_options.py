@@ -1,0 +1,22 @@
+"""The options that all adapters take."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from .._calls.actor import Actor
+from .._running.backoff import Backoff
+from .._running.limit import Limit
+from .._running.log import Log
+
+
+@dataclass
+class Options:
+    actor: Actor | None
+    name: str
+    preview: Log[Any] | None
+    plain_tools: Collection[str]
+    model_policy: Backoff
+    tool_policy: Backoff
+    limits: Sequence[Limit]
+    signals: tuple[type[Exception], ...] = ()  # the exceptions that are meant for the framework, whatever their cause

@@ -1,0 +1,36 @@
+// A program for the release a6e1fcd9, which upgrade.py runs with that release and then with this checkout.
+
+import { openai } from '@ai-sdk/openai'
+import { generateText, stepCountIs, tool } from 'ai'
+import { act, ask, close, offer, serve, start, workflow } from 'pawl'
+import { durable, toolKey } from 'pawl/vercel-ai'
+import { z } from 'zod'
+
+const post = async (name, key = toolKey()) => (await fetch(process.env.SHOP, { method: 'POST', body: JSON.stringify({ tool: name, key }) })).json()
+const toolOf = execute => tool({ inputSchema: z.object({ order: z.number() }), execute })
+const tools = { refund: toolOf(() => post('refund')), pay: toolOf(() => post('pay')), check: toolOf(async () => Promise.reject(new Error(await post('check')))) }
+const settings = { model: openai.chat('scripted'), tools, stopWhen: stepCountIs(5) }
+const onStart = () => act('greet', key => post('greet', key))
+let waits
+const waiting = new Promise(resolve => (waits = resolve))
+
+const support = workflow('support', async name => {
+  const expert = toolOf(async () => (await generateText({ ...settings, prompt: `${name} | say Paid.` })).text)
+  await generateText(durable({ ...settings, onStart, prompt: `refund | say ${name}` }))
+  const { text } = await generateText(durable({ ...settings, onStart, tools: { ...tools, expert }, prompt: `check | expert | say Done. | ${name}` }))
+  const question = await ask('go')
+  waits()
+  await question.wait()
+  return text
+})
+
+await serve(support)
+for (const name of ['refund', 'pay']) {
+  const started = await start(support.ref(name), name)
+  if (process.argv[2] === 'begin') await waiting
+  else {
+    await offer(support.ref(name), 'go', true)
+    console.log(await started.result())
+  }
+}
+if (process.argv[2] === 'end') await close()

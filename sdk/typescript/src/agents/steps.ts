@@ -1,0 +1,37 @@
+// The running tool or callback, and its key.
+
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { context } from '../running/context.js'
+import { misuse } from '../running/misuse.js'
+import type { Journal } from './journal.js'
+import { Memory } from './memory.js'
+
+/** @internal Adds a number to a name that has come before. */
+export function counted(counts: Map<string, number>, name: string): string {
+  const count = (counts.get(name) ?? 0) + 1
+  counts.set(name, count)
+  return count > 1 ? `${name} ${count}` : name
+}
+
+/** @internal One execution of a tool or a callback. The path is empty unless the step is nested. */
+export class Step {
+  readonly memory = new Memory() // of the nested steps
+  readonly runs = new Map<string, number>() // counts the nested agents, by the digests of their prompts
+  isLasting = false // it has taken its key or run an agent, so it must not run again
+  strayKeys = 0
+
+  constructor(readonly journal: Journal, readonly path: string) {}
+}
+
+/** @internal `stray` is set in a tool of an agent that runs inside the step without `durable`. */
+export const runningStep = new AsyncLocalStorage<{ step: Step; stray?: { path?: string } }>()
+
+/** Returns the idempotency key of the running tool or callback. The key is the same in every try, also after a crash. */
+export function toolKey(): string {
+  const { step, stray } = runningStep.getStore() ?? {}
+  if (!step) throw misuse('not_in_method', 'toolKey works only in the tools and the recorded callbacks of a durable agent. This code runs again in each replay: put its effect in act')
+  step.isLasting = true
+  if (!stray) return step.journal.keyOf(step.path)
+  context.getStore()?.run?.complain('bad_method', 'a tool of a sub-agent takes a key, but the sub-agent starts again after a crash and may decide differently: pass its settings through durable')
+  return step.journal.keyOf((stray.path ??= `${step.path}/stray ${++step.strayKeys}`))
+}
