@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 // SetLabel sets a label of the present run of a [Workflow], by which lists find the run for as long as it keeps its id. An empty
@@ -39,8 +41,8 @@ func (w Workflow[In, Out]) Runs(ctx context.Context, q Query) iter.Seq2[Invocati
 // Step is a step of a workflow's run, as [Workflow.Steps] returns it.
 type Step struct {
 	Name   string // "remind", and "remind#2" when the name comes again
-	Kind   string // action, call, tell, offer, schedule, cancel, delegate, sleep or question
-	Status Status // running, waiting, retrying, parked, done, failed or canceled
+	Form   string // action, call, tell, offer, schedule, cancel, delegate, sleep or question
+	Status Status // queued, running, waiting, retrying, parked, done, failed or canceled
 	ID     string // idempotency key of an action, or id of the invocation of a call, a tell or a delegate
 
 	Input   json.RawMessage // an input of up to 120 bytes
@@ -64,7 +66,7 @@ func (w Workflow[In, Out]) Steps(ctx context.Context, id string) ([]Step, error)
 	if err != nil {
 		return nil, err
 	}
-	t, err := o.comp.Timeline(ctx, w.Ref(id).actor())
+	t, err := dispatch.Timeline[report.Timeline](ctx, o.comp, w.Ref(id).actor())
 	var steps []Step
 	for _, s := range t.Steps {
 		steps = append(steps, Step(s))

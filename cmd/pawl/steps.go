@@ -48,7 +48,7 @@ func drawSteps(l *cli.List, t *report.Timeline) {
 		if input == nil {
 			input = []byte(s.Excerpt)
 		}
-		l.Add(s, s.Name, statusColour(s.Status), s.Name, s.Kind, string(s.Status), tries, s.Began.Local().Format(time.DateTime), took, cmp.Or(cli.Brief(input, 30), "-"), resultOfStep(&s))
+		l.Add(s, s.Name, statusColour(s.Status), s.Name, s.Form, string(s.Status), tries, s.Began.Local().Format(time.DateTime), took, cmp.Or(cli.Brief(input, 30), "-"), resultOfStep(&s))
 	}
 }
 

@@ -19,7 +19,7 @@ type Timeline struct {
 // RunStep is a step of a run. pawl.Step has the same fields, and explains them.
 type RunStep struct {
 	Name   string        `json:"name"`
-	Kind   string        `json:"kind"`
+	Form   string        `json:"kind"`
 	Status engine.Status `json:"status"`
 	ID     string        `json:"id,omitempty"`
 

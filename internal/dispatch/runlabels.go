@@ -13,7 +13,7 @@ import (
 type runLabels struct {
 	recorded map[string]string // the sum of the notes, with "" for a removed label
 	notes    int
-	changed  map[string]string // what the code has set otherwise
+	changed  map[string]string // the labels to which the code has given other values
 	keys     int               // counts the keys of both maps
 }
 

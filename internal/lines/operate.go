@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
@@ -115,7 +116,7 @@ type runName struct {
 }
 
 func stepsOfRun(ctx context.Context, c *dispatch.Component, run *runName) (any, error) {
-	t, err := c.Timeline(ctx, engine.Actor{Type: run.Workflow, ID: run.ID})
+	t, err := dispatch.Timeline[report.Timeline](ctx, c, engine.Actor{Type: run.Workflow, ID: run.ID})
 	return t.Steps, err
 }
 

@@ -37,7 +37,7 @@ func wantSteps(w *pawltest.World, want ...string) {
 	var got []string
 	for _, s := range steps {
 		took := max(0, s.Ended.Sub(s.Began)).Round(time.Hour)
-		got = append(got, fmt.Sprintf("%s %s %s %d %s>%s %vh", s.Kind, s.Name, s.Status, s.Tries, []byte(s.Input), []byte(s.Value), took.Hours()))
+		got = append(got, fmt.Sprintf("%s %s %s %d %s>%s %vh", s.Form, s.Name, s.Status, s.Tries, []byte(s.Input), []byte(s.Value), took.Hours()))
 	}
 	if !slices.Equal(got, want) {
 		w.Errorf("the steps are\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

@@ -51,7 +51,7 @@ var arrows = map[string][]string{
 	"internal/testkit/house":   {},
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},
-	"internal/testkit/sim":     {"engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/testkit/sim/...", "queue", "spec/check"},
+	"internal/testkit/sim":     {"engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/report", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/testkit/sim/...", "queue", "spec/check"},
 	"internal/sqlstate":        {},
 	"internal/release":         {},
 	"internal/sys/secret":      {"internal/human"},

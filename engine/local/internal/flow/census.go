@@ -136,6 +136,9 @@ func (c *counter) end(x *report.Call, p *Pending) {
 			x.InLine, s = true, report.Stop{State: report.NoHost, Missing: missing}
 		}
 	}
+	if x.Status == engine.StatusRetrying && p.Request.IsRun() { // it counts as failing as it does on disk, also without a host
+		s.Action, s.Tries = in.Action, failedTries(&in)
+	}
 	if c.stop == nil || *c.stop != s {
 		c.stop = new(s)
 	}

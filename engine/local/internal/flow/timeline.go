@@ -44,7 +44,7 @@ func (p *Pending) DescribeSteps(in *engine.Info, origin engine.Origin) {
 	}
 	for i := 0; i < len(steps) && len(in.At) < mostAt; i++ {
 		s := &steps[i]
-		if !s.Status.Over() && (s.Status != engine.StatusWaiting || awaits[s.Awaited] || len(awaits) == 0 && i >= last) {
+		if !s.Status.Over() && (awaits[s.Awaited] || len(awaits) == 0 && (s.Status != engine.StatusWaiting || i >= last)) {
 			in.At = append(in.At, s.Name)
 		}
 	}
@@ -137,7 +137,7 @@ func (p *Pending) timed(s *Step) TimedStep {
 	if k.again {
 		k = &Kept{ID: k.ID.Again(), failedTries: k.failedTries + 1}
 	}
-	t := TimedStep{Awaited: k.ID, RunStep: report.RunStep{Name: s.Unique, Kind: s.Kind.String(), Status: engine.StatusRunning, Began: s.Began}}
+	t := TimedStep{Awaited: k.ID, RunStep: report.RunStep{Name: s.Unique, Form: s.Kind.String(), Status: engine.StatusRunning, Began: s.Began}}
 	if t.Began.IsZero() {
 		t.Began = cmp.Or(p.Request.NotBefore, p.Request.Created)
 	}

@@ -52,7 +52,7 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 func (v *Views) addEndedDelegates(steps []flow.TimedStep) error {
 	open, joins := map[string]*flow.TimedStep{}, map[engine.ID]bool{}
 	for i := range steps {
-		if s := &steps[i]; s.Kind == replay.Delegate.String() && !s.Status.Over() {
+		if s := &steps[i]; s.Form == replay.Delegate.String() && !s.Status.Over() {
 			open[s.Name], joins[s.Awaited] = s, true
 		}
 	}
@@ -88,7 +88,9 @@ func (v *Views) present(s report.RunStep, run *engine.Info) report.RunStep {
 	case v.hasRunOut(&s, run):
 		s.Status, s.Ended, s.Until = engine.StatusDone, s.Until, time.Time{}
 	case run.Status.Over() || run.Status == engine.StatusParked && !run.GivenUp:
-		s.Status, s.Ended, s.Until, s.Doubt = engine.StatusCanceled, run.Ended, time.Time{}, s.Kind == replay.Action.String()
+		s.Status, s.Ended, s.Until, s.Doubt = engine.StatusCanceled, run.Ended, time.Time{}, s.Form == replay.Action.String()
+	case run.Waits != nil && s.Status == engine.StatusRunning: // it is renewed, and the code has not come to it again
+		s.Status = engine.StatusQueued
 	case run.Status == engine.StatusParked && s.Status != engine.StatusWaiting:
 		s.Status, s.Until = engine.StatusParked, time.Time{}
 	}
@@ -97,7 +99,7 @@ func (v *Views) present(s report.RunStep, run *engine.Info) report.RunStep {
 
 // hasRunOut reports whether a step is a sleep whose time is over, and for which the run no longer waits. No record ends such a sleep.
 func (v *Views) hasRunOut(s *report.RunStep, run *engine.Info) bool {
-	return s.Kind == replay.Sleep.String() && !s.Until.IsZero() && s.Until.Before(cmp.Or(run.Ended, v.now())) &&
+	return s.Form == replay.Sleep.String() && !s.Until.IsZero() && s.Until.Before(cmp.Or(run.Ended, v.now())) &&
 		!slices.ContainsFunc(run.Waits, func(w engine.Wait) bool { return w.Sleep && w.Name == s.Name })
 }
 

@@ -19,7 +19,7 @@ public final class Runs {
    *
    * @param name such as "remind", and "remind#2" when the name comes again
    * @param kind action, call, tell, offer, schedule, cancel, delegate, sleep or question
-   * @param status running, waiting, retrying, parked, done, failed or canceled
+   * @param status queued, running, waiting, retrying, parked, done, failed or canceled
    * @param id the idempotency key of an action, or the invocation of a call, a tell or a delegate
    * @param input plain JSON of up to 120 bytes; excerpt has the beginning of a longer input
    * @param value plain JSON of up to 4 KiB; size has the bytes of a longer result

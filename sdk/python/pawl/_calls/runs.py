@@ -39,7 +39,7 @@ class StepInfo:
     kind: str
     """One of action, call, tell, offer, schedule, cancel, delegate, sleep and question."""
     status: str
-    """One of running, waiting, retrying, parked, done, failed and canceled."""
+    """One of queued, running, waiting, retrying, parked, done, failed and canceled."""
     began: datetime
     ended: datetime | None = None
     until: datetime | None = None

@@ -35,7 +35,7 @@ export interface StepInfo {
   /** Such as `remind`, and `remind#2` when the name comes again. */
   name: string
   kind: 'action' | 'call' | 'tell' | 'offer' | 'schedule' | 'cancel' | 'delegate' | 'sleep' | 'question'
-  status: Exclude<Status['status'], 'scheduled' | 'queued'>
+  status: Exclude<Status['status'], 'scheduled'>
   /** The idempotency key of an action, or the invocation of a call, a tell or a delegate. */
   id?: string
   /** Plain JSON of up to 120 bytes. `excerpt` has the beginning of a longer input. */

@@ -134,7 +134,7 @@ export function Invocation({ names: [name] }) {
     <${Screen} ...${frame} say=${html`<${Sentence} rows=${rows} />`}>
       ${info?.error && html`<pre class="trace" tabindex="0"><span class="red">${info.error.detail}</span>${info.error.stack && '\n\n' + info.error.stack}</pre>`}
       <div class="split">
-        <div>${steps}<${Story} rows=${rows} axis=${axisOf(rows)} chosen=${chosen} partial=${story.partial} /></div>
+        <div>${steps}${isRun && html`<h2>Story</h2>`}<${Story} rows=${rows} axis=${axisOf(rows)} chosen=${chosen} partial=${story.partial} /></div>
         ${chosen.action ? html`<${ActionDetails} row=${chosen} />`
           : html`<${StepDetails} row=${chosen} info=${info} first=${story.id === id && chosen.step.step === 1 && chosen.step} />`}
       </div>
