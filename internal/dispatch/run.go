@@ -74,7 +74,7 @@ func (c *Component) attemptIn(s *seat, e *entry) *entry {
 		return c.unable(e, f)
 	case attempt == nil:
 		return c.abandon(e)
-	case e.overruling.Load() != nil && (!wakes || e.canceled() == nil): // while the beginning was recorded
+	case e.overruling.Load() != nil && (!wakes || e.canceled() == nil || attempt.over.Load()): // while the beginning was recorded
 		attempt.close(errEnded)
 		return c.refuse(e)
 	}

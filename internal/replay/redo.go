@@ -38,6 +38,8 @@ func (r *Run) Redo(from *Step, keeps func(*Step) bool) {
 			r.write(tagRedoes, uint64(s.number), uint64(loose))
 		case s.Kind == Question && s != from: // a later answer to its name need not wait for another expiry
 			r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
+		case kinds[s.Kind].effect && !s.stands():
+			r.write(tagRedoes, uint64(s.number), uint64(dropped|spent))
 		default:
 			r.write(tagRedoes, uint64(s.number), uint64(dropped))
 		}
@@ -62,19 +64,19 @@ func (l *loader) readAwaitedUndo() {
 }
 
 // Unrecognizable returns the actions whose records might go to other work after a redo from a step. They have no input, and
-// follow an end that may then come in another order.
+// follow an end that may then come in another order, or an action with their name that may then be tried more or less often.
 func (r *Run) Unrecognizable(from *Step) map[*Step]bool {
 	found, open, raced := map[*Step]bool{}, map[*Step]bool{}, false
+	repeated := map[*name]bool{}
 	for _, e := range r.trail {
 		switch s := e.step; {
 		case e.done:
 		case e.end != nil:
 			delete(open, s)
 			raced = raced || e.place > from.begin.place && len(open) > 0
-		case s.Kind == Action && raced:
-			found[s] = true
 		case kinds[s.Kind].wait || kinds[s.Kind].result && s.Kind != Read || len(s.ends) > 0:
-			open[s] = true
+			open[s], found[s] = true, s.Kind == Action && (raced || repeated[s.name])
+			repeated[s.name] = e.place >= from.begin.place
 		}
 	}
 	return found
@@ -105,17 +107,23 @@ func (x redone) hasSuccessor() bool {
 }
 
 // predecessor returns the redone step whose place a new step takes, or nil: the first with the input, or else the first.
+// A refused step yields to a later try with its input, which may have paid that debt.
 func (n *name) predecessor(digest uint64) *Step {
 	for len(n.redone) > 0 && n.redone[len(n.redone)-1].hasSuccessor() {
 		n.redone = n.redone[:len(n.redone)-1]
 	}
+	var refused *Step
 	for _, x := range slices.Backward(n.redone) {
-		if x.Input.Digest == digest && !x.hasSuccessor() {
+		switch {
+		case x.Input.Digest != digest || x.hasSuccessor():
+		case x.marks&(dropped|spent) != dropped|spent:
 			return x.Step
+		case refused == nil:
+			refused = x.Step
 		}
 	}
-	if len(n.redone) == 0 {
-		return nil
+	if refused != nil || len(n.redone) == 0 {
+		return refused
 	}
 	return n.redone[len(n.redone)-1].Step
 }

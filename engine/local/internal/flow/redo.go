@@ -188,3 +188,12 @@ func (f *Flow) redo(p *Pending, x *record.ProgressOp, at engine.Position) error 
 	f.list.stand(p, at)
 	return nil
 }
+
+// looseEffects returns the actions and calls in doubt that a redo has left, and to which the code has not come again.
+func (p *Pending) looseEffects() map[engine.ID]bool {
+	var ids []engine.ID
+	for _, s := range p.Trail().Loose() {
+		ids = append(ids, p.stepOf(0, replay.Recorded{Step: s}).ID) // only questions depend on the origin
+	}
+	return engine.SetOf(ids)
+}

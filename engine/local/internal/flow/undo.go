@@ -124,7 +124,9 @@ func (f *Flow) writeDropUndos(w *record.Encoder, p *Pending, d *engine.DropUndos
 	var dropped []engine.ID
 	except := engine.SetOf(d.Except)
 	for _, u := range p.Undos() {
-		if u.Undo.When == engine.UndoOnError && !except[u.Undo.Of] {
+		k := p.KeptOf(u.Undo.Of)
+		left := k != nil && k.doubt && k.Outcome == nil // by a redo: the code has not come to it again
+		if u.Undo.When == engine.UndoOnError && !except[u.Undo.Of] && !left {
 			dropped = append(dropped, u.Undo.Of)
 		}
 	}

@@ -52,17 +52,14 @@ func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, repor
 // UnusedWithoutAttempt returns the reports for an ending that no attempt makes, such as a cancel between two attempts or a
 // skip. No attempt says what it has reached, so a fallback counts as unused once the renewed entry before it may have an effect.
 func (p *Pending) UnusedWithoutAttempt(o *engine.Outcome) (reports []*engine.Request) {
-	replaced, loose := false, map[*Kept]bool{}
-	for _, s := range p.Trail().Loose() {
-		loose[p.keptAs(s.FirstID(0, p.Request))] = true // only questions depend on the origin
-	}
+	replaced, loose := false, p.looseEffects()
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		why := "it has followed a refusal, and the method has since made the refused action or call again"
-		if loose[k] {
+		if loose[k.ID] {
 			why = "the run has not reached it again after a redo"
 		}
-		if (loose[k] || replaced && k.fallback) && k.stands() {
+		if (loose[k.ID] || replaced && k.fallback) && k.stands() {
 			if undo := p.undoOf(k.ID); !sentAt(undo, o) {
 				reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), why))
 			}

@@ -151,6 +151,9 @@ func TestRareRedos(t *testing.T) {
 		1003: "a canceled run has failed with another error",
 		1232: "a restore brings no outdated row of a child back",
 		1402: "a renewed question renews its wait for any",
+		6000: "a forced cancel meets the beginning of a clean-up",
+		6452: "a loop of closures takes more tries after a redo",
+		6626: "the first try after a redo gets the key in doubt",
 		3479: "a question was closed behind the beginning of the redo",
 	} {
 		if r := program.Record(t, withEverything(program.RandomWorkflows(seed))); r.Err != nil {

@@ -116,6 +116,7 @@ func (w *world) noteRedo(plan *engine.RedoPlan) {
 			w.resends++
 		}
 	}
+	v.step = 0 // its step arrives anew: see noteLateCalls
 	w.res.Redos++
 	for i := range plan.Children {
 		w.noteRedo(&plan.Children[i])
