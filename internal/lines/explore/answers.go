@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/lines"
@@ -17,7 +18,7 @@ var refused = lines.Problem{Code: "explore.refused", Message: "explore refuses t
 type answers struct {
 	points    []int             // at which an answer can be lost
 	refusable []int             // those of them that a refusal can follow
-	keys      map[action]string // the idempotency keys of the present tries
+	keys      map[action]string // the idempotency keys of the present tries, for an acted without a key
 	doomed    map[string]bool   // the keys whose next try is refused
 	refused   map[int64]bool    // the requests whose answers become refusals
 }
@@ -44,7 +45,7 @@ func (w *world) loseAtPoint(m *lines.Message) *lines.Message {
 		a.refusable = append(a.refusable, w.points)
 	}
 	if w.schedule.has(refusal, w.points) {
-		a.doomed[a.keys[action{m.Run, m.Name}]] = true
+		a.doomed[cmp.Or(m.Key, a.keys[action{m.Run, m.Name}])] = true
 	} else if !w.schedule.has(loss, w.points) {
 		return m
 	}

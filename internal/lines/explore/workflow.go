@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -64,7 +65,7 @@ func (s *story) sentByWorkflow(a *attempt, m *lines.Message) (repeated bool) {
 	case "idle":
 	case "acted":
 		s.add(m.Run, describe(m), m.Where)
-		s.actedTwice(m, a.keys[m.Name])
+		s.actedTwice(m, cmp.Or(m.Key, a.keys[m.Name]))
 	case "end":
 		if a.step.onDisk = a.resting; a.resting {
 			s.add(m.Run, "goes to disk", "")

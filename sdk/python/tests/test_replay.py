@@ -244,3 +244,13 @@ class Mistakes(Explored):
                     self.play(function, lambda _: None, checked=checked, failures=0)
                 if checked:
                     self.assertEqual(world, {})
+
+
+class Explorer(Explored):
+    def test_a_run_without_a_wait_is_replayed(self):
+        def flow():
+            act_on("book", plain_do, uuid4().hex)
+
+        for checked in True, False:
+            with self.assertRaisesRegex(AssertionError, 'the action "book" has the input'):
+                self.play(flow, lambda _: None, checked=checked)
