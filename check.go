@@ -22,7 +22,7 @@ import (
 
 // MisfitError is the error of an [App.Check] that has found something.
 type MisfitError struct {
-	Misfits []string // a sentence for each type, method or cell
+	Misfits []string // a sentence for each type, method, cell or verdict
 }
 
 // Error returns the misfits, one on each line.
@@ -37,11 +37,12 @@ func (e *MisfitError) Error() string {
 //   - types that have data, unless another program hosts them now;
 //   - missing methods that requests, undos, questions, reminders or subscriptions name;
 //   - cells that have values and no field;
-//   - values and arguments that do not decode, or have a JSON member that would be lost.
+//   - values and arguments that do not decode, or have a JSON member that would be lost;
+//   - open runs of workflows that would not simply go on ([App.Rehearse]). The variable PAWL_CHECK_SAMPLE bounds their number.
 //
 // Check reads all state of the types. Of each cell and method it decodes the first 1,000
-// different values, and those of a further shape. Ignore lists the types ("Cart"), cells and
-// methods ("Order.note") that were changed on purpose. Check logs a note for each workflow that is not [Checked].
+// different values, and those of a further shape. Ignore lists the types ("Cart"), cells, methods
+// and steps ("Order.note") that were changed on purpose. Check logs a note for each workflow that is not [Checked].
 func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	types, err := a.reg.types()
 	if err != nil {
@@ -54,21 +55,35 @@ func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 			build.Unchecked = append(build.Unchecked, t.Name)
 		}
 	}
-	reader, err := dispatch.New(dispatch.Config{Name: "check-" + rand.Text(), Version: a.cfg.Version, Logger: a.cfg.Logger})
-	if err == nil {
-		err = reader.Join(ctx, a.eng)
-	}
+	var misfits []string
+	err = a.readEngine(ctx, func(s engine.Session) error {
+		ofData, err := build.Misfits(ctx, s)
+		if err != nil {
+			return err
+		}
+		ofRuns, err := a.checkRuns(ctx, s, types, ignore)
+		misfits = slices.Concat(ofData, ofRuns)
+		return err
+	})
 	if err != nil {
-		return fmt.Errorf("check app %s: %w", a.cfg.App, err)
-	}
-	misfits, err := build.Misfits(ctx, reader.Session())
-	if err := errors.Join(err, reader.Close(ctx)); err != nil {
 		return fmt.Errorf("check app %s: %w", a.cfg.App, err)
 	}
 	if len(misfits) > 0 {
 		return &MisfitError{misfits}
 	}
 	return nil
+}
+
+// readEngine calls read with the session of a component that hosts nothing.
+func (a *App) readEngine(ctx context.Context, read func(engine.Session) error) error {
+	reader, err := dispatch.New(dispatch.Config{Name: "check-" + rand.Text(), Version: a.cfg.Version, Logger: a.cfg.Logger})
+	if err == nil {
+		err = reader.Join(ctx, a.eng)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(read(reader.Session()), reader.Close(ctx))
 }
 
 // judge implements [fit.Build.Judge].

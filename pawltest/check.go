@@ -18,6 +18,22 @@ func (w *World) Check(register func(app *pawl.App), ignore ...string) error {
 	return errors.Join(app.Check(background, ignore...), app.Close())
 }
 
+// Rehearse returns the result of [pawl.App.Rehearse] for the workflows that register registers. It replays the runs of this
+// world, or the run in a file. An error ends the test.
+func (w *World) Rehearse(register func(app *pawl.App), o pawl.RehearseOptions) *pawl.Rehearsal {
+	w.Helper()
+	app, err := pawl.Open(background, "pawltest:"+w.id+"/check", w.cfg.app)
+	if err != nil {
+		w.Fatal(err)
+	}
+	register(app)
+	found, err := app.Rehearse(background, o)
+	if err := errors.Join(err, app.Close()); err != nil {
+		w.Fatal(err)
+	}
+	return found
+}
+
 // borrowed is the engine of the world without failures, for an app that must not close it.
 type borrowed struct{ engine.Engine }
 

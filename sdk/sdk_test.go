@@ -118,6 +118,13 @@ func TestBenchLanguages(t *testing.T) {
 	}
 }
 
+func TestBenchRehearsal(t *testing.T) {
+	t.Parallel()
+	if out := run(t, "", sources(t), rig.Python(t), "../bench/rehearsal/rehearsal.py", "100"); !strings.HasPrefix(out, "order: 100 go on") {
+		t.Error(out)
+	}
+}
+
 func TestBenchOrdersFromPython(t *testing.T) {
 	t.Parallel()
 	var r rounds.Report

@@ -154,6 +154,9 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 			return err
 		}
 	}
+	if attempt.c.rehearsal != nil {
+		return a.neverBegin(ctx)
+	}
 	if time.Until(next) > 0 {
 		if err := a.sleep(ctx, true); err != nil {
 			return err

@@ -33,6 +33,8 @@ type Component struct {
 	trace    trace.Recorder // the engine's; nil: off
 	joined   chan struct{}  // closed when session is set
 
+	rehearsal *rehearsal // nil unless the component is that of a Rehearser
+
 	warnedOfMax atomic.Bool   // see backoffWait
 	ended       chan struct{} // closed when the component leaves or is fenced
 	end         sync.Once

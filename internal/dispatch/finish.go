@@ -47,6 +47,9 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	if attempt.Resting() {
 		end = ending{how: rests}
 	}
+	if c.rehearsal != nil {
+		return c.rehearsal.finish(attempt, end)
+	}
 	overruling, err := attempt.join()
 	res := attempt.afterCancel(end)
 	res.Failure = attempt.run.explainMisfit(res.Failure)

@@ -120,6 +120,7 @@ func (r *Run) advance() {
 			r.halt(err)
 		case w != nil:
 			w.Owner.(*Handover).goOn()
+		case r.c.rehearsal.watch(r):
 		default:
 			if r.host != nil && !r.host.Unordered && r.replay.NeedsIdle() {
 				r.askIdle()

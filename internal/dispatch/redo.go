@@ -20,7 +20,7 @@ const (
 // awaitUndos ends the attempt, and returns an error, while an undo is open whose effect a redone run will repeat. A late refund could otherwise
 // take back the new charge. The run may be nil.
 func (r *Run) awaitUndos() (err error) {
-	if r == nil || r.replay.AwaitedUndos() == nil || r.attempt.Canceled() != nil {
+	if r == nil || r.replay.AwaitedUndos() == nil || r.attempt.Canceled() != nil || r.c.rehearsal != nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(r.attempt, undoPatience)

@@ -135,6 +135,7 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 	s, err := r.replay.Begin(kind, name, in)
 	switch {
 	case err == nil:
+		r.c.rehearsal.meet(r, s, kind)
 		r.advance()
 		return s, nil
 	case errors.Is(err, replay.ErrAmbiguous):
@@ -169,6 +170,7 @@ func (r *Run) halt(why error) {
 		return
 	}
 	if !errors.Is(why, replay.ErrAgain) {
+		r.c.rehearsal.halts(why)
 		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, why.Error()))
 	}
 	g.rests = true

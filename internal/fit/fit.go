@@ -1,5 +1,6 @@
 // Package fit compares the actor types of a build with the recorded data, for the check before a
 // deployment and for pawl dev. It finds the recorded names, and the SDK of each language judges them.
+// It also rehearses the open runs of workflows on the build (rehearse.go), and counts their verdicts (verdicts.go).
 package fit
 
 import (

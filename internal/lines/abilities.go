@@ -25,6 +25,7 @@ var Abilities = []string{
 	abilityDecode,
 	abilityDelegateUndo,
 	abilityOperate,
+	abilityRehearse,
 	abilityWorkflows,
 	abilityReplay,
 }

@@ -19,6 +19,7 @@ import (
 type Findings struct {
 	Misfits []string `json:"misfits"` // sentences about the names that the types lack
 	Samples []Sample `json:"samples"`
+	Summary string   `json:"summary,omitempty"` // of the rehearsal
 }
 
 // Sample is a recorded value, which only the application can try to decode.
@@ -51,17 +52,24 @@ func compare(ctx context.Context, s engine.Session, types map[string]*Type, buil
 }
 
 func (l *link) check(m *Message) (waiter, error) {
-	for name, t := range m.Types {
-		if _, err := l.typeOf(name, t); err != nil {
-			return nil, err
-		}
+	release, err := l.release(m)
+	if err != nil {
+		return nil, err
 	}
 	return func(ctx context.Context) (*engine.Outcome, error) {
 		f, err := compare(ctx, l.client.Session(), m.Types, fit.Build{Ignore: m.Ignore, Serving: m.Serving, Logger: l.cfg.Logger})
 		if m.Serving && l.cfg.Hosted != nil {
 			f.Misfits = []string{} // pawl dev reports them itself
 		}
-		return valued(f), err
+		if err != nil {
+			return nil, err
+		}
+		runs, err := release.Check(ctx, l.client.Session().Operator())
+		if err != nil {
+			return nil, err
+		}
+		f.Misfits, f.Summary = append(f.Misfits, runs.Misfits...), runs.Summary
+		return valued(f), nil
 	}, nil
 }
 

@@ -14,6 +14,7 @@
 //	turn.go               its nested calls, and calls that come back to its actor
 //	flow.go               actions and questions
 //	workflow.go           the order of the messages of a workflow; workflowsteps.go has its steps
+//	check.go, rehearse.go the check before a deployment, and its replays of open runs
 //	unanswered.go         the records for which the application does not wait
 //	workers.go            the goroutines of requests
 //	problem.go            errors

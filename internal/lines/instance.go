@@ -21,6 +21,8 @@ type instance struct {
 	number int64
 	top    atomic.Pointer[run] // the innermost run that has not ended
 
+	rehearsal *rehearsal // nil for an instance that is hosted
+
 	// The turn of the actor guards these.
 	state map[string]json.RawMessage // not sent yet
 	ahead bool                       // the object has changes that were refused

@@ -101,6 +101,11 @@ type Rest struct {
 	Numbers bool `json:"numbers,omitempty"` // the keys of a scan are integers
 	Serving bool `json:"serving,omitempty"` // a check is that of serve
 
+	Rehearsal int64    `json:"rehearsal,omitempty"` // numbers the code of a check or a rehearse, for its runs
+	Without   []string `json:"without,omitempty"`   // the types of those that the application cannot run
+	Sample    string   `json:"sample,omitempty"`
+	File      *string  `json:"file,omitempty"` // the text of a saved run
+
 	Type   string          `json:"type,omitempty"`
 	From   json.RawMessage `json:"from,omitempty"`
 	Below  json.RawMessage `json:"below,omitempty"`

@@ -21,7 +21,7 @@ type waiter func(context.Context) (*engine.Outcome, error)
 func (l *link) outside(m *Message) error {
 	switch m.Op {
 	case "check", "console", "call", "start", "attach", "select", "count", "find", "answer", "offer", "schedule", "unschedule", "publish", "subscribe", "unsubscribe":
-	case "holders", "stop", "status", "operate":
+	case "holders", "stop", "status", "operate", "rehearse":
 	default:
 		return unknownOp(m)
 	}
@@ -73,6 +73,8 @@ func (l *link) record(m *Message, alone bool) (waiter, error) {
 	switch m.Op {
 	case "check":
 		return l.check(m)
+	case "rehearse":
+		return l.rehearse(m)
 	case "console":
 		return l.console(m), nil
 	case "attach":

@@ -47,7 +47,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 	r := &run{l: l, inst: i, try: try, number: l.numbers.Add(1), method: method, wake: make(chan struct{}, 1)}
 	if !try.ReadOnly() {
 		var err error
-		if r.mu.slot, err = l.slots.takeFirst(try, method); err != nil {
+		if r.mu.slot, err = i.slots().takeFirst(try, method); err != nil {
 			return again(Refusal(err))
 		}
 	}
@@ -92,7 +92,9 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	m = &Message{Op: "run", Run: r.number, Inv: try.ID().String(), Step: int64(try.Step()), Try: int64(try.Number())}
 	m.To, m.Method, m.Read = [2]string{self.Type, self.ID}, method.Name, method.ReadOnly
 	describeFlow(m, try.Request())
-	m.Retrying = try.Retrying()
+	if m.Retrying = try.Retrying(); r.inst.rehearsal != nil {
+		m.Rehearsal = r.inst.rehearsal.number
+	}
 	if all, err := describeJoin(m, try.Request()); err != nil {
 		return nil, err
 	} else if all {

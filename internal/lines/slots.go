@@ -141,7 +141,7 @@ func (r *run) release() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.mu.waits++
-	r.l.slots.free(r.mu.slot)
+	r.inst.slots().free(r.mu.slot)
 	r.mu.slot = nil
 }
 
@@ -156,11 +156,11 @@ func (r *run) retake(ctx context.Context) {
 		return
 	}
 	var slot *lane
-	r.try.Idly(func() { slot = r.l.slots.take(ctx, r.try, r.method) })
+	r.try.Idly(func() { slot = r.inst.slots().take(ctx, r.try, r.method) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.mu.waits == 0 && r.mu.slot == nil {
 		r.mu.slot, slot = slot, nil
 	}
-	r.l.slots.free(slot)
+	r.inst.slots().free(slot)
 }

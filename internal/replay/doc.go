@@ -11,6 +11,7 @@
 //	reopen.go    what a failed child does again when its parent renews it
 //	stay.go      rule 4: whether an attempt that waits stays in memory, rests or is suspended
 //	redo.go      an operator takes the trail back to a step
+//	rehearsal.go what a replay without effects asks
 //	trail.go     the stored form, which load.go reads
 //	input.go     the digest of an input
 //

@@ -128,7 +128,7 @@ func (r *Run) TakeReport() *Conflict {
 func (r *Run) checkReached(place int) error {
 	for _, e := range r.trail[:place] {
 		switch s := e.step; {
-		case e.end != nil || e.done || s.marks&waived != 0 || !s.stands():
+		case !e.isSkippedEffect():
 		case r.accepts != 0:
 			r.mark(s, waived)
 		case r.Checked:
@@ -136,6 +136,11 @@ func (r *Run) checkReached(place int) error {
 		}
 	}
 	return nil
+}
+
+// isSkippedEffect reports whether the event begins an effect that stands, and that the code has not come to.
+func (e *event) isSkippedEffect() bool {
+	return e.end == nil && !e.done && e.step.marks&waived == 0 && e.step.stands()
 }
 
 // Unreached returns the next recorded step that the replay has before it, or nil. An error of the code is then a bug,

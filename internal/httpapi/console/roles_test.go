@@ -98,6 +98,9 @@ func TestQuestionsOfAViewer(t *testing.T) {
 	if resp, text := s.send("GET", "/v1/actors/%00questions/all/state", "", bo...); resp.StatusCode != 403 {
 		t.Error(text)
 	}
+	if resp, text := s.send("GET", "/v1/invocations/trial%2Fann/saved", "", bo...); resp.StatusCode != 403 { // it has the origin
+		t.Error(text)
+	}
 }
 
 func TestForeignPagesAreRefused(t *testing.T) {

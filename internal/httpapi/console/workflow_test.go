@@ -36,6 +36,21 @@ func TestWorkflowIsWoken(t *testing.T) {
 	picture(p, "workflow-story")
 }
 
+func TestWorkflowIsSaved(t *testing.T) {
+	s := billing(t)
+	s.do("POST", "workflows/trial/ann", `"ann@example.org"`)
+	s.until("invocations/trial%2Fann", `"sleeps_until"`)
+	p := s.open("invocations")
+	p.Click("tbody a.row", "@workflow")
+	p.Shows(`.side a[download="trial-ann.json"]`, "Save for a replay")
+	p.Wait(`(addEventListener("click", e => {
+		if (!e.defaultPrevented) fetch(e.target.href).then(r => r.json()).then(run => window.saved = run)
+		e.preventDefault()
+	}), true)`)
+	p.Click(".side a", "Save for a replay")
+	p.Wait(`window.saved?.workflow === "trial"`)
+}
+
 func TestWorkflowIsRedone(t *testing.T) {
 	s := billing(t)
 	s.do("POST", "workflows/trial/ann", `"ann@example.org"`)

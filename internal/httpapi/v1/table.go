@@ -55,6 +55,7 @@ func (h *Handler) table() []described {
 		{"GET", inv + "/steps", h.report(engine.SubjectSteps), "The steps of a workflow's run, with their inputs, results, tries and times", "", nil, report.Timeline{}, 0},
 		{"GET", inv + "/outcome", h.outcome, "The outcome; a long poll", "wait", nil, result{}, 0},
 		{"POST", inv + "/cancel", h.cancel, "End an invocation with the error canceled", "", Cancel{}, acted{}, 0},
+		{"GET", inv + "/saved", h.savedRun, "An open or parked run of a workflow, as a file for a replay in a test", "", nil, map[string]any{}, 0},
 		{"POST", inv + "/answer", h.answer, "End an invocation with an outcome of one's own", "", Answer{}, acted{}, 0},
 		{"POST", inv + "/resume", h.resume, "Run a parked invocation again", "", Resume{}, acted{}, 0},
 		{"POST", inv + "/retry", h.tryNow, "Begin the next try of a retrying invocation now, or end the sleep of a workflow", "", nil, acted{}, 0},

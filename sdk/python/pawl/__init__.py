@@ -4,6 +4,7 @@ from ._app.app import close, connect, serve, wait
 from ._app.check import check
 from ._app.console import ConsoleUser, web_console
 from ._app.pickles import keep_module_names as _keep_module_names
+from ._app.rehearse import Rehearsal, Verdict, rehearse
 from ._calls.actor import Actor, read_only
 from ._calls.calls import Invocation, Status, WorkflowRef, attach, call, later, once, start, tail, tell
 from ._calls.cancel import cancel, defer
@@ -42,6 +43,7 @@ __all__ = [
     "Status", "cancel", "defer",
     "RunInfo", "StepInfo", "set_label", "RedoPlan", "RedoStep",
     "Database", "outbox", "outbox_offer",
+    "Rehearsal", "Verdict", "rehearse",
     "ConsoleUser", "web_console",
     "delegate", "offer", "on_all", "on_any",
     "Found", "Range", "Search", "acount", "count", "find",

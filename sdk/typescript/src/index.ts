@@ -6,6 +6,7 @@ export { attach, later, once, start, tail, tell, undo, type Invocation, type Sta
 export { cancel, defer, type Status } from './calls/cancel.js'
 export { database, outbox, outboxOffer, type Database } from './calls/database.js'
 export { check } from './app/check.js'
+export { rehearse, type Rehearsal, type RehearseOptions, type Verdict } from './app/rehearse.js'
 export { around, current, label, now, outside, signal, withLabel, type Current, type Hook, type Operation } from './running/context.js'
 export { Expired, Failure, outcomeUnknown, PawlError, retry } from './wire/errors.js'
 export { count, find, type Found, type Range } from './calls/find.js'

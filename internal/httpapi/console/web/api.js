@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 
-const root = new URL('../v1/', import.meta.url).pathname
+export const root = new URL('../v1/', import.meta.url).pathname
 
 /** Is false while the last request of any poll has had no answer. */
 export const online = signal(true)

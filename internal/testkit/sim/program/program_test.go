@@ -35,7 +35,7 @@ type tally struct {
 	sync.Mutex
 	began                             time.Time
 	programs, failures, points, lives int
-	renewals, redos                   int
+	renewals, redos, rehearsed        int
 	failed                            bool
 	exempted                          map[program.Exemption]int
 }
@@ -46,6 +46,7 @@ func (c *tally) add(r *program.Result) {
 	c.programs++
 	c.failures += r.Failures
 	c.points += r.Steps
+	c.rehearsed += r.Rehearsed
 	c.lives += r.Lives
 	c.redos += r.Redos
 	c.renewals += r.Renewals
@@ -69,8 +70,8 @@ func (c *tally) stop() bool {
 
 func (c *tally) String() string {
 	took := time.Since(c.began) //nolint:forbidigo // how long the programs take is told, not waited for
-	return fmt.Sprintf("%d programs: %d failures in %d lives, %d points passed, %d delegates renewed, %d runs redone, %.1f s",
-		c.programs, c.failures, c.lives, c.points, c.renewals, c.redos, took.Seconds())
+	return fmt.Sprintf("%d programs: %d failures in %d lives, %d points passed, %d delegates renewed, %d runs redone, %d rehearsed, %.1f s",
+		c.programs, c.failures, c.lives, c.points, c.renewals, c.redos, c.rehearsed, took.Seconds())
 }
 
 // summary adds a line for each exemption that was needed.

@@ -42,7 +42,7 @@ func (w *world) note(format string, args ...any) {
 func (w *world) schedule() error {
 	for {
 		synctest.Wait()
-		if err := w.state(); err != nil {
+		if err := cmp.Or(w.state(), w.rehearse()); err != nil {
 			return err
 		}
 		held := w.life.gates.Held()

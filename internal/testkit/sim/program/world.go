@@ -33,6 +33,8 @@ type Result struct {
 	Points []string
 	Trace  []trace.Event // of all lives
 
+	Rehearsed int // counts the replays of rehearsals
+
 	Exempted map[Exemption]int // counts the invocations that have needed each
 
 	seen []string // see checker.visible
@@ -64,6 +66,8 @@ type world struct {
 	resumed  map[engine.ID]bool // by an operator
 	names    int
 	paused   []engine.Actor // by an operator
+
+	nextRehearsal int // the step of the schedule
 
 	mu        sync.Mutex
 	wrong     error
@@ -139,18 +143,8 @@ func inBubble(t *testing.T, p *Program, record bool, res *Result) {
 		}
 	}()
 	synctest.Test(t, func(*testing.T) {
-		w := &world{
-			p: p, disk: sim.NewDisk(p.Seed), pick: rand.New(rand.NewPCG(p.Seed, 1)), record: record, res: res,
-			failures: p.Failures, changed: make(chan struct{}),
-			answers: map[string]answer{}, purged: map[engine.Actor][]string{}, trace: &trace.Memory{},
-			choose: rand.New(rand.NewPCG(p.Seed, 2)), began: time.Now(), resumed: map[engine.ID]bool{},
-			exempted: map[exemptedSubject]bool{}, overruled: map[int]bool{}, edited: map[engine.Actor]bool{},
-			bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
-			invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
-			sleeps:  map[string]time.Time{},
-			offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
-		}
-		w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}
+		w := newWorld(p, res)
+		w.record = record
 		w.traced = w.trace.Life()
 		if p.Keepers {
 			res.Err = w.runCluster()
@@ -159,6 +153,22 @@ func inBubble(t *testing.T, p *Program, record bool, res *Result) {
 		}
 		res.Trace = w.trace.Events()
 	})
+}
+
+func newWorld(p *Program, res *Result) *world {
+	w := &world{
+		p: p, disk: sim.NewDisk(p.Seed), pick: rand.New(rand.NewPCG(p.Seed, 1)), res: res,
+		failures: p.Failures, changed: make(chan struct{}),
+		answers: map[string]answer{}, purged: map[engine.Actor][]string{}, trace: &trace.Memory{},
+		choose: rand.New(rand.NewPCG(p.Seed, 2)), began: time.Now(), resumed: map[engine.ID]bool{},
+		exempted: map[exemptedSubject]bool{}, overruled: map[int]bool{}, edited: map[engine.Actor]bool{},
+		bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
+		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
+		sleeps:  map[string]time.Time{},
+		offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
+	}
+	w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}
+	return w
 }
 
 var quiet = slog.New(slog.DiscardHandler)

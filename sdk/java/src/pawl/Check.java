@@ -11,13 +11,33 @@ import java.util.stream.Stream;
 final class Check {
   private record Sample(String type, String field, String method, boolean map, String where, Json value) {}
 
-  private record Result(List<String> misfits, List<Sample> samples) {}
+  private record Result(List<String> misfits, List<Sample> samples, String summary) {}
 
   private Check() {}
 
   static List<String> of(Collection<Class<? extends Actor>> classes, List<String> ignore) {
     Link link = App.link();
-    return misfits(link, classes.stream().map(link::layoutOf).toList(), ignore, Message.of("check"));
+    return ofLayouts(classes.stream().map(link::layoutOf).map(Check::runnable).toList(), ignore);
+  }
+
+  static List<String> ofLayouts(List<? extends Layout> layouts, List<String> ignore) {
+    Message request = Message.of("check").with("ignore", ignore).with("sample", System.getenv("PAWL_CHECK_SAMPLE"));
+    Result result = Rehearser.requestWithCode(App.link(), layouts, request, Result.class);
+    if (result.summary != null) System.err.println(result.summary);
+    return misfits(result, layouts, ignore);
+  }
+
+  /** Gives a workflow that is not hosted its plain constructor, unless the class needs a factory. */
+  private static Layout runnable(Layout layout) {
+    if (layout instanceof Hosted || !layout.type.isWorkflow) return layout;
+    try {
+      var plain = Hosted.of(layout.type.of.asSubclass(Actor.class), Actor.Factory.PLAIN);
+      if (plain.services(plain.make("check")).stream().allMatch(Objects::nonNull)) return plain;
+      throw new PawlError("bad_method", "a field with a service is null: pass a factory");
+    } catch (PawlError e) {
+      Log.warn("the open runs of " + layout.type.name + " are not rehearsed: " + e.getMessage());
+      return layout;
+    }
   }
 
   /** Returns the names in PAWL_CHECK_IGNORE. */
@@ -31,7 +51,11 @@ final class Check {
     if (hosted.isEmpty() || ignore.contains("*")) return;
     var thread = new Thread(() -> {
       try {
-        misfits(link, hosted, ignore, Message.of("check").with("serving", true)).forEach(Log::warn);
+        var types = new Message();
+        hosted.forEach(layout -> types.with(layout.type.name, layout.description));
+        Message request = Message.of("check").with("serving", true).with("types", types).with("ignore", ignore);
+        Result result = link.request(request, null).value(Codec.of(Result.class), null);
+        misfits(result, hosted, ignore).forEach(Log::warn);
       } catch (RuntimeException e) {
         if (link.failure == null) Log.warn("cannot compare the classes with the recorded data: " + e.getMessage());
       }
@@ -45,12 +69,9 @@ final class Check {
     }
   }
 
-  private static List<String> misfits(Link link, List<? extends Layout> all, List<String> ignore, Message request) {
+  private static List<String> misfits(Result result, List<? extends Layout> all, List<String> ignore) {
     var layouts = new LinkedHashMap<String, Layout>();
     all.forEach(layout -> layouts.put(layout.type.name, layout));
-    var types = new Message();
-    layouts.forEach((name, layout) -> types.with(name, layout.description));
-    Result result = link.request(request.with("types", types).with("ignore", ignore), null).value(Codec.of(Result.class), null);
     var misfits = new LinkedHashMap<String, String>();
     for (var sample : result.samples) {
       String name = sample.type + "." + Objects.requireNonNullElse(sample.field, sample.method);

@@ -38,6 +38,7 @@ class Link {
   final Map<Long, Reply> replies = new LinkedHashMap<>();
   final Map<Long, Run> runs = new HashMap<>();
   final Map<Long, Instance> instances = new HashMap<>();
+  final Map<Long, Map<String, Hosted>> rehearsals = new ConcurrentHashMap<>(); // types that the engine may run without any effect
   private final Map<String, Hosted> types = new LinkedHashMap<>();
   private final Set<CompletableFuture<?>> deactivations = ConcurrentHashMap.newKeySet();
   private final Set<String> needed = new LinkedHashSet<>(); // while the abilities of the engine are unknown
@@ -302,7 +303,8 @@ class Link {
 
   private synchronized Run begin(Message m) {
     List<String> to = m.get("to");
-    Function<Long, Instance> make = obj -> new Instance(types.get(to.get(0)), to.get(1));
+    var code = m.has("rehearsal") ? rehearsals.get(m.number("rehearsal")) : types;
+    Function<Long, Instance> make = obj -> new Instance(code.get(to.get(0)), to.get(1));
     boolean kept = m.has("obj") && !m.text("method").equals(Workflow.METHOD); // each attempt of a workflow has a new object
     var run = new Run(this, writer, kept ? instances.computeIfAbsent(m.number("obj"), make) : make.apply(0L), m);
     if (m.has("state")) run.instance.incoming.set(m.get("state"));

@@ -1,5 +1,6 @@
 package pawl;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -93,10 +94,29 @@ public final class Pawl {
 
   /**
    * Returns a sentence for everything recorded that these classes would not understand, without hosting them. Ignore
-   * has the types ("Cart"), fields and methods ("Order.note") that were changed on purpose.
+   * has the types ("Cart"), fields, methods and steps ("Order.note") that were changed on purpose. It also replays the open
+   * runs of workflows as rehearse does, at most PAWL_CHECK_SAMPLE of each, and prints their summary.
    */
   public static List<String> check(Collection<Class<? extends Actor>> classes, String... ignore) {
     return Check.of(classes, List.of(ignore));
+  }
+
+  /** Checks classes whose objects a factory makes. */
+  public static List<String> check(Actor.Factory factory, Collection<Class<? extends Actor>> classes, String... ignore) {
+    return Check.ofLayouts(Rehearser.code(factory, classes), List.of(ignore));
+  }
+
+  /**
+   * Replays the open and parked runs of these workflows up to their frontier. No action begins, and no run changes. Sample bounds
+   * the open runs of each workflow, and likewise the parked ones; 0 is for all. Ignore is as for check.
+   */
+  public static Rehearsal rehearse(Actor.Factory factory, Collection<Class<? extends Actor>> classes, int sample, String... ignore) {
+    return Rehearser.ofEngine(Rehearser.code(factory, classes), sample, List.of(ignore));
+  }
+
+  /** Replays the run in a file from pawl invocations save. The application's engine is not used. */
+  public static Rehearsal rehearse(Actor.Factory factory, Collection<Class<? extends Actor>> classes, Path file, String... ignore) {
+    return Unchecked.call(() -> Rehearser.ofFile(Rehearser.code(factory, classes), file, List.of(ignore)));
   }
 
   /** Describes this process, for health checks and metrics. */

@@ -1,5 +1,7 @@
 """The check before a deployment, which serve also makes."""
 
+import os
+import sys
 import threading
 from collections.abc import Sequence
 from typing import Any
@@ -17,6 +19,7 @@ from .._values.data import Mismatch, at
 from .._values.unknown import changed_on_purpose
 from .._wire.marks import restore
 from .._wire.messages import Message
+from .rehearse import request_with_code
 
 _PATIENCE = 1  # the seconds that serve waits for its check, which then goes on in the background
 
@@ -24,9 +27,15 @@ _PATIENCE = 1  # the seconds that serve waits for its check, which then goes on 
 def check(*classes: "type[Actor] | Workflow[..., Any]", ignore: Sequence[str] = ()) -> list[str]:
     """Returns a sentence for everything recorded that these classes would not understand, without hosting them.
 
-    ignore: types ("Cart"), fields and methods ("Order.note") that were changed on purpose.
+    It also replays the open runs of workflows as `rehearse` does, at most PAWL_CHECK_SAMPLE of each, and prints their summary.
+
+    ignore: types ("Cart"), fields, methods and steps ("Order.note") that were changed on purpose.
     """
-    return _misfits(link(), [Type(cls) for cls in classes], ignore, {})
+    types = [Type(cls) for cls in classes]
+    found = request_with_code(link(), types, {"op": "check", "ignore": list(ignore), "sample": os.environ.get("PAWL_CHECK_SAMPLE", "")})
+    if "summary" in found:
+        print(found["summary"], file=sys.stderr)
+    return _misfits(found, types, ignore)
 
 
 def warn_of_misfits(own: Link, hosted: list[Type]) -> None:
@@ -35,7 +44,8 @@ def warn_of_misfits(own: Link, hosted: list[Type]) -> None:
 
     def warn() -> None:
         try:
-            for text in _misfits(own, hosted, ignore, {"serving": True}):
+            request = {"op": "check", "types": {t.name: t.description for t in hosted}, "ignore": list(ignore), "serving": True}
+            for text in _misfits(block(own.request(request))["value"], hosted, ignore):
                 log.warning("%s", text)
         except Exception as e:
             if not own.failure:
@@ -46,10 +56,8 @@ def warn_of_misfits(own: Link, hosted: list[Type]) -> None:
         thread.join(_PATIENCE)
 
 
-def _misfits(own: Link, hosted: list[Type], ignore: Sequence[str], options: Message) -> list[str]:
+def _misfits(found: Message, hosted: list[Type], ignore: Sequence[str]) -> list[str]:
     types = {t.name: t for t in hosted}
-    request = {"op": "check", "types": {name: t.description for name, t in types.items()}, "ignore": list(ignore)}
-    found = block(own.request(request | options), "await asyncio.to_thread(pawl.check, ...)")["value"]
     misfits: dict[str, str] = {}
     for sample in found["samples"]:
         name = f"{sample['type']}.{sample.get('field') or sample['method']}"

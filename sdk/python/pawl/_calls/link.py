@@ -43,6 +43,7 @@ class Link:
     def __init__(self, dial: Callable[[], Connection], max_runs: int | None = None, version: str = "") -> None:
         self.workers = Workers()
         self.types: dict[str, Type] = {}
+        self.rehearsals: dict[int, dict[str, Type]] = {}  # types that the engine may run without any effect
         self.runs: dict[int, Execution] = {}
         self.connection: Connection | None = None
         self.failure: Exception | None = None  # why the link has ended
@@ -316,7 +317,8 @@ class Link:
             instance = Instance(m.get("state", {}))
             if "obj" in m:
                 self._instances[m["obj"]] = instance
-        run = self.runs[m["run"]] = Execution(self, self._writer, self.types[m["to"][0]], instance, m)
+        types = self.rehearsals[m["rehearsal"]] if "rehearsal" in m else self.types
+        run = self.runs[m["run"]] = Execution(self, self._writer, types[m["to"][0]], instance, m)
         run.begin()
         if run.is_workflow and run.loop and run.loop not in self._idle_runs:  # the loop gets the run at the next wake
             self._idle_runs[run.loop] = IdleRuns(run.loop, self._say_idle)

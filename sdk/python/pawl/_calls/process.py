@@ -3,6 +3,7 @@
 import os
 import threading
 
+from .._running.context import context
 from .._running.state import Type
 from .._running.waiting import running_loop
 from .._wire.transport import dial
@@ -22,6 +23,8 @@ class Process:
 
 def link(types: list[Type] | None = None) -> Link:
     """Returns the link, which then also hosts the types."""
+    if (run := context.get().run) and "rehearsal" in run.message and isinstance(run.link, Link):
+        return run.link
     if types is None and (own := Process.exploration or Process.link) and not own.failure:
         return own
     with Process.lock:

@@ -1,6 +1,7 @@
 // The check before a deployment, which serve also makes.
 
 import { link } from '../calls/process.js'
+import { requestWithCode } from './rehearse.js'
 import { typeOf, type Servable } from './type.js'
 import { errorOf } from '../wire/errors.js'
 import type { Link } from '../calls/link.js'
@@ -20,14 +21,25 @@ interface Sample {
   marks?: string
 }
 
+interface Findings {
+  misfits: string[]
+  samples: Sample[]
+  summary?: string
+}
+
 /**
  * Returns a sentence for everything recorded that these classes would not understand, without
  * hosting them. Types do not exist at run time, so a recorded field is compared with its first
- * value, and an input with its validator. `ignore` lists types (`'Cart'`), fields and methods
+ * value, and an input with its validator. `ignore` lists types (`'Cart'`), fields, methods and steps
  * (`'Order.note'`) that were changed on purpose.
+ *
+ * It also replays the open runs of workflows as `rehearse` does, at most `PAWL_CHECK_SAMPLE` of each, and prints their summary.
  */
 export async function check(classes: Servable[], { ignore = [] }: { ignore?: string[] } = {}): Promise<string[]> {
-  return misfitsOf(link(), classes, ignore)
+  const types = classes.map(typeOf)
+  const found = await requestWithCode<Findings>(link(), types, { op: 'check', ignore, sample: process.env['PAWL_CHECK_SAMPLE'] })
+  if (found.summary) console.error(found.summary)
+  return misfitsIn(found, types, ignore)
 }
 
 /** How long serve waits for its check, which then goes on in the background. */
@@ -37,19 +49,22 @@ const patience = 1000
 export async function warnOfMisfits(own: Link, classes: Servable[]): Promise<void> {
   const ignore = process.env['PAWL_CHECK_IGNORE']?.match(/[^\s,]+/g) ?? ([] as string[])
   if (ignore.includes('*') || classes.length === 0 || own.failure) return
-  const logged = misfitsOf(own, classes, ignore, true).then(
+  const logged = misfitsOfHosted(own, classes, ignore).then(
     misfits => misfits.forEach(text => console.warn(`pawl: ${text}`)),
     (e: Error) => own.failure || console.warn(`pawl: cannot compare the classes with the recorded data: ${e.message}`),
   )
   await Promise.race([logged, new Promise(resolve => setTimeout(resolve, patience).unref())])
 }
 
-async function misfitsOf(own: Link, classes: Servable[], ignore: string[], serving?: true): Promise<string[]> {
+async function misfitsOfHosted(own: Link, classes: Servable[], ignore: string[]): Promise<string[]> {
   const types = classes.map(typeOf)
-  const request = { op: 'check', types: Object.fromEntries(types.map(t => [t.name, t.description])), ignore, serving }
+  const request = { op: 'check', types: Object.fromEntries(types.map(t => [t.name, t.description])), ignore, serving: true }
   const reply = await own.request(request) // one sample that is not data must not hide the others
   if (reply.error) throw errorOf(reply.error)
-  const { misfits, samples } = reply.value as { misfits: string[]; samples: Sample[] }
+  return misfitsIn(reply.value as Findings, types, ignore)
+}
+
+async function misfitsIn({ misfits, samples }: Findings, types: Hosted[], ignore: string[]): Promise<string[]> {
   const settled = new Set(ignore)
   for (const sample of samples) {
     const name = `${sample.type}.${sample.field ?? sample.method}`

@@ -38,6 +38,8 @@ export class Link implements Receiver, Host {
   protected readonly runs = new Map<number, Execution>()
   protected readonly instances = new Map<number, Instance>()
   readonly types = new Map<string, Hosted>()
+  /** Has the types that the engine may run without any effect. */
+  readonly rehearsals = new Map<number, Map<string, Hosted>>()
   protected connection?: Connection
 
   readonly #keys = randomUUID()
@@ -227,7 +229,8 @@ export class Link implements Receiver, Host {
       instance = { recorded: m.state ?? {} }
       if (m.obj) this.instances.set(m.obj, instance)
     }
-    const run = new Execution(this, this.types.get(m.to[0])!, instance, m)
+    const types = m.rehearsal ? this.rehearsals.get(m.rehearsal)! : this.types
+    const run = new Execution(this, types.get(m.to[0])!, instance, m)
     this.runs.set(m.run, run)
     run.begin()
   }

@@ -1,5 +1,6 @@
 // The one link of this process.
 
+import { context } from '../running/context.js'
 import type { Options } from '../wire/messages.js'
 import { dialer } from '../wire/transport.js'
 import { Link } from './link.js'
@@ -12,6 +13,8 @@ export const exploration: { link?: Link } = {}
 
 /** @internal */
 export function link(): Link {
+  const run = context.getStore()?.run
+  if (run?.message.rehearsal) return run.link as Link
   if (exploration.link) return exploration.link
   if (!own || own.failure) own = new Link(dialer(options), options.runs, options.version ?? process.env['PAWL_APP_VERSION'])
   return own

@@ -36,6 +36,7 @@ export interface Message extends Target {
   step: number
   try: number
   obj?: number
+  rehearsal?: number
   input?: unknown
   value?: unknown
   state?: Fields

@@ -1,7 +1,7 @@
 // One invocation: its story from the outermost caller on, and the details of one row.
 import { Acts, call } from '../acts.js'
 import { link, parameters } from '../address.js'
-import { useLive } from '../api.js'
+import { mayAct, root, useLive } from '../api.js'
 import { clock, duration, most, nanoseconds, nextTry, number, time } from '../format.js'
 import { Act, ActorLink, commas, Facts, html, Json, Screen, Status } from '../parts.js'
 import { RedoButton } from '../redo.js'
@@ -108,6 +108,9 @@ function StepDetails({ row, info, first }) {
       ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} offer=${info.sleeps_until && info.status === 'waiting' ? ['wake', 'answer', 'cancel'] : undefined} />`}
       ${info?.method === '@workflow' && !['done', 'canceled'].includes(info.status) && html`<${RedoButton} on=${{ ids: [step.id] }} />`}
       ${over && first && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
+      ${info?.method === '@workflow' && !['done', 'failed', 'canceled'].includes(info.status) && mayAct() && html`
+        <p><a class="linked" href=${`${root}invocations/${step.id}/saved`} download=${`${step.type}-${step.actor}.json`}
+          title="Keep the file as private as a backup">Save for a replay</a></p>`}
       <${Events} title="Events" of=${notesOf(row)} />
       ${!step.question && html`<h3>Input</h3><${Json} of=${step.input} />`}
       ${!info?.error && html`<h3>Result</h3><${Json} of=${info?.value} absent=${over ? 'nothing' : 'not yet'} />`}

@@ -1,0 +1,31 @@
+package flow
+
+import "github.com/pawl-go/pawl/engine"
+
+// Save copies a run for a rehearsal, and changes nothing. The result does the longer part of the work, and needs no mutex.
+func (f *Flow) Save(p *Pending) func(engine.Origin) *engine.SavedRun {
+	r := p.Request
+	s := &engine.SavedRun{
+		Format: engine.SavedRunFormat, Workflow: r.Actor.Type, ID: []byte(r.Actor.ID), Parked: p.Status == Parked || p.Status == Failed,
+		Step: r.Step, Generation: r.Generation, Payload: r.Payload, Created: r.Created, NotBefore: r.NotBefore, Labels: []byte(r.Labels), Undo: r.Undo,
+		Attempts: p.Attempts, Rests: p.rests, Undos: len(p.Undos()) > 0,
+	}
+	if p.Status != Failed { // its cancel and its deadline have ended with it
+		s.Mark = f.CancelOf(p)
+	}
+	run := f.CopyOf(p)
+	return func(origin engine.Origin) *engine.SavedRun {
+		if s.Origin = origin; s.Parked {
+			run.indexKeeps()
+			stay := engine.SetOf(run.StayAtResume())
+			run.renew(func(k *Kept) bool { return !stay[k.ID] })
+		}
+		s.Made = run.made()
+		for _, k := range run.Keeps {
+			if k.kind == keptCall && k.Outcome != nil && !k.again {
+				s.Calls = append(s.Calls, engine.Made{ID: k.ID, Result: k.Outcome})
+			}
+		}
+		return s
+	}
+}

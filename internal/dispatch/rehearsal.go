@@ -1,0 +1,183 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// rehearsal follows one attempt of a Rehearser. No step without a recorded result ever ends in it, so the code comes to a
+// standstill. The attempt then ends as it does on the way to disk. Component.mu guards a rehearsal.
+type rehearsal struct {
+	c          *Component
+	saved      *engine.SavedRun
+	delivery   engine.Delivery
+	calls      map[engine.ID]*engine.Outcome
+	stallAfter time.Duration
+
+	stalled   *time.Timer
+	unordered *time.Timer     // see watch; nil until it is needed
+	over      chan *rehearsal // gets the result of play
+
+	added    []string     // see Forecast.Added
+	doubtful *replay.Step // the first new step that counts only if the replay gets no further
+	guesses  int          // counts the added steps that have got an empty result
+	asksAnew bool         // a resume has given a question another id
+	forecast Forecast     // zero until it is decided
+}
+
+func newRehearsal(saved *engine.SavedRun, stallAfter time.Duration) *rehearsal {
+	h := &rehearsal{saved: saved, delivery: saved.Delivery(), calls: map[engine.ID]*engine.Outcome{}, stallAfter: cmp.Or(stallAfter, longestWait)}
+	for _, m := range saved.Calls {
+		h.calls[m.ID] = m.Result
+	}
+	return h
+}
+
+// again returns the rehearsal for a replay that begins again with what r has learnt.
+func (h *rehearsal) again(r *Run) *rehearsal {
+	next := &rehearsal{saved: h.saved, delivery: h.delivery, calls: maps.Clone(h.calls), stallAfter: h.stallAfter, added: h.added, guesses: h.guesses}
+	r.cutPage()
+	next.delivery.Made = nil
+	for _, m := range slices.SortedFunc(maps.Values(r.attempt.e.history), func(x, y *made) int { return x.order - y.order }) {
+		next.delivery.Made = append(next.delivery.Made, m.Made)
+	}
+	return next
+}
+
+// beforeFrontier reports whether an earlier attempt has got further. Component.mu is held.
+func (r *Run) beforeFrontier() bool { return r.replay.Before() != nil || r.inherits() }
+
+// meet is called for each step to which the code comes. The rehearsal may be nil.
+func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
+	if h == nil {
+		return
+	}
+	if kind == replay.Call || kind == replay.ReadOnlyCall {
+		h.findCall(r, s)
+	}
+	if kind == replay.Question {
+		first := s.FirstID(h.saved.Origin, r.attempt.req)
+		m := r.attempt.e.history.find(first)
+		h.asksAnew = h.asksAnew || m != nil && m.ID != first
+	}
+	if !s.IsNew() || !r.beforeFrontier() {
+		return
+	}
+	id := s.FirstID(h.saved.Origin, r.attempt.req)
+	switch {
+	case r.attempt.e.history.find(id) != nil, r.inherited != nil && r.departures()[s.Unique] != nil: // format 42 has no trail
+	case h.asksAnew && !s.IsNamed() && kind != replay.Read: // the name of a wait for several has the ids of its questions
+	case r.replay.Unordered() || r.inherited != nil: // the step may be the next one of a branch that is at its frontier
+		s.Postpone()
+		fallthrough
+	case !s.IsNamed():
+		if h.doubtful == nil || !h.doubtful.IsNamed() {
+			h.doubtful = s
+		}
+	default:
+		h.noteAdded(s)
+		h.guess(r, s, id)
+	}
+}
+
+// findCall lets a call find its result whether or not it is read-only, which only the hosts of its actor know.
+func (h *rehearsal) findCall(r *Run, s *replay.Step) {
+	req, history := r.attempt.req, &r.attempt.e.history
+	call, read := engine.OnceID(req.Scope(), req.Step, s.Unique), r.idOf(replay.ReadOnlyCall.String(), s.Unique)
+	if m := history.reach(read); m != nil {
+		h.calls[call] = m.Result
+		history.note(engine.Made{ID: call})
+	} else if m := history.find(call); m != nil && h.calls[m.ID] != nil {
+		history.note(engine.Made{ID: read, Note: engine.NoteRead, Result: h.calls[m.ID]})
+	}
+}
+
+func (h *rehearsal) noteAdded(s *replay.Step) {
+	if name := s.CommonName(); !slices.Contains(h.added, name) {
+		h.added = append(h.added, name)
+	}
+}
+
+// spareGuesses and the length of the record bound the guesses, since a loop may repeat a step until it has a real result.
+const spareGuesses = 16
+
+// guess gives an added step an empty result, so that the recorded steps behind it are rehearsed too.
+func (h *rehearsal) guess(r *Run, s *replay.Step, id engine.ID) {
+	if !s.Added() || h.guesses >= spareGuesses+len(h.saved.Made) {
+		return
+	}
+	switch empty := new(engine.Outcome); s.Kind {
+	case replay.Action, replay.ActionWithInput, replay.ReadOnlyCall:
+		r.attempt.e.history.note(engine.Made{ID: id, Result: empty})
+		h.guesses++
+	case replay.Call:
+		h.calls[id] = empty
+		h.guesses++
+	case replay.Sleep:
+		r.attempt.e.history.note(engine.Made{ID: id, Result: empty, Note: engine.NoteSleep})
+	}
+}
+
+// neverBegin is the wait of an action without a recorded result. It always returns an error.
+func (a *Action) neverBegin(ctx context.Context) error {
+	attempt := a.attempt
+	attempt.c.mu.Lock()
+	returned := attempt.run.whenReturned()
+	attempt.c.mu.Unlock()
+	select {
+	case <-returned:
+	case <-attempt.Done():
+	case <-ctx.Done():
+	}
+	return cmp.Or(attempt.Check(), context.Cause(ctx), error(errEnded))
+}
+
+// watch is called when no wait of the run may go on. It reports whether it has ended the attempt. The rehearsal may be nil.
+func (h *rehearsal) watch(r *Run) bool {
+	if h == nil {
+		return false
+	}
+	if h.stalled.Reset(h.stallAfter); h.unordered != nil {
+		h.unordered.Stop()
+	}
+	if !r.waitsInVain() {
+		return false
+	}
+	usedUp := !r.beforeFrontier() && r.replay.Count(replay.Held, replay.Ready) == 0
+	switch {
+	case r.replay.Unordered() && !usedUp: // nothing shows that foreign threads are idle
+		h.unordered = time.AfterFunc(2*patience, func() { h.interrupt(h.standsStill) })
+	case r.replay.Unordered(), r.code() == replay.Idle, r.code() == replay.IdleForNow && usedUp:
+		h.standsStill(r)
+		r.halt(replay.ErrAgain)
+		return true
+	case r.host != nil:
+		r.askIdle()
+	}
+	return false
+}
+
+// waitsInVain reports whether a rehearsed run waits, and has no end to come. Component.mu is held.
+func (r *Run) waitsInVain() bool {
+	end, _ := r.replay.HeldUp()
+	needsNoResult := end != nil && (end.How == replay.Abandoned || end.How == replay.Failed || end.How == replay.Canceled && r.attempt.e.canceled() != nil)
+	return r.replay.Count(replay.Working) > 0 && r.replay.Count(replay.Looking, replay.Polling) == 0 && !needsNoResult
+}
+
+// interrupt ends the attempt from outside, after a call of decide. Component.mu is not held.
+func (h *rehearsal) interrupt(decide func(*Run)) {
+	h.c.mu.Lock()
+	defer h.c.mu.Unlock()
+	if e := h.c.find(h.delivery.Request); e != nil && e.inv.Load() != nil {
+		r := e.inv.Load().run
+		decide(r)
+		r.halt(replay.ErrAgain)
+		r.advance()
+	}
+}

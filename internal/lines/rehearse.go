@@ -1,0 +1,61 @@
+package lines
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fit"
+)
+
+// abilityRehearse has the op rehearse, and the members rehearsal and sample of a check.
+const abilityRehearse = "rehearse"
+
+// rehearsal has the runs of one request. They are like any others for the application, but have the code that it has named.
+type rehearsal struct {
+	number int64
+	slots  *slots
+}
+
+// release returns the types of a check or a rehearse. It leaves out the workflows that the application cannot run.
+func (l *link) release(m *Message) (*fit.Release, error) {
+	of := &rehearsal{number: m.Rehearsal, slots: newSlots(defaultRuns)}
+	var types []*dispatch.Type
+	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
+		t, err := l.typeOf(name, m.Types[name])
+		if err != nil {
+			return nil, err
+		}
+		t.New = func(id string) dispatch.Instance {
+			return &instance{l: l, typ: m.Types[name], actor: engine.Actor{Type: name, ID: id}, number: l.numbers.Add(1), rehearsal: of}
+		}
+		if m.Rehearsal != 0 && !slices.Contains(m.Without, name) {
+			types = append(types, t)
+		}
+	}
+	sample, err := fit.ParseSample(m.Sample)
+	return &fit.Release{Code: l.client.Rehearser(types), Sample: sample, Ignore: m.Ignore}, err
+}
+
+func (l *link) rehearse(m *Message) (waiter, error) {
+	release, err := l.release(m)
+	return func(ctx context.Context) (_ *engine.Outcome, err error) {
+		var found *fit.Rehearsal
+		if m.File != nil {
+			found, err = release.RehearseFile(ctx, []byte(*m.File))
+		} else {
+			found, err = release.Rehearse(ctx, l.client.Session().Operator())
+		}
+		return valued(found), err
+	}, err
+}
+
+// slots returns the bound on the runs of the instance. A rehearsal takes no slots from hosted methods.
+func (i *instance) slots() *slots {
+	if i.rehearsal != nil {
+		return i.rehearsal.slots
+	}
+	return i.l.slots
+}

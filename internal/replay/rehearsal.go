@@ -1,0 +1,85 @@
+package replay
+
+import (
+	"slices"
+	"strings"
+)
+
+// This file has what a rehearsal asks: a replay that begins no step, and only says what the run would do.
+
+// Before returns the step of the next recorded event, or nil if the replay has used up the trail.
+func (r *Run) Before() *Step {
+	if e := r.ahead(); e != nil {
+		return e.step
+	}
+	return nil
+}
+
+// HeldUp reports whether an open wait keeps the replay from its frontier. It returns the recorded end of that wait, or nil
+// for an added step.
+func (r *Run) HeldUp() (recorded *End, held bool) {
+	if w := head(&r.replayed); w != nil && r.inPlace == 0 {
+		return w.Recorded(), true
+	}
+	return nil, r.inPlace > 0
+}
+
+// Borrowed returns the first other input with which a run that is not checked has gone on, or nil.
+func (r *Run) Borrowed() *Conflict { return r.report }
+
+// Skipped returns the first recorded effect that the code has not reached, or nil. It is called after Finish. It leaves out
+// the effects that have followed a refusal which was then renewed (KeptAtRetry), since unchanged code may skip those too.
+func (r *Run) Skipped() *Conflict {
+	renewed := map[*Step]bool{} // at this place of the trail
+	for _, e := range r.trail {
+		switch {
+		case e.isSkippedEffect() && len(renewed) == 0:
+			return &Conflict{Step: e.step, Reason: NotReached}
+		case e.end == nil:
+		case slices.Contains(e.step.ends, e):
+			delete(renewed, e.step)
+		case e.end.isRefusal():
+			renewed[e.step] = true
+		}
+	}
+	return nil
+}
+
+// Summary says what differs, in words that are the same for all runs.
+func (c *Conflict) Summary() string {
+	switch c.Reason {
+	case NotReached:
+		return "the code no longer reaches it"
+	case GivenUp:
+		return "the code no longer waits for it"
+	}
+	return "the input differs"
+}
+
+// IsNew reports whether the trail of the earlier attempts lacks the step.
+func (s *Step) IsNew() bool { return s.begin == nil }
+
+// IsNamed reports whether the code has chosen the step's name, or its actor.
+func (s *Step) IsNamed() bool {
+	return s.Kind != Read && s.Kind != All && s.Kind != AllDelegates && s.Kind != Any
+}
+
+// Postpone keeps the replay from waiting for an added step. It is called before Open.
+func (s *Step) Postpone() { s.added = false }
+
+// CommonName returns the name that a step, which may be nil, has in all runs: "Stock.Take" for a call of Stock/17.
+func (s *Step) CommonName() string {
+	if s == nil {
+		return ""
+	}
+	switch s.Kind {
+	case Action, ActionWithInput, Delegate, Sleep, Question:
+		return s.Name
+	case Call, ReadOnlyCall, Tell, Offer, Schedule:
+		if slash, dot := strings.IndexByte(s.Name, '/'), strings.LastIndexByte(s.Name, '.'); 0 <= slash && slash < dot {
+			return s.Name[:slash] + s.Name[dot:]
+		}
+		return s.Name
+	}
+	return s.Kind.String()
+}

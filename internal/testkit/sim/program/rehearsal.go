@@ -1,0 +1,81 @@
+package program
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fit"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
+)
+
+// This file rehearses the open and parked runs of a program on its unchanged scripts. Each run must go on, and nothing may happen.
+
+// rehearseEvery is the number of steps of the schedule between two rehearsals.
+const rehearseEvery = 29
+
+// scriptFails is the error of a rehearsed script that passes an error on.
+const scriptFails = "the script passes an error on"
+
+// rehearse is called while all goroutines wait.
+func (w *world) rehearse() error {
+	if w.res.Steps < w.nextRehearsal {
+		return nil
+	}
+	w.nextRehearsal = w.res.Steps + rehearseEvery
+	var code dispatch.Config
+	for _, t := range w.p.Types {
+		hosted := (&component{life: w.life}).host(t)
+		hosted.New = func(id string) dispatch.Instance {
+			return rehearsed{newInstance(nil, engine.Actor{Type: t.Name, ID: id}), w}
+		}
+		code.Types = append(code.Types, hosted)
+	}
+	release, last := fit.Release{Code: dispatch.NewRehearser(code)}, w.life.checker.Last()
+	found, err := release.Rehearse(context.Background(), w.life.checker.Operator())
+	if err != nil {
+		return err
+	}
+	for _, v := range found.Verdicts {
+		failsAgain := v.Parked && v.Forecast == string(dispatch.Fails) && v.Detail == scriptFails // at its frontier, for a final refusal
+		if w.res.Rehearsed += v.Count; v.Forecast != string(dispatch.GoesOn) && !failsAgain {
+			return fmt.Errorf("a rehearsal: the unchanged code gives %+v", v)
+		}
+	}
+	if w.life.checker.Last() != last {
+		return fmt.Errorf("a rehearsal: the engine has written behind the record %d", last)
+	}
+	return nil
+}
+
+// rehearsed is a run in a rehearsal. Its script has a world of its own, so that the checks of the real one do not see the attempt.
+type rehearsed struct {
+	*instance
+	real *world
+}
+
+// Invoke implements dispatch.Instance.
+func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) dispatch.Result {
+	w := newWorld(i.real.p, &Result{Exempted: map[Exemption]int{}})
+	i.c = &component{Component: try.Component(), life: &life{w: w, at: func(sim.Point) error { return nil }}}
+	i.c.gone.Store(true)
+	n := scriptOf(try.Request())
+	r := &run{try: try, inst: i.instance, w: w, script: &w.p.Scripts[n], stamp: stamp{Key: stepKey(try.ID(), try.Step()), Script: n}}
+	w.begins(r)
+	i.real.mu.Lock()
+	if v := i.real.invocations[r.invocation.id]; v != nil {
+		r.invocation.name = v.name // the inputs of its actions have it
+	}
+	i.real.mu.Unlock()
+	res := r.doActs()
+	switch {
+	case len(w.bank.requests) > 0:
+		i.real.fail("a rehearsal: %s has begun an action", r.text())
+	case res != nil && res.Failure != nil:
+		return failed(scriptFails)
+	case res != nil:
+		return *res
+	}
+	return dispatch.Result{}
+}

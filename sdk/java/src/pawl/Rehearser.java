@@ -1,0 +1,67 @@
+package pawl;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Lets the engine replay the runs of workflows on the code of this process, without any effect. */
+final class Rehearser {
+  private static final AtomicLong NUMBERS = new AtomicLong();
+
+  private Rehearser() {}
+
+  static List<Hosted> code(Actor.Factory factory, Collection<Class<? extends Actor>> classes) {
+    return classes.stream().map(c -> Hosted.of(c, factory)).toList();
+  }
+
+  static Rehearsal ofEngine(List<Hosted> code, int sample, List<String> ignore) {
+    return rehearse(App.link(), code, Message.of("rehearse").with("sample", Integer.toString(sample)).with("ignore", ignore));
+  }
+
+  /** Replays a saved run beside an empty engine. */
+  static Rehearsal ofFile(List<Hosted> code, Path file, List<String> ignore) throws IOException {
+    Message request = Message.of("rehearse").with("file", Files.readString(file)).with("ignore", ignore);
+    Path directory = Files.createTempDirectory("pawl-");
+    var link = new Link(() -> Dialer.child(List.of(), Map.of("PAWL_ENGINE", directory.toString(), "PAWL_OUTBOX", "")), new Options());
+    link.start();
+    try {
+      return rehearse(link, code, request);
+    } finally {
+      link.leave(App.GRACE);
+      link.closed.join();
+      try (var files = Files.walk(directory)) {
+        files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+      }
+    }
+  }
+
+  private static Rehearsal rehearse(Link link, List<Hosted> code, Message request) {
+    link.need("rehearse");
+    return requestWithCode(link, code, request, Rehearsal.class);
+  }
+
+  /** Returns the answer to a request that describes types. The engine may meanwhile run the workflows that have a factory. */
+  static <T> T requestWithCode(Link link, List<? extends Layout> layouts, Message request, Class<T> answer) {
+    var types = new Message();
+    var code = new HashMap<String, Hosted>();
+    var without = new ArrayList<String>();
+    for (var layout : layouts) {
+      types.with(layout.type.name, layout.description);
+      if (layout instanceof Hosted hosted) code.put(layout.type.name, hosted);
+      else without.add(layout.type.name);
+    }
+    long number = NUMBERS.incrementAndGet();
+    link.rehearsals.put(number, code);
+    T found = link.request(request.with("types", types).with("rehearsal", number).with("without", without), null).value(Codec.of(answer), null);
+    link.rehearsals.remove(number); // after an interrupt, further runs may come
+    return found;
+  }
+}

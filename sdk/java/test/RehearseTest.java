@@ -1,0 +1,94 @@
+import static org.junit.jupiter.api.Assertions.*;
+import static pawl.Pawl.*;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import pawl.*;
+
+/** A next release is rehearsed on open runs, while the present release hosts them. */
+@Timeout(300)
+class RehearseTest {
+  static final AtomicInteger EFFECTS = new AtomicInteger();
+  static final Semaphore ASKED = new Semaphore(0);
+
+  @TempDir Path data;
+
+  @Checked
+  @Name("order")
+  static class Present extends Workflow {
+    public void run(int item) {
+      actOn("charge", (cents, key) -> EFFECTS.incrementAndGet(), 100 * item);
+      var go = ask("go", Boolean.class, item, Duration.ofDays(1));
+      ASKED.release();
+      go.await();
+    }
+  }
+
+  @Checked
+  @Name("order")
+  static class Changed extends Workflow {
+    public void run(int item) {
+      if (item == 2) actOn("audit", (what, key) -> EFFECTS.incrementAndGet(), item);
+      actOn("charge", (cents, key) -> EFFECTS.incrementAndGet(), Math.min(100 * item, 250));
+      receive("go", Boolean.class);
+    }
+  }
+
+  @Name("order")
+  static class Injected extends Workflow {
+    private final transient Runnable service;
+
+    Injected(Runnable service) { this.service = service; }
+
+    public void run(int item) { service.run(); }
+  }
+
+  @BeforeEach
+  void openRuns() throws InterruptedException {
+    close(Duration.ofMillis(1));
+    connect(new Options().engine("local:" + data + "?durability=process"));
+    serve(Present.class);
+    ASKED.drainPermits();
+    for (int item = 0; item < 4; item++) ref(Present.class, "" + item).start(Present::run, item);
+    ASKED.acquire(4);
+    EFFECTS.set(0);
+  }
+
+  @AfterEach
+  void nothingHasHappened() {
+    close(Duration.ofMillis(1));
+    assertEquals(0, EFFECTS.get());
+  }
+
+  @Test
+  void checkCountsTheRunsByVerdict() {
+    assertEquals(List.of(), check(List.of(Present.class)));
+    assertEquals("order: 2 go on; 1 would run the new step \"audit\"; 1 would park at \"charge\": the input differs",
+        rehearse(Actor.Factory.PLAIN, List.of(Changed.class), 0).summary());
+    assertLinesMatch(List.of(".*order/3: .* input 250, and is recorded with the input 300.*"), check(List.of(Changed.class), "order.audit"));
+    assertEquals(1, rehearse(Actor.Factory.PLAIN, List.of(Present.class), 3).omitted());
+  }
+
+  @Test
+  void aWorkflowWithServicesIsRehearsedOnlyWithAFactory() {
+    assertEquals(List.of(), check(List.of(Injected.class)));
+    assertLinesMatch(List.of(".*4 would go on with a difference at \"charge\".*"), check(type -> new Injected(() -> {}), List.of(Injected.class)));
+  }
+
+  @Test
+  void aSavedRunNeedsNoEngine() throws Exception {
+    Path file = data.resolve("run.json");
+    assertEquals(0, new ProcessBuilder(System.getenv("PAWL_BIN"), "--engine", data.toString(), "invocations", "save", "order/3", file.toString()).start().waitFor());
+    close(Duration.ofMillis(1));
+    assertEquals("goes_on", rehearse(Actor.Factory.PLAIN, List.of(Present.class), file).verdicts().get(0).forecast());
+    assertEquals("charge", rehearse(Actor.Factory.PLAIN, List.of(Changed.class), file).verdicts().get(0).step());
+  }
+}

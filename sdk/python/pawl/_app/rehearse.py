@@ -1,0 +1,91 @@
+"""Replays the runs of workflows on the code of this process, without any effect."""
+
+import contextlib
+import itertools
+import os
+import tempfile
+from collections.abc import Generator, Sequence
+from dataclasses import dataclass, fields
+from pathlib import Path
+from typing import Any, Literal
+
+from .._calls.actor import Actor
+from .._calls.link import Link
+from .._calls.process import link
+from .._calls.workflow import Workflow
+from .._running.method import WORKFLOW
+from .._running.state import Type
+from .._running.waiting import block
+from .._running.wakers import watch_pools
+from .._wire.messages import Message
+from .._wire.transport import child
+
+_numbers = itertools.count(1)
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """Counts the runs of a workflow that would do the same."""
+
+    workflow: str
+    forecast: Literal["goes_on", "new_step", "differs", "parks", "fails", "stalls", "unknown"]
+    parked: bool  # the runs are parked, and would do this after a resume
+    added: list[str]  # the new steps that they would run before their frontier
+    step: str  # the step that differs, or else the last step before an error
+    reason: str
+    count: int
+    example: str  # the id of one of the runs
+    detail: str  # the two inputs or the error of that run
+
+
+@dataclass(frozen=True)
+class Rehearsal:
+    """Says what the runs of workflows would do on this code."""
+
+    summary: str  # a line for each workflow with runs
+    misfits: list[str]  # the sentences that `check` would return
+    verdicts: list[Verdict]
+    omitted: int  # the runs that were not replayed, such as those outside of the sample
+
+
+def rehearse(
+    *classes: "type[Actor] | Workflow[..., Any]", sample: int = 0, file: "str | os.PathLike[str] | None" = None, ignore: Sequence[str] = ()
+) -> Rehearsal:
+    """Replays the open and parked runs of these workflows up to their frontier. No action begins, and no run changes.
+
+    sample: at most so many open runs of each workflow, and as many parked ones. Default: all.
+    file: one from `pawl invocations save`. Only its run is replayed, and the application's engine is not used.
+    ignore: workflows ("order") and steps ("order.audit") that were changed on purpose.
+    """
+    request: Message = {"op": "rehearse", "sample": str(sample), "ignore": list(ignore)}
+    if file is not None:
+        request["file"] = Path(file).read_text("utf-8", "replace")
+    with contextlib.nullcontext(link()) if file is None else _temporary_link() as own:
+        own.need("rehearse")
+        found = request_with_code(own, [Type(cls) for cls in classes], request)
+    verdicts = [Verdict(**{f.name: v[f.name] for f in fields(Verdict)}) for v in found["verdicts"]]
+    return Rehearsal(found["summary"], found["misfits"], verdicts, found["omitted"])
+
+
+def request_with_code(own: Link, types: list[Type], request: Message) -> Any:
+    """Returns the answer to a request that describes types. The engine may run their workflows meanwhile."""
+    if any(WORKFLOW in t.methods for t in types):
+        watch_pools()
+    own.rehearsals[number := next(_numbers)] = {t.name: t for t in types}
+    described = request | {"types": {t.name: t.description for t in types}, "rehearsal": number}
+    found = block(own.request(described), f"await asyncio.to_thread(pawl.{request['op']}, ...)")["value"]
+    del own.rehearsals[number]  # after an interrupt, further runs may come
+    return found
+
+
+@contextlib.contextmanager
+def _temporary_link() -> Generator[Link, None, None]:
+    """Yields a link to an empty engine."""
+    with tempfile.TemporaryDirectory(prefix="pawl-", ignore_cleanup_errors=True) as directory:
+        own = Link(lambda: child([], PAWL_ENGINE=directory, PAWL_OUTBOX=""))
+        own.start()
+        try:
+            yield own
+        finally:
+            own.leave(0)
+            own.closed.wait()

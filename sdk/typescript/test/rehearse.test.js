@@ -1,0 +1,49 @@
+// A next release is rehearsed on open runs, while the present release hosts them.
+
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import * as pawl from 'pawl'
+
+const dir = mkdtempSync(join(tmpdir(), 'pawl'))
+let effects = 0
+let asked
+
+const release = ({ audited, most = Infinity }) => pawl.workflow('order', async item => {
+  if (item === audited) await pawl.actOn('audit', () => ++effects, item)
+  await Promise.all([pawl.actOn('charge', () => ++effects, Math.min(100 * item, most)), pawl.actOn('reserve', () => ++effects, item)])
+  const go = await pawl.ask('go', item)
+  asked()
+  await go.wait()
+  await pawl.actOn('ship', () => ++effects, item)
+}, { checked: true })
+
+const [present, changed] = [release({}), release({ audited: 2, most: 250 })]
+
+before(async () => {
+  pawl.connect({ engine: `local:${dir}?durability=process` })
+  await pawl.serve(present)
+  for (let item = 0; item < 4; item++) await Promise.all([new Promise(resolve => (asked = resolve)), pawl.start(present.ref(`${item}`), item)])
+})
+after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
+
+test('check counts the runs by verdict', async () => {
+  assert.deepEqual(await pawl.check([present]), [])
+  assert.equal((await pawl.rehearse([changed])).summary, 'order: 2 go on; 1 would run the new step "audit"; 1 would park at "charge": the input differs')
+  assert.match((await pawl.check([changed], { ignore: ['order.audit'] })).join('\n'), /^.*order\/3: .* input 250, and is recorded with the input 300.*$/)
+  assert.equal((await pawl.rehearse([present], { sample: 3 })).omitted, 1)
+  assert.equal(effects, 8)
+})
+
+test('a saved run needs no engine', async () => {
+  const file = join(dir, 'run.json')
+  execFileSync(process.env.PAWL_BIN, ['--engine', dir, 'invocations', 'save', 'order/3', file], { stdio: 'pipe' })
+  await pawl.close()
+  assert.equal((await pawl.rehearse([present], { file })).verdicts[0].forecast, 'goes_on')
+  assert.equal((await pawl.rehearse([changed], { file })).verdicts[0].step, 'charge')
+  await assert.rejects(pawl.rehearse([pawl.workflow('other', () => {})], { file }), /one of the workflow "order"/)
+  assert.equal(effects, 8)
+})
