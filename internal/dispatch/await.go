@@ -91,8 +91,7 @@ func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
 	case len(j.Parts) == 1 && !j.Parts[0].IsDelegate():
 		step = j.Parts[0].step
 	default:
-		kind := j.kind()
-		n, err := r.beginNote(kind, engine.Derive(kind.String(), slices.Sorted(slices.Values(j.ids()))...).String(), nil)
+		n, err := r.beginNote(j.kind(), r.nameOfWait(j), nil)
 		if err != nil {
 			return nil, err
 		}
@@ -101,6 +100,33 @@ func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
 	r.groupDelegates(w)
 	w.Handover = r.open(step, w.leave)
 	return w, nil
+}
+
+// nameOfWait derives the name of a wait for several from the ids of its parts. A resume gives an expired question a new id.
+// If that question has lost the wait, the wait keeps its name, and so its winner and its place in the trail.
+func (r *Run) nameOfWait(j *Join) string {
+	kind, ids := j.kind().String(), j.ids()
+	name := engine.Derive(kind, slices.Sorted(slices.Values(ids))...).String()
+	if j.All {
+		return name
+	}
+	first := slices.Clone(ids)
+	for i, q := range j.Parts {
+		if q.step.Kind == replay.Question {
+			first[i] = q.step.FirstID(r.c.session.Origin(), r.attempt.req).String()
+		}
+	}
+	if slices.Equal(first, ids) {
+		return name
+	}
+	former := engine.Derive(kind, slices.Sorted(slices.Values(first))...).String()
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	h := r.attempt.e.history
+	if m := h.find(r.idOf(kind, former)); m != nil && m.Result != nil && slices.Contains(ids, string(m.Result.Value)) && h.find(r.idOf(kind, name)) == nil {
+		return former
+	}
+	return name
 }
 
 func (j *Join) kind() replay.Kind {
