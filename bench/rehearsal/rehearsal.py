@@ -50,7 +50,9 @@ def measure(runs: int) -> None:
         os.wait()  # the engine's CPU time counts when its process has ended
     user, system, engine_user, engine_system, _ = (now - then for now, then in zip(os.times(), before, strict=True))
     assert [(v.forecast, v.count) for v in found.verdicts] == [("goes_on", runs)], found.summary
-    print(f"{found.summary}: {took:.1f} s; CPU: {user + system:.1f} s in Python, {engine_user + engine_system:.1f} s in the engine")
+    print(
+        f"{found.summary}: {took:.1f} s; CPU: {user + system:.1f} s in Python, {engine_user + engine_system:.1f} s in the engine"
+    )
 
 
 def main(runs: str = "10000", phase: str = "") -> None:

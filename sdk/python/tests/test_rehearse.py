@@ -74,7 +74,10 @@ class Rehearse(unittest.TestCase):
         (misfit,) = pawl.check(Prices, release(changed), ignore=["order.audit"])
         self.assertRegex(misfit, "order/3: .* input 250, and is recorded with the input 300")
         self.assertEqual(pawl.rehearse(release(present), sample=3).omitted, 1)
-        with mock.patch.dict(os.environ, PAWL_CHECK_SAMPLE="some"), self.assertRaisesRegex(pawl.PawlError, "a number of runs"):
+        with (
+            mock.patch.dict(os.environ, PAWL_CHECK_SAMPLE="some"),
+            self.assertRaisesRegex(pawl.PawlError, "a number of runs"),
+        ):
             pawl.check(release(present))
 
     def test_a_timer_beside_the_last_wait_is_not_waited_for(self) -> None:
@@ -88,10 +91,16 @@ class Rehearse(unittest.TestCase):
             raise KeyError(Prices.ref("eu").of(item))
 
         file = os.path.join(self.data, "run.json")
-        subprocess.run([os.environ["PAWL_BIN"], "--engine", self.data, "invocations", "save", "order/3", file], check=True, capture_output=True)
+        subprocess.run(
+            [os.environ["PAWL_BIN"], "--engine", self.data, "invocations", "save", "order/3", file],
+            check=True,
+            capture_output=True,
+        )
         pawl.close()
         verdicts = [pawl.rehearse(release(code), file=file).verdicts[0] for code in (present, changed, broken)]
-        self.assertEqual([(v.forecast, v.step) for v in verdicts], [("goes_on", ""), ("parks", "charge"), ("parks", "Prices.of")])
+        self.assertEqual(
+            [(v.forecast, v.step) for v in verdicts], [("goes_on", ""), ("parks", "charge"), ("parks", "Prices.of")]
+        )
         self.assertIn("KeyError: 300", verdicts[2].detail)
         with self.assertRaisesRegex(pawl.PawlError, "not one of pawl invocations save"):
             pawl.rehearse(release(present), file=__file__)

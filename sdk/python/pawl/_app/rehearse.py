@@ -49,7 +49,10 @@ class Rehearsal:
 
 
 def rehearse(
-    *classes: "type[Actor] | Workflow[..., Any]", sample: int = 0, file: "str | os.PathLike[str] | None" = None, ignore: Sequence[str] = ()
+    *classes: "type[Actor] | Workflow[..., Any]",
+    sample: int = 0,
+    file: "str | os.PathLike[str] | None" = None,
+    ignore: Sequence[str] = (),
 ) -> Rehearsal:
     """Replays the open and parked runs of these workflows up to their frontier. No action begins, and no run changes.
 
