@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/pb33f/libopenapi/datamodel"
+	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
