@@ -209,6 +209,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{204, "POST", "/v1/workflows/{type}/{id}/offers/{name}", "/v1/workflows/echo/b/offers/paid", `{"input":1,"value":2}`},
 		{200, "GET", inv + "/outcome", "/v1/invocations/echo%2Fa/outcome?wait=1m", ""},
 		{200, "GET", inv + "/steps", "/v1/invocations/echo%2Fa/steps", ""},
+		{200, "POST", "/v1/invocations:redo", "/v1/invocations:redo", `{"ids": ["echo/a"], "dry_run": true}`},
 		{200, "POST", "/v1/invocations", "/v1/invocations", `{"type": "Box", "id": "a", "method": "Add", "input": 1}`},
 		{202, "POST", "/v1/invocations", "/v1/invocations", `{"type": "Box", "id": "a", "method": "Add", "input": 1, "verb": "tell"}`},
 		{200, "GET", "/v1/invocations", "/v1/invocations?limit=2&type=Box", ""},
