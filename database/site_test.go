@@ -205,8 +205,11 @@ func (s site) until(condition string) {
 
 func (s site) eventually(condition string, holds func() bool) {
 	s.Helper()
-	for began := time.Now(); !holds(); <-time.After(10*time.Millisecond + time.Since(began)/8) {
-		if time.Since(began) > rig.Patience {
+	late := time.After(rig.Patience)
+	for pause := 10 * time.Millisecond; !holds(); pause += pause / 8 {
+		select {
+		case <-time.After(pause):
+		case <-late:
 			s.Fatalf("%s does not become true", condition)
 		}
 	}

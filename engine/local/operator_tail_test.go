@@ -152,6 +152,7 @@ func TestEveryOpIsTold(t *testing.T) {
 			w.Progress(record.OpWorkflow, &record.ProgressOp{Workflow: record.SleepBegins})
 		},
 		"wake":    func(w *record.Encoder) { w.Progress(record.OpWorkflow, &record.ProgressOp{Workflow: record.SleepEnds}) },
+		"redo":    func(w *record.Encoder) { w.Progress(record.OpWorkflow, &record.ProgressOp{Workflow: record.Redoes}) },
 		"suspend": func(w *record.Encoder) { w.Progress(record.OpWorkflow, &record.ProgressOp{Workflow: record.Suspends}) },
 		"try now": func(w *record.Encoder) { w.Progress(record.OpResult, &record.ProgressOp{Kind: record.TriesNow}) },
 	} {

@@ -123,7 +123,9 @@ func (w *Awaiting) noteFailedDelegates() {
 			joins = append(joins, q.join)
 		}
 	}
-	if joins = slices.Compact(joins); joins != nil {
+	if joins = slices.Compact(joins); joins != nil && w.end.How == replay.Refused { // a question has expired too
+		w.end.Also = append(w.end.Also, joins...)
+	} else if joins != nil {
 		w.end.How, w.end.Refusal, w.end.Also = replay.Refused, joins[0], joins[1:]
 	}
 }

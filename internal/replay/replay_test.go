@@ -76,3 +76,13 @@ func FuzzLoad(f *testing.F) {
 		}
 	})
 }
+
+func TestParsedValuesAreNoSteps(t *testing.T) {
+	r, _ := Load(func(engine.ID) *engine.Outcome { return nil })
+	for i := range 2*engine.ProgressLimit + 2 {
+		_, err := r.Begin([]Kind{Read, Question}[i%2], "bid", Input{})
+		if (err != nil) != (i > 2*engine.ProgressLimit) {
+			t.Fatalf("step %d: %v", i, err)
+		}
+	}
+}

@@ -96,6 +96,7 @@ type records struct {
 	names  map[nameKey]*name
 	begun  int // counts the steps of the attempt, apart from delegates and joins
 	joins  int // counts the first waits for delegates, so that each of engine.DelegateLimit can have its own
+	reads  int // counts the first reads, so that an SDK can record what it has parsed from the input and from each result
 	last   *Step
 	loans  []*Conflict // that are not settled
 	report *Conflict
@@ -134,9 +135,12 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 	if anonymous && n != nil && n.open > 0 && r.Unordered() {
 		return nil, ErrAmbiguous
 	}
-	if kind == AllDelegates && r.joins < engine.DelegateLimit {
+	switch {
+	case kind == AllDelegates && r.joins < engine.DelegateLimit:
 		r.joins++
-	} else if kind != Delegate {
+	case kind == Read && r.reads <= engine.ProgressLimit:
+		r.reads++
+	case kind != Delegate:
 		if r.begun++; r.begun > engine.ProgressLimit {
 			return nil, ErrTooMany
 		}

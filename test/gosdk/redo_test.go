@@ -145,15 +145,15 @@ func TestRedo(t *testing.T) {
 		checked                          bool
 		reports                          int
 	}{
-		"a refusal":              {script: "pack ship", bug: "refuses ship", from: "ship", plan: "ship:again", effects: "pack ship"},
-		"no step is named":       {script: "pack ship", bug: "refuses ship", plan: "ship:again", effects: "pack ship"},
-		"a refunded charge":      {script: "pack +pay ship", bug: "refuses ship", from: "ship", plan: "pay:was_undone ship:again", effects: "pack pay ship"},
-		"a panic that fails":     {script: "+pay ship", bug: "panics after ship", from: "ship", plan: "pay:was_undone ship:same_key", effects: "pay ship"},
-		"a panic that parks":     {script: "+pay ship", bug: "panics after ship", from: "ship", plan: "ship:same_key", effects: "pay ship", checked: true},
-		"an action that retries": {script: "+pay ship", bug: "loses ship", from: "pay", plan: "pay:undo ship:same_key", effects: "pay ship", checked: true},
-		"a wrong result":         {script: "+pay +ship nap", bug: "garbles ship", from: "ship", plan: "ship:undo nap:again", effects: "pay ship", checked: true},
-		"an effect without undo": {script: "mail nap", bug: "garbles mail", from: "mail", plan: "mail:report nap:again", effects: "mail mail", reports: 1},
-		"an answer":              {script: "+pay ?ok ship", bug: "refuses ship", from: "ship", plan: "pay:was_undone ok:keeps_answer ship:again", effects: "pay ship"},
+		"a refusal":                  {script: "pack ship", bug: "refuses ship", from: "ship", plan: "ship:again", effects: "pack ship"},
+		"no step is named":           {script: "pack ship", bug: "refuses ship", plan: "ship:again", effects: "pack ship"},
+		"a refunded charge":          {script: "pack +pay ship", bug: "refuses ship", from: "ship", plan: "pay:was_undone ship:again", effects: "pack pay ship"},
+		"a panic that fails":         {script: "+pay ship", bug: "panics after ship", from: "ship", plan: "pay:was_undone ship:same_key", effects: "pay ship"},
+		"a panic that parks":         {script: "+pay ship", bug: "panics after ship", from: "ship", plan: "ship:same_key", effects: "pay ship", checked: true},
+		"an action that retries":     {script: "+pay ship", bug: "loses ship", from: "pay", plan: "pay:undo ship:same_key", effects: "pay ship", checked: true},
+		"a wrong result":             {script: "+pay +ship nap", bug: "garbles ship", from: "ship", plan: "ship:undo nap:again", effects: "pay ship", checked: true},
+		"an effect without undo":     {script: "mail nap", bug: "garbles mail", from: "mail", plan: "mail:report nap:again", effects: "mail mail", reports: 1},
+		"an answer":                  {script: "+pay ?ok ship", bug: "refuses ship", from: "ship", plan: "pay:was_undone ok:keeps_answer ship:again", effects: "pay ship"},
 		"an event after the failure": {script: "+pay ship ?ok", bug: "refuses ship", from: "ship", plan: "pay:was_undone ship:again", effects: "pay ship"},
 		"a child that has failed": {
 			script: "pack child", bug: "garbles label", from: "label", plan: "child:goes_on (label:was_undone)", effects: "box label pack", checked: true,

@@ -230,7 +230,9 @@ func TestRunsAsAMonitorSeesThem(t *testing.T) {
 		wantNoError(w, w.Admin().Pause(w.Context(), "flow", "overdue"))
 		w.Advance(day)
 		for _, c := range []struct{ path, want string }{
-			{"/metrics", "pawl_runs_sleeping 1\n"}, {"/metrics", "pawl_runs_waiting 1\n"}, {"/metrics", "pawl_runs_overdue 1\n"},
+			{"/metrics", "pawl_runs_sleeping 1\n"},
+			{"/metrics", "pawl_runs_waiting 1\n"},
+			{"/metrics", "pawl_runs_overdue 1\n"},
 			{"/v1/invocations/flow%2Fwaits/steps", `"name":"mail"`},
 			{"/v1/invocations?at=paid", `"actor":"waits"`},
 			{"/v1/invocations?label=customer%3Dsecret", `"status":403`},

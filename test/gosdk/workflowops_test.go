@@ -68,6 +68,7 @@ func TestOperatorsAndARunInMemory(t *testing.T) {
 	}
 }
 
+//nolint:forbidigo // the sleeps are the mistake under test, and time is virtual
 func TestStalledRuns(t *testing.T) {
 	for why, hang := range map[string]func(context.Context){
 		`waits for nothing of Pawl's. Its last step is the call "tally/t.Add"`: func(context.Context) { time.Sleep(5 * time.Minute) },

@@ -15,6 +15,7 @@ func (g *generator) addCleanUp() {
 	}
 	rent := g.step(Rent, 0)
 	rent.Branches = [][]Step{slices.Insert(g.Steps, 1+g.random.IntN(len(g.Steps)/2), added[0]), added[1:]}
+	rent.Debt = g.Name + ".rent"
 	g.Steps = []Step{rent}
 }
 

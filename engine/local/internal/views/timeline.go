@@ -28,7 +28,7 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 		return nil, err
 	}
 	if !in.Request.IsRun() {
-		return nil, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New("it is no run of a workflow: its history shows what a method has done")}
+		return nil, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("it is no run of a workflow: its history shows what a method has done")}
 	}
 	if run == nil {
 		run, err = v.src.EndedRow(id)

@@ -112,6 +112,14 @@ func (c *cluster) until(done func() (bool, error)) error {
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
+		if c.w.p.Bank && c.operator != nil && time.Since(began) > clusterTime/2 { // a run waits for its parked child
+			if _, err := c.w.skipAll(); err != nil {
+				return err
+			}
+			if err := c.w.resume(-1); err != nil {
+				return err
+			}
+		}
 	}
 	if c.operator == nil {
 		return fmt.Errorf("the components have not joined after %v of virtual time", clusterTime)

@@ -66,7 +66,7 @@ func (w *world) checkViews() error {
 
 func (w *world) unlessKeeperEnds(err error) error {
 	if w.p.Keepers && engine.CodeOf(err) != "" {
-		return nil
+		return nil //nolint:nilerr // a view may fail while the keeper changes
 	}
 	return err
 }

@@ -124,7 +124,7 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 	case AwaitAll, AwaitAny:
 		return r.await(index, a)
 	case Read:
-		return r.read(index, a)
+		return r.read(index)
 	}
 	return r.act(index, a)
 }
@@ -173,7 +173,7 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 }
 
 // read does the act Read.
-func (r *run) read(index int, a Act) *dispatch.Result {
+func (r *run) read(index int) *dispatch.Result {
 	var o *engine.Outcome
 	call := dispatch.Call{To: r.helper(), Method: methodRead}
 	step, err := r.try.Run().Read(call)
