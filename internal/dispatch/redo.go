@@ -61,6 +61,7 @@ func (r *Run) sleepOnDisk(why string) error {
 		n++
 	}
 	id := r.idOf("undos", strconv.Itoa(n))
+	r.cutPage() // a timeline shows a sleep without a step only behind the last page
 	r.keepLater(&engine.Result{ID: id, Name: why, Note: engine.NoteSleep, Next: time.Now().Add(undoPatience << min(n, undoDoublings)).Round(0)})
 	r.beginSuspension()
 	r.suspendedFor = []engine.ID{id}

@@ -15,6 +15,7 @@ const (
 	undoneDoubt     Exemption = "undone doubt"
 	retryOfABatch   Exemption = "retry of a batch"
 	resumedAlone    Exemption = "resumed alone"
+	renewedAdds     Exemption = "renewed child"
 	sharedKeys      Exemption = "shared keys"
 	deferredLater   Exemption = "deferred later"
 	cancelOnItsWay  Exemption = "cancel on its way"
@@ -26,7 +27,7 @@ const (
 )
 
 var exemptions = []Exemption{
-	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
+	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone, renewedAdds,
 	sharedKeys, deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, lostEarlyBegin, untracedRestore,
 }
 
