@@ -153,6 +153,9 @@ func (w *Awaiting) waitFor(parts []*Question) *wait {
 			}
 		}
 	}
+	if len(x.joins) > 0 && x.sleeps != nil && x.poll.IsZero() && r.c.polls() { // a delegate may have ended during an earlier wait
+		x.poll = r.c.session.NewID()
+	}
 	return x
 }
 

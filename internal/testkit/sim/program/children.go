@@ -33,6 +33,9 @@ func WithChildren(p *Program) *Program {
 			}
 			switch acts = append(acts, a); {
 			case a.Verb == Delegate && r.IntN(3) == 0:
+				if p.Calm && s.Loops > 0 && p.inWorkflow(a.Script) { // the refusal of the next round would wait behind a child in memory
+					continue
+				}
 				acts = append(acts, Act{Verb: Nap, After: time.Duration(1 + r.Int64N(int64(time.Minute))), CleanUp: a.CleanUp})
 			case !branches && r.IntN(5) == 0:
 				acts = append(acts, Act{Verb: DropUndos})

@@ -136,6 +136,7 @@ func TestRareSeeds(t *testing.T) {
 		"a sleep ends beside a call, before a restore":      {program.WithHabits(program.RandomWorkflowTwin(1389)), program.RunTwins},
 		"a renewed delegate has never begun":                {withChildren(1523), program.Record},
 		"a renewed run asks again for a reported answer":    {withChildren(1943), program.Record},
+		"a child has ended before its wait with a timer":    {withEverything(program.RandomWorkflowTwin(1284)), program.RunTwins},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
