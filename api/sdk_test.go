@@ -55,6 +55,7 @@ func TestNamesInJava(t *testing.T) {
 var (
 	exportList  = regexp.MustCompile(`(?m)^export (?:type )?\{([^}]*)\}`)
 	declaration = regexp.MustCompile(`(?m)^export (?:declare )?(?:abstract )?(?:function|const|class|interface|type) (\w+)(.*\{\n(?:    .*\n)*)?`)
+	withOptions = regexp.MustCompile(`(?m)^export declare function (\w+).*\boptions\?: (\w+)`)
 	member      = regexp.MustCompile(`(?m)^    (?:(?:static|readonly|get|set) )*(\w+)\??[<(:]`)
 )
 
@@ -82,6 +83,11 @@ func TestNamesInTypeScript(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, text := range texts { // a function has its options as members, also if their type has a name
+		for _, f := range withOptions.FindAllStringSubmatch(text, -1) {
+			members[f[1]] = append(members[f[1]], members[f[2]]...)
+		}
 	}
 	var names []string
 	for entry, file := range map[string]string{"pawl": "dist/index.d.ts", "pawl/testing": "dist/testing.d.ts", "pawl/next": "dist/next.d.ts", "pawl/vercel-ai": "dist/vercel-ai.d.ts"} {

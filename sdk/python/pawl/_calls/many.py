@@ -42,7 +42,7 @@ def offer(
     if key is not None:
         m["key"] = text("a key", key)
     if or_start is not None:
-        if not isinstance(actor, WorkflowRef) or not isinstance(or_start, tuple):
+        if not isinstance(actor, WorkflowRef) or not issubclass(type(or_start), tuple):
             raise TypeError(
                 "or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))"
             )

@@ -16,7 +16,8 @@ _LATE = "a statement comes after the end of its transaction's code, and does not
 
 class Loan:
     def __init__(self, handle: Any) -> None:
-        self.handle, self.ended = handle, False
+        self.handle: Any = handle
+        self.ended = False
         self.refusal: Exception | None = None  # of a late statement
         self._lock: object = None
         psycopg = sys.modules.get("psycopg")
@@ -35,7 +36,7 @@ class Loan:
 
 
 @functools.cache
-def _guarded(base: Any) -> type:
+def _guarded(base: Any) -> type[Any]:
     """Returns a subclass whose objects share the state of a connection. Unlike a proxy, it also guards their cursors."""
 
     def wait(self: Any, *args: object, **kwargs: object) -> object:  # each exchange with the server goes through it
@@ -45,4 +46,7 @@ def _guarded(base: Any) -> type:
             raise loan.refusal
         return base.wait(self, *args, **kwargs)
 
-    return type(base.__name__, (base,), {"__slots__": ("pawl_loan",), "wait": wait, "__del__": lambda _: None})
+    def leave_open(self: object) -> None:
+        """The connection belongs to its pool."""
+
+    return type(base.__name__, (base,), {"__slots__": ("pawl_loan",), "wait": wait, "__del__": leave_open})

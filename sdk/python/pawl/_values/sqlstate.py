@@ -44,4 +44,7 @@ def _is_fatal(e: BaseException) -> bool:
 
 def class_of(e: BaseException) -> Class:
     state = state_of(e)
-    return next((name for name, prefixes in _PREFIXES.items() if state.startswith(prefixes)), "final")
+    for name, prefixes in _PREFIXES.items():
+        if state.startswith(prefixes):
+            return name
+    return "final"

@@ -13,7 +13,8 @@ import { ActionFault, PawlError } from '../wire/errors.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
 import { text, type Fn } from '../wire/messages.js'
 
-type Options = { isolation?: Isolation }
+/** The options of `database`. */
+export type DatabaseOptions = { isolation?: Isolation }
 
 const levels: Isolation[] = ['read committed', 'repeatable read', 'serializable']
 
@@ -93,12 +94,12 @@ function resultOf({ result }: KeyRow): unknown {
  * Makes the transactions of a pool of `pg` usable as actions: `const db = database(new pg.Pool())`. The database needs
  * the table that `pawl database schema` prints. Without an isolation level, transactions have that of the connection.
  */
-export function database<C extends PoolClient>(pool: Pool<C>, options?: Options): Database<C>
+export function database<C extends PoolClient>(pool: Pool<C>, options?: DatabaseOptions): Database<C>
 /** Does the same for Drizzle on a pool of `pg`. The code gets a transaction of Drizzle. */
-export function database<Tx>(orm: Drizzle<Tx>, options?: Options): Database<Tx>
+export function database<Tx>(orm: Drizzle<Tx>, options?: DatabaseOptions): Database<Tx>
 /** Does the same for Kysely or Prisma. The code gets a transaction of that library. */
-export function database<Tx>(orm: Kysely<Tx> | Prisma<Tx>, options?: Options): Database<Tx>
-export function database(source: object, { isolation }: Options = {}): Database<unknown> {
+export function database<Tx>(orm: Kysely<Tx> | Prisma<Tx>, options?: DatabaseOptions): Database<Tx>
+export function database(source: object, { isolation }: DatabaseOptions = {}): Database<unknown> {
   if (isolation !== undefined && !levels.includes(isolation)) throw new TypeError(`the isolation level is ${isolation}: use ${levels.join(', ')}`)
   return new Database(sourceOf(source), isolation)
 }
