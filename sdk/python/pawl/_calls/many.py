@@ -1,7 +1,7 @@
 """Answers that come early, and waits for many."""
 
 from collections.abc import Callable, Iterable
-from typing import Any, TypeVar, overload
+from typing import Any, TypeVar, cast, overload
 
 from .._running.context import maybe_running, running
 from .._running.method import Answer
@@ -42,7 +42,7 @@ def offer(
     if key is not None:
         m["key"] = text("a key", key)
     if or_start is not None:
-        if not isinstance(actor, WorkflowRef) or not issubclass(type(or_start), tuple):
+        if not isinstance(actor, WorkflowRef) or not isinstance(cast(object, or_start), tuple):
             raise TypeError(
                 "or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))"
             )
