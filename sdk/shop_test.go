@@ -52,7 +52,7 @@ func (s shop) keepsBooks(command string) {
 	s.exec(shopGates)
 	app, base := s.listen(command)
 	for i := range 40 {
-		customer := []string{"ann", "ann", "ann", "bob", "nobody"}[i%5] // the purchase of nobody is rolled back behind its tell
+		customer := []string{"ann", "ann", "ann", "bob", "nobody"}[i%5] // for the customer "nobody", the shop writes its outbox row and then rolls back
 		got := s.request("PUT", fmt.Sprintf("%s/purchases/%d?product=book&customer=%s", base, i, customer))
 		if (got == "202") == (customer == "nobody") || strings.HasPrefix(got, "5") {
 			s.Fatalf("the purchase of %s gets the answer %s", customer, got)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 )
 
-// Fate says what has become of the effect of a step when its run has ended.
+// Fate is the state of a step's effect after its run has ended: absent, standing or undone.
 type Fate uint8
 
 // The fates.

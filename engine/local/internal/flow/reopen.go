@@ -100,11 +100,7 @@ func (p *Pending) reopenTrail(undone map[engine.ID]bool) error {
 		return errors.New("an older release has run it, which has not recorded the order of its steps")
 	}
 	err := trail.Reopen(func(s *replay.Step) replay.Fate {
-		id := engine.ActionID(r.Keys(), r.Step, s.Unique)
-		if s.Kind == replay.Call {
-			id = engine.OnceID(r.Scope(), r.Step, s.Unique)
-		}
-		switch k := p.keptAs(id); {
+		switch k := p.keptAs(s.FirstID(0, r)); { // only questions depend on the origin
 		case k != nil && undone[k.ID]:
 			return replay.Undone
 		case k != nil && k.stands():

@@ -2,7 +2,6 @@ package flow
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -112,8 +111,8 @@ func (p *Pending) stepsWithoutTrail(known []Step) (list []Step) {
 func (p *Pending) delegatesByName() map[string]*Kept {
 	all := map[string]*Kept{}
 	for i := range p.Keeps {
-		var names []string
-		if k := &p.Keeps[i]; k.kind != keptDelegates || json.Unmarshal(k.Outcome.Value, &names) != nil {
+		names := p.Keeps[i].delegateNames()
+		if names == nil {
 			continue
 		}
 		join := &Kept{ID: replay.JoinID(p.Keeps[i].ID)}
