@@ -88,7 +88,7 @@ func (q *Question[T]) ID() string {
 
 // Wait waits for an answer that comes within seconds: the actor stays locked, and the method in
 // memory. It returns [ErrExpired], [ErrCanceled] or the cause of ctx if there is none. After a
-// [Tell], which leaves only when the method ends, it returns [ErrDeadlock].
+// [Tell], which is sent only when the method ends, it returns [ErrDeadlock].
 //
 // A [Workflow] waits on disk, for any time, and also for a [Timer] or a [Delegate].
 func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {

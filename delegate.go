@@ -20,7 +20,7 @@ import (
 //	}
 //	return pawl.OnAll(ctx, bills, (*Run).Billed)
 //
-// The delegates leave with the outcome of the method, all or none, and each runs once. The name comes back as
+// The delegates start when the method's outcome is recorded, all or none, and each runs once. The name comes back as
 // Result.Name. An error of a delegate is its answer, and is not parked; if its attempts are given up, the answer is
 // [ErrParked]. A cancel of the invocation reaches its delegates.
 //
@@ -28,7 +28,7 @@ import (
 // run continues page by page. An error of Delegate is returned by the wait, and by [Question.Err]. It is
 // [ErrDeadlock] for an actor that a caller of the method holds.
 //
-// A [Workflow] waits for its delegates with [Question.Wait], [All] or [Any], and they leave at its next wait of any kind.
+// A [Workflow] waits for its delegates with [Question.Wait], [All] or [Any], and they start at its next wait of any kind.
 // A delegate to a workflow starts the run; its answer is [ErrKeyReused] if the id has one already. A retry or a resume of the
 // workflow resumes a failed delegate, which repeats only its refused and undone steps.
 func Delegate[A, In, Out any](

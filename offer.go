@@ -31,7 +31,7 @@ import (
 // report with the code unused_event, and no later run takes the offer.
 //
 // Outside of methods, Offer returns when the offer is committed, or [ErrOverloaded] while [Limits] Pending offers are
-// unused. In a method the offer leaves with the outcome, like a tell; a step has at most 100.
+// unused. In a method the offer is sent with the outcome, like a tell; a step has at most 100.
 func Offer[A any](ctx context.Context, to Ref[A], name string, answer any, opts ...TellOption) error {
 	o, err := originOf(ctx)
 	if err != nil {

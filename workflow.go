@@ -31,7 +31,7 @@ import (
 // runs its deferred functions. When the wait is over, the function runs again from its top, and gets the recorded results in
 // the recorded order. So it must touch the outside only in actions ([ActOn]), use [Now], [Random] and [UUID], start goroutines
 // with [Branches], and keep no state but its local variables. Its calls, also read-only ones, and its tells happen once,
-// and a tell leaves at once. A name may come again, so loops and branches need no names of their own.
+// and a tell is sent at once. A name may come again, so loops and branches need no names of their own.
 //
 // A run has at most 10,000 actions, calls, tells and waits. An endless loop continues with
 // TailSelf(ctx, Trial.Run, in).
@@ -57,7 +57,7 @@ func (Workflow[In, Out]) isWorkflow() {}
 var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
 
 // Start starts the run with an id, unless there is one. Outside of methods it returns when that is committed, or with an
-// error in [Future.Err]. In a method the start is a tell, which leaves with the method's outcome. The options are
+// error in [Future.Err]. In a method the start is a tell, which is sent with the method's outcome. The options are
 // [Within], [After] and [At].
 //
 // A run that fails is parked as a tell is, unless its error has a code ([RegisterError]) or its undos were sent.

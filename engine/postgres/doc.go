@@ -3,7 +3,7 @@
 //
 //	postgres://user@host/db?schema=pawl
 //
-//	schema           the place of the application's tables; default: pawl, also for a public that has none of them
+//	schema           the place of the application's tables; default: pawl. schema=public means pawl, unless Pawl's tables are already in public
 //	answer_timeout   the time after which a statement is given up and tried again; default: 15s
 //
 // Package keeper lists the parameters that it reads. The others, several hosts, PGPASSWORD and ~/.pgpass mean the same as

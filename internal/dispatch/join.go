@@ -69,7 +69,7 @@ func (attempt *Attempt) checkDelegate(name string, call *Call) error {
 	case name == "" || !utf8.ValidString(name):
 		return attempt.errorf(engine.ErrBadMethod, "a delegate needs a name in UTF-8, such as the id of its item, and has %q", name)
 	case call.Key != "" || call.Once != "" || call.AtOnce || call.Immediately:
-		return attempt.errorf(engine.ErrBadMethod, "the delegate %q leaves with the outcome, exactly once: it takes no key and no name of a call made once", name)
+		return attempt.errorf(engine.ErrBadMethod, "the delegate %q starts with the outcome, exactly once: it takes no key and no name of a call made once", name)
 	}
 	for above := attempt.req.Caller; above != nil; above = above.Caller {
 		if above.Actor == call.To {

@@ -72,7 +72,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 		return nil, err
 	}
 	if q.IsDelegate() {
-		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the delegate %q, which leaves only when the method ends: "+
+		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the delegate %q, which starts only when the method ends: "+
 			"continue in another method when the answer is there, or make a call", q.ask.Name)
 	}
 	if held := attempt.Held(); len(held) > 0 {

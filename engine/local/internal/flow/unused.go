@@ -112,9 +112,9 @@ func reportID(of *engine.Request, key engine.ID) engine.ID {
 func (k *Kept) describe() string {
 	switch k.kind {
 	case keptSent:
-		return fmt.Sprintf("the %s has left", k.name)
+		return fmt.Sprintf("the %s was sent", k.name)
 	case keptDelegates:
-		return fmt.Sprintf("the delegate %q, or another one of its wait, has left", k.name)
+		return fmt.Sprintf("the delegate %q, or another one of its wait, has started", k.name)
 	}
 	return describeEffect(k.kind == keptCall, k.name, k.doubt)
 }

@@ -48,7 +48,7 @@ public final class Question<T> {
   public String id() {
     if (id != null) return id;
     throw new PawlError("bad_method", run.isWorkflow() ? "a delegate has no id: wait for it with await, all or any"
-        : "a delegate leaves when the method ends: wait for it with onAll, onAny or onAnswer");
+        : "a delegate starts when the method ends: wait for it with onAll, onAny or onAnswer");
   }
 
   /**

@@ -82,9 +82,9 @@ public final class Target<O, X extends Exception> {
   }
 
   /**
-   * Makes a tell whose outcome answers the question that it returns. It leaves with the outcome of the running method, which
+   * Makes a tell whose outcome answers the question that it returns. It starts after the success of the running method, which
    * must end with {@link Ref#onAll}, {@link Ref#onAny} or {@link Ref#onAnswer} for all its delegates. An error of a delegate is
-   * its answer. A step has at most 10,000 delegates. In a {@link Workflow} it leaves at the run's next wait of any kind.
+   * its answer. A step has at most 10,000 delegates. In a {@link Workflow} it starts at the run's next wait of any kind.
    */
   public Question<O> delegate(String name) {
     return delegate(name, null);
@@ -114,7 +114,7 @@ public final class Target<O, X extends Exception> {
     return tail(new Message().with(member, questions.stream().map(q -> q.part(run)).toList()));
   }
 
-  /** Runs the method exactly once if the running one succeeds, without waiting for it. The tell of a workflow leaves at once. */
+  /** Runs the method exactly once if the running one succeeds, without waiting for it. The tell of a workflow is sent at once. */
   public void tell() {
     Context.running("tell").effect(message("tell"));
   }

@@ -29,7 +29,7 @@ import java.util.Objects;
  * (Exception e)}. Finally blocks run, but cannot use Pawl. When the wait is over, the function runs again from its top, on a new
  * object, and finds the results of all that it has done. So it must take the same steps with the same inputs: use the network
  * only in actions, and take the time and random values from {@link Pawl#now}, {@link Pawl#random} and {@link Pawl#uuid}. Its calls and
- * tells happen once, and a tell leaves at once.
+ * tells happen once, and a tell is sent at once.
  *
  * <p>A step is found by its name and its input ({@link Pawl#actOn}), so loops and branches need no names of their own.
  * A run has at most 10,000 steps: an endless loop continues with a tail call to itself.

@@ -194,7 +194,7 @@ class Delegated(Question[T]):
     def id(self) -> str:
         if self.run.is_workflow:
             raise PawlError("bad_method", "a delegate has no id: wait for it with its wait or aresult, all_of or any_of")
-        raise PawlError("bad_method", "a delegate leaves when the method ends: wait for it with on_all, on_any or on_answer")
+        raise PawlError("bad_method", "a delegate starts when the method ends: wait for it with on_all, on_any or on_answer")
 
 
 def parts_of(what: str, run: Run, questions: Iterable[object]) -> list[int | str]:

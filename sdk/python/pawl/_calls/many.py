@@ -31,7 +31,7 @@ def offer(
     """Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
 
     The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of
-    those with one key the first counts. Offers and keys last 7 days. In a method, an offer leaves with the outcome.
+    those with one key the first counts. Offers and keys last 7 days. In a method, an offer is sent with the outcome.
 
     An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
     `or_start=(email,)` starts the run with these arguments in the same commit, unless there is a run. With `unless_ended`,
@@ -110,13 +110,13 @@ def delegate(
 ) -> Question[Any]:
     """Makes a tell whose outcome answers the question that it returns. It needs no await.
 
-    It leaves with the outcome of this method, which must end with `on_all`, `on_any` or `on_answer` for all its
+    It starts after the success of this method, which must end with `on_all`, `on_any` or `on_answer` for all its
     delegates. An error of a delegate is its answer. Within is its deadline. A step has at most 10,000 delegates.
 
     The undo takes back a success for which the step no longer waits, as after `on_any`, or when the invocation ends
     with an error.
 
-    In a workflow it leaves at the next wait of any kind.
+    In a workflow it starts at the next wait of any kind.
     """
     run, target = running("delegate"), target_of(method)
     run.link.need("offers")

@@ -118,7 +118,7 @@ export class Delegated implements Question<never> {
 
   get id(): never {
     if (this.run.inWorkflow) throw new PawlError('bad_method', 'a delegate has no id: wait for it with its wait(), or with all or any')
-    throw new PawlError('bad_method', 'a delegate leaves when the method ends: wait for it with onAll, onAny or onAnswer')
+    throw new PawlError('bad_method', 'a delegate starts when the method ends: wait for it with onAll, onAny or onAnswer')
   }
 
   wait(): Promise<never> {

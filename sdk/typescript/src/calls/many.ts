@@ -29,7 +29,7 @@ function startOf(run: object, input: unknown): Target {
  * Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
  *
  * The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of those
- * with one key the first counts. Offers and keys last 7 days. In a method, an offer leaves with the outcome.
+ * with one key the first counts. Offers and keys last 7 days. In a method, an offer is sent with the outcome.
  * An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
  */
 export function offer<A extends object>(actor: A, name: string, value: unknown, options: OfferOptions<A extends Fn ? Parameters<A>[0] : never> = {}): Promise<void> {
@@ -52,8 +52,8 @@ export interface DelegateOptions extends Omit<StartOptions, 'key'> {
 /**
  * Makes a tell whose outcome answers the question that it returns. It needs no await.
  *
- * It leaves with the outcome of this method, which must end with `onAll`, `onAny` or `onAnswer` for all its delegates.
- * In a workflow it leaves at the next wait of any kind. An error of a delegate is its answer. A step has at most 10,000 delegates.
+ * It starts after the success of this method, which must end with `onAll`, `onAny` or `onAnswer` for all its delegates.
+ * In a workflow it starts at the next wait of any kind. An error of a delegate is its answer. A step has at most 10,000 delegates.
  */
 export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: DelegateOptions]>): Question<Awaited<O>>
 export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo }: DelegateOptions = {}): Question<unknown> {
