@@ -14,7 +14,7 @@
 //	lease (700ms)         how long a keeper answers after it has sent its newest commit; about three times the
 //	            slowest commit. A take-over waits 10/7 of it
 //	resume_timeout (1s)   how long it waits, as a new keeper, for the components of the last one
-//	checkpoint (8MiB), checkpoint_every (30s), cycle, in_memory, retain, retain_bytes, keys, history, history_bytes, trace
+//	cache (96MiB), checkpoint (8MiB), checkpoint_every (30s), cycle, in_memory, retain, retain_bytes, keys, history, history_bytes, trace
 //	            as for package local
 //
 // # How it works

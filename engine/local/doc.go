@@ -13,6 +13,7 @@
 //	              (journal); the path of the queue in the file is not used
 //	standby       of replicated, what Open does while another host is the keeper: refuse
 //	              (default), or wait, applying the journal, until this host takes over
+//	cache         memory for the parts of the saved state that were read last (8MiB)
 //	checkpoint    journal between two checkpoints; bounds the time to open
 //	checkpoint_every   the longest time between two checkpoints; no limit by default
 //	cycle         size of one file of the journal; bounds the largest record

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,6 +74,7 @@ func OpenOn(d Disk, u *url.URL, o engine.Options) (engine.Engine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open engine %s: %w", u, err)
 	}
+	d.Cache = cmp.Or(s.cacheBytes, d.Cache)
 	s.disk = d
 	e, err := openEngine(context.Background(), s)
 	if err != nil {

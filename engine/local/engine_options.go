@@ -30,6 +30,7 @@ type settings struct {
 	dir             string // absolute
 	durability      queue.Durability
 	inMemory        int           // requests, and timers, above which more go to the backlog
+	cacheBytes      int64         // is the parameter cache; 0: not given
 	checkpointBytes int64         // is the size of the journal between two checkpoints
 	checkpointEvery time.Duration // the longest time between two checkpoints; 0: no limit
 	unsavedBytes    int64         // is the size of the journal since a checkpoint above which clients are refused; 0: no limit
@@ -72,6 +73,11 @@ var parameters = map[string]func(s *settings, v string) error{
 			return fmt.Errorf("%q is not one of process, disk, replicated", v)
 		}
 		return nil
+	},
+	"cache": func(s *settings, v string) (err error) {
+		s.cacheBytes, err = parseBytes(v, 4<<10, 1<<40)
+		s.disk.Cache = s.cacheBytes
+		return err
 	},
 	"checkpoint": func(s *settings, v string) (err error) {
 		s.checkpointBytes, err = parseBytes(v, 4<<10, 1<<40)

@@ -37,7 +37,7 @@ type Shared struct {
 }
 
 // SharedParameters are the parameters of a URL that OpenShared accepts.
-var SharedParameters = []string{"checkpoint", "checkpoint_every", "cycle", "in_memory", "retain", "retain_bytes", "keys", "offers", "offers_bytes", "history", "history_bytes", "trace"}
+var SharedParameters = []string{"cache", "checkpoint", "checkpoint_every", "cycle", "in_memory", "retain", "retain_bytes", "keys", "offers", "offers_bytes", "history", "history_bytes", "trace"}
 
 // CheckShared checks parameters before OpenShared needs them. It returns the size that they set for a cycle of
 // the journal.
@@ -84,11 +84,12 @@ func openShared(ctx context.Context, j SharedJournal, s shelf.Shelf, tenure uint
 	if err := j.WaitLease(ctx); err != nil { // the previous keeper may still act
 		return nil, err
 	}
-	files, err := shelffs.Open(ctx, s, tenure)
+	blocks, pages, buffer := set.sharedSizes()
+	files, err := shelffs.Open(ctx, s, tenure, pages)
 	if err != nil {
 		return nil, err
 	}
-	set.shared, set.disk = j, Disk{Files: files, Buffer: 4 << 20, Cache: 64 << 20}
+	set.shared, set.disk = j, Disk{Files: files, Buffer: buffer, Cache: blocks}
 	set.vault, _ = s.(chronicle.Vault)
 	if s.ShowsCells() {
 		set.show = files.Show

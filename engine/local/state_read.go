@@ -51,15 +51,8 @@ func (e *Engine) lookup(a engine.Actor, k engine.Key) ([]byte, bool, error) {
 	defer e.reads.Done()
 	// Without a snapshot: a checkpoint may have written the key since, but then with all
 	// that was recorded with it.
-	value, closer, err := e.st.DB.Get(keys.AppendCell(keys.Actor(a), &k))
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, false, nil
-	}
-	if err != nil {
-		return nil, false, store.ReadFailed(err)
-	}
-	value = append([]byte{}, value...)
-	return value, true, closer.Close()
+	value, err = e.st.Get(keys.AppendCell(keys.Actor(a), &k))
+	return value, value != nil, err
 }
 
 // lookupChange looks for a key in the changes of an actor. If it is not hidden by them,

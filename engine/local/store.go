@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/bloom"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
@@ -144,7 +145,11 @@ func (e *Engine) saved() queue.Index {
 }
 
 func openStore(e *Engine, g *storefs.Guard) (*store.Store, error) {
-	return store.Open(g, storeOptions(e, g))
+	st, err := store.Open(g, storeOptions(e, g))
+	if err == nil {
+		st.Distant = e.set.shared != nil
+	}
+	return st, err
 }
 
 func newGuard(s *settings) *storefs.Guard {
@@ -177,6 +182,10 @@ func (l storeLogger) Fatalf(format string, args ...any) {
 // towards the size of its cache, so the cache needs that much in addition to hold any block.
 const writeBuffers = 2
 
+// filterBits is the size of a Bloom filter for each key. About 1 % of the absent keys pass such a filter. A release
+// without filters ignores them.
+const filterBits = 10
+
 // storeOptions are small: the state of live actors is in memory anyway, and changes are
 // written in large sorted batches.
 func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
@@ -191,6 +200,7 @@ func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
 		Logger:              logger,
 		EventListener:       g.Events(logger),
 	}
+	o.Levels[0].FilterPolicy = bloom.FilterPolicy(filterBits) // the other levels inherit it
 	if s := e.set; s.interrupt != nil {
 		o.EventListener.DataCorruption = func(i pebble.DataCorruptionInfo) {
 			g.Poison()
@@ -202,6 +212,7 @@ func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
 	}
 	if e.set.shared != nil {
 		o.EventListener.DataCorruption = e.warnOfDamage
+		tuneForShelf(o)
 	}
 	return o
 }

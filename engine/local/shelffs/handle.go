@@ -54,7 +54,7 @@ func (h *handle) read(p []byte, off int64) (int, error) {
 		return copy(p, h.file.tail[off-saved:]), nil
 	}
 	x.mu.Unlock()
-	b, err := x.pages.read(x.life, x.shelf, h.file.id, off)
+	b, err := h.fetch(off, min(off+int64(len(p)), saved))
 	if err == nil && len(b) == 0 {
 		err = &fs.PathError{Op: "read", Path: h.name, Err: shelf.ErrFellBack}
 	}
@@ -62,6 +62,19 @@ func (h *handle) read(p []byte, off int64) (int, error) {
 		return 0, x.fail(err)
 	}
 	return copy(p, b[:min(int64(len(b)), saved-off)]), nil
+}
+
+// fetch returns saved bytes from off on, for a reader that needs those before end. The store caches the blocks of its
+// tables itself, so a table is read exactly. Other files are read in small pieces, so they are read by the page.
+func (h *handle) fetch(off, end int64) ([]byte, error) {
+	x, id := h.fs, h.file.id
+	if b := x.pages.cached(id, off); len(b) > 0 {
+		return b, nil
+	}
+	if path.Ext(h.name) == ".sst" {
+		return x.shelf.Read(x.life, id, off, int(end-off))
+	}
+	return x.pages.load(x.life, id, off, end)
 }
 
 // Write implements vfs.File: at the end.
@@ -107,8 +120,22 @@ func (h *handle) Stat() (vfs.FileInfo, error) {
 // Preallocate implements vfs.File.
 func (h *handle) Preallocate(int64, int64) error { return nil }
 
-// Prefetch implements vfs.File.
-func (h *handle) Prefetch(int64, int64) error { return nil }
+// Prefetch implements vfs.File: it brings a part of the file into the cache.
+func (h *handle) Prefetch(off, length int64) error {
+	x := h.fs
+	x.mu.Lock()
+	end := min(off+length, h.file.saved)
+	x.mu.Unlock()
+	for off < end {
+		n := len(x.pages.cached(h.file.id, off))
+		if n == 0 {
+			_, err := x.pages.load(x.life, h.file.id, off, end)
+			return err
+		}
+		off += int64(n)
+	}
+	return nil
+}
 
 // Fd implements vfs.File.
 func (h *handle) Fd() uintptr { return vfs.InvalidFd }

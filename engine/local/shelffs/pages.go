@@ -2,14 +2,17 @@ package shelffs
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/pawl-go/pawl/engine/shelf"
 )
 
-// pages caches the latest reads from the shelf, since a read costs a round trip. Files only grow, so a
+// pages caches the latest large reads from the shelf, since a read costs a round trip. Files only grow, so a
 // cached page stays valid.
 type pages struct {
+	shelf shelf.Shelf
+
 	mu   sync.Mutex
 	have map[page][]byte
 	ring []page // in the order in which they came
@@ -21,35 +24,40 @@ type page struct {
 	n  int64
 }
 
-const (
-	pageSize  = 64 << 10
-	pageCount = 512
-)
+const pageSize = 64 << 10
 
-// read returns the bytes of a file from an offset, up to the end of a page; less if the file ends
-// there.
-func (x *pages) read(ctx context.Context, s shelf.Shelf, id string, off int64) ([]byte, error) {
-	p, at := page{id, off / pageSize}, int(off%pageSize)
+// newPages returns a cache of a size in bytes. It holds at least one page.
+func newPages(s shelf.Shelf, size int64) *pages {
+	return &pages{shelf: s, have: map[page][]byte{}, ring: make([]page, max(1, size/pageSize))}
+}
+
+// cached returns the bytes of a file from an offset to the end of their page. The result is empty if the cache lacks them.
+func (x *pages) cached(id string, off int64) []byte {
 	x.mu.Lock()
-	b := x.have[p]
-	x.mu.Unlock()
-	if at < len(b) {
-		return b[at:], nil
-	}
-	b, err := s.Read(ctx, id, p.n*pageSize, pageSize)
-	if err != nil || at >= len(b) {
+	defer x.mu.Unlock()
+	b := x.have[page{id, off / pageSize}]
+	return b[min(int(off%pageSize), len(b)):]
+}
+
+// load reads the pages with the bytes of a file from off to before end, as far as the cache can hold them, in one round
+// trip. It returns their bytes from off on.
+func (x *pages) load(ctx context.Context, id string, off, end int64) ([]byte, error) {
+	p := page{id, off / pageSize}
+	count := min(int((end-1)/pageSize-p.n)+1, len(x.ring))
+	b, err := x.shelf.Read(ctx, id, p.n*pageSize, count*pageSize)
+	if err != nil {
 		return nil, err
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if _, known := x.have[p]; !known {
-		if x.have == nil {
-			x.have, x.ring = map[page][]byte{}, make([]page, pageCount)
+	for content := range slices.Chunk(b, pageSize) {
+		if _, known := x.have[p]; !known {
+			delete(x.have, x.ring[x.next])
+			x.ring[x.next] = p
+			x.next = (x.next + 1) % len(x.ring)
 		}
-		delete(x.have, x.ring[x.next])
-		x.ring[x.next] = p
-		x.next = (x.next + 1) % pageCount
+		x.have[p] = content
+		p.n++
 	}
-	x.have[p] = b
-	return b[at:], nil
+	return b[min(int(off%pageSize), len(b)):], nil
 }

@@ -22,8 +22,8 @@ type FS struct {
 	tenure uint64
 	broken chan struct{} // closed when err is set
 
-	pages   pages
-	writing sync.Mutex // one write of the chain at a time
+	pages   *pages
+	writing chan struct{} // one slot, filled during a write of the chain; a wait for a mutex would stop virtual time
 	mu      sync.Mutex
 	names   map[string]*file
 	files   map[string]*file // by id
@@ -35,13 +35,14 @@ type FS struct {
 // chunk is written at once at most, and no later than when so much waits.
 const chunk = 1 << 20
 
-// Open takes the shelf for a tenure.
-func Open(ctx context.Context, s shelf.Shelf, tenure uint64) (*FS, error) {
+// Open takes the shelf for a tenure. The file system keeps up to cache bytes of its files in memory.
+func Open(ctx context.Context, s shelf.Shelf, tenure uint64, cache int64) (*FS, error) {
 	files, err := s.Take(ctx, tenure)
 	if err != nil {
 		return nil, err
 	}
 	x := &FS{shelf: s, tenure: tenure, broken: make(chan struct{}), names: map[string]*file{}, files: map[string]*file{}}
+	x.pages, x.writing = newPages(s, cache), make(chan struct{}, 1)
 	x.life, x.stop = context.WithCancel(context.Background())
 	for _, f := range files {
 		x.names[f.Name] = &file{id: f.ID, saved: f.Size}
@@ -85,8 +86,8 @@ func (x *FS) Show(c *shelf.Cells) error {
 
 // flush writes all that was done so far.
 func (x *FS) flush() error {
-	x.writing.Lock()
-	defer x.writing.Unlock()
+	x.writing <- struct{}{}
+	defer func() { <-x.writing }()
 	for {
 		x.mu.Lock()
 		changes, err := x.next(), x.err

@@ -29,20 +29,14 @@ func WriteAhead(b *pebble.Batch, at engine.Position) error {
 func RecordsOf(db *pebble.DB) (marker, newest engine.Position, err error) {
 	var ahead engine.Position
 	for key, at := range map[byte]*engine.Position{flow.RowMarker: &marker, flow.RowAhead: &ahead} {
-		v, closer, err := db.Get([]byte{keys.Flow, key})
-		if errors.Is(err, pebble.ErrNotFound) {
-			continue
-		}
+		v, err := get(db, []byte{keys.Flow, key}, false)
 		if err != nil {
-			return 0, 0, ReadFailed(err)
+			return 0, 0, err
 		}
 		for d := (record.Decoder{Rest: v}); d.Next(); {
 			if d.Field == 1 {
 				*at = engine.Position(d.Num)
 			}
-		}
-		if err := closer.Close(); err != nil {
-			return 0, 0, ReadFailed(err)
 		}
 	}
 	return marker, max(marker, ahead), nil
@@ -115,15 +109,11 @@ func SaveRows(b *pebble.Batch, s *flow.Snapshot) (err error) {
 // RestoreFlow reads the rows of the newest checkpoint into the empty flow. It reports
 // whether there is one.
 func RestoreFlow(f *flow.Flow, r pebble.Reader) (found bool, err error) {
-	v, closer, err := r.Get([]byte{keys.Flow, flow.RowMarker})
-	if errors.Is(err, pebble.ErrNotFound) {
-		return false, nil
+	v, err := get(r, []byte{keys.Flow, flow.RowMarker}, false)
+	if v == nil {
+		return false, err
 	}
-	if err != nil {
-		return false, ReadFailed(err)
-	}
-	err = f.DecodeMarker(v)
-	if err = errors.Join(err, closer.Close()); err == nil {
+	if err = f.DecodeMarker(v); err == nil {
 		err = restoreRows(f, r)
 	}
 	if err != nil {

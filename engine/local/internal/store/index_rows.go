@@ -182,14 +182,11 @@ func decodeTally(b []byte) tally {
 // ReadIndexHead returns the head of the indexes, which is empty if there has never been an index.
 func (s *Store) ReadIndexHead() (*IndexHead, error) {
 	h := &IndexHead{Indexes: map[uint64]*IndexState{}}
-	b, closer, err := s.DB.Get([]byte{keyIndex})
-	if errors.Is(err, pebble.ErrNotFound) {
-		return h, nil
+	b, err := s.Get([]byte{keyIndex})
+	if b == nil {
+		return h, err
 	}
-	if err == nil {
-		err = errors.Join(json.Unmarshal(b, h), closer.Close())
-	}
-	return h, ReadFailed(err)
+	return h, ReadFailed(json.Unmarshal(b, h))
 }
 
 // Commit writes a batch of rows together with the head.

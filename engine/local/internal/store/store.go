@@ -17,6 +17,9 @@ type Store struct {
 	Empty bool // no checkpoint was ever begun; guarded by the engine's mu
 
 	FlushWait time.Duration // bounds a flush
+	// Distant says that a read is a round trip, so that the filters of all keys are worth their room in the cache. On a
+	// local disk a block costs less than a filter that the cache has dropped.
+	Distant bool
 }
 
 // Open opens the store in the directory of a guard.
