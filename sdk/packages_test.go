@@ -130,7 +130,7 @@ func (p *project) followPage(file string) (programs int) {
 func (p *project) follow(language string) {
 	file := "../docs/" + language + ".md"
 	guide, programs := p.read(file), p.followPage(file)
-	if programs != 10 {
+	if programs != 8 {
 		p.Errorf("the guide has %d programs", programs)
 	}
 	for _, b := range block.FindAllStringSubmatch(p.read(language+"/README.md"), -1) {

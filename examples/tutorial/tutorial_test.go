@@ -119,7 +119,7 @@ func TestPages(t *testing.T) {
 		t.Skip("runs the go command, whose inputs the cache of test results does not see")
 	}
 	m := &module{T: t, dir: t.TempDir(), imported: map[string]bool{}}
-	if n := m.follow("docs/go.md", ""); n != 10 {
+	if n := m.follow("docs/go.md", ""); n != 8 {
 		t.Errorf("docs/go.md has %d programs", n)
 	}
 	m.follow("docs/guides/order-service.md", "shop")
