@@ -14,7 +14,7 @@
 // In application_test.go the tests take the role of the runtime: they pin the SDK's
 // answers and requests. In suite_test.go they run the cases on pawl run, in one process
 // and across processes, and kill either process of a pair. Those in defects_test.go
-// show that Pawl does not have KAR's defects (see the table in docs/guides/sidecar.md). Those
+// show that Pawl does not have KAR's defects (see the table in docs/reference/sidecar.md). Those
 // in faults_test.go kill and suspend the server, runtimes and applications, and check
 // the engine's trace against the semantics (spec/check).
 //

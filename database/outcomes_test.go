@@ -78,7 +78,7 @@ var outcomes = []testCase{
 		s.writesInRun(1, Job{SQL: insert("tenant", "set_config('role', 'pg_monitor', true) || set_config('search_path', 'tenant', true) <> ''")})
 	}},
 	{"each SQLSTATE has the class that the guide gives it", func(s site) {
-		guide, err := os.ReadFile("../docs/guides/database.md")
+		guide, err := os.ReadFile("../docs/reference/database.md")
 		s.must(err)
 		table := regexp.MustCompile(`(?m)^\| (conflict|outage|overload|final) \|(.*)`).FindAllStringSubmatch(string(guide), -1)
 		if len(table) != 4 {

@@ -89,7 +89,7 @@ func newSite(t *testing.T, url string) *site {
 	s := &site{t, url, db}
 	s.must(err)
 	t.Cleanup(func() { _ = db.Close() })
-	guide, err := os.ReadFile("../docs/guides/outbox.md")
+	guide, err := os.ReadFile("../docs/reference/database.md")
 	s.must(err)
 	_, trigger, _ := strings.Cut(string(guide), "```sql\n")
 	trigger, _, _ = strings.Cut(trigger, "```")

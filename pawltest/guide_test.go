@@ -13,6 +13,30 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
+const Purchase pawl.Workflow[int, string] = "purchase"
+
+func (s *charges) purchase(ctx context.Context, amount int) (string, error) {
+	if err := pawl.Sleep(ctx, "trial", 72*time.Hour); err != nil {
+		return "", err
+	}
+	return pawl.ActOn(ctx, "charge", func(ctx context.Context, amount int) (string, error) {
+		s.Charge(pawl.StepID(ctx), amount)
+		return "receipt", nil
+	}, amount)
+}
+
+func TestPurchaseIsChargedOnce(t *testing.T) {
+	pawltest.Explore(t, func(w *pawltest.World) {
+		bank := new(charges) // a fake that charges once for each key
+		w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, Purchase, bank.purchase, pawl.Checked()) })
+		run := Purchase.Start(w.Context(), "17", 20)
+		w.Advance(72 * time.Hour)
+		if _, err := run.Wait(w.Context()); err != nil || bank.total != 20 {
+			w.Errorf("%d was charged for an order of 20: %v", bank.total, err)
+		}
+	})
+}
+
 // increments increments a counter twice, and checks the results.
 func increments(w *pawltest.World) {
 	w.Host(func(app *pawl.App) {
@@ -99,10 +123,15 @@ func TestReminderAfterACrash(t *testing.T) {
 	})
 }
 
-// The code in docs/guides/testing.md is the code of these tests, and the reports in it are
-// their output.
+// The code in the guide and in the reference is the code of these tests, and the report is their output.
 func TestGuide(t *testing.T) {
-	page, err := os.ReadFile("../docs/guides/testing.md")
+	for _, name := range []string{"docs/guides/testing.md", "docs/reference/testing.md"} {
+		checkPage(t, name)
+	}
+}
+
+func checkPage(t *testing.T, name string) {
+	page, err := os.ReadFile("../" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,27 +149,23 @@ func TestGuide(t *testing.T) {
 	}
 	report, schedule, _ := pawltest.Find(t, increments)
 	said := report + "\n" + schedule
-	for _, scenario := range []func(*pawltest.World){plainField, sliceInPlace, paying(payNested)} {
-		report, _, _ := pawltest.Find(t, scenario)
-		said += "\n" + report
-	}
 	fence := regexp.MustCompile("(?ms)^```(go|text)\n(.*?)^```$")
 	blocks := fence.FindAllStringSubmatch(string(page), -1)
-	if len(blocks) < 8 {
-		t.Fatalf("docs/guides/testing.md shows %d blocks: has its form changed?", len(blocks))
+	if len(blocks) < 2 {
+		t.Fatalf("%s shows %d blocks: has its form changed?", name, len(blocks))
 	}
 	for _, b := range blocks {
 		switch kind, text := b[1], b[2]; kind {
 		case "go":
 			for part := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
 				if !strings.Contains(unindent(code.String()), unindent(part)) {
-					t.Errorf("docs/guides/testing.md shows code that no test here has:\n%s", part)
+					t.Errorf("%s shows code that no test here has:\n%s", name, part)
 				}
 			}
 		case "text":
 			for line := range strings.Lines(text) {
 				if line = strings.TrimSpace(line); !strings.Contains(said, line) {
-					t.Errorf("docs/guides/testing.md shows a line that no report says: %s", line)
+					t.Errorf("%s shows a line that no report says: %s", name, line)
 				}
 			}
 		}

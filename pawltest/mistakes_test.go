@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// The actors of the guide (docs/guides/testing.md): each mistake, and its correction.
+// Common mistakes, each with its correction. docs/guides/testing.md shows one of them.
 
 // Cell is a number that can be got and set, and nothing else.
 type Cell struct{ value pawl.Value[int] }

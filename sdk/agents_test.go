@@ -12,7 +12,7 @@ import (
 )
 
 // TestAgentFrameworks runs the same scenarios with each adapter and its real framework, against a scripted model on
-// loopback. They include the programs and the table of patterns in docs/guides/agents.md.
+// loopback. They include the programs of docs/guides/agents.md and the table of patterns in docs/reference/agents.md.
 func TestAgentFrameworks(t *testing.T) {
 	t.Parallel()
 	sdk := filepath.Join(rig.Root(t), "sdk")
@@ -22,7 +22,7 @@ func TestAgentFrameworks(t *testing.T) {
 	if _, err := spawn.TypeScript(t.Context(), dir); err != nil {
 		t.Fatal(err)
 	}
-	for _, folder := range []string{dir, filepath.Join(dir, "patterns"), "python/pawl/agents", "../docs/guides"} {
+	for _, folder := range []string{dir, filepath.Join(dir, "patterns"), "python/pawl/agents", "../docs/guides", "../docs/reference", "../examples/guides/conversation"} {
 		os.ReadDir(folder) // go test then notices their changes
 	}
 	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {

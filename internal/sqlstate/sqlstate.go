@@ -1,5 +1,5 @@
 // Package sqlstate classifies the errors of a database by their SQLSTATE. Each SDK has a twin. The tests of package
-// database hold all four to the table in docs/guides/database.md.
+// database hold all four to the table in docs/reference/database.md.
 package sqlstate
 
 import (

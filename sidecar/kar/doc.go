@@ -4,7 +4,7 @@
 //
 // It is one file a topic: calls.go (calls, tells, promises), services.go, state.go,
 // reminders.go, system.go; [Handler] routes. Answers and their statuses are
-// KAR's, as docs/guides/sidecar.md tells them; where KAR has a defect ours differ.
+// KAR's, as docs/reference/sidecar.md tells them; where KAR has a defect ours differ.
 //
 // State is written at once, as KAR's is: a write is recorded and committed when
 // it is answered, in one record each, and as part of the attempt that runs on the

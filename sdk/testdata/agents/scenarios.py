@@ -350,13 +350,21 @@ class Scenarios(unittest.TestCase):
     def test_the_program_of_the_guide(self):
         guide = (HERE / "../../../docs/guides/agents.md").read_text()
         source = re.search(rf"```\w+\n((?:#|//) {GUIDE_PROGRAM}\n.*?)```", guide, re.DOTALL)[1]
+        self.refunds(source, "")
+
+    @unittest.skipUnless(GUIDE_PROGRAM, "the guide is for another version")
+    def test_the_conversation_of_the_guide(self):
+        source = (HERE / "../../../examples/guides/conversation" / GUIDE_PROGRAM).read_text()
+        self.refunds(source, r"approve refund\?\n")
+
+    def refunds(self, source, question):
         server.play(Reply("It is broken.", "refund"), Reply("You have your money back."))
         with scratch_directory() as project:
             Path(project, GUIDE_PROGRAM).write_text(source)
             Path(project, "node_modules").symlink_to(HERE / "node_modules")
             env = os.environ | {"PAWL_ENGINE": project + "/data"}
             out = subprocess.check_output([WORKER[0], GUIDE_PROGRAM], cwd=project, env=env, text=True, timeout=PATIENCE)
-        self.assertRegex(out, r"^approve refund\?\nrefunding order 17 with the key \S+\nYou have your money back.\n$")
+        self.assertRegex(out, rf"^{question}refunding order 17 with the key \S+\nYou have your money back.\n$")
 
 
 if __name__ == "__main__":

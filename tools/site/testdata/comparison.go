@@ -8,7 +8,7 @@ import (
 )
 
 var (
-	charge     func(context.Context) (string, error)
+	charge     func(context.Context, Purchase) (string, error)
 	ErrRefused error
 )
 
@@ -22,7 +22,7 @@ var till = pawl.Actor[*Till]("shop")
 func (*Till) Refund(context.Context, Purchase) (_ pawl.None, _ error) { return }
 
 func place(ctx context.Context, p Purchase) (string, error) {
-	pawl.Act(ctx, "charge", charge, pawl.Undo(till, (*Till).Refund, p))
+	pawl.ActOn(ctx, "charge", charge, p, pawl.Undo(till, (*Till).Refund, p))
 	if ok, _ := pawl.Receive[bool](ctx, "approval", pawl.Within(72*time.Hour)); !ok {
 		return "", ErrRefused
 	}

@@ -40,9 +40,9 @@ type (
 func _(bank struct {
 	Charge func(context.Context, string, int) (string, error)
 }, amount int) {
-	receipt, err := pawl.Act(ctx, "charge", func(ctx context.Context) (string, error) {
-		return bank.Charge(ctx, pawl.StepID(ctx), amount)
-	})
+	receipt, err := pawl.ActOn(ctx, "charge", func(ctx context.Context, cents int) (string, error) {
+		return bank.Charge(ctx, pawl.StepID(ctx), cents)
+	}, amount)
 	use(receipt, err)
 }
 
@@ -162,13 +162,13 @@ type Depot struct{}
 
 func (*Depot) Count(context.Context, pawl.None) (_ int, _ error) { return }
 
-func _(charge func(context.Context) (string, error)) {
+func _() {
 	var bank = pawl.Limit{Name: "bank", AtOnce: 10}
 
-	receipt, err := pawl.Act(ctx, "charge", charge, bank)         // for an action
-	pawl.Register[Depot](app, pawl.Limited((*Depot).Count, bank)) // for a method
-	ctx = pawl.WithLabel(ctx, "tenant", "acme")                   // travels with all that the call causes
-	ctx = pawl.WithLabel(ctx, "priority", "high")                 // or low
+	receipt, err := pawl.ActOn(ctx, "charge", chargeCard, cart, bank) // for an action
+	pawl.Register[Depot](app, pawl.Limited((*Depot).Count, bank))     // for a method
+	ctx = pawl.WithLabel(ctx, "tenant", "acme")                       // travels with all that the call causes
+	ctx = pawl.WithLabel(ctx, "priority", "high")                     // or low
 	use(receipt, err)
 }
 
@@ -189,7 +189,8 @@ func _() {
 }
 
 func _() {
-	err := pawl.Schedule(ctx, pawl.Actor[*Depot]("main"), "count", (*Depot).Count, pawl.None{},
+	const Report pawl.Workflow[string, pawl.None] = "report"
+	err := pawl.Schedule(ctx, Report.Ref("sales"), "nightly", Report.Run, "EUR",
 		pawl.Cron("0 2 * * *", "Europe/Vienna"))
 	use(err)
 }
@@ -202,31 +203,48 @@ func (a *Account) Deposit(ctx context.Context, cents int) (int, error) {
 
 func (*Invoice) Collect(context.Context, pawl.None) (_ int, _ error) { return }
 
-func _(charge, ask func(context.Context) (string, error), isBusy func(error) bool, refund pawl.ActOption, prompt string) {
+func _(ask func(context.Context, string) (string, error), isBusy func(error) bool, prompt string) {
 	var patient = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
 
-	receipt, err := pawl.Act(ctx, "charge", charge, patient, refund)
+	receipt, err := pawl.ActOn(ctx, "charge", chargeCard, cart, patient)
+	pawl.RegisterWorkflow(app, Checkout, checkout, pawl.Checked(), pawl.Backoff{Attempts: 3})
 	pawl.Register[Invoice](app, pawl.Retried((*Invoice).Collect, patient))
 	pawl.Register[Account](app, pawl.ActionsOnly())
 
 	var model = pawl.Limit{Name: "model", AtOnce: 50, Rate: 500, Per: time.Minute}
 	var tokens = pawl.Limit{Name: "tokens", Share: "tenant", RateEach: 90_000, Per: time.Minute}
 
-	reply, err := pawl.Act(ctx, "reply", ask, model, tokens.Cost(len(prompt)/4))
+	reply, err := pawl.ActOn(ctx, "reply", ask, prompt, model, tokens.Cost(len(prompt)/4))
 	use(receipt, reply, err)
 }
 
-func _(order pawl.Ref[*Order], purchase Purchase) {
-	placing := pawl.Go(ctx, order, (*Order).Place, purchase) // starts the invocation, and does not wait
+type Cart struct{}
 
-	err := placing.Cancel(ctx, "the customer has withdrawn the order")
-	result, err := placing.Wait(ctx) // pawl.ErrCanceled, unless the cancel came too late
+const Checkout pawl.Workflow[Cart, string] = "checkout"
+
+var (
+	cart             Cart
+	chargeCard, ship func(context.Context, Cart) (string, error)
+)
+
+func checkout(ctx context.Context, cart Cart) (string, error) {
+	if _, err := pawl.ActOn(ctx, "charge", chargeCard, cart); err != nil {
+		return "", err
+	}
+	return pawl.ActOn(ctx, "ship", ship, cart)
+}
+
+func _() {
+	run := Checkout.Start(ctx, "17", cart)
+
+	err := run.Cancel(ctx, "the customer has withdrawn the order")
+	result, err := run.Wait(ctx) // pawl.ErrCanceled, unless the cancel came too late
 	use(result, err)
 }
 
-func _(order pawl.Ref[*Order], purchase Purchase) {
-	placing := pawl.Go(ctx, order, (*Order).Place, purchase, pawl.Within(5*time.Minute))
-	use(placing)
+func _() {
+	run := Checkout.Start(ctx, "17", cart, pawl.Within(5*time.Minute))
+	use(run)
 }
 
 type (
@@ -234,15 +252,10 @@ type (
 	Run      struct{}
 )
 
-func (c *Customer) Bill(ctx context.Context, month string) (int, error) {
-	paid := pawl.Ask[int](ctx, "paid/"+month, nil, pawl.Within(72*time.Hour))
-	return pawl.OnAnswer(ctx, paid, (*Customer).Paid)
-}
+func (*Customer) Bill(context.Context, string) (_ int, _ error) { return }
 
-func (*Customer) Paid(context.Context, pawl.Result[int]) (_ int, _ error) { return }
-
-func _(event struct{ ID string }) {
-	err := pawl.Offer(ctx, pawl.Actor[*Customer]("ann"), "paid/may", 30, pawl.Key(event.ID))
+func _(event struct{ ID string }, payment Payment) {
+	err := pawl.Offer(ctx, Trial.Ref("ann"), "paid", payment, pawl.Key(event.ID))
 	use(err)
 }
 
@@ -288,30 +301,27 @@ func _(chat pawl.Ref[*Chat], cursor string, show func(any, error)) {
 	}
 }
 
-type Trip struct {
-	Agency struct {
-		Book   func(ctx context.Context, key, item string) (string, error)
-		Cancel func(ctx context.Context, key string) error
-	}
+type Desk struct{}
+
+var agency struct {
+	Book   func(ctx context.Context, item string) (string, error)
+	Cancel func(ctx context.Context, key string) error
 }
 
-// Book books one item after the other. After an error, the earlier ones are refunded.
-func (t *Trip) Book(ctx context.Context, items []string) (tickets []string, _ error) {
+// trip books one item after the other. After an error, the earlier ones are refunded.
+func trip(ctx context.Context, items []string) (string, error) {
 	for _, item := range items {
-		ticket, err := pawl.Act(ctx, "book/"+item, func(ctx context.Context) (string, error) {
-			return t.Agency.Book(ctx, pawl.StepID(ctx), item)
-		}, pawl.Undo(pawl.Self(ctx, t), (*Trip).Refund, pawl.None{}))
-		if err != nil {
-			return nil, err
+		refund := pawl.Undo(pawl.Actor[*Desk](item), (*Desk).Refund, pawl.None{})
+		if _, err := pawl.ActOn(ctx, "book", agency.Book, item, refund); err != nil {
+			return "", err
 		}
-		tickets = append(tickets, ticket)
 	}
-	return tickets, nil
+	return "booked", nil
 }
 
 // Refund cancels one booking, by its key.
-func (t *Trip) Refund(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	return pawl.None{}, pawl.Retry(t.Agency.Cancel(ctx, pawl.UndoneID(ctx)))
+func (*Desk) Refund(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	return pawl.None{}, pawl.Retry(agency.Cancel(ctx, pawl.UndoneID(ctx)))
 }
 
 type Payment struct{ Plan string }
@@ -342,4 +352,54 @@ func trial(ctx context.Context, email string) (string, error) {
 		return pawl.Call(ctx, pawl.Actor[*Account](email), (*Account).Upgrade, payment.Plan)
 	}
 	return "lapsed", nil
+}
+
+type (
+	Receipt struct{}
+	Parcel  struct{ ID string }
+	Bill    struct {
+		Account pawl.Ref[*Account]
+	}
+)
+
+const (
+	Ship    pawl.Workflow[Parcel, Receipt] = "ship"
+	Monthly pawl.Workflow[Bill, pawl.None] = "monthly"
+)
+
+var bank struct {
+	Charge func(context.Context, Bill) (string, error)
+}
+
+func (b Bill) Next() Bill { return b }
+
+func (*Account) Refund(context.Context, Bill) (_ pawl.None, _ error) { return }
+
+func _(orders []Parcel, server string, cloud struct {
+	Delete func(context.Context, string) (pawl.None, error)
+}) {
+	g := pawl.Branches[Receipt](ctx, 0)
+	for _, order := range orders {
+		g.Go(pawl.Delegate(ctx, order.ID, Ship.Ref(order.ID), Ship.Run, order).Wait)
+	}
+	for receipt, err := range g.Results() {
+		use(receipt, err)
+	}
+	defer pawl.CleanUp(ctx, func(ctx context.Context) error {
+		_, err := pawl.ActOn(ctx, "delete", cloud.Delete, server)
+		return err
+	})
+}
+
+func monthly(ctx context.Context, bill Bill) (out pawl.None, err error) {
+	if _, err := pawl.ActOn(ctx, "charge", bank.Charge, bill, pawl.Undo(bill.Account, (*Account).Refund, bill)); err != nil {
+		return out, err
+	}
+	if err := pawl.Sleep(ctx, "month", 30*day); err != nil {
+		return out, err // a cancel refunds this month only
+	}
+	if err := pawl.DropUndos(ctx); err != nil {
+		return out, err
+	}
+	return pawl.TailSelf(ctx, Monthly.Run, bill.Next())
 }

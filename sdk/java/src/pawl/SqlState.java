@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The errors of a database by the prefixes of their SQLSTATE, as in the table of docs/guides/database.md. The first match counts. */
+/** The errors of a database by the prefixes of their SQLSTATE, as in the table of docs/reference/database.md. The first match counts. */
 enum SqlState {
   FINAL(SqlState.PROTOCOL_VIOLATION, "40002"),
   CONFLICT("40001", "40P01"),

@@ -1,4 +1,4 @@
-"""The errors of a database by their SQLSTATE, as in the table of docs/guides/database.md."""
+"""The errors of a database by their SQLSTATE, as in the table of docs/reference/database.md."""
 
 from collections.abc import Iterator
 from typing import Literal

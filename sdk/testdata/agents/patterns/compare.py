@@ -1,4 +1,4 @@
-"""Holds the table of patterns in docs/guides/agents.md: python -m patterns.compare FRAMEWORK [PART OF A NAME].
+"""Holds the table of patterns in docs/reference/agents.md: python -m patterns.compare FRAMEWORK [PART OF A NAME].
 
 Each pattern runs without Pawl, in a workflow that replays at its end, and in a workflow and a method that replay before each step.
 It is the same if it has the same result and effects and sends the same requests to the model, each effect with its own key.
@@ -24,7 +24,7 @@ FRAMEWORKS = {
 
 
 def promises(column):
-    guide = (HERE / "../../../../docs/guides/agents.md").read_text()
+    guide = (HERE / "../../../../docs/reference/agents.md").read_text()
     lines = re.search(r"\| pattern \|.*\n.*\n((?:\|.*\n)+)", guide)[1].splitlines()
     rows = [[cell.strip() for cell in line.split("|")[1:]] for line in lines]
     return {row[0]: row[column] for row in rows if row[column]}
