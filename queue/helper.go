@@ -95,6 +95,7 @@ func (q *Queue) touch(p *pace, n int64) {
 		return
 	}
 	f, m := s.mu.file, s.mu.m
+	q.useSmallPages(f, s.name, m, from)
 	err := f.Touch(m, from, to-from)
 	if slow := p.slow(to-from, time.Now()); err == nil && slow && q.cfg.Durability != Process {
 		if err := q.flushTouched(s, from, to); err != nil {

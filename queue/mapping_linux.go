@@ -31,7 +31,7 @@ func (f *osFile) Touch(m []byte, off, n int64) error {
 	return nil
 }
 
-// UseSmallPages turns off reading ahead, and evicts the pages that recovery has read.
+// UseSmallPages turns off reading ahead, and evicts the pages that recovery or another program has read.
 func (f *osFile) UseSmallPages(m []byte, off int64) error {
 	off &^= systemPage - 1
 	return errors.Join(unix.Madvise(m[off:], unix.MADV_RANDOM), unix.Fadvise(int(f.Fd()), off, 0, unix.FADV_DONTNEED))

@@ -12,8 +12,13 @@ type pager interface {
 // so a flush of 200 bytes would write that much. Without flushes that callers wait for, large pages are faster.
 func (q *Queue) mapToAppend(f File, name string, size, off int64) ([]byte, error) {
 	m, err := mapCycle(f, size, true)
+	q.useSmallPages(f, name, m, off)
+	return m, err
+}
+
+// useSmallPages is called again before pages are loaded, since another program may have read the file meanwhile.
+func (q *Queue) useSmallPages(f File, name string, m []byte, off int64) {
 	if p, ok := f.(pager); ok && m != nil && q.cfg.Durability != Process {
 		q.warn("choose the page size of cycle", name, p.UseSmallPages(m, off))
 	}
-	return m, err
 }

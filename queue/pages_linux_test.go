@@ -5,6 +5,7 @@ package queue
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -38,6 +39,17 @@ func evict(t *testing.T, dir string) {
 	}
 }
 
+// readFiles reads the first 32 MiB of the files of dir, as tar does.
+func readFiles(t *testing.T, dir string) {
+	names, _ := filepath.Glob(filepath.Join(dir, "*"))
+	for _, name := range names {
+		if f, err := os.Open(name); err == nil {
+			_, _ = io.CopyN(io.Discard, f, 32<<20) // it may be shorter, or a directory
+			t.Cleanup(func() { f.Close() })
+		}
+	}
+}
+
 // With the large pages that Linux makes when it reads ahead, each of these flushes writes 128 KiB to 2 MiB.
 func TestSmallFlushWritesLittle(t *testing.T) {
 	runtime.LockOSThread()
@@ -46,7 +58,8 @@ func TestSmallFlushWritesLittle(t *testing.T) {
 	for _, c := range []struct {
 		when    string
 		entries int // of 128 KiB. The first queue ends shortly before 6 MiB, where even the largest page ends.
-	}{{"in a new queue", 47}, {"after a restart of the host", 2}} {
+		copied  bool
+	}{{"in a new queue", 47, false}, {"after a restart of the host", 2, false}, {"after a copy of the files", 64, true}} {
 		evict(t, dir)
 		q, err := Open(dir, Config{Durability: Disk})
 		if err != nil {
@@ -54,6 +67,7 @@ func TestSmallFlushWritesLittle(t *testing.T) {
 		}
 		flushed := func(entries, size int) {
 			for range entries {
+				q.AwaitRoom(size) // else the appender may outrun the helper on a busy machine
 				i, err := q.Append(make([]byte, size))
 				if err == nil {
 					err = q.WaitDurable(t.Context(), i)
@@ -62,6 +76,9 @@ func TestSmallFlushWritesLittle(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+		}
+		if flushed(1, 100); c.copied {
+			readFiles(t, dir)
 		}
 		flushed(c.entries, 128<<10)
 		const flushes = 20
