@@ -18,7 +18,7 @@ func standardPendingBytes() int { return int(max(1, min(256<<20, debug.SetMemory
 // backlog takes any send. mu is held.
 func (e *Engine) roomFor(requests []*engine.Request) error {
 	f, limit := e.mu.flow, e.set.PendingBytes
-	pending := [...]int{flow.InFlow: f.Bytes[flow.InFlow] + f.Ledger.Backlog.Queued.Bytes, flow.Scheduled: f.Bytes[flow.Scheduled] + f.Ledger.Backlog.Delayed.Bytes}
+	pending := [...]int{flow.InFlow: f.Bytes[flow.InFlow] - f.Woken.Bytes + f.Ledger.Backlog.Queued.Bytes, flow.Scheduled: f.Bytes[flow.Scheduled] + f.Ledger.Backlog.Delayed.Bytes}
 	bytes := pending
 	for _, r := range requests {
 		s, kind := flow.InFlow, "pending"

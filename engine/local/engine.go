@@ -123,6 +123,8 @@ type Engine struct {
 	askers askers
 	// passed remembers the offers that fit no question. Only the sweep uses it.
 	passed passedOver
+	// agenda is the progress of the sweep among the entries that are due.
+	agenda agenda
 	// offerBytes counts the bytes of the unused offers. Only the sweep changes it.
 	offerBytes offerBytes
 

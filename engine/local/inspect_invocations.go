@@ -46,7 +46,7 @@ func (e *Engine) mayBeStored(q *engine.Query) bool {
 	failed, queued, delayed := l.Failed.Len(), l.Backlog.Queued.Count, l.Backlog.Delayed.Count
 	return l.Stored.Len() > failed+queued+delayed && (q.HasStatus(engine.StatusWaiting) || q.HasStatus(engine.StatusRetrying)) ||
 		failed > 0 && q.HasStatus(engine.StatusParked) ||
-		queued > 0 && q.HasStatus(engine.StatusQueued) || delayed > 0 && q.HasStatus(engine.StatusScheduled)
+		queued+e.mu.flow.StoredRuns.PutBack > 0 && q.HasStatus(engine.StatusQueued) || delayed > 0 && q.HasStatus(engine.StatusScheduled)
 }
 
 func (s *snapshot) At() engine.Position { return s.at }

@@ -9,40 +9,71 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 )
 
-// sumUpStoredRuns makes flow.Flow.StoredRuns, unless the flow has it. Only one census is taken at a time.
-func (e *Engine) sumUpStoredRuns() error {
+// sumUpStoredRuns completes flow.Flow.StoredRuns for the first census. Only one census is taken at a time.
+func (e *Engine) sumUpStoredRuns() (err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	f := e.mu.flow
-	if f.StoredRuns != nil {
+	f, sum := e.mu.flow, &e.mu.flow.StoredRuns
+	if sum.Follows() {
 		return nil
 	}
-	frozen, err := e.freezeLedger(func() bool { return e.mayBeStored(&engine.Query{Status: engine.StatusWaiting}) })
-	if err != nil {
-		return err
-	}
-	sum := flow.NewStoredRuns()
-	f.StoredRuns = sum
-	if frozen != nil {
-		err = e.unlocked(func() error {
-			defer frozen.close()
-			return forEach(ledger.NewReader(frozen).Rows(e.lease.patience), func(row []byte) error { return e.sumUp(sum, row) })
+	var retrying []engine.ID
+	if sum.Follow(true); sum.Unknown {
+		retrying, err = e.recountStoredRuns(sum)
+	} else if sum.Counts.Retrying > 0 {
+		err = e.unlocked(func() (err error) {
+			retrying, err = e.listRetrying()
+			return err
 		})
 	}
-	if sum.Complete(); err != nil {
-		f.StoredRuns = nil
+	for i := 0; i < len(retrying) && err == nil; i++ {
+		var p *flow.Pending
+		if p, err = e.find(retrying[i]); p != nil && f.Requests[retrying[i]] == nil {
+			sum.NoteFailing(p)
+		}
+		e.shareMutex()
+	}
+	if err != nil {
+		sum.Follow(false)
 	}
 	return err
 }
 
-func (e *Engine) sumUp(sum *flow.StoredRuns, row []byte) error {
-	p, err := flow.DecodeStored(row)
-	if p != nil && p.Suspended() {
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		sum.Found(p)
+// listRetrying returns up to flow.MostFailing of the stored runs that retry. mu is not held.
+func (e *Engine) listRetrying() (ids []engine.ID, _ error) {
+	for id, err := range e.ledger.Retrying(e.lease.patience) {
+		if err != nil || len(ids) == flow.MostFailing {
+			return ids, err
+		}
+		ids = append(ids, id)
 	}
-	return err
+	return ids, nil
+}
+
+// recountStoredRuns reads all rows of data that came without counts, and returns what listRetrying would. mu is held, and
+// released meanwhile.
+func (e *Engine) recountStoredRuns(sum *flow.StoredRuns) (retrying []engine.ID, _ error) {
+	frozen, err := e.freezeLedger(func() bool { return e.mayBeStored(&engine.Query{Status: engine.StatusWaiting}) })
+	if sum.Counts, sum.PutBack = (report.RunCounts{}), 0; frozen != nil {
+		err = e.unlocked(func() error {
+			defer frozen.close()
+			return forEach(ledger.NewReader(frozen).Rows(e.lease.patience), func(row []byte) error {
+				p, err := flow.DecodeStored(row)
+				if p == nil || !p.Suspended() {
+					return err
+				}
+				if p.Setback != nil && len(retrying) < flow.MostFailing {
+					retrying = append(retrying, p.Request.ID)
+				}
+				e.mu.Lock()
+				defer e.mu.Unlock()
+				sum.Count(p, 1)
+				return nil
+			})
+		})
+	}
+	sum.Unknown = err != nil
+	return retrying, err
 }
 
 // countUnwoken adds the overdue runs to a census that the sweep has not woken. No entry of ledger.Due is before firstDue.

@@ -37,79 +37,79 @@ func expired(a *engine.Ask) (engine.Outcome, error) {
 	return engine.Outcome{Failure: fail}, nil
 }
 
-// sweepIfDue begins a sweep if there are chores, or a question or an answer is due. The sweep has a goroutine of
+// sweepIfDue begins a turn of the sweep if there are chores, or entries that are due. The sweep has a goroutine of
 // its own, since the store may be in another system. mu is held.
 func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
-	f, due := e.mu.flow, &e.mu.flow.Ledger.Due
-	if due.Next() == 0 && !f.HasChores() || f.Sweeping || e.mu.closing {
+	f, due, a := e.mu.flow, &e.mu.flow.Ledger.Due, &e.agenda
+	if f.Sweeping || e.mu.closing {
 		return never, nil
 	}
-	if wait := time.Duration(due.Next() - record.Nanos(now)); wait > 0 && !f.HasChores() {
+	wait, delay := a.untilNextTurn(f, now), e.set.disk.SweepDelay
+	if wait == 0 {
+		delay = 0
+	}
+	if next := due.NextPass(); next > record.Nanos(now) {
+		wait = min(wait, time.Duration(next-record.Nanos(now)))
+	} else if next != 0 && a.passAt == "" {
+		a.passAt, a.passUntil, wait = due.BeginPass(), now, 0
+	}
+	if wait > 0 && !f.HasChores() {
 		return wait, nil
 	}
+	first, end := f.Ledger.Chores.Range()
+	share := max(min(turnShare, f.Pages.Limit), int(end-first)) // so that many chores do not starve the lanes
 	f.Sweeping = true
-	from := due.BeginSweep()
-	e.owned.Go(func() {
-		if d := e.set.disk.SweepDelay; d > 0 {
-			select {
-			case <-e.quit:
-			case <-time.After(d):
-			}
-		}
-		next, err := from, e.doChores() // first, so that an offer which has come in time counts
-		if err == nil && from != 0 && from <= record.Nanos(now) {
-			next, err = e.sweep(from, now)
-		}
-		if err != nil {
-			next = from
-			select {
-			case <-e.quit:
-			case <-time.After(lookEvery):
-				e.again.Warn("local engine: offers, waits for many and the expiry of questions are late", "dir", e.set.dir, "error", err)
-			}
-		}
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		f.Sweeping = false
-		due.EndSweep(next)
-		if e.mu.swept != nil {
-			close(e.mu.swept)
-			e.mu.swept = nil
-		}
-		e.wakeClock()
-	})
+	e.owned.Go(func() { e.sweep(delay, share) })
 	return never, nil
 }
 
-// sweep expires the questions, forgets the answers, makes the cancels and wakes the runs that are due, and returns the time of
-// the next one.
-func (e *Engine) sweep(from int64, now time.Time) (next int64, err error) {
-	o := operator{e: e}
-	for due, err := range e.ledger.Due(from) {
-		switch {
-		case err != nil:
-		case record.Nanos(due.When) > record.Nanos(now):
-			return record.Nanos(due.When), nil
-		case due.Kind == ledger.QuestionExpires:
-			err = sweeper{o}.expire(due.ID)
-		case due.Kind == ledger.CancelIsDue:
-			_, err = o.locked(func(*flow.Flow) (engine.Position, error) {
-				return e.cancelDue(engine.Stop{ID: due.ID, Reason: due.Reason}, due.When)
-			})
-		case due.Kind == ledger.RunWakes:
-			err = sweeper{o}.wakeRun(due)
-		case due.Kind == ledger.RunLapses:
-			err = sweeper{o}.lapseRun(due)
-		case due.Kind == ledger.OfferLapses:
-			err = sweeper{o}.lapseOffer(due)
-		default:
-			_, err = o.locked(func(*flow.Flow) (engine.Position, error) {
-				return e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: due.ID, Due: due.When})
-			})
-		}
-		if err != nil {
-			return 0, err
+// sweep is one turn: it does the chores, and then a share of the due entries of each lane.
+func (e *Engine) sweep(delay time.Duration, share int) {
+	if delay > 0 {
+		select {
+		case <-e.quit:
+		case <-time.After(delay):
 		}
 	}
-	return 0, nil
+	err := e.doChores() // first, so that an offer which has come in time counts
+	if err == nil {
+		err = sweeper{operator{e: e}}.takeTurn(share)
+	}
+	if err != nil {
+		select {
+		case <-e.quit:
+		case <-time.After(lookEvery):
+			e.again.Warn("local engine: offers, waits for many and the expiry of questions are late", "dir", e.set.dir, "error", err)
+		}
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.mu.flow.Sweeping = false
+	e.mu.flow.Ledger.Due.SetSkipped(e.agenda.firstSkipped())
+	if e.mu.swept != nil {
+		close(e.mu.swept)
+		e.mu.swept = nil
+	}
+	e.wakeClock()
+}
+
+// doDue does the work of an entry whose time has come.
+func (s sweeper) doDue(due *ledger.DueEntry) error {
+	switch due.Kind {
+	case ledger.QuestionExpires:
+		return s.expire(due.ID)
+	case ledger.RunWakes:
+		return s.wakeRun(due)
+	case ledger.RunLapses:
+		return s.lapseRun(due)
+	case ledger.OfferLapses:
+		return s.lapseOffer(due)
+	}
+	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
+		if due.Kind == ledger.CancelIsDue {
+			return s.e.cancelDue(engine.Stop{ID: due.ID, Reason: due.Reason}, due.When)
+		}
+		return s.e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: due.ID, Due: due.When})
+	})
+	return err
 }

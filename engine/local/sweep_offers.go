@@ -180,11 +180,15 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 		return false, err
 	}
 	s.e.awaitRoom(len(b.Value))
+	var overdue engine.ID
 	_, err = s.locked(func(f *flow.Flow) (engine.Position, error) {
 		p, err := s.e.find(a.Invocation)
 		closed = p == nil || p.OpenAsk(a.ID) == nil
 		if closed || err != nil || !f.TakesOffers(p, a.ID) {
 			return 0, err
+		}
+		if overdue = f.ExpiredBefore(p, a.ID, b.Made); !overdue.IsZero() {
+			return 0, nil
 		}
 		if p, err = s.e.takeIn(p); err != nil {
 			return 0, err
@@ -199,7 +203,10 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 		}
 		return s.recordReply(w, p, reply, x)
 	})
-	return closed, err
+	if !overdue.IsZero() { // its expiry still waits for its turn
+		_, err = s.close(overdue, expired)
+	}
+	return closed || overdue == a.ID, err
 }
 
 // earliest returns a question and its offer, or an older offer with its question if a step waits for any of both.

@@ -45,6 +45,39 @@ func (s sweeper) wakeRun(due *ledger.DueEntry) error {
 	return s.book(x)
 }
 
+// putBackSurplus moves the runs to disk again that have woken without room. mu is held.
+func (e *Engine) putBackSurplus(time.Time) (time.Duration, error) {
+	f := e.mu.flow
+	for range len(f.Woken.Surplus) {
+		if len(f.Woken.Surplus) == 0 { // the mutex was shared
+			break
+		}
+		p := f.Woken.Surplus[0]
+		if op := f.PutBackOp(p); op != nil && e.mayWrite(record.OpRuns) {
+			if err := e.putBack(op); err != nil {
+				return 0, err
+			}
+		} else if p.Status == flow.InFlow && p.Component == nil {
+			f.DeliverLine(p.Actor)
+		}
+		f.Woken.Surplus[0], f.Woken.Surplus = nil, f.Woken.Surplus[1:]
+		e.shareMutex()
+	}
+	return never, nil
+}
+
+func (e *Engine) putBack(op *record.ProgressOp) error {
+	if err := e.usable(); err != nil {
+		return err
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	w.GuardRuns()
+	w.Progress(record.OpWorkflow, op)
+	_, err := e.recordOp(w, func(at engine.Position) { e.mu.flow.ApplyProgress(w, at) })
+	return err
+}
+
 // lapseRun frees the id of an ended run whose time is over. After a purge the id may belong to a later run.
 func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	ended, err := s.e.ledger.EndedRun(due.ID)

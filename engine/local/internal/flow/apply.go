@@ -90,6 +90,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	f.release(p, false)
 	f.Reminders.forgetFiring(p)
 	f.countRun(p, false)
+	f.forgetWoken(p)
 	if t.Generation != p.Request.Generation || t.Within != p.Request.Within { // a component of format 37 has made it
 		t.Generation, t.Within = p.Request.Generation, p.Request.Within
 	}
@@ -240,6 +241,11 @@ func (f *Flow) complete(r *engine.Request, at engine.Position) {
 func (f *Flow) tally(p *Pending, s Status, by int) {
 	f.Count[s] += by
 	f.Bytes[s] += by * len(p.Request.Payload)
+	if by < 0 && f.Woken.Len() > 0 {
+		f.forgetWoken(p)
+	} else if by > 0 && s == InFlow && p.rests > 0 && p.Request.IsRun() {
+		f.Woken.add(p)
+	}
 }
 
 // Conclude applies an outcome to p, wherever it stands.

@@ -36,7 +36,7 @@ func (f *Flow) store(p *Pending) (row []byte) {
 	id, taken := p.Request.ID, p.Taken()
 	row = taken.Encode()
 	f.Ledger.Stored.Add(id, p.Cursor(), row)
-	f.StoredRuns.add(p)
+	f.countStored(p, 1)
 	if p.waiter != nil {
 		f.Watchers[id] = append(p.waiters, p.waiter)
 	}
@@ -75,7 +75,7 @@ func (f *Flow) load(row []byte, at engine.Position) error {
 func (f *Flow) TakeIn(p *Pending, at engine.Position) {
 	id := p.Request.ID
 	f.Ledger.Stored.Remove(id, p.Cursor())
-	f.StoredRuns.remove(p)
+	f.countStored(p, -1)
 	for _, m := range f.Watchers[id] {
 		p.wait(m)
 	}

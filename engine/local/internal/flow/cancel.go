@@ -43,7 +43,7 @@ func (f *Flow) applyCancel(p *Pending, x *record.ProgressOp) {
 			f.cancelDelegates(join, x.Name)
 		}
 	}
-	f.Ledger.Due.AddCancel(due, x.Invocation, x.Name)
+	f.Ledger.Due.AddCancel(due, x.Invocation, "", x.Name)
 }
 
 // cancelDelegates lets a cancel hold for the delegates of a join, before the sweep has reached each of them.
@@ -56,7 +56,7 @@ func (f *Flow) cancelDelegates(join engine.ID, reason string) {
 // bookDeadline notes the deadline of a new request.
 func (f *Flow) bookDeadline(r *engine.Request) {
 	if r.Within != 0 {
-		f.Ledger.Due.AddCancel(r.Deadline(), r.ID, engine.DeadlineReason)
+		f.Ledger.Due.AddCancel(r.Deadline(), r.ID, r.Actor.Type, engine.DeadlineReason)
 	}
 }
 

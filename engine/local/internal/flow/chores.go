@@ -59,6 +59,9 @@ const fieldCanceledJoin = 13
 func (f *Flow) EncodeLedger() []byte {
 	var w record.Encoder
 	f.Ledger.EncodeCounts(&w)
+	if f.Ledger.Stored.Len() > 0 && !f.StoredRuns.Unknown {
+		f.StoredRuns.encode(&w)
+	}
 	for _, join := range slices.SortedFunc(maps.Keys(f.canceledJoins), engine.ID.Compare) {
 		at := w.Open(fieldCanceledJoin)
 		w.ID(join)
@@ -69,13 +72,17 @@ func (f *Flow) EncodeLedger() []byte {
 }
 
 func (f *Flow) decodeLedger(b []byte) error {
-	d := record.Decoder{Rest: b}
+	d, err := record.Decoder{Rest: b}, f.Ledger.DecodeCounts(b)
+	f.StoredRuns.Unknown = f.Ledger.Stored.Len() > 0
 	for d.Next() {
-		if d.Field == fieldCanceledJoin {
+		switch d.Field {
+		case fieldCanceledJoin:
 			d.Err = f.decodeCanceledJoin(d.Body)
+		case fieldStoredRuns:
+			d.Err = f.StoredRuns.decode(d.Body)
 		}
 	}
-	return cmp.Or(d.Err, f.Ledger.DecodeCounts(b))
+	return cmp.Or(d.Err, err)
 }
 
 func (f *Flow) decodeCanceledJoin(b []byte) error {

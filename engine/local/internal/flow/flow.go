@@ -73,6 +73,8 @@ type recorded struct {
 	Reminders Reminders
 	// Ledger writes and counts the work that waits outside of memory.
 	Ledger *ledger.Ledger
+	// StoredRuns sums up the suspended runs in the ledger.
+	StoredRuns StoredRuns
 	// canceledJoins has the cancel of each join whose delegates are canceled, until the sweep has removed the join.
 	canceledJoins map[engine.ID]*cancelMark
 	// UntoldJoins has the closed joins among these whose running delegates may not have been interrupted yet. It is not stored,
@@ -101,8 +103,8 @@ type volatile struct {
 	Sweeping bool
 	// Watchers has the components that wait for the outcome of a stored invocation.
 	Watchers map[engine.ID][]*Member
-	// StoredRuns is nil until a census needs it.
-	StoredRuns *StoredRuns
+	// Woken decides how many suspended runs enter the flow.
+	Woken Woken
 	// Awaited has the open questions for which a running attempt waits, each with its rivals.
 	Awaited map[engine.ID][]engine.ID
 	// Nudged lists the slots of such questions, in which the next sweep has to look for offers.

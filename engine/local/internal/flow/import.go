@@ -52,7 +52,8 @@ func (f *Flow) replayImported(b []byte, at engine.Position) error {
 			f.Places = max(f.Places, places)
 		}
 		rows := f.Importing.Rows
-		f.Importing, f.StoredRuns = nil, nil
+		f.Importing = nil
+		f.StoredRuns.Follow(false)
 		for _, s := range rows {
 			f.Rows.add(s.p)
 		}

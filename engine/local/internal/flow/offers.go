@@ -2,6 +2,7 @@ package flow
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
@@ -87,6 +88,17 @@ func (f *Flow) Rivals(p *Pending, question engine.ID) (rivals []engine.ID) {
 		return rivals
 	}
 	return f.Awaited[question]
+}
+
+// ExpiredBefore returns an open question of p whose time was over before t, or the zero id. It looks at one question, and in a run
+// at its rivals too.
+func (f *Flow) ExpiredBefore(p *Pending, question engine.ID, t time.Time) (first engine.ID) {
+	for _, a := range p.Asks() {
+		if !a.Expires.IsZero() && a.Expires.Before(t) && (a.ID == question || p.Request.IsRun() && slices.Contains(f.Rivals(p, question), a.ID)) {
+			first, t = a.ID, a.Expires
+		}
+	}
+	return first
 }
 
 // expireAgain makes the sweep look again at the expiry of a question for which a step begins to wait. The

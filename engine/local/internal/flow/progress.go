@@ -160,6 +160,7 @@ func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
 // WriteProgress begins a record with the parts of g that p does not have. An answer that is
 // there already is appended to answers.
 func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
+	f.started(f.Woken.runs[p])
 	writeRelease(w, p)
 	for i := range g.Results {
 		r := &g.Results[i]

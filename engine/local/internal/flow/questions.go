@@ -61,13 +61,13 @@ func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 		if joined {
 			p.Request.After.Name = x.Name
 		}
-		f.wake(p, x.When, at)
+		f.wake(p, x.When, false, at)
 		return
 	}
 	k := Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: kind, when: record.Nanos(cmp.Or(x.Due, x.When)), envelope: string(x.Body)}
 	f.keep(p, k)
 	if p.Suspended() {
-		f.wake(p, x.When, at)
+		f.wake(p, x.When, p.wakesByTime(x), at)
 	} else if p.Component != nil {
 		p.Component.Respond(k.response())
 	}

@@ -4,18 +4,24 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
-// StoredRuns sums up the suspended runs of the ledger, since a census cannot read millions of rows every few seconds. The
-// first census of a process reads the rows once, and the flow then follows their moves. So nothing of it is in the stored format.
-// The methods accept a nil receiver, for the time before that census.
+// StoredRuns sums up the suspended runs of the ledger, since a census cannot read millions of rows. Checkpoints and backups
+// have the counts. The first census of a process reads the rows of the retrying runs, and the flow then follows their moves.
 type StoredRuns struct {
-	counts  report.RunCounts
-	failing map[engine.ID]*failingRun // at most mostFailing of the retrying runs
-	left    map[engine.ID]bool        // the retrying runs that have left the ledger while its rows are read; nil afterwards
+	// Unknown is true if the counts lack the runs of a checkpoint or a backup of format 42.
+	Unknown bool
+	// Counts has all stored runs but those that are put back.
+	Counts report.RunCounts
+	// PutBack counts those.
+	PutBack int
+
+	failing map[engine.ID]*failingRun // at most MostFailing of the retrying runs; nil until a census needs them
 
 	censuses  uint32
 	uncounted *[]*failingRun // takes the runs that leave before the present census has come to them; nil between censuses
@@ -26,32 +32,22 @@ type failingRun struct {
 	census uint32 // the last one that has counted the run, or has begun before the run was stored
 }
 
-// mostFailing bounds the memory for the causes of an outage. Further retrying runs are only counted.
-const mostFailing = 50_000
+// MostFailing bounds the memory for the causes of an outage. Further retrying runs are only counted.
+const MostFailing = 50_000
 
-// NewStoredRuns returns a sum that lacks the runs which are in the ledger now. Pass these to Found, and then call Complete.
-func NewStoredRuns() *StoredRuns {
-	return &StoredRuns{failing: map[engine.ID]*failingRun{}, left: map[engine.ID]bool{}}
+// Follows reports whether the causes of the retrying runs are kept.
+func (s *StoredRuns) Follows() bool { return s.failing != nil }
+
+// Follow begins or ends that. The runs that are stored already have to be passed to NoteFailing.
+func (s *StoredRuns) Follow(on bool) {
+	if s.failing = nil; on {
+		s.failing = map[engine.ID]*failingRun{}
+	}
 }
 
-// Found takes a row that was in the ledger at NewStoredRuns.
-func (s *StoredRuns) Found(p *Pending) {
-	if s.left[p.Request.ID] {
-		p.countWait(&s.counts, p.owed.suspension.awaits, 1)
-		return
-	}
-	s.add(p)
-}
-
-// Complete says that Found has had all rows.
-func (s *StoredRuns) Complete() { s.left = nil }
-
-func (s *StoredRuns) add(p *Pending) {
-	if s == nil || !p.Suspended() {
-		return
-	}
-	p.countWait(&s.counts, p.owed.suspension.awaits, 1)
-	if b := p.Setback; b != nil && len(s.failing) < mostFailing {
+// NoteFailing keeps the cause of a stored run, if that run retries.
+func (s *StoredRuns) NoteFailing(p *Pending) {
+	if b := p.Setback; b != nil && p.Suspended() && s.Follows() && len(s.failing) < MostFailing {
 		r := new(*p.Request)
 		r.Payload, r.Labels = nil, ""
 		s.failing[r.ID] = &failingRun{census: s.censuses, Call: report.Call{
@@ -61,15 +57,57 @@ func (s *StoredRuns) add(p *Pending) {
 	}
 }
 
-func (s *StoredRuns) remove(p *Pending) {
-	if s == nil || !p.Suspended() {
+// Count adds a suspended run to the counts (by = 1), or takes it away (by = -1).
+func (s *StoredRuns) Count(p *Pending, by int) {
+	if p.IsPutBack() && p.Setback == nil {
+		s.PutBack += by
+	} else {
+		p.countWait(&s.Counts, p.owed.suspension.awaits, by)
+	}
+}
+
+// countStored notes an invocation that enters the ledger (by = 1), or leaves it (by = -1).
+func (f *Flow) countStored(p *Pending, by int) {
+	if !p.Suspended() {
 		return
 	}
-	id := p.Request.ID
-	p.countWait(&s.counts, p.owed.suspension.awaits, -1)
-	if s.left != nil && p.Setback != nil {
-		s.left[id] = true
+	if f.StoredRuns.Count(p, by); p.Setback == nil {
+		return
 	}
+	if f.Ledger.Workflows.SetRetrying(p.Request.ID, by > 0); by > 0 {
+		f.StoredRuns.NoteFailing(p)
+	} else {
+		f.StoredRuns.forgetFailing(p.Request.ID)
+	}
+}
+
+// fieldStoredRuns is the field of EncodeLedger for the counts.
+const fieldStoredRuns = 14
+
+// saved returns the counts in the order of their fields.
+func (s *StoredRuns) saved() []*int {
+	return []*int{&s.Counts.Sleeping, &s.Counts.Waiting, &s.Counts.Retrying, &s.PutBack}
+}
+
+func (s *StoredRuns) encode(w *record.Encoder) {
+	at := w.Open(fieldStoredRuns)
+	for i, n := range s.saved() {
+		w.Uint(protowire.Number(i+1), uint64(*n))
+	}
+	w.Shut(at)
+}
+
+func (s *StoredRuns) decode(b []byte) error {
+	d, counts := record.Decoder{Rest: b}, s.saved()
+	for s.Unknown = false; d.Next(); {
+		if i := int(d.Field) - 1; i >= 0 && i < len(counts) {
+			*counts[i] = int(d.Num)
+		}
+	}
+	return d.Err
+}
+
+func (s *StoredRuns) forgetFailing(id engine.ID) {
 	if x := s.failing[id]; x != nil && s.uncounted != nil && x.census != s.censuses {
 		*s.uncounted = append(*s.uncounted, x)
 	}
@@ -78,11 +116,11 @@ func (s *StoredRuns) remove(p *Pending) {
 
 // addTo adds the runs that are stored now to a census. The flow may change in each call of between.
 func (s *StoredRuns) addTo(c *report.Census, between func()) {
-	if s == nil {
+	if s.Unknown {
 		return
 	}
 	var uncounted []*failingRun
-	s.censuses, s.uncounted, c.Runs = s.censuses+1, &uncounted, s.counts
+	s.censuses, s.uncounted, c.Runs = s.censuses+1, &uncounted, s.Counts
 	c.Runs.Retrying -= len(s.failing)
 	for _, x := range s.failing {
 		if x.census != s.censuses {
@@ -98,12 +136,7 @@ func (s *StoredRuns) addTo(c *report.Census, between func()) {
 }
 
 // Failing returns the number of the calls that a census gets.
-func (s *StoredRuns) Failing() int {
-	if s == nil {
-		return 0
-	}
-	return len(s.failing)
-}
+func (s *StoredRuns) Failing() int { return len(s.failing) }
 
 // countWait adds a run that only waits to some counts (by = 1), or takes it away (by = -1).
 func (p *Pending) countWait(n *report.RunCounts, awaits []engine.ID, by int) {

@@ -74,7 +74,7 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 	case record.TriesNow:
 		p.tryNow(x.Due)
 		if p.Suspended() {
-			f.wake(p, x.Due, at)
+			f.wake(p, x.Due, false, at)
 		}
 		return
 	case record.Announces:

@@ -63,7 +63,12 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 		f.reply(p, x, at)
 	case record.Wakes:
 		if p.Suspended() {
-			f.wake(p, x.When, at)
+			f.wake(p, x.When, p.wakesByTime(x), at)
+		}
+	case record.PutsBack:
+		if p.Status == InFlow {
+			f.leaveLine(p, at)
+			f.sleepIn(p, &suspension{until: x.When})
 		}
 	}
 }
@@ -76,28 +81,42 @@ func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 	p.Begun, p.Retrying, p.Announced, p.idle, p.Setback = false, false, 0, engine.Suspends, p.nextTry()
 	p.endStay()
 	f.release(p, false)
+	f.leaveLine(p, at)
+	if x.Workflow == record.RunsAgain {
+		f.moveIn(p)
+		return
+	}
+	awaits := record.UnpackIDs(x.Body)
+	f.sleepIn(p, &suspension{awaits: awaits, until: p.firstDue(awaits)})
+}
+
+// leaveLine takes a run off its actor.
+func (f *Flow) leaveLine(p *Pending, at engine.Position) {
 	f.list.stand(p, at)
 	actor := p.Actor
 	actor.Line.Remove(p)
 	f.Tidy(actor)
 	f.Places++
 	p.Place, p.Component = f.Places, nil
-	if x.Workflow == record.RunsAgain {
-		f.moveIn(p)
-		return
-	}
-	s := &suspension{awaits: record.UnpackIDs(x.Body)}
-	if s.until = p.firstDue(s.awaits); !s.until.IsZero() {
-		f.Ledger.Workflows.WakeAt(s.until, p.Request.ID)
+}
+
+// sleepIn suspends a run that has left its line.
+func (f *Flow) sleepIn(p *Pending, s *suspension) {
+	if !s.until.IsZero() {
+		f.Ledger.Workflows.WakeAt(s.until, p.Request)
 	}
 	p.owing().suspension = s
 	f.sleep(p)
 }
 
-// wake delivers an invocation that is asleep in memory.
-func (f *Flow) wake(p *Pending, when time.Time, at engine.Position) {
+// wake delivers an invocation that is asleep in memory, if there is room (woken.go).
+func (f *Flow) wake(p *Pending, when time.Time, byTime bool, at engine.Position) {
 	p.Timing.Entered = record.Nanos(when)
-	f.rouse(p, at)
+	if f.rouse(p, at); f.isSurplus(p, byTime) {
+		f.Woken.Surplus = append(f.Woken.Surplus, p)
+		f.Alarm()
+		return
+	}
 	f.deliver(p)
 }
 
@@ -231,6 +250,9 @@ func (p *Pending) waits(awaits []engine.ID) (list []engine.Wait) {
 // describeWaits is the part of Brief for a run that waits.
 func (p *Pending) describeWaits(in *engine.Info, awaits []engine.ID) {
 	in.Status, in.Waits = engine.StatusWaiting, p.waits(awaits)
+	if p.IsPutBack() {
+		in.Status = engine.StatusQueued
+	}
 	if s := p.Setback; s != nil {
 		in.Status, in.LastError, in.Action, in.Tries, in.NextAttempt = engine.StatusRetrying, s.cause, s.action, s.tries, s.next
 	}

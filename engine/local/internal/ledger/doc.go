@@ -23,6 +23,7 @@
 //	Failed     f          type, id, invocation            invocation
 //	Runs       g          invocation with a key           generation of its next run
 //	Workflows  w          run of a workflow               its request and outcome, after its end
+//	           retrying   stored run that retries         that run
 //	Backlog    bq         type, id, place                 row of a queued tell
 //	           bd         type, id, tell                  delayed tell
 //	           br         type, id, name                  row of a reminder

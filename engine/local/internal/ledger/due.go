@@ -7,16 +7,19 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // Due owns the times at which the sweep has to act: on questions that expire, on answers and offers that lapse, on
 // deadlines and cancels, and on the runs of workflows.
 type Due struct {
-	set   setter
-	wake  func()
-	next  int64 // no entry is earlier, in Unix nanoseconds; 0 if there is no entry
-	added int64 // is the earliest time that was added since the sweep began; it is not saved
+	set  setter
+	wake func()
+	// These times are in Unix nanoseconds, and 0 stands for none.
+	next    int64 // no entry is earlier, but for those that a pass has skipped
+	skipped int64 // none of those is earlier
+	added   int64 // is the earliest time that was added since the pass began
 }
 
 const (
@@ -24,16 +27,34 @@ const (
 	dueCancel = "x"
 	// beforeEntry separates the map from the key in the value of an offer.
 	beforeEntry = "\x00"
+	// beforeType begins a value that names an actor type. The type follows as a part of a key, and then the value proper.
+	beforeType = "\x01"
 )
+
+func withType(typ, value string) string {
+	return string(keys.AppendPart([]byte(beforeType), typ)) + value
+}
+
+// DueKey is the place of an entry in Due. Keys sort by time.
+type DueKey string
+
+// Time returns the time of the entry in Unix nanoseconds.
+func (k DueKey) Time() int64 { return int64(firstNumber(string(k))) }
 
 func dueKey(t time.Time, id engine.ID) string { return timeKey(t) + idKey(id) }
 
 // Next returns a time before which nothing is due, in Unix nanoseconds, or 0 if nothing will be due.
-func (d *Due) Next() int64 { return d.next }
+func (d *Due) Next() int64 { return Sooner(d.next, d.skipped) }
 
-// AddCancel has the sweep cancel an invocation at a time.
-func (d *Due) AddCancel(t time.Time, invocation engine.ID, reason string) {
-	d.add(t, invocation, dueCancel+reason)
+// NextPass is Next without the entries that a pass of the sweep has skipped.
+func (d *Due) NextPass() int64 { return d.next }
+
+// SetSkipped takes the time of the earliest skipped entry, or 0.
+func (d *Due) SetSkipped(first int64) { d.skipped = first }
+
+// AddCancel has the sweep cancel an invocation at a time. Its type may be empty.
+func (d *Due) AddCancel(t time.Time, invocation engine.ID, typ, reason string) {
+	d.add(t, invocation, withType(typ, dueCancel+reason))
 }
 
 // Remove removes the entry with a time and an id.
@@ -53,14 +74,14 @@ func (d *Due) LookAgain(t time.Time) {
 	}
 }
 
-// BeginSweep returns the time from which a sweep has to read.
-func (d *Due) BeginSweep() (from int64) {
+// BeginPass returns the key from which a pass of the sweep has to read.
+func (d *Due) BeginPass() DueKey {
 	d.added = 0
-	return d.next
+	return DueKey(numberKey(uint64(d.next)))
 }
 
-// EndSweep takes the time of the first entry that the sweep has left, or 0.
-func (d *Due) EndSweep(next int64) { d.next = Sooner(next, d.added) }
+// EndPass takes the time of the first entry that the pass has not reached, or 0.
+func (d *Due) EndPass(next int64) { d.next = Sooner(next, d.added) }
 
 // DueKind says what happens at the time of an entry.
 type DueKind uint8
@@ -77,6 +98,8 @@ const (
 
 // DueEntry is an entry of Due.
 type DueEntry struct {
+	Key    DueKey
+	Type   string // of the actor, for a wake, an expiry or a deadline since format 43
 	When   time.Time
 	Kind   DueKind
 	ID     engine.ID
@@ -87,14 +110,26 @@ type DueEntry struct {
 
 // Due yields the entries of Due from a time in Unix nanoseconds on, the earliest first.
 func (r Reader) Due(from int64) iter.Seq2[*DueEntry, error] {
-	return each(context.Background(), r, mapDue, "", numberKey(uint64(from)), smallPage, decodeDue)
+	return r.DueFrom(DueKey(numberKey(uint64(from))))
+}
+
+// DueFrom is Due from a key on.
+func (r Reader) DueFrom(from DueKey) iter.Seq2[*DueEntry, error] {
+	return each(context.Background(), r, mapDue, "", string(from), smallPage, decodeDue)
 }
 
 func decodeDue(c engine.Cell) (*DueEntry, error) {
 	if len(c.Entry) != numberSize+idSize {
 		return nil, record.ErrBad
 	}
-	e, value := &DueEntry{When: firstTime(c.Entry), ID: firstID(c.Entry[numberSize:])}, string(c.Value)
+	e, value := &DueEntry{Key: DueKey(c.Entry), When: firstTime(c.Entry), ID: firstID(c.Entry[numberSize:])}, string(c.Value)
+	if strings.HasPrefix(value, beforeType) {
+		typ, rest, ok := keys.CutPart(c.Value[len(beforeType):])
+		if !ok {
+			return nil, record.ErrBad
+		}
+		e.Type, value = typ, string(rest)
+	}
 	e.cell, e.entry, _ = strings.Cut(value, beforeEntry)
 	switch {
 	case value == mapOpen:

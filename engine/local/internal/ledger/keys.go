@@ -26,6 +26,7 @@ const (
 	mapRuns      = "g"
 	mapEndedRuns = "w"
 	mapEndedRows = "wr"
+	mapRetrying  = "retrying"
 	mapQueued    = "bq"
 	mapDelayed   = "bd"
 	mapReminders = "br"

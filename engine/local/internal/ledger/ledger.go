@@ -70,7 +70,7 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(3, uint64(l.Questions.named))
 	w.Uint(4, uint64(l.Stored.count))
-	w.Uint(5, uint64(l.Due.next))
+	w.Uint(5, uint64(l.Due.Next()))
 	w.Uint(6, uint64(l.Failed.count))
 	w.Flag(7, l.Runs.any)
 	w.Uint(8, uint64(l.Questions.joins))

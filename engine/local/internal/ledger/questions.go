@@ -38,7 +38,7 @@ func (q *Questions) Open(x *record.ProgressOp) {
 	q.set(mapOpen, idKey(a.ID), w.Buf)
 	q.set(mapByActor, byActorKey(&a), []byte(idKey(a.ID)))
 	if !a.Expires.IsZero() {
-		q.due.add(a.Expires, a.ID, mapOpen)
+		q.due.add(a.Expires, a.ID, withType(a.Actor.Type, mapOpen))
 	}
 }
 

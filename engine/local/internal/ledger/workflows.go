@@ -28,10 +28,26 @@ func wakeID(run engine.ID) engine.ID  { return engine.ID{Hi: ^run.Hi, Lo: run.Lo
 func lapseID(run engine.ID) engine.ID { return engine.ID{Hi: run.Hi, Lo: ^run.Lo} }
 
 // WakeAt has the sweep wake a run at a time.
-func (s *Workflows) WakeAt(t time.Time, run engine.ID) { s.due.add(t, wakeID(run), dueWake) }
+func (s *Workflows) WakeAt(t time.Time, run *engine.Request) {
+	s.due.add(t, wakeID(run.ID), withType(run.Actor.Type, dueWake))
+}
 
 // Woken undoes WakeAt.
 func (s *Workflows) Woken(t time.Time, run engine.ID) { s.due.Remove(t, wakeID(run)) }
+
+// SetRetrying lists a stored run that waits for the next try of an action, or takes it off that list.
+func (s *Workflows) SetRetrying(run engine.ID, retrying bool) {
+	var value []byte
+	if retrying {
+		value = []byte(idKey(run))
+	}
+	s.set(mapRetrying, idKey(run), value)
+}
+
+// Retrying yields that list.
+func (r Reader) Retrying(ctx context.Context) iter.Seq2[engine.ID, error] {
+	return each(ctx, r, mapRetrying, "", "", largePage, valueID)
+}
 
 // EndedRun is a run that has ended, and still has its id. A failed delegate of a run is kept in the same way.
 type EndedRun struct {

@@ -54,6 +54,9 @@ const (
 // the run. Out.Value lists the ended children whose ids become free.
 const Redoes WorkflowKind = 24
 
+// PutsBack suspends a woken run again, since its components have no room. The run is due at When. Its record has the op runs.
+const PutsBack WorkflowKind = 28
+
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
 func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
 

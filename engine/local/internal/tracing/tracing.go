@@ -317,7 +317,7 @@ func (x *traced) notesOfRun(op protowire.Number, p *record.ProgressOp) {
 		if op == record.OpReply || p.Workflow == record.Wakes || op == record.OpResult && p.Kind == record.TriesNow {
 			note(trace.OpWakes)
 		}
-	case p.Workflow == record.Suspends:
+	case p.Workflow == record.Suspends, p.Workflow == record.PutsBack:
 		note(trace.OpSuspends)
 	case p.Workflow == record.RunsAgain:
 		note(trace.OpSuspends)

@@ -1,0 +1,178 @@
+package flow
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Runs wake only as fast as the components take them up. A woken run is *starting* until its attempt records something. While
+// a type has a full window of starting runs, the sweep leaves its due sleeps and tries on disk. An answer, an expiry and a cancel are
+// always recorded at once. If there is no room for their run, the engine *puts it back*: the run is suspended again, and due at once.
+
+const (
+	// startingPerHost is the window of each component. A run with an event waits behind that many.
+	startingPerHost = 128
+	// startingBytes bounds the arguments in the window of a type.
+	startingBytes = 32 << 20
+	// StartingFor is the time after which an attempt that has begun leaves the window, though it has recorded nothing.
+	StartingFor = time.Second
+	// mostLimited is the number of woken runs of a type up to which those that wait for a limit leave the window. Other
+	// runs may have other keys of that limit.
+	mostLimited = 10_000
+)
+
+// Woken tracks the runs in the flow that have been suspended. None of it is recorded.
+type Woken struct {
+	// Bytes is the size of their arguments. The limits on pending work leave these runs out, since they were admitted before.
+	Bytes int
+	// Surplus lists the runs that have woken without room, and were not delivered.
+	Surplus []*Pending
+
+	runs    map[*Pending]*wokenRun
+	windows map[string]*window
+}
+
+type wokenRun struct {
+	p        *Pending
+	window   *window
+	bytes    int
+	starting bool
+}
+
+// window has the woken runs of one type.
+type window struct {
+	woken, starting int
+	bytes           int         // of the starting runs
+	order           []*wokenRun // has all starting runs, and may have others
+	wanted          bool        // the sweep waits for room
+}
+
+// Len returns the number of woken runs in the flow.
+func (w *Woken) Len() int { return len(w.runs) }
+
+// add notes a run that enters the flow.
+func (w *Woken) add(p *Pending) {
+	if w.runs == nil {
+		w.runs, w.windows = map[*Pending]*wokenRun{}, map[string]*window{}
+	}
+	x := w.windows[p.Request.Actor.Type]
+	if x == nil {
+		x = &window{}
+		w.windows[p.Request.Actor.Type] = x
+	}
+	if len(x.order) > 2*x.starting {
+		x.order = slices.DeleteFunc(x.order, func(r *wokenRun) bool { return !r.starting })
+	}
+	r := &wokenRun{p: p, window: x, bytes: len(p.Request.Payload), starting: true}
+	w.runs[p], w.Bytes = r, w.Bytes+r.bytes
+	x.woken, x.starting, x.bytes, x.order = x.woken+1, x.starting+1, x.bytes+r.bytes, append(x.order, r)
+}
+
+// forgetWoken notes that p leaves the flow, or ends its step.
+func (f *Flow) forgetWoken(p *Pending) {
+	if r := f.Woken.runs[p]; r != nil {
+		f.started(r)
+		r.window.woken--
+		f.Woken.Bytes -= r.bytes
+		delete(f.Woken.runs, p)
+	}
+}
+
+// started takes a run, which may be nil, out of its window.
+func (f *Flow) started(r *wokenRun) {
+	if r == nil || !r.starting {
+		return
+	}
+	x, size := r.window, f.windowSize(r.p.Request.Actor.Type)
+	r.starting, r.p, x.starting, x.bytes = false, nil, x.starting-1, x.bytes-r.bytes
+	if x.wanted && x.starting <= size/2 {
+		x.wanted = false
+		f.Alarm()
+	}
+}
+
+func (f *Flow) windowSize(typ string) int {
+	return min(f.Pages.Limit, startingPerHost*max(1, len(f.Placement.Hosts[typ])))
+}
+
+// HasRoomToWake reports whether the sweep may wake another run of a type. If not, the clock gets an alarm when half of the window is free.
+func (f *Flow) HasRoomToWake(typ string) bool {
+	x := f.Woken.windows[typ]
+	if x == nil {
+		return true
+	}
+	x.wanted = x.starting >= f.windowSize(typ) || x.bytes >= startingBytes
+	return !x.wanted
+}
+
+// ReviewWindow takes the runs out of the window of a type that wait for something else than their component. It looks at a
+// part of a large window, and at the next part in the next call.
+func (f *Flow) ReviewWindow(typ string, now time.Time) {
+	x := f.Woken.windows[typ]
+	if x == nil || len(f.Placement.Hosts[typ]) == 0 {
+		return
+	}
+	for range min(len(x.order), PerHold) {
+		r := x.order[0]
+		if x.order = x.order[1:]; r.starting && f.awaitsComponent(r, now) {
+			x.order = append(x.order, r)
+		} else {
+			f.started(r)
+		}
+	}
+}
+
+func (f *Flow) awaitsComponent(r *wokenRun, now time.Time) bool {
+	p := r.p
+	switch root, _ := p.Actor.Line.Root(); {
+	case root != p || p.Actor.holder != nil || p.Child != nil || f.still(p.Request.Actor):
+		return false
+	case f.Limits.Limiter.Awaited(p.Request.ID) != "":
+		return r.window.woken > mostLimited
+	case p.Begun || p.Retrying:
+		return now.Sub(time.Unix(0, p.Timing.Entered)).Abs() < StartingFor
+	}
+	return true
+}
+
+// isSurplus reports whether there is no room for p, which has just woken. A run that an event or a person has woken passes
+// those that their time has woken, if its type has a host.
+func (f *Flow) isSurplus(p *Pending, byTime bool) bool {
+	r, typ := f.Woken.runs[p], p.Request.Actor.Type
+	if r == nil || !f.Live {
+		return false
+	}
+	most, bytes := f.windowSize(typ), startingBytes
+	if !byTime && len(f.Placement.Hosts[typ]) > 0 {
+		most, bytes = most+f.Pages.Limit, 2*bytes
+	}
+	return r.window.starting > most || r.window.bytes-r.bytes >= bytes
+}
+
+// wakesByTime reports whether an op that wakes p is the end of a sleep, of a question's time or of the deadline.
+func (p *Pending) wakesByTime(x *record.ProgressOp) bool {
+	switch {
+	case x.Op == record.OpReply:
+		return x.Out.Failure != nil && x.Out.Failure.Code == engine.ClosedQuestion.Failure.Code
+	case p.CancelMark != nil:
+		return p.Request.Within != 0 && !p.Request.Deadline().After(x.When)
+	}
+	return p.Ending == nil && !p.WakesAt().IsZero() && !p.WakesAt().After(x.When)
+}
+
+// PutBackOp returns the op that puts back a run of Woken.Surplus, or nil if the run has to stay in the flow.
+func (f *Flow) PutBackOp(p *Pending) *record.ProgressOp {
+	if f.Woken.runs[p] == nil || p.Component != nil || p.idle != engine.Suspends || p.Ending != nil || p.StaysInMemory() ||
+		p.Actor.Line.Len() > 1 || f.Purging[p.Request.Actor] > 0 {
+		return nil
+	}
+	return &record.ProgressOp{Invocation: p.Request.ID, When: f.Now(), Workflow: record.PutsBack}
+}
+
+// IsPutBack reports whether p is a suspended run that only waits for room.
+func (p *Pending) IsPutBack() bool {
+	return p.Suspended() && len(p.owed.suspension.awaits) == 0 && !p.WakesAt().IsZero()
+}
