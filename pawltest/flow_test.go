@@ -115,7 +115,7 @@ func TestMistakesInFlows(t *testing.T) {
 		`with Once can have an Undo`: func(ctx context.Context, _ *Script) (string, error) {
 			return pawl.Call(ctx, script, (*Script).Note, "", undone)
 		},
-		`leaves only when it ends`: func(ctx context.Context, _ *Script) (string, error) {
+		`is sent only when the method ends`: func(ctx context.Context, _ *Script) (string, error) {
 			_ = pawl.Tell(ctx, script, (*Script).Note, "")
 			return pawl.Ask[string](ctx, "q", nil).Wait(ctx)
 		},

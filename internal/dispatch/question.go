@@ -76,7 +76,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 			"continue in another method when the answer is there, or make a call", q.ask.Name)
 	}
 	if held := attempt.Held(); len(held) > 0 {
-		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the answer to %q, but its tell to %v.%s leaves only when it ends: "+
+		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the answer to %q, but its tell to %v.%s is sent only when the method ends: "+
 			"continue in another method when the answer is there, or tell after the wait", q.ask.Name, held[0].Actor, held[0].Method)
 	}
 	p := &Wait{c: c, id: q.ask.ID, ready: make(chan struct{})}

@@ -56,8 +56,7 @@ func (attempt *Attempt) holdStart() error {
 	return nil
 }
 
-// runActor returns the actor of the run that a request starts. Two reminders of an actor may be due at the same time,
-// so the id for a firing has the reminder's name too.
+// runActor returns the actor of the run that a request starts.
 func runActor(r *engine.Request) engine.Actor {
 	a := r.Actor
 	switch {
@@ -65,8 +64,15 @@ func runActor(r *engine.Request) engine.Actor {
 	case r.Undo != nil:
 		a.ID += "@" + r.Undo.Of.String()
 	default:
-		a.ID += "@" + r.Reminder + "@" + r.NotBefore.UTC().Format(time.RFC3339Nano)
+		return RunOfFiring(a, r.Reminder, r.NotBefore)
 	}
+	return a
+}
+
+// RunOfFiring returns the actor of the run that a firing of a repeating reminder starts. Two reminders of an actor may be
+// due at the same time, so the id has the reminder's name too.
+func RunOfFiring(a engine.Actor, reminder string, due time.Time) engine.Actor {
+	a.ID += "@" + reminder + "@" + due.UTC().Format(time.RFC3339Nano)
 	return a
 }
 

@@ -47,6 +47,16 @@ func TestOfferStartsItsRunOverREST(t *testing.T) {
 	do(404, "POST", "/v1/actors/sum/a/offers/more?unless_ended=true", "5", "Idempotency-Key: second")
 }
 
+func TestEachManualFiringStartsItsOwnRun(t *testing.T) {
+	do := boxes(t)
+	const reminder = "/v1/actors/echo/a/reminders/r"
+	do(204, "PUT", reminder, `{"method": "@workflow", "input": 1, "cron": "0 0 29 2 *"}`)
+	first, _ := do(202, "POST", reminder+"/run", "")
+	if second, _ := do(202, "POST", reminder+"/run", ""); second == first {
+		t.Errorf("both firings are the run %s", first)
+	}
+}
+
 func TestDelegatesOverREST(t *testing.T) {
 	do := boxes(t)
 	_, header := do(202, "POST", "/v1/actors/Box/out/tell/Survey", "")

@@ -92,7 +92,11 @@ func (h *Handler) runReminder(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	ctx := dispatch.WithLabels(r.Context(), x.Labels)
-	id, err := h.rt.Tell(ctx, dispatch.Call{To: x.Actor, Method: x.Method, Payload: x.Payload, NotBefore: time.Now(), Person: engine.PersonOf(ctx)})
+	call := dispatch.Call{To: x.Actor, Method: x.Method, Payload: x.Payload, NotBefore: time.Now(), Person: engine.PersonOf(ctx)}
+	if x.Method == engine.WorkflowMethod && x.Repeats() {
+		call.To = dispatch.RunOfFiring(x.Actor, x.Name, call.NotBefore)
+	}
+	id, err := h.rt.Tell(ctx, call)
 	if err != nil {
 		return err
 	}
