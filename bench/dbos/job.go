@@ -61,10 +61,15 @@ func (j *job) add(c dbos.Context, in input) (int64, error) {
 
 const upsert = `INSERT INTO counters (key, n) VALUES ($1, 1) ON CONFLICT (key) DO UPDATE SET n = counters.n + 1 RETURNING n`
 
+// echo is a step that returns its name.
+func echo(c dbos.Context, name string) (string, error) {
+	return dbos.RunAsStep(c, func(context.Context) (string, error) { return name, nil }, dbos.WithStepName(name))
+}
+
 // order is a workflow of three steps that do nothing.
 func order(c dbos.Context, _ string) (receipt string, err error) {
 	for _, name := range []string{"reserve", "charge", "ship"} {
-		done, err := dbos.RunAsStep(c, func(context.Context) (string, error) { return name, nil }, dbos.WithStepName(name))
+		done, err := echo(c, name)
 		if err != nil {
 			return "", err
 		}

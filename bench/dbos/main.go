@@ -45,6 +45,7 @@ type options struct {
 	ops        int
 	json       bool
 	beside     string
+	worker     string
 	server     *server // nil with SQLite
 }
 
@@ -63,6 +64,7 @@ func main() {
 	flag.DurationVar(&o.duration, "duration", 2*time.Second, "duration of a round of one side")
 	flag.IntVar(&o.ops, "ops", 0, "number of operations, instead of duration")
 	flag.BoolVar(&o.json, "json", false, "print JSON")
+	flag.StringVar(&o.worker, "worker", "", "URL of a PostgreSQL: be a worker of bench/aged")
 	flag.Parse()
 	if err := run(ctx, &o, os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "dbos:", err)
@@ -72,6 +74,9 @@ func main() {
 }
 
 func run(ctx context.Context, o *options, w io.Writer) error {
+	if o.worker != "" {
+		return work(ctx, o.worker)
+	}
 	if o.job != "counter" && o.job != "order" {
 		return fmt.Errorf("--job %s: must be counter or order", o.job)
 	}

@@ -3,11 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -44,11 +39,11 @@ func (s *server) side(name string, do func(context.Context) (rounds.Figure, erro
 		if err := conn.QueryRow(ctx, sizes).Scan(&before.WAL, &before.Tables); err != nil {
 			return f, err
 		}
-		cpu := s.cpu()
+		cpu := measure.CPUWithChildren(s.PID())
 		if f, err = do(ctx); err != nil {
 			return f, err
 		}
-		f.CPUPerOp += float64((s.cpu() - cpu).Microseconds()) / float64(f.Ops)
+		f.CPUPerOp += float64((measure.CPUWithChildren(s.PID()) - cpu).Microseconds()) / float64(f.Ops)
 		err = conn.QueryRow(ctx, sizes).Scan(&after.WAL, &after.Tables)
 		s.Written[name] = written{(after.WAL - before.WAL) / f.Ops, (after.Tables - before.Tables) / f.Ops}
 		return f, err
@@ -78,28 +73,4 @@ func (o *options) commits(ctx context.Context) (f rounds.Figure, err error) {
 		return f, err
 	}
 	return rounds.Of(res), nil
-}
-
-// cpu returns the processor time of the server and its running and ended children, with
-// a resolution of a hundredth of a second.
-func (s *server) cpu() time.Duration {
-	stats, _ := filepath.Glob("/proc/[0-9]*/stat")
-	var ticks int64
-	for _, name := range stats {
-		b, err := os.ReadFile(name)
-		if err != nil {
-			continue // it has ended
-		}
-		text := string(b)
-		f := strings.Fields(text[strings.LastIndexByte(text, ')')+1:])
-		pid, _, _ := strings.Cut(text, " ")
-		if len(f) < 15 || pid != strconv.Itoa(s.PID()) && f[1] != strconv.Itoa(s.PID()) {
-			continue
-		}
-		for _, field := range f[11:15] { // utime, stime, and those of ended children
-			n, _ := strconv.ParseInt(field, 10, 64)
-			ticks += n
-		}
-	}
-	return time.Duration(ticks) * time.Second / 100
 }

@@ -1,0 +1,114 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"strconv"
+	"time"
+
+	"github.com/pawl-go/pawl/bench/internal/worker"
+	"github.com/pawl-go/pawl/bench/measure"
+	"github.com/pawl-go/pawl/bench/rounds"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
+)
+
+// program returns the command of a worker on the database with a URL.
+type program func(url string) *exec.Cmd
+
+// fleet is the workers of one system on one database. Each worker hosts the workflow, and has clients.
+type fleet []*spawn.Child
+
+// startFleet starts n workers. Each worker has completed one order before the next one starts.
+func startFleet(p program, url string, n int) (f fleet, err error) {
+	for range n {
+		w, err := spawn.StartChild(p(url))
+		if err == nil {
+			f = append(f, w)
+			_, err = fleet{w}.do(worker.Task{Clients: 1, Orders: 1})
+		}
+		if err != nil {
+			f.stop()
+			return nil, err
+		}
+	}
+	return f, nil
+}
+
+// stop lets the workers leave.
+func (f fleet) stop() {
+	for _, w := range f {
+		_ = w.In.Close() // the worker may have ended
+		_ = w.Wait()     // it has printed its error
+	}
+}
+
+// do gives each worker the task, and returns the sum of their orders.
+func (f fleet) do(t worker.Task) (placed int64, err error) {
+	for _, w := range f {
+		if err := json.NewEncoder(w.In).Encode(t); err != nil {
+			return 0, fmt.Errorf("send a task to a worker: %w", err)
+		}
+	}
+	for _, w := range f {
+		line, _ := w.Next()
+		n, err := strconv.ParseInt(line, 10, 64)
+		if err != nil {
+			return 0, fmt.Errorf("a worker has failed: %w", err)
+		}
+		placed += n
+	}
+	return placed, nil
+}
+
+// load divides the clients among the workers. A lone client spends an equal part of the time in each worker,
+// since only one of Pawl's workers is the keeper.
+func (f fleet) load(clients int, d time.Duration) (placed int64, err error) {
+	if clients > 1 {
+		return f.do(worker.Task{Clients: clients / len(f), Seconds: d.Seconds()})
+	}
+	for _, w := range f {
+		n, err := fleet{w}.do(worker.Task{Clients: 1, Seconds: d.Seconds() / float64(len(f))})
+		if err != nil {
+			return 0, err
+		}
+		placed += n
+	}
+	return placed, nil
+}
+
+// cpu returns the processor time of the workers with their children, and of the server.
+func (f fleet) cpu(s *server) time.Duration {
+	sum := measure.CPUWithChildren(s.pid)
+	for _, w := range f {
+		sum += measure.CPUWithChildren(w.PID())
+	}
+	return sum
+}
+
+// settle waits until the fleet and the server use less than a fifth of a processor, or the limit is over. So the
+// compaction or the vacuum that one side has caused counts in its processor time, and does not slow the next side.
+func (f fleet) settle(ctx context.Context, s *server, limit time.Duration) {
+	const sample = 200 * time.Millisecond
+	for end := time.Now().Add(limit); ctx.Err() == nil && time.Now().Before(end); {
+		before := f.cpu(s)
+		time.Sleep(sample)
+		if f.cpu(s)-before < sample/5 {
+			return
+		}
+	}
+}
+
+func (f fleet) side(name string, s *server, clients int, d time.Duration) rounds.Side {
+	return rounds.Side{Name: name, Do: func(ctx context.Context) (rounds.Figure, error) {
+		cpu, begun := f.cpu(s), time.Now()
+		placed, err := f.load(clients, d)
+		if err != nil {
+			return rounds.Figure{}, err
+		}
+		rate := float64(placed) / time.Since(begun).Seconds()
+		f.settle(ctx, s, 2*d)
+		return rounds.Figure{Ops: placed, OpsPerS: rate, CPUPerOp: float64((f.cpu(s) - cpu).Microseconds()) / float64(placed)}, nil
+	}}
+}

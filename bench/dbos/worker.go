@@ -1,0 +1,55 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"time"
+
+	"github.com/dbos-inc/dbos-transact-golang/dbos"
+
+	"github.com/pawl-go/pawl/bench/internal/worker"
+)
+
+// paidOrder is the workflow of bench/aged.
+func paidOrder(c dbos.Context, _ string) (string, error) {
+	reserved, err := echo(c, "reserve")
+	if err != nil {
+		return "", err
+	}
+	charged, err := echo(c, "charge")
+	if err != nil {
+		return "", err
+	}
+	payment, err := dbos.Recv[string](c, "payment", worker.Patience)
+	if err != nil {
+		return "", err
+	}
+	shipped, err := echo(c, "ship")
+	return reserved + charged + payment + shipped, err
+}
+
+// work is a worker of bench/aged, with the default settings of DBOS.
+func work(ctx context.Context, url string) error {
+	c, err := dbos.NewContext(ctx, dbos.Config{
+		AppName: "bench", DatabaseURL: url, ExecutorID: fmt.Sprint("worker-", os.Getpid()), Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		return fmt.Errorf("open dbos: %w", err)
+	}
+	dbos.RegisterWorkflow(c, paidOrder)
+	if err := dbos.Launch(c); err != nil {
+		return fmt.Errorf("launch dbos: %w", err)
+	}
+	defer dbos.Shutdown(c, time.Second)
+	return worker.Serve(ctx, func(id string) (func() (string, error), error) {
+		run, err := dbos.RunWorkflow(c, paidOrder, "", dbos.WithWorkflowID(id))
+		return func() (string, error) {
+			if err := dbos.Send(c, id, worker.Payment, "payment"); err != nil {
+				return "", err
+			}
+			return run.GetResult()
+		}, err
+	})
+}

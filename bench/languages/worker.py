@@ -1,0 +1,31 @@
+"""The loop of a worker process of bench/aged, as in bench/internal/worker."""
+
+import asyncio
+import json
+import random
+import sys
+from collections.abc import Awaitable, Callable
+from time import perf_counter
+
+PAYMENT = "paid"
+PATIENCE = 30 * 24 * 3600  # seconds
+RECEIPT = f"reservecharge{PAYMENT}ship"
+
+Pay = Callable[[], Awaitable[str]]
+
+
+async def serve(start: Callable[[str], Awaitable[Pay]]) -> None:
+    """Does the tasks of the standard input. `start` starts an order, and returns the function that pays it and gets its result."""
+
+    async def client(clients: int, seconds: float, orders: int, unpaid: bool) -> int:
+        placed, end = 0, perf_counter() + seconds
+        while placed < max(orders // clients, 1) or perf_counter() < end:
+            pay = await start(f"{random.getrandbits(63):016x}")
+            if not unpaid and (receipt := await pay()) != RECEIPT:
+                raise ValueError(f"an order has the receipt {receipt!r}")
+            placed += 1
+        return placed
+
+    while line := await asyncio.to_thread(sys.stdin.readline):
+        task = json.loads(line)
+        print(sum(await asyncio.gather(*[client(**task) for _ in range(task["clients"])])), flush=True)
