@@ -26,6 +26,13 @@ import (
 // there is one. Questions that are open when the method ends are withdrawn, except that of
 // OnAnswer. An error of Ask is returned by OnAnswer, [Question.Wait] and [Question.Err].
 func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption) *Question[T] {
+	return ask[T](ctx, (*dispatch.Attempt).Ask, name, subject, opts)
+}
+
+// asker is a method of an attempt that opens a question.
+type asker func(try *dispatch.Attempt, ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error)
+
+func ask[T any](ctx context.Context, open asker, name string, subject any, opts []AskOption) *Question[T] {
 	o, err := stepOrigin(ctx, "Ask")
 	if err != nil {
 		return &Question[T]{err: err}
@@ -44,7 +51,7 @@ func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption
 	if err != nil {
 		return &Question[T]{err: err}
 	}
-	q, err := o.try.Ask(ctx, name, about, expected, within)
+	q, err := open(o.try, ctx, name, about, expected, within)
 	o.run().LeaveIfResting()
 	return &Question[T]{o.app, q, o.app.placed(err)}
 }

@@ -46,7 +46,7 @@ func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 //
 // A workflow waits on disk, for any time. In a method of an actor, see [Question.Wait].
 func Receive[T any](ctx context.Context, name string, opts ...AskOption) (T, error) {
-	return Ask[T](ctx, name, nil, opts...).Wait(ctx)
+	return ask[T](ctx, (*dispatch.Attempt).AskForWait, name, nil, opts).Wait(ctx)
 }
 
 // Awaitable is a [Question] of any type: the result of [Ask], [Timer] or [Delegate].

@@ -40,7 +40,7 @@ func (e *Engine) takeChanges(actors []*flow.ActorEntry) (todo []unsaved, at engi
 	e.mu.Lock()
 	for _, a := range actors {
 		e.catchUp(a)
-		a.Changes.Saving = true
+		a.Changes.BeginSaving()
 		todo = append(todo, unsaved{a.Changes, a})
 		e.shareMutex()
 	}

@@ -55,18 +55,24 @@ func (e *Engine) doChores() (err error) {
 	return nil
 }
 
-// doPage does the chores of a page, of which the first has the number n.
+// doPage does the chores of a page, of which the first has the number n. The chore of an offer that has left nothing to record
+// leaves the queue together with the chore of the next offer.
 func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
+	var unrecorded uint64
 	for len(chores) > 0 {
-		last := &ledger.Changes{}
+		last, kind := &ledger.Changes{}, chores[0].Kind
 		last.Done = 1
 		if err := s.do(n, chores, last); err != nil {
 			return err
 		}
+		n, chores, unrecorded = n+last.Done, chores[last.Done:], unrecorded+last.Done
+		if kind == ledger.OfferMade && last.Entries == nil && len(chores) > 0 && chores[0].Kind == kind {
+			continue
+		}
+		last.Done, unrecorded = unrecorded, 0
 		if err := s.book(last); err != nil {
 			return err
 		}
-		n, chores = n+last.Done, chores[last.Done:]
 	}
 	return nil
 }

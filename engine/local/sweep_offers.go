@@ -45,6 +45,14 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) error {
 // match gives the offers of a slot with numbers below end to the questions that steps wait for. The changes
 // in last are recorded with the first answer.
 func (s sweeper) match(at ledger.Slot, end uint64, last *ledger.Changes) error {
+	s.e.mu.lockAhead()
+	ofRun, inMemory := s.e.mu.flow.QuestionsOfRun(at)
+	s.e.mu.Unlock()
+	if inMemory {
+		_, err := s.serve(at, ofRun, end, last)
+		delete(s.e.askers, at) // the line lacks the questions for which the run does not wait yet
+		return err
+	}
 	for fresh := false; !fresh; {
 		if b, err := s.firstOffer(at, end, nil); b == nil {
 			return err
@@ -69,11 +77,11 @@ func (s sweeper) match(at ledger.Slot, end uint64, last *ledger.Changes) error {
 // of the line: later questions are younger, so the next offer need not list them all again.
 func (s sweeper) serve(at ledger.Slot, line []engine.ID, end uint64, last *ledger.Changes) (usedUp bool, err error) {
 	for i := 0; i < len(line); i++ {
-		if b, err := s.firstOffer(at, end, nil); b == nil {
-			if len(line) > longLine {
+		if len(line) > 1 { // give looks for an offer anyway
+			if b, err := s.firstOffer(at, end, nil); b == nil {
 				s.e.askers.keep(at, line)
+				return true, err
 			}
-			return true, err
 		}
 		a, err := s.e.ledger.Question(line[i])
 		closed := a == nil
@@ -100,6 +108,9 @@ const (
 )
 
 func (m *askers) keep(at ledger.Slot, line []engine.ID) {
+	if len(line) <= longLine {
+		return
+	}
 	if len(*m) == 0 || len(*m) >= mostLines {
 		*m = askers{}
 	}

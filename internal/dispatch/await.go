@@ -157,7 +157,9 @@ func (r *Run) checkAwait(j *Join) error {
 		if q.attempt != attempt || seen[q] {
 			return attempt.errorf(engine.ErrBadMethod, "a wait can have each question, sleep and delegate of its own run once, and %q is twice in it, or of another run", q.Name())
 		}
-		seen[q] = true
+		if seen[q] = true; len(j.Parts) > 1 && q.unsent.Load() {
+			return attempt.errorf(engine.ErrBadMethod, "the question %q was asked for a wait of its own", q.Name())
+		}
 	}
 	return attempt.Check()
 }

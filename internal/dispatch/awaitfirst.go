@@ -208,6 +208,9 @@ func (r *Run) beginWait(w *wait, poll engine.ID) error {
 	if w.questions == nil && !r.attempt.hasLazyResults() {
 		return r.attempt.announce()
 	}
+	if parts := w.of.join.Parts; len(parts) == 1 && parts[0].unsent.Load() {
+		return parts[0].send(engine.Progress{Waits: true, Poll: poll})
+	}
 	return r.attempt.note(engine.Progress{Awaits: w.questions, Poll: poll})
 }
 

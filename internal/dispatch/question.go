@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -16,15 +17,26 @@ type Question struct {
 	attempt  *Attempt
 	ask      engine.Ask
 	delegate *engine.Request // nil unless it is one: then ask has only its id and name
+	unsent   atomic.Bool     // the engine does not have the question yet
 	inRun
 }
 
 // Ask records a question, unless an earlier attempt has. It expires after within, if that is
 // positive. See engine.Ask for subject and example, and BeginAction for the errors.
 func (attempt *Attempt) Ask(ctx context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
+	return attempt.ask(ctx, name, subject, example, within, false)
+}
+
+// AskForWait is Ask for code that waits for the answer at once. If the engine is elsewhere, a run leaves the record of
+// the question to that wait, which saves a round trip.
+func (attempt *Attempt) AskForWait(ctx context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
+	return attempt.ask(ctx, name, subject, example, within, attempt.run != nil && attempt.c.poster != nil && attempt.c.polls())
+}
+
+func (attempt *Attempt) ask(ctx context.Context, name string, subject, example []byte, within time.Duration, recordLater bool) (*Question, error) {
 	c, r := attempt.c, attempt.req
 	if q := attempt.run.takeLost(name, shielded(ctx)); q != nil {
-		return q, q.hasten(within)
+		return q, cmp.Or(q.send(engine.Progress{}), q.hasten(within))
 	}
 	step, unique, err := attempt.run.begin(replay.Question, name, nil)
 	if err != nil {
@@ -40,8 +52,9 @@ func (attempt *Attempt) Ask(ctx context.Context, name string, subject, example [
 	if within > 0 {
 		q.ask.Expires = q.ask.Asked.Add(within)
 	}
-	if m.Result == nil { // else a run has the answer
-		if err := attempt.note(engine.Progress{Ask: &q.ask}); err != nil {
+	q.unsent.Store(m.Result == nil) // else a run has the answer
+	if !recordLater {
+		if err := q.send(engine.Progress{}); err != nil {
 			return nil, err
 		}
 	}
@@ -53,6 +66,17 @@ func (attempt *Attempt) Ask(ctx context.Context, name string, subject, example [
 	}
 	g.asked[m.ID] = name
 	return q, nil
+}
+
+// send records the question together with g, unless the engine has the question.
+func (q *Question) send(g engine.Progress) error {
+	if !q.unsent.Load() {
+		return nil
+	}
+	g.Ask = &q.ask
+	err := q.attempt.note(g)
+	q.unsent.Store(err != nil)
+	return err
 }
 
 // ID returns the id by which the question is answered.

@@ -61,6 +61,9 @@ func (m *Map) Delete(key string) {
 	}
 }
 
+// Unset takes back the Set of an entry that is not below. Unlike Delete it leaves nothing in the overlay.
+func (m *Map) Unset(key string) { m.puts.Delete(key) }
+
 // Clear removes every entry, here and below.
 func (m *Map) Clear() { *m = Map{below: nothing} }
 

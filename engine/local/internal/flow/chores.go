@@ -41,17 +41,6 @@ func (f *Flow) ApplyBooked(x *record.BookedOp) {
 	f.Ledger.Chores.Remove(x.Done)
 }
 
-// book writes an entry of the ledger as a change of the ledger's actor. A nil value removes the entry.
-func (f *Flow) book(cell, entry string, value []byte) {
-	m := f.change(f.Entry(ledger.Actor)).mapOf(cell)
-	if value == nil {
-		m.Delete(entry)
-	} else {
-		m.Set(entry, value)
-	}
-	f.Seen++
-}
-
 // fieldCanceledJoin is the field of EncodeLedger for an entry of canceledJoins.
 const fieldCanceledJoin = 13
 

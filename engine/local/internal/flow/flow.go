@@ -175,7 +175,7 @@ func New(done *completed.Index) *Flow {
 			Awaited:   map[engine.ID][]engine.ID{},
 		},
 	}
-	f.Ledger = ledger.New(f.book, f.Alarm)
+	f.Ledger = ledger.New(f.book, f.bookNew, f.Alarm)
 	return f
 }
 

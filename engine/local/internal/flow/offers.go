@@ -75,6 +75,26 @@ func (f *Flow) TakesOffers(p *Pending, question engine.ID) bool {
 	return p.Status == Asleep || awaited
 }
 
+// QuestionsOfRun returns the questions of a slot for which the actor's run waits, the oldest first. The offers to a run belong
+// to the run, so no other question counts. It returns false unless the actor has a run in memory.
+func (f *Flow) QuestionsOfRun(at ledger.Slot) (line []engine.ID, ok bool) {
+	a := f.Actors.Get(at.Actor)
+	if a == nil {
+		return nil, false
+	}
+	p, busy := a.Line.Root()
+	if !busy || !p.Request.IsRun() {
+		return nil, false
+	}
+	for _, q := range p.Asks() {
+		if q.Name == at.Name && f.TakesOffers(p, q.ID) {
+			line = append(line, q.ID)
+		}
+	}
+	slices.SortStableFunc(line, func(x, y engine.ID) int { return p.OpenAsk(x).Asked.Compare(p.OpenAsk(y).Asked) })
+	return line, true
+}
+
 // Rivals returns the questions of p of which only the first answer counts, if a question is among them. The oldest of
 // their offers goes first.
 func (f *Flow) Rivals(p *Pending, question engine.ID) (rivals []engine.ID) {

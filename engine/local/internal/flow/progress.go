@@ -196,13 +196,10 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 	if a := g.Ask; a != nil {
 		switch answer := p.KeptOf(a.ID); {
 		case answer != nil:
-			*answers = append(*answers, engine.Response{ID: a.ID, Outcome: answer.Outcome, At: answer.At})
+			*answers = append(*answers, answer.response())
 		case p.OpenAsk(a.ID) != nil:
 			if g.Hastens {
 				writeHastened(w, p.OpenAsk(a.ID), a)
-			}
-			if g.Waits {
-				f.Await(a)
 			}
 		default:
 			if err := p.roomForQuestion(); err != nil {

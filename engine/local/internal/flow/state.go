@@ -22,7 +22,12 @@ type Changes struct {
 	Saving bool
 	// Late lists the writes that are recorded and not made yet, since they were too many for one hold.
 	Late [][]engine.Write
+	// created has entries of the ledger that are only in these changes: see Flow.bookNew.
+	created map[ledgerEntry]struct{}
 }
+
+// BeginSaving hands the changes to a checkpoint. From now on the store may have any of them, also if the checkpoint fails.
+func (c *Changes) BeginSaving() { c.Saving, c.created = true, nil }
 
 // Write applies the op writes. Writes that exceed one hold of the mutex are left to
 // Engine.catchUp, and so are all later ones.

@@ -160,6 +160,9 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 		return nil
 	}
 	nudged := len(f.Nudged)
+	if g.Waits && g.Ask != nil && p.KeptOf(g.Ask.ID) == nil {
+		f.Await(cmp.Or(p.OpenAsk(g.Ask.ID), g.Ask))
+	}
 	switch f.awaitFirst(p, g.Awaits, answers); {
 	case g.Poll.IsZero():
 	case len(f.Nudged) > nudged:

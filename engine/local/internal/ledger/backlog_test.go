@@ -10,7 +10,7 @@ import (
 // Some of 2,000 long lines share both of their counts in the sketch.
 func TestLongLinesAreNeverCountedTooLong(t *testing.T) {
 	t.Parallel()
-	b, shared := &New(func(string, string, []byte) {}, func() {}).Backlog, 0
+	b, shared := &New(func(string, string, []byte) {}, nil, func() {}).Backlog, 0
 	for i := range 2000 * 50 {
 		b.countQueued(&engine.Request{Frame: engine.Frame{Actor: engine.Actor{Type: "A", ID: fmt.Sprint(i % 2000)}}}, 1)
 	}

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/pawl-go/pawl/engine"
@@ -11,8 +12,8 @@ import (
 // questions and counts results, so these decisions cannot race. A chore stays in the queue until it is done, and may be
 // begun again after a crash. Package spec/offer explores these rules.
 type Chores struct {
-	set        setter
-	first, end uint64 // the queue has the numbers from first to below end
+	set, create setter
+	first, end  uint64 // the queue has the numbers from first to below end
 }
 
 // Range returns the number of the first chore, and the number that the next new chore will get.
@@ -23,7 +24,7 @@ func (q *Chores) Any() bool { return q.first < q.end }
 
 // Add puts a chore at the end of the queue.
 func (q *Chores) Add(c *Chore) {
-	q.set(mapChores, numberKey(q.end), c.Encode())
+	q.create(mapChores, numberKey(q.end), c.Encode())
 	q.end++
 }
 
@@ -107,18 +108,17 @@ func DecodeChore(b []byte) (c Chore, err error) {
 	return c, d.Err
 }
 
-// Chores returns up to limit chores, beginning with the chore of a number, which must exist.
-func (r Reader) Chores(first uint64, limit int) ([]Chore, error) {
-	page, err := r.scan(mapChores, "", numberKey(first), limit)
-	if err != nil {
-		return nil, err
-	}
-	if len(page) == 0 || page[0].Entry != numberKey(first) {
-		return nil, fmt.Errorf("read chore %d: %w", first, record.ErrBad)
-	}
-	chores := make([]Chore, len(page))
-	for i, c := range page {
-		if chores[i], err = DecodeChore(c.Value); err != nil {
+// Chores returns n chores, which must exist, beginning with the chore of a number. It looks each up, since new
+// chores are still in memory, and a scan would read the store all the same.
+func (r Reader) Chores(first uint64, n int) ([]Chore, error) {
+	chores := make([]Chore, n)
+	for i := range chores {
+		number := first + uint64(i)
+		b, err := r.state.Lookup(mapChores, numberKey(number))
+		if b == nil {
+			return nil, fmt.Errorf("read chore %d: %w", number, cmp.Or(err, record.ErrBad))
+		}
+		if chores[i], err = DecodeChore(b); err != nil {
 			return nil, err
 		}
 	}

@@ -14,8 +14,8 @@ import (
 // Due owns the times at which the sweep has to act: on questions that expire, on answers and offers that lapse, on
 // deadlines and cancels, and on the runs of workflows.
 type Due struct {
-	set  setter
-	wake func()
+	set, create setter
+	wake        func()
 	// These times are in Unix nanoseconds, and 0 stands for none.
 	next    int64 // no entry is earlier, but for those that a pass has skipped
 	skipped int64 // none of those is earlier
@@ -62,6 +62,12 @@ func (d *Due) Remove(t time.Time, id engine.ID) { d.set(mapDue, dueKey(t, id), n
 
 func (d *Due) add(t time.Time, id engine.ID, value string) {
 	d.set(mapDue, dueKey(t, id), []byte(value))
+	d.LookAgain(t)
+}
+
+// addNew is add for an entry that does not exist, and is mostly removed long before its time.
+func (d *Due) addNew(t time.Time, id engine.ID, value string) {
+	d.create(mapDue, dueKey(t, id), []byte(value))
 	d.LookAgain(t)
 }
 

@@ -30,11 +30,11 @@ type Ledger struct {
 type setter func(cell, key string, value []byte)
 
 // New returns an empty ledger. Set writes an entry of a map of [Actor], or removes the entry if the value is nil.
-// Wake is called when Due.Next has become earlier.
-func New(set func(cell, key string, value []byte), wake func()) *Ledger {
-	l := &Ledger{set: set, Due: Due{set: set, wake: wake}, Chores: Chores{set: set}}
-	l.Questions = Questions{set: set, due: &l.Due}
-	l.Offers = Offers{set: set, due: &l.Due, chores: &l.Chores}
+// Create writes an entry that does not exist, and is likely to be removed soon. Wake is called when Due.Next has become earlier.
+func New(set, create func(cell, key string, value []byte), wake func()) *Ledger {
+	l := &Ledger{set: set, Due: Due{set: set, create: create, wake: wake}, Chores: Chores{set: set, create: create}}
+	l.Questions = Questions{set: set, create: create, due: &l.Due}
+	l.Offers = Offers{create: create, due: &l.Due, chores: &l.Chores}
 	l.Stored = Stored{set: set, moves: map[uint16]uint32{}}
 	l.Joins, l.Failed, l.Runs, l.Backlog = Joins{set: set}, Failed{set: set}, Runs{set: set}, Backlog{set: set}
 	l.Workflows = Workflows{set: set, due: &l.Due, stored: &l.Stored}

@@ -39,7 +39,7 @@ func (o *Offer) due() engine.ID { return engine.ID{Hi: 0, Lo: o.Number} }
 
 // Offers owns the unused offers, and the idempotency keys of all recent offers.
 type Offers struct {
-	set    setter
+	create setter
 	due    *Due
 	chores *Chores
 	unused int
@@ -78,8 +78,8 @@ func (s *Offers) Return(envelope, value []byte) Chore {
 }
 
 func (s *Offers) store(o *Offer) {
-	s.set(mapOffers, o.entry(), o.encode())
-	s.due.add(o.Expires, o.due(), mapOffers+beforeEntry+o.entry())
+	s.create(mapOffers, o.entry(), o.encode())
+	s.due.addNew(o.Expires, o.due(), mapOffers+beforeEntry+o.entry())
 	s.unused, s.any = s.unused+1, true
 }
 

@@ -17,10 +17,10 @@ const KeepAnswersFor = 24 * time.Hour
 
 // Questions owns the open questions and the digests of recent answers. A join is stored as a question without a name.
 type Questions struct {
-	set   setter
-	due   *Due
-	named int // counts the open questions that have a name
-	joins int // counts the open joins
+	set, create setter
+	due         *Due
+	named       int // counts the open questions that have a name
+	joins       int // counts the open joins
 }
 
 // Named returns the number of open questions, without the joins.
@@ -35,10 +35,10 @@ func (q *Questions) Open(x *record.ProgressOp) {
 	w.ProgressBody(x)
 	a := x.Ask()
 	q.count(&a, 1)
-	q.set(mapOpen, idKey(a.ID), w.Buf)
-	q.set(mapByActor, byActorKey(&a), []byte(idKey(a.ID)))
+	q.create(mapOpen, idKey(a.ID), w.Buf)
+	q.create(mapByActor, byActorKey(&a), []byte(idKey(a.ID)))
 	if !a.Expires.IsZero() {
-		q.due.add(a.Expires, a.ID, withType(a.Actor.Type, mapOpen))
+		q.due.addNew(a.Expires, a.ID, withType(a.Actor.Type, mapOpen))
 	}
 }
 

@@ -22,11 +22,15 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 	if a.Offered {
 		r.w.offerFrom(r, name)
 	}
-	q, err := r.try.Ask(r.scope(a), name, nil, nil, a.Within)
+	ask := r.try.Ask
+	if a.Verb == Await && len(r.parts) == 0 {
+		ask = r.try.AskForWait
+	}
+	q, err := ask(r.scope(a), name, nil, nil, a.Within)
 	if err != nil {
 		return r.broken(err)
 	}
-	if a.Verb == Ask {
+	if a.Verb == Ask || r.try.Run() != nil {
 		r.parts = append(r.parts, q)
 		return nil
 	}

@@ -117,7 +117,7 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 		}
 		return nil
 	case Await:
-		if res := r.ask(index, Act{Verb: Ask, Within: a.Within, Offered: a.Offered, Shared: a.Shared, CleanUp: a.CleanUp}); res != nil {
+		if res := r.ask(index, a); res != nil {
 			return res
 		}
 		return r.await(index, a)
