@@ -144,6 +144,51 @@ func TestAFailedDelegateIsRenewed(t *testing.T) {
 	}
 }
 
+// slowDepot takes two days to release a reservation.
+const slowDepot pawl.Workflow[string, string] = "slowDepot"
+
+func TestARenewedDelegateWaitsForItsUndos(t *testing.T) {
+	for name, delegate := range map[string]func(context.Context) *pawl.Question[string]{
+		"a run": func(ctx context.Context) *pawl.Question[string] { return childRun(ctx, 1) },
+		"a method": func(ctx context.Context) *pawl.Question[string] {
+			return pawl.Delegate(ctx, "order", aDepot, (*depot).Order, 1)
+		},
+	} {
+		for kind, release := range map[string]*pawl.UndoOption{
+			"a method":   pawl.Undo(pawl.Actor[*depot]("paused"), (*depot).Do, "release"),
+			"a workflow": pawl.Undo(slowDepot.Ref("u"), slowDepot.Run, "release"),
+		} {
+			t.Run(name+" undone by "+kind, func(t *testing.T) {
+				pawltest.Run(t, func(w *pawltest.World) {
+					f := &family{parent: func(ctx context.Context, _ int) (string, error) { return delegate(ctx).Wait(ctx) }}
+					f.child = func(ctx context.Context, _ int) (string, error) {
+						if err := f.act(ctx, "reserve", release); err != nil {
+							return "", err
+						}
+						return f.ship(ctx)
+					}
+					w.Host(func(app *pawl.App) {
+						pawl.RegisterWorkflow(app, slowDepot, func(ctx context.Context, what string) (string, error) {
+							_, err := napDays(ctx, 2)
+							return "", cmp.Or(err, f.act(ctx, what))
+						})
+					})
+					wantNoError(w, w.Admin().Pause(w.Context(), "depot", "paused"))
+					run, _ := f.start(w)
+					w.Advance(time.Hour)
+					f.open.Store(true)
+					wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+					w.Advance(time.Hour)
+					f.want(w, "reserve")
+					wantNoError(w, w.Admin().Unpause(w.Context(), "depot", "paused"))
+					wantResult(w, run, 3, "ship")
+					f.want(w, "reserve", "release", "reserve", "ship")
+				})
+			})
+		}
+	}
+}
+
 func TestAResumeRenewsTheSiblingsOfAFailedChild(t *testing.T) {
 	exploreFamily(t, func(w *pawltest.World, f *family) {
 		f.child = func(ctx context.Context, n int) (string, error) {
