@@ -32,7 +32,11 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 	if err != nil {
 		return 0, err
 	}
-	reopens, refusal := flow.RenewalOp(ended, r, join.Renews.Joins)
+	undos, err := e.openUndos(ended)
+	if err != nil {
+		return 0, err
+	}
+	reopens, refusal := flow.RenewalOp(ended, r, join.Renews.Joins, undos)
 	if refusal == nil {
 		e.awaitRoom(len(reopens.Body))
 	}
@@ -68,6 +72,25 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 		e.mu.flow.ApplyProgress(w, at)
 		returnEvents()
 	})
+}
+
+// openUndos returns the invocations that still have to take back the effects of a last row, which may be nil. mu is not held.
+func (e *Engine) openUndos(ended *flow.Pending) (open []engine.ID, _ error) {
+	if ended == nil {
+		return nil, nil
+	}
+	for _, u := range ended.Undos() {
+		found := false
+		for _, id := range flow.UndoInvocations(u, e.origin) {
+			if err := (sweeper{operator{e: e}}).look(id, func(p *flow.Pending) { found = found || p.Request.Undo != nil }); err != nil {
+				return nil, err
+			}
+			if found {
+				open = append(open, id)
+			}
+		}
+	}
+	return open, nil
 }
 
 // lastRow returns the row that the ledger keeps of an ended invocation, or nil. mu is not held.

@@ -10,14 +10,14 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// undoPatience is the time for which an attempt waits for the undos of a redo. Then the run sleeps on disk, each time twice as long, up to
+// undoPatience is the time for which an attempt waits for the undos of steps that it will repeat. Then the run sleeps on disk, each time twice as long, up to
 // undoDoublings times. A retry would count against the run's policy.
 const (
 	undoPatience  = 5 * time.Second
 	undoDoublings = 7
 )
 
-// awaitUndos ends the attempt, and returns an error, while an undo is open whose effect a redone run will repeat. A late refund could otherwise
+// awaitUndos ends the attempt, and returns an error, while an undo is open whose effect a redone or renewed run will repeat. A late refund could otherwise
 // take back the new charge. The run may be nil.
 func (r *Run) awaitUndos() (err error) {
 	if r == nil || r.replay.AwaitedUndos() == nil || r.attempt.Canceled() != nil || r.c.rehearsal != nil {
@@ -41,15 +41,18 @@ func (r *Run) awaitUndos() (err error) {
 }
 
 func (r *Run) awaitUndo(ctx context.Context, id engine.ID) error {
+	if id == r.attempt.req.ID {
+		return nil
+	}
 	_, _ = r.c.Await(ctx, id) // a parked undo has an outcome too, so the status decides
 	in, err := r.c.session.Operator().Invocation(r.attempt, id)
-	if errors.Is(err, engine.ErrNotFound) || err == nil && in.Status.Over() {
+	if errors.Is(err, engine.ErrNotFound) || err == nil && (in.Status.Over() || in.Request.Undo == nil) { // another run may have the id of the undo's run
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return r.sleepOnDisk(fmt.Sprintf("the redo waits for the undo %v, which is %s", id, in.Status))
+	return r.sleepOnDisk(fmt.Sprintf("the run waits for the undo %v, which is %s", id, in.Status))
 }
 
 // sleepOnDisk suspends a run whose code has not begun. Operators see why as the name of a sleep.

@@ -181,6 +181,10 @@ func TestARenewedDelegateWaitsForItsUndos(t *testing.T) {
 					w.Advance(time.Hour)
 					f.want(w, "reserve")
 					wantNoError(w, w.Admin().Unpause(w.Context(), "depot", "paused"))
+					if name == "a method" { // it has kept its error
+						w.Advance(3 * day)
+						wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+					}
 					wantResult(w, run, 3, "ship")
 					f.want(w, "reserve", "release", "reserve", "ship")
 				})

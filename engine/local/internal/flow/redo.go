@@ -98,7 +98,9 @@ func (x *Redo) drop(s Step, fate engine.RedoFate) {
 		x.Requests = append(x.Requests, newReport(x.Request, nil, s.ID, effect, "an operator has redone the run from an earlier place"))
 	}
 	if u := x.undos[s.ID]; u != nil && fate != engine.RedoAgain {
-		x.trail.AwaitUndo(u.ID)
+		for _, id := range UndoInvocations(u, x.origin) {
+			x.trail.AwaitUndo(id)
+		}
 	}
 	if s.Kind == replay.Delegate && x.delegates[s.Unique] != nil {
 		if x.undos[s.ID] == nil { // the sweep sends the undo of a success that comes too late

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -33,15 +34,18 @@ func (p *Pending) lastRow(x *record.Ending) []byte {
 	return t.Encode()
 }
 
-// RenewalOp returns the op that resumes a failed delegate as the request r. p is its decoded last row, or nil. An error says
-// why the delegate cannot be resumed.
-func RenewalOp(p *Pending, r *engine.Request, earlierJoins []engine.ID) (*record.ProgressOp, error) {
+// RenewalOp returns the op that resumes a failed delegate as the request r. p is its decoded last row, or nil. OpenUndos has those
+// of its UndoInvocations that have not ended: a late refund must not take back a new charge. An error says why the delegate cannot be resumed.
+func RenewalOp(p *Pending, r *engine.Request, earlierJoins, openUndos []engine.ID) (*record.ProgressOp, error) {
 	if p == nil || !slices.ContainsFunc(earlierJoins, p.DelegateOf) {
 		return nil, errors.New("it has not ended with an error, an operator has ended it, or its record is no longer kept")
 	}
 	old := p.Request
 	if old.After != nil {
 		return nil, errors.New("it has failed in a method that continues after a wait, and would get the same answers")
+	}
+	if len(openUndos) > 0 && !old.IsRun() { // a method would wait on its actor, which the undo may need
+		return nil, fmt.Errorf("its undo %v has not ended yet: a later retry or resume renews the delegate", openUndos[0])
 	}
 	if old.Step == 1 {
 		if old.Actor != r.Actor || old.Method != r.Method {
@@ -57,12 +61,20 @@ func RenewalOp(p *Pending, r *engine.Request, earlierJoins []engine.ID) (*record
 	}
 	undone, err := p.spendUndone()
 	if err == nil {
-		err = p.reopenTrail(undone)
+		err = p.reopenTrail(undone, openUndos)
 	}
 	if err != nil {
 		return nil, err
 	}
 	return p.ReopenOp(slices.DeleteFunc(p.StayAtResume(), func(id engine.ID) bool { return undone[id] })), nil
+}
+
+// UndoInvocations returns the invocations that do the work of an undo, in their order. An undo for a workflow only starts a run.
+func UndoInvocations(u *engine.Request, origin engine.Origin) []engine.ID {
+	if u.Method == engine.WorkflowMethod {
+		return []engine.ID{u.ID, origin.RunID(u.Actor)}
+	}
+	return []engine.ID{u.ID}
 }
 
 // spendUndone turns the actions and calls of a last row whose undos were sent into refusals, and returns their ids.
@@ -94,7 +106,7 @@ func anyParked(facts []keyFact) bool {
 }
 
 // reopenTrail adds the page of replay.Run.Reopen to a last row.
-func (p *Pending) reopenTrail(undone map[engine.ID]bool) error {
+func (p *Pending) reopenTrail(undone map[engine.ID]bool, openUndos []engine.ID) error {
 	r, trail := p.Request, p.Trail()
 	if r.IsRun() && trail.Fresh() && len(p.Keeps) > 0 {
 		return errors.New("an older release has run it, which has not recorded the order of its steps")
@@ -108,6 +120,9 @@ func (p *Pending) reopenTrail(undone map[engine.ID]bool) error {
 		}
 		return replay.NoEffect
 	})
+	for _, id := range openUndos {
+		trail.AwaitUndo(id)
+	}
 	if page, ok := trail.CutPage(); ok {
 		p.Keeps = append(p.Keeps, Kept{ID: page.ID, Outcome: &page.Outcome, kind: keptRead})
 		p.reindex(0)

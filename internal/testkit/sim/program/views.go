@@ -83,7 +83,7 @@ func (w *world) checkWaitingRun(in *engine.Info) error {
 	}
 	for _, at := range in.At {
 		name, _, _ := strings.Cut(at, "#")
-		inCode := !strings.HasPrefix(at, "the redo waits for the undo")
+		inCode := !strings.HasPrefix(at, "the run waits for the undo")
 		if inCode && w.p.labels(scriptOf(in.Request)) && !slices.Contains(strings.Fields(label), name) {
 			return fmt.Errorf("a view: %v is at %s, and its code waits for %q", in.Request.Actor, at, label)
 		}
