@@ -103,7 +103,7 @@ func (a *Ask) Expected() (example, schema []byte) {
 // Since the first answer counts, a typing mistake must not become one.
 func (a *Ask) Check(answer []byte) error {
 	if example, schema := a.Expected(); schema != nil {
-		s, err := shape.Parse(schema)
+		s, err := parseShape(schema)
 		if err == nil {
 			err = s.Check(answer)
 		}

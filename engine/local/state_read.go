@@ -182,7 +182,9 @@ func (g *glance) read(from string, limit int) ([]engine.Cell, error) {
 func (g *glance) changed(from string, limit int) []engine.Cell {
 	var cells []engine.Cell
 	for i := range g.layers {
-		cells = slices.Grow(cells, min(limit, g.layers[i].Len()))
+		if g.end == "" { // a range with an end mostly has few cells
+			cells = slices.Grow(cells, min(limit, g.layers[i].Len()))
+		}
 		n := 0
 		for name, value := range g.layers[i].Puts(from) {
 			if g.end != "" && name >= g.end {

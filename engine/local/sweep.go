@@ -55,8 +55,8 @@ func (e *Engine) doChores() (err error) {
 	return nil
 }
 
-// doPage does the chores of a page, of which the first has the number n. The chore of an offer that has left nothing to record
-// leaves the queue together with the chore of the next offer.
+// doPage does the chores of a page, of which the first has the number n. A routine chore that has left nothing to record
+// leaves the queue together with the next routine chore.
 func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
 	var unrecorded uint64
 	for len(chores) > 0 {
@@ -66,7 +66,7 @@ func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
 			return err
 		}
 		n, chores, unrecorded = n+last.Done, chores[last.Done:], unrecorded+last.Done
-		if kind == ledger.OfferMade && last.Entries == nil && len(chores) > 0 && chores[0].Kind == kind {
+		if isRoutine(kind) && last.Entries == nil && len(chores) > 0 && isRoutine(chores[0].Kind) {
 			continue
 		}
 		last.Done, unrecorded = unrecorded, 0
@@ -76,6 +76,9 @@ func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
 	}
 	return nil
 }
+
+// isRoutine reports whether each run with an event causes such a chore. Doing the chore again after a crash changes nothing.
+func isRoutine(k ledger.ChoreKind) bool { return k == ledger.OfferMade || k == ledger.RunEnded }
 
 // do does the first of some chores, which has the number n, and may do following ones. Last is the op that
 // takes them from the queue; changes that must be made exactly once go into it.
