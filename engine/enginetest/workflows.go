@@ -84,7 +84,7 @@ var workflows = []test{
 			s.Tell("B/b", "say", "told")
 			got += s.sleep("nap") + s.failing(&dispatch.Backoff{First: time.Hour, Attempts: 2})[:5] + " "
 			for range 2 {
-				q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+				q, err := s.try.AskForWait(s.try, "q", nil, nil, 0)
 				got += s.await(true, err, q) //nolint:modernize // a few rounds
 			}
 			return value(got + s.arg)
@@ -119,7 +119,7 @@ var workflows = []test{
 				return q
 			}
 			got := s.await(true, nil, delegate("x", "say"), delegate("y", "say"))
-			q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+			q, err := s.try.AskForWait(s.try, "q", nil, nil, 0)
 			if err != nil {
 				return failure(err.Error())
 			}
