@@ -119,7 +119,7 @@ var workflows = []test{
 				return q
 			}
 			got := s.await(true, nil, delegate("x", "say"), delegate("y", "say"))
-			q, err := s.try.AskForWait(s.try, "q", nil, nil, 0)
+			q, err := s.try.Ask(s.try, "q", nil, nil, 0)
 			if err != nil {
 				return failure(err.Error())
 			}
