@@ -52,7 +52,7 @@ func openURL(ctx context.Context, engine string, opts ...pawl.TypeOption) (*pawl
 		return nil, err
 	}
 	pawl.Register[Counter](app, opts...)
-	pawl.Register[Order](app, opts...)
+	pawl.RegisterWorkflow(app, orderWorkflow, runOrder, opts...)
 	if err := app.Start(ctx); err != nil {
 		_ = app.Close()
 		return nil, err

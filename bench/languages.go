@@ -87,7 +87,7 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 	jobs, orders := make([]rounds.Job, len(languageClients)), make([]rounds.Job, len(languageClients))
 	for _, c := range contenders {
 		own := []string{JobCounter}
-		if language == "node" && c.name != karClient {
+		if language == "node" && c.name != karClient && c.name != oneCommit {
 			own = append(own, JobOrder)
 		}
 		p, err := o.start(ctx, c, language, own...)
@@ -139,8 +139,11 @@ func (o *LanguagesOptions) side(name string, p *spawn.Process, clients int, job 
 	return rounds.Side{Name: name, Do: func(ctx context.Context) (rounds.Figure, error) { return o.round(ctx, p, clients, job) }}
 }
 
-// karClient is the contender in Node that has no actions.
-const karClient = "kar-sdk, pawl run"
+// These contenders in Node run only the counter.
+const (
+	karClient = "kar-sdk, pawl run" // has no actions
+	oneCommit = "pawl, one commit"  // the option is one of actors
+)
 
 // contenders installs the programs of a language, and returns them with ours first.
 func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, durability string) ([]contender, error) {
@@ -166,7 +169,7 @@ func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, 
 	}
 	all := []contender{ours("pawl", "node", file("with_pawl.mjs"))}
 	if durability == measure.Disk {
-		all = append(all, ours("pawl, one commit", "node", file("with_pawl.mjs"), "actions-only"))
+		all = append(all, ours(oneCommit, "node", file("with_pawl.mjs"), "actions-only"))
 	}
 	if !o.Alone {
 		if err := spawn.NPM(ctx, file("")); err != nil {

@@ -10,14 +10,14 @@ import (
 // The jobs of Call.
 const (
 	JobCounter = "counter" // add to a counter, and return the new value
-	JobOrder   = "order"   // a new actor runs three actions that do nothing, and keeps their results
+	JobOrder   = "order"   // a workflow runs three actions that do nothing, and returns their results
 )
 
-// Order is the actor of JobOrder.
-type Order struct{ receipt pawl.Value[string] }
+// orderWorkflow is the workflow of JobOrder.
+const orderWorkflow pawl.Workflow[pawl.None, string] = "order"
 
-// Place runs the three actions, and returns their joined results.
-func (o *Order) Place(ctx context.Context, _ pawl.None) (receipt string, err error) {
+// runOrder runs the three actions, and returns their joined results.
+func runOrder(ctx context.Context, _ pawl.None) (receipt string, err error) {
 	for _, step := range []string{"reserve", "charge", "ship"} {
 		done, err := pawl.Act(ctx, step, func(context.Context) (string, error) { return step, nil })
 		if err != nil {
@@ -25,13 +25,12 @@ func (o *Order) Place(ctx context.Context, _ pawl.None) (receipt string, err err
 		}
 		receipt += done
 	}
-	o.receipt.Set(ctx, receipt)
 	return receipt, nil
 }
 
 // place places the nth order of a client.
 func place(ctx context.Context, client, n int) error {
-	receipt, err := pawl.Call(ctx, pawl.Actor[*Order](fmt.Sprint(client, "-", n)), (*Order).Place, pawl.None{})
+	receipt, err := pawl.Call(ctx, orderWorkflow.Ref(fmt.Sprint(client, "-", n)), orderWorkflow.Run, pawl.None{})
 	if err == nil && receipt != "reservechargeship" {
 		return fmt.Errorf("an order has the receipt %q", receipt)
 	}

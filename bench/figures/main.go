@@ -2,12 +2,14 @@
 // and generates the tables of that page and of README.md from this file. Run it in the root of a
 // checkout, with nothing else running:
 //
-//	go run ./bench/figures              the usual tables, in at most 10 minutes
+//	go run ./bench/figures              all tables
 //	go run ./bench/figures kafka mesh   only these
-//	go run ./bench/figures --list       the names and commands
+//	go run ./bench/figures --list       the names, durations and commands
+//	go run ./bench/figures --quick      installs the other systems, tries each command, and changes no page
 //	go run ./bench/figures --render     measures nothing, and writes the pages again
 //
-// A table whose measurement fails keeps its figures.
+// Each figure is the median of at least three runs. A table whose measurement fails keeps its figures, and
+// the pages name the commit of those.
 package main
 
 import (
@@ -18,14 +20,10 @@ import (
 	"log"
 	"os"
 	"os/signal"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
 )
-
-// usualLimit bounds a run without names, builds included.
-const usualLimit = 10 * time.Minute
 
 func main() {
 	list := flag.Bool("list", false, "print the names of the tables and their commands")
@@ -36,7 +34,7 @@ func main() {
 	log.SetFlags(0)
 	if *list {
 		for _, t := range tables {
-			fmt.Printf("%-11s %s%s\n", t.name, t.command, map[bool]string{true: "  (only by name)"}[t.byName])
+			fmt.Printf("%-11s %4d s  %s\n", t.name, t.seconds, t.command)
 		}
 		return
 	}
@@ -58,36 +56,36 @@ func main() {
 	}
 }
 
-// renew measures the named tables, or the usual ones, and publishes each as soon as it is complete.
+// renew measures the named tables, or all, and publishes each as soon as it is complete.
 func renew(results results, names []string, quick bool) (failed error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	for _, name := range names {
-		if tableNamed(name) == nil {
-			return fmt.Errorf("there is no table %q; --list prints the names", name)
-		}
+	selected, err := tablesNamed(names)
+	if err != nil {
+		return err
 	}
-	if len(names) == 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, usualLimit-stopPatience, errors.New("the time is over; name the table to measure it"))
-		defer cancel()
+	commit, err := currentCommit(ctx)
+	if err != nil {
+		return err
 	}
-	for _, t := range tables {
-		if !slices.Contains(names, t.name) && (len(names) > 0 || t.byName) {
-			continue
-		}
+	r := runner{quick: quick, outputs: map[string][]byte{}}
+	for _, t := range selected {
 		begun := time.Now()
-		r, err := t.measure(ctx, quick)
+		measured, err := r.measure(ctx, t)
+		if ctx.Err() != nil {
+			return errors.Join(failed, context.Cause(ctx))
+		}
 		if err != nil {
-			log.Printf("%-11s failed", t.name)
-			failed = errors.Join(failed, fmt.Errorf("%s keeps its figures: %w", t.name, err))
+			log.Printf("%-11s failed: %v", t.name, err)
+			failed = errors.Join(failed, fmt.Errorf("%s has failed, and keeps its figures", t.name))
 			continue
 		}
-		log.Printf("%-11s %3.0f s, %s", t.name, time.Since(begun).Seconds(), r.Machine)
-		if results[t.name] = r; quick {
+		log.Printf("%-11s %3.0f s, %s", t.name, time.Since(begun).Seconds(), measured.Machine)
+		measured.Commit = commit
+		if results[t.name] = measured; quick {
 			fmt.Println(results.table(t))
-		} else if err := results.publish("."); err != nil {
-			return err
+		} else {
+			failed = errors.Join(failed, results.publish("."))
 		}
 	}
 	return failed

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,40 +16,58 @@ import (
 // stopPatience is the time in which a benchmark may end its servers after a signal.
 const stopPatience = 5 * time.Second
 
-// samples holds the values of all runs, by key and measure.
-type samples map[string]map[string][]float64
+// runner runs the commands of tables.
+type runner struct {
+	quick   bool              // one short run, whose figures mean nothing
+	outputs map[string][]byte // by run and command: tables with the same command show the same runs
+}
 
 // measure builds the programs of a table into bin, and runs its command.
-func (t *table) measure(ctx context.Context, quick bool) (result, error) {
+func (r runner) measure(ctx context.Context, t *table) (result, error) {
 	words := strings.Fields(t.command)
 	if err := build(ctx, words); err != nil {
 		return result{}, err
 	}
-	r := result{Machine: machine(), Method: "`" + strings.Replace(t.command, " --json", "", 1) + "`"}
-	runs, variants, taken := max(t.runs, 1), t.variants, samples{}
-	if quick {
-		runs, words = 1, append(words, strings.Fields(t.quick)...)
+	runs, least := max(t.runs, 1), leastRuns
+	if r.quick {
+		runs, least, words = 1, 1, append(words, strings.Fields(t.quick)...)
+	} else {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, t.patience(), fmt.Errorf("no result after %v", t.patience()))
+		defer cancel()
 	}
+	measured := result{origin: origin{Machine: machine()}, Method: "`" + strings.Replace(t.command, " --json", "", 1) + "`"}
 	if runs > 1 {
-		r.Method += fmt.Sprintf(", medians of %d runs", runs)
+		measured.Method += fmt.Sprintf(", %d times", runs)
 	}
+	taken, err := r.sample(ctx, words, t.variants, runs)
+	if err == nil {
+		measured.Figures, err = taken.shownBy(t, least)
+	}
+	return measured, err
+}
+
+// sample runs the variants of a command in turns.
+func (r runner) sample(ctx context.Context, words, variants []string, runs int) (_ samples, err error) {
 	if variants == nil {
 		variants = []string{""}
 	}
-	for range runs {
+	taken := samples{}
+	for n := range runs {
 		for _, variant := range variants {
-			out, err := run(ctx, slices.Concat(words, strings.Fields(variant))...)
-			if err == nil {
-				err = taken.read(variant, out)
+			command := slices.Concat(words, strings.Fields(variant))
+			key := fmt.Sprint(n, command)
+			if r.outputs[key] == nil {
+				if r.outputs[key], err = run(ctx, command...); err != nil {
+					return nil, err
+				}
 			}
-			if err != nil {
-				return r, err
+			if err := taken.read(variant, r.outputs[key]); err != nil {
+				return nil, err
 			}
 		}
 	}
-	var err error
-	r.Figures, err = t.medians(taken)
-	return r, err
+	return taken, nil
 }
 
 // build compiles pawl, and the program below bench that a command begins with. It puts their paths into the command.
@@ -87,73 +104,4 @@ func run(ctx context.Context, words ...string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w\n%s", strings.Join(words, " "), err, &log)
 	}
 	return out, nil
-}
-
-// read adds the numbers of the JSON objects that a variant of a command has printed.
-func (s samples) read(variant string, out []byte) error {
-	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
-		var report map[string]any
-		if err := d.Decode(&report); err != nil {
-			return fmt.Errorf("read the report: %w", err)
-		}
-		s.add(report, variant)
-		for name, member := range report {
-			s.add(member, variant, name)
-		}
-		written, _ := report["bytes_per_op"].(map[string]any) // by side
-		for list, side := range map[string]string{"figures": "system", "ratios": "against"} {
-			entries, _ := report[list].([]any)
-			for _, entry := range entries {
-				figure, _ := entry.(map[string]any)
-				key := []string{variant, fmt.Sprint(figure["job"]), fmt.Sprint(figure[side])}
-				s.add(figure, key...)
-				if list == "figures" {
-					s.add(cpuParts(figure), key...)
-					s.add(written[key[2]], key...)
-				}
-			}
-		}
-	}
-	return nil
-}
-
-// cpuParts returns the processor time of each process of a figure, as measures such as "cpu_us_of_server".
-func cpuParts(figure map[string]any) map[string]any {
-	parts, _ := figure["cpu_us_per_op_of"].(map[string]any)
-	measures := map[string]any{}
-	for name, part := range parts {
-		measures["cpu_us_of_"+name] = part
-	}
-	return measures
-}
-
-// add notes the members of an object that are numbers. It ignores anything else.
-func (s samples) add(object any, parts ...string) {
-	key := strings.TrimPrefix(strings.Join(parts, " / "), " / ")
-	members, _ := object.(map[string]any)
-	for measure, member := range members {
-		if v, ok := member.(float64); ok {
-			if s[key] == nil {
-				s[key] = map[string][]float64{}
-			}
-			s[key][measure] = append(s[key][measure], v)
-		}
-	}
-}
-
-// medians returns the figures that the table shows. Each row must have one.
-func (t *table) medians(taken samples) (map[string]figure, error) {
-	figures := map[string]figure{}
-	for _, r := range t.rows {
-		f := figure{}
-		for _, c := range t.columns {
-			if values := slices.Sorted(slices.Values(taken[r.key][c.measure])); len(values) > 0 {
-				f[c.measure] = values[len(values)/2]
-			}
-		}
-		if figures[r.key] = f; len(f) == 0 {
-			return nil, fmt.Errorf("the report has no figure for %q", r.key)
-		}
-	}
-	return figures, nil
 }

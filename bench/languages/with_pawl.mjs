@@ -1,4 +1,4 @@
-import { act, Actor, serve } from 'pawl'
+import { act, Actor, serve, workflow } from 'pawl'
 import { measure, steps } from './load.mjs'
 
 const actionsOnly = process.argv[2] === 'actions-only'
@@ -11,15 +11,11 @@ class Counter extends Actor {
   }
 }
 
-class Order extends Actor {
-  static actionsOnly = actionsOnly
-  receipt = ''
-  async place() {
-    let receipt = ''
-    for (const step of steps) receipt += await act(step, () => step)
-    return (this.receipt = receipt)
-  }
-}
+const order = workflow('order', async () => {
+  let receipt = ''
+  for (const step of steps) receipt += await act(step, () => step)
+  return receipt
+})
 
-await serve(Counter, Order)
-measure(id => Counter.ref(id).add(1), id => Order.ref(id).place())
+await serve(Counter, order)
+measure(id => Counter.ref(id).add(1), id => order.ref(id)())

@@ -20,6 +20,9 @@ type Report struct {
 	LoadAfter  string   `json:"load_after,omitempty"`
 	Figures    []Figure `json:"figures"`
 	Ratios     []Ratio  `json:"ratios"`
+	// RoundFigures and RoundRatios hold the results of each round, of which Figures and Ratios are the medians.
+	RoundFigures []Figure `json:"round_figures"`
+	RoundRatios  []Ratio  `json:"round_ratios"`
 }
 
 // Ratio is the figure of the first side of a job divided by that of another one. A
@@ -43,13 +46,17 @@ func newReport(title string, rounds int) *Report {
 func (r *Report) Add(prefix string, later *Report) {
 	r.Title, r.Processors, r.Rounds = later.Title, later.Processors, later.Rounds
 	r.LoadBefore, r.LoadAfter = cmp.Or(r.LoadBefore, later.LoadBefore), later.LoadAfter
-	for _, f := range later.Figures {
-		f.Job = prefix + f.Job
-		r.Figures = append(r.Figures, f)
+	for to, figures := range map[*[]Figure][]Figure{&r.Figures: later.Figures, &r.RoundFigures: later.RoundFigures} {
+		for _, f := range figures {
+			f.Job = prefix + f.Job
+			*to = append(*to, f)
+		}
 	}
-	for _, x := range later.Ratios {
-		x.Job = prefix + x.Job
-		r.Ratios = append(r.Ratios, x)
+	for to, ratios := range map[*[]Ratio][]Ratio{&r.Ratios: later.Ratios, &r.RoundRatios: later.RoundRatios} {
+		for _, x := range ratios {
+			x.Job = prefix + x.Job
+			*to = append(*to, x)
+		}
 	}
 }
 

@@ -95,6 +95,10 @@ func Run(ctx context.Context, title string, jobs []Job, rounds int, progress fun
 				}
 				f.Job, f.System = job.Name, side.Name
 				taken[k] = append(taken[k], f)
+				r.RoundFigures = append(r.RoundFigures, f)
+				if k > 0 {
+					r.RoundRatios = append(r.RoundRatios, ratio(taken[0][round:], taken[k][round:]))
+				}
 			}
 		}
 		for k := range taken {

@@ -33,7 +33,7 @@ func (c *commands) benchCall() *cobra.Command {
 		Example: "  pawl bench call --clients 64 --keys 1000 --durability disk",
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.Job, "job", bench.JobCounter, "counter, or order: a new actor runs three actions")
+	f.StringVar(&o.Job, "job", bench.JobCounter, "counter, or order: a workflow runs three actions")
 	f.BoolVar(&o.ActionsOnly, "actions-only", false, "give the actors the option ActionsOnly, so that a call needs one commit")
 	f.IntVar(&o.Clients, "clients", 1, "clients, each of which waits for one call after the other")
 	f.IntVar(&o.Keys, "keys", 1, "counters")

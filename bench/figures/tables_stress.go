@@ -1,0 +1,59 @@
+package main
+
+// stressTables measure failures, and engines with much data or other work.
+var stressTables = []*table{{
+	name: "restart", seconds: 10, command: "pawl bench reopen --json --rounds 5 --calls 300000", quick: "--rounds 1",
+	columns: []column{{"first answer", "p50_us"}},
+	rows: []row{
+		{"no data", "first answer / no journal"},
+		{"after 1,000 calls to 10 actors", "first answer / 1000 calls, 10 actors"},
+		{"after 300,000 calls to 100,000 actors", "first answer / 300000 calls, 100000 actors"},
+	},
+}, {
+	name: "recovery", seconds: 20, command: "pawl bench recovery --json --rounds 3 --failures 1 --duration 100ms", quick: oneRound,
+	columns: []column{{"answer", "p50_us"}},
+	rows: []row{
+		{"a sidecar is killed", "work moved / runtime killed"},
+		{"its application is killed", "work moved / application killed"},
+		{"both hang, with a heartbeat time-out of 3 s", "work moved / pair stopped (3s)"},
+		{"the server is killed, and started again", "server killed / and started again"},
+	},
+}, {
+	name: "neighbours", seconds: 30, command: "pawl bench neighbours --json --rounds 3 --load list-all,purge,cancel-tree,write-large,garbage",
+	quick:   "--rounds 1 --duration 150ms --size 1000",
+	columns: []column{p50, p99},
+	rows: []row{
+		{"nothing else", "list-all / idle"},
+		{"listing all invocations", "list-all / busy"},
+		{"purging an actor", "purge / busy"},
+		{"canceling a tree of calls", "cancel-tree / busy"},
+		{"writing values of 64 KiB, as fast as the journal takes them", "write-large / busy"},
+		{"allocating memory, without using the engine", "garbage / busy"},
+	},
+}, {
+	name: "memory", seconds: 75, command: "pawl bench size --json --many 1000000 --actors 200000 --live 20000", runs: 3,
+	quick:   "--few 100 --many 1000 --actors 1000 --live 100",
+	columns: []column{{"resident", "rss_mib"}, {"Go heap", "heap_mib"}},
+	rows: []row{
+		{"after the start", "after_start"},
+		{"after 100,000 calls to 1,000 actors", "after_few_calls"},
+		{"after a million calls", "after_many_calls"},
+		{"200,000 actors, 20,000 of them live", "some_actors_live"},
+		{"200,000 live actors", "all_actors_live"},
+	},
+}, {
+	name: "backlog", seconds: 150, command: "bench/backlog --json --tells 49500 --timers 30000 --sleeping 15000", runs: 3,
+	quick:    "--tells 100 --timers 100 --sleeping 10",
+	variants: []string{"--times 2", "--times 10"},
+	columns:  []column{{"peak memory", "peak_mib"}, {"take-over", "take_over_us"}, {"tells/s", "ops_per_s"}, {"other calls: p99", "p99_us"}},
+	rows: []row{
+		{"99,000 tells for 11 actors", "--times 2 / lines"},
+		{"five times as many", "--times 10 / lines"},
+		{"99,000 tells for as many actors", "--times 2 / actors"},
+		{"five times as many", "--times 10 / actors"},
+		{"60,000 reminders for tomorrow", "--times 2 / timers"},
+		{"five times as many", "--times 10 / timers"},
+		{"30,000 workflows that sleep", "--times 2 / sleeping"},
+		{"five times as many", "--times 10 / sleeping"},
+	},
+}}
