@@ -95,8 +95,9 @@ type Result struct {
 	Began       time.Time   `json:"began"`
 	Seconds     int         `json:"seconds"`
 	Machine     string      `json:"machine"`
-	Load        float64     `json:"load,omitempty"`  // mean load average of the machine; Linux only
-	Error       string      `json:"error,omitempty"` // why the run has failed
+	Commit      string      `json:"commit,omitempty"` // of the code, if the program that keeps the result has added it
+	Load        float64     `json:"load,omitempty"`   // mean load average of the machine; Linux only
+	Error       string      `json:"error,omitempty"`  // why the run has failed
 	Interrupted bool        `json:"interrupted,omitempty"`
 	Missed      int         `json:"missed,omitempty"` // pairs that were repeated, since the recovery was over too soon
 	Calm        float64     `json:"calm_ms,omitempty"`

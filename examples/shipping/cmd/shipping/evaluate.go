@@ -23,6 +23,7 @@ type evaluation struct {
 	results     string
 	size, stops int
 	rate        float64
+	commit      string
 }
 
 func evaluate(ctx context.Context, args []string) error {
@@ -34,6 +35,7 @@ func evaluate(ctx context.Context, args []string) error {
 	f.IntVar(&e.stops, "stops", 0, "further failures of a sitting, in which a node is stopped and woken")
 	f.Float64Var(&e.rate, "rate", 2, "orders per second, besides those just before each failure")
 	first := f.Uint64("seed", 1, "seed of the first sitting; seeds that have a result are skipped")
+	f.StringVar(&e.commit, "commit", "", "commit of the code, which each new result names")
 	count := f.Int("sittings", 0, "number of seeds (default: those of the whole evaluation)")
 	parallel := f.Int("parallel", 1, "sittings side by side, 1 to 4")
 	limit := f.Duration("for", 1000*time.Hour, "begin no sitting after this time")
@@ -89,5 +91,15 @@ func (e *evaluation) sit(ctx context.Context, seed uint64) error {
 	if e.stops > 0 {
 		p.Failures = append(p.Failures, chaos.Series{Kind: chaos.Stop, Count: e.stops})
 	}
-	return e.chaos(ctx, p, seed, dir, e.out)
+	return errors.Join(e.chaos(ctx, p, seed, dir, e.out), e.addCommit(dir, seed))
+}
+
+// addCommit writes the commit into the result of a seed, if there is a result.
+func (e *evaluation) addCommit(dir string, seed uint64) error {
+	kept, err := chaos.Read(os.DirFS(dir), chaos.FileName(seed))
+	if err != nil || len(kept) == 0 {
+		return err
+	}
+	kept[0].Commit = e.commit
+	return kept[0].Write(filepath.Join(dir, chaos.FileName(seed)))
 }

@@ -20,7 +20,7 @@ func TestSittings(t *testing.T) {
 		}
 		t.Run(engine.Name, func(t *testing.T) {
 			t.Parallel()
-			e := evaluation{site: testSite(t, engine), out: t.Output(), results: t.TempDir(), size: 1, rate: 2}
+			e := evaluation{site: testSite(t, engine), out: t.Output(), results: t.TempDir(), size: 1, rate: 2, commit: "c0ffee"}
 			if engine.Name != single {
 				e.stops = 1
 			}
@@ -36,7 +36,7 @@ func TestSittings(t *testing.T) {
 				t.Fatal(err)
 			}
 			r, err := engine.Report(os.DirFS(e.results))
-			if err != nil || r.Bad() || r.Failures != 6 || len(r.Invariants) != 6 {
+			if err != nil || r.Bad() || r.Failures != 6 || len(r.Invariants) != 6 || r.Runs[0].Commit != e.commit {
 				t.Fatalf("%+v, %v", r, err)
 			}
 			pair, all := r.Group(chaos.Pair).All, r.Group(chaos.All)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -90,7 +91,7 @@ func guide(kept fs.FS, docs string) (map[string][]byte, error) {
 		}
 	}
 	files["evaluation.md"] = []byte(strings.Join([]string{
-		head + begins, all.counts().Markdown(), "## Outages\n", all.outages().Markdown(), plots.Markdown(), ends + foot,
+		head + begins, all.counts().Markdown(), "## Outages\n", all.outages().Markdown(), plots.Markdown(), all.commits(), ends + foot,
 	}, "\n"))
 	return files, nil
 }
@@ -106,6 +107,22 @@ func (c columns) row(cell func(*report.Report) string, first ...string) []string
 }
 
 func title(r *report.Report) string { return r.Name }
+
+// commits returns a sentence that names the commits of the sittings, the oldest first.
+func (c columns) commits() string {
+	var runs []chaos.Result
+	for _, r := range c {
+		runs = append(runs, r.Runs...)
+	}
+	slices.SortFunc(runs, func(x, y chaos.Result) int { return x.Began.Compare(y.Began) })
+	var names []string
+	for _, run := range runs {
+		if name := "`" + cmp.Or(run.Commit, "unknown") + "`"; !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return "The sittings ran on the code at, or shortly before, these commits: " + strings.Join(names, ", ") + ".\n"
+}
 
 func (c columns) counts() report.Table {
 	t := report.Table{c.row(title, "", "the paper")}
