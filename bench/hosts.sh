@@ -14,6 +14,7 @@ for host in ${hosts//,/ }; do
 done
 "$pawl" ready --engine pawl://$hosts >&2
 "$pawl" bench call --json --on pawl://$hosts --durability disk --no-probe "$@"
-for pid in $(jobs -p); do
+pids=$(jobs -p) # the subshell of a pipeline has no jobs
+for pid in $pids; do
   awk '/VmHWM/ {print $2}' "/proc/$pid/status"
 done | sort -n | awk 'END {printf "{\"host_mib\": %.0f}\n", $1 / 1024}'

@@ -55,7 +55,7 @@ var engineTables = []*table{{
 	details:  []column{p99, {"memory of a host", "host_mib"}},
 	rows:     []row{{"1 client", "--clients 1"}, {"64 clients", many}},
 }, {
-	name: "postgres", seconds: 50, command: "bench/dbos --json --beside pawl --rounds 1 --duration 1s", runs: 3, quick: oneRound,
+	name: "postgres", seconds: 65, command: "bench/dbos --json --beside pawl --rounds 1 --duration 1500ms", runs: 3, quick: oneRound,
 	variants: []string{"--clients 1", many},
 	columns:  []column{p50, calls},
 	details:  []column{cpu, {"WAL each", "wal"}, {"tables each", "tables"}},
