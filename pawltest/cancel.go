@@ -3,7 +3,7 @@ package pawltest
 import "github.com/pawl-go/pawl/engine"
 
 // Cancels sets the maximum number of cancels in a schedule of [Explore]. Default 0. They are for
-// the invocations that the scenario begins with pawl.Go: each is cancelled at every step at which
+// the invocations that the scenario begins with pawl.Go or Workflow.Start: each is canceled at every step at which
 // it, or one of its callees or delegates, can fail. So prepare and check with pawl.Call, and accept both a
 // result and pawl.ErrCanceled from the future.
 func Cancels(n int) Option { return optionFunc(func(c *config) { c.cancels = n }) }
@@ -16,12 +16,12 @@ func (w *World) cancellable(p *place) *engine.Frame {
 	return nil
 }
 
-// noteFutures notes the calls of the scenario that it does not wait for at once.
+// noteFutures notes the runs that the scenario starts, and the calls that it does not wait for at once.
 func (w *World) noteFutures(e *engine.Effects) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, r := range e.Requests {
-		if r.Kind == engine.KindCall && !e.Awaited {
+		if r.Tracked || r.Kind == engine.KindCall && !e.Awaited {
 			if w.mu.futures == nil {
 				w.mu.futures = map[engine.ID]bool{}
 			}

@@ -122,7 +122,7 @@ func (e *explorer) plain(seed uint64) (next []schedule, choice bool, bad *World)
 		e.t.Skip(strings.Join(w.said.lines, "\n"))
 	}
 	if e.cfg.cancels > 0 && len(w.mu.futures) == 0 {
-		w.Errorf("Cancels(%d) has nothing to cancel: begin an invocation with pawl.Go in the scenario", e.cfg.cancels)
+		w.Errorf("Cancels(%d) has nothing to cancel: begin an invocation with pawl.Go or Workflow.Start in the scenario", e.cfg.cancels)
 		return nil, false, w
 	}
 	if e.cfg.lostAnswers > 0 && !slices.ContainsFunc(w.mu.visited, func(v visit) bool { return v.answer }) {
