@@ -17,7 +17,7 @@ const Schema = `CREATE TABLE orders (id text PRIMARY KEY, purchase jsonb NOT NUL
 // books are the shop's rows in PostgreSQL.
 type books struct{ db *sql.DB }
 
-// enter inserts an order and begins its flow: both or neither. It ignores an id that it knows.
+// enter inserts an order and starts its run: both or neither. It ignores an id that it knows.
 func (b books) enter(ctx context.Context, id string, p Purchase) error {
 	tx, err := b.db.BeginTx(ctx, nil)
 	if err != nil {
@@ -31,13 +31,13 @@ func (b books) enter(ctx context.Context, id string, p Purchase) error {
 	if n, err := res.RowsAffected(); n == 0 {
 		return err
 	}
-	if err := outbox.Tell(ctx, tx, pawl.Actor[*Order](id), (*Order).Place, p); err != nil {
+	if err := outbox.Tell(ctx, tx, Order.Ref(id), Order.Run, p); err != nil {
 		return err
 	}
 	return tx.Commit()
 }
 
-// withdraw cancels an order. The flow of a new one may still be in the outbox: it finds the flag in
+// withdraw cancels an order. The run of a new order may still be in the outbox: it finds the flag in
 // its row when it begins.
 func (b books) withdraw(ctx context.Context, id string) error {
 	var status string
@@ -45,7 +45,7 @@ func (b books) withdraw(ctx context.Context, id string) error {
 	if err != nil || status != "accepted" {
 		return err
 	}
-	return pawl.Cancel(ctx, pawl.Actor[*Order](id), "withdrawn by the customer")
+	return pawl.Cancel(ctx, Order.Ref(id), "withdrawn by the customer")
 }
 
 // Mark implements Shop.Books. All errors of the database are worth another try.

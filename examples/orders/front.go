@@ -42,11 +42,11 @@ func list(w http.ResponseWriter, r *http.Request) {
 	var lines []string
 	status := r.FormValue("status")
 	if status == "" {
-		counts, err := pawl.Count[*Order](r.Context(), "status")
+		counts, err := pawl.Count[*Tracker](r.Context(), "status")
 		respond(w, fmt.Sprintf("%d waiting, %d shipped, %d refused, %d canceled", counts["waiting"], counts["shipped"], counts["refused"], counts["canceled"]), err)
 		return
 	}
-	for order, err := range pawl.Find[*Order](r.Context(), "status", status, pawl.Page(r.FormValue("page"))) {
+	for order, err := range pawl.Find[*Tracker](r.Context(), "status", status, pawl.Page(r.FormValue("page"))) {
 		if err != nil {
 			respond(w, "", err)
 			return

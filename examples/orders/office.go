@@ -17,11 +17,9 @@ func scheduleReport(ctx context.Context) error {
 
 // Report mails the owner how many orders wait for a manager.
 func (o *Office) Report(ctx context.Context, _ pawl.None) (string, error) {
-	counts, err := pawl.Count[*Order](ctx, "status")
+	counts, err := pawl.Count[*Tracker](ctx, "status")
 	if err != nil {
 		return "", err
 	}
-	return pawl.Act(ctx, "mail", func(ctx context.Context) (string, error) {
-		return o.shop.Partners.Post(ctx, "/mails", pawl.StepID(ctx), Mail{To: "owner", Text: fmt.Sprintf("%d orders wait", counts["waiting"])})
-	}, patient)
+	return pawl.ActOn(ctx, "mail", o.shop.mail, Mail{To: "owner", Text: fmt.Sprintf("%d orders wait", counts["waiting"])}, patient)
 }

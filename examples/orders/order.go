@@ -1,11 +1,12 @@
 // Package orders is an order service: it reserves, charges, waits for approvals, and takes
-// everything back if an order fails. Begin with [Order.Place]. Package ordeal kills it.
+// everything back if an order fails. Begin with [Order]. Package ordersrun kills it.
 package orders
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -35,101 +36,62 @@ var bank = pawl.Limit{Name: "bank", AtOnce: 20, Share: "customer"}
 // patient is the policy for requests to partners: a try that hangs is given up, an order never is.
 var patient = pawl.Backoff{First: 200 * time.Millisecond, Max: 30 * time.Second, Timeout: 2 * time.Second}
 
-// Order is the actor of one order.
-type Order struct {
-	id     string
-	shop   *Shop
-	status pawl.Value[string] `pawl:"status,index"` // waiting, shipped, refused or canceled; front.go finds orders by it
-}
+// Order is the workflow of one order. The id of a run is the id of the order.
+const Order pawl.Workflow[Purchase, string] = "order"
 
-// Place reserves and charges. If the order fails or is cancelled, now or in three days, both are
-// taken back. However it ends, the customer is told.
-func (o *Order) Place(ctx context.Context, p Purchase) (string, error) {
-	self := pawl.Self(ctx, o)
+// order reserves and charges. If the run fails or is canceled, now or in three days, both are
+// taken back. However the run ends, [Tracker.Close] tells the customer.
+func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
+	id := pawl.Self(ctx, Order).ID
+	tracker, charge := pawl.Actor[*Tracker](id), Charge{id, p.Customer, p.Amount}
 	ctx = pawl.WithLabel(ctx, "customer", p.Customer)
-	pawl.Defer(ctx, (*Order).Close)
-	if _, err := pawl.Act(ctx, "accept", func(ctx context.Context) (string, error) {
-		return o.shop.Books.Mark(ctx, o.id, "accepted")
-	}); err != nil {
+
+	// An undo is also sent if an operator cancels a parked run, whose code cannot clean up.
+	if _, err := pawl.Call(ctx, tracker, (*Tracker).Set, "new", pawl.Undo(tracker, (*Tracker).Close, pawl.None{})); err != nil {
+		return "", err
+	}
+	if _, err := pawl.ActOn(ctx, "accept", s.mark, row{id, "accepted"}); err != nil {
 		return "", err
 	}
 
-	if err := o.screen(ctx, p); err != nil {
-		return "", err
-	}
-
-	for product, n := range p.Items { // in another order in each attempt, which does not matter
-		stock := pawl.Actor[*Stock](product)
-		if _, err := pawl.Call(ctx, stock, (*Stock).Take, n, pawl.Once("take/"+product), pawl.Undo(stock, (*Stock).Add, n)); err != nil {
+	// Release 2 adds this action, and Patched skips it for orders that have passed this line.
+	// The first condition is there only because one program plays both releases.
+	if s.Release >= 2 && pawl.Patched(ctx, "screening") {
+		if _, err := pawl.ActOn(ctx, "screen", s.screen, charge, patient); err != nil {
 			return "", err
 		}
 	}
 
-	if _, err := pawl.Act(ctx, "charge", func(ctx context.Context) (string, error) {
-		return o.shop.Partners.Post(ctx, "/charges", pawl.StepID(ctx), Charge{o.id, p.Customer, p.Amount})
-	}, bank, patient, pawl.Undo(self, (*Order).Refund, pawl.None{})); err != nil {
+	for _, product := range slices.Sorted(maps.Keys(p.Items)) { // a replay needs the same order
+		stock, n := pawl.Actor[*Stock](product), p.Items[product]
+		if _, err := pawl.Call(ctx, stock, (*Stock).Take, n, pawl.Undo(stock, (*Stock).Add, n)); err != nil {
+			return "", err
+		}
+	}
+	if _, err := pawl.ActOn(ctx, "charge", s.charge, charge, bank, patient, pawl.Undo(tracker, (*Tracker).Refund, pawl.None{})); err != nil {
 		return "", err
 	}
-
-	if p.Amount < NeedsApproval {
-		return "shipped", nil // a value drops the undos
+	if p.Amount >= NeedsApproval {
+		if err := s.awaitApproval(ctx, id, p); err != nil {
+			return "", err
+		}
 	}
-	approval := pawl.Ask[Decision](ctx, "approval", p, pawl.Within(o.shop.Patience))
-	if _, err := o.mail(ctx, "manager", pawl.AnswerLink(o.shop.URL+"/answers", approval.ID(), Decision{OK: true})); err != nil {
-		return "", err
-	}
-	o.status.Set(ctx, "waiting")
-	return pawl.OnAnswer(ctx, approval, (*Order).Decided)
+	return "shipped", pawl.Tell(ctx, tracker, (*Tracker).Close, pawl.None{}) // a value drops the undos
 }
 
-// Decided begins when the manager has answered, the time is over, or the order is cancelled. In
-// between, the order is on disk and nowhere else.
-func (o *Order) Decided(ctx context.Context, d pawl.Result[Decision]) (string, error) {
-	if !d.Value.OK {
-		return "", cmp.Or(d.Err, ErrRefused) // money, stock and mail follow
+// awaitApproval returns an error if the manager refuses, the time is over, or the order is canceled.
+// During the wait the run is on disk.
+func (s *Shop) awaitApproval(ctx context.Context, id string, p Purchase) error {
+	approval := pawl.Ask[Decision](ctx, "approval", p, pawl.Within(s.Patience))
+	if _, err := pawl.ActOn(ctx, "mail", s.mailManager, approvalRequest{id, approval.ID()}, patient); err != nil {
+		return err
 	}
-	return "shipped", nil
-}
-
-// Refund takes the charge back, by the key that it had.
-func (o *Order) Refund(ctx context.Context, _ pawl.None) (string, error) {
-	return pawl.Act(ctx, "refund", func(ctx context.Context) (string, error) {
-		return o.shop.Partners.Post(ctx, "/refunds", pawl.UndoneID(ctx), Charge{Order: o.id})
-	}, bank, patient)
-}
-
-// Close writes the final status into the order's row, and mails it to the customer.
-func (o *Order) Close(ctx context.Context, end pawl.Result[pawl.None]) (string, error) {
-	status := "shipped"
-	if errors.Is(end.Err, pawl.ErrCanceled) {
-		status = "canceled"
-	} else if end.Err != nil {
-		status = "refused"
+	if _, err := pawl.Call(ctx, pawl.Actor[*Tracker](id), (*Tracker).Set, "waiting"); err != nil {
+		return err
 	}
-	customer, err := pawl.Act(ctx, "mark", func(ctx context.Context) (string, error) {
-		return o.shop.Books.Mark(ctx, o.id, status)
-	})
-	if err != nil {
-		return "", err
+	decision, err := approval.Wait(ctx)
+	if err == nil && !decision.OK {
+		return ErrRefused
 	}
-	o.status.Set(ctx, status)
-	return o.mail(ctx, customer, status)
-}
-
-func (o *Order) mail(ctx context.Context, to, text string) (string, error) {
-	return pawl.Act(ctx, "mail", func(ctx context.Context) (string, error) {
-		return o.shop.Partners.Post(ctx, "/mails", pawl.StepID(ctx), Mail{o.id, to, text})
-	}, patient)
-}
-
-// screen is the action that release 2 adds in the middle of Place. Orders that release 1 has begun
-// need no special care. The condition is there only because one program plays both releases.
-func (o *Order) screen(ctx context.Context, p Purchase) error {
-	if o.shop.Release < 2 {
-		return nil
-	}
-	_, err := pawl.Act(ctx, "screen", func(ctx context.Context) (string, error) {
-		return o.shop.Partners.Post(ctx, "/screenings", pawl.StepID(ctx), Charge{o.id, p.Customer, p.Amount})
-	}, patient)
 	return err
 }

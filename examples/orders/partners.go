@@ -28,7 +28,7 @@ type Partners string
 // still working on an earlier request with the key.
 var undecided = []int{http.StatusRequestTimeout, http.StatusConflict, http.StatusTooManyRequests}
 
-// Post implements Shop.Partners. It has no loop and no time-out: pawl.Act ends a try that takes too
+// Post implements Shop.Partners. It has no loop and no time-out: pawl.ActOn ends a try that takes too
 // long, and tries again after that, after an error of the network, and after pawl.Retry.
 func (p Partners) Post(ctx context.Context, path, key string, body any) (string, error) {
 	b, err := json.Marshal(body)

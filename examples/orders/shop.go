@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"net"
+	"strconv"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -29,16 +30,22 @@ type Shop struct {
 	}
 }
 
-// Register registers the actors.
+// Register registers the workflow and the actors.
 func (s *Shop) Register(app *pawl.App) {
-	pawl.RegisterFunc(app, func(id string) *Order { return &Order{id: id, shop: s} }, pawl.ParkOnPanic()) // a bug refunds nobody
+	pawl.RegisterWorkflow(app, Order, s.order, pawl.Checked()) // a bug refunds nobody
+	pawl.RegisterFunc(app, func(id string) *Tracker { return &Tracker{id: id, shop: s} })
 	pawl.RegisterFunc(app, func(string) *Office { return &Office{s} })
 	pawl.Register[Stock](app)
 }
 
+// config names the release, so that a run with a step of release 2 does not return to release 1.
+func (s *Shop) config() pawl.Config {
+	return pawl.Config{App: "orders", Version: strconv.Itoa(s.Release)}
+}
+
 // Run runs a replica with its front on l, until ctx ends.
 func (s *Shop) Run(ctx context.Context, engine string, db *sql.DB, l net.Listener) error {
-	app, err := pawl.Open(ctx, engine, pawl.Config{App: "orders"})
+	app, err := pawl.Open(ctx, engine, s.config())
 	if err != nil {
 		return err
 	}

@@ -20,13 +20,11 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/browser"
 )
 
-// partners plays the books, the bank and the mail service of examples/orders.
+// partners plays the bank and the mail service of an orderActor.
 type partners struct {
 	down atomic.Bool
 	keys sync.Map // of the requests, by path and order
 }
-
-func (*partners) Mark(context.Context, string, string) (string, error) { return "ann", nil }
 
 func (o *partners) Post(_ context.Context, path, key string, body any) (string, error) {
 	work(30)
@@ -52,7 +50,8 @@ func badDayOfOrders(t *testing.T, traffic time.Duration) (*shop, *partners) {
 	app, err := pawl.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	t.Cleanup(func() { app.Close() })
-	(&orders.Shop{Patience: 72 * time.Hour, Books: outside, Partners: outside}).Register(app)
+	pawl.RegisterFunc(app, func(id string) *orderActor { return &orderActor{id: id, outside: outside} })
+	pawl.Register[orders.Stock](app)
 	s.must(app.Start(t.Context()))
 	server := httptest.NewServer(http.StripPrefix("/admin", app.Console()))
 	t.Cleanup(server.Close)

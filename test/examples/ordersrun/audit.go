@@ -89,7 +89,7 @@ func (r *run) settled(ctx context.Context) (map[string]int, error) {
 // indexed returns an error unless the index of the status has the same orders as the books.
 func (r *run) indexed(ctx context.Context) error {
 	var found strings.Builder
-	for order, err := range pawl.Find[*orders.Order](ctx, "status", pawl.Range{}) {
+	for order, err := range pawl.Find[*orders.Tracker](ctx, "status", pawl.Range{}) {
 		if err != nil {
 			return err
 		}

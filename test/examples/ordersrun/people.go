@@ -92,7 +92,7 @@ func (r *run) decide(ctx context.Context, m orders.Mail) error {
 		return request(ctx, http.MethodPost, m.Text, orders.Decision{OK: digit < '6'})
 	case digit == '8':
 		return r.operate(ctx, func(ctx context.Context, app *pawl.App) error {
-			for q, err := range app.Admin().Questions(ctx, pawl.QuestionQuery{Type: "Order", ID: m.Order}) {
+			for q, err := range app.Admin().Questions(ctx, pawl.QuestionQuery{Type: string(orders.Order), ID: m.Order}) {
 				if err != nil {
 					return err
 				}
