@@ -1,4 +1,4 @@
-// The examples share one file, since pkg.go.dev runs only those whose helpers are in their file.
+// The examples of actors share one file, since pkg.go.dev runs only those whose helpers are in their file.
 
 package pawl_test
 
@@ -199,42 +199,24 @@ func ExampleApp_Admin() {
 	// true
 }
 
-// Order is the argument of Transfer.Start.
-type Order struct {
-	From, To pawl.Ref[*Account]
-	Amount   int64
+// Transfer is the argument of Account.Send.
+type Transfer struct {
+	To     pawl.Ref[*Account]
+	Amount int64
 }
 
-// Transfer moves money in two steps, both of which happen or none.
-type Transfer struct{ order pawl.Value[Order] }
-
-// Start withdraws the money and continues with Withdrawn.
-func (t *Transfer) Start(ctx context.Context, o Order) (int64, error) {
-	t.order.Set(ctx, o)
-	// A retry finds the withdrawal that an earlier attempt has made.
-	_, err := pawl.Call(ctx, o.From, (*Account).Deposit, Deposit{Amount: -o.Amount}, pawl.Once("withdraw"))
-	if err != nil {
-		return 0, err
-	}
-	return pawl.TailSelf(ctx, (*Transfer).Withdrawn, pawl.None{})
-}
-
-// Withdrawn deposits the money and returns the new balance.
-func (t *Transfer) Withdrawn(ctx context.Context, _ pawl.None) (int64, error) {
-	o := t.order.Get(ctx)
-	return pawl.TailCall(ctx, o.To, (*Account).Deposit, Deposit{Amount: o.Amount})
+// Send moves money, and returns the balance of the other account. The withdrawal and the request
+// for the deposit are one record, so no failure comes between them.
+func (a *Account) Send(ctx context.Context, t Transfer) (int64, error) {
+	a.balance.Update(ctx, func(b int64) int64 { return b - t.Amount })
+	return pawl.TailCall(ctx, t.To, (*Account).Deposit, Deposit{Amount: t.Amount})
 }
 
 func ExampleTailCall() {
-	ctx, _, stop := example(func(app *pawl.App) {
-		pawl.Register[Account](app)
-		pawl.Register[Transfer](app)
-	})
+	ctx, _, stop := example(accounts)
 	defer stop()
-	balance, err := pawl.Call(ctx, pawl.Actor[*Transfer]("t1"), (*Transfer).Start, Order{
-		From: pawl.Actor[*Account]("alice"), To: pawl.Actor[*Account]("bob"), Amount: 5,
-	})
-	fmt.Println(balance, err)
+	alice, bob := pawl.Actor[*Account]("alice"), pawl.Actor[*Account]("bob")
+	fmt.Println(pawl.Call(ctx, alice, (*Account).Send, Transfer{To: bob, Amount: 5}))
 	// Output: 5 <nil>
 }
 

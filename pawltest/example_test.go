@@ -1,6 +1,7 @@
 package pawltest_test
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -28,6 +29,41 @@ func ExampleExplore() {
 			w.Errorf("the transfer gives %d, %v; want bob's 30", got, err)
 		}
 	})
+}
+
+// A trial charges once and only after two weeks, at whichever step the process dies.
+func ExampleExplore_workflow() {
+	const day = 24 * time.Hour
+	const Trial pawl.Workflow[int, int] = "trial"
+	pawltest.Explore(t, func(w *pawltest.World) {
+		bank := map[string]int{} // the charges by their idempotency keys
+		charge := func(ctx context.Context, cents int) (int, error) {
+			bank[pawl.StepID(ctx)] = cents
+			return cents, nil
+		}
+		trial := func(ctx context.Context, cents int) (int, error) {
+			if err := pawl.Sleep(ctx, "trial", 14*day); err != nil {
+				return 0, err
+			}
+			return pawl.ActOn(ctx, "charge", charge, cents)
+		}
+		w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, Trial, trial, pawl.Checked()) })
+
+		run := Trial.Start(w.Context(), "ann", 900)
+		if w.Advance(13 * day); len(bank) != 0 {
+			w.Errorf("charges during the trial: %v", bank)
+		}
+		w.Advance(2 * day)
+		if _, err := run.Wait(w.Context()); len(bank) != 1 || err != nil {
+			w.Errorf("charges: %v, %v; want one", bank, err)
+		}
+	}, pawltest.Failures(1))
+}
+
+// An example needs a t, so go test does not run it by itself.
+func TestExampleOfWorkflow(running *testing.T) {
+	t = running
+	ExampleExplore_workflow()
 }
 
 // A drained component hands its actors to another one, and a virtual day passes in

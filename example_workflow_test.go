@@ -1,0 +1,144 @@
+// The examples of workflows have their own helper, since pkg.go.dev runs only examples whose helpers are in their file.
+
+package pawl_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"time"
+
+	"github.com/pawl-go/pawl"
+)
+
+// withShop starts an app in a new directory, and calls run with a context for calls.
+func withShop(register func(*pawl.App), run func(context.Context)) {
+	check := func(err error) {
+		if err != nil {
+			log.Panic(err)
+		}
+	}
+	dir, err := os.MkdirTemp("", "pawl-example-")
+	check(err)
+	defer os.RemoveAll(dir)
+	app, err := pawl.Open(context.Background(), "local:"+dir+"?durability=process", pawl.Config{App: "shop"})
+	check(err)
+	defer app.Close()
+	register(app)
+	check(app.Start(context.Background()))
+	run(app.Context(context.Background()))
+}
+
+// Till is the actor that refunds.
+type Till struct{ refunded pawl.Value[int] }
+
+// Refund is the undo of a charge. A real till would cancel the key pawl.UndoneID(ctx) at its bank.
+func (t *Till) Refund(ctx context.Context, cents int) (int, error) {
+	return t.refunded.Update(ctx, func(n int) int { return n + cents }), nil
+}
+
+// Refunded returns the sum of all refunds.
+func (t *Till) Refunded(ctx context.Context, _ pawl.None) (int, error) {
+	return t.refunded.Get(ctx), nil
+}
+
+// An order fails after its charge, so Pawl sends the undo of the charge.
+func ExampleWorkflow() {
+	const Order pawl.Workflow[int, string] = "order"
+	till := pawl.Actor[*Till]("main")
+	charge := func(_ context.Context, cents int) (int, error) { return fmt.Println("charged", cents) }
+	ship := func(_ context.Context, id string) (string, error) {
+		return "", errors.New("no carrier takes order " + id)
+	}
+	order := func(ctx context.Context, cents int) (string, error) {
+		if _, err := pawl.ActOn(ctx, "charge", charge, cents, pawl.Undo(till, (*Till).Refund, cents)); err != nil {
+			return "", err
+		}
+		return pawl.ActOn(ctx, "ship", ship, pawl.Self(ctx, Order).ID)
+	}
+
+	withShop(func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, Order, order, pawl.Checked())
+		pawl.Register[Till](app)
+	}, func(ctx context.Context) {
+		_, err := Order.Start(ctx, "17", 2500).Wait(ctx)
+		fmt.Println(err)
+		refunded, err := pawl.Call(ctx, till, (*Till).Refunded, pawl.None{})
+		fmt.Println("refunded", refunded, err)
+	})
+	// Output:
+	// charged 2500
+	// no carrier takes order 17
+	// refunded 2500 <nil>
+}
+
+// A webhook reports payments before the run has started, and repeats the first payment.
+func ExampleReceive() {
+	const Invoice pawl.Workflow[int, []int] = "invoice"
+	invoice := func(ctx context.Context, due int) (payments []int, _ error) {
+		for due > 0 {
+			cents, err := pawl.Receive[int](ctx, "paid", pawl.Within(14*24*time.Hour))
+			if err != nil {
+				return nil, err // pawl.ErrExpired, or a cancel
+			}
+			payments, due = append(payments, cents), due-cents
+		}
+		return payments, nil
+	}
+
+	withShop(func(app *pawl.App) { pawl.RegisterWorkflow(app, Invoice, invoice, pawl.Checked()) }, func(ctx context.Context) {
+		webhook := func(event string, cents int) error {
+			return pawl.Offer(ctx, Invoice.Ref("17"), "paid", cents, pawl.Key(event))
+		}
+		fmt.Println(webhook("event 1", 60), webhook("event 1", 60), webhook("event 2", 40))
+		fmt.Println(Invoice.Start(ctx, "17", 100).Wait(ctx))
+	})
+	// Output:
+	// <nil> <nil> <nil>
+	// [60 40] <nil>
+}
+
+// A trip books its items side by side, at most two at a time.
+func ExampleBranches() {
+	const Trip pawl.Workflow[[]string, []string] = "trip"
+	book := func(_ context.Context, item string) (string, error) { return item + ":booked", nil }
+	trip := func(ctx context.Context, items []string) ([]string, error) {
+		branches := pawl.Branches[string](ctx, 2)
+		for _, item := range items {
+			branches.Go(func(ctx context.Context) (string, error) { return pawl.ActOn(ctx, "book", book, item) })
+		}
+		return branches.Wait()
+	}
+
+	withShop(func(app *pawl.App) { pawl.RegisterWorkflow(app, Trip, trip, pawl.Checked()) }, func(ctx context.Context) {
+		fmt.Println(Trip.Start(ctx, "rome", []string{"flight", "hotel", "car"}).Wait(ctx))
+	})
+	// Output: [flight:booked hotel:booked car:booked] <nil>
+}
+
+// An order waits for its child, which has its own id and events.
+func ExampleDelegate() {
+	const Order, Delivery pawl.Workflow[string, string] = "order", "delivery"
+	delivery := func(ctx context.Context, item string) (string, error) {
+		name, err := pawl.Receive[string](ctx, "signed")
+		return name + " has the " + item, err
+	}
+	order := func(ctx context.Context, item string) (string, error) {
+		parcel := Delivery.Ref("parcel-" + pawl.Self(ctx, Order).ID)
+		return pawl.Delegate(ctx, "deliver", parcel, Delivery.Run, item).Wait(ctx)
+	}
+
+	withShop(func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, Order, order, pawl.Checked())
+		pawl.RegisterWorkflow(app, Delivery, delivery, pawl.Checked())
+	}, func(ctx context.Context) {
+		run := Order.Start(ctx, "17", "tea")
+		fmt.Println(pawl.Offer(ctx, Delivery.Ref("parcel-17"), "signed", "Ann"))
+		fmt.Println(run.Wait(ctx))
+	})
+	// Output:
+	// <nil>
+	// Ann has the tea <nil>
+}
