@@ -18,6 +18,17 @@ func TestGuides(t *testing.T) {
 	t.Run("many", func(t *testing.T) { runProgramsOfGuide(t, "many", "invoices", "Invoices") })
 }
 
+// TestComingFrom runs the programs of the page for users of other systems.
+func TestComingFrom(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "venv/bin")
+	p.env = append(p.env, sources(t)...)
+	p.sh(rig.Python(t) + " -m venv --without-pip venv")
+	if programs := p.followPage("../docs/coming-from.md"); programs != 3 {
+		t.Errorf("the page has %d programs", programs)
+	}
+}
+
 // runProgramsOfGuide runs a script in JavaScript and Python, and a class in Java, from a folder of examples/guides, and
 // checks their output. Without a class it runs only the first.
 func runProgramsOfGuide(t *testing.T, guide, script, class string) {
