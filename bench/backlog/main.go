@@ -4,6 +4,7 @@
 //
 //	go run ./bench/backlog --tells 990000 --timers 300000 --json
 //	go run ./bench/backlog --tells 0 --timers 0 --sleeping 1000000 --retrying 100000
+//	go run ./bench/backlog --tells 0 --timers 0 --waking 50000
 //	go run ./bench/backlog --engine 'postgres://localhost/test?schema=%s'
 package main
 
@@ -31,6 +32,7 @@ const (
 	workflowsSleep      // for 30 days
 	workflowsRetry      // an action, once a minute
 	methodsRetry        // likewise
+	workflowsWake       // at one moment
 )
 
 // load is the work that waits.
@@ -47,19 +49,20 @@ type load struct {
 type result struct {
 	PeakMiB  float64 `json:"peak_mib"`              // the most resident memory of either process
 	TakeOver float64 `json:"take_over_us"`          // from the start of the second process to its first answer
-	PerS     float64 `json:"ops_per_s,omitempty"`   // tells that it has worked off
-	Quiet    float64 `json:"p99_us,omitempty"`      // of the calls of the unrelated actor meanwhile
+	PerS     float64 `json:"ops_per_s,omitempty"`   // tells that it has worked off, or runs that have woken
+	Quiet    float64 `json:"p99_us,omitempty"`      // of the calls of the unrelated actor meanwhile, or of the events
 	Calm     float64 `json:"calm_p99_us,omitempty"` // of such calls before an outage
 	Longest  float64 `json:"max_us,omitempty"`      // of those calls
 }
 
 func main() {
-	spawn.Main(spawn.Roles{"fill": child(fill), "drain": child(drain), "begin": child(begin), "take over": child(takeOver)})
+	spawn.Main(spawn.Roles{"fill": child(fill), "drain": child(drain), "begin": child(begin), "take over": child(takeOver), "wake": child(wake)})
 	tells := flag.Int("tells", 990_000, "tells of 100 bytes")
 	timers := flag.Int("timers", 300_000, "reminders")
 	sleeping := flag.Int("sleeping", 0, "workflows that sleep")
 	retrying := flag.Int("retrying", 0, "workflows that retry an action, and then as many methods")
-	times := flag.Int("times", 1, "multiplies all four; no more than --tells are worked off")
+	waking := flag.Int("waking", 0, "workflows that wake at one moment, while others get events")
+	times := flag.Int("times", 1, "multiplies all five; no more than --tells are worked off")
 	engine := flag.String("engine", "", "URL of the engine, with %s for a name of the load; default: a temporary directory")
 	compare := flag.Bool("compare", false, "also measure with all of the work in memory")
 	asJSON := flag.Bool("json", false, "print JSON")
@@ -72,6 +75,7 @@ func main() {
 		{Name: "sleeping", Count: *sleeping * *times, Work: workflowsSleep},
 		{Name: "retrying", Count: *retrying * *times, Work: workflowsRetry},
 		{Name: "methods", Count: *retrying * *times, Work: methodsRetry},
+		{Name: "waking", Count: *waking * *times, Work: workflowsWake},
 	})
 	if stop(); err != nil {
 		fmt.Fprintln(os.Stderr, "backlog:", err)
@@ -114,6 +118,9 @@ func run(ctx context.Context, engine string, compare, asJSON bool, loads []load)
 }
 
 func measure(ctx context.Context, l load) (result, error) {
+	if l.Work == workflowsWake {
+		return life(ctx, "wake", l)
+	}
 	first, second := "fill", "drain"
 	if l.Work >= workflowsSleep {
 		first, second = "begin", "take over"

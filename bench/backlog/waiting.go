@@ -48,6 +48,7 @@ func registerWaiters(app *pawl.App, l load) {
 	p := &Payer{l.atOnce()}
 	pawl.RegisterFunc(app, func(string) *Payer { return &Payer{p.outage} })
 	pawl.RegisterWorkflow(app, payer, p.Pay)
+	pawl.RegisterWorkflow(app, subscriber, subscribe)
 	pawl.RegisterWorkflow(app, sleeper, func(ctx context.Context, _ string) (pawl.None, error) {
 		defer sleeps.Add(1) // when the run goes to disk
 		return pawl.None{}, pawl.Sleep(ctx, "trial", 30*24*time.Hour)
