@@ -1,9 +1,13 @@
 package local
 
 import (
+	"runtime"
+	"strconv"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
 // order sends a request with a key, and ends it in its second step. It returns the key of the action
@@ -64,5 +68,78 @@ func TestGenerationsOfAKey(t *testing.T) {
 	restored.reopen()
 	if again := restored.order("k", true); again != second {
 		t.Errorf("after a restore has undone the run with the key %v, its repetition has %v", second, again)
+	}
+}
+
+// KeysAtRest counts all keys of the store by their first bytes, once the flow is empty and nothing is due.
+func KeysAtRest(t *testing.T, opened engine.Engine) map[string]int {
+	w := &timed{world: &world{t: t, e: opened.(*handle).Engine}}
+	for w.awake() > 0 {
+		runtime.Gosched()
+	}
+	w.succeeds(w.e.checkpoint())
+	it, err := w.e.st.DB.NewIter(nil)
+	w.succeeds(err)
+	defer it.Close()
+	counts := map[string]int{}
+	for it.First(); it.Valid(); it.Next() {
+		counts[strconv.Quote(string(it.Key()[:min(len(it.Key()), 22)]))]++
+	}
+	return counts
+}
+
+// runOnce starts and ends a run, and returns the id from which its keys are derived.
+func (w *timed) runOnce(typ, id string) engine.ID {
+	r := w.suspendedRun(w.s, typ, id, "", 0)
+	w.p.note(func() { w.p.deliveries = nil })
+	w.offerTo(r)
+	w.finishRuns(w.s, w.p, 1)
+	return w.p.delivery(w.t, r.ID, 1).Request.Scope()
+}
+
+func TestErasOfRuns(t *testing.T) {
+	const day = 24 * time.Hour
+	w := newTimed(t)
+	on := func(d time.Duration) {
+		w.set(d * day)
+		w.awake()
+		w.crash()
+		w.s, w.p = w.join("c", "A", "B")
+	}
+	first, open := w.runOnce("A", "reused"), w.suspendedRun(w.s, "A", "open", "", 0)
+	on(6)
+	backup := w.export()
+	before := w.runOnce("A", "before")
+	on(8) // the first run has lapsed
+	after, second := w.runOnce("A", "after"), w.runOnce("A", "reused")
+	w.export() // the second era begins
+	on(30)
+	w.reopen()
+	on(31)
+	if rows, err := w.e.scan(ledger.Actor, "g", "", 10); len(rows) > 0 || err != nil {
+		t.Errorf("%d generations are left, %v", len(rows), err)
+	}
+	if w.offerTo(open); w.p.delivery(t, open.ID, 1).Request.Scope() != open.ID {
+		t.Error("the keys of an open run have changed")
+	}
+	if third := w.runOnce("A", "reused"); first == second || second == third || first == third {
+		t.Errorf("three runs have the keys %v, %v and %v", first, second, third)
+	}
+	if w.runOnce("B", "1") != w.e.origin.RunID(engine.Actor{Type: "B", ID: "1"}) {
+		t.Error("another workflow has begun a new era")
+	}
+
+	now := w.opts.Now
+	w.set(9 * day)
+	w.succeeds(w.h.Close())
+	w.world = prepareWorld(t, "durability=process")
+	w.opts.Now = now
+	w.open()
+	defer func() { w.h.Close() }()
+	w.succeeds(w.e.Import(bg, listed(backup)))
+	w.reopen()
+	on(9)
+	if w.runOnce("A", "before") != before || w.runOnce("A", "after") != after || w.runOnce("A", "reused") != second {
+		t.Error("a run that a restore has undone has other keys when it is repeated")
 	}
 }

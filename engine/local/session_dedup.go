@@ -209,8 +209,8 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		k.skip[i] = true
 		return k.join(f, l.stored, r, finger, sender)
 	case l.At == 0:
-		if l.generation > 0 { // only then: the sender may be reading r
-			r.Generation = l.generation
+		if n := f.GenerationOf(r, l.generation); n > 0 { // only then: the sender may be reading r
+			r.Generation = n
 		}
 		if sender == nil {
 			return f.Placement.Unheard(r)

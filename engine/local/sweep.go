@@ -107,13 +107,16 @@ func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error
 
 // book records changes of the ledger.
 func (s sweeper) book(x *ledger.Changes) error {
+	_, err := s.locked(func(*flow.Flow) (engine.Position, error) { return s.e.recordBooked(x) })
+	return err
+}
+
+// recordBooked is book with mu held.
+func (e *Engine) recordBooked(x *ledger.Changes) (engine.Position, error) {
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Booked(&x.BookedOp)
-	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
-		return s.e.recordOp(w, func(engine.Position) { f.ApplyBooked(&x.BookedOp) })
-	})
-	return err
+	return e.recordOp(w, func(engine.Position) { e.mu.flow.ApplyBooked(&x.BookedOp) })
 }
 
 // bookIfFull records and empties x if it has enough changes for one hold.

@@ -78,23 +78,6 @@ func (e *Engine) putBack(op *record.ProgressOp) error {
 	return err
 }
 
-// lapseRun frees the id of an ended run whose time is over. After a purge the id may belong to a later run.
-func (s sweeper) lapseRun(due *ledger.DueEntry) error {
-	ended, err := s.e.ledger.EndedRun(due.ID)
-	if err == nil {
-		err = s.e.doChores() // they report the offers of the run, which a later run must not get
-	}
-	if err != nil {
-		return err
-	}
-	x := &ledger.Changes{}
-	x.RemoveRunEntry(due)
-	if ended != nil && !ended.Lapses().After(due.When) {
-		x.RemoveEndedRun(due.ID)
-	}
-	return s.book(x)
-}
-
 // lookRun completes what lookKeyed knows of a run that is not open. The ledger alone says whether its id is taken.
 func (e *Engine) lookRun(id engine.ID, l *found) (err error) {
 	if l.generation, err = e.ledger.Generation(id); l.generation == 0 {

@@ -68,3 +68,8 @@ func Archive(eng engine.Engine) engine.Archive { return eng.(*opened).Engine.(en
 func SkipCycles(eng engine.Engine, n int) error {
 	return eng.(*opened).Engine.(interface{ SkipCycles(int) error }).SkipCycles(n)
 }
+
+// SkipFirstEra gives the runs of a workflow the generations that they have once an earlier run has lapsed.
+func SkipFirstEra(eng engine.Engine, workflow string) error {
+	return eng.(*opened).Engine.(interface{ SkipFirstEra(string) error }).SkipFirstEra(workflow)
+}

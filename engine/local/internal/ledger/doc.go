@@ -21,7 +21,8 @@
 //	Stored     s          invocation                      its row, or a pointer into bq
 //	           l          place in lists, invocation      invocation
 //	Failed     f          type, id, invocation            invocation
-//	Runs       g          invocation with a key           generation of its next run
+//	Runs       g          invocation with a key           generation of its next run, and its workflow
+//	Eras       eras       kind, workflow                  a generation or a time
 //	Workflows  w          run of a workflow               its request and outcome, after its end
 //	           retrying   stored run that retries         that run
 //	Backlog    bq         type, id, place                 row of a queued tell

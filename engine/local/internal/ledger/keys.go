@@ -24,6 +24,7 @@ const (
 	mapRecent    = "l"
 	mapFailed    = "f"
 	mapRuns      = "g"
+	mapEras      = "eras"
 	mapEndedRuns = "w"
 	mapEndedRows = "wr"
 	mapRetrying  = "retrying"

@@ -18,6 +18,7 @@ type Ledger struct {
 	Stored    Stored
 	Failed    Failed
 	Runs      Runs
+	Eras      Eras
 	Workflows Workflows
 	Backlog   Backlog
 	Due       Due
@@ -38,6 +39,7 @@ func New(set, create func(cell, key string, value []byte), wake func()) *Ledger 
 	l.Stored = Stored{set: set, moves: map[uint16]uint32{}}
 	l.Joins, l.Failed, l.Runs, l.Backlog = Joins{set: set}, Failed{set: set}, Runs{set: set}, Backlog{set: set}
 	l.Workflows = Workflows{set: set, due: &l.Due, stored: &l.Stored}
+	l.Eras = Eras{numbers: map[string]uint64{}}
 	return l
 }
 
@@ -60,13 +62,15 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 			l.Offers.unused--
 		case e.Map == mapDue && e.Value != nil && len(e.Key) >= numberSize:
 			l.Due.LookAgain(firstTime(e.Key))
+		case e.Map == mapEras && len(e.Value) == numberSize:
+			l.Eras.numbers[e.Key] = firstNumber(string(e.Value))
 		case e.Map == mapDelegates && len(e.Key) == idSize:
 			removed(firstID(e.Key))
 		}
 	}
 }
 
-// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12.
+// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, and the eras.
 func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(3, uint64(l.Questions.named))
 	w.Uint(4, uint64(l.Stored.count))
@@ -78,6 +82,7 @@ func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Flag(10, l.Offers.any)
 	w.Uint(11, l.Chores.first)
 	w.Uint(12, l.Chores.end)
+	l.Eras.encode(w)
 }
 
 // DecodeCounts reads the fields that EncodeCounts writes, and skips all other fields.
@@ -87,6 +92,8 @@ func (l *Ledger) DecodeCounts(b []byte) error {
 	for d.Next() {
 		if int(d.Field) < len(n) {
 			n[d.Field] = d.Num
+		} else if d.Field == fieldEra && len(d.Body) > numberSize {
+			l.Eras.numbers[string(d.Body[numberSize:])] = firstNumber(string(d.Body))
 		}
 	}
 	l.Questions.named, l.Questions.joins = int(n[3]), int(n[8])

@@ -119,8 +119,8 @@ func (r Reader) FirstFailed(a engine.Actor) (engine.ID, error) {
 	return valueID(next[0])
 }
 
-// Runs counts the runs of each idempotency key that has had actions, for ever. A key that comes again after its
-// retention begins a new run with the same id, and the actions of that run need new keys.
+// Runs counts the runs of each idempotency key that has had actions. A key that comes again after its
+// retention begins a new run with the same id, and the actions of that run need new keys. See also Eras.
 type Runs struct {
 	set setter
 	any bool
@@ -130,14 +130,28 @@ type Runs struct {
 func (s *Runs) Any() bool { return s.any }
 
 // SetNext stores the generation of the next run of an invocation.
-func (s *Runs) SetNext(id engine.ID, generation uint64) {
+func (s *Runs) SetNext(r *engine.Request) {
 	s.any = true
-	s.set(mapRuns, idKey(id), binary.AppendUvarint(nil, generation))
+	workflow := ""
+	if r.IsRun() {
+		workflow = r.Actor.Type
+	}
+	s.set(mapRuns, idKey(r.ID), encodeGeneration(r.Generation+1, workflow))
+}
+
+func encodeGeneration(next uint64, workflow string) []byte {
+	return append(binary.AppendUvarint(nil, next), workflow...)
 }
 
 // Generation returns the generation of the next run of an invocation. That of the first run is 0.
 func (r Reader) Generation(id engine.ID) (uint64, error) {
+	next, _, err := r.GenerationOfRun(id)
+	return next, err
+}
+
+// GenerationOfRun is Generation with the name of the workflow. That is empty for a method, and in format 42.
+func (r Reader) GenerationOfRun(id engine.ID) (next uint64, workflow string, _ error) {
 	b, err := r.state.Lookup(mapRuns, idKey(id))
-	n, _ := binary.Uvarint(b)
-	return n, err
+	next, size := binary.Uvarint(b)
+	return next, string(b[max(0, size):]), err
 }

@@ -34,3 +34,13 @@ func (p *Program) restores() (n int) {
 	}
 	return n
 }
+
+// ageWorkflows lets the workflows of some programs be in their second era, in which no run has the generation 0.
+func (w *world) ageWorkflows(eng engine.Engine) (err error) {
+	for _, t := range w.p.Types {
+		if t.Workflow && w.p.Pages && !w.p.Calm && err == nil {
+			err = sim.SkipFirstEra(eng, t.Name)
+		}
+	}
+	return err
+}

@@ -83,7 +83,7 @@ type Program struct {
 	Bank    bool     // the scripts use all features: see RandomBooks
 	Calm    bool     // the schedule takes no time, and has a fixed order: see RunTwins
 	Rests   bool     // an attempt rests whenever its action waits
-	Pages   bool     // tells and timers go to disk as soon as there are two
+	Pages   bool     // tells and timers go to disk as soon as there are two, and runs wake one by one
 	Moments []Moment // the troubles that happen at a time
 
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default

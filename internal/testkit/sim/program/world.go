@@ -304,6 +304,9 @@ func (w *world) begin() error {
 	if err := w.ageJournal(eng); err != nil {
 		return fmt.Errorf("age the journal in life %d: %w", w.res.Lives, err)
 	}
+	if err := w.ageWorkflows(eng); err != nil {
+		return fmt.Errorf("age the workflows in life %d: %w", w.res.Lives, err)
+	}
 	if l.checker, err = eng.Join(context.Background(), engine.Component{Name: "checker"}, nil); err != nil {
 		return fmt.Errorf("join in life %d: %w", w.res.Lives, err)
 	}
