@@ -140,9 +140,10 @@ func (e *Engine) checkpoint() error {
 		e.again.Warn("local engine: an index of ended invocations is not written; opening will take longer", "dir", e.set.dir, "error", err)
 	}
 	if e.set.shared != nil {
-		if err := errors.Join(e.saveMark(c.marker), e.showAge(began)); err != nil {
+		if err := errors.Join(e.saveMark(c.mark), e.showAge(began)); err != nil {
 			return fmt.Errorf("make checkpoint: %w", err)
 		}
+		e.releaseBrake()
 		previous := e.saver.previous // the shelf may still fall back to it
 		e.saver.previous = c.marker
 		return e.dropOld(previous)
@@ -171,6 +172,7 @@ func (e *Engine) commitToDisk(at engine.Position) error {
 // checkpoint in progress.
 type checkpointing struct {
 	marker engine.Position
+	mark   []byte // of a shared journal at the marker
 	actors []*flow.ActorEntry
 	rows   *flow.Snapshot
 	upto   engine.Position

@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
+	"github.com/pawl-go/pawl/queue"
 )
 
 // unsaved are the changes of an actor that a checkpoint has taken.
@@ -23,6 +24,9 @@ func (e *Engine) saveActors(c *checkpointing) error {
 	err := e.st.Healthy()
 	if err == nil {
 		err = e.commitToDisk(at)
+	}
+	if j := e.set.shared; j != nil && err == nil { // now, while the journal has the marker in memory and knows its place
+		c.mark, err = j.Mark(queue.Index(c.marker))
 	}
 	for part := range slices.Chunk(todo, savedAtOnce) {
 		if err == nil { // the writes of earlier parts are harmless: they are older than the journal

@@ -50,7 +50,7 @@
 //	operator_*     an operator; erase*, an operator who erases an actor
 //	inspect_*      the views, which read the flow and the store through these files; state_*, index*, the other readers
 //	clock*         the clock, which fires reminders and delayed tells
-//	sweep_*        the sweep, which matches offers, counts delegates and expires questions
+//	sweep_*        the sweep, which matches offers, counts delegates and expires questions; readahead* fills its cache
 //	backlog_*      the pager, which moves tells and timers to the ledger and back; stored.go loads single invocations
 //	checkpoint_*   the saver, which also deletes old files of the journal; backup_*, export and import
 //	standby_*      a host with a copy of the journal; shared_*, a journal in another system

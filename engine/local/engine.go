@@ -115,6 +115,7 @@ type Engine struct {
 	// pager moves work between memory and the backlog.
 	pager pager
 	// saver makes checkpoints.
+	ahead readAhead
 	saver saver
 	// prover shows whether the engine can record.
 	prover prover
@@ -189,7 +190,7 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 		if e.trace != nil {
 			e.traceAppended(w, engine.Position(i))
 		}
-		e.saver.bytes += int64(size) + entryOverhead
+		e.countUnsaved(size)
 		if e.saver.bytes >= e.set.checkpointBytes {
 			e.saver.due()
 		}
@@ -213,8 +214,9 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 const largeRecord = 4 << 10
 
 // awaitRoom makes the writer of a large record wait for the journal before it locks the mutex.
-// Otherwise all calls would wait with it.
+// Otherwise all calls would wait with it. Every writer waits here for checkpoints that lag.
 func (e *Engine) awaitRoom(size int) {
+	e.set.brake.wait(size, e.quit)
 	if size >= largeRecord {
 		e.log.AwaitRoom(size)
 	}

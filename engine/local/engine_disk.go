@@ -34,6 +34,9 @@ type Disk struct {
 	// until the next thing is due, and does not look whether the time has jumped.
 	Steady bool
 
+	// Misses counts the reads of Files that were slow. The sweep reads ahead while the count rises; never if Misses is nil.
+	Misses func() uint64
+
 	// SweepDelay holds back each sweep of offers, deadlines and delegates. A simulation shows with it
 	// that no rule depends on a quick sweep.
 	SweepDelay time.Duration

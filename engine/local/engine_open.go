@@ -402,7 +402,7 @@ func (e *Engine) replayOne(b []byte, at engine.Position) error {
 			return err
 		}
 	}
-	e.saver.bytes += int64(len(b)) + entryOverhead
+	e.countUnsaved(len(b))
 	return e.mu.flow.ReplayRecord(b, at)
 }
 

@@ -50,6 +50,7 @@ type settings struct {
 	copies copies                   // describes the copies of the journal on other hosts
 	show   func(*shelf.Cells) error // updates a readable copy of the state; nil: there is none
 	shared SharedJournal            // nil: the journal is in dir
+	brake  *brake                   // is set with shared
 
 	disk      Disk
 	closeWait time.Duration // bounds the closing: a file system may never answer

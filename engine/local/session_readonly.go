@@ -170,10 +170,7 @@ func (s *session) Attach(id engine.ID) error {
 	if done, err := s.attachPending(id); done || err != nil {
 		return err
 	}
-	l, err := s.e.views.LookBack(id)
-	if err == nil && l.At == 0 && id.Derived() {
-		l, err = s.e.endedRun(id)
-	}
+	l, err := s.e.outcomeOf(id)
 	if err != nil {
 		return err
 	}

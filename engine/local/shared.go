@@ -23,6 +23,8 @@ type SharedJournal interface {
 	Tenure
 	// Mark returns the data that another process needs to read every record behind i.
 	Mark(i queue.Index) ([]byte, error)
+	// Misses counts the reads of records that were not in memory.
+	Misses() uint64
 }
 
 // Shared is an engine on a journal and a shelf that other processes can take over.
@@ -89,7 +91,9 @@ func openShared(ctx context.Context, j SharedJournal, s shelf.Shelf, tenure uint
 	if err != nil {
 		return nil, err
 	}
-	set.shared, set.disk = j, Disk{Files: files, Buffer: buffer, Cache: blocks}
+	set.shared, set.disk = j, Disk{Files: files, Buffer: buffer, Cache: blocks, Misses: files.Misses}
+	unit := set.unsavedBytes / unsavedCheckpoints
+	set.brake = &brake{threshold: brakeCheckpoints * unit, step: unit / 2, written: files.Written}
 	set.vault, _ = s.(chronicle.Vault)
 	if s.ShowsCells() {
 		set.show = files.Show

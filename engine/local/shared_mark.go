@@ -10,10 +10,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/shelf"
-	"github.com/pawl-go/pawl/queue"
 )
 
 // markName is the file with the mark of the newest checkpoint.
@@ -40,11 +38,7 @@ func ReadMark(ctx context.Context, s shelf.Shelf) ([]byte, error) {
 }
 
 // saveMark writes the mark from which the journal has to be read on top of a checkpoint that is safe.
-func (e *Engine) saveMark(marker engine.Position) error {
-	mark, err := e.set.shared.Mark(queue.Index(marker))
-	if err != nil {
-		return err
-	}
+func (e *Engine) saveMark(mark []byte) error {
 	fs := e.set.disk.Files
 	f, err := fs.Create(markName+".new", vfs.WriteCategoryUnspecified)
 	if err != nil {

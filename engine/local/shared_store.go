@@ -28,8 +28,16 @@ func tuneForShelf(o *pebble.Options) {
 	o.Local.ReadaheadConfig = objstorageprovider.NewReadaheadConfig()
 	o.Local.ReadaheadConfig.Set(objstorageprovider.SysReadahead, objstorageprovider.SysReadahead)
 	// A table has one filter, which is read as a whole. Small tables bound the cost of a filter that is not in the cache.
-	for level := 1; level < len(o.TargetFileSizes); level++ {
-		o.TargetFileSizes[level] = 4 << 20
+	table := int64(o.MemTableSize)
+	for level := range o.TargetFileSizes {
+		o.TargetFileSizes[level] = table
 	}
-	o.MaxOpenFiles = 16 << 10 // an open table holds no descriptor, and opening it again takes three reads
+	o.TargetFileSizes[0], o.LBaseMaxBytes = table/2, 16*table
+	// Ids are random, so each compaction of level 0 rewrites all of the next level. Collecting four times Pebble's default
+	// halves the bytes that compactions write. The filters keep the additional tables from costing a look-up any read.
+	o.L0CompactionThreshold = 16
+	// Nothing ends a stall of Pebble, so a keeper that loses its shelf during one could never close. Store.Flush holds
+	// checkpoints back instead.
+	o.L0StopWritesThreshold, o.MemTableStopWritesThreshold = 1<<20, 1<<20
+	o.MaxOpenFiles = 16 << 10 // an open table holds no descriptor, and opening it again takes a round trip
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 )
 
 // ledgerState implements ledger.State.
@@ -90,6 +91,21 @@ func (e *Engine) lookKeyed(r *engine.Request) (l *found, err error) {
 	l.EndedRecord = *ended
 	if l.At == 0 && counted {
 		l.generation, err = e.ledger.Generation(id)
+	}
+	return l, err
+}
+
+// outcomeOf returns the outcome of an ended invocation; nil or a zero record if none is kept. The ledger has the outcome of
+// a run in one block, while an old record of a shared journal takes a search. mu is not held.
+func (e *Engine) outcomeOf(id engine.ID) (*views.EndedRecord, error) {
+	if id.Derived() && e.set.shared != nil {
+		if x, err := e.ledger.EndedRun(id); err != nil || x != nil && x.Request.IsRun() {
+			return e.recordOfRun(x), err
+		}
+	}
+	l, err := e.views.LookBack(id)
+	if err == nil && l.At == 0 && id.Derived() {
+		return e.endedRun(id)
 	}
 	return l, err
 }

@@ -60,6 +60,7 @@ func (e *Engine) doChores() (err error) {
 func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
 	var unrecorded uint64
 	for len(chores) > 0 {
+		s.e.readForChores(n, chores)
 		last, kind := &ledger.Changes{}, chores[0].Kind
 		last.Done = 1
 		if err := s.do(n, chores, last); err != nil {

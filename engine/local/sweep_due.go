@@ -95,6 +95,7 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 
 // doDue does the work of an entry whose time has come.
 func (s sweeper) doDue(due *ledger.DueEntry) error {
+	s.e.readForDue(due)
 	switch due.Kind {
 	case ledger.QuestionExpires:
 		return s.expire(due.ID)

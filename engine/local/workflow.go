@@ -93,10 +93,15 @@ func (e *Engine) lookRun(id engine.ID, l *found) (err error) {
 // endedRun returns the outcome of a run that still has its id, or nil. mu is not held.
 func (e *Engine) endedRun(id engine.ID) (*views.EndedRecord, error) {
 	x, err := e.ledger.EndedRun(id)
+	return e.recordOfRun(x), err
+}
+
+// recordOfRun returns the outcome of an ended run, or nil for nil.
+func (e *Engine) recordOfRun(x *ledger.EndedRun) *views.EndedRecord {
 	if x == nil {
-		return nil, err
+		return nil
 	}
-	return &views.EndedRecord{At: engine.Position(e.last.Load()), Ending: x.Ending}, nil
+	return &views.EndedRecord{At: engine.Position(e.last.Load()), Ending: x.Ending}
 }
 
 // EndedRun implements views.Source.

@@ -17,14 +17,17 @@ type files struct {
 	*database
 	conns     *pgxpool.Pool
 	tenure, n int64
+
+	reading chan struct{}  // has a slot for each round trip of reads
+	waiting chan *fileRead // hands a read to the next round trip
 }
 
 func (d *database) Shelf(context.Context) (shelf.Shelf, error) {
-	conns, err := d.pool(4, nil)
+	conns, err := d.pool(shelfReaders+1, nil)
 	if err != nil {
 		return nil, err
 	}
-	return &files{database: d, conns: conns}, nil
+	return &files{database: d, conns: conns, reading: make(chan struct{}, shelfReaders), waiting: make(chan *fileRead)}, nil
 }
 
 // failed returns the error of a shelf for one of PostgreSQL, or nil for nil.
@@ -61,17 +64,6 @@ func (s *files) Files(ctx context.Context) ([]shelf.File, error) {
 	rows, _ := s.conns.Query(ctx, s.sql(`SELECT name, id, pawl.size_of(id) FROM pawl.files`)) // CollectRows returns the error
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[shelf.File])
 	return list, s.failed("list", err)
-}
-
-// readFile returns the bytes of the file $1 from $2 to before $3.
-const readFile = `SELECT string_agg(substring(data FROM (greatest($2, start) - start + 1)::int FOR ($3 - greatest($2, start))::int), '' ORDER BY start)
-	FROM pawl.chunks WHERE id = $1 AND start < $3 AND start >= (SELECT max(start) FROM pawl.chunks WHERE id = $1 AND start <= $2)`
-
-func (s *files) Read(ctx context.Context, id string, off int64, n int) (p []byte, err error) {
-	ctx, stop := s.within(ctx, s.answerWait)
-	defer stop()
-	err = s.conns.QueryRow(ctx, s.sql(readFile), id, off, off+int64(n)).Scan(&p)
-	return p, s.failed("read", err)
 }
 
 func (s *files) Write(ctx context.Context, changes []shelf.Change) error {

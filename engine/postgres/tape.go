@@ -171,11 +171,29 @@ const read = `SELECT place, frame FROM (
 		FROM pawl.log WHERE place >= $1 ORDER BY place LIMIT 2048
 	) l WHERE before < 4194304 ORDER BY place`
 
-func (t *table) Read(ctx context.Context, from int64) (frames []tape.Frame, err error) {
+// readSome returns frames until they have $2 bytes. Unlike read, it visits no further rows.
+const readSome = `WITH RECURSIVE l AS (
+		(SELECT place, frame, octet_length(frame) AS bytes FROM pawl.log WHERE place >= $1 ORDER BY place LIMIT 1)
+		UNION ALL
+		SELECT n.place, n.frame, l.bytes + octet_length(n.frame)
+		FROM l, LATERAL (SELECT place, frame FROM pawl.log WHERE place > l.place ORDER BY place LIMIT 1) n WHERE l.bytes < $2
+	) SELECT place, frame FROM l ORDER BY place`
+
+func (t *table) Read(ctx context.Context, from int64) ([]tape.Frame, error) {
+	return t.await(ctx, read, from)
+}
+
+func (t *table) ReadSome(ctx context.Context, from int64, bytes int) ([]tape.Frame, error) {
+	return t.await(ctx, readSome, from, bytes)
+}
+
+// await repeats a query for the frames from a place on, until there is one.
+func (t *table) await(ctx context.Context, query string, from int64, more ...any) (frames []tape.Frame, err error) {
+	args := append([]any{from}, more...)
 	for {
 		news := t.listener.nextNews()
 		err := t.try(ctx, t.readers, func(ctx context.Context) (err error) {
-			rows, _ := t.readers.Query(ctx, t.sql(read), from) // CollectRows returns the error
+			rows, _ := t.readers.Query(ctx, t.sql(query), args...) // CollectRows returns the error
 			frames, err = pgx.CollectRows(rows, pgx.RowToStructByPos[tape.Frame])
 			return err
 		})

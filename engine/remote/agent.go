@@ -69,6 +69,7 @@ func newAgent(s *Server, h *wire.Hello, secret []byte) *agent {
 	a.permits = map[uint64]*engine.Permit{}
 	a.ctx, a.cancel = context.WithCancel(s.ctx)
 	a.stream = stream{silence: s.cfg.Heartbeat, wake: make(chan struct{}, 1), take: a.take}
+	a.stream.ahead.eng, _ = s.eng.(aheadReader)
 	a.stream.ready = func(ctx context.Context, p engine.Position) error { return a.session.Wait(ctx, p) }
 	a.stream.committed = func(p engine.Position) bool { return a.session.Committed(p) }
 	return a

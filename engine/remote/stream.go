@@ -31,6 +31,7 @@ type stream struct {
 	take func(wire.Frame) error
 	// collect queues the messages that are held back until the writer runs. It may be nil.
 	collect func()
+	ahead   lookout
 	wake    chan struct{} // one slot: there is something to write
 	busy    atomic.Bool   // the last read from the connection brought a burst of frames
 
@@ -261,7 +262,7 @@ func (s *stream) read(c net.Conn, r *bufio.Reader) error {
 		case f.Seq == 0:
 			return fmt.Errorf("%w: kind %d after the handshake", wire.ErrMalformed, f.Kind)
 		}
-		if err := s.in(f); err != nil {
+		if err := s.inAndAhead(f, c, r); err != nil {
 			return err
 		}
 	}

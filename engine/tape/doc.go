@@ -8,7 +8,7 @@
 //
 //	Follow: take --> cycles, blocks in memory                                     take.go, parts.go
 //	Claim, Resign, Leased                                                         keep.go
-//	NewTailer, Read: blocks in memory, or else the tape                           read.go, old.go
+//	NewTailer, Read: blocks in memory, or else the tape                           read.go, old.go, stretch.go
 //
 // Package core has the rules by which a frame counts. They hold whatever the system below does with the
 // frames of a process that was cut off, as long as it keeps what it has acknowledged; if it does not, every

@@ -18,7 +18,7 @@ import (
 type Config struct {
 	CycleBytes int64 // of a cycle, after which the next one begins: 32 MiB
 	FrameBytes int   // of a frame at most, its header aside: 512 KiB
-	CacheBytes int   // of the newest entries that are kept in memory: 32 MiB
+	CacheBytes int   // of the newest entries that are kept in memory, and again of old ones that were read: 32 MiB
 	Unsafe     int   // bytes that may wait to be safe; above, Append returns queue.ErrFull: 64 MiB
 	InFlight   int   // frames that are handed to the tape and not safe yet: 4
 
@@ -76,7 +76,7 @@ type Log struct {
 	parts    parts     // of a long entry that is being read
 	cycles   []Cycle   // oldest first
 	recent   blocks
-	fetched  [4][]*block   // the last runs of old blocks that Read has fetched, the newest first
+	fetched  stretches     // of old entries; it has its own mutex
 	next     queue.Index   // of the next entry; cycle 0 before the first
 	counted  queue.Index   // newest entry that counts
 	unsent   []*block      // the last one is still being filled
@@ -118,6 +118,7 @@ func Open(ctx context.Context, t Tape, m Mark, c Config) (*Log, error) {
 
 func openLog(ctx context.Context, t Tape, m Mark, c Config) (*Log, error) {
 	l := &Log{tape: t, cfg: c.filled(), over: make(chan struct{}), heard: time.Now()}
+	l.fetched.limit, l.fetched.loading = l.cfg.CacheBytes, map[int64]*loading{}
 	l.work.L = &l.mu
 	l.life, l.stop = context.WithCancel(context.Background())
 	first, end, err := t.Ends(ctx)

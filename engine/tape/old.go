@@ -3,7 +3,6 @@ package tape
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/pawl-go/pawl/engine/tape/core"
 	"github.com/pawl-go/pawl/queue"
@@ -13,89 +12,98 @@ import (
 // among which may be some of deposed keepers.
 type old struct {
 	tape   Tape
+	known  *stretches
 	cycle  Cycle
 	behind int64 // place behind the cycle
 }
 
-// frames returns those of the cycle that stand at a place and behind it, and the place behind all that was
-// read.
-func (o old) frames(ctx context.Context, from int64) (list []Frame, heads []frame, next int64, err error) {
-	read, err := o.tape.Read(ctx, from)
-	if err != nil {
-		return nil, nil, 0, err
-	}
-	for _, at := range read {
-		next = at.At + 1
-		f, err := decodeFrame(at.Data)
-		if err == nil && at.At < o.behind && f.Kind == core.Entries && f.Tenure == o.cycle.Tenure && f.first.Cycle() == o.cycle.Number {
-			list, heads = append(list, at), append(heads, f)
-		}
-	}
-	return list, heads, next, nil
-}
+// searchBytes is the size of a read that looks for one entry.
+const searchBytes = 32 << 10
 
-// near is a number of frames that are read one after the other rather than searched.
-const near = 32
-
-// search returns a place from which an entry is found soon.
-func (o old) search(ctx context.Context, i queue.Index) (int64, error) {
-	low, high := o.cycle.Place, o.behind
-	for high-low > near {
-		middle := low + (high-low)/2
-		_, heads, _, err := o.frames(ctx, middle)
-		if err != nil {
-			return 0, err
-		}
-		found := -1 // the newest frame that begins with the entry or before it
-		for k := range heads {
-			if heads[k].first <= i && heads[k].offset == 0 {
-				found = k
-			}
-		}
+// search returns the stretch with an entry, or an empty stretch if the tape lacks the entry. It halves the places
+// between the known stretches, so each search makes the later ones shorter.
+func (o old) search(ctx context.Context, i queue.Index) (stretch, error) {
+	readLittle := func(ctx context.Context, from int64) ([]Frame, error) { return o.tape.ReadSome(ctx, from, searchBytes) }
+	for low, high := o.cycle.Place, o.behind; ; {
+		before, after := o.known.around(i)
 		switch {
-		case found < 0:
-			high = middle
-		case found < len(heads)-1: // the next one begins behind it
-			return middle, nil
+		case i >= before.end:
+			low = max(low, before.next)
+		case before.blocks != nil:
+			return before, nil
 		default:
-			low = middle
+			low = max(low, before.place)
+		}
+		if after.first != 0 {
+			high = min(high, after.place)
+		}
+		if low >= high {
+			return stretch{}, nil
+		}
+		from := low
+		if i > before.end && high-low > max(before.width(), after.width()) { // one read is unlikely to cover the gap
+			from += (high - low) / 2
+		}
+		s, err := o.known.load(ctx, from, func() (stretch, error) { return o.read(ctx, from, readLittle) })
+		switch {
+		case err != nil:
+			return s, err
+		case s.blocks == nil || i < s.first:
+			high = from
+		case i >= s.end:
+			low = s.next
+		default:
+			return s, nil
 		}
 	}
-	return low, nil
 }
 
-// read returns blocks up to one that holds an entry, and the place behind them.
-func (o old) read(ctx context.Context, from int64, i queue.Index) (blocks []*block, next int64, err error) {
+// read returns the first whole blocks from a place on. The stretch is empty if no block of the cycle begins there or later.
+func (o old) read(ctx context.Context, from int64, frames func(context.Context, int64) ([]Frame, error)) (s stretch, _ error) {
 	var x parts
 	var newest uint64
-	for next = from; next < o.behind; {
-		list, heads, upto, err := o.frames(ctx, next)
+	for s.next = from; s.next < o.behind && s.blocks == nil; {
+		list, err := frames(ctx, s.next)
 		if err != nil {
-			return nil, 0, err
+			return stretch{}, err
 		}
-		for k, f := range heads {
-			if f.Number <= newest {
-				continue // it is there twice
+		for _, at := range list {
+			s.next = at.At + 1
+			f, err := decodeFrame(at.Data)
+			if err != nil || at.At >= o.behind || !o.owns(f) || f.Number <= newest { // a frame may be there twice
+				continue
 			}
 			newest = f.Number
-			b, err := x.take(f, list[k])
+			b, err := x.take(f, at)
 			if err != nil {
-				return nil, 0, err
+				return stretch{}, err
 			}
 			if b != nil {
-				blocks = append(blocks, b)
+				s.add(b)
 			}
-		}
-		next = upto
-		if k := slices.IndexFunc(blocks, func(b *block) bool { return b.end() > i }); k >= 0 {
-			if blocks[k].first > i {
-				return nil, 0, fmt.Errorf("read entry %v: %w before place %d", i, ErrDamaged, blocks[k].place)
-			}
-			if x.b != nil {
-				next = x.b.place
-			}
-			return blocks, next, nil
 		}
 	}
-	return nil, 0, fmt.Errorf("read entry %v: it is missing in the log", i)
+	if x.b != nil && s.blocks != nil && x.b.first >= s.end {
+		s.next = x.b.place
+	}
+	return s, nil
+}
+
+// owns reports whether a frame has entries of the cycle.
+func (o old) owns(f frame) bool {
+	return f.Kind == core.Entries && f.Tenure == o.cycle.Tenure && f.first.Cycle() == o.cycle.Number
+}
+
+// fetch returns a stretch with an entry. A reader that has come to the end of its last stretch gets a long one.
+func (o old) fetch(ctx context.Context, i queue.Index, last stretch) (s stretch, err error) {
+	if last.end == i {
+		s, err = o.read(ctx, last.next, o.tape.Read)
+	}
+	if err == nil && s.end <= i {
+		s, err = o.search(ctx, i)
+	}
+	if err == nil && s.find(i) == nil {
+		err = fmt.Errorf("read entry %v: %w between the places %d and %d", i, ErrDamaged, o.cycle.Place, o.behind)
+	}
+	return s, err
 }

@@ -49,42 +49,26 @@ func (l *Log) ReleaseBefore(i queue.Index) error {
 	if before < 0 {
 		return nil
 	}
+	l.fetched.forget(i)
 	if err := l.tape.Trim(l.life, before); err != nil {
 		return fmt.Errorf("remove old records from the log: %w", err)
 	}
 	return nil
 }
 
-// Read returns an entry. A list of invocations reads thousands of neighbours, so the old blocks that come with one are
-// kept.
+// Read returns an entry. The old blocks that come with it are kept, since a list of invocations reads thousands of neighbours.
 func (l *Log) Read(i queue.Index) ([]byte, error) {
 	t := l.NewTailer(i)
 	defer t.Close()
-	t.old = l.fetchedWith(i)
 	at, p, ok, err := t.TryNext()
-	if ok && t.upto != 0 {
-		l.mu.Lock()
-		copy(l.fetched[1:], l.fetched[:])
-		l.fetched[0] = t.old
-		l.mu.Unlock()
-	}
 	if err == nil && (!ok || at != i) {
 		err = fmt.Errorf("read entry %v: %w", i, queue.ErrNotFound)
 	}
 	return p, err
 }
 
-// fetchedWith returns a run of old blocks that holds an entry, or nil.
-func (l *Log) fetchedWith(i queue.Index) []*block {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, run := range &l.fetched {
-		if len(run) > 0 && run[0].first <= i && i < run[len(run)-1].end() {
-			return run
-		}
-	}
-	return nil
-}
+// Misses counts the reads of the tape that have searched for an old entry.
+func (l *Log) Misses() uint64 { return l.fetched.reads.Load() }
 
 // Tailer reads the entries of a log in order. It belongs to one goroutine at a time.
 type Tailer struct {
@@ -92,8 +76,7 @@ type Tailer struct {
 	next queue.Index // to be read
 	at   *block      // that holds it, if it is known
 	off  int         // where it is in the block
-	old  []*block    // that were read from the tape
-	upto int64       // place behind them
+	old  stretch     // was read from the tape
 }
 
 // NewTailer returns a tailer that begins with an entry. Entries are returned as soon as they are appended:
@@ -101,7 +84,7 @@ type Tailer struct {
 func (l *Log) NewTailer(from queue.Index) *Tailer { return &Tailer{l: l, next: from} }
 
 // Close ends the use of the tailer.
-func (t *Tailer) Close() { t.at, t.old = nil, nil }
+func (t *Tailer) Close() { t.at, t.old = nil, stretch{} }
 
 // Next returns the next entry, and waits for it.
 func (t *Tailer) Next(ctx context.Context) (queue.Index, []byte, error) {
@@ -176,9 +159,10 @@ func (t *Tailer) enter() error {
 	case t.next.Cycle() < c.Number:
 		t.next = queue.NewIndex(c.Number, 0)
 	}
-	if k := slices.IndexFunc(t.old, func(b *block) bool { return b.first <= t.next && t.next < b.end() }); k >= 0 {
-		t.at = t.old[k]
-	} else if t.at = l.recent.find(t.next); t.at == nil {
+	if t.at = t.old.find(t.next); t.at == nil {
+		t.at = l.recent.find(t.next)
+	}
+	if t.at == nil {
 		return errOld
 	}
 	for i := t.at.first; i < t.next; i++ {
@@ -197,19 +181,12 @@ func (t *Tailer) fetch(ctx context.Context) error {
 		l.mu.Unlock()
 		return nil // released meanwhile: enter says so
 	}
-	o := old{tape: l.tape, cycle: l.cycles[k], behind: l.w.Place()}
+	o := old{tape: l.tape, known: &l.fetched, cycle: l.cycles[k], behind: l.w.Place()}
 	if k+1 < len(l.cycles) && l.cycles[k+1].Place >= 0 {
 		o.behind = l.cycles[k+1].Place
 	}
 	l.mu.Unlock()
-	from := t.upto
-	if n := len(t.old); n == 0 || t.old[n-1].end() != t.next {
-		var err error
-		if from, err = o.search(ctx, t.next); err != nil {
-			return err
-		}
-	}
 	var err error
-	t.old, t.upto, err = o.read(ctx, from, t.next)
+	t.old, err = o.fetch(ctx, t.next, t.old)
 	return err
 }

@@ -13,6 +13,8 @@ type Tape interface {
 	// dense. The error matches ErrTrimmed if frames from the place on were removed, and ErrLost if the log ends
 	// before the place.
 	Read(ctx context.Context, from int64) ([]Frame, error)
+	// ReadSome is Read for about a number of bytes, and one frame at least.
+	ReadSome(ctx context.Context, from int64, bytes int) ([]Frame, error)
 	// Ends returns the place of the oldest frame, and the place behind the newest one.
 	Ends(ctx context.Context) (first, next int64, err error)
 	// Trim removes the frames before a place. The system may do so later, or keep some.

@@ -45,6 +45,7 @@ type Disk struct {
 	large   bool // the cycles have their default size
 
 	sweepDelay time.Duration // guarded by mu
+	misses     func() uint64 // likewise
 
 	draws struct { // the source of ids
 		sync.Mutex
@@ -130,7 +131,7 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...s
 	eng, err := local.OpenOn(local.Disk{
 		Journal: d.journal, Files: roomy{d.files},
 		Buffer: bufferBytes, Cache: cacheBytes, Ballast: ballastBytes,
-		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay,
+		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay, Misses: d.misses,
 	}, u, o)
 	if err != nil {
 		return nil, err
@@ -144,6 +145,14 @@ func (d *Disk) DelaySweeps(by time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.sweepDelay = by
+}
+
+// ReadAhead makes the engine that is opened next read ahead at every chance, as if all reads were slow.
+func (d *Disk) ReadAhead() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var n atomic.Uint64
+	d.misses = func() uint64 { return n.Add(100) }
 }
 
 // SetFull makes the disk one that has no room for a further record, or gives it room again:

@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -17,6 +18,8 @@ type handle struct {
 	file *file
 	name string
 	off  int64 // of the next Read
+
+	footer atomic.Pointer[footer]
 }
 
 // Read implements vfs.File.
@@ -54,7 +57,7 @@ func (h *handle) read(p []byte, off int64) (int, error) {
 		return copy(p, h.file.tail[off-saved:]), nil
 	}
 	x.mu.Unlock()
-	b, err := h.fetch(off, min(off+int64(len(p)), saved))
+	b, err := h.fetch(off, min(off+int64(len(p)), saved), saved)
 	if err == nil && len(b) == 0 {
 		err = &fs.PathError{Op: "read", Path: h.name, Err: shelf.ErrFellBack}
 	}
@@ -66,16 +69,37 @@ func (h *handle) read(p []byte, off int64) (int, error) {
 
 // fetch returns saved bytes from off on, for a reader that needs those before end. The store caches the blocks of its
 // tables itself, so a table is read exactly. Other files are read in small pieces, so they are read by the page.
-func (h *handle) fetch(off, end int64) ([]byte, error) {
+func (h *handle) fetch(off, end, saved int64) ([]byte, error) {
 	x, id := h.fs, h.file.id
 	if b := x.pages.cached(id, off); len(b) > 0 {
 		return b, nil
 	}
-	if path.Ext(h.name) == ".sst" {
+	if f := h.footer.Load(); f != nil && f.off <= off && end <= f.off+int64(len(f.data)) {
+		return f.data[off-f.off:], nil
+	}
+	x.misses.Add(1)
+	switch {
+	case path.Ext(h.name) != ".sst":
+		return x.pages.load(x.life, id, off, end)
+	case off < saved-footerBytes:
 		return x.shelf.Read(x.life, id, off, int(end-off))
 	}
-	return x.pages.load(x.life, id, off, end)
+	from := max(0, saved-footerBytes)
+	b, err := x.shelf.Read(x.life, id, from, footerBytes)
+	if err != nil {
+		return nil, err
+	}
+	h.footer.Store(&footer{from, b})
+	return b[min(int(off-from), len(b)):], nil
 }
+
+// footer is the end of a table. The store reads three small blocks of it, one after the other, to open the table.
+type footer struct {
+	off  int64
+	data []byte
+}
+
+const footerBytes = 2 << 10
 
 // Write implements vfs.File: at the end.
 func (h *handle) Write(p []byte) (int, error) {

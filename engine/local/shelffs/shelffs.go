@@ -10,6 +10,8 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/pawl-go/pawl/engine/shelf"
 )
@@ -22,11 +24,13 @@ type FS struct {
 	tenure uint64
 	broken chan struct{} // closed when err is set
 
+	misses  atomic.Uint64
 	pages   *pages
 	writing chan struct{} // one slot, filled during a write of the chain; a wait for a mutex would stop virtual time
 	mu      sync.Mutex
 	names   map[string]*file
 	files   map[string]*file // by id
+	written time.Time
 	ids     uint64
 	pending []shelf.Change
 	err     error // why nothing is written any more
@@ -59,6 +63,16 @@ func (x *FS) Err() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.err
+}
+
+// Misses counts the reads that had to wait for the shelf, without those of Prefetch.
+func (x *FS) Misses() uint64 { return x.misses.Load() }
+
+// Written returns the time at which the shelf last completed a write.
+func (x *FS) Written() time.Time {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.written
 }
 
 // Stop ends all waits for the shelf. Files can not be read or written any more.
@@ -119,6 +133,7 @@ func (x *FS) write(changes []shelf.Change) error {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	x.written = time.Now()
 	for _, c := range changes {
 		if f := x.files[c.ID]; c.Data != nil && f != nil {
 			f.saved += int64(len(c.Data))

@@ -21,6 +21,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
@@ -120,6 +121,23 @@ func Next(r *bufio.Reader, limit int) (Frame, error) {
 		_, err = r.Discard(headerBytes + n)
 	}
 	return f, err
+}
+
+// Peek yields the whole frames that r has buffered, up to a malformed one, and leaves them in r. The bodies are valid
+// until the next read of r.
+func Peek(r *bufio.Reader) iter.Seq[Frame] {
+	return func(yield func(Frame) bool) {
+		b, _ := r.Peek(r.Buffered()) // these bytes are buffered
+		for len(b) >= headerBytes {
+			f, n, err := header(b, len(b)-headerBytes)
+			if err != nil {
+				return
+			}
+			if f.Body, b = b[headerBytes:][:n:n], b[headerBytes+n:]; !yield(f) {
+				return
+			}
+		}
+	}
 }
 
 // header returns a frame without its body, and the length of the body.

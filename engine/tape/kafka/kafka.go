@@ -106,8 +106,13 @@ func (t *Tape) Append(frame []byte, done func(int64, error)) {
 
 // Read implements tape.Tape.
 func (t *Tape) Read(ctx context.Context, from int64) ([]tape.Frame, error) {
+	return t.ReadSome(ctx, from, int(cmp.Or(t.cfg.ReadBytes, 8<<20)))
+}
+
+// ReadSome implements tape.Tape.
+func (t *Tape) ReadSome(ctx context.Context, from int64, bytes int) ([]tape.Frame, error) {
 	for {
-		frames, next, err := t.fetch(ctx, from)
+		frames, next, err := t.fetch(ctx, from, int32(bytes))
 		if len(frames) > 0 || err != nil {
 			return frames, err
 		}
@@ -116,8 +121,8 @@ func (t *Tape) Read(ctx context.Context, from int64) ([]tape.Frame, error) {
 }
 
 // fetch asks the leader of the partition once.
-func (t *Tape) fetch(ctx context.Context, from int64) (frames []tape.Frame, next int64, err error) {
-	p, err := t.ask(ctx, from)
+func (t *Tape) fetch(ctx context.Context, from int64, bytes int32) (frames []tape.Frame, next int64, err error) {
+	p, err := t.ask(ctx, from, bytes)
 	switch {
 	case ctx.Err() != nil:
 		return nil, 0, context.Cause(ctx)
@@ -146,14 +151,14 @@ func (t *Tape) fetch(ctx context.Context, from int64) (frames []tape.Frame, next
 	return frames, next, nil
 }
 
-func (t *Tape) ask(ctx context.Context, from int64) (*kmsg.FetchResponseTopicPartition, error) {
+func (t *Tape) ask(ctx context.Context, from int64, bytes int32) (*kmsg.FetchResponseTopicPartition, error) {
 	l := t.leader.Load()
 	req := kmsg.NewPtrFetchRequest()
 	req.MaxWaitMillis, req.MinBytes, req.MaxBytes = int32(fetchWait.Milliseconds()), 1, 8<<20
 	topic := kmsg.NewFetchRequestTopic()
 	topic.Topic, topic.TopicID = t.cfg.Topic, l.topic
 	part := kmsg.NewFetchRequestTopicPartition()
-	part.Partition, part.FetchOffset, part.CurrentLeaderEpoch, part.PartitionMaxBytes = t.cfg.Partition, from, l.epoch, cmp.Or(t.cfg.ReadBytes, 8<<20)
+	part.Partition, part.FetchOffset, part.CurrentLeaderEpoch, part.PartitionMaxBytes = t.cfg.Partition, from, l.epoch, bytes
 	topic.Partitions = append(topic.Partitions, part)
 	req.Topics = append(req.Topics, topic)
 	answer, err := l.broker.Request(ctx, req)

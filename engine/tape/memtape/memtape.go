@@ -170,6 +170,17 @@ func (t *Tape) Read(ctx context.Context, from int64) ([]tape.Frame, error) {
 	}
 }
 
+// ReadSome implements tape.Tape.
+func (t *Tape) ReadSome(ctx context.Context, from int64, bytes int) ([]tape.Frame, error) {
+	frames, err := t.Read(ctx, from)
+	for n, f := range frames {
+		if bytes -= len(f.Data); bytes <= 0 {
+			return frames[:n+1], nil
+		}
+	}
+	return frames, err
+}
+
 // Ends implements tape.Tape.
 func (t *Tape) Ends(ctx context.Context) (first, next int64, err error) {
 	t.d.mu.Lock()

@@ -57,8 +57,11 @@ func (s *Store) Close() error {
 // flushLook is how often a flush looks whether the store has failed.
 const flushLook = 50 * time.Millisecond
 
+// mostSublevels bounds the overlapping tables of level 0 in a distant store, since a scan reads a block of each.
+const mostSublevels = 24
+
 // Flush returns when all that was written is on the disk, or could not be written: the
-// store tries again for ever, and may yet do it.
+// store tries again for ever, and may yet do it. A distant store also waits for compactions that lag.
 func (s *Store) Flush() error {
 	s.BeginFlush()
 	done, err := s.DB.AsyncFlush()
@@ -72,7 +75,7 @@ func (s *Store) Flush() error {
 	for {
 		select {
 		case <-done:
-			return s.Healthy()
+			done = nil
 		case <-late.C:
 			return fmt.Errorf("flush state: not done after %v", s.FlushWait)
 		case <-look.C:
@@ -82,6 +85,9 @@ func (s *Store) Flush() error {
 			if err := s.FlushError(); err != nil {
 				return fmt.Errorf("flush state: %w", err)
 			}
+		}
+		if done == nil && (!s.Distant || s.DB.Metrics().Levels[0].Sublevels <= mostSublevels) {
+			return s.Healthy()
 		}
 	}
 }

@@ -84,6 +84,7 @@ type Program struct {
 	Calm    bool     // the schedule takes no time, and has a fixed order: see RunTwins
 	Rests   bool     // an attempt rests whenever its action waits
 	Pages   bool     // tells and timers go to disk as soon as there are two, and runs wake one by one
+	Ahead   bool     // the sweep reads ahead
 	Moments []Moment // the troubles that happen at a time
 
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default

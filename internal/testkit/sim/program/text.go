@@ -33,7 +33,7 @@ func (p *Program) String() string {
 	for _, m := range p.Moments {
 		fmt.Fprintf(&b, "after %v: %s%s\n", m.At, m.Trouble, when(m.Down > 0, " for %v", m.Down))
 	}
-	b.WriteString(when(p.Rests, "attempts rest\n") + when(p.Pages, "tells go to disk\n"))
+	b.WriteString(when(p.Rests, "attempts rest\n") + when(p.Pages, "tells go to disk\n") + when(p.Ahead, "the sweep reads ahead\n"))
 	b.WriteString(when(p.Linger > 0, "runs are suspended after %v\n", p.Linger))
 	if p.LastCrash {
 		b.WriteString("at the end: crash\n")

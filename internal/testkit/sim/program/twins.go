@@ -14,7 +14,7 @@ import (
 )
 
 // RandomTwin makes a calm program with events that must not show: restarts, crashes and restores while
-// every invocation waits, rests, and paging to disk.
+// every invocation waits, rests, paging to disk, and reading ahead.
 func RandomTwin(seed uint64) *Program { return withInvisible(randomBooks(seed, true, false)) }
 
 func withInvisible(p *Program) *Program {
@@ -24,6 +24,7 @@ func withInvisible(p *Program) *Program {
 		at := time.Duration(r.IntN(2))*longWait + time.Duration(1+r.IntN(8))*longWait/10 + longWait/20
 		p.Moments = append(p.Moments, Moment{At: at, Trouble: invisible[r.IntN(len(invisible))]})
 	}
+	p.Ahead = r.IntN(2) == 0
 	return p
 }
 
@@ -33,7 +34,7 @@ var invisible = []Trouble{Restart, Crash, Restore}
 // the second run. Its error names the differences of the outcomes, the banks and the lists.
 func RunTwins(t *testing.T, troubled *Program) *Result {
 	plain := troubled.clone()
-	plain.Rests, plain.Pages, plain.Linger = false, false, never
+	plain.Rests, plain.Pages, plain.Ahead, plain.Linger = false, false, false, never
 	plain.Moments = slices.DeleteFunc(plain.Moments, func(m Moment) bool { return slices.Contains(invisible, m.Trouble) })
 	one, two := Record(t, plain), Record(t, troubled)
 	if one.Err != nil {

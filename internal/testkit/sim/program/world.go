@@ -287,6 +287,9 @@ func (w *world) begin() error {
 	if w.p.Bank {
 		o.Settings = []string{"retain=" + mostTime.String()}
 	}
+	if w.p.Ahead {
+		w.disk.ReadAhead()
+	}
 	if w.p.Pages {
 		o.Settings = append(o.Settings, "in_memory=1")
 	}

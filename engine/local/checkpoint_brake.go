@@ -1,0 +1,84 @@
+package local
+
+import (
+	"math"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// brake keeps writers from outrunning the checkpoints of a shared engine, since the next keeper has to read all of the
+// journal that is not saved. Above a threshold each writer waits in proportion to the size of its record, and the wait
+// doubles with each step of further journal. So the rate falls to that of the shelf, whatever that is, and small records
+// are slowed least. A nil brake never waits.
+type brake struct {
+	threshold, step int64            // bytes of unsaved journal
+	written         func() time.Time // returns the end of the shelf's last write
+	unsaved         atomic.Int64     // bytes of journal behind the mark on the shelf
+
+	mu       sync.Mutex
+	owed     time.Duration // the sum of waits that were too short for a timer
+	released chan struct{} // closed by the next checkpoint; nil: nobody waits
+}
+
+const (
+	brakeCheckpoints = 5                    // is the threshold, in sizes of a checkpoint: 40 MiB by default
+	brakePerByte     = 16 * time.Nanosecond // is the wait at the threshold, which allows 60 MB a second
+	shortestBrake    = time.Millisecond
+	longestBrake     = time.Second
+	// shelfSilence is the time without a write after which the shelf counts as away. Waiting does not help then, so
+	// writers go on up to settings.unsavedBytes.
+	shelfSilence = 3 * time.Second
+)
+
+// wait holds up the writer of a record, at most until the next checkpoint or until quit is closed.
+func (b *brake) wait(size int, quit <-chan struct{}) {
+	if b == nil || b.unsaved.Load() <= b.threshold || time.Since(b.written()) > shelfSilence {
+		return
+	}
+	if d, released := b.charge(size); d > 0 {
+		select {
+		case <-time.After(d):
+		case <-released:
+		case <-quit:
+		}
+	}
+}
+
+// charge returns the wait for a record, and the channel that ends the wait early.
+func (b *brake) charge(size int) (d time.Duration, released <-chan struct{}) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	perByte := float64(brakePerByte) * math.Exp2(float64(b.unsaved.Load()-b.threshold)/float64(b.step))
+	if b.owed += time.Duration(min(perByte*float64(size+entryOverhead), float64(longestBrake))); b.owed < shortestBrake {
+		return 0, nil
+	}
+	if b.released == nil {
+		b.released = make(chan struct{})
+	}
+	d, b.owed = b.owed, 0
+	return d, b.released
+}
+
+// countUnsaved counts a record that no checkpoint has yet. mu is held.
+func (e *Engine) countUnsaved(size int) {
+	n := int64(size) + entryOverhead
+	e.saver.bytes += n
+	if b := e.set.brake; b != nil {
+		b.unsaved.Add(n)
+	}
+}
+
+// releaseBrake tells the brake that a checkpoint is on the shelf.
+func (e *Engine) releaseBrake() {
+	b := e.set.brake
+	e.mu.Lock()
+	b.unsaved.Store(e.saver.bytes)
+	e.mu.Unlock()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.released != nil {
+		close(b.released)
+		b.released = nil
+	}
+}
