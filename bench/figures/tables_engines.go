@@ -68,7 +68,7 @@ var engineTables = []*table{{
 		{"DBOS Transact, 64 clients", many + " / 1 deep / dbos/postgres"},
 	},
 }, {
-	name: "kafka", seconds: 130, command: "pawl bench kafka --json --brokers 3 --rounds 3 --calls 3000", quick: oneRound + " --calls 20",
+	name: "kafka", seconds: 130, command: "pawl bench kafka --json --brokers 3 --live 30000 --rounds 3 --calls 3000", quick: oneRound + " --calls 20",
 	columns: []column{p50, calls},
 	details: []column{cpu},
 	rows: []row{
@@ -80,8 +80,8 @@ var engineTables = []*table{{
 		{"64 clients", "brokers 3, 64 clients / counters"},
 		{"1,024 clients", "brokers 3, 1024 clients / counters"},
 		{"the pause when a component is killed", "brokers 3, component / killed"},
-		{"when a keeper with 100,000 live actors is killed", "brokers 3, keeper of 100000 actors / killed"},
-		{"when that keeper leaves", "brokers 3, keeper of 100000 actors / leaves"},
+		{"when a keeper with 30,000 live actors is killed", "brokers 3, keeper of 30000 actors / killed"},
+		{"when that keeper leaves", "brokers 3, keeper of 30000 actors / leaves"},
 	},
 }, {
 	name: "languages", seconds: 40, command: "pawl bench languages --json --alone --durability disk --rounds 3 --duration 500ms", quick: oneRound,

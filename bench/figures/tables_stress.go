@@ -1,5 +1,10 @@
 package main
 
+var (
+	peak     = column{"peak memory", "peak_mib"}
+	takeOver = column{"take-over", "take_over_us"}
+)
+
 // stressTables measure failures, and engines with much data or other work.
 var stressTables = []*table{{
 	name: "restart", seconds: 10, command: "pawl bench reopen --json --rounds 5 --calls 300000", quick: "--rounds 1",
@@ -42,18 +47,19 @@ var stressTables = []*table{{
 		{"200,000 live actors", "all_actors_live"},
 	},
 }, {
-	name: "backlog", seconds: 150, command: "bench/backlog --json --tells 49500 --timers 30000 --sleeping 15000", runs: 3,
-	quick:    "--tells 100 --timers 100 --sleeping 10",
-	variants: []string{"--times 2", "--times 10"},
-	columns:  []column{{"peak memory", "peak_mib"}, {"take-over", "take_over_us"}, {"tells/s", "ops_per_s"}, {"other calls: p99", "p99_us"}},
+	name: "backlog", seconds: 110, command: "bench/backlog --json --compare --tells 50000 --timers 30000 --times 6", runs: 3,
+	quick:   "--tells 100 --timers 100",
+	columns: []column{peak, takeOver, {"tells/s", "ops_per_s"}, {"other calls: p99", "p99_us"}},
 	rows: []row{
-		{"99,000 tells for 11 actors", "--times 2 / lines"},
-		{"five times as many", "--times 10 / lines"},
-		{"99,000 tells for as many actors", "--times 2 / actors"},
-		{"five times as many", "--times 10 / actors"},
-		{"60,000 reminders for tomorrow", "--times 2 / timers"},
-		{"five times as many", "--times 10 / timers"},
-		{"30,000 workflows that sleep", "--times 2 / sleeping"},
-		{"five times as many", "--times 10 / sleeping"},
+		{"300,000 tells for 31 actors", "lines"},
+		{"the same, all in memory", "lines_in_memory"},
+		{"300,000 tells for as many actors", "actors"},
+		{"the same, all in memory", "actors_in_memory"},
+		{"180,000 reminders for tomorrow", "timers"},
+		{"the same, all in memory", "timers_in_memory"},
 	},
+}, {
+	name: "waiting", seconds: 55, command: "bench/backlog --json --tells 0 --timers 0 --sleeping 100000", runs: 3, quick: "--sleeping 10",
+	columns: []column{peak, takeOver},
+	rows:    []row{{"100,000 runs that sleep", "sleeping"}},
 }}
