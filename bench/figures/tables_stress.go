@@ -59,7 +59,20 @@ var stressTables = []*table{{
 		{"the same, all in memory", "timers_in_memory"},
 	},
 }, {
-	name: "waiting", seconds: 55, command: "bench/backlog --json --tells 0 --timers 0 --sleeping 100000", runs: 3, quick: "--sleeping 10",
-	columns: []column{peak, takeOver},
-	rows:    []row{{"100,000 runs that sleep", "sleeping"}},
+	name: "waiting", seconds: 55, command: "bench/backlog --json --tells 0 --timers 0 --sleeping 50000 --waking 20000", runs: 3,
+	quick:   "--sleeping 10 --waking 200",
+	columns: []column{peak, takeOver, {"wakes/s", "ops_per_s"}, {"slowest event", "max_us"}},
+	rows:    []row{{"50,000 runs sleep", "sleeping"}, {"20,000 runs wake at once", "waking"}},
+}, {
+	name: "large", seconds: 110, command: "bench/large --on postgres --divide 8", runs: 3, quick: "--divide 500",
+	columns: []column{{"reads each", "reads"}, {"read each", "read_bytes"}, rate},
+	details: []column{{"written to the store", "written_bytes"}},
+	rows: []row{
+		{"a call to an actor that is not in memory", "call"},
+		{"the start of a run", "start"},
+		{"the same, with 20 ms added to each read", "slow start"},
+		{"an event that ends a waiting run", "offer"},
+		{"the same, with 20 ms added to each read", "slow offer"},
+		{"the result of an ended run", "result"},
+	},
 }}

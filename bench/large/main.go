@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/signal"
 	"strconv"
+	"syscall"
 
 	"github.com/pawl-go/pawl/engine"
 	_ "github.com/pawl-go/pawl/engine/kafka" // for --on
@@ -39,7 +40,7 @@ func run(on string, actors, runs, divide int) (err error) {
 	if on != "postgres" && on != "kafka" || divide < 1 || divide > 1000 {
 		return errors.New("--on must be postgres or kafka, and --divide from 1 to 1000")
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	dir, err := os.MkdirTemp("", "pawl-large")
 	if err != nil {
