@@ -47,12 +47,12 @@ type load struct {
 
 // result holds the figures of a load.
 type result struct {
-	PeakMiB  float64 `json:"peak_mib"`              // the most resident memory of either process
-	TakeOver float64 `json:"take_over_us"`          // from the start of the second process to its first answer
-	PerS     float64 `json:"ops_per_s,omitempty"`   // tells that it has worked off, or runs that have woken
-	Quiet    float64 `json:"p99_us,omitempty"`      // of the calls of the unrelated actor meanwhile, or of the events
-	Calm     float64 `json:"calm_p99_us,omitempty"` // of such calls before an outage
-	Longest  float64 `json:"max_us,omitempty"`      // of those calls
+	PeakMiB  float64 `json:"peak_mib"`               // the most resident memory of either process
+	TakeOver float64 `json:"take_over_us,omitempty"` // from the start of the second process to its first answer
+	PerS     float64 `json:"ops_per_s,omitempty"`    // tells that it has worked off, or runs that have woken
+	Quiet    float64 `json:"p99_us,omitempty"`       // of the calls of the unrelated actor meanwhile, or of the events
+	Calm     float64 `json:"calm_p99_us,omitempty"`  // of such calls before an outage
+	Longest  float64 `json:"max_us,omitempty"`       // of those calls
 }
 
 func main() {
