@@ -114,6 +114,9 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 		if err := e.wake(p); err != nil { // a suspended run sees the cancel, like a method that rests
 			return 0, nil, err
 		}
+		if p.Status == flow.InFlow && p.Request.IsRun() && p.Component == nil { // also if it has woken without room
+			e.mu.flow.DeliverLine(p.Actor)
+		}
 	}
 	if p.Status != flow.InFlow {
 		joins := p.OpenJoins()

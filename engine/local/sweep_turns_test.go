@@ -1,8 +1,10 @@
 package local
 
 import (
+	"context"
 	"slices"
 	"strconv"
+	"sync"
 	"testing"
 	"time"
 
@@ -171,4 +173,20 @@ func TestLateOfferOvertakesNoExpiry(t *testing.T) {
 	if left, _, err := w.s.Operator().Questions(bg, engine.AskQuery{Offers: true}); len(left) != 1 {
 		t.Errorf("a question has taken an offer an hour after its end (%v)", err)
 	}
+}
+
+func TestAnOperatorsCancelReachesARunWithoutRoom(t *testing.T) {
+	w := newTimed(t)
+	var last *engine.Request
+	for i := range mostAwake {
+		last = w.suspendedRun(w.s, "A", strconv.Itoa(i), "sleep", time.Hour+time.Duration(i))
+	}
+	w.set(2 * time.Hour)
+	w.awake()
+	ctx, stop := context.WithCancel(bg)
+	var canceling sync.WaitGroup
+	defer canceling.Wait()
+	defer stop()
+	canceling.Go(func() { _ = w.s.Operator().Cancel(ctx, last.ID, "", false) }) // it waits for the run's clean-up
+	w.p.delivery(t, last.ID, 2)
 }

@@ -30,7 +30,7 @@ func init() {
 	engine.Register("aged", func(ctx context.Context, u *url.URL, o engine.Options) (_ engine.Engine, err error) {
 		e := &agedEngine{}
 		aged.Store(u.Path, e)
-		o.Now = func() time.Time { return time.Now().Add(time.Duration(e.ahead.Load())) }
+		o.Now = func() time.Time { return time.Now().Add(time.Duration(e.ahead.Load())) } //nolint:forbidigo // the component has the real clock
 		e.Engine, err = engine.Open(ctx, "local:"+u.Path+"?durability=process", o)
 		return e.Engine, err
 	})
