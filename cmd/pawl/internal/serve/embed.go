@@ -135,7 +135,7 @@ func (c *commands) linkParent(ctx context.Context, parent io.ReadWriteCloser, en
 		return err
 	}
 	defer cli.Leave(m)
-	err = m.Link(ctx, lines.NewConn(parent))
+	err = m.Link(context.WithoutCancel(ctx), lines.NewConn(parent)) // ctx ends with a signal, which a terminal and systemd send to both processes
 	if dir != "" && c.Getenv("PAWL_EMBED_STAYS") != "" {
 		m.Outlast(func() { detach(parent, filepath.Join(dir, "embed.log"), o.Logger) })
 	}
