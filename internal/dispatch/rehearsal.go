@@ -107,20 +107,26 @@ func (h *rehearsal) noteAdded(s *replay.Step) {
 // spareGuesses and the length of the record bound the guesses, since a loop may repeat a step until it has a real result.
 const spareGuesses = 16
 
+// guessed is the empty result of each added step.
+var guessed = new(engine.Outcome)
+
+// IsGuess reports whether an outcome is the empty result that a rehearsal gives to an added step.
+func IsGuess(o *engine.Outcome) bool { return o == guessed }
+
 // guess gives an added step an empty result, so that the recorded steps behind it are rehearsed too.
 func (h *rehearsal) guess(r *Run, s *replay.Step, id engine.ID) {
 	if !s.Added() || h.guesses >= spareGuesses+len(h.saved.Made) {
 		return
 	}
-	switch empty := new(engine.Outcome); s.Kind {
+	switch s.Kind {
 	case replay.Action, replay.ActionWithInput, replay.ReadOnlyCall:
-		r.attempt.e.history.note(engine.Made{ID: id, Result: empty})
+		r.attempt.e.history.note(engine.Made{ID: id, Result: guessed})
 		h.guesses++
 	case replay.Call:
-		h.calls[id] = empty
+		h.calls[id] = guessed
 		h.guesses++
 	case replay.Sleep:
-		r.attempt.e.history.note(engine.Made{ID: id, Result: empty, Note: engine.NoteSleep})
+		r.attempt.e.history.note(engine.Made{ID: id, Result: guessed, Note: engine.NoteSleep})
 	}
 }
 

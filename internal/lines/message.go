@@ -104,7 +104,8 @@ type Rest struct {
 	Rehearsal int64    `json:"rehearsal,omitempty"` // numbers the code of a check or a rehearse, for its runs
 	Without   []string `json:"without,omitempty"`   // the types of those that the application cannot run
 	Sample    string   `json:"sample,omitempty"`
-	File      *string  `json:"file,omitempty"` // the text of a saved run
+	File      *string  `json:"file,omitempty"`  // the text of a saved run
+	Guess     bool     `json:"guess,omitempty"` // see dispatch.IsGuess
 
 	Type   string          `json:"type,omitempty"`
 	From   json.RawMessage `json:"from,omitempty"`

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 // Problem is an error on the wire.
@@ -91,6 +92,8 @@ func done(n int64, o *engine.Outcome, err error) *Message {
 	m := &Message{Op: "done", N: n}
 	switch {
 	case err != nil || o == nil:
+	case dispatch.IsGuess(o):
+		m.Guess = true
 	case o.Failure != nil:
 		m.Error = problemOf(o.Failure)
 	default:

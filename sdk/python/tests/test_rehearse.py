@@ -80,6 +80,18 @@ class Rehearse(unittest.TestCase):
         ):
             pawl.check(release(present))
 
+    def test_new_steps_with_typed_results_hide_no_later_difference(self) -> None:
+        def receipt(item: int, key: str) -> str:
+            return key
+
+        def audited(item: int) -> None:
+            act_on("receipt", receipt, item)
+            Prices.ref("us").of(item)
+            changed(item)
+
+        (misfit,) = pawl.check(Prices, release(audited), ignore=["order.receipt", "order.Prices.of", "order.audit"])
+        self.assertIn('would park at "charge"', misfit)
+
     def test_a_timer_beside_the_last_wait_is_not_waited_for(self) -> None:
         async def impatient(item: int) -> None:
             await asyncio.wait_for(present(item), 3600)

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import * as pawl from 'pawl'
+import { z } from 'zod'
 
 const dir = mkdtempSync(join(tmpdir(), 'pawl'))
 let effects = 0
@@ -36,6 +37,14 @@ test('check counts the runs by verdict', async () => {
   assert.match((await pawl.check([changed], { ignore: ['order.audit'] })).join('\n'), /^.*order\/3: .* input 250, and is recorded with the input 300.*$/)
   assert.equal((await pawl.rehearse([present], { sample: 3 })).omitted, 1)
   assert.equal(effects, 8)
+})
+
+test('a new step with a schema hides no later difference', async () => {
+  const next = pawl.workflow('order', async item => {
+    await pawl.actOn('audit', () => 'receipt', item, z.string())
+    await Promise.all([pawl.actOn('charge', () => ++effects, 1), pawl.actOn('reserve', () => ++effects, item)])
+  }, { checked: true })
+  assert.match((await pawl.check([next], { ignore: ['order.audit'] })).join(), /would park at "charge"/)
 })
 
 test('a saved run needs no engine', async () => {

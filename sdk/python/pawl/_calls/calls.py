@@ -19,8 +19,9 @@ P = ParamSpec("P")
 async def request(m: Message, result: Codec | None = None) -> Any:
     """Makes a request, from a method or from outside, and returns its value."""
     run = maybe_running(m["op"])
-    value = (await (run.link if run else link()).request(m, run)).get("value")
-    return decode_result(run, result, value) if result else value
+    reply = await (run.link if run else link()).request(m, run)
+    value = reply.get("value")
+    return decode_result(run, result, value) if result and not reply.get("guess") else value
 
 
 async def _call(target: Target, m: Message) -> Any:

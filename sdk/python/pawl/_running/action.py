@@ -159,6 +159,8 @@ class Action:
             reply = await self._next_try({"op": "acted", **self._about, **failed, "retry": True})
         if self._run.failed:  # the code behind the action must not go on
             raise self._error()
+        if reply.get("guess"):  # a rehearsal has no result for a new step
+            return None
         if self._run.replay and not self._tried:
             what = f'the result of the action "{self._name}"'
             return decode_or_park(self._run, what, self._result, reply.get("value"), only_renamed=not self._run.checked)

@@ -36,7 +36,7 @@ export class Action {
     const { replay } = run
     const requestsIfAlone = replay?.open === 0 ? run.requests.length + 1 : undefined
     let reply = await this.#nextTry(this.#request(act), !act['under'] && !run.message.retrying, false)
-    const recorded = !reply.key
+    const recorded = !reply.key && !reply.guess
     while (reply.key) {
       const key = replay && reply.key
       const { members, thrown } = await this.#try(reply)

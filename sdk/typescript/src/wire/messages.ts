@@ -52,6 +52,8 @@ export interface Message extends Target {
   unknown?: boolean
   key?: string
   turn?: number
+  /** A rehearsal has no result for this new step. */
+  guess?: boolean
   quiet?: boolean // the value of this try needs no answer
   labels?: Labels
   can?: string[]
