@@ -87,6 +87,9 @@ func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []stri
 		return nil, nil, err
 	}
 	l := &cli.List{Empty: "there are no such invocations"}
+	if b.verb == "resume" {
+		l.Empty += ". A filter leaves out the reports of unused effects and events: resume a report by its id"
+	}
 	for _, one := range out.Items {
 		addInvocation(l, one.Invocation)
 	}

@@ -91,8 +91,17 @@ func listProblems(l *cli.List, all *report.Problems) {
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")
 	}
-	if all.Parked > 0 {
+	reports := 0
+	for _, p := range all.Items {
+		if code, _, _ := strings.Cut(p.Error, ":"); code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent {
+			reports += p.Count
+		}
+	}
+	if all.Parked > reports {
 		l.Say("run the parked ones again: pawl invocations resume --cause CAUSE")
+	}
+	if reports > 0 {
+		l.Say("resume or skip each report of an unused effect or event by its id: pawl invocations ls --cause CAUSE")
 	}
 }
 

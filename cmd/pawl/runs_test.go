@@ -209,3 +209,14 @@ func TestErasureOfRuns(t *testing.T) {
 	s.says("no such invocations", "invocations ls --type subscription")
 	s.says("no such invocations", "invocations ls --release none")
 }
+
+func TestAdviceLeadsToReports(t *testing.T) {
+	s := openSubscriptions(t, freshEngine(t), "v1")
+	s.start("ann", "ann")
+	s.reaches(`waiting +1\n`, "invocations count")
+	s.reaches("is redone", "invocations redo subscription/ann --from mail --yes")
+	s.reaches(`unused_effect.*\nresume or skip each report .* by its id`, "problems")
+	s.says("resume a report by its id", "invocations resume --status parked --yes")
+	cause, _ := command(t, "--engine", s.url, "--app", "orders", "problems", "-o", "id")
+	s.says("parked .*unused_effect", "invocations ls --cause "+strings.Fields(cause)[0])
+}

@@ -147,7 +147,11 @@ func (v *Verdict) misfit(names []string) string {
 	if detail, _, _ := strings.Cut(v.Detail, "\n"); detail != "" {
 		example += ": " + detail
 	}
-	return fmt.Sprintf("of the runs of %s, %s (%s). If you mean that, ignore %s", v.Workflow, v.clause(), human.Visible(example, ""), quoted(names))
+	advice := "If you mean that, ignore " + quoted(names)
+	if dispatch.ForecastKind(v.Forecast) == dispatch.Parks {
+		advice = "Keep the old code for these runs with Patched. To deploy and let them park, ignore " + quoted(names)
+	}
+	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), human.Visible(example, ""), advice)
 }
 
 func quoted(names []string) string {

@@ -53,7 +53,8 @@ func (c *Conflict) recordedInput() string {
 func (c *Conflict) Error() string {
 	remedy := "or resume it with --accept recorded to go on as the code is"
 	if c.Reason == InputDiffers {
-		remedy = "or resume it with --accept recorded to use the recorded result, or with --accept new to run the step again"
+		remedy = "or resume it with --accept recorded to use the recorded result, or with --accept new to run the step again " +
+			"without undoing it. If the recorded input was wrong, redo the run from this step"
 	}
 	return fmt.Sprintf("the replay differs from the run's record: %s. Correct the code and resume the run, %s", c.Difference(), remedy)
 }

@@ -246,3 +246,18 @@ func TestRedoIsRefused(t *testing.T) {
 		s.want(w, "")
 	})
 }
+
+// A cancel records the invocations that it has found, as an SDK records what a schema has parsed.
+func TestPlanHasOnlyTheStepsOfTheTimeline(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
+			if err := errors.Join(pawl.Sleep(ctx, "first", time.Second), pawl.Cancel(ctx, aJob, "unwanted")); err != nil {
+				return "", err
+			}
+			return pawl.Receive[string](ctx, "go")
+		})
+		w.Advance(time.Minute)
+		redo(w, run, "first", "first:again go:again")
+	})
+}

@@ -122,7 +122,8 @@ func TestCheckRehearses(t *testing.T) {
 		w.Advance(time.Hour)
 		next := nextRelease(rehearsedFlow(&outside{}, "audit b nap"))
 		const want = `of the runs of flow, 50 would run the new step "audit" and would park at "pay": the input differs ` +
-			`(flow/0: the action "pay" has the input "b", and is recorded with the input "a"). If you mean that, ignore "flow.pay"`
+			`(flow/0: the action "pay" has the input "b", and is recorded with the input "a"). ` +
+			`Keep the old code for these runs with Patched. To deploy and let them park, ignore "flow.pay"`
 		if err, _ := errors.AsType[*pawl.MisfitError](w.Check(next, "flow.audit")); err == nil || strings.Join(err.Misfits, "\n") != want {
 			w.Errorf("the check gives %v", err)
 		}

@@ -129,7 +129,7 @@ func (x *Redo) lastStep() string {
 
 // hasName is false for a step that users do not know by a name.
 func (s Step) hasName() bool {
-	return s.Kind < replay.All || s.Kind == replay.Read
+	return s.Kind < replay.All
 }
 
 // lostAtEnd reports whether the failure of the run has taken the result of a step away.
