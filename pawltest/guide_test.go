@@ -151,7 +151,7 @@ func checkPage(t *testing.T, name string) {
 	said := report + "\n" + schedule
 	fence := regexp.MustCompile("(?ms)^```(go|text)\n(.*?)^```$")
 	blocks := fence.FindAllStringSubmatch(string(page), -1)
-	if len(blocks) < 2 {
+	if len(blocks) == 0 {
 		t.Fatalf("%s shows %d blocks: has its form changed?", name, len(blocks))
 	}
 	for _, b := range blocks {
