@@ -61,6 +61,7 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 	x.begin(m.f)
 	x.ended(e, m.f.Last)
 	x.state(m.snap)
+	m.f.RemoveLooseParts()
 	x.changes(m.f)
 	x.flow(m.f)
 	if x.err != nil {

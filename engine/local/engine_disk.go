@@ -40,6 +40,10 @@ type Disk struct {
 	// SweepDelay holds back each sweep of offers, deadlines and delegates. A simulation shows with it
 	// that no rule depends on a quick sweep.
 	SweepDelay time.Duration
+
+	// SplitRowsFrom is the size in bytes from which the record of a suspended run is stored in parts; 0 for 1 KiB. The short
+	// runs of a simulation need a lower one.
+	SplitRowsFrom int
 }
 
 // alone is a journal on this host alone.

@@ -256,7 +256,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	e.done = completed.NewIndex(e.set.disk.Files, filepath.Join(e.set.dir, indexName), e.saver.due)
 	e.mu.flow = flow.New(e.done)
 	e.board = &e.mu.flow.Board
-	e.mu.flow.Now = e.set.Now
+	e.mu.flow.Now, e.mu.flow.MayWrite, e.mu.flow.Parts.From = e.set.Now, e.mayWrite, e.set.disk.SplitRowsFrom
 	e.earlier = newEarlier(e.set)
 	e.past = chronicle.Open(e.set.disk.Files, filepath.Join(e.set.dir, historyName), e.set.vault, e.log.Last().Cycle())
 	e.openViews()
@@ -402,6 +402,7 @@ func (e *Engine) replayOne(b []byte, at engine.Position) error {
 			return err
 		}
 	}
+	e.saver.bytes += e.mu.flow.Parts.TakeCost()
 	e.countUnsaved(len(b))
 	return e.mu.flow.ReplayRecord(b, at)
 }

@@ -351,6 +351,7 @@ func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x
 		w.Outcome(record.OpOutcome, x)
 	}
 	e.flagEvents(w, p, x, ef.Effects)
+	e.restate(p)
 	w.Patch(p.Asked, x.Flags)
 	at, err := e.append(w)
 	if err != nil {

@@ -39,6 +39,7 @@ func (e *Engine) writeImposed(w *record.Encoder, p *flow.Pending, x *record.Endi
 	}
 	w.Outcome(record.OpOutcome, x)
 	e.flagEvents(w, p, x, nil)
+	e.restate(p)
 	w.Patch(p.Asked, x.Flags)
 }
 

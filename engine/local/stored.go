@@ -62,12 +62,31 @@ func (e *Engine) fetch(id, question engine.ID) (*flow.Pending, error) {
 
 // takeIn brings an invocation into memory that find has just returned. mu is held.
 func (e *Engine) takeIn(p *flow.Pending) (_ *flow.Pending, err error) {
-	id := p.Request.ID
-	if e.mu.flow.Requests[id] == nil {
-		row := p.Taken()
-		_, err = e.recordProgress(nil, record.OpLoaded, &record.ProgressOp{Invocation: id, Body: row.Encode()})
+	f, id := e.mu.flow, p.Request.ID
+	if f.Requests[id] == nil && e.usable() == nil {
+		w := record.NewEncoder()
+		defer w.Free()
+		p.WriteLoaded(w)
+		_, err = e.recordOp(w, func(at engine.Position) { f.TakeIn(p, at) })
+		e.saver.bytes += f.Parts.TakeCost()
 	}
-	return e.mu.flow.Requests[id], cmp.Or(err, e.usable())
+	return f.Requests[id], cmp.Or(err, e.usable())
+}
+
+// restate records the whole row of a long run before the outcome of its step, since operators read the input and the steps
+// of an ended run from the journal. The outcome does not depend on that record. mu is held.
+func (e *Engine) restate(p *flow.Pending) {
+	x := p.RestatingOp()
+	if x == nil {
+		return
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	w.GuardRuns()
+	w.Progress(record.OpLoaded, x)
+	if at, err := e.append(w); err == nil {
+		e.mu.flow.ApplyProgress(w, at)
+	}
 }
 
 // lookKeyed looks for the invocation of a key in the ledger and in the journal.

@@ -131,7 +131,7 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...s
 	eng, err := local.OpenOn(local.Disk{
 		Journal: d.journal, Files: roomy{d.files},
 		Buffer: bufferBytes, Cache: cacheBytes, Ballast: ballastBytes,
-		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay, Misses: d.misses,
+		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay, Misses: d.misses, SplitRowsFrom: splitRowsFrom,
 	}, u, o)
 	if err != nil {
 		return nil, err
@@ -139,6 +139,9 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...s
 	d.mu.eng, d.mu.durability = eng.(mortal), durability
 	return eng, nil
 }
+
+// splitRowsFrom stores a run in parts from about its second step on.
+const splitRowsFrom = 160
 
 // DelaySweeps sets local.Disk.SweepDelay for the engine that is opened next.
 func (d *Disk) DelaySweeps(by time.Duration) {

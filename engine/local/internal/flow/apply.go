@@ -150,6 +150,7 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	undone := p.UndosAt(x.Outcome)
 	f.bequeath(p, x, undone)
 	f.Rows.gone(p)
+	f.dropSeries(p)
 	f.bequeathResumed(p, x, undone, false)
 	f.release(p, false)
 	f.Reminders.forgetFiring(p)

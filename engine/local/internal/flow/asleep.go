@@ -10,7 +10,7 @@ import (
 // An invocation whose next step waits for an answer is asleep, and so is a suspended run (workflow.go): it is on no actor. A nested one
 // stays in memory, among the callees of its caller, which is in memory too. So does the former caller of a resumed
 // call, whose end changes the caller's row (parkedcalls.go). Any other is stored:
-// it is a row in the ledger and nothing else. The op loaded, which contains the row,
+// it is a row in the ledger and nothing else. The op loaded, which contains the row or its head (rowparts.go),
 // brings it back before anything happens to it.
 
 // sleep takes p, which has left its line, out of the flow. Its row is touched already.
@@ -33,8 +33,7 @@ func (p *Pending) StaysInMemory() bool { return p.Nested() || anyResumed(p.ownKe
 
 // store moves p from memory to the ledger.
 func (f *Flow) store(p *Pending) (row []byte) {
-	id, taken := p.Request.ID, p.Taken()
-	row = taken.Encode()
+	id, row := p.Request.ID, f.ledgerRow(p)
 	f.Ledger.Stored.Add(id, p.Cursor(), row)
 	f.countStored(p, 1)
 	if p.waiter != nil {
@@ -61,8 +60,41 @@ func DecodeStored(row []byte) (*Pending, error) {
 	return s.p, nil
 }
 
+// WriteLoaded writes the op loaded for an invocation that was just read from the ledger. TakeIn applies it.
+func (p *Pending) WriteLoaded(w *record.Encoder) {
+	x := &record.ProgressOp{Invocation: p.Request.ID}
+	if s := p.savedParts(); s != nil {
+		w.GuardRuns()
+		x.Body = s.head
+	} else {
+		x.Body = new(p.Taken()).Encode()
+	}
+	w.Progress(record.OpLoaded, x)
+}
+
+// RestatingOp returns an op loaded with the whole row of p, or nil if the journal has the row since p.Asked.
+func (p *Pending) RestatingOp() *record.ProgressOp {
+	if p.savedParts() == nil {
+		return nil
+	}
+	return &record.ProgressOp{Invocation: p.Request.ID, Body: new(p.Taken()).Encode(), Workflow: record.Restates}
+}
+
+// restate applies that op. p may be nil.
+func (f *Flow) restate(p *Pending, at engine.Position) {
+	if p != nil {
+		f.Rows.touch(p)
+		f.dropSeries(p)
+		p.Asked = at
+	}
+}
+
 // load applies the op loaded.
 func (f *Flow) load(row []byte, at engine.Position) error {
+	row, err := f.withParts(row)
+	if err != nil {
+		return err
+	}
 	p, err := DecodeStored(row)
 	if p == nil || f.Requests[p.Request.ID] != nil {
 		return err
@@ -82,6 +114,10 @@ func (f *Flow) TakeIn(p *Pending, at engine.Position) {
 	delete(f.Watchers, id)
 	p.Asked, p.Request.Waiter = at, engine.ID{}
 	p.dependUpTo(at)
+	p.indexKeeps()
+	if s := p.savedParts(); s != nil {
+		f.Parts.cost += int64(s.size) + readCost
+	}
 	f.Rows.add(p)
 	f.list.stand(p, at)
 	f.Requests[id] = p
@@ -129,7 +165,7 @@ func (f *Flow) Unwatch(id engine.ID, m *Member) {
 	}
 }
 
-// LoadedRequest returns the request in an op loaded.
+// LoadedRequest returns the request in an op loaded. That of a long run may lack its payload.
 func LoadedRequest(b []byte) (*engine.Request, error) {
 	x, err := record.DecodeProgress(b)
 	if err != nil {

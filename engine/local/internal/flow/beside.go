@@ -58,6 +58,7 @@ func (f *Flow) about(id engine.Actor) iter.Seq[*Pending] {
 // settle drops an invocation that is scheduled, parked or failed.
 func (f *Flow) settle(p *Pending) {
 	f.Rows.gone(p)
+	f.dropSeries(p)
 	f.countRun(p, false)
 	f.withdraw(p, nil)
 	f.forgetCancels(p)

@@ -21,7 +21,7 @@
 //
 // # The effects of applying a record
 //
-// The flow has no goroutine, takes no lock of the engine, and does no I/O. It cannot import the engine. Its effects leave in
+// The flow has no goroutine, takes no lock of the engine, and does no I/O, but that a replay reads through Parts.Saved. It cannot import the engine. Its effects leave in
 // four ways, in the order of the ops:
 //
 //   - It calls the engine.Handler of a [Member], to deliver a request or a response. During a replay no component has
@@ -61,5 +61,6 @@
 //	reminders, firings, beside       timers, and the requests beside the flow; failed, purge
 //	backlog, backlog_gates           which tells wait on disk, and how their order is kept
 //	rows, rowtracker, snapshot       checkpoints; import and format, backups
+//	rowparts, rowlists               the row of a long run, which is stored in parts
 //	describe, census, recency        what operators see
 package flow

@@ -4,6 +4,8 @@ import (
 	"math"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/actors"
 	"github.com/pawl-go/pawl/engine/local/internal/board"
@@ -134,6 +136,10 @@ type volatile struct {
 	Dirty []*ActorEntry
 	// Rows tracks the rows that the next checkpoint has to write.
 	Rows *rowTracker
+	// Parts serves the rows of long runs.
+	Parts Parts
+	// MayWrite reports whether all hosts read a kind of op. Only the ops that the flow prepares depend on it.
+	MayWrite func(protowire.Number) bool
 	// done is told of every invocation that ends.
 	done *completed.Index
 	// Names keeps one copy of each name of a type or method.

@@ -237,9 +237,12 @@ func (k *Kept) made(ofRun bool) engine.Made {
 	return m
 }
 
+// fieldKept is the field of a row for an entry.
+const fieldKept = 10
+
 // encode writes the entry as a field of a row.
 func (k *Kept) encode(w *record.Encoder) {
-	at := w.Open(10)
+	at := w.Open(fieldKept)
 	w.ID(k.ID)
 	w.Uint(3, uint64(k.At))
 	w.Flag(4, k.Outcome != nil)

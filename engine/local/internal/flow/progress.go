@@ -23,6 +23,7 @@ type owed struct {
 	parked     *parkedCall  // see parkedcalls.go
 	suspension *suspension  // nil unless the invocation is a suspended run
 	stay       *engine.Stay // see stay.go
+	parts      *savedParts  // see rowparts.go
 
 	labels  engine.Labels // see labels.go, as for release
 	release string
@@ -105,6 +106,9 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 		return f.reopen(x, at)
 	case x.Workflow == record.Redoes:
 		return f.redo(p, x, at)
+	case op == record.OpLoaded && x.Workflow == record.Restates:
+		f.restate(p, at)
+		return nil
 	case op == record.OpLoaded:
 		return f.load(x.Body, at)
 	case op == record.OpLapsed:

@@ -158,7 +158,11 @@ func (p *Pending) Taken() Taken {
 
 // Encode is the request with all that is known of it.
 func (p *Taken) Encode() []byte {
-	w := &record.Encoder{Buf: make([]byte, 0, 128+len(p.Request.Payload))}
+	size := 128 + len(p.Request.Payload)
+	if s := p.savedParts(); s != nil {
+		size += len(s.row) + len(s.row)/8
+	}
+	w := &record.Encoder{Buf: make([]byte, 0, size)}
 	at := w.Open(1)
 	w.RequestBody(p.Request, engine.ID{}, false)
 	if !p.called {
@@ -232,8 +236,14 @@ type SavedRequest struct {
 
 // Decode reads the row of a request.
 func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
+	b, parts, err := expand(b)
+	if err != nil {
+		return err
+	}
 	d, p := record.Decoder{Rest: b}, &Pending{}
-	s.p = p
+	if s.p = p; parts != nil {
+		p.owing().parts = parts
+	}
 	whole, counted, changed := false, false, false
 	for d.Next() {
 		changed = changed || !slices.Contains(fieldsOfNewRequest, d.Field)
@@ -258,7 +268,9 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.Begun = d.Num != 0
 		case 9:
 			p.Fingerprint = d.Num
-		case 10:
+		case fieldPayload:
+			cmp.Or(s.op.Request, &engine.Request{}).Payload = d.Bytes()
+		case fieldKept:
 			k, err := decodeKept(d.Body)
 			if err != nil {
 				return err

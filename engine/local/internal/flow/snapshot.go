@@ -5,20 +5,22 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // Snapshot holds the rows of the flow that one checkpoint writes. It is filled under the engine's mutex, and encoded without.
 type Snapshot struct {
-	changed  rowTracker     // has the changes up to the marker
-	marker   []byte         // is the row of the marker
-	requests Batches[Taken] // are the requests as of the marker
-	others   Batches[row]   // are the reminders and the pauses
+	changed  rowTracker      // has the changes up to the marker
+	marker   []byte          // is the row of the marker
+	requests Batches[Taken]  // are the requests as of the marker
+	others   Batches[row]    // are the reminders and the pauses
+	dropped  []ledger.Series // have had their last use before the marker
 }
 
 // BeginSnapshot begins a checkpoint at the newest record. From now on a request is copied before it changes.
 func (f *Flow) BeginSnapshot() *Snapshot {
-	return &Snapshot{changed: f.Rows.begin(), marker: f.EncodeMarker()}
+	return &Snapshot{changed: f.Rows.begin(), marker: f.EncodeMarker(), dropped: f.Parts.dropped}
 }
 
 // TakeRows completes a snapshot. It calls between after each row, and the flow may change then.
@@ -73,8 +75,16 @@ func (s *Snapshot) All(yield func(key, value []byte) bool) {
 			return
 		}
 	}
+	parts := keys.AppendPrefix(keys.Actor(ledger.Actor), &ledger.PartsMap)
+	for _, series := range s.dropped {
+		for n := range series.Count {
+			if !yield(append(parts, series.Key(n)...), nil) {
+				return
+			}
+		}
+	}
 	for r := range s.requests.All {
-		if !yield(requestRowKey(r.Request.ID), r.Encode()) {
+		if !yield(requestRowKey(r.Request.ID), r.checkpointRow()) {
 			return
 		}
 	}
@@ -92,6 +102,7 @@ func (s *Snapshot) All(yield func(key, value []byte) bool) {
 
 // SnapshotSaved notes that the store has the rows of a snapshot.
 func (f *Flow) SnapshotSaved(s *Snapshot) {
+	f.Parts.dropped = f.Parts.dropped[len(s.dropped):]
 	if s.changed.Full {
 		f.Rows.Full = false
 	}
@@ -107,9 +118,14 @@ func (f *Flow) Restore(rows iter.Seq2[[]byte, []byte]) error {
 		switch key[1] {
 		case rowRequest:
 			s := &SavedRequest{}
-			if err := s.Decode(value, &f.Names); err != nil {
+			row, err := f.withParts(value)
+			if err == nil {
+				err = s.Decode(row, &f.Names)
+			}
+			if err != nil {
 				return err
 			}
+			s.p.indexKeeps()
 			s.p.dependUpTo(f.Last) // a6e1fcd9 has saved restored rows as they were
 			saved = append(saved, s)
 		case rowReminder:

@@ -106,6 +106,7 @@ func (f *Flow) sleepIn(p *Pending, s *suspension) {
 		f.Ledger.Workflows.WakeAt(s.until, p.Request)
 	}
 	p.owing().suspension = s
+	f.useSeries(p, x.ID)
 	f.sleep(p)
 }
 
@@ -155,6 +156,8 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 		x := &record.ProgressOp{Invocation: id, Attempt: by.N, When: f.Now(), Body: record.PackIDs(g.Awaits), Workflow: record.Suspends}
 		if !f.waitsOn(p, g.Awaits, g.Shielded) {
 			x.Workflow = record.RunsAgain
+		} else if x.ID = f.chooseSeries(p, g.Results); !x.ID.IsZero() {
+			w.GuardRuns()
 		}
 		w.Progress(record.OpWorkflow, x)
 		return nil

@@ -19,6 +19,7 @@
 //	           delegates  join                            ids of its delegates
 //	           results    join, index                     name and outcome of a delegate
 //	Stored     s          invocation                      its row, or a pointer into bq
+//	           sp         run, series, number             a part of the row of a long run
 //	           l          place in lists, invocation      invocation
 //	Failed     f          type, id, invocation            invocation
 //	Runs       g          invocation with a key           generation of its next run, and its workflow
@@ -42,6 +43,7 @@
 // # Invariants
 //
 //	L1 A write never depends on a read. So a record can be applied again to a store that is newer than the record.
+//	   The exception is a read of parts, which stay until no record that needs them can be applied again.
 //	L2 If the effect of a record depends on stored entries, the record adds a Chore, and the sweep decides later.
 //	L3 Each count equals the number of its entries. Checkpoints save the counts with the flow.
 //	L4 No entry of Due is earlier than Due.Next, and no timer of the backlog is earlier than Backlog.NextTimer.

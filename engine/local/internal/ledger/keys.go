@@ -21,6 +21,7 @@ const (
 	mapDelegates = "delegates"
 	mapResults   = "results"
 	mapStored    = "s"
+	mapParts     = "sp"
 	mapRecent    = "l"
 	mapFailed    = "f"
 	mapRuns      = "g"

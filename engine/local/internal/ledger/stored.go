@@ -52,18 +52,24 @@ func (r Reader) Row(id engine.ID) ([]byte, error) {
 	if key, queued := bytes.CutPrefix(row, []byte(queuedMark)); queued {
 		return r.state.Lookup(mapQueued, string(key))
 	}
-	return row, err
+	if err != nil {
+		return nil, err
+	}
+	return r.withParts(row)
 }
 
 // ListedMaps are the maps that Row, Rows, Recent and EndedRuns read.
-var ListedMaps = []string{mapStored, mapRecent, mapQueued, mapEndedRuns}
+var ListedMaps = []string{mapStored, mapParts, mapRecent, mapQueued, mapEndedRuns}
 
 // Rows yields the rows of all stored invocations, in no order.
 func (r Reader) Rows(ctx context.Context) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		for _, cell := range []string{mapStored, mapQueued} {
 			for row, err := range each(ctx, r, cell, "", "", largePage, valueBytes) {
-				if !bytes.HasPrefix(row, []byte(queuedMark)) && !yield(row, err) || err != nil {
+				if err == nil {
+					row, err = r.withParts(row)
+				}
+				if (row != nil || err != nil) && !bytes.HasPrefix(row, []byte(queuedMark)) && !yield(row, err) || err != nil {
 					return
 				}
 			}

@@ -22,7 +22,8 @@ const (
 	// OpensAll and OpensAny open the join ID. Body has the ids of its delegates.
 	OpensAll
 	OpensAny
-	// Suspends: the attempt has ended, and the run waits for the questions, sleeps and actions whose ids Body has.
+	// Suspends: the attempt has ended, and the run waits for the questions, sleeps and actions whose ids Body has. ID, if set,
+	// names the series of parts in which its row is stored.
 	Suspends
 	// RunsAgain is Suspends for a run whose wait is over already.
 	RunsAgain
@@ -56,6 +57,9 @@ const Redoes WorkflowKind = 24
 
 // PutsBack suspends a woken run again, since its components have no room. The run is due at When. Its record has the op runs.
 const PutsBack WorkflowKind = 28
+
+// Restates marks an op loaded with the whole row of a run that is in memory, and whose step is about to end.
+const Restates WorkflowKind = 26
 
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
 func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }

@@ -107,8 +107,9 @@ func SaveRows(b *pebble.Batch, s *flow.Snapshot) (err error) {
 }
 
 // RestoreFlow reads the rows of the newest checkpoint into the empty flow. It reports
-// whether there is one.
+// whether there is one. The flow keeps r for its replay.
 func RestoreFlow(f *flow.Flow, r pebble.Reader) (found bool, err error) {
+	f.Parts.Saved = func(from, end string) ([][]byte, error) { return readParts(r, from, end) }
 	v, err := get(r, []byte{keys.Flow, flow.RowMarker}, false)
 	if v == nil {
 		return false, err

@@ -151,7 +151,10 @@ func (v *Views) stepsOf(id engine.ID) (steps []recordedStep, err error) {
 			break
 		}
 		if n := len(steps); n > 0 && steps[n-1].Step == r.Step { // it was loaded from the ledger
-			steps = steps[:n-1]
+			newest, steps = steps[n-1], steps[:n-1]
+		}
+		if len(r.Payload) == 0 && newest.Request != nil && newest.Step == r.Step { // see flow.LoadedRequest
+			r.Payload = newest.Payload
 		}
 		step := recordedStep{r, at, v.loads(id, at)}
 		if steps = append(steps, step); r.Step == 1 && !step.loaded {

@@ -1,0 +1,24 @@
+package store
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+)
+
+// readParts implements flow.Parts.Saved.
+func readParts(r pebble.Reader, from, end string) (parts [][]byte, _ error) {
+	prefix := slices.Clip(keys.AppendPrefix(keys.Actor(ledger.Actor), &ledger.PartsMap))
+	it, err := r.NewIter(&pebble.IterOptions{LowerBound: append(prefix, from...), UpperBound: append(prefix, end...)})
+	if err != nil {
+		return nil, ReadFailed(err)
+	}
+	for ok := it.First(); ok; ok = it.Next() {
+		parts = append(parts, bytes.Clone(it.Value()))
+	}
+	return parts, ReadFailed(it.Close())
+}
