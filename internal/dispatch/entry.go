@@ -32,6 +32,8 @@ type entry struct {
 	permitLapsed bool
 	// admitted is true if the entry has waited for room, and has not begun yet: see waiting.go.
 	admitted bool
+	// tookWrongEnd is true after Run.TookWrongEnd.
+	tookWrongEnd bool
 
 	await int    // counts the callees of earlier attempts that have not ended
 	seat  *seat  // is set while it waits for the permit of its method, and until it begins

@@ -28,6 +28,7 @@ var Abilities = []string{
 	abilityRehearse,
 	abilityWorkflows,
 	abilityReplay,
+	abilityAhead,
 }
 
 // can reports whether the application has named an ability in its first hello.

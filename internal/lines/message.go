@@ -85,7 +85,8 @@ type Rest struct {
 	Answers []Answered        `json:"answers,omitzero"`
 	First   *int              `json:"first,omitempty"`   // the position of the answer to a wait for any
 	Rests   bool              `json:"rests,omitempty"`   // the cancel is that of a workflow's run which goes to disk
-	Of      int64             `json:"of,omitempty"`      // the request that is abandoned
+	Of      int64             `json:"of,omitempty"`      // the request that is abandoned, or has taken an answer
+	Ahead   []json.RawMessage `json:"ahead,omitempty"`   // of an idle: see abilityAhead
 	Threads bool              `json:"threads,omitempty"` // of an idle: the run has threads that Pawl has not started
 
 	UnlessEnded bool `json:"unless_ended,omitempty"` // of an offer: see engine.Offer

@@ -24,6 +24,8 @@ func decodeQuickly(line []byte) *Message {
 			m.N = q.number()
 		case "run":
 			m.Run = q.number()
+		case "of":
+			m.Of = q.number()
 		case "now":
 			m.Now = q.number()
 		case "to":

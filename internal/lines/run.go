@@ -125,7 +125,7 @@ func (r *run) take(m *Message) error {
 		return nil
 	}
 	switch m.Op {
-	case "idle", "abandon":
+	case "idle", "took", "abandon":
 	case "end", "changes":
 		r.inst.change(m)
 		r.changed(m)

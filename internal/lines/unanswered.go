@@ -10,6 +10,13 @@ import (
 type unanswered struct {
 	recorded chan struct{} // closed when the newest is recorded; nil if there is none
 	refused  error         // the first refusal of a record
+	queue    []queued      // the first is being recorded
+}
+
+// queued is a call of inOrder.
+type queued struct {
+	begin    func(ctx context.Context, refused error) (later, error)
+	recorded chan struct{}
 }
 
 // recordInOrder runs record beside the reader, after the records of the earlier unanswered messages.
@@ -19,23 +26,37 @@ func (r *run) recordInOrder(record func() error) {
 
 // inOrder is recordInOrder for a function that gets the first refusal so far. The next message does not wait for its later part.
 func (r *run) inOrder(begin func(ctx context.Context, refused error) (later, error)) {
-	recorded := make(chan struct{})
+	u, next := &r.mu.unanswered, queued{begin, make(chan struct{})}
 	r.mu.Lock()
-	before := r.mu.unanswered.recorded
-	r.mu.unanswered.recorded = recorded
+	u.recorded, u.queue = next.recorded, append(u.queue, next)
+	first := len(u.queue) == 1
 	r.mu.Unlock()
-	r.beside(func(ctx context.Context) {
-		if before != nil {
-			<-before
-		}
-		rest, err := begin(ctx, r.mu.unanswered.refused) // only these functions change it, one after the other
+	if first {
+		r.beside(func(ctx context.Context) { r.drain(ctx, next) })
+	}
+}
+
+// drain runs the queued functions, of which next is the first. A replay may queue thousands at once.
+func (r *run) drain(ctx context.Context, next queued) {
+	u := &r.mu.unanswered
+	for more := true; more; {
+		rest, err := next.begin(ctx, u.refused) // only this function changes it
 		r.mu.Lock()
-		r.mu.unanswered.refused = cmp.Or(r.mu.unanswered.refused, err)
+		u.refused = cmp.Or(u.refused, err)
+		u.queue[0], u.queue = queued{}, u.queue[1:]
+		close(next.recorded)
+		if more = len(u.queue) > 0; more {
+			next = u.queue[0]
+		}
 		r.mu.Unlock()
-		if close(recorded); rest != nil {
+		switch {
+		case rest == nil:
+		case more:
+			r.beside(func(context.Context) { rest() })
+		default:
 			rest()
 		}
-	})
+	}
 }
 
 // awaitRecords returns when the unanswered messages so far are recorded. It returns an error if one was refused:

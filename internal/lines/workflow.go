@@ -24,6 +24,7 @@ type workflowRun struct {
 	ordered bool // the application has abilityReplay
 	// waits has the requests that the application may abandon. Only functions of inOrder use it.
 	waits map[int64]abandonable
+	ahead ahead
 }
 
 type abandonable struct {
@@ -37,7 +38,7 @@ type later func()
 // newWorkflowRun adds the clock and the seed to first, the message that begins the run.
 func newWorkflowRun(r *run, first *Message) *workflowRun {
 	w := &workflowRun{run: r, steps: r.try.Run(), ordered: r.l.can(abilityReplay), waits: map[int64]abandonable{}}
-	w.steps.SetHost(&dispatch.Host{Unordered: !w.ordered, AskIdle: func() { r.l.send(&Message{Op: "idle", Run: r.number}) }})
+	w.steps.SetHost(&dispatch.Host{Unordered: !w.ordered, AskIdle: w.askIdle})
 	if w.stamp(first); w.ordered {
 		first.Seed = w.steps.Seed()
 	}
@@ -56,7 +57,12 @@ func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
 	case "ask", "close", "sleep", "patched", "drop_undos", "note", "answer", "find", "holders", "stop", "select", "count", "status":
-	case "label", "operate":
+	case "label", "operate", "took":
+	case "end":
+		if w.ahead.isOpen() {
+			w.recordInOrder(func() error { w.closeAhead(); return nil })
+		}
+		return false
 	case "call", "start", "attach", "wait", "await":
 		w.release()
 	case "act", "acted":
@@ -67,6 +73,9 @@ func (w *workflowRun) take(m *Message) bool {
 		return false
 	}
 	w.inOrder(func(ctx context.Context, refused error) (later, error) {
+		if w.ahead.wrong {
+			return nil, nil
+		}
 		if m.Op != "idle" && (m.Op != "acted" || m.N == 0) {
 			w.steps.Busy()
 		}
@@ -76,6 +85,8 @@ func (w *workflowRun) take(m *Message) bool {
 		rest, err := w.beginRequest(ctx, m, refused)
 		if err != nil {
 			rest = w.prompt(done(m.N, nil, err))
+		} else if h := w.waits[m.N].Handover; h != nil && w.ahead.isOpen() && h.Replayed() {
+			rest = w.ahead.postpone(m.N, h, rest)
 		}
 		return rest, nil
 	})
@@ -85,7 +96,12 @@ func (w *workflowRun) take(m *Message) bool {
 func (w *workflowRun) takeUnanswered(m *Message) error {
 	switch m.Op {
 	case "idle":
+		w.closeAhead()
 		w.steps.Idle(m.Stay, m.Threads)
+	case "took":
+		if w.ahead.wrong = !w.tookRightly(m.Of); w.ahead.wrong {
+			w.steps.TookWrongEnd()
+		}
 	case "abandon":
 		if wait, open := w.waits[m.Of]; open {
 			delete(w.waits, m.Of)
@@ -166,10 +182,10 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 // prompt returns the function that sends an answer in its turn.
 func (w *workflowRun) prompt(reply *Message) later {
 	h := w.steps.Prompt()
-	return func() {
+	return w.ahead.postpone(reply.N, h, func() {
 		_ = h.Take() // the attempt has ended, and so has the order of its answers
 		w.deliver(h, reply)
-	}
+	})
 }
 
 // deliver sends the answer of a wait.
@@ -177,11 +193,19 @@ func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
 	if w.try.Resting() { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
 		return
 	}
+	if w.ahead.checks(h) {
+		w.stamp(reply)
+		h.Delivered()
+		w.ahead.checked <- reply
+		return
+	}
 	if reply.Key != "" || !h.Handed() {
 		w.l.send(reply)
 		return
 	}
-	w.stamp(reply)
+	if w.stamp(reply); reply.Replays && w.l.can(abilityAhead) {
+		w.lookAhead()
+	}
 	w.l.send(reply)
 	h.Delivered()
 }

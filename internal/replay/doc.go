@@ -12,6 +12,7 @@
 //	stay.go      rule 4: whether an attempt that waits stays in memory, rests or is suspended
 //	redo.go      an operator takes the trail back to a step
 //	rehearsal.go what a replay without effects asks
+//	upcoming.go  the ends that code in another process may take without a round trip
 //	trail.go     the stored form, which load.go reads
 //	input.go     the digest of an input
 //

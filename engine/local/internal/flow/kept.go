@@ -194,6 +194,9 @@ func (p *Pending) cutOff() {
 	}
 }
 
+// callValuesLimit bounds the values of calls in the delivery of a long run. Its replay asks for the others one by one.
+const callValuesLimit = 1 << 20
+
 // made lists what the next attempt of p may find: see engine.Delivery.Made.
 func (p *Pending) made() (list []engine.Made) {
 	if p.Request.KeyScope != 0 {
@@ -203,8 +206,17 @@ func (p *Pending) made() (list []engine.Made) {
 			}
 		}
 	}
+	list, room := slices.Grow(list, len(p.Keeps)), 0
+	if len(p.Keeps) >= longStep && p.hasTrail() {
+		room = callValuesLimit
+	}
 	for i := range p.Keeps {
-		list = append(list, p.Keeps[i].made(p.Request.IsRun()))
+		k := &p.Keeps[i]
+		m := k.made(p.Request.IsRun())
+		if k.kind == keptCall && k.succeeded() && len(k.Outcome.Value) < room {
+			m.Result, room = k.Outcome, room-len(k.Outcome.Value)
+		}
+		list = append(list, m)
 	}
 	if p.Request.Once && p.Parent != nil {
 		if k := p.Parent.keptAs(p.Request.ID); k != nil && k.failed() && k.Outcome.Failure.InDoubt() {

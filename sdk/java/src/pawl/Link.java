@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 class Link {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final List<String> ABILITIES = List.of("cancel", "decode", "replay"); // the newer ops that this package understands
+  private static final List<String> ABILITIES = List.of("cancel", "decode", "replay", "ahead"); // the newer ops that this package understands
   private static final Set<String> KEYED = Set.of("call", "start", "publish", "offer");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -151,12 +151,12 @@ class Link {
       if (run != null && run.over) throw run.cancellation();
       if (failure != null) throw new PawlError(failure.code(), failure.getMessage());
       replies.put(n, reply);
-      if (run != null) run.requests.add(n);
+      if (run != null) run.requests.put(n, m);
       if (run != null && run.isWorkflow()) run.turns.requested();
       if ((out = writer) == null) return reply;
       out.add(reply.line());
     }
-    out.flush(quiet());
+    if (run == null || run.ahead == null) out.flush(quiet()); // else the line leaves with the answer to idle
     return reply;
   }
 
@@ -281,7 +281,7 @@ class Link {
     switch (m.text("op")) {
       case "flush" -> run.ifPresent(r -> threads.execute(r::flush));
       case "cancel" -> run.ifPresent(r -> cancel(r, m.has("rests")));
-      case "idle" -> run.ifPresent(r -> r.turns.askIdle());
+      case "idle" -> run.ifPresent(r -> r.askIdle(m));
       case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
@@ -312,7 +312,7 @@ class Link {
     return run;
   }
 
-  private synchronized Optional<Reply> answered(Message m) {
+  synchronized Optional<Reply> answered(Message m) {
     var reply = replies.remove(m.number("n"));
     if (reply != null && reply.run() != null) {
       reply.run().requests.remove(m.number("n"));
@@ -328,7 +328,7 @@ class Link {
   }
 
   private void dropRequests(Run run) {
-    for (long n : run.requests) replies.remove(n).done().completeExceptionally(run.whyOver());
+    for (long n : run.requests.keySet()) replies.remove(n).done().completeExceptionally(run.whyOver());
     run.requests.clear();
   }
 

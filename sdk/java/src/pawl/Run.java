@@ -3,9 +3,9 @@ package pawl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 
@@ -15,7 +15,8 @@ final class Run implements Runnable {
   final Instance instance;
   final Message message;
   final long number;
-  final Set<Long> requests = new HashSet<>(); // unanswered; guarded by the link
+  final Map<Long, Message> requests = new LinkedHashMap<>(); // unanswered; guarded by the link
+  volatile Ahead ahead; // null unless the unanswered idle has come with answers
   final Turns turns; // null unless it is a workflow
   final Replay replay; // null unless it is a workflow, and the engine has the ability replay
   volatile boolean over; // it has ended, or no longer counts
@@ -47,9 +48,30 @@ final class Run implements Runnable {
     return turns != null;
   }
 
+  void askIdle(Message question) {
+    if (question.has("ahead")) ahead = new Ahead(question.get("ahead"));
+    turns.askIdle();
+  }
+
   private void confirmIdle() {
+    if (ahead != null && takeAhead()) return;
+    ahead = null;
     writer.add(Message.of("idle").with("run", number).line());
     writer.flush(false);
+  }
+
+  /** Gives the idle code the next of the answers that were sent ahead, or returns false. The engine's question stays open. */
+  private boolean takeAhead() {
+    Message done;
+    Reply reply;
+    synchronized (link) {
+      if (over || (done = ahead.take(requests.values())) == null) return false;
+      writer.add(Message.of("took").with("run", number).with("of", done.number("n")).line());
+      reply = link.answered(done).orElseThrow();
+    }
+    reply.complete(done);
+    turns.askIdle();
+    return true;
   }
 
   ActorType type() {

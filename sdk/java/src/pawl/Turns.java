@@ -27,8 +27,10 @@ final class Turns {
   }
 
   /** Answers the engine as soon as the run is idle. */
-  synchronized void askIdle() {
-    asked = true;
+  void askIdle() {
+    synchronized (this) {
+      asked = true;
+    }
     confirmIfIdle();
   }
 
@@ -48,10 +50,12 @@ final class Turns {
   }
 
   /** Ends the turn of the calling thread. */
-  synchronized void pass() {
-    taken = !queued.isEmpty();
-    if (taken) queued.remove().complete(null);
-    else confirmIfIdle();
+  void pass() {
+    synchronized (this) {
+      taken = !queued.isEmpty();
+      if (taken) queued.remove().complete(null);
+    }
+    confirmIfIdle();
   }
 
   /** Gives up the turn until an event has happened. */
@@ -76,8 +80,10 @@ final class Turns {
     acting++;
   }
 
-  synchronized void endTry() {
-    acting--;
+  void endTry() {
+    synchronized (this) {
+      acting--;
+    }
     confirmIfIdle();
   }
 
@@ -89,8 +95,11 @@ final class Turns {
   }
 
   private void confirmIfIdle() {
-    if (!asked || (ordered ? taken : !allWait())) return;
-    asked = false;
-    confirmIdle.run();
+    synchronized (this) {
+      if (!asked || (ordered ? taken : !allWait())) return;
+      asked = false;
+      if (!ordered) confirmIdle.run(); // such an engine may send an answer at any time
+    }
+    if (ordered) confirmIdle.run(); // it may need the link's monitor, which is taken before this one
   }
 }

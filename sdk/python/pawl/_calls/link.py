@@ -14,7 +14,7 @@ from typing import Any
 
 from .._running.context import context
 from .._running.execution import Execution, Instance
-from .._running.idle import IdleRuns
+from .._running.idle import IdleRuns, answers_itself
 from .._running.method import WORKFLOW
 from .._running.misuse import log_once
 from .._running.run import Run, line_of, log
@@ -30,7 +30,7 @@ from .._wire.transport import Connection, Writer
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
-_ABILITIES = ["cancel", "decode", "replay"]  # the newer ops that this package understands
+_ABILITIES = ["cancel", "decode", "replay", "ahead"]  # the newer ops that this package understands
 _OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
 _UNTRACKED = ("await", "wait", "attach")  # a step does not wait for answers
 
@@ -120,6 +120,8 @@ class Link:
     def notify(self, run: Run, m: Message) -> None:
         """Sends a message of a run that gets no answer, unless the run is over."""
         with self._lock:
+            if run.replay and "of" in m:
+                run.replay.ahead.open.pop(m["of"], None)
             if not run.over:
                 run.writer.add(line_of(m | {"run": run.message["run"]}))
         run.writer.flush_soon(alone=len(self.runs) == 1)
@@ -153,7 +155,37 @@ class Link:
         if not run and m["op"] in ("call", "start", "publish", "offer") and "key" not in m:
             m["key"] = f"{self._keys}{n}"  # so it counts once, however often it is sent
         line = line_of(self.addressed(m, run))
-        reply = Reply(line, run)
+        answer = self._answer_ahead(run, m, line) if run and run.replay and run.replay.ahead.answers else None
+        if answer is None:
+            reply = self._send_request(run, m, line)
+            answer = await (self._await_step(run, m, reply) if run and m["op"] not in _OF_ACTIONS else reply)
+        if "error" in answer:
+            if run and m["op"] in _OF_ACTIONS and "thrown" in answer["error"]:
+                raise raised_by(answer["error"], exact=run.checked)
+            error = error_of(answer["error"])
+            if run and error.code == "key_reused":  # a misuse, such as two actions with one name
+                log_once(logging.ERROR, str(error))
+            raise error
+        return answer
+
+    def _answer_ahead(self, run: Run, m: Message, line: bytes) -> Message | None:
+        """Queues a request and returns its answer, if the code may take that at once."""
+        with self._lock:
+            if run.over or not answers_itself(run, m):
+                return None
+            run.writer.add(line)
+            return self._take_ahead(run, m)
+
+    def _take_ahead(self, run: Run, request: Message) -> Message:
+        """Returns the next of the answers that were sent ahead. The lines leave with the answer to `idle` at the latest."""
+        assert run.replay
+        run.writer.add(b'{"op":"took","run":%d,"of":%d}\n' % (run.message["run"], request["n"]))
+        done = run.replay.ahead.take(request)
+        run.replay.advance(done)
+        return done
+
+    def _send_request(self, run: Run | None, m: Message, line: bytes) -> Reply:
+        n, reply = m["n"], Reply(line, run)
         with self._lock:
             if run and run.over:
                 raise asyncio.CancelledError
@@ -162,6 +194,8 @@ class Link:
             self._waits[n] = reply
             if run:
                 run.requests.append(n)
+                if run.replay:
+                    run.replay.ahead.open[n] = m
                 if run.replay and m["op"] not in _OF_ACTIONS:
                     run.replay.waits.add(n)
             if writer := self._writer:
@@ -173,15 +207,7 @@ class Link:
                     self.answer_owed_idle(run)
         if writer:
             writer.flush_soon(alone=len(self._waits) == 1)
-        answer = await (self._await_step(run, m, reply) if run and m["op"] not in _OF_ACTIONS else reply)
-        if "error" in answer:
-            if run and m["op"] in _OF_ACTIONS and "thrown" in answer["error"]:
-                raise raised_by(answer["error"], exact=run.checked)
-            error = error_of(answer["error"])
-            if run and error.code == "key_reused":  # a misuse, such as two actions with one name
-                log_once(logging.ERROR, str(error))
-            raise error
-        return answer
+        return reply
 
     async def _await_step(self, run: Run, m: Message, reply: Reply) -> Message:
         if m["op"] not in _UNTRACKED:
@@ -285,7 +311,7 @@ class Link:
                     self._cancel(run)
             case "idle":
                 if run := self.runs.get(m["run"]):
-                    self._ask_idle(run)
+                    self._ask_idle(run, m.get("ahead"))
             case "interrupt":
                 if run := self.runs.get(m["run"]):
                     run.interrupted = True
@@ -325,14 +351,18 @@ class Link:
 
     def _done(self, m: Message) -> None:
         if (reply := self._waits.get(m["n"])) and (run := reply.run) and run.replay:
+            with self._lock:
+                run.replay.ahead.open.pop(m["n"], None)
             if "now" in m:
                 run.replay.advance(m)
             elif "quiet" in m and run.loop and run.loop is reply.loop and self._waits.pop(m["n"], None):
                 self.workers.on_loop(run.loop, self._idle_runs[run.loop].allow_try, (reply, m))
         self._settle(m["n"], m)
 
-    def _ask_idle(self, run: Execution) -> None:
+    def _ask_idle(self, run: Execution, ahead: Any) -> None:
         """Answers the engine's `idle` as soon as the code of a workflow can do nothing without a further answer."""
+        if run.replay and ahead.__class__ is list:  # else it is absent or Unreadable
+            run.replay.ahead.answers.extend(ahead)
         if loop := run.loop:
             self.workers.on_loop(loop, self._idle_runs[loop].add, run)
         else:
@@ -344,12 +374,20 @@ class Link:
         with self._lock:
             at_once = run.replay.acting or run.replay.threads if run.replay else self.explores
             if run.owes_idle and (at_once or run.blocked_on in self._waits):
-                run.owes_idle = False
-                self._say_idle(run)
+                run.owes_idle = not self._say_idle(run)
 
-    def _say_idle(self, run: Run) -> None:
+    def _say_idle(self, run: Run) -> bool:
+        """Answers `idle`. Returns False if the code has got an answer that was sent ahead instead."""
         with self._lock:
+            if replay := run.replay:
+                request = replay.ahead.next_request() if replay.may_take() and not run.over else None
+                if request and (reply := self._waits.pop(request["n"], None)):
+                    del replay.ahead.open[request["n"]]
+                    reply.settle(self._take_ahead(run, request))
+                    return False
+                replay.ahead.answers.clear()
             self.notify(run, {"op": "idle", **(run.replay.idleness() if run.replay else {})})
+            return True
 
     def withdraw_stay(self, run: Run) -> None:
         """Makes the engine ask `idle` again, by a request that abandons nothing. Its answer is ignored."""

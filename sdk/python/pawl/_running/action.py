@@ -16,6 +16,7 @@ from .._wire.transport import running_loop
 from .backoff import Backoff
 from .context import Clock, Context, Try, context, hooked
 from .guard import Watch
+from .idle import answers_itself
 from .misuse import misuse
 from .recorded import decode_or_park
 from .run import Run
@@ -51,7 +52,7 @@ class Action:
             run.replay.waits.add(self)
         outer = context.set(self._context)
         try:
-            if not self._loop:
+            if not self._loop or answers_itself(run, self._begin):
                 try:
                     return await self._tries()
                 finally:
@@ -79,6 +80,9 @@ class Action:
         else:
             if not outcome.done():
                 outcome.set_result(value)
+        if self._task and self._run.replay and self._run.replay.ahead.answers:  # a queued callback keeps the run busy
+            self._task.remove_done_callback(self._finished)
+            self._finished(self._task)
 
     def _finished(self, task: "asyncio.Task[None]") -> None:
         assert self._outcome

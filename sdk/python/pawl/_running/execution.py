@@ -36,7 +36,6 @@ class Execution(Run):
         super().__init__(link, writer, of.name, of.methods, message)
         self.type, self.instance = of, instance
         self.guard: Guard | None = None
-        self._task: asyncio.Task[None] | None = None
         self._begun = False
         if "seed" in message:
             self.replay = Replay(message, "checked" in of.description)
@@ -53,7 +52,7 @@ class Execution(Run):
             self._end(line_of({"op": "end", "run": self.message["run"], **later}), at_once=True)
 
     def _create_task(self, loop: asyncio.AbstractEventLoop) -> None:
-        self._task = loop.create_task(self._execute())
+        self.task = loop.create_task(self._execute())
 
     async def _execute(self) -> None:
         """Runs the method, and sends its end."""
@@ -189,5 +188,5 @@ class Execution(Run):
         self.writer.flush()
 
     def cancel_task(self) -> None:
-        if self._task and self._begun:  # a task that is cancelled earlier would send no end
-            self._task.cancel()
+        if self.task and self._begun:  # a task that is cancelled earlier would send no end
+            self.task.cancel()

@@ -11,6 +11,7 @@ from .waiting import Reply
 from .wakers import watch_timers
 
 _TURNS = 64  # of a loop that hides its queue, such as uvloop, in which a run must have sent no request
+_SHORT_QUEUE = 16  # callbacks, which each request of a replay may search
 
 
 def queued_runs(loop: asyncio.AbstractEventLoop, with_actions: bool = False) -> set[Run] | None:
@@ -25,13 +26,32 @@ def queued_runs(loop: asyncio.AbstractEventLoop, with_actions: bool = False) -> 
     return {c.run for c in contexts if c and c.run and (with_actions or not c.action)}
 
 
+def answers_itself(run: Run, request: Message) -> bool:
+    """Reports whether a new request would leave the run idle, and has the next of the answers that were sent ahead.
+
+    The function of the workflow then takes that answer without waiting. Another task may be eager, so that its creator goes on.
+    """
+    replay = run.replay
+    if not replay or not replay.may_take() or not run.is_own_thread() or context.get().action:
+        return False
+    if run.loop:
+        queue: Any = getattr(run.loop, "_ready", None)
+        if queue is None or len(queue) > _SHORT_QUEUE or asyncio.current_task(run.loop) is not run.task:
+            return False
+        for handle in queue.copy():
+            if (c := handle._context.get(context)) and c.run is run:
+                return False
+    return replay.ahead.next_request(request) is request
+
+
 class IdleRuns:
     """The runs on one event loop that owe the engine an `idle`. Use it only on that loop.
 
     One pass over the loop's queue serves all runs, since thousands may be asked at once.
     """
 
-    def __init__(self, loop: asyncio.AbstractEventLoop, answer: Callable[[Run], None]) -> None:
+    def __init__(self, loop: asyncio.AbstractEventLoop, answer: Callable[[Run], bool]) -> None:
+        """Answer returns False if it has let the code go on instead."""
         self._loop, self._answer = loop, answer
         self._asked: dict[Run, tuple[int, int]] = {}  # the number of its requests, and the turns since that has changed
         self._queued: set[Run] | None = None  # holds until the callbacks that were then in the queue have run
@@ -55,8 +75,10 @@ class IdleRuns:
     def _look(self) -> None:
         busy = self._busy_runs()
         for run in [run for run in self._asked if run.over or run not in busy]:
-            del self._asked[run]
-            self._answer(run)
+            if self._answer(run):
+                del self._asked[run]
+            else:
+                self._asked[run] = len(run.requests), 0
         if self._asked:
             self._loop.call_soon(self._look)
 

@@ -4,6 +4,7 @@ import hashlib
 from collections.abc import Callable
 
 from .._wire.messages import Message
+from .ahead import Ahead
 
 
 class Replay:
@@ -12,6 +13,7 @@ class Replay:
         self.now: int = run["now"]  # the recorded clock, in Unix milliseconds
         self.replays: bool = run.get("replays", False)  # an earlier attempt has run the code that runs now
         self.waits: set[object] = set()  # the requests and actions whose ends the code has not got
+        self.ahead = Ahead()
         self.threads = False  # a step has come from another thread or event loop than that of the function
         self.acting = False  # a plain function is in the code of an action
         self.stays = False  # the last answer to `idle` had `stay`
@@ -35,6 +37,10 @@ class Replay:
             return {"threads": True}
         self.stays = self._has_waker() or not self.waits
         return {"stay": True} if self.stays else {}
+
+    def may_take(self) -> bool:
+        """Reports whether the code, once it is idle, may take an answer that was sent ahead."""
+        return bool(self.ahead.answers) and not self.threads and not self._has_waker()
 
     def _has_waker(self) -> bool:
         while self.wakers:

@@ -78,6 +78,7 @@ class Run:
         self.requests: list[int] = []
         self.awaitables: list[tuple[str, str, Coroutine[Any, Any, Any]]] = []  # with their descriptions and places
         self.loop: asyncio.AbstractEventLoop | None = None  # of an async method
+        self.task: asyncio.Task[None] | None = None  # of an async method
         self.thread = 0  # the identity of the thread that runs a plain method
         self.blocked_on = 0  # the number of that thread's last request, in a workflow
         self.owes_idle = False  # the engine has asked while that thread was busy

@@ -26,7 +26,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel', 'decode', 'workflows', 'replay'] // the newer ops that this package understands
+const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -51,6 +51,7 @@ export class Link implements Receiver, Host {
   #suspendAfter?: number // an exploration has none
   #last = 0
   #out = ''
+  #flushes = false
   #held?: boolean
   #refusal?: Error
   #lostAt?: number
@@ -123,17 +124,22 @@ export class Link implements Receiver, Host {
     if (line.length > lineLimit / 3 && Buffer.byteLength(line) > lineLimit) {
       throw new PawlError('too_large', 'a value may have 4 MiB: keep it in a store, and pass its name')
     }
-    this.#write(line)
+    // The answer to the engine's idle, which follows, takes the requests of a replay along.
+    const mayWait = (m['n'] || m['op'] === 'took') && this.runs.get(m['run'] as number)?.replay?.ahead.answers.length
+    if (mayWait) this.#out += line
+    else this.#write(line)
     return line
   }
 
   #write(line: string): void {
     if (!this.connection) return
-    if (!this.#out) process.nextTick(this.#flush)
+    if (!this.#flushes) process.nextTick(this.#flush)
+    this.#flushes = true
     this.#out += line
   }
 
   readonly #flush = (): void => {
+    this.#flushes = false
     this.connection?.write(this.#out)
     this.#out = ''
   }
@@ -196,7 +202,7 @@ export class Link implements Receiver, Host {
       case 'flush':
         return this.runs.get(m.run)?.flush()
       case 'idle':
-        return this.runs.has(m.run) ? confirmIdle(this.runs.get(m.run)!) : undefined
+        return this.#askIdle(m)
       case 'cancel':
         if (m.rests) return this.runs.get(m.run)?.goToDisk()
         return this.#cancel(this.runs.get(m.run), new PawlError('canceled', 'this attempt no longer counts'))
@@ -251,6 +257,21 @@ export class Link implements Receiver, Host {
     wait.run?.replay?.answered(m)
     wait.resolve(m)
     this.#hold()
+  }
+
+  #askIdle(m: Message): void {
+    const run = this.runs.get(m.run)
+    if (run?.replay && m.ahead) run.replay.ahead.answers = m.ahead
+    if (run) confirmIdle(run)
+  }
+
+  /** Gives the idle code of a run the next of the answers that were sent ahead, or returns false. */
+  takeAhead(run: Run): boolean {
+    const done = run.replay?.ahead.take()
+    if (!done) return false
+    this.send({ op: 'took', run: run.message.run, of: done.n })
+    this.#done(done)
+    return true
   }
 
   /** Reports whether the engine still waits for the end of a run. */

@@ -27,6 +27,8 @@ function answer(run: Run): void {
   if (run.ended || !run.link.counts(run)) return
   if (run.replay?.validating) return void run.replay.validating.then(() => confirmIdle(run))
   const stay = run.replay?.hasTimer || undefined
+  if (stay) run.replay!.ahead.answers = []
+  if (run.link.takeAhead(run)) return confirmIdle(run)
   run.link.send({ op: 'idle', run: run.message.run, stay })
   if (!stay) return void staying.delete(run)
   staying.add(run)

@@ -4,6 +4,7 @@ import { AsyncResource, executionAsyncResource } from 'node:async_hooks'
 import { createHash } from 'node:crypto'
 import type { Fields, Message } from '../wire/messages.js'
 import { arrivals } from '../wire/transport.js'
+import { Ahead } from './ahead.js'
 
 /** A Timeout or an Immediate. Only `_destroyed` shows its end: a destroy hook would slow down every promise of the process. */
 export interface Timer {
@@ -24,6 +25,7 @@ export class Replay {
   named = false
   /** Settles when the running validators have ended. */
   validating?: Promise<unknown>
+  readonly ahead = new Ahead()
   readonly #seed: string
   #draws?: Map<string, number>
   #timers?: Timer[]
@@ -43,10 +45,12 @@ export class Replay {
   }
 
   requested(m: Fields): void {
+    this.ahead.open.set(m['n'] as number, m)
     if (m['op'] !== 'acted') this.open++
   }
 
   answered(done: Message): void {
+    this.ahead.open.delete(done.n)
     if (done.key) return
     this.open--
     this.#wake(done)

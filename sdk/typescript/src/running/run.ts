@@ -20,6 +20,7 @@ export interface Host {
   request(m: Fields, run?: Run): Promise<Message>
   report(m: Fields, run: Run): Promise<Message>
   value(m: Fields, run?: Run): Promise<unknown>
+  takeAhead(run: Run): boolean
   counts(run: Run): boolean
   ended(run: Run): void
 }

@@ -47,6 +47,8 @@ export interface Message extends Target {
   retrying?: boolean
   name?: string
   answers?: Message[] // each with a name, and a value or an error
+  ahead?: Message[] // of an idle: the recorded answers that come next
+  of?: number // of such an answer: the position of its request among the open ones with its op and name
   first?: number // the position of the answer to a wait for any
   rests?: boolean // the cancel is that of a workflow's run which goes to disk
   unknown?: boolean
