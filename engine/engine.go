@@ -295,7 +295,7 @@ type State struct{ Cells []Cell }
 type Made struct {
 	ID     ID
 	Failed bool      // it has ended with an error
-	Result *Outcome  // the outcome of an action; in a run also that of a note, a question or a join
+	Result *Outcome  // the outcome of an action; in a run also that of a note, a question or a join, and perhaps the value of a call
 	Doubt  bool      // see Result.Doubt
 	Tries  uint32    // see Result.Tries
 	Next   time.Time // when the next try is due

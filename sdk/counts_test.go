@@ -27,16 +27,43 @@ func TestMessagesOfAnOrder(t *testing.T) {
 	for language, command := range map[string][]string{"TypeScript": {"node", "order.mjs"}, "Python": {rig.Python(t), "order.py"}} {
 		t.Run(language, func(t *testing.T) {
 			dir := t.TempDir()
-			recording := []string{
-				"PAWL_BIN=" + filepath.Join(rig.Root(t), "sdk", "testdata", "recorder.mjs"), "PAWL_ENGINE=" + filepath.Join(dir, "data"),
-				"RECORDER_ENGINE=" + rig.Pawl(t), "RECORDER_FILE=" + filepath.Join(dir, "lines"),
-			}
-			out := run(t, "testdata", slices.Concat(env, recording), command...)
+			out := run(t, "testdata", slices.Concat(env, recording(t, dir)), command...)
 			if out != "reservechargeship\n" {
 				t.Fatalf("the order prints %q", out)
 			}
 			if got := opsOfCall(t, filepath.Join(dir, "lines")); !maps.Equal(got, want) {
 				t.Errorf("an order takes the messages %v, want %v", got, want)
+			}
+		})
+	}
+}
+
+// recording returns the environment for an engine on dir/data, whose messages are appended to dir/lines.
+func recording(t *testing.T, dir string) []string {
+	return []string{
+		"PAWL_BIN=" + filepath.Join(rig.Root(t), "sdk", "testdata", "recorder.mjs"), "PAWL_ENGINE=" + filepath.Join(dir, "data"),
+		"RECORDER_ENGINE=" + rig.Pawl(t), "RECORDER_FILE=" + filepath.Join(dir, "lines"),
+	}
+}
+
+// A replay of 480 requests waits for the engine a few times. Code that takes a wrong answer on that way still gets the right sum.
+func TestRoundTripsOfAReplay(t *testing.T) {
+	t.Parallel()
+	env := sources(t)
+	for language, command := range map[string][]string{
+		"TypeScript": {"node", "rounds.mjs"}, "Java": append(rig.Java(t, "testdata"), "Rounds"),
+		"Python": {rig.Python(t), "rounds.py"}, "plain Python": {rig.Python(t), "rounds.py", "plain"},
+	} {
+		t.Run(language, func(t *testing.T) {
+			dir := t.TempDir()
+			own := slices.Concat(env, []string{"PAWL_ENGINE=" + filepath.Join(dir, "data")})
+			sums := run(t, "testdata", own, command...) + run(t, "testdata", slices.Concat(env, recording(t, dir)), command...)
+			ops := opsOfCall(t, filepath.Join(dir, "lines"))
+			if t.Log(ops); ops["done"] > 20 || ops["idle"] > 40 || ops["took"] < 450 {
+				t.Error("want at most 20 round trips")
+			}
+			if sums += run(t, "testdata", own, append(command, "swapped")...); sums != strings.Repeat("72040\n", 3) {
+				t.Errorf("the run, its replay and a replay with swapped actions print %q", sums)
 			}
 		})
 	}

@@ -61,6 +61,9 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 		}
 		e.Progress = &engine.Progress{Undo: undo}
 	}
+	if attempt.run.replaysCall(p, &call) {
+		return p, nil
+	}
 	if !p.req.Once && !p.req.Keyed {
 		if err := attempt.repeat(); err != nil {
 			return nil, err

@@ -25,7 +25,9 @@ type Config struct {
 	Console func(ctx context.Context, request []byte) (any, error)
 	// Silence is the time after which a silent application has failed; 0: never.
 	Silence time.Duration
-	Logger  *slog.Logger
+	// Stepwise sends no answers ahead of a replay, since an exploration has to see each request when it is made.
+	Stepwise bool
+	Logger   *slog.Logger
 }
 
 // Hosting describes the component of an application.

@@ -203,7 +203,7 @@ func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
 		w.l.send(reply)
 		return
 	}
-	if w.stamp(reply); reply.Replays && w.l.can(abilityAhead) {
+	if w.stamp(reply); reply.Replays && w.l.can(abilityAhead) && !w.l.cfg.Stepwise {
 		w.lookAhead()
 	}
 	w.l.send(reply)

@@ -279,6 +279,9 @@ func (r *Run) Last() *Step { return r.last }
 // Added reports whether a release has added the step before the frontier.
 func (s *Step) Added() bool { return s.added }
 
+// HasRecordedEnd reports whether an earlier attempt has ended a wait for the step.
+func (s *Step) HasRecordedEnd() bool { return len(s.ends) > 0 }
+
 // Succeeded reports whether the code has got the value of an action or a call in this attempt.
 func (s *Step) Succeeded() bool { return s.got }
 

@@ -194,8 +194,9 @@ func (p *Pending) cutOff() {
 	}
 }
 
-// callValuesLimit bounds the values of calls in the delivery of a long run. Its replay asks for the others one by one.
-const callValuesLimit = 1 << 20
+// The delivery of a run with callValuesFrom entries has the values of its calls, up to callValuesLimit bytes. Its replay asks
+// for the others one by one.
+const callValuesFrom, callValuesLimit = 12, 1 << 20
 
 // made lists what the next attempt of p may find: see engine.Delivery.Made.
 func (p *Pending) made() (list []engine.Made) {
@@ -207,7 +208,7 @@ func (p *Pending) made() (list []engine.Made) {
 		}
 	}
 	list, room := slices.Grow(list, len(p.Keeps)), 0
-	if len(p.Keeps) >= longStep && p.hasTrail() {
+	if len(p.Keeps) >= callValuesFrom && p.hasTrail() {
 		room = callValuesLimit
 	}
 	for i := range p.Keeps {

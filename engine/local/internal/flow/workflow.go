@@ -106,7 +106,6 @@ func (f *Flow) sleepIn(p *Pending, s *suspension) {
 		f.Ledger.Workflows.WakeAt(s.until, p.Request)
 	}
 	p.owing().suspension = s
-	f.useSeries(p, x.ID)
 	f.sleep(p)
 }
 
