@@ -10,20 +10,20 @@ import (
 
 const helloAhead = `{"op":"hello","v":1,"can":["replay","ahead"],"types":{"A":{"methods":["@workflow"],"checked":true}}}`
 
-// says sends a message of a run.
-func (a *app) says(run *Message, members string, values ...any) {
+// sends sends a message of a run.
+func (a *app) sends(run *Message, members string, values ...any) {
 	fmt.Fprintf(a, `{"run":%d,%s}`+"\n", run.Run, fmt.Sprintf(members, values...))
 }
 
 func (a *app) acts(run *Message, n, input int) {
-	a.says(run, `"op":"act","n":%d,"name":"pay","input":%d`, n, input)
+	a.sends(run, `"op":"act","n":%d,"name":"pay","input":%d`, n, input)
 }
 
 // replaysFirstAction returns the engine's idle behind the result of that action.
 func (a *app) replaysFirstAction(run *Message) *Message {
 	a.acts(run, 1, 1)
 	a.gets("idle")
-	a.says(run, `"op":"idle"`)
+	a.sends(run, `"op":"idle"`)
 	a.gets("done")
 	return a.gets("idle")
 }
@@ -35,7 +35,7 @@ func inReplay(t *testing.T, test func(a *app, run *Message, started *dispatch.Wa
 		started, run := w.call("a", engine.WorkflowMethod, ""), a.gets("run")
 		for n := 1; n <= 40; n++ {
 			a.acts(run, n, n)
-			a.says(run, `"op":"acted","name":"pay","key":%q,"value":%d`, a.gets("done").Key, n)
+			a.sends(run, `"op":"acted","name":"pay","key":%q,"value":%d`, a.gets("done").Key, n)
 		}
 		a.acts(run, 41, 41)
 		a.gets("done")
@@ -53,10 +53,10 @@ func TestAnswersTakenAheadAreNotSent(t *testing.T) {
 	inReplay(t, func(a *app, run *Message, _ *dispatch.Wait) {
 		for n := 2; n < 40; n++ {
 			a.acts(run, n, n)
-			a.says(run, `"op":"took","of":%d`, n)
+			a.sends(run, `"op":"took","of":%d`, n)
 		}
 		a.acts(run, 40, 40)
-		a.says(run, `"op":"idle"`)
+		a.sends(run, `"op":"idle"`)
 		if m := a.gets("done"); m.N != 40 || string(m.Value) != "40" {
 			t.Errorf("%+v", m)
 		}
@@ -66,7 +66,7 @@ func TestAnswersTakenAheadAreNotSent(t *testing.T) {
 func TestAnswerTakenAheadStillNeedsItsInput(t *testing.T) {
 	inReplay(t, func(a *app, run *Message, started *dispatch.Wait) {
 		a.acts(run, 2, 999)
-		a.says(run, `"op":"took","of":2`)
+		a.sends(run, `"op":"took","of":2`)
 		a.ends(run)
 		a.fails(started, engine.ErrParked)
 	})
@@ -80,9 +80,9 @@ func TestNothingCountsBehindAWrongAnswer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inReplay(t, func(a *app, run *Message, _ *dispatch.Wait) {
-				a.says(run, "%s", request)
-				a.says(run, `"op":"took","of":2`)
-				a.says(run, `"op":"park"`)
+				a.sends(run, "%s", request)
+				a.sends(run, `"op":"took","of":2`)
+				a.sends(run, `"op":"park"`)
 				a.gets("cancel")
 				a.ends(run)
 				a.gets("drop")

@@ -86,6 +86,7 @@ func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 		f.moveIn(p)
 		return
 	}
+	f.useSeries(p, x.ID)
 	awaits := record.UnpackIDs(x.Body)
 	f.sleepIn(p, &suspension{awaits: awaits, until: p.firstDue(awaits)})
 }
