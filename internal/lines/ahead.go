@@ -10,7 +10,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // abilityAhead has the member ahead in an idle, and the op took.
@@ -82,19 +81,19 @@ func (w *workflowRun) lookAhead() {
 // describeUpcoming returns an answer with the op and the name of its request, or nil. Names has the sleeps and questions
 // that begin in the same list.
 func (w *workflowRun) describeUpcoming(u dispatch.Upcoming, names map[engine.ID]string) (m *Message) {
-	switch kind := u.Step.Kind; {
+	switch kind := u.Step.Kind.String(); {
 	case u.Begins:
 		m, names[u.ID] = &Message{Op: "sleep", Value: appendString(nil, u.ID.String())}, u.Step.Name
-		if m.Name = u.Step.Name; kind == replay.Question {
+		if m.Name = u.Step.Name; kind == "question" {
 			m.Op = "ask"
 		}
-	case kind == replay.Action, kind == replay.ActionWithInput:
+	case kind == "action":
 		m = done(0, u.Result, nil)
 		m.Op, m.Name = "act", u.Step.Name
-	case kind == replay.Call, kind == replay.ReadOnlyCall:
+	case kind == "call":
 		m = done(0, u.Result, nil)
 		m.Op, m.Name = "call", u.Step.Name
-	case kind == replay.Sleep, kind == replay.Question, kind == replay.Any:
+	case kind == "sleep", kind == "question", kind == "any":
 		id, name := u.ID.String(), names[u.ID]
 		w.mu.Lock()
 		defer w.mu.Unlock()
