@@ -64,6 +64,12 @@ func (e *Engine) readForChore(n uint64, c *ledger.Chore) {
 
 // readSlot reads the first offer of a slot, and the first questions that could take it.
 func (e *Engine) readSlot(at ledger.Slot) {
+	e.mu.Lock()
+	_, inMemory := e.mu.flow.QuestionsOfRun(at)
+	e.mu.Unlock()
+	if inMemory { // the sweep does not list the questions of such a run
+		return
+	}
 	if o, _ := e.ledger.NextOffer(at, 0); o == nil {
 		return
 	}

@@ -3,6 +3,7 @@ package keepertest
 import (
 	"errors"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/pawl-go/pawl/engine/keeper"
@@ -40,12 +41,16 @@ func checkShelf(t *testing.T, sys keeper.System) {
 	}
 	take(10, shelf.ErrTaken)
 	is(first.Write(ctx, []shelf.Change{{ID: "1"}}), shelf.ErrTaken)
+	var reads sync.WaitGroup // side by side, so that they may share round trips
+	defer reads.Wait()
 	for id, all := range map[string]string{"1": "abcdefgh", "2": ""} {
 		for off := range 10 {
-			got, err := second.Read(ctx, id, int64(off), 4)
-			if want := all[min(off, len(all)):min(off+4, len(all))]; err != nil || string(got) != want {
-				t.Errorf("file %s has %q at %d, want %q: %v", id, got, off, want, err)
-			}
+			reads.Go(func() {
+				got, err := second.Read(ctx, id, int64(off), 4)
+				if want := all[min(off, len(all)):min(off+4, len(all))]; err != nil || string(got) != want {
+					t.Errorf("file %s has %q at %d, want %q: %v", id, got, off, want, err)
+				}
+			})
 		}
 	}
 }
