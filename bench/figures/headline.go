@@ -14,6 +14,13 @@ var headlines = []struct {
 	one, many column
 	rows      []excerpt
 }{{
+	title: "an order with an event, after a million runs: Pawl's rate, against",
+	one:   column{"1 client", factor.measure}, many: column{"64 clients", factor.measure},
+	rows: []excerpt{
+		{"DBOS Transact for Go; both with four workers on PostgreSQL", "aged", "go, clients 1 / DBOS", "go, clients 64 / DBOS"},
+		{"the same from Python", "aged", "python, clients 1 / DBOS", "python, clients 64 / DBOS"},
+	},
+}, {
 	title: "a durable counter",
 	one:   column{"1 client: p50", p50.measure}, many: column{"64 clients: calls/s", calls.measure},
 	rows: []excerpt{
@@ -26,7 +33,7 @@ var headlines = []struct {
 		{"DBOS Transact for Go, on the same PostgreSQL", "postgres", "--clients 1 / 1 deep / dbos/postgres", many + " / 1 deep / dbos/postgres"},
 	},
 }, {
-	title: "an order of three actions: Pawl's rate, against",
+	title: "an order of three actions, in one process on an empty store: Pawl's rate, against",
 	one:   column{"1 client", factor.measure}, many: column{"64 clients", factor.measure},
 	rows: []excerpt{
 		{"DBOS Transact for Go; both on PostgreSQL", "orders", "--clients 1 / order / dbos/postgres", "--clients 64 / order / dbos/postgres"},

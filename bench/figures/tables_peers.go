@@ -2,6 +2,24 @@ package main
 
 // peerTables measure the order beside other systems.
 var peerTables = []*table{{
+	name: "aged", seconds: 900, command: "bench/aged --json --rounds 5 --duration 3s", quick: oneRound + " --ended 100 --waiting 10",
+	columns: []column{orders, factor},
+	details: []column{cpu},
+	rows: []row{
+		{"**Go, 1 client:** Pawl", "go, clients 1 / pawl"},
+		{"Pawl on an empty database", "go, clients 1 / pawl, empty"},
+		{"DBOS Transact", "go, clients 1 / DBOS"},
+		{"**Go, 64 clients:** Pawl", "go, clients 64 / pawl"},
+		{"Pawl on an empty database", "go, clients 64 / pawl, empty"},
+		{"DBOS Transact", "go, clients 64 / DBOS"},
+		{"**Python, 1 client:** Pawl", "python, clients 1 / pawl"},
+		{"Pawl on an empty database", "python, clients 1 / pawl, empty"},
+		{"DBOS Transact", "python, clients 1 / DBOS"},
+		{"**Python, 64 clients:** Pawl", "python, clients 64 / pawl"},
+		{"Pawl on an empty database", "python, clients 64 / pawl, empty"},
+		{"DBOS Transact", "python, clients 64 / DBOS"},
+	},
+}, {
 	name: "orders", seconds: 40, command: "bench/dbos --json --beside pawl --job order --rounds 3 --duration 1s", quick: oneRound,
 	variants: []string{"--clients 1", "--clients 64"},
 	columns:  []column{p50, orders, factor},
