@@ -15,6 +15,7 @@ import (
 type branches struct {
 	running    sync.WaitGroup
 	identifies bool        // the function runs on a branch too, so that any other goroutine is foreign
+	branched   atomic.Bool // the function has started a branch
 	dismissed  []*Handover // of the branches that wait for the turn in order to end
 	panicked   *Panic      // the first panic of a branch
 
@@ -52,6 +53,7 @@ func growStack(i int) byte {
 // Branch runs f on a new goroutine, after the branches that were started before it, when the present one waits. If the attempt
 // ends before that, f gets the error.
 func (r *Run) Branch(f func(error)) {
+	r.branched.Store(true)
 	h := r.newHandover()
 	h.Wake()
 	r.spawn(func() { f(h.Take()) })

@@ -28,9 +28,11 @@ func (attempt *Attempt) Ask(ctx context.Context, name string, subject, example [
 }
 
 // AskForWait is Ask for code that waits for the answer at once. If the engine is elsewhere, a run leaves the record of
-// the question to that wait, which saves a round trip.
+// the question to that wait, which saves a round trip. A run with branches does not: the next branch may begin an action that
+// causes the answer.
 func (attempt *Attempt) AskForWait(ctx context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
-	return attempt.ask(ctx, name, subject, example, within, attempt.run != nil && attempt.c.poster != nil && attempt.c.polls())
+	alone := attempt.run != nil && !attempt.run.branched.Load()
+	return attempt.ask(ctx, name, subject, example, within, alone && attempt.c.poster != nil && attempt.c.polls())
 }
 
 func (attempt *Attempt) ask(ctx context.Context, name string, subject, example []byte, within time.Duration, recordLater bool) (*Question, error) {
