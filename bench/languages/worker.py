@@ -28,4 +28,9 @@ async def serve(start: Callable[[str], Awaitable[Pay]]) -> None:
 
     while line := await asyncio.to_thread(sys.stdin.readline):
         task = json.loads(line)
-        print(sum(await asyncio.gather(*[client(**task) for _ in range(task["clients"])])), flush=True)
+        print(
+            sum(
+                await asyncio.gather(*[client(**task) for _ in range(task["clients"])])
+            ),
+            flush=True,
+        )

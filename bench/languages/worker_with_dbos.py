@@ -11,7 +11,14 @@ from dbos import DBOS, SetWorkflowID
 from worker import PATIENCE, PAYMENT, Pay, serve
 
 url = sys.argv[1].replace("postgres:", "postgresql:", 1)
-DBOS(config={"name": "bench", "system_database_url": url, "executor_id": f"worker-{os.getpid()}", "log_level": "ERROR"})
+DBOS(
+    config={
+        "name": "bench",
+        "system_database_url": url,
+        "executor_id": f"worker-{os.getpid()}",
+        "log_level": "ERROR",
+    }
+)
 
 
 @DBOS.step()
@@ -21,7 +28,12 @@ async def echo(text: str) -> str:
 
 @DBOS.workflow()
 async def order() -> str:
-    return await echo("reserve") + await echo("charge") + await DBOS.recv_async("payment", PATIENCE) + await echo("ship")
+    return (
+        await echo("reserve")
+        + await echo("charge")
+        + await DBOS.recv_async("payment", PATIENCE)
+        + await echo("ship")
+    )
 
 
 async def start(id: str) -> Pay:

@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
@@ -146,10 +147,16 @@ func (g *glance) takeLocked() error {
 			}
 		}
 	}
-	if !hidden {
+	if !hidden && !g.hasWholeMap() {
 		g.snap = e.st.DB.NewSnapshot()
 	}
 	return nil
+}
+
+// hasWholeMap reports whether the newest layer has all entries of a map of the ledger, so that the store has none that count. mu is held.
+func (g *glance) hasWholeMap() bool {
+	f := g.e.mu.flow
+	return g.actor == ledger.Actor && f.Live && len(g.layers) > 0 && f.Ledger.Offers.AreAll(g.part.Cell, g.layers[0].Len())
 }
 
 func (g *glance) close() error {

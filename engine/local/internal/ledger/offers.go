@@ -49,6 +49,10 @@ type Offers struct {
 // Unused returns the number of unused offers. It includes duplicates that the sweep has not dropped yet.
 func (s *Offers) Unused() int { return s.unused }
 
+// AreAll reports whether a map is that of the unused offers, and has no more than n entries. Most offers are taken within
+// milliseconds, so a reader often finds them all in memory.
+func (s *Offers) AreAll(cell string, n int) bool { return cell == mapOffers && n == s.unused }
+
 // Any reports whether there has ever been an offer.
 func (s *Offers) Any() bool { return s.any }
 
