@@ -29,8 +29,6 @@ async def serve(start: Callable[[str], Awaitable[Pay]]) -> None:
     while line := await asyncio.to_thread(sys.stdin.readline):
         task = json.loads(line)
         print(
-            sum(
-                await asyncio.gather(*[client(**task) for _ in range(task["clients"])])
-            ),
+            sum(await asyncio.gather(*[client(**task) for _ in range(task["clients"])])),
             flush=True,
         )

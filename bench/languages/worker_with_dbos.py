@@ -29,10 +29,7 @@ async def echo(text: str) -> str:
 @DBOS.workflow()
 async def order() -> str:
     return (
-        await echo("reserve")
-        + await echo("charge")
-        + await DBOS.recv_async("payment", PATIENCE)
-        + await echo("ship")
+        await echo("reserve") + await echo("charge") + await DBOS.recv_async("payment", PATIENCE) + await echo("ship")
     )
 
 
