@@ -93,7 +93,7 @@ linters:
     generated: lax
     rules:
       # Time, sleep and printing are forbidden in pure cores and in tests only.
-      - path-except: (_test\.go$|^engine/(actors|chain)/|^engine/local/internal/(flow|ledger)/|^mesh/internal/|^queue/replica/core/|^spec/(program/)?[a-z_]+\.go$)
+      - path-except: (_test\.go$|^engine/(actors|chain|keeper/internal/duty)/|^engine/local/internal/(flow|ledger)/|^mesh/internal/|^queue/replica/core/|^spec/(program/)?[a-z_]+\.go$)
         linters: [forbidigo]
       # Tests of the mesh run on virtual time, or against real processes.
       - path: ^mesh/((meshtest|gossip|soak)/)?[a-z_]+_test\.go$

@@ -175,7 +175,7 @@ ordinary: ## ROUNDS=20 times 225 random workflows in each language, judged by th
 
 CLUSTERS ?= 1000
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -clusters $(CLUSTERS)
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)
 
 bench: build ## the durable counter, both durabilities, beside a bare probe; and beside DBOS Transact
 	bin/pawl bench call --clients 1 --durability process

@@ -83,6 +83,9 @@ func TestRealServers(t *testing.T) {
 		keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, empty(t)) })
 	})
 	t.Run("BadDays", func(t *testing.T) { keepertest.BadDays(t, empty) })
+	t.Run("sixty workers", func(t *testing.T) {
+		keepertest.Crowd(t, empty(t), k.Brokers(), strings.TrimPrefix(r.URL(), "redis://"))
+	})
 	t.Run("Redis", func(t *testing.T) { redisDays(t, k) })
 }
 

@@ -26,7 +26,7 @@ type System interface {
 	Shelf(ctx context.Context) (shelf.Shelf, error)
 }
 
-// Attended is a System that knows which processes have worked with its data. While one of them runs, the system does
+// Attended is a System that knows which processes work with its data. While one of them runs, the system does
 // not replace missing data with empty ones.
 type Attended interface {
 	// Attend counts this process among them, until leave is called.
@@ -68,11 +68,13 @@ type Engine struct {
 	cfg  Config
 	opts engine.Options
 
-	life context.Context // ends with Close
-	stop context.CancelFunc
-	done chan struct{} // closed when run has returned
+	life    context.Context // ends with Close
+	stop    context.CancelFunc
+	owned   sync.WaitGroup
+	started chan error // has the first result of reportStart
 
-	seen      tape.Seen                 // the newest frame that run has read
+	scout     *scout
+	door      *door                     // used by run only; nil: this process does not listen
 	homes     lastHome                  // used by run only
 	watched   atomic.Pointer[tape.Log]  // nil while run does not follow the log
 	witnessed atomic.Pointer[witnessed] // nil: this process has noticed no loss
@@ -102,26 +104,25 @@ func newEngine(sys System, cfg Config, o engine.Options) *Engine {
 	}
 	o = filled(o)
 	cfg.Log.Random, cfg.Log.Logger, cfg.Log.LeaseOf = o.Random, o.Logger, leaseOf
-	return &Engine{sys: sys, cfg: cfg, opts: o, done: make(chan struct{})}
+	e := &Engine{sys: sys, cfg: cfg, opts: o, started: make(chan error, 1)}
+	e.scout = newScout(e)
+	return e
 }
 
 // Open takes part in the engine on a system, and finds its keeper or becomes it.
 func Open(ctx context.Context, sys System, cfg Config, o engine.Options) (*Engine, error) {
 	e := newEngine(sys, cfg, o)
 	e.life, e.stop = context.WithCancel(context.Background())
-	p, err := e.part(ctx)
-	if err != nil {
-		e.stop()
-		return nil, fmt.Errorf("open engine on %s: %w", sys, err)
-	}
-	e.note(p.log.Keeper())
 	ctx, e.giveUp = context.WithCancelCause(ctx)
 	defer e.giveUp(nil)
-	go e.run(p)
+	err := e.start(ctx)
 	o.NoWait = o.NoWait && e.cfg.Role == No // else this process becomes the keeper if there is none
-	if e.Client, err = remote.Connect(ctx, e, o); err != nil {
+	if err == nil {
+		e.Client, err = remote.Connect(ctx, e, o)
+	}
+	if err != nil {
 		e.stop()
-		<-e.done
+		e.owned.Wait()
 		if cause := context.Cause(ctx); errors.Is(cause, errCannotKeep) {
 			err = cause
 		}
@@ -130,11 +131,38 @@ func Open(ctx context.Context, sys System, cfg Config, o engine.Options) (*Engin
 	return e, nil
 }
 
+// start starts the goroutines, and waits until this process has read the log or needs none.
+func (e *Engine) start(ctx context.Context) error {
+	_ = e.listen() // the keeper may have the port; a claim tries again
+	e.owned.Go(e.scout.steer)
+	e.owned.Go(e.run)
+	select {
+	case err := <-e.started:
+		return err
+	case <-ctx.Done():
+	}
+	e.stop()
+	e.owned.Wait()
+	e.reportStart(errors.New("no keeper has answered, and the servers are busy or away"))
+	if why := <-e.started; why != nil {
+		return fmt.Errorf("%w: %w", context.Cause(ctx), why)
+	}
+	return context.Cause(ctx)
+}
+
+// reportStart ends the wait of start. Only the first call has an effect.
+func (e *Engine) reportStart(err error) {
+	select {
+	case e.started <- err:
+	default:
+	}
+}
+
 // Close implements engine.Engine. If this process is the keeper, it makes a checkpoint and resigns.
 func (e *Engine) Close() error {
 	err := e.Client.Close()
 	e.stop()
-	<-e.done
+	e.owned.Wait()
 	return err
 }
 
@@ -166,7 +194,7 @@ func (e *Engine) moved(t core.Tenure, h home) {
 	}
 	e.tenure, e.home, e.complaint = t, h, ""
 	e.route.Move(func(ctx context.Context) (net.Conn, string, error) {
-		c, err := h.dial(ctx, e.cfg.Network)
+		c, err := h.dial(ctx, e.cfg.Network, false)
 		return c, h.Token, err
 	})
 }
@@ -174,6 +202,9 @@ func (e *Engine) moved(t core.Tenure, h home) {
 // Keepers implements engine.Kept: each process speaks for itself.
 func (e *Engine) Keepers(ctx context.Context) []engine.Keeper {
 	log := e.watched.Load()
+	if plan, h, _ := e.scout.present(); !plan.Read && e.cfg.Role != No {
+		return []engine.Keeper{{Role: engine.RoleCandidate, Losses: e.losses(h)}}
+	}
 	if log == nil || e.cfg.Role == No {
 		return nil
 	}

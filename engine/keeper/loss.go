@@ -20,6 +20,7 @@ func lossError(k tape.Keeper, accepted bool) error {
 func (e *Engine) succeed(k tape.Keeper, own home) home {
 	last, _ := decodeHome(k.Home) // there may be none
 	own.Lease, own.Outwaits, own.Losses = e.cfg.Log.Lease, last.Lease, e.losses(last)
+	own.Before = append(last.Before[max(0, len(last.Before)+1-tenuresKept):], newestOf(k))
 	var cause string
 	switch {
 	case k.Damaged:
@@ -40,10 +41,10 @@ type witnessed struct {
 	recorded int // losses that the log recorded before
 }
 
-// witness is called when the log lacks frames that this process has read.
-func (e *Engine) witness() {
+// witness is called when the log lacks frames that this process knows of.
+func (e *Engine) witness(recorded int) {
 	cause := fmt.Sprintf("%s lost its newest commits, as in a fail-over to a replica that was behind", e.sys)
-	e.witnessed.Store(&witnessed{engine.Loss{At: e.opts.Now(), Cause: cause}, len(e.homes.home.Losses)})
+	e.witnessed.Store(&witnessed{engine.Loss{At: e.opts.Now(), Cause: cause}, recorded})
 }
 
 // losses returns those that a home records, and one that only this process knows of.

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine/tape"
 )
 
-// part is the log and the shelf, which a process has open until its tenure ends or the log fails.
+// part is the log and the shelf, which a process has open until its duty or its tenure ends, or the log fails.
 type part struct {
 	log   *tape.Log
 	shelf shelf.Shelf
@@ -18,8 +18,9 @@ type part struct {
 
 func (p *part) close() error { return errors.Join(p.log.Close(), p.shelf.Close()) }
 
-// part opens log and shelf, and checks that the log still has the frames that this process has read before.
+// part opens log and shelf, and checks that the log still has the frames that this process knows of.
 func (e *Engine) part(ctx context.Context) (*part, error) {
+	seen, losses := e.scout.remembered() // first, since bulletins may name frames behind the end that it will read
 	s, err := e.sys.Shelf(ctx)
 	if err != nil {
 		return nil, err
@@ -28,18 +29,46 @@ func (e *Engine) part(ctx context.Context) (*part, error) {
 	if e.cfg.History != nil {
 		p.shelf = vaulted{p.shelf, &vault{open: e.cfg.History}}
 	}
-	if p.log, err = openLog(ctx, e.sys, p.shelf, e.cfg.Log); err != nil {
+	if p.log, err = openLog(ctx, observed{e.sys, e.scout}, p.shelf, e.cfg.Log); err != nil {
 		return nil, errors.Join(err, p.shelf.Close())
 	}
-	has, err := p.log.Has(ctx, e.seen)
+	has, err := p.log.Has(ctx, seen)
 	if err != nil {
 		return nil, errors.Join(err, p.close())
 	}
 	if !has {
-		e.opts.Logger.Error(tape.ErrLost.Error(), "on", e.sys.String(), "records at least", p.log.Missing(e.seen))
-		e.witness()
+		e.opts.Logger.Error(tape.ErrLost.Error(), "on", e.sys.String(), "records at least", p.log.Missing(seen))
+		e.witness(losses)
 	}
 	return p, nil
+}
+
+// observed is a system whose tapes tell a scout of their answers.
+type observed struct {
+	System
+	scout *scout
+}
+
+func (o observed) Tape(ctx context.Context) (tape.Tape, error) {
+	t, err := o.System.Tape(ctx)
+	return observedTape{t, o.scout}, err
+}
+
+type observedTape struct {
+	tape.Tape
+	scout *scout
+}
+
+func (t observedTape) Read(ctx context.Context, from int64) ([]tape.Frame, error) {
+	frames, err := t.Tape.Read(ctx, from)
+	t.scout.answered(err)
+	return frames, err
+}
+
+func (t observedTape) Ends(ctx context.Context) (first, next int64, err error) {
+	first, next, err = t.Tape.Ends(ctx)
+	t.scout.answered(err)
+	return first, next, err
 }
 
 // openLog reads the log from the newest checkpoint on a shelf to its end.

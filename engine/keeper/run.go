@@ -1,10 +1,11 @@
 package keeper
 
 import (
-	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine/local"
@@ -13,36 +14,41 @@ import (
 	"github.com/pawl-go/pawl/engine/tape"
 )
 
-// run watches the log, and keeps it when it is this process's turn, until Close.
-func (e *Engine) run(p *part) {
-	defer close(e.done)
+// run uses the log whenever that is the duty of this process, until Close.
+func (e *Engine) run() {
+	defer e.closeDoor()
+	for ctx := e.scout.awaitDuty(); ctx != nil; ctx = e.scout.awaitDuty() {
+		if e.awaitTurn(ctx) {
+			e.attend(ctx)
+		}
+	}
+}
+
+// attend watches the log until ctx ends, and keeps it when there is no keeper. A tenure outlasts ctx.
+func (e *Engine) attend(ctx context.Context) {
 	if sys, ok := e.sys.(Attended); ok {
 		defer sys.Attend()()
 	}
 	const least, most = 20 * time.Millisecond, time.Second
-	for pause := least; ; pause = min(2*pause, most) {
-		var err error
-		if p == nil {
-			p, err = e.part(e.life)
-		}
+	for wait := least; ; wait = min(2*wait, most) {
+		p, err := e.part(ctx)
 		if err == nil {
-			err = e.take(p)
-			e.seen = cmp.Or(p.log.Seen(), e.seen)
+			err = e.take(ctx, p)
 		}
-		p = nil
-		if e.life.Err() != nil {
+		dismissed := ctx.Err() != nil && errors.Is(err, context.Canceled)
+		if !dismissed || e.life.Err() != nil {
+			e.reportStart(err)
+		}
+		if e.scout.closed(); dismissed || e.life.Err() != nil {
 			return
 		}
 		if errors.Is(err, errKept) {
-			pause = least
+			wait = least
 		}
 		if errors.Is(err, errCannotKeep) {
 			e.giveUp(err)
 		}
-		e.complain(err)
-		select {
-		case <-time.After(pause):
-		case <-e.life.Done():
+		if e.complain(err); !pause(ctx, wait) {
 			return
 		}
 	}
@@ -59,32 +65,47 @@ func (e *Engine) complain(err error) {
 	}
 }
 
-// take watches until it is this process's turn, and then is the keeper until its tenure is over.
-func (e *Engine) take(p *part) error {
+// take watches until this process is to claim the log, and then is the keeper until its tenure is over.
+func (e *Engine) take(ctx context.Context, p *part) error {
 	e.watched.Store(p.log)
 	defer e.watched.Store(nil)
+	defer e.remember(p.log)
+	e.note(p.log.Keeper())
+	e.reportStart(nil)
 	for {
-		if err := e.watch(p); err != nil {
+		if err := e.watch(ctx, p); err != nil {
 			return errors.Join(err, p.close())
 		}
 		e.opts.Logger.Info("there is no keeper: this process claims the engine", "on", e.sys.String())
-		d, err := openDoor(e.life, e.cfg.Network, e.cfg.Listen, e.cfg.Advertise)
-		if err != nil {
+		if err := e.listen(); err != nil {
 			return errors.Join(fmt.Errorf("%w: %w", errCannotKeep, err), p.close())
 		}
 		last := p.log.Keeper()
-		d.home = e.succeed(last, d.home)
-		switch err := p.log.Claim(e.life, d.home.encode()); {
+		own := e.succeed(last, e.door.home)
+		err := p.log.Claim(e.life, own.encode())
+		switch {
 		case errors.Is(err, tape.ErrRival):
-			d.close()
+			continue
 		case err != nil:
-			d.close()
-			return errors.Join(err, p.close())
+			err = errors.Join(err, p.close())
 		default:
-			e.homes = lastHome{home: d.home} // for witness
-			return e.keep(p, d, last.Damaged)
+			e.scout.claimed(p.log)
+			e.remember(p.log)
+			err = e.keep(p, e.door, last.Damaged)
 		}
+		e.closeDoor() // also after a claim that failed, since it may count
+		if e.life.Err() == nil {
+			_ = e.listen() // the next claim tries again
+		}
+		return err
 	}
+}
+
+// remember passes the newest frame of a log to the scout.
+func (e *Engine) remember(log *tape.Log) {
+	k := log.Keeper()
+	h, _ := e.homes.decode(k.Home) // there may be none
+	e.scout.read(k, h, e.mayClaim(k, h))
 }
 
 var (
@@ -112,7 +133,6 @@ func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 	began, tenure := time.Now(), p.log.Claimed()
 	eng, err := e.open(p)
 	if err != nil {
-		d.close()
 		return err
 	}
 	if behindDamage { // other processes can read the log only from a checkpoint behind the damage
@@ -120,14 +140,16 @@ func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 	}
 	server, err := remote.NewServer(eng, remote.ServerConfig{App: e.opts.App, Gather: e.cfg.ResumeTimeout, Logger: e.opts.Logger})
 	if err != nil {
-		d.close()
 		return errors.Join(err, eng.Close())
 	}
 	e.setKept(eng)
 	defer e.setKept(nil)
-	server.Serve(d.outer, d.home.Token)
+	server.Serve(d.components, d.home.Token)
 	server.Serve(d.inner, d.near.Token)
 	e.moved(tenure, d.near)
+	var saving sync.WaitGroup
+	defer saving.Wait()
+	saving.Go(func() { _ = eng.SaveHome(d.home.encode()) }) // a shelf that fails ends the engine
 	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "opened in", time.Since(began).Round(time.Millisecond))
 	if host, _, _ := net.SplitHostPort(d.home.Addr); net.ParseIP(host).IsLoopback() {
 		e.opts.Logger.Info("only processes of this machine reach the keeper; for other machines add advertise=HOST to the URL")
@@ -138,5 +160,7 @@ func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 	case <-e.life.Done():
 		eng.Save(2 * time.Second)
 	}
-	return errors.Join(err, server.Close(), eng.Close())
+	err = errors.Join(err, server.Close())
+	d.close() // before it resigns, since the next keeper may need the port
+	return errors.Join(err, eng.Close())
 }

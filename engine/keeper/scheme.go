@@ -178,7 +178,7 @@ func awaitService(ctx context.Context, s Service, o engine.Options) error {
 			o.Logger.Warn("waiting for the servers of the engine", "on", s.String(), "error", err)
 		}
 		select {
-		case <-time.After(250 * time.Millisecond):
+		case <-time.After(time.Duration(100+o.Random()%400) * time.Millisecond): // processes that have used up the connections together try apart
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w", context.Cause(ctx), err)
 		}

@@ -16,8 +16,8 @@ const look = 10 * time.Millisecond
 // watch follows the log, and returns nil when this process is to claim it: when the keeper has resigned, or has
 // written nothing for longer than its lease although the log answers. Whether this process can reach the keeper does not
 // matter, so that a process behind a firewall deposes nobody.
-func (e *Engine) watch(p *part) error {
-	ctx, stop := context.WithCancelCause(e.life)
+func (e *Engine) watch(ctx context.Context, p *part) error {
+	ctx, stop := context.WithCancelCause(ctx)
 	followed := make(chan struct{})
 	go func() {
 		defer close(followed)
@@ -73,15 +73,18 @@ func (e *Engine) note(k tape.Keeper) (may bool) {
 	case k.Damaged: // the parameter accepts this loss
 	case k.Lost > 0:
 		e.complain(lossError(k, e.cfg.AcceptLoss))
-		if !e.cfg.AcceptLoss {
-			return false
-		}
 	case gone && h.Format > local.Format:
 		e.complain(fmt.Errorf("the last keeper wrote records of format %d, and this program reads format %d: start a newer Pawl", h.Format, local.Format))
 	case err == nil && !k.Resigned:
 		e.moved(k.Tenure, h)
 	}
-	return e.cfg.Role != No && h.Format <= local.Format
+	may = e.mayClaim(k, h)
+	e.scout.read(k, h, may)
+	return may
+}
+
+func (e *Engine) mayClaim(k tape.Keeper, h home) bool {
+	return e.cfg.Role != No && h.Format <= local.Format && (k.Lost == 0 || k.Damaged || e.cfg.AcceptLoss)
 }
 
 // lastHome remembers the last result of decodeHome, which watch needs at every look.

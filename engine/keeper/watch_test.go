@@ -33,15 +33,17 @@ func (m *memory) Tape(context.Context) (tape.Tape, error) {
 	return m.wire, nil
 }
 
+func newMemory() *memory { return &memory{log: memtape.NewDisk(), state: memshelf.NewDisk()} }
+
 func inMemory(t *testing.T, f func(*testing.T, *memory)) {
-	synctest.Test(t, func(t *testing.T) { f(t, &memory{log: memtape.NewDisk(), state: memshelf.NewDisk()}) })
+	synctest.Test(t, func(t *testing.T) { f(t, newMemory()) })
 }
 
 var quiet = engine.Options{App: "test", Logger: slog.New(slog.DiscardHandler)}
 
 func (m *memory) candidate(t *testing.T, cfg Config, seen tape.Seen) (*Engine, *part) {
 	e := newEngine(m, cfg, quiet)
-	e.seen = seen
+	e.scout.seen = seen
 	p, err := e.part(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -60,10 +62,9 @@ func (m *memory) keeper(t *testing.T, format int) *tape.Log {
 
 // claims reports whether a candidate decides to claim within ten seconds.
 func claims(t *testing.T, e *Engine, p *part) bool {
-	var stop context.CancelFunc
-	e.life, stop = context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
 	defer stop()
-	return e.watch(p) == nil
+	return e.watch(ctx, p) == nil
 }
 
 func TestLoserFollowsTheWinner(t *testing.T) {

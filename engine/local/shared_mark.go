@@ -17,21 +17,37 @@ import (
 // markName is the file with the mark of the newest checkpoint.
 const markName = "/mark"
 
+// homeName is the file that says how to reach the keeper.
+const homeName = "/home"
+
+// ReadHome returns the argument of the newest SaveHome on a shelf; nil if there was none.
+func ReadHome(ctx context.Context, s shelf.Shelf) ([]byte, error) {
+	return readShelved(ctx, s, homeName)
+}
+
+// SaveHome writes how to reach this keeper, for processes that do not read the journal.
+func (s *Shared) SaveHome(home []byte) error { return replaceShelved(s.files, homeName, home) }
+
 // ReadMark returns the mark of the newest checkpoint on a shelf; nil if there is none yet.
 func ReadMark(ctx context.Context, s shelf.Shelf) ([]byte, error) {
-	var short shelf.File // that a checkpoint has replaced while it was read
+	return readShelved(ctx, s, markName)
+}
+
+// readShelved returns the content of a small file; nil if there is none.
+func readShelved(ctx context.Context, s shelf.Shelf, name string) ([]byte, error) {
+	var short shelf.File // that the keeper has replaced while it was read
 	for {
 		files, err := s.Files(ctx)
-		i := slices.IndexFunc(files, func(f shelf.File) bool { return f.Name == markName })
+		i := slices.IndexFunc(files, func(f shelf.File) bool { return f.Name == name })
 		if err != nil || i < 0 {
 			return nil, err
 		}
 		if files[i] == short {
 			return nil, fmt.Errorf("file %s of the saved state is missing: put back a complete copy of the state", short.ID)
 		}
-		mark, err := s.Read(ctx, files[i].ID, 0, int(files[i].Size))
-		if err != nil || len(mark) > 0 {
-			return mark, err
+		content, err := s.Read(ctx, files[i].ID, 0, int(files[i].Size))
+		if err != nil || len(content) > 0 {
+			return content, err
 		}
 		short = files[i]
 	}
@@ -39,14 +55,18 @@ func ReadMark(ctx context.Context, s shelf.Shelf) ([]byte, error) {
 
 // saveMark writes the mark from which the journal has to be read on top of a checkpoint that is safe.
 func (e *Engine) saveMark(mark []byte) error {
-	fs := e.set.disk.Files
-	f, err := fs.Create(markName+".new", vfs.WriteCategoryUnspecified)
+	return replaceShelved(e.set.disk.Files, markName, mark)
+}
+
+// replaceShelved replaces a small file in one step.
+func replaceShelved(fs vfs.FS, name string, content []byte) error {
+	f, err := fs.Create(name+".new", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(mark)
+	_, err = f.Write(content)
 	if err = errors.Join(err, f.Sync()); err == nil {
-		err = fs.Rename(markName+".new", markName)
+		err = fs.Rename(name+".new", name)
 	}
 	return errors.Join(err, f.Sync(), f.Close())
 }

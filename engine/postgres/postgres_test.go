@@ -64,6 +64,13 @@ func TestBadDays(t *testing.T) {
 	keepertest.BadDays(t, func(*testing.T) string { return emptyURL(p.Addr()) })
 }
 
+// The server refuses the 30th connection.
+func TestSixtyWorkers(t *testing.T) {
+	p := rig.Postgres(t, "")
+	psql(t, p)(fmt.Sprintf(`CREATE ROLE shop LOGIN CONNECTION LIMIT %d; CREATE SCHEMA pawl AUTHORIZATION shop`, keepertest.MostConnections))
+	keepertest.Crowd(t, "postgres://shop@"+p.Addr()+"/postgres?schema=pawl", p.Addr())
+}
+
 func TestSchema(t *testing.T) {
 	p := rig.Postgres(t, "")
 	sql := psql(t, p)

@@ -16,6 +16,8 @@ var ErrRival = errors.New("another process has claimed the log first")
 type Keeper struct {
 	Tenure   core.Tenure   // 0: there was none yet
 	Home     []byte        // how to reach it
+	Frames   uint64        // number of its newest frame that counts
+	Seen     Seen          // as Log.Seen returns it
 	Resigned bool          // it has left
 	Lost     uint64        // number of its frames that the system below has lost
 	Damaged  bool          // one of its frames is damaged, and Config.Damaged gives it up
@@ -26,7 +28,10 @@ type Keeper struct {
 func (l *Log) Keeper() Keeper {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return Keeper{Tenure: l.w.Tenure, Home: l.home, Resigned: l.w.Resigned, Lost: l.w.Lost, Damaged: l.damage.skipped, Silent: time.Since(l.heard)}
+	return Keeper{
+		Tenure: l.w.Tenure, Home: l.home, Frames: max(l.w.Next, 1) - 1, Seen: l.newestSeen(),
+		Resigned: l.w.Resigned, Lost: l.w.Lost, Damaged: l.damage.skipped, Silent: time.Since(l.heard),
+	}
 }
 
 // Claim makes this process the keeper. Home says how to reach it. The error matches ErrRival when another

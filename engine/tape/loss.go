@@ -2,6 +2,7 @@ package tape
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
@@ -16,6 +17,24 @@ type Seen struct {
 	cycle Cycle // the newest one, as far as it counted
 }
 
+// seenJSON is the form in which one process tells another of a frame.
+type seenJSON struct {
+	Place int64     `json:"place"`
+	Head  core.Head `json:"head"`
+	Cycle Cycle     `json:"cycle"`
+}
+
+// MarshalJSON implements json.Marshaler.
+func (s Seen) MarshalJSON() ([]byte, error) { return json.Marshal(seenJSON{s.place, s.head, s.cycle}) }
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (s *Seen) UnmarshalJSON(b []byte) error {
+	var j seenJSON
+	err := json.Unmarshal(b, &j)
+	*s = Seen{j.Place, j.Head, j.Cycle}
+	return err
+}
+
 // Lag returns the number of places of the tape that the log has not read yet.
 func (l *Log) Lag(ctx context.Context) (uint64, error) {
 	_, next, err := l.tape.Ends(ctx)
@@ -28,6 +47,11 @@ func (l *Log) Lag(ctx context.Context) (uint64, error) {
 func (l *Log) Seen() Seen {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	return l.newestSeen()
+}
+
+// newestSeen is Seen. mu is held.
+func (l *Log) newestSeen() Seen {
 	s := l.seen
 	for _, c := range l.cycles {
 		if s.head.Tenure != 0 && c.Number == l.counted.Cycle() {

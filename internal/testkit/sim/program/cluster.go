@@ -18,8 +18,8 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
 )
 
-// cluster runs a program with Keepers: every component has a process of its own, and two
-// more can keep the engine. Messages, appends and methods take random times, and these
+// cluster runs a program with Keepers: every component has a process of its own, and five
+// more can keep the engine. Messages, appends, the shelf and methods take random times, and these
 // decide the order of events.
 type cluster struct {
 	w     *world
@@ -39,6 +39,9 @@ type cluster struct {
 	due    []Failure // still to come; nil until the clients begin
 }
 
+// candidates is the number of processes that can keep the engine: two more than the keeper and its standbys.
+const candidates = 5
+
 // clusterTime bounds the virtual time of a run.
 const clusterTime = 15 * time.Minute
 
@@ -55,8 +58,9 @@ func (w *world) runCluster() (err error) {
 		c.owned.Wait()
 		time.Sleep(time.Minute) // for the timers of the dead
 	}()
-	c.candidate()
-	c.candidate()
+	for range candidates {
+		c.candidate()
+	}
 	slots := len(w.p.Components) + len(w.p.Clients)
 	for slot := range slots + 1 {
 		c.component(slot)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
@@ -16,6 +17,7 @@ import (
 const (
 	Unheard  Trouble = "unheard"   // the keeper dies, and its messages of the last moments are lost
 	Machine  Trouble = "machine"   // it dies together with a component
+	Rack     Trouble = "rack"      // it dies together with its standbys
 	Hang     Trouble = "hang"      // it is cut off from everything for some seconds, and goes on
 	CutOff   Trouble = "cut off"   // it is cut off from the log only
 	Resign   Trouble = "resign"    // it closes
@@ -25,7 +27,7 @@ const (
 )
 
 var (
-	ofKeepers = []Trouble{Crash, Crash, Crash, Unheard, Unheard, Unheard, Machine, Hang, CutOff, Resign, FallBack}
+	ofKeepers = []Trouble{Crash, Crash, Crash, Unheard, Unheard, Unheard, Machine, Rack, Rack, Hang, CutOff, Resign, FallBack}
 	ofOthers  = []Trouble{Death, Suspicion, Cancel, Force, Pause, Purge, Edit}
 )
 
@@ -145,6 +147,9 @@ func (c *cluster) failKeeper(t Trouble, k *process) {
 	case Machine:
 		k.kill()
 		c.failComponent(Death)
+	case Rack:
+		k.kill()
+		c.killStandbys()
 	case FallBack:
 		k.kill()
 		c.shelf.FallBack(1 + c.draw(3))
@@ -152,6 +157,21 @@ func (c *cluster) failKeeper(t Trouble, k *process) {
 		k.kill()
 	}
 	c.candidate()
+}
+
+// killStandbys kills the candidates that read the log. Their replacements start late, so that others take over.
+func (c *cluster) killStandbys() {
+	killed := 0
+	for key := range c.processes.Range {
+		if p := key.(*process); p.role != keeper.No && p.reading.Load() > 0 && !p.dead.Load() {
+			p.kill()
+			killed++
+		}
+	}
+	c.sleep(3 * time.Second)
+	for range killed {
+		c.candidate()
+	}
 }
 
 // failComponent kills a component, after it was cut off for a while if it is suspected.

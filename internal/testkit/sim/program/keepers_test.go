@@ -10,7 +10,10 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/sim/program"
 )
 
-var clusters = flag.Int("clusters", 32, "how many programs TestKeepers runs")
+var (
+	clusters  = flag.Int("clusters", 32, "how many programs TestKeepers runs")
+	slowShelf = flag.Bool("slowshelf", false, "the shelf of TestKeepers takes time; a run hangs if a goroutine waits for a mutex that is held meanwhile")
+)
 
 // TestKeepers runs random programs on several processes whose keepers fail. Every eighth has workflows and a bank:
 //
@@ -29,11 +32,12 @@ func TestKeepers(t *testing.T) {
 		if s%8 == 5 || *workflows {
 			p = program.WithEvents(program.RandomWorkflowKeepers(s))
 		}
+		p.SlowShelf = *slowShelf
 		r := program.Record(t, p)
 		if c.add(r); r.Err == nil {
 			continue
 		}
-		t.Errorf("seed %d fails: %v\n%s\nAgain: go test ./internal/testkit/sim/program -run TestKeepers -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"))
+		t.Errorf("seed %d fails: %v\n%s\nAgain: go test ./internal/testkit/sim/program -run TestKeepers -slowshelf=%t -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"), *slowShelf)
 		if *seed != 0 {
 			for i := range r.Trace {
 				fmt.Fprintln(t.Output(), &r.Trace[i])

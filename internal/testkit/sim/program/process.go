@@ -2,7 +2,6 @@ package program
 
 import (
 	"context"
-	"errors"
 	"net/url"
 	"sync"
 	"sync/atomic"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
-	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/engine/tape"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
 	"github.com/pawl-go/pawl/engine/trace"
@@ -26,6 +24,10 @@ type process struct {
 	end  context.CancelFunc
 	dead atomic.Bool
 
+	role    keeper.Role
+	reading atomic.Int32 // its open tapes
+	opened  atomic.Bool  // its engine, since it last took the shelf
+
 	mu    sync.Mutex
 	tapes []*memtape.Tape
 	cut   bool // from the log
@@ -33,11 +35,11 @@ type process struct {
 
 // start starts a process, and calls opened when it has found the keeper.
 func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) error) {
-	p := &process{c: c, host: c.net.Host()}
+	p := &process{c: c, host: c.net.Host(), role: role}
 	p.life, p.end = context.WithCancel(c.life)
 	c.processes.Store(p, nil)
 	context.AfterFunc(c.life, p.kill)
-	cfg := keeper.Config{Role: role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
+	cfg := keeper.Config{Role: role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}, "cache": {"4KiB"}}}
 	if c.w.p.Bank { // the check reads all outcomes
 		cfg.Engine.Set("retain", mostTime.String())
 	}
@@ -80,13 +82,14 @@ func (p *process) Tape(context.Context) (tape.Tape, error) {
 	t := p.c.tape.Open()
 	t.Cut(p.cut)
 	p.tapes = append(p.tapes, t)
-	return &slowTape{Tape: t, c: p.c, closed: make(chan struct{})}, nil
+	p.reading.Add(1)
+	return &slowTape{Tape: t, p: p, closed: make(chan struct{})}, nil
 }
 
 // slowTape takes time before a frame is stored, and before it is acknowledged.
 type slowTape struct {
 	tape.Tape
-	c      *cluster
+	p      *process
 	closed chan struct{}
 	handed chan struct{} // closed when the newest frame is with the tape below
 }
@@ -108,32 +111,15 @@ func (t *slowTape) Append(frame []byte, done func(int64, error)) {
 
 func (t *slowTape) wait() {
 	select {
-	case <-time.After(t.c.latency()):
+	case <-time.After(t.p.c.latency()):
 	case <-t.closed:
 	}
 }
 
 func (t *slowTape) Close() error {
+	t.p.reading.Add(-1)
 	close(t.closed)
 	return t.Tape.Close()
-}
-
-// Shelf implements keeper.System.
-func (p *process) Shelf(context.Context) (shelf.Shelf, error) {
-	return mortalShelf{p.c.shelf.Open(), p}, nil
-}
-
-// mortalShelf takes no writes of a dead process.
-type mortalShelf struct {
-	shelf.Shelf
-	p *process
-}
-
-func (s mortalShelf) Write(ctx context.Context, changes []shelf.Change) error {
-	if s.p.dead.Load() {
-		return errors.Join(errDied, shelf.ErrTaken)
-	}
-	return s.Shelf.Write(ctx, changes)
 }
 
 // Seen implements trace.Recorder. An engine calls it when it opens, and so takes the trace
@@ -159,6 +145,7 @@ func (p *process) Record(events ...trace.Event) {
 	c.w.trace.Record(events...)
 	if events[0].Kind == trace.Open {
 		c.w.res.Lives++
+		p.opened.Store(true)
 	}
 	if e := &events[0]; c.due != nil && e.Kind != trace.Commit && e.Kind != trace.Release && e.Actor != probed.Traced() {
 		c.step()

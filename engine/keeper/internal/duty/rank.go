@@ -1,0 +1,45 @@
+package duty
+
+import "cmp"
+
+const (
+	// Standbys is the number of processes that follow the log beside the keeper.
+	Standbys = 2
+	// Heirs is the number of candidates whose addresses all processes know.
+	Heirs = 8
+	// reserves is the number of ranks whose visits need no turn, and last until a keeper works.
+	reserves = 2 * Standbys
+	// unranked is the rank of a process that no keeper has ranked yet.
+	unranked = 1 << 30
+)
+
+// Fitness says how well a process can succeed the keeper. Lower is better.
+type Fitness int
+
+// The degrees of fitness.
+const (
+	Preferred Fitness = iota // keeper=prefer
+	Able                     // keeper=yes
+	PortTaken                // it may keep, and cannot listen yet
+	Unable                   // keeper=no, or an older format; as a standby it finds the next keeper and notices losses
+	Guest                    // a command, which is never a standby
+)
+
+// Applicant is a process that asks the keeper for a rank.
+type Applicant struct {
+	Fitness Fitness `json:"fitness"`
+	Since   int64   `json:"since"` // when it first applied, in Unix ns; so each keeper finds the same order
+}
+
+// Compare orders applicants by rank.
+func (a Applicant) Compare(b Applicant) int {
+	return cmp.Or(cmp.Compare(a.Fitness, b.Fitness), cmp.Compare(a.Since, b.Since))
+}
+
+// Rank returns the rank of an applicant behind so many others.
+func (a Applicant) Rank(ahead int) int {
+	if a.Fitness == Guest {
+		return max(ahead, reserves)
+	}
+	return ahead
+}

@@ -1,0 +1,185 @@
+package keeper
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+)
+
+func TestOnlyThreeOfSixtyUseTheServers(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.start(60, Config{})
+		opened, written, read := c.opened.Load(), c.written.Load(), c.read.Load()
+		time.Sleep(3 * time.Second)
+		opened, written, read = c.opened.Load()-opened, c.written.Load()-written, c.read.Load()-read
+		if c.open.Load() != 2*3 || opened > 0 || (read+written/2)/written != 2 {
+			t.Errorf("%d tapes and shelves are open, and %d were opened; %d bytes were written, and %d read", c.open.Load(), opened, written, read)
+		}
+		roles := map[engine.KeeperRole]int{}
+		for _, w := range c.workers {
+			roles[w.Keepers(t.Context())[0].Role]++
+		}
+		if roles[engine.RoleKeeper] != 1 || roles[engine.RoleCandidate] != 59 {
+			t.Errorf("the roles are %v", roles)
+		}
+	})
+}
+
+// A take-over opens a tape and a shelf for each process that is replaced, and for no other.
+func TestWorkersFindTheNextKeeper(t *testing.T) {
+	const ms = time.Millisecond
+	for name, day := range map[string]struct {
+		how     func(*worker)
+		victims int // the keeper, and then the standbys
+		within  time.Duration
+	}{
+		"keeper leaves":     {func(w *worker) { w.Close() }, 1, 170 * ms},
+		"keeper killed":     {(*worker).kill, 1, 1170 * ms},
+		"keeper hangs":      {(*worker).hang, 1, 1170 * ms},
+		"keeper cut off":    {(*worker).cutOff, 1, 1170 * ms},
+		"all three killed":  {(*worker).kill, 3, 2300 * ms},
+		"all three hang":    {(*worker).hang, 3, 2300 * ms},
+		"all three cut off": {(*worker).cutOff, 3, 2300 * ms},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inCrowd(t, func(t *testing.T, c *crowd) {
+				c.start(1, Config{})
+				c.start(3, Config{Role: No})
+				c.start(9, Config{})
+				before := c.opened.Load()
+				c.fail(c.readers()[:day.victims], day.how)
+				_, took := c.awaitKeeper()
+				time.Sleep(2 * time.Second)
+				opened := int(c.opened.Load() - before)
+				if took > day.within || len(c.readers()) != 3 || opened > 2*day.victims {
+					t.Errorf("a keeper after %v, with %d readers; %d tapes and shelves were opened", took, len(c.readers()), opened)
+				}
+			})
+		})
+	}
+}
+
+func TestPreferredNewcomerTakesOver(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.start(1, Config{})
+		c.start(4, Config{})
+		c.start(1, Config{Role: Prefer})
+		c.fail(c.workers[:1], (*worker).kill)
+		if k, _ := c.awaitKeeper(); k.cfg.Role != Prefer {
+			t.Error("another process has taken over")
+		}
+	})
+}
+
+func TestWorkersWaitForTheOnlyCandidate(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.start(1, Config{})
+		c.start(10, Config{Role: No})
+		c.fail(c.workers[:1], (*worker).kill)
+		time.Sleep(12 * time.Second)
+		c.start(1, Config{})
+		if c.awaitKeeper(); len(c.readers()) != 3 {
+			t.Errorf("%d processes read the log", len(c.readers()))
+		}
+	})
+}
+
+// loseEnd starts five processes. The three that read the log die, and it loses its last second.
+func (c *crowd) loseEnd() {
+	c.start(1, Config{})
+	c.start(4, Config{})
+	time.Sleep(2 * time.Second)
+	c.fail(c.readers(), (*worker).kill)
+	c.log.Lose(4)
+}
+
+func TestWorkerNoticesALoss(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.loseEnd()
+		time.Sleep(10 * time.Second)
+		for _, w := range c.workers {
+			if _, _, err := w.Dial(t.Context()); err == nil || !strings.Contains(err.Error(), "lost=accept") {
+				t.Errorf("the engine has not stopped: %v", err)
+			}
+		}
+		c.start(1, Config{AcceptLoss: true})
+		if k, _ := c.awaitKeeper(); len(k.Keepers(t.Context())[0].Losses) != 1 {
+			t.Errorf("the keeper reports %+v", k.Keepers(t.Context()))
+		}
+	})
+}
+
+func TestWorkerReportsALossBehindAnUnknowingKeeper(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.loseEnd()
+		witnesses := slices.Clone(c.workers)
+		for _, w := range witnesses {
+			w.cutOff()
+		}
+		c.start(3, Config{Role: Prefer})
+		time.Sleep(5 * time.Second)
+		for _, w := range witnesses {
+			w.cut.Store(false)
+			w.wire.Load().Cut(false)
+		}
+		time.Sleep(2 * time.Second)
+		for _, w := range witnesses {
+			if k := w.Keepers(t.Context()); len(k[0].Losses) != 1 || len(c.readers()) != 3 {
+				t.Errorf("a witness reports %+v, and %d processes read the log", k, len(c.readers()))
+			}
+		}
+	})
+}
+
+func TestBulletinsNeedTheToken(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.start(1, Config{})
+		h, _ := shelvedHome(t.Context(), c.memory)
+		h.Token = "another"
+		err := subscribe(t.Context(), c.net.Host(), h, func() application { return application{} }, func(bulletin) { t.Fatal("a bulletin has come") })
+		if !errors.Is(err, handshake.ErrSecret) {
+			t.Error(err)
+		}
+	})
+}
+
+// The processes of one machine may share a URL with a fixed port.
+func TestCandidatesShareAPort(t *testing.T) {
+	addrs, err := ports.Addresses(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &crowd{memory: newMemory()}
+	var last *Engine
+	for _, role := range []Role{Yes, Yes, No} { // the third opens only if the second has taken over
+		e, err := Open(t.Context(), &worker{c: c}, Config{Listen: addrs[0], Role: role}, quiet)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer e.Close()
+		if last != nil {
+			last.Close()
+		}
+		last = e
+	}
+}
+
+func FuzzBulletin(f *testing.F) {
+	whole, _ := json.Marshal(bulletin{Home: &home{Addr: "there"}, Heirs: []home{{}}, Rank: new(3)})
+	f.Add(whole)
+	f.Add([]byte(`{}`))
+	f.Fuzz(func(_ *testing.T, line []byte) {
+		if b, err := decodeBulletin(line, bulletin{}); err == nil {
+			s := newEngine(nil, Config{}, quiet).scout
+			s.hear(b)
+			_ = s.heirs[:s.duty.Plan(time.Now(), s.linkState()).Ask]
+		}
+	})
+}
