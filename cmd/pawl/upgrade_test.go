@@ -178,8 +178,12 @@ func TestUpgradeOnPostgres(t *testing.T) {
 
 func upgradeOnPostgres(t *testing.T, commit string) {
 	url := rig.Postgres(t, "").URL() + "?"
-	older := rig.Start(t, commit, nil, rig.Released(t, commit), append([]string{"serve", "--app", "orders", "--engine", url, "--listen", "127.0.0.1:0"}, goldenFlags...)...)
-	older.Line("/ui/ tcp=")
+	startOlder := func() *rig.Process {
+		older := rig.Start(t, commit, nil, rig.Released(t, commit), append([]string{"serve", "--app", "orders", "--engine", url, "--listen", "127.0.0.1:0"}, goldenFlags...)...)
+		older.Line("/ui/ tcp=")
+		return older
+	}
+	older := startOlder()
 	newer := goldenKeeper(t, url)
 	bequeath(t, url+"keeper=no", "before")
 	load := startTakers(t, url+"keeper=no")
@@ -187,9 +191,15 @@ func upgradeOnPostgres(t *testing.T, commit string) {
 	older.Apply(system.Terminate)
 	older.Wait()
 	load.after("the keeper is upgraded")
+	startOlder() // it joins the newer keeper, and follows to the next one
+	next := goldenKeeper(t, url)
+	newer.Apply(system.Terminate)
+	newer.Wait()
+	load.after("a newer keeper follows a newer one")
+	comesToPrint(t, "candidate", "ps", "--app", "orders", "--engine", url)
 	load.end()
 	inherit(t, url+"keeper=no", "before")
-	newer.Kill()
+	next.Kill()
 }
 
 // Two workers that call each other get SIGTERM at the same moment. One of them is the keeper. Their drains

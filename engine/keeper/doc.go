@@ -23,7 +23,10 @@
 //	           |                       |
 //	           | the keeper moves      | package local on the log and the shelf
 //	           v                       v
-//	component: package remote ==> door: its server  home.go    how the keeper is reached
+//	component: package remote ==> door: its server  door.go    how the keeper is reached
+//
+// Only the keeper and two standbys watch all the time. The scout of each process (scout.go, steer.go) gets bulletins from
+// the keeper (bulletin.go, publish.go), and lets run open the log by the rules of package duty.
 //
 // A component resumes its session at the next keeper, as after a restart of pawl serve: its methods run on.
 package keeper

@@ -19,6 +19,7 @@
 //	links.go                new connections, and hosts that fall silent
 //	schema.go, schema1.sql  the tables, and their versions
 //	tape.go, listen.go      the journal: a row for each frame
+//	turn.go                 the order in which processes without a keeper open the log
 //	shelf.go                the files of the store, and the view of the state
 //	examine.go              the checks of pawl doctor
 package postgres

@@ -16,7 +16,7 @@ const (
 	pollEvery = 100 * time.Millisecond
 )
 
-// inUse is the key of the advisory lock that all processes of the schema $1 share. The lock outlasts the schema.
+// inUse is the key of the advisory lock that the readers of the log in schema $1 share. The lock outlasts the schema.
 const inUse = `hashtext('pawl in use'), hashtext($1)`
 
 // listener is the connection of a process that receives the notifications and holds the lock inUse.

@@ -60,6 +60,7 @@ func (f fault) forge(p *process, k *Keeper) {
 // story starts some processes, and lets four keepers fail.
 func story(seed uint64, f fault) error {
 	m := &model{fault: f, random: rand.New(rand.NewPCG(seed, 0)), now: time.Unix(1e9, 0), owners: map[core.Tenure]*process{}, ends: map[core.Tenure]uint64{}}
+	m.log.Lease = lease
 	m.start(Able)
 	unable := m.random.IntN(11) // tenths
 	for range 2 + m.random.IntN(14) {
