@@ -3,7 +3,8 @@ package program
 import (
 	"context"
 	"errors"
-	"strings"
+	"path"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,13 +16,13 @@ func (p *process) Shelf(context.Context) (shelf.Shelf, error) {
 	return &mortalShelf{Shelf: p.c.shelf.Open(), p: p}, nil
 }
 
-// mortalShelf takes no writes of a dead process. With Program.SlowShelf its writes and its reads of the store's tables
-// take time. Virtual time stops while a goroutine waits for a mutex, and the other reads and the opening of the store
-// hold one, so these take none.
+// mortalShelf takes no writes of a dead process. With Program.SlowShelf the reads and writes of the store's tables
+// take time. Virtual time stops while a goroutine waits for a mutex, and one is held for other files and while the
+// store opens or closes its own log, so those take none.
 type mortalShelf struct {
 	shelf.Shelf
-	p      *process
-	tables sync.Map // its keys are the ids of the store's tables
+	p     *process
+	kinds sync.Map // the extensions of the files, by id
 }
 
 func (s *mortalShelf) wait() {
@@ -30,34 +31,45 @@ func (s *mortalShelf) wait() {
 	}
 }
 
-func (s *mortalShelf) noteTable(name, id string) {
-	if strings.HasSuffix(name, ".sst") {
-		s.tables.Store(id, nil)
+func (s *mortalShelf) note(name, id string) {
+	if name != "" && id != "" {
+		s.kinds.Store(id, path.Ext(name))
 	}
+}
+
+func (s *mortalShelf) is(id, extension string) bool {
+	kind, _ := s.kinds.Load(id)
+	return kind == extension
 }
 
 func (s *mortalShelf) Take(ctx context.Context, tenure uint64) ([]shelf.File, error) {
 	s.p.opened.Store(false)
 	files, err := s.Shelf.Take(ctx, tenure)
 	for _, f := range files {
-		s.noteTable(f.Name, f.ID)
+		s.note(f.Name, f.ID)
 	}
 	return files, err
 }
 
 func (s *mortalShelf) Read(ctx context.Context, id string, off int64, n int) ([]byte, error) {
-	if _, isTable := s.tables.Load(id); isTable {
+	if s.is(id, ".sst") {
 		s.wait()
 	}
 	return s.Shelf.Read(ctx, id, off, n)
 }
 
 func (s *mortalShelf) Write(ctx context.Context, changes []shelf.Change) error {
-	if s.wait(); s.p.dead.Load() {
-		return errors.Join(errDied, shelf.ErrTaken)
-	}
 	for _, c := range changes {
-		s.noteTable(c.Name, c.ID)
+		s.note(c.Name, c.ID)
+	}
+	extends := func(extension string) bool {
+		return slices.ContainsFunc(changes, func(c shelf.Change) bool { return c.Data != nil && s.is(c.ID, extension) })
+	}
+	if extends(".sst") && !extends(".log") {
+		s.wait()
+	}
+	if s.p.dead.Load() {
+		return errors.Join(errDied, shelf.ErrTaken)
 	}
 	return s.Shelf.Write(ctx, changes)
 }

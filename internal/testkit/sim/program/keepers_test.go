@@ -12,7 +12,7 @@ import (
 
 var (
 	clusters  = flag.Int("clusters", 32, "how many programs TestKeepers runs")
-	slowShelf = flag.Bool("slowshelf", false, "the shelf of TestKeepers takes time; a run hangs if a goroutine waits for a mutex that is held meanwhile")
+	slowShelf = flag.Bool("slowshelf", false, "the shelf of TestKeepers takes time, behind a tiny cache; a run hangs if a goroutine waits for a mutex that is held meanwhile")
 )
 
 // TestKeepers runs random programs on several processes whose keepers fail. Every eighth has workflows and a bank:

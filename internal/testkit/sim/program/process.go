@@ -39,7 +39,10 @@ func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) e
 	p.life, p.end = context.WithCancel(c.life)
 	c.processes.Store(p, nil)
 	context.AfterFunc(c.life, p.kill)
-	cfg := keeper.Config{Role: role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}, "cache": {"4KiB"}}}
+	cfg := keeper.Config{Role: role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
+	if c.w.p.SlowShelf {
+		cfg.Engine.Set("cache", "4KiB")
+	}
 	if c.w.p.Bank { // the check reads all outcomes
 		cfg.Engine.Set("retain", mostTime.String())
 	}

@@ -78,7 +78,7 @@ type Program struct {
 	Clients    [][]Request
 	Failures   []Failure // by step
 	Keepers    bool      // it runs on several processes: see RandomKeepers
-	SlowShelf  bool      // with Keepers: the shelf takes time
+	SlowShelf  bool      // with Keepers: the shelf takes time, and the cache is tiny
 	LastCrash  bool      // the process dies once more when all has drained
 
 	Bank    bool     // the scripts use all features: see RandomBooks
