@@ -43,6 +43,11 @@ func inCrowd(t *testing.T, f func(*testing.T, *crowd)) {
 
 // start starts n processes at once, and lets them find their ranks.
 func (c *crowd) start(n int, cfg Config) {
+	c.join(n, cfg)
+	time.Sleep(time.Second)
+}
+
+func (c *crowd) join(n int, cfg Config) {
 	var opening sync.WaitGroup
 	for range n {
 		w, cfg := &worker{c: c, host: c.net.Host()}, cfg
@@ -60,7 +65,6 @@ func (c *crowd) start(n int, cfg Config) {
 		})
 	}
 	opening.Wait()
-	time.Sleep(time.Second)
 }
 
 // readers returns the processes that have the log open.

@@ -18,8 +18,8 @@ const (
 // link is a subscription to the bulletins of one process. scout.mu guards it.
 type link struct {
 	stop   context.CancelFunc
-	failed bool // since the last bulletin
-	reads  bool // that process reads the log
+	failed bool      // since the last bulletin
+	read   time.Time // when that process said that it reads the log; zero: it does not
 }
 
 // steer makes plans and carries them out, until the process closes.
@@ -71,7 +71,7 @@ func (s *scout) linkState() duty.Links {
 		case l == nil:
 		case l.failed:
 			state.Failed++
-		case l.reads && h.Token != token:
+		case time.Since(l.read) < 3*bulletinEvery && h.Token != token:
 			state.Reader = true
 		}
 	}
@@ -103,7 +103,9 @@ func (s *scout) listen(ctx context.Context, h home, l *link) {
 		// The component reports a keeper that it cannot reach.
 		_ = subscribe(ctx, s.e.cfg.Network, h, func() application { return s.apply(h) }, func(b bulletin) {
 			s.update(func() {
-				l.failed, l.reads = false, b.Reads
+				if l.failed, l.read = false, (time.Time{}); b.Reads {
+					l.read = time.Now()
+				}
 				s.hear(b)
 			})
 		})

@@ -44,7 +44,7 @@ func TestWorkersFindTheNextKeeper(t *testing.T) {
 		"keeper killed":     {(*worker).kill, 1, 1170 * ms},
 		"keeper hangs":      {(*worker).hang, 1, 1170 * ms},
 		"keeper cut off":    {(*worker).cutOff, 1, 1170 * ms},
-		"all three killed":  {(*worker).kill, 3, 2300 * ms},
+		"all three killed":  {(*worker).kill, 3, 1600 * ms},
 		"all three hang":    {(*worker).hang, 3, 2300 * ms},
 		"all three cut off": {(*worker).cutOff, 3, 2300 * ms},
 	} {
@@ -66,6 +66,18 @@ func TestWorkersFindTheNextKeeper(t *testing.T) {
 	}
 }
 
+// The newcomer claims at once, and no standby can tell the workers.
+func TestKeeperLeavesWithoutStandbys(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.start(1, Config{})
+		c.start(5, Config{})
+		c.fail(c.readers()[1:], (*worker).kill)
+		c.fail(c.workers[:1], func(w *worker) { w.Close() })
+		c.join(1, Config{})
+		c.awaitKeeper()
+	})
+}
+
 func TestPreferredNewcomerTakesOver(t *testing.T) {
 	inCrowd(t, func(t *testing.T, c *crowd) {
 		c.start(1, Config{})
@@ -84,8 +96,9 @@ func TestWorkersWaitForTheOnlyCandidate(t *testing.T) {
 		c.start(10, Config{Role: No})
 		c.fail(c.workers[:1], (*worker).kill)
 		time.Sleep(12 * time.Second)
-		c.start(1, Config{})
-		if c.awaitKeeper(); len(c.readers()) != 3 {
+		c.join(1, Config{})
+		c.awaitKeeper()
+		if time.Sleep(2 * time.Second); len(c.readers()) != 3 {
 			t.Errorf("%d processes read the log", len(c.readers()))
 		}
 	})

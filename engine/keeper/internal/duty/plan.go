@@ -38,14 +38,21 @@ func (s *State) Plan(now time.Time, l Links) Plan {
 	if !s.visits {
 		s.answered = now
 	}
+	if !l.Broken {
+		s.linked = now
+	}
 	if s.rank < Standbys || s.keeper.Newest.Tenure != 0 && !s.keeper.Bulletins {
 		s.visits = true // so that a standby which is dismissed leaves only a working keeper
 		return Plan{Read: true}
 	}
 	overdue := now.Sub(s.heard) - s.keeper.Lease
 	informed := s.told.Tenure != 0 && s.told.Tenure == s.keeper.Newest.Tenure && overdue < 0
+	patience := s.step() + lookAfter
+	if l.Broken { // the keeper may have resigned, and then a process that starts claims at once
+		overdue, patience = max(overdue, min(now.Sub(s.heard), now.Sub(s.linked))), s.step()+lookAfter/2
+	}
 	switch {
-	case informed && !s.doubts && (!s.reads() || s.rankedBy == s.told.Tenure):
+	case informed && !l.Broken && !s.doubts && (!s.reads() || s.rankedBy == s.told.Tenure):
 		s.visits, s.nextVisit = false, time.Time{}
 	case !s.visits:
 		s.visits = !s.reads() && !now.Before(s.nextVisit) && s.due(now, overdue, l)
@@ -55,7 +62,7 @@ func (s *State) Plan(now time.Time, l Links) Plan {
 	p := Plan{Read: s.visits, Turn: s.visits && s.rank >= reserves}
 	if !s.reads() && (!informed || l.Broken) {
 		p.Ask = min(Standbys+l.Failed+int(max(overdue, 0)/s.step()), l.Heirs)
-		p.Look = !l.Reader && (l.Failed == l.Heirs || overdue > s.step()+lookAfter)
+		p.Look = !l.Reader && (l.Failed == l.Heirs || overdue > patience)
 	}
 	if soonest := now.Add(s.share(lookSpread)); !p.Look && soonest.After(s.nextLook) {
 		s.nextLook = soonest

@@ -34,6 +34,7 @@ type State struct {
 	told     Frame     // the newest one of a bulletin
 	toldAt   time.Time // when told changed
 	heard    time.Time // when bulletins last showed that the keeper works
+	linked   time.Time // when the link to the keeper was last not broken
 	witness  Frame     // the newest one that the log must have
 	doubts   bool      // the keeper's claim does not include witness
 	rank     int
