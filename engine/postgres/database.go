@@ -134,7 +134,7 @@ func advised(err error) error {
 	case codeDiskFull:
 		return fmt.Errorf("%w; free space on the disk of PostgreSQL", err)
 	case codeConnections:
-		return fmt.Errorf("%w; raise max_connections or the limit of the role: a keeper uses up to 5 connections, and each of two standbys 4", err)
+		return fmt.Errorf("%w; raise max_connections or the limit of the role: a keeper uses up to 8 connections, and each of two standbys 4", err)
 	case codePassword:
 		return fmt.Errorf("%w; a password file (passfile, PGPASSFILE) is read again for each connection, a password in the URL or in PGPASSWORD needs a restart", err)
 	case codeTableExists:

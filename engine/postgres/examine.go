@@ -114,7 +114,7 @@ func connections(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
 	err := conn.QueryRow(ctx, `SELECT sum(numbackends), current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
 		FROM pg_stat_database`).Scan(&used, &most)
 	if most-used < 8 {
-		return engine.Found("connections", engine.Warning, "%d of %d are in use, and the next keeper needs up to 8 more: raise max_connections", used, most), err
+		return engine.Found("connections", engine.Warning, "%d of %d are in use, and the next keeper needs up to 8: raise max_connections", used, most), err
 	}
 	return engine.Found("connections", engine.Fine, "%d of %d are in use", used, most), err
 }

@@ -33,7 +33,7 @@ func Crowd(t *testing.T, engineURL string, servers ...string) {
 	if _, err := os.Stat(socketTable); err != nil {
 		t.Skip("only Linux lists the connections")
 	}
-	c.url = engineURL + "&lease=2s" // 60 workers in one process may delay the keeper
+	c.url = engineURL + "&lease=3s" // 60 workers in one process may delay the keeper
 	engine.Register(c.scheme, c.open)
 	c.during("the start", func() {
 		var starting sync.WaitGroup

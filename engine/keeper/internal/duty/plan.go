@@ -87,9 +87,9 @@ func (s *State) due(now time.Time, overdue time.Duration, l Links) bool {
 	if s.keeper.Newest.Tenure == 0 { // the process starts, and the shelf may name a keeper that answers
 		return !s.firstLook.IsZero() && (l.Broken || now.Sub(s.firstLook) > returnTime)
 	}
-	delay := time.Duration(min(s.rank, Heirs)-Standbys+1) * s.step()
-	if s.rank >= Heirs {
-		delay += s.share(2 * Heirs * s.step())
+	delay := time.Duration(s.rank-Standbys+1) * s.step()
+	if s.rank == unranked {
+		delay = Heirs*s.step() + s.share(Heirs*s.step())
 	}
 	if s.doubts {
 		return now.Sub(s.moved) >= delay
