@@ -23,7 +23,11 @@ var (
 // trace of the first that fails.
 func TestKeepers(t *testing.T) {
 	c := &tally{began: time.Now()} //nolint:forbidigo // see tally.String
-	for i := range uint64(*clusters) {
+	n := uint64(*clusters)
+	if testing.Short() {
+		n /= 2
+	}
+	for i := range n {
 		s := *from + i
 		if *seed != 0 {
 			s = *seed
