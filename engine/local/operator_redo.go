@@ -56,7 +56,7 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string) (*flo
 	case run.Ended && run.Request.Delegation != nil:
 		return nil, fmt.Errorf("its parent has got its error: redo the parent %v, which takes the same name of a step", run.Request.Delegation.For)
 	}
-	x, err := flow.PlanRedo(run, from, o.e.origin, o.e.copyOf)
+	x, err := flow.PlanRedo(run, from, o.e.origin, o.e.set.Now(), o.e.copyOf)
 	if err == nil {
 		text, _ := json.Marshal(x.Plan) // it has only strings
 		x.Plan.Digest = engine.Derive("redo", string(text)).String()

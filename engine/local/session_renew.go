@@ -74,13 +74,14 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 	})
 }
 
-// openUndos returns the invocations that still have to take back the effects of a last row, which may be nil. mu is not held.
+// openUndos returns the invocations that still have to take back the effects of a last row, which may be nil. For a run it also returns
+// the ended undos that are workflows, whose ids the next undos must avoid. mu is not held.
 func (e *Engine) openUndos(ended *flow.Pending) (open []engine.ID, _ error) {
 	if ended == nil {
 		return nil, nil
 	}
 	for _, u := range ended.Undos() {
-		found := false
+		found := ended.Request.IsRun() && u.Method == engine.WorkflowMethod
 		for _, id := range flow.UndoInvocations(u, e.origin) {
 			if err := (sweeper{operator{e: e}}).look(id, func(p *flow.Pending) { found = found || p.Request.Undo != nil }); err != nil {
 				return nil, err

@@ -117,5 +117,12 @@ func (r *Run) openUndos() (ids []engine.ID) {
 			ids = append(ids, q.ID())
 		}
 	}
+	for _, s := range r.replay.Loose() { // a redo has kept these steps, and the code has not come to them again
+		id := s.FirstID(0, r.attempt.req) // only questions depend on the origin
+		if m := r.attempt.e.history.find(id); m != nil {
+			id = m.ID
+		}
+		ids = append(ids, id)
+	}
 	return ids
 }

@@ -161,7 +161,7 @@ func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*eng
 	attempt.e.d.Undos = true
 	attempt.c.mu.Unlock()
 	return &engine.Request{
-		Frame: engine.Frame{ID: UndoID(of), Actor: call.To},
+		Frame: engine.Frame{ID: UndoID(of), Actor: attempt.run.undoTarget(&call)},
 		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels, Undo: &engine.Undo{Of: of},
 	}, nil
 }

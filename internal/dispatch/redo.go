@@ -55,6 +55,22 @@ func (r *Run) awaitUndo(ctx context.Context, id engine.ID) error {
 	return r.sleepOnDisk(fmt.Sprintf("the run waits for the undo %v, which is %s", id, in.Status))
 }
 
+// undoTarget returns the actor for an undo. If the undo is a workflow whose id an undo from before a redo or a renewal has used, the id gets the
+// next number. Undos that share an id get the same number, so still only one of them runs. The run may be nil.
+func (r *Run) undoTarget(undo *Call) engine.Actor {
+	to := undo.To
+	if r == nil || undo.Method != engine.WorkflowMethod {
+		return to
+	}
+	for n := 2; r.replay.HasAwaitedUndo(r.c.session.Origin().RunID(to)); n++ {
+		to.ID = undo.To.ID + "@" + strconv.Itoa(n)
+	}
+	if engine.CheckNames(to, undo.Method) != nil { // the id has no room for a number, so the undo is reported
+		return undo.To
+	}
+	return to
+}
+
 // sleepOnDisk suspends a run whose code has not begun. Operators see why as the name of a sleep.
 func (r *Run) sleepOnDisk(why string) error {
 	r.c.mu.Lock()

@@ -20,8 +20,10 @@ type Run struct {
 	clock   int64    // in Unix milliseconds
 	flags   runFlags
 	accepts Acceptance
-	undos   []engine.ID // see AwaitedUndos
 	patches map[string]*patch
+
+	undos    []engine.ID        // see AwaitedUndos
+	allUndos map[engine.ID]bool // see HasAwaitedUndo
 
 	page          []byte // the entries that are on no page yet
 	pages         int
@@ -81,6 +83,7 @@ type loader struct {
 	reader
 	events   []*event // by their numbers
 	appended []*event // that were not inserted
+	redoneAt int64    // the time of the latest redo so far, or 0
 	// settledSteps counts the steps up to the last appended event. A replay has added the others, and has not come to its frontier.
 	settledSteps int
 }
@@ -89,12 +92,14 @@ func (l *loader) readEntry() {
 	switch l.number() {
 	case tagBegins:
 		s := l.newStep(Kind(l.below(len(kinds))), l.text(), l.input())
-		s.begin = &event{step: s}
+		s.begin = &event{step: s, time: l.redoneAt}
 		l.add(s.begin)
 	case tagAwaitsUndo:
 		l.readAwaitedUndo()
 	case tagStartsRun:
 		l.step().run = l.id()
+	case tagRedoneAt:
+		l.redoneAt = int64(l.number())
 	case tagRedoes:
 		l.readRedo()
 	case tagBeginsAgain:

@@ -5,7 +5,8 @@ import "time"
 // Recorded is a step as the trail has it.
 type Recorded struct {
 	*Step
-	// Began is the run's clock at the beginning of the step. It is zero before the first end, unless the trail has the start.
+	// Began is the run's clock at the beginning of the step, or the time of the redo before the step if that is later.
+	// It is zero before the first end, unless the trail has the start.
 	Began time.Time
 	// End is the step's last end, or nil, and Ended is the run's clock then.
 	End   *End
@@ -24,6 +25,9 @@ func (r *Run) Steps() []Recorded {
 		switch {
 		case e.end == nil:
 			list = append(list, Recorded{Step: e.step, Began: clock})
+			if redo := time.UnixMilli(e.time); e.time != 0 && redo.After(clock) {
+				list[len(list)-1].Began = redo
+			}
 			index[e.step.number] = len(list)
 		case !e.done && index[e.step.number] > 0:
 			clock = time.UnixMilli(e.time)

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -16,6 +17,7 @@ const (
 	tagBeginsAgain             // step, digest, excerpt: a loose step has a new beginning
 	tagAwaitsUndo              // id: see Run.AwaitedUndos; zero empties the list
 	tagStartsRun               // step, id: see Run.StartsRun
+	tagRedoneAt                // time: see Run.RedoneAt
 )
 
 // The marks of a redo.
@@ -46,6 +48,9 @@ func (r *Run) Redo(from *Step, keeps func(*Step) bool) {
 	}
 }
 
+// RedoneAt records the time of a redo for Recorded.Began. The clock of the code stays, since the inputs of loose steps may depend on it.
+func (r *Run) RedoneAt(t time.Time) { r.write(tagRedoneAt, uint64(t.UnixMilli())) }
+
 // Release lets the successor of a loose step be a new step.
 func (r *Run) Release(s *Step) { r.mark(s, dropped) }
 
@@ -55,12 +60,19 @@ func (r *Run) AwaitedUndos() []engine.ID { return r.undos }
 // AwaitUndo adds an invocation to those of the next attempts. The zero id says that all have ended.
 func (r *Run) AwaitUndo(id engine.ID) { r.write(tagAwaitsUndo, id.Hi, id.Lo) }
 
+// HasAwaitedUndo reports whether an invocation is or was among the AwaitedUndos. It is safe for concurrent use.
+func (r *Run) HasAwaitedUndo(id engine.ID) bool { return r.allUndos[id] }
+
 func (l *loader) readAwaitedUndo() {
-	if id := l.id(); id.IsZero() {
+	id := l.id()
+	if id.IsZero() {
 		l.undos = nil
-	} else {
-		l.undos = append(l.undos, id)
+		return
 	}
+	if l.allUndos == nil {
+		l.allUndos = map[engine.ID]bool{}
+	}
+	l.undos, l.allUndos[id] = append(l.undos, id), true
 }
 
 // Unrecognizable returns the actions whose records might go to other work after a redo from a step. They have no input, and
@@ -92,7 +104,7 @@ func (l *loader) readRedo() {
 
 func (l *loader) readBeginAgain() {
 	s := l.step()
-	s.marks, s.Input, s.begin = 0, l.input(), &event{step: s}
+	s.marks, s.Input, s.begin = 0, l.input(), &event{step: s, time: l.redoneAt}
 	l.add(s.begin)
 }
 

@@ -44,9 +44,9 @@ const tagAlso = 16
 // event is the beginning or an end of a step, from an earlier attempt.
 type event struct {
 	step   *Step
-	end    *End // nil for a beginning
-	wait   int  // counts the earlier waits for the step
-	time   int64
+	end    *End  // nil for a beginning
+	wait   int   // counts the earlier waits for the step
+	time   int64 // for a beginning, that of the latest redo before it, or 0
 	number int
 	place  int      // in Run.trail
 	before []*event // that were inserted before it

@@ -147,6 +147,15 @@ func TestAFailedDelegateIsRenewed(t *testing.T) {
 // slowDepot takes two days to release a reservation.
 const slowDepot pawl.Workflow[string, string] = "slowDepot"
 
+func (f *family) hostSlowDepot(w *pawltest.World) {
+	w.Host(func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, slowDepot, func(ctx context.Context, what string) (string, error) {
+			_, err := napDays(ctx, 2)
+			return "", cmp.Or(err, f.act(ctx, what))
+		})
+	})
+}
+
 func TestARenewedDelegateWaitsForItsUndos(t *testing.T) {
 	for name, delegate := range map[string]func(context.Context) *pawl.Question[string]{
 		"a run": func(ctx context.Context) *pawl.Question[string] { return childRun(ctx, 1) },
@@ -167,12 +176,7 @@ func TestARenewedDelegateWaitsForItsUndos(t *testing.T) {
 						}
 						return f.ship(ctx)
 					}
-					w.Host(func(app *pawl.App) {
-						pawl.RegisterWorkflow(app, slowDepot, func(ctx context.Context, what string) (string, error) {
-							_, err := napDays(ctx, 2)
-							return "", cmp.Or(err, f.act(ctx, what))
-						})
-					})
+					f.hostSlowDepot(w)
 					wantNoError(w, w.Admin().Pause(w.Context(), "depot", "paused"))
 					run, _ := f.start(w)
 					w.Advance(time.Hour)

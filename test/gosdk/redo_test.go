@@ -261,3 +261,17 @@ func TestPlanHasOnlyTheStepsOfTheTimeline(t *testing.T) {
 		redo(w, run, "first", "first:again go:again")
 	})
 }
+
+func TestARepeatedStepBeginsAtTheRedo(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		run := new(webShop).open(w, new("pack +pay ?ok"))
+		w.Advance(day)
+		redo(w, run, "pay", "pay:undo ok:again")
+		steps, err := aFlow.Steps(w.Context(), "a")
+		wantNoError(w, err)
+		if later := steps[1].Began.Sub(steps[0].Began); later.Round(time.Hour) != day {
+			w.Errorf("%s begins %v after %s, want a day", steps[1].Name, later, steps[0].Name)
+		}
+	})
+}

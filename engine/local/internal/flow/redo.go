@@ -79,6 +79,7 @@ func (x *Redo) cutTrail(first, named int) {
 	}
 	x.Plan.From = from.Unique
 	x.trail.Redo(from, func(s *replay.Step) bool { return loose[s] })
+	x.trail.RedoneAt(x.now)
 	slices.Reverse(x.Requests)
 }
 

@@ -68,9 +68,9 @@ func (x *Redo) planChild(s Step, from string, read func(engine.ID) (*Copy, error
 	if s.Kind != replay.Delegate || d == nil || d.child == nil || !d.child.Request.IsRun() {
 		return false, nil
 	}
-	d.redo, err = PlanRedo(d.child, from, x.origin, read)
+	d.redo, err = PlanRedo(d.child, from, x.origin, x.now, read)
 	if reached = from != "" && err == nil; errors.Is(err, ErrNoStep) {
-		d.redo, err = PlanRedo(d.child, "", x.origin, read)
+		d.redo, err = PlanRedo(d.child, "", x.origin, x.now, read)
 	}
 	switch {
 	case errors.Is(err, ErrCanceledRun): // a renewal has its own rules for that

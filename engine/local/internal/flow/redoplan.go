@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -31,6 +32,7 @@ type Redo struct {
 	Children []*Redo
 
 	origin    engine.Origin
+	now       time.Time
 	trail     *replay.Run
 	steps     []Step
 	undos     map[engine.ID]*engine.Request // by what they take back
@@ -42,8 +44,8 @@ type Redo struct {
 var ErrNoStep = errors.New("the run has no such step")
 
 // PlanRedo plans the redo of a run from a step, which may be empty. Read returns the row of a delegate, or nil.
-func PlanRedo(run *Copy, from string, origin engine.Origin, read func(engine.ID) (*Copy, error)) (*Redo, error) {
-	x := &Redo{Copy: run, origin: origin, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
+func PlanRedo(run *Copy, from string, origin engine.Origin, now time.Time, read func(engine.ID) (*Copy, error)) (*Redo, error) {
+	x := &Redo{Copy: run, origin: origin, now: now, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
 	x.Plan, x.steps = engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String()}, run.Steps(origin, x.trail)
 	for _, u := range run.Undos() {
 		x.undos[u.Undo.Of] = u

@@ -12,8 +12,7 @@ import (
 func HoldUndo(start *engine.Request, sender engine.ID) {
 	start.After = &engine.After{Failure: &engine.Failure{
 		Code: engine.CodeUnusedEffect, Invocation: start.ID.String(), Actor: start.Actor.String(), Method: start.Method,
-		Message: "the undo of the key " + start.Undo.Of.String() + " has not run, since its workflow has a run with this id already: give each undo an id of its own, " +
-			"or name a method if the step may be redone. " +
+		Message: "the undo of the key " + start.Undo.Of.String() + " has not run, since its workflow has a run with this id already: give each undo an id of its own. " +
 			"Resume this report to run the undo under a longer id, or skip it to keep the effect",
 	}}
 	start.Repeats = true
