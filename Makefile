@@ -186,7 +186,7 @@ bench: build ## the durable counter, both durabilities, beside a bare probe; and
 	cd bench/dbos && $(GO) run . --beside $(CURDIR)/bin/pawl --rounds 3 --clients 64 --keys 1000
 
 .PHONY: figures
-figures: ## measures and writes all tables of docs/performance.md (about 20 minutes, with nothing else running); TABLES='kafka mesh' for some
+figures: ## measures and writes all tables of docs/performance.md (about 35 minutes, with nothing else running); TABLES='kafka mesh' for some
 	$(GO) run ./bench/figures $(TABLES)
 
 ARTIFACTS ?= $(HOME)/.cache/pawl
