@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strconv"
 	"time"
 
@@ -36,9 +37,9 @@ func startFleet(p program, url string, n int) (f fleet, err error) {
 	return f, nil
 }
 
-// stop lets the workers leave.
+// stop lets the workers leave. The first worker is the keeper, and leaves last.
 func (f fleet) stop() {
-	for _, w := range f {
+	for _, w := range slices.Backward(f) {
 		_ = w.In.Close() // the worker may have ended
 		_ = w.Wait()     // it has printed its error
 	}
