@@ -33,7 +33,7 @@ func TestRemovedOfferKeyLeavesNoEntry(t *testing.T) {
 	t.Parallel()
 	for _, format43 := range []bool{false, true} {
 		state, x := entries{}, &Changes{}
-		l, r := New(state.set, func() {}), NewReader(state)
+		l, r := New(state.set, state.set, func() {}), NewReader(state)
 		o := &Offer{Offer: engine.Offer{Actor: engine.Actor{Type: "A", ID: "ann"}, Name: "paid", Key: "secret", Expires: time.Unix(9, 0)}}
 		l.Offers.Add(&o.Offer)
 		x.Guarded = format43
