@@ -67,7 +67,11 @@ func (e *Engine) holdEras() {
 	if !f.Live || e.usable() != nil || !f.Ledger.Runs.Any() || !e.mayWrite(record.OpRuns) {
 		return
 	}
-	if _, err := e.recordBooked(f.Ledger.Eras.BeforeBackup(e.set.Now())); err != nil {
+	x := f.Ledger.Eras.BeforeBackup(e.set.Now())
+	if x.Entries == nil {
+		return
+	}
+	if _, err := e.recordBooked(x); err != nil {
 		e.again.Warn("local engine: runs that start again after a restore of this backup may get new idempotency keys", "error", err)
 	}
 }

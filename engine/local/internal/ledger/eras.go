@@ -23,7 +23,7 @@ type Eras struct {
 const (
 	eraFirst   = "f" // the first generation of its era
 	eraPlanned = "p" // that of the era which begins with the next backup
-	eraBackup  = "b" // the time of the newest backup
+	eraBackup  = "b" // the end of the hour of the newest backup, so that a further backup in that hour writes nothing
 )
 
 const (
@@ -60,7 +60,7 @@ func (s *Eras) BeforeBackup(now time.Time) *Changes {
 			s.raise(eraFirst+workflow, s.numbers[key], x)
 		}
 	}
-	x.Set(mapEras, eraBackup, []byte(timeKey(now)))
+	s.raise(eraBackup, uint64(now.Truncate(time.Hour).Add(time.Hour).UnixNano()), x)
 	return x
 }
 
