@@ -80,11 +80,11 @@ func (r Reader) withParts(row []byte) ([]byte, error) {
 	if !split {
 		return row, nil
 	}
-	cells, err := r.state.Scan(mapParts, s.Key(0), s.Key(s.Count), s.Count)
+	parts, err := r.partsOf(s)
 	if err != nil {
 		return nil, err
 	}
-	if len(cells) < s.Count {
+	if len(parts) < s.Count {
 		switch newer, err := r.state.Lookup(mapStored, idKey(s.Run)); {
 		case err != nil:
 			return nil, err
@@ -92,9 +92,27 @@ func (r Reader) withParts(row []byte) ([]byte, error) {
 			return r.withParts(newer)
 		}
 	}
-	parts := make([][]byte, len(cells))
-	for i := range cells {
-		parts[i] = cells[i].Value
-	}
 	return s.Join(row, parts)
+}
+
+// fewParts is the number of parts up to which look-ups read less than a scan, which reads a block of each level of the store.
+const fewParts = 4
+
+// partsOf returns the parts of a series, or fewer if the series has been removed.
+func (r Reader) partsOf(s Series) (parts [][]byte, _ error) {
+	if s.Count > fewParts {
+		cells, err := r.state.Scan(mapParts, s.Key(0), s.Key(s.Count), s.Count)
+		for i := range cells {
+			parts = append(parts, cells[i].Value)
+		}
+		return parts, err
+	}
+	for i := range s.Count {
+		part, err := r.state.Lookup(mapParts, s.Key(i))
+		if part == nil {
+			return parts, err
+		}
+		parts = append(parts, part)
+	}
+	return parts, nil
 }
