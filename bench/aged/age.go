@@ -58,7 +58,7 @@ func (a age) byCopying(ctx context.Context, p program, url string) error {
 	if err != nil {
 		return err
 	}
-	defer conn.Close(ctx)
+	defer func() { _ = conn.Close(ctx) }() // no transaction is open
 	for _, statement := range []string{
 		`SET session_replication_role = replica`, // without triggers and checks of foreign keys
 		fmt.Sprintf(copyRun, "SUCCESS", a.ended, math.MaxInt64/int64(a.ended+1)),

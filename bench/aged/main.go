@@ -69,7 +69,7 @@ func (o *options) run(ctx context.Context, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	defer s.conn.Close(ctx)
+	defer func() { _ = s.conn.Close(ctx) }() // no transaction is open
 	all := &rounds.Report{}
 	for language := range strings.SplitSeq(o.languages, ",") {
 		r, err := o.compare(ctx, s, language)

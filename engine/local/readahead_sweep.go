@@ -52,9 +52,7 @@ func (e *Engine) readForChore(n uint64, c *ledger.Chore) {
 	case ledger.QuestionWaits, ledger.OfferReturned:
 		e.readSlot(c.Slot)
 	case ledger.RunEnded, ledger.ActorPurged:
-		for range e.ledger.Offers(c.Slot) {
-			break
-		}
+		e.ledger.Offers(c.Slot)(func(*ledger.Offer, error) bool { return false }) // reads the first page
 	default:
 		if t, _ := e.ledger.JoinCount(c.Join); t != nil {
 			e.readQuestion(c.Join)
@@ -74,11 +72,11 @@ func (e *Engine) readSlot(at ledger.Slot) {
 		return
 	}
 	n := 0
-	for a := range e.ledger.QuestionsIn(at) {
+	for a, err := range e.ledger.QuestionsIn(at) {
 		if a != nil {
 			e.readInvocation(a.Invocation)
 		}
-		if n++; n == questionsAhead {
+		if n++; n == questionsAhead || err != nil {
 			return
 		}
 	}

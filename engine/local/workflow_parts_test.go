@@ -31,7 +31,7 @@ func startLongRun(t *testing.T) *longRun {
 	actor := engine.Actor{Type: "loop", ID: "a"}
 	r.run = &engine.Request{
 		Frame: engine.Frame{ID: r.e.origin.RunID(actor), Actor: actor}, Kind: engine.KindTell, Step: 1,
-		Method: engine.WorkflowMethod, Keyed: true, Tracked: true, Payload: r.noise(10_000), Created: time.Now(),
+		Method: engine.WorkflowMethod, Keyed: true, Tracked: true, Payload: r.noise(10_000), Created: r.e.set.Now(),
 	}
 	r.send(r.s, engine.Attempt{}, r.run)
 	return r
@@ -66,7 +66,7 @@ func (r *longRun) act(size int) {
 
 func (r *longRun) suspend() {
 	r.question = r.s.NewID()
-	r.record(engine.Progress{Ask: &engine.Ask{ID: r.question, Name: "next", Invocation: r.run.ID, Actor: r.run.Actor, Method: r.run.Method, Asked: time.Now()}})
+	r.record(engine.Progress{Ask: &engine.Ask{ID: r.question, Name: "next", Invocation: r.run.ID, Actor: r.run.Actor, Method: r.run.Method, Asked: r.e.set.Now()}})
 	r.record(engine.Progress{Idle: engine.Suspends, Awaits: []engine.ID{r.question}})
 	r.attempts++
 }
@@ -183,7 +183,7 @@ func TestFailedTriesDoNotPileUpParts(t *testing.T) {
 	r := startLongRun(t)
 	for try := range uint32(60) {
 		failed := engine.Outcome{Failure: engine.Fail(engine.ErrUnavailable, string(bytes.Repeat([]byte("x"), 2000)))}
-		r.record(engine.Progress{Results: []engine.Result{{ID: engine.Derive("a"), Name: "a", Outcome: failed, Tries: try + 1, Next: time.Now().Add(time.Hour)}}})
+		r.record(engine.Progress{Results: []engine.Result{{ID: engine.Derive("a"), Name: "a", Outcome: failed, Tries: try + 1, Next: r.e.set.Now().Add(time.Hour)}}})
 		r.suspend()
 		r.wake()
 	}
