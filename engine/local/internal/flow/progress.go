@@ -190,7 +190,7 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 		writeUndo(w, p, u)
 	}
 	if g.DropUndos != nil {
-		f.writeDropUndos(w, p, g.DropUndos)
+		f.writeDropUndos(w, p, g)
 	}
 	if !g.Abandoned.IsZero() {
 		if u := p.abandonedUndo(g.Abandoned); u != nil {

@@ -120,12 +120,15 @@ func (p *Pending) dropUndo(of engine.ID) {
 }
 
 // writeDropUndos adds the op for engine.Progress.DropUndos to a record.
-func (f *Flow) writeDropUndos(w *record.Encoder, p *Pending, d *engine.DropUndos) {
+func (f *Flow) writeDropUndos(w *record.Encoder, p *Pending, g *engine.Progress) {
 	var dropped []engine.ID
-	except := engine.SetOf(d.Except)
+	except, endsNow := engine.SetOf(g.DropUndos.Except), map[engine.ID]bool{}
+	for i := range g.Results { // p does not have them yet
+		endsNow[g.Results[i].ID] = g.Results[i].Next.IsZero()
+	}
 	for _, u := range p.Undos() {
 		k := p.KeptOf(u.Undo.Of)
-		left := k != nil && k.doubt && k.Outcome == nil // by a redo: the code has not come to it again
+		left := k != nil && k.doubt && k.Outcome == nil && !endsNow[k.ID] // by a redo: the code has not come to it again
 		if u.Undo.When == engine.UndoOnError && !except[u.Undo.Of] && !left {
 			dropped = append(dropped, u.Undo.Of)
 		}
