@@ -82,8 +82,9 @@ func damagedState(t *testing.T, p *servers.Postgres) {
 	s.Crash()
 	keepertest.Finds(t, url, "state", engine.Fine, "checksums are right")
 	slices.Sort(ids)
+	// The first table has the actors' cells. A later one may name the same actor among the engine's own rows.
 	flip := `UPDATE rotten.chunks SET data = overlay(data PLACING '%s' FROM position('%s' IN data))
-		WHERE position('%[2]s' IN data) > 0 AND id IN (SELECT id FROM rotten.files WHERE name LIKE '%%.sst') RETURNING id`
+		WHERE position('%[2]s' IN data) > 0 AND id = (SELECT id FROM rotten.files WHERE name LIKE '%%.sst' ORDER BY name LIMIT 1) RETURNING id`
 	for part := range slices.Chunk([]byte(ids[30]), 10) { // one part may span two rows
 		if sql(fmt.Sprintf(flip, "0000000000", part)) != "" {
 			break
