@@ -24,7 +24,7 @@ type Store struct {
 
 // Open opens the store in the directory of a guard.
 func Open(g *storefs.Guard, o *pebble.Options) (*Store, error) {
-	db, err := pebble.Open(g.Dir, o)
+	db, err := g.Open(o)
 	if err != nil {
 		return nil, fmt.Errorf("open state: %w", err)
 	}

@@ -35,6 +35,9 @@ type Guard struct {
 	unflushed atomic.Pointer[error]  // why one has failed
 	rests     atomic.Bool            // something has failed: the next file waits
 	manifest  atomic.Pointer[string] // the path of the file without which there is no store
+
+	opening atomic.Bool           // Open has not returned
+	hidden  atomic.Pointer[error] // the first error that Open has hidden from Pebble
 }
 
 // NewGuard returns the guard of a store in dir, which holds back ballast bytes of the disk. Tests
@@ -133,7 +136,7 @@ func (g *Guard) String() string { return "guard" }
 
 // FS returns the file system for the store.
 func (g *Guard) FS() vfs.FS {
-	return errorfs.Wrap(vfs.OnDiskFull(g.inner, g.giveUpBallast), g)
+	return manifestFS{errorfs.Wrap(vfs.OnDiskFull(g.inner, g.giveUpBallast), g), g}
 }
 
 func (g *Guard) ballast() string { return g.inner.PathJoin(g.Dir, ballastName) }
