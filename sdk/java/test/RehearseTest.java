@@ -42,6 +42,21 @@ class RehearseTest {
     }
   }
 
+  static class Prices extends Actor {
+    public int of(int item) { return EFFECTS.incrementAndGet(); }
+  }
+
+  @Checked
+  @Name("order")
+  static class Counting extends Workflow {
+    public void run(int item) {
+      int count = actOn("count", Integer.class, (what, key) -> EFFECTS.incrementAndGet(), item);
+      int price = ref(Prices.class, "us").call(Prices::of, item);
+      actOn("charge", (cents, key) -> EFFECTS.addAndGet(count + price), Math.min(100 * item, 250));
+      receive("go", Boolean.class);
+    }
+  }
+
   @Name("order")
   static class Injected extends Workflow {
     private final transient Runnable service;
@@ -75,6 +90,11 @@ class RehearseTest {
         rehearse(Actor.Factory.PLAIN, List.of(Changed.class), 0).summary());
     assertLinesMatch(List.of(".*order/3: .* input 250, and is recorded with the input 300.*"), check(List.of(Changed.class), "order.audit"));
     assertEquals(1, rehearse(Actor.Factory.PLAIN, List.of(Present.class), 3).omitted());
+  }
+
+  @Test
+  void newStepsWithNumbersAsResultsHideNoLaterDifference() {
+    assertLinesMatch(List.of(".*would park at \"charge\".*"), check(List.of(Prices.class, Counting.class), "order.count", "order.Prices.of"));
   }
 
   @Test
