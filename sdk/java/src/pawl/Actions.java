@@ -49,7 +49,7 @@ final class Actions {
       boolean recorded = !reply.has("key");
       if (recorded && run.replay != null) OpenTransactions.skipped(name);
       while (reply.has("key")) reply = tryOnce(reply, code, policy);
-      return decode(reply.get("value"), recorded);
+      return reply.has("guess") ? result.guess() : decode(reply.get("value"), recorded);
     }
   }
 

@@ -1,5 +1,6 @@
 package pawl;
 
+import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.math.BigInteger;
 import java.time.ZoneId;
@@ -113,6 +114,13 @@ final class Codec {
     } catch (StackOverflowError e) {
       throw Mismatch.tooDeep().at(path);
     }
+  }
+
+  /** Returns the result of a step that a rehearsal has no record of. A number is 0, since the code may unbox it. */
+  @SuppressWarnings("unchecked")
+  <T> T guess() {
+    Object zero = Shape.zero(MethodType.methodType(type).unwrap().returnType());
+    return (T) (zero != null ? zero : decode(null));
   }
 
   Object encode(Object value) {

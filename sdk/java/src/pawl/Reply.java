@@ -29,7 +29,8 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
   }
 
   <T> T value(Codec codec, ActorMethod callee) {
-    return codec.read("the result", await(callee).get("value"));
+    Message answer = await(callee);
+    return answer.has("guess") ? codec.guess() : codec.read("the result", answer.get("value"));
   }
 
   String id() {
