@@ -68,7 +68,7 @@ func damagedRowGivenUp(t *testing.T, p *servers.Postgres) {
 
 // One block of a file of the state is damaged. The keeper stays, and the actors in the other blocks work.
 func damagedState(t *testing.T, p *servers.Postgres) {
-	url, sql := p.URL()+"?schema=rotten", psql(t, p)
+	url, sql := p.URL()+"?schema=rotten&checkpoint_every=1h", psql(t, p)
 	s := keepertest.Open(t, url, 1)
 	s.Pause()
 	ids := make([]string, 60)
@@ -76,15 +76,17 @@ func damagedState(t *testing.T, p *servers.Postgres) {
 		for range 16 {
 			ids[i] += rand.Text()[:15] // it cannot be compressed
 		}
-		s.Counts(ids[i], 1)
+	}
+	// The engine's own rows may still name the actor that was called last. In this order that is never the damaged actor.
+	slices.Sort(ids)
+	for _, id := range ids {
+		s.Counts(id, 1)
 	}
 	s.Keeper().Stop()
 	s.Crash()
 	keepertest.Finds(t, url, "state", engine.Fine, "checksums are right")
-	slices.Sort(ids)
-	// The first table has the actors' cells. A later one may name the same actor among the engine's own rows.
 	flip := `UPDATE rotten.chunks SET data = overlay(data PLACING '%s' FROM position('%s' IN data))
-		WHERE position('%[2]s' IN data) > 0 AND id = (SELECT id FROM rotten.files WHERE name LIKE '%%.sst' ORDER BY name LIMIT 1) RETURNING id`
+		WHERE position('%[2]s' IN data) > 0 AND id IN (SELECT id FROM rotten.files WHERE name LIKE '%%.sst') RETURNING id`
 	for part := range slices.Chunk([]byte(ids[30]), 10) { // one part may span two rows
 		if sql(fmt.Sprintf(flip, "0000000000", part)) != "" {
 			break
