@@ -119,10 +119,12 @@ func (c *Index) snapshot() []cycleIndex {
 
 // Find gives the position of the newest outcome of id, 0 if it is not known.
 func (c *Index) Find(id engine.ID) (engine.Position, error) {
-	if at := c.findDerived(id); at != 0 {
-		return at, nil
-	}
+	inMemory := c.findDerived(id)
 	for _, y := range c.snapshot() {
+		// A file may be newer than a cycle in memory, if a crash has lost the file of that cycle.
+		if inMemory != 0 && y.cycle <= queue.Index(inMemory).Cycle() {
+			break
+		}
 		if y.file != nil {
 			at, err := y.file.find(id)
 			if at != 0 || err != nil {
@@ -141,7 +143,7 @@ func (c *Index) Find(id engine.ID) (engine.Position, error) {
 			}
 		}
 	}
-	return 0, nil
+	return inMemory, nil
 }
 
 // findDerived looks a derived id up in memory.
