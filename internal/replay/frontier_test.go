@@ -1,0 +1,67 @@
+package replay
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// keptAfter runs attempts that each end with a retry, and returns the refusals that the last retry keeps. An attempt is a
+// list of actions: "a" succeeds, "a!" is refused, and "a?" is in doubt.
+func keptAfter(t *testing.T, checked bool, attempts []string) (kept []engine.ID) {
+	pages := map[engine.ID]*engine.Outcome{}
+	load := func() *Run {
+		r, err := Load(func(id engine.ID) *engine.Outcome { return pages[id] })
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Checked = checked
+		return r
+	}
+	for _, attempt := range attempts {
+		r := load()
+		r.Renew(func(id engine.ID) bool { return !slices.Contains(kept, id) })
+		for action := range strings.FieldsSeq(attempt) {
+			name := strings.TrimRight(action, "!?")
+			s, err := r.Begin(Action, name, Input{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			w := &Wait{}
+			for r.Open(w, s); w.stage != Over; {
+				if w.stage != Held {
+					r.End(w, End{How: map[string]How{"!": Refused, "?": RefusedInDoubt}[action[len(name):]], Refusal: engine.Derive(name)})
+				}
+				if next, err := r.Next(Idle, func() time.Time { return time.Unix(1, 0) }); next != w {
+					t.Fatalf("%s does not go on: %v", action, err)
+				}
+			}
+		}
+		page, _ := r.CutPage()
+		pages[page.ID] = &page.Outcome
+		kept = load().KeptAtRetry()
+	}
+	return kept
+}
+
+// A refusal is final if an effect has followed it in its own attempt, whatever way the earlier attempts took.
+func TestFinalRefusalsAfterRetries(t *testing.T) {
+	for name, c := range map[string]struct{ attempts, final []string }{
+		"a renewed second card pays":         {[]string{"card! second!", "card! second ship!"}, []string{"card"}},
+		"a new second card pays":             {[]string{"card? ship!", "card! second ship!"}, []string{"card"}},
+		"a renewed action follows a new one": {[]string{"card? ship!", "card! second! ship mail!"}, []string{"card", "second"}},
+		"a renewed action comes first":       {[]string{"card! ship!", "card ship!"}, nil},
+	} {
+		for _, checked := range []bool{false, true} {
+			kept := keptAfter(t, checked, c.attempts)
+			for _, step := range []string{"card", "second", "ship", "mail"} {
+				if got := slices.Contains(kept, engine.Derive(step)); got != slices.Contains(c.final, step) {
+					t.Errorf("%s, checked %v: the retry keeps the refusal of %s: %v", name, checked, step, got)
+				}
+			}
+		}
+	}
+}
