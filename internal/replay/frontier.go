@@ -193,23 +193,28 @@ func (r *Run) Patched(name string, replays bool) bool {
 // Refusals returns the refusals that the code has seen, and for each whether it is final: an effect has begun, or a
 // wait has ended, since the code saw it. The end of a delegate is no such wait, as that of a call is none. It is called before any replay.
 func (r *Run) Refusals() map[engine.ID]bool {
-	final, followed, effect := map[engine.ID]bool{}, false, false
-	newest := map[*Step][]engine.ID{}
+	final, followed := map[engine.ID]bool{}, false
+	// A renewed effect keeps the place of its first beginning. It has followed the events that were recorded before
+	// it began again, and that stand before its end.
+	followedUpTo := 0
+	for _, s := range r.steps {
+		if len(s.ends) == 0 && s.stands() {
+			followedUpTo = max(followedUpTo, s.beganAgainAfter)
+		}
+	}
 	for _, e := range slices.Backward(r.trail) {
 		switch {
-		case e.done: // a renewed step keeps the place of its first beginning, which is behind the refusal's first end
-			for _, id := range newest[e.step] {
-				final[id] = final[id] || effect && e.end != nil && e.end.isRefusal()
-			}
+		case e.done:
 		case e.end == nil:
-			effect = effect || e.step.stands()
-			followed = followed || effect
+			followed = followed || e.step.stands()
 		default:
 			if e.end.isRefusal() {
-				newest[e.step] = e.end.refusals()
-				for _, id := range newest[e.step] {
-					final[id] = followed
+				for _, id := range e.end.refusals() {
+					final[id] = followed || e.number <= followedUpTo
 				}
+			}
+			if e.step.stands() {
+				followedUpTo = max(followedUpTo, e.step.beganAgainAfter)
 			}
 			followed = followed || kinds[e.step.Kind].wait && e.step.Kind != AllDelegates && e.end.How != Abandoned
 		}

@@ -113,7 +113,7 @@ func (l *loader) readEntry() {
 	case tagMarks:
 		l.step().marks |= mark(l.number())
 	case tagRebinds:
-		l.step().rebind(l.input())
+		l.readRebind()
 	case tagPatches:
 		l.patch(l.text()).from = l.below(math.MaxInt32)
 	case tagStarts:
@@ -134,6 +134,14 @@ func (l *loader) step() *Step {
 		return l.steps[n]
 	}
 	return &Step{}
+}
+
+func (l *loader) readRebind() {
+	s := l.step()
+	if s.marks&spent != 0 {
+		s.beganAgainAfter = len(l.events)
+	}
+	s.rebind(l.input())
 }
 
 func (l *loader) readEnd() {

@@ -97,7 +97,7 @@ func (r *Run) Unrecognizable(from *Step) map[*Step]bool {
 func (l *loader) readRedo() {
 	s := l.step()
 	if s.marks = mark(l.number()); !l.bad {
-		s.voidUpTo, s.ends = len(l.events), nil
+		s.voidUpTo, s.ends, s.beganAgainAfter = len(l.events), nil, 0
 		s.name.redone = append(s.name.redone, redone{s, s.voidUpTo})
 	}
 }

@@ -78,6 +78,8 @@ type Step struct {
 
 	run      engine.ID // see Run.StartsRun
 	voidUpTo int       // the number of the last event that a redo has taken from it
+
+	beganAgainAfter int // the number of the last event before the step was renewed and began again, or 0
 }
 
 // mark is a recorded fact about a record.
