@@ -137,6 +137,9 @@ func TestRareSeeds(t *testing.T) {
 		"a renewed delegate has never begun":                {withChildren(1523), program.Record},
 		"a renewed run asks again for a reported answer":    {withChildren(1943), program.Record},
 		"a child has ended before its wait with a timer":    {withEverything(program.RandomWorkflowTwin(1284)), program.RunTwins},
+		"a renewed child comes to DropUndos again":          {withEverything(program.RandomWorkflowTwin(4122)), program.RunTwins},
+		"a panic behind DropUndos and a suspension":         {withEverything(program.RandomWorkflowTwin(4444)), program.RunTwins},
+		"a renewed action follows a new refusal":            {withEverything(program.RandomWorkflowTwin(4874)), program.RunTwins},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
