@@ -28,6 +28,8 @@ func (r *Run) Reopen(fate func(*Step) Fate) error {
 			}
 		case f == Stands && canceled:
 			return fmt.Errorf("it has reacted to a cancel with %v", s)
+		case s.Kind == DropUndos && len(redone) > 0: // the repeated steps have new undos, so the drop is repeated too
+			r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
 		case f == Stands && redone[s.name]: // a repeated step might take its record
 			return fmt.Errorf("%v stands, and an earlier step with its name is undone", s)
 		case f == Undone:
