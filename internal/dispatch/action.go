@@ -85,6 +85,9 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	if undo == nil && attempt.listsKeys() {
 		attempt.noteWithoutUndo(a)
 	}
+	if undo != nil && a.Kept != nil { // ParkOnPanic decides as in the attempt that ran the action, even if the undo is dropped by now
+		attempt.markUndos()
+	}
 	attempt.run.noteUndo(a.id, step, undo)
 	a.Handover = attempt.run.open(step, nil)
 	return a, nil

@@ -151,15 +151,20 @@ func effectsOf(g engine.Progress) *engine.Effects {
 	return &both.effects
 }
 
+// markUndos notes that the code has come to a step with an undo.
+func (attempt *Attempt) markUndos() {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	attempt.e.d.Undos = true
+}
+
 // undo returns the request that takes back an action, a call or a delegate.
 func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*engine.Request, error) {
 	call.labels = attempt.labels(ctx)
 	if err := cmp.Or(attempt.c.check(&call), attempt.overruled()); err != nil {
 		return nil, err
 	}
-	attempt.c.mu.Lock()
-	attempt.e.d.Undos = true
-	attempt.c.mu.Unlock()
+	attempt.markUndos()
 	return &engine.Request{
 		Frame: engine.Frame{ID: UndoID(of), Actor: attempt.run.undoTarget(&call)},
 		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels, Undo: &engine.Undo{Of: of},
