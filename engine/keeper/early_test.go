@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/url"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -102,6 +103,8 @@ func ring(t *testing.T, app *pawl.App, act bool, want int, opts ...pawl.CallOpti
 }
 
 func TestOneFrameForACall(t *testing.T) {
+	// On a second processor the log's writer may send the action's result before the method has returned, in a frame of its own.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite()
 		app := s.start(t, "a", keeper.Yes, true)
