@@ -108,7 +108,7 @@ func PassWhileRetrying() TypeOption {
 // a value that cannot be encoded ([ErrBadPayload]), or returns such an error of a callee. The undos
 // are held, and the caller gets [ErrParked]. After a corrected release, an operator resumes the
 // invocation, which finds its recorded results; a skip sends the undos. By default a panic ends the
-// invocation and sends its undos.
+// invocation and sends its undos. An undo that the step has dropped, after a refusal or with [DropUndos], still counts for parking.
 func ParkOnPanic() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.ParkOnPanic = true })
 }
