@@ -28,11 +28,14 @@ func (p *publisher) serve(ctx context.Context, c net.Conn, token string) error {
 	}
 	defer p.enroll(a)()
 	out, confirmation := json.NewEncoder(c), make([]byte, 1)
-	for last := (bulletin{}); ctx.Err() == nil; {
+	for last := (bulletin{}); ; {
 		next := time.After(bulletinEvery)
 		b, keeps, changed := p.scout.bulletin()
 		if keeps {
 			b.Rank, b.Heirs = p.rank(a)
+		}
+		if ctx.Err() != nil { // the subscribers of a door that closes leave one by one, so this rank may be wrong
+			return nil
 		}
 		if err := awaitPeer(c); err != nil {
 			return err
@@ -50,7 +53,6 @@ func (p *publisher) serve(ctx context.Context, c net.Conn, token string) error {
 		case <-ctx.Done():
 		}
 	}
-	return nil
 }
 
 // since leaves out the parts that the subscriber has from the last bulletin.

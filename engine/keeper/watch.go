@@ -17,6 +17,17 @@ const look = 10 * time.Millisecond
 // written nothing for longer than its lease although the log answers. Whether this process can reach the keeper does not
 // matter, so that a process behind a firewall deposes nobody.
 func (e *Engine) watch(ctx context.Context, p *part) error {
+	for {
+		gone, err := e.awaitVacancy(ctx, p)
+		// A rival's claim may have been read since the decision. A claim behind it would depose a living keeper.
+		if err != nil || p.log.Keeper().Tenure == gone.Tenure {
+			return err
+		}
+	}
+}
+
+// awaitVacancy follows the log until its keeper has resigned or is silent, and returns that keeper.
+func (e *Engine) awaitVacancy(ctx context.Context, p *part) (tape.Keeper, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	followed := make(chan struct{})
 	go func() {
@@ -41,19 +52,19 @@ func (e *Engine) watch(ctx context.Context, p *part) error {
 		switch {
 		case !may:
 		case k.Tenure == 0, k.Resigned && k.Silent >= yield:
-			return nil
+			return k, nil
 		case k.Silent < silence/2:
 		case !answers(ctx, p.log, silence):
 			away = time.Now()
 		default:
 			if now := p.log.Keeper(); now.Lost == k.Lost && min(now.Silent, time.Since(away)) >= silence+yield {
-				return nil
+				return now, nil
 			}
 		}
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			return context.Cause(ctx)
+			return k, context.Cause(ctx)
 		}
 	}
 }
