@@ -7,7 +7,8 @@
 //
 //	steps.go     rule 2: a step finds its record by its name and its input, or borrows a record
 //	ends.go      rule 1: the code gets one end at a time, while it is idle, in the recorded order
-//	frontier.go  rule 3: when a run is parked, and which refusals are final
+//	frontier.go  rule 3: when a run is parked
+//	refusals.go  which refusals are final, and what a retry renews
 //	reopen.go    what a failed child does again when its parent renews it
 //	stay.go      rule 4: whether an attempt that waits stays in memory, rests or is suspended
 //	redo.go      an operator takes the trail back to a step

@@ -3,10 +3,6 @@ package replay
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"slices"
-
-	"github.com/pawl-go/pawl/engine"
 )
 
 // Conflict is a difference between the code and the trail, for which a run is parked or reported.
@@ -188,85 +184,4 @@ func (r *Run) Patched(name string, replays bool) bool {
 		r.writeNumbers(uint64(p.from))
 	}
 	return p.from > 0 && p.calls >= p.from
-}
-
-// Refusals returns the refusals that the code has seen, and for each whether it is final: an effect has begun, or a
-// wait has ended, since the code saw it. The end of a delegate is no such wait, as that of a call is none. It is called before any replay.
-func (r *Run) Refusals() map[engine.ID]bool {
-	final, followed := map[engine.ID]bool{}, false
-	// A renewed effect keeps the place of its first beginning. It has followed the events that were recorded before
-	// it began again, and that stand before its end.
-	followedUpTo := 0
-	for _, s := range r.steps {
-		if len(s.ends) == 0 && s.stands() {
-			followedUpTo = max(followedUpTo, s.beganAgainAfter)
-		}
-	}
-	for _, e := range slices.Backward(r.trail) {
-		switch {
-		case e.done:
-		case e.end == nil:
-			followed = followed || e.step.stands()
-		default:
-			if e.end.isRefusal() {
-				for _, id := range e.end.refusals() {
-					final[id] = followed || e.number <= followedUpTo
-				}
-			}
-			if e.step.stands() {
-				followedUpTo = max(followedUpTo, e.step.beganAgainAfter)
-			}
-			followed = followed || kinds[e.step.Kind].wait && e.step.Kind != AllDelegates && e.end.How != Abandoned
-		}
-	}
-	return final
-}
-
-// KeptAtRetry returns the refusals that a retry by the code does not renew, which are the final ones. If that would renew
-// nothing, the retry would never end. As in format 42, a run that is not checked then renews the refusals since its last
-// wait, unless a later step has the name of the refused one.
-func (r *Run) KeptAtRetry() []engine.ID {
-	final := r.Refusals()
-	all := len(final)
-	maps.DeleteFunc(final, func(_ engine.ID, isFinal bool) bool { return !isFinal })
-	if len(final) == all && !r.Checked {
-		for _, e := range slices.Backward(r.trail) {
-			if e.done || e.end == nil {
-				continue
-			}
-			if kinds[e.step.Kind].wait {
-				break
-			}
-			if same := e.step.name.records; same[len(same)-1] == e.step {
-				delete(final, e.end.Refusal)
-			}
-		}
-	}
-	return slices.Collect(maps.Keys(final))
-}
-
-// Renew drops the ends of the refusals that a retry or a resume has renewed, of the waits that the code has abandoned
-// since, and the errors of Pawl that no step has followed. It is called before the replay.
-func (r *Run) Renew(renewed func(refusal engine.ID) bool) {
-	lastBegin, behind := 0, false
-	for _, s := range r.steps {
-		lastBegin = max(lastBegin, s.begin.place)
-	}
-	for _, e := range r.trail {
-		switch {
-		case e.done || e.end == nil:
-		case e.end.isRefusal() && slices.ContainsFunc(e.end.refusals(), renewed):
-			if behind = true; e.end.How == Refused {
-				r.mark(e.step, spent)
-			}
-			r.renew(e)
-		case e.end.How == Abandoned && behind, e.end.How == Failed && e.place > lastBegin:
-			r.renew(e)
-		}
-	}
-}
-
-func (r *Run) renew(e *event) {
-	e.step.forgetEnd(e.wait)
-	r.write(tagRenews, uint64(e.step.number), uint64(e.wait))
 }
