@@ -105,7 +105,7 @@ func perform[T any](ctx context.Context, a action, name string, f func(context.C
 	return out, err
 }
 
-// ActOption is an option of [Act]: [Undo], a [Backoff], or up to four of [Limit] and [Limit.Cost].
+// ActOption is an option of [Act]: [Undo], a [Backoff], a [Declaration], or up to four of [Limit] and [Limit.Cost].
 type ActOption interface{ actOption(*action) }
 
 // action is a call of Act.
@@ -116,6 +116,8 @@ type action struct {
 	backoff dispatch.Backoff
 	undo    *UndoOption
 	limits  []dispatch.Use
+
+	declared dispatch.Declaration
 }
 
 // outcome returns the recorded outcome of the action, after running f if there is none.
@@ -130,6 +132,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	}
 	defer scope.Close()
 	if a.Action, err = a.try.NewAction(name, a.input, undo); err == nil {
+		a.Declared = a.declared
 		err = a.Begin(ctx, a.limits...)
 	}
 	if err != nil {

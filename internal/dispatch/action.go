@@ -19,9 +19,13 @@ type Action struct {
 	// Handover is the wait of a run's code for the action; nil in a method.
 	Handover *Handover
 
+	// Declared says what going back does with the action. The binding sets it before Begin.
+	Declared Declaration
+
 	showing showing
 
 	attempt  *Attempt
+	step     *replay.Step // nil in a method
 	id       engine.ID
 	name     string
 	undo     *Call
@@ -79,7 +83,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 		return nil, err
 	}
 	a := &Action{
-		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, next: m.Next, outcome: m.Result, closed: true,
+		Kept: m.Result, attempt: attempt, step: step, id: m.ID, name: unique, undo: undo, next: m.Next, outcome: m.Result, closed: true,
 		doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits),
 	}
 	if undo == nil && attempt.listsKeys() {
@@ -99,6 +103,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	attempt, mayRun := a.attempt, false
 	a.shielded = shielded(ctx)
+	attempt.run.declare(ctx, a.step, a.Declared)
 	defer func() {
 		if !mayRun {
 			a.Handover.takeIfBroken()

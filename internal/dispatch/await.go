@@ -41,6 +41,7 @@ func (r *Run) Sleep(ctx context.Context, name string, until time.Time) (*Questio
 	if err != nil {
 		return nil, err
 	}
+	r.declare(ctx, n.step, Undeclared)
 	r.sleeps.Store(true)
 	return &Question{attempt: r.attempt, ask: engine.Ask{ID: n.ID, Name: name, Shielded: shielded(ctx)}, inRun: inRun{step: n.step, sleep: true}}, nil
 }

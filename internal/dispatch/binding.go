@@ -212,6 +212,8 @@ type Call struct {
 	Key  string // idempotency key
 	Once string // the nested call is made once under this name
 	Undo *Call  // the tell that takes back a call made once, or a delegate; only To, Method and Payload count
+	// Declared says what going back does with the step.
+	Declared Declaration
 	// NotBefore delays a tell. With a monotonic reading, as time.Now().Add has, it is a
 	// delay that goes back with the clock.
 	NotBefore time.Time

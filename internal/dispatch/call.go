@@ -48,6 +48,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if shielded(ctx) {
 		p.req.Shielded, p.req.CleansUp = true, true
 	}
+	attempt.run.declare(ctx, step, call.Declared)
 	attempt.run.noteUndo(p.id, step, call.Undo)
 	e := effectsOfCall(&p.req, &call)
 	defer e.free()
@@ -128,7 +129,7 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	attempt.c.request(p, &call, engine.KindTell)
 	p.req.Fresh = attempt.req.Fresh
 	if attempt.run != nil {
-		return attempt.run.tell(&call, &p.req)
+		return attempt.run.tell(ctx, &call, &p.req)
 	}
 	attempt.once(p, &call)
 	if call.AtOnce || call.Immediately {

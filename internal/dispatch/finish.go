@@ -54,6 +54,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	res := attempt.afterCancel(end)
 	res.Failure = attempt.run.explainMisfit(res.Failure)
 	attempt.run.conclude(end)
+	attempt.run.noteUnwinding(end)
 	spoils := end.how != returned || attempt.ahead(res.Failure)
 	switch fault := attempt.fault(res.Failure); {
 	case err != nil:

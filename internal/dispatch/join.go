@@ -38,6 +38,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		if err := attempt.run.delegateOnce(q, &call); err != nil {
 			return nil, err
 		}
+		attempt.run.declare(ctx, q.step, call.Declared)
 	}
 	q.ask.ID = r.ID
 	if call.Undo != nil {

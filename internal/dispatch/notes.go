@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"cmp"
+	"context"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -70,11 +71,16 @@ func (r *Run) sendOnce(kind replay.Kind, name string, in func() replay.Input, va
 	if err != nil {
 		return nil, err
 	}
+	return r.sendWith(n, value, effects)
+}
+
+// sendWith is the part of sendOnce for a step that has begun.
+func (r *Run) sendWith(n note, value []byte, effects engine.Effects) ([]byte, error) {
 	if n.Result != nil && !mutant.Is(mutant.TellRepeated) {
 		return n.Result.Value, nil
 	}
 	return value, r.sendNoted(effects, engine.Progress{Results: []engine.Result{
-		{ID: n.ID, Name: kind.String() + " " + n.step.Unique, Note: engine.NoteSent, Outcome: engine.Outcome{Value: value}},
+		{ID: n.ID, Name: n.step.Kind.String() + " " + n.step.Unique, Note: engine.NoteSent, Outcome: engine.Outcome{Value: value}},
 	}})
 }
 
@@ -95,8 +101,14 @@ func (r *Run) sendNoted(effects engine.Effects, g engine.Progress) error {
 }
 
 // tell is Attempt.Tell in a run.
-func (r *Run) tell(call *Call, req *engine.Request) (engine.ID, error) {
-	id, err := r.sendOnce(replay.Tell, call.stepName(), inputOf(call), []byte(req.ID.String()), engine.Effects{Requests: []*engine.Request{req}})
+func (r *Run) tell(ctx context.Context, call *Call, req *engine.Request) (engine.ID, error) {
+	r.noteGoroutine()
+	n, err := r.beginNote(replay.Tell, call.stepName(), inputOf(call))
+	var id []byte
+	if err == nil {
+		r.declare(ctx, n.step, call.Declared)
+		id, err = r.sendWith(n, []byte(req.ID.String()), engine.Effects{Requests: []*engine.Request{req}})
+	}
 	if err != nil {
 		return engine.ID{}, about(err, req)
 	}

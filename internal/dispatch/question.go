@@ -44,6 +44,7 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 	if err != nil {
 		return nil, err
 	}
+	attempt.run.declare(ctx, step, Undeclared)
 	m, err := attempt.name("question", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, unique)})
 	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
 		return nil, err

@@ -1,9 +1,8 @@
 package dispatch
 
 import (
-	"slices"
-
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/rewind"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -22,20 +21,20 @@ type waypoint struct {
 func (attempt *Attempt) finalRefusals() (final []engine.ID) {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
-	followed, renewsLater := false, false
-	for _, point := range slices.Backward(attempt.way) {
-		m := attempt.e.history.find(point.id)
-		switch {
-		case m == nil || !m.Failed:
-		case followed && !m.Temporary:
-			final = append(final, m.ID)
-		default:
-			renewsLater = true
+	entries, ids := make([]rewind.Entry, len(attempt.way)), make([]engine.ID, len(attempt.way))
+	for i, point := range attempt.way {
+		entries[i] = rewind.Entry{Waited: point.waited, Order: i}
+		if m := attempt.e.history.find(point.id); m != nil {
+			e := &entries[i]
+			if ids[i], e.Failed, e.Temporary = m.ID, m.Failed, m.Temporary; !m.Failed || m.Doubt {
+				e.State = rewind.Stands
+			}
 		}
-		followed = followed || point.waited || m != nil && (!m.Failed || m.Doubt)
 	}
-	if !renewsLater || mutant.Is(mutant.FinalRefusalRenewed) {
-		return nil
+	for i, s := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.RetryOfBatch}).Steps {
+		if entries[i].Failed && s.Fate == rewind.Stay && !mutant.Is(mutant.FinalRefusalRenewed) {
+			final = append(final, ids[i])
+		}
 	}
 	return final
 }

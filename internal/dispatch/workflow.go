@@ -27,6 +27,8 @@ type Run struct {
 	undoable  []undoable     // see openUndos
 	tooMany   bool           // the code has been told of the limit of steps
 	labels    runLabels
+	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
+	hasCleanedUp bool
 
 	handovers
 	waits
@@ -76,6 +78,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 		r.inherited = e.history.newestResult()
 	}
 	r.loadLabels()
+	r.prepareToGoBack()
 	attempt.progressing()
 	attempt.run = r
 	r.watchForStall()
@@ -111,6 +114,9 @@ func (r *Run) cutPage() {
 func (r *Run) begin(kind replay.Kind, name string, in func() replay.Input) (_ *replay.Step, unique string, _ error) {
 	if r == nil {
 		return nil, name, nil
+	}
+	if err := r.goBack(kind, name); err != nil {
+		return nil, "", err
 	}
 	var input replay.Input
 	if in != nil {

@@ -29,6 +29,7 @@ var Abilities = []string{
 	abilityWorkflows,
 	abilityReplay,
 	abilityAhead,
+	abilityDeclare,
 }
 
 // can reports whether the application has named an ability in its first hello.

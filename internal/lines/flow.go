@@ -118,6 +118,9 @@ func (r *run) newAction(m *Message) (*action, error) {
 		r.try.Stay()
 	}
 	a, err := r.try.NewAction(m.Name, m.Input, undo)
+	if err == nil {
+		a.Declared = dispatch.Declaration(m.Declared)
+	}
 	return &action{Action: a, backoff: m.Backoff.policy()}, err
 }
 

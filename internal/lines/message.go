@@ -74,6 +74,8 @@ type Rest struct {
 	Invs   []string `json:"invs,omitempty"`
 	Reason string   `json:"reason,omitempty"`
 
+	Declared declaration `json:"declared,omitempty"`
+
 	Backoff *Backoff          `json:"backoff,omitempty"`
 	Also    []Limit           `json:"also,omitempty"`     // the limits of an action besides Under
 	CleanUp bool              `json:"clean_up,omitempty"` // the step begins in a scope for clean-up

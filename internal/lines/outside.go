@@ -135,7 +135,7 @@ func (m *Message) request() (call dispatch.Call, err error) {
 		call, err = m.call()
 	}
 	call.Key, call.Tracked, call.Within = m.Key, m.Op == "start", m.Within.deadline()
-	if m.Op != "call" {
+	if call.Declared = dispatch.Declaration(m.Declared); m.Op != "call" {
 		call.NotBefore = m.due()
 	}
 	return call, cmp.Or(err, engine.CheckName("key", m.Key, engine.KeyLimit))

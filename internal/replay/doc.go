@@ -9,6 +9,7 @@
 //	ends.go      rule 1: the code gets one end at a time, while it is idle, in the recorded order
 //	frontier.go  rule 3: when a run is parked
 //	refusals.go  which refusals are final, and what a retry renews
+//	goback.go    a run repeats its locks before it goes on after a clean-up; traits.go has what steps declare
 //	reopen.go    what a failed child does again when its parent renews it
 //	stay.go      rule 4: whether an attempt that waits stays in memory, rests or is suspended
 //	redo.go      an operator takes the trail back to a step

@@ -30,6 +30,7 @@ type Run struct {
 	decisive      bool // see Unsaved
 	insertsBefore int  // the number of the last entry inserts
 
+	rewinds
 	receipts
 	records
 	ends
@@ -111,7 +112,9 @@ func (l *loader) readEntry() {
 	case tagRenews:
 		l.step().forgetEnd(l.below(math.MaxInt32))
 	case tagMarks:
-		l.step().marks |= mark(l.number())
+		l.readMarks()
+	case tagRepeats:
+		l.readRepeat()
 	case tagRebinds:
 		l.readRebind()
 	case tagPatches:

@@ -5,35 +5,50 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // Refusals returns the refusals that the code has seen, and for each whether it is final: an effect has begun, or a
 // wait has ended, since the code saw it. The end of a delegate is no such wait, as that of a call is none. It is called before any replay.
 func (r *Run) Refusals() map[engine.ID]bool {
-	final, followed := map[engine.ID]bool{}, false
+	unwound := map[*Step]bool{}
+	for _, s := range r.unwoundSteps() {
+		unwound[s] = true
+	}
+	var entries []rewind.Entry
+	ends := map[int]*End{} // by the positions of their entries
 	// A renewed effect keeps the place of its first beginning. It has followed the events that were recorded before
 	// it began again, and that stand before its end.
-	followedUpTo := 0
-	for _, s := range r.steps {
-		if len(s.ends) == 0 && s.stands() {
-			followedUpTo = max(followedUpTo, s.beganAgainAfter)
+	addRenewed := func(s *Step) {
+		if s.beganAgainAfter > 0 && s.stands() {
+			entries = append(entries, rewind.Entry{State: rewind.Stands, Order: s.beganAgainAfter + 1, Unwound: unwound[s]})
 		}
 	}
-	for _, e := range slices.Backward(r.trail) {
-		switch {
+	for _, e := range r.trail {
+		switch s := e.step; {
 		case e.done:
-		case e.end == nil:
-			followed = followed || e.step.stands()
-		default:
+		case e.end == nil && s.stands():
+			entries = append(entries, rewind.Entry{State: rewind.Stands, Order: e.number, Unwound: unwound[s]})
+		case e.end != nil:
+			addRenewed(s)
 			if e.end.isRefusal() {
-				for _, id := range e.end.refusals() {
-					final[id] = followed || e.number <= followedUpTo
-				}
+				ends[len(entries)] = e.end
 			}
-			if e.step.stands() {
-				followedUpTo = max(followedUpTo, e.step.beganAgainAfter)
+			waited := kinds[s.Kind].wait && s.Kind != AllDelegates && e.end.How != Abandoned
+			entries = append(entries, rewind.Entry{Failed: e.end.isRefusal(), Waited: waited, Order: e.number, Unwound: unwound[s]})
+		}
+	}
+	for _, s := range r.steps {
+		if len(s.ends) == 0 {
+			addRenewed(s)
+		}
+	}
+	final := map[engine.ID]bool{}
+	for i, x := range slices.Backward(rewind.Rewind(entries, rewind.Cause{Reason: rewind.Retry}).Steps) {
+		if end := ends[i]; end != nil {
+			for _, id := range end.refusals() {
+				final[id] = x.Fate == rewind.Stay
 			}
-			followed = followed || kinds[e.step.Kind].wait && e.step.Kind != AllDelegates && e.end.How != Abandoned
 		}
 	}
 	return final

@@ -80,6 +80,9 @@ type Step struct {
 	voidUpTo int       // the number of the last event that a redo has taken from it
 
 	beganAgainAfter int // the number of the last event before the step was renewed and began again, or 0
+
+	traits  traits
+	repeats int // counts the entries repeats
 }
 
 // mark is a recorded fact about a record.

@@ -24,7 +24,7 @@ var arrows = map[string][]string{
 	"internal/httpapi/console": {},
 	"engine/trace":             {},
 	"engine/enginetest":        {"internal/live", "internal/overlay", "engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
-	"engine/local":             {"internal/replay", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/..."},
+	"engine/local":             {"internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/..."},
 	"engine/tape":              {"engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":             {"engine", "engine/shelf"},
 	"engine/keeper":            {"engine", "engine/keeper/internal/duty", "engine/local", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue"},
@@ -45,9 +45,10 @@ var arrows = map[string][]string{
 	"internal/testkit/spawn":   {"internal/sys/system"}, // it sees the program from outside, as processes
 	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system", "internal/sys/ports"},
 	"conformance":              {"spec/check", "internal/testkit/rig"},
-	"internal/replay":          {"engine", "internal/args"},
+	"internal/replay":          {"engine", "internal/args", "internal/rewind"},
+	"internal/rewind":          {},
 	"spec/workflow":            {"engine", "internal/replay", "spec/..."}, // it explores the real code
-	"internal/dispatch":        {"internal/replay", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/testkit/mutant", "internal/dispatch/..."},
+	"internal/dispatch":        {"internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/testkit/mutant", "internal/dispatch/..."},
 	"internal/testkit/house":   {},
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},

@@ -10,6 +10,7 @@ from ._calls.calls import Invocation, Status, WorkflowRef, attach, call, later, 
 from ._calls.cancel import cancel, defer
 from ._calls.cleanup import clean_up, drop_undos
 from ._calls.database import Database, outbox, outbox_offer
+from ._calls.declaration import KEEP_STEP, READ_STEP, REPEAT_STEP, Declaration
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, act_on, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
@@ -42,6 +43,7 @@ __all__ = [
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
     "Status", "cancel", "defer",
     "RunInfo", "StepInfo", "set_label", "RedoPlan", "RedoStep",
+    "Declaration", "KEEP_STEP", "READ_STEP", "REPEAT_STEP",
     "Database", "outbox", "outbox_offer",
     "Rehearsal", "Verdict", "rehearse",
     "ConsoleUser", "web_console",

@@ -12,18 +12,21 @@ public final class Target<O, X extends Exception> {
   private final ActorMethod method;
   final Duration within; // or null
   final Message members;
+  private final Declaration declared; // or null
 
-  private Target(Target<O, X> other, Duration within) {
+  private Target(Target<O, X> other, Duration within, Declaration declared) {
     to = other.to;
     method = other.method;
     members = other.members;
     this.within = within;
+    this.declared = declared;
   }
 
   Target(List<String> to, ActorMethod method, Object input) {
     this.to = to;
     this.method = method;
     within = null;
+    declared = null;
     members = new Message().with("to", to).with("method", method.name());
     if (method.input() != null) members.with("input", method.input().write("input", input).orAbsent());
   }
@@ -34,7 +37,12 @@ public final class Target<O, X extends Exception> {
    */
   public Target<O, X> within(Duration deadline) {
     var shortest = Duration.ofMillis(1); // zero is no deadline
-    return new Target<>(this, deadline.compareTo(shortest) < 0 ? shortest : deadline);
+    return new Target<>(this, deadline.compareTo(shortest) < 0 ? shortest : deadline, declared);
+  }
+
+  /** Returns this target with a declaration for a call, a tell or a delegate. */
+  public Target<O, X> declared(Declaration declaration) {
+    return new Target<>(this, within, declaration);
   }
 
   /** Calls the method, and waits for its result. A method that runs again also calls again; a {@link Workflow} calls once. */
@@ -171,7 +179,7 @@ public final class Target<O, X extends Exception> {
   private Message message(String op) {
     if (within != null) Context.need("cancel");
     if (method.owner().isWorkflow) Context.need("workflows");
-    return Message.of(op).with(members).with("within", within);
+    return Message.of(op).with(members).with("within", within).with("declared", declared == null ? null : declared.member());
   }
 
   private Message named(String name, Target<?, ?> undo) {

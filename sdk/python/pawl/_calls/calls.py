@@ -8,6 +8,7 @@ from .._running.waiting import Done, Work, block, tracked
 from .._values.data import Codec, at, codec
 from .._values.models import Adapter
 from .._wire.messages import Duration, Message, moment, seconds, text
+from .declaration import Declaration, declared_members
 from .process import link
 from .target import Target, Undo, target_of, undo_members
 
@@ -83,35 +84,36 @@ async def stop(ids: list[str], reason: str) -> None:
     await request({"op": "stop", "invs": ids} | ({} if reason == "" else {"reason": text("a reason", reason)}))
 
 
-def _once(name: str | None, undo: Undo | None) -> Message:
+def _once(name: str | None, undo: Undo | None, declared: Declaration | None) -> Message:
     run = running("once", ": elsewhere use start(method, input, key=...)")
+    options = undo_members(run, undo) | declared_members(run, declared)
     if name is None and run.is_workflow:  # the engine names the call
-        return undo_members(run, undo)
-    return {"name": text("the name of a call made once", name), **undo_members(run, undo)}
+        return options
+    return {"name": text("the name of a call made once", name), **options}
 
 
 @overload
-def call(method: Callable[[], Work[R]], /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Work[R]: ...
+def call(method: Callable[[], Work[R]], /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Work[R]: ...
 @overload
-def call(method: Callable[[], R], /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Work[R]: ...
+def call(method: Callable[[], R], /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Work[R]: ...
 @overload
-def call(method: Callable[[I], Work[R]], input: I, /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Work[R]: ...
+def call(method: Callable[[I], Work[R]], input: I, /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Work[R]: ...
 @overload
-def call(method: Callable[[I], R], input: I, /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Work[R]: ...
-def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None = None, within: Duration | None = None) -> Any:
+def call(method: Callable[[I], R], input: I, /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Work[R]: ...
+def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Any:
     """Calls any method from an event loop, also a plain one: `await call(stock.reserve, 2)`."""
     target = target_of(method)
-    options = _once(once, undo) if once is not None or undo else {}
+    options = _once(once, undo, declared) if once is not None or undo or declared else {}
     return tracked(f"its call of {target.method.name}", _call(target, target.members(input) | options | deadline_members(within)))
 
 
 @overload
-def once(name: str, method: Callable[[], R], /, *, undo: Undo | None = None) -> R: ...
+def once(name: str, method: Callable[[], R], /, *, undo: Undo | None = None, declared: Declaration | None = None) -> R: ...
 @overload
-def once(name: str, method: Callable[[I], R], input: I, /, undo: Undo | None = None) -> R: ...
-def once(name: str, method: Any, input: Any = ..., /, undo: Undo | None = None) -> Any:
+def once(name: str, method: Callable[[I], R], input: I, /, undo: Undo | None = None, *, declared: Declaration | None = None) -> R: ...
+def once(name: str, method: Any, input: Any = ..., /, undo: Undo | None = None, *, declared: Declaration | None = None) -> Any:
     """Makes a call once over all attempts of this method. A later attempt finds it by its name."""
-    options, target = _once(name, undo), target_of(method)
+    options, target = _once(name, undo, declared), target_of(method)
     return _as_declared(target, target.members(() if input is ... else (input,)) | options, f", once={name!r}")
 
 

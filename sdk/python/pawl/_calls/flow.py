@@ -25,6 +25,7 @@ from .._wire.marks import restored
 from .._wire.messages import Duration, Message, seconds, text
 from .actor import Actor
 from .calls import WorkflowRef, request
+from .declaration import Declaration, Hint, declared_members
 from .process import link
 from .target import Undo, target_of, undo_members
 
@@ -38,7 +39,7 @@ def undone_id() -> str:
     return str(run.message.get("key", "")) if run else ""
 
 
-Option = Undo | Limit | Backoff | None
+Option = Undo | Limit | Backoff | Declaration | Hint | None
 
 
 @overload
@@ -54,8 +55,8 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
     and act is awaited. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
 
     A Failure is a result too. After an error of the network or Retry, the code runs again. Any other exception is
-    passed on and not recorded, and the undo stays. The options are an undo, a `backoff`, and up to four limits, for
-    which each try waits.
+    passed on and not recorded, and the undo stays. The options are an undo, a `backoff`, a `Declaration`, and up to
+    four limits, for which each try waits.
 
     After a try that may have happened, a Failure keeps the undo and the key: see `outcome_unknown`. A result that does
     not fit its type parks the invocation.
@@ -121,7 +122,11 @@ def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...
     """Adds the members for the options of an action to its message, and returns its policy."""
     policies = [o for o in options if isinstance(o, Backoff)]
     limits = [limit_members(o) for o in (*(o for o in options if isinstance(o, Limit)), limit) if o is not None]
-    undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit))]
+    undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit, Declaration, Hint))]
+    declarations = [o for o in options if isinstance(o, (Declaration, Hint))]
+    if len(declarations) > 1:
+        raise TypeError(f"{what} can have one of READ_STEP, REPEAT_STEP and KEEP_STEP")
+    begin |= declared_members(run, next(iter(declarations), None))
     if len(policies) > 1 or len(undos) > 1:
         raise TypeError(f"{what} can have one undo(...) and one backoff(...)")
     begin |= undo_members(run, next(iter(undos), None))

@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from contextvars import ContextVar
 from typing import Any
 
+from .._calls.declaration import Hint
 from .._calls.flow import act, act_on
 from .._running.backoff import Backoff
 from .._running.context import cancelled, context, within
@@ -87,7 +88,7 @@ class AgentActions:
         self.lane.model_calls += 1
         name, step = f"model {self.lane.model_calls}", Step(one_try, Shared())
         try:
-            result = await self._perform(name, step, self.adapter.model_policy, *self.adapter.limits)
+            result = await self._perform(name, step, self.adapter.model_policy, *self.adapter.limits, hint=Hint.READ)
         except Failure as e:
             if e.code or self.parent:
                 raise
@@ -108,7 +109,7 @@ class AgentActions:
             raise Raised(given_up, {"raised": form_of(cause)} if isinstance(cause, Exception) else {})
 
         try:
-            await self._act(f"{name} error", record)
+            await self._act(f"{name} error", record, Hint.READ)
         except Raised as recorded:
             if form := recorded.step_end().get("raised"):
                 set_doubt(error := error_in(form, exact=False), outcome_unknown(given_up))
@@ -123,7 +124,7 @@ class AgentActions:
     async def call_store(self, name: str, code: Work) -> Any:
         """Reads or writes the history, also after a cancel. The result is JSON."""
         self.run.link.need("replay")
-        return await self._perform(self.lane.counted(name), Step(code, Shared()), DEFAULT_POLICY, cleans_up=True)
+        return await self._perform(self.lane.counted(name), Step(code, Shared()), DEFAULT_POLICY, hint=Hint.CALLBACK)
 
     async def call_back(
         self, name: str, call_id: str | None, function: object, code: Work, shared: Shared, arguments: Sequence[Any]
@@ -134,9 +135,9 @@ class AgentActions:
         own = getattr(function, "__self__", None), getattr(function, "__func__", function)
         shared = shared._replace(objects=[*shared.objects, *own])
         counted = self.lane.counted(f"callback {name} {call_id}" if call_id else f"callback {name}")
-        return await self._perform(counted, Callback(name, code, shared, arguments), DEFAULT_POLICY, cleans_up=True)
+        return await self._perform(counted, Callback(name, code, shared, arguments), DEFAULT_POLICY, hint=Hint.CALLBACK)
 
-    async def _perform(self, name: str, step: Step, policy: Backoff, *limits: Limit, cleans_up: bool = False) -> Any:
+    async def _perform(self, name: str, step: Step, policy: Backoff, *limits: Limit, hint: Hint | None = None) -> Any:
         def is_temporary(e: Exception) -> bool:
             lost = of_network(e) and not isinstance(e, self.adapter.signals)
             return lost or isinstance(meaning_of(e), Retry) or policy.selects(e)
@@ -152,8 +153,8 @@ class AgentActions:
             return end
 
         async def part(suffix: str, code: Code) -> Any:
-            with within(context.get()._replace(cleans_up=True)) if cleans_up else contextlib.nullcontext():
-                return await self._act(name + suffix, code, policy, *limits)
+            with within(context.get()._replace(cleans_up=True)) if hint is Hint.CALLBACK else contextlib.nullcontext():
+                return await self._act(name + suffix, code, policy, *limits, hint)
 
         with self._scope.memory.tracking(step.shared.objects) as objects:
             if self.parent:
@@ -173,7 +174,7 @@ class AgentActions:
                 set_doubt(e, unknown or outcome_unknown(e))
                 raise
 
-    async def _act(self, name: str, code: Code, *options: Backoff | Limit) -> Any:
+    async def _act(self, name: str, code: Code, *options: Backoff | Limit | Hint | None) -> Any:
         name, actor = f"{self.lane.name}/{name}", self.adapter.actor
         try:
             if self.run.replay:  # the lanes of a workflow share their names

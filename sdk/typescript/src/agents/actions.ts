@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { Actor } from '../calls/actor.js'
+import { callbackHint, readHint, type Declaration } from '../calls/declaration.js'
 import { act, actOn } from '../calls/flow.js'
 import { backoff, type Backoff } from '../running/backoff.js'
 import { context, inMethodOf, leaveAction, signal } from '../running/context.js'
@@ -53,6 +54,7 @@ interface Work {
   code(abort: AbortSignal, step: Step): Promise<End>
   policy: Backoff
   limits?: readonly Limit[]
+  hint?: Declaration
   /** The application's own signal. Its abort is final, although a time-out otherwise asks for another try. */
   caller?: AbortSignal
   /** The context that the code may change. */
@@ -126,7 +128,7 @@ export class AgentActions {
     }
     this.#modelIsBusy = true
     try {
-      const end = await this.#perform({ name, code, policy, limits, caller })
+      const end = await this.#perform({ name, code, policy, limits, caller, hint: readHint })
       if (end.stopped !== undefined) throw new Stopped('the agent was stopped while the model was answering', end.stopped)
       this.#lastId = end.seed ?? this.#lastId
       this.#inherits = end.prompt === undefined
@@ -141,7 +143,7 @@ export class AgentActions {
 
   /** Adds the members of the last try's error to a Failure. The engine keeps only the text, so a step has the rest. */
   async #withMembers(name: string, givenUp: Failure, last: unknown): Promise<unknown> {
-    const failed = await this.#act(`${name} error`, () => Promise.reject(new Raised(givenUp, { raised: formOf(last) }))).catch((e: unknown) => e)
+    const failed = await this.#act(`${name} error`, () => Promise.reject(new Raised(givenUp, { raised: formOf(last) })), readHint).catch((e: unknown) => e)
     return failed instanceof Raised ? Object.assign(givenUp, errorIn(failed.stepEnd().raised!), { code: '', name: givenUp.name }) : failed
   }
 
@@ -171,10 +173,10 @@ export class AgentActions {
       return { again: true }
     }
     const name = counted(this.#counts, callId ? `callback ${callback} ${callId}` : `callback ${callback}`)
-    return (await this.#perform({ name, code, policy: defaultPolicy, shared, again: () => result ?? call() })).value
+    return (await this.#perform({ name, code, policy: defaultPolicy, hint: callbackHint, shared, again: () => result ?? call() })).value
   }
 
-  #perform({ name, code, policy, limits = [], caller, shared, again }: Work): Promise<End> {
+  #perform({ name, code, policy, limits = [], hint, caller, shared, again }: Work): Promise<End> {
     const { parent } = this
     const { errors, checked } = this.#run.type
     const journal = parent?.journal ?? new Journal(!!again && !checked, this.#inherits && !again)
@@ -200,7 +202,7 @@ export class AgentActions {
         }
       }
       const part = (suffix: string, oneTry: (key: string) => Promise<End>) =>
-        context.run({ ...context.getStore(), ...(again && { cleansUp: true }) }, () => this.#act(name + suffix, oneTry, policy, ...limits))
+        context.run({ ...context.getStore(), ...(again && { cleansUp: true }) }, () => this.#act(name + suffix, oneTry, policy, ...limits, hint))
       let unknown = false
       const end = await (parent ? journal.nested(path, execute) : journal.perform(part, execute)).catch((e: unknown) => {
         if (!(e instanceof Raised)) throw e
@@ -223,7 +225,7 @@ export class AgentActions {
     return (this.#lane = { name: number === 1 || this.#run.inWorkflow ? name : `${name}/run ${number}`, number })
   }
 
-  async #act(step: string, code: (key: string) => Promise<End>, ...options: (Backoff | Limit)[]): Promise<End> {
+  async #act(step: string, code: (key: string) => Promise<End>, ...options: (Backoff | Limit | Declaration | undefined)[]): Promise<End> {
     this.#namesakes.openSteps++
     try {
       const lane = this.#ownLane()

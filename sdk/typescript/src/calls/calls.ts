@@ -4,6 +4,7 @@ import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import { data } from '../values/data.js'
 import { statusOf, stop, type Status } from './cancel.js'
+import { Declaration, declaredOf } from './declaration.js'
 import { link } from './process.js'
 import { call, request } from './request.js'
 import { moment, seconds, text, type Duration, type Fn, type Target } from '../wire/messages.js'
@@ -23,7 +24,7 @@ export function tail(method: Fn, input?: unknown): unknown {
 /** Runs a method exactly once if this one succeeds, without waiting for it. */
 export function tell<I extends unknown[]>(method: Method<I>, ...input: Args<I>): void
 export function tell(method: Fn, input?: unknown): void {
-  running('tell', ': elsewhere use await start(method, input)').effect({ op: 'tell', ...targetOf(method, input) })
+  running('tell', ': elsewhere use await start(method, input)').effect({ op: 'tell', ...targetOf(method, input), clean_up: context.getStore()?.cleansUp })
 }
 
 /** A tell after a delay, or at a time. It survives every restart: `later('15m', this.expire)`. */
@@ -62,15 +63,16 @@ export function undoOf(run: Run, option?: Undo, bound = false): Target | undefin
 }
 
 /** Makes a call once over all attempts of this method. A later attempt finds it by its name. */
-export function once<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [undo?: Undo]>): Promise<Awaited<O>>
+export function once<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [option?: Undo | Declaration]>): Promise<Awaited<O>>
 /** Gives an undo to a call of a workflow, which happens once without a name: `once(stock.take, 2, undo(stock.put, 2))`. */
-export function once<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [undo?: Undo]>): Promise<Awaited<O>>
+export function once<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [option?: Undo | Declaration]>): Promise<Awaited<O>>
 export function once(...args: unknown[]): Promise<unknown> {
   const run = running('once', ': elsewhere use start(method, input, { key })')
   const unnamed = run.inWorkflow && typeof args[0] === 'function'
-  const [name, method, input, undo] = (unnamed ? [undefined, ...args] : args) as [string, Fn, unknown, Undo?]
+  const [name, method, input, option] = (unnamed ? [undefined, ...args] : args) as [string, Fn, unknown, (Undo | Declaration)?]
+  const members = option instanceof Declaration ? { declared: declaredOf(run, option) } : { undo: undoOf(run, option) }
   if (typeof name === 'function') throw new TypeError('in a method of an actor, once needs a name first: write once(name, method, input)')
-  return call({ op: 'call', ...targetOf(method, input), name: unnamed ? undefined : text('the name of a call', name), undo: undoOf(run, undo) })
+  return call({ op: 'call', ...targetOf(method, input), name: unnamed ? undefined : text('the name of a call', name), ...members })
 }
 
 export interface StartOptions {

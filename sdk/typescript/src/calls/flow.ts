@@ -3,6 +3,7 @@
 import { Actor, actorOf, targetOf } from './actor.js'
 import { link } from './process.js'
 import { undoOf, type Undo } from './calls.js'
+import { Declaration, declaredOf } from './declaration.js'
 import { parts, questionOf, type Answer, type Question } from './question.js'
 import { request } from './request.js'
 import { awaitOne, closeOne } from './waits.js'
@@ -22,7 +23,7 @@ import { text, type Duration, type Fields, type Fn } from '../wire/messages.js'
 /** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
 
-export type ActOption = Undo | Limit | Backoff | Schema | undefined
+export type ActOption = Undo | Limit | Backoff | Schema | Declaration | undefined
 
 /** The owner of an action: `this` in a method, or the third argument of a workflow's function. */
 export type Owner = Actor | WorkflowRun
@@ -36,7 +37,7 @@ export const isOwner = (first: unknown): first is Owner => first instanceof Acto
  *
  * A Failure is a result too. After an error of the network or `retry`, the code runs again. Any
  * other exception is passed on and the undo stays; only a workflow records it (see its option `errors`).
- * The options are an undo, a `backoff`, up to four limits, for which each try waits, and a Standard Schema of the result.
+ * The options are an undo, a `backoff`, a `Declaration`, up to four limits, for which each try waits, and a Standard Schema of the result.
  * A result that does not fit the schema parks the invocation, also if an earlier release has recorded the result.
  *
  * After a try that may have happened, a Failure keeps the undo and the key: see `outcomeUnknown`. A result that
@@ -89,11 +90,13 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function: write act(this, name, key => ...)`)
   const [limits, policies] = [options.filter(o => o instanceof Limit).map(l => l.members), options.filter(o => o instanceof Backoff)]
   const schemas = options.filter(isSchema)
-  const undos = options.filter(o => o && !(o instanceof Limit || o instanceof Backoff || isSchema(o))) as Undo[]
+  const declarations = options.filter(o => o instanceof Declaration)
+  if (declarations.length > 1) throw new TypeError(`the action "${name}" can have one of readStep, repeatStep and keepStep`)
+  const undos = options.filter(o => o && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
   if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { op: 'act', input, undo: undoOf(run, undos[0], bound), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
+  const members = { op: 'act', input, undo: undoOf(run, undos[0], bound), declared: declaredOf(run, declarations[0]), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
   const action = new Action(run, name, code, policies[0], schemas[0])
   return run.track(`the action "${name}"`, action.perform(members), true, action.begun)
 }

@@ -1,0 +1,30 @@
+package pawl
+
+import "github.com/pawl-go/pawl/internal/dispatch"
+
+// Declaration says what becomes of a step without an [Undo] when a [Workflow] goes back over it: in a redo ([Admin.Redo]), when a
+// parent retries its child, and when a run goes on after a [CleanUp]. It is an option of actions, calls, tells and delegates:
+//
+//	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
+//
+// Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator or reports the step.
+type Declaration uint8
+
+// The declarations.
+const (
+	// ReadStep is a step without an effect, such as a query. A redo repeats it. A retry keeps its result.
+	ReadStep = Declaration(dispatch.ReadStep)
+	// RepeatStep is a step that is safe to repeat, such as a lock or a setting. It runs again with a new key.
+	RepeatStep = Declaration(dispatch.RepeatStep)
+	// KeepStep is a step that must not happen twice, such as a mail or a payout. It keeps its result.
+	KeepStep = Declaration(dispatch.KeepStep)
+)
+
+func (d Declaration) actOption(a *action) { a.declared = dispatch.Declaration(d) }
+
+func (d Declaration) callOption(c dispatch.Call) dispatch.Call { return d.tellOption(c) }
+
+func (d Declaration) tellOption(c dispatch.Call) dispatch.Call {
+	c.Declared = dispatch.Declaration(d)
+	return c
+}

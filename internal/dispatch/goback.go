@@ -1,0 +1,95 @@
+package dispatch
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// This file records what the code declares of its steps, and lets a run go back after a clean-up (replay.Run.GoBack).
+
+// Declaration says what going back does with a step that has happened.
+type Declaration uint8
+
+// The declarations. The first four are those of package rewind.
+const (
+	Undeclared = Declaration(rewind.Undeclared)
+	ReadStep   = Declaration(rewind.Read)
+	RepeatStep = Declaration(rewind.Repeat)
+	KeepStep   = Declaration(rewind.Keep)
+	// CallbackStep is Undeclared for a step that is shielded from a cancel without being a clean-up, such as the callback of an agent.
+	CallbackStep = KeepStep + 1
+)
+
+func (d Declaration) choice() rewind.Choice { return rewind.Choice(d % CallbackStep) }
+
+// declare records the declaration of a step, and whether it cleans up. The run may be nil.
+func (r *Run) declare(ctx context.Context, s *replay.Step, d Declaration) {
+	if r == nil {
+		return
+	}
+	cleansUp := shielded(ctx) && d != CallbackStep
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.replay.Declare(s, d.choice(), cleansUp)
+}
+
+// prepareToGoBack is called before the replay. Component.mu is held.
+func (r *Run) prepareToGoBack() {
+	for _, id := range r.replay.Retired(r.attempt.req) {
+		r.attempt.e.history.reach(id)
+	}
+	r.hasCleanedUp = r.replay.HasCleanedUp()
+}
+
+// noteUnwinding marks the last clean-ups of a run, which may be nil, if its code has ended with an error or a retry.
+func (r *Run) noteUnwinding(end ending) {
+	if r == nil || end.how == rests || end.Failure == nil && end.Retry == nil {
+		return
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.replay.MarkUnwound()
+}
+
+// goBack ends the attempt with an error if the code has come to a new step before its unwound clean-ups. After a cancel no
+// step would begin, so those clean-ups are still right.
+func (r *Run) goBack(kind replay.Kind, name string) error {
+	if !r.hasCleanedUp || r.attempt.e.canceled() != nil {
+		return nil
+	}
+	r.c.mu.Lock()
+	err := r.check()
+	if err != nil {
+		r.c.mu.Unlock()
+		return err
+	}
+	err = r.replay.GoBack(kind, name)
+	doubt, _ := errors.AsType[*replay.CleanedUp](err)
+	reports := doubt != nil && !doubt.Parks
+	if err != nil && !reports {
+		r.halt(err)
+	}
+	r.c.mu.Unlock()
+	if reports {
+		return r.attempt.reportEffect(r.idOf("cleaned up", doubt.CleanUp.Unique), doubt.Error())
+	}
+	return r.attempt.Check()
+}
+
+// reportEffect tells operators of an effect that Pawl cannot judge, unless a report with the id is open.
+func (attempt *Attempt) reportEffect(id engine.ID, message string) error {
+	req := attempt.req
+	f := &engine.Failure{Code: engine.CodeUnusedEffect, Message: message, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method}
+	return attempt.c.insist(func() error {
+		_, err := attempt.record(&engine.Effects{Requests: []*engine.Request{{
+			Frame: engine.Frame{ID: id, Actor: req.Actor}, Kind: engine.KindTell, Step: 1, Method: req.Method, Labels: req.Labels, Created: time.Now(),
+			Undo: &engine.Undo{Of: id, When: engine.UndoNone}, After: &engine.After{Failure: f},
+		}}})
+		return err
+	})
+}

@@ -1,0 +1,51 @@
+package replay
+
+import "github.com/pawl-go/pawl/internal/rewind"
+
+// traits are the facts about a step that decide how its run goes back. They are stored above the 16 bits of an entry marks,
+// so a build of format 43 skips them.
+type traits uint8
+
+const (
+	declaredBits traits = 3 // a rewind.Choice
+	cleansUp     traits = 1 << (iota + 1)
+	unwound             // it is the last clean-up of an attempt that has ended with an error
+	asked               // the run was parked because of that clean-up
+)
+
+const (
+	hasTraits   = 1 << 16
+	traitsShift = 17
+)
+
+// Declare records what the present code says of a step.
+func (r *Run) Declare(s *Step, choice rewind.Choice, inCleanUp bool) {
+	t := traits(choice)
+	if inCleanUp {
+		t, r.lastCleanUp = t|cleansUp|s.traits&(unwound|asked), s
+	}
+	r.setTraits(s, t)
+}
+
+func (r *Run) setTraits(s *Step, t traits) {
+	if s.traits != t {
+		s.traits = t
+		r.write(tagMarks, uint64(s.number), hasTraits|uint64(t)<<traitsShift)
+	}
+}
+
+func (l *loader) readMarks() {
+	s, bits := l.step(), l.number()
+	if s.marks |= mark(bits); bits&hasTraits != 0 {
+		s.traits = traits(bits >> traitsShift)
+	}
+}
+
+// Entry describes the step as far as the trail knows it.
+func (s *Step) Entry() rewind.Entry {
+	e := rewind.Entry{Declared: rewind.Choice(s.traits & declaredBits), CleanUp: s.traits&cleansUp != 0}
+	if s.stands() && s.Kind != DropUndos {
+		e.State = rewind.Stands
+	}
+	return e
+}

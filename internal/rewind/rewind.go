@@ -1,0 +1,171 @@
+package rewind
+
+import "slices"
+
+// Reason is the occasion on which an invocation goes back.
+type Reason uint8
+
+// The reasons.
+const (
+	// Retry is a retry or a resume. It renews the refusals that no effect and no wait has followed.
+	Retry Reason = iota
+	// RetryOfBatch is a Retry that renews all refusals if it would renew none, since it would otherwise never end.
+	RetryOfBatch
+	// CleanedUp is a run that goes on before its unwound clean-up, at which it begins.
+	CleanedUp
+	// Renewal is a failed delegate that its parent resumes. It begins at its first undone step.
+	Renewal
+	// Repetition is a failed call that its caller makes again. It begins anew, unless it has failed with its last step.
+	Repetition
+	// Redo is an operator's redo. It begins at the named step, or at an earlier step that was undone.
+	Redo
+)
+
+// Cause says why an invocation goes back, and for CleanedUp and Redo to which entry. From may be the number of the entries.
+type Cause struct {
+	Reason Reason
+	From   int
+}
+
+// Fate says what becomes of an entry.
+type Fate uint8
+
+// The fates.
+const (
+	Stay    Fate = iota // it keeps its result
+	NewKey              // it runs again with a new key
+	SameKey             // it runs again with its keys
+	Undo                // its undo is sent, after which it runs again with a new key
+)
+
+// Step is the decision on one entry. If Unknown is true, nothing says whether the fate is right: an operator is asked, or
+// else gets a report.
+type Step struct {
+	Fate    Fate
+	Unknown bool
+}
+
+// Plan has the position at which going back begins, and a Step for each entry.
+type Plan struct {
+	Begin int
+	Steps []Step
+}
+
+// Rewind decides what becomes of each entry. For CleanedUp, Renewal and Repetition a failed entry stays: a Retry decides on those.
+func Rewind(entries []Entry, why Cause) Plan {
+	p := Plan{Begin: len(entries), Steps: make([]Step, len(entries))}
+	switch why.Reason {
+	case Retry, RetryOfBatch:
+		p.renewRefusals(entries, why.Reason == RetryOfBatch)
+		return p
+	case CleanedUp, Redo:
+		p.Begin = why.From
+	case Repetition:
+		if len(entries) == 0 || !entries[len(entries)-1].Failed {
+			p.Begin = 0
+		}
+	}
+	if i := slices.IndexFunc(entries[:p.Begin], func(e Entry) bool { return e.State == Undone }); i >= 0 {
+		p.Begin = i
+	}
+	replaced := false // an effect has a successor, to which an old answer may not apply
+	for i, e := range entries[p.Begin:] {
+		s := fateOf(e, why.Reason)
+		s.Unknown = s.Unknown && (e.State != Answered || replaced)
+		replaced = replaced || e.State == Undone || e.State == Stands && s.Fate != Stay
+		p.Steps[p.Begin+i] = s
+	}
+	p.repeatBeforeCleanUp(entries, why.Reason)
+	return p
+}
+
+// renewRefusals renews the failed entries that nothing has followed. The code has acted on the others, so another result would
+// give the later entries to other work. An unwound clean-up follows only the refusals within it.
+func (p *Plan) renewRefusals(entries []Entry, isBatch bool) {
+	followed, followedOrUnwound := -1, -1 // the highest Order of the later entries
+	for i, e := range slices.Backward(entries) {
+		final := e.Order < followed || e.Unwound && e.Order < followedOrUnwound
+		if e.Failed && (!final || e.Temporary) {
+			p.Begin, p.Steps[i].Fate = i, renewed(e)
+		}
+		if e.Stands() || e.Waited {
+			if followedOrUnwound = max(followedOrUnwound, e.Order); !e.Unwound {
+				followed = max(followed, e.Order)
+			}
+		}
+	}
+	if !isBatch || p.Begin < len(entries) {
+		return
+	}
+	for i, e := range slices.Backward(entries) {
+		if e.Failed {
+			p.Begin, p.Steps[i].Fate = i, renewed(e)
+		}
+	}
+}
+
+func renewed(e Entry) Fate {
+	if e.Stands() {
+		return SameKey
+	}
+	return NewKey
+}
+
+// fateOf decides on an entry at or behind the beginning.
+func fateOf(e Entry, why Reason) Step {
+	repeats := Stay // the fate of a step of which nothing else is known
+	if why != Renewal {
+		repeats = NewKey
+	}
+	choice := e.choice()
+	switch {
+	case e.State == Undone:
+		return Step{Fate: NewKey}
+	case e.State == Answered && choice == Repeat:
+		return Step{Fate: NewKey}
+	case e.State == Answered:
+		return Step{Unknown: choice != Keep}
+	case e.State != Stands && (why == Renewal || why == Repetition):
+		return Step{}
+	case e.State != Stands:
+		return Step{Fate: renewed(e)}
+	case e.Chosen == Keep:
+		return Step{}
+	case e.HasUndo && why == Redo:
+		return Step{Fate: Undo}
+	case e.takesBack() && why != Repetition: // see repeatBeforeCleanUp
+		return Step{Fate: repeats, Unknown: e.Chosen == Undeclared}
+	case e.Beside && e.Chosen == Undeclared, choice == Keep:
+		return Step{}
+	case choice == Read:
+		return Step{Fate: repeats}
+	case choice == Repeat:
+		return Step{Fate: NewKey}
+	}
+	return Step{Fate: repeats, Unknown: true}
+}
+
+// repeatBeforeCleanUp applies if a clean-up has happened since the beginning. Nothing says what it has taken back, so all earlier
+// steps that may be repeated run again, and so do the clean-ups behind them. Without such a step, any other may be missing.
+func (p *Plan) repeatBeforeCleanUp(entries []Entry, why Reason) {
+	if why == Repetition || !slices.ContainsFunc(entries[p.Begin:], Entry.takesBack) {
+		return
+	}
+	retaken := false
+	for i, e := range entries {
+		switch s := &p.Steps[i]; {
+		case e.Chosen == Keep:
+		case e.takesBack():
+			if retaken && s.Fate != Undo {
+				*s = Step{Fate: NewKey}
+			}
+		case e.choice() == Repeat && !e.CleanUp && e.State != Answered:
+			if retaken = true; i < p.Begin && e.State == Stands {
+				s.Fate = NewKey
+			}
+		}
+	}
+	for i, e := range entries[:p.Begin] {
+		p.Steps[i].Unknown = !retaken && e.State == Stands && !e.HasUndo && !e.CleanUp && e.choice() == Undeclared
+	}
+}
