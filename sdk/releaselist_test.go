@@ -53,4 +53,5 @@ var releases = []release{
 			"mistakesInTheFunctionSayWhatToWrite", // it wants a refusal of two open questions with one name
 		},
 	}},
+	{commit: "ae02bb2f", goTests: "test/gosdk"},
 }

@@ -22,7 +22,7 @@ import (
 )
 
 // releases are the released commits with several hosts, and their formats.
-var releases = map[string]int{"7d67aab": 37, "624c154e": 40, "a6e1fcd9": 42}
+var releases = map[string]int{"7d67aab": 37, "624c154e": 40, "a6e1fcd9": 42, "ae02bb2f": 43}
 
 // upgrade restarts a host with this build.
 func (h *trio) upgrade(i int) {
@@ -100,7 +100,9 @@ func TestUpgradeOfHosts(t *testing.T) {
 			bequeath(t, h.url(), "mixed")
 			load.after("the keeper is upgraded")
 			h.allRun()
-			comesToPrint(t, v1.ReleaseUnstated+" on ", "doctor", "--engine", h.url())
+			if format < 43 {
+				comesToPrint(t, v1.ReleaseUnstated+" on ", "doctor", "--engine", h.url())
+			}
 			if format < local.Format {
 				comesToPrint(t, fmt.Sprintf("%s reads up to format %d", h.addrs[1], format), "doctor", "--engine", h.url())
 			}
