@@ -173,6 +173,10 @@ sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simu
 ordinary: ## ROUNDS=20 times 225 random workflows in each language, judged by their debts; PLAYER=python or python/kills: a part; ONLY=race-7: one program
 	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestOrdinary/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
 
+.PHONY: lives
+lives: ## ROUNDS=20 times 225 lives of workflows in each language, through releases and repairs; PLAYER=go/back: a part; ONLY=rename-7: one life
+	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestLives/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
+
 CLUSTERS ?= 1000
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)

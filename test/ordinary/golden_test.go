@@ -25,7 +25,7 @@ var golden = flag.String("golden", "", "write the golden data of this release, s
 //	ledger            the effects so far
 //	unfinished.json   the programs
 func TestGoldenRuns(t *testing.T) {
-	eachLanguage(t, func(t *testing.T, language string, player []string) {
+	eachLanguage(t, programPlayers, func(t *testing.T, language string, player []string) {
 		rig.EachGolden(t, "testdata/"+language, *golden,
 			func(dir string) { leaveRuns(newStage(t, dir, player)) },
 			func(t *testing.T, dir string) { finishRuns(newStage(t, dir, player)) })

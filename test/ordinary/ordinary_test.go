@@ -44,7 +44,7 @@ var scenarios = []scenario{
 }
 
 func TestOrdinary(t *testing.T) {
-	eachLanguage(t, func(t *testing.T, language string, player []string) {
+	eachLanguage(t, programPlayers, func(t *testing.T, language string, player []string) {
 		for round := range *rounds {
 			for i, sc := range scenarios {
 				names := ordinary.Names(*seed+(round*len(scenarios)+i)**each, *each)
@@ -59,7 +59,7 @@ func TestOrdinary(t *testing.T) {
 
 // TestCrowd kills the player while a run awaits each of its many children alone.
 func TestCrowd(t *testing.T) {
-	eachLanguage(t, func(t *testing.T, _ string, player []string) {
+	eachLanguage(t, programPlayers, func(t *testing.T, _ string, player []string) {
 		p := ordinary.Crowd(*children)
 		p.Steps = append(p.Steps, ordinary.Step{Verb: ordinary.Ask, Name: "last", Debt: "crowd.last", Items: []ordinary.Step{}, Branches: [][]ordinary.Step{}})
 		w := &world{stage: newStage(t, t.TempDir(), player), programs: []ordinary.Program{p}, ignored: []string{"crowd.last"}}

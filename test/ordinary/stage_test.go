@@ -14,28 +14,35 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/test/ordinary"
+	lifeplayers "github.com/pawl-go/pawl/test/ordinary/lives/players"
 	"github.com/pawl-go/pawl/test/ordinary/players"
 )
 
+// The folders of the players, which also name the roles of those for Go.
+const programPlayers, lifePlayers = "players", "lives/players"
+
 func TestMain(m *testing.M) {
-	spawn.Main(spawn.Roles{"player": func([]string) error { return players.Serve() }})
+	spawn.Main(spawn.Roles{
+		programPlayers: func([]string) error { return players.Serve() },
+		lifePlayers:    func([]string) error { return lifeplayers.Serve() },
+	})
 	defer rig.Clean()
 	m.Run()
 }
 
-// eachLanguage runs a parallel subtest with the command of each player.
-func eachLanguage(t *testing.T, test func(t *testing.T, language string, player []string)) {
+// eachLanguage runs a parallel subtest with the command of each player in a folder.
+func eachLanguage(t *testing.T, folder string, test func(t *testing.T, language string, player []string)) {
 	for language, player := range map[string]func(t *testing.T) []string{
-		"go":     func(t *testing.T) []string { return spawn.Command(t.Context(), "player").Args },
-		"python": func(t *testing.T) []string { return []string{rig.Python(t), "players/player.py"} },
+		"go":     func(t *testing.T) []string { return spawn.Command(t.Context(), folder).Args },
+		"python": func(t *testing.T) []string { return []string{rig.Python(t), folder + "/player.py"} },
 		"java": func(t *testing.T) []string {
-			return append(rig.Java(t, "players", rig.Maven(t, "../../sdk/java")), "Player")
+			return append(rig.Java(t, folder, rig.Maven(t, "../../sdk/java")), "Player")
 		},
 		"typescript": func(t *testing.T) []string {
 			rig.Node(t)
-			_, err := spawn.TypeScript(t.Context(), "players")
+			_, err := spawn.TypeScript(t.Context(), folder)
 			succeeds(t, err)
-			return []string{"node", "players/player.mjs"}
+			return []string{"node", folder + "/player.mjs"}
 		},
 	} {
 		t.Run(language, func(t *testing.T) {

@@ -1,0 +1,188 @@
+package lives
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Style says how much a program tells Pawl about its steps.
+type Style string
+
+// The styles.
+const (
+	Plain    Style = "plain"    // frees its lock in a scope for clean-up, and declares nothing
+	Declared Style = "declared" // the same, but declares each step without an undo as Read, Repeat or Keep
+	Taught   Style = "taught"   // declares its steps, and frees its lock with Finally
+)
+
+// styles take turns by the number of a life.
+var styles = []Style{Plain}
+
+// shape is the form of a program around its three gates.
+type shape int
+
+const (
+	line     shape = iota // has other steps between each two gates
+	loop                  // has three rounds with a gate in each
+	dropping              // is a loop that drops its undos after each round
+	tailing               // is a loop that drops its undos, and continues with a tail call
+)
+
+// span is the part of a program that holds a lock.
+type span int
+
+const (
+	nowhere span = iota
+	beforeGate
+	behindGate
+	overGate
+	overAll // of a loop: over each round
+)
+
+// part is a stretch of a program between gates.
+type part struct {
+	block
+	branches []*block // of the steps in it that run side by side
+}
+
+// maker makes one life.
+type maker struct {
+	Life
+	random    *rand.Rand
+	rollsBack bool // whether the third release is the first one again
+	things    int
+
+	shape                   shape
+	before, behind, further *part // around the first gate; only a line has a further part, behind its second gate
+	span                    span
+	unlocksIn               []int // the releases that free the lock
+	beforeUnlock            piece
+	waivable                []piece // steps of the first release that a run need not take
+}
+
+// Names returns the names of count lives of each kind, numbered from first.
+func Names(first, count int) (names []string) {
+	for _, kind := range append(slices.Sorted(maps.Keys(kinds)), several) {
+		for n := range count {
+			names = append(names, fmt.Sprint(kind, "-", first+n))
+		}
+	}
+	return names
+}
+
+// Generate returns the life with a name such as rename-7, which is also its seed. With rollsBack, the third release has
+// the code of the first one. It returns an error if the name begins with no kind of life.
+func Generate(name string, rollsBack bool) (*Life, error) {
+	m := newMaker(name, rollsBack)
+	kindName, number, _ := strings.Cut(name, "-")
+	n, err := strconv.Atoi(number)
+	if _, known := kinds[kindName]; err != nil || !known && kindName != several {
+		return nil, fmt.Errorf("generate %s: the name must be like one of %v", name, Names(0, 1))
+	}
+	m.Style, m.Kinds, m.Unaided = styles[n%len(styles)], []string{kindName}, true
+	if kindName == several {
+		m.Kinds = m.severalKinds()
+	}
+	lastShape := tailing
+	for _, name := range m.Kinds {
+		lastShape, m.Unaided = min(lastShape, kinds[name].lastShape), m.Unaided && kinds[name].unaided
+		m.Doubtful = m.Doubtful || kinds[name].doubtful && m.Style != Taught
+	}
+	m.shape, m.span = shape(m.random.IntN(int(lastShape)+1)), span(m.random.IntN(int(overAll)+1))
+	m.before, m.behind, m.further = m.part(), m.part(), m.part()
+	for _, name := range m.Kinds {
+		kinds[name].apply(m)
+	}
+	return m.finish(), nil
+}
+
+func newMaker(name string, rollsBack bool) *maker {
+	random := rand.New(rand.NewChaCha8(sha256.Sum256([]byte(name))))
+	return &maker{Life: Life{Name: name}, random: random, rollsBack: rollsBack, unlocksIn: []int{0, 1, 2, 3}, beforeUnlock: nothing}
+}
+
+// chance is true once in so many calls.
+func (m *maker) chance(oneIn int) bool { return m.random.IntN(oneIn) == 0 }
+
+func pick[T any](m *maker, from ...T) T { return from[m.random.IntN(len(from))] }
+
+func (m *maker) effect() piece { return pick(m, m.pay, m.pay, m.mail, m.server)() }
+
+func (m *maker) part() *part {
+	p := &part{}
+	for range 1 + m.random.IntN(2) {
+		switch m.random.IntN(5) {
+		case 0:
+			p.block = append(p.block, m.child(m.mail()))
+		case 1:
+			left, right := &block{m.effect()}, &block{m.effect()}
+			p.block, p.branches = append(p.block, nest(All, "", left.steps, right.steps)), append(p.branches, left, right)
+		default:
+			p.block = append(p.block, m.effect())
+		}
+	}
+	return p
+}
+
+// insert puts a piece at a random position of a block.
+func (m *maker) insert(b *block, p piece) { *b = slices.Insert(*b, m.random.IntN(len(*b)+1), p) }
+
+// anywhere returns the block of a part, or one of its branches.
+func (m *maker) anywhere(p *part) *block {
+	return pick(m, append(slices.Clone(p.branches), &p.block)...)
+}
+
+// finish writes out the code of each release.
+func (m *maker) finish() *Life {
+	body := m.body()
+	for release := range Releases {
+		m.Code[release] = m.legs(body, release)
+	}
+	waivable := map[string]bool{}
+	for round := range Releases - 1 {
+		for _, s := range join(m.waivable...)(place{round: round}) {
+			waivable[s.Order.What] = true
+		}
+	}
+	for s := range walk(m.Code[0], func(Step) bool { return true }) {
+		if s.Booked && !waivable[s.Order.What] {
+			m.Owed = append(m.Owed, s.Order.What)
+		}
+	}
+	return &m.Life
+}
+
+// body returns the whole of a line, or one round of a loop.
+func (m *maker) body() piece {
+	gate := nest(Wait, Gate)
+	parts := []piece{m.before.steps, gate, m.behind.steps}
+	if m.shape == line {
+		parts = append(parts, gate, m.further.steps, gate)
+	}
+	if m.span != nowhere {
+		ends := map[span][2]int{beforeGate: {0, 1}, behindGate: {2, 3}, overGate: {0, 3}, overAll: {0, len(parts)}}[m.span]
+		parts = slices.Concat(parts[:ends[0]], []piece{m.locked(join(parts[ends[0]:ends[1]]...))}, parts[ends[1]:])
+	}
+	if m.shape >= dropping {
+		parts = append(parts, m.act(Close, "books"), nest(DropUndos, ""))
+	}
+	return join(parts...)
+}
+
+func (m *maker) legs(body piece, release int) (code Code) {
+	if m.shape == line {
+		return Code{body(place{release: release})}
+	}
+	for round := range Releases - 1 {
+		code = append(code, body(place{release, round}))
+	}
+	if m.shape == tailing {
+		return code
+	}
+	return Code{slices.Concat(code...)}
+}

@@ -1,0 +1,157 @@
+package lives
+
+import (
+	"fmt"
+	"iter"
+	"strings"
+)
+
+// Releases is the number of releases under which a run lives. The run begins under the first one. Under each further one
+// it gets an event with the name Gate, so it cannot end before the last one.
+const Releases = 4
+
+// The names of the events for which runs wait.
+const (
+	Gate = "gate"
+	Hold = "hold" // comes under the last release
+)
+
+// Verb says what a step does. Every player has code for each verb.
+type Verb string
+
+// The verbs. Patches have three, since two places in the code must differ in their call stacks.
+const (
+	Act       Verb = "act"      // sends the Order to the world, in an action
+	Wait      Verb = "wait"     // receives an event
+	Approve   Verb = "approve"  // asks a person, with the Order as the subject
+	Child     Verb = "child"    // delegates to the run Order.What, whose code is Blocks[0]
+	Checkout  Verb = "checkout" // calls a method that debits a wallet with Once, and then sends the deed Boot
+	All       Verb = "all"      // runs the Blocks side by side
+	Guard     Verb = "guard"    // runs Blocks[0], and however that ends, Blocks[1] in a scope for clean-up
+	Retrying  Verb = "retrying" // runs Blocks[0], and asks for a retry in an hour if that is refused
+	Bug       Verb = "bug"      // panics or throws; a handler runs Blocks[0] and passes the error on
+	DropUndos Verb = "drop"     // drops the undos
+	Either    Verb = "either"   // runs Blocks[0] if the patch Name applies, and else Blocks[1]
+	If        Verb = "if"       // runs Blocks[0] if the patch applies
+	Unless    Verb = "unless"   // runs Blocks[0] unless the patch applies
+)
+
+// Step is a statement of a program. A loop is unrolled: its rounds have the same names and different orders.
+type Step struct {
+	Verb  Verb   `json:"verb"`
+	Name  string `json:"name"`
+	Order Order  `json:"order"`
+	// Reads says that the action has a result, and that the run fails unless the result is Order.What.
+	Reads bool `json:"reads"`
+	// Currency says that the action's input has a newer type, with a further member that is empty.
+	Currency bool `json:"currency"`
+	// Booked says that the run enters Order.What in its books, which are its result.
+	Booked bool `json:"booked"`
+	// Undo is "undo" or "finally" if the step has an undo of that kind, which sends the deed TakeBack.
+	Undo string `json:"undo"`
+	// Declared is "read", "repeat" or "keep" if the code says how a run goes back over the step.
+	Declared string   `json:"declared"`
+	Blocks   [][]Step `json:"blocks"`
+}
+
+// Code is a workflow's function as a list of legs. Each leg but the last ends with a tail call to the next one.
+type Code [][]Step
+
+// Life is the code of one run in each release, and the acts of its operator.
+type Life struct {
+	Name  string // also the id of the run
+	Kinds []string
+	Style Style
+	Code  [Releases]Code
+	// Owed lists the debts and servers that every release owes. A release may add others to the run's books.
+	Owed []string
+
+	// Doubtful says that the code leaves Pawl a doubt, so that a wrong world passes if Pawl reports it.
+	Doubtful bool
+	// Unaided says that no operator resumes the run, since it must go on by itself when a release fits.
+	Unaided bool
+	// AttendedFrom is the first release under which the operator retries, resumes or redoes the run.
+	AttendedFrom int
+	// RedoFrom names the step from which the operator redoes the run if it fails.
+	RedoFrom string
+	// CancelUnder is the release under which the run is canceled, or 0. The cancel comes in place of the gate's event,
+	// or with CancelLate when the run has come to rest after that event.
+	CancelUnder int
+	CancelLate  bool
+}
+
+// Ending returns the status with which the run must end.
+func (l *Life) Ending() string {
+	if l.CancelUnder > 0 {
+		return "canceled"
+	}
+	return "done"
+}
+
+// NameOf returns the name of the life to which a debt, a child or an actor belongs.
+func NameOf(id string) string {
+	name, _, _ := strings.Cut(id, ".")
+	return name
+}
+
+// Programs returns the code of one release by the ids of the runs, with that of their children.
+func Programs(lives []*Life, release int) map[string]Code {
+	programs := map[string]Code{}
+	for _, l := range lives {
+		programs[l.Name] = l.Code[release]
+		for s := range walk(l.Code[release], func(Step) bool { return true }) {
+			if s.Verb == Child {
+				programs[s.Order.What] = s.Blocks
+			}
+		}
+	}
+	return programs
+}
+
+// walk yields the steps of the blocks, and those within each step for which enters is true.
+func walk(blocks [][]Step, enters func(Step) bool) iter.Seq[Step] {
+	return func(yield func(Step) bool) {
+		for _, block := range blocks {
+			for _, s := range block {
+				if !yield(s) {
+					return
+				}
+				if !enters(s) {
+					continue
+				}
+				for inner := range walk(s.Blocks, enters) {
+					if !yield(inner) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// Awaits reports whether the run or a child waits for an event of that name under the last release.
+func (l *Life) Awaits(event string) bool {
+	for s := range walk(l.Code[Releases-1], func(Step) bool { return true }) {
+		if s.Verb == Wait && s.Name == event {
+			return true
+		}
+	}
+	return false
+}
+
+// String returns the code as indented text, with a number for each leg.
+func (c Code) String() string { return listing(c, "\n  ") }
+
+func listing(blocks [][]Step, indent string) string {
+	var text strings.Builder
+	for i, block := range blocks {
+		for _, s := range block {
+			fmt.Fprintf(&text, "%s%d: %s %q", indent, i, s.Verb, s.Name)
+			if s.Order.What != "" {
+				fmt.Fprintf(&text, " %v reads=%t currency=%t %s %s", s.Order, s.Reads, s.Currency, s.Undo, s.Declared)
+			}
+			text.WriteString(listing(s.Blocks, indent+"   "))
+		}
+	}
+	return text.String()
+}

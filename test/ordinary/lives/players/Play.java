@@ -1,0 +1,101 @@
+import static pawl.Pawl.ref;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import pawl.*;
+
+/** One attempt of a run. ../life.go describes the verbs. */
+class Play {
+  record Step(String verb, String name, Player.Order order, boolean reads, boolean currency, boolean booked, String undo, String declared,
+      List<List<Step>> blocks) {
+    String what() { return order.what(); }
+  }
+
+  /** The type of an order in a release that has added a field. */
+  record PricedOrder(String deed, String what, int sum, String currency) {}
+
+  final List<String> books;
+
+  Play(List<String> books) {
+    this.books = new ArrayList<>(books);
+  }
+
+  void block(List<Step> steps) {
+    for (Step step : steps) {
+      step(step);
+      if (step.booked) books.add(step.what());
+    }
+  }
+
+  private void step(Step step) {
+    switch (step.verb) {
+      case "act" -> {
+        if (step.currency) act(step, new PricedOrder(step.order.deed(), step.what(), step.order.sum(), ""));
+        else act(step, step.order);
+      }
+      case "wait" -> Workflow.receive(step.name, Boolean.class);
+      case "approve" -> Pawl.ask(step.name, Boolean.class, step.order, null).await();
+      case "child" -> child(step);
+      case "checkout" -> ref(Player.Desk.class, step.what()).call(Player.Desk::checkout, step.what());
+      case "all" -> Workflow.parallel(() -> block(step.blocks.get(0)), () -> block(step.blocks.get(1)));
+      case "guard" -> guard(step);
+      case "retrying" -> retrying(step);
+      case "bug" -> bug(step);
+      case "drop" -> Pawl.dropUndos();
+      case "either" -> block(step.blocks.get(patched(step) ? 0 : 1));
+      case "if" -> {
+        if (patched(step)) block(step.blocks.get(0));
+      }
+      case "unless" -> {
+        if (!patched(step)) block(step.blocks.get(0));
+      }
+      default -> throw new IllegalArgumentException(step.verb);
+    }
+  }
+
+  /** A helper, so that only the call stack tells two places apart. */
+  private static boolean patched(Step step) {
+    return Pawl.patched(step.name);
+  }
+
+  private static <I> void act(Step step, I input) {
+    Target<?, ?> undo = step.undo.isEmpty() ? null : ref(Player.Desk.class, step.what()).target(Player.Desk::takeBack, step.what());
+    if (!step.reads) {
+      Pawl.actOn(step.name, (given, key) -> Player.request(step.order, key), input, undo);
+      return;
+    }
+    String receipt = Pawl.actOn(step.name, String.class, (given, key) -> Player.request(step.order, key), input, undo);
+    if (!step.what().equals(receipt)) throw new Failure(step.what() + " has the receipt " + receipt);
+  }
+
+  private void child(Step step) {
+    var leg = new Player.Leg(step.what(), 0, List.of());
+    books.addAll(ref(Player.Life.class, step.what()).target(Player.Life::run, leg).delegate(step.name).await());
+  }
+
+  private void guard(Step step) {
+    try {
+      block(step.blocks.get(0));
+    } finally {
+      Pawl.cleanUp(() -> block(step.blocks.get(1)));
+    }
+  }
+
+  private void retrying(Step step) {
+    try {
+      block(step.blocks.get(0));
+    } catch (Player.Refused e) {
+      throw new Retry("refused", Duration.ofHours(1));
+    }
+  }
+
+  private void bug(Step step) {
+    try {
+      throw new IllegalStateException("a typo");
+    } catch (IllegalStateException e) {
+      block(step.blocks.get(0));
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import pawl.*;
+
+/** Hosts the lives of package lives. serve.go describes the world's interface. */
+public class Player {
+  record Order(String deed, String what, int sum) {}
+
+  record Leg(String id, int number, List<String> books) {}
+
+  static class Refused extends Failure {
+    Refused() { super("refused"); }
+  }
+
+  static Map<String, List<List<Play.Step>>> programs;
+
+  /** Sends a POST, or a GET if the body is null. */
+  static String fetch(String body) {
+    try {
+      var connection = (HttpURLConnection) URI.create(System.getenv("LIVES")).toURL().openConnection();
+      if (body != null) {
+        connection.setDoOutput(true);
+        connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+      }
+      if (connection.getResponseCode() == HttpURLConnection.HTTP_PAYMENT_REQUIRED) throw new Refused();
+      try (var answer = connection.getInputStream()) {
+        return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static String request(Order order, String key) {
+    return fetch(order.deed + " " + order.what + " " + order.sum + " " + key);
+  }
+
+  static class Desk extends Actor {
+    public void takeBack(String what) {
+      request(new Order("take_back", what, 0), Pawl.undoneId());
+    }
+
+    public void checkout(String what) {
+      Pawl.ref(Wallet.class, what).once("debit", Wallet::debit, what);
+      Pawl.actOn("book", String.class, Player::request, new Order("boot", what, 0));
+    }
+  }
+
+  static class Wallet extends Actor {
+    int debits;
+
+    public void debit(String what) {
+      request(new Order("debit", what, 0), what + "/" + ++debits);
+    }
+  }
+
+  @Name("life")
+  @Checked
+  @Keep(days = 20000)
+  static class Life extends Workflow {
+    public List<String> run(Leg leg) {
+      var code = programs.get(leg.id);
+      var play = new Play(leg.books);
+      play.block(code.get(leg.number));
+      if (leg.number + 1 == code.size()) return play.books;
+      return Pawl.ref(this).tail(Life::run, new Leg(leg.id, leg.number + 1, play.books));
+    }
+  }
+
+  public static void main(String[] args) throws IOException {
+    programs = new ObjectMapper().readValue(fetch(null), new TypeReference<>() {});
+    Pawl.serve(Desk.class, Wallet.class, Life.class);
+    System.out.println("the player is ready");
+    Pawl.await();
+  }
+}

@@ -1,0 +1,141 @@
+package players
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/test/ordinary/lives"
+)
+
+const life pawl.Workflow[Leg, []string] = "life"
+
+// Leg is the input of a run, and of each of its tail calls.
+type Leg struct {
+	ID     string   `json:"id"`
+	Number int      `json:"number"`
+	Books  []string `json:"books"`
+}
+
+// pricedOrder is the type of an order in a release that has added a field.
+type pricedOrder struct {
+	lives.Order
+	Currency string `json:"currency"`
+}
+
+// play is one attempt of a run.
+type play struct{ books []string }
+
+func playLeg(ctx context.Context, code lives.Code, leg Leg) ([]string, error) {
+	p := &play{books: leg.Books}
+	if err := p.block(ctx, code[leg.Number]); err != nil || leg.Number+1 == len(code) {
+		return p.books, err
+	}
+	return pawl.TailSelf(ctx, life.Run, Leg{leg.ID, leg.Number + 1, p.books})
+}
+
+func (p *play) block(ctx context.Context, steps []lives.Step) error {
+	for _, s := range steps {
+		if err := p.step(ctx, s); err != nil {
+			return err
+		}
+		if s.Booked {
+			p.books = append(p.books, s.Order.What)
+		}
+	}
+	return nil
+}
+
+func (p *play) step(ctx context.Context, s lives.Step) (err error) {
+	switch s.Verb {
+	case lives.Act:
+		if s.Currency {
+			return act(ctx, s, pricedOrder{Order: s.Order})
+		}
+		return act(ctx, s, s.Order)
+	case lives.Wait:
+		_, err = pawl.Receive[bool](ctx, s.Name)
+	case lives.Approve:
+		_, err = pawl.Ask[bool](ctx, s.Name, s.Order).Wait(ctx)
+	case lives.Child:
+		return p.child(ctx, s)
+	case lives.Checkout:
+		_, err = pawl.Call(ctx, pawl.Actor[*Desk](s.Order.What), (*Desk).Checkout, s.Order.What)
+	case lives.All:
+		return p.all(ctx, s)
+	case lives.Guard:
+		return p.guard(ctx, s)
+	case lives.Retrying:
+		if err = p.block(ctx, s.Blocks[0]); errors.Is(err, errRefused) {
+			return pawl.RetryAfter(err, time.Hour)
+		}
+	case lives.Bug:
+		return p.bug(ctx, s)
+	case lives.DropUndos:
+		return pawl.DropUndos(ctx)
+	case lives.Either:
+		if patched(ctx, s) {
+			return p.block(ctx, s.Blocks[0])
+		}
+		return p.block(ctx, s.Blocks[1])
+	case lives.If:
+		if patched(ctx, s) {
+			return p.block(ctx, s.Blocks[0])
+		}
+	case lives.Unless:
+		if !patched(ctx, s) {
+			return p.block(ctx, s.Blocks[0])
+		}
+	}
+	return err
+}
+
+// patched is a helper, so that only the call stack tells two places apart.
+func patched(ctx context.Context, s lives.Step) bool { return pawl.Patched(ctx, s.Name) }
+
+func act[In any](ctx context.Context, s lives.Step, in In) error {
+	var opts []pawl.ActOption
+	if s.Undo != "" {
+		opts = append(opts, pawl.Undo(pawl.Actor[*Desk](s.Order.What), (*Desk).TakeBack, s.Order.What))
+	}
+	send := func(ctx context.Context, _ In) (string, error) { return request(ctx, s.Order, pawl.StepID(ctx)) }
+	if !s.Reads {
+		_, err := pawl.ActOn(ctx, s.Name, func(ctx context.Context, in In) (pawl.None, error) {
+			_, err := send(ctx, in)
+			return pawl.None{}, err
+		}, in, opts...)
+		return err
+	}
+	receipt, err := pawl.ActOn(ctx, s.Name, send, in, opts...)
+	if err == nil && receipt != s.Order.What {
+		return fmt.Errorf("%s has the receipt %q", s.Order.What, receipt)
+	}
+	return err
+}
+
+func (p *play) child(ctx context.Context, s lives.Step) error {
+	books, err := pawl.Delegate(ctx, s.Name, life.Ref(s.Order.What), life.Run, Leg{ID: s.Order.What}).Wait(ctx)
+	p.books = append(p.books, books...)
+	return err
+}
+
+func (p *play) all(ctx context.Context, s lives.Step) error {
+	group := pawl.Branches[pawl.None](ctx, 0)
+	for _, branch := range s.Blocks {
+		group.Go(func(ctx context.Context) (pawl.None, error) { return pawl.None{}, p.block(ctx, branch) })
+	}
+	_, err := group.Wait()
+	return err
+}
+
+func (p *play) guard(ctx context.Context, s lives.Step) error {
+	defer pawl.CleanUp(ctx, func(ctx context.Context) error { return p.block(ctx, s.Blocks[1]) }) //nolint:errcheck // as in the guide
+	return p.block(ctx, s.Blocks[0])
+}
+
+func (p *play) bug(ctx context.Context, s lives.Step) (err error) {
+	defer func() { err = p.block(ctx, s.Blocks[0]) }()
+	panic("a typo")
+}

@@ -1,0 +1,128 @@
+// Plays the lives of package lives with promises. ../life.go describes the verbs, and serve.go the world's interface.
+
+import * as pawl from 'pawl'
+
+const programs = await (await fetch(process.env.LIVES)).json()
+
+class Refused extends pawl.Failure {}
+
+async function request({ deed, what, sum = 0 }, key) {
+  const response = await fetch(process.env.LIVES, { method: 'POST', body: `${deed} ${what} ${sum} ${key}` })
+  const receipt = await response.text()
+  if (!response.ok) throw new Refused('refused')
+  return receipt
+}
+
+class Desk extends pawl.Actor {
+  async takeBack(what) {
+    await request({ deed: 'take_back', what }, pawl.undoneId())
+  }
+
+  async checkout(what) {
+    await pawl.once('debit', Wallet.ref(what).debit, what)
+    await pawl.actOn(this, 'book', request, { deed: 'boot', what })
+  }
+}
+
+class Wallet extends pawl.Actor {
+  debits = 0
+
+  async debit(what) {
+    await request({ deed: 'debit', what }, `${what}/${++this.debits}`)
+  }
+}
+
+/** A helper, so that only the call stack tells two places apart. */
+const patched = step => pawl.patched(step.name)
+
+/** One attempt of a run, with a method for each verb. */
+class Play {
+  constructor(books) {
+    this.books = [...books]
+  }
+
+  async block(steps) {
+    for (const step of steps) {
+      await this[step.verb](step)
+      if (step.booked) this.books.push(step.order.what)
+    }
+  }
+
+  async act({ name, order, reads, currency, undo }) {
+    const options = undo ? [pawl.undo(Desk.ref(order.what).takeBack, order.what)] : []
+    const receipt = await pawl.actOn(name, request, currency ? { ...order, currency: '' } : order, ...options)
+    if (reads && receipt !== order.what) throw new pawl.Failure(`${order.what} has the receipt ${receipt}`)
+  }
+
+  async wait(step) {
+    await pawl.receive(step.name)
+  }
+
+  async approve(step) {
+    await (await pawl.ask(step.name, step.order)).wait()
+  }
+
+  async child({ name, order }) {
+    const books = await pawl.delegate(name, life.ref(order.what), { id: order.what, number: 0, books: [] }).wait()
+    this.books.push(...books)
+  }
+
+  async checkout({ order }) {
+    await Desk.ref(order.what).checkout(order.what)
+  }
+
+  async all(step) {
+    await Promise.all(step.blocks.map(branch => this.block(branch)))
+  }
+
+  async guard(step) {
+    try {
+      await this.block(step.blocks[0])
+    } finally {
+      await pawl.cleanUp(() => this.block(step.blocks[1]))
+    }
+  }
+
+  async retrying(step) {
+    try {
+      await this.block(step.blocks[0])
+    } catch (error) {
+      throw error instanceof Refused ? pawl.retry(error, '1h') : error
+    }
+  }
+
+  async bug(step) {
+    try {
+      step.typo()
+    } catch (error) {
+      await this.block(step.blocks[0])
+      throw error
+    }
+  }
+
+  async drop() {
+    await pawl.dropUndos()
+  }
+
+  async either(step) {
+    await this.block(step.blocks[(await patched(step)) ? 0 : 1])
+  }
+
+  async if(step) {
+    if (await patched(step)) await this.block(step.blocks[0])
+  }
+
+  async unless(step) {
+    if (!(await patched(step))) await this.block(step.blocks[0])
+  }
+}
+
+const life = pawl.workflow('life', async ({ id, number, books }) => {
+  const play = new Play(books)
+  await play.block(programs[id][number])
+  if (number + 1 === programs[id].length) return play.books
+  return pawl.tail(life.ref(id), { id, number: number + 1, books: play.books })
+}, { checked: true, keep: '480000h' })
+
+await pawl.serve(Desk, Wallet, life)
+console.log('the player is ready')

@@ -1,0 +1,188 @@
+"""Plays the lives of package lives with asyncio. ../life.go describes the verbs, and serve.go the world's interface."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+import urllib.error
+import urllib.request
+from dataclasses import asdict, dataclass
+from datetime import timedelta
+from typing import Any
+
+import pawl
+
+
+@dataclass
+class Order:
+    deed: str
+    what: str
+    sum: int = 0
+
+
+@dataclass
+class PricedOrder(Order):
+    """The type of an order in a release that has added a field."""
+
+    currency: str = ""
+
+
+@dataclass
+class Step:
+    verb: str
+    name: str
+    order: Order
+    reads: bool
+    currency: bool
+    booked: bool
+    undo: str
+    declared: str
+    blocks: list[list[Step]]
+
+
+@dataclass
+class Leg:
+    id: str
+    number: int
+    books: list[str]
+
+
+class Refused(pawl.Failure): ...
+
+
+def fetch(body: bytes | None) -> str:
+    try:
+        with urllib.request.urlopen(os.environ["LIVES"], body) as response:
+            return str(response.read().decode())
+    except urllib.error.HTTPError as error:
+        raise Refused("refused") from error
+
+
+def decode(members: dict[str, Any]) -> object:
+    return Step(**members) if "verb" in members else Order(**members) if "deed" in members else members
+
+
+PROGRAMS: dict[str, list[list[Step]]] = json.loads(fetch(None), object_hook=decode)
+
+
+def request(order: Order, key: str) -> str:
+    return fetch(f"{order.deed} {order.what} {order.sum} {key}".encode())
+
+
+async def send(order: Order, key: str) -> str:
+    return await asyncio.to_thread(request, order, key)
+
+
+async def send_priced(order: PricedOrder, key: str) -> str:
+    return await send(order, key)
+
+
+class Desk(pawl.Actor):
+    def take_back(self, what: str) -> None:
+        request(Order("take_back", what), pawl.undone_id())
+
+    def checkout(self, what: str) -> None:
+        pawl.once("debit", Wallet.ref(what).debit, what)
+        pawl.act_on(self, "book", request, Order("boot", what))
+
+
+class Wallet(pawl.Actor):
+    debits: int = 0
+
+    def debit(self, what: str) -> None:
+        self.debits += 1
+        request(Order("debit", what), f"{what}/{self.debits}")
+
+
+async def patched(step: Step) -> bool:
+    """Is a helper, so that only the call stack tells two places apart."""
+    return await pawl.patched(step.name)
+
+
+class Play:
+    """One attempt of a run, with a method for each verb."""
+
+    def __init__(self, books: list[str]) -> None:
+        self.books = list(books)
+
+    async def block(self, steps: list[Step]) -> None:
+        for step in steps:
+            await getattr(self, f"on_{step.verb}")(step)
+            if step.booked:
+                self.books.append(step.order.what)
+
+    async def on_act(self, step: Step) -> None:
+        what = step.order.what
+        options: list[Any] = [pawl.undo(Desk.ref(what).take_back, what)] if step.undo else []
+        if step.currency:
+            receipt = await pawl.act_on(step.name, send_priced, PricedOrder(**asdict(step.order)), *options)
+        else:
+            receipt = await pawl.act_on(step.name, send, step.order, *options)
+        if step.reads and receipt != what:
+            raise pawl.Failure(f"{what} has the receipt {receipt}")
+
+    async def on_wait(self, step: Step) -> None:
+        await pawl.receive(step.name, bool)
+
+    async def on_approve(self, step: Step) -> None:
+        await (await pawl.ask(step.name, bool, step.order)).aresult()
+
+    async def on_child(self, step: Step) -> None:
+        books = await pawl.delegate(step.name, life.ref(step.order.what), Leg(step.order.what, 0, [])).aresult()
+        self.books += books
+
+    async def on_checkout(self, step: Step) -> None:
+        await pawl.call(Desk.ref(step.order.what).checkout, step.order.what)
+
+    async def on_all(self, step: Step) -> None:
+        await asyncio.gather(*map(self.block, step.blocks))
+
+    async def on_guard(self, step: Step) -> None:
+        try:
+            await self.block(step.blocks[0])
+        finally:
+            with pawl.clean_up():
+                await self.block(step.blocks[1])
+
+    async def on_retrying(self, step: Step) -> None:
+        try:
+            await self.block(step.blocks[0])
+        except Refused as error:
+            raise pawl.Retry("refused", after=3600) from error
+
+    async def on_bug(self, step: Step) -> None:
+        try:
+            raise KeyError("a typo")
+        except KeyError:
+            await self.block(step.blocks[0])
+            raise
+
+    async def on_drop(self, step: Step) -> None:
+        await pawl.drop_undos()
+
+    async def on_either(self, step: Step) -> None:
+        await self.block(step.blocks[0 if await patched(step) else 1])
+
+    async def on_if(self, step: Step) -> None:
+        if await patched(step):
+            await self.block(step.blocks[0])
+
+    async def on_unless(self, step: Step) -> None:
+        if not await patched(step):
+            await self.block(step.blocks[0])
+
+
+@pawl.workflow(checked=True, keep=timedelta(days=20000))
+async def life(leg: Leg) -> list[str]:
+    code, play = PROGRAMS[leg.id], Play(leg.books)
+    await play.block(code[leg.number])
+    if leg.number + 1 == len(code):
+        return play.books
+    return pawl.tail(life.ref(leg.id), Leg(leg.id, leg.number + 1, play.books))
+
+
+if __name__ == "__main__":
+    pawl.serve(Desk, Wallet, life)
+    print("the player is ready", flush=True)
+    pawl.wait()

@@ -1,0 +1,54 @@
+package lives
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Unfinished is a life that a release of Pawl plays up to the last release of the program, and leaves in its golden data.
+type Unfinished struct {
+	*Life
+	Status string // of the run at that time
+}
+
+// leavings are the states in which runs are left, with their statuses. Their programs have right results in every
+// release of Pawl that has checked workflows: they only pay, and have a lock only if they meet no bug and no refusal.
+var leavings = map[string]struct {
+	status string
+	apply  func(*maker)
+}{
+	"parked":   {"parked", func(m *maker) { m.bugAhead(); m.AttendedFrom = Releases - 1 }},
+	"retrying": {"retrying", func(m *maker) { m.retryAction(); m.AttendedFrom = Releases - 1 }},
+	"failed":   {"failed", func(m *maker) { m.shape, m.AttendedFrom = line, Releases-1; m.redo() }},
+	"redone":   {"waiting", func(m *maker) { m.shape = line; m.redo() }},
+	"differing": {"parked", func(m *maker) {
+		m.shape = min(m.shape, dropping)
+		m.insert(&m.before.block, piece(nothing).in([]int{1, 2}, m.pay()))
+	}},
+	"patched": {"waiting", func(m *maker) {
+		old, _, patched := m.banks()
+		m.insert(m.patchable(), patched.in(m.intended(), old))
+		m.noFee()
+	}},
+	"approved": {"waiting", func(m *maker) {
+		m.insert(&m.before.block, m.about(nest(Approve, "approval"), PayOut, "wage"))
+		m.insert(&m.behind.block, m.act(PayOut, "wage"))
+	}},
+	"cleaning": {"waiting", func(m *maker) { m.shape, m.span, m.beforeUnlock = line, overGate, nest(Wait, Hold) }},
+	"canceled": {"waiting", func(m *maker) { m.shape, m.span, m.beforeUnlock, m.CancelUnder = line, overAll, nest(Wait, Hold), 2 }},
+}
+
+// Leave returns a life for each state in which a run can be left, and for each shape of a program.
+func Leave() (left []Unfinished) {
+	for _, state := range slices.Sorted(maps.Keys(leavings)) {
+		for form := range tailing + 1 {
+			m := newMaker(fmt.Sprint(state, "-", form), false)
+			m.Style, m.Kinds, m.shape = Plain, []string{state}, form
+			m.before, m.behind, m.further = &part{block: block{m.pay()}}, &part{block: block{m.pay()}}, &part{block: block{m.pay()}}
+			leavings[state].apply(m)
+			left = append(left, Unfinished{m.finish(), leavings[state].status})
+		}
+	}
+	return left
+}

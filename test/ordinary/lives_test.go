@@ -1,0 +1,166 @@
+//go:build packages
+
+package ordinary_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/test/ordinary/lives"
+)
+
+var strict = flag.Bool("strict", false, "also fail for the kinds of life that are listed as not yet right")
+
+// notYetRight lists the kinds of life whose verdicts are counted, and fail no test.
+var notYetRight = map[string]string{
+	"add":          "a run that a roll-back has parked does not go on by itself",
+	"add_clean_up": "the same",
+	"remove":       "the same",
+	"add_field":    "an empty member counts as a difference",
+	"add_refused":  "the refusal of an added step is final",
+	"add_undo":     "a replay does not adopt an undo",
+	"rename":       "a new step runs before the replay is known to fit",
+	"new_bank":     "the same",
+	"no_fee":       "the same",
+	"retire":       "the same",
+	"bug_behind":   "the same",
+	"new_sum":      "the subject of a question is not compared",
+	"move":         "two places of a patch disagree",
+	"bug_ahead":    "a run goes on after its clean-up",
+	"retry_action": "a clean-up makes a refusal final",
+	"retry_call":   "a failed call is repeated with its effects",
+	"retry_child":  "a new server is not set up",
+	"redo":         "a redo repeats steps that stand",
+	"cancel_added": "a cancel takes effect at an added step",
+	"tear_down":    "undos run side by side",
+}
+
+// TestLives leads random workflows through four releases, and judges them by their worlds.
+func TestLives(t *testing.T) {
+	eachLanguage(t, lifePlayers, func(t *testing.T, _ string, player []string) {
+		for round := range *rounds {
+			for i, r := range rollouts {
+				names := lives.Names(*seed+(round*len(rollouts)+i)**each, *each)
+				if *only != "" {
+					names = strings.Split(*only, ",")
+				}
+				t.Run(r.name, func(t *testing.T) { r.play(t, player, names) })
+			}
+		}
+	})
+}
+
+func (r rollout) play(t *testing.T, player, names []string) {
+	var all []*lives.Life
+	for _, name := range names {
+		l, err := lives.Generate(name, r.versions == rollBack)
+		succeeds(t, err)
+		all = append(all, l)
+	}
+	o := &operator{site: newSite(t, r, newOutside(t, all, map[string]*lives.World{}), t.TempDir(), player)}
+	for release := range lives.Releases {
+		o.live(release)
+	}
+	o.judge()
+	if r.kills && o.killed == 0 && *only == "" {
+		t.Error("no player was killed")
+	}
+}
+
+func isExcused(l *lives.Life) bool {
+	return !*strict && slices.ContainsFunc(l.Kinds, func(kind string) bool { return notYetRight[kind] != "" })
+}
+
+func (o *operator) outcome(ctx context.Context, l *lives.Life) lives.Outcome {
+	inv, err := o.api.Invocation(ctx, runOf(l).String())
+	succeeds(o.t, err)
+	outcome := lives.Outcome{Status: string(inv.Status), Why: inv.Why}
+	if inv.Status == engine.StatusDone {
+		succeeds(o.t, json.Unmarshal(inv.Value, &outcome.Books))
+	}
+	return outcome
+}
+
+// verdicts returns the verdict on each life, with its first reasons.
+func (o *operator) verdicts(ctx context.Context) (verdicts []lives.Verdict, reasons []string) {
+	reports := map[string]string{}
+	for inv, err := range o.api.Invocations(ctx, client.Filter{Status: "parked"}, 0) {
+		succeeds(o.t, err)
+		if inv.Error == nil || inv.Error.Code != "unused_event" { // such a report says nothing about the world
+			reports[lives.NameOf(inv.Actor)] = inv.Why
+		}
+	}
+	for _, l := range o.lives {
+		outcome := o.outcome(ctx, l)
+		report, reported := reports[l.Name]
+		outcome.Reported = reported
+		o.with(l.Name, func(w *lives.World) {
+			verdict, faults := lives.Judge(l, w, outcome)
+			if faults = faults[:min(3, len(faults))]; verdict == lives.Reported {
+				faults = append(faults, "the report: "+report)
+			}
+			verdicts, reasons = append(verdicts, verdict), append(reasons, strings.Join(faults, "; "))
+		})
+	}
+	return verdicts, reasons
+}
+
+// judge fails the test for each life that is worse than Pawl promises, and logs the counts by kind.
+func (o *operator) judge() {
+	var verdicts []lives.Verdict
+	var reasons []string
+	o.settle(func(ctx context.Context) bool { // Pawl may still try a parked run on the release that has joined last
+		verdicts, reasons = o.verdicts(ctx)
+		for i, l := range o.lives {
+			if verdicts[i] == lives.Stopped && !isExcused(l) {
+				return false
+			}
+		}
+		return true
+	})
+	if verdicts == nil {
+		o.t.FailNow()
+	}
+	total, byKind := map[lives.Verdict]int{}, map[string]map[lives.Verdict]int{}
+	for i, l := range o.lives {
+		kind, _, _ := strings.Cut(l.Name, "-")
+		if total[verdicts[i]]++; verdicts[i] != lives.Right {
+			if byKind[kind] == nil {
+				byKind[kind] = map[lives.Verdict]int{}
+			}
+			byKind[kind][verdicts[i]]++
+		}
+		if !verdicts[i].Passes(l) && !isExcused(l) {
+			o.t.Errorf("%s %v, %s, is %s: %s", l.Name, l.Kinds, l.Style, verdicts[i], reasons[i])
+		}
+		if *only != "" {
+			o.t.Logf("%s is %s: %s\n%s", l.Name, verdicts[i], reasons[i], o.story(l))
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(byKind)) {
+		o.t.Logf("not right: %s %v", kind, byKind[kind])
+	}
+	o.t.Logf("%d lives, %d requests, %d kills: %v", len(o.lives), o.requestCount(), o.killed, total)
+}
+
+// story returns the code of a life in each release, and the log of its world.
+func (o *operator) story(l *lives.Life) string {
+	var text strings.Builder
+	for release, code := range l.Code {
+		if same := slices.IndexFunc(l.Code[:release], func(c lives.Code) bool { return c.String() == code.String() }); same >= 0 {
+			fmt.Fprintf(&text, "release %d is release %d\n", release, same)
+		} else {
+			fmt.Fprintf(&text, "release %d:%s\n", release, code)
+		}
+	}
+	o.with(l.Name, func(w *lives.World) { text.WriteString(strings.Join(w.Log, "\n")) })
+	return text.String()
+}
