@@ -21,7 +21,7 @@ const (
 )
 
 // styles take turns by the number of a life.
-var styles = []Style{Plain}
+var styles = []Style{Plain, Declared}
 
 // shape is the form of a program around its three gates.
 type shape int

@@ -21,7 +21,7 @@ func (m *maker) retryChild() {
 
 func (m *maker) retryCall() {
 	checkout := m.about(nest(Checkout, ""), Debit, m.thing("cart")).with(func(s *Step) { s.Booked = true })
-	m.insert(&m.behind.block, nest(Retrying, "", checkout))
+	m.insert(&m.behind.block, nest(Retrying, "", checkout.with(m.declareKept)))
 }
 
 // redo has a shipment that fails the run. In a loop that is the shipment of the second round.

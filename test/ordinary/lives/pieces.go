@@ -108,11 +108,13 @@ func (m *maker) server() piece {
 
 func (m *maker) child(code ...piece) piece {
 	name := m.thing("child")
-	return m.about(nest(Child, name, join(code...)), "", name).with(func(s *Step) {
-		if m.Style != Plain {
-			s.Declared = "keep"
-		}
-	})
+	return m.about(nest(Child, name, join(code...)), "", name).with(m.declareKept)
+}
+
+func (m *maker) declareKept(s *Step) {
+	if m.Style != Plain {
+		s.Declared = "keep"
+	}
 }
 
 // locked returns the piece under a lock. Its last step is work that needs the lock.

@@ -3,6 +3,7 @@ import static pawl.Pawl.ref;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import pawl.*;
 
 /** One attempt of a run. ../life.go describes the verbs. */
@@ -10,6 +11,9 @@ class Play {
   record Step(String verb, String name, Player.Order order, boolean reads, boolean currency, boolean booked, String undo, String declared,
       List<List<Step>> blocks) {
     String what() { return order.what(); }
+    Declaration declaration() { return Declaration.valueOf(declared.toUpperCase(Locale.ROOT) + "_STEP"); }
+    ActOption[] options() { return declared.isEmpty() ? new ActOption[0] : new ActOption[] {declaration()}; }
+    <O> Target<O, RuntimeException> declare(Target<O, RuntimeException> target) { return declared.isEmpty() ? target : target.declared(declaration()); }
   }
 
   /** The type of an order in a release that has added a field. */
@@ -37,7 +41,7 @@ class Play {
       case "wait" -> Workflow.receive(step.name, Boolean.class);
       case "approve" -> Pawl.ask(step.name, Boolean.class, step.order, null).await();
       case "child" -> child(step);
-      case "checkout" -> ref(Player.Desk.class, step.what()).call(Player.Desk::checkout, step.what());
+      case "checkout" -> step.declare(ref(Player.Desk.class, step.what()).target(Player.Desk::checkout, step.what())).call();
       case "all" -> Workflow.parallel(() -> block(step.blocks.get(0)), () -> block(step.blocks.get(1)));
       case "guard" -> guard(step);
       case "retrying" -> retrying(step);
@@ -62,16 +66,16 @@ class Play {
   private static <I> void act(Step step, I input) {
     Target<?, ?> undo = step.undo.isEmpty() ? null : ref(Player.Desk.class, step.what()).target(Player.Desk::takeBack, step.what());
     if (!step.reads) {
-      Pawl.actOn(step.name, (given, key) -> Player.request(step.order, key), input, undo);
+      Pawl.actOn(step.name, (given, key) -> Player.request(step.order, key), input, undo, step.options());
       return;
     }
-    String receipt = Pawl.actOn(step.name, String.class, (given, key) -> Player.request(step.order, key), input, undo);
+    String receipt = Pawl.actOn(step.name, String.class, (given, key) -> Player.request(step.order, key), input, undo, step.options());
     if (!step.what().equals(receipt)) throw new Failure(step.what() + " has the receipt " + receipt);
   }
 
   private void child(Step step) {
     var leg = new Player.Leg(step.what(), 0, List.of());
-    books.addAll(ref(Player.Life.class, step.what()).target(Player.Life::run, leg).delegate(step.name).await());
+    books.addAll(step.declare(ref(Player.Life.class, step.what()).target(Player.Life::run, leg)).delegate(step.name).await());
   }
 
   private void guard(Step step) {

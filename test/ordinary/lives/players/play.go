@@ -62,7 +62,7 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 	case lives.Child:
 		return p.child(ctx, s)
 	case lives.Checkout:
-		_, err = pawl.Call(ctx, pawl.Actor[*Desk](s.Order.What), (*Desk).Checkout, s.Order.What)
+		_, err = pawl.Call(ctx, pawl.Actor[*Desk](s.Order.What), (*Desk).Checkout, s.Order.What, declared[pawl.CallOption](s)...)
 	case lives.All:
 		return p.all(ctx, s)
 	case lives.Guard:
@@ -95,8 +95,16 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 // patched is a helper, so that only the call stack tells two places apart.
 func patched(ctx context.Context, s lives.Step) bool { return pawl.Patched(ctx, s.Name) }
 
+// declared returns the declaration of a step, if it has one, as options of the type O.
+func declared[O any](s lives.Step) []O {
+	if s.Declared == "" {
+		return nil
+	}
+	return []O{any(map[string]pawl.Declaration{"read": pawl.ReadStep, "repeat": pawl.RepeatStep, "keep": pawl.KeepStep}[s.Declared]).(O)}
+}
+
 func act[In any](ctx context.Context, s lives.Step, in In) error {
-	var opts []pawl.ActOption
+	opts := declared[pawl.ActOption](s)
 	if s.Undo != "" {
 		opts = append(opts, pawl.Undo(pawl.Actor[*Desk](s.Order.What), (*Desk).TakeBack, s.Order.What))
 	}
@@ -116,7 +124,7 @@ func act[In any](ctx context.Context, s lives.Step, in In) error {
 }
 
 func (p *play) child(ctx context.Context, s lives.Step) error {
-	books, err := pawl.Delegate(ctx, s.Name, life.Ref(s.Order.What), life.Run, Leg{ID: s.Order.What}).Wait(ctx)
+	books, err := pawl.Delegate(ctx, s.Name, life.Ref(s.Order.What), life.Run, Leg{ID: s.Order.What}, declared[pawl.TellOption](s)...).Wait(ctx)
 	p.books = append(p.books, books...)
 	return err
 }

@@ -3,6 +3,7 @@
 import * as pawl from 'pawl'
 
 const programs = await (await fetch(process.env.LIVES)).json()
+const declarations = { read: pawl.readStep, repeat: pawl.repeatStep, keep: pawl.keepStep }
 
 class Refused extends pawl.Failure {}
 
@@ -48,8 +49,9 @@ class Play {
     }
   }
 
-  async act({ name, order, reads, currency, undo }) {
+  async act({ name, order, reads, currency, undo, declared }) {
     const options = undo ? [pawl.undo(Desk.ref(order.what).takeBack, order.what)] : []
+    if (declared) options.push(declarations[declared])
     const receipt = await pawl.actOn(name, request, currency ? { ...order, currency: '' } : order, ...options)
     if (reads && receipt !== order.what) throw new pawl.Failure(`${order.what} has the receipt ${receipt}`)
   }
@@ -67,8 +69,9 @@ class Play {
     this.books.push(...books)
   }
 
-  async checkout({ order }) {
-    await Desk.ref(order.what).checkout(order.what)
+  async checkout({ order, declared }) {
+    const desk = Desk.ref(order.what)
+    await (declared ? pawl.once(desk.checkout, order.what, declarations[declared]) : desk.checkout(order.what))
   }
 
   async all(step) {

@@ -63,6 +63,7 @@ def decode(members: dict[str, Any]) -> object:
     return Step(**members) if "verb" in members else Order(**members) if "deed" in members else members
 
 
+DECLARATIONS = {"read": pawl.READ_STEP, "repeat": pawl.REPEAT_STEP, "keep": pawl.KEEP_STEP}
 PROGRAMS: dict[str, list[list[Step]]] = json.loads(fetch(None), object_hook=decode)
 
 
@@ -115,6 +116,8 @@ class Play:
     async def on_act(self, step: Step) -> None:
         what = step.order.what
         options: list[Any] = [pawl.undo(Desk.ref(what).take_back, what)] if step.undo else []
+        if step.declared:
+            options.append(DECLARATIONS[step.declared])
         if step.currency:
             receipt = await pawl.act_on(step.name, send_priced, PricedOrder(**asdict(step.order)), *options)
         else:
@@ -133,7 +136,7 @@ class Play:
         self.books += books
 
     async def on_checkout(self, step: Step) -> None:
-        await pawl.call(Desk.ref(step.order.what).checkout, step.order.what)
+        await pawl.call(Desk.ref(step.order.what).checkout, step.order.what, declared=DECLARATIONS.get(step.declared))
 
     async def on_all(self, step: Step) -> None:
         await asyncio.gather(*map(self.block, step.blocks))
