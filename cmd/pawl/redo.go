@@ -104,17 +104,12 @@ func describePlans(plans *v1.Redone) string {
 	if len(plans.Items)+len(plans.Refused) == 0 {
 		return "there are no such runs\n"
 	}
-	runs := map[string][]string{}
-	for i := range plans.Items {
-		text := describePlan(&plans.Items[i], "  ")
-		runs[text] = append(runs[text], cli.Visible(plans.Items[i].Run))
-	}
 	var b strings.Builder
-	for _, text := range slices.Sorted(maps.Keys(runs)) {
-		if b.WriteString(slices.Min(runs[text])); len(runs[text]) > 1 {
-			fmt.Fprintf(&b, " and %d more", len(runs[text])-1)
+	for _, group := range v1.GroupPlans(plans.Items) {
+		if b.WriteString(cli.Visible(group.Plan.Run)); group.Count > 1 {
+			fmt.Fprintf(&b, " and %d more", group.Count-1)
 		}
-		b.WriteString(text)
+		b.WriteString(describePlan(&group.Plan, "  "))
 	}
 	return b.String()
 }

@@ -40,33 +40,41 @@ type tally struct {
 	omitted  int
 }
 
-// mostNamed bounds the verdicts of a workflow in a summary, and the misfits. Each run has its own verdict if the names of its steps have its id.
+// mostNamed bounds the verdicts of a workflow in a summary, and the misfits.
 const mostNamed = 20
 
 func (t *tally) add(run *engine.SavedRun, f dispatch.Forecast) {
-	key := fmt.Sprintf("%q %t %s %q %q %s", run.Workflow, run.Parked, f.Kind, f.Added, f.Step, f.Reason)
 	if t.verdicts == nil {
 		t.verdicts = map[string]*Verdict{}
 	}
-	v := t.verdicts[key]
-	if v == nil {
-		v = &Verdict{Workflow: run.Workflow, Forecast: string(f.Kind), Parked: run.Parked, Added: append([]string{}, f.Added...), Step: f.Step, Reason: f.Reason}
-		t.verdicts[key] = v
+	v := &Verdict{Workflow: run.Workflow, Forecast: string(f.Kind), Parked: run.Parked, Added: f.Added, Step: f.Step, Reason: f.Reason}
+	key := v.key()
+	t.verdicts[key] = cmp.Or(t.verdicts[key], v)
+	t.verdicts[key].add(1, string(run.ID), f.Detail)
+}
+
+// key is equal for the verdicts of runs that would do the same.
+func (v *Verdict) key() string {
+	return fmt.Sprintf("%q %t %s %q %q %s", v.Workflow, v.Parked, v.Forecast, v.Added, v.Step, v.Reason)
+}
+
+// add counts further runs. The example of a verdict is the run with the lowest id.
+func (v *Verdict) add(runs int, example, detail string) {
+	if v.Count == 0 || example < v.Example {
+		v.Example, v.Detail = example, detail
 	}
-	if v.Count++; v.Count == 1 || string(run.ID) < v.Example {
-		v.Example, v.Detail = string(run.ID), f.Detail
-	}
+	v.Count += runs
 }
 
 func (t *tally) rehearsal(ignore []string) *Rehearsal {
 	r := &Rehearsal{Misfits: []string{}, Verdicts: []Verdict{}, Omitted: t.omitted}
 	clauses := map[string][]string{}
-	for _, v := range slices.SortedFunc(maps.Values(t.verdicts), func(x, y *Verdict) int {
+	for _, v := range slices.SortedFunc(slices.Values(causesOf(t.verdicts, ignore)), func(x, y *cause) int {
 		return cmp.Or(cmp.Compare(x.Workflow, y.Workflow), cmp.Compare(y.Count, x.Count), cmp.Compare(x.Example, y.Example))
 	}) {
-		r.Verdicts, clauses[v.Workflow] = append(r.Verdicts, *v), append(clauses[v.Workflow], v.clause())
-		if names := v.unnamed(ignore); len(names) > 0 {
-			r.Misfits = append(r.Misfits, v.misfit(names))
+		r.Verdicts, clauses[v.Workflow] = append(r.Verdicts, v.Verdict), append(clauses[v.Workflow], v.clause())
+		if len(v.toIgnore) > 0 {
+			r.Misfits = append(r.Misfits, v.misfit(v.toIgnore))
 		}
 	}
 	var lines []string
@@ -87,22 +95,17 @@ func shortened(texts []string) []string {
 	return append(texts[:mostNamed], fmt.Sprintf("and %s further verdicts", human.Count(len(texts)-mostNamed)))
 }
 
-// unnamed returns the names that ignore must also have, or the verdict stops a deployment. No deployment wakes a parked run.
-func (v *Verdict) unnamed(ignore []string) (names []string) {
+// unnamed returns the steps that ignore must also name, or the verdict stops a deployment; "" stands for the whole workflow.
+// No deployment wakes a parked run.
+func (v *Verdict) unnamed(ignore []string) []string {
 	if v.Parked || slices.Contains(ignore, v.Workflow) {
 		return nil
 	}
-	for _, step := range v.Added {
-		names = append(names, v.Workflow+"."+step)
+	steps := slices.Clone(v.Added)
+	if verbs[dispatch.ForecastKind(v.Forecast)] != "" && !slices.Contains(v.Added, v.Step) {
+		steps = append(steps, v.Step)
 	}
-	switch {
-	case verbs[dispatch.ForecastKind(v.Forecast)] == "", slices.Contains(v.Added, v.Step):
-	case v.Step == "":
-		names = append(names, v.Workflow)
-	default:
-		names = append(names, v.Workflow+"."+v.Step)
-	}
-	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(ignore, name) })
+	return slices.DeleteFunc(steps, func(step string) bool { return isIgnored(v.Workflow, step, ignore) })
 }
 
 // verbs has the kinds of forecasts with which a run does not simply go on.

@@ -26,6 +26,8 @@ type Redone struct {
 	Items   []engine.RedoPlan   `json:"items"`
 	Refused map[string]*Problem `json:"refused,omitempty"`
 	DryRun  bool                `json:"dry_run,omitempty"`
+	// Groups sums up the plans of a dry run.
+	Groups []RedoGroup `json:"groups,omitempty"`
 }
 
 // redosAtOnce is the number of runs that are redone side by side, so that they share flushes.
@@ -63,6 +65,9 @@ func (h *Handler) redo(w http.ResponseWriter, r *http.Request) error {
 		} else {
 			out.Items = append(out.Items, *plans[i])
 		}
+	}
+	if in.DryRun {
+		out.Groups = GroupPlans(out.Items)
 	}
 	return respond(w, http.StatusOK, out)
 }

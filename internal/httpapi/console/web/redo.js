@@ -30,13 +30,11 @@ function Refusals({ of = {} }) {
   return groups.map(([detail, all]) => html`<p class="red">${many(all.length, 'run')} refused: ${detail}</p>`)
 }
 
-const shapeOf = plan => JSON.stringify([plan.from, plan.why, plan.steps, plan.children?.map(shapeOf)])
-
 function Redo({ on, then }) {
-  const [{ from, plans, text, refused }, set] = useState({})
+  const [{ from, plans, groups, text, refused }, set] = useState({})
   async function show(fields) {
     const answer = await post({ ...on, from: fields.from, dry_run: true })
-    set({ from: fields.from, plans: answer.items, refused: answer.refused })
+    set({ from: fields.from, plans: answer.items, groups: answer.groups, refused: answer.refused })
   }
   async function redo() {
     const left = {}
@@ -58,7 +56,7 @@ function Redo({ on, then }) {
     <//>`
   }
   return html`<${Dialog} title="Redo ${many(plans.length, 'run')}?" verb="Redo" submit=${redo}>
-    ${Object.values(Object.groupBy(plans, shapeOf)).map(same => html`<${Plan} of=${same[0]} more=${same.length - 1} />`)}
+    ${groups.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} />`)}
     <${Refusals} of=${refused} />
   <//>`
 }
