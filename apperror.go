@@ -18,7 +18,7 @@ import (
 // A method may also create and return an AppError. Its code and detail reach all callers,
 // including those of the HTTP API.
 type AppError struct {
-	Code    string          `json:"code,omitempty"` // code of the registered error, if any
+	Code    string          `json:"code,omitempty"` // code of the registered error that it was or wrapped, if any
 	Message string          `json:"message"`
 	Detail  json.RawMessage `json:"detail,omitempty"` // JSON value of an error with a registered type
 

@@ -2,6 +2,7 @@ package pawl
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
@@ -15,12 +16,19 @@ const maxCauses = 100
 // failureOf encodes an error of a method for its outcome. The message of the outermost error is
 // kept as a whole. Of the errors that it wraps, only those are kept that errors.Is or errors.As
 // can find elsewhere. An error that came from another method and is returned unchanged is
-// encoded to the same failure.
+// encoded to the same failure. An error that wraps a registered one has the code of that error.
 func failureOf(err error) *engine.Failure {
 	if f := significant(err, maxCauses); f != nil {
 		return f
 	}
-	return &engine.Failure{Message: err.Error(), Causes: causesOf(err, maxCauses)}
+	f := &engine.Failure{Message: err.Error(), Causes: causesOf(err, maxCauses)}
+	if slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return c.Kind != engine.FailureApp }) {
+		return f // a cancel, a panic or another error of Pawl means more than the application's code
+	}
+	if i := slices.IndexFunc(f.Causes, func(c *engine.Failure) bool { return c.Code != "" }); i >= 0 {
+		f.Code, f.Detail = f.Causes[i].Code, f.Causes[i].Detail
+	}
+	return f
 }
 
 // significant encodes an error that errors.Is or errors.As can find elsewhere. It returns nil

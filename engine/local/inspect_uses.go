@@ -57,6 +57,10 @@ func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
 			s.Add(report.UseType, x.Actor.Type, "", nil)
 		}
 	case r.Actor.Type != s.typ || engine.Method{Name: r.Method}.Internal():
+	case r.IsReport(): // its After has the explanation
+		if r.Undo.When == engine.UndoHeld {
+			s.Add(report.UseMethod, r.Method, fmt.Sprintf("a held undo for %v", r.Actor), r.Payload)
+		}
 	case r.After != nil && r.After.Join != nil && r.After.Join.All:
 		s.Add(report.UseAnswers, r.Method, fmt.Sprintf("the step after a wait for many of %v", r.Actor), nil)
 	case r.After != nil:
