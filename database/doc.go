@@ -2,10 +2,10 @@
 //
 //	db := database.New(pool) // a *sql.DB; NewPgx takes a pool of pgx
 //
-//	id, err := database.Transact(ctx, db, "insert", func(ctx context.Context, tx *sql.Tx) (id int64, err error) {
+//	id, err := database.TransactOn(ctx, db, "insert", func(ctx context.Context, tx *sql.Tx, item string) (id int64, err error) {
 //		err = tx.QueryRowContext(ctx, `INSERT INTO orders (item) VALUES ($1) RETURNING id`, item).Scan(&id)
 //		return id, err
-//	})
+//	}, item)
 //
 // The package links no driver. docs/guides/database.md is its guide.
 //

@@ -25,23 +25,34 @@ var errClosed = errors.New("the key of the transaction is closed: its undo has r
 //
 // The options are those of Act. The method that a [pawl.Undo] names should call [Revert].
 func Transact[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error), opts ...pawl.ActOption) (T, error) {
-	return pawl.Act(ctx, name, func(ctx context.Context) (out T, err error) {
-		err = db.try(ctx, pawl.StepID(ctx), func(tx Tx, key *keyRow) (err error) {
-			if key.state != stateNew {
-				out, err = resultOf[T](key)
-				return err
-			}
-			if out, err = f(ctx, tx); err != nil {
-				return err
-			}
-			result, err := exactjson.Marshal(out, exactjson.SameType)
-			if err != nil {
-				return pawl.Final(fmt.Errorf("encode the result %T of the transaction %q: %w", out, name, err))
-			}
-			return key.store(ctx, string(result))
-		})
-		return out, err
-	}, opts...)
+	return pawl.Act(ctx, name, func(ctx context.Context) (T, error) { return commitOnce(ctx, db, name, f) }, opts...)
+}
+
+// TransactOn is [Transact] for a function that takes an input, as [pawl.ActOn] is for Act. Prefer it in a workflow, whose
+// replay then finds the transaction by its name and its input.
+func TransactOn[Tx, In, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx, In) (T, error), in In, opts ...pawl.ActOption) (T, error) {
+	return pawl.ActOn(ctx, name, func(ctx context.Context, in In) (T, error) {
+		return commitOnce(ctx, db, name, func(ctx context.Context, tx Tx) (T, error) { return f(ctx, tx, in) })
+	}, in, opts...)
+}
+
+// commitOnce makes one try of the action of a transaction.
+func commitOnce[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error)) (out T, err error) {
+	err = db.try(ctx, pawl.StepID(ctx), func(tx Tx, key *keyRow) (err error) {
+		if key.state != stateNew {
+			out, err = resultOf[T](key)
+			return err
+		}
+		if out, err = f(ctx, tx); err != nil {
+			return err
+		}
+		result, err := exactjson.Marshal(out, exactjson.SameType)
+		if err != nil {
+			return pawl.Final(fmt.Errorf("encode the result %T of the transaction %q: %w", out, name, err))
+		}
+		return key.store(ctx, string(result))
+	})
+	return out, err
 }
 
 // Revert takes back a transaction, in the method that the [pawl.Undo] of its [Transact] names. If that transaction has

@@ -118,6 +118,7 @@ type actor struct {
 		write(ctx context.Context, self string, job Job) (int, error)
 		takeBack(ctx context.Context, self string) error
 		note(ctx context.Context) error
+		statuses(ctx context.Context, _ pawl.None) (bool, error)
 	}
 }
 
@@ -194,6 +195,7 @@ func hostWriter(args []string) error {
 		return err
 	}
 	pawl.RegisterFunc(app, func(id string) *actor { return &actor{id, template.onPool, template.driver} })
+	pawl.RegisterWorkflow(app, "statuses", template.driver.statuses, pawl.Checked())
 	var relay *outbox.Relay
 	if url := os.Getenv("OUTBOX"); url != "" {
 		db, err := sql.Open("pgx", url)

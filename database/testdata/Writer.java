@@ -79,6 +79,17 @@ public class Writer extends Actor {
     DB.transact("note", tx -> query(tx, "INSERT INTO entries (name) VALUES ('noted') RETURNING n"));
   }
 
+  @Checked
+  @Name("statuses")
+  public static class Statuses extends Workflow {
+    public boolean run() {
+      for (String status : System.getenv("STATUSES").split(" ")) {
+        DB.transactOn("status", (tx, name) -> query(tx, "INSERT INTO entries (name) VALUES ('" + name + "') RETURNING n"), status);
+      }
+      return receive("go", Boolean.class);
+    }
+  }
+
   static void unheeded(Connection tx, String sql) {
     try {
       if (sql != null) query(tx, sql);
@@ -100,7 +111,7 @@ public class Writer extends Actor {
     POOL.setMaximumPoolSize(8);
     var options = new Options().engine(System.getenv("ENGINE"));
     connect(System.getenv("OUTBOX") == null ? options : options.outbox(System.getenv("OUTBOX")));
-    serve(Writer.class);
+    serve(Writer.class, Statuses.class);
     System.out.println("ready");
     await();
   }

@@ -2,7 +2,7 @@
 import assert from 'node:assert'
 import crypto from 'node:crypto'
 import pg from 'pg'
-import { act, Actor, ask, backoff, connect, database, Failure, label, once, outbox, outboxOffer, serve, undo, withLabel } from 'pawl'
+import { act, Actor, ask, backoff, connect, database, Failure, label, once, outbox, outboxOffer, receive, serve, undo, withLabel, workflow } from 'pawl'
 
 const { ENGINE, DATABASE, OUTBOX } = process.env
 const library = process.argv[2]
@@ -59,6 +59,12 @@ class Writer extends Actor {
   }
 }
 
+const statuses = workflow('statuses', async () => {
+  const insert = async (tx, status) => void (await query(tx, `INSERT INTO entries (name) VALUES ('${status}')`))
+  for (const status of process.env.STATUSES.split(' ')) await db.transactOn('status', insert, status)
+  return receive('go')
+}, { checked: true })
+
 connect({ engine: ENGINE, outbox: OUTBOX })
-await serve(Writer)
+await serve(Writer, statuses)
 console.log('ready')

@@ -219,11 +219,21 @@ class Async(pawl.Actor, type="Writer"):
         await db.transact("note", code)
 
 
+@pawl.workflow(checked=True)
+def statuses() -> bool:
+    def insert(tx, status: str) -> None:
+        executor(tx).execute(text(f"INSERT INTO entries (name) VALUES ('{status}')"))
+
+    for status in os.environ["STATUSES"].split():
+        db.transact_on("status", insert, status)
+    return pawl.receive("go", bool)
+
+
 async def main():
     if (LIBRARY, STYLE) == ("psycopg", "async"):
         await source.open()
     pawl.connect(os.environ["ENGINE"], outbox=os.environ.get("OUTBOX"))
-    pawl.serve(Plain if STYLE == "plain" else Async)
+    pawl.serve(Plain if STYLE == "plain" else Async, statuses)
     print("ready", flush=True)
     await pawl.wait()
 

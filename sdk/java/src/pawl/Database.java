@@ -3,6 +3,7 @@ package pawl;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import javax.sql.DataSource;
 
 /**
@@ -18,6 +19,16 @@ public final class Database {
   /** The code of a transaction without a result. */
   public interface VoidStatements {
     void run(Connection tx) throws Exception;
+  }
+
+  /** The code of a transaction with an input. */
+  public interface StatementsOn<I, T> {
+    T run(Connection tx, I input) throws Exception;
+  }
+
+  /** The code of a transaction with an input, and without a result. */
+  public interface VoidStatementsOn<I> {
+    void run(Connection tx, I input) throws Exception;
   }
 
   /** The code that takes back a transaction, whose result it gets. */
@@ -105,6 +116,37 @@ public final class Database {
   }
 
   /**
+   * Is {@link #transact} with an input, which must be data: {@code transactOn("status", this::mark, "paid")}. Prefer it in a {@link
+   * Workflow}, whose replay then finds the transaction by its name and its input, as with {@link Pawl#actOn}. The undo may be null.
+   */
+  public <I, T> T transactOn(String name, Class<T> result, StatementsOn<I, T> code, I input, Target<?, ?> undo, ActOption... options) {
+    return transactOn(name, Codec.of(result), code, input, undo, options);
+  }
+
+  public <I, T> T transactOn(String name, Class<T> result, StatementsOn<I, T> code, I input) {
+    return transactOn(name, result, code, input, null);
+  }
+
+  public <I, T> T transactOn(String name, TypeOf<T> result, StatementsOn<I, T> code, I input, Target<?, ?> undo, ActOption... options) {
+    return transactOn(name, result.codec(), code, input, undo, options);
+  }
+
+  public <I, T> T transactOn(String name, TypeOf<T> result, StatementsOn<I, T> code, I input) {
+    return transactOn(name, result, code, input, null);
+  }
+
+  public <I> void transactOn(String name, VoidStatementsOn<I> code, I input, Target<?, ?> undo, ActOption... options) {
+    this.<I, Void>transactOn(name, Void.class, (tx, given) -> {
+      code.run(tx, given);
+      return null;
+    }, input, undo, options);
+  }
+
+  public <I> void transactOn(String name, VoidStatementsOn<I> code, I input) {
+    transactOn(name, code, input, null);
+  }
+
+  /**
    * Takes back a transaction, in the method that the undo of its {@link #transact} names. If that transaction has committed,
    * the code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
    * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs. A second revert of a
@@ -124,13 +166,28 @@ public final class Database {
   }
 
   private <T> T transact(String name, Codec result, Statements<T> code, Target<?, ?> undo, ActOption[] options) {
+    return Actions.perform(name, result, committing(name, result, code), undo, null, options);
+  }
+
+  private <I, T> T transactOn(String name, Codec result, StatementsOn<I, T> code, I input, Target<?, ?> undo, ActOption[] options) {
+    Pawl.Action<T> action = committing(name, result, tx -> code.run(tx, input));
+    try {
+      return Actions.<I, T>performOn(name, result, (given, key) -> action.run(key), input, undo, options);
+    } catch (Exception e) { // unlike actOn, this method does not declare the checked exceptions of its code
+      boolean passes = e instanceof RuntimeException || e instanceof InterruptedException || Context.get().run().method.declared(e) != null;
+      throw Unchecked.rethrow(passes ? e : new CompletionException(e));
+    }
+  }
+
+  /** Returns the code of the action, which runs the statements unless their result is stored. */
+  private <T> Pawl.Action<T> committing(String name, Codec result, Statements<T> code) {
     String path = "the result of the transaction \"" + name + "\"";
-    return Actions.<T>perform(name, result, key -> new Transaction(source, isolation, key).attempt(row -> {
+    return key -> new Transaction(source, isolation, key).attempt(row -> {
       if (row.state() != KeyRow.State.NEW) return result.read(path, row.found());
       T value = row.run(code);
       row.store(Recorded.text(result.write(path, value)));
       return value;
-    }), undo, null, options);
+    });
   }
 
   private <T> void revert(String name, Codec result, Reversal<T> code, ActOption[] options) {

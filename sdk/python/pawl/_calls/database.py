@@ -18,12 +18,13 @@ from .._wire.marks import from_recorded, recorded
 from .._wire.messages import dumps, text
 from .actor import Actor
 from .calls import WorkflowRef
-from .flow import Option, act, undone_id
+from .flow import Option, act, act_on, undone_id
 from .process import Process
 from .target import target_of
 
 P = ParamSpec("P")
 R = TypeVar("R")
+T = TypeVar("T")
 Tx = TypeVar("Tx")
 Tx_co = TypeVar("Tx_co", covariant=True)
 
@@ -86,20 +87,34 @@ class Database(Generic[Tx]):
         """
         actor, name, code, options = _parts(args)
         returns = _hints(code).get("return", Any) if returns is None else returns
-        what = f'the result of the transaction "{name}"'
-        kind: Codec = at(what, codec, returns)
+        work = _committing(name, returns, code)
+        return _act(*actor, name, lambda key: self._try(key, work), *options, returns=returns)
 
-        async def work(tx: Transaction) -> Any:
-            if tx.state != "new":
-                return at(what, kind.decode, _result_of(tx))
-            value = await tx.run(code)
-            await tx.store(recorded(at(what, kind.encode, value)))
-            return value
+    @overload
+    def transact_on(
+        self, actor: Actor, name: str, code: Callable[[Tx, T], R], input: T, /, *options: Option, returns: object = None
+    ) -> R: ...
+    @overload
+    def transact_on(
+        self, name: str, code: Callable[[Tx, T], R], input: T, /, *options: Option, returns: object = None
+    ) -> R: ...
+    def transact_on(self, *args: Any, returns: object = None) -> Any:
+        """Is `transact` with an input, which must be data: `transact_on("status", mark, "paid")` runs `mark(tx, "paid")`.
 
-        def one_try(key: str) -> Any:
+        Prefer it in a workflow, whose replay then finds the transaction by its name and its input, as with `act_on`.
+        """
+        actor, name, code, rest = _parts(args)
+        if not rest:
+            raise TypeError(f'the transaction "{name}" needs an input: write db.transact_on(name, code, input)')
+        hints = _hints(code)
+        returns = hints.get("return", Any) if returns is None else returns
+        work = _committing(name, returns, code, rest[0])
+
+        def one_try(_input: object, key: str) -> Any:
             return self._try(key, work)
 
-        return _act(*actor, name, one_try, *options, returns=returns)
+        one_try.__annotations__ = {"_input": hints.get(_second_parameter(code), Any)}  # act_on may need it to encode
+        return _act_on(*actor, name, one_try, *rest, returns=returns)
 
     @overload
     def revert(self, actor: Actor, name: str, code: Callable[[Tx, Any], object], /, *options: Option) -> Any: ...
@@ -114,9 +129,8 @@ class Database(Generic[Tx]):
         transaction parks the undo.
         """
         actor, name, code, options = _parts(args)
-        second = [*inspect.signature(code).parameters, "", ""][1]
         what = f'the result that "{name}" takes back'
-        kind: Codec = at(what, codec, _hints(code).get(second, Any))
+        kind: Codec = at(what, codec, _hints(code).get(_second_parameter(code), Any))
 
         async def work(receipt: Transaction, action: str) -> None:
             if receipt.state == "committed" and receipt.result != action:
@@ -148,6 +162,26 @@ class Database(Generic[Tx]):
 
 
 _act: Callable[..., Any] = act
+_act_on: Callable[..., Any] = act_on
+
+
+def _committing(name: str, returns: object, code: Callable[..., Any], *input: object) -> Work:
+    """Returns the work that runs the code, unless its result is stored."""
+    what = f'the result of the transaction "{name}"'
+    kind: Codec = at(what, codec, returns)
+
+    async def work(tx: Transaction) -> Any:
+        if tx.state != "new":
+            return at(what, kind.decode, _result_of(tx))
+        value = await tx.run(code, *input)
+        await tx.store(recorded(at(what, kind.encode, value)))
+        return value
+
+    return work
+
+
+def _second_parameter(code: Callable[..., Any]) -> str:
+    return [*inspect.signature(code).parameters, "", ""][1]
 
 
 def _parts(args: tuple[Any, ...]) -> tuple[tuple[Any, ...], str, Callable[..., Any], tuple[Any, ...]]:

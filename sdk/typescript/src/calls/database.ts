@@ -2,7 +2,7 @@
 
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
-import { act, isOwner, undoneId, type ActOption as Option, type Owner } from './flow.js'
+import { act, actOn, isOwner, undoneId, type ActOption as Option, type Owner } from './flow.js'
 import { exploration } from './process.js'
 import { context } from '../running/context.js'
 import { logOnce, misuse } from '../running/misuse.js'
@@ -41,12 +41,30 @@ export class Database<C> {
   transact<T>(owner: Owner, name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact<T>(name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact(...args: unknown[]): Promise<unknown> {
-    return actWith(args, (name, code, key) => tryTransaction(this.#source, this.#isolation, key, async (loan, row) => {
+    return actWith(args, (name, code, key) => this.#commitOnce(name, code, key))
+  }
+
+  /**
+   * Is `transact` with an input, which must be data: `transactOn('status', setStatus, 'paid')` calls `setStatus(tx, 'paid')`.
+   * Prefer it in a workflow, whose replay then finds the transaction by its name and its input, as with `actOn`.
+   */
+  transactOn<I, T>(name: string, code: (tx: C, input: I) => T, input: I, ...options: Option[]): Promise<Awaited<T>>
+  transactOn<I, T>(owner: Owner, name: string, code: (tx: C, input: I) => T, input: I, ...options: Option[]): Promise<Awaited<T>>
+  transactOn(...args: unknown[]): Promise<unknown> {
+    const owner = isOwner(args[0]) ? args[0] : undefined
+    const [name, code, input, ...options] = args.slice(owner ? 1 : 0) as [string, Fn, unknown, ...Option[]]
+    if (typeof code !== 'function') throw new TypeError(`the transaction "${name}" needs a function, and then its input: write db.transactOn(name, (tx, input) => ..., input)`)
+    const oneTry = (given: unknown, key: string) => this.#commitOnce(name, (tx: C) => code(tx, given), key)
+    return owner ? actOn(owner, name, oneTry, input, ...options) : actOn(name, oneTry, input, ...options)
+  }
+
+  #commitOnce(name: string, code: Fn, key: string): Promise<unknown> {
+    return tryTransaction(this.#source, this.#isolation, key, async (loan, row) => {
       if (row.state !== 'new') return resultOf(row)
       const value = await loan.run(code)
       await row.store(recorded(present(`the result of the transaction "${name}"`, value)))
       return value
-    }))
+    })
   }
 
   /**
