@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"reflect"
 	"slices"
 	"syscall"
 	"time"
@@ -61,7 +62,7 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 	if err != nil {
 		return out, err
 	}
-	return perform(ctx, action{origin: o}, name, f, opts)
+	return perform(ctx, action{origin: o, inputType: reflect.TypeFor[None]()}, name, f, opts)
 }
 
 // ActOn is [Act] for a function that takes an input. Prefer it in a [Workflow]:
@@ -79,13 +80,16 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 	if err != nil {
 		return out, badPayload("encode", "input", in, err)
 	}
-	return perform(ctx, action{origin: o, input: input}, name, func(ctx context.Context) (T, error) { return f(ctx, in) }, opts)
+	return perform(ctx, action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, func(ctx context.Context) (T, error) { return f(ctx, in) }, opts)
 }
 
 func perform[T any](ctx context.Context, a action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
 	o := a.origin
 	for _, opt := range opts {
 		opt.actOption(&a)
+	}
+	if err := a.undo.fits(a.inputType, reflect.TypeFor[T]()); err != nil {
+		return out, o.app.placed(err)
 	}
 	res, err := a.outcome(ctx, name, func(ctx context.Context) (any, error) { return f(ctx) })
 	if o.run().LeaveIfResting(); err != nil {
@@ -117,7 +121,8 @@ type action struct {
 	undo    *UndoOption
 	limits  []dispatch.Use
 
-	declared dispatch.Declaration
+	declared  dispatch.Declaration
+	inputType reflect.Type
 }
 
 // outcome returns the recorded outcome of the action, after running f if there is none.

@@ -35,6 +35,9 @@ func (t *actorType) goName() string {
 	if t.isWorkflow() {
 		return "workflow " + t.rt.Name
 	}
+	if t.rt.Methods[engine.UndoMethod] != nil {
+		return "undo function " + t.rt.Name
+	}
 	if t.goType.Kind() == reflect.Pointer {
 		return exactjson.TypeLabel(t.goType.Elem())
 	}

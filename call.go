@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -35,7 +36,7 @@ func Call[A, In, Out any](
 	if err := r.encode(in); err != nil {
 		return out, err
 	}
-	if err := r.applyCall(ctx, opts); err != nil {
+	if err := cmp.Or(r.applyCall(ctx, opts), undoFits[In, Out](opts)); err != nil {
 		return out, err
 	}
 	o, err := r.wait(ctx)
@@ -60,7 +61,7 @@ func Go[A, In, Out any](
 		err = r.encode(in)
 	}
 	if err == nil {
-		err = r.applyCall(ctx, opts)
+		err = cmp.Or(r.applyCall(ctx, opts), undoFits[In, Out](opts))
 	}
 	if err == nil && r.readOnly {
 		return &Future[Out]{app: r.app, read: r.read(ctx)}

@@ -17,7 +17,8 @@ import (
 //	})
 //
 // The context of f has the values of ctx, and ends only with the attempt. Only a forced cancel ends f, so give its waits a limit.
-// CleanUp returns the error of f. It does not call f while a run leaves memory, which also runs deferred functions.
+// CleanUp returns the error of f, and operators get a report of each step of f that fails. Prefer [Finally] for a lock or a server, since a
+// deferred function also runs after a bug and before a retry. CleanUp does not call f while a run leaves memory, which also runs deferred functions.
 func CleanUp(ctx context.Context, f func(context.Context) error) error {
 	o, err := stepOrigin(ctx, "CleanUp")
 	if err != nil {
@@ -34,7 +35,8 @@ func CleanUp(ctx context.Context, f func(context.Context) error) error {
 
 // DropUndos declares the effects of a [Workflow] so far final: a later error or cancel does not send their undos ([Undo]). A loop
 // calls it at the end of each round, so that a cancel takes back only the present round. It covers all branches, and the undos
-// from before a tail call. A step whose success the code has not got keeps its undo.
+// from before a tail call. It sends each [Finally] among them, and returns when those have ended. A step whose success the code has not
+// got keeps its undo.
 func DropUndos(ctx context.Context) error {
 	o, err := stepOrigin(ctx, "DropUndos")
 	if err != nil {

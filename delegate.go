@@ -45,7 +45,7 @@ func Delegate[A, In, Out any](
 	})
 	r, err := prepare(ctx, to, m)
 	if err == nil {
-		err = cmp.Or(r.inFlow(), r.encode(in), r.applyTell(opts))
+		err = cmp.Or(r.inFlow(), r.encode(in), r.applyTell(opts), undo.fits(reflect.TypeFor[In](), reflect.TypeFor[Out]()))
 	}
 	if err == nil {
 		r.call.Undo, err = undo.call(ctx)

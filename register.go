@@ -282,7 +282,7 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 // claimName reports a name that a type cannot have, or that another type has.
 func (g *registry) claimName(r *registration) {
 	t, advice := r.t, "set another one with ActorType() string"
-	if t.isWorkflow() {
+	if t.rt.Stateless {
 		advice = "choose another one"
 	}
 	if t.rt.Name == "" || len(t.rt.Name) > engine.NameLimit {

@@ -3,16 +3,20 @@ package pawl
 import (
 	"cmp"
 	"context"
+	"reflect"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// UndoOption is the result of [Undo]: an [ActOption], a [CallOption], and an option of [Delegate].
+// UndoOption is the result of [Undo], [Finally] and the methods of an [UndoFunc]: an [ActOption], a [CallOption], and an option of [Delegate].
 type UndoOption struct {
-	to     engine.Actor
-	method *methodRef
-	in     any
+	to      engine.Actor
+	method  *methodRef // nil for an undo function
+	in      any
+	finally bool
+	// input and result are the types that an undo function takes.
+	input, result reflect.Type
 }
 
 // Undo says how an action, a call with [Once] or a [Delegate] is taken back: by a tell to the method m. It is
@@ -25,14 +29,24 @@ type UndoOption struct {
 // An undo is also sent, at once, if the invocation goes on without the effect: for a delegate that succeeds after [OnAny]
 // has had its answer, and for a second card once a [Retry] has let the first card pay.
 //
-// Undos for different actors run side by side, and the caller does not wait for them. Those for
-// the actor on which the method has failed run before the next request there. An undo that
-// returns an error is parked.
+// The undos of a [Checked] workflow run one after the other, and other undos for different actors side by
+// side. The caller does not wait for them: see [Workflow.WaitUndos]. Those for the actor on which a method
+// has failed run before the next request there. An undo that returns an error is parked. An [UndoFunc] needs no actor.
 //
 // The undo of an action may find that the action has not happened, or not yet. So it should
 // cancel the action's key, [UndoneID], rather than assume a result.
 func Undo[A, In, Out any](to Ref[A], m func(A, context.Context, In) (Out, error), in In) *UndoOption {
-	return &UndoOption{to.actor(), methodOf(m), in}
+	return &UndoOption{to: to.actor(), method: methodOf(m), in: in}
+}
+
+// Finally is an [Undo] that is also sent if the invocation succeeds, such as the release of a lock. Unlike a deferred [CleanUp], it is
+// not sent while a run is parked or waits for a retry, and it needs no replay.
+//
+// In a [Workflow], [DropUndos] and a tail call send it too, and the run goes on when it has ended. In a method it stays over tail calls.
+func Finally[A, In, Out any](to Ref[A], m func(A, context.Context, In) (Out, error), in In) *UndoOption {
+	u := Undo(to, m, in)
+	u.finally = true
+	return u
 }
 
 func (u *UndoOption) actOption(a *action) { a.undo = u }
@@ -51,10 +65,14 @@ func (u *UndoOption) call(ctx context.Context) (*dispatch.Call, error) {
 	if u == nil {
 		return nil, nil
 	}
+	if u.method == nil {
+		return &dispatch.Call{To: u.to, Method: engine.UndoMethod, Finally: u.finally}, nil
+	}
 	r, _, err := newRequest(ctx, u.to, u.method)
 	if err != nil {
 		return nil, err
 	}
+	r.call.Finally = u.finally
 	return &r.call, cmp.Or(r.inFlow(), r.encode(u.in))
 }
 

@@ -61,6 +61,10 @@ const (
 // CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].
 const CodeUnusedEffect = "unused_effect"
 
+// CodeNotCleanedUp is the code of the report of a clean-up that was refused or not reached, and of an action without an undo that
+// a cancel has cut off.
+const CodeNotCleanedUp = "not_cleaned_up"
+
 // CodeUnusedEvent is the code of the report of an offer or an answer that no run of its workflow has received.
 const CodeUnusedEvent = "unused_event"
 

@@ -94,6 +94,9 @@ type Info struct {
 	// At names the first 20 steps that have begun and not ended. A parked or failed run without such a step is at its last step.
 	At    []string `cbor:",omitempty"`
 	Steps int      `cbor:",omitempty"` // counts the steps that have begun; 0 once the run is done or canceled
+	// OpenUndos lists the undos of an ended run and of its children that have not ended, and the children that still run. The
+	// undo that runs last is first. Only Operator.Invocation sets it.
+	OpenUndos []ID `cbor:",omitempty"`
 }
 
 // Holder is an invocation for which others wait.

@@ -115,6 +115,21 @@ type Undo struct {
 	Replaces ID     // the invocation whose place it takes; zero for none
 	Rank     uint32 // among the undos that take one place, from 1
 	When     UndoWhen
+
+	// Finally is true if a success sends the undo too, as do DropUndos and the tail call of a run.
+	Finally bool `cbor:",omitempty"`
+	// Ordered is true for the undos of a checked workflow, which run one after the other.
+	Ordered bool `cbor:",omitempty"`
+
+	// The engine sets the remaining fields when it sends the undo.
+
+	// Result is the value of the step, for an undo with UndoMethod. HasResult is false if the step is in doubt.
+	Result    []byte `cbor:",omitempty"`
+	HasResult bool   `cbor:",omitempty"`
+	// The undo stays scheduled until the invocations in Awaits have ended, are parked or have taken UndoPatience, and until
+	// the undo Follows has left the schedule. An ended run stands for its own undos and delegates.
+	Awaits  []ID `cbor:",omitempty"`
+	Follows ID   `cbor:",omitzero"`
 }
 
 // IsReport reports whether r stands for an effect that its invocation has neither used nor undone. The engine

@@ -38,6 +38,9 @@ func (in *Info) Explain(now time.Time) string {
 	}
 	switch in.Status {
 	case StatusScheduled:
+		if in.Request.AwaitsTurn() {
+			return "waits for the undos of later steps"
+		}
 		return "due at " + clock(in.Request.NotBefore, now)
 	case StatusDone:
 		return ""

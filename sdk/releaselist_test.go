@@ -42,7 +42,10 @@ var releases = []release{
 		},
 	}},
 	{commit: "a6e1fcd9", goTests: "test/gosdk", leftOut: map[string][]string{
-		"go": {"TestMistakesInWorkflows"}, // it wants a refusal of two open questions with one name
+		"go": {
+			"TestMistakesInWorkflows",   // it wants a refusal of two open questions with one name
+			"TestCancelOfASuspendedRun", // it wants no report of an action without an undo that a cancel cuts off
+		},
 		// It wants that refusal too, and that a mistake behind a step fails the run and sends its undos. Such a run is parked.
 		"typescript": {"mistakes get an error that says what to write"},
 		"python": {
@@ -53,5 +56,7 @@ var releases = []release{
 			"mistakesInTheFunctionSayWhatToWrite", // it wants a refusal of two open questions with one name
 		},
 	}},
-	{commit: "ae02bb2f", goTests: "test/gosdk"},
+	{commit: "ae02bb2f", goTests: "test/gosdk", leftOut: map[string][]string{
+		"go": {"TestCancelOfASuspendedRun"}, // it wants no report of an action without an undo that a cancel cuts off
+	}},
 }

@@ -93,7 +93,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 	}
 	reports := 0
 	for _, p := range all.Items {
-		if code, _, _ := strings.Cut(p.Error, ":"); code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent {
+		if code, _, _ := strings.Cut(p.Error, ":"); code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent || code == engine.CodeNotCleanedUp {
 			reports += p.Count
 		}
 	}

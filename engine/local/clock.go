@@ -136,10 +136,13 @@ func (e *Engine) fireDue(now time.Time) (time.Duration, error) {
 		}
 		w.Reset()
 		var err error
-		if it.Tell != nil {
-			err = e.arrive(w, it.Tell)
-		} else {
+		switch {
+		case it.Tell == nil:
 			err = e.fire(w, it.Reminder, now)
+		case it.Tell.Request.AwaitsTurn():
+			e.mu.flow.ExamineTurn(it.Tell)
+		default:
+			err = e.arrive(w, it.Tell)
 		}
 		if err != nil {
 			return 0, err
@@ -199,11 +202,10 @@ func (e *Engine) concludeFor(call *record.SessionOp, p *flow.Pending, o *engine.
 	w.Call = call
 	attempts := p.Tried()
 	x := &record.Ending{
-		ID: p.Request.ID, Step: p.Request.Step, Outcome: o, Ended: e.set.Now(), Flags: flags | record.Unbegun(attempts), Finger: p.Fingerprint,
-		Earlier: max(attempts, 1) - 1, Lost: p.Lost, Keep: e.mu.flow.KeepOf(p),
+		ID: p.Request.ID, Step: p.Request.Step, Outcome: o, Ended: e.set.Now(), Flags: flags | record.Unbegun(attempts),
+		Earlier: max(attempts, 1) - 1,
 	}
-	flow.Balance(x, p, false)
-	e.writeImposed(w, p, x)
+	e.writeEnding(w, p, x, flow.Ender{})
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err

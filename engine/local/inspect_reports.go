@@ -148,7 +148,11 @@ func (o operator) Invocations(ctx context.Context, q engine.Query) iter.Seq2[eng
 
 // Invocation implements engine.Operator.
 func (o operator) Invocation(_ context.Context, id engine.ID) (engine.Info, error) {
-	return o.e.views.Invocation(id)
+	in, err := o.e.views.Invocation(id)
+	if err == nil {
+		err = o.e.addOpenUndos(&in)
+	}
+	return in, err
 }
 
 // keepWatching draws the waits at intervals, so that an operator can look back after an incident.

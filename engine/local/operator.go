@@ -111,7 +111,12 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pend
 // channel if p has not begun and ends at once, by its handler. mu is held.
 func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
 	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && !force {
-		if err := e.wake(p); err != nil { // a suspended run sees the cancel, like a method that rests
+		if p.Status == flow.Parked && p.WakesForCancel() { // its code must not get any further before it sees the cancel
+			if _, err := e.recordProgress(nil, record.OpStop, flow.CancelOp(engine.Stop{ID: p.Request.ID, Reason: flow.CauseOf(f).Message}, e.set.Now())); err != nil {
+				return 0, nil, err
+			}
+		}
+		if err := e.wakeForCancel(p); err != nil { // a run sees the cancel, like a method that rests
 			return 0, nil, err
 		}
 		if p.Status == flow.InFlow && p.Request.IsRun() && p.Component == nil { // also if it has woken without room
@@ -145,7 +150,7 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 		return at, nil, err
 	}
 	cancels := out.Failure != nil && out.Failure.Is(engine.ErrCanceled) && e.mayWrite(record.OpStop)
-	runs := hosted && (p.Runs() || cancels && p.Rests()) // a method that rests runs again, and sees the cancel
+	runs := hosted && (p.Runs() || cancels && (p.Rests() || p.WakesForCancel())) // a method that rests runs again, and sees the cancel
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = call

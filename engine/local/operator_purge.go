@@ -102,6 +102,7 @@ func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor, erased *reco
 	if err := part.Take(f, id); err != nil {
 		return 0, false, err
 	}
+	e.sendable(part.Reports, part.When)
 	part.Write(w)
 	done = !part.More
 	if done {
@@ -206,7 +207,8 @@ func (e *Engine) purgeOne(p *flow.Pending) error {
 	w := record.NewEncoder()
 	defer w.Free()
 	part := &flow.PurgedPart{When: e.set.Now()}
-	part.Add(p)
+	part.Add(e.mu.flow, p)
+	e.sendable(part.Reports, part.When)
 	part.Write(w)
 	_, err := e.recordOp(w, func(at engine.Position) { part.Apply(e.mu.flow, at) })
 	return err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -331,35 +332,16 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*flow.Pending,
 // finish records and applies effects and outcome. The tells enter the flow before the answer
 // or the next step: the guarantee TellsFirst. mu is held.
 func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x *record.Ending, w *record.Encoder) (engine.Position, error) {
-	e, given := s.e, x.Outcome
-	flow.Balance(x, p, true)
-	x.Keep = e.mu.flow.KeepOf(p)
-	unheard := x.Outcome.Failure != nil && (p.Request.Kind == engine.KindTell || p.Request.Undo != nil) && p.Request.Delegation == nil
-	if f := x.Outcome.Failure; unheard && p.Request.Tracked {
-		unheard = f.Kind != engine.FailureApp || f.Code == ""
-	}
-	if f := x.Outcome.Failure; f != nil && e.mu.flow.CancelOf(p) != nil {
-		x.Flags |= record.FlagStopped
-		unheard = unheard && !f.Is(engine.ErrCanceled)
-	} else if unheard && x.Undos == nil { // else it must not be resumed: its results are taken back
-		x.Flags |= record.FlagKept
-	}
-	undone := x.Undos != nil && x.Undos[0].Undo.When != engine.UndoDeferred
-	if e.writeUnused(w, p, ef.Unreached, x) || p.Fingerprint != 0 || p.Lost != 0 || x.Undos != nil || x.Outcome != given {
-		x.Finger, x.Lost = p.Fingerprint, p.Lost // later duplicates of a keyed one are compared with it
-		w.DropOutcome()
-		w.Outcome(record.OpOutcome, x)
-	}
-	e.flagEvents(w, p, x, ef.Effects)
-	e.restate(p)
-	w.Patch(p.Asked, x.Flags)
+	e := s.e
+	undone := x.Outcome.Failure != nil && slices.ContainsFunc(p.Undos(), func(u *engine.Request) bool { return u.Undo.When != engine.UndoDeferred })
+	e.writeEnding(w, p, x, flow.Ender{Near: true, Attempt: ef.Effects})
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
 	}
 	e.mu.flow.ApplyProgress(w, at)
 	s.e.mu.flow.ApplyEffects(s.m, p, by, ef, at)
-	if unheard {
+	if p.Unheard(x) {
 		e.logFailed(p, x, undone)
 	}
 	e.mu.flow.ApplyOutcome(p, x, at)
@@ -370,14 +352,12 @@ func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x
 // overruled finishes a request that an operator has ended meanwhile: the effects of its
 // code are discarded, which the error says. mu is held.
 func (s *session) overruled(p *flow.Pending, x *record.Ending, w *record.Encoder) (engine.Position, error) {
-	x.Outcome, x.Flags, x.Finger, x.Lost = p.Ending, x.Flags|record.FlagOperator, p.Fingerprint, p.Lost
-	x.Keep = s.e.mu.flow.KeepOf(p)
-	flow.Balance(x, p, true)
+	x.Outcome, x.Flags = p.Ending, x.Flags|record.FlagOperator
 	if !mutant.Is(mutant.LookTrusted) {
 		w.Call = nil // the call has failed, and fails again if it is sent again
 	}
 	w.Reset()
-	s.e.writeImposed(w, p, x)
+	s.e.writeEnding(w, p, x, flow.Ender{Near: true})
 	at, err := s.e.append(w)
 	if err != nil {
 		return 0, err
@@ -403,19 +383,23 @@ func (e *Engine) logFailed(p *flow.Pending, x *record.Ending, undone bool) {
 // Park implements engine.Session.
 func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position, error) {
 	when := s.e.set.Now()
-	var x *record.Ending // an operator was first
+	var x *record.Ending // an operator was first, or a cancel has woken the run
 	return s.change("park", by, func(w *record.Encoder, p *flow.Pending) error {
-		if p.Ending == nil {
+		switch m := s.e.mu.flow.CancelOf(p); {
+		case p.Ending != nil:
+			x = new(endingOf(by, &engine.Effects{}, p.Ending, when))
+			x.Flags |= record.FlagOperator
+		case m != nil && p.WakesForCancel():
+			x = new(endingOf(by, &engine.Effects{}, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, m.Reason)}, when))
+			x.Flags |= record.FlagStopped
+		default:
 			if p.InDoubt(parkedAfter(fail)) {
 				fail = fail.Doubted()
 			}
 			w.Parked(by.ID, by.N, fail, when)
 			return nil
 		}
-		x = new(endingOf(by, &engine.Effects{}, p.Ending, when))
-		x.Flags, x.Finger, x.Lost = x.Flags|record.FlagOperator, p.Fingerprint, p.Lost
-		flow.Balance(x, p, true)
-		s.e.writeImposed(w, p, x)
+		s.e.writeEnding(w, p, x, flow.Ender{Near: true, Obstacle: fail})
 		return nil
 	}, func(p *flow.Pending, at engine.Position) {
 		if x != nil {

@@ -84,11 +84,12 @@ func (e *Engine) spread(p *flow.Pending) error {
 	switch {
 	case m == nil || p.Status == flow.Ended:
 		return nil
+	case p.WakesForCancel():
 	case p.Status == flow.Scheduled, p.Status == flow.Parked, (m.Early || p.Retrying) && !p.Hosted() && p.Child == nil && p.Ending == nil:
 		_, err := e.conclude(p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, m.Reason)}, record.FlagStopped)
 		return err
 	}
-	if err := e.wake(p); err != nil {
+	if err := e.wakeForCancel(p); err != nil {
 		return err
 	}
 	e.mu.flow.Interrupt(p)
@@ -121,6 +122,19 @@ func (e *Engine) spread(p *flow.Pending) error {
 	}
 	e.shareMutex()
 	return nil
+}
+
+// wakeForCancel lets a run enter the flow again if it is suspended or parked. mu is held.
+func (e *Engine) wakeForCancel(p *flow.Pending) error {
+	if p.Status != flow.Parked || !p.WakesForCancel() {
+		return e.wake(p)
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	stay := p.AllEntries()
+	w.Resumed(p.Request.ID, stay)
+	_, err := e.recordOp(w, func(at engine.Position) { e.mu.flow.Resume(p, stay, at) })
+	return err
 }
 
 // interruptDelegates tells the components of the cancel that holds for the delegates of a join, and for all below

@@ -96,6 +96,7 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 		}
 		ef.KeepNew(k.skip)
 		if ef.Progress != nil && o == nil {
+			e.mu.flow.SendFinallys(p, &ef)
 			if err := e.mu.flow.WriteProgress(w, p, by, ef.Progress, &k.answers); err != nil {
 				return 0, nil, err
 			}

@@ -6,39 +6,25 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
-// writeUnused adds the undos and reports of the effects that a step of p leaves behind to its ending x, and
-// the ops that go with them to w. It reports whether there are any. mu is held.
-func (e *Engine) writeUnused(w *record.Encoder, p *flow.Pending, unreached []engine.ID, x *record.Ending) bool {
-	imposed := x.Ran == 0 && x.Outcome.Failure != nil // the component has ended p between two attempts
-	if !imposed && unreached == nil && p.Request.KeyScope == 0 || x.Flags&record.FlagKept != 0 || mutant.Is(mutant.UnreachedStays) {
-		return false // a failed tell may still reach them, after a resume
+// writeEnding settles the ending x of p, and adds it to a record, in place of an outcome that the record has already. mu is held.
+func (e *Engine) writeEnding(w *record.Encoder, p *flow.Pending, x *record.Ending, by flow.Ender) {
+	given := x.Outcome
+	leftovers := e.mu.flow.Settle(p, x, by)
+	if w.Asked == 0 || leftovers != nil || x.Undos != nil || x.Finger != 0 || x.Lost != 0 || x.Outcome != given {
+		if w.Asked != 0 {
+			w.DropOutcome()
+		}
+		for _, u := range leftovers {
+			if w.Books = true; !u.IsReport() {
+				w.Progress(record.OpUndo, record.UndoOp(p.Request.ID, u))
+			}
+		}
+		x.Undos = append(x.Undos, e.sendable(leftovers, x.Ended)...)
+		w.Outcome(record.OpOutcome, x)
 	}
-	undos, reports := p.Unused(unreached, x.Outcome)
-	if imposed {
-		undos, reports = nil, p.UnusedWithoutAttempt(x.Outcome)
-	}
-	if undos == nil && reports == nil {
-		return false
-	}
-	w.DropOutcome()
-	for _, u := range undos {
-		w.Progress(record.OpUndo, record.UndoOp(p.Request.ID, u))
-	}
-	w.Effected, w.Books = len(w.Buf), true
-	x.Undos = append(x.Undos, e.sendable(append(undos, reports...), x.Ended)...)
-	return true
-}
-
-// writeImposed writes an ending of p that the engine or an operator imposes, with the reports of its unused effects. mu is held.
-func (e *Engine) writeImposed(w *record.Encoder, p *flow.Pending, x *record.Ending) {
-	if reports := p.UnusedWithoutAttempt(x.Outcome); reports != nil {
-		w.Books, x.Undos = true, append(x.Undos, e.sendable(reports, x.Ended)...)
-	}
-	w.Outcome(record.OpOutcome, x)
-	e.flagEvents(w, p, x, nil)
+	e.flagEvents(w, p, x, by.Attempt)
 	e.restate(p)
 	w.Patch(p.Asked, x.Flags)
 }

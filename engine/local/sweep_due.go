@@ -73,6 +73,9 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 	}
 	err := e.doChores() // first, so that an offer which has come in time counts
 	if err == nil {
+		err = e.beginUndos()
+	}
+	if err == nil {
 		err = sweeper{operator{e: e}}.takeTurn(share)
 	}
 	if err != nil {

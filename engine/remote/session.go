@@ -222,6 +222,9 @@ func (s *session) LacksWorkflows() bool { return s.revision.Load() < 3 }
 // LacksReplay implements engine.ReplayLacker.
 func (s *session) LacksReplay() bool { return s.revision.Load() < 4 }
 
+// LacksLives implements engine.LivesLacker.
+func (s *session) LacksLives() bool { return s.revision.Load() < 5 }
+
 // noteRevision keeps the revision of the server that has welcomed the session.
 func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision)) }
 

@@ -258,6 +258,7 @@ func escape(s, special string) string {
 const (
 	OpAlways   = "always"   // of an undo: its action is abandoned, so every end sends it
 	OpDeferred = "deferred" // of an undo: it is a deferred method
+	OpFinally  = "finally"  // of an undo: every end sends it, and so does the tail call of a run
 	OpStopped  = "stopped"  // of an outcome: an error, for which a cancel holds
 	OpUnused   = "unused"   // of an undo, or its send: it is sent at once, since its effect is not used
 	OpReport   = "report"   // of a send: it is the report of such an effect

@@ -29,6 +29,7 @@ type Action struct {
 	id       engine.ID
 	name     string
 	undo     *Call
+	input    []byte
 	next     time.Time       // when its first try in this attempt is due
 	outcome  *engine.Outcome // once it is recorded
 	began    time.Time
@@ -83,7 +84,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 		return nil, err
 	}
 	a := &Action{
-		Kept: m.Result, attempt: attempt, step: step, id: m.ID, name: unique, undo: undo, next: m.Next, outcome: m.Result, closed: true,
+		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
 		doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits),
 	}
 	if undo == nil && attempt.listsKeys() {
@@ -102,7 +103,9 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 // ErrCanceled after a cancel. The caller must call Close if the code may run.
 func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	attempt, mayRun := a.attempt, false
-	a.shielded = shielded(ctx)
+	if a.shielded = shielded(ctx); a.shielded && a.Declared != CallbackStep {
+		attempt.noteCleanUp(a.asCleanUp())
+	}
 	attempt.run.declare(ctx, a.step, a.Declared)
 	defer func() {
 		if !mayRun {
@@ -158,7 +161,7 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	attempt := a.attempt
 	var g engine.Progress
 	if undo != nil {
-		if g.Undo, err = attempt.undo(ctx, a.id, *undo); err != nil {
+		if g.Undo, err = attempt.undo(ctx, a.id, *undo, a.input); err != nil {
 			return err
 		}
 	}

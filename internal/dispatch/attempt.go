@@ -51,6 +51,9 @@ type Attempt struct {
 	progress   atomic.Pointer[progress] // nil before its first action or question
 	open       openActions
 
+	// undosNeedResults is true once the attempt has made a Finally or named an undo function. Its success then has to record its results.
+	undosNeedResults atomic.Bool
+
 	// Guarded by Component.mu.
 	out     atomic.Int32  // nested calls without an outcome yet; changed under the lock
 	joining chan struct{} // closed when out is 0

@@ -68,6 +68,8 @@ func (c *Config) validate() error {
 		setDefault(&t.MaxAttempts, 16)
 		if t.Methods[engine.WorkflowMethod] != nil {
 			t.ActionsOnly = true
+		}
+		if t.Methods[engine.WorkflowMethod] != nil || t.Methods[engine.UndoMethod] != nil {
 			setDefault(&t.MaxLive, sweptAtOnce) // its instances have no state
 		}
 	}
@@ -211,7 +213,9 @@ type Call struct {
 
 	Key  string // idempotency key
 	Once string // the nested call is made once under this name
-	Undo *Call  // the tell that takes back a call made once, or a delegate; only To, Method and Payload count
+	Undo *Call  // the tell that takes back a call made once, or a delegate; only To, Method, Payload and Finally count
+	// Finally is engine.Undo.Finally, for the call that is an undo. With engine.UndoMethod it needs no id and no payload.
+	Finally bool
 	// Declared says what going back does with the step.
 	Declared Declaration
 	// NotBefore delays a tell. With a monotonic reading, as time.Now().Add has, it is a

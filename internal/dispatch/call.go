@@ -47,6 +47,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	}
 	if shielded(ctx) {
 		p.req.Shielded, p.req.CleansUp = true, true
+		attempt.noteCleanUp(p.asCleanUp())
 	}
 	attempt.run.declare(ctx, step, call.Declared)
 	attempt.run.noteUndo(p.id, step, call.Undo)
@@ -56,7 +57,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 		if !p.req.Once {
 			return nil, attempt.errorf(engine.ErrBadMethod, "only a nested call that is made once can have an undo: give the call a name")
 		}
-		undo, err := attempt.undo(ctx, p.id, *call.Undo)
+		undo, err := attempt.undo(ctx, p.id, *call.Undo, call.Payload)
 		if err != nil {
 			return nil, err
 		}

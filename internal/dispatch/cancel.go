@@ -44,7 +44,7 @@ func (c *Component) refuseIfUnwanted(e *entry) {
 // dropIfUnwanted gives such an entry its outcome. The caller has claimed the entry, or holds mu
 // while the entry is unclaimed.
 func (e *entry) dropIfUnwanted() {
-	if m := e.canceled(); m != nil && (m.Early && e.d.Attempts == 0 || e.last == failed) {
+	if m := e.canceled(); m != nil && (m.Early && e.d.Attempts == 0 || e.last == failed && !e.hasSteps) {
 		e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: canceledBy(m, e.d.Request)})
 	}
 }
@@ -52,7 +52,9 @@ func (e *entry) dropIfUnwanted() {
 // wakesForCancel reports whether the next attempt of an entry begins even if the entry is overruled. A rest must not
 // show (docs/internals/books.md, rule 5), and code that waited in memory would see the cancel and clean up. The caller
 // has claimed the entry, or holds mu while the entry is unclaimed.
-func (e *entry) wakesForCancel() bool { return e.last == rested && e.canceled() != nil }
+func (e *entry) wakesForCancel() bool { return e.wouldWake() && e.canceled() != nil }
+
+func (e *entry) wouldWake() bool { return e.last == rested || e.hasSteps }
 
 // skipsCode reports whether an entry ends with its overruling outcome, without another attempt. It is called
 // like wakesForCancel.

@@ -152,7 +152,7 @@ func (attempt *Attempt) Defer(ctx context.Context, method string) error {
 		return attempt.errorf(engine.ErrBadMethod, "a workflow has no other method to defer: give its actions and calls undos")
 	}
 	r := attempt.req
-	undo, err := attempt.undo(ctx, engine.DeferredID(r.Scope(), r.Actor, method), Call{To: r.Actor, Method: method})
+	undo, err := attempt.undo(ctx, engine.DeferredID(r.Scope(), r.Actor, method), Call{To: r.Actor, Method: method}, nil)
 	if err != nil {
 		return err
 	}

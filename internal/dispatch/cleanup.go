@@ -5,11 +5,10 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // The actions, calls, sleeps, questions and delegates that begin in a scope for clean-up are shielded: no cancel and no
-// deadline of their invocation reaches them. This file also lets a run drop its undos.
+// deadline of their invocation reaches them.
 
 type shieldKey struct{}
 
@@ -65,64 +64,4 @@ func (a *Action) logRefused() {
 		attempt.c.log.Warn("an action does not run, since its invocation is canceled: if it cleans up, put it, or the call that leads to it, into CleanUp (cleanUp, clean_up)",
 			"actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name, "invocation", attempt.req.ID)
 	}
-}
-
-// undoable is an action or a call of a run that has an undo.
-type undoable struct {
-	id   engine.ID
-	step *replay.Step
-}
-
-// noteUndo remembers a step of a run, which may be nil, if it has an undo.
-func (r *Run) noteUndo(id engine.ID, s *replay.Step, undo *Call) {
-	if r == nil || undo == nil {
-		return
-	}
-	r.c.mu.Lock()
-	defer r.c.mu.Unlock()
-	r.undoable = append(r.undoable, undoable{id, s})
-}
-
-// DropUndos drops the undos of the steps whose successes the code has got, and those from before a tail call. Where a release has
-// added it before the frontier it drops nothing, since the engine also has the undos of the later steps.
-func (r *Run) DropUndos() error {
-	if err := r.attempt.NeedsReplay("dropping undos"); err != nil {
-		return err
-	}
-	r.noteGoroutine()
-	n, err := r.beginNote(replay.DropUndos, "undos", nil)
-	if err != nil || n.Result != nil {
-		return err
-	}
-	g := engine.Progress{Results: []engine.Result{{ID: n.ID, Name: n.step.Unique, Note: engine.NoteRead}}}
-	r.c.mu.Lock()
-	if !n.step.Added() && !r.inherits() {
-		g.DropUndos = &engine.DropUndos{Except: r.openUndos()}
-	}
-	r.c.mu.Unlock()
-	return r.sendNoted(engine.Effects{}, g)
-}
-
-// openUndos returns engine.DropUndos.Except. Component.mu is held.
-func (r *Run) openUndos() (ids []engine.ID) {
-	r.undoable = slices.DeleteFunc(r.undoable, func(u undoable) bool {
-		m := r.attempt.e.history.find(u.id)
-		return u.step.Succeeded() || m != nil && m.Failed && !m.Doubt
-	})
-	for _, u := range r.undoable {
-		ids = append(ids, u.id)
-	}
-	for _, q := range r.made {
-		if q.taken == nil && q.delegate.Delegation.Undo != nil {
-			ids = append(ids, q.ID())
-		}
-	}
-	for _, s := range r.replay.Loose() { // a redo has kept these steps, and the code has not come to them again
-		id := s.FirstID(0, r.attempt.req) // only questions depend on the origin
-		if m := r.attempt.e.history.find(id); m != nil {
-			id = m.ID
-		}
-		ids = append(ids, id)
-	}
-	return ids
 }

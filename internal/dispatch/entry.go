@@ -32,6 +32,8 @@ type entry struct {
 	permitLapsed bool
 	// admitted is true if the entry has waited for room, and has not begun yet: see waiting.go.
 	admitted bool
+	// hasSteps is true for a run whose code may have something to clean up. See noteSteps.
+	hasSteps bool
 	// tookWrongEnd is true after Run.TookWrongEnd.
 	tookWrongEnd bool
 
@@ -94,7 +96,7 @@ const (
 func newEntry(a *actor, d *engine.Delivery) *entry {
 	e := &entry{actor: a, d: *d, history: historyOf(d.Made), await: len(d.Await)}
 	e.d.Made, e.d.State = nil, nil
-	if d.Retrying {
+	if e.noteSteps(); d.Retrying {
 		e.last = failed
 	} else if d.Resting {
 		e.last = rested

@@ -81,6 +81,9 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	if attempt.confirm() != nil {
 		return c.undone(attempt)
 	}
+	if attempt.run != nil && attempt.e.canceled() != nil { // the engine ends the run instead
+		attempt.reportCleanUps()
+	}
 	attempt.noteProgress()
 	attempt.discard()
 	return c.unable(attempt.e, f)

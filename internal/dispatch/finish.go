@@ -63,8 +63,12 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 			attempt.traceKind(trace.Gone)
 		}
 		return c.abandon(attempt.e)
+	case fault != nil && attempt.run != nil && attempt.e.canceled() != nil && !attempt.run.endsInCleanUp():
+		return c.park(attempt, fault) // the engine ends the run instead, and reports the fault
 	case overruling != nil && (end.how != rests || attempt.e.canceled() == nil): // see wakesForCancel
 		return c.record(attempt, verdict{Outcome: overruling, discards: true, spoils: spoils})
+	case fault != nil && attempt.run.endsInCleanUp():
+		return c.record(attempt, verdict{Outcome: &engine.Outcome{Failure: canceledBy(attempt.e.canceled(), attempt.req)}, discards: true, spoils: spoils})
 	case fault != nil:
 		return c.park(attempt, fault)
 	case end.how == rests && attempt.run != nil && attempt.run.suspendedFor != nil:
@@ -100,7 +104,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	if f := attempt.withReleasedKeys(c.shortened(v.Failure)); f != v.Failure {
 		v.Outcome = &engine.Outcome{Failure: f}
 	}
-	if v.discards || attempt.leavesDoubt(v.Outcome) || attempt.run.owesReceipt() {
+	if attempt.reportCleanUps(); v.discards || attempt.undosNeedResults.Load() || attempt.leavesDoubt(v.Outcome) || attempt.run.owesReceipt() {
 		attempt.noteProgress()
 	}
 	if v.discards {

@@ -40,13 +40,16 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		}
 		attempt.run.declare(ctx, q.step, call.Declared)
 	}
-	q.ask.ID = r.ID
+	if q.ask.ID = r.ID; r.Shielded {
+		attempt.noteCleanUp(q.asCleanUp())
+	}
 	if call.Undo != nil {
-		undo, err := attempt.undo(ctx, r.ID, *call.Undo)
+		undo, err := attempt.undo(ctx, r.ID, *call.Undo, call.Payload)
 		if err != nil {
 			return nil, err
 		}
 		r.Delegation.Undo = undo
+		attempt.run.noteFinally(r.ID, call.Undo, func() bool { return q.taken != nil && q.taken.Failure == nil })
 	}
 	if attempt.run != nil {
 		attempt.run.addDelegate(q)

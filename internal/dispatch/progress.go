@@ -24,6 +24,7 @@ type progress struct {
 	canceled      chan struct{} // closed by a cancel, and when an operator has ended the invocation
 	refusalLogged atomic.Bool   // see logRefused
 	listening     []*Action     // see OnCancel
+	cleanUps      []cleanUpStep
 
 	open    map[engine.ID]openAction
 	fault   *engine.Failure // why the invocation is parked when its code has returned
@@ -149,26 +150,6 @@ func effectsOf(g engine.Progress) *engine.Effects {
 	}{progress: g}
 	both.effects.Progress = &both.progress
 	return &both.effects
-}
-
-// markUndos notes that the code has come to a step with an undo.
-func (attempt *Attempt) markUndos() {
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	attempt.e.d.Undos = true
-}
-
-// undo returns the request that takes back an action, a call or a delegate.
-func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call) (*engine.Request, error) {
-	call.labels = attempt.labels(ctx)
-	if err := cmp.Or(attempt.c.check(&call), attempt.overruled()); err != nil {
-		return nil, err
-	}
-	attempt.markUndos()
-	return &engine.Request{
-		Frame: engine.Frame{ID: UndoID(of), Actor: attempt.run.undoTarget(&call)},
-		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels, Undo: &engine.Undo{Of: of},
-	}, nil
 }
 
 // cleansUp returns engine.Request.CleansUp for the calls and delegates of the attempt.

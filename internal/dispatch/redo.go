@@ -19,14 +19,19 @@ const (
 
 // awaitUndos ends the attempt, and returns an error, while an undo is open whose effect a redone or renewed run will repeat. A late refund could otherwise
 // take back the new charge. The run may be nil.
-func (r *Run) awaitUndos() (err error) {
+func (r *Run) awaitUndos() error {
 	if r == nil || r.replay.AwaitedUndos() == nil || r.attempt.Canceled() != nil || r.c.rehearsal != nil {
 		return nil
 	}
+	return r.awaitEnds(r.replay.AwaitedUndos())
+}
+
+// awaitEnds is awaitUndos for some undos that the trail lists as awaited.
+func (r *Run) awaitEnds(undos []engine.ID) (err error) {
 	ctx, cancel := context.WithTimeout(r.attempt, undoPatience)
 	defer cancel()
 	r.c.idly(r.attempt.e.actor, func() {
-		for _, id := range r.replay.AwaitedUndos() {
+		for _, id := range undos {
 			if err = r.awaitUndo(ctx, id); err != nil {
 				return
 			}

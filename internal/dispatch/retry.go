@@ -49,6 +49,7 @@ func (c *Component) again(attempt *Attempt, r *Retry) *entry {
 // noteSetback does in memory what the engine does for Session.Retry. Component.mu is held.
 func (e *entry) noteSetback(s *engine.Setback) {
 	e.history.renew(s)
+	e.noteSteps()
 	e.d.Failures++
 	if s.NamedWait {
 		e.d.NamedWaits++

@@ -67,7 +67,7 @@ func (c *Component) attemptIn(s *seat, e *entry) *entry {
 	if e.skipsCode() {
 		return c.refuse(e)
 	}
-	wakes := e.last == rested
+	wakes := e.wouldWake()
 	attempt, f := c.prepare(e)
 	switch {
 	case f != nil:

@@ -149,7 +149,8 @@ func (p *Wait) block(ctx context.Context) error {
 	c.mu.Unlock()
 	var long <-chan time.Time
 	if p.attempt == nil {
-		if attempt := From(ctx); attempt != nil { // a method has attached
+		attempt := From(ctx)
+		if attempt != nil { // a method has attached
 			attempt.seat.leave()
 			defer attempt.seat.retake()
 			attempt.c.mu.Lock()
@@ -157,9 +158,11 @@ func (p *Wait) block(ctx context.Context) error {
 			attempt.c.mu.Unlock()
 			defer attempt.c.resume()
 		}
-		t := time.NewTimer(strayAfter)
-		defer t.Stop()
-		long = t.C
+		if attempt == nil || attempt.run == nil { // a run waits in this way for its undos
+			t := time.NewTimer(strayAfter)
+			defer t.Stop()
+			long = t.C
+		}
 	}
 	for {
 		select {

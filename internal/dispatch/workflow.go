@@ -25,7 +25,8 @@ type Run struct {
 	recording chan struct{}  // has an element for each record that is under way
 	draws     map[string]int // counts the random values by their names
 	undoable  []undoable     // see openUndos
-	tooMany   bool           // the code has been told of the limit of steps
+	finallys  []finally
+	tooMany   bool // the code has been told of the limit of steps
 	labels    runLabels
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
@@ -74,7 +75,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 		return m == nil || m.ID != id || m.Renewed || !m.Failed && !m.Join
 	})
 	r.replay.RenewDelegates(func(name string) bool { return r.renewalOf(name) != nil })
-	if r.replay.Fresh() {
+	if r.replay.Fresh() && !r.replay.HasAwaitedUndos() {
 		r.inherited = e.history.newestResult()
 	}
 	r.loadLabels()

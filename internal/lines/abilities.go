@@ -30,6 +30,7 @@ var Abilities = []string{
 	abilityReplay,
 	abilityAhead,
 	abilityDeclare,
+	abilityFinally,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -56,14 +56,6 @@ func (m *Message) labelled(ctx context.Context) context.Context {
 	return dispatch.WithLabels(ctx, labels)
 }
 
-func (m *Message) undo() (*dispatch.Call, error) {
-	if m.Undo == nil {
-		return nil, nil
-	}
-	call, err := m.Undo.call()
-	return &call, err
-}
-
 // tail returns the tail call of an end. With inv, it waits for the answer to that question; with all or any, for many.
 func (r *run) tail(m *Message) (*dispatch.Tail, error) {
 	c, err := m.Tail.call()

@@ -13,10 +13,11 @@ func (m *Message) attachMarks() {
 		return
 	}
 	m.Input, m.Value = args.WithMarks(m.Input, m.Marks["input"]), args.WithMarks(m.Value, m.Marks["value"])
-	for place, t := range map[string]*Target{"tail": m.Tail, "undo": m.Undo} {
-		if t != nil {
-			t.Input = args.WithMarks(t.Input, m.Marks[place])
-		}
+	if t := m.Tail; t != nil {
+		t.Input = args.WithMarks(t.Input, m.Marks["tail"])
+	}
+	if u := m.Undo; u != nil {
+		u.Input = args.WithMarks(u.Input, m.Marks["undo"])
 	}
 	for name, value := range m.Set {
 		m.Set[name] = args.WithMarks(value, m.Marks["."+name])

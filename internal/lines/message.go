@@ -48,7 +48,7 @@ type Rest struct {
 	Tail   *Target                    `json:"tail,omitempty"`
 	Retry  bool                       `json:"retry,omitempty"`
 	Name   string                     `json:"name,omitempty"`
-	Undo   *Target                    `json:"undo,omitempty"`
+	Undo   *Undo                      `json:"undo,omitempty"`
 	Under  *Limit                     `json:"under,omitempty"`
 	Shape  json.RawMessage            `json:"shape,omitempty"`
 	Answer bool                       `json:"answer,omitempty"`

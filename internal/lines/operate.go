@@ -26,6 +26,7 @@ var operations = map[string]operation{
 	"runs":  withInput(listRuns),
 	"steps": withInput(stepsOfRun),
 	"redo":  withInput(redoRun),
+	"undos": withInput(waitForUndos),
 }
 
 func operate(c *dispatch.Component, m *Message) waiter {

@@ -92,6 +92,9 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	m = &Message{Op: "run", Run: r.number, Inv: try.ID().String(), Step: int64(try.Step()), Try: int64(try.Number())}
 	m.To, m.Method, m.Read = [2]string{self.Type, self.ID}, method.Name, method.ReadOnly
 	describeFlow(m, try.Request())
+	if err := describeUndone(m, try.Request()); err != nil {
+		return nil, err
+	}
 	if m.Retrying = try.Retrying(); r.inst.rehearsal != nil {
 		m.Rehearsal = r.inst.rehearsal.number
 	}

@@ -56,14 +56,14 @@ func (w *workflowRun) stamp(m *Message) {
 func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
-	case "ask", "close", "sleep", "patched", "drop_undos", "note", "answer", "find", "holders", "stop", "select", "count", "status":
+	case "ask", "close", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
 	case "label", "operate", "took":
 	case "end":
 		if w.ahead.isOpen() {
 			w.recordInOrder(func() error { w.closeAhead(); return nil })
 		}
 		return false
-	case "call", "start", "attach", "wait", "await":
+	case "call", "start", "attach", "wait", "await", "drop_undos":
 		w.release()
 	case "act", "acted":
 		if m.Under != nil || m.Retry {

@@ -63,6 +63,9 @@ func (r *Run) AwaitUndo(id engine.ID) { r.write(tagAwaitsUndo, id.Hi, id.Lo) }
 // HasAwaitedUndo reports whether an invocation is or was among the AwaitedUndos. It is safe for concurrent use.
 func (r *Run) HasAwaitedUndo(id engine.ID) bool { return r.allUndos[id] }
 
+// HasAwaitedUndos reports whether there are or were AwaitedUndos. The run may then have slept before its first step.
+func (r *Run) HasAwaitedUndos() bool { return r.allUndos != nil }
+
 func (l *loader) readAwaitedUndo() {
 	id := l.id()
 	if id.IsZero() {

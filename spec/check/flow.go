@@ -12,7 +12,7 @@ import (
 type debt struct {
 	of, to string
 	step   int    // the step that has abandoned the action; 0 for none
-	when   string // trace.OpAlways, trace.OpDeferred, or empty if only an error sends it
+	when   string // trace.OpAlways, trace.OpFinally, trace.OpDeferred, or empty if only an error sends it
 }
 
 // owe adds an undo, or replaces that of an action which is abandoned.
@@ -42,10 +42,10 @@ func (c *Checker) owed(e *trace.Event) []debt {
 	var deferred, others []debt
 	for _, d := range c.debts[spec.ID(e.ID)] {
 		switch {
-		case e.End == trace.EndTail:
+		case e.End == trace.EndTail && (d.when != trace.OpFinally || e.ToMethod != workflowMethod):
 		case d.when == trace.OpDeferred:
 			deferred = append(deferred, debt{of: d.of, to: d.to})
-		case d.when == trace.OpAlways || e.End == trace.EndError:
+		case d.when == trace.OpAlways || d.when == trace.OpFinally || e.End == trace.EndError:
 			others = append(others, debt{of: d.of, to: d.to})
 		}
 	}
@@ -121,7 +121,12 @@ func (c *Checker) settle(e *trace.Event) error {
 		take(c, c.debts, id)
 	}
 	for _, u := range sends {
+		c.forgive(id, u.Callee)
 		m := spec.Message{ID: spec.ID(u.ID), Undoes: spec.ID(u.Callee), Actor: spec.Actor(u.Actor), Method: u.Method, Arg: spec.Value(u.Hash)}
+		if u.Scheduled {
+			put(c, c.scheduled, m.ID, m)
+			continue
+		}
 		var replaces spec.ID
 		if u.InPlace {
 			replaces = id
@@ -140,6 +145,10 @@ func (c *Checker) unused(e *trace.Event) error {
 	if e.Op == trace.OpReport {
 		m.Kind = spec.Tell
 		c.s.Parked = append(slices.Clip(c.s.Parked), m)
+		return nil
+	}
+	if e.Scheduled {
+		put(c, c.scheduled, m.ID, m)
 		return nil
 	}
 	put(c, c.rests, m.ID, e.At)

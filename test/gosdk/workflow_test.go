@@ -307,7 +307,9 @@ func TestCancelOfASuspendedRun(t *testing.T) {
 						w.Errorf("the run ends with %v", err)
 					}
 					wantSum(w, 11)
-					if left := w.Pending(); len(left) > 0 {
+					if name == "try" {
+						wantReports(w, `the action "down" may have happened`)
+					} else if left := w.Pending(); len(left) > 0 {
 						w.Errorf("%v is left", left)
 					}
 				})

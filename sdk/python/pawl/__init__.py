@@ -21,7 +21,8 @@ from ._calls.replay import uuid as uuid
 from ._calls.redo import RedoPlan, RedoStep
 from ._calls.runs import RunInfo, StepInfo, set_label
 from ._calls.schedule import Months, Topic, months, schedule, unschedule
-from ._calls.target import Undo, undo
+from ._calls.target import Undo
+from ._calls.undo import UndoFunction, finally_, undo, undo_function
 from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
 from ._calls.workflow import Workflow, workflow, workflow_id
 from ._running.backoff import Backoff, backoff, retried
@@ -42,6 +43,7 @@ __all__ = [
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",
     "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
     "Status", "cancel", "defer",
+    "UndoFunction", "finally_", "undo_function",
     "RunInfo", "StepInfo", "set_label", "RedoPlan", "RedoStep",
     "Declaration", "KEEP_STEP", "READ_STEP", "REPEAT_STEP",
     "Database", "outbox", "outbox_offer",

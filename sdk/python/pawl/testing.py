@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from ._calls.actor import Actor
 from ._calls.link import Link
 from ._calls.process import Process
+from ._calls.undo import UndoFunction
 from ._calls.workflow import Workflow
 from ._running.context import Clock
 from ._running.idle import queued_runs
@@ -42,7 +43,7 @@ class Report(NamedTuple):
 
 
 def explore(
-    classes: Sequence[type[Actor] | Workflow[..., Any]], scenario: Callable[[], object], *, failures: int = 2, cancels: int = 0, rests: bool = False,
+    classes: Sequence[type[Actor] | Workflow[..., Any] | UndoFunction], scenario: Callable[[], object], *, failures: int = 2, cancels: int = 0, rests: bool = False,
     lost_answers: int = 0, runs: int = 2000, schedule: Sequence[int] | None = None,
 ) -> Report:
     """Runs a scenario once, then with the death of the process at each point, then with each pair of deaths.

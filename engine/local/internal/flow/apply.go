@@ -38,7 +38,7 @@ func (f *Flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 		f.keepReport(p)
 		return p
 	}
-	if later {
+	if later || r.AwaitsTurn() {
 		f.setAside(p, Scheduled)
 		f.Due.push(r.NotBefore, p, nil)
 		f.timerAdded()
@@ -102,7 +102,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	p.closeStep()
 	p.endStay()
 	f.withdraw(p, t.After)
-	var early []Kept
+	early := f.carryUndos(p, t)
 	if t.After != nil && t.After.Join != nil {
 		t, early = f.openJoin(p, t)
 	}
@@ -233,6 +233,7 @@ func (f *Flow) Overrule(p *Pending, o *engine.Outcome) {
 // complete notes the record that ends an invocation.
 func (f *Flow) complete(r *engine.Request, at engine.Position) {
 	f.done.Add(r.ID, at)
+	f.passTurn(r.ID)
 	if n, cycle := len(f.KeyedCycles), queue.Index(at).Cycle(); r.Keyed && (n == 0 || f.KeyedCycles[n-1] < cycle) {
 		f.KeyedCycles = append(f.KeyedCycles, cycle)
 	}

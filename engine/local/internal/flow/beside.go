@@ -93,6 +93,7 @@ func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time
 		f.leave(p)
 	}
 	f.setAside(p, Parked)
+	f.passTurn(p.Request.ID)
 	if parent != nil && p.Nested() && p.Request.Once {
 		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at, when: record.Nanos(when)})
 	}
@@ -126,7 +127,8 @@ func Independent(r *engine.Request) *engine.Request {
 	c.Caller, c.Depth, c.Kind, c.Waiter, c.Once = nil, 0, engine.KindTell, engine.ID{}, false
 	c.Delegation = nil
 	if r.Undo != nil {
-		c.Undo = &engine.Undo{Of: r.Undo.Of, Rank: r.Undo.Rank, When: r.Undo.When}
+		c.Undo = new(*r.Undo)
+		c.Undo.Replaces = engine.ID{}
 	}
 	return &c
 }

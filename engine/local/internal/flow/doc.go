@@ -56,6 +56,7 @@
 //	replay, apply, effects           from a record to its ops; requests and outcomes
 //	placement, missing, builds       which component gets an actor; failure, reconcile and sessions, when components end or return
 //	progress, kept, tries, keys      what a step has on record, and longstep its indexes; undo, unused and cancel, the books
+//	ending, finally, canceledrun     what an ending sends and reports; undoorder and undoturns, the order of a run's undos
 //	questions, offers, joins, asleep waits for answers; chores, the work that they leave to the sweep
 //	workflow                         the notes, suspensions and outcomes of runs
 //	reminders, firings, beside       timers, and the requests beside the flow; failed, purge

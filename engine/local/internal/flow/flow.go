@@ -105,6 +105,8 @@ type volatile struct {
 	Sweeping bool
 	// Watchers has the components that wait for the outcome of a stored invocation.
 	Watchers map[engine.ID][]*Member
+	// Turns knows what the scheduled undos wait for.
+	Turns Turns
 	// Woken decides how many suspended runs enter the flow.
 	Woken Woken
 	// Awaited has the open questions for which a running attempt waits, each with its rivals.

@@ -113,7 +113,7 @@ func (f *Flow) deliverResult(r *engine.Request, o *engine.Outcome) {
 	g := r.Delegation
 	result := &record.ProgressOp{ID: r.ID, Name: g.Name, Out: *o}
 	if o.Failure == nil {
-		if u := ifUnused(r); u != nil {
+		if u := ifUnused(r, o); u != nil {
 			result.Body = record.UndoOp(g.For, u).Body
 		}
 	}

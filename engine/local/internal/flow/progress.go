@@ -158,6 +158,9 @@ func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
 	if u.Undo.When != engine.UndoOnError {
 		w.Guard()
 	}
+	if record.NeedsLives(u) {
+		w.GuardLives()
+	}
 	w.Progress(record.OpUndo, record.UndoOp(p.Request.ID, u))
 }
 

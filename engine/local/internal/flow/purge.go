@@ -19,8 +19,10 @@ type PurgedPart struct {
 	requests  []*Pending
 	ends      []*record.Ending
 	reminders []engine.ReminderChange
-	More      bool // is true if a further record has to follow
-	owing     bool // the last of ends may have undos and questions enough for one hold
+	// Reports has the reports of the endings. They are not recorded, since the purge would end them too.
+	Reports []*engine.Request
+	More    bool // is true if a further record has to follow
+	owing   bool // the last of ends may have undos and questions enough for one hold
 }
 
 // Take adds as many of an actor's invocations and reminders as one record may end.
@@ -33,7 +35,7 @@ func (x *PurgedPart) Take(f *Flow, id engine.Actor) error {
 		if x.More {
 			return nil
 		}
-		x.Add(p)
+		x.Add(f, p)
 	}
 	for name := range f.Reminders.ByActor[id] {
 		x.More = len(x.ends)+len(x.reminders) == PurgedAtOnce
@@ -47,10 +49,9 @@ func (x *PurgedPart) Take(f *Flow, id engine.Actor) error {
 }
 
 // Add ends p. Its undos for the purged actor are dropped: they would bring the actor back.
-func (x *PurgedPart) Add(p *Pending) {
+func (x *PurgedPart) Add(f *Flow, p *Pending) {
 	end := CanceledEnding(p, "its actor was purged by an operator", x.When)
-	end.Finger = p.Fingerprint
-	Balance(end, p, false)
+	x.Reports = append(x.Reports, f.Settle(p, end, Ender{})...)
 	end.Undos = slices.DeleteFunc(end.Undos, func(u *engine.Request) bool { return u.Actor == p.Request.Actor })
 	x.requests, x.ends, x.owing = append(x.requests, p), append(x.ends, end), p.owed != nil
 }

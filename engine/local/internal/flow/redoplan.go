@@ -48,7 +48,7 @@ func PlanRedo(run *Copy, from string, origin engine.Origin, now time.Time, read 
 	x := &Redo{Copy: run, origin: origin, now: now, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
 	x.Plan, x.steps = engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String()}, run.Steps(origin, x.trail)
 	for _, u := range run.Undos() {
-		x.undos[u.Undo.Of] = u
+		x.undos[u.Undo.Of] = run.WithResult(u)
 	}
 	if err := x.check(from); err != nil {
 		return nil, err

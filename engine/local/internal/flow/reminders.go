@@ -110,6 +110,10 @@ func (f *Flow) Arrive(p *Pending, at engine.Position) {
 	p.plain = plain // only its place changes
 	f.takeUp(p)
 	f.Due.remove(p.heap)
+	if p.Request.AwaitsTurn() {
+		p.Request = SentAs(p.Request, p.Request.Undo.When)
+		f.passTurn(p.Request.ID)
+	}
 	f.Places++
 	p.Place = f.Places
 	f.list.stand(p, at)

@@ -78,7 +78,7 @@ func (f *Flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		}
 		f.ApplyJoin(x)
 		return nil
-	case record.OpGuard, record.OpBooks, record.OpRuns:
+	case record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives:
 		return nil
 	case record.OpPaged:
 		return f.replayPaged(b)

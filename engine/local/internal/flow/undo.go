@@ -7,7 +7,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // LacksUndo reports whether an action or call of p has no undo yet, and has not failed. An action needs none if an
@@ -22,15 +21,35 @@ func (p *Pending) LacksUndo(of engine.ID) bool {
 	return (k == nil || !k.failed() && !k.final) && p.undoOf(of) == nil
 }
 
-// undoOf returns the undo of an action or call of p, or nil.
+// undoOf returns the undo of an action or call of p in the form in which it is sent, or nil.
 func (p *Pending) undoOf(of engine.ID) *engine.Request {
 	if p.owed == nil || p.owed.index != nil && !p.owed.index.of[of] {
 		return nil
 	}
 	if i := slices.IndexFunc(p.Undos(), undoing(of)); i >= 0 {
-		return p.Undos()[i]
+		return p.WithResult(p.Undos()[i])
 	}
 	return nil
+}
+
+// WithResult returns an undo of p as it is sent: an undo function gets the value of its step, if that is on record.
+func (p *Pending) WithResult(u *engine.Request) *engine.Request {
+	if u.Method != engine.UndoMethod {
+		return u
+	}
+	if k := p.KeptOf(u.Undo.Of); k != nil && k.succeeded() {
+		return withResult(u, k.Outcome)
+	}
+	return u
+}
+
+func withResult(u *engine.Request, success *engine.Outcome) *engine.Request {
+	if u.Method != engine.UndoMethod {
+		return u
+	}
+	u = SentAs(u, u.Undo.When)
+	u.Undo.Result, u.Undo.HasResult = success.Value, true
+	return u
 }
 
 func undoing(of engine.ID) func(*engine.Request) bool {
@@ -78,7 +97,7 @@ func (p *Pending) addUndo(u *engine.Request) {
 // abandonedUndo returns the undo of an action in the form that every end sends; nil if it has that
 // form, or there is none.
 func (p *Pending) abandonedUndo(of engine.ID) *engine.Request {
-	if u := p.undoOf(of); u != nil && u.Undo.When == engine.UndoOnError {
+	if u := p.undoOf(of); u != nil && u.Undo.When == engine.UndoOnError && !u.Undo.Finally {
 		return SentAs(u, engine.UndoAlways)
 	}
 	return nil
@@ -102,26 +121,23 @@ func (p *Pending) UndosAt(o *engine.Outcome) []*engine.Request {
 	var undos, deferred []*engine.Request
 	for _, u := range slices.Backward(p.Undos()) {
 		switch {
+		case o.Tail != nil && !(u.Undo.Finally && p.Request.IsRun()):
 		case u.Undo.When == engine.UndoDeferred:
 			deferred = append(deferred, u)
-		case u.Undo.When == engine.UndoAlways || o.Failure != nil:
-			undos = append(undos, u)
+		case sentAt(u, o):
+			undos = append(undos, p.WithResult(u))
 		}
 	}
 	return append(undos, deferred...)
 }
-
-// deferredFailure is the size to which the failure for a deferred method is shortened, in bytes.
-const deferredFailure = 16 << 10
 
 // dropUndo drops the undo of an action or call that has failed. The row is touched already.
 func (p *Pending) dropUndo(of engine.ID) {
 	p.replaceUndos(slices.DeleteFunc(slices.Clone(p.Undos()), undoing(of)))
 }
 
-// writeDropUndos adds the op for engine.Progress.DropUndos to a record.
-func (f *Flow) writeDropUndos(w *record.Encoder, p *Pending, g *engine.Progress) {
-	var dropped []engine.ID
+// undosToDrop returns the undos that engine.Progress.DropUndos takes from p, in the order in which they were given.
+func (p *Pending) undosToDrop(g *engine.Progress) (dropped []*engine.Request) {
 	except, endsNow := engine.SetOf(g.DropUndos.Except), map[engine.ID]bool{}
 	for i := range g.Results { // p does not have them yet
 		endsNow[g.Results[i].ID] = g.Results[i].Next.IsZero()
@@ -130,8 +146,17 @@ func (f *Flow) writeDropUndos(w *record.Encoder, p *Pending, g *engine.Progress)
 		k := p.KeptOf(u.Undo.Of)
 		left := k != nil && k.doubt && k.Outcome == nil && !endsNow[k.ID] // by a redo: the code has not come to it again
 		if u.Undo.When == engine.UndoOnError && !except[u.Undo.Of] && !left {
-			dropped = append(dropped, u.Undo.Of)
+			dropped = append(dropped, u)
 		}
+	}
+	return dropped
+}
+
+// writeDropUndos adds the op for engine.Progress.DropUndos to a record.
+func (f *Flow) writeDropUndos(w *record.Encoder, p *Pending, g *engine.Progress) {
+	var dropped []engine.ID
+	for _, u := range p.undosToDrop(g) {
+		dropped = append(dropped, u.Undo.Of)
 	}
 	if dropped != nil {
 		w.GuardRuns()
@@ -148,50 +173,6 @@ func (p *Pending) dropUndos(of []engine.ID) {
 	}
 	dropped := engine.SetOf(of)
 	p.replaceUndos(slices.DeleteFunc(slices.Clone(p.Undos()), func(u *engine.Request) bool { return dropped[u.Undo.Of] }))
-}
-
-// Balance completes an ending of p from the record, whoever makes it: an error gets the doubt of p, and the ending
-// gets the undos that it sends. Near is true if p's component ends it, so that the callers above still wait, and
-// an undo can be nested in them (engine.Undo).
-func Balance(x *record.Ending, p *Pending, near bool) {
-	if f := x.Outcome.Failure; f != nil && p.InDoubt(x) && !mutant.Is(mutant.DoubtFromCode) {
-		x.Outcome = &engine.Outcome{Failure: f.Doubted()}
-	}
-	if p.Request.IsRun() { // a suspension is no attempt that people count
-		x.Earlier -= min(x.Earlier, p.rests)
-	}
-	if p.owed == nil || x.Outcome.Tail != nil {
-		return
-	}
-	for _, given := range p.UndosAt(x.Outcome) {
-		u := *given
-		u.Created = x.Ended
-		if u.Undo.When == engine.UndoDeferred {
-			u.After = &engine.After{Failure: x.Outcome.Failure}
-			if f := u.After.Failure; f != nil && f.Size() > deferredFailure {
-				u.After.Failure = f.Shortened(deferredFailure)
-			}
-		}
-		switch above := p.callerOn(u.Actor); {
-		case !near && (above != nil || p.Status != InFlow || mutant.Is(mutant.ForcedUndoLast)):
-		case above != nil:
-			u.Kind, u.Caller, u.Depth, u.Once = engine.KindNested, &above.Request.Frame, above.Request.Depth+1, true
-		case u.Actor == p.Request.Actor && p.Request.Undo == nil:
-			u.Undo = &engine.Undo{Of: u.Undo.Of, Replaces: p.Request.ID, Rank: uint32(len(x.Undos) + 1), When: u.Undo.When}
-		}
-		x.Undos = append(x.Undos, &u)
-	}
-}
-
-// callerOn returns the nearest caller above p that waits on an actor, or nil.
-func (p *Pending) callerOn(a engine.Actor) *Pending {
-	for p.Nested() && p.Parent != nil {
-		p = p.Parent
-		if p.Request.Actor == a {
-			return p
-		}
-	}
-	return nil
 }
 
 // SendUndos applies the requests of an ending that was just recorded.

@@ -16,9 +16,10 @@ import (
 // A report is a failed tell that has never run. So operators find it where they find all that needs them. It is the
 // undo of the effect, if that has one: a resume sends the undo, and a skip leaves the effect.
 
-// Unused returns the undos and the reports for the effects that a step of p leaves behind. The step ends with o,
+// unused returns the undos and the reports for the effects that a step of p leaves behind. The step ends with o,
 // and has not reached some entries of its earlier attempts. A run also lists the delegates whose successes it has not got.
-func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, reports []*engine.Request) {
+func (p *Pending) unused(unreached []engine.ID, o *engine.Outcome) []*engine.Request {
+	var undos, reports []*engine.Request
 	missed := engine.SetOf(unreached)
 	replaced := false // an earlier entry has succeeded since it was renewed
 	for i := range p.Keeps {
@@ -40,18 +41,18 @@ func (p *Pending) Unused(unreached []engine.ID, o *engine.Outcome) (undos, repor
 		if !p.Request.IsRun() || o.Failure != nil || p.keptAs(id) != nil { // an error sends all undos
 			continue
 		}
-		if undo := p.undoOf(id); undo != nil { // it is a delegate, since these have no entries
-			undos = append(undos, SentAs(undo, engine.UndoUnused))
-		} else {
+		if undo := p.undoOf(id); undo == nil { // it is a delegate, since these have no entries
 			reports = append(reports, newReport(p.Request, nil, id, "a delegate has succeeded", "the workflow has gone on without its result"))
+		} else if !undo.Undo.Finally {
+			undos = append(undos, SentAs(undo, engine.UndoUnused))
 		}
 	}
-	return undos, append(reports, p.leftByRepetitions(o)...)
+	return slices.Concat(undos, reports, p.leftByRepetitions(o))
 }
 
-// UnusedWithoutAttempt returns the reports for an ending that no attempt makes, such as a cancel between two attempts or a
+// unusedWithoutAttempt returns the reports for an ending that no attempt makes, such as a cancel between two attempts or a
 // skip. No attempt says what it has reached, so a fallback counts as unused once the renewed entry before it may have an effect.
-func (p *Pending) UnusedWithoutAttempt(o *engine.Outcome) (reports []*engine.Request) {
+func (p *Pending) unusedWithoutAttempt(o *engine.Outcome) (reports []*engine.Request) {
 	replaced, loose := false, p.looseEffects()
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
@@ -71,7 +72,7 @@ func (p *Pending) UnusedWithoutAttempt(o *engine.Outcome) (reports []*engine.Req
 
 // sentAt reports whether an outcome sends an undo, which may be nil.
 func sentAt(undo *engine.Request, o *engine.Outcome) bool {
-	return undo != nil && (o.Failure != nil || undo.Undo.When == engine.UndoAlways)
+	return undo != nil && (o.Failure != nil || undo.Undo.When == engine.UndoAlways || undo.Undo.Finally)
 }
 
 // leftByRepetitions returns the reports for the effects of p's earlier repetitions that p, which ends with o, has not reached.
@@ -129,10 +130,10 @@ func describeEffect(call bool, name string, doubt bool) string {
 	return fmt.Sprintf("the action %q has happened", name)
 }
 
-// SentAs returns a copy of an undo with another time of sending.
+// SentAs returns a copy of an undo with another time of sending, and without a place among other undos.
 func SentAs(undo *engine.Request, when engine.UndoWhen) *engine.Request {
-	u := *undo
-	u.Undo = &engine.Undo{Of: undo.Undo.Of, When: when}
+	u, old := *undo, undo.Undo
+	u.Undo = &engine.Undo{Of: old.Of, When: when, Finally: old.Finally, Ordered: old.Ordered, Result: old.Result, HasResult: old.HasResult}
 	return &u
 }
 
@@ -152,10 +153,10 @@ func newReport(of, undo *engine.Request, key engine.ID, effect, why string) *eng
 }
 
 // ifUnused returns the request that the sweep sends if no step gets the success of a delegate, or nil.
-func ifUnused(delegate *engine.Request) *engine.Request {
+func ifUnused(delegate *engine.Request, success *engine.Outcome) *engine.Request {
 	switch g := delegate.Delegation; {
 	case g.Undo != nil:
-		return SentAs(g.Undo, engine.UndoUnused)
+		return SentAs(withResult(g.Undo, success), engine.UndoUnused)
 	case g.Any:
 		return newReport(delegate, nil, delegate.ID, fmt.Sprintf("the delegate %q has succeeded", g.Name), "its step has not waited for it any longer")
 	}

@@ -287,7 +287,7 @@ func (f *Flow) keepRun(p *Pending, x *record.Ending, at engine.Position) {
 	if !p.Request.IsRun() && !reopens || x.Flags&record.FlagKept != 0 || f.Importing != nil { // a backup has the ledger, and also outdated outcomes
 		return
 	}
-	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x, At: at}
+	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x, At: at, Aftermath: f.aftermath(p, x.Outcome)}
 	ended.Labels, ended.Release = p.labelsAndRelease()
 	ended.Request.Payload, ended.Request.Delegation, ended.Keep = nil, nil, cmp.Or(x.Keep, engine.DefaultKeep)
 	f.Ledger.Workflows.Keep(&ended)

@@ -56,6 +56,8 @@ type EndedRun struct {
 	Labels  engine.Labels // see engine.Info, as for Release
 	Release string
 	At      engine.Position // the record of the outcome; 0 in format 42
+	// Aftermath lists the invocations that may still have been open at the end: undos and delegates.
+	Aftermath []engine.ID
 }
 
 // The fields of these in an entry. They stand inside its request, where a build of format 42 skips them.
@@ -63,6 +65,8 @@ const (
 	fieldLabels  = 45
 	fieldRelease = 46
 	fieldAt      = 47
+
+	fieldAftermath = 51
 )
 
 // Lapses returns the time at which the id becomes free.
@@ -76,6 +80,7 @@ func (s *Workflows) Keep(x *EndedRun) {
 	w.Str(fieldLabels, string(x.Labels))
 	w.Str(fieldRelease, x.Release)
 	w.Uint(fieldAt, uint64(x.At))
+	w.Bytes(fieldAftermath, record.PackIDs(x.Aftermath))
 	w.Shut(at)
 	w.Outcome(record.OpOutcome, &x.Ending)
 	s.set(mapEndedRuns, idKey(x.ID), w.Buf)
@@ -131,6 +136,8 @@ func (x *EndedRun) decodeOwnFields(request []byte) {
 			x.Labels = engine.Labels(d.Body)
 		case fieldRelease:
 			x.Release = string(d.Body)
+		case fieldAftermath:
+			x.Aftermath = record.UnpackIDs(d.Body)
 		case fieldAt:
 			x.At = engine.Position(d.Num)
 		}

@@ -46,10 +46,11 @@ const (
 	OpBooks     protowire.Number = 41
 	OpWorkflow  protowire.Number = 42
 	OpRuns      protowire.Number = 43
+	OpLives     protowire.Number = 44
 )
 
 // Newest is the highest kind of op that this version writes.
-const Newest = OpRuns
+const Newest = OpLives
 
 // Guard writes the op guard, at which a build of format 37 stops. Write it before an op with a new
 // field that a reader must not skip, since decoders ignore unknown fields, and before a new op below 37,
@@ -78,6 +79,9 @@ func (w *Encoder) GuardBooks() { w.Shut(w.Open(OpBooks)) }
 
 // GuardRuns writes the op runs, at which a build of format 42 stops.
 func (w *Encoder) GuardRuns() { w.Shut(w.Open(OpRuns)) }
+
+// GuardLives writes the op lives, at which a build of format 43 stops.
+func (w *Encoder) GuardLives() { w.Shut(w.Open(OpLives)) }
 
 // ErrBad is the error for bytes that cannot be decoded.
 var ErrBad = errors.New("not a record of ours")

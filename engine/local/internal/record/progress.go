@@ -130,10 +130,10 @@ func (x *ProgressOp) Undo(names *Names) (*engine.Request, error) {
 	if err := op.Decode(x.Body, names); err != nil {
 		return nil, err
 	}
-	undo := &engine.Undo{Of: x.ID}
-	if given := op.Request.Undo; given != nil {
-		undo.When = given.When
+	if op.Request.Undo == nil {
+		op.Request.Undo = &engine.Undo{}
 	}
-	op.Request.Undo = undo
+	u := op.Request.Undo
+	u.Of, u.Replaces, u.Rank = x.ID, engine.ID{}, 0
 	return op.Request, nil
 }

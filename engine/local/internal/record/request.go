@@ -36,10 +36,13 @@ func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
 	if r.Shielded || r.Delegation != nil && r.Delegation.OfRun {
 		w.GuardRuns()
 	}
+	if NeedsLives(r) || r.Delegation != nil && NeedsLives(r.Delegation.Undo) {
+		w.GuardLives()
+	}
 	w.Books = w.Books || r.KeyScope != 0
 	w.Timed = true
 	at := w.Open(OpRequest)
-	w.RequestBody(r, sender, scheduled)
+	w.RequestBody(r, sender, scheduled || r.AwaitsTurn())
 	w.Shut(at)
 }
 
@@ -144,11 +147,8 @@ func (w *Encoder) Sequel(r *engine.Request) {
 	w.Uint(26, r.Generation)
 	w.Uint(33, uint64(r.Within))
 	w.Uint(34, r.KeyScope)
-	if u := r.Undo; u != nil {
-		at := w.Open(23)
-		w.Buf = PutUint(putID(putID(w.Buf, 1, u.Of), 3, u.Replaces), 5, uint64(u.Rank))
-		w.Uint(6, uint64(u.When))
-		w.Shut(at)
+	if r.Undo != nil {
+		w.undo(r.Undo)
 	}
 	if a := r.After; a != nil {
 		at := w.Open(24)
@@ -275,11 +275,11 @@ func (d *Decoder) sequel(r *engine.Request) {
 	case 26:
 		r.Generation = d.Num
 		return
+	case fieldUndo:
+		r.Undo, d.Err = decodeUndoField(d.Body)
+		return
 	}
 	var x SmallOp
-	if x, d.Err = DecodeIDOp(d.Body); d.Field == 23 {
-		r.Undo = &engine.Undo{Of: x.ID, Replaces: engine.ID{Hi: x.Nums[3], Lo: x.Nums[4]}, Rank: uint32(x.Nums[5]), When: engine.UndoWhen(x.Nums[6])}
-	} else {
-		r.After = &engine.After{Question: x.ID, Failure: x.Fail}
-	}
+	x, d.Err = DecodeIDOp(d.Body)
+	r.After = &engine.After{Question: x.ID, Failure: x.Fail}
 }

@@ -90,7 +90,7 @@ func (x *traced) op(op protowire.Number, b []byte) error {
 		}
 		x.add(e)
 		return nil
-	case record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpBooks, record.OpRuns, record.OpOffer, record.OpBooked:
+	case record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives, record.OpOffer, record.OpBooked:
 		return nil
 	case record.OpSession:
 		var s record.SessionOp
@@ -288,6 +288,9 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 		}
 		e.To, e.ToMethod = u.Actor.Traced(), trace.Text(u.Method)
 		e.Op = map[engine.UndoWhen]string{engine.UndoAlways: trace.OpAlways, engine.UndoDeferred: trace.OpDeferred, engine.UndoUnused: trace.OpUnused}[u.Undo.When]
+		if u.Undo.Finally && e.Op != trace.OpUnused {
+			e.Op = trace.OpFinally
+		}
 	}
 	x.add(e)
 	x.notesOfRun(op, p)

@@ -20,7 +20,7 @@ import (
 // attemptBegins checks that a cancel has not ended the invocation. mu is held.
 func (w *world) attemptBegins(r *run) {
 	v := r.invocation
-	waited := !v.began && r.try.Step() == 1 || v.retries
+	waited := !v.began && r.try.Step() == 1 || v.retries && r.try.Run() == nil // a run wakes for its clean-up
 	presumed := r.try.Step() == v.lateStep && r.try.Step() != v.step && r.try.Number() > 1 // see noteLateCalls
 	v.late = v.late || presumed
 	switch overdue := !v.deadline.IsZero() && time.Since(v.deadline) > 0; {

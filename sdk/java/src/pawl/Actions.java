@@ -33,7 +33,7 @@ final class Actions {
   }
 
   private <T> T perform(Pawl.Action<T> code, Target<?, ?> undo, ActOption option, ActOption[] more) {
-    var begin = Message.of("act").with("name", name).with("input", input).with("undo", undo == null ? null : undo.members);
+    var begin = Message.of("act").with("name", name).with("input", input).with("undo", Target.undoOf(undo));
     List<ActOption> options = Stream.concat(Stream.ofNullable(option), Stream.of(more)).toList();
     List<Backoff> policies = options.stream().filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
     if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Backoff");

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrapper, Codec result, Map<String, Class<?>> errors) {
   static ActorMethod of(ActorType owner, Method m) {
     String name = owner.name + "." + m.getName();
-    if (m.getParameterCount() > 1) throw new PawlError("bad_method", name + " has several parameters: take a record, or remove public from a helper");
+    if (m.getParameterCount() > 1 && !owner.isUndoFunction) throw new PawlError("bad_method", name + " has several parameters: take a record, or remove public from a helper");
     m.setAccessible(true);
     Shape shape = Shape.of(owner.of), parameter = m.getParameterCount() == 0 ? null : shape.resolve(m.getGenericParameterTypes()[0]);
     Class<?> raw = parameter == null ? null : parameter.raw();
@@ -37,10 +37,14 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
 
   /** Returns the name under which the engine knows the method. */
   String name() {
-    return owner.isWorkflow ? Workflow.METHOD : reflected.getName();
+    return owner.isWorkflow ? Workflow.METHOD : owner.isUndoFunction ? UndoFunction.METHOD : reflected.getName();
   }
 
   Object invoke(Actor actor, Message run) {
+    if (actor instanceof UndoFunction<?, ?> function) {
+      function.invoke(this, run);
+      return null;
+    }
     return Unchecked.call(() -> input == null ? reflected.invoke(actor) : reflected.invoke(actor, argument(run)));
   }
 

@@ -25,6 +25,7 @@ final class ActorType {
   final String name;
   final boolean isWorkflow;
   final boolean isChecked;
+  final boolean isUndoFunction;
   final Map<String, ActorMethod> methods = new TreeMap<>();
   private final Map<Class<?>, ActorMethod> byReference = new ConcurrentHashMap<>();
 
@@ -38,6 +39,11 @@ final class ActorType {
     isWorkflow = Workflow.class.isAssignableFrom(of);
     isChecked = of.isAnnotationPresent(Checked.class);
     if (isChecked && !isWorkflow) throw new PawlError("bad_method", "@Checked of " + name + " is for a workflow: for an actor there is @ParkOnPanic");
+    isUndoFunction = UndoFunction.class.isAssignableFrom(of);
+    if (isUndoFunction) {
+      methods.put(UndoFunction.METHOD, ActorMethod.of(this, UndoFunction.RUN));
+      return;
+    }
     // A method that is inherited from a class that is not public shows only as a bridge.
     for (Class<?> c = of; c != Actor.class; c = c.getSuperclass()) {
       var seen = new HashSet<String>();

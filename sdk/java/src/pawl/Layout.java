@@ -45,9 +45,12 @@ class Layout {
   Layout(Class<? extends Actor> of, Predicate<Field> leftOut) {
     type = ActorType.of(of);
     var fields = Shape.of(of).fields();
-    services = fields.stream().filter(leftOut.or(Injection::isBean).or(f -> type.isWorkflow && Injection.isSetting(f))).toList();
+    services = fields.stream().filter(leftOut.or(Injection::isBean).or(f -> (type.isWorkflow || type.isUndoFunction) && Injection.isSetting(f))).toList();
     fields.removeAll(services);
     if (type.isWorkflow) checkWorkflow(fields);
+    if (type.isUndoFunction && !fields.isEmpty()) {
+      throw new PawlError("bad_method", "the undo function " + type.name + " has the field " + fields.get(0).getName() + ", but it has no state: make a constant static, and a service transient");
+    }
     fields.forEach(this::add);
     description = describe(fields);
   }

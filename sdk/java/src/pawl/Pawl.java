@@ -263,6 +263,21 @@ public final class Pawl {
     return Errors.doubted(thrown) || Errors.doubted(e) || e instanceof PawlError error && (error.code().equals("outcome_unknown") || error.code().equals("fenced"));
   }
 
+  /** Returns the undo that runs a function, which gets the input, the key and the result of its step. */
+  public static Target<?, ?> undo(Class<? extends UndoFunction<?, ?>> function) {
+    var type = ActorType.of(function);
+    return new Target<>(List.of(type.name, ""), type.named(UndoFunction.METHOD), null);
+  }
+
+  /**
+   * Is an {@link #undo} that is also sent if the invocation succeeds, such as the release of a lock. Unlike a finally block, it is not sent
+   * while a run is parked or waits for a retry, and it needs no replay. In a workflow, {@link #dropUndos} and a tail call send it too, and
+   * the run goes on when it has ended. For a method of an actor there is {@link Target#asFinally}.
+   */
+  public static Target<?, ?> undoFinally(Class<? extends UndoFunction<?, ?>> function) {
+    return undo(function).asFinally();
+  }
+
   /** In a method that runs as an undo, it returns the key of the action that is taken back. Otherwise it returns "". */
   public static String undoneId() {
     Run run = Context.get().run();
@@ -368,7 +383,8 @@ public final class Pawl {
 
   /**
    * Declares the effects of a {@link Workflow} so far final: a later error or cancel does not send their undos. A loop calls it at the
-   * end of each round. It covers all branches, and the undos from before a tail call. A step that has not returned its result keeps its undo.
+   * end of each round. It covers all branches, and the undos from before a tail call. It sends each {@link #undoFinally} among them, and waits
+   * for those. A step that has not returned its result keeps its undo.
    */
   public static void dropUndos() {
     Run run = Context.running("dropUndos");

@@ -95,6 +95,11 @@ public final class Runs {
     return List.of(operate("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Step[].class));
   }
 
+  /** Returns when a run has ended, and so have its undos and those of its children. It throws {@code parked} if the run or one of the undos waits for an operator. */
+  public void waitUndos(String id) {
+    operate("undos", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Object.class);
+  }
+
   /** Returns what {@link #redo} would do, and changes nothing. */
   public RedoPlan planRedo(String id, String from) {
     return operate("redo", redoOf(id, from).with("dry_run", true), RedoPlan.class);

@@ -14,10 +14,10 @@ public final class Target<O, X extends Exception> {
   final Message members;
   private final Declaration declared; // or null
 
-  private Target(Target<O, X> other, Duration within, Declaration declared) {
+  private Target(Target<O, X> other, Duration within, Declaration declared, Message members) {
     to = other.to;
     method = other.method;
-    members = other.members;
+    this.members = members;
     this.within = within;
     this.declared = declared;
   }
@@ -28,7 +28,7 @@ public final class Target<O, X extends Exception> {
     within = null;
     declared = null;
     members = new Message().with("to", to).with("method", method.name());
-    if (method.input() != null) members.with("input", method.input().write("input", input).orAbsent());
+    if (method.input() != null && !method.owner().isUndoFunction) members.with("input", method.input().write("input", input).orAbsent());
   }
 
   /**
@@ -37,12 +37,24 @@ public final class Target<O, X extends Exception> {
    */
   public Target<O, X> within(Duration deadline) {
     var shortest = Duration.ofMillis(1); // zero is no deadline
-    return new Target<>(this, deadline.compareTo(shortest) < 0 ? shortest : deadline, declared);
+    return new Target<>(this, deadline.compareTo(shortest) < 0 ? shortest : deadline, declared, members);
   }
 
   /** Returns this target with a declaration for a call, a tell or a delegate. */
   public Target<O, X> declared(Declaration declaration) {
-    return new Target<>(this, within, declaration);
+    return new Target<>(this, within, declaration, members);
+  }
+
+  /** Returns this target as an undo that a success sends too: see {@link Pawl#undoFinally}. */
+  public Target<O, X> asFinally() {
+    return new Target<>(this, within, declared, new Message().with(members).with("finally", true));
+  }
+
+  /** Returns the member undo for a target, which may be null. */
+  static Message undoOf(Target<?, ?> undo) {
+    if (undo == null) return null;
+    if (undo.members.has("finally") || undo.method.owner().isUndoFunction) Context.need("finally");
+    return undo.members;
   }
 
   /** Calls the method, and waits for its result. A method that runs again also calls again; a {@link Workflow} calls once. */
@@ -53,7 +65,7 @@ public final class Target<O, X extends Exception> {
   /** In a workflow: a call whose undo is sent if the call has succeeded and the run ends with an error. */
   public O callWithUndo(Target<?, ?> undo) throws X {
     Context.inWorkflow("callWithUndo");
-    return call(message("call").with("undo", undo.members));
+    return call(message("call").with("undo", undoOf(Objects.requireNonNull(undo))));
   }
 
   /** Makes a call once over all attempts of the running method. A later attempt finds it by its name. */
@@ -111,7 +123,7 @@ public final class Target<O, X extends Exception> {
     Run run = Context.running("delegate");
     run.link.need("offers");
     if (undo != null) run.link.need("delegate_undo");
-    run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after).with("undo", undo == null ? null : undo.members));
+    run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after).with("undo", undoOf(undo)));
     return Question.delegate(name, method, run);
   }
 
@@ -185,7 +197,7 @@ public final class Target<O, X extends Exception> {
   private Message named(String name, Target<?, ?> undo) {
     Context.running("once");
     if (name.isEmpty()) throw new IllegalArgumentException("a call that is made once needs a name");
-    return message("call").with("name", name).with("undo", undo == null ? null : undo.members);
+    return message("call").with("name", name).with("undo", undoOf(undo));
   }
 
   private O call(Message m) {

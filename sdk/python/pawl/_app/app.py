@@ -11,6 +11,7 @@ from typing import Any
 from .._calls.actor import Actor
 from .._calls.link import Link
 from .._calls.process import Process, link
+from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
 from .._running.context import Context, context
 from .._running.run import log
@@ -41,7 +42,7 @@ def connect(
     Process.outbox = outbox
 
 
-def serve(*classes: "type[Actor] | Workflow[..., Any]") -> None:
+def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
     """Hosts these workflows, and actors of these classes, in the background, until `close` or the end of the program.
 
     If it is called on an event loop, async methods run on that loop. It logs the recorded data that the classes

@@ -9,6 +9,7 @@ from typing import Any
 from .._calls.actor import Actor
 from .._calls.link import Link
 from .._calls.process import link
+from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
 from .._running.run import log
 from .._running.state import Type
@@ -24,7 +25,7 @@ from .rehearse import request_with_code
 _PATIENCE = 1  # the seconds that serve waits for its check, which then goes on in the background
 
 
-def check(*classes: "type[Actor] | Workflow[..., Any]", ignore: Sequence[str] = ()) -> list[str]:
+def check(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction", ignore: Sequence[str] = ()) -> list[str]:
     """Returns a sentence for everything recorded that these classes would not understand, without hosting them.
 
     It also replays the open runs of workflows as `rehearse` does, at most PAWL_CHECK_SAMPLE of each, and prints their summary.

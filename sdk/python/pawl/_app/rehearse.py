@@ -12,6 +12,7 @@ from typing import Any, Literal
 from .._calls.actor import Actor
 from .._calls.link import Link
 from .._calls.process import link
+from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
 from .._running.method import WORKFLOW
 from .._running.state import Type
@@ -49,7 +50,7 @@ class Rehearsal:
 
 
 def rehearse(
-    *classes: "type[Actor] | Workflow[..., Any]",
+    *classes: "type[Actor] | Workflow[..., Any] | UndoFunction",
     sample: int = 0,
     file: "str | os.PathLike[str] | None" = None,
     ignore: Sequence[str] = (),

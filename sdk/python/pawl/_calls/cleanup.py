@@ -21,7 +21,7 @@ def drop_undos() -> Done:
     """Declares the effects of a workflow so far final: a later error or cancel does not send their undos.
 
     A loop calls it at the end of each round, with await on an event loop. It covers all branches, and the undos from before
-    a tail call. A step that has not returned its result keeps its undo.
+    a tail call. It sends each `finally_` among them, and waits for those. A step that has not returned its result keeps its undo.
     """
     running("drop_undos").link.need("replay")
     return Done("drop_undos", request({"op": "drop_undos"}))

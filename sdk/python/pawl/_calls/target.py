@@ -1,18 +1,16 @@
 """The methods that requests name."""
 
+import inspect
 import types
-from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, ParamSpec
+from typing import Any
 
 from .._running.context import context
-from .._running.method import Method, method_of
+from .._running.method import UNDO, Method, method_of
 from .._running.misuse import misuse
 from .._running.run import Run
 from .._wire.errors import Mismatch
 from .._wire.messages import Message
-
-P = ParamSpec("P")
 
 
 class Target:
@@ -55,8 +53,7 @@ class Undo:
     actor: object = None  # if it was given as self.method
 
 
-def undo(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Undo:
-    """An option of `act`, `once` and `delegate`: the method that takes it back if the invocation ends with an error."""
+def undo_of_method(method: object, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Undo:
     actor: Any = method.__self__ if isinstance(method, types.MethodType) else None
     name = getattr(method, "__name__", "_")
     if (
@@ -67,6 +64,8 @@ def undo(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> U
     ):
         target = Target([actor.__pawl_type__, actor.id], name, method_of(getattr(actor.__class__, name)))
         return Undo(target.members(args, kwargs), actor)  # the context may be that of a shared queue
+    if inspect.isfunction(method) and "." not in method.__qualname__.rpartition("<locals>.")[2]:
+        raise misuse("bad_method", f"an undo is a method of an actor, or a declared function: write @undo_function above {name}, and pass it to serve")
     return Undo(target_of(method).members(args, kwargs))
 
 
@@ -78,4 +77,6 @@ def undo_members(run: Run, option: object) -> Message:
     if option.actor is not None and option.actor is not run.actor:
         text = f"an undo of another actor is used in the context of {run.name}, as happens behind a shared queue"
         raise misuse("bad_method", f"{text}: write act(self, name, ...)")
+    if "finally" in option.members or option.members["method"] == UNDO:
+        run.link.need("finally")
     return {"undo": option.members}

@@ -8,11 +8,11 @@ from typing import Any, Generic, ParamSpec, TypeVar, overload
 from .._running.context import context
 from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
-from .._running.waiting import Work, block
+from .._running.waiting import Work, block, tracked
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import WorkflowRef
 from .redo import RedoPlan, redo_run
-from .runs import RunInfo, StepInfo, runs_of, steps_of
+from .runs import RunInfo, StepInfo, operate, runs_of, steps_of
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -75,6 +75,17 @@ class Workflow(Generic[P, R]):
     def asteps(self, id: str) -> Work[list[StepInfo]]:
         """Is `steps` for an event loop."""
         return steps_of(self.name, id)
+
+    def wait_undos(self, id: str) -> None:
+        """Returns when a run has ended, and so have its undos and those of its children.
+
+        It raises `parked` if the run or one of the undos waits for an operator.
+        """
+        return block(self.await_undos(id), f"await {self.name}.await_undos(id)")
+
+    def await_undos(self, id: str) -> Work[None]:
+        """Is `wait_undos` for an event loop."""
+        return tracked("await_undos", operate("undos", {"workflow": self.name, "id": text("the id of a run", id)}))
 
     def plan_redo(self, id: str, from_step: str = "") -> RedoPlan:
         """Returns what `redo` would do, and changes nothing."""

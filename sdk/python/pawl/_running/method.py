@@ -20,6 +20,7 @@ from .._wire.messages import Message
 T = TypeVar("T")
 
 WORKFLOW = "@workflow"  # the only method of a workflow's actor type
+UNDO = "@undo"  # that of an undo function's
 
 
 class Answer(Generic[T]):

@@ -1,5 +1,7 @@
 import { Actor, construct, type ActorClass } from '../calls/actor.js'
+import { act, undoneId } from '../calls/flow.js'
 import { nameOf } from '../calls/names.js'
+import { UndoFunction } from '../calls/undofunction.js'
 import { noFields, Workflow, WorkflowRun } from '../calls/workflow.js'
 import { backoffsOf } from '../running/backoff.js'
 import { context } from '../running/context.js'
@@ -7,19 +9,32 @@ import type { Hosted } from '../running/execution.js'
 import { limitsOf } from '../running/limit.js'
 import { LogField } from '../running/log.js'
 import { State } from '../running/state.js'
-import { seconds, text, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
+import { received } from '../values/data.js'
+import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
 
-/** A class of actors, or a workflow. */
-export type Servable = ActorClass | Workflow
+/** A class of actors, a workflow, or an undo function. */
+export type Servable = ActorClass | Workflow | UndoFunction
 
-/** Returns the type of a class or a workflow for this process to host. It throws if that has a mistake. */
-export const typeOf = (servable: Servable): Hosted => (servable instanceof Workflow ? workflowType(servable) : new Type(servable))
+/** Returns the type of a class, a workflow or an undo function for this process to host. It throws if that has a mistake. */
+export function typeOf(servable: Servable): Hosted {
+  if (!(servable instanceof Workflow || servable instanceof UndoFunction)) return new Type(servable)
+  if (!declaredTypes.has(servable)) declaredTypes.set(servable, servable instanceof Workflow ? workflowType(servable) : undoType(servable))
+  return declaredTypes.get(servable)!
+}
 
 /** A link tells by the identity of `of` whether a name is served again, or by another class or workflow. */
-const workflowTypes = new WeakMap<Workflow, Hosted>()
+const declaredTypes = new WeakMap<Workflow | UndoFunction, Hosted>()
+
+function undoType({ name, code, options }: UndoFunction): Hosted {
+  if (!code) throw new TypeError(`the undo function ${name} is declared without its code, so this process cannot host it: write undoFunction(name, (input, key, result) => ...)`)
+  const method = (input: unknown) => {
+    const [key, result] = [undoneId(), received('the result', context.getStore()!.run!.message.value)]
+    return act(name, async () => void (await code(input, key, result)), ...options)
+  }
+  return { name, of: {}, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod] }, make: () => new State(name, {}) }
+}
 
 function workflowType(workflow: Workflow): Hosted {
-  if (workflowTypes.has(workflow)) return workflowTypes.get(workflow)!
   const { name, code, options: { keep, input, retried, limit, parkOnPanic, checked, errors } } = workflow
   if (!code) throw new TypeError(`the workflow ${name} is declared without its function, so this process cannot host it: write workflow(name, async input => { ... })`)
   const byMethod = <V>(value?: V) => value && { [workflowMethod]: value }
@@ -29,7 +44,7 @@ function workflowType(workflow: Workflow): Hosted {
     const run = context.getStore()!.run!
     return code.call(self, given, run.message.to[1], new WorkflowRun(run))
   }
-  const type: Hosted = {
+  return {
     name,
     of,
     checked,
@@ -45,8 +60,6 @@ function workflowType(workflow: Workflow): Hosted {
     },
     make: () => new State(name, {}),
   }
-  workflowTypes.set(workflow, type)
-  return type
 }
 
 /** A class that this process hosts. */

@@ -7,7 +7,8 @@ import { statusOf, stop, type Status } from './cancel.js'
 import { Declaration, declaredOf } from './declaration.js'
 import { link } from './process.js'
 import { call, request } from './request.js'
-import { moment, seconds, text, type Duration, type Fn, type Target } from '../wire/messages.js'
+import { UndoFunction } from './undofunction.js'
+import { moment, seconds, text, undoMethod, type Duration, type Fn, type Target } from '../wire/messages.js'
 
 /** A method of a reference or of `this`, which is named and not called. */
 export type Method<I extends unknown[], O = unknown> = (...input: I) => O
@@ -34,29 +35,53 @@ export function later(when: Duration | Date, method: Fn, input?: unknown): void 
   running('later', ': elsewhere use await start(method, input, { after })').effect({ op: 'tell', ...targetOf(method, input), ...moment(when) })
 }
 
-/** The result of `undo`. */
+/** The result of `undo` and `undoFinally`. */
 export class Undo {
+  /** @internal */
+  function?: UndoFunction
+  /** @internal */
+  finally?: true
+
   /** The actor is that of the code which has made the undo. */
   constructor(readonly method: Fn, readonly input: unknown, readonly actor: object | undefined) {}
 
   /** The actor, the method and the input of the undo. For `this.method`, read it in the running method. */
   get target(): Target {
-    return { ...targetOf(this.method), input: this.input } as Target
+    const target = this.function ? { to: [this.function.name, ''], method: undoMethod } : { ...targetOf(this.method), input: this.input }
+    return (this.finally ? { ...target, finally: true } : target) as Target
   }
 }
 
-/** An option of `act`, `once` and `delegate`: the method that takes it back if the invocation ends with an error. */
+/** An option of `act`, `once` and `delegate`: the function that takes it back if the invocation ends with an error. */
+export function undo(declared: UndoFunction): Undo
+/** Likewise, with a method of an actor and its input. */
 export function undo<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
-export function undo(method: Fn, input?: unknown): Undo {
+export function undo(method: Fn | UndoFunction, input?: unknown): Undo {
+  if (method instanceof UndoFunction) {
+    if (input !== undefined) throw new TypeError(`the undo function ${method.name} gets the input of its step: write undo(${method.name})`)
+    return Object.assign(new Undo(() => {}, undefined, undefined), { function: method })
+  }
   if (typeof method !== 'function') targetOf(method) // throws
   return new Undo(method, data('input', input), context.getStore()?.run?.actor)
+}
+
+/**
+ * Is an `undo` that is also sent if the invocation succeeds, such as the release of a lock. Unlike a `finally` block, it is not sent while
+ * a run is parked or waits for a retry, and it needs no replay. In a workflow, `dropUndos` and a tail call send it too, and the run goes on
+ * when it has ended.
+ */
+export function undoFinally(declared: UndoFunction): Undo
+export function undoFinally<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
+export function undoFinally(method: Fn | UndoFunction, input?: unknown): Undo {
+  return Object.assign(undo(method as Method<[unknown]>, input), { finally: true as const })
 }
 
 /** @internal Returns the target of an undo for the running method. With bound, the caller has named the actor. */
 export function undoOf(run: Run, option?: Undo, bound = false): Target | undefined {
   if (option === undefined) return undefined
   if (!(option instanceof Undo)) throw new TypeError('an undo is a method of an actor: write undo(this.refund, input)')
-  if ((objectOf(option.method, bound ? undefined : option.actor) ?? run.actor) !== run.actor) {
+  if (option.finally || option.function) run.link.need('finally')
+  if (!option.function && (objectOf(option.method, bound ? undefined : option.actor) ?? run.actor) !== run.actor) {
     throw misuse('bad_method', `an undo of another actor is used in the context of ${run.name}, as happens behind a shared queue: write act(this, name, ...)`)
   }
   return option.target

@@ -17,7 +17,8 @@ export function cleanUp<T>(code: () => T): T {
 
 /**
  * Declares the effects of a workflow so far final: a later error or cancel does not send their undos. A loop awaits it at the
- * end of each round. It covers all branches, and the undos from before a tail call. A step that has not returned its result keeps its undo.
+ * end of each round. It covers all branches, and the undos from before a tail call. It sends each `undoFinally` among them, and waits for
+ * those. A step that has not returned its result keeps its undo.
  */
 export function dropUndos(): Promise<void> {
   runningWorkflow('dropUndos', 'return a value and continue with a tell').link.need('replay')

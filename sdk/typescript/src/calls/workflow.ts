@@ -4,7 +4,7 @@ import { methodOf } from './actor.js'
 import { attach, type Invocation } from './calls.js'
 import { request } from './request.js'
 import { redoRun, type RedoPlan } from './redo.js'
-import { runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
+import { operate, runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
 import { Backoff } from '../running/backoff.js'
 import { context } from '../running/context.js'
 import { Limit } from '../running/limit.js'
@@ -87,6 +87,11 @@ export class Workflow<I = any, O = unknown> {
   /** Returns the steps of a run in the order of their beginnings. It throws `not_found` if there is no such run. */
   steps(id: string): Promise<StepInfo[]> {
     return stepsOf(this.name, id)
+  }
+
+  /** Resolves when a run has ended, and so have its undos and those of its children. It throws `parked` if the run or one of the undos waits for an operator. */
+  waitUndos(id: string): Promise<void> {
+    return operate('undos', { workflow: this.name, id: text('the id of a run', id) }, () => {})
   }
 
   /** Returns what `redo` would do, and changes nothing. */

@@ -15,6 +15,9 @@ export interface Target {
 /** The only method of a workflow. */
 export const workflowMethod = '@workflow'
 
+/** The only method of an undo function. */
+export const undoMethod = '@undo'
+
 /** An error on the wire. */
 export interface Problem {
   code?: string

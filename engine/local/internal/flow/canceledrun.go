@@ -1,0 +1,94 @@
+package flow
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// A cancel wakes a run wherever it waits, also if the run is parked or between two attempts, so that its code can clean up. A canceled
+// run is never parked. If its code cannot come to its end, the run ends all the same, and a report names what it leaves behind.
+
+// WakesForCancel reports whether p is a run whose code may have something to clean up.
+func (p *Pending) WakesForCancel() bool { return p.Request.IsRun() && p.hasTrail() }
+
+// AllEntries returns the ids of all entries of p. A resume with these as its final refusals renews nothing.
+func (p *Pending) AllEntries() (ids []engine.ID) {
+	for i := range p.Keeps {
+		if k := &p.Keeps[i]; !k.succeeded() || k.kind == keptJoin {
+			ids = append(ids, k.ID)
+		}
+	}
+	return ids
+}
+
+// leftByCancel returns the reports for the run p, which ends with x: of the actions without an undo that a cancel has cut off, and of
+// a clean-up that cannot run. Obstacle is Ender.Obstacle.
+func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failure) (reports []*engine.Request) {
+	canceled := x.Outcome.Failure != nil && x.Outcome.Failure.Is(engine.ErrCanceled)
+	if !canceled && f.CancelOf(p) == nil || !p.hasTrail() {
+		return nil
+	}
+	cutOff := func(key engine.ID, name string) {
+		r := notCleanedUp(p.Request, key, fmt.Sprintf("the action %q may have happened (key %v), but a cancel has cut it off, and it has no undo", name, key))
+		r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
+	}
+	var standing []string
+	entries := map[engine.ID]rewind.Entry{}
+	for _, s := range p.Steps(f.Origin, p.Trail()) {
+		entries[s.ID] = s.Step.Entry()
+	}
+	for i := range p.Keeps {
+		k := &p.Keeps[i]
+		switch e := entries[k.ID]; {
+		case k.final || p.undoOf(k.ID) != nil || e.Declared == rewind.Read:
+		case e.CleanUp && (x.Ran != 0 || k.succeeded()): // the attempt reports a clean-up that has failed
+		case k.kind == keptAction && k.doubt && k.Outcome == nil:
+			cutOff(k.ID, k.name)
+		case k.kind == keptCall && k.failed() && k.Outcome.Failure.Is(engine.ErrCanceled):
+			p.callFact(k.ID).eachDoubt(cutOff)
+		case k.stands() && e.Declared != rewind.Keep:
+			standing = append(standing, k.describe())
+		}
+	}
+	withoutCode := x.Ran == 0 && x.Flags&record.FlagForced == 0 && p.Status == InFlow
+	if standing == nil || !withoutCode || x.Outcome.Failure == nil {
+		return reports
+	}
+	why := "no process could run its code"
+	if obstacle != nil {
+		why = CauseOf(obstacle).Text()
+	}
+	return append(reports, notCleanedUp(p.Request, p.Request.Scope(), fmt.Sprintf(
+		"the canceled run has not reached its clean-up, if it has one (%s). Its undos are sent, but these steps have none: %s", why, shortList(standing))))
+}
+
+// eachDoubt calls visit for the actions below a call, which may be nil, that may have happened, and whose undos were not sent.
+func (x *keyFact) eachDoubt(visit func(key engine.ID, name string)) {
+	if x == nil {
+		return
+	}
+	if !x.call && x.doubt && x.state == keyStands && !x.reported {
+		visit(x.key, x.name)
+	}
+	for i := range x.below {
+		x.below[i].eachDoubt(visit)
+	}
+}
+
+// shortList joins the last ten of some texts.
+func shortList(texts []string) string {
+	if left := len(texts) - 10; left > 0 {
+		return fmt.Sprintf("%s; and %d earlier ones", strings.Join(texts[left:], "; "), left)
+	}
+	return strings.Join(texts, "; ")
+}
+
+func notCleanedUp(of *engine.Request, key engine.ID, what string) *engine.Request {
+	r := newReport(of, nil, key, "", "")
+	r.After.Failure.Code, r.After.Failure.Message = engine.CodeNotCleanedUp, what+". Take back by hand what is not wanted, and then skip this report"
+	return r
+}

@@ -1,0 +1,132 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// The undos of a checked workflow run one after the other, the last one first. They are all sent in one record, in batches. The steps
+// of a batch ran side by side. The first undo of a batch awaits the batch before it, and each other one follows its neighbour, so the
+// record grows linearly. Such undos stay scheduled until the sweep lets them begin (undoturns.go).
+
+// batch has undos that begin together.
+type batch struct {
+	undos []*engine.Request
+	// shared is the part of the trail in which all their steps were open.
+	shared replay.Span
+	// oneLine is true if they all go to one actor, whose line keeps them in order.
+	oneLine bool
+}
+
+// add adds an undo unless it has to await the batch.
+func (b *batch) add(u *engine.Request, span replay.Span) bool {
+	oneLine := u.Method != engine.WorkflowMethod && (b.undos == nil || b.oneLine && b.undos[0].Actor == u.Actor)
+	if b.undos != nil {
+		if span = span.Overlap(b.shared); span.IsEmpty() && !oneLine {
+			return false
+		}
+	}
+	b.undos, b.shared, b.oneLine = append(b.undos, u), span, oneLine
+	return true
+}
+
+// order lets the undos that p sends in one record await each other, if they are ordered. At the end of the run, the first ones
+// await what its delegates and callees still take back. The undos are changed in place.
+func (f *Flow) order(p *Pending, undos []*engine.Request, ends bool) {
+	if !slices.ContainsFunc(undos, func(u *engine.Request) bool { return u.Undo.Ordered }) || !f.MayWrite(record.OpLives) {
+		return
+	}
+	trail := p.Trail()
+	steps, spanOf := p.Steps(f.Origin, trail), map[engine.ID]replay.Span{}
+	for i, span := range trail.Spans() {
+		spanOf[steps[i].ID] = span // the zero span of a step from before a tail call overlaps no other
+	}
+	var awaits []engine.ID
+	if ends { // a program of an earlier release may rely on finding its undos in their lines as soon as the run has ended
+		awaits = f.openBelow(p, steps, slices.ContainsFunc(undos, record.NeedsLives))
+	}
+	var present batch
+	for _, u := range undos {
+		if u.Nested() || !u.Replaces().IsZero() { // another invocation is held up until it has run
+			continue
+		}
+		if !present.add(u, spanOf[u.Undo.Of]) {
+			awaits = f.invocationsOf(present.undos)
+			present = batch{}
+			present.add(u, spanOf[u.Undo.Of])
+		}
+		if n := len(present.undos); n == 1 {
+			u.Undo.Awaits = awaits
+		} else if awaits != nil {
+			u.Undo.Follows = present.undos[n-2].ID
+		}
+	}
+}
+
+// invocationsOf returns the invocations that do the work of some undos, those of the last undo first.
+func (f *Flow) invocationsOf(undos []*engine.Request) (ids []engine.ID) {
+	for _, u := range slices.Backward(undos) {
+		ids = append(ids, UndoInvocations(u, f.Origin)...)
+	}
+	return ids
+}
+
+// openBelow returns the delegates of a run, with their undos, and the open undos of its failed callees. The delegates that have
+// succeeded are listed only with succeeded, for the sake of their Finallys.
+func (f *Flow) openBelow(p *Pending, steps []Step, succeeded bool) (ids []engine.ID) {
+	done := p.succeededDelegates()
+	for _, s := range steps {
+		switch {
+		case s.Kind != replay.Delegate:
+		case !done[s.Unique]:
+			ids = append(ids, s.ID, replay.UndoID(s.ID))
+		case succeeded:
+			ids = append(ids, s.ID)
+		}
+	}
+	own := map[engine.ID]bool{}
+	for _, u := range p.Undos() {
+		own[u.ID] = true
+	}
+	return slices.DeleteFunc(append(ids, f.openUndosAmong(p.ownKeys())...), func(id engine.ID) bool { return own[id] })
+}
+
+// succeededDelegates returns the names of the delegates of a run whose successes have answered their joins.
+func (p *Pending) succeededDelegates() map[string]bool {
+	done := map[string]bool{}
+	for i := range p.Keeps {
+		if k := &p.Keeps[i]; k.kind == keptJoin && k.succeeded() {
+			answers, _ := engine.DecodeAnswers(k.Outcome.Value) // the sweep has encoded them
+			for _, a := range answers {
+				done[a.Name] = a.Failure == nil
+			}
+		}
+	}
+	return done
+}
+
+// openUndosAmong returns the undos in memory that take back the spent keys among some facts, or below them.
+func (f *Flow) openUndosAmong(facts []keyFact) (ids []engine.ID) {
+	for i := range facts {
+		x := &facts[i]
+		if x.state == keySpent && f.Requests[replay.UndoID(x.key)] != nil {
+			ids = append(ids, replay.UndoID(x.key))
+		}
+		ids = append(ids, f.openUndosAmong(x.below)...)
+	}
+	return ids
+}
+
+// aftermath returns ledger.EndedRun.Aftermath for p, which ends with o.
+func (f *Flow) aftermath(p *Pending, o *engine.Outcome) []engine.ID {
+	var steps []Step
+	if slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptDelegates }) {
+		steps = p.Steps(f.Origin, p.Trail())
+	} else if p.owed == nil {
+		return nil
+	}
+	return append(f.invocationsOf(p.UndosAt(o)), f.openBelow(p, steps, true)...)
+}

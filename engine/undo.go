@@ -1,0 +1,24 @@
+package engine
+
+import "time"
+
+// UndoMethod is the only method of an actor type that stands for an undo function. Its argument is the input of the step that it
+// takes back, and Undo.Result is the value of that step.
+const UndoMethod = "@undo"
+
+// UndoPatience is the time for which an undo that has begun holds up the next one.
+const UndoPatience = time.Minute
+
+// OpenUndosLimit bounds Info.OpenUndos.
+const OpenUndosLimit = 100
+
+// AwaitsTurn reports whether r is an undo that stays scheduled until other undos have run.
+func (r *Request) AwaitsTurn() bool {
+	return r.Undo != nil && (r.Undo.Awaits != nil || !r.Undo.Follows.IsZero())
+}
+
+// LivesLacker is an optional interface of a Session whose engine may be of format 43 or older.
+type LivesLacker interface {
+	// LacksLives reports whether the engine would ignore the fields of format 44, such as Undo.Finally.
+	LacksLives() bool
+}

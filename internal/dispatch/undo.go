@@ -1,0 +1,166 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// NeedsLives returns an error if the engine is of format 43 or older, and so would ignore something.
+func (attempt *Attempt) NeedsLives(what string) error {
+	if s, ok := attempt.c.session.(engine.LivesLacker); ok && s.LacksLives() {
+		return attempt.errorf(engine.ErrBadMethod, "%s needs a newer release of Pawl at the server: upgrade it first", what)
+	}
+	return nil
+}
+
+// markUndos notes that the code has come to a step with an undo.
+func (attempt *Attempt) markUndos() {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	attempt.e.d.Undos = true
+}
+
+// undo returns the request that takes back an action, a call or a delegate. An undo function gets the input of that step.
+func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call, input []byte) (*engine.Request, error) {
+	call.labels = attempt.labels(ctx)
+	if call.Method == engine.UndoMethod {
+		call.To.ID, call.Payload = attempt.undoFunctionID(call.To.Type, of), input
+	}
+	if call.Finally || call.Method == engine.UndoMethod {
+		if err := attempt.NeedsLives("a Finally or an undo function"); err != nil {
+			return nil, err
+		}
+		attempt.undosNeedResults.Store(true)
+	}
+	if err := cmp.Or(attempt.c.check(&call), attempt.overruled()); err != nil {
+		return nil, err
+	}
+	attempt.markUndos()
+	return &engine.Request{
+		Frame: engine.Frame{ID: UndoID(of), Actor: attempt.run.undoTarget(&call)},
+		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels,
+		Undo: &engine.Undo{Of: of, Finally: call.Finally, Ordered: attempt.run != nil && attempt.run.Checked()},
+	}, nil
+}
+
+// undoFunctionID returns the id of the actor on which an undo function runs. Each undo has an actor of its own, so that none holds up
+// another. The id names the sender for operators, if it has room.
+func (attempt *Attempt) undoFunctionID(function string, of engine.ID) string {
+	id := attempt.req.Actor.ID + "@" + of.String()
+	if engine.CheckNames(engine.Actor{Type: function, ID: id}, engine.UndoMethod) != nil {
+		return of.String()
+	}
+	return id
+}
+
+// undoable is an action or a call of a run that has an undo.
+type undoable struct {
+	id   engine.ID
+	step *replay.Step
+}
+
+// finally is a Finally that a run has not sent yet.
+type finally struct {
+	invocations []engine.ID // that do its work
+	succeeded   func() bool // reports whether the code has got the value of its step; Component.mu is held
+}
+
+// noteUndo remembers a step of a run, which may be nil, if it has an undo.
+func (r *Run) noteUndo(id engine.ID, s *replay.Step, undo *Call) {
+	if r == nil || undo == nil {
+		return
+	}
+	r.noteFinally(id, undo, s.Succeeded)
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.undoable = append(r.undoable, undoable{id, s})
+}
+
+// noteFinally remembers an undo of a run, which may be nil, if that is a Finally.
+func (r *Run) noteFinally(of engine.ID, undo *Call, succeeded func() bool) {
+	if r == nil || !undo.Finally {
+		return
+	}
+	ids := []engine.ID{UndoID(of)}
+	if undo.Method == engine.WorkflowMethod {
+		ids = append(ids, r.c.session.Origin().RunID(r.undoTarget(undo)))
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.finallys = append(r.finallys, finally{ids, succeeded})
+}
+
+// takeFinallys returns the invocations of the Finallys that a DropUndos sends now, in their order. Component.mu is held.
+func (r *Run) takeFinallys() (ids []engine.ID) {
+	for _, x := range slices.Backward(r.finallys) {
+		if x.succeeded() {
+			ids = append(ids, x.invocations...)
+		}
+	}
+	r.finallys = slices.DeleteFunc(r.finallys, func(x finally) bool { return x.succeeded() })
+	return ids
+}
+
+// DropUndos drops the undos of the steps whose successes the code has got, and those from before a tail call. It sends the Finallys
+// among them, and returns when those have ended. Where a release has added it before the frontier it does nothing, since the engine
+// also has the undos of the later steps.
+func (r *Run) DropUndos() error {
+	if err := r.attempt.NeedsReplay("dropping undos"); err != nil {
+		return err
+	}
+	r.noteGoroutine()
+	if r.attempt.undosNeedResults.Load() {
+		r.attempt.RecordResults()
+	}
+	n, err := r.beginNote(replay.DropUndos, "undos", nil)
+	if err != nil {
+		return err
+	}
+	g := engine.Progress{Results: []engine.Result{{ID: n.ID, Name: n.step.Unique, Note: engine.NoteRead}}}
+	var sent []engine.ID
+	r.c.mu.Lock()
+	if !n.step.Added() && !r.inherits() {
+		if sent = r.takeFinallys(); n.Result == nil {
+			g.DropUndos = &engine.DropUndos{Except: r.openUndos()}
+			for _, id := range sent { // an attempt that does not see their ends leaves the wait to the next one
+				r.replay.AwaitUndo(id)
+			}
+		}
+	}
+	r.c.mu.Unlock()
+	if n.Result != nil {
+		return nil
+	}
+	if err := r.sendNoted(engine.Effects{}, g); err != nil || sent == nil || r.c.rehearsal != nil {
+		return err
+	}
+	return r.awaitEnds(sent)
+}
+
+// openUndos returns engine.DropUndos.Except. Component.mu is held.
+func (r *Run) openUndos() (ids []engine.ID) {
+	r.undoable = slices.DeleteFunc(r.undoable, func(u undoable) bool {
+		m := r.attempt.e.history.find(u.id)
+		return u.step.Succeeded() || m != nil && m.Failed && !m.Doubt
+	})
+	for _, u := range r.undoable {
+		ids = append(ids, u.id)
+	}
+	for _, q := range r.made {
+		if q.taken == nil && q.delegate.Delegation.Undo != nil {
+			ids = append(ids, q.ID())
+		}
+	}
+	for _, s := range r.replay.Loose() { // a redo has kept these steps, and the code has not come to them again
+		id := s.FirstID(0, r.attempt.req) // only questions depend on the origin
+		if m := r.attempt.e.history.find(id); m != nil {
+			id = m.ID
+		}
+		ids = append(ids, id)
+	}
+	return ids
+}

@@ -1,0 +1,122 @@
+"""Undos that are plain functions, and undos that a success sends too."""
+
+import functools
+import inspect
+from collections.abc import Callable
+from typing import Any, ParamSpec, overload
+
+from .._running.backoff import Backoff
+from .._running.context import running
+from .._running.limit import Limit
+from .._running.method import UNDO
+from .._running.misuse import misuse
+from .._values.data import at, codec, hints_of
+from .._wire.messages import text
+from .flow import act, undone_id
+from .target import Undo, undo_of_method
+
+P = ParamSpec("P")
+
+
+class UndoFunction:
+    """A function that `@undo_function` has declared. Pass it to `serve`, and name it in `undo` or `finally_`."""
+
+    def __init__(self, function: Callable[..., object], name: str | None, options: tuple[Backoff | Limit, ...]) -> None:
+        self._parameters = _parameters_of(function)
+        functools.update_wrapper(self, function)
+        self._function, self._options = function, options
+        self.name = function.__name__ if name is None else text("the name of an undo function", name)
+
+    @functools.cached_property
+    def __pawl_class__(self) -> type:
+        """The actor type that hosts the function. It has no fields, and its only method runs the function as an action."""
+        hints = hints_of(self._function)
+        input_type, _, result_type, *_ = (*(hints.get(name, Any) for name in self._parameters), Any, Any, Any)
+        result = at(f"the result that {self.name} takes", codec, result_type)
+
+        def perform(input: object) -> Any:
+            key, value = undone_id(), running("undo").message.get("value")
+            arguments = (input, key, None if value is None else at("the result", result.decode, value))[: len(self._parameters)]
+
+            def plain(_: str) -> None:
+                self._function(*arguments)
+
+            async def awaited(_: str) -> None:
+                await self._function(*arguments)  # type: ignore[misc]
+
+            return act(self.name, awaited if is_async else plain, *self._options)
+
+        def plain_method(_: object, input: object) -> None:
+            perform(input)
+
+        async def async_method(_: object, input: object) -> None:
+            await perform(input)
+
+        is_async = inspect.iscoroutinefunction(self._function)
+        method = async_method if is_async else plain_method
+        method.__annotations__, method.__qualname__ = {"input": input_type, "return": None}, self.name
+        return type(self.name, (), {"__pawl_type__": self.name, "__pawl_options__": {}, UNDO: method})
+
+    def __call__(self, *args: Any, **kwargs: Any) -> Any:
+        """Calls the function itself, as a unit test does."""
+        return self._function(*args, **kwargs)
+
+    def __repr__(self) -> str:
+        return f"<undo function {self.name}>"
+
+
+def _parameters_of(function: object) -> list[str]:
+    if not inspect.isfunction(function):
+        raise TypeError(f'@undo_function needs a function, and has {function!r}: for a name write @undo_function(name="...")')
+    parameters = list(inspect.signature(function).parameters.values())
+    if len(parameters) > 3 or any(p.kind > p.POSITIONAL_OR_KEYWORD or p.name in ("self", "cls") for p in parameters):
+        raise TypeError(f"the undo function {function.__name__} may have three positional parameters: the input of the step, its key and its result")
+    return [p.name for p in parameters]
+
+
+@overload
+def undo_function(function: Callable[..., object], /) -> UndoFunction: ...
+@overload
+def undo_function(*options: Backoff | Limit, name: str | None = None) -> Callable[[Callable[..., object]], UndoFunction]: ...
+def undo_function(*options: Any, name: str | None = None) -> Any:
+    """Declares a plain or an async function that takes steps back: `def refund(cents: int, key: str, receipt: str | None)`.
+
+    It gets the input of the step, its idempotency key and its result, and may leave out the last parameters. The result is None
+    if the step is in doubt, so cancel the key where the provider allows that. The function runs as an action with the options
+    here, a `backoff` and limits: it is tried again after an error of the network, and after a Failure the undo is parked.
+
+    name: that of the function in the engine, which later releases must keep. Default: that of the function.
+    """
+    if len(options) == 1 and not isinstance(options[0], (Backoff, Limit)):
+        return UndoFunction(options[0], name, ())
+    return lambda function: UndoFunction(function, name, options)
+
+
+@overload
+def undo(method: UndoFunction, /) -> Undo: ...
+@overload
+def undo(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Undo: ...
+def undo(method: Any, /, *args: Any, **kwargs: Any) -> Undo:
+    """An option of `act`, `once` and `delegate`: what takes the step back if the invocation ends with an error.
+
+    That is a function with `@undo_function`, or a method of an actor with its input.
+    """
+    if not isinstance(method, UndoFunction):
+        return undo_of_method(method, args, kwargs)
+    if args or kwargs:
+        raise misuse("bad_method", f"the undo function {method.name} gets the input of its step: write undo({method.name})")
+    return Undo({"to": [method.name, ""], "method": UNDO})
+
+
+@overload
+def finally_(method: UndoFunction, /) -> Undo: ...
+@overload
+def finally_(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Undo: ...
+def finally_(method: Any, /, *args: Any, **kwargs: Any) -> Undo:
+    """Is an `undo` that is also sent if the invocation succeeds, such as the release of a lock.
+
+    Unlike a `finally` block, it is not sent while a run is parked or waits for a retry, and it needs no replay. In a workflow,
+    `drop_undos` and a tail call send it too, and the run goes on when it has ended.
+    """
+    option = undo(method, *args, **kwargs)
+    return Undo(option.members | {"finally": True}, option.actor)

@@ -1,0 +1,122 @@
+package pawl
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// UndoFunc is the name of a plain function that takes back steps with the input In and the result Out.
+//
+//	const Refund pawl.UndoFunc[int, string] = "refund"
+//
+//	pawl.RegisterUndo(app, Refund, func(ctx context.Context, cents int, key string, receipt *string) error {
+//		return bank.Cancel(ctx, key)
+//	})
+//	receipt, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo())
+//
+// A function that does not need the input or the result declares [None] for it. The name is recorded, so later releases must keep it.
+type UndoFunc[In, Out any] string
+
+// Undo returns the option that makes the function the [Undo] of a step.
+func (f UndoFunc[In, Out]) Undo() *UndoOption {
+	return &UndoOption{to: engine.Actor{Type: string(f)}, input: reflect.TypeFor[In](), result: reflect.TypeFor[Out]()}
+}
+
+// Finally returns the option that makes the function the [Finally] of a step.
+func (f UndoFunc[In, Out]) Finally() *UndoOption {
+	u := f.Undo()
+	u.finally = true
+	return u
+}
+
+// RegisterUndo makes the app host an undo function. Call it as [Register].
+//
+// The code gets the input of the step, its idempotency key ([UndoneID]), and its result. The result is nil if the step is in doubt, so
+// cancel the key where the provider allows that. The code runs as an action ([Act]) with the options of an action, such as a [Backoff]: it
+// is tried again after an error of the network, has a [StepID] of its own, and cannot call actors. After a refusal the undo is parked.
+func RegisterUndo[In, Out any](app *App, name UndoFunc[In, Out], code func(ctx context.Context, in In, key string, result *Out) error, opts ...ActOption) {
+	var run typedMethod[any, In, None] = func(_ any, ctx context.Context, in In) (None, error) {
+		result, err := undoneResult[Out](ctx, app)
+		if err != nil {
+			return None{}, err
+		}
+		return Act(ctx, string(name), func(inner context.Context) (None, error) { return None{}, code(inner, in, UndoneID(ctx), result) }, opts...)
+	}
+	decodes := run.thunk()
+	var invoke thunk = func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
+		return decodes(i, try, unlessNone[In](payload))
+	}
+	host := &method{name: engine.UndoMethod, in: reflect.TypeFor[In](), out: reflect.TypeFor[None]()}
+	host.thunk.Store(&invoke)
+	host.typed.Store(true)
+	app.reg.addUndoFunc(app, string(name), host, reflect.TypeFor[Out](), code == nil)
+}
+
+func (g *registry) addUndoFunc(app *App, name string, host *method, result reflect.Type, lacksCode bool) {
+	r := g.begin(app, reflect.TypeFor[*stateless](), func(string) any { return &stateless{} })
+	r.t.rt.Name, r.t.rt.Identity, r.t.rt.Stateless = name, "undo function", true
+	r.t.rt.Methods[host.name] = &dispatch.Method{Name: host.name, Code: host}
+	r.payloads = []payloadType{{"", "input", host.in}, {"", "result", result}}
+	if lacksCode {
+		r.mistake("its function is nil")
+	}
+	g.claimName(r)
+	g.complete(r, nil)
+}
+
+// undoneResult decodes the result of the step that the running undo function takes back. It returns nil for a step in doubt.
+func undoneResult[Out any](ctx context.Context, app *App) (*Out, error) {
+	r := dispatch.From(ctx).Request()
+	if r.Undo == nil {
+		return nil, misuse(ErrBadMethod, fmt.Errorf("the undo function %s runs only as the undo of a step", r.Actor.Type))
+	}
+	if !r.Undo.HasResult {
+		return nil, nil
+	}
+	out, err := resultOf[Out](app, &engine.Outcome{Value: unlessNone[Out](r.Undo.Result)})
+	return &out, err
+}
+
+// unlessNone drops a recorded value that an undo function does not want.
+func unlessNone[T any](value []byte) []byte {
+	if reflect.TypeFor[T]() == reflect.TypeFor[None]() {
+		return nil
+	}
+	return value
+}
+
+// fits returns an error if u, which may be nil, is an undo function for steps of other types. That must not wait until the undo runs.
+func (u *UndoOption) fits(input, result reflect.Type) error {
+	takes := func(declared, given reflect.Type) bool {
+		return declared == given || declared == reflect.TypeFor[None]() || declared.Kind() == reflect.Interface
+	}
+	if u == nil || u.method != nil || takes(u.input, input) && takes(u.result, result) {
+		return nil
+	}
+	return misuse(ErrBadMethod, fmt.Errorf("the undo function %s takes back steps with the input %v and the result %v, and this step has %v and %v: "+
+		"declare those types, or pawl.None for a value that the function does not need", u.to.Type, u.input, u.result, input, result))
+}
+
+// undoFits is UndoOption.fits for the options of a call.
+func undoFits[In, Out any](opts []CallOption) error {
+	for _, o := range opts {
+		if u, ok := o.(*UndoOption); ok {
+			return u.fits(reflect.TypeFor[In](), reflect.TypeFor[Out]())
+		}
+	}
+	return nil
+}
+
+// WaitUndos returns when the run with an id has ended, and so have its undos and those of its children. It returns [ErrParked] if the run
+// or one of the undos waits for an operator, and [ErrNotFound] if there is no such run.
+func (w Workflow[In, Out]) WaitUndos(ctx context.Context, id string) error {
+	o, err := originOfView(ctx)
+	if err != nil {
+		return err
+	}
+	return o.comp.WaitUndos(ctx, w.Ref(id).actor())
+}
