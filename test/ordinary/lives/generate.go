@@ -17,11 +17,11 @@ type Style string
 const (
 	Plain    Style = "plain"    // frees its lock in a scope for clean-up, and declares nothing
 	Declared Style = "declared" // the same, but declares each step without an undo as Read, Repeat or Keep
-	Taught   Style = "taught"   // declares its steps, and frees its lock with Finally
+	Taught   Style = "taught"   // declares its steps, has functions as its undos, and frees its lock with Finally
 )
 
 // styles take turns by the number of a life.
-var styles = []Style{Plain, Declared}
+var styles = []Style{Plain, Declared, Taught}
 
 // shape is the form of a program around its three gates.
 type shape int

@@ -9,7 +9,7 @@ import (
 // TestJudgeFindsEachFault gives the judge worlds that are wrong in one way each. A script has "DEED WHAT KEY" for each request.
 func TestJudgeFindsEachFault(t *testing.T) {
 	life := &Life{Owed: []string{"a"}}
-	life.Code[Releases-1] = Code{{{Verb: Act, Order: Order{Deed: Pay, What: "a"}, Undo: "undo"}}}
+	life.Code[Releases-1] = Code{{{Verb: Act, Order: Order{Deed: Pay, What: "a"}, Undo: UndoMethod}}}
 	for _, c := range []struct{ script, status, fault string }{
 		{"pay a 1, pay a 1", "done", ""},
 		{"pay a 1, take_back a 1, pay a 2", "done", ""},

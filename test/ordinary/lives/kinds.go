@@ -86,7 +86,7 @@ func (m *maker) add() {
 func (m *maker) addCleanUp() { m.span, m.unlocksIn = beforeGate, m.intended() }
 
 func (m *maker) addField() {
-	old := m.pay()
+	old := m.pay().with(func(s *Step) { s.Undo = UndoMethod }) // the function of the players takes the older type
 	m.insert(m.anywhere(m.before), old.with(func(s *Step) { s.Currency = true }).in(m.intended(), old))
 }
 

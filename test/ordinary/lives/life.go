@@ -36,6 +36,16 @@ const (
 	Unless    Verb = "unless"   // runs Blocks[0] unless the patch applies
 )
 
+// Undo is the form of a step's undo, or empty. Each form sends the deed TakeBack.
+type Undo string
+
+// The forms of undos.
+const (
+	UndoMethod   Undo = "undo"
+	UndoFunction Undo = "function"
+	Finally      Undo = "finally" // a function that a success sends too
+)
+
 // Step is a statement of a program. A loop is unrolled: its rounds have the same names and different orders.
 type Step struct {
 	Verb  Verb   `json:"verb"`
@@ -47,8 +57,7 @@ type Step struct {
 	Currency bool `json:"currency"`
 	// Booked says that the run enters Order.What in its books, which are its result.
 	Booked bool `json:"booked"`
-	// Undo is "undo" or "finally" if the step has an undo of that kind, which sends the deed TakeBack.
-	Undo string `json:"undo"`
+	Undo   Undo `json:"undo"`
 	// Declared is "read", "repeat" or "keep" if the code says how a run goes back over the step.
 	Declared string   `json:"declared"`
 	Blocks   [][]Step `json:"blocks"`
@@ -88,10 +97,12 @@ func (l *Life) Ending() string {
 	return "done"
 }
 
-// NameOf returns the name of the life to which a debt, a child or an actor belongs.
+// NameOf returns the name of the life to which a debt, a child or the actor of an undo belongs.
 func NameOf(id string) string {
-	name, _, _ := strings.Cut(id, ".")
-	return name
+	if end := strings.IndexAny(id, ".@"); end >= 0 {
+		return id[:end]
+	}
+	return id
 }
 
 // Programs returns the code of one release by the ids of the runs, with that of their children.

@@ -85,7 +85,10 @@ func (m *maker) act(deed Deed, thing string) piece {
 	return m.about(nest(Act, fmt.Sprint(deed, " ", thing)), deed, thing).with(func(s *Step) {
 		s.Booked, s.Reads = deed.stands(), deed == Screen
 		if deed == Pay || deed == Create {
-			s.Undo = "undo"
+			s.Undo = UndoMethod
+		}
+		if s.Undo != "" && m.Style == Taught {
+			s.Undo = UndoFunction
 		}
 		if m.Style != Plain {
 			s.Declared = declarations[deed]
@@ -122,7 +125,7 @@ func (m *maker) locked(inner piece) piece {
 	lock, work := m.act(Lock, "door"), join(inner, m.act(Work, "door"))
 	freed := join(lock, nest(Guard, "", work, join(m.beforeUnlock, m.act(Unlock, "door"))))
 	if m.Style == Taught {
-		freed = join(lock.with(func(s *Step) { s.Undo = "finally" }), work)
+		freed = join(lock.with(func(s *Step) { s.Undo = Finally }), work)
 	}
 	return freed.in(m.unlocksIn, join(lock, work))
 }

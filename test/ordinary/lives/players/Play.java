@@ -64,7 +64,12 @@ class Play {
   }
 
   private static <I> void act(Step step, I input) {
-    Target<?, ?> undo = step.undo.isEmpty() ? null : ref(Player.Desk.class, step.what()).target(Player.Desk::takeBack, step.what());
+    Target<?, ?> undo = switch (step.undo) {
+      case "undo" -> ref(Player.Desk.class, step.what()).target(Player.Desk::takeBack, step.what());
+      case "function" -> Pawl.undo(Player.Revoke.class);
+      case "finally" -> Pawl.undoFinally(Player.Revoke.class);
+      default -> null;
+    };
     if (!step.reads) {
       Pawl.actOn(step.name, (given, key) -> Player.request(step.order, key), input, undo, step.options());
       return;

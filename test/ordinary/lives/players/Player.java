@@ -42,6 +42,13 @@ public class Player {
     return fetch(order.deed + " " + order.what + " " + order.sum + " " + key);
   }
 
+  @Name("revoke")
+  static class Revoke extends UndoFunction<Order, Void> {
+    public void run(Order order, String key, Void result) {
+      request(new Order("take_back", order.what, 0), key);
+    }
+  }
+
   static class Desk extends Actor {
     public void takeBack(String what) {
       request(new Order("take_back", what, 0), Pawl.undoneId());
@@ -76,7 +83,7 @@ public class Player {
 
   public static void main(String[] args) throws IOException {
     programs = new ObjectMapper().readValue(fetch(null), new TypeReference<>() {});
-    Pawl.serve(Desk.class, Wallet.class, Life.class);
+    Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class);
     System.out.println("the player is ready");
     Pawl.await();
   }

@@ -10,7 +10,10 @@ import (
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
 
-const life pawl.Workflow[Leg, []string] = "life"
+const (
+	life   pawl.Workflow[Leg, []string]          = "life"
+	revoke pawl.UndoFunc[lives.Order, pawl.None] = "revoke"
+)
 
 // Leg is the input of a run, and of each of its tail calls.
 type Leg struct {
@@ -105,8 +108,13 @@ func declared[O any](s lives.Step) []O {
 
 func act[In any](ctx context.Context, s lives.Step, in In) error {
 	opts := declared[pawl.ActOption](s)
-	if s.Undo != "" {
+	switch s.Undo {
+	case lives.UndoMethod:
 		opts = append(opts, pawl.Undo(pawl.Actor[*Desk](s.Order.What), (*Desk).TakeBack, s.Order.What))
+	case lives.UndoFunction:
+		opts = append(opts, revoke.Undo())
+	case lives.Finally:
+		opts = append(opts, revoke.Finally())
 	}
 	send := func(ctx context.Context, _ In) (string, error) { return request(ctx, s.Order, pawl.StepID(ctx)) }
 	if !s.Reads {

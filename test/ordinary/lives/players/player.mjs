@@ -14,6 +14,16 @@ async function request({ deed, what, sum = 0 }, key) {
   return receipt
 }
 
+const revoke = pawl.undoFunction('revoke', async ({ what }, key) => {
+  await request({ deed: 'take_back', what }, key)
+})
+
+const undos = {
+  undo: ({ what }) => pawl.undo(Desk.ref(what).takeBack, what),
+  function: () => pawl.undo(revoke),
+  finally: () => pawl.undoFinally(revoke),
+}
+
 class Desk extends pawl.Actor {
   async takeBack(what) {
     await request({ deed: 'take_back', what }, pawl.undoneId())
@@ -50,7 +60,7 @@ class Play {
   }
 
   async act({ name, order, reads, currency, undo, declared }) {
-    const options = undo ? [pawl.undo(Desk.ref(order.what).takeBack, order.what)] : []
+    const options = undo ? [undos[undo](order)] : []
     if (declared) options.push(declarations[declared])
     const receipt = await pawl.actOn(name, request, currency ? { ...order, currency: '' } : order, ...options)
     if (reads && receipt !== order.what) throw new pawl.Failure(`${order.what} has the receipt ${receipt}`)
@@ -127,5 +137,5 @@ const life = pawl.workflow('life', async ({ id, number, books }) => {
   return pawl.tail(life.ref(id), { id, number: number + 1, books: play.books })
 }, { checked: true, keep: '480000h' })
 
-await pawl.serve(Desk, Wallet, life)
+await pawl.serve(Desk, Wallet, revoke, life)
 console.log('the player is ready')

@@ -79,6 +79,17 @@ async def send_priced(order: PricedOrder, key: str) -> str:
     return await send(order, key)
 
 
+@pawl.undo_function
+def revoke(order: Order, key: str) -> None:
+    request(Order("take_back", order.what), key)
+
+
+def undo_of(step: Step) -> object:
+    if step.undo == "undo":
+        return pawl.undo(Desk.ref(step.order.what).take_back, step.order.what)
+    return pawl.finally_(revoke) if step.undo == "finally" else pawl.undo(revoke)
+
+
 class Desk(pawl.Actor):
     def take_back(self, what: str) -> None:
         request(Order("take_back", what), pawl.undone_id())
@@ -115,7 +126,7 @@ class Play:
 
     async def on_act(self, step: Step) -> None:
         what = step.order.what
-        options: list[Any] = [pawl.undo(Desk.ref(what).take_back, what)] if step.undo else []
+        options: list[Any] = [undo_of(step)] if step.undo else []
         if step.declared:
             options.append(DECLARATIONS[step.declared])
         if step.currency:
@@ -186,6 +197,6 @@ async def life(leg: Leg) -> list[str]:
 
 
 if __name__ == "__main__":
-    pawl.serve(Desk, Wallet, life)
+    pawl.serve(Desk, Wallet, revoke, life)
     print("the player is ready", flush=True)
     pawl.wait()

@@ -47,6 +47,10 @@ func Serve() error {
 	pawl.RegisterError("refused", errRefused)
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{} })
 	pawl.RegisterFunc(app, func(string) *Wallet { return &Wallet{} })
+	pawl.RegisterUndo(app, revoke, func(ctx context.Context, o lives.Order, key string, _ *pawl.None) error {
+		_, err := request(ctx, lives.Order{Deed: lives.TakeBack, What: o.What}, key)
+		return err
+	})
 	pawl.RegisterWorkflow(app, life, func(ctx context.Context, leg Leg) ([]string, error) {
 		return playLeg(ctx, programs[leg.ID], leg)
 	}, pawl.Checked(), pawl.Keep(keep))
@@ -83,7 +87,7 @@ func request(ctx context.Context, o lives.Order, key string) (string, error) {
 // Desk is the actor that has the undos and the checkout.
 type Desk struct{}
 
-// TakeBack is the undo of every action.
+// TakeBack is the undo of the form lives.UndoMethod.
 func (*Desk) TakeBack(ctx context.Context, what string) (pawl.None, error) {
 	_, err := request(ctx, lives.Order{Deed: lives.TakeBack, What: what}, pawl.UndoneID(ctx))
 	return pawl.None{}, pawl.Retry(err)
