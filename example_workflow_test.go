@@ -31,29 +31,20 @@ func withShop(register func(*pawl.App), run func(context.Context)) {
 	run(app.Context(context.Background()))
 }
 
-// Till is the actor that refunds.
-type Till struct{ refunded pawl.Value[int] }
-
-// Refund is the undo of a charge. A real till would cancel the key pawl.UndoneID(ctx) at its bank.
-func (t *Till) Refund(ctx context.Context, cents int) (int, error) {
-	return t.refunded.Update(ctx, func(n int) int { return n + cents }), nil
-}
-
-// Refunded returns the sum of all refunds.
-func (t *Till) Refunded(ctx context.Context, _ pawl.None) (int, error) {
-	return t.refunded.Get(ctx), nil
-}
-
 // An order fails after its charge, so Pawl sends the undo of the charge.
 func ExampleWorkflow() {
 	const Order pawl.Workflow[int, string] = "order"
-	till := pawl.Actor[*Till]("main")
+	const Refund pawl.UndoFunc[int, int] = "refund"
+	refund := func(_ context.Context, cents int, _ string, _ *int) error {
+		_, err := fmt.Println("refunded", cents)
+		return err
+	}
 	charge := func(_ context.Context, cents int) (int, error) { return fmt.Println("charged", cents) }
 	ship := func(_ context.Context, id string) (string, error) {
 		return "", errors.New("no carrier takes order " + id)
 	}
 	order := func(ctx context.Context, cents int) (string, error) {
-		if _, err := pawl.ActOn(ctx, "charge", charge, cents, pawl.Undo(till, (*Till).Refund, cents)); err != nil {
+		if _, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo()); err != nil {
 			return "", err
 		}
 		return pawl.ActOn(ctx, "ship", ship, pawl.Self(ctx, Order).ID)
@@ -61,17 +52,15 @@ func ExampleWorkflow() {
 
 	withShop(func(app *pawl.App) {
 		pawl.RegisterWorkflow(app, Order, order, pawl.Checked())
-		pawl.Register[Till](app)
+		pawl.RegisterUndo(app, Refund, refund)
 	}, func(ctx context.Context) {
 		_, err := Order.Start(ctx, "17", 2500).Wait(ctx)
-		fmt.Println(err)
-		refunded, err := pawl.Call(ctx, till, (*Till).Refunded, pawl.None{})
-		fmt.Println("refunded", refunded, err)
+		fmt.Println(errors.Join(err, Order.WaitUndos(ctx, "17")))
 	})
 	// Output:
 	// charged 2500
+	// refunded 2500
 	// no carrier takes order 17
-	// refunded 2500 <nil>
 }
 
 // A webhook reports payments before the run has started, and repeats the first payment.

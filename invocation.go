@@ -94,6 +94,8 @@ type Invocation struct {
 	Undoes    string // of an undo: its [UndoneID]
 	Component string // name of the component on which the actor is placed
 
+	OpenUndos []string // of a run that has ended: ids of its undos that have not ended; see [Workflow.WaitUndos]
+
 	Input json.RawMessage // argument; {"base64": "..."} if it is not JSON
 	Value json.RawMessage // result, in the same form
 	Err   error           // error with which it has ended or was parked

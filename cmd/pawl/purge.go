@@ -43,7 +43,7 @@ engine's URL).`,
 		}
 		return c.With(cmd, func(cl *client.Client) error {
 			actors, err := purgeable(cmd, cl, args, typ, older)
-			if err == nil && len(args) > 0 && (dryRun || !yes) { // idle actors have no open invocations
+			if err == nil && len(args) > 0 { // idle actors have no open invocations
 				err = c.sayEffectsOfRemoval(cmd.Context(), cl, actors...)
 			}
 			if err != nil {

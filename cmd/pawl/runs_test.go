@@ -210,6 +210,22 @@ func TestErasureOfRuns(t *testing.T) {
 	s.says("no such invocations", "invocations ls --release none")
 }
 
+func TestAPurgeNamesWhatItDrops(t *testing.T) {
+	s := openSubscriptions(t, freshEngine(t), "v1")
+	ctx := s.app.Context(t.Context())
+	s.start("ann", "ann")
+	s.reaches(`waiting +1\n`, "invocations count")
+	for _, id := range []string{"ann", "early"} {
+		succeeds(t, pawl.Offer(ctx, subscription.Ref(id), "paid", 5, pawl.Key("e1")))
+	}
+	s.reaches(`^it drops these unused events of subscription/early: paid \(key e1\)\n`, "purge --dry-run subscription/early")
+	s.says(`these steps: mail\nit drops these unused events of subscription/ann: paid \(key e1\)\n.* purged`, "purge --yes subscription/ann")
+
+	s.startFailing(1, time.Hour)
+	succeeds(t, pawl.Cancel(ctx, subscription.Ref("0"), "enough"))
+	s.reaches(`it drops this report: not_cleaned_up: the action "mail" may have happened`, "purge --dry-run subscription/0")
+}
+
 func TestAdviceLeadsToReports(t *testing.T) {
 	s := openSubscriptions(t, freshEngine(t), "v1")
 	s.start("ann", "ann")

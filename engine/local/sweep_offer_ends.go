@@ -29,15 +29,19 @@ func (s sweeper) lapseOffer(due *ledger.DueEntry) error {
 
 // dropOffers removes the offers of a purged actor with numbers below end, and all its keys.
 func (s sweeper) dropOffers(of ledger.Slot, end uint64) error {
-	x := &ledger.Changes{}
+	x, dropped := &ledger.Changes{}, 0
 	for b, err := range s.e.ledger.Offers(of) {
 		if err == nil && b.Number < end {
 			s.remove(b, x)
+			dropped++
 			err = s.bookIfFull(x)
 		}
 		if err != nil {
 			return err
 		}
+	}
+	if dropped > 0 {
+		s.e.set.Logger.Warn("a purge has dropped unused offers", "actor", of.Actor.String(), "offers", dropped)
 	}
 	all := true
 	for key, err := range s.e.ledger.OfferKeys(of) {

@@ -14,6 +14,8 @@ type Timeline struct {
 	Steps  []RunStep     `json:"steps"`
 	// Partial is true if the run has ended, and the history no longer has all its steps.
 	Partial bool `json:"partial,omitempty"`
+	// Unreceived names the questions of an open run that have answers which its code has not received.
+	Unreceived []string `json:"unreceived,omitempty"`
 }
 
 // RunStep is a step of a run. pawl.Step has the same fields, and explains them.

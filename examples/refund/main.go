@@ -17,10 +17,12 @@ import (
 // Order is a workflow. A real order would call a bank and a carrier: see examples/orders.
 const Order pawl.Workflow[int, string] = "order"
 
+// Refund is the function that takes back a charge, whose input is an int and whose result is a string.
+const Refund pawl.UndoFunc[int, string] = "refund"
+
 // order charges the customer, waits for the warehouse, and ships. If it ends with an error, Pawl sends the undo of the charge.
 func order(ctx context.Context, cents int) (string, error) {
-	refund := pawl.Undo(till, (*Till).Refund, cents)
-	if _, err := pawl.ActOn(ctx, "charge", charge, cents, refund); err != nil {
+	if _, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo()); err != nil {
 		return "", err
 	}
 	if _, err := pawl.Receive[bool](ctx, "packed", pawl.Within(72*time.Hour)); err != nil {
@@ -29,19 +31,10 @@ func order(ctx context.Context, cents int) (string, error) {
 	return pawl.Act(ctx, "ship", ship)
 }
 
-// Till is an actor that pays refunds.
-type Till struct{}
-
-var till = pawl.Actor[*Till]("shop")
-
-// Refund takes a charge back.
-func (t *Till) Refund(_ context.Context, cents int) (pawl.None, error) {
-	fmt.Println("refunded", cents)
-	return pawl.None{}, nil
+func refund(ctx context.Context, cents int, key string, receipt *string) error {
+	fmt.Println("refunded", cents) // a real refund cancels the key at the bank
+	return nil
 }
-
-// Settled returns when the earlier requests of the till have ended.
-func (t *Till) Settled(context.Context, pawl.None) (pawl.None, error) { return pawl.None{}, nil }
 
 func charge(ctx context.Context, cents int) (string, error) {
 	fmt.Println("charged", cents)
@@ -62,7 +55,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer app.Close()
-	pawl.Register[Till](app)
+	pawl.RegisterUndo(app, Refund, refund)
 	pawl.RegisterWorkflow(app, Order, order, pawl.Checked())
 	if err := app.Start(ctx); err != nil {
 		return err
@@ -73,7 +66,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	_, failure := placed.Wait(ctx)
-	_, err = pawl.Call(ctx, till, (*Till).Settled, pawl.None{})
+	err = Order.WaitUndos(ctx, id)
 	fmt.Println("the order failed:", failure)
 	return err
 }

@@ -54,4 +54,11 @@ func TestStepsOfARun(t *testing.T) {
 	p.Click(".side a", "customer=ann")
 	p.Shows(".say", "1 invocation matches")
 	p.Shows("tbody", "(returns)")
+
+	s.do("POST", "actors/parcel/ann0/offers/lost", "true")
+	s.until("offers", `"lost"`)
+	p.Go(s.url + "/ui/actors/parcel/ann0")
+	p.Click("button", "Purge…")
+	p.Shows("dialog", "It does not take back these steps: ")
+	p.Shows("dialog", "It drops these unused events: lost")
 }

@@ -72,6 +72,9 @@ type Invocation struct {
 	Undoes    string `json:"undoes,omitempty"` // of an undo: the key of the action, or the id of the call
 	Component string `json:"component,omitempty"`
 
+	// OpenUndos is engine.Info.OpenUndos: it is empty once all undos of an ended run have ended.
+	OpenUndos []string `json:"open_undos,omitempty"`
+
 	Input json.RawMessage `json:"input,omitempty"`
 	Value json.RawMessage `json:"value,omitempty"`
 	Err   error           `json:"-"` // each face has its own form of errors, and sets it
@@ -115,6 +118,9 @@ func Of(in *engine.Info) Invocation {
 	}
 	if r.Undo != nil && r.Undo.When != engine.UndoDeferred {
 		out.Undoes = r.Undo.Of.String()
+	}
+	for _, id := range in.OpenUndos {
+		out.OpenUndos = append(out.OpenUndos, id.String())
 	}
 	if in.Outcome != nil {
 		out.Value = JSON(in.Outcome.Value)

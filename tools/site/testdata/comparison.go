@@ -12,17 +12,12 @@ var (
 	ErrRefused error
 )
 
-type (
-	Till     struct{}
-	Purchase struct{}
-)
+type Purchase struct{}
 
-var till = pawl.Actor[*Till]("shop")
-
-func (*Till) Refund(context.Context, Purchase) (_ pawl.None, _ error) { return }
+const Refund pawl.UndoFunc[Purchase, string] = "refund"
 
 func place(ctx context.Context, p Purchase) (string, error) {
-	pawl.ActOn(ctx, "charge", charge, p, pawl.Undo(till, (*Till).Refund, p))
+	pawl.ActOn(ctx, "charge", charge, p, Refund.Undo())
 	if ok, _ := pawl.Receive[bool](ctx, "approval", pawl.Within(72*time.Hour)); !ok {
 		return "", ErrRefused
 	}

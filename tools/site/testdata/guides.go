@@ -301,27 +301,26 @@ func _(chat pawl.Ref[*Chat], cursor string, show func(any, error)) {
 	}
 }
 
-type Desk struct{}
-
 var agency struct {
 	Book   func(ctx context.Context, item string) (string, error)
 	Cancel func(ctx context.Context, key string) error
 }
 
+const Refund pawl.UndoFunc[string, string] = "refund"
+
 // trip books one item after the other. After an error, the earlier ones are refunded.
 func trip(ctx context.Context, items []string) (string, error) {
 	for _, item := range items {
-		refund := pawl.Undo(pawl.Actor[*Desk](item), (*Desk).Refund, pawl.None{})
-		if _, err := pawl.ActOn(ctx, "book", agency.Book, item, refund); err != nil {
+		if _, err := pawl.ActOn(ctx, "book", agency.Book, item, Refund.Undo()); err != nil {
 			return "", err
 		}
 	}
 	return "booked", nil
 }
 
-// Refund cancels one booking, by its key.
-func (*Desk) Refund(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	return pawl.None{}, pawl.Retry(agency.Cancel(ctx, pawl.UndoneID(ctx)))
+// refund cancels one booking, by its key.
+func refund(ctx context.Context, item, key string, ticket *string) error {
+	return pawl.Retry(agency.Cancel(ctx, key))
 }
 
 type Payment struct{ Plan string }
@@ -373,7 +372,7 @@ var bank struct {
 
 func (b Bill) Next() Bill { return b }
 
-func (*Account) Refund(context.Context, Bill) (_ pawl.None, _ error) { return }
+const Credit pawl.UndoFunc[Bill, string] = "credit"
 
 func _(orders []Parcel, server string, cloud struct {
 	Delete func(context.Context, string) (pawl.None, error)
@@ -392,7 +391,7 @@ func _(orders []Parcel, server string, cloud struct {
 }
 
 func monthly(ctx context.Context, bill Bill) (out pawl.None, err error) {
-	if _, err := pawl.ActOn(ctx, "charge", bank.Charge, bill, pawl.Undo(bill.Account, (*Account).Refund, bill)); err != nil {
+	if _, err := pawl.ActOn(ctx, "charge", bank.Charge, bill, Credit.Undo()); err != nil {
 		return out, err
 	}
 	if err := pawl.Sleep(ctx, "month", 30*day); err != nil {
@@ -402,4 +401,13 @@ func monthly(ctx context.Context, bill Bill) (out pawl.None, err error) {
 		return out, err
 	}
 	return pawl.TailSelf(ctx, Monthly.Run, bill.Next())
+}
+
+func _(door string, locks struct {
+	Take func(context.Context, string) (pawl.None, error)
+}) {
+	const Unlock pawl.UndoFunc[string, pawl.None] = "unlock"
+
+	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, Unlock.Finally())
+	use(err)
 }

@@ -54,7 +54,7 @@ func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failu
 			standing = append(standing, k.describe())
 		}
 	}
-	withoutCode := x.Ran == 0 && x.Flags&record.FlagForced == 0 && p.Status == InFlow
+	withoutCode := obstacle != nil || x.Ran == 0 && x.Flags&record.FlagForced == 0 && p.Status == InFlow
 	if standing == nil || !withoutCode || x.Outcome.Failure == nil {
 		return reports
 	}

@@ -14,7 +14,7 @@ type Ender struct {
 	Near bool
 	// Attempt has the effects of the attempt whose own outcome is the ending. It is nil if the engine or an operator imposes the ending.
 	Attempt *engine.Effects
-	// Obstacle is the error for which a canceled run would have been parked, or nil.
+	// Obstacle is the error that keeps a canceled run from its clean-up, such as that for which it would have been parked, or nil.
 	Obstacle *engine.Failure
 }
 

@@ -45,6 +45,20 @@ func (p *Pending) unreceived() (answers []*Kept) {
 	return answers
 }
 
+// UnreceivedAmong returns report.Timeline.Unreceived for the steps of p.
+func (p *Pending) UnreceivedAmong(steps []TimedStep) (names []string) {
+	unreceived := map[engine.ID]bool{}
+	for _, k := range p.unreceived() {
+		unreceived[k.ID] = true
+	}
+	for i := range steps {
+		if unreceived[steps[i].Awaited] {
+			names = append(names, steps[i].Name)
+		}
+	}
+	return names
+}
+
 // leaveEvents applies record.FlagEvents.
 func (f *Flow) leaveEvents(p *Pending, x *record.Ending) {
 	if x.Flags&record.FlagEvents == 0 {

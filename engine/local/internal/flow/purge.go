@@ -51,7 +51,7 @@ func (x *PurgedPart) Take(f *Flow, id engine.Actor) error {
 // Add ends p. Its undos for the purged actor are dropped: they would bring the actor back.
 func (x *PurgedPart) Add(f *Flow, p *Pending) {
 	end := CanceledEnding(p, "its actor was purged by an operator", x.When)
-	x.Reports = append(x.Reports, f.Settle(p, end, Ender{})...)
+	x.Reports = append(x.Reports, f.Settle(p, end, Ender{Obstacle: end.Outcome.Failure})...)
 	end.Undos = slices.DeleteFunc(end.Undos, func(u *engine.Request) bool { return u.Actor == p.Request.Actor })
 	x.requests, x.ends, x.owing = append(x.requests, p), append(x.ends, end), p.owed != nil
 }

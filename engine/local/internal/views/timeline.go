@@ -41,6 +41,9 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 		return t, err
 	}
 	steps := run.Timeline(v.src.Origin())
+	if !in.Status.Over() {
+		t.Unreceived = run.UnreceivedAmong(steps)
+	}
 	err = v.addEndedDelegates(steps)
 	for i := range steps {
 		t.Steps = append(t.Steps, v.present(steps[i].RunStep, &in))

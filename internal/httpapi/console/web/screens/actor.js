@@ -13,14 +13,29 @@ import { Story } from './story.js'
 import { axisOf, rowsOf } from './timeline.js'
 import { HolderStatus } from './waits.js'
 
+/** Returns the names of the steps that a purge does not take back, and of the events that it drops. */
+async function lossesOfPurge(type, actor, { items, undos = {} }) {
+  const run = items.find(({ invocation: i }) => i.method === '@workflow' && !i.undoes)
+  const { steps = [], unreceived = [] } = run ? (await request('GET', `invocations/${run.id}/steps`)).value : {}
+  const offers = (await request('GET', 'offers' + query({ type, id: actor, limit: 20 }))).value.items
+  const undone = new Set(Object.values(undos).flat().map(u => u.of))
+  return {
+    effects: steps.filter(s => s.id && !undone.has(s.id) && (s.status === 'done' || s.doubt || s.status === 'retrying')).map(s => s.name),
+    events: [...unreceived, ...offers.map(o => o.name)],
+  }
+}
+
 const purge = ({ path, type, actor }) => attempt(async () => {
   const dry = await request('POST', 'invocations:cancel', { body: { filter: { type, id: actor }, dry_run: true } })
   const undos = Map.groupBy(Object.values(dry.value.undos ?? {}).flat(), u => u.type === type && u.actor === actor)
+  const { effects, events } = await lossesOfPurge(type, actor, dry.value)
   const submit = () => request('DELETE', path).then(() => `Purged ${type}/${actor}.`)
   open(html`<${Dialog} title="Purge ${type}/${actor}?" verb="Purge" submit=${submit}>
     <p>This deletes its state, reminders and subscriptions, and cancels ${many(dry.value.items.length, 'invocation')}. It cannot be undone.</p>
     ${undos.has(false) && html`<${Undos} title="This sends" of=${undos.get(false)} />`}
     ${undos.has(true) && html`<${Undos} title="Unless you cancel first, this drops" of=${undos.get(true)} />`}
+    ${effects.length > 0 && html`<p>It does not take back these steps: <b>${cut(effects.join(', '), 300)}</b></p>`}
+    ${events.length > 0 && html`<p>It drops these unused events: <b>${cut(events.join(', '), 300)}</b></p>`}
     <${Field} label="Type the word purge" required pattern="purge" />
   <//>`)
 })
