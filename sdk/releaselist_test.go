@@ -57,6 +57,7 @@ var releases = []release{
 		},
 	}},
 	{commit: "ae02bb2f", goTests: "test/gosdk", leftOut: map[string][]string{
-		"go": {"TestCancelOfASuspendedRun"}, // it wants no report of an action without an undo that a cancel cuts off
+		"typescript": {"a class that is not listed is lost the first time too, with a warning"}, // it wants the code of a library's error to be lost
+		"go":         {"TestCancelOfASuspendedRun"},                                             // it wants no report of an action without an undo that a cancel cuts off
 	}},
 }

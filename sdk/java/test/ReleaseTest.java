@@ -120,6 +120,16 @@ class ReleaseTest {
   }
 
   @Test
+  void onlyACertainFailureIsARefusal() throws Exception {
+    List<RuntimeException> errors = List.of(new Failure("declined"), new IllegalStateException("a bug"), new Retry("503"));
+    deploy(() -> errors.stream().map(error -> isRefusal(assertThrows(RuntimeException.class, () -> {
+      act("charge", key -> { throw error; }, null, new Backoff().attempts(1));
+    }))).toList());
+    assertEquals("[true, false, false]", start(ref(Plain.class, "a"), "may").result());
+    assertEquals("[true, false, false]", start(ref(Careful.class, "a"), "may").result());
+  }
+
+  @Test
   void anInputThatItsConstructorNoLongerAcceptsSendsNoUndo() throws Exception {
     deploy(scripted("1 wait"));
     var dates = List.of("strict", "lenient");

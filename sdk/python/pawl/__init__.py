@@ -32,7 +32,7 @@ from ._running.log import Log
 from ._running.map import Map
 from ._running.method import Answer
 from ._running.waiting import Done
-from ._wire.errors import Expired, Failure, PawlError, Retry, outcome_unknown
+from ._wire.errors import Expired, Failure, PawlError, Retry, is_refusal, outcome_unknown
 
 _keep_module_names()
 
@@ -41,7 +41,7 @@ __all__ = [
     "Actor", "Answer", "Current", "Done", "Failure", "Invocation", "Limit", "Map", "Operation", "PawlError", "Question", "Retry",
     "Topic", "Undo", "act", "answer", "around", "ask", "attach", "call", "cancelled", "check", "close", "connect", "current",
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",
-    "undo", "undone_id", "unschedule", "wait", "with_label", "outcome_unknown",
+    "undo", "undone_id", "unschedule", "wait", "with_label", "is_refusal", "outcome_unknown",
     "Status", "cancel", "defer",
     "UndoFunction", "finally_", "undo_function",
     "RunInfo", "StepInfo", "set_label", "RedoPlan", "RedoStep",

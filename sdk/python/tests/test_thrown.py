@@ -56,6 +56,23 @@ class Thrown(Explored):
         self.play(flow, self.same_in_each_attempt((*want, "declined", False)))
         self.play(flow, self.same_in_each_attempt((*want, "CardError: declined", True)), checked=False)
 
+    def test_only_a_certain_failure_is_a_refusal(self):
+        def outage(key):
+            raise pawl.Retry("503")
+
+        def flow():
+            steps = [lambda code=code: pawl.act("charge", code, pawl.backoff(attempts=1)) for code in (refuse, decline, outage)]
+            found = []
+            for step in *steps, lambda: pawl.receive("paid", int, within="1d"):
+                try:
+                    step()
+                except Exception as e:
+                    found.append(pawl.is_refusal(e))
+            return found
+
+        for checked in True, False:
+            self.play(flow, lambda got: self.assertEqual(got, [True, False, False, False]), checked=checked, failures=0)
+
     def test_a_failure_keeps_the_types_of_its_attributes(self):
         def amount() -> str:
             try:

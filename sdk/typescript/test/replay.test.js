@@ -135,7 +135,7 @@ test('an exception keeps its class, fields, cause and doubt', () => catches(decl
 test('a class that is not listed is lost the first time too, with a warning', async t => {
   const warnings = logged(t, 'warn')
   await catches(decline, e => assert.deepEqual([e.constructor, e.type], [StripeError, 'StripeCardError']), { errors: [StripeError] })
-  await catches(decline, e => assert.deepEqual([e.constructor, e.code, e.type], [Failure, '', 'StripeCardError']), { checked: false })
+  await catches(decline, e => assert.deepEqual([e.constructor, e.type], [Failure, 'StripeCardError']), { checked: false })
   assert.match(warnings(), /StripeCardError.*option errors/)
 })
 

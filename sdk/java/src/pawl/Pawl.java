@@ -278,6 +278,14 @@ public final class Pawl {
     return undo(function).asFinally();
   }
 
+  /**
+   * Tells whether an action, a call or a run has refused with a {@link Failure}, so that the code may try something else. It is false
+   * for a bug, for an error of Pawl such as a cancel, and if the outcome is unknown. {@code catch (Failure e)} may catch those.
+   */
+  public static boolean isRefusal(Throwable thrown) {
+    return Errors.unwrapped(thrown, null) instanceof Failure f && !(f instanceof PawlError) && !f.code().isEmpty() && !outcomeUnknown(thrown);
+  }
+
   /** In a method that runs as an undo, it returns the key of the action that is taken back. Otherwise it returns "". */
   public static String undoneId() {
     Run run = Context.get().run();

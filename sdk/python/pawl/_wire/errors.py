@@ -69,6 +69,15 @@ def outcome_unknown(e: BaseException) -> bool:
     return DOUBT in vars(e) or any(DOUBT in vars(m) or _has_code(m, "outcome_unknown", "fenced") for m in members_of(e))
 
 
+def is_refusal(e: BaseException) -> bool:
+    """Tells whether an action, a call or a run has refused with a Failure, so that the code may try something else.
+
+    It is false for a bug, for an error of Pawl such as a cancel, and if the outcome is unknown. `except Failure` may catch those.
+    """
+    is_expected = isinstance(e, Failure) and not isinstance(e, PawlError) and PROBLEM not in vars(e) and bool(e.code)
+    return is_expected and not outcome_unknown(e)
+
+
 def _has_code(e: BaseException, *codes: str) -> bool:
     return isinstance(e, PawlError) and e.code in codes
 

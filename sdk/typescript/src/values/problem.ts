@@ -1,7 +1,7 @@
 // Exceptions as members of messages.
 
 import { inspect } from 'node:util'
-import { doubted, Failure, inherits, PawlError, Retry } from '../wire/errors.js'
+import { doubted, Failure, inherits, PawlError, rebuilt, Retry } from '../wire/errors.js'
 import type { Marked } from '../wire/marks.js'
 import type { Problem } from '../wire/messages.js'
 import { data } from './data.js'
@@ -33,7 +33,8 @@ function describe(e: unknown): Problem {
   const { code, message, name: _, cause, ...fields } = e as Failure
   const problem: Problem = { code: String(code), message: String(message) }
   if (e instanceof PawlError) return { ...problem, pawl: true }
-  if (!code && typeof cause === 'string') problem.stack = cause
+  if (rebuilt.has(e as object)) Object.assign(problem, { code: '', stack: String((e as Error).stack) }) // its code is that of a library
+  else if (!code && typeof cause === 'string') problem.stack = cause
   try {
     const detail = JSON.stringify(fields, plain)
     if (Object.keys(fields).length > 0 && detail.length <= textLimit) problem.detail = JSON.parse(detail)

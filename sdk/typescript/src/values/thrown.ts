@@ -18,6 +18,8 @@ interface Thrown {
   fields: Fields
   cause?: Thrown
   errors?: Thrown[] // of an AggregateError
+  /** Of an exception that becomes a Failure: the fields that replace those of the Failure. */
+  replaces?: { code?: unknown; cause?: unknown }
 }
 
 const builtIn: ErrorClass[] = [Error, AggregateError, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError]
@@ -45,12 +47,15 @@ function pruned(field: unknown): unknown {
   return left >= 0 && (textOf(data('', kept))?.length ?? 0) <= textLimit ? kept : undefined
 }
 
+/** The code may be a getter, as in a DOMException. */
+const codeOfLibrary = (e: Error): unknown => (inherits(e, Failure) ? undefined : pruned((e as { code?: unknown }).code))
+
 /** The detail of a Failure already has the fields that are plain JSON. */
 function fieldsOf(e: Error): Fields {
   const entries = inherits(e, Failure)
     ? Object.entries(e).filter(([, v]) => v !== undefined && isData(v) && data('', v) instanceof Marked)
     : Object.entries(e).filter(([name]) => !ofRequest.test(name)).map(([name, v]) => [name, pruned(v)])
-  return Object.fromEntries([...entries, ['cause', pruned(e.cause)]].filter(([, v]) => v !== undefined))
+  return Object.fromEntries([...entries, ['cause', pruned(e.cause)], ['code', codeOfLibrary(e)]].filter(([, v]) => v !== undefined))
 }
 
 /** Returns the nearest class of an exception that every process of the workflow can find. */
@@ -73,14 +78,14 @@ function describe(e: Error, listed: readonly ErrorClass[], seen: Set<Error>): Th
 
 /**
  * Returns the member `thrown` of a problem, or undefined if that would add nothing. Without a list of classes, an unexpected
- * exception stays a Failure with an empty code, and only keeps its other fields.
+ * exception becomes a Failure, with the fields and causes of the exception.
  */
 export function thrownOf(e: unknown, listed: readonly ErrorClass[] | undefined): Problem['thrown'] {
   if (!isError(e) || inherits(e, PawlError)) return undefined
   try {
     let thrown = describe(e, listed ?? [], new Set())
-    if (thrown.kind && !listed) thrown = { fields: Object.fromEntries(Object.entries(thrown.fields).filter(([name]) => !/^(code|name|message|cause)$/.test(name))) }
-    if (!thrown.kind && !thrown.cause && Object.keys(thrown.fields).length === 0) return undefined
+    if (thrown.kind && !listed) thrown = asFailure(thrown)
+    if (!thrown.kind && !thrown.cause && !thrown.replaces && Object.keys(thrown.fields).length === 0) return undefined
     const node = textOf(data('', thrown))!
     return { node: node.length <= totalLimit ? node : JSON.stringify({ kind: thrown.kind, fields: {} }) }
   } catch {
@@ -88,12 +93,19 @@ export function thrownOf(e: unknown, listed: readonly ErrorClass[] | undefined):
   }
 }
 
+function asFailure({ fields: { code, name: _name, message: _message, cause: causeAsData, ...fields }, cause }: Thrown): Thrown {
+  const isLacking = code === undefined && causeAsData === undefined && !cause
+  return isLacking ? { fields } : { fields, cause, replaces: { code, cause: causeAsData } }
+}
+
 /** Returns the exception of an action's recorded problem. It throws if the recorded class is not listed. */
 export function exceptionOf(problem: Problem, listed: readonly ErrorClass[] = []): Error {
   if (typeof problem.thrown?.node !== 'string') return errorOf(problem)
   const [json, marks] = partsOf(problem.thrown.node)
-  const e = build({ ...(restore(JSON.parse(json), marks) as Thrown), failure: problem }, [...listed, ...builtIn])
-  if (!inherits(e, Failure)) rebuilt.add(Object.defineProperty(e, 'stack', hidden(problem.stack)))
+  const thrown = restore(JSON.parse(json), marks) as Thrown
+  const e = build({ ...thrown, failure: problem }, [...listed, ...builtIn])
+  for (const [name, value] of Object.entries(thrown.replaces ?? {})) if (value !== undefined) Object.defineProperty(e, name, hidden(value))
+  if (!inherits(e, Failure) || thrown.replaces) rebuilt.add(Object.defineProperty(e, 'stack', hidden(problem.stack)))
   return inDoubt(e, problem.unknown)
 }
 

@@ -6,7 +6,7 @@ const codeOf = (c: FailureClass): string => (Object.hasOwn(c, 'code') ? c.code! 
 export const inherits = (e: unknown, c: Function): boolean => Function.prototype[Symbol.hasInstance].call(c, e)
 export const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true })
 
-/** The recorded exceptions of actions that have their own classes. A handler of Failure matches them too. */
+/** The recorded exceptions of actions that were no Failure, whatever their class and code are now. A handler of Failure matches them too. */
 export const rebuilt = new WeakSet<object>()
 
 /** The classes that this process has thrown, by code. */
@@ -29,7 +29,7 @@ export class Failure extends Error {
   /** A failure from another process becomes an instance of the class with its code. */
   static override [Symbol.hasInstance](e: unknown): boolean {
     if (inherits(e, this) || (this === Failure && rebuilt.has(e as object))) return true
-    if (!inherits(e, Failure) || inherits(e, PawlError) || (e as Failure).code !== codeOf(this)) return false
+    if (!inherits(e, Failure) || inherits(e, PawlError) || rebuilt.has(e as object) || (e as Failure).code !== codeOf(this)) return false
     Object.setPrototypeOf(e, this.prototype)
     return true
   }
@@ -76,6 +76,13 @@ export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
 /** Tells whether the action or request that has failed with this error may still have happened. */
 export const outcomeUnknown = (e: unknown): boolean =>
   doubted.has(e as object) || membersOf(e).some(member => doubted.has(member as object) || hasCode(member, 'outcome_unknown', 'fenced'))
+
+/**
+ * Tells whether an action, a call or a run has refused with a Failure, so that the code may try something else, such as another card.
+ * It is false for a bug, for an error of Pawl such as a cancel, and if the outcome is unknown. `instanceof Failure` also matches those.
+ */
+export const isRefusal = (e: unknown): e is Failure =>
+  inherits(e, Failure) && !inherits(e, PawlError) && !rebuilt.has(e as object) && !!(e as Failure).code && !outcomeUnknown(e)
 
 const hasCode = (e: unknown, ...codes: string[]): boolean => inherits(e, PawlError) && codes.includes((e as PawlError).code)
 
