@@ -199,7 +199,7 @@ func (r *Replica) gather() {
 	if c.command == 0 && !c.handed && r.mayMeet(promised.Host, reachable, late) {
 		return
 	}
-	enough := whole >= r.need() && r.mayPromise()
+	enough := whole >= r.need() && r.mayPromise() && r.coversChange(r.reachableAndWhole())
 	switch {
 	case enough, birth:
 	case c.force && (late || reachable == len(r.cfg.Hosts)):
@@ -293,7 +293,7 @@ func (r *Replica) ask() {
 	allowed := r.cfg.AllowLoss && !single && waited >= r.cfg.HeartbeatTimeout
 	switch {
 	case c.birth && promised == len(r.cfg.Hosts):
-	case whole >= r.need() && (!c.birth || r.mayPromise()):
+	case whole >= r.need() && (!c.birth || r.mayPromise()) && r.coversChange(r.promisers()):
 	case (c.force && (open == 0 || late) || allowed) && !c.birth:
 		c.lossy = true
 		r.reportForce(promised)
@@ -518,6 +518,11 @@ func (r *Replica) waitsFor() (string, []HostID) {
 		return "a new queue begins when all its hosts are there, or by force", away
 	case !r.mayPromise():
 		return fmt.Sprintf("this host may have lost what it acknowledged or promised (%v): it must catch up with a source, or be forced", r.hard.Trust), nil
+	}
+	if states := r.reachableAndWhole(); len(states) >= r.need() {
+		if why, missing := r.changeWaits(states); why != "" {
+			return why, missing
+		}
 	}
 	return fmt.Sprintf("promises that are needed: %d", r.need()), append(away, unwell...)
 }

@@ -20,7 +20,7 @@ const (
 )
 
 // Config holds the settings of a Replica. They must be the same at all hosts
-// but for Self, LeaseTimeout and ChunkBytes; hosts notice when those that matter differ, and
+// but for Self, Master, LeaseTimeout and ChunkBytes; hosts notice when those that matter differ, and
 // then do not copy to each other.
 type Config struct {
 	Self  HostID
@@ -122,13 +122,14 @@ func (c Config) CheckAutomatic() error {
 	return nil
 }
 
-// digest sums up what must be the same at all hosts.
-func (c *Config) digest() uint64 {
+// digest sums up the settings that must be the same at all hosts, and a master. Earlier releases compare it with
+// the configured master.
+func (c *Config) digest(master HostID) uint64 {
 	h := fnv.New64a()
 	for _, id := range c.Hosts {
 		h.Write([]byte{byte(id)})
 	}
-	b := binary.AppendUvarint([]byte{0, byte(c.Master)}, uint64(c.counting()))
+	b := binary.AppendUvarint([]byte{0, byte(master)}, uint64(c.counting()))
 	b = binary.AppendUvarint(b, uint64(c.promising()))
 	for _, set := range []bool{c.Acknowledge, c.FlushToCount, c.AllowLoss} {
 		if set {

@@ -33,6 +33,9 @@
 // caught up with a source; one that forgot its promises also waits for the source to find
 // out that it still is one.
 //
+// After a change of the strategy or of the hosts, a candidate also needs the promises that the earlier configuration
+// asked for, until a host has caught up under the new one ([Quorums]).
+//
 // # Guarantees
 //
 // Nothing that counted is lost or contradicted as long as fewer than w hosts lose their

@@ -44,6 +44,8 @@ type Hard struct {
 	Birth Epoch
 	// Counted is a hint: entries up to it counted when this was written.
 	Counted queue.Index
+	// Quorums has the quorum of each configuration in which this host has promised since it last caught up.
+	Quorums Quorums `json:",omitempty"`
 }
 
 // CaughtUp says that a provisional directory holds, on its disk, all that its source had when it came.

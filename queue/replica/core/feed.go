@@ -32,6 +32,7 @@ type feed struct {
 	streaming bool        // a Stream is unanswered
 	live      bool        // the peer has been sent everything at some time
 	counted   queue.Index // that the peer was told last
+	polled    queue.Index // the last entry when a switch asked the peer for an acknowledgement
 
 	trust     Trust
 	round     uint64 // Lost: hosts must confirm this round, or a later one
@@ -249,11 +250,12 @@ func (r *Replica) pump(p *peer) {
 	if f.donor {
 		return
 	}
-	handover := r.handing != nil && f.appended < f.sent && !r.cfg.Acknowledge
-	if idle && f.counted < r.counted || handover {
-		if handover && f.counted == r.counted {
-			return // asked already
-		}
+	// Without Acknowledge a sink says only on request what it holds, and a switch has to know.
+	poll := r.handing != nil && !r.cfg.Acknowledge && max(f.appended, f.polled) < f.sent
+	if poll {
+		f.polled = f.sent
+	}
+	if idle && f.counted < r.counted || poll {
 		f.counted = r.counted
 		r.send(p, &Message{
 			Type: MsgUpdate, Epoch: f.epoch, Stream: f.stream, Index: f.sent, Sum: f.sum, Counted: r.counted,

@@ -50,7 +50,9 @@ func (r Role) String() string { return [...]string{"sink", "candidate", "source"
 type Replica struct {
 	cfg    Config
 	w, q   int
-	config uint64 // digest
+	config uint64 // digest with the master
+	rules  uint64 // digest without it
+	quorum Quorums
 
 	h        *history
 	flushed  queue.Index
@@ -136,7 +138,7 @@ func New(cfg Config, start Start) (*Replica, error) {
 		return nil, fmt.Errorf("make replica: %w", err)
 	}
 	r := &Replica{
-		cfg: cfg, w: cfg.counting(), q: cfg.promising(), config: cfg.digest(),
+		cfg: cfg, w: cfg.counting(), q: cfg.promising(), config: cfg.digest(cfg.Master), rules: cfg.digest(0), quorum: cfg.quorum(),
 		h: h, flushed: min(start.Flushed, h.last()), hard: start.Hard, written: start.Hard, now: start.Now,
 	}
 	r.counted = min(start.Hard.Counted, h.last())
@@ -232,6 +234,7 @@ func (r *Replica) settle() {
 	r.settleCampaign()
 	r.settleSource()
 	r.settleFeeds()
+	r.settleQuorums()
 	r.settleState()
 	r.storeCounted()
 }
@@ -304,10 +307,10 @@ func (r *Replica) lose(p *peer) {
 // onState hears where a host stands, on connecting and whenever it changes.
 func (r *Replica) onState(p *peer, m *Message) {
 	p.state = m
-	if m.Config != r.config {
+	if !r.agrees(m) {
 		if !p.mismatch {
 			p.mismatch = true
-			r.notice(Notice{Kind: NoticeMismatch, Peer: p.id, Text: "the configuration of the queue differs: hosts, master, strategy, acknowledge, flush or allowLoss"})
+			r.notice(Notice{Kind: NoticeMismatch, Peer: p.id, Text: "the configuration of the queue differs: hosts, strategy, acknowledge, flush or allowLoss; with an earlier release also the master"})
 		}
 		return
 	}
@@ -439,6 +442,7 @@ func (r *Replica) promise(e Epoch) {
 	h := r.hard
 	h.Promised = e
 	h.Counted = r.counted
+	h.Quorums = h.Quorums.with(r.quorum)
 	if r.w > 1 && !r.cfg.FlushToCount {
 		h.Acked = true
 	}
@@ -507,7 +511,12 @@ func (r *Replica) peer(id HostID) *peer {
 
 // reachable reports whether p can be talked to about this queue.
 func (r *Replica) reachable(p *peer) bool {
-	return p.conn != 0 && p.state != nil && p.state.Config == r.config
+	return p.conn != 0 && p.state != nil && r.agrees(p.state)
+}
+
+// agrees reports whether the sender of a State has the same configuration, as far as that matters.
+func (r *Replica) agrees(state *Message) bool {
+	return state.Config == r.config || state.Rules == r.rules
 }
 
 func (r *Replica) emit(e Effect) { r.out = append(r.out, e) }

@@ -56,7 +56,7 @@ var commands = map[string]func(*scenario){
 	"kill": (*scenario).kill, "power": (*scenario).powerOff, "wipe": (*scenario).wipe, "start": (*scenario).start,
 	"full": (*scenario).fill, "damage": (*scenario).damage, "history": (*scenario).history,
 	"takeover": (*scenario).takeover, "switch": (*scenario).switchOver, "cancel": (*scenario).cancel, "close": (*scenario).closeHost,
-	"status": (*scenario).status, "log": (*scenario).showLog, "table": (*scenario).showTable,
+	"configure": (*scenario).configure, "status": (*scenario).status, "log": (*scenario).showLog, "table": (*scenario).showTable,
 }
 
 // ids are the hosts that a command names; none stands for all.
@@ -80,8 +80,8 @@ func (s *scenario) number(name string, n int) int {
 	return n
 }
 
-// makeHosts makes a world. Strategies are named as in reports.
-func (s *scenario) makeHosts() {
+// strategy returns the strategy that a command names as reports do.
+func (s *scenario) strategy() Strategy {
 	strategies := map[string]Strategy{
 		"any": Any(), "majority": Majority(), "all": All(), "unbounded": Unbounded(),
 		"gap2": MaxGap(Limit{Messages: 2}), "bytes10": MaxGap(Limit{Bytes: 10}), "age1s": MaxGap(Limit{Age: time.Second}),
@@ -94,7 +94,30 @@ func (s *scenario) makeHosts() {
 	if !ok {
 		s.d.Fatalf(s.t, "no strategy %q", name)
 	}
-	opts := simOptions{hosts: s.number("n", 3), strategy: st, flush: s.flag("flushed"), noAcks: s.flag("no-acks")}
+	return st
+}
+
+// configure changes the configuration of hosts for their next start.
+func (s *scenario) configure() {
+	for _, h := range s.ids() {
+		if s.flag("strategy") {
+			h.cfg.Acknowledge, h.cfg.Strategy = true, s.strategy()
+			s.opts.strategy = h.cfg.Strategy
+		}
+		var set []int
+		if s.d.MaybeScanArgs(s.t, "set", &set) {
+			h.cfg.Hosts = nil
+			for _, id := range set {
+				h.cfg.Hosts = append(h.cfg.Hosts, HostID(id))
+			}
+		}
+		h.cfg.Master = HostID(s.number("master", int(h.cfg.Master)))
+	}
+}
+
+// makeHosts makes a world.
+func (s *scenario) makeHosts() {
+	opts := simOptions{hosts: s.number("n", 3), strategy: s.strategy(), flush: s.flag("flushed"), noAcks: s.flag("no-acks")}
 	s.sim = newScript(s.t, opts, func(c *Config) {
 		c.AllowLoss = s.flag("allow-loss")
 		c.Master = HostID(s.number("master", 1))

@@ -304,6 +304,11 @@ func (r *Replica) switchTo(ev Switch) {
 		r.emit(Result{ev.ID, ErrBusy})
 	case p == nil || p.feed == nil || p.feed.stage != feedCopying || p.feed.trust != Whole:
 		r.emit(Result{ev.ID, fmt.Errorf("switch to host %d: %w: it is not connected and caught up", ev.Target, ErrTarget)})
+	case len(r.reachableAndWhole()) < r.q:
+		states := r.reachableAndWhole()
+		missing := slices.DeleteFunc(r.Hosts(), func(id HostID) bool { return states[id] != nil })
+		r.emit(Result{ev.ID, fmt.Errorf("switch to host %d: %w: it needs the promises of %d hosts, and the hosts %v are away or have not caught up",
+			ev.Target, ErrTarget, r.q, missing)})
 	default:
 		r.handing = &handing{command: ev.ID, target: ev.Target, deadline: r.now.Add(r.cfg.HeartbeatTimeout)}
 		r.source.locked = true

@@ -113,6 +113,7 @@ type summary struct {
 	leased   bool
 	trust    Trust
 	single   HostID
+	quorums  Quorums
 }
 
 // settleState tells everybody when this host stands elsewhere than it said.
@@ -134,7 +135,7 @@ func (r *Replica) claimed() HostID {
 }
 
 func (r *Replica) tellState() {
-	s := summary{r.written.Promised, r.h.mark().Epoch, r.claimed(), r.leased(), r.hard.Trust, r.singleHost()}
+	s := summary{r.written.Promised, r.h.mark().Epoch, r.claimed(), r.leased(), r.hard.Trust, r.singleHost(), r.written.Quorums}
 	if s == r.told {
 		return
 	}
@@ -165,7 +166,8 @@ func (r *Replica) tellWaits() {
 func (r *Replica) stateMessage() *Message {
 	return &Message{
 		Type: MsgState, Promised: r.written.Promised, Last: r.h.mark(), Counted: r.counted, Trust: r.hard.Trust,
-		Source: r.claimed(), OK: r.leased(), Single: r.singleHost(), Config: r.config, Birth: r.hard.Birth,
+		Source: r.claimed(), OK: r.leased(), Single: r.singleHost(), Config: r.config, Rules: r.rules,
+		Quorums: r.hard.Quorums, Birth: r.hard.Birth,
 	}
 }
 
