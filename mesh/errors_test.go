@@ -26,7 +26,7 @@ type (
 func messages(cfg *mesh.Config) {
 	cfg.Messages = []mesh.MessageType{
 		mesh.Message[number]("number"), mesh.Message[query]("query"), mesh.Message[opaque]("opaque"),
-		mesh.Message[[]byte]("bytes"), mesh.Message[string]("string"),
+		mesh.Message[[]byte]("bytes"), mesh.Message[string]("string"), mesh.Message[chain]("chain"),
 		mesh.BinaryMessage("fragile",
 			func(dst []byte, _ fragile) ([]byte, error) { return append(dst, 1), nil },
 			func([]byte) (fragile, error) { return fragile{}, errors.New("broken on purpose") }),
@@ -111,6 +111,8 @@ func TestErrors(t *testing.T) {
 		}},
 		{mesh.SendEncode, false, func(w *world) error { return call(w, on[opaque](w, "x"), opaque{}) }},
 		{mesh.SendEncode, false, func(w *world) error { return call(w, on[struct{ X int }](w, "x"), struct{ X int }{1}) }},
+		{mesh.SendEncode, false, func(w *world) error { return call(w, on[query](w, "x"), query{Key: "caf\xe9"}) }},
+		{mesh.SendEncode, false, func(w *world) error { return call(w, on[chain](w, "x"), chainOf(50)) }},
 		{mesh.SendTooLarge, false, func(w *world) error { return call(w, on[[]byte](w, "x"), make([]byte, 5<<20)) }},
 		{mesh.SendFull, false, fillLane},
 		{mesh.SendFull, false, fillMailbox},
@@ -207,6 +209,10 @@ func TestErrors(t *testing.T) {
 		{mesh.RemoteEncode, true, func(w *world) error {
 			spawn(w.t, w.b, "opaque", func(c *mesh.Context, _ number) error { c.Reply(opaque{}); return nil })
 			return call(w, on[number](w, "opaque"), number{})
+		}},
+		{mesh.RemoteEncode, true, func(w *world) error {
+			spawn(w.t, w.b, "latin", func(c *mesh.Context, _ number) error { c.Reply(query{Key: "caf\xe9"}); return nil })
+			return call(w, on[number](w, "latin"), number{})
 		}},
 		{mesh.RemoteTooLarge, true, func(w *world) error {
 			spawn(w.t, w.b, "large", func(c *mesh.Context, _ number) error { c.Reply(make([]byte, 5<<20)); return nil })
