@@ -3,8 +3,12 @@
 package conformance_test
 
 import (
+	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 	"github.com/pawl-go/pawl/spec/check"
@@ -50,5 +54,48 @@ func TestSDKsOnManyHosts(t *testing.T) {
 				})
 			}
 		})
+	}
+}
+
+// TestPausedPairEnds: a pair is suspended until its actor has moved. Its engine would let it join again, and its
+// tell and its reminder would then overwrite those of the newer attempt.
+func TestPausedPairEnds(t *testing.T) {
+	t.Parallel()
+	e := rig.Fleet(t, "postgres")
+	servers, err := e.Serve(rig.Pawl(t), "conformance", t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer servers.Close()
+	if _, err := servers.Keeper(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	rig.NPM(t, jsDir(t))
+	n := &town{t: t, w: rig.NewWitness(t), url: e.URL("conformance")}
+	paused, old := n.pair("paused", "Slow")
+	_, front := n.pair("front", "Echo")
+	id := promise(t, front, "/actor/Slow/s/call/announce", `["s"]`)
+	n.w.Notes("s", 1)
+	paused.Apply(system.Pause)
+	_, next := n.pair("next", "Slow")
+	n.w.Notes("s", 2)
+	n.w.Open(fmt.Sprint("s/", next.PID))
+	if got := post(t, front, "/await", id); got != (answer{200, fmt.Sprintf(`{"value":%d}`, next.PID)}) {
+		t.Errorf("answer: %+v", got)
+	}
+	n.w.Notes("s/heard", 1)
+
+	n.w.Open(fmt.Sprint("s/", old.PID))
+	paused.Apply(system.Resume)
+	if code := paused.Wait(); code == 0 {
+		t.Error("exit code 0 of a pair that has lost an attempt")
+	}
+	rig.Gone(t, old.PID)
+	post(t, front, "/actor/Slow/s-board/call/hear", `["s",0]`) // after any tell of the old attempt
+	if got, want := texts(n.w.Notes("s/heard", 2)), fmt.Sprintf("[%d 0]", next.PID); got != want {
+		t.Errorf("the tells were %s, want %s", got, want)
+	}
+	if got := request(t, http.DefaultClient, http.MethodGet, front.KAR()+"/actor/Slow/s/reminders/r", ""); !strings.Contains(got.body, fmt.Sprintf(",%d]", next.PID)) {
+		t.Errorf("the reminder is not that of process %d: %+v", next.PID, got)
 	}
 }

@@ -1,9 +1,11 @@
 package sidecar_test
 
 import (
+	"errors"
 	"log/slog"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/localtest"
@@ -14,14 +16,54 @@ import (
 
 // TestServerRestarts: the engine's server ends and comes back while a method runs in the
 // application. The pair lives on, the method counts once, and its caller gets the answer. If
-// the session was given up, the method is run again when its first run has returned, whose
-// writes are rejected.
+// the session was given up, the pair ends: the sidecar could not tell the requests of the lost attempt
+// from others. A pair without a running method joins again.
 func TestServerRestarts(t *testing.T) {
-	t.Run("resumed", func(t *testing.T) { serverRestarts(t, false) })
-	t.Run("given up", func(t *testing.T) { serverRestarts(t, true) })
+	t.Run("resumed", func(t *testing.T) {
+		p, restart := servedPair(t)
+		answered := make(chan string, 1)
+		go func() {
+			_, b := p.do("POST", thing+"a/call/holdandcount", ``)
+			answered <- b
+		}()
+		p.succeeds("b/call/holding")
+		restart(false)
+		p.succeeds("b/call/self")
+		p.succeeds("b/call/release")
+		if b := <-answered; b != `{"value":1}` {
+			t.Errorf("it was answered %s, want one count", b)
+		}
+	})
+	t.Run("given up", func(t *testing.T) {
+		p, restart := servedPair(t)
+		p.want("POST", thing+"a/call/holdandcount", ``, 202, "OK", "Pragma", "async")
+		p.succeeds("b/call/holding")
+		restart(true)
+		select {
+		case <-p.ended:
+		case <-time.After(time.Minute):
+			t.Fatal("the pair lives on with an attempt that was lost")
+		}
+		if !errors.Is(p.err, engine.ErrFenced) {
+			t.Errorf("the pair has ended with %v", p.err)
+		}
+	})
+	t.Run("given up while idle", func(t *testing.T) {
+		p, restart := servedPair(t)
+		restart(true)
+		p.succeeds("b/call/self")
+	})
 }
 
-func serverRestarts(t *testing.T, givenUp bool) {
+func (p *running) succeeds(path string) {
+	p.t.Helper()
+	if s, b := p.do("POST", thing+path, ``); s >= 300 {
+		p.t.Fatalf("%s: %d %s", path, s, b)
+	}
+}
+
+// servedPair starts a pair on a server. restart replaces the server, with or without the session of the pair.
+func servedPair(t *testing.T) (p *running, restart func(givenUp bool)) {
 	dir, local := t.TempDir(), localtest.New("process")
 	serve := func(eng engine.Engine) *remote.Server {
 		s, err := remote.NewServer(eng.(remote.Host), remote.ServerConfig{App: "test", Logger: slog.New(slog.DiscardHandler)})
@@ -37,32 +79,16 @@ func serverRestarts(t *testing.T, givenUp bool) {
 		return s
 	}
 	server := serve(local.Open(t, engine.Options{App: "test"}))
-	p := start(t, func(c *sidecar.Config) { c.Engine, c.Service = "pawl:"+dir, "" })
-	answered := make(chan string, 1)
-	go func() {
-		_, b := p.do("POST", thing+"a/call/holdandcount", ``)
-		answered <- b
-	}()
-	if s, b := p.do("POST", thing+"b/call/holding", ``); s != 200 { // it holds
-		t.Fatalf("%d %s", s, b)
-	}
-	if err := server.Close(); err != nil {
-		t.Fatal(err)
-	}
-	next := local.Crash(t)
-	if givenUp {
-		if _, err := next.Join(t.Context(), engine.Component{Name: "embedded"}, nil); err != nil {
+	return start(t, func(c *sidecar.Config) { c.Engine, c.Service = "pawl:"+dir, "" }), func(givenUp bool) {
+		if err := server.Close(); err != nil {
 			t.Fatal(err)
 		}
-	}
-	serve(next)
-	if s, b := p.do("POST", thing+"b/call/self", ``); s != 200 {
-		t.Fatalf("after the restart: %d %s", s, b)
-	}
-	if s, b := p.do("POST", thing+"b/call/release", ``); s >= 300 {
-		t.Fatalf("%d %s", s, b)
-	}
-	if b := <-answered; b != `{"value":1}` {
-		t.Errorf("it was answered %s, want one count", b)
+		next := local.Crash(t)
+		if givenUp {
+			if _, err := next.Join(t.Context(), engine.Component{Name: "embedded"}, nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		serve(next)
 	}
 }

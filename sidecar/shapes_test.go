@@ -8,7 +8,7 @@ import (
 )
 
 // TestAnswersAreKARs holds status, content type, location and body of answers to what
-// KAR 1.3.10 answers: its clients for Python and Java read them by these.
+// KAR 1.3.10 answers, for clients that the conformance tests do not run.
 func TestAnswersAreKARs(t *testing.T) {
 	p := start(t)
 	const (

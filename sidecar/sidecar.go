@@ -156,7 +156,7 @@ func Run(ctx context.Context, cfg Config) (code int, err error) {
 	case <-s.member.Fenced():
 		s.child.Kill()
 		s.stop(false)
-		return s.child.Wait(), fmt.Errorf("run %s: the engine has given this component up (it has heard nothing of it for too long, or its server has not come back in time); start it again: %w", cfg.App, engine.ErrFenced)
+		return s.child.Wait(), fmt.Errorf("run %s: the engine has given this component up (it has heard nothing of it for too long, its server has not come back in time, or its session was lost while methods ran); start it again: %w", cfg.App, engine.ErrFenced)
 	case <-ctx.Done():
 	case how = <-s.ending:
 	}
@@ -244,6 +244,7 @@ func (s *sidecar) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	m.EndWithLostAttempts() // KAR's tells, reminders and events carry no session
 	if err := m.Join(ctx); err != nil {
 		return err
 	}

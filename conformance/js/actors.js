@@ -118,6 +118,21 @@ class Slow {
     return process.pid
   }
 
+  // announce sends its process id by a tell and by a reminder, which carry no session, when the test opens a gate
+  // for this process.
+  async announce (name) {
+    await note(name, process.pid)
+    await pass(`${name}/${process.pid}`)
+    await Promise.allSettled([
+      actor.tell(actor.proxy('Slow', name + '-board'), 'hear', name, process.pid),
+      actor.reminders.schedule(this, 'hear', { id: 'r', targetTime: new Date('2100-01-01') }, name, process.pid)
+    ])
+    await note(name + '/sent', process.pid)
+    return process.pid
+  }
+
+  hear (name, pid) { return note(name + '/heard', pid) }
+
   // parent calls two others concurrently, and is killed meanwhile.
   async parent (name, gate, ...children) {
     await note(name, 'begin')

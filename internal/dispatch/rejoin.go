@@ -40,6 +40,8 @@ type life struct {
 	once   sync.Once
 	mu     sync.Mutex // orders last and the change of newest
 	crowd  Crowd      // shows the run queue
+
+	untraced atomic.Bool // see EndWithLostAttempts
 }
 
 func newLife() *life {
@@ -104,10 +106,35 @@ func (c *Component) after(ctx context.Context) (*Component, error) {
 // returns says for how long the component may try to join again.
 func (c *Component) returns() time.Duration {
 	s, ok := c.session.(Rejoiner)
-	if !ok || c.leaving.Load() || c.life.ctx.Err() != nil {
+	if !ok || c.leaving.Load() || c.life.ctx.Err() != nil || c.losesUntraced() {
 		return 0
 	}
 	return s.Rejoin()
+}
+
+// EndWithLostAttempts keeps the component from joining again after a session that has ended with open attempts. It is
+// for a host whose methods send requests without naming their attempt: the next incarnation would take those of a lost
+// attempt for requests from outside, and they could overwrite what the attempt's successor has done.
+func (c *Component) EndWithLostAttempts() { c.untraced.Store(true) }
+
+// losesUntraced reports whether EndWithLostAttempts applies to an open attempt of this incarnation.
+func (c *Component) losesUntraced() bool {
+	if !c.untraced.Load() {
+		return false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for a := range c.mu.actors.All {
+		if a.box == nil {
+			continue
+		}
+		for e := range a.box.line.All {
+			if e.inv.Load() != nil {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // The pauses between two attempts to join again.
@@ -118,6 +145,9 @@ const (
 
 // rejoin lets another incarnation follow c, and reports whether one does.
 func (c *Component) rejoin(limit time.Duration) bool {
+	if c.losesUntraced() { // an attempt has begun since returns has looked; none begins any more
+		return false
+	}
 	log := c.log.With("component", c.cfg.Name, "session", c.session.Number())
 	log.Warn("the engine went away: interrupted methods will run again; joining it again", "trying_for", limit)
 	c.wg.Go(c.vacateAll)

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import pawl.*;
 
 /** The actor type of the conformance suite. */
@@ -229,6 +230,33 @@ public class Suite extends Actor {
     items.add(++sum);
     if (how.equals("named")) throw new Named();
     throw error(how);
+  }
+
+  static final Semaphore WOKEN = new Semaphore(0);
+  static final Semaphore TRIED = new Semaphore(0);
+
+  public void outlive() {
+    ignoreErrors(ADD::call);
+    WOKEN.acquireUninterruptibly();
+    Thread.interrupted();
+    ignoreErrors(ADD::tell);
+    ignoreErrors(() -> ADD.schedule("s", When.every(Duration.ofMinutes(1))));
+    ignoreErrors(ADD::call);
+    TRIED.release();
+  }
+
+  public String wake() {
+    WOKEN.release();
+    TRIED.acquireUninterruptibly();
+    return "tried";
+  }
+
+  private static void ignoreErrors(Runnable code) {
+    try {
+      code.run();
+    } catch (RuntimeException ignored) {
+      // the method goes on, as careless code would
+    }
   }
 
   public Object rescue() {

@@ -1,7 +1,9 @@
 """The actor type for the transcripts of sdk/conform. With the argument "async", the methods that wait are async."""
 
 import asyncio
+import contextlib
 import sys
+import threading
 import time
 from datetime import datetime, timedelta, timezone
 
@@ -32,6 +34,7 @@ def error(how):
 bank = pawl.Limit("bank", at_once=2, rate=100, per=60, share="tenant", each=1)
 llm = pawl.Limit("llm", per=60, share="tenant", rate_each=900)
 patient = pawl.backoff(attempts=2, first="1s", max=60, timeout="200ms", on=Refused)
+woken, tried = threading.Event(), threading.Event()
 
 
 class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
@@ -125,6 +128,20 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
     def nest(self):
         self.sum += 10
         return b.add(1) + self.sum
+
+    def outlive(self):
+        with contextlib.suppress(BaseException):
+            b.add(1)
+        woken.wait()
+        for send in lambda: pawl.tell(b.add, 2), lambda: pawl.schedule("s", 60, b.add, 2), lambda: b.add(2):
+            with contextlib.suppress(BaseException):
+                send()
+        tried.set()
+
+    def wake(self):
+        woken.set()
+        tried.wait()
+        return "tried"
 
     def rescue(self):
         try:
@@ -291,6 +308,17 @@ class AsyncSuite(Suite, type="Suite", was={"sum": "total"}, idle=60, indexes=["s
 
     async def scan(self):
         return [f"{key}={value}" async for key, value in self.entries.aitems()]
+
+    async def outlive(self):
+        with contextlib.suppress(BaseException):
+            await pawl.call(b.add, 1)
+        while not woken.is_set():
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.to_thread(woken.wait)
+        for send in lambda: pawl.tell(b.add, 2), lambda: pawl.schedule("s", 60, b.add, 2), lambda: pawl.call(b.add, 2):
+            with contextlib.suppress(BaseException):
+                await send()
+        tried.set()
 
     async def nest(self):
         self.sum += 10

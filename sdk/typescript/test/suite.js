@@ -24,6 +24,12 @@ const bank = pawl.limit('bank', { atOnce: 2, rate: 100, per: '1m', share: 'tenan
 const llm = pawl.limit('llm', { per: '1m', share: 'tenant', rateEach: 900 })
 const patient = pawl.backoff({ attempts: 2, first: '1s', max: '1m', timeout: '200ms', on: e => e instanceof Refused })
 
+function gate() {
+  let open
+  return { promise: new Promise(resolve => (open = resolve)), open }
+}
+const [woken, tried] = [gate(), gate()]
+
 class Suite extends pawl.Actor {
   static readOnly = ['peek']
   static indexes = ['sum']
@@ -131,6 +137,17 @@ class Suite extends pawl.Actor {
   async nest() {
     this.sum += 10
     return (await b.add(1)) + this.sum
+  }
+  async outlive() {
+    await b.add(1).catch(() => {})
+    await woken.promise
+    for (const send of [() => pawl.tell(b.add, 2), () => pawl.schedule('s', 60, b.add, 2), () => b.add(2)]) await (async () => send())().catch(() => {})
+    tried.open()
+  }
+  async wake() {
+    woken.open()
+    await tried.promise
+    return 'tried'
   }
   async rescue() {
     try {
