@@ -82,6 +82,10 @@ type Config struct {
 	// Copy allows package replica to open copies of replicated queues for
 	// appending. Without it Open returns ErrCopy for them.
 	Copy bool
+	// Uncommitted makes OpenReader and OpenReadOnly show all entries in the copy of a
+	// replicated queue. Without it they show the committed ones, which only a take-over by
+	// force takes back. It has no effect on other queues.
+	Uncommitted bool
 	// Now returns the time by which cycles are dated, rolled and retained; nil
 	// means time.Now. Waiting between two calls of it uses package time.
 	Now func() time.Time

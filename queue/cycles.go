@@ -9,7 +9,7 @@ import (
 
 // First returns the index of the first kept entry, or 0 if there is none.
 func (q *Queue) First() Index {
-	last := q.Last()
+	last := q.lastHeld()
 	if last == 0 {
 		return 0
 	}
@@ -41,7 +41,7 @@ func (q *Queue) firstCycle() uint32 {
 func (q *Queue) Cycles() []CycleInfo {
 	var infos []CycleInfo
 	if q.readOnly {
-		last := q.Last() // brings the follower to the end
+		last := q.lastHeld() // brings the follower to the end
 		q.warn("list", "", q.rescan())
 		for _, s := range q.snapshot() {
 			ci, err := q.statCycle(s, last)
@@ -155,6 +155,14 @@ func (r *follower) last(q *Queue) Index {
 		r.c.leave()
 	}
 	return r.end
+}
+
+// reset makes the next call of last begin with the files as they are now.
+func (r *follower) reset() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.c.leave()
+	r.end = 0
 }
 
 func (r *follower) walk(q *Queue) error {

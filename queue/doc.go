@@ -50,7 +50,7 @@
 //	waiting                   tailer.go wait.go wait_linux.go replaced.go
 //	opening after a crash     recover.go scan.go; of a copy of the files: duplicate.go
 //	damage                    verify.go survey.go repair.go; entries set aside: aside.go
-//	copies on other hosts     bar.go block.go copy.go setaside.go
+//	copies on other hosts     bar.go block.go copy.go setaside.go; their readers: committed.go
 //	the file system           fs.go fskind.go gone.go, package disk; of each system: os*.go lock*.go
 //	                          mapping*.go, and publish.go for those that map no files
 //

@@ -103,8 +103,12 @@ func (p *Position) load(o PositionOptions) error {
 		return err
 	}
 	p.mu.header, p.mu.slot, p.mu.slots = st.header, st.slot, st.newest+1
-	if last := p.q.Last(); beyond(st.slot.next, last) {
-		p.q.warnBeyond(fileName, st.slot.next)
+	last, err := p.q.lastGiven()
+	if err != nil {
+		return err
+	}
+	if beyond(st.slot.next, last) {
+		p.q.warnBeyond(fileName, st.slot.next, last)
 		if err := p.Set(last + 1); err != nil {
 			return err
 		}

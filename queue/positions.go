@@ -144,8 +144,8 @@ func beyond(next, last Index) bool {
 	return next > last+1 && next != NewIndex(last.Cycle()+1, 0)
 }
 
-func (q *Queue) warnBeyond(file string, next Index) {
-	q.cfg.Logger.Warn("queue: a position is behind the end and is set back", "path", q.filePath(file), "from", next, "to", q.Last()+1)
+func (q *Queue) warnBeyond(file string, next, last Index) {
+	q.cfg.Logger.Warn("queue: a position is behind the end and is set back", "path", q.filePath(file), "from", next, "to", last+1)
 }
 
 // setBackPositions sets positions behind the end of the queue to the end, before
@@ -167,9 +167,13 @@ func (q *Queue) setBackPositions() error {
 		if err != nil {
 			return err
 		}
-		if beyond(st.slot.next, q.Last()) {
-			q.warnBeyond(file, st.slot.next)
-			if err := q.setBack(file, st); err != nil {
+		last, err := q.lastGiven()
+		if err != nil {
+			return err
+		}
+		if beyond(st.slot.next, last) {
+			q.warnBeyond(file, st.slot.next, last)
+			if err := q.setBack(file, st, last); err != nil {
 				return err
 			}
 		}
@@ -177,13 +181,13 @@ func (q *Queue) setBackPositions() error {
 	return nil
 }
 
-func (q *Queue) setBack(file string, st positionState) error {
+func (q *Queue) setBack(file string, st positionState, last Index) error {
 	f, err := q.dir.Open(file, true)
 	if err != nil {
 		return err
 	}
 	// A tailer may have the file open and commit once more: the high count makes this slot win.
-	slot := positionSlot{count: st.slot.count + 1<<32, next: q.Last() + 1, at: q.cfg.Now().UnixNano()}
+	slot := positionSlot{count: st.slot.count + 1<<32, next: last + 1, at: q.cfg.Now().UnixNano()}
 	_, err = f.WriteAt(slot.encode(), slotOffset(st.newest+1))
 	if err == nil {
 		err = f.Sync()

@@ -68,6 +68,7 @@ type Queue struct {
 
 	waiting tailWaiters
 	reader  follower // the last entry that a read-only queue has read
+	commits commits  // of a read-only queue
 	teller  fileTeller
 
 	kick    chan struct{} // wakes the helper; one slot: a kick is never lost and never queued twice
@@ -120,6 +121,8 @@ func Open(dir string, cfg Config) (*Queue, error) {
 // OpenReadOnly opens the queue in dir, which must exist, for reading. It writes
 // nothing and takes no lock: any number of processes may do so while another
 // one appends. Entries behind a torn tail are not visible; nothing is repaired.
+// In the copy of a replicated queue, Last, Read, Search and tailers stop at the last
+// committed entry (see Config.Uncommitted); Stats and Cycles describe the whole files.
 func OpenReadOnly(dir string, cfg Config) (*Queue, error) { return openReader(dir, cfg, false) }
 
 // OpenReader is OpenReadOnly for a process with named tailers: their positions
@@ -137,8 +140,8 @@ func openReader(dir string, cfg Config, positions bool) (*Queue, error) {
 		return nil, fmt.Errorf("open queue %s: %w", dir, err)
 	}
 	q.dir = d
-	if err := q.rescan(); err != nil {
-		return nil, errors.Join(fmt.Errorf("open queue %s: %w", dir, err), d.Close())
+	if err := errors.Join(q.rescan(), q.openCommits()); err != nil {
+		return nil, errors.Join(fmt.Errorf("open queue %s: %w", dir, err), q.closeCommits(), d.Close())
 	}
 	q.beside()
 	return q, nil
@@ -174,6 +177,11 @@ func (q *Queue) openForAppend() error {
 		return err
 	}
 	q.lock = lock
+	if !q.cfg.Copy {
+		if err := q.removeCommits(); err != nil {
+			return err
+		}
+	}
 	return q.recover()
 }
 
@@ -246,7 +254,7 @@ func (q *Queue) Recovered() *Recovery { return q.recovery }
 // is none. A queue that is open for reading reads the files at each call.
 func (q *Queue) Last() Index {
 	if q.readOnly {
-		return q.reader.last(q)
+		return q.lastCommitted()
 	}
 	return Index(q.last.Load())
 }
@@ -304,7 +312,7 @@ func (q *Queue) close() error {
 		q.owned.Wait()
 		q.dropAll()
 		q.tellNoted()
-		return q.dir.Close()
+		return errors.Join(q.closeCommits(), q.dir.Close())
 	}
 	q.w.Lock()
 	q.closed.Store(true)

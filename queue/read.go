@@ -29,6 +29,13 @@ func (q *Queue) Read(i Index) ([]byte, error) {
 	if !q.readOnly && uint64(i) > q.last.Load() {
 		return fail(ErrNotFound)
 	}
+	commits, err := q.commitState()
+	if err != nil {
+		return fail(err)
+	}
+	if uint64(i) > commits.Committed {
+		return fail(fmt.Errorf("%w: the entry is not committed", ErrNotFound))
+	}
 	s, err := q.find(i.Cycle())
 	if err != nil {
 		return fail(err)

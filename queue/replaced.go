@@ -42,7 +42,7 @@ func (t *Tailer) checkReplaced() error {
 	t.leave()
 	t.q.forget(s)
 	t.q.letGo(s)
-	if unread {
+	if unread || t.readsCopy() {
 		return nil
 	}
 	return ErrSetAside
@@ -51,7 +51,7 @@ func (t *Tailer) checkReplaced() error {
 // checkLeft checks the cycle that the tailer has read to its end, before it reads the next one.
 func (t *Tailer) checkLeft() error {
 	s := t.left
-	if s == nil || !t.q.readOnly {
+	if s == nil || !t.q.readOnly || t.readsCopy() {
 		return nil
 	}
 	there, err := t.q.stillThere(s)

@@ -22,7 +22,7 @@ func (q *Queue) Search(compare func(i Index, p []byte) int) (Index, bool, error)
 		return fail(ErrClosed)
 	}
 	first, last := q.First(), q.Last()
-	if first == 0 {
+	if first == 0 || last < first {
 		return last + 1, false, nil
 	}
 	t := q.NewTailer(first)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/pawl-go/pawl/queue/internal/commitmark"
 )
 
 // Tailer reads the entries of a queue in order, forwards or backwards, from any
@@ -21,13 +23,17 @@ type Tailer struct {
 	fail error    // final
 	wake chan struct{}
 	spin spinning
+
+	commits commitmark.State // as it was read last
 }
 
 // NewTailer returns a tailer that begins with the first entry at or after from: 0
 // is the start of the queue, Last()+1 its end. Close it, because it may keep a
 // cycle open.
 func (q *Queue) NewTailer(from Index) *Tailer {
-	return &Tailer{q: q, c: cursor{q: q, chunk: tailChunk}, want: from, wake: make(chan struct{}, 1)}
+	t := &Tailer{q: q, c: cursor{q: q, chunk: tailChunk}, want: from, wake: make(chan struct{}, 1)}
+	t.commits, _ = q.commitState() // the first read reports the error
+	return t
 }
 
 // TryNext returns the next entry, or false if there is none yet. The slice is
@@ -40,7 +46,7 @@ func (t *Tailer) TryNext() (Index, []byte, bool, error) {
 	if t.fail != nil {
 		return 0, nil, false, t.fail
 	}
-	if c := &t.c; c.s != nil && t.want == NewIndex(c.s.cycle, c.seq) && t.q.shows(t.want) {
+	if c := &t.c; c.s != nil && t.want == NewIndex(c.s.cycle, c.seq) && t.q.shows(t.want) && uint64(t.want) <= t.commits.Committed {
 		if p, ok := c.nextAhead(); ok {
 			t.want++
 			return t.want - 1, p, true, nil
@@ -78,12 +84,24 @@ func (t *Tailer) tryNext() (Index, []byte, bool, error) {
 		if t.q.closed.Load() {
 			return 0, nil, false, ErrClosed
 		}
+		if t.readsCopy() {
+			if err := t.followCommits(); err != nil {
+				return 0, nil, false, err
+			}
+		}
 		if t.c.s == nil {
-			if ok, err := t.enter(); !ok || err != nil {
+			ok, err := t.enter()
+			if t.readsCopy() && (errors.Is(err, ErrSetAside) || uint64(t.want) > t.commits.Committed) {
+				err = nil // the host may be replacing that file
+			}
+			if !ok {
 				return 0, nil, false, err
 			}
 		}
 		i := NewIndex(t.c.s.cycle, t.c.seq)
+		if uint64(i) > t.commits.Committed {
+			return 0, nil, false, nil
+		}
 		if !t.q.readOnly && uint64(i) > t.q.last.Load() {
 			return 0, nil, false, nil // Last must report the entry first
 		}
@@ -111,8 +129,11 @@ func (t *Tailer) tryNext() (Index, []byte, bool, error) {
 		case at == stepLost:
 			t.want = i + 1
 			return 0, nil, false, &LostError{Index: i}
-		case at == stepNote:
+		case at == stepNote: // the queue is replicated, perhaps only since it was opened here
 			t.want = i + 1
+			if err := t.q.openCommits(); err != nil {
+				return 0, nil, false, err
+			}
 		case at == stepEnd:
 			t.left = t.c.s
 			t.c.leave()

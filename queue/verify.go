@@ -347,7 +347,7 @@ type Stats struct {
 
 // Stats returns a summary. It reads entries only in the unsealed cycles of a read-only queue.
 func (q *Queue) Stats() Stats {
-	s := Stats{First: q.First(), Last: q.Last(), Durable: q.Durable()}
+	s := Stats{First: q.First(), Last: q.lastHeld(), Durable: q.Durable()}
 	for _, c := range q.Cycles() {
 		s.Cycles++
 		if c.Sealed {

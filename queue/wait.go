@@ -134,7 +134,7 @@ func (c *cursor) watch(limit time.Duration) (there bool, err error) {
 // sleepCold sleeps until the appender wakes the tailer; it returns false if that is not possible.
 func (t *Tailer) sleepCold(ctx context.Context) bool {
 	f, ok := t.c.f.(sleeper)
-	if !ok || t.c.m == nil {
+	if !ok || t.c.m == nil || t.withheld() {
 		return false
 	}
 	m, off := t.c.m, t.c.off

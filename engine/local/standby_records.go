@@ -12,7 +12,7 @@ import (
 // RecordsBehind counts the records behind a position in the journal of a data directory, which may be in
 // use. It also returns the last record, or 0.
 func RecordsBehind(dir string, after engine.Position) (n uint64, last engine.Position, err error) {
-	q, err := queue.OpenReadOnly(filepath.Join(dir, "journal"), queue.Config{AnyFileSystem: true, Logger: slog.New(slog.DiscardHandler)})
+	q, err := queue.OpenReadOnly(filepath.Join(dir, "journal"), queue.Config{AnyFileSystem: true, Uncommitted: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return 0, 0, err
 	}

@@ -33,7 +33,8 @@
 //
 // Beside the cycles of a queue lie replica.promises, which is no hint: a host that
 // has lost it promises nothing until it has caught up; and replica.chain, which is
-// one: without it cycles are read again.
+// one: without it cycles are read again. In replica.committed the host tells readers in
+// other processes (queue.OpenReader) how far the entries count.
 //
 // # Guarantees
 //

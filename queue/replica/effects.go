@@ -43,6 +43,7 @@ func (q *Queue) do(e core.Effect, pieces []piece) core.Event {
 		}
 	case core.Counted:
 		q.mu.counted, q.mu.released = e.Counted, e.Released
+		_ = q.tellReaders(q.mu.readers.commit(e.Counted)) // an error has ended the replica
 		q.broadcast()
 	case core.Lease:
 		q.renew()
@@ -129,6 +130,11 @@ func (q *Queue) applyPiece(p *piece) error {
 		}
 	}
 	inner := q.mu.q
+	if at = inner.Place(); at.Index.Seq() == 0 {
+		if own, _ := inner.Head(at.Index.Cycle()); own.Salt != p.head.Salt { // the file of an empty cycle is replaced
+			defer func() { _ = q.tellReaders(q.mu.readers.reopened()) }() // an error has ended the replica
+		}
+	}
 	if err := inner.BeginCycle(p.head); err != nil {
 		return err
 	}
@@ -223,6 +229,9 @@ func (q *Queue) bar(why string) error {
 // setAside takes entries that are not in the source's history out of the queue.
 func (q *Queue) setAside(e core.SetAside) error {
 	reason := fmt.Sprintf("the history of epoch %v does not have these entries", e.Epoch)
+	if err := q.tellReaders(q.mu.readers.retract(e.Above)); err != nil {
+		return err
+	}
 	if err := q.takeOut(e.First, reason, func() error { return q.chain.cut(e.Above) }); err != nil {
 		return err
 	}
@@ -234,6 +243,9 @@ func (q *Queue) setAside(e core.SetAside) error {
 func (q *Queue) restart(e core.Restart) error {
 	first := q.mu.q.First()
 	reason := fmt.Sprintf("the source, in epoch %v, keeps nothing before entry %v: this host starts from there", e.Epoch, e.Base.Index)
+	if err := q.tellReaders(q.mu.readers.skip(e.Base.Index)); err != nil {
+		return err
+	}
 	if err := q.takeOut(first, reason, func() error { return q.chain.restart(e.Base) }); err != nil {
 		return err
 	}
@@ -266,7 +278,7 @@ func (q *Queue) takeOut(first queue.Index, reason string, forget func() error) e
 		return errors.Join(err, oerr)
 	}
 	q.broadcast()
-	return err
+	return errors.Join(err, q.tellReaders(q.mu.readers.reopened()))
 }
 
 func (q *Queue) closeInner() error {

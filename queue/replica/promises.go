@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 
@@ -64,6 +65,16 @@ func (p *promises) load() (core.Hard, bool, error) {
 	}
 	p.mu.hard = f.Hard
 	return f.Hard, p.boot != "" && f.Boot == p.boot, nil
+}
+
+// Owner returns the host whose copy of a queue is in dir. It returns 0 if there is no copy, or if its promises
+// cannot be read or name no host. It works on the file system of the operating system only.
+func Owner(dir string) HostID {
+	b, _ := os.ReadFile(filepath.Join(dir, promisesName)) // an error leaves nothing to decode
+	if f, ok := decodePromises(b); ok {
+		return f.Host
+	}
+	return 0
 }
 
 func decodePromises(b []byte) (promisesFile, bool) {

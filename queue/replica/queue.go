@@ -72,6 +72,7 @@ type Queue struct {
 		fresh    []run // appended, and not told to the core yet
 		mine     run   // appended in the last epoch of this host
 		counted  queue.Index
+		readers  commitMark
 		released queue.Index
 		last     queue.Index // that waiters were told of
 		asides   []cutRange
@@ -131,13 +132,13 @@ func openQueue(h *Host, cfg QueueConfig) (*Queue, error) {
 	q.quit, q.stopAll = context.WithCancel(h.ctx)
 	if err := q.begin(); err != nil {
 		if q.mu.q != nil {
-			err = errors.Join(err, q.closeInner())
+			err = errors.Join(err, q.closeInner(), q.mu.readers.file.Close())
 		}
 		return fail(errors.Join(err, dir.Close()))
 	}
 	if cfg.Automatic {
 		if q.automatic, err = newAutomatic(q); err != nil {
-			return fail(errors.Join(err, q.mu.q.Close(), dir.Close()))
+			return fail(errors.Join(err, q.mu.q.Close(), q.mu.readers.file.Close(), dir.Close()))
 		}
 	}
 	for _, id := range cfg.Replica.Hosts {
@@ -165,6 +166,9 @@ func (q *Queue) begin() error {
 	if err != nil {
 		return err
 	}
+	if err := q.mu.readers.open(q.dir, q.cfg.Replica.Acknowledge, q.mu.q.Last()); err != nil {
+		return err
+	}
 	survived := sameBoot
 	if rec := q.mu.q.Recovered(); rec != nil {
 		survived = survived && neverPublished(q.dir, rec)
@@ -185,7 +189,7 @@ func (q *Queue) begin() error {
 	}
 	s := q.mu.core.Status()
 	q.mu.counted, q.mu.released, q.mu.last = s.Counted, s.Released, q.mu.q.Last()
-	return nil
+	return q.mu.readers.commit(s.Counted)
 }
 
 // reopen opens the queue, barred, and describes it.
@@ -469,5 +473,5 @@ func (q *Queue) stop() error {
 	if q.holdBack != nil {
 		err = q.holdBack.Close()
 	}
-	return errors.Join(err, q.mu.q.Close(), q.dir.Close())
+	return errors.Join(err, q.mu.q.Close(), q.mu.readers.file.Close(), q.dir.Close())
 }

@@ -76,11 +76,12 @@ var arrows = map[string][]string{
 	"outbox":                   {"", "engine", "internal/dispatch", "internal/exactjson", "internal/probe"},
 	"database":                 {"", "internal/dispatch", "internal/exactjson", "internal/sqlstate"},
 	"examples/database":        {"", "database", "outbox"},
+	"examples/replicated":      {"queue", "queue/replica", "queue/replica/config"},
 	"examples/chat":            {"mesh", "mesh/gossip"}, // the mesh stands alone
 	"bench":                    {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/testkit/servers", "internal/sys/system", "internal/httpapi/web", "mesh", "queue/...", "bench/..."},
 
 	"engine/keeper/keepertest": {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/sys/system", "queue/replica/faultnet", "spec/check"}, // its tests are programs
-	"queue/replica/config":     {"internal/human", "internal/sys/secret", "internal/sys/tlsfiles", "queue/..."},
+	"queue/replica/config":     {"internal/human", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "queue/..."},
 	"internal/sys/handshake":   {},
 	"queue/replica":            {"internal/sys/handshake", "internal/sys/socket", "queue/..."},
 	"internal/chaos":           {"internal/chaos", "internal/human", "internal/testkit/spawn", "internal/sys/system", "spec/check"},

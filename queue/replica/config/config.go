@@ -3,7 +3,6 @@ package config
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,8 +21,8 @@ type File struct {
 	Hosts       []Host // by id
 	ReplicaSets []ReplicaSet
 	Queues      []Queue // in the order of the file
-	// Services are there in the form with services only; nothing of them has
-	// been looked at but that each has a name of its own.
+	// Services are there in the form with services only; they are left to the
+	// program, and Unused names them.
 	Services []Service
 }
 
@@ -121,18 +120,6 @@ func (f *File) QueuesOf(host core.HostID) []Queue {
 	return qs
 }
 
-// Dir is the directory of a queue at a host: below baseSourcePath at its master,
-// and for a queue that is not replicated, below baseSinkPath elsewhere. It stays
-// where it is when the source moves.
-func (f *File) Dir(q Queue, host core.HostID) string {
-	base := f.Context.BaseSinkPath
-	if q.Master == host || len(q.Hosts) == 0 {
-		base = f.Context.BaseSourcePath
-	}
-	id := strconv.Itoa(int(host))
-	return filepath.Join(strings.ReplaceAll(base, hostIDVariable, id), strings.ReplaceAll(q.Path, hostIDVariable, id))
-}
-
 // Replica is the configuration of a replicated queue at one of its hosts.
 func (f *File) Replica(q Queue, host core.HostID) core.Config {
 	return core.Config{
@@ -142,9 +129,6 @@ func (f *File) Replica(q Queue, host core.HostID) core.Config {
 		LeaseTimeout: f.Context.LeaseTimeout,
 	}
 }
-
-// hostIDVariable in a path stands for the id of the host.
-const hostIDVariable = "$hostId"
 
 // Mistake is something wrong in a file.
 type Mistake struct {

@@ -17,6 +17,8 @@
 // or, as !ChronicleServicesCfg, with services that stand on them. The tags may be
 // left out; a tag on any other mapping is taken and means nothing.
 //
+// [File.Open] runs one host of the file.
+//
 // Reading is strict. An unknown key, a key that is there twice, a name that
 // nothing has, a value of the wrong kind: each is a [Mistake] with its line, and
 // all of them are reported at once.
@@ -24,8 +26,8 @@
 // # Keys
 //
 //	context
-//	  baseSourcePath       directory of the queues at their masters
-//	  baseSinkPath         directory of the queues at all other hosts
+//	  baseSourcePath       directory of new queues at their masters
+//	  baseSinkPath         directory of new queues at all other hosts; see [File.Dir]
 //	  heartbeatIntervalMs  2000 unless set
 //	  heartbeatTimeoutMs   3000 unless set; must be longer than the interval
 //	  leaseTimeoutMs       1000 unless set: a source that has not heard enough hosts for
@@ -54,7 +56,7 @@
 //	  retain               ageMs, bytes, entries: the retention of each host; all unless set
 //	  holdForSinks         retention also keeps what a sink has not got, connected or not
 //	  countFlushed         an entry is held only once it is on the disk
-//	services.NAME          left to the reader of services
+//	services.NAME          left to the program; a host warns that it does not run them
 //
 // All but the last eleven of queues, secretFile and tls are those of Chronicle
 // Queue Enterprise, by name and structure. In paths $hostId stands for the id of

@@ -8,7 +8,6 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // HostConfig is the configuration of a host of the file, without its queues: its peers, the
@@ -33,8 +32,7 @@ func (f *File) HostConfig(self Host) (replica.Config, error) {
 // ControlPath is where a host of the file has its control socket: host<id>.sock below
 // baseSinkPath.
 func (f *File) ControlPath(h Host) string {
-	name := fmt.Sprintf("host%d.sock", h.ID)
-	return f.Dir(Queue{Path: name, Hosts: []core.HostID{h.ID}}, h.ID)
+	return below(f.Context.BaseSinkPath, fmt.Sprintf("host%d.sock", h.ID), h.ID)
 }
 
 // readSecret reads the secret that the hosts share, which must be closed to others.

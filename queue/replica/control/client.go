@@ -82,7 +82,7 @@ func (c *Client) do(ctx context.Context, method, path string, body, answer any) 
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		return fmt.Errorf("ask the host at %s: %w: is it running (pawl queue serve)?", c.path, err)
+		return fmt.Errorf("ask the host at %s: %w: is it running (pawl queue serve, or a program that calls config.File.Open)?", c.path, err)
 	}
 	defer resp.Body.Close()
 	d := json.NewDecoder(resp.Body)

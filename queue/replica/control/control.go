@@ -6,6 +6,7 @@
 //	GET  /v1/overview?limitMs=2000     how all hosts stand with them
 //	POST /v1/queues/{queue}/switch     {"to": 2, "limitMs": 30000}
 //	POST /v1/queues/{queue}/takeover   {"force": true, "limitMs": 30000}
+//	POST /v1/queues/{queue}/append     {"entries": ["aGVsbG8="], "limitMs": 30000}; see ServeWithAppends
 //
 // Requests go on until they are answered, or the limit is over (0: there is none),
 // or the client hangs up; errors are
@@ -81,9 +82,18 @@ type problem struct {
 // maxBody bounds a request.
 const maxBody = 1 << 12
 
-// Handler answers for a host.
-func Handler(h *replica.Host) http.Handler {
+// Handler answers for a host. It rejects appends.
+func Handler(h *replica.Host) http.Handler { return handler(h, false) }
+
+func handler(h *replica.Host, appends bool) http.Handler {
 	mux := http.NewServeMux()
+	mux.HandleFunc("POST /v1/queues/{queue}/append", func(w http.ResponseWriter, r *http.Request) {
+		if !appends {
+			reply(w, nil, errNoAppends)
+			return
+		}
+		appendEntries(w, r, h)
+	})
 	mux.HandleFunc("GET /v1/queues", func(w http.ResponseWriter, _ *http.Request) {
 		reply(w, Status{Host: h.Self(), Queues: h.Stats()}, nil)
 	})
@@ -103,7 +113,7 @@ func Handler(h *replica.Host) http.Handler {
 	})
 	mux.HandleFunc("POST /v1/queues/{queue}/switch", func(w http.ResponseWriter, r *http.Request) {
 		var req switchRequest
-		command(w, r, h, &req, func(q *replica.Queue) (any, error) {
+		command(w, r, h, &req, maxBody, func(q *replica.Queue) (any, error) {
 			ctx, cancel := req.context(r.Context())
 			defer cancel()
 			return struct{}{}, q.Switch(ctx, req.To)
@@ -111,7 +121,7 @@ func Handler(h *replica.Host) http.Handler {
 	})
 	mux.HandleFunc("POST /v1/queues/{queue}/takeover", func(w http.ResponseWriter, r *http.Request) {
 		var req takeOverRequest
-		command(w, r, h, &req, func(q *replica.Queue) (any, error) {
+		command(w, r, h, &req, maxBody, func(q *replica.Queue) (any, error) {
 			ctx, cancel := req.context(r.Context())
 			defer cancel()
 			holds, err := q.TakeOver(ctx, req.Force)
@@ -121,8 +131,8 @@ func Handler(h *replica.Host) http.Handler {
 	return mux
 }
 
-func command(w http.ResponseWriter, r *http.Request, h *replica.Host, req any, do func(*replica.Queue) (any, error)) {
-	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody))
+func command(w http.ResponseWriter, r *http.Request, h *replica.Host, req any, maxBytes int64, do func(*replica.Queue) (any, error)) {
+	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBytes))
 	d.DisallowUnknownFields()
 	if err := d.Decode(req); err != nil {
 		reply(w, nil, fmt.Errorf("%w: %w", errRequest, err))
@@ -158,8 +168,17 @@ func reply(w http.ResponseWriter, answer any, err error) {
 
 // Serve answers on the socket until ctx ends.
 func Serve(ctx context.Context, ln net.Listener, h *replica.Host) error {
+	return serve(ctx, ln, Handler(h))
+}
+
+// ServeWithAppends is Serve for a host whose queues take entries from other programs.
+func ServeWithAppends(ctx context.Context, ln net.Listener, h *replica.Host) error {
+	return serve(ctx, ln, handler(h, true))
+}
+
+func serve(ctx context.Context, ln net.Listener, routes http.Handler) error {
 	s := &http.Server{
-		Handler: Handler(h), ReadHeaderTimeout: 10 * time.Second,
+		Handler: routes, ReadHeaderTimeout: 10 * time.Second,
 		BaseContext: func(net.Listener) context.Context { return ctx },
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Close() })

@@ -206,7 +206,7 @@ type entry struct {
 
 // read reads a queue up to an entry.
 func read(dir string, last queue.Index) (entries []entry, cycles int, err error) {
-	q, err := queue.OpenReadOnly(dir, queue.Config{})
+	q, err := queue.OpenReadOnly(dir, queue.Config{Uncommitted: true})
 	if err != nil {
 		return nil, 0, err
 	}

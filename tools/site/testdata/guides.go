@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/outbox"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
+	"github.com/pawl-go/pawl/queue/replica/config"
 	"github.com/pawl-go/pawl/service"
 )
 
@@ -88,10 +89,13 @@ func _() {
 	use(err)
 }
 
-func _(peers []replica.Peer, secret, order []byte, queues []replica.QueueConfig) {
-	host, err := replica.Open(replica.Config{Self: 1, Peers: peers, Secret: secret, Queues: queues})
+func _(order []byte) {
+	file, err := config.Load("file.yaml") // package queue/replica/config
+	host, err := file.Open("one", config.Options{})
+	defer host.Close()
 	q := host.Queue("orders")
-	i, err := q.Append(ctx, order) // at the source; the strategy determines when it returns
+	_, err = q.Tenure(ctx)         // waits until this host is the source
+	i, err := q.Append(ctx, order) // the strategy determines when it returns
 	err = q.WaitReplicated(ctx, i) // returns once the entry counts
 	use(err)
 }

@@ -178,7 +178,7 @@ func readFirst(path string, names []string) error {
 			oldest = c
 		}
 	}
-	q, err := queue.OpenReadOnly(path, queue.Config{AnyFileSystem: true, Logger: slog.New(slog.DiscardHandler)})
+	q, err := queue.OpenReadOnly(path, queue.Config{AnyFileSystem: true, Uncommitted: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err
 	}

@@ -2,19 +2,24 @@ package queuecmd
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/queue/replica/control"
 )
 
 type appendFlags struct {
 	*queues
+	where
+	limit                time.Duration
 	whole, zero, objects bool
 	durability           string
 	cycleBytes           int64
@@ -26,10 +31,14 @@ func (q *queues) append() *cobra.Command {
 		Use:   "append DIR",
 		Short: "Append the lines of standard input",
 		Long: "Append each line of standard input as an entry to a queue, which no other process may have open\n" +
-			"for appending. A missing queue is created. All entries are flushed when the command ends.",
+			"for appending. A missing queue is created. All entries are flushed when the command ends.\n\n" +
+			"With -c FILE and --host HOST, DIR is the name of a queue in that file. The entries of a replicated queue go\n" +
+			"to that host, which must be running and be the source. All entries count when the command succeeds.",
 		Args: cli.Args(1, 1),
-		RunE: func(_ *cobra.Command, args []string) error { return a.run(args[0]) },
+		RunE: func(c *cobra.Command, args []string) error { return a.run(c, args[0]) },
 	}
+	a.add(c)
+	addLimit(c, &a.limit)
 	fl := c.Flags()
 	fl.BoolVar(&a.whole, "whole", false, "append all of standard input as one entry")
 	fl.BoolVarP(&a.zero, "null", "0", false, "entries end with a zero byte instead of a newline")
@@ -47,36 +56,25 @@ type appended struct {
 	Last    queue.Index `json:"last"`
 }
 
-func (a *appendFlags) run(dir string) (err error) {
-	cfg := a.config()
-	cfg.CycleBytes = a.cycleBytes
-	switch a.durability {
-	case queue.Process.String():
-	case queue.EveryAppend.String():
-		cfg.Durability = queue.EveryAppend
-	default:
-		return cli.Usagef("--durability %s: it is %s or %s", a.durability, queue.Process, queue.EveryAppend)
-	}
-	q, err := queue.Open(dir, cfg)
+func (a *appendFlags) run(c *cobra.Command, target string) error {
+	host, target, err := a.destination(c, target)
 	if err != nil {
 		return err
 	}
 	var sum appended
 	b := a.Bar()
-	err = a.each(bufio.NewReader(a.In), func(p []byte) error {
-		i, err := q.Append(p)
-		if err != nil {
-			return err
-		}
-		if sum.Entries == 0 {
-			sum.First = i
-		}
+	count := func(i queue.Index, p []byte) {
+		sum.First = cmp.Or(sum.First, i)
 		sum.Entries, sum.Bytes, sum.Last = sum.Entries+1, sum.Bytes+int64(len(p)), i
 		b.Count("appended", sum.Entries)
-		return nil
-	})
+	}
+	if host != nil {
+		err = a.throughHost(c.Context(), host, target, count)
+	} else {
+		err = a.toDirectory(target, count)
+	}
 	b.End()
-	if err = errors.Join(err, q.Close()); err != nil {
+	if err != nil {
 		if sum.Entries > 0 {
 			err = fmt.Errorf("%w (behind %d entries, the last one %s)", err, sum.Entries, sum.Last)
 		}
@@ -88,6 +86,58 @@ func (a *appendFlags) run(dir string) (err error) {
 		l.Note = fmt.Sprintf("appended %d entries of %d bytes, %s to %s", sum.Entries, sum.Bytes, sum.First, sum.Last)
 	}
 	return a.Show(l)
+}
+
+// destination returns the host and the name of a replicated queue, or no host and a directory.
+func (a *appendFlags) destination(c *cobra.Command, target string) (*control.Client, string, error) {
+	replicated := a.socket != ""
+	if !replicated && a.where != (where{}) {
+		q, dir, err := a.findQueue(target)
+		if err != nil {
+			return nil, "", err
+		}
+		if replicated = len(q.Hosts) > 0; !replicated {
+			target = dir
+		}
+	}
+	switch changed := c.Flags().Changed; {
+	case !replicated && changed("timeout"):
+		return nil, "", cli.Usagef("--timeout is for a replicated queue")
+	case !replicated:
+		return nil, target, nil
+	case changed("durability") || changed("cycle-bytes"):
+		return nil, "", cli.Usagef("--durability and --cycle-bytes are not for a replicated queue: its file and its host set them")
+	}
+	host, err := a.client()
+	return host, target, err
+}
+
+// toDirectory appends the input to a queue that is not replicated.
+func (a *appendFlags) toDirectory(dir string, count func(queue.Index, []byte)) error {
+	cfg := a.config()
+	cfg.CycleBytes = a.cycleBytes
+	switch a.durability {
+	case queue.Process.String():
+	case queue.EveryAppend.String():
+		cfg.Durability = queue.EveryAppend
+	default:
+		return cli.Usagef("--durability %s: it is %s or %s", a.durability, queue.Process, queue.EveryAppend)
+	}
+	q, err := queue.Open(dir, cfg)
+	if errors.Is(err, queue.ErrCopy) {
+		return fmt.Errorf("%w; append through its source, with `pawl queue append QUEUE -c FILE --host HOST`", err)
+	}
+	if err != nil {
+		return err
+	}
+	err = a.each(bufio.NewReader(a.In), func(p []byte) error {
+		i, err := q.Append(p)
+		if err == nil {
+			count(i, p)
+		}
+		return err
+	})
+	return errors.Join(err, q.Close())
 }
 
 // each calls add for each entry of the input.

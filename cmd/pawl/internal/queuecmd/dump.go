@@ -109,6 +109,7 @@ func (q *queues) dump() *cobra.Command {
 		RunE:  func(c *cobra.Command, args []string) error { return d.run(c, args[0]) },
 	}
 	d.add(c)
+	q.addUncommitted(c)
 	fl := c.Flags()
 	fl.StringVar(&d.from, "from", "", "first index, as cycle:sequence (default the first kept)")
 	fl.StringVar(&d.to, "to", "", "last index, inclusive (default the end)")

@@ -18,13 +18,15 @@ import (
 // serve and positions --remove write. The replication commands talk to a running serve.
 type queues struct {
 	*commands
-	anyKind bool
+	anyKind     bool
+	uncommitted bool
 }
 
 func (c *commands) queueCommand() *cobra.Command {
 	q := &queues{commands: c}
 	cmd := cli.Noun("queue", "Inspect a queue directory, append to it, repair it",
-		q.append(), q.tail(), q.dump(), q.stats(), q.verify(), q.repair(), q.aside(), q.positions(), q.serve(), q.replication())
+		q.append(), byName(q.tail()), byName(q.dump()), byName(q.stats()), byName(q.verify()), byName(q.repair()), byName(q.aside()),
+		byName(q.positions()), q.serve(), q.replication())
 	cmd.PersistentFlags().BoolVar(&q.anyKind, "any-file-system", false, "allow file systems that cannot be mapped safely, such as NFS")
 	cmd.PersistentFlags().BoolFunc("json", "deprecated: use -o json", func(value string) error {
 		asJSON, err := strconv.ParseBool(value)
@@ -37,7 +39,9 @@ func (c *commands) queueCommand() *cobra.Command {
 	return cmd
 }
 
-func (q *queues) config() queue.Config { return queue.Config{AnyFileSystem: q.anyKind} }
+func (q *queues) config() queue.Config {
+	return queue.Config{AnyFileSystem: q.anyKind, Uncommitted: q.uncommitted}
+}
 
 // check returns the options of verify and repair. Their reports contain everything, so nothing
 // is logged.
@@ -62,4 +66,9 @@ func (q *queues) reading(dir string, do func(*queue.Queue) error) (err error) {
 	}
 	defer func() { err = errors.Join(err, opened.Close()) }()
 	return do(opened)
+}
+
+// addUncommitted adds the flag with which a command prints all entries of a replicated queue.
+func (q *queues) addUncommitted(c *cobra.Command) {
+	c.Flags().BoolVar(&q.uncommitted, "uncommitted", false, "in a replicated queue, also print the entries that do not count yet")
 }

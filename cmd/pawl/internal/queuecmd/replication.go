@@ -19,33 +19,37 @@ func addLimit(c *cobra.Command, limit *time.Duration) {
 
 func (q *queues) replication() *cobra.Command {
 	return cli.Noun("replication", "Show the copies of replicated queues, switch their source, take over",
-		q.replicationStatus(), q.replicationSwitch(), q.replicationTakeOver(), q.replicationRepair())
+		q.replicationStatus(), q.replicationSwitch(), q.replicationTakeOver(), byName(q.replicationRepair()))
 }
 
 func (q *queues) replicationSwitch() *cobra.Command {
 	var w where
 	var limit time.Duration
-	var to uint8
+	var target string
 	c := &cobra.Command{
-		Use:   "switch QUEUE --to ID",
+		Use:   "switch QUEUE --to HOST",
 		Short: "Make another host the source of a queue",
 		Long: "Make another host the source of a queue, in place of the running host: that stops appending, waits\n" +
 			"until the other host has all entries, and follows it. If that fails it remains the source.",
 		Args: cli.Args(1, 1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if to == 0 {
-				return cli.Usagef("name the host that becomes the source (--to ID)")
+			if target == "" {
+				return cli.Usagef("name the host that becomes the source (--to HOST)")
+			}
+			to, err := w.hostID(target)
+			if err != nil {
+				return err
 			}
 			client, err := w.client()
 			if err != nil {
 				return err
 			}
 			began := time.Now()
-			if err := client.Switch(c.Context(), args[0], replica.HostID(to), limit); err != nil {
+			if err := client.Switch(c.Context(), args[0], to, limit); err != nil {
 				return err
 			}
 			took := time.Since(began).Round(time.Millisecond)
-			l := &cli.List{All: switched{Queue: args[0], Source: replica.HostID(to), TookMS: took.Milliseconds()}}
+			l := &cli.List{All: switched{Queue: args[0], Source: to, TookMS: took.Milliseconds()}}
 			l.Row(args[0])
 			l.Say("host %d is now the source of %s, after %v", to, args[0], took)
 			return q.Show(l)
@@ -53,7 +57,7 @@ func (q *queues) replicationSwitch() *cobra.Command {
 	}
 	w.add(c)
 	addLimit(c, &limit)
-	c.Flags().Uint8Var(&to, "to", 0, "id of the host that becomes the source")
+	c.Flags().StringVar(&target, "to", "", "name or id of the host that becomes the source")
 	return c
 }
 

@@ -12,6 +12,7 @@ import (
 
 type statsReport struct {
 	queue.Stats
+	Committed queue.Index          `json:"committed"` // below Last only in a replicated queue
 	Files     []queue.CycleInfo    `json:"files"`
 	Positions []queue.PositionInfo `json:"positions"`
 }
@@ -24,6 +25,7 @@ func (q *queues) stats() *cobra.Command {
 		RunE: func(_ *cobra.Command, args []string) error {
 			return q.reading(args[0], func(opened *queue.Queue) (err error) {
 				r := statsReport{Stats: opened.Stats(), Files: opened.Cycles()}
+				r.Committed = min(opened.Last(), r.Last)
 				if r.Positions, err = opened.Positions(); err != nil {
 					return err
 				}
@@ -34,6 +36,9 @@ func (q *queues) stats() *cobra.Command {
 				}
 				for _, c := range r.Files {
 					l.Row(c.Number, cli.Moment(c.Created), c.Entries, c.Bytes, c.First, c.Last, c.Sealed)
+				}
+				if r.Committed < r.Last {
+					l.Say("the entries behind %s do not count yet", r.Committed)
 				}
 				if len(r.Positions) > 0 {
 					l.Below = append(l.Below, positionList(r.Positions, r.Files))

@@ -38,6 +38,7 @@ func (q *queues) tail() *cobra.Command {
 		},
 	}
 	t.add(c)
+	q.addUncommitted(c)
 	fl := c.Flags()
 	fl.IntVarP(&t.last, "lines", "n", 10, "number of entries")
 	fl.BoolVarP(&t.follow, "follow", "f", false, "wait for new entries at the end")
