@@ -132,10 +132,11 @@ public class Cases extends ActorSkeleton {
 
   @Remote
   public void services() throws Exception {
+    JsonObject put = Json.createObjectBuilder().add("put", 1).build();
     equal(Services.call("java", "app/echo", OBJECT), OBJECT);
-    equal(Services.callAsync("java", "app/verb", ONE).toCompletableFuture().get(), "PUT 1"); // a fault of the client, for POST
+    equal(Services.callAsync("java", "app/verb", ONE).toCompletableFuture().get(), put); // a fault of the client, for POST
     equal(Services.get("java", "app/verb").readEntity(String.class), "GET");
-    equal(Services.put("java", "app/verb", ONE).readEntity(String.class), "PUT 1");
+    equal(Services.put("java", "app/verb", ONE).readEntity(String.class), put.toString());
     equal(Services.deleteAsync("java", "app/verb").toCompletableFuture().get().readEntity(String.class), "DELETE");
     equal(Services.head("java", "app/verb").getStatus(), 200);
     Services.tell("java", "app/note", OBJECT);

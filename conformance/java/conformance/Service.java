@@ -44,9 +44,9 @@ public class Service extends Application {
 
     @PUT
     @Path("verb")
-    @Produces("text/plain")
+    @Produces("application/json")
     public String put(String body) {
-      return "PUT " + body;
+      return "{\"put\":" + body + "}";
     }
 
     @DELETE
