@@ -113,6 +113,15 @@ func (c *Component) Await(ctx context.Context, id engine.ID) (*engine.Outcome, e
 }
 
 func (c *Component) attach(ctx context.Context, id engine.ID) *Wait {
+	p := c.tryAttach(ctx, id)
+	if errors.Is(p.err, engine.ErrFenced) { // the wait sees whether another incarnation follows
+		p.err = nil
+	}
+	return p
+}
+
+// tryAttach is attach in this incarnation: the Wait has ErrFenced if the session has ended.
+func (c *Component) tryAttach(ctx context.Context, id engine.ID) *Wait {
 	p := &Wait{c: c, id: id}
 	err := c.open()
 	if err == nil {
@@ -123,9 +132,7 @@ func (c *Component) attach(ctx context.Context, id engine.ID) *Wait {
 			c.dropWait(p)
 		}
 	}
-	if !errors.Is(err, engine.ErrFenced) { // else the wait sees whether another incarnation follows
-		p.err = err
-	}
+	p.err = err
 	return p
 }
 
@@ -136,11 +143,8 @@ func (c *Component) send(ctx context.Context, call Call, kind engine.Kind, inlin
 	if err != nil {
 		return nil, 0, err
 	}
-	for {
-		p, at, err := n.trySend(ctx, call, kind, inline)
-		if !errors.Is(err, engine.ErrFenced) {
-			return p, at, err
-		}
+	p, at, err := n.trySend(ctx, call, kind, inline)
+	for errors.Is(err, engine.ErrFenced) {
 		next, gone := n.after(ctx)
 		switch {
 		case gone == nil:
@@ -150,22 +154,24 @@ func (c *Component) send(ctx context.Context, call Call, kind engine.Kind, inlin
 			return nil, 0, p.unknown(context.Cause(ctx))
 		}
 		n = next
-		if p == nil {
-			continue
-		}
-		q := n.attach(ctx, p.id)
-		q.req = p.req
-		if q.unattached {
-			q.giveUp()
-			return nil, 0, p.unknown(context.Cause(ctx))
-		}
-		if !errors.Is(q.err, engine.ErrNotFound) {
-			if kind == engine.KindTell {
+		if p != nil {
+			q := n.tryAttach(ctx, p.id)
+			switch q.req = p.req; {
+			case q.unattached:
 				q.giveUp()
+				return nil, 0, p.unknown(context.Cause(ctx))
+			case errors.Is(q.err, engine.ErrFenced): // this session has ended too, without an answer
+				continue
+			case !errors.Is(q.err, engine.ErrNotFound):
+				if kind == engine.KindTell {
+					q.giveUp()
+				}
+				return q, n.session.Last(), q.err
 			}
-			return q, n.session.Last(), q.err
 		}
+		p, at, err = n.trySend(ctx, call, kind, inline)
 	}
+	return p, at, err
 }
 
 // trySend records a request from outside in this incarnation. No Wait with an
