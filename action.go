@@ -95,6 +95,9 @@ func perform[T any](ctx context.Context, a action, name string, f func(context.C
 	if o.run().LeaveIfResting(); err != nil {
 		return out, err
 	}
+	if out, is := placeholderFor[T](ctx, o.run(), res); is {
+		return out, nil
+	}
 	if run := o.run(); run != nil && a.Kept != nil {
 		if err := parkIfLossy[T](run, o.app, fmt.Sprintf("the action %q", a.Name()), res.Value, !run.Checked()); err != nil {
 			return out, err

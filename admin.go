@@ -225,3 +225,18 @@ func parseID(id string) (engine.ID, error) {
 	}
 	return parsed, nil
 }
+
+// Bar keeps the components with a version from getting runs of workflows, which is the first thing to do after a bad release. A run
+// in their memory goes on until it goes to disk. The bar outlasts restarts. Bar returns [ErrNotFound] for a version that has never joined.
+func (a *Admin) Bar(ctx context.Context, version string) error { return a.bar(ctx, version, true) }
+
+// Unbar ends [Admin.Bar].
+func (a *Admin) Unbar(ctx context.Context, version string) error { return a.bar(ctx, version, false) }
+
+func (a *Admin) bar(ctx context.Context, version string, on bool) error {
+	op, err := a.operator()
+	if err != nil {
+		return err
+	}
+	return op.Bar(ctx, version, on)
+}

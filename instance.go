@@ -165,7 +165,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []b
 	ended := false
 	defer i.leave(&res, &ended)
 	host := m.Code.(*method) // made by addMethod
-	if i.t.app.probe != nil {
+	if i.t.app.probe != nil && !try.Rehearsed() {
 		defer i.observe(try)()
 	}
 	try.StartTimeout()

@@ -84,7 +84,7 @@ func (a *App) rehearse(ctx context.Context, o RehearseOptions) (found *fit.Rehea
 }
 
 func (a *App) release(types []*dispatch.Type, sample int, ignore []string) *fit.Release {
-	code := dispatch.Config{Types: types, Depth: a.cfg.Limits.Depth, PayloadLimit: a.cfg.Limits.Payload, OutcomeLimit: a.cfg.Limits.Outcome, Owner: a}
+	code := dispatch.Config{Version: a.cfg.Version, Types: types, Depth: a.cfg.Limits.Depth, PayloadLimit: a.cfg.Limits.Payload, OutcomeLimit: a.cfg.Limits.Outcome, Owner: a}
 	return &fit.Release{Code: dispatch.NewRehearser(code), Sample: sample, Ignore: ignore}
 }
 

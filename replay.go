@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"log/slog"
 	"reflect"
+	"runtime"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
@@ -62,10 +64,49 @@ func draw(ctx context.Context, name string) (b [32]byte) {
 //		_, err = pawl.ActOn(ctx, "audit", audit, invoice)
 //	}
 //
-// Outside of workflows it is true.
+// If the code asks for one name at several places, only the place that asks first can change the answer, and the others repeat it. A
+// place is a call stack. So a patch can move a step across a wait, and a loop changes at its next round. Outside of workflows it is true.
 func Patched(ctx context.Context, name string) bool {
 	run := runOf(ctx)
-	return run == nil || run.Patched(name)
+	return run == nil || run.Patched(name, callStack())
+}
+
+// callStack returns a text that is the same for all calls from one place in this process.
+func callStack() string {
+	var pcs [64]uintptr
+	var text []byte
+	for _, pc := range pcs[:runtime.Callers(2, pcs[:])] {
+		text = binary.AppendUvarint(text, uint64(pc))
+	}
+	return string(text)
+}
+
+// FormerStep declares that a step of a workflow had another name. A run that has recorded the step under the old name keeps that name, and
+// its result. It is for actions, sleeps, delegates and calls with [Once]; a renamed method has [Formerly]. If the names of steps have ids,
+// end both names with *, as in FormerStep("charge/*", "collect/*").
+func FormerStep(old, present string) TypeOption {
+	return typeFunc(func(r *registration) {
+		if !r.t.isWorkflow() || old == "" || present == "" {
+			r.mistake("FormerStep(%q, %q): it is for workflows, and needs two names", old, present)
+		}
+		if r.t.rt.FormerSteps == nil {
+			r.t.rt.FormerSteps = map[string]string{}
+		}
+		r.t.rt.FormerSteps[present] = old
+	})
+}
+
+// parkIfInputLossy parks a run that a newer release has started, if In would lose a member of its input.
+func parkIfInputLossy[In any](try *dispatch.Attempt) {
+	run, t := try.Run(), reflect.TypeFor[In]()
+	if !run.FromNewer() || !hasMembers(t) {
+		return
+	}
+	if member := exactjson.LostMember(args.AsValue(try.Request().Payload), t, false); member != "" {
+		run.Park(fmt.Errorf("the newer release %s has started the run with the member %q, which %v lacks: deploy that release, or resume "+
+			"the run with --accept recorded to go on without the member", try.Request().Release, member, t))
+		run.LeaveIfResting()
+	}
 }
 
 // Replaying reports whether an earlier attempt of a [Workflow]'s run has already run this code. It is for logs and metrics,
@@ -115,6 +156,9 @@ func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, on
 // stepResultOf is resultOf for a call or a delegate. Its type may be narrower than that of the callee, so only a
 // checked run looks for a renamed field.
 func stepResultOf[T any](ctx context.Context, app *App, o *engine.Outcome) (out T, err error) {
+	if out, is := placeholderFor[T](ctx, runOf(ctx), o); is {
+		return out, nil
+	}
 	if run := runOf(ctx); run != nil && run.Checked() && Replaying(ctx) {
 		if err := parkIfLossy[T](run, app, "a call or a delegate", o.Value, true); err != nil {
 			return out, err

@@ -141,6 +141,7 @@ type stateless struct{}
 func (g *registry) addWorkflow(app *App, name string, of reflect.Type, host *method, lacksCode bool, opts []TypeOption) {
 	r := g.begin(app, of, func(string) any { return &stateless{} })
 	r.t.rt.Name, r.t.rt.Identity, r.t.rt.Stateless = name, "workflow", true
+	r.t.rt.OtherPlaceholders = true
 	r.t.rt.Methods[host.name] = &dispatch.Method{Name: host.name, Code: host}
 	r.payloads = []payloadType{{"", "argument", host.in}, {"", "result", host.out}}
 	if lacksCode {
@@ -157,7 +158,11 @@ var errExited = errors.New("the workflow has ended its goroutine (runtime.Goexit
 func runApart[In, Out any](ctx context.Context, f func(context.Context, In) (Out, error), in In) (out Out, err error) {
 	try := dispatch.From(ctx)
 	err = errExited
-	if try.Run().Main(func() { out, err = f(ctx, in) }); try.Resting() {
+	try.Run().Main(func() {
+		parkIfInputLossy[In](try)
+		out, err = f(ctx, in)
+	})
+	if try.Resting() {
 		err = nil
 	}
 	return out, err

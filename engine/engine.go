@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -58,7 +59,12 @@ func (t *Type) Closed() bool { return !t.Open && len(t.Methods) > 0 }
 type Method struct {
 	Name     string
 	ReadOnly bool
+	// Runs is the present name of the method, if Name is a former one.
+	Runs string `cbor:",omitempty"`
 }
+
+// Present returns the name that the code has for the method.
+func (m Method) Present() string { return cmp.Or(m.Runs, m.Name) }
 
 // Internal reports whether the method belongs to the dispatcher and cannot be called by
 // users: its name begins with a zero byte.
@@ -113,7 +119,8 @@ type Session interface {
 	// those who wait with ErrParked and f as its cause, and keeps the request, without
 	// return address, until an operator resumes, answers, skips or cancels it. If an
 	// operator has ended the invocation meanwhile, it ends with the operator's outcome
-	// instead.
+	// instead. A run whose replay differs (Failure.DiffersAt) goes to another release if
+	// one is up that has not tried it, and else is resumed when such a release joins.
 	Park(by Attempt, f *Failure) (Position, error)
 
 	// Retry records the failure of an attempt, and when the next one is due. By's
@@ -259,6 +266,10 @@ type Delivery struct {
 	// Undos is true if the invocation has undos on record. Its outcome must not be posted, since
 	// they may take its place in the line.
 	Undos bool
+	// UndoDigests has those of a run.
+	UndoDigests []UndoDigest
+	// FromNewer is true for a run whose Request.Release hosts the workflow, and is newer than the component's.
+	FromNewer bool
 	// Paused is true if an operator has paused the actor: begin no request until
 	// Pause(false).
 	Paused bool

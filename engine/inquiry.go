@@ -30,6 +30,7 @@ const (
 	SubjectActor     Subject = "actor"     // ActorHistory of Query.Type and Query.ID
 	SubjectSchedules Subject = "schedules" // Schedules of Query.Type and Query.Prefix, up to Query.Limit
 	SubjectLimits    Subject = "limits"    // Limits
+	SubjectReleases  Subject = "releases"  // Releases
 	SubjectSaved     Subject = "saved"     // the [SavedRun] of Invocation
 	SubjectMembers   Subject = "members"   // []Change
 	SubjectUses      Subject = "uses"      // []*Use of Query.Type, from all its state; without a type, the types of all invocations

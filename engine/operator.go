@@ -72,6 +72,9 @@ type Operator interface {
 	// SetLimit replaces the override of a limit; the zero Override removes it. Code that runs
 	// goes on.
 	SetLimit(ctx context.Context, name string, o Override) error
+	// Bar keeps the components of a release from getting runs of workflows, or lets them get runs again. An attempt that is in
+	// memory goes on until its run goes to disk. Bar returns ErrNotFound unless a component with that version has hosted actors.
+	Bar(ctx context.Context, version string, on bool) error
 	// PauseReminder stops the firings of a reminder, or lets them go on. One that repeats does not
 	// make up for those of the pause. It returns ErrNotFound if there is no such reminder.
 	PauseReminder(ctx context.Context, a Actor, name string, on bool) error

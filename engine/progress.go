@@ -47,6 +47,8 @@ type Progress struct {
 	Close ID `cbor:",omitzero"`
 	// Stay replaces what the attempt has last said about its stay in memory.
 	Stay *Stay `cbor:",omitempty"`
+	// Adoptions has the undos of the present code for recorded steps.
+	Adoptions []Adoption `cbor:",omitempty"`
 }
 
 // Limits of an invocation's progress.

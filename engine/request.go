@@ -140,6 +140,9 @@ type Request struct {
 
 	Reminder string // the name of the reminder, in the first step of a firing
 
+	// Release is the version of the component that has started a run, or has made its tail call.
+	Release string `cbor:",omitempty"`
+
 	Labels Labels
 	Undo   *Undo  // nil unless the invocation is an undo
 	After  *After // nil unless the step begins with an answer

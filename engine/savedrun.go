@@ -20,6 +20,8 @@ type SavedRun struct {
 	Origin Origin `json:"origin"`
 	// Parked is true if the run waits for an operator. Made is then as a resume would leave it.
 	Parked bool `json:"parked,omitempty"`
+	// Releases lists the versions that have hosted the workflow, the oldest first.
+	Releases []string `json:"releases,omitempty"`
 
 	// These fields are those of the Request.
 
@@ -30,6 +32,7 @@ type SavedRun struct {
 	NotBefore  time.Time `json:"not_before,omitzero"`
 	Labels     []byte    `json:"labels,omitempty"`
 	Undo       *Undo     `json:"undo,omitempty"`
+	Release    string    `json:"release,omitempty"`
 
 	// These fields are those of the Delivery.
 
@@ -96,6 +99,6 @@ func (s *SavedRun) Actor() Actor { return Actor{Type: s.Workflow, ID: string(s.I
 func (s *SavedRun) Delivery() Delivery {
 	return Delivery{Attempts: s.Attempts, Rests: s.Rests, Undos: s.Undos, Mark: s.Mark, Made: s.Made, Request: &Request{
 		Frame: Frame{ID: s.Origin.RunID(s.Actor()), Actor: s.Actor()}, Method: WorkflowMethod, Keyed: true,
-		Step: s.Step, Generation: s.Generation, Payload: s.Payload, Created: s.Created, NotBefore: s.NotBefore, Labels: Labels(s.Labels), Undo: s.Undo,
+		Step: s.Step, Generation: s.Generation, Payload: s.Payload, Created: s.Created, NotBefore: s.NotBefore, Labels: Labels(s.Labels), Undo: s.Undo, Release: s.Release,
 	}}
 }

@@ -257,6 +257,9 @@ func (x *exporter) flow(f *flow.Flow) {
 		x.w.Imported(flow.ImportRow, row.Encode())
 		x.next()
 	}
+	for _, r := range f.Releases {
+		x.w.Progress(record.OpWorkflow, r.Op())
+	}
 	x.w.Overrides(f.Limits.Overrides)
 	x.w.Imported(flow.ImportEnd, binary.AppendUvarint(nil, f.Places))
 	x.next()

@@ -12,6 +12,7 @@ import (
 func (e *Engine) placeWaiting(m *flow.Member) {
 	f := e.mu.flow
 	f.Pages.Rouse()
+	f.Placement.HostsChanged = true
 	f.Alarm() // there is room for more woken runs
 	var waiting flow.Batches[turn]
 	for _, a := range f.Placement.Found(m) {

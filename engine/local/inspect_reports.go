@@ -62,6 +62,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.schedules(&q.Query, q.Reminders)
 	case engine.SubjectLimits:
 		return e.limits(), nil
+	case engine.SubjectReleases:
+		return e.releases(ctx)
 	case engine.SubjectSaved:
 		return e.savedRun(q.Invocation)
 	case engine.SubjectUses:

@@ -384,11 +384,17 @@ func (e *Engine) logFailed(p *flow.Pending, x *record.Ending, undone bool) {
 func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position, error) {
 	when := s.e.set.Now()
 	var x *record.Ending // an operator was first, or a cancel has woken the run
+	var written *record.Encoder
+	handsOver := false
 	return s.change("park", by, func(w *record.Encoder, p *flow.Pending) error {
+		written = w
 		switch m := s.e.mu.flow.CancelOf(p); {
 		case p.Ending != nil:
 			x = new(endingOf(by, &engine.Effects{}, p.Ending, when))
 			x.Flags |= record.FlagOperator
+		case s.e.mu.flow.WriteHandOver(w, p, by, fail):
+			handsOver = true
+			return nil
 		case m != nil && p.WakesForCancel():
 			x = new(endingOf(by, &engine.Effects{}, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, m.Reason)}, when))
 			x.Flags |= record.FlagStopped
@@ -396,6 +402,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			if p.InDoubt(parkedAfter(fail)) {
 				fail = fail.Doubted()
 			}
+			s.e.mu.flow.WriteDiffers(w, p, fail)
 			w.Parked(by.ID, by.N, fail, when)
 			return nil
 		}
@@ -406,7 +413,9 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			s.e.mu.flow.ApplyOutcome(p, x, at)
 			return
 		}
-		s.e.mu.flow.Park(p, by.N, fail, when, at)
+		if s.e.mu.flow.ApplyProgress(written, at); !handsOver {
+			s.e.mu.flow.Park(p, by.N, fail, when, at)
+		}
 	})
 }
 

@@ -313,6 +313,8 @@ func (a *agent) operate(c *wire.Call) {
 		err = o.Unpause(ctx, c.Actor)
 	case wire.OpSetLimit:
 		err = o.SetLimit(ctx, c.Name, c.Override)
+	case wire.OpBar:
+		err = o.Bar(ctx, c.Name, c.On)
 	case wire.OpPauseReminder:
 		err = o.PauseReminder(ctx, c.Actor, c.Name, c.On)
 	case wire.OpPurge:

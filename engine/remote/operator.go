@@ -3,6 +3,7 @@ package remote
 import (
 	"cmp"
 	"context"
+	"errors"
 	"iter"
 
 	"github.com/pawl-go/pawl/engine"
@@ -134,6 +135,14 @@ func (o operator) Unpause(ctx context.Context, a engine.Actor) error {
 // SetLimit implements engine.Operator.
 func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpSetLimit, Name: name, Override: x})
+}
+
+// Bar implements engine.Operator.
+func (o operator) Bar(ctx context.Context, version string, on bool) error {
+	if o.s.LacksLives() {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("barring a release needs a newer release of Pawl at the server: upgrade it first")}
+	}
+	return o.act(ctx, &wire.Call{Op: wire.OpBar, Name: version, On: on})
 }
 
 // PauseReminder implements engine.Operator.

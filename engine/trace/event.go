@@ -272,3 +272,7 @@ const (
 	OpRedoes   = "redoes"   // an operator drops steps of the run
 	OpWakes    = "wakes"    // the run enters that line again, at the end
 )
+
+// AdoptedLast is the Name of an undo that a replay has adopted, and that replaces the undo of its step or follows all others. If a new
+// undo stands before another one, its Name is the step of that one. Other undos have no Name.
+const AdoptedLast = "last"

@@ -94,6 +94,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 		attempt.markUndos()
 	}
 	attempt.run.noteUndo(a.id, step, undo)
+	attempt.run.compareUndo(a.id, step, undo, input)
 	a.Handover = attempt.run.open(step, nil)
 	return a, nil
 }

@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -49,6 +50,10 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 			e.Progress = &engine.Progress{}
 		}
 		e.Progress.Results = append(due, e.Progress.Results...)
+	}
+	if adoptions := attempt.run.takeAdoptions(); adoptions != nil {
+		e.Progress = cmp.Or(e.Progress, &engine.Progress{})
+		e.Progress.Adoptions = adoptions
 	}
 	at, err := attempt.c.session.Send(attempt.ref(), e)
 	if err == nil {

@@ -103,8 +103,8 @@ func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
 	return w, nil
 }
 
-// nameOfWait derives the name of a wait for several from the ids of its parts. A resume gives an expired question a new id.
-// If that question has lost the wait, the wait keeps its name, and so its winner and its place in the trail.
+// nameOfWait derives the name of a wait for several from the ids of its parts. A wait for any keeps its name, and so its winner and its
+// place in the trail, if a resume has given a loser a new id, and if a release has added or removed a loser.
 func (r *Run) nameOfWait(j *Join) string {
 	kind, ids := j.kind().String(), j.ids()
 	name := engine.Derive(kind, slices.Sorted(slices.Values(ids))...).String()
@@ -117,15 +117,23 @@ func (r *Run) nameOfWait(j *Join) string {
 			first[i] = q.step.FirstID(r.c.session.Origin(), r.attempt.req).String()
 		}
 	}
-	if slices.Equal(first, ids) {
-		return name
-	}
-	former := engine.Derive(kind, slices.Sorted(slices.Values(first))...).String()
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	h := r.attempt.e.history
-	if m := h.find(r.idOf(kind, former)); m != nil && m.Result != nil && slices.Contains(ids, string(m.Result.Value)) && h.find(r.idOf(kind, name)) == nil {
-		return former
+	winnerIsPart := func(unique string) bool {
+		m := h.find(r.idOf(kind, unique))
+		return m != nil && m.Result != nil && slices.Contains(ids, string(m.Result.Value))
+	}
+	if h.find(r.idOf(kind, name)) != nil {
+		return name
+	}
+	if !slices.Equal(first, ids) {
+		if former := engine.Derive(kind, slices.Sorted(slices.Values(first))...).String(); winnerIsPart(former) {
+			return former
+		}
+	}
+	if s := r.replay.NextDecision(); s != nil && winnerIsPart(s.Unique) {
+		return s.Name
 	}
 	return name
 }

@@ -54,6 +54,9 @@ const (
 
 // outcome returns the answer to a question of a run, or nil. Component.mu is held, as for the two functions that follow.
 func (q *Question) outcome() (*engine.Outcome, rank) {
+	if q.placeholder != nil {
+		return q.placeholder, succeeded
+	}
 	if q.delegate != nil {
 		return q.attempt.run.resultIn(q.join, q.step.Unique)
 	}
@@ -78,7 +81,7 @@ func readiest(parts []*Question) (first int, best rank) {
 	for i, q := range parts {
 		_, r := q.outcome()
 		m, byTime := q.record(), r == best && r != open || min(r, best) == answered && max(r, best) == due
-		if byTime && cmp.Or(m.happened().Compare(earliest.happened()), cmp.Compare(r, best), cmp.Compare(m.order, earliest.order)) < 0 || !byTime && r < best {
+		if byTime = byTime && m != nil && earliest != nil; byTime && cmp.Or(m.happened().Compare(earliest.happened()), cmp.Compare(r, best), cmp.Compare(m.order, earliest.order)) < 0 || !byTime && r < best {
 			first, best, earliest = i, r, m
 		}
 	}
@@ -121,6 +124,9 @@ func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) 
 // noteEnd makes the end of a part that of the wait, if it is the latest. Component.mu is held, as for waitFor.
 func (w *Awaiting) noteEnd(q *Question, r rank) {
 	m := q.record()
+	if q.placeholder != nil {
+		return
+	}
 	if !m.happened().Before(w.end.Happened) {
 		w.end.Happened, w.end.Order, w.end.Timer = m.happened(), max(w.end.Order, m.order), r == due
 	}

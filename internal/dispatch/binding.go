@@ -32,6 +32,8 @@ type Config struct {
 	Linger time.Duration
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
+
+	callees func(typ string) []*engine.Type // of a Rehearser, which has no members; see otherNames
 }
 
 // LingerInTests is the Config.Linger of a test on a virtual clock, in which a run is suspended at every wait.
@@ -106,6 +108,11 @@ type Type struct {
 	Checked           bool          // see Run.Checked
 	Stateless         bool          // it has no cells, as a workflow, so a new instance reads none
 	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
+
+	// FormerSteps has the former names of a workflow's steps by their present ones. A name that ends in * stands for all that begin so.
+	FormerSteps map[string]string
+	// OtherPlaceholders is true if the binding knows OtherPlaceholder.
+	OtherPlaceholders bool
 }
 
 // Method finds a method in Methods by the rule of [engine.Type.Method].

@@ -51,6 +51,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	}
 	attempt.run.declare(ctx, step, call.Declared)
 	attempt.run.noteUndo(p.id, step, call.Undo)
+	attempt.run.compareUndo(p.id, step, call.Undo, call.Payload)
 	e := effectsOfCall(&p.req, &call)
 	defer e.free()
 	if call.Undo != nil {
@@ -61,9 +62,11 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 		if err != nil {
 			return nil, err
 		}
-		e.Progress = &engine.Progress{Undo: undo}
+		if step == nil || !step.HasRecordedEnd() { // else compareUndo decides
+			e.Progress = &engine.Progress{Undo: undo}
+		}
 	}
-	if attempt.run.replaysCall(p, &call) {
+	if attempt.run.replaysCall(p) {
 		return p, nil
 	}
 	if !p.req.Once && !p.req.Keyed {

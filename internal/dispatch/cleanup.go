@@ -15,6 +15,9 @@ type shieldKey struct{}
 // Shield returns the context of a scope for clean-up.
 func Shield(ctx context.Context) context.Context { return context.WithValue(ctx, shieldKey{}, true) }
 
+// InCleanUp reports whether ctx is that of such a scope.
+func InCleanUp(ctx context.Context) bool { return shielded(ctx) }
+
 func shielded(ctx context.Context) bool { return ctx.Value(shieldKey{}) != nil }
 
 // NeedsReplay returns an error if the engine is of format 42 or older, and so would ignore something.

@@ -228,6 +228,9 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 		Labels:    call.labels,
 	}
 	p.req.Within = call.within(p.req.Created)
+	if call.Method == engine.WorkflowMethod {
+		p.req.Release = c.cfg.Version
+	}
 	if call.Key != "" {
 		p.req.ID = call.keyID
 	} else {

@@ -136,14 +136,22 @@ func (c *Component) Join(ctx context.Context, eng engine.Engine) error {
 func (c *Component) describe() []engine.Type {
 	var types []engine.Type
 	for _, t := range c.cfg.Types {
-		d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Keep: t.Keep}
-		for name, m := range t.Methods {
-			d.Methods = append(d.Methods, engine.Method{Name: name, ReadOnly: m.ReadOnly})
-		}
-		slices.SortFunc(d.Methods, func(a, b engine.Method) int { return strings.Compare(a.Name, b.Name) })
-		types = append(types, d)
+		types = append(types, t.describe())
 	}
 	return types
+}
+
+func (t *Type) describe() engine.Type {
+	d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Keep: t.Keep}
+	for name, m := range t.Methods {
+		described := engine.Method{Name: name, ReadOnly: m.ReadOnly}
+		if name != m.Name {
+			described.Runs = m.Name
+		}
+		d.Methods = append(d.Methods, described)
+	}
+	slices.SortFunc(d.Methods, func(a, b engine.Method) int { return strings.Compare(a.Name, b.Name) })
+	return d
 }
 
 // watch ends the incarnation when its session is fenced, and the component if no

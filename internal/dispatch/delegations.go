@@ -55,6 +55,7 @@ func (r *Run) addDelegate(q *Question) {
 	if q.delegate.Keyed {
 		r.replay.StartsRun(q.step, q.delegate.ID)
 	}
+	q.placeholder = r.c.rehearsal.placeholderOfDelegate(q.step)
 	q.number, r.made = len(r.made), append(r.made, q)
 	for _, d := range r.departures()[q.step.Unique] {
 		q.join = d.join

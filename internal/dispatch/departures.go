@@ -20,6 +20,8 @@ type departing struct {
 	renewal *engine.Renewal // nil unless it has failed before
 	awaited bool
 	held    bool // it leaves only for a wait that needs it
+
+	placeholder *engine.Outcome // nil unless it is new in a dry pass, so that it never leaves
 }
 
 // groupDelegates decides, in the turn of the code, how the delegates leave that were made before a wait.
@@ -108,7 +110,9 @@ func (r *Run) depart(due int, needed []*Question) error {
 	return nil
 }
 
-func (q *Question) mayLeave() bool { return q.IsDelegate() && q.join.IsZero() && !q.cancelHolds() }
+func (q *Question) mayLeave() bool {
+	return q.IsDelegate() && q.join.IsZero() && q.placeholder == nil && !q.cancelHolds()
+}
 
 // send lets a delegate leave with its group, unless it has left. Component.mu is held, and is released meanwhile.
 func (r *Run) send(q *Question) error {
@@ -119,7 +123,7 @@ func (r *Run) send(q *Question) error {
 	if w := q.group; w != nil {
 		parts, all = nil, w.join.All
 		for _, x := range w.join.Parts {
-			if x.group == w && x.join.IsZero() {
+			if x.group == w && x.join.IsZero() && x.placeholder == nil {
 				parts = append(parts, x)
 			}
 		}

@@ -24,6 +24,8 @@
 //	handover.go, branches.go     the code gets one end at a time
 //	notes.go, runcalls.go        tells; calls and reads
 //	await.go, awaitfirst.go      sleeps and questions; delegations.go has the delegates
+//	proof.go, judgement.go       a new step before the frontier waits for a rehearsal (rehearser.go)
+//	adoption.go, formernames.go  a release corrects an undo, or renames a step
 //	suspend.go                   when a run goes to disk
 //
 // # The actor lock, turns and goroutines

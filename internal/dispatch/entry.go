@@ -36,6 +36,9 @@ type entry struct {
 	hasSteps bool
 	// tookWrongEnd is true after Run.TookWrongEnd.
 	tookWrongEnd bool
+	// wantsDefaults is true after Run.askForDefaults.
+	wantsDefaults bool
+	proofs        *proofs // nil until a run has met a new step before its frontier
 
 	await int    // counts the callees of earlier attempts that have not ended
 	seat  *seat  // is set while it waits for the permit of its method, and until it begins

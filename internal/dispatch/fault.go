@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/trace"
 )
 
 // ActionFault ends the code of an action whose outcome only a person can decide. It is not recorded, and leads to
@@ -86,6 +87,11 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	}
 	attempt.noteProgress()
 	attempt.discard()
+	f = attempt.run.markDifference(f)
+	if _, differs := f.DiffersAt(); differs && c.trace != nil { // the engine may hand the run to another release
+		attempt.traceKind(trace.Rest)
+		attempt.traceKind(trace.Gone)
+	}
 	return c.unable(attempt.e, f)
 }
 

@@ -51,6 +51,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 		return c.rehearsal.finish(attempt, end)
 	}
 	overruling, err := attempt.join()
+	attempt.run.prove()
 	res := attempt.afterCancel(end)
 	res.Failure = attempt.run.explainMisfit(res.Failure)
 	attempt.run.conclude(end)
@@ -264,7 +265,11 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	c.mu.Lock()
 	e.phase = parking
 	c.mu.Unlock()
-	c.log.Error("invocation is parked", "actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message)
+	if _, differs := f.DiffersAt(); differs && c.cfg.Version != "" {
+		c.log.Warn("this release cannot continue a run, which goes to another release or is parked", "actor", r.Actor, "invocation", r.ID, "cause", f.Message)
+	} else {
+		c.log.Error("invocation is parked", "actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message)
+	}
 	err := c.insist(func() error {
 		_, err := c.session.Park(by, f)
 		return err

@@ -35,6 +35,8 @@ type Host struct {
 	AskIdle func()
 	// Unordered is true if the answer may never come while an action runs, as in the SDKs of format 42.
 	Unordered bool
+	// HasDefaults is true if the host can call Run.Describe.
+	HasDefaults bool
 }
 
 // SetHost is called before the code begins.

@@ -52,6 +52,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		attempt.run.noteFinally(r.ID, call.Undo, func() bool { return q.taken != nil && q.taken.Failure == nil })
 	}
 	if attempt.run != nil {
+		attempt.run.compareUndo(r.ID, q.step, call.Undo, call.Payload)
 		attempt.run.addDelegate(q)
 		return q, nil
 	}

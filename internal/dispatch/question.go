@@ -41,6 +41,9 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 		return q, cmp.Or(q.send(engine.Progress{}), q.hasten(within))
 	}
 	step, unique, err := attempt.run.begin(replay.Question, name, nil)
+	if err == nil {
+		err = attempt.run.compareSubject(step, subject)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -170,6 +173,9 @@ func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
 		t.Release = true
 	}
 	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
+	if attempt.run != nil {
+		r.Release = attempt.c.cfg.Version
+	}
 	if t.Labels != nil {
 		r.Labels = *t.Labels
 	}

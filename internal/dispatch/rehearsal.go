@@ -18,36 +18,50 @@ type rehearsal struct {
 	saved      *engine.SavedRun
 	delivery   engine.Delivery
 	calls      map[engine.ID]*engine.Outcome
+	delegates  map[string]*engine.Outcome // the placeholders of new delegates
 	stallAfter time.Duration
 
 	stalled   *time.Timer
 	unordered *time.Timer     // see watch; nil until it is needed
 	over      chan *rehearsal // gets the result of play
 
+	kind     passKind
+	owned    map[int]bool // see replay.Renames; the passes of a judgement share it
+	restarts int
+	run      *Run // nil until the attempt begins
+
 	added    []string     // see Forecast.Added
+	beyond   bool         // a placeholder has led beyond all recorded ends, so that later steps are not listed as added
+	lastOld  *replay.Step // the last step before the first new one, or nil
 	doubtful *replay.Step // the first new step that counts only if the replay gets no further
-	guesses  int          // counts the added steps that have got an empty result
 	asksAnew bool         // a resume has given a question another id
 	forecast Forecast     // zero until it is decided
-}
-
-func newRehearsal(saved *engine.SavedRun, stallAfter time.Duration) *rehearsal {
-	h := &rehearsal{saved: saved, delivery: saved.Delivery(), calls: map[engine.ID]*engine.Outcome{}, stallAfter: cmp.Or(stallAfter, longestWait)}
-	for _, m := range saved.Calls {
-		h.calls[m.ID] = m.Result
-	}
-	return h
+	findings
 }
 
 // again returns the rehearsal for a replay that begins again with what r has learnt.
 func (h *rehearsal) again(r *Run) *rehearsal {
-	next := &rehearsal{saved: h.saved, delivery: h.delivery, calls: maps.Clone(h.calls), stallAfter: h.stallAfter, added: h.added, guesses: h.guesses}
+	next := &rehearsal{
+		saved: h.saved, delivery: h.delivery, calls: maps.Clone(h.calls), delegates: maps.Clone(h.delegates), stallAfter: h.stallAfter,
+		kind: h.kind, owned: h.owned, restarts: h.restarts + 1, added: h.added, findings: h.findings,
+	}
+	r.replay.Reached(h.owned)
 	r.cutPage()
 	next.delivery.Made = nil
 	for _, m := range slices.SortedFunc(maps.Values(r.attempt.e.history), func(x, y *made) int { return x.order - y.order }) {
 		next.delivery.Made = append(next.delivery.Made, m.Made)
 	}
 	return next
+}
+
+// begin is called when the attempt has its trail. The rehearsal may be nil.
+func (h *rehearsal) begin(r *Run) {
+	if h == nil {
+		return
+	}
+	if h.run = r; h.kind == lentResults {
+		r.replay.Renames = &replay.Renames{Owned: h.owned}
+	}
 }
 
 // beforeFrontier reports whether an earlier attempt has got further. Component.mu is held.
@@ -66,8 +80,14 @@ func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
 		m := r.attempt.e.history.find(first)
 		h.asksAnew = h.asksAnew || m != nil && m.ID != first
 	}
+	if !s.IsNew() && h.met == nil {
+		h.lastOld = s
+	}
 	if !s.IsNew() || !r.beforeFrontier() {
 		return
+	}
+	if !s.IsNamed() && h.placeholders > 0 { // it may be the wait for a new delegate
+		s.EndInPlace()
 	}
 	id := s.FirstID(h.saved.Origin, r.attempt.req)
 	switch {
@@ -81,8 +101,13 @@ func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
 			h.doubtful = s
 		}
 	default:
-		h.noteAdded(s)
-		h.guess(r, s, id)
+		if !h.beyond {
+			h.noteAdded(s)
+		}
+		if r.replay.HasRecordsAhead() {
+			h.met = append(h.met, newStep{kind, s.CommonName()})
+		}
+		h.fill(r, s, id)
 	}
 }
 
@@ -101,32 +126,6 @@ func (h *rehearsal) findCall(r *Run, s *replay.Step) {
 func (h *rehearsal) noteAdded(s *replay.Step) {
 	if name := s.CommonName(); !slices.Contains(h.added, name) {
 		h.added = append(h.added, name)
-	}
-}
-
-// spareGuesses and the length of the record bound the guesses, since a loop may repeat a step until it has a real result.
-const spareGuesses = 16
-
-// guessed is the empty result of each added step.
-var guessed = new(engine.Outcome)
-
-// IsGuess reports whether an outcome is the empty result that a rehearsal gives to an added step.
-func IsGuess(o *engine.Outcome) bool { return o == guessed }
-
-// guess gives an added step an empty result, so that the recorded steps behind it are rehearsed too.
-func (h *rehearsal) guess(r *Run, s *replay.Step, id engine.ID) {
-	if !s.Added() || h.guesses >= spareGuesses+len(h.saved.Made) {
-		return
-	}
-	switch s.Kind {
-	case replay.Action, replay.ActionWithInput, replay.ReadOnlyCall:
-		r.attempt.e.history.note(engine.Made{ID: id, Result: guessed})
-		h.guesses++
-	case replay.Call:
-		h.calls[id] = guessed
-		h.guesses++
-	case replay.Sleep:
-		r.attempt.e.history.note(engine.Made{ID: id, Result: guessed, Note: engine.NoteSleep})
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 func (h *rehearsal) decide(f Forecast) {
 	if h.forecast.Kind == "" {
 		h.forecast = f
+		h.examine()
 	}
 }
 
@@ -26,8 +27,17 @@ func (h *rehearsal) decideBy(kind ForecastKind, c *replay.Conflict) {
 	case c.Reason == replay.NotReached && h.doubtful != nil && h.doubtful.IsNamed(): // the step may lie behind the new one
 		h.noteAdded(h.doubtful)
 		h.decide(lacksResult)
+	case h.forecast.Kind != "":
 	default:
-		h.decide(Forecast{Kind: kind, Step: c.Step.CommonName(), Reason: c.Summary(), Detail: c.Difference()})
+		m := misfitOf(c)
+		f := m.Forecast
+		if f.Kind = kind; kind == Parks {
+			h.misfit = m
+		}
+		if kind == Parks && h.placeholders > 0 {
+			f.Kind, f.Reason = Unknown, f.Reason+", possibly since a new step has only a placeholder here"
+		}
+		h.decide(f)
 	}
 }
 
@@ -74,10 +84,15 @@ func (h *rehearsal) fails(r *Run, kind ForecastKind, f *engine.Failure) {
 	if f.Kind == engine.FailurePanic {
 		detail = strings.TrimSpace(detail + "\n" + string(f.Detail))
 	}
-	if h.guesses > 0 {
+	const reason = "the code ends with an error"
+	// With only an open wait ahead, an error that is no bug may be the decision of code that no longer has that wait.
+	if s := r.replay.Unreached(); s != nil && kind == Parks && h.forecast.Kind == "" && (r.replay.CatchingUp() || isBug(f)) {
+		h.misfit = &misfit{Forecast: Forecast{Kind: Parks, Step: h.lastOld.CommonName(), Reason: reason, Detail: detail}, failure: failedBefore(s, f)}
+	}
+	if h.placeholders > 0 {
 		h.decide(Forecast{Kind: Unknown, Step: r.replay.Last().CommonName(), Reason: "the code fails, possibly since a new step has only an empty result here", Detail: detail})
 	}
-	h.decide(Forecast{Kind: kind, Step: r.replay.Last().CommonName(), Reason: "the code ends with an error", Detail: detail})
+	h.decide(Forecast{Kind: kind, Step: r.replay.Last().CommonName(), Reason: reason, Detail: detail})
 }
 
 // readsEngine decides for code that reads something for which a run has no record.
@@ -133,6 +148,9 @@ func (h *rehearsal) result() Forecast {
 	defer h.c.mu.Unlock()
 	h.decide(Forecast{Kind: Stalls, Reason: "the code has not begun"})
 	f := h.forecast
+	if h.beyond && h.fits {
+		f = Forecast{Kind: NewStep}
+	}
 	if f.Added = h.added; f.Kind == GoesOn && f.Added != nil {
 		f.Kind = NewStep
 	}

@@ -30,6 +30,7 @@ func (o rehearsalOperator) Unpause(context.Context, engine.Actor) error         
 func (o rehearsalOperator) Purge(context.Context, engine.Actor) error                 { return o() }
 func (o rehearsalOperator) Write(context.Context, engine.Actor, []engine.Write) error { return o() }
 func (o rehearsalOperator) SetLimit(context.Context, string, engine.Override) error   { return o() }
+func (o rehearsalOperator) Bar(context.Context, string, bool) error                   { return o() }
 func (o rehearsalOperator) Ready(context.Context) error                               { return o() }
 
 func (o rehearsalOperator) ResumeAccepting(context.Context, engine.ID, engine.Acceptance) error {

@@ -1,9 +1,11 @@
 package dispatch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -36,9 +38,10 @@ const (
 	Stalls  ForecastKind = "stalls"
 )
 
-// NewRehearser returns a rehearser for the types, the limits and the owner of a configuration. A living component may have the same types.
+// NewRehearser returns a rehearser for the types, the version, the limits and the owner of a configuration. A living component may have the same types.
 func NewRehearser(of Config) *Rehearser {
 	cfg := Config{Name: "rehearsal", Logger: slog.New(slog.DiscardHandler), Depth: of.Depth, PayloadLimit: of.PayloadLimit, OutcomeLimit: of.OutcomeLimit, Owner: of.Owner}
+	cfg.Version, cfg.callees = of.Version, withTypes(of.Types, of.callees)
 	for _, t := range of.Types {
 		if t.Methods[engine.WorkflowMethod] != nil {
 			own := *t
@@ -53,7 +56,7 @@ func NewRehearser(of Config) *Rehearser {
 // Rehearser returns a rehearser for other types, with the limits of the component.
 func (c *Component) Rehearser(types []*Type) *Rehearser {
 	cfg := c.cfg
-	cfg.Types = types
+	cfg.Types, cfg.callees = types, c.callees()
 	return NewRehearser(cfg)
 }
 
@@ -67,15 +70,31 @@ func (x *Rehearser) Workflows() (names []string) {
 
 // Rehearse replays a run until it only waits, or ends. The run Stalls if its code makes no step for stallAfter; 0 is for never.
 func (x *Rehearser) Rehearse(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (Forecast, error) {
-	h := newRehearsal(saved, stallAfter)
+	j, err := x.judge(ctx, saved, stallAfter)
+	return j.Forecast, err
+}
+
+// mostRestarts bounds the restarts of the pass lentResults, each of which finds the owner of one record.
+const mostRestarts = 8
+
+// pass replays the saved run of a new rehearsal, and returns the rehearsal that has the forecast.
+func (x *Rehearser) pass(ctx context.Context, h *rehearsal) (*rehearsal, error) {
+	saved := h.saved
+	h.delivery, h.stallAfter = saved.Delivery(), cmp.Or(h.stallAfter, longestWait)
+	own := slices.Index(saved.Releases, x.cfg.Version)
+	h.delivery.FromNewer = own >= 0 && slices.Index(saved.Releases, saved.Release) > own
+	h.calls, h.delegates = map[engine.ID]*engine.Outcome{}, map[string]*engine.Outcome{}
+	for _, m := range saved.Calls {
+		h.calls[m.ID] = m.Result
+	}
 	for {
 		h.c = newIncarnation(x.cfg, newLife())
 		if h.c.types[saved.Workflow] == nil {
-			return Forecast{}, &engine.Error{Code: engine.ErrNoHost, Err: fmt.Errorf("the saved run is one of the workflow %q, and the code has only %q", saved.Workflow, x.Workflows())}
+			return nil, &engine.Error{Code: engine.ErrNoHost, Err: fmt.Errorf("the saved run is one of the workflow %q, and the code has only %q", saved.Workflow, x.Workflows())}
 		}
 		next, err := h.play(ctx)
-		if next == nil || err != nil {
-			return h.result(), err
+		if next == nil || err != nil || h.kind == lentResults && h.restarts == mostRestarts {
+			return h, err
 		}
 		h = next
 	}

@@ -31,15 +31,15 @@ func (r *Run) beginCall(call *Call) (s *replay.Step, err error) {
 	return s, err
 }
 
-// replaysCall settles the wait for a call, and returns true, if the history has its value and the engine its undo. The run may be nil.
-func (r *Run) replaysCall(p *Wait, call *Call) bool {
+// replaysCall settles the wait for a call, and returns true, if the history has its value. The run may be nil.
+func (r *Run) replaysCall(p *Wait) bool {
 	if r == nil || r.c.rehearsal != nil {
 		return false
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	m := r.attempt.e.history.find(p.id)
-	if m == nil || m.Result == nil || !p.step.HasRecordedEnd() || call.Undo != nil && p.step.Input.Digest != inputOf(call)().Digest {
+	if m == nil || m.Result == nil || !p.step.HasRecordedEnd() {
 		return false
 	}
 	p.resp = engine.Response{ID: p.id, Outcome: m.Result}

@@ -117,6 +117,9 @@ func (r *Run) DropUndos() error {
 		r.attempt.RecordResults()
 	}
 	n, err := r.beginNote(replay.DropUndos, "undos", nil)
+	if err == nil && n.Result == nil {
+		err = r.recordAdoptions() // the engine drops only the undos that it has
+	}
 	if err != nil {
 		return err
 	}
@@ -133,6 +136,7 @@ func (r *Run) DropUndos() error {
 	}
 	r.c.mu.Unlock()
 	if n.Result != nil {
+		r.forgetAdoptions()
 		return nil
 	}
 	if err := r.sendNoted(engine.Effects{}, g); err != nil || sent == nil || r.c.rehearsal != nil {

@@ -30,7 +30,12 @@ type Run struct {
 	labels    runLabels
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
+	hasRecord    bool    // an earlier attempt has left a trail
+	unproven     bool    // the attempt has ended at a new step: see proof.go
+	differsAt    *string // the step at which the replay differs, or nil
+	defaults     []byte  // see Describe
 
+	adoptions
 	handovers
 	waits
 	delegations
@@ -75,9 +80,12 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 		return m == nil || m.ID != id || m.Renewed || !m.Failed && !m.Join
 	})
 	r.replay.RenewDelegates(func(name string) bool { return r.renewalOf(name) != nil })
-	if r.replay.Fresh() && !r.replay.HasAwaitedUndos() {
+	if r.hasRecord = !r.replay.Fresh(); !r.hasRecord && !r.replay.HasAwaitedUndos() {
 		r.inherited = e.history.newestResult()
+	} else if c.rehearsal == nil {
+		r.replay.Proven = r.isProven
 	}
+	c.rehearsal.begin(r)
 	r.loadLabels()
 	r.prepareToGoBack()
 	attempt.progressing()
@@ -95,7 +103,7 @@ func (r *Run) loadTrail() (*replay.Run, error) {
 		}
 		return nil
 	})
-	loaded.Checked = r.attempt.e.actor.typ.Checked
+	loaded.Checked, loaded.Version = r.attempt.e.actor.typ.Checked, r.c.cfg.Version
 	return loaded, err
 }
 
@@ -139,8 +147,13 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 	if err := r.check(); err != nil {
 		return nil, err
 	}
-	s, err := r.replay.Begin(kind, name, in)
+	in.Defaults = r.defaults
+	s, err := r.replay.Begin(kind, r.recordedName(kind, name), in)
 	switch {
+	case err == nil && r.replay.HasBorrowed() && r.askForDefaults():
+		return nil, attempt.Check()
+	case errors.Is(err, replay.ErrUnproven):
+		r.unproven, err = true, replay.ErrAgain
 	case err == nil:
 		r.c.rehearsal.meet(r, s, kind)
 		r.advance()
@@ -157,6 +170,24 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 	return nil, attempt.Check()
 }
 
+// compareSubject parks a run, which may be nil, if a release has changed the subject of a question.
+func (r *Run) compareSubject(s *replay.Step, subject []byte) error {
+	if r == nil {
+		return nil
+	}
+	r.c.mu.Lock()
+	var err error
+	if s.SameSubject(subject) || !r.askForDefaults() {
+		err = r.replay.Subject(s, subject, r.defaults)
+	}
+	if err != nil {
+		r.halt(err)
+	}
+	report := r.replay.TakeReport()
+	r.c.mu.Unlock()
+	return cmp.Or(r.attempt.Check(), r.report(report))
+}
+
 // inputOf returns the input of a request, with that of its undo.
 func inputOf(call *Call) func() replay.Input {
 	return func() replay.Input { return withUndo(replay.Input{}.With(call.Payload).To(call.To.ID), call.Undo) }
@@ -166,7 +197,7 @@ func withUndo(in replay.Input, undo *Call) replay.Input {
 	if undo == nil {
 		return in
 	}
-	return in.With(undo.Payload)
+	return in.WithUndo(undo.Payload)
 }
 
 // halt ends the attempt without an error that its code could handle. The run is parked, unless its replay has to begin again.
@@ -178,6 +209,7 @@ func (r *Run) halt(why error) {
 	}
 	if !errors.Is(why, replay.ErrAgain) {
 		r.c.rehearsal.halts(why)
+		r.noteDifference(why)
 		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, why.Error()))
 	}
 	g.rests = true
@@ -188,6 +220,9 @@ func (r *Run) halt(why error) {
 func (r *Run) Park(why error) {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
+	if s := r.replay.Last(); !r.attempt.over.Load() && (s == nil && r.attempt.e.d.FromNewer || s != nil && !s.IsNew()) {
+		r.differsAt = new(s.CommonName()) // a recorded value does not fit
+	}
 	r.halt(why)
 }
 
@@ -202,20 +237,26 @@ func (r *Run) conclude(end ending) {
 	r.c.mu.Lock()
 	g := r.attempt.progress.Load()
 	if s := r.replay.Unreached(); end.Failure != nil && (s != nil || r.inherits()) {
-		step := "its last recorded step"
-		if s != nil {
-			step = s.String()
-		}
-		f := engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay has failed before %s, which an earlier attempt has reached: %s. "+
-			"Correct the code and resume the run, or skip the run to send its undos", step, end.Failure.Text()))
-		f.Causes = []*engine.Failure{end.Failure}
-		g.fault = cmp.Or(g.fault, f)
+		g.fault = cmp.Or(g.fault, failedBefore(s, end.Failure))
 	} else if err := r.replay.Finish(); err != nil {
+		r.noteDifference(err)
 		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, err.Error()))
 	}
 	report := r.replay.TakeReport()
 	r.c.mu.Unlock()
-	_ = cmp.Or(r.recordLabels(), r.report(report)) // if one is refused, so is the outcome
+	_ = cmp.Or(r.recordLabels(), r.report(report), r.recordAdoptions()) // if one is refused, so is the outcome
+}
+
+// failedBefore returns the reason to park a run whose code has failed before a recorded step, which is nil in a run of format 42.
+func failedBefore(s *replay.Step, cause *engine.Failure) *engine.Failure {
+	step := "its last recorded step"
+	if s != nil {
+		step = s.String()
+	}
+	f := engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay has failed before %s, which an earlier attempt has reached: %s. "+
+		"Correct the code and resume the run, or skip the run to send its undos", step, cause.Text()))
+	f.Causes = []*engine.Failure{cause}
+	return f
 }
 
 // parksFor reports whether the error with which a run ends is a bug, and no decision of its code. The run may be nil.
@@ -229,14 +270,18 @@ func (r *Run) report(conflict *replay.Conflict) error {
 	if conflict == nil {
 		return nil
 	}
+	req := r.attempt.req
+	r.c.log.Warn("a step of a workflow has another input than its record", "actor", req.Actor, "invocation", req.ID,
+		"report", r.idOf("report", conflict.Step.Unique), LogMistake, conflict.Difference())
+	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run has gone on with the recorded result. Check its effects, and then skip this report. "+
+		"An input must be the same in each replay: take times and random values from Pawl, and sort the keys of a map")
+}
+
+// reportDoubt records a report of the run, unless the run has an open report about that subject.
+func (r *Run) reportDoubt(subject, message string) error {
 	attempt, req := r.attempt, r.attempt.req
-	id := r.idOf("report", conflict.Step.Unique)
-	f := &engine.Failure{
-		Code: engine.CodeInputDiffers, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method,
-		Message: conflict.Difference() + ". The run has gone on with the recorded result. Check its effects, and then skip this report. " +
-			"An input must be the same in each replay: take times and random values from Pawl, and sort the keys of a map",
-	}
-	r.c.log.Warn("a step of a workflow has another input than its record", "actor", req.Actor, "invocation", req.ID, "report", id, LogMistake, conflict.Difference())
+	id := r.idOf("report", subject)
+	f := &engine.Failure{Code: engine.CodeInputDiffers, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method, Message: message}
 	return r.c.insist(func() error {
 		_, err := attempt.record(&engine.Effects{Requests: []*engine.Request{{
 			Frame: engine.Frame{ID: id, Actor: req.Actor}, Kind: engine.KindTell, Step: 1, Method: req.Method, Labels: req.Labels, Created: time.Now(),
@@ -288,9 +333,9 @@ func (r *Run) Draw(name string) [sha256.Size]byte {
 	return sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%d", r.Seed(), name, n))
 }
 
-// Patched is false where an earlier attempt has passed without the patch, and true from the frontier on.
-func (r *Run) Patched(name string) bool {
+// Patched is false where an earlier attempt has passed without the patch, and true from the frontier on. Place stands for the call stack.
+func (r *Run) Patched(name, place string) bool {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	return r.replay.Patched(name, r.inherits())
+	return r.replay.Patched(name, place, r.inherits())
 }

@@ -29,6 +29,7 @@ var Abilities = []string{
 	abilityWorkflows,
 	abilityReplay,
 	abilityAhead,
+	abilityDryPass,
 	abilityDeclare,
 	abilityFinally,
 }

@@ -31,6 +31,9 @@ type Type struct {
 	Idle Seconds           `json:"idle,omitempty"`
 	Keep Seconds           `json:"keep,omitempty"` // of a workflow
 
+	// FormerSteps is that of dispatch.Type.
+	FormerSteps map[string]string `json:"former_steps,omitempty"`
+
 	SuspendAfter *Within `json:"suspend_after,omitempty"`
 
 	Checked     bool `json:"checked,omitempty"`
@@ -134,7 +137,8 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	}
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration(), ParkOnPanic: d.ParkOnPanic}
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
-	t.Checked, t.Linger = d.Checked, d.SuspendAfter.deadline()
+	t.Checked, t.Linger, t.OtherPlaceholders = d.Checked, d.SuspendAfter.deadline(), l.can(abilityDryPass)
+	t.FormerSteps = d.FormerSteps
 	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
 		return nil, errorf(engine.ErrBadMethod, "the workflow %s has fields or further methods: keep its state in local variables, or in an actor that it calls", name)
 	}

@@ -23,7 +23,9 @@ type Answered struct {
 	Name  string            `json:"name"`
 	Value json.RawMessage   `json:"value,omitempty"`
 	Error *Problem          `json:"error,omitempty"`
-	Marks map[string]string `json:"marks,omitempty"` // as in a Message
+	Marks map[string]string `json:"marks,omitempty"` // as in a Message, like the remaining fields
+	Guess bool              `json:"guess,omitempty"`
+	Other bool              `json:"other,omitempty"`
 }
 
 func (m *Message) offer() dispatch.Offer {
@@ -107,7 +109,7 @@ func describeAnswers(all []engine.Answered) []Answered {
 	for i, a := range all {
 		one := done(0, &a.Outcome, nil)
 		value, marks := args.CutMarks(one.Value)
-		if list[i] = (Answered{Name: a.Name, Value: value, Error: one.Error}); marks != "" {
+		if list[i] = (Answered{Name: a.Name, Value: value, Error: one.Error, Guess: one.Guess, Other: one.Other}); marks != "" {
 			list[i].Marks = map[string]string{"value": marks}
 		}
 	}

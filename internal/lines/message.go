@@ -108,7 +108,15 @@ type Rest struct {
 	Without   []string `json:"without,omitempty"`   // the types of those that the application cannot run
 	Sample    string   `json:"sample,omitempty"`
 	File      *string  `json:"file,omitempty"`  // the text of a saved run
-	Guess     bool     `json:"guess,omitempty"` // see dispatch.IsGuess
+	Guess     bool     `json:"guess,omitempty"` // the step has a placeholder: see dispatch.Placeholder
+
+	Other     bool            `json:"other,omitempty"` // with Guess: it is dispatch.OtherPlaceholder
+	Used      bool            `json:"used,omitempty"`  // of a uses_placeholder
+	Dry       bool            `json:"dry,omitempty"`   // the run is a dry pass of a worker
+	FromNewer bool            `json:"from_newer,omitempty"`
+	Describes bool            `json:"describes,omitempty"` // the steps of the run are to have Defaults
+	Defaults  json.RawMessage `json:"defaults,omitempty"`  // see replay.Input
+	Stack     string          `json:"stack,omitempty"`     // stands for the place of a patched
 
 	Type   string          `json:"type,omitempty"`
 	From   json.RawMessage `json:"from,omitempty"`

@@ -92,8 +92,8 @@ func done(n int64, o *engine.Outcome, err error) *Message {
 	m := &Message{Op: "done", N: n}
 	switch {
 	case err != nil || o == nil:
-	case dispatch.IsGuess(o):
-		m.Guess = true
+	case dispatch.PlaceholderOf(o) != dispatch.NoPlaceholder:
+		m.Guess, m.Other = true, dispatch.PlaceholderOf(o) == dispatch.OtherPlaceholder
 	case o.Failure != nil:
 		m.Error = problemOf(o.Failure)
 	default:

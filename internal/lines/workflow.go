@@ -22,6 +22,8 @@ type workflowRun struct {
 	*run
 	steps   *dispatch.Run
 	ordered bool // the application has abilityReplay
+	// describes is Message.Describes.
+	describes bool
 	// waits has the requests that the application may abandon. Only functions of inOrder use it.
 	waits map[int64]abandonable
 	ahead ahead
@@ -38,7 +40,8 @@ type later func()
 // newWorkflowRun adds the clock and the seed to first, the message that begins the run.
 func newWorkflowRun(r *run, first *Message) *workflowRun {
 	w := &workflowRun{run: r, steps: r.try.Run(), ordered: r.l.can(abilityReplay), waits: map[int64]abandonable{}}
-	w.steps.SetHost(&dispatch.Host{Unordered: !w.ordered, AskIdle: w.askIdle})
+	w.steps.SetHost(&dispatch.Host{Unordered: !w.ordered, AskIdle: w.askIdle, HasDefaults: r.l.can(abilityDefaults)})
+	w.describeReplay(first)
 	if w.stamp(first); w.ordered {
 		first.Seed = w.steps.Seed()
 	}
@@ -57,7 +60,7 @@ func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
 	case "ask", "close", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
-	case "label", "operate", "took":
+	case "label", "operate", "took", "uses_placeholder", "needs_result":
 	case "end":
 		if w.ahead.isOpen() {
 			w.recordInOrder(func() error { w.closeAhead(); return nil })
@@ -78,6 +81,9 @@ func (w *workflowRun) take(m *Message) bool {
 		}
 		if m.Op != "idle" && (m.Op != "acted" || m.N == 0) {
 			w.steps.Busy()
+		}
+		if w.describes {
+			w.steps.Describe(m.Defaults)
 		}
 		if m.N == 0 {
 			return nil, w.takeUnanswered(m)
@@ -110,6 +116,10 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 		}
 	case "label":
 		return w.steps.SetLabel(m.Name, m.Text)
+	case "uses_placeholder":
+		w.steps.UsesPlaceholder(m.Used)
+	case "needs_result":
+		w.steps.NeedsResult()
 	case "park":
 		w.steps.Park(errors.New(cmp.Or(m.Error, &Problem{Message: "the application has parked the run"}).Message))
 	case "note":
@@ -164,7 +174,7 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 	case "drop_undos":
 		err = w.steps.DropUndos()
 	case "patched":
-		o = valued(w.steps.Patched(m.Name))
+		o = valued(w.steps.Patched(m.Name, m.Stack))
 	case "note":
 		o, err = w.note(m)
 	case "answer":

@@ -7,6 +7,9 @@
 //
 //	steps.go     rule 2: a step finds its record by its name and its input, or borrows a record
 //	ends.go      rule 1: the code gets one end at a time, while it is idle, in the recorded order
+//	compare.go   when another input counts as equal; values.go compares JSON, and conflict.go has the messages
+//	proof.go     a new step before the frontier waits for a dry pass
+//	patches.go   the answers of Patched
 //	frontier.go  rule 3: when a run is parked
 //	refusals.go  which refusals are final, and what a retry renews
 //	goback.go    a run repeats its locks before it goes on after a clean-up; traits.go has what steps declare
@@ -15,7 +18,7 @@
 //	redo.go      an operator takes the trail back to a step
 //	rehearsal.go what a replay without effects asks
 //	upcoming.go  the ends that code in another process may take without a round trip
-//	trail.go     the stored form, which load.go reads
+//	trail.go     the stored form, which load.go reads; annotations.go has the entries that older releases skip
 //	input.go     the digest of an input
 //
 // The trail is stored in pages, each of which is a note (engine.NoteRead) in a record that the run makes anyway. So the

@@ -1,59 +1,6 @@
 package replay
 
-import (
-	"cmp"
-	"fmt"
-)
-
-// Conflict is a difference between the code and the trail, for which a run is parked or reported.
-type Conflict struct {
-	Step   *Step
-	Reason Reason
-	Input  Input // the present input, for InputDiffers
-	parks  bool  // even if the run is not checked
-}
-
-// Reason is the kind of a Conflict.
-type Reason uint8
-
-// The reasons.
-const (
-	InputDiffers  Reason = iota // a step has borrowed the record
-	OwnerCameLate               // the run has used the borrowed result
-	NotReached
-	GivenUp // the code has abandoned a wait that has a recorded end
-)
-
-// Difference says what differs.
-func (c *Conflict) Difference() string {
-	switch c.Reason {
-	case InputDiffers:
-		return fmt.Sprintf("%v has the input %s, and is recorded with the input %s", c.Step, cmp.Or(c.Input.Excerpt, "null"), c.recordedInput())
-	case OwnerCameLate:
-		return fmt.Sprintf("%v is recorded with the input %s, but a step with another input has used its result", c.Step, c.Step.Input.Excerpt)
-	case GivenUp:
-		return fmt.Sprintf("the code has stopped waiting for %v, whose end it got in an earlier attempt", c.Step)
-	}
-	return fmt.Sprintf("%v has happened, but the code no longer reaches it", c.Step)
-}
-
-func (c *Conflict) recordedInput() string {
-	text := cmp.Or(c.Step.Input.Excerpt, "null")
-	if c.Input.Excerpt == c.Step.Input.Excerpt {
-		text += " (the difference is in the rest of the value, in the actor or in the undo)"
-	}
-	return text
-}
-
-// Error says what differs, and what to do.
-func (c *Conflict) Error() string {
-	remedy := "or resume it with --accept recorded to go on as the code is"
-	if c.Reason == InputDiffers {
-		remedy = "or resume it with --accept recorded to use the recorded result, or with --accept new to run the step again " +
-			"without undoing it. If the recorded input was wrong, redo the run from this step"
-	}
-	return fmt.Sprintf("the replay differs from the run's record: %s. Correct the code and resume the run, %s", c.Difference(), remedy)
-}
+import "cmp"
 
 // Acceptance is an operator's decision about the conflicts of the next replay. The numbers are stored.
 type Acceptance uint8
@@ -91,7 +38,21 @@ func (r *Run) Finish() error {
 	if err := r.settleLoans(); err != nil || r.atFrontier {
 		return err
 	}
-	return r.checkReached(len(r.trail))
+	if err := r.checkReached(len(r.trail)); err != nil {
+		return err
+	}
+	r.settleEqualLoans()
+	return nil
+}
+
+// settleEqualLoans gives the present inputs to the records that count as equal, so that the next replay finds them by their digests.
+func (r *Run) settleEqualLoans() {
+	for _, c := range r.equalLoans {
+		if c.Step.corrects = r.MayCorrectUndo(c.Step); c.Step.Kind != Delegate { // its undo can only be adopted once it has ended
+			r.rebind(c.Step, c.Input)
+		}
+	}
+	r.equalLoans = nil
 }
 
 // settleLoans is called before anything new happens.
@@ -99,6 +60,7 @@ func (r *Run) settleLoans() error {
 	for ; len(r.loans) > 0 && r.Mutant != LoansUnsettled; r.loans = r.loans[1:] {
 		switch c := r.loans[0]; {
 		case r.accepts != 0:
+			c.Step.corrects = true
 			r.rebind(c.Step, Input{})
 		case c.parks || r.Checked:
 			return c
@@ -156,32 +118,3 @@ func (r *Run) Replaying() bool { return !r.lastWasNew && r.ahead() != nil }
 
 // Behind reports whether the replay has not come to all recorded events, also while it runs an added step.
 func (r *Run) Behind() bool { return r.catchingUp() || r.Replaying() }
-
-// patch counts the calls of Patched with one name.
-type patch struct {
-	calls int
-	from  int // the first call that is true; 0 for none
-}
-
-func (r *Run) patch(name string) *patch {
-	if r.patches == nil {
-		r.patches = map[string]*patch{}
-	}
-	if r.patches[name] == nil {
-		r.patches[name] = &patch{}
-	}
-	return r.patches[name]
-}
-
-// Patched is false for code that an earlier attempt has passed without the patch, and true from the frontier on.
-// Replays is true while the run has results before it that the trail lacks.
-func (r *Run) Patched(name string, replays bool) bool {
-	p := r.patch(name)
-	if p.calls++; p.from == 0 && !replays && r.ahead() == nil {
-		p.from = p.calls
-		r.write(tagPatches)
-		r.writeText(name)
-		r.writeNumbers(uint64(p.from))
-	}
-	return p.from > 0 && p.calls >= p.from
-}

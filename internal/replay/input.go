@@ -11,13 +11,27 @@ import (
 type Input struct {
 	Digest  uint64
 	Excerpt string // for messages
+	// Defaults describes the typed objects in the value, or is nil: see compare.go. It is not recorded.
+	Defaults []byte
+
+	value  []byte // the step's own value; of a record, nil unless an annotation has it, perhaps as an outline
+	target string // the id of the actor that gets the value
+	own    uint64 // is Digest without the undo; 0 in a record
 }
 
 // excerptBytes bounds Input.Excerpt, which is read at each wake.
 const excerptBytes = 120
 
-// With adds an encoded value to the input. Equal JSON values give equal digests, whatever the order of their members.
+// With returns the input of a step with an encoded value. Equal JSON values give equal digests, whatever the order of their members.
 func (in Input) With(value []byte) Input {
+	in.value, _ = args.CutMarks(value)
+	in = in.WithUndo(value)
+	in.own = in.Digest
+	return in
+}
+
+// WithUndo adds the argument of the step's undo, which only chooses among the records with one name.
+func (in Input) WithUndo(value []byte) Input {
 	value, _ = args.CutMarks(value)
 	digest := hash(value)
 	if json.Valid(value) {
@@ -36,6 +50,7 @@ func (in Input) With(value []byte) Input {
 // To adds the id of the actor that gets the input.
 func (in Input) To(id string) Input {
 	in.Digest = max(1, mix(in.Digest*prime+hash(id)))
+	in.target, in.own = id, in.Digest
 	return in
 }
 

@@ -13,6 +13,8 @@ type Run struct {
 	Checked bool
 	// Mutant is a deliberate fault, for package spec/workflow.
 	Mutant Mutant
+	// Version is that of the code; empty if it states none.
+	Version string
 
 	trail   []*event // of the earlier attempts, in order
 	cursor  int      // the place of the first event that the replay has not passed
@@ -31,6 +33,8 @@ type Run struct {
 	insertsBefore int  // the number of the last entry inserts
 
 	rewinds
+	annotations
+	proof
 	receipts
 	records
 	ends
@@ -54,6 +58,7 @@ const (
 	InputsIgnored
 	LoansUnsettled
 	OpenStepsRunAtOnce
+	PatchTurnsAnywhere
 )
 
 // Load reads the trail of a run. Page returns the note with an id, or nil. After an error the run has an empty trail.
@@ -93,7 +98,7 @@ func (l *loader) readEntry() {
 	switch l.number() {
 	case tagBegins:
 		s := l.newStep(Kind(l.below(len(kinds))), l.text(), l.input())
-		s.begin = &event{step: s, time: l.redoneAt}
+		s.begin, s.release = &event{step: s, time: l.redoneAt}, l.writer
 		l.add(s.begin)
 	case tagAwaitsUndo:
 		l.readAwaitedUndo()
@@ -118,7 +123,7 @@ func (l *loader) readEntry() {
 	case tagRebinds:
 		l.readRebind()
 	case tagPatches:
-		l.patch(l.text()).from = l.below(math.MaxInt32)
+		l.readPatch(l.text(), l.below(math.MaxInt32))
 	case tagStarts:
 		l.clock = int64(l.number())
 	case tagFlags:
@@ -144,7 +149,7 @@ func (l *loader) readRebind() {
 	if s.marks&spent != 0 {
 		s.beganAgainAfter = len(l.events)
 	}
-	s.rebind(l.input())
+	s.rebind(l.input(), l.writer)
 }
 
 func (l *loader) readEnd() {

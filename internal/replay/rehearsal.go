@@ -45,17 +45,6 @@ func (r *Run) Skipped() *Conflict {
 	return nil
 }
 
-// Summary says what differs, in words that are the same for all runs.
-func (c *Conflict) Summary() string {
-	switch c.Reason {
-	case NotReached:
-		return "the code no longer reaches it"
-	case GivenUp:
-		return "the code no longer waits for it"
-	}
-	return "the input differs"
-}
-
 // IsNew reports whether the trail of the earlier attempts lacks the step.
 func (s *Step) IsNew() bool { return s.begin == nil }
 

@@ -54,7 +54,7 @@ func FuzzLoad(f *testing.F) {
 		r, err := Load(func(id engine.ID) *engine.Outcome { return pages[id] })
 		r.KeptAtRetry()
 		r.Renew(func(engine.ID) bool { return true })
-		r.Patched("audit", false)
+		r.Patched("audit", "", false)
 		if s, err := r.Begin(Call, "add", Input{}.With(input)); err == nil {
 			w := &Wait{}
 			r.Open(w, s)

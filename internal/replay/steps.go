@@ -76,6 +76,13 @@ type Step struct {
 	got    bool // see Succeeded
 	open   bool // it counts in name.open
 
+	release  string // the version of the code that has recorded the input
+	subject  []byte // of a question, or its outline; nil if none is recorded
+	corrects bool   // see MayCorrectUndo
+	renewed  bool   // this attempt has begun it again after a refusal
+	newUndo  bool   // see HasNewUndo
+	dry      bool   // see EndInPlace
+
 	run      engine.ID // see Run.StartsRun
 	voidUpTo int       // the number of the last event that a redo has taken from it
 
@@ -93,6 +100,7 @@ const (
 	misused                   // the run has gone on with the borrowed result
 	spent                     // its refusal was renewed, so it has no effect, and fits every input
 	waived                    // an operator has accepted that the code does not reach it
+	unstable                  // one release has given the question two subjects, so its subject is not compared
 )
 
 // records finds the records of steps.
@@ -105,6 +113,8 @@ type records struct {
 	last   *Step
 	loans  []*Conflict // that are not settled
 	report *Conflict
+
+	equalLoans []*Conflict // whose inputs count as equal; they are settled at the frontier
 }
 
 type nameKey struct{ word, name string }
@@ -114,6 +124,7 @@ type name struct {
 	count   int
 	records []*Step            // of earlier attempts, in order, from the first that may be borrowed
 	byInput map[uint64][]*Step // nil until an input differs
+	byPlain map[uint64][]*Step // likewise, by the digests of their values without empty members
 	reached int                // the place of the latest record that its owner has taken
 	open    int                // counts the open steps without an input
 	redone  []redone           // the first is the last element
@@ -153,6 +164,9 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 	if n != nil {
 		s, err = r.match(n, kind, in)
 	}
+	if s == nil && err == nil && r.Renames != nil {
+		s, err = r.borrowAsRenamed(n, kind, text)
+	}
 	if s == nil && err == nil {
 		s, err = r.add(kind, text, in)
 	}
@@ -168,6 +182,9 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 // match takes a record of a name, or returns nil.
 func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 	own, lent := n.withInput(in.Digest)
+	if own == nil && lent == nil {
+		own, lent = r.withEqualInput(n, kind, in)
+	}
 	switch {
 	case own != nil:
 		n.reached = max(n.reached, own.begin.place)
@@ -186,16 +203,31 @@ func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 		case s.begin.done || s.marks&reserved != 0:
 		case s.marks&spent != 0 || s.Input.Digest == 0 || in.Digest == 0 || kind != s.Kind:
 			return r.take(s, in), nil
-		case r.accepts == AsNew && s.marks&misused == 0:
-			r.mark(s, reserved|waived)
 		default:
-			outOfPlace := s.begin.place < max(n.reached, r.waitedUntil)
-			s.lent, r.loans = true, append(r.loans, &Conflict{Step: s, Reason: InputDiffers, Input: in, parks: kind == ActionWithInput || outOfPlace})
+			c := r.compare(s, in)
+			if c.Reason != noDifference && r.accepts == AsNew && s.marks&misused == 0 {
+				r.mark(s, reserved|waived)
+				continue
+			}
+			c.parks = kind == ActionWithInput || s.begin.place < max(n.reached, r.waitedUntil) // out of place
+			r.lend(c)
 			return r.take(s, in), nil
 		}
 	}
 	return nil, nil
 }
+
+// lend notes that a step has a record with another digest. The owner of the record may still come.
+func (r *Run) lend(c *Conflict) {
+	if c.Step.lent = true; c.Reason == noDifference {
+		r.equalLoans = append(r.equalLoans, c)
+	} else {
+		r.loans = append(r.loans, c)
+	}
+}
+
+// HasBorrowed reports whether a step has taken a record with another input since the last new step.
+func (r *Run) HasBorrowed() bool { return len(r.loans) > 0 }
 
 // withInput returns the oldest free record with an input. If there is none, it returns such a record that is lent.
 func (n *name) withInput(digest uint64) (own, lent *Step) {
@@ -207,15 +239,26 @@ func (n *name) withInput(digest uint64) (own, lent *Step) {
 			n.records = n.records[1:]
 			return s, nil
 		}
+		n.index()
+	}
+	return oldestIn(n.byInput, digest)
+}
+
+func (n *name) index() {
+	if n.byInput == nil {
 		n.byInput = map[uint64][]*Step{}
 		for _, s := range n.records {
 			n.byInput[s.Input.Digest] = append(n.byInput[s.Input.Digest], s)
 		}
 	}
-	list := n.byInput[digest]
+}
+
+// oldestIn returns the oldest free record that an index has for a digest, or else one that is lent.
+func oldestIn(index map[uint64][]*Step, digest uint64) (own, lent *Step) {
+	list := index[digest]
 	for len(list) > 0 && list[0].begin.done && !list[0].lent {
 		list = list[1:]
-		n.byInput[digest] = list
+		index[digest] = list
 	}
 	if i := slices.IndexFunc(list, func(s *Step) bool { return !s.begin.done }); i >= 0 {
 		return list[i], nil
@@ -227,7 +270,9 @@ func (n *name) withInput(digest uint64) (own, lent *Step) {
 }
 
 func (r *Run) take(s *Step, in Input) *Step {
+	s.newUndo = s.Input.Digest != in.Digest && s.Input.Digest == in.own
 	if s.begin.done = true; s.marks&spent != 0 {
+		s.renewed = true
 		r.rebind(s, in)
 	}
 	return s
@@ -243,6 +288,12 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 		if err := r.checkReached(r.cursor); err != nil {
 			return nil, err
 		}
+	}
+	if !added {
+		r.settleEqualLoans()
+	}
+	if r.needsProof(kind, text) {
+		return nil, ErrUnproven
 	}
 	s, err := r.takeLoose(kind, text, in)
 	if err != nil {
@@ -273,7 +324,7 @@ func (r *Run) newStep(kind Kind, text string, in Input) *Step {
 			break
 		}
 	}
-	s := &Step{Kind: kind, Name: text, Unique: key.name, Input: in, name: n, number: len(r.steps)}
+	s := &Step{Kind: kind, Name: text, Unique: key.name, Input: in, name: n, number: len(r.steps), release: r.Version}
 	r.steps = append(r.steps, s)
 	return s
 }
@@ -314,12 +365,16 @@ func (r *Run) mark(s *Step, m mark) {
 }
 
 func (r *Run) rebind(s *Step, in Input) {
-	s.rebind(in)
+	s.rebind(in, r.Version)
+	r.writeRelease()
 	r.write(tagRebinds, uint64(s.number))
 	r.writeInput(in)
+	r.writeValue(s)
 }
 
-func (s *Step) rebind(in Input) { s.Input, s.marks, s.lent = in, s.marks&^spent, false }
+func (s *Step) rebind(in Input, release string) {
+	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^spent, false
+}
 
 // recordedEnd returns the end of the step's n-th wait, or nil.
 func (s *Step) recordedEnd(n int) *event {

@@ -16,7 +16,7 @@ import (
 //	renews    step, wait                     that end no longer counts
 //	marks     step, marks                    see mark
 //	rebinds   step, digest, excerpt          the record has another input from now on
-//	patches   name, n                        Patched is true from its n-th call on
+//	patches   name, n                        Patched is true from its n-th call on; see also annotations.go
 //	starts    time                           the clock before the first end
 //	flags     flags                          see runFlags
 //	accepts   acceptance                     an operator's decision; 0 once it is used up
@@ -116,9 +116,11 @@ func (r *Run) writePlace() {
 
 func (r *Run) writeBegin(s *Step) {
 	r.writePlace()
+	r.writeRelease()
 	r.write(tagBegins, uint64(s.Kind))
 	r.writeText(s.Name)
 	r.writeInput(s.Input)
+	r.writeValue(s)
 }
 
 func (r *Run) writeEnd(w *Wait) {
@@ -177,6 +179,6 @@ func (d *reader) text() string {
 	return s
 }
 
-func (d *reader) input() Input { return Input{d.number(), d.text()} }
+func (d *reader) input() Input { return Input{Digest: d.number(), Excerpt: d.text()} }
 
 func (d *reader) id() engine.ID { return engine.ID{Hi: d.number(), Lo: d.number()} }

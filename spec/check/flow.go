@@ -15,11 +15,13 @@ type debt struct {
 	when   string // trace.OpAlways, trace.OpFinally, trace.OpDeferred, or empty if only an error sends it
 }
 
-// owe adds an undo, or replaces that of an action which is abandoned.
-func (c *Checker) owe(owner spec.ID, d debt) {
+// owe adds an undo, or replaces that of an action which is abandoned. For before see trace.AdoptedLast.
+func (c *Checker) owe(owner spec.ID, d debt, before string) {
 	debts := slices.Clone(c.debts[owner])
-	if at := slices.IndexFunc(debts, func(x debt) bool { return x.of == d.of }); at >= 0 && d.when == trace.OpAlways {
+	if at := slices.IndexFunc(debts, func(x debt) bool { return x.of == d.of }); at >= 0 && (d.when == trace.OpAlways || before != "") {
 		debts[at] = d
+	} else if at := slices.IndexFunc(debts, func(x debt) bool { return x.of == before }); at >= 0 {
+		debts = slices.Insert(debts, at, d)
 	} else {
 		debts = append(debts, d)
 	}
@@ -68,7 +70,7 @@ func (c *Checker) progress(e *trace.Event) error {
 		if q := c.s.Request(a.ID); q != nil && e.Op == trace.OpAlways {
 			d.step = q.Step
 		}
-		c.owe(a.ID, d)
+		c.owe(a.ID, d, e.Name)
 		return nil
 	case trace.Ask:
 		if c.resumed[a.ID] != nil { // a redo opens closed questions, and the end of a run takes unreceived answers away

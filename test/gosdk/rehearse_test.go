@@ -75,10 +75,10 @@ func TestRehearsal(t *testing.T) {
 		"several steps":           {old: "a nap", next: "audit tell sum a nap", want: `would run the new steps "audit", "tally.Add", "tally.Sum"`},
 		"a call of the same name": {old: "100 nap", next: "2 100 nap", want: `would run the new step "tally.Add"`},
 		"a new question":          {old: "a nap", next: "ask a nap", want: `would run the new step "ok"` + needsResult},
-		"a new loop":              {old: "a nap", next: "poll a nap", want: `would run the new step "poll"` + needsResult},
+		"a new loop":              {old: "a nap", next: "poll a nap", want: `would run the new step "poll"`},
 		"another input":           {old: "a nap", next: "c nap", want: `would park at "pay": the input differs`},
-		"an input behind a step":  {old: "a nap", next: "audit c nap", want: `would run the new step "audit" and would park at "pay": the input differs`},
-		"a renamed step":          {old: "mail nap", next: "audit nap", want: `would run the new step "audit" and would park at "mail": the code no longer reaches it`},
+		"an input behind a step":  {old: "a nap", next: "audit c nap", want: `would park at "pay": the input differs`},
+		"a renamed step":          {old: "mail nap", next: "audit nap", want: `would park at "mail": the code has a step with another name in its place`},
 		"a removed step":          {old: "a nap", next: "nap", want: `would park at "pay": the code no longer reaches it`},
 		"an early end":            {old: "a mail nap", next: "a", want: `would park at "mail": the code no longer reaches it`},
 		"a renamed field":         {old: "cents nap", next: "amount nap", want: `would park at "quote": the code ends with an error`},
@@ -121,7 +121,7 @@ func TestCheckRehearses(t *testing.T) {
 		}
 		w.Advance(time.Hour)
 		next := nextRelease(rehearsedFlow(&outside{}, "audit b nap"))
-		const want = `of the runs of flow, 50 would run the new step "audit" and would park at "pay": the input differs ` +
+		const want = `of the runs of flow, 50 would park at "pay": the input differs ` +
 			`(flow/0: the action "pay" has the input "b", and is recorded with the input "a"). ` +
 			`Keep the old code for these runs with Patched. To deploy and let them park, ignore "flow.pay"`
 		if err, _ := errors.AsType[*pawl.MisfitError](w.Check(next, "flow.audit")); err == nil || strings.Join(err.Misfits, "\n") != want {

@@ -159,6 +159,7 @@ func request(c *coder, m *engine.Request) {
 	c.flag(33, &m.CleansUp)
 	c.flag(34, &m.Repeats)
 	c.flag(41, &m.Shielded)
+	c.text(50, &m.Release)
 }
 
 func delegation(c *coder, m *engine.Delegation) {
@@ -234,6 +235,8 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(18, &m.Resting)
 	c.flag(19, &m.Placed)
 	optional(c, 20, &m.State, state)
+	rareList(c, 50, &m.UndoDigests)
+	c.flag(51, &m.FromNewer)
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Cells, cell) }

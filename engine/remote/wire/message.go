@@ -146,10 +146,13 @@ const (
 	OpRedo
 )
 
+// OpBar is engine.Operator.Bar, from Revision 5. Name has the version.
+const OpBar Op = 80
+
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
 	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow || op == OpHolders ||
-		op == OpPlanRedo || op == OpRedo
+		op == OpPlanRedo || op == OpRedo || op == OpBar
 }
 
 // Unanswered reports whether a call of the op makes a record, and has no reply.
@@ -158,7 +161,7 @@ func (op Op) Unanswered() bool { return op == OpRetry || op == OpNote }
 // Records reports whether a call of the op may make a record, which must not be made twice.
 func (op Op) Records() bool {
 	return op >= OpSend && op <= OpPostpone || op.Unanswered() || op >= OpCancel && op <= OpWrite || op == OpReply ||
-		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow || op == OpRedo
+		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow || op == OpRedo || op == OpBar
 }
 
 // Call is a request of a component to the server. N is the number of the event that it

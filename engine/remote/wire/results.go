@@ -70,7 +70,8 @@ func isPlainProgress(g *engine.Progress) bool {
 		}
 	}
 	return len(g.Results) > 0 && g.Undo == nil && g.Abandoned.IsZero() && g.Ask == nil && !g.Waits && !g.Hastens && g.Close.IsZero() && g.Idle == 0 &&
-		g.Awaits == nil && g.Poll.IsZero() && g.Join == nil && g.Withdraw.IsZero() && g.Stay == nil && !g.Shielded && g.DropUndos == nil
+		g.Awaits == nil && g.Poll.IsZero() && g.Join == nil && g.Withdraw.IsZero() && g.Stay == nil && !g.Shielded && g.DropUndos == nil &&
+		g.Adoptions == nil
 }
 
 func appendPlainProgress(b []byte, g *engine.Progress) []byte {

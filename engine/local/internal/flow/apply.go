@@ -100,6 +100,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	t.KeyScope, t.CleansUp = p.Request.KeyScope, p.Request.CleansUp // a component of format 40 does not know these
 	t.Shielded = p.Request.Shielded
 	p.closeStep()
+	p.forgetTried()
 	p.endStay()
 	f.withdraw(p, t.After)
 	early := f.carryUndos(p, t)

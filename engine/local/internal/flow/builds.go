@@ -32,6 +32,9 @@ func (pl *Placement) BuildOf(m *Member, sessions map[uint64]record.JoinedOp) *Bu
 		return pl.builds[i]
 	}
 	b, living := &Build{version: m.Version, Rank: m.Number}, map[string]bool{}
+	if known := pl.releases.Find(b.version); known != nil {
+		b.Rank = known.Rank
+	}
 	for _, s := range sessions {
 		if s.Rank == 0 {
 			continue

@@ -132,7 +132,7 @@ func (c *counter) end(x *report.Call, p *Pending) {
 	case f.Paused[p.Request.Actor]:
 		x.InLine, s = true, report.Stop{State: report.Paused}
 	default:
-		if missing := f.Placement.lacks(p); missing != "" {
+		if missing := f.lacks(p); missing != "" {
 			x.InLine, s = true, report.Stop{State: report.NoHost, Missing: missing}
 		}
 	}

@@ -55,6 +55,7 @@
 //	flow, pending, actor, state      the data
 //	replay, apply, effects           from a record to its ops; requests and outcomes
 //	placement, missing, builds       which component gets an actor; failure, reconcile and sessions, when components end or return
+//	releases, runreleases, adoption  the versions of the code, which of them gets a run, and the undos that a release corrects
 //	progress, kept, tries, keys      what a step has on record, and longstep its indexes; undo, unused and cancel, the books
 //	ending, finally, canceledrun     what an ending sends and reports; undoorder and undoturns, the order of a run's undos
 //	questions, offers, joins, asleep waits for answers; chores, the work that they leave to the sweep

@@ -82,6 +82,8 @@ type recorded struct {
 	// UntoldJoins has the closed joins among these whose running delegates may not have been interrupted yet. It is not stored,
 	// since a component that joins or resumes gets the cancels with its requests.
 	UntoldJoins map[engine.ID]struct{}
+	// Releases has the versions of the application's code.
+	Releases Releases
 	// Limits has the changes that operators have made to limits.
 	Limits Limits
 	// Indexes has the declared indexes, and the writes that they do not reflect yet.
@@ -183,6 +185,7 @@ func New(done *completed.Index) *Flow {
 			Awaited:   map[engine.ID][]engine.ID{},
 		},
 	}
+	f.Placement.releases = &f.Releases
 	f.Ledger = ledger.New(f.book, f.bookNew, f.Alarm)
 	return f
 }

@@ -28,6 +28,8 @@ func (p *Pending) relabel(x *record.ProgressOp) {
 	switch {
 	case x.Workflow == record.BegunBy:
 		p.owing().release = x.Name
+	case x.Workflow == record.ContinuedBy, x.Workflow == record.DiffersOn:
+		p.noteTried(x)
 	case x.Workflow == record.Read && engine.IsLabelNote(x.ID):
 		var changes map[string]string
 		_ = json.Unmarshal(x.Out.Value, &changes) // the dispatcher has encoded them
@@ -36,12 +38,15 @@ func (p *Pending) relabel(x *record.ProgressOp) {
 	}
 }
 
-// writeRelease adds the version of its component to the first record of a run.
+// writeRelease adds the version of its component to the first record of a run, and to the first record of each other release.
 func writeRelease(w *record.Encoder, p *Pending) {
-	if len(p.Keeps) > 0 || p.rests > 0 || p.Component == nil || !p.Request.IsRun() {
+	if p.Component == nil || !p.Request.IsRun() {
 		return
 	}
-	if _, release := p.labelsAndRelease(); release != p.Component.Version {
-		w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: p.Request.ID, Name: p.Component.Version, Workflow: record.BegunBy})
+	_, release := p.labelsAndRelease()
+	if len(p.Keeps) == 0 && (p.rests == 0 || p.TriedReleases() != nil) && release != p.Component.Version {
+		release = p.Component.Version
+		w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: p.Request.ID, Name: release, Workflow: record.BegunBy})
 	}
+	writeContinuedBy(w, p, release)
 }

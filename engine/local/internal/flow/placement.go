@@ -16,6 +16,10 @@ type Placement struct {
 	Hosts map[string][]Hosting
 	// builds lists the versions in the order in which this process has seen them.
 	builds []*Build
+	// releases is Flow.Releases.
+	releases *Releases
+	// HostsChanged is true until the engine has looked for parked runs that a new host may continue.
+	HostsChanged bool
 	// Missing has the stranded actors, by the type or method that no living component has.
 	Missing map[Need]*Absence
 	// Freed lists the stranded actors whose next request has left the line, so that they may find a component now.
@@ -115,6 +119,7 @@ func (f *Flow) deliverNow(p *Pending) {
 	if f.setsAside(p) {
 		return
 	}
+	f.leaveUnsuited(p)
 	if f.MayDeliver != nil && (a.Component == nil || !a.Component.distant && !p.Request.InPlace && p.Request.Undo == nil) && f.holdBack(p) {
 		return
 	}
@@ -157,6 +162,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		Paused:     f.still(p.Request.Actor),
 		Placed:     placed,
 	}
+	d.UndoDigests, d.FromNewer = p.undoDigests(), f.isFromNewer(p)
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
 			d.Await = append(d.Await, c.Request.ID)
@@ -179,7 +185,7 @@ func (p *Pending) Hosted() bool { return p.Component != nil && !p.Component.Gone
 func (f *Flow) place(a *ActorEntry) bool {
 	var best *Member
 	method := a.Next().Request.Method
-	hosts := f.Placement.Hosts[*a.Type]
+	hosts := f.hostsFor(a.Next())
 	oldest := OldestFor(a.Actor(), hosts, method, Hosting.has)
 	for _, o := range hosts {
 		if (best == nil || o.Member.Live < best.Live) && o.has(method) && !o.Member.Build.Before(oldest) {

@@ -27,6 +27,7 @@ type owed struct {
 
 	labels  engine.Labels // see labels.go, as for release
 	release string
+	tried   []TriedRelease // see runreleases.go
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.
@@ -120,10 +121,16 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	case op == record.OpWorkflow && x.Workflow == record.Erased:
 		f.KeepErased(x)
 		return nil
+	case op == record.OpWorkflow && x.Workflow == record.DescribesRelease:
+		f.applyRelease(x)
+		return nil
 	case p == nil:
 		return nil
 	}
 	f.Rows.touch(p)
+	if x.Workflow == record.AdoptsUndo {
+		return p.adoptUndo(x, &f.Names)
+	}
 	switch op {
 	case record.OpResult:
 		f.result(p, x, at)
@@ -185,6 +192,9 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 		w.Progress(record.OpResult, record.StepOp(record.Sleeps, by, f.Now()))
 	case engine.Rests:
 		w.Progress(record.OpResult, record.StepOp(record.Rests, by, f.Now()))
+	}
+	if err := writeAdoptions(w, p, g.Adoptions); err != nil {
+		return err
 	}
 	if u := g.Undo; u != nil && p.LacksUndo(u.Undo.Of) {
 		if err := p.RoomForUndos(u); err != nil {

@@ -73,6 +73,7 @@ func (f *Flow) EncodeMarker() []byte {
 		w.Uint(14, uint64(n))
 	}
 	w.Overrides(f.Limits.Overrides)
+	f.encodeReleases(w)
 	for _, x := range f.Edits.newest {
 		at := w.Open(12)
 		w.Actor(1, x.actor)
@@ -129,6 +130,8 @@ func (f *Flow) DecodeMarker(b []byte) error {
 			d.Err = f.decodeBacklog(d.Body)
 		case 14:
 			f.KeyedCycles = append(f.KeyedCycles, uint32(d.Num))
+		case fieldReleases:
+			d.Err = f.decodeRelease(d.Body)
 		case record.OpOverride:
 			d.Err = f.Limits.replay(d.Body)
 		}
@@ -212,6 +215,9 @@ func (p *Taken) Encode() []byte {
 	labels, release := p.labelsAndRelease()
 	w.Str(fieldLabels, string(labels))
 	w.Str(fieldRelease, release)
+	for _, t := range p.TriedReleases() {
+		w.Progress(fieldTriedRelease, t.op(engine.ID{}))
+	}
 	for _, u := range p.Undos() {
 		w.Progress(record.OpUndo, record.UndoOp(engine.ID{}, u))
 	}
@@ -324,6 +330,10 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().labels = engine.Labels(d.Body)
 		case fieldRelease:
 			p.owing().release = string(d.Body)
+		case fieldTriedRelease:
+			x, err := record.DecodeProgress(d.Body)
+			p.noteTried(x)
+			d.Err = err
 		case fieldSuspension:
 			p.owing().suspension, d.Err = decodeSuspension(d.Body)
 		case record.OpStop:

@@ -12,6 +12,7 @@ import (
 func (f *Flow) ApplyJoin(op record.JoinedOp) {
 	f.LastSession = max(f.LastSession, op.Number)
 	f.Sessions[op.Number] = op
+	f.noteRelease(op)
 }
 
 // ApplySession applies the op session.

@@ -144,6 +144,7 @@ func (w *Encoder) Callers(c *engine.Frame) {
 func (w *Encoder) Sequel(r *engine.Request) {
 	w.Str(22, string(r.Labels))
 	w.Str(25, r.Reminder)
+	w.Str(50, r.Release)
 	w.Uint(26, r.Generation)
 	w.Uint(33, uint64(r.Within))
 	w.Uint(34, r.KeyScope)
@@ -222,6 +223,8 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			d.ID(&x.root, d.Field-20)
 		case 33:
 			r.Within = time.Duration(d.Num)
+		case 50:
+			r.Release = names.Of(d.Body)
 		case 34:
 			r.KeyScope = d.Num
 		case 22, 23, 24, 25, 26:

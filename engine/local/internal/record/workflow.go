@@ -61,6 +61,18 @@ const PutsBack WorkflowKind = 28
 // Restates marks an op loaded with the whole row of a run that is in memory, and whose step is about to end.
 const Restates WorkflowKind = 26
 
+// The kinds for releases of the application. A build of format 43 may skip the first three, unless their record has the op lives.
+const (
+	// DescribesRelease has the version in Name, the rank in ID.Lo, and the types in Body. Shielded is true for a barred release.
+	DescribesRelease WorkflowKind = iota + 40
+	// ContinuedBy: a component with the version Name has continued the run.
+	ContinuedBy
+	// DiffersOn: the replay on the version Name differs at the step Method.
+	DiffersOn
+	// AdoptsUndo is an op undo that replaces the undo of its step, or takes the place of that step among the undos.
+	AdoptsUndo
+)
+
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
 func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
 

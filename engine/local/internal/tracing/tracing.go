@@ -270,6 +270,9 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 	if p.Workflow == record.OpensAll || p.Workflow == record.OpensAny { // to the rules, a join is one question
 		kind = trace.Ask
 	}
+	if p.Workflow == record.AdoptsUndo {
+		kind = trace.Undo
+	}
 	if kind == "" || op == record.OpResult && p.Kind != record.Answered {
 		kind = trace.Note
 	}
@@ -281,7 +284,12 @@ func (x *traced) progress(op protowire.Number, b []byte) error {
 	if op == record.OpResult || op == record.OpReply {
 		p.Out.Trace(&e)
 	}
-	if op == record.OpUndo {
+	if run := x.f.Requests[p.Invocation]; p.Workflow == record.AdoptsUndo && run != nil {
+		if e.Name = trace.AdoptedLast; run.PlaceOfUndo(p.ID) < len(run.Undos()) {
+			e.Name = run.Undos()[run.PlaceOfUndo(p.ID)].Undo.Of.String()
+		}
+	}
+	if kind == trace.Undo {
 		u, err := p.Undo(&x.f.Names)
 		if err != nil {
 			return err

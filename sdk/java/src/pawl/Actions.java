@@ -52,7 +52,7 @@ final class Actions {
       boolean recorded = !reply.has("key");
       if (recorded && run.replay != null) OpenTransactions.skipped(name);
       while (reply.has("key")) reply = tryOnce(reply, code, policy);
-      return reply.has("guess") ? result.guess() : decode(reply.get("value"), recorded);
+      return reply.has("guess") ? Placeholders.of(run, reply, result) : decode(reply.get("value"), recorded);
     }
   }
 

@@ -105,10 +105,18 @@ class Layout {
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds())
         .with("checked", type.isChecked ? Boolean.TRUE : null)
+        .with("former_steps", formerSteps())
         .with("suspend_after", type.isWorkflow ? SuspendAfter.parse(System.getenv("PAWL_SUSPEND_AFTER")) : null)
         .with("keep", keep());
     if (type.isWorkflow) described.members().keySet().removeAll(List.of("readonly", "fields", "was")); // it has none of these
     return described;
+  }
+
+  /** Returns the former names of a workflow's steps by their present ones, or null. */
+  private Message formerSteps() {
+    var names = new Message();
+    for (FormerStep step : type.of.getAnnotationsByType(FormerStep.class)) names.with(step.is(), step.was());
+    return names.members().isEmpty() ? null : names;
   }
 
   /** Returns the time of the class's Keep, or null. */

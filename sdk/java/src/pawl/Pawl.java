@@ -364,6 +364,7 @@ public final class Pawl {
   /**
    * Lets a release change a {@link Workflow} only for the future of its open runs. It is false where the run has already passed
    * without the change, and true from the run's present place on. Each replay gets the same answers. Outside of workflows it is true.
+   * If the code asks for one name at several places, only the place that asks first can change the answer, and the others repeat it.
    */
   public static boolean patched(String name) {
     return Replay.patched(name);

@@ -100,6 +100,7 @@ public final class Question<T> {
   /** Decodes the answer that a question has received. A value that does not fit its type is the error of that result. */
   static <T> Result<T> resultOf(Question<? extends T> q) {
     if (q.received.has("error")) return new Result<>(q.name, null, Errors.failure(q.received.get("error"), q.callee));
+    if (q.received.has("guess")) return new Result<>(q.name, Placeholders.<T>of(q.run, q.received, q.answer), null);
     try {
       return new Result<>(q.name, q.answer.<T>read("the answer", q.received.get("value")), null);
     } catch (PawlError e) {

@@ -71,6 +71,12 @@ final class Replay {
   static boolean patched(String name) {
     if (Context.get().workflow() == null) return true;
     Context.need("replay");
-    return Context.request(Message.of("patched").with("name", Objects.requireNonNull(name))).value(Codec.of(Boolean.class), null);
+    return Context.request(Message.of("patched").with("name", Objects.requireNonNull(name)).with("stack", stack())).value(Codec.of(Boolean.class), null);
+  }
+
+  /** Returns a text that is the same for all calls from one place in the application. */
+  private static String stack() {
+    int hash = StackWalker.getInstance().walk(frames -> frames.map(f -> f.getClassName() + ":" + f.getLineNumber()).toList()).hashCode();
+    return Integer.toString(hash);
   }
 }

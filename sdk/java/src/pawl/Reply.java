@@ -30,7 +30,7 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
 
   <T> T value(Codec codec, ActorMethod callee) {
     Message answer = await(callee);
-    return answer.has("guess") ? codec.guess() : codec.read("the result", answer.get("value"));
+    return answer.has("guess") ? Placeholders.of(run, answer, codec) : codec.read("the result", answer.get("value"));
   }
 
   String id() {

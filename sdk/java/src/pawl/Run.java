@@ -122,6 +122,13 @@ final class Run implements Runnable {
     throw cancellation();
   }
 
+  /** Ends a dry pass whose code cannot go on without the real result of a new step. */
+  RuntimeException endPass() {
+    report(Message.of("needs_result"));
+    link.cancel(this, true);
+    throw cancellation();
+  }
+
   /** Ends a run that cannot begin or go on now. */
   void postpone(String why) {
     link.end(this, writer, Message.of("end").with("run", number).with(Errors.again(new Retry(why))).line());
@@ -230,7 +237,7 @@ final class Run implements Runnable {
     Backoff policy = method == null ? null : Layout.policy(method.reflected());
     if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own tries
     String where = link.where(e);
-    if (where == null && !ending.has("retry") && !(e instanceof Failure) && ending.<Message>get("error").has("stack")) {
+    if (where == null && !message.has("dry") && !ending.has("retry") && !(e instanceof Failure) && ending.<Message>get("error").has("stack")) {
       Log.error(this + " has thrown, in invocation " + message.text("inv"), e);
     }
     return Message.of("end").with("run", number).with(ending).with("where", where).line();

@@ -3,6 +3,7 @@ from datetime import datetime
 from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar, overload
 
 from .._running.context import hooked, maybe_running, running
+from .._running.placeholder import placeholder
 from .._running.recorded import decode_result
 from .._running.waiting import Done, Work, block, tracked
 from .._values.data import Codec, at, codec
@@ -21,8 +22,9 @@ async def request(m: Message, result: Codec | None = None) -> Any:
     """Makes a request, from a method or from outside, and returns its value."""
     run = maybe_running(m["op"])
     reply = await (run.link if run else link()).request(m, run)
-    value = reply.get("value")
-    return decode_result(run, result, value) if result and not reply.get("guess") else value
+    if run and reply.get("guess"):
+        return placeholder(run, reply, result)
+    return decode_result(run, result, reply.get("value")) if result else reply.get("value")
 
 
 async def _call(target: Target, m: Message) -> Any:

@@ -11,6 +11,7 @@ from .._running.guard import context_of
 from .._running.limit import Limit, limit_members
 from .._running.method import Answer, decode_answer
 from .._running.misuse import misuse
+from .._running.placeholder import placeholder
 from .._running.recorded import decode_result
 from .._running.run import Run
 from .._running.timers import has_timer
@@ -27,7 +28,7 @@ from .actor import Actor
 from .calls import WorkflowRef, request
 from .declaration import Declaration, Hint, declared_members
 from .process import link
-from .target import Undo, target_of, undo_members
+from .target import Undo, described, target_of, undo_members
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -110,6 +111,7 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
     if input:
         run.link.need("replay")
         begin["input"] = encode_input(f"the input of {what}", code, input[0])
+        described(begin, input[0])
         code = functools.partial(code, input[0])
     policy = _add_options(run, what, begin, options, undo, limit) if options or undo is not None or limit is not None else None
     if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
@@ -183,6 +185,8 @@ class Question(Done, Generic[T]):
 def answer_of(question: Question[T], one: Message) -> Answer[T]:
     """Decodes an answer in the `done` of a wait."""
     kind, one = question._answer, restored(one)  # pyright: ignore[reportPrivateUsage]
+    if isinstance(question, Delegated) and one.get("guess"):
+        return Answer(placeholder(question.run, one, kind), name=one["name"])
     if isinstance(question, Delegated) and question.run.checks_replay and "error" not in one:
         return Answer(decode_result(question.run, kind, one.get("value")), name=one["name"])
     return decode_answer(kind, one)
@@ -235,6 +239,7 @@ def ask(name: str, answer: type[T] | Adapter[T], subject: object = None, *, with
         m["shape"] = shape | {"decoder": decoder_of(answer)} if "$defs" in shape else shape  # a class may validate
     if subject is not None:
         m["input"] = loose("the subject", subject)
+        described(m, subject)
     if within is not None:
         m["within"] = max(seconds(within), 1e-6)  # an older engine takes 0 for no limit
     if example is not None:

@@ -30,7 +30,7 @@ from .._wire.transport import Connection, Writer
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
-_ABILITIES = ["cancel", "decode", "replay", "ahead"]  # the newer ops that this package understands
+_ABILITIES = ["cancel", "decode", "replay", "ahead", "dry_pass", "defaults"]  # the newer ops that this package understands
 _OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
 _UNTRACKED = ("await", "wait", "attach")  # a step does not wait for answers
 

@@ -2,7 +2,9 @@
 
 import logging
 import os
+import sys
 from collections.abc import Generator
+from types import FrameType
 from typing import Any, NoReturn
 from uuid import UUID
 
@@ -11,6 +13,8 @@ from .._running.misuse import misuse
 from .._running.waiting import Work, block, running_loop, tracked
 from .._wire.messages import text
 from .calls import request
+
+_OWN_FOLDER = os.path.join(os.path.dirname(os.path.dirname(__file__)), "_")  # the adapters of agents count as the application
 
 
 def _in_workflow() -> bool:
@@ -65,13 +69,25 @@ class _Patched:
         raise misuse("bad_method", "on an event loop, patched must be awaited: write if await patched(name)")
 
 
+def _stack(frame: FrameType | None) -> str:
+    """Returns a text that is the same for all calls from one place in this process."""
+    places: list[tuple[str, int]] = []
+    while frame and not frame.f_code.co_filename.startswith(_OWN_FOLDER):
+        places.append((frame.f_code.co_filename, frame.f_lineno))
+        frame = frame.f_back
+    return str(hash(tuple(places)))
+
+
 def patched(name: str) -> Any:
     """Lets a release change a workflow only for the future of its open runs: `if await patched("audit")`.
 
     It is false where the run has already passed without the change, and true from the run's present place on. Each
     replay gets the same answers. Plain code needs no await. Outside of workflows it is true.
+
+    If the code asks for one name at several places, only the place that asks first can change the answer, and the others
+    repeat it. A place is a call stack. So a patch can move a step across a wait, and a loop changes at its next round.
     """
-    m = {"op": "patched", "name": text("the name of a patch", name)}
+    m = {"op": "patched", "name": text("the name of a patch", name), "stack": _stack(sys._getframe(1))}  # pyright: ignore[reportPrivateUsage]
 
     async def work() -> bool:
         return not _in_workflow() or bool(await request(m))

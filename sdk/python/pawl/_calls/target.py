@@ -9,6 +9,7 @@ from .._running.context import context
 from .._running.method import UNDO, Method, method_of
 from .._running.misuse import misuse
 from .._running.run import Run
+from .._values.defaults import defaults_of
 from .._wire.errors import Mismatch
 from .._wire.messages import Message
 
@@ -25,7 +26,15 @@ class Target:
         return {"to": self.to, "method": self.name}
 
     def members(self, args: tuple[Any, ...], kwargs: dict[str, Any] | None = None) -> Message:
-        return {"to": self.to, "method": self.name, **self.method.input(args, kwargs or {})}
+        m = {"to": self.to, "method": self.name, **self.method.input(args, kwargs or {})}
+        return described(m, args[0] if args else next(iter((kwargs or {}).values()), None))
+
+
+def described(m: Message, value: object) -> Message:
+    """Adds the defaults of a step's input to its message, if the engine has asked the run for them."""
+    if (run := context.get().run) and "describes" in run.message and "input" in m:
+        m["defaults"] = defaults_of(value, m["input"])
+    return m
 
 
 def target_of(method: object) -> Target:

@@ -143,7 +143,12 @@ class _Decorator:
 def workflow(function: Callable[P, R], /) -> Workflow[P, R]: ...
 @overload
 def workflow(
-    *, name: str | None = None, checked: bool = False, keep: Duration | None = None, park_on_panic: bool = False
+    *,
+    name: str | None = None,
+    checked: bool = False,
+    keep: Duration | None = None,
+    park_on_panic: bool = False,
+    was: dict[str, str] | None = None,
 ) -> _Decorator: ...
 def workflow(
     function: Any = None,
@@ -153,6 +158,7 @@ def workflow(
     checked: bool = False,
     keep: Duration | None = None,
     park_on_panic: bool = False,
+    was: dict[str, str] | None = None,
 ) -> Any:
     """Declares a plain or an async function as a workflow, which may wait for months.
 
@@ -166,12 +172,16 @@ def workflow(
     name: that of the workflow in the engine. Default: that of the function.
     keep: the time for which an ended run keeps its id and its result. Default: 7 days.
     park_on_panic: as for an actor. `@retried` and `@limited` work as on a method.
+    was: the former names of actions, sleeps, delegates and named calls, by their present ones. A run keeps the name and
+        the result that it has recorded. If the names have ids, end both with *: `{"collect/*": "charge/*"}`.
 
     A process that only starts the workflow declares it with the body `...`, and does not serve it.
     """
     options: Message = {"park_on_panic": True} if park_on_panic else {}
     if checked:
         options["checked"] = True
+    if was:
+        options["former_steps"] = {text("the name of a step", now): text("a former name", old) for now, old in was.items()}
     if keep is not None:
         if not 0 < seconds(keep) < float("inf"):
             raise ValueError(f"keep of a workflow must be positive; it is {keep!r}")

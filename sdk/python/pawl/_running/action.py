@@ -18,6 +18,7 @@ from .context import Clock, Context, Try, context, hooked
 from .guard import Watch
 from .idle import answers_itself
 from .misuse import misuse
+from .placeholder import placeholder
 from .recorded import decode_or_park
 from .run import Run
 
@@ -163,8 +164,8 @@ class Action:
             reply = await self._next_try({"op": "acted", **self._about, **failed, "retry": True})
         if self._run.failed:  # the code behind the action must not go on
             raise self._error()
-        if reply.get("guess"):  # a rehearsal has no result for a new step
-            return None
+        if reply.get("guess"):
+            return placeholder(self._run, reply, self._result)
         if self._run.replay and not self._tried:
             what = f'the result of the action "{self._name}"'
             return decode_or_park(self._run, what, self._result, reply.get("value"), only_renamed=not self._run.checked)

@@ -15,7 +15,7 @@ from .._wire.transport import Writer
 from .backoff import policy_of
 from .context import Context, context, hooked
 from .guard import Guard
-from .recorded import parsed_arguments
+from .recorded import park_if_input_is_lossy, parsed_arguments
 from .replay import Replay
 from .run import Host, Run, TailCall, line_of, log
 from .state import State, Type
@@ -73,6 +73,8 @@ class Execution(Run):
             value = None
             with hooked("method", m["to"], m["method"]):
                 arguments = await parsed_arguments(self, method) if self.replay and method.parser else method.arguments(m)
+                if "from_newer" in m:
+                    park_if_input_is_lossy(self, method, arguments)
                 value = method.invoke(self.actor, arguments)
                 if method.is_async:
                     value = await value
@@ -166,7 +168,7 @@ class Execution(Run):
             e = Retry(f"the method was interrupted by {type(e).__name__}")  # the end of a program is no outcome
         elif self._selects(e):
             where = where | {"retry": True}
-        elif not (self.over or where or isinstance(e, (Failure, Retry))):
+        elif not (self.over or where or "dry" in self.message or isinstance(e, (Failure, Retry))):
             log.error("%s has raised, in invocation %s", self.name, self.message["inv"], exc_info=e)
         return line_of({"op": "end", "run": self.message["run"], **ending(e), **where})
 

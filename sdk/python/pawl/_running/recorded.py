@@ -33,6 +33,14 @@ def decode_result(run: Run | None, kind: Codec, plain: Any) -> Any:
     return at("the result", kind.decode, plain)
 
 
+def park_if_input_is_lossy(run: Run, method: Method, arguments: tuple[Any, ...]) -> None:
+    """Parks a run that a newer release has started, if the type of its input lacks a member."""
+    with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared
+        for path in dropped("input", run.message.get("input"), method.input(arguments, {}).get("input"), only_renamed=False):
+            remedy = "deploy that release, or resume the run with --accept recorded to go on without the member"
+            run.park(f"a newer release has started the run with {path}, which its type lacks: {remedy}")
+
+
 async def parsed_arguments(run: Run, method: Method) -> tuple[Any, ...]:
     """Returns the arguments of a workflow as its first attempt has parsed them, unless their type has changed since.
 

@@ -142,6 +142,12 @@ def codec(hint: Any) -> Codec:
         return _codecs[hint]
 
 
+def hint_of(kind: Codec | None) -> Any:
+    """Returns a type that has a codec, or None."""
+    with _building:
+        return next((hint for hint, known in _codecs.items() if known is kind), None)
+
+
 def unwrapped(hint: Any) -> Any:
     """Returns the adapter in an Annotated, or else the type in it or in a qualifier of a TypedDict."""
     kind, args = typing.get_origin(hint), typing.get_args(hint)

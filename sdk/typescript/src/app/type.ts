@@ -8,6 +8,7 @@ import { context } from '../running/context.js'
 import type { Hosted } from '../running/execution.js'
 import { limitsOf } from '../running/limit.js'
 import { LogField } from '../running/log.js'
+import { callWorkflow } from '../running/stack.js'
 import { State } from '../running/state.js'
 import { received } from '../values/data.js'
 import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
@@ -35,14 +36,14 @@ function undoType({ name, code, options }: UndoFunction): Hosted {
 }
 
 function workflowType(workflow: Workflow): Hosted {
-  const { name, code, options: { keep, input, retried, limit, parkOnPanic, checked, errors } } = workflow
+  const { name, code, options: { keep, input, retried, limit, parkOnPanic, checked, errors, was } } = workflow
   if (!code) throw new TypeError(`the workflow ${name} is declared without its function, so this process cannot host it: write workflow(name, async input => { ... })`)
   const byMethod = <V>(value?: V) => value && { [workflowMethod]: value }
   const of = { input: byMethod(input), limits: byMethod(limit), retried: byMethod(retried) }
   const self = noFields(name)
   const method = (given: unknown) => {
     const run = context.getStore()!.run!
-    return code.call(self, given, run.message.to[1], new WorkflowRun(run))
+    return callWorkflow(code, self, given, run.message.to[1], new WorkflowRun(run))
   }
   return {
     name,
@@ -57,6 +58,7 @@ function workflowType(workflow: Workflow): Hosted {
       backoff: of.retried && backoffsOf(of.retried),
       park_on_panic: parkOnPanic,
       checked,
+      former_steps: was,
     },
     make: () => new State(name, {}),
   }

@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { context } from '../running/context.js'
+import { placeholder } from '../running/placeholder.js'
 import { valueOf } from '../values/data.js'
 import { suspendAfter } from '../wire/duration.js'
 import { errorOf, PawlError } from '../wire/errors.js'
@@ -26,7 +27,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead'] // the newer ops that this package understands
+const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead', 'dry_pass'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -186,7 +187,8 @@ export class Link implements Receiver, Host {
 
   /** Sends a request, and returns its value. An error has the stack of the code that awaits it. */
   async value(m: Fields, run?: Run): Promise<unknown> {
-    return valueOf(await this.request(m, run))
+    const reply = await this.request(m, run)
+    return run && reply.guess ? placeholder(run, reply) : valueOf(reply)
   }
 
   line(text: string): void {

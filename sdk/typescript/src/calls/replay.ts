@@ -3,7 +3,8 @@
 import { randomBytes } from 'node:crypto'
 import { callingWorkflow, context, leaveAction } from '../running/context.js'
 import type { Replay } from '../running/replay.js'
-import { text } from '../wire/messages.js'
+import { stackOf } from '../running/stack.js'
+import { text, type Fn } from '../wire/messages.js'
 import { request } from './request.js'
 
 function callingReplay(): Replay | undefined {
@@ -33,10 +34,13 @@ export function uuid(name = ''): string {
 /**
  * Lets a release change a workflow only for the future of its open runs: `if (await patched('audit')) ...`. The result is false
  * where the run has already passed without the change, and true from the run's present place on. Outside of workflows it is true.
+ *
+ * If the code asks for one name at several places, only the place that asks first can change the answer, and the others repeat it. A place
+ * is a call stack. So a patch can move a step across a wait, and a loop changes at its next round.
  */
 export function patched(name: string): Promise<boolean> {
   text('the name of a patch', name)
-  return callingReplay() ? request({ op: 'patched', name }) : Promise.resolve(true)
+  return callingReplay() ? request({ op: 'patched', name, stack: stackOf(callingWorkflow()!, name, patched as Fn) }) : Promise.resolve(true)
 }
 
 /** Reports whether an earlier attempt of a workflow's run has already run this code. It is for logs and metrics, and must not decide on a step. */

@@ -2,6 +2,7 @@
 
 import { maybeRunning, runningWorkflow } from '../running/context.js'
 import { parsedOnce } from '../running/parsing.js'
+import { placeholder } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { received } from '../values/data.js'
 import { validatorOf, type Schema } from '../values/shape.js'
@@ -146,6 +147,7 @@ function wait<T>(run: Run, member: 'all' | 'any', listed: Part[], read: (reply: 
 
 async function valueOf(part: Part, answer: Message): Promise<unknown> {
   if (answer.error) throw errorOf(answer.error)
+  if (answer.guess) return placeholder(part.run, answer)
   return parsedOnce(part.run, part.validator, received('the answer', restored(answer).value), part.name)
 }
 

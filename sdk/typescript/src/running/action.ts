@@ -12,6 +12,7 @@ import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
 import { logOnce } from './misuse.js'
 import { parsedRecord, parsedResult } from './parsing.js'
+import { placeholder } from './placeholder.js'
 import type { Run } from './run.js'
 
 /** The end of a try: the members of its `acted`, and the exception that the method gets. */
@@ -36,7 +37,7 @@ export class Action {
     const { replay } = run
     const requestsIfAlone = replay?.open === 0 ? run.requests.length + 1 : undefined
     let reply = await this.#nextTry(this.#request(act), !act['under'] && !run.message.retrying, false)
-    const recorded = !reply.key && !reply.guess
+    const recorded = !reply.key
     while (reply.key) {
       const key = replay && reply.key
       const { members, thrown } = await this.#try(reply)
@@ -52,6 +53,7 @@ export class Action {
     }
     if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not go on
     if (reply.error?.thrown) throw await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors))
+    if (reply.guess) return placeholder(run, reply)
     const value = valueOf(reply)
     return recorded && this.schema ? this.#fitting(() => parsedRecord('the result', this.schema!, value, !!run.type.checked)) : value
   }

@@ -9,6 +9,7 @@ import { Guard } from './guard.js'
 import { timerHook } from './idleness.js'
 import type { Limit } from './limit.js'
 import { parsedOnce } from './parsing.js'
+import { noteFailure } from './placeholder.js'
 import { problemOf } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { handedOver, ownLabels } from './schemas.js'
@@ -161,7 +162,8 @@ export class Execution extends Run {
     this.#state?.rollBack()
     const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own tries
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
-    if (!again && !this.over && !(e instanceof Failure) && !this.link.where) console.error(`pawl: ${this.name} has thrown, in invocation ${this.message.inv}:`, e)
+    noteFailure(this, e)
+    if (!again && !this.over && !this.message.dry && !(e instanceof Failure) && !this.link.where) console.error(`pawl: ${this.name} has thrown, in invocation ${this.message.inv}:`, e)
     this.link.send({ op: 'end', run: this.message.run, error: problemOf(e), where: this.link.where?.(e), ...again })
     this.link.ended(this)
   }

@@ -24,6 +24,11 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   if (!schema || !replay) return present
   const [end] = await Promise.allSettled([replay.validate(present)])
   const accepted = end.status === 'fulfilled'
+  const lost = accepted && question === undefined && !replay.replays && run.message.from_newer && lostMember(raw, end.value, true)
+  if (lost) {
+    const remedy = 'deploy that release, or resume the run with --accept recorded to go on without the member'
+    return run.park(`a newer release has started the run with input${lost}, which is not in the schema: ${remedy}`)
+  }
   const request = { op: 'note', name, value: accepted ? noteOf(raw, end.value) : undefined }
   if (question === undefined && !replay.replays) {
     if (accepted && !run.over) run.effect(request)

@@ -57,8 +57,10 @@ export interface Message extends Target {
   unknown?: boolean
   key?: string
   turn?: number
-  /** A rehearsal has no result for this new step. */
-  guess?: boolean
+  guess?: boolean // a dry pass has no result for this new step
+  other?: boolean // with guess: the placeholder is that of the second pass
+  dry?: boolean // the run is a dry pass of this worker
+  from_newer?: boolean // a newer release has started the run
   quiet?: boolean // the value of this try needs no answer
   labels?: Labels
   can?: string[]

@@ -1,0 +1,110 @@
+package flow
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Release is a version whose components have hosted actors.
+type Release struct {
+	Version string
+	Rank    uint64   // the first session that had it
+	Types   []string // that its components have hosted, sorted
+	Barred  bool     // it gets no run
+}
+
+// Releases has the releases in the order in which they have first joined. Checkpoints and backups have them, so a roll-back is
+// recognized also after a restart of the engine.
+type Releases []Release
+
+// mostReleases bounds the releases that are neither up nor barred.
+const mostReleases = 64
+
+// fieldReleases is the field of the marker for each release.
+const fieldReleases = 50
+
+// Find returns a release, or nil.
+func (rs Releases) Find(version string) *Release {
+	if i := rs.Position(version); i >= 0 {
+		return &rs[i]
+	}
+	return nil
+}
+
+// Position is -1 for an unknown version and for none, which so count as the oldest.
+func (rs Releases) Position(version string) int {
+	return slices.IndexFunc(rs, func(r Release) bool { return r.Version == version })
+}
+
+// IsNewer reports whether a release has first joined later than another one.
+func (rs Releases) IsNewer(version, than string) bool {
+	return rs.Position(version) > rs.Position(than)
+}
+
+// Hosting returns the versions that have hosted a type, the oldest first.
+func (rs Releases) Hosting(typ string) (versions []string) {
+	for _, r := range rs {
+		if _, has := slices.BinarySearch(r.Types, typ); has {
+			versions = append(versions, r.Version)
+		}
+	}
+	return versions
+}
+
+func (rs Releases) bars(version string) bool {
+	r := rs.Find(version)
+	return r != nil && r.Barred
+}
+
+// noteRelease is the part of ApplyJoin for the session's version.
+func (f *Flow) noteRelease(op record.JoinedOp) {
+	if op.Version == "" || len(op.Types) == 0 {
+		return
+	}
+	r := f.findOrAddRelease(op.Version, op.Rank)
+	r.Types = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Types, op.Types))))
+	kept := map[string]bool{}
+	for _, s := range f.Sessions {
+		kept[s.Version] = true
+	}
+	if i := slices.IndexFunc(f.Releases, func(r Release) bool { return !r.Barred && !kept[r.Version] }); i >= 0 && len(f.Releases) > mostReleases+len(kept) {
+		f.Releases = slices.Delete(f.Releases, i, i+1)
+	}
+}
+
+// findOrAddRelease returns a release, which is the newest one if it was unknown.
+func (f *Flow) findOrAddRelease(version string, rank uint64) *Release {
+	if f.Releases.Find(version) == nil {
+		f.Releases = append(f.Releases, Release{Version: version, Rank: rank})
+	}
+	return f.Releases.Find(version)
+}
+
+// Op returns the op that records the release as it is. It serves an operator's bar, checkpoints and backups.
+func (r Release) Op() *record.ProgressOp {
+	x := &record.ProgressOp{Name: r.Version, Body: []byte(strings.Join(r.Types, "\x00")), Shielded: r.Barred, Workflow: record.DescribesRelease}
+	x.ID.Lo = r.Rank
+	return x
+}
+
+// applyRelease applies that op.
+func (f *Flow) applyRelease(x *record.ProgressOp) {
+	r := f.findOrAddRelease(x.Name, x.ID.Lo)
+	r.Types, r.Barred = strings.Split(string(x.Body), "\x00"), x.Shielded
+}
+
+func (f *Flow) encodeReleases(w *record.Encoder) {
+	for _, r := range f.Releases {
+		w.Progress(fieldReleases, r.Op())
+	}
+}
+
+func (f *Flow) decodeRelease(b []byte) error {
+	x, err := record.DecodeProgress(b)
+	if err == nil {
+		f.applyRelease(x)
+	}
+	return err
+}

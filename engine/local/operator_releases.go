@@ -1,0 +1,188 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/report"
+)
+
+// Bar implements engine.Operator.
+func (o operator) Bar(ctx context.Context, version string, on bool) error {
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
+		known := f.Releases.Find(version)
+		if known == nil {
+			return 0, unknownRelease(f.Releases, version)
+		}
+		release := *known
+		release.Barred = on
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Call = o.as(ctx).call
+		w.GuardLives()
+		w.Progress(record.OpWorkflow, release.Op())
+		at, err := o.e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
+		for _, m := range slices.Clone(o.e.mu.members) {
+			if err == nil && !on && m.Version == version && !m.Gone {
+				o.e.placeWaiting(m)
+			}
+		}
+		return at, err
+	})
+}
+
+func unknownRelease(known flow.Releases, version string) error {
+	hint := "no component has stated a version: set PAWL_APP_VERSION"
+	var newest []string
+	for _, r := range slices.Backward(known[max(0, len(known)-5):]) {
+		newest = append(newest, r.Version)
+		hint = "the newest are " + strings.Join(newest, ", ")
+	}
+	return &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("no release has the version %q; %s", version, hint)}
+}
+
+// retryDiffering resumes the runs that are parked for a replay that differs, once a release is up that has not tried them. It renews
+// nothing. mu is held.
+func (e *Engine) retryDiffering(time.Time) (time.Duration, error) {
+	f := e.mu.flow
+	if !f.Placement.HostsChanged {
+		return never, nil
+	}
+	if f.Placement.HostsChanged = false; f.Count[flow.Parked] == 0 || len(f.Releases) == 0 {
+		return never, nil
+	}
+	var due []*flow.Pending
+	for p := range e.requests {
+		if f.MayFitNow(p) {
+			due = append(due, p)
+		}
+	}
+	flow.InOrder(due)
+	for _, p := range due {
+		if err := e.resumeAsItIs(p); err != nil {
+			f.Placement.HostsChanged = true
+			return 0, err
+		}
+		e.shareMutex()
+	}
+	return never, nil
+}
+
+func (e *Engine) resumeAsItIs(p *flow.Pending) error {
+	f := e.mu.flow
+	if !f.MayFitNow(p) { // an operator was first
+		return nil
+	}
+	stay := p.Unrenewed()
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Resumed(p.Request.ID, stay)
+	_, err := e.recordOp(w, func(at engine.Position) {
+		p.Timing = flow.Timing{Entered: record.Nanos(e.set.Now())}
+		f.Resume(p, stay, at)
+	})
+	return err
+}
+
+// releaseCensus counts the runs of each release.
+type releaseCensus struct {
+	known flow.Releases
+	items map[string]*report.Release
+	needs map[releaseNeed]*report.Need
+}
+
+type releaseNeed struct{ release, workflow, step, differsOn string }
+
+// releases answers engine.SubjectReleases. It reads the row of each run on disk.
+func (e *Engine) releases(ctx context.Context) (*report.Releases, error) {
+	c := releaseCensus{items: map[string]*report.Release{}, needs: map[releaseNeed]*report.Need{}}
+	if e.countReleasesInMemory(&c); len(c.known) == 0 {
+		return &report.Releases{Items: []report.Release{}}, nil
+	}
+	err := forEach(e.ledger.Rows(ctx), func(row []byte) error {
+		p, err := flow.DecodeStored(row)
+		if err == nil {
+			c.count(p)
+		}
+		return err
+	})
+	return c.report(), err
+}
+
+func (e *Engine) countReleasesInMemory(c *releaseCensus) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	c.known = slices.Clone(e.mu.flow.Releases)
+	for _, r := range c.known {
+		c.item(r.Version).Barred = r.Barred
+	}
+	for _, m := range e.mu.members {
+		if len(m.Types) > 0 && m.Version != "" {
+			c.item(m.Version).Components++
+		}
+	}
+	for p := range e.requests {
+		c.count(p)
+	}
+}
+
+func (c *releaseCensus) item(version string) *report.Release {
+	if c.items[version] == nil {
+		c.items[version] = &report.Release{Version: version, NeededBy: []report.Need{}}
+	}
+	return c.items[version]
+}
+
+// count adds a run. An older release that is down, and on which the run differs, is no reason to keep another.
+func (c *releaseCensus) count(p *flow.Pending) {
+	if !p.Request.IsRun() || p.Request.IsReport() || p.Status == flow.Failed || len(p.Keeps) == 0 && p.TriedReleases() == nil {
+		return
+	}
+	fitting := p.FittingRelease()
+	c.item(fitting).Runs++
+	for _, t := range slices.Backward(p.TriedReleases()) {
+		other := c.items[t.Version]
+		isUp := other != nil && other.Components > 0
+		if !t.Differs || t.Version == fitting || p.Status != flow.Parked && !isUp && !c.known.IsNewer(t.Version, fitting) {
+			continue
+		}
+		key := releaseNeed{fitting, p.Request.Actor.Type, t.Step, t.Version}
+		if c.needs[key] == nil {
+			c.needs[key] = &report.Need{Workflow: key.workflow, Step: t.Step, DiffersOn: t.Version, Example: p.Request.Actor.ID}
+		}
+		n := c.needs[key]
+		if n.Runs, n.Example = n.Runs+1, min(n.Example, p.Request.Actor.ID); p.Status == flow.Parked {
+			n.Parked++
+		}
+		return
+	}
+}
+
+// mostNeeds bounds the needs of a release in a report. Each run has its own need if the names of its steps have its id.
+const mostNeeds = 20
+
+func (c *releaseCensus) report() *report.Releases {
+	for key, n := range c.needs {
+		c.items[key.release].NeededBy = append(c.items[key.release].NeededBy, *n)
+	}
+	all := &report.Releases{}
+	for _, r := range c.items {
+		slices.SortFunc(r.NeededBy, func(x, y report.Need) int {
+			return cmp.Or(cmp.Compare(y.Runs, x.Runs), cmp.Compare(x.Workflow, y.Workflow), cmp.Compare(x.Step, y.Step), cmp.Compare(x.DiffersOn, y.DiffersOn))
+		})
+		r.Summarize()
+		r.NeededBy = r.NeededBy[:min(len(r.NeededBy), mostNeeds)]
+		all.Items = append(all.Items, *r)
+	}
+	slices.SortFunc(all.Items, func(x, y report.Release) int {
+		return cmp.Or(cmp.Compare(c.known.Position(y.Version), c.known.Position(x.Version)), cmp.Compare(x.Version, y.Version))
+	})
+	return all
+}

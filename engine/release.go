@@ -1,0 +1,54 @@
+package engine
+
+import (
+	"hash/fnv"
+	"slices"
+	"strconv"
+)
+
+// A release is a version of the application's code (Component.Version). The release that has first joined later is the newer one. A
+// run whose replay differs from its record on one release is offered to the others.
+
+// CodeReplayDiffers is the code of a cause of the failure with which a run is parked before its frontier. Its message names the step.
+const CodeReplayDiffers = "replay_differs"
+
+// Differing returns a copy of f for which DiffersAt returns a step, which may be empty.
+func (f *Failure) Differing(step string) *Failure {
+	marked := *f
+	marked.Causes = append(slices.Clip(f.Causes), Fail(CodeReplayDiffers, beginning(step, NameLimit)))
+	return &marked
+}
+
+// DiffersAt reports whether f is the reason to park a run that another release might continue.
+func (f *Failure) DiffersAt() (step string, differs bool) {
+	for _, c := range f.Causes {
+		if c.Is(CodeReplayDiffers) {
+			return c.Message, true
+		}
+	}
+	return "", false
+}
+
+// UndoDigest stands for an undo that a run has on record, so that a replay can compare it with that of the present code.
+type UndoDigest struct {
+	_        struct{} `cbor:",toarray"`
+	Of       ID
+	Code     uint32 // of the type, the method and Finally, which only a release changes
+	Argument uint32 // of the actor's id and the payload
+}
+
+// DigestOfUndo returns the digest of a request with Undo set.
+func DigestOfUndo(u *Request) UndoDigest {
+	code, argument := fnv.New32a(), fnv.New32a()
+	code.Write([]byte(u.Actor.Type + "\x00" + u.Method + "\x00" + strconv.FormatBool(u.Undo.Finally)))
+	argument.Write([]byte(u.Actor.ID + "\x00"))
+	argument.Write(u.Payload)
+	return UndoDigest{Of: u.Undo.Of, Code: code.Sum32(), Argument: argument.Sum32()}
+}
+
+// Adoption gives a recorded step of a run the undo of the present code. The engine ignores it if the step's undo was sent or dropped.
+type Adoption struct {
+	Undo *Request
+	// IsNew is true if the step was recorded without an undo. Otherwise Undo only replaces an undo that the run still has.
+	IsNew bool
+}

@@ -1,0 +1,59 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Releases lists the versions of the application's code, the newest first.
+type Releases struct {
+	Items []Release `json:"items"`
+}
+
+// Release is a version, with the open runs that depend on it.
+type Release struct {
+	Version    string `json:"version"`    // empty for the components that state none
+	Components int    `json:"components"` // that are up
+	Barred     bool   `json:"barred"`     // it gets no run
+	Runs       int    `json:"runs"`       // the open and parked runs that it has continued last
+	NeededBy   []Need `json:"needed_by"`  // those of them that another release cannot continue, the most frequent first
+	// Summary says that in a sentence; empty if no run needs the release.
+	Summary string `json:"summary"`
+}
+
+// Need counts the runs of a workflow whose replay differs at one step.
+type Need struct {
+	Workflow  string `json:"workflow"`
+	Step      string `json:"step"`       // empty if the input of the run differs, or the code fails before its first step
+	DiffersOn string `json:"differs_on"` // the other release
+	Runs      int    `json:"runs"`
+	Parked    int    `json:"parked"`  // those of them that wait for a release that fits
+	Example   string `json:"example"` // the id of one of the runs
+}
+
+// mostStepsNamed bounds the steps in a summary.
+const mostStepsNamed = 3
+
+// Summarize sets Summary: `v41 is still needed by 12 runs, which differ at "charge"`.
+func (r *Release) Summarize() {
+	runs, seen := 0, map[string]bool{"": true}
+	var steps []string
+	for _, n := range r.NeededBy {
+		if runs += n.Runs; !seen[n.Step] && len(steps) < mostStepsNamed {
+			seen[n.Step], steps = true, append(steps, fmt.Sprintf("%q", n.Step))
+		}
+	}
+	name, subject, at := r.Version, fmt.Sprintf("%d runs, which differ", runs), " at their start"
+	if name == "" {
+		name = "the code without a version"
+	}
+	if runs == 1 {
+		subject, at = "1 run, which differs", " at its start"
+	}
+	if steps != nil {
+		at = " at " + strings.Join(steps, ", ")
+	}
+	if runs > 0 {
+		r.Summary = name + " is still needed by " + subject + at
+	}
+}

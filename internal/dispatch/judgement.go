@@ -1,0 +1,184 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// A rehearsal that meets new steps before the frontier judges them by up to three dry passes. The check before a deployment and a
+// worker's own replay (proof.go) both use this file, so they cannot disagree.
+//
+//	emptyResults   each new step gets an empty placeholder. If the code then fits the record, the steps were added
+//	otherResults   each gets another placeholder. If the code fits, they were added. If it meets the same difference as before,
+//	               and the binding has not seen a placeholder used, that difference does not depend on the new steps
+//	lentResults    each borrows the first record that the code has not reached. If the code then fits, steps were renamed
+//
+// If no pass decides, the code needs a real result. The new steps up to the first one with a result then run, and the next new step
+// is judged with that result.
+type passKind uint8
+
+const (
+	emptyResults passKind = iota
+	otherResults
+	lentResults
+)
+
+// findings is what a pass has found about the new steps.
+type findings struct {
+	met          []newStep // before the frontier, in their order
+	decisive     int       // counts those up to the first placeholder for a result; 0 without one
+	placeholders int
+	used         bool // see Run.UsesPlaceholder
+
+	fits    bool
+	misfit  *misfit          // nil unless the pass has ended with a difference
+	renamed *replay.Conflict // of the pass lentResults, if it fits
+	patches []replay.UnaskedPatch
+}
+
+type misfit struct {
+	Forecast
+	failure *engine.Failure
+	digest  uint64 // of an input that differs; else 0
+}
+
+// judgement is a Forecast, with the consequences for the attempt that waits for it.
+type judgement struct {
+	Forecast
+	failure  *engine.Failure // with which the run is parked; nil unless the replay differs
+	admitted []newStep
+	doubt    string // for a report
+}
+
+func (m *misfit) judgement() judgement { return judgement{Forecast: m.Forecast, failure: m.failure} }
+
+// recursIn reports whether a pass with other placeholders has shown that the difference does not depend on them. Nobody sees a zero
+// value read, but an input that comes from a placeholder would have changed with it.
+func (m *misfit) recursIn(other *findings) bool {
+	o := other.misfit
+	return o != nil && o.Step == m.Step && o.Reason == m.Reason && o.failure.Message == m.failure.Message && o.digest == m.digest && (!other.used || m.digest != 0)
+}
+
+func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (judgement, error) {
+	owned := map[int]bool{}
+	pass := func(kind passKind) (*rehearsal, error) {
+		return x.pass(ctx, &rehearsal{saved: saved, stallAfter: stallAfter, kind: kind, owned: owned})
+	}
+	first, err := pass(emptyResults)
+	if err != nil {
+		return judgement{}, err
+	}
+	if len(first.met) == 0 || saved.Mark != nil {
+		return judgement{Forecast: first.result(), admitted: first.met}, nil
+	}
+	if p := x.newerPatch(first); p != nil {
+		return lacksPatch(p, first.met[0].name), nil
+	}
+	if first.fits {
+		return x.added(first), nil
+	}
+	second := &rehearsal{}
+	if first.placeholders > 0 && first.c.types[saved.Workflow].OtherPlaceholders {
+		if second, err = pass(otherResults); err != nil {
+			return judgement{}, err
+		}
+		if second.fits {
+			return x.added(second), nil
+		}
+	}
+	checked := first.c.types[saved.Workflow].Checked
+	if checked && (first.misfit != nil || first.placeholders > 0) {
+		third, err := pass(lentResults)
+		if err != nil {
+			return judgement{}, err
+		}
+		if third.renamed != nil {
+			return misfitOf(third.renamed).judgement(), nil
+		}
+	}
+	if m := first.misfit; m != nil && (first.placeholders == 0 || m.recursIn(&second.findings)) {
+		return m.judgement(), nil
+	}
+	if p := removedPatch(first, second); p != nil && checked {
+		return lacksPatch(p, first.met[0].name), nil
+	}
+	return judgement{Forecast: first.result(), admitted: first.met[:cmp.Or(first.decisive, len(first.met))]}, nil
+}
+
+// newerPatch returns a patch of a newer release for which the code has not asked, or nil.
+func (x *Rehearser) newerPatch(h *rehearsal) *replay.UnaskedPatch {
+	own := slices.Index(h.saved.Releases, x.cfg.Version)
+	for i, p := range h.patches {
+		if own >= 0 && slices.Index(h.saved.Releases, p.Release) > own {
+			return &h.patches[i]
+		}
+	}
+	return nil
+}
+
+// removedPatch returns a patch whose place the code has passed without asking, in the first pass and in the second, or nil.
+func removedPatch(first, second *rehearsal) *replay.UnaskedPatch {
+	for i, p := range first.patches {
+		isIt := func(q replay.UnaskedPatch) bool { return q.Name == p.Name }
+		if p.Passed && (second.met == nil || slices.ContainsFunc(second.patches, isIt)) {
+			return &first.patches[i]
+		}
+	}
+	return nil
+}
+
+// lacksPatch returns the judgement for a new step that may be the very one that a patch has replaced or removed.
+func lacksPatch(p *replay.UnaskedPatch, step string) judgement {
+	detail := fmt.Sprintf("the release %s has recorded the patch %q, for which this code does not ask", cmp.Or(p.Release, "without a version"), p.Name)
+	return judgement{
+		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code lacks a patch that the run has recorded", Detail: detail},
+		failure: engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay differs from the run's record: %s, so the new step %q does not run. "+
+			"Deploy a release with that patch, or resume the run with --accept new to run the step", detail, step)),
+	}
+}
+
+// added returns the judgement for a pass that fits. Without versions nothing tells a retired patch from a roll-back.
+func (x *Rehearser) added(h *rehearsal) judgement {
+	j := judgement{Forecast: h.result(), admitted: h.met}
+	if i := slices.IndexFunc(h.patches, func(p replay.UnaskedPatch) bool {
+		return p.Release == "" || x.cfg.Version == "" && h.saved.Releases == nil
+	}); i >= 0 {
+		j.doubt = fmt.Sprintf("the run has recorded the patch %q, for which the code does not ask, and the new step %q runs before the frontier. "+
+			"If the code is older than the patch, that step should not run", h.patches[i].Name, h.met[0].name)
+		j.Kind, j.Step, j.Reason, j.Detail = Differs, h.met[0].name, "the code does not ask for a recorded patch, and no version says which is newer", j.doubt
+		j.doubt += ": check its effect, and then skip this report. With PAWL_APP_VERSION such a run waits for the newer release"
+	}
+	return j
+}
+
+func misfitOf(c *replay.Conflict) *misfit {
+	m := &misfit{
+		Forecast: Forecast{Kind: Parks, Step: c.Step.CommonName(), Reason: c.Summary(), Detail: c.Difference()},
+		failure:  engine.Fail(engine.ErrBadState, c.Error()),
+	}
+	if c.Reason == replay.InputDiffers || c.Reason == replay.SubjectDiffers {
+		m.digest = c.Input.Digest
+	}
+	return m
+}
+
+// examine completes the findings of a pass that has its forecast. Component.mu is held.
+func (h *rehearsal) examine() {
+	if h.run == nil || len(h.met) == 0 && h.kind != lentResults {
+		return
+	}
+	trail := h.run.replay
+	h.fits = h.misfit == nil && trail.Fits()
+	if x := trail.Renames; x == nil {
+		trail.Reached(h.owned)
+	} else if h.fits && h.forecast.Kind == GoesOn && trail.Unreached() == nil {
+		h.renamed = x.First
+	}
+	h.patches = trail.UnaskedPatches()
+}

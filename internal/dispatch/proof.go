@@ -1,0 +1,151 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// A replay proves itself before it acts. An attempt that comes to a new step before its frontier ends there, as if it rested. The run is
+// then rehearsed on the same code (judgement.go). If the code fits, the next attempt runs the step; otherwise the replay differs. The
+// first attempt does not wait for the rehearsal, since its code may hold a lock that the rehearsed code needs.
+
+// proofs has the new steps that the rehearsals of a delivery have admitted.
+type proofs struct {
+	admitted map[newStep]bool
+	count    int
+}
+
+// newStep names the steps that one judgement covers, such as all rounds of a loop.
+type newStep struct {
+	kind replay.Kind
+	name string
+}
+
+const (
+	// mostProofs bounds the rehearsals of a delivery. A run needs many only if the code reads the results of as many new steps with
+	// different names. Its further new steps are not proven, or the time would grow with the square of their number.
+	mostProofs = 32
+	// proofStallsAfter is the time for which rehearsed code may make no step.
+	proofStallsAfter = 30 * time.Second
+)
+
+// isProven is replay.Run.Proven. Under a cancel no new step runs but a clean-up. Component.mu is held.
+func (r *Run) isProven(kind replay.Kind, name string) bool {
+	e := r.attempt.e
+	return e.canceled() != nil || e.proofs != nil && (e.proofs.count >= mostProofs || e.proofs.admitted[newStep{kind, name}])
+}
+
+// prove judges the new step at which the attempt of a run, which may be nil, has ended. The code has returned.
+func (r *Run) prove() {
+	if r == nil || !r.unproven {
+		return
+	}
+	e := r.attempt.e
+	r.attempt.noteProgress()
+	j, err := r.judge()
+	if j.doubt != "" {
+		_ = r.reportDoubt("patch", j.doubt) // if it is refused, so is the next attempt
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[newStep]bool{}})
+	if e.proofs.count++; err != nil { // the engine is of format 42, or this attempt no longer counts
+		e.proofs.count = mostProofs
+	}
+	for _, s := range j.admitted {
+		e.proofs.admitted[s] = true
+	}
+	if j.failure != nil {
+		g := r.attempt.progress.Load()
+		g.fault, r.differsAt = cmp.Or(g.fault, j.failure), &j.Step
+	}
+}
+
+func (r *Run) judge() (j judgement, err error) {
+	c := r.c
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	go func() {
+		select {
+		case <-c.ended:
+			stop()
+		case <-ctx.Done():
+		}
+	}()
+	var file []byte
+	err = c.insist(func() (err error) {
+		file, err = c.session.Operator().Report(ctx, engine.Inquiry{Subject: engine.SubjectSaved, Invocation: r.attempt.req.ID})
+		return err
+	})
+	if err != nil {
+		return j, err
+	}
+	saved, err := engine.ParseSavedRun(file)
+	if err != nil {
+		return j, err
+	}
+	saved.Attempts, saved.Rests = r.attempt.n-1, r.attempt.e.d.Rests
+	return c.Rehearser(c.cfg.Types).judge(ctx, saved, proofStallsAfter)
+}
+
+// noteDifference is called with each reason to park a run. Component.mu is held.
+func (r *Run) noteDifference(why error) {
+	if c, ok := errors.AsType[*replay.Conflict](why); ok && r.differsAt == nil {
+		r.differsAt = new(c.Step.CommonName())
+	}
+}
+
+// markDifference lets the engine offer a run, which may be nil, to other releases if it is parked before its frontier.
+func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
+	if r == nil {
+		return f
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if s := r.replay.Unreached(); s != nil && r.differsAt == nil {
+		r.differsAt = new(s.CommonName())
+	}
+	if r.differsAt == nil {
+		return f
+	}
+	return f.Shortened(briefFailure / 2).Differing(*r.differsAt)
+}
+
+// Rehearsed reports whether the attempt is a part of a rehearsal, so that nothing that it does counts.
+func (attempt *Attempt) Rehearsed() bool { return attempt.c.rehearsal != nil }
+
+// FromNewer reports whether a newer release has started the run, so that the binding must park it if its input would lose a member.
+func (r *Run) FromNewer() bool {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	return r.attempt.e.d.FromNewer && !r.replay.Accepts()
+}
+
+// Describe gives the run replay.Input.Defaults for its next step. A host calls it before each step that has an input, if WantsDefaults.
+func (r *Run) Describe(defaults []byte) {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.defaults = defaults
+}
+
+// WantsDefaults reports whether an input has differed in an earlier attempt. Other replays are spared the descriptions.
+func (r *Run) WantsDefaults() bool {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	return r.attempt.e.wantsDefaults || r.c.rehearsal != nil
+}
+
+// askForDefaults begins the replay again, and returns true, if the host could have described its inputs. Component.mu is held.
+func (r *Run) askForDefaults() bool {
+	if r.host == nil || !r.host.HasDefaults || r.attempt.e.wantsDefaults || r.c.rehearsal != nil {
+		return false
+	}
+	r.attempt.e.wantsDefaults = true
+	r.halt(replay.ErrAgain)
+	return true
+}

@@ -1,0 +1,97 @@
+package replay
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"strings"
+)
+
+// An annotation is an entry that a release of format 43 can ignore, so that its workers continue the run during an upgrade. It is
+// stored as an entry patches whose name begins with annotationMark and a kind. The number of the entry is that of a step.
+//
+//	release  version           the version of the code that writes the following entries
+//	value    length, id, value the id of the step's actor, and its value, where the excerpt does not show them
+//	subject  value             the subject of a question
+const (
+	annotationMark    = "\x00"
+	annotationRelease = "r"
+	annotationValue   = "v"
+	annotationSubject = "s"
+)
+
+// A value is recorded whole up to wholeValue bytes, and otherwise as its outline. Once the values of a run have valueBudget bytes,
+// further values are recorded as digests, since each wake reads them all.
+const (
+	wholeValue  = 2 << 10
+	valueBudget = 1 << 20
+)
+
+// annotations is the state of the annotations of a trail.
+type annotations struct {
+	writer     string // the version in the newest annotation release
+	valueBytes int
+}
+
+// annotate adds an annotation. It decides nothing, so it never makes an action wait for a record.
+func (r *Run) annotate(kind, body string, step int) {
+	decisive := r.decisive
+	r.write(tagPatches)
+	r.writeText(annotationMark + kind + body)
+	r.writeNumbers(uint64(step))
+	r.decisive = decisive
+}
+
+// writeRelease precedes each entry that has to know its release.
+func (r *Run) writeRelease() {
+	if r.writer != r.Version {
+		r.writer = r.Version
+		r.annotate(annotationRelease, r.Version, 0)
+	}
+}
+
+// writeValue records what compare needs to know of a step's input, unless the excerpt and the digest show it.
+func (r *Run) writeValue(s *Step) {
+	in := s.Input
+	s.Input.value, s.Input.Defaults = nil, nil // the step outlives them
+	hasUndo := in.Digest != in.own
+	if in.own == 0 || len(in.value) <= excerptBytes && (!hasUndo || in.target == "" && json.Valid(in.value)) {
+		return
+	}
+	r.annotate(annotationValue, string(binary.AppendUvarint(nil, uint64(len(in.target))))+in.target+string(r.stored(in.value)), s.number)
+}
+
+// stored returns a value in the form that the trail has room for.
+func (r *Run) stored(value []byte) []byte {
+	switch {
+	case len(value) <= excerptBytes:
+	case r.valueBytes > valueBudget:
+		value = asDigest(value)
+	case len(value) > wholeValue:
+		value = outline(value)
+	}
+	r.valueBytes += len(value)
+	return value
+}
+
+// readPatch reads an entry patches.
+func (l *loader) readPatch(name string, n int) {
+	annotation, is := strings.CutPrefix(name, annotationMark)
+	if !is || annotation == "" {
+		p := l.patch(name)
+		p.from, p.release, p.after = n, l.writer, len(l.events)
+		return
+	}
+	kind, body := annotation[:1], annotation[1:]
+	switch l.valueBytes += len(body); {
+	case kind == annotationRelease:
+		l.writer = body
+	case n >= len(l.steps):
+	case kind == annotationSubject:
+		l.steps[n].subject, l.steps[n].release = []byte(body), l.writer
+	case kind == annotationValue:
+		d := reader{rest: []byte(body)}
+		if target := d.text(); !d.bad {
+			l.steps[n].Input.target, l.steps[n].Input.value = target, d.rest
+		}
+	}
+}

@@ -1,0 +1,151 @@
+package replay
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+
+	"github.com/pawl-go/pawl/internal/args"
+)
+
+// This file compares the input of a step with a record whose digest differs. The two still count as equal if one of them only has
+// further members that are empty or have their defaults (values.go), and if a release has added or corrected the undo.
+
+// compare returns the difference between an input and a record. Its reason may be noDifference.
+func (r *Run) compare(s *Step, in Input) *Conflict {
+	c, recorded := &Conflict{Step: s, Input: in}, s.Input.recordedValue()
+	if s.Kind == Action { // the excerpt is the argument of the undo
+		if r.MayCorrectUndo(s) || recorded != nil && json.Valid([]byte(in.Excerpt)) && differenceOf(recorded, []byte(in.Excerpt), nil) == nil {
+			c.Reason = noDifference
+		} else if in.Excerpt == s.Input.Excerpt {
+			c.Reason = UndoDiffers
+		}
+		return c
+	}
+	if s.Input.Digest == in.own { // the undo is new
+		c.Reason = noDifference
+		return c
+	}
+	if recorded == nil {
+		if in.Excerpt == s.Input.Excerpt {
+			c.member = " (the difference is in the rest of the value, in the actor or in the undo)"
+		}
+		return c
+	}
+	switch d := differenceOf(recorded, in.value, in.Defaults); {
+	case d != nil:
+		c.member = d.String()
+	case s.Input.value != nil && s.Input.target != in.target:
+		c.member = fmt.Sprintf(" (the id of its actor is %q, and was %q)", in.target, s.Input.target)
+	case s.Input.value == nil && in.target != "" && !s.Input.hasTarget(recorded, in):
+		c.member = " (the id of its actor differs, or its undo)"
+	case in.Digest == in.own, r.MayCorrectUndo(s), !sameDigest(recorded, in.value): // a new shape of the value shows new code
+		c.Reason = noDifference
+	default:
+		c.Reason = UndoDiffers
+	}
+	return c
+}
+
+// recordedValue returns the value of a record or its outline, or nil if the trail has only its beginning.
+func (in Input) recordedValue() []byte {
+	if in.value == nil && len(in.Excerpt) <= excerptBytes && json.Valid([]byte(in.Excerpt)) {
+		return []byte(in.Excerpt)
+	}
+	return in.value
+}
+
+// hasTarget reports whether the digest of a record without an annotation is that of its value for the actor of another input.
+func (in Input) hasTarget(value []byte, of Input) bool {
+	return Input{}.With(value).To(of.target).Digest == in.Digest
+}
+
+// sameDigest reports whether a value has the very members of a recorded one. For an outline it cannot tell, and returns true.
+func sameDigest(recorded, value []byte) bool {
+	return bytes.Contains(recorded, []byte(encodedDigestMark)) || Input{}.With(recorded).Digest == Input{}.With(value).Digest
+}
+
+// withEqualInput is name.withInput for the records whose inputs count as equal. It lends the record that it returns as own.
+func (r *Run) withEqualInput(n *name, kind Kind, in Input) (own, lent *Step) {
+	if in.own == 0 || n.byInput == nil {
+		return nil, nil
+	}
+	if n.byPlain == nil {
+		n.byPlain = map[uint64][]*Step{}
+		for _, s := range n.records {
+			if value := s.Input.recordedValue(); value != nil && s.Kind != Action {
+				n.byPlain[plainDigest(value)] = append(n.byPlain[plainDigest(value)], s)
+			}
+		}
+	}
+	own, lent = oldestIn(n.byPlain, plainDigest(in.value))
+	switch {
+	case own != nil && own.Kind == kind && own.marks&spent == 0:
+		if c := r.compare(own, in); c.Reason == noDifference {
+			r.lend(c)
+			return own, nil
+		}
+	case lent != nil && lent.marks&reserved == 0 && r.isBorrowedByOther(lent) && r.compare(lent, in).Reason == noDifference:
+		return nil, lent
+	}
+	return nil, nil
+}
+
+// isBorrowedByOther reports whether a step with a different input has a record.
+func (r *Run) isBorrowedByOther(s *Step) bool {
+	for _, c := range r.loans {
+		if c.Step == s {
+			return true
+		}
+	}
+	return false
+}
+
+// MayCorrectUndo reports whether the undo of the present code replaces that of a record. Under the release that has made the record, a
+// different undo comes from code that is not deterministic, and the recorded undo is the one that belongs to the effect.
+func (r *Run) MayCorrectUndo(s *Step) bool {
+	return s.corrects || r.accepts == AsRecorded || r.Checked && s.release != r.Version
+}
+
+// HasNewUndo reports whether the code gives a step an undo, and the step was recorded without one.
+func (s *Step) HasNewUndo() bool { return s.newUndo }
+
+// Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict. Released programs have
+// subjects with the time in them, so only a checked run under another release is parked. Otherwise the difference is reported.
+func (r *Run) Subject(s *Step, subject, defaults []byte) error {
+	in := Input{Defaults: defaults}.With(subject)
+	if len(in.value) == 0 || string(in.value) == "null" || s.marks&unstable != 0 || s.begin != nil && s.subject == nil && !s.renewed {
+		return nil
+	}
+	if s.begin != nil && s.subject != nil {
+		d := differenceOf(s.subject, in.value, defaults)
+		if d == nil {
+			return nil
+		}
+		switch r.accepts {
+		case AsNew: // no input has this digest, so the next replay asks anew
+			r.rebind(s, Input{Digest: 1})
+			r.mark(s, reserved|waived)
+			return ErrAgain
+		case 0:
+			c := &Conflict{Step: s, Reason: SubjectDiffers, Input: in, member: d.String()}
+			if r.Checked && s.release != r.Version {
+				return c
+			}
+			if r.mark(s, unstable); r.report == nil {
+				r.report = c
+			}
+			return nil
+		}
+	}
+	s.subject, s.release = r.stored(in.value), r.Version
+	r.writeRelease()
+	r.annotate(annotationSubject, string(s.subject), s.number)
+	return nil
+}
+
+// SameSubject reports whether a question has no other subject on record.
+func (s *Step) SameSubject(subject []byte) bool {
+	subject, _ = args.CutMarks(subject)
+	return s.subject == nil || s.marks&unstable != 0 || differenceOf(s.subject, subject, nil) == nil
+}

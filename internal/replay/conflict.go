@@ -1,0 +1,86 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+)
+
+// Conflict is a difference between the code and the trail, for which a run is parked or reported.
+type Conflict struct {
+	Step   *Step
+	Reason Reason
+	Input  Input  // the present input, or the present subject
+	member string // says where the two values differ, unless they differ as a whole
+	other  string // the name of the new step, for Renamed
+	parks  bool   // even if the run is not checked
+}
+
+// Reason is the kind of a Conflict.
+type Reason uint8
+
+// The reasons.
+const (
+	InputDiffers  Reason = iota // a step has borrowed the record
+	OwnerCameLate               // the run has used the borrowed result
+	NotReached
+	GivenUp        // the code has abandoned a wait that has a recorded end
+	UndoDiffers    // as InputDiffers, and only the argument of the undo differs
+	SubjectDiffers // of a question
+	Renamed        // a new step fits the record, which the code no longer reaches
+	noDifference
+)
+
+// Difference says what differs.
+func (c *Conflict) Difference() string {
+	present, recorded := cmp.Or(c.Input.Excerpt, "null"), cmp.Or(c.Step.Input.Excerpt, "null")
+	switch c.Reason {
+	case InputDiffers:
+		return fmt.Sprintf("%v has the input %s, and is recorded with the input %s%s", c.Step, present, recorded, c.member)
+	case UndoDiffers:
+		return fmt.Sprintf("the undo of %v has another argument than its record", c.Step)
+	case SubjectDiffers:
+		return fmt.Sprintf("%v has the subject %s, and was asked with the subject %s%s", c.Step, present, shown(c.Step.subject), c.member)
+	case OwnerCameLate:
+		return fmt.Sprintf("%v is recorded with the input %s, but a step with another input has used its result", c.Step, c.Step.Input.Excerpt)
+	case GivenUp:
+		return fmt.Sprintf("the code has stopped waiting for %v, whose end it got in an earlier attempt", c.Step)
+	case Renamed:
+		return fmt.Sprintf("%v has happened, and the code has the new step %q in its place", c.Step, c.other)
+	}
+	return fmt.Sprintf("%v has happened, but the code no longer reaches it", c.Step)
+}
+
+// Summary says what differs, in words that are the same for all runs.
+func (c *Conflict) Summary() string {
+	switch c.Reason {
+	case NotReached:
+		return "the code no longer reaches it"
+	case GivenUp:
+		return "the code no longer waits for it"
+	case UndoDiffers:
+		return "the argument of its undo differs"
+	case SubjectDiffers:
+		return "the subject differs"
+	case Renamed:
+		return "the code has a step with another name in its place"
+	}
+	return "the input differs"
+}
+
+// Error says what differs, and what to do.
+func (c *Conflict) Error() string {
+	remedy := "or resume it with --accept recorded to go on as the code is"
+	switch c.Reason {
+	case InputDiffers:
+		remedy = "or resume it with --accept recorded to use the recorded result, or with --accept new to run the step again " +
+			"without undoing it. If the recorded input was wrong, redo the run from this step"
+	case UndoDiffers:
+		remedy = "or resume it with --accept recorded to keep the result, and to take the undo of the present code"
+	case SubjectDiffers:
+		remedy = "or redo the run from this question to ask again, or resume it with --accept recorded to let the answer count for the new subject"
+	case Renamed:
+		remedy = "or resume it with --accept new to run the new step as well. If the step is only renamed, declare its former name. " +
+			"The id of a callee belongs to the name, and must be the same in each replay"
+	}
+	return fmt.Sprintf("the replay differs from the run's record: %s. Correct the code and resume the run, %s", c.Difference(), remedy)
+}

@@ -1,0 +1,61 @@
+package replay
+
+import (
+	"maps"
+	"slices"
+)
+
+// patch counts the calls of Patched with one name.
+type patch struct {
+	calls   int
+	place   string // of the attempt's first call
+	from    int    // the first call that is true; 0 for none
+	release string // the version of the code that has got that answer
+	after   int    // the number of the last event before that answer
+}
+
+func (r *Run) patch(name string) *patch {
+	if r.patches == nil {
+		r.patches = map[string]*patch{}
+	}
+	if r.patches[name] == nil {
+		r.patches[name] = &patch{}
+	}
+	return r.patches[name]
+}
+
+// Patched is false for code that an earlier attempt has passed without the patch, and true from the frontier on. Place stands for
+// the call stack. Only the place that has asked first may turn the answer, so a loop changes at its next round, and two places agree.
+// Replays is true while the run has results before it that the trail lacks.
+func (r *Run) Patched(name, place string, replays bool) bool {
+	p := r.patch(name)
+	if p.calls++; p.calls == 1 || r.Mutant == PatchTurnsAnywhere {
+		p.place = place
+	}
+	if p.from == 0 && p.place == place && !replays && r.ahead() == nil {
+		p.from, p.release = p.calls, r.Version
+		r.writeRelease()
+		r.write(tagPatches)
+		r.writeText(name)
+		r.writeNumbers(uint64(p.from))
+	}
+	return p.from > 0 && p.calls >= p.from
+}
+
+// UnaskedPatch is a recorded patch for which the code has not asked.
+type UnaskedPatch struct {
+	Name    string
+	Release string // the version that has recorded it
+	Passed  bool   // the replay has come to the place at which it was asked for
+}
+
+// UnaskedPatches returns them by name.
+func (r *Run) UnaskedPatches() (list []UnaskedPatch) {
+	next := r.ahead()
+	for _, name := range slices.Sorted(maps.Keys(r.patches)) {
+		if p := r.patches[name]; p.calls == 0 && p.from > 0 {
+			list = append(list, UnaskedPatch{Name: name, Release: p.release, Passed: next == nil || next.number > p.after})
+		}
+	}
+	return list
+}

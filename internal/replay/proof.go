@@ -1,0 +1,116 @@
+package replay
+
+import (
+	"errors"
+	"slices"
+)
+
+// A new step before the frontier may be one that a release has added, or the sign of code that does not fit the run. The driver
+// finds out which by dry passes, in which no step runs. This file has what those passes and the replay that waits for them need.
+
+// ErrUnproven is the error of Begin for a new step before the frontier that Run.Proven does not admit.
+var ErrUnproven = errors.New("a new step comes before the frontier")
+
+// proof has the fields of a Run that serve the dry passes.
+type proof struct {
+	// Proven reports whether a new step with a CommonName may run before the frontier. If it is nil, each step may.
+	Proven func(kind Kind, name string) bool
+	// Renames is set in the dry pass in which each new effect borrows the first record that the code has not reached.
+	Renames *Renames
+}
+
+// Renames is the state of that pass.
+type Renames struct {
+	// Owned has the records that the code has reached in an earlier pass (Run.Reached). No step borrows them.
+	Owned map[int]bool
+	// First names the first record that a step has borrowed, or is nil.
+	First *Conflict
+
+	lent map[*name]*Step // the last borrowed record of each name
+	next int // the place in the trail from which a record may be borrowed
+}
+
+func (r *Run) needsProof(kind Kind, text string) bool {
+	s := Step{Kind: kind, Name: text}
+	return r.Proven != nil && s.IsNamed() && r.HasRecordsAhead() && !r.Proven(kind, s.CommonName())
+}
+
+// HasRecordsAhead reports whether a new step would have to be proven. An operator's decision needs no proof, and the steps of an
+// unordered run come in another order in each replay.
+func (r *Run) HasRecordsAhead() bool {
+	return r.accepts == 0 && !r.Unordered() && (r.catchingUp() || r.Unreached() != nil)
+}
+
+// CatchingUp reports whether the replay still has a recorded end or effect before it, and not only an open wait.
+func (r *Run) CatchingUp() bool { return r.catchingUp() }
+
+// Fits reports whether the code has reached each recorded end and effect, with the recorded inputs. It is called at the end of a pass.
+func (r *Run) Fits() bool { return !r.catchingUp() && r.Finish() == nil }
+
+// Reached adds the records that the code has come to, to a set for Renames.Owned.
+func (r *Run) Reached(set map[int]bool) {
+	for _, s := range r.steps {
+		if s.begin != nil && s.begin.done && !s.lent {
+			set[s.number] = true
+		}
+	}
+}
+
+// borrowAsRenamed lets a new effect take the first standing effect that the code has not reached. It returns nil if there is none,
+// and if the two are of different kinds: the step then stays new, and the record only counts as reached. If an earlier step has borrowed a
+// record with this step's name, n, the earlier step was not renamed.
+func (r *Run) borrowAsRenamed(n *name, kind Kind, text string) (*Step, error) {
+	x := r.Renames
+	if !kinds[kind].effect || kind == DropUndos {
+		return nil, nil
+	}
+	if lent := x.lent[n]; lent != nil && r.HasRecordsAhead() {
+		r.mark(lent, reserved)
+		return nil, ErrAgain
+	}
+	i := slices.IndexFunc(r.trail[x.next:], func(e *event) bool {
+		return e.isSkippedEffect() && e.step.Kind != DropUndos && e.step.marks&reserved == 0 && !x.Owned[e.step.number]
+	})
+	if i < 0 {
+		x.next = len(r.trail)
+		return nil, nil
+	}
+	x.next += i
+	s := r.trail[x.next].step
+	s.name.index() // its owner then finds it lent, and the pass begins again
+	s.lent, s.begin.done = true, true
+	if x.First == nil {
+		x.First, x.lent = &Conflict{Step: s, Reason: Renamed, other: text}, map[*name]*Step{}
+	}
+	if x.lent[s.name] = s; kind.String() == s.Kind.String() {
+		return s, nil
+	}
+	for _, e := range s.ends {
+		e.done = true
+	}
+	return nil, nil
+}
+
+// EndInPlace makes the replay wait for a new step also if it has only an open wait before it. It is called before Open.
+func (s *Step) EndInPlace() { s.added, s.dry = true, true }
+
+// HasName reports whether the run has a step with a name.
+func (r *Run) HasName(kind Kind, text string) bool {
+	return r.names[nameKey{kind.String(), text}] != nil
+}
+
+// NextDecision returns the first recorded wait for any that the code has not come to, or nil.
+func (r *Run) NextDecision() *Step {
+	if r.ahead() == nil {
+		return nil
+	}
+	for _, e := range r.trail[r.cursor:] {
+		if e.end == nil && !e.done && e.step.Kind == Any {
+			return e.step
+		}
+	}
+	return nil
+}
+
+// Accepts reports whether an operator has decided on the differences of this replay.
+func (r *Run) Accepts() bool { return r.accepts != 0 }

@@ -1,0 +1,63 @@
+package pawl
+
+import (
+	"context"
+	"reflect"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// placeholderFor returns the value for a new step in a dry pass, if that is what an outcome stands for. The run may be nil.
+func placeholderFor[T any](ctx context.Context, run *dispatch.Run, o *engine.Outcome) (out T, is bool) {
+	if run == nil {
+		return out, false
+	}
+	kind := dispatch.PlaceholderOf(o)
+	if kind == dispatch.OtherPlaceholder && reflect.TypeFor[T]().Size() > 0 && !dispatch.InCleanUp(ctx) {
+		if run.UsesPlaceholder(true); !fillOther(reflect.ValueOf(&out).Elem(), placeholderDepth) {
+			run.NeedsResult()
+			run.LeaveIfResting()
+		}
+	}
+	return out, kind != dispatch.NoPlaceholder
+}
+
+// placeholderDepth bounds the levels of a placeholder, since a type may contain itself.
+const placeholderDepth = 6
+
+// fillOther makes each part of a zero value differ from zero. It returns false if a part, such as a map, would still give the code zeros.
+func fillOther(v reflect.Value, depth int) bool {
+	switch kind := v.Kind(); {
+	case depth == 0:
+		return false
+	case v.Type() == reflect.TypeFor[time.Time]():
+		v.Set(reflect.ValueOf(time.Unix(1, 0)))
+	case kind == reflect.Bool:
+		v.SetBool(true)
+	case v.CanInt():
+		v.SetInt(1)
+	case v.CanUint():
+		v.SetUint(1)
+	case v.CanFloat():
+		v.SetFloat(1)
+	case kind == reflect.String:
+		v.SetString("placeholder")
+	case kind == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		return fillOther(v.Elem(), depth-1)
+	case kind == reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		return fillOther(v.Index(0), depth-1)
+	case kind == reflect.Struct:
+		for i := range v.NumField() {
+			if !v.Field(i).CanSet() || !fillOther(v.Field(i), depth-1) {
+				return false
+			}
+		}
+	default:
+		return false
+	}
+	return true
+}

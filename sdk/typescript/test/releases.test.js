@@ -1,0 +1,96 @@
+// Releases meet an open run. Each case is judged by the effects that the outside has seen.
+
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, test } from 'node:test'
+import { setTimeout as pause } from 'node:timers/promises'
+import * as pawl from 'pawl'
+import { z } from 'zod'
+
+let dir, effects
+beforeEach(() => ([dir, effects] = [mkdtempSync(join(tmpdir(), 'pawl')), []]))
+afterEach(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
+
+const act = (name, result = { clean: true }) => pawl.actOn(name, () => (effects.push(name), result), 1)
+
+async function deploy(version, code, options) {
+  await pawl.close(0)
+  pawl.connect({ engine: `local:${dir}?durability=process`, version })
+  const order = pawl.workflow('order', code, { checked: true, ...options })
+  await pawl.serve(order)
+  return order
+}
+
+async function settled(order, ...statuses) {
+  for (let tries = 0; ; tries++, await pause(10)) {
+    const [{ status }] = await order.runs()
+    if (statuses.includes(status) || tries === 6000) return status
+  }
+}
+
+async function lead(old, next, options) {
+  let order = await deploy('v1', old)
+  await pawl.start(order.ref('1'))
+  await settled(order, 'waiting')
+  order = await deploy('v2', next, options)
+  await pawl.offer(order.ref('1'), 'go', true)
+  return [await settled(order, 'done', 'parked'), ...effects]
+}
+
+const charging = async () => {
+  await act('charge')
+  await pawl.receive('go')
+}
+
+test('a typo under a handler has no effect, and a roll-back needs no command', async () => {
+  const typo = async () => {
+    try {
+      await (await act('charge')).recipt.id
+      await pawl.receive('go')
+    } catch (e) {
+      await act('refund')
+      throw e
+    }
+  }
+  assert.deepEqual(await lead(charging, typo), ['parked', 'charge'])
+  assert.equal(await settled(await deploy('v1', charging), 'done'), 'done')
+})
+
+for (const [name, isClean] of Object.entries({ read: r => r.clean, compared: r => r === 'ok' })) {
+  test(`a new step whose result is ${name} runs`, async () => {
+    const screened = async () => {
+      if (!isClean(await act('screen', name === 'read' ? undefined : 'ok'))) throw new Error('fraud')
+      await charging()
+    }
+    assert.deepEqual(await lead(charging, screened), ['done', 'charge', 'screen'])
+  })
+}
+
+test('a former name', async () => {
+  assert.deepEqual(await lead(charging, () => act('collect').then(() => pawl.receive('go')), { was: { collect: 'charge' } }), ['done', 'charge'])
+})
+
+test('a loop changes at its next round, and a helper is no place', async () => {
+  const wants = name => pawl.patched(name)
+  const rounds = patched => async () => {
+    for (const n of [1, 2]) {
+      if (patched && (await wants('mail'))) await act(`mail ${n}`)
+      if (patched && n === 1 && (await wants('early'))) await act('early')
+      if (n === 1) await pawl.receive('go')
+    }
+    if (!patched || !(await wants('early'))) await act('late')
+  }
+  assert.deepEqual(await lead(rounds(false), rounds(true)), ['done', 'mail 2', 'late'])
+})
+
+test('old code does not lose a member of an input', async () => {
+  const size = z.object({ size: z.number() })
+  await (await deploy('v1', charging, { input: size })).runs()
+  await (await deploy('v2', charging, { input: size.extend({ encrypted: z.boolean() }) })).runs()
+  await pawl.close(0)
+  pawl.connect({ engine: `local:${dir}?durability=process`, version: 'v2' })
+  await pawl.start(pawl.workflow('order').ref('1'), { size: 1, encrypted: true })
+  assert.deepEqual([await settled(await deploy('v1', charging, { input: size }), 'parked', 'waiting'), ...effects], ['parked'])
+})
