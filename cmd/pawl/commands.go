@@ -31,7 +31,7 @@ func root(shared *cli.CLI) *cobra.Command {
 	own := []*cobra.Command{
 		c.callCommand(), c.tellCommand(), c.startCommand(), c.followCommand(), c.watchCommand(),
 		c.psCommand(), c.typesCommand(), c.eventsCommand(),
-		c.waitsCommand(), c.problemsCommand(), c.statsCommand(), c.schedulesCommand(), c.limitsCommand(),
+		c.waitsCommand(), c.problemsCommand(), c.statsCommand(), c.schedulesCommand(), c.limitsCommand(), c.releasesCommand(),
 		c.invocationsCommand(), c.stateCommand(), c.actorsCommand(),
 		c.Watchable(c.questionsCommand()), c.replyCommand(), c.offerCommand(), c.Watchable(c.offersCommand()), c.indexesCommand(), c.historyCommand(),
 		c.drainCommand(), c.purgeCommand(), c.backupCommand(), c.restoreCommand(),

@@ -13,7 +13,7 @@ var groups = []struct{ title, commands string }{
 	{"Call actors:", "call tell start follow watch questions answer offer offers"},
 	{"See what happens:", "ps types stats waits problems events history indexes"},
 	{"Inspect and change:", "invocations actors state schedules limits purge"},
-	{"Operate:", "doctor ready drain hosts backup restore database"},
+	{"Operate:", "doctor ready releases drain hosts backup restore database"},
 	{"Test and measure:", "chaos bench"},
 	{"Use the queue or the mesh alone:", "queue mesh"},
 	{"About pawl:", "version help completion"},

@@ -5,6 +5,7 @@ import { Dialog, open } from '../dialog.js'
 import { Field } from '../form.js'
 import { clock, duration, many, number, rate, sum, time } from '../format.js'
 import { Act, ActorLink, commas, Empty, Facts, html, Screen, Status, Table } from '../parts.js'
+import { Releases } from './releases.js'
 
 const changes = { join: 'joined', leave: 'left', lost: 'was lost; its calls run again' }
 const durabilities = { process: 'the operating system has it', disk: 'it is on the disk', replicated: 'it is replicated' }
@@ -70,6 +71,7 @@ export function Components() {
             <td><${Act} look="row" onClick=${() => drain(c, hosting)}>Drain…<//></td>
           </tr>`)}
         <//>`}
+      <${Releases} />
       ${keepers && html`<${Hosts} keepers=${keepers} />`}
       <div class="columns">
         <section>

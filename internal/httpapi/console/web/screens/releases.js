@@ -1,0 +1,36 @@
+// The versions of the application, and the open runs that still need them.
+import { segment } from '../address.js'
+import { request, useLive } from '../api.js'
+import { Dialog, open } from '../dialog.js'
+import { number } from '../format.js'
+import { Act, ActorLink, commas, html, Status, Table } from '../parts.js'
+
+function bar({ version, barred, summary }) {
+  const verb = barred ? 'Unbar' : 'Bar'
+  const submit = () => request('POST', `releases/${segment(version)}/${verb.toLowerCase()}`).then(() => `${version} ${barred ? 'gets runs again' : 'is barred'}.`)
+  open(html`<${Dialog} title="${verb} ${version}?" verb=${verb} submit=${submit}>
+    ${barred ? html`<p>Its components get runs again, also the parked runs that they may continue.</p>` : html`
+      <p>Its components get no more runs of workflows. The runs in their memory go on until they go to disk: drain the components to end that at once.</p>
+      ${summary && html`<p class="red">${summary}. They will be parked until a release fits.</p>`}`}
+  <//>`)
+}
+
+/** The report reads each run on disk, so it is refreshed slowly. */
+export function Releases() {
+  const [all] = useLive('releases', { every: 30 })
+  const shown = all?.items.filter(r => r.components || r.runs || r.barred) ?? []
+  return shown.length > 0 && html`
+    <section>
+      <h2>Releases</h2>
+      <${Table} columns=${['Release', 'State', ['open runs', 'right'], 'Needed', '']}>
+        ${shown.map(r => html`<tr key=${r.version}>
+          <td class="strong">${r.version || 'without a version'}</td>
+          <td><${Status} of=${r.barred ? 'failed' : r.components ? 'running' : 'done'}>${r.barred ? 'barred' : r.components ? 'up' : 'down'}<//></td>
+          <td class="right">${number(r.runs)}</td>
+          <td class="grow">${r.summary && html`<span class=${r.components && !r.barred ? '' : 'red'}>${r.summary}</span>, such as${' '}
+            ${commas(r.needed_by.slice(0, 3).map(n => html`<${ActorLink} of=${{ type: n.workflow, actor: n.example }} />`))}`}</td>
+          <td>${r.version && html`<${Act} look="row" onClick=${() => bar(r)}>${r.barred ? 'Unbar…' : 'Bar…'}<//>`}</td>
+        </tr>`)}
+      <//>
+    </section>`
+}

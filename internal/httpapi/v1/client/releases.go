@@ -1,0 +1,18 @@
+package client
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+)
+
+// Bar keeps a release from getting runs of workflows, or lets it get runs again.
+func (c *Client) Bar(ctx context.Context, version string, on bool) error {
+	verb := "/unbar"
+	if on {
+		verb = "/bar"
+	}
+	_, _, err := c.do(ctx, http.MethodPost, "/v1/releases/"+v1.Segment(version)+verb, nil, nil, nil)
+	return err
+}
