@@ -49,7 +49,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 			return nil, err
 		}
 		r.Delegation.Undo = undo
-		attempt.run.noteFinally(r.ID, call.Undo, func() bool { return q.taken != nil && q.taken.Failure == nil })
+		attempt.run.noteFinally(r.ID, q.step, call.Undo, func() bool { return q.taken != nil && q.taken.Failure == nil })
 	}
 	if attempt.run != nil {
 		attempt.run.compareUndo(r.ID, q.step, call.Undo, call.Payload)

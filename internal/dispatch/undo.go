@@ -65,6 +65,7 @@ type undoable struct {
 
 // finally is a Finally that a run has not sent yet.
 type finally struct {
+	step        *replay.Step
 	invocations []engine.ID // that do its work
 	succeeded   func() bool // reports whether the code has got the value of its step; Component.mu is held
 }
@@ -74,14 +75,14 @@ func (r *Run) noteUndo(id engine.ID, s *replay.Step, undo *Call) {
 	if r == nil || undo == nil {
 		return
 	}
-	r.noteFinally(id, undo, s.Succeeded)
+	r.noteFinally(id, s, undo, s.Succeeded)
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	r.undoable = append(r.undoable, undoable{id, s})
 }
 
 // noteFinally remembers an undo of a run, which may be nil, if that is a Finally.
-func (r *Run) noteFinally(of engine.ID, undo *Call, succeeded func() bool) {
+func (r *Run) noteFinally(of engine.ID, s *replay.Step, undo *Call, succeeded func() bool) {
 	if r == nil || !undo.Finally {
 		return
 	}
@@ -91,14 +92,18 @@ func (r *Run) noteFinally(of engine.ID, undo *Call, succeeded func() bool) {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	r.finallys = append(r.finallys, finally{ids, succeeded})
+	r.finallys = append(r.finallys, finally{s, ids, succeeded})
 }
 
-// takeFinallys returns the invocations of the Finallys that a DropUndos sends now, in their order. Component.mu is held.
-func (r *Run) takeFinallys() (ids []engine.ID) {
+// takeFinallys returns the invocations of the Finallys of a DropUndos, in their order. Sends is false if an earlier attempt has
+// passed it. Component.mu is held.
+func (r *Run) takeFinallys(sends bool) (ids []engine.ID) {
 	for _, x := range slices.Backward(r.finallys) {
 		if x.succeeded() {
 			ids = append(ids, x.invocations...)
+			if sends {
+				r.replay.Free(x.step)
+			}
 		}
 	}
 	r.finallys = slices.DeleteFunc(r.finallys, func(x finally) bool { return x.succeeded() })
@@ -127,7 +132,7 @@ func (r *Run) DropUndos() error {
 	var sent []engine.ID
 	r.c.mu.Lock()
 	if !n.step.Added() && !r.inherits() {
-		if sent = r.takeFinallys(); n.Result == nil {
+		if sent = r.takeFinallys(n.Result == nil); n.Result == nil {
 			g.DropUndos = &engine.DropUndos{Except: r.openUndos()}
 			for _, id := range sent { // an attempt that does not see their ends leaves the wait to the next one
 				r.replay.AwaitUndo(id)

@@ -102,7 +102,7 @@ func (l *loader) readRedo() {
 	if s.marks = mark(l.number()); !l.bad {
 		s.voidUpTo, s.ends, s.beganAgainAfter = len(l.events), nil, 0
 		s.name.redone = append(s.name.redone, redone{s, s.voidUpTo})
-		if s.traits &^= unwound | asked; s.marks&dropped != 0 {
+		if s.traits &^= unwound | asked | freed; s.marks&dropped != 0 {
 			l.retired = append(l.retired, *s)
 		}
 	}

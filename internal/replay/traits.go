@@ -11,6 +11,7 @@ const (
 	cleansUp     traits = 1 << (iota + 1)
 	unwound             // it is the last clean-up of an attempt that has ended with an error
 	asked               // the run was parked because of that clean-up
+	freed               // a DropUndos has sent its Finally
 )
 
 const (
@@ -20,12 +21,18 @@ const (
 
 // Declare records what the present code says of a step.
 func (r *Run) Declare(s *Step, choice rewind.Choice, inCleanUp bool) {
-	t := traits(choice)
+	t := traits(choice) | s.traits&freed
 	if inCleanUp {
 		t, r.lastCleanUp = t|cleansUp|s.traits&(unwound|asked), s
 	}
 	r.setTraits(s, t)
 }
+
+// Free records that a DropUndos sends the Finally of a step.
+func (r *Run) Free(s *Step) { r.setTraits(s, s.traits|freed) }
+
+// Freed reports whether that has happened.
+func (s *Step) Freed() bool { return s.traits&freed != 0 }
 
 func (r *Run) setTraits(s *Step, t traits) {
 	if s.traits != t {
