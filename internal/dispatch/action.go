@@ -118,7 +118,9 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		return a.Handover.abandonAgain(ctx, recorded)
 	}
 	if err == nil && a.Kept == nil {
-		if err = a.abandon(); err != nil && recorded == nil {
+		if err = a.abandon(); engine.CodeOf(err) == engine.ErrCanceled && attempt.run.passOver(ctx, a.step) {
+			a.Kept, a.outcome, err = passedOver, passedOver, nil
+		} else if err != nil && recorded == nil {
 			a.logRefused()
 		}
 	}
@@ -152,6 +154,7 @@ func (a *Action) handOver(how replay.How) error {
 	if a.outcome == nil {
 		if end.How = how; how == replay.Ended && a.cancelHolds() {
 			end.How = replay.Canceled
+			a.attempt.run.passOverLater(a.step)
 		}
 	}
 	return a.Handover.take(end)

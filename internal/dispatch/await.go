@@ -43,7 +43,9 @@ func (r *Run) Sleep(ctx context.Context, name string, until time.Time) (*Questio
 	}
 	r.declare(ctx, n.step, Undeclared)
 	r.sleeps.Store(true)
-	return &Question{attempt: r.attempt, ask: engine.Ask{ID: n.ID, Name: name, Shielded: shielded(ctx)}, inRun: inRun{step: n.step, sleep: true}}, nil
+	q := &Question{attempt: r.attempt, ask: engine.Ask{ID: n.ID, Name: name, Shielded: shielded(ctx)}, inRun: inRun{step: n.step, sleep: true}}
+	r.passOverPart(ctx, q)
+	return q, nil
 }
 
 // longestWait bounds a sleep, a delay and a deadline, so that their times can be recorded.
@@ -245,7 +247,7 @@ func (w *Awaiting) decide(ctx context.Context) (err error) {
 	} else {
 		w.first, err = w.any(ctx)
 	}
-	if !w.shielded {
+	if !w.shielded && !w.isPassedOver() {
 		err = cmp.Or(err, r.attempt.Canceled())
 	}
 	if err != nil {

@@ -50,6 +50,9 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 		attempt.noteCleanUp(p.asCleanUp())
 	}
 	attempt.run.declare(ctx, step, call.Declared)
+	if attempt.run.passOverCall(ctx, p) {
+		return p, nil
+	}
 	attempt.run.noteUndo(p.id, step, call.Undo)
 	attempt.run.compareUndo(p.id, step, call.Undo, call.Payload)
 	e := effectsOfCall(&p.req, &call)

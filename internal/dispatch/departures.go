@@ -21,7 +21,7 @@ type departing struct {
 	awaited bool
 	held    bool // it leaves only for a wait that needs it
 
-	placeholder *engine.Outcome // nil unless it is new in a dry pass, so that it never leaves
+	placeholder *engine.Outcome // nil unless it is new in a dry pass or passed over, so that it never leaves
 }
 
 // groupDelegates decides, in the turn of the code, how the delegates leave that were made before a wait.

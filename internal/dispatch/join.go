@@ -54,6 +54,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 	if attempt.run != nil {
 		attempt.run.compareUndo(r.ID, q.step, call.Undo, call.Payload)
 		attempt.run.addDelegate(q)
+		attempt.run.passOverPart(ctx, q)
 		return q, nil
 	}
 	attempt.mu.Lock()

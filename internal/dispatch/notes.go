@@ -106,7 +106,9 @@ func (r *Run) tell(ctx context.Context, call *Call, req *engine.Request) (engine
 	n, err := r.beginNote(replay.Tell, call.stepName(), inputOf(call))
 	var id []byte
 	if err == nil {
-		r.declare(ctx, n.step, call.Declared)
+		if r.declare(ctx, n.step, call.Declared); n.Result == nil && r.passOver(ctx, n.step) {
+			return req.ID, nil
+		}
 		id, err = r.sendWith(n, []byte(req.ID.String()), engine.Effects{Requests: []*engine.Request{req}})
 	}
 	if err != nil {

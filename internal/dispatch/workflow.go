@@ -26,6 +26,7 @@ type Run struct {
 	draws     map[string]int // counts the random values by their names
 	undoable  []undoable     // see openUndos
 	finallys  []finally
+	passes    int  // counts the steps that are passed over
 	tooMany   bool // the code has been told of the limit of steps
 	labels    runLabels
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.

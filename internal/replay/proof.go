@@ -27,7 +27,7 @@ type Renames struct {
 	First *Conflict
 
 	lent map[*name]*Step // the last borrowed record of each name
-	next int // the place in the trail from which a record may be borrowed
+	next int             // the place in the trail from which a record may be borrowed
 }
 
 func (r *Run) needsProof(kind Kind, text string) bool {

@@ -12,6 +12,7 @@ const (
 	unwound             // it is the last clean-up of an attempt that has ended with an error
 	asked               // the run was parked because of that clean-up
 	freed               // a DropUndos has sent its Finally
+	passedOver          // it has not run, since it was added to a run that is canceled
 )
 
 const (
@@ -21,7 +22,7 @@ const (
 
 // Declare records what the present code says of a step.
 func (r *Run) Declare(s *Step, choice rewind.Choice, inCleanUp bool) {
-	t := traits(choice) | s.traits&freed
+	t := traits(choice) | s.traits&(freed|passedOver)
 	if inCleanUp {
 		t, r.lastCleanUp = t|cleansUp|s.traits&(unwound|asked), s
 	}
@@ -33,6 +34,12 @@ func (r *Run) Free(s *Step) { r.setTraits(s, s.traits|freed) }
 
 // Freed reports whether that has happened.
 func (s *Step) Freed() bool { return s.traits&freed != 0 }
+
+// PassOver records that a step of a canceled run does not run, and that the code goes on behind it.
+func (r *Run) PassOver(s *Step) { r.setTraits(s, s.traits|passedOver) }
+
+// PassedOver reports whether that has happened.
+func (s *Step) PassedOver() bool { return s.traits&passedOver != 0 }
 
 func (r *Run) setTraits(s *Step, t traits) {
 	if s.traits != t {
