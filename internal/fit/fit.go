@@ -37,6 +37,7 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 		return nil, err
 	}
 	b.recommendChecked()
+	b.recommendVersion(ctx, s.Operator())
 	var unhosted []string
 	for _, typ := range slices.Compact(slices.Sorted(slices.Values(append(types, b.Types...)))) {
 		own := slices.Contains(b.Types, typ)
@@ -67,6 +68,17 @@ func (b *Build) recommendChecked() {
 		if !b.Serving && !slices.Contains(b.Ignore, name) {
 			b.Logger.Warn("declare this workflow as checked, so that a bug or a changed step parks its runs before any harm", "workflow", name)
 		}
+	}
+}
+
+// recommendVersion logs a note if code without a version has open runs. An engine of format 43 has no list of releases.
+func (b *Build) recommendVersion(ctx context.Context, op engine.Operator) {
+	if b.Serving {
+		return
+	}
+	all, err := engine.Inquire[report.Releases](ctx, op, engine.Inquiry{Subject: engine.SubjectReleases})
+	if err == nil && slices.ContainsFunc(all.Items, func(r report.Release) bool { return r.Version == "" && r.Runs > 0 }) {
+		b.Logger.Warn("set PAWL_APP_VERSION for each build, so that Pawl recognizes a roll-back and gives each run to code that fits it")
 	}
 }
 
