@@ -16,10 +16,12 @@ func placeholderFor[T any](ctx context.Context, run *dispatch.Run, o *engine.Out
 	}
 	kind := dispatch.PlaceholderOf(o)
 	if kind == dispatch.OtherPlaceholder && reflect.TypeFor[T]().Size() > 0 && !dispatch.InCleanUp(ctx) {
-		if run.UsesPlaceholder(true); !fillOther(reflect.ValueOf(&out).Elem(), placeholderDepth) {
+		other := new(T) // out would escape to the heap in each call
+		if run.UsesPlaceholder(true); !fillOther(reflect.ValueOf(other).Elem(), placeholderDepth) {
 			run.NeedsResult()
 			run.LeaveIfResting()
 		}
+		out = *other
 	}
 	return out, kind != dispatch.NoPlaceholder
 }
