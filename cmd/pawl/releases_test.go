@@ -1,0 +1,68 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+)
+
+// The release v2 renames the charge of an open run. What Pawl knows about both releases survives a backup and a restore.
+func TestReleasesShowWhatRunsNeed(t *testing.T) {
+	const invoice pawl.Workflow[int, string] = "invoice"
+	charges, dir := make(chan int, 2), t.TempDir()
+	deploy := func(version, step string) *pawl.App {
+		app, err := pawl.Open(t.Context(), "local:"+dir, pawl.Config{App: "main", Version: version, Logger: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = app.Close() })
+		pawl.RegisterWorkflow(app, invoice, func(ctx context.Context, sum int) (string, error) {
+			if _, err := pawl.ActOn(ctx, step, func(_ context.Context, sum int) (int, error) { charges <- sum; return sum, nil }, sum); err != nil {
+				return "", err
+			}
+			return pawl.Receive[string](ctx, "ship")
+		}, pawl.Checked())
+		if err := app.Start(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv("PAWL_ENGINE", dir)
+		return app
+	}
+	comesToPrint := func(text string, args ...string) {
+		t.Helper()
+		eventually(t, func() error {
+			if out, _ := command(t, args...); !strings.Contains(strings.Join(strings.Fields(out), " "), text) {
+				return fmt.Errorf("no %q in\n%s", text, out)
+			}
+			return nil
+		})
+	}
+	app := deploy("v1", "charge")
+	prints(t, v1.ExitDone, "", "start", "invoice/ann", "5")
+	comesToPrint("ship", "questions")
+	_ = app.Close()
+
+	app = deploy("v2", "pay")
+	prints(t, v1.ExitDone, "", "answer", "invoice/ann", "ship", `"shipped"`)
+	comesToPrint(`v1 is still needed by 1 run, which differs at "charge"`, "releases")
+	prints(t, v1.ExitNotFound, "v1", "releases", "bar", "v3")
+	prints(t, v1.ExitDone, "barred", "releases", "bar", "v2")
+	saved := t.TempDir()
+	prints(t, v1.ExitDone, "main", "backup", saved)
+	_ = app.Close()
+
+	dir = t.TempDir()
+	prints(t, v1.ExitDone, "restored", "restore", saved, "--to", "local:"+dir)
+	ctx := deploy("v1", "charge").Context(t.Context())
+	comesToPrint("v2 barred 0 0 v1 up 1 0", "releases")
+	if got, err := invoice.Attach(ctx, "ann").Wait(ctx); got != "shipped" || len(charges) != 1 {
+		t.Errorf("the run gives %q, %v, and has charged %d times; want shipped, and 1 charge", got, err, len(charges))
+	}
+	prints(t, v1.ExitDone, "unbarred", "releases", "unbar", "v2")
+	comesToPrint("v2 down", "releases")
+}
