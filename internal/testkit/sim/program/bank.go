@@ -47,7 +47,8 @@ const (
 )
 
 const (
-	lateBy = 5 * time.Second
+	refusalCode = "bank" // of the errors of actions
+	lateBy      = 5 * time.Second
 	// mostRequests is the number of requests for one name after which the bank always answers.
 	mostRequests = 5
 )

@@ -167,7 +167,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			r.w.tryEnded(r, action.Key(), errNoAnswer)
 			return nil, err
 		}
-		f := &engine.Failure{Code: "bank", Message: answer.Error()}
+		f := &engine.Failure{Code: refusalCode, Message: answer.Error()}
 		if errors.Is(answer, errRefused) {
 			o := &engine.Outcome{Failure: f}
 			return o, action.End(o)

@@ -56,6 +56,7 @@ func (w *world) check() error {
 			return err
 		}
 		c.checkBooks()
+		c.checkWrites()
 		c.errs = append(c.errs, c.checkEvents())
 		c.errs = append(c.errs, w.state())
 		c.errs = slices.DeleteFunc(c.errs, func(err error) bool { return err == nil })

@@ -173,7 +173,7 @@ type Act struct {
 	After  time.Duration // the delay of a reminder, tell or delegate; the first wait of an action
 
 	Catch     Reaction
-	UntilPaid int           // a charge makes up to so many actions, until one is not refused
+	UntilPaid int           // a charge makes up to so many actions, or a call so many calls, until one is not refused
 	Unchanged bool          // an error that the script passes on is the error that it has got
 	Undo      bool          // the action, call or delegate has an undo
 	Limit     bool          // the action is under actionLimit

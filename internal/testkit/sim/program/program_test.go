@@ -96,7 +96,14 @@ func TestPrograms(t *testing.T) {
 
 // TestBooks runs random programs that use every feature, against a bank. It takes the flags of TestPrograms.
 func TestBooks(t *testing.T) {
-	runAll(t, *programs, inTurns(program.RandomBooks, program.RandomWorkflows), program.Record)
+	runAll(t, *programs, inTurns(program.RandomBooks, program.RandomWorkflows), program.Record).requireRepairs(t)
+}
+
+// TestLives runs programs with workflows whose debts span calls.
+func TestLives(t *testing.T) {
+	runAll(t, *programs/2, func(seed uint64) *program.Program {
+		return program.WithBills(withEverything(program.RandomWorkflows(seed)))
+	}, program.Record).requireRepairs(t)
 }
 
 // inTurns gives workflows to the programs of even seeds, and habits to all.
@@ -176,19 +183,18 @@ func withChildren(seed uint64) *program.Program {
 }
 
 // runAll runs the programs of so many seeds, or that of the flag seed.
-func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) {
-	name := t.Name()
+func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) *tally {
+	name, c := t.Name(), &tally{began: time.Now()} //nolint:forbidigo // see tally.String
 	if *seed != 0 {
 		p := random(*seed)
 		r := run(t, p)
 		if r.Err != nil {
 			report(t, name, p, r, run)
-			return
+			return c
 		}
 		t.Logf("seed %d is allowed: %d points in %d lives\n%v\n%s", *seed, r.Steps, r.Lives, p, strings.Join(r.Points, "\n"))
-		return
+		return c
 	}
-	c := &tally{began: time.Now()} //nolint:forbidigo // see tally.String
 	workers := runtime.GOMAXPROCS(0)
 	t.Run("all", func(t *testing.T) {
 		for w := range workers {
@@ -209,6 +215,24 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 		}
 	})
 	fmt.Fprintln(os.Stderr, c.summary())
+	return c
+}
+
+// enoughPrograms is the number of programs from which each thing that they are meant to exercise must have occurred.
+const enoughPrograms = 100
+
+// require fails the test if enough programs have run, and a thing has never occurred in them.
+func (c *tally) require(t *testing.T, thing string, count int) {
+	t.Helper()
+	if c.programs >= enoughPrograms && count == 0 {
+		t.Errorf("none of %d programs has had %s, so they prove nothing about that", c.programs, thing)
+	}
+}
+
+func (c *tally) requireRepairs(t *testing.T) {
+	t.Helper()
+	c.require(t, "a redo", c.redos)
+	c.require(t, "a renewed delegate", c.renewals)
 }
 
 type runner func(*testing.T, *program.Program) *program.Result

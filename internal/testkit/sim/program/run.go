@@ -174,7 +174,7 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 	case Sync:
 		return r.wait(func() error { return r.try.Sync(r.try) })
 	case Call, Once:
-		return r.call(a)
+		return r.callUntilPaid(a)
 	case Go:
 		p, err := r.try.Go(r.try, r.request(a))
 		if err != nil {
@@ -225,18 +225,14 @@ func (r *run) request(a Act) dispatch.Call {
 }
 
 // call makes a nested call and waits for it.
-func (r *run) call(a Act) *dispatch.Result {
-	var o *engine.Outcome
-	res := r.wait(func() (err error) {
+func (r *run) call(a Act) (o *engine.Outcome, res *dispatch.Result) {
+	res = r.wait(func() (err error) {
 		if o, err = r.try.Call(r.scope(a), r.request(a)); errors.Is(err, engine.ErrParked) { // the earlier call is resumed, and still runs
 			o, err = &engine.Outcome{Failure: engine.Fail(engine.ErrParked, err.Error())}, nil
 		}
 		return err
 	})
-	if res != nil {
-		return res
-	}
-	return r.answered(a, o)
+	return o, res
 }
 
 // join waits for the concurrent calls.
@@ -248,15 +244,13 @@ func (r *run) join() *dispatch.Result {
 		if res := r.wait(func() (err error) { o, err = b.Outcome(r.try); return err }); res != nil {
 			return res
 		}
-		if res := r.answered(Act{Script: b.script}, o); res != nil {
-			return res
-		}
+		r.noteAnswer(Act{Script: b.script}, o, "")
 	}
 	return nil
 }
 
-// answered notes how a call has ended.
-func (r *run) answered(a Act, o *engine.Outcome) *dispatch.Result {
+// noteAnswer notes how a call has ended. The suffix tells the calls of one act apart.
+func (r *run) noteAnswer(a Act, o *engine.Outcome, suffix string) {
 	c := called{Script: a.Script, Value: string(o.Value)}
 	if o.Failure != nil {
 		c.Failed, c.InDoubt = failureText(o.Failure), o.Failure.InDoubt()
@@ -269,9 +263,8 @@ func (r *run) answered(a Act, o *engine.Outcome) *dispatch.Result {
 		if o.Failure == nil {
 			r.w.seals(r)
 		}
-		r.w.passes(r, "call "+strconv.Itoa(a.Script), fmt.Sprintf("%+v", c), o.Failure != nil)
+		r.w.passes(r, "call "+strconv.Itoa(a.Script)+suffix, fmt.Sprintf("%+v", c), o.Failure != nil)
 	}
-	return r.caught(a, o.Failure)
 }
 
 func failureText(f *engine.Failure) string {
