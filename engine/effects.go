@@ -50,6 +50,9 @@ type Effects struct {
 	// Unreached holds the actions and calls made once of earlier attempts that the attempt has not
 	// reached. The engine undoes or reports those that may have had an effect. It is for Finish only.
 	Unreached []ID
+	// NoEffect is true if a call made once has done nothing but return a value, so that a repetition of its caller may make it
+	// again. It is for Finish only.
+	NoEffect bool
 	// Began is the time at which the attempt began, for operators; zero if it is not
 	// known. In a record with an outcome the engine stores how long the attempt took.
 	Began time.Time
@@ -81,4 +84,8 @@ type Response struct {
 	Outcome *Outcome  // never a tail call
 	At      Position  // the record of the outcome
 	When    time.Time // see Made.When
+
+	// These describe a nested call made once. LeavesEffect is true if it has failed, and something below it stands. NoEffect is true
+	// if it has succeeded with Effects.NoEffect.
+	LeavesEffect, NoEffect bool
 }

@@ -1,5 +1,41 @@
 package engine
 
+import (
+	"context"
+	"time"
+)
+
+// RedoChoices are an operator's decisions on the steps that have happened. They take precedence over the declarations of the
+// code. A name stands for all steps with that name, also in children, and a * in it for any text.
+type RedoChoices struct {
+	Keep   []string `json:"keep,omitempty"`   // the steps that keep their results, and the questions that keep their answers
+	Repeat []string `json:"repeat,omitempty"` // the steps that run again without a report, and the questions that are asked again
+}
+
+// Empty reports whether there is no choice.
+func (c RedoChoices) Empty() bool { return len(c.Keep)+len(c.Repeat) == 0 }
+
+// RedoOptions are the options of Operator.PlanRedo and Operator.Redo.
+type RedoOptions struct {
+	RedoChoices
+	// Once is true for a command on many runs. It leaves a run alone that was redone from the same step, unless that run is
+	// parked or has failed: see RedoPlan.Redone.
+	Once bool `json:"once,omitempty"`
+}
+
+type redoOptionsKey struct{}
+
+// WithRedoOptions returns the context for a redo with options.
+func WithRedoOptions(ctx context.Context, o RedoOptions) context.Context {
+	return context.WithValue(ctx, redoOptionsKey{}, o)
+}
+
+// RedoOptionsOf returns the options of WithRedoOptions.
+func RedoOptionsOf(ctx context.Context) RedoOptions {
+	o, _ := ctx.Value(redoOptionsKey{}).(RedoOptions)
+	return o
+}
+
 // RedoPlan says what a redo of a workflow's run will do: see Operator.Redo.
 type RedoPlan struct {
 	ID  string `json:"id"`
@@ -12,6 +48,10 @@ type RedoPlan struct {
 	Steps []RedoStep `json:"steps,omitempty"`
 	// Children has the plans of the runs to which the run has delegated, and which are redone with it.
 	Children []RedoPlan `json:"children,omitempty"`
+	// Choices are those with which the plan was made. Only the outermost plan has them.
+	Choices RedoChoices `json:"choices,omitzero"`
+	// Redone is the time of the earlier redo for which RedoOptions.Once leaves the run alone. The plan then has no steps.
+	Redone time.Time `json:"redone,omitzero"`
 	// Digest stands for the whole plan. Only the outermost plan has one.
 	Digest string `json:"digest,omitempty"`
 }
@@ -21,6 +61,8 @@ type RedoStep struct {
 	Name string   `json:"name"`
 	Kind string   `json:"kind"` // such as "action" or "sleep"
 	Fate RedoFate `json:"fate"`
+	// Choose is set if Pawl cannot know whether the step should happen again. It is the name for RedoChoices.
+	Choose string `json:"choose,omitempty"`
 }
 
 // RedoFate says what a redo does with a step.
@@ -32,6 +74,8 @@ const (
 	RedoWasUndone   RedoFate = "was_undone"   // its undo was sent, so it runs again with a new key
 	RedoUndo        RedoFate = "undo"         // the redo sends its undo, after which it runs again with a new key
 	RedoReport      RedoFate = "report"       // its effect has no undo, and is reported; it runs again with a new key
+	RedoRepeat      RedoFate = "repeat"       // it is declared or chosen to run again with a new key, without a report
+	RedoKeepsResult RedoFate = "keeps_result" // it does not run again
 	RedoSameKey     RedoFate = "same_key"     // it may have happened, so it runs again with its keys
 	RedoKeepsAnswer RedoFate = "keeps_answer" // the question gets its answer again
 	RedoGoesOn      RedoFate = "goes_on"      // the delegate is not started anew: it is still open, or is resumed

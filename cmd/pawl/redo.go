@@ -17,14 +17,17 @@ import (
 
 func (c *commands) redoCommand() *cobra.Command {
 	var f client.Filter
-	var from string
+	var order v1.Redo
 	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use: "redo ID... | --type T --status S ...", Short: "Let runs of workflows repeat their steps from one on", Args: cobra.ArbitraryArgs,
 		Example: "  pawl invocations redo order/ann --from ship\n  pawl invocations redo --type order --since 2h --from ship --dry-run",
 	}
 	c.filterFlags(cmd, &f)
-	cmd.Flags().StringVar(&from, "from", "", "the first step that runs again; without it a run is replayed, and goes on where it is")
+	cmd.Flags().StringVar(&order.From, "from", "", "the first step that runs again; without it a run is replayed, and goes on where it is")
+	cmd.Flags().StringArrayVar(&order.Keep, "keep", nil, "a step that keeps its result, or a question that keeps its answer; * stands for any text; may be repeated")
+	cmd.Flags().StringArrayVar(&order.Repeat, "repeat", nil, "a step that runs again without a report, or a question that is asked again; likewise")
+	cmd.Flags().BoolVar(&order.Again, "again", false, "also redo the runs that were redone from this step already")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would happen again, and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, ids []string) error {
@@ -35,18 +38,20 @@ func (c *commands) redoCommand() *cobra.Command {
 			return err
 		}
 		return c.With(cmd, func(cl *client.Client) error {
-			plans, err := cl.Redo(cmd.Context(), v1.Redo{IDs: ids, Filter: f.Fields(), From: from, DryRun: true})
+			trial := order
+			trial.IDs, trial.Filter, trial.DryRun = ids, f.Fields(), true
+			plans, err := cl.Redo(cmd.Context(), trial)
 			if err != nil {
 				return err
 			}
-			return c.redo(cmd.Context(), cl, &plans, from, dryRun, yes)
+			return c.redo(cmd.Context(), cl, &plans, order, dryRun, yes)
 		})
 	}
 	return cmd
 }
 
 // redo shows the plans, asks, and does what it has shown. A run that is refused decides on the exit code.
-func (c *commands) redo(ctx context.Context, cl *client.Client, plans *v1.Redone, from string, dryRun, yes bool) error {
+func (c *commands) redo(ctx context.Context, cl *client.Client, plans *v1.Redone, order v1.Redo, dryRun, yes bool) error {
 	p := progress{c: c, verb: "is redone", all: len(plans.Items) + len(plans.Refused)}
 	refuse := func(refused map[string]*v1.Problem) {
 		for _, id := range slices.Sorted(maps.Keys(refused)) {
@@ -72,7 +77,8 @@ func (c *commands) redo(ctx context.Context, cl *client.Client, plans *v1.Redone
 		}
 	}
 	for part := range slices.Chunk(plans.Items, manyAtOnce) {
-		in := v1.Redo{From: from, Digests: map[string]string{}}
+		in := order
+		in.Digests = map[string]string{}
 		for _, plan := range part {
 			in.IDs, in.Digests[plan.ID] = append(in.IDs, plan.ID), plan.Digest
 		}
@@ -94,6 +100,8 @@ var fateWords = map[engine.RedoFate]string{
 	engine.RedoWasUndone:   "was undone, and runs again",
 	engine.RedoUndo:        "is undone first, and runs again",
 	engine.RedoReport:      "happens a second time; its first effect has no undo, and is reported",
+	engine.RedoRepeat:      "has happened, and runs again",
+	engine.RedoKeepsResult: "keeps its result",
 	engine.RedoSameKey:     "may have happened, and runs again with the same key",
 	engine.RedoKeepsAnswer: "keeps its answer",
 	engine.RedoGoesOn:      "goes on",
@@ -101,17 +109,39 @@ var fateWords = map[engine.RedoFate]string{
 
 // describePlans shows the runs with equal plans together.
 func describePlans(plans *v1.Redone) string {
-	if len(plans.Items)+len(plans.Refused) == 0 {
+	if len(plans.Items)+len(plans.Refused)+len(plans.Already) == 0 {
 		return "there are no such runs\n"
 	}
 	var b strings.Builder
+	if n := len(plans.Already); n > 0 {
+		fmt.Fprintf(&b, "%d run(s), such as %s, were redone from this step already, and are left alone: --again redoes them\n", n, cli.Visible(plans.Already[0].Run))
+	}
+	open := map[string]bool{}
 	for _, group := range v1.GroupPlans(plans.Items) {
+		addOpenChoices(open, &group.Plan)
 		if b.WriteString(cli.Visible(group.Plan.Run)); group.Count > 1 {
 			fmt.Fprintf(&b, " and %d more", group.Count-1)
 		}
 		b.WriteString(describePlan(&group.Plan, "  "))
 	}
+	if len(open) > 0 {
+		b.WriteString("Pawl cannot know whether these steps should happen again. Without a choice it does as shown, with a report:\n")
+	}
+	for _, name := range slices.Sorted(maps.Keys(open)) {
+		fmt.Fprintf(&b, "  --keep %[1]q or --repeat %[1]q\n", name)
+	}
 	return b.String()
+}
+
+func addOpenChoices(names map[string]bool, plan *engine.RedoPlan) {
+	for _, s := range plan.Steps {
+		if s.Choose != "" {
+			names[s.Choose] = true
+		}
+	}
+	for i := range plan.Children {
+		addOpenChoices(names, &plan.Children[i])
+	}
 }
 
 func describePlan(plan *engine.RedoPlan, indent string) string {

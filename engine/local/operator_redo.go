@@ -35,30 +35,24 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string) (*flo
 	if err != nil {
 		return nil, err
 	}
-	ended, err := o.e.ledger.EndedRun(id)
-	if err != nil {
-		return nil, err
-	}
 	run, err := o.e.copyOf(id)
 	switch {
 	case err != nil:
 		return nil, err
-	case in.Status == engine.StatusDone:
-		return nil, errors.New("it has succeeded, and its steps are no longer kept")
 	case run == nil && in.Request.IsRun():
 		return nil, errors.New("its steps are not kept, since it has ended by force or under an older release, or its id has become free")
 	case run == nil || !run.Request.IsRun():
 		return nil, errors.New("it is not the run of a workflow")
-	case in.Status == engine.StatusCanceled, run.Ended && ended != nil && ended.Flags&record.FlagStopped != 0:
+	case (in.Status == engine.StatusCanceled || run.Canceled) && !run.MissedDeadline:
 		return nil, flow.ErrCanceledRun
 	case run.Status == flow.Scheduled:
 		return nil, errors.New("it has not begun")
 	case run.Ended && run.Request.Delegation != nil:
 		return nil, fmt.Errorf("its parent has got its error: redo the parent %v, which takes the same name of a step", run.Request.Delegation.For)
 	}
-	x, err := flow.PlanRedo(run, from, o.e.origin, o.e.set.Now(), o.e.copyOf)
+	x, err := flow.PlanRedo(run, from, engine.RedoOptionsOf(ctx), o.e.origin, o.e.set.Now(), o.e.copyOf)
 	if err == nil {
-		text, _ := json.Marshal(x.Plan) // it has only strings
+		text, _ := json.Marshal(x.Plan) // it has only strings and a time
 		x.Plan.Digest = engine.Derive("redo", string(text)).String()
 	}
 	return x, err
@@ -76,7 +70,16 @@ func (e *Engine) copyOf(id engine.ID) (*flow.Copy, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &flow.Copy{Pending: p, Row: row, Ended: open == nil}, nil
+	c := &flow.Copy{Pending: p, Row: row}
+	if open != nil {
+		return c, nil
+	}
+	ended, err := e.ledger.EndedRun(id)
+	if ended == nil {
+		return nil, err
+	}
+	c.SetEnd(&ended.Ending)
+	return c, nil
 }
 
 // findRow is find, and also returns the present or the last row. mu is held, and released meanwhile.
@@ -108,12 +111,15 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 	if digest != "" && digest != x.Plan.Digest {
 		return errRunChanged
 	}
+	if !x.Plan.Redone.IsZero() {
+		return nil
+	}
 	release, err := o.e.takeFromComponents(ctx, childrenFirst(x))
 	defer release()
 	if err != nil {
 		return err
 	}
-	if x, err = o.planRedo(ctx, id, from); err != nil || digest != "" && digest != x.Plan.Digest {
+	if x, err = o.planRedo(ctx, id, from); err != nil || digest != "" && digest != x.Plan.Digest || !x.Plan.Redone.IsZero() {
 		return cmp.Or(err, errRunChanged)
 	}
 	for _, run := range childrenFirst(x) {

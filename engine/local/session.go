@@ -212,6 +212,9 @@ func overloaded(r *engine.Request, n, limit int, where string) error {
 // endingOf is the outcome of an attempt as it is recorded.
 func endingOf(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time.Time) record.Ending {
 	x := record.Ending{ID: by.ID, Step: by.Step, Outcome: o, Ended: now, Flags: record.Unbegun(by.N), Earlier: max(by.N, 1) - 1}
+	if ef.NoEffect {
+		x.Flags |= record.FlagNoEffect
+	}
 	if !ef.Began.IsZero() {
 		x.Ran = max(1, now.Sub(ef.Began)) // 0 means unknown
 	}

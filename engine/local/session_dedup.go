@@ -194,7 +194,9 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	if sender != nil {
 		if kept := sender.KeptOf(r.ID); kept != nil {
 			k.skip[i] = true
-			k.answer(r, kept.Outcome, kept.At)
+			if k.answer(r, kept.Outcome, kept.At); r.Nested() && kept.Outcome != nil {
+				sender.DescribeCall(&k.answers[len(k.answers)-1])
+			}
 			return nil
 		}
 	}

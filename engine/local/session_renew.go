@@ -36,7 +36,7 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 	if err != nil {
 		return 0, err
 	}
-	reopens, refusal := flow.RenewalOp(ended, r, join.Renews.Joins, undos)
+	reopens, reports, refusal := flow.RenewalOp(ended, r, e.origin, join.Renews.Joins, undos)
 	if refusal == nil {
 		e.awaitRoom(len(reopens.Body))
 	}
@@ -67,9 +67,14 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 			Invocation: by.ID, ID: join.Question, When: e.set.Now(), Actor: p.Request.Actor, Method: p.Request.Method, Out: engine.Outcome{Failure: join.Renews.Failure},
 		})
 	}
+	reports = e.sendable(reports, e.set.Now())
+	for _, report := range reports {
+		w.Request(report, engine.ID{}, false)
+	}
 	flow.WriteEffects(w, by.ID, ef)
 	return e.recordOp(w, func(at engine.Position) {
 		e.mu.flow.ApplyProgress(w, at)
+		e.mu.flow.SendUndos(&record.Ending{Undos: reports}, at)
 		returnEvents()
 	})
 }

@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 
@@ -15,12 +16,24 @@ func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*eng
 	if o.s.LacksReplay() {
 		return nil, unavailable(lacksRedo)
 	}
-	r, err := o.s.ask(ctx, &wire.Call{Op: wire.OpPlanRedo, ID: id, From: from})
+	r, err := o.s.ask(ctx, &wire.Call{Op: wire.OpPlanRedo, ID: id, From: from, Reason: encodeRedoOptions(ctx)})
 	if err != nil {
 		return nil, err
 	}
 	plan := &engine.RedoPlan{}
-	return plan, json.Unmarshal(r.Value, plan)
+	if err := json.Unmarshal(r.Value, plan); err != nil {
+		return nil, err
+	}
+	if plan.Choices.Empty() != engine.RedoOptionsOf(ctx).Empty() { // a server of format 43 has ignored them
+		return nil, unavailable("a redo with choices needs a newer release of Pawl at the server: upgrade it first")
+	}
+	return plan, nil
+}
+
+// encodeRedoOptions returns the Reason of both calls.
+func encodeRedoOptions(ctx context.Context) string {
+	text, _ := json.Marshal(engine.RedoOptionsOf(ctx)) // they have only names
+	return string(text)
 }
 
 // Redo implements engine.Operator.
@@ -28,12 +41,16 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 	if o.s.LacksReplay() {
 		return unavailable(lacksRedo)
 	}
-	return o.act(ctx, &wire.Call{Op: wire.OpRedo, ID: id, From: from, Name: digest})
+	return o.act(ctx, &wire.Call{Op: wire.OpRedo, ID: id, From: from, Name: digest, Reason: encodeRedoOptions(ctx)})
 }
 
 // serveRedo is the server's side of both.
 func serveRedo(ctx context.Context, o engine.Operator, c *wire.Call) ([]byte, error) {
-	if c.Op == wire.OpRedo {
+	var options engine.RedoOptions
+	if err := json.Unmarshal([]byte(cmp.Or(c.Reason, "{}")), &options); err != nil {
+		return nil, err
+	}
+	if ctx = engine.WithRedoOptions(ctx, options); c.Op == wire.OpRedo {
 		return nil, o.Redo(ctx, c.ID, c.From, c.Name)
 	}
 	plan, err := o.PlanRedo(ctx, c.ID, c.From)

@@ -95,6 +95,9 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	}
 	attempt.run.noteUndo(a.id, step, undo)
 	attempt.run.compareUndo(a.id, step, undo, input)
+	if undo != nil && attempt.req.Once {
+		attempt.noteUndoOnWay(a.id)
+	}
 	a.Handover = attempt.run.open(step, nil)
 	return a, nil
 }

@@ -56,6 +56,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	res.Failure = attempt.run.explainMisfit(res.Failure)
 	attempt.run.conclude(end)
 	attempt.run.noteUnwinding(end)
+	attempt.noteStandingCalls(&res)
 	spoils := end.how != returned || attempt.ahead(res.Failure)
 	switch fault := attempt.fault(res.Failure); {
 	case err != nil:
@@ -115,7 +116,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	if v.Failure == nil {
 		attempt.run.withdrawJoins()
 	}
-	attempt.eff.Began = attempt.began
+	attempt.eff.Began, attempt.eff.NoEffect = attempt.began, attempt.hasNoEffect(v.Outcome)
 	if attempt.n > 1 {
 		c.mu.Lock()
 		attempt.eff.Unreached = attempt.e.history.unreached()

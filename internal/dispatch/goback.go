@@ -68,7 +68,7 @@ func (r *Run) goBack(kind replay.Kind, name string) error {
 		r.c.mu.Unlock()
 		return err
 	}
-	err = r.replay.GoBack(kind, name)
+	err = r.replay.GoBack(kind, r.recordedName(kind, name))
 	doubt, _ := errors.AsType[*replay.CleanedUp](err)
 	reports := doubt != nil && !doubt.Parks
 	if err != nil && !reports {
@@ -81,14 +81,22 @@ func (r *Run) goBack(kind replay.Kind, name string) error {
 	return r.attempt.Check()
 }
 
-// reportEffect tells operators of an effect that Pawl cannot judge, unless a report with the id is open.
-func (attempt *Attempt) reportEffect(id engine.ID, message string) error {
+// askAgain follows replay.Run.DropChanged. The old answer counts as received, so that it answers no later question. Component.mu is held.
+func (r *Run) askAgain(s *replay.Step) error {
+	if m := r.attempt.e.history.find(s.FirstID(r.c.session.Origin(), r.attempt.req)); m != nil {
+		r.replay.SetReceived(m.ID, true)
+	}
+	return replay.ErrAgain
+}
+
+// reportEffect tells operators of an effect that Pawl cannot judge, unless a report of that effect is open.
+func (attempt *Attempt) reportEffect(of engine.ID, message string) error {
 	req := attempt.req
 	f := &engine.Failure{Code: engine.CodeUnusedEffect, Message: message, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method}
 	return attempt.c.insist(func() error {
 		_, err := attempt.record(&engine.Effects{Requests: []*engine.Request{{
-			Frame: engine.Frame{ID: id, Actor: req.Actor}, Kind: engine.KindTell, Step: 1, Method: req.Method, Labels: req.Labels, Created: time.Now(),
-			Undo: &engine.Undo{Of: id, When: engine.UndoNone}, After: &engine.After{Failure: f},
+			Frame: engine.Frame{ID: engine.Derive("report", of.String()), Actor: req.Actor}, Kind: engine.KindTell, Step: 1, Method: req.Method, Labels: req.Labels, Created: time.Now(),
+			Undo: &engine.Undo{Of: of, When: engine.UndoNone}, After: &engine.After{Failure: f},
 		}}})
 		return err
 	})

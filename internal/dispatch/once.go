@@ -9,24 +9,27 @@ import (
 // so that a retry finds the outcome. If that was an error, and the code has asked for
 // another attempt, it is that of the next try.
 func (attempt *Attempt) once(p *Wait, call *Call) {
-	if call.Once == "" {
+	r, known := attempt.req, true
+	if call.Once == "" && (!r.Once || !p.req.Nested()) {
 		return
 	}
-	r := attempt.req
-	p.req.Once = true
-	p.req.ID = engine.OnceID(r.Scope(), r.Step, call.Once)
-	if r.KeyScope != 0 && p.req.Nested() { // the engine knows the call of an earlier repetition by this half
-		p.req.ID.Hi = engine.OnceID(r.Keys(), r.Step, call.Once).Hi
+	if call.Once != "" {
+		p.req.Once, p.req.ID = true, engine.OnceID(r.Scope(), r.Step, call.Once)
+	}
+	if p.req.Once && r.KeyScope != 0 && p.req.Nested() { // the engine knows the call of an earlier repetition by this half
+		p.req.ID.Hi, known = engine.OnceID(r.Keys(), r.Step, call.Once).Hi, false
 	}
 	attempt.c.mu.Lock()
 	if m := attempt.e.history.reach(p.req.ID); m != nil {
-		p.req.ID = m.ID
+		p.req.ID, known = m.ID, true
 	}
-	if p.req.Nested() {
-		attempt.way = append(attempt.way, waypoint{id: p.req.ID})
+	if p.req.Nested() && attempt.run == nil { // a run has its trail
+		attempt.way = append(attempt.way, waypoint{id: p.req.ID, call: p, hasUndo: call.Undo != nil})
 	}
 	attempt.c.mu.Unlock()
-	p.id = p.req.ID
+	if p.id = p.req.ID; !known {
+		attempt.meetEarlierCall(p, call)
+	}
 }
 
 // firstKey returns the key of an action of which the step has nothing on record, and whether it is in doubt.

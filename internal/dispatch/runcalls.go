@@ -64,7 +64,11 @@ func (r *Run) AwaitCall(p *Wait) Pending {
 	return Pending{h, func(ctx context.Context) (o *engine.Outcome, err error) {
 		err = h.do(ctx, stored, func(ctx context.Context) (_ replay.End, err error) {
 			o, err = r.awaitCall(ctx, p)
-			return r.endOf(p.id, o, stored), err
+			end := r.endOf(p.id, o, stored)
+			if end.How == replay.Refused && p.resp.LeavesEffect {
+				end.How = replay.RefusedInDoubt
+			}
+			return end, err
 		})
 		if err != nil && engine.CodeOf(err) == "" {
 			err = p.unknown(err)

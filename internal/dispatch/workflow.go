@@ -178,7 +178,9 @@ func (r *Run) compareSubject(s *replay.Step, subject []byte) error {
 	}
 	r.c.mu.Lock()
 	var err error
-	if s.SameSubject(subject) || !r.askForDefaults() {
+	if r.replay.DropChanged(s, subject) {
+		err = r.askAgain(s)
+	} else if s.SameSubject(subject) || !r.askForDefaults() {
 		err = r.replay.Subject(s, subject, r.defaults)
 	}
 	if err != nil {

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -19,13 +20,13 @@ const tagRepeats = 25 // step: the record keeps its place, loses its result, and
 // rewinds is the part of a Run for going back.
 type rewinds struct {
 	lastCleanUp *Step   // of this attempt
-	unwound     []*Step // see unwoundSteps; nil once the run has decided
+	cleanUps    []*Step // see lastCleanUps; nil once the run has decided
 	retired     []Step  // the former selves of the dropped and the repeated steps
 }
 
 // MarkUnwound is called when the code has ended with an error, or has asked for a retry.
 func (r *Run) MarkUnwound() {
-	if s := r.lastCleanUp; s != nil && (r.last == s || !r.last.endsCleanUp()) && !r.Behind() {
+	if s := r.lastCleanUp; s != nil && (r.last == s || !r.last.endsCleanUp()) && (s.begin == nil || !r.Behind()) {
 		r.setTraits(s, s.traits|unwound)
 	}
 }
@@ -35,29 +36,66 @@ func (s *Step) endsCleanUp() bool {
 	return s.traits&cleansUp == 0 && (kinds[s.Kind].effect || s.Kind == Sleep || s.Kind == Question)
 }
 
-// unwoundSteps returns the last steps of the trail, from the first clean-up on, if an attempt has ended with an error behind them.
-func (r *Run) unwoundSteps() (steps []*Step) {
-	n := 0
-	for _, e := range slices.Backward(r.trail) {
-		s := e.step
-		if e.end != nil {
-			continue
-		}
-		if s.endsCleanUp() || s.traits&cleansUp != 0 && n == 0 && s.traits&unwound == 0 {
+// lastCleanUps returns the steps that were recorded last, from the first clean-up on. They lie before the frontier if they have
+// followed the error of an added step.
+func (r *Run) lastCleanUps() []*Step {
+	if !slices.ContainsFunc(r.steps, func(s *Step) bool { return s.traits&cleansUp != 0 }) {
+		return nil
+	}
+	steps := r.liveSteps()
+	slices.SortFunc(steps, func(x, y *Step) int { return cmp.Compare(x.begin.number, y.begin.number) })
+	first := len(steps)
+	for i, s := range slices.Backward(steps) {
+		if s.endsCleanUp() {
 			break
 		}
-		if steps = append(steps, s); s.traits&cleansUp != 0 {
-			n = len(steps)
+		if s.traits&cleansUp != 0 {
+			first = i
 		}
 	}
-	slices.Reverse(steps[:n])
-	return steps[:n]
+	return steps[first:]
+}
+
+// lastOf returns the last clean-up among some steps, which has their marks, or an empty step.
+func lastOf(cleanUps []*Step) *Step {
+	for _, s := range slices.Backward(cleanUps) {
+		if s.traits&cleansUp != 0 {
+			return s
+		}
+	}
+	return &Step{}
+}
+
+// unwoundSteps returns lastCleanUps if an attempt has ended with an error behind them.
+func (r *Run) unwoundSteps() []*Step {
+	if steps := r.lastCleanUps(); lastOf(steps).traits&unwound != 0 {
+		return steps
+	}
+	return nil
+}
+
+// liveSteps returns the steps of the trail in its order.
+func (r *Run) liveSteps() (steps []*Step) {
+	for _, e := range r.trail {
+		if e.end == nil {
+			steps = append(steps, e.step)
+		}
+	}
+	return steps
+}
+
+// FirstUnwound returns the first of the clean-ups behind which the last attempt has ended with an error, or nil.
+func (r *Run) FirstUnwound() *Step {
+	if steps := r.unwoundSteps(); len(steps) > 0 {
+		return steps[0]
+	}
+	return nil
 }
 
 // HasCleanedUp reports whether GoBack has to be called before each Begin. It is called before the replay.
 func (r *Run) HasCleanedUp() bool {
-	r.unwound = r.unwoundSteps()
-	return len(r.unwound) > 0
+	r.cleanUps = r.lastCleanUps()
+	return len(r.cleanUps) > 0
 }
 
 // CleanedUp says that a run would go on without something that its clean-up may have taken back.
@@ -79,63 +117,67 @@ func (c *CleanedUp) Error() string {
 }
 
 // GoBack is called before the code begins a step. It returns ErrAgain if the run has gone back, and a *CleanedUp if it cannot.
+// A crash may have come between a clean-up and its mark, so a run also goes back over unmarked clean-ups if it can.
 func (r *Run) GoBack(kind Kind, name string) error {
-	ahead := slices.ContainsFunc(r.unwound, func(s *Step) bool { return !s.begin.done && s.stands() })
-	if !ahead || r.hasResult(kind, name) {
+	steps, last := r.cleanUps, lastOf(r.cleanUps)
+	marked := last.traits&unwound != 0
+	isAhead := func(s *Step) bool { return !s.begin.done && s.stands() && (marked || s.marks&waived == 0) }
+	if !slices.ContainsFunc(steps, isAhead) || r.findsRecord(kind, name, marked) {
 		return nil
 	}
-	steps := r.unwound
-	r.unwound = nil
-	unknown := r.goBackTo(steps[0])
-	if unknown == nil {
+	r.cleanUps = nil
+	unknown := r.goBackOver(steps)
+	switch {
+	case unknown == nil:
 		return ErrAgain
-	}
-	last := steps[len(steps)-1]
-	for _, s := range steps {
-		if s.traits&cleansUp != 0 {
-			last = s
-		}
+	case !marked:
+		return nil
 	}
 	c := &CleanedUp{CleanUp: unknown, Parks: r.Checked && last.traits&asked == 0, next: fmt.Sprintf("the %v %q", kind, name)}
 	if c.Parks {
 		r.setTraits(last, last.traits|asked)
-	} else {
-		r.setTraits(last, last.traits&^(unwound|asked))
+		return c
+	}
+	r.setTraits(last, last.traits&^(unwound|asked))
+	for _, s := range steps { // the frontier now lies before them
+		r.mark(s, waived)
 	}
 	return c
 }
 
-// hasResult reports whether a step with a name finds a record that needs no further work, or is one of the unwound steps.
-func (r *Run) hasResult(kind Kind, text string) bool {
+// findsRecord reports whether a step with a name finds a record, or is one of the last clean-ups. If those are marked, the
+// record must lie before them, and need no further work.
+func (r *Run) findsRecord(kind Kind, text string, marked bool) bool {
 	n := r.names[nameKey{kind.String(), text}]
 	return n != nil && slices.ContainsFunc(n.records, func(s *Step) bool {
-		ended := len(s.ends) > 0 || s.Kind > Call
-		return !s.begin.done && (ended && s.marks&spent == 0 || slices.Contains(r.unwound, s))
+		ended := (len(s.ends) > 0 || s.Kind > Call) && s.marks&spent == 0 && s.begin.place < r.cleanUps[0].begin.place
+		return !s.begin.done && (ended || !marked || slices.Contains(r.cleanUps, s))
 	})
 }
 
-// goBackTo drops the steps from a clean-up on, and repeats the earlier steps that package rewind selects. If nothing says what
-// the clean-up has taken back, it changes nothing, and returns that step. Afterwards the run is good only for CutPage.
-func (r *Run) goBackTo(from *Step) (unknown *Step) {
-	var steps []*Step
-	var entries []rewind.Entry
-	for _, e := range r.trail {
-		if e.end == nil {
-			steps, entries = append(steps, e.step), append(entries, e.step.Entry())
-		}
+// goBackOver drops the last clean-ups, and repeats the earlier steps that package rewind selects. If nothing says what a
+// clean-up has taken back, it changes nothing, and returns that step. Afterwards the run is good only for CutPage.
+func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step) {
+	earlier := slices.DeleteFunc(r.liveSteps(), func(s *Step) bool { return s.begin.place >= cleanUps[0].begin.place })
+	steps := slices.Concat(earlier, cleanUps)
+	entries := make([]rewind.Entry, len(steps))
+	for i, s := range steps {
+		entries[i] = s.Entry()
 	}
-	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.CleanedUp, From: slices.Index(steps, from)})
+	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.CleanedUp, From: len(earlier)})
 	for i, s := range steps {
 		if x := plan.Steps[i]; x.Unknown && i >= plan.Begin || x.Fate == rewind.NewKey && s.Kind == Delegate {
 			return s // the id of a child may be taken, so only a redo repeats a delegate
 		}
 	}
-	for i, s := range steps[:plan.Begin] {
+	for i, s := range earlier {
 		if plan.Steps[i].Fate == rewind.NewKey {
 			r.Repeat(s)
 		}
 	}
-	r.Redo(from, func(*Step) bool { return false })
+	for _, s := range cleanUps {
+		r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
+	}
 	return nil
 }
 

@@ -21,8 +21,10 @@ func (r *Run) Steps() []Recorded {
 		clock = r.Now()
 	}
 	list, index := make([]Recorded, 0, len(r.steps)), make([]int, len(r.steps))
+	var last *event
 	for _, e := range r.trail {
-		switch {
+		before := last
+		switch last = e; {
 		case e.end == nil:
 			list = append(list, Recorded{Step: e.step, Began: clock})
 			if redo := time.UnixMilli(e.time); e.time != 0 && redo.After(clock) {
@@ -32,7 +34,9 @@ func (r *Run) Steps() []Recorded {
 		case !e.done && index[e.step.number] > 0:
 			clock = time.UnixMilli(e.time)
 			x := &list[index[e.step.number]-1]
-			x.End, x.Ended = e.end, clock
+			if x.End, x.Ended = e.end, clock; before.step == e.step && before.wait == e.wait && before.end != nil && before.end.How == Ended {
+				x.Ended = time.UnixMilli(before.time) // see Run.RedoneAt
+			}
 		}
 	}
 	return list

@@ -30,6 +30,12 @@ const (
 // Redo takes the trail back to the beginning of a step, and drops the steps from there on, unless keeps is true for them.
 // It is called in place of a replay: afterwards the run is good only for CutPage.
 func (r *Run) Redo(from *Step, keeps func(*Step) bool) {
+	for _, e := range r.trail[:from.begin.place] { // a renewed step has kept its place, but the code may come to it behind from
+		endedBefore := slices.ContainsFunc(e.step.ends, func(end *event) bool { return end.place < from.begin.place })
+		if s := e.step; e.end == nil && s.Kind <= Call && s.beganAgainAfter >= from.begin.number && s.stands() && !endedBefore {
+			r.write(tagRedoes, uint64(s.number), uint64(loose))
+		}
+	}
 	for _, e := range slices.Backward(r.trail[from.begin.place:]) {
 		switch s := e.step; {
 		case e.end != nil:
@@ -48,8 +54,42 @@ func (r *Run) Redo(from *Step, keeps func(*Step) bool) {
 	}
 }
 
-// RedoneAt records the time of a redo for Recorded.Began. The clock of the code stays, since the inputs of loose steps may depend on it.
-func (r *Run) RedoneAt(t time.Time) { r.write(tagRedoneAt, uint64(t.UnixMilli())) }
+// RedoneAt follows Redo with its arguments. The code gets the time of the redo from the last end before it on, unless the input of a
+// step that keeps its record may depend on the old time.
+func (r *Run) RedoneAt(t time.Time, from *Step, keeps func(*Step) bool) {
+	now := uint64(t.UnixMilli())
+	r.write(tagRedoneAt, now)
+	for _, e := range r.trail[from.begin.place:] {
+		if e.end != nil {
+			break
+		}
+		if keeps(e.step) && e.step.Input.Digest != 0 {
+			return
+		}
+	}
+	for _, e := range slices.Backward(r.trail[:from.begin.place]) {
+		switch {
+		case e.done:
+			continue
+		case e.end != nil && e.end.How == Ended: // the new end takes its place
+			r.insertsBefore = 0
+			r.write(tagInserts, 0)
+			r.write(tagEnds, uint64(e.step.number), uint64(e.wait), now, uint64(Ended))
+		}
+		return
+	}
+	r.write(tagStarts, now)
+}
+
+// DropChanged drops a question that has kept its record in a redo and now has another subject, and reports whether it has. The replay
+// must then begin again, and asks anew.
+func (r *Run) DropChanged(s *Step, subject []byte) bool {
+	changed := s.begin == nil && !s.SameSubject(subject)
+	if changed {
+		r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
+	}
+	return changed
+}
 
 // Release lets the successor of a loose step be a new step.
 func (r *Run) Release(s *Step) { r.mark(s, dropped) }
@@ -80,7 +120,12 @@ func (l *loader) readAwaitedUndo() {
 
 // Unrecognizable returns the actions whose records might go to other work after a redo from a step. They have no input, and
 // follow an end that may then come in another order, or an action with their name that may then be tried more or less often.
-func (r *Run) Unrecognizable(from *Step) map[*Step]bool {
+func (r *Run) Unrecognizable(from *Step) map[*Step]bool { return r.unrecognizable(from, true) }
+
+// Raced is Unrecognizable for actions of which none is tried again.
+func (r *Run) Raced(from *Step) map[*Step]bool { return r.unrecognizable(from, false) }
+
+func (r *Run) unrecognizable(from *Step, triedAgain bool) map[*Step]bool {
 	found, open, raced := map[*Step]bool{}, map[*Step]bool{}, false
 	repeated := map[*name]bool{}
 	for _, e := range r.trail {
@@ -91,7 +136,7 @@ func (r *Run) Unrecognizable(from *Step) map[*Step]bool {
 			raced = raced || e.place > from.begin.place && len(open) > 0
 		case kinds[s.Kind].wait || kinds[s.Kind].result && s.Kind != Read || len(s.ends) > 0:
 			open[s], found[s] = true, s.Kind == Action && (raced || repeated[s.name])
-			repeated[s.name] = e.place >= from.begin.place
+			repeated[s.name] = triedAgain && e.place >= from.begin.place
 		}
 	}
 	return found

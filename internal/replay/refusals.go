@@ -54,6 +54,16 @@ func (r *Run) Refusals() map[engine.ID]bool {
 	return final
 }
 
+// NoteEffectsBelow lets the failed calls count as effects below which something stands. A release of format 43 has not recorded that.
+// It changes no page.
+func (r *Run) NoteEffectsBelow(stands func(call engine.ID) bool) {
+	for _, e := range r.trail {
+		if e.step.Kind == Call && e.end != nil && e.end.How == Refused && stands(e.end.Refusal) {
+			e.end.How = RefusedInDoubt
+		}
+	}
+}
+
 // KeptAtRetry returns the refusals that a retry by the code does not renew, which are the final ones. If that would renew
 // nothing, the retry would never end. As in format 42, a run that is not checked then renews the refusals since its last
 // wait, unless a later step has the name of the refused one.

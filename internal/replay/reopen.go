@@ -2,37 +2,30 @@ package replay
 
 import (
 	"fmt"
+
+	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// Fate is the state of a step's effect after its run has ended: absent, standing or undone.
-type Fate uint8
-
-// The fates.
-const (
-	NoEffect Fate = iota
-	Stands
-	Undone
-)
-
-// Reopen lets the next replay of a failed run repeat the undone steps, and go on with the waits that a cancel has ended. The
-// other steps keep their results. Fate is called for actions and calls. An error says why the run must not go on.
-func (r *Run) Reopen(fate func(*Step) Fate) error {
+// Reopen lets the next replay of a failed run repeat the steps that are rewind.Undone, and go on with the waits that a cancel has
+// ended. The other steps keep their results. An error says why the run must not go on.
+func (r *Run) Reopen(states map[*Step]rewind.State) error {
 	canceled, redone := false, map[*name]bool{}
 	for _, e := range r.trail {
 		s := e.step
-		switch f := s.fate(fate); {
+		undone, stands := states[s] == rewind.Undone, states[s] == rewind.Stands
+		switch {
 		case e.done:
 		case e.end != nil:
-			if canceled = canceled || e.end.How == Canceled; f == Undone || e.end.How == Canceled || canceled && e.end.How == Abandoned {
+			if canceled = canceled || e.end.How == Canceled; undone || e.end.How == Canceled || canceled && e.end.How == Abandoned {
 				r.renew(e)
 			}
-		case f == Stands && canceled:
+		case stands && canceled:
 			return fmt.Errorf("it has reacted to a cancel with %v", s)
 		case s.Kind == DropUndos && len(redone) > 0: // the repeated steps have new undos, so the drop is repeated too
 			r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
-		case f == Stands && redone[s.name]: // a repeated step might take its record
+		case stands && redone[s.name]: // a repeated step might take its record
 			return fmt.Errorf("%v stands, and an earlier step with its name is undone", s)
-		case f == Undone:
+		case undone:
 			redone[s.name] = true
 			r.mark(s, spent)
 		case canceled || len(redone) > 0: // the frontier now lies before it
@@ -42,15 +35,8 @@ func (r *Run) Reopen(fate func(*Step) Fate) error {
 	return nil
 }
 
-func (s *Step) fate(of func(*Step) Fate) Fate {
-	switch {
-	case s.Kind == Action || s.Kind == ActionWithInput || s.Kind == Call:
-		return of(s)
-	case s.stands():
-		return Stands
-	}
-	return NoEffect
-}
+// MayStand reports whether the trail has the step as an effect that was not refused.
+func (s *Step) MayStand() bool { return s.stands() }
 
 // RenewDelegates lets the records of the renewed delegates fit every input, so that a release can correct an argument. It is
 // called before the replay.

@@ -36,8 +36,8 @@ func (c *Checker) outcome(e *trace.Event) error {
 			return broken(2, "the outcome is %s, but an operator has set it to %s", v, q.Verdict)
 		}
 	}
-	if e.End == trace.EndError && !e.Forced {
-		c.noteFailed(id)
+	if (e.End == trace.EndError || e.End == trace.EndValue && was.Method == runMethod) && !e.Forced {
+		c.noteEnded(id)
 	}
 	var kept []spec.Message
 	if e.Kept {

@@ -13,8 +13,11 @@ type failedTell struct {
 	kept    []spec.Message
 }
 
-// noteFailed is called before an invocation ends with an error.
-func (c *Checker) noteFailed(id spec.ID) {
+// runMethod is the method of a workflow, whose run an operator may redo after its success too.
+const runMethod = "@workflow"
+
+// noteEnded is called before an invocation ends with an error, or a run with a value.
+func (c *Checker) noteEnded(id spec.ID) {
 	request, found := c.scheduled[id]
 	if q := c.s.Request(id); q != nil {
 		request, found = *q, true
@@ -35,7 +38,7 @@ func (c *Checker) noteFailed(id spec.ID) {
 	put(c, c.reopenable, id, x)
 }
 
-// reopen resumes an invocation that has ended with an error.
+// reopen resumes an invocation that has ended with an error, or a run that has ended.
 func (c *Checker) reopen(e *trace.Event) error {
 	id := spec.ID(e.ID)
 	x, failed := c.reopenable[id]

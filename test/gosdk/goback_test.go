@@ -185,6 +185,18 @@ func TestRetryUnderALock(t *testing.T) {
 	})
 }
 
+func TestRetryAsksUnlessItsLockIsDeclared(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outsideLog{refusals: map[string]int{"work": 1}}
+		run := o.start(w, "retry *lock -unlock work")
+		wantParkedFor(w, run, "has cleaned up")
+		wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+		wantScriptDone(w)
+		o.want(w, "lock unlock work", 1)
+	})
+}
+
 func TestRepeatedLockIsRefusedAtFirst(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {

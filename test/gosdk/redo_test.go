@@ -153,7 +153,7 @@ func TestRedo(t *testing.T) {
 		"an action that retries":     {script: "+pay ship", bug: "loses ship", from: "pay", plan: "pay:undo ship:same_key", effects: "pay ship", checked: true},
 		"a wrong result":             {script: "+pay +ship nap", bug: "garbles ship", from: "ship", plan: "ship:undo nap:again", effects: "pay ship", checked: true},
 		"an effect without undo":     {script: "mail nap", bug: "garbles mail", from: "mail", plan: "mail:report nap:again", effects: "mail mail", reports: 1},
-		"an answer":                  {script: "+pay ?ok ship", bug: "refuses ship", from: "ship", plan: "pay:was_undone ok:keeps_answer ship:again", effects: "pay ship"},
+		"an answer":                  {script: "+pay ?ok ship", bug: "refuses ship", from: "ship", plan: "pay:was_undone ok:keeps_answer ship:again", effects: "pay ship", reports: 1},
 		"an event after the failure": {script: "+pay ship ?ok", bug: "refuses ship", from: "ship", plan: "pay:was_undone ship:again", effects: "pay ship"},
 		"a child that has failed": {
 			script: "pack child", bug: "garbles label", from: "label", plan: "child:goes_on (label:was_undone)", effects: "box label pack", checked: true,

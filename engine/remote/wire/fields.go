@@ -186,6 +186,7 @@ func effects(c *coder, m *engine.Effects) {
 	repeated(c, 8, &m.Offers, offer)
 	c.flag(9, &m.Announces)
 	repeated(c, 10, &m.Unreached, id)
+	c.flag(11, &m.NoEffect)
 }
 
 func offer(c *coder, m *engine.Offer) {
@@ -246,6 +247,8 @@ func response(c *coder, m *engine.Response) {
 	optional(c, 2, &m.Outcome, outcome)
 	number(c, 3, &m.At)
 	c.time(4, &m.When)
+	c.flag(5, &m.LeavesEffect)
+	c.flag(6, &m.NoEffect)
 }
 
 func permit(c *coder, m *engine.Permit) {

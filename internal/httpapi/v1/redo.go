@@ -17,6 +17,11 @@ type Redo struct {
 	DryRun bool              `json:"dry_run,omitempty"`
 	// From names the first step that runs again. Without it a run is replayed, and goes on where it is.
 	From string `json:"from,omitempty"`
+	// Keep and Repeat are the operator's choices: see engine.RedoChoices.
+	Keep   []string `json:"keep,omitempty"`
+	Repeat []string `json:"repeat,omitempty"`
+	// Again also redoes the runs that would be in Redone.Already.
+	Again bool `json:"again,omitempty"`
 	// Digests has the digests of a dry run's plans by their ids. A run whose plan has changed since is refused.
 	Digests map[string]string `json:"digests,omitempty"`
 }
@@ -26,6 +31,9 @@ type Redone struct {
 	Items   []engine.RedoPlan   `json:"items"`
 	Refused map[string]*Problem `json:"refused,omitempty"`
 	DryRun  bool                `json:"dry_run,omitempty"`
+	// Already has the runs that a request for several runs leaves alone, since they were redone from the same step, and are neither
+	// parked nor failed. So an interrupted request can be repeated.
+	Already []engine.RedoPlan `json:"already,omitempty"`
 	// Groups sums up the plans of a dry run.
 	Groups []RedoGroup `json:"groups,omitempty"`
 }
@@ -60,9 +68,12 @@ func (h *Handler) redo(w http.ResponseWriter, r *http.Request) error {
 	all.Wait()
 	out := Redone{Items: []engine.RedoPlan{}, Refused: map[string]*Problem{}, DryRun: in.DryRun}
 	for i, err := range refusals {
-		if err != nil {
+		switch {
+		case err != nil:
 			out.Refused[chosen[i].ID] = problemOf(refused(err))
-		} else {
+		case !plans[i].Redone.IsZero():
+			out.Already = append(out.Already, *plans[i])
+		default:
 			out.Items = append(out.Items, *plans[i])
 		}
 	}
@@ -77,9 +88,12 @@ func (h *Handler) redoOne(ctx context.Context, text string, in *Redo) (*engine.R
 	if err != nil {
 		return nil, err
 	}
+	ctx = engine.WithRedoOptions(ctx, engine.RedoOptions{
+		RedoChoices: engine.RedoChoices{Keep: in.Keep, Repeat: in.Repeat}, Once: len(in.IDs) != 1 && !in.Again && in.Digests[text] == "",
+	})
 	op := h.rt.Session().Operator()
 	plan, err := op.PlanRedo(ctx, id, in.From)
-	if err != nil || in.DryRun {
+	if err != nil || in.DryRun || !plan.Redone.IsZero() {
 		return plan, err
 	}
 	return plan, op.Redo(ctx, id, in.From, cmp.Or(in.Digests[text], plan.Digest))

@@ -45,7 +45,9 @@ func GroupPlans(plans []engine.RedoPlan) []RedoGroup {
 func appendStepNames(names []string, plan *engine.RedoPlan) []string {
 	names = append(names, plan.From)
 	for _, step := range plan.Steps {
-		names = append(names, step.Name)
+		if names = append(names, step.Name); step.Choose != "" && step.Choose != step.Name {
+			names = append(names, step.Choose)
+		}
 	}
 	for i := range plan.Children {
 		names = appendStepNames(names, &plan.Children[i])
@@ -64,7 +66,9 @@ func withPatterns(plan engine.RedoPlan, patterns map[string]string) engine.RedoP
 		return repeated
 	}
 	for _, step := range steps {
-		step.Name = patterns[step.Name]
+		if step.Name = patterns[step.Name]; step.Choose != "" {
+			step.Choose = patterns[step.Choose]
+		}
 		if shape, _ := json.Marshal(step); !isRepeated(string(shape)) { // a step always encodes
 			plan.Steps = append(plan.Steps, step)
 		}

@@ -86,7 +86,7 @@ func (f *Flow) answer(p, parent *Pending, r engine.Response) {
 	var told *Member
 	if parent != nil && p.Nested() {
 		told = parent.Component
-		if told != nil {
+		if parent.DescribeCall(&r); told != nil {
 			told.Respond(r)
 		}
 	}

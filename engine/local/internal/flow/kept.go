@@ -6,7 +6,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // Kept is what a step has on record of one call made once, action or question. It lasts until the
@@ -166,20 +165,6 @@ func (p *Pending) renew(which func(*Kept) bool) {
 	}
 }
 
-// StayAtResume returns the final refusals, which an operator's resume does not renew: the failed entries that an effect
-// or a wait has followed. The code has acted on them, so another result would give the later entries to other work.
-func (p *Pending) StayAtResume() (stay []engine.ID) {
-	followed, seen := false, p.Trail().Refusals()
-	for _, k := range slices.Backward(p.Keeps) {
-		final, known := seen[k.ID] // the order of the entries does not show which branches ran side by side
-		if (final || k.failed() && k.kind != keptJoin && !known && followed) && !mutant.Is(mutant.FinalRefusalRenewed) {
-			stay = append(stay, k.ID)
-		}
-		followed = followed || k.stands() || k.kind == keptSleep || k.isAnswer()
-	}
-	return stay
-}
-
 // cutOff puts the actions in doubt that an attempt may have begun without announcing them. The row is touched already.
 func (p *Pending) cutOff() {
 	p.cut = true
@@ -206,6 +191,9 @@ func (p *Pending) made() (list []engine.Made) {
 				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut()})
 			}
 		}
+	}
+	if calls, deferred := p.earlierCalls(); calls != nil {
+		list = append(list, engine.Made{ID: engine.EarlierCalls, Note: engine.NoteRead, Result: &engine.Outcome{Value: calls}, Failed: deferred})
 	}
 	list, room := slices.Grow(list, len(p.Keeps)), 0
 	if len(p.Keeps) >= callValuesFrom && p.hasTrail() {

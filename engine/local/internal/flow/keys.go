@@ -38,6 +38,10 @@ type keyFact struct {
 	cut   bool      // the call may have begun actions that are not on record
 	below []keyFact // the facts of the call's last repetition
 
+	noEffect bool   // the call has succeeded, and has only returned a value
+	calls    []byte // the note engine.StandingCalls of a failed call, or nil
+	deferred bool   // that call has had a deferred method
+
 	// parked is the id of the call while it must not run beside a repetition: see parkedcalls.go.
 	parked  engine.ID
 	resumed bool
@@ -173,6 +177,9 @@ func (p *Pending) closeStep() {
 		keys := mergeKeys(p.ownKeys(), facts)
 		p.owing().keys = keys
 	}
+	if p.Request.Once {
+		p.carryStandingCalls()
+	}
 }
 
 // undoneOutcome takes the place of the result of an action or call whose undo was sent.
@@ -228,7 +235,10 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 		fact = keyFact{key: p.Request.Keys(), name: p.Request.Method, call: true, doubt: doubt, cut: p.unrecorded(x)}
 		fact.below = f.lastKeys(p, undone)
 		if failure == nil {
-			fact.state = keyStands
+			fact.state, fact.noEffect = keyStands, x.Flags&record.FlagNoEffect != 0
+		} else {
+			fact.calls = p.standingCalls()
+			fact.deferred = slices.ContainsFunc(undone, func(u *engine.Request) bool { return u.Undo.When == engine.UndoDeferred })
 		}
 	}
 	f.Rows.touch(caller)
@@ -241,6 +251,7 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 // lastKeys returns the facts that p leaves to its next repetition. The reports of its ending are in the flow already.
 func (f *Flow) lastKeys(p *Pending, undone []*engine.Request) []keyFact {
 	facts := withSpent(mergeKeys(p.knownKeys(), p.stepKeys()), undone)
+	facts = slices.DeleteFunc(facts, func(x keyFact) bool { return x.key == engine.StandingCalls })
 	for i := range facts {
 		x := &facts[i]
 		x.reported = x.reported || x.state == keyStands && f.Count[Failed] > 0 && f.Requests[reportID(p.Request, x.key)] != nil
@@ -270,6 +281,7 @@ func (f *Flow) bequeathParked(p *Pending, o *engine.Outcome) {
 	f.bequeathResumed(p, end, p.Undos(), true)
 	p.linkParked()
 	if p.earlier() != nil { // it will not find its caller again
+		p.carryStandingCalls()
 		keys := p.knownKeys()
 		p.cut = p.wasCut()
 		p.owing().keys = keys
@@ -303,6 +315,9 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Flag(10, x.resumed)
 		w.Flag(11, x.inherited)
 		w.Flag(12, x.reported)
+		w.Flag(13, x.noEffect)
+		w.Bytes(14, x.calls)
+		w.Flag(15, x.deferred)
 		w.Shut(at)
 	}
 }
@@ -357,6 +372,12 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.inherited = d.Num != 0
 		case 12:
 			x.reported = d.Num != 0
+		case 13:
+			x.noEffect = d.Num != 0
+		case 14:
+			x.calls = d.Bytes()
+		case 15:
+			x.deferred = d.Num != 0
 		}
 	}
 	return x, d.Err

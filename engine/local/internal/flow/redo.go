@@ -22,54 +22,73 @@ type redoEffects struct {
 	answers          map[engine.ID]map[string]*engine.Failure
 }
 
-// change drops the steps from the position first on. Named is the position of the operator's step. With resumes, it also renews
-// the earlier refusals that a resume would renew.
-func (x *Redo) change(first, named int, resumes bool) {
+// change drops the steps from the position first on. With resumes, it also renews the earlier refusals that a resume would renew.
+func (x *Redo) change(first int, decisions []engine.RedoStep, resumes bool) {
 	x.dropped, x.renewed = map[engine.ID]bool{}, map[engine.ID]bool{}
 	final := engine.SetOf(x.StayAtResume())
 	for _, k := range x.Keeps {
 		x.renewed[k.ID] = !final[k.ID] && (resumes || k.kind == keptJoin && k.failed() && first < len(x.steps))
 	}
-	for _, s := range x.steps[:first] {
-		if x.renewed[s.ID] && !s.Kept.succeeded() && s.Kept.kind < keptJoin {
-			x.show(s, x.fateOf(s, false, true))
+	var repeated []*replay.Step
+	for i, s := range x.steps[:first] {
+		d := decisions[i]
+		switch {
+		case x.renewed[s.ID] && !s.Kept.succeeded() && s.Kept.kind < keptJoin:
+			if d.Fate, d.Choose = engine.RedoAgain, ""; x.entryOf(s).Stands() {
+				d.Fate = engine.RedoSameKey
+			}
+		case d.Fate == engine.RedoRepeat:
+			repeated = append(repeated, s.Step)
+		case d.Choose == "":
+			continue
 		}
+		x.show(s, d)
 	}
 	for _, s := range x.looseSteps() {
-		if x.lostAtEnd(s) && x.undos[s.ID] != nil {
+		if x.wasUndone(s) {
 			x.trail.Release(s.Step)
 			x.drop(s, engine.RedoWasUndone)
 		}
 	}
+	for _, id := range x.retired() {
+		x.dropped[id] = x.dropped[id] || x.wasSent(x.undos[id])
+	}
 	if first < len(x.steps) {
-		x.cutTrail(first, named)
+		x.cutTrail(first, decisions)
+	}
+	for _, s := range repeated {
+		x.trail.Repeat(s)
 	}
 	x.addChildren()
 	x.forgetDelegates()
 	x.changeRow()
 }
 
-func (x *Redo) show(s Step, fate engine.RedoFate) {
+func (x *Redo) show(s Step, d engine.RedoStep) {
 	if s.hasName() {
-		x.Plan.Steps = append(x.Plan.Steps, engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: fate})
+		x.Plan.Steps = append(x.Plan.Steps, d)
 	}
 }
 
-func (x *Redo) cutTrail(first, named int) {
+func (x *Redo) cutTrail(first int, decisions []engine.RedoStep) {
 	from, loose := x.steps[first].Step, map[*replay.Step]bool{}
-	unrecognizable := x.trail.Unrecognizable(from)
 	for i, s := range x.steps[first:] {
-		fate := x.fateOf(s, first+i == named, !unrecognizable[s.Step])
-		switch x.show(s, fate); {
-		case fate == engine.RedoGoesOn:
+		d := decisions[first+i]
+		switch x.show(s, d); {
+		case d.Fate == engine.RedoGoesOn:
 			joins := x.delegates[s.Unique].joins
 			loose[s.Step], x.renewed[joins[len(joins)-1]] = true, true
-		case fate == engine.RedoSameKey, fate == engine.RedoKeepsAnswer:
-			loose[s.Step], x.renewed[s.ID] = true, true
+		case d.Fate == engine.RedoKeepsResult:
+			loose[s.Step] = true
+		case d.Fate == engine.RedoSameKey, d.Fate == engine.RedoKeepsAnswer:
+			if loose[s.Step], x.renewed[s.ID] = true, true; d.Choose != "" {
+				x.Requests = append(x.Requests, unknownEffect(x.Request, s.ID, fmt.Sprintf(
+					"%v keeps its answer, but an operator has redone an earlier step, to which the answer may belong", s.Step)))
+			}
 		case s.Kind == replay.Question && s.Kept == nil: // it is asked again under its id, which somebody may hold as a link
 			loose[s.Step], x.dropped[s.ID] = true, true
 		default:
-			x.drop(s, fate)
+			x.drop(s, d.Fate)
 		}
 	}
 	for _, s := range x.steps { // the replay says again which answers the code gets, and which questions it closes
@@ -77,10 +96,28 @@ func (x *Redo) cutTrail(first, named int) {
 			x.dropped[s.ID] = true
 		}
 	}
-	x.Plan.From = from.Unique
-	x.trail.Redo(from, func(s *replay.Step) bool { return loose[s] })
-	x.trail.RedoneAt(x.now)
+	keeps := func(s *replay.Step) bool { return loose[s] }
+	x.trail.Redo(from, keeps)
+	x.trail.RedoneAt(x.now, from, keeps)
 	slices.Reverse(x.Requests)
+}
+
+// lastRedo is the id of the note with which a run remembers its newest redo from a step, which the note names.
+var lastRedo = engine.Derive("last redo")
+
+func (x *Redo) remember(from string) {
+	if from != "" {
+		entries := slices.DeleteFunc(slices.Clone(x.Keeps), func(k Kept) bool { return k.ID == lastRedo })
+		x.replaceKeeps(append(entries, Kept{ID: lastRedo, name: from, Outcome: &engine.Outcome{}, kind: keptRead, when: record.Nanos(x.now)}))
+	}
+}
+
+// redoneFrom returns the time of the newest redo if that has named a step, and otherwise the zero time.
+func (c *Copy) redoneFrom(from string) time.Time {
+	if k := c.KeptOf(lastRedo); k != nil && k.name == from {
+		return k.answeredAt().UTC()
+	}
+	return time.Time{}
 }
 
 // drop settles the effect of a step that gets a successor.

@@ -33,7 +33,7 @@ func (k *Kept) delegateNames() (names []string) {
 	return names
 }
 
-func (x *Redo) readDelegates(read func(engine.ID) (*Copy, error)) error {
+func (x *Redo) readDelegates() error {
 	x.delegates = map[string]*delegated{}
 	for i := range x.Keeps {
 		for _, name := range x.Keeps[i].delegateNames() {
@@ -49,7 +49,7 @@ func (x *Redo) readDelegates(read func(engine.ID) (*Copy, error)) error {
 		if s.Kind != replay.Delegate || d == nil {
 			continue
 		}
-		switch child, err := read(s.ID); {
+		switch child, err := x.read(s.ID); {
 		case err != nil:
 			return err
 		case child == nil || !slices.ContainsFunc(d.joins, child.DelegateOf):
@@ -63,14 +63,14 @@ func (x *Redo) readDelegates(read func(engine.ID) (*Copy, error)) error {
 }
 
 // planChild plans the redo of a delegate that has a step, or that has stopped. It reports whether the delegate has that step.
-func (x *Redo) planChild(s Step, from string, read func(engine.ID) (*Copy, error)) (reached bool, err error) {
+func (x *Redo) planChild(s Step, from string) (reached bool, err error) {
 	d := x.delegates[s.Unique]
 	if s.Kind != replay.Delegate || d == nil || d.child == nil || !d.child.Request.IsRun() {
 		return false, nil
 	}
-	d.redo, err = PlanRedo(d.child, from, x.origin, x.now, read)
+	d.redo, err = x.plan(d.child, from)
 	if reached = from != "" && err == nil; errors.Is(err, ErrNoStep) {
-		d.redo, err = PlanRedo(d.child, "", x.origin, x.now, read)
+		d.redo, err = x.plan(d.child, "")
 	}
 	switch {
 	case errors.Is(err, ErrCanceledRun): // a renewal has its own rules for that
@@ -96,6 +96,18 @@ func (x *Redo) addChildren() {
 
 // hasFailed reports whether the run has got an error of a delegate itself.
 func (x *Redo) hasFailed(name string) bool {
+	f, _ := x.answerOf(name)
+	return f != nil
+}
+
+// hasSucceeded reports whether the run has got the value of a delegate.
+func (x *Redo) hasSucceeded(name string) bool {
+	f, answered := x.answerOf(name)
+	return answered && f == nil
+}
+
+// answerOf returns the error of a delegate whose join has ended, and whether that join has the result of the delegate.
+func (x *Redo) answerOf(name string) (_ *engine.Failure, answered bool) {
 	k := x.delegates[name].answer
 	if x.answers == nil {
 		x.answers = map[engine.ID]map[string]*engine.Failure{}
@@ -107,7 +119,8 @@ func (x *Redo) hasFailed(name string) bool {
 			x.answers[k.ID][a.Name] = a.Failure
 		}
 	}
-	return x.answers[k.ID][name] != nil
+	f, answered := x.answers[k.ID][name]
+	return f, answered
 }
 
 // forgetDelegates removes the dropped delegates from the notes of their joins, or they would count as unreached.

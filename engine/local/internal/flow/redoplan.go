@@ -1,29 +1,39 @@
 package flow
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // A redo lets a run repeat its steps from one of them on (docs/internals/books.md). This file decides where the redo begins, and
-// what becomes of each step. It works on a copy of the run's row, without the engine's mutex. redo.go changes that copy.
+// redofates.go decides on each step. Both work on a copy of the run's row, without the engine's mutex. redo.go changes that copy.
 
 // Copy is the decoded row of an invocation.
 type Copy struct {
 	*Pending
 	// Row is the row as it was read.
 	Row []byte
-	// Ended is true for the last row of an invocation that has failed. Its undos have been sent.
-	Ended bool
+	// Ended is true for the last row of an invocation. The remaining fields say how that has ended.
+	Ended                               bool
+	Succeeded, Canceled, MissedDeadline bool
+	outcome                             *engine.Outcome
+}
+
+// SetEnd says that the row is the last one.
+func (c *Copy) SetEnd(x *record.Ending) {
+	c.Ended, c.outcome, c.Succeeded, c.Canceled = true, x.Outcome, x.Outcome.Failure == nil, x.Flags&record.FlagStopped != 0
+	c.MissedDeadline = c.Canceled && c.Request.Within != 0 && !x.Ended.Before(c.Request.Deadline()) // see lastRow
 }
 
 // Stopped reports whether the invocation is parked or has failed.
-func (c *Copy) Stopped() bool { return c.Status == Parked || c.Status == Failed }
+func (c *Copy) Stopped() bool { return !c.Succeeded && (c.Status == Parked || c.Status == Failed) }
 
 // Redo is a redo of one run that is not recorded yet.
 type Redo struct {
@@ -31,8 +41,7 @@ type Redo struct {
 	Plan     engine.RedoPlan
 	Children []*Redo
 
-	origin    engine.Origin
-	now       time.Time
+	*redoOrder
 	trail     *replay.Run
 	steps     []Step
 	undos     map[engine.ID]*engine.Request // by what they take back
@@ -40,29 +49,49 @@ type Redo struct {
 	redoEffects
 }
 
+// redoOrder is what the redos of a run and of its children share.
+type redoOrder struct {
+	origin  engine.Origin
+	now     time.Time
+	read    func(engine.ID) (*Copy, error)
+	choices engine.RedoChoices
+	forMany bool            // the operator has not looked at this run
+	chosen  map[string]bool // the names of choices that have found a step
+}
+
 // ErrNoStep is the error of a redo from a step that neither the run nor one of its children has.
 var ErrNoStep = errors.New("the run has no such step")
 
 // PlanRedo plans the redo of a run from a step, which may be empty. Read returns the row of a delegate, or nil.
-func PlanRedo(run *Copy, from string, origin engine.Origin, now time.Time, read func(engine.ID) (*Copy, error)) (*Redo, error) {
-	x := &Redo{Copy: run, origin: origin, now: now, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
-	x.Plan, x.steps = engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String()}, run.Steps(origin, x.trail)
+func PlanRedo(run *Copy, from string, o engine.RedoOptions, origin engine.Origin, now time.Time, read func(engine.ID) (*Copy, error)) (*Redo, error) {
+	if at := run.redoneFrom(from); o.Once && !at.IsZero() && !run.Stopped() {
+		return &Redo{Copy: run, Plan: engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Choices: o.RedoChoices, Redone: at}}, nil
+	}
+	x, err := (&redoOrder{origin, now, read, o.RedoChoices, o.Once, map[string]bool{}}).plan(run, from)
+	if err != nil {
+		return nil, err
+	}
+	x.Plan.Choices = o.RedoChoices
+	x.remember(from)
+	return x, x.checkChoices()
+}
+
+func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
+	x := &Redo{Copy: run, redoOrder: o, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
+	x.Plan, x.steps = engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String()}, run.Steps(o.origin, x.trail)
 	for _, u := range run.Undos() {
 		x.undos[u.Undo.Of] = run.WithResult(u)
 	}
-	if err := x.check(from); err != nil {
+	if err := cmp.Or(x.check(from), x.readDelegates()); err != nil {
 		return nil, err
 	}
-	if err := x.readDelegates(read); err != nil {
-		return nil, err
-	}
-	named, below := x.find(from), ""
-	first, found := named, from == "" || named < len(x.steps)
+	named, err := x.find(from)
+	first, found, below := named, from == "" || named < len(x.steps), ""
 	if !found {
 		below = from
 	}
 	for i, s := range x.steps {
-		reached, err := x.planChild(s, below, read)
+		reached, err := x.planChild(s, below)
 		if err != nil {
 			return nil, err
 		}
@@ -71,34 +100,71 @@ func PlanRedo(run *Copy, from string, origin engine.Origin, now time.Time, read 
 		}
 	}
 	if !found {
-		return nil, fmt.Errorf("%w: %q%s", ErrNoStep, from, x.lastStep())
+		return nil, err
 	}
 	resumes := first == len(x.steps) && x.Stopped()
-	if i := slices.IndexFunc(x.steps[:first], x.lostAtEnd); i >= 0 {
-		first, x.Plan.Why = i, "the failure of the run has undone this step"
+	if first = x.beginning(first, from); first < len(x.steps) {
+		x.Plan.From = x.steps[first].Unique
 	}
-	x.change(first, named, resumes)
-	return x, nil
+	decisions, err := x.decide(first, named)
+	if err == nil {
+		x.change(first, decisions, resumes)
+	}
+	return x, err
 }
+
+// beginning returns the position at which the redo begins, which is first or an earlier one.
+func (x *Redo) beginning(first int, from string) int {
+	moveTo := func(why string, is func(Step) bool) {
+		if i := slices.IndexFunc(x.steps[:first], is); i >= 0 {
+			first, x.Plan.Why = i, why
+		}
+	}
+	if cleanUp := x.trail.FirstUnwound(); from == "" && len(x.choices.Repeat) > 0 {
+		moveTo("the run has cleaned up with this step", func(s Step) bool { return s.Step == cleanUp })
+	}
+	moveTo("the deadline of the run has ended this step", func(s Step) bool {
+		return wasCanceled(s) || x.MissedDeadline && s.Kept != nil && s.Kept.failed() && s.Kept.Outcome.Failure.Is(engine.ErrCanceled)
+	})
+	if x.Succeeded {
+		moveTo("the end of the run has undone this step", x.lostAtEnd)
+	} else {
+		moveTo("the failure of the run has undone this step", x.lostAtEnd)
+	}
+	return first
+}
+
+func wasCanceled(s Step) bool { return s.End != nil && s.End.How == replay.Canceled }
 
 // check returns the reason for which the run cannot be redone, or nil.
 func (x *Redo) check(from string) error {
-	if x.CancelMark != nil || x.Ending != nil || slices.ContainsFunc(x.steps, func(s Step) bool { return s.End != nil && s.End.How == replay.Canceled }) {
+	if x.CancelMark != nil || x.Ending != nil || !x.MissedDeadline && slices.ContainsFunc(x.steps, wasCanceled) {
 		return ErrCanceledRun
 	}
 	if x.trail.Fresh() && len(x.Keeps) > 0 && (from != "" || x.Ended) {
 		return errors.New("an older release has run it, which has not recorded the order of its steps: a redo without a step records that order for an open run")
 	}
-	known := 0
-	for _, s := range slices.Concat(x.steps, x.looseSteps()) {
-		if x.undos[s.ID] != nil {
-			known++
-		}
+	known := map[engine.ID]bool{}
+	for _, id := range x.retired() {
+		known[id] = true
 	}
-	if x.Ended && known < len(x.undos) {
+	for _, s := range slices.Concat(x.steps, x.looseSteps()) {
+		known[s.ID] = true
+	}
+	if slices.ContainsFunc(x.Undos(), func(u *engine.Request) bool { return x.wasSent(u) && !known[u.Undo.Of] }) {
 		return errors.New("its failure has undone a step from before its last tail call, which cannot run again: start a new run")
 	}
 	return nil
+}
+
+// retired returns the ids of the results that going back has replaced.
+func (x *Redo) retired() (ids []engine.ID) {
+	for _, id := range x.trail.Retired(x.Request) {
+		if k := x.keptAs(id); k != nil {
+			ids = append(ids, k.ID)
+		}
+	}
+	return ids
 }
 
 // ErrCanceledRun is the error of a redo after a cancel.
@@ -111,12 +177,39 @@ func (x *Redo) looseSteps() (list []Step) {
 	return list
 }
 
-// find returns the position of the first step with a name, or else the number of the steps.
-func (x *Redo) find(name string) int {
-	if i := slices.IndexFunc(x.steps, func(s Step) bool { return s.Unique == name || s.Name == name }); i >= 0 {
-		return i
+// find returns the position of the first step with a name behind the last DropUndos, or of the step with a name and a number. For a
+// single run, a name that only one step has needs no number. Otherwise find returns the number of the steps, and ErrNoStep.
+func (x *Redo) find(name string) (int, error) {
+	var all []int
+	final := 0 // counts those before the last DropUndos
+	for i, s := range x.steps {
+		switch {
+		case s.Kind == replay.DropUndos:
+			final = len(all)
+		case name == s.Name:
+			all = append(all, i)
+		case name == numbered(s):
+			return i, nil
+		}
 	}
-	return len(x.steps)
+	switch {
+	case final < len(all):
+		return all[final], nil
+	case len(all) == 1 && !x.forMany:
+		return all[0], nil
+	case len(all) > 0:
+		return len(x.steps), fmt.Errorf("%w since its last DropUndos: %q. To redo a step that is final, name it with its number, as in %q",
+			ErrNoStep, name, numbered(x.steps[all[final-1]]))
+	}
+	return len(x.steps), fmt.Errorf("%w: %q%s", ErrNoStep, name, x.lastStep())
+}
+
+// numbered returns the name of a step with its number, which the first step with a name does not show otherwise.
+func numbered(s Step) string {
+	if s.Unique == s.Name {
+		return s.Name + "#1"
+	}
+	return s.Unique
 }
 
 // lastStep completes the text of ErrNoStep.
@@ -129,54 +222,15 @@ func (x *Redo) lastStep() string {
 	return ". It has no steps: name none to let it go on where it is"
 }
 
-// hasName is false for a step that users do not know by a name.
-func (s Step) hasName() bool {
-	return s.Kind < replay.All
-}
-
-// lostAtEnd reports whether the failure of the run has taken the result of a step away.
+// lostAtEnd reports whether the end of the run has taken the result of a step away.
 func (x *Redo) lostAtEnd(s Step) bool {
 	if d := x.delegates[s.Unique]; s.Kind == replay.Delegate && d != nil && d.closedByEnd() && d.child == nil {
 		return true
 	}
-	return x.Ended && x.undos[s.ID] != nil
+	return x.wasUndone(s)
 }
 
-// fateOf decides on a step at or behind the beginning of the redo.
-func (x *Redo) fateOf(s Step, named, recognizable bool) engine.RedoFate {
-	k := s.Kept
-	switch {
-	case x.Ended && x.undos[s.ID] != nil:
-		return engine.RedoWasUndone
-	case s.Kind == replay.Question && k != nil && k.succeeded() && (!named || !x.trail.Received(s.ID)):
-		return engine.RedoKeepsAnswer
-	case s.Kind == replay.Delegate:
-		if d := x.delegates[s.Unique]; d == nil {
-			return engine.RedoAgain
-		} else if d.answer == nil || d.child != nil {
-			return engine.RedoGoesOn
-		}
-	case s.Kind == replay.Call && (k == nil || !k.succeeded()):
-		if fact := x.callFact(s.ID); fact != nil && fact.mayStand() {
-			return engine.RedoSameKey
-		}
-		return engine.RedoAgain
-	case s.isAction() && (k == nil || k.doubt || k.Outcome == nil):
-		if recognizable {
-			return engine.RedoSameKey
-		}
-	case k == nil || !k.stands() || !s.hasName():
-		return engine.RedoAgain
-	}
-	if x.undos[s.ID] != nil {
-		return engine.RedoUndo
-	}
-	return engine.RedoReport
-}
+func (x *Redo) wasUndone(s Step) bool { return x.wasSent(x.undos[s.ID]) }
 
-func (s Step) isAction() bool { return s.Kind == replay.Action || s.Kind == replay.ActionWithInput }
-
-// mayStand reports whether an action, or one below a call, may have an effect, now or after the resume of a parked call.
-func (x *keyFact) mayStand() bool {
-	return x.state == keyStands || x.cut || !x.parked.IsZero() || slices.ContainsFunc(x.below, func(b keyFact) bool { return b.mayStand() })
-}
+// wasSent reports whether the end of the run has sent an undo, which may be nil.
+func (x *Redo) wasSent(undo *engine.Request) bool { return x.Ended && sentAt(undo, x.outcome) }

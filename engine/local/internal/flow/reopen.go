@@ -8,65 +8,73 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // A run renews a failed delegate by resuming it (engine.Renewal). A new invocation would pay the delegate's standing charges
-// again. So the ledger keeps the last row of such a delegate, and the op loaded brings that row back. It keeps the row of every failed run too, for a redo.
+// again. So the ledger keeps the last row of such a delegate, and the op loaded brings that row back. It keeps the row of every run too, for a redo.
 
 // mayReopenAfter reports whether the ledger keeps the row of p, which ends with x. After a forced end the row may lack actions.
 func (p *Pending) mayReopenAfter(x *record.Ending) bool {
 	g := p.Request.Delegation
-	return (p.Request.IsRun() || g != nil && g.OfRun) && x.Outcome.Failure != nil && x.Flags&record.FlagForced == 0
+	return (p.Request.IsRun() && p.hasTrail() || (p.Request.IsRun() || g != nil && g.OfRun) && x.Outcome.Failure != nil) && x.Flags&record.FlagForced == 0
 }
 
-// lastRow returns the row of p, which has ended with x, as that of a failed tell. Its undos are those that x has sent.
+// lastRow returns the row of p, which has ended with x, as that of a failed tell. If x is an error, it has sent the undos of the row.
 func (p *Pending) lastRow(x *record.Ending) []byte {
 	t, attempts := p.Taken(), x.Attempts()
+	if t.Request = new(*p.Request); p.CancelMark != nil && p.CancelMark.reason != engine.DeadlineReason { // no redo follows a cancel
+		t.Request.Within = 0
+	}
 	if p.Request.IsRun() { // as in keepFailed
 		attempts += p.rests
 	}
 	t.Status, t.Attempts, t.Begun, t.holds = Failed, max(p.Attempts, attempts), false, false
 	t.CancelMark, t.Ending, t.End, t.Setback = nil, nil, nil, nil
-	if g := p.Request.Delegation; g != nil && x.Flags&record.FlagOperator != 0 { // no renewal overrides an operator's decision
-		t.Request = new(*p.Request)
+	if g := p.Request.Delegation; x.Outcome.Failure == nil { // no renewal finds it, and a redo does not answer its parent again
+		t.Request.Delegation = nil
+	} else if g != nil && x.Flags&record.FlagOperator != 0 { // no renewal overrides an operator's decision
 		t.Request.Delegation = &engine.Delegation{For: g.For, Name: g.Name, OfRun: g.OfRun}
 	}
 	return t.Encode()
 }
 
-// RenewalOp returns the op that resumes a failed delegate as the request r. p is its decoded last row, or nil. OpenUndos has those
+// RenewalOp returns the op that resumes a failed delegate as the request r, and the reports that go with it. p is its decoded last row, or nil. OpenUndos has those
 // of its UndoInvocations that have not ended: a late refund must not take back a new charge. An error says why the delegate cannot be resumed.
-func RenewalOp(p *Pending, r *engine.Request, earlierJoins, openUndos []engine.ID) (*record.ProgressOp, error) {
+func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins, openUndos []engine.ID) (*record.ProgressOp, []*engine.Request, error) {
 	if p == nil || !slices.ContainsFunc(earlierJoins, p.DelegateOf) {
-		return nil, errors.New("it has not ended with an error, an operator has ended it, or its record is no longer kept")
+		return nil, nil, errors.New("it has not ended with an error, an operator has ended it, or its record is no longer kept")
 	}
 	old := p.Request
 	if old.After != nil {
-		return nil, errors.New("it has failed in a method that continues after a wait, and would get the same answers")
+		return nil, nil, errors.New("it has failed in a method that continues after a wait, and would get the same answers")
 	}
 	if len(openUndos) > 0 && !old.IsRun() { // a method would wait on its actor, which the undo may need
-		return nil, fmt.Errorf("its undo %v has not ended yet: a later retry or resume renews the delegate", openUndos[0])
+		return nil, nil, fmt.Errorf("its undo %v has not ended yet: a later retry or resume renews the delegate", openUndos[0])
 	}
 	if old.Step == 1 {
 		if old.Actor != r.Actor || old.Method != r.Method {
-			return nil, errors.New("the code now delegates to another actor or method")
+			return nil, nil, errors.New("the code now delegates to another actor or method")
 		}
 		old.Payload = r.Payload
 	}
 	if old.NotBefore.After(r.Created) {
-		return nil, errors.New("it was canceled before its time, which has not come yet")
+		return nil, nil, errors.New("it was canceled before its time, which has not come yet")
 	}
 	if old.Delegation, old.Shielded, old.Within = r.Delegation, r.Shielded, 0; r.Within != 0 {
 		old.Within = r.Deadline().Sub(old.Created)
 	}
 	undone, err := p.spendUndone()
-	if err == nil {
-		err = p.reopenTrail(undone, openUndos)
-	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return p.ReopenOp(slices.DeleteFunc(p.StayAtResume(), func(id engine.ID) bool { return undone[id] })), nil
+	trail := p.Trail()
+	steps := p.renewedSteps(origin, trail)
+	reports := p.goBack(steps, trail, undone)
+	if err := p.reopenTrail(steps, trail, undone, openUndos); err != nil {
+		return nil, nil, err
+	}
+	return p.ReopenOp(slices.DeleteFunc(p.StayAtResume(), func(id engine.ID) bool { return undone[id] })), reports, nil
 }
 
 // UndoInvocations returns the invocations that do the work of an undo, in their order. An undo for a workflow only starts a run.
@@ -106,20 +114,20 @@ func anyParked(facts []keyFact) bool {
 }
 
 // reopenTrail adds the page of replay.Run.Reopen to a last row.
-func (p *Pending) reopenTrail(undone map[engine.ID]bool, openUndos []engine.ID) error {
-	r, trail := p.Request, p.Trail()
-	if r.IsRun() && trail.Fresh() && len(p.Keeps) > 0 {
+func (p *Pending) reopenTrail(steps []Step, trail *replay.Run, undone map[engine.ID]bool, openUndos []engine.ID) error {
+	if p.Request.IsRun() && trail.Fresh() && len(p.Keeps) > 0 {
 		return errors.New("an older release has run it, which has not recorded the order of its steps")
 	}
-	err := trail.Reopen(func(s *replay.Step) replay.Fate {
-		switch k := p.keptAs(s.FirstID(0, r)); { // only questions depend on the origin
-		case k != nil && undone[k.ID]:
-			return replay.Undone
-		case k != nil && k.stands():
-			return replay.Stands
+	states := map[*replay.Step]rewind.State{}
+	for _, s := range steps {
+		switch k := p.keptAs(s.ID); {
+		case undone[s.ID]:
+			states[s.Step] = rewind.Undone
+		case s.Kind <= replay.Call && k != nil && k.stands(), s.Kind > replay.Call && s.MayStand():
+			states[s.Step] = rewind.Stands
 		}
-		return replay.NoEffect
-	})
+	}
+	err := trail.Reopen(states)
 	for _, id := range openUndos {
 		trail.AwaitUndo(id)
 	}

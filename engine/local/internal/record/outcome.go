@@ -19,6 +19,7 @@ const (
 	flagUnbegun              // no attempt of the step has begun
 	FlagStopped              // an error of an invocation for which a cancel holds
 	FlagEvents               // the step of a run leaves events behind: see flow.Flow.LeavesEvents
+	FlagNoEffect             // see engine.Effects.NoEffect
 )
 
 // Ending is an outcome as it is recorded.

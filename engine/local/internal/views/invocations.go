@@ -152,7 +152,7 @@ func (v *Views) endedInfo(c completed.Entry) (*engine.Info, bool, error) {
 
 // mayComeBack reports whether an ended invocation may go on under its id, after a redo or a renewal.
 func mayComeBack(r *engine.Request, s engine.Status) bool {
-	return s != engine.StatusDone && (r.IsRun() || r.Delegation != nil)
+	return r.IsRun() || s != engine.StatusDone && r.Delegation != nil
 }
 
 // infoOfEnded describes an invocation by its last request and its outcome.

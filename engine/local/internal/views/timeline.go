@@ -30,7 +30,7 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 	if !in.Request.IsRun() {
 		return nil, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("it is no run of a workflow: its history shows what a method has done")}
 	}
-	if run == nil {
+	if run == nil && in.Status != engine.StatusDone { // the history also has the failed tries
 		run, err = v.src.EndedRow(id)
 	}
 	if run == nil && err == nil {

@@ -11,6 +11,8 @@ const fates = {
   was_undone: 'was undone, and runs again',
   undo: 'is undone first, and runs again',
   report: 'happens a second time; its first effect has no undo, and is reported',
+  repeat: 'has happened, and runs again',
+  keeps_result: 'keeps its result',
   same_key: 'may have happened, and runs again with the same key',
   keeps_answer: 'keeps its answer',
   goes_on: 'goes on',
@@ -21,7 +23,7 @@ const post = async body => (await request('POST', 'invocations:redo', { body }))
 const Plan = ({ of, more }) => html`
   <p><b>${of.run}</b>${more > 0 && ` and ${number(more)} more`}: ${of.from ? `from ${of.from}` : 'replayed up to the present step'}${of.why && `, since ${of.why}`}</p>
   <ul>
-    ${of.steps?.map(s => html`<li class=${s.fate === 'report' ? 'red' : ''}>The ${s.kind} <b>${s.name}</b> ${fates[s.fate]}.</li>`)}
+    ${of.steps?.map(s => html`<li class=${s.fate === 'report' || s.choose ? 'red' : ''}>The ${s.kind} <b>${s.name}</b> ${fates[s.fate]}.${s.choose && ` To decide, name ${s.choose} under Keep or Repeat.`}</li>`)}
     ${of.children?.map(child => html`<li><${Plan} of=${child} /></li>`)}
   </ul>`
 
@@ -30,17 +32,22 @@ function Refusals({ of = {} }) {
   return groups.map(([detail, all]) => html`<p class="red">${many(all.length, 'run')} refused: ${detail}</p>`)
 }
 
+const namesIn = (text = '') => text.split(',').map(name => name.trim()).filter(Boolean)
+
+const Already = ({ of }) => of && html`<p>${many(of.length, 'run')} redone from this step already, and left alone.</p>`
+
 function Redo({ on, then }) {
-  const [{ from, plans, groups, text, refused }, set] = useState({})
+  const [{ order, plans, groups, already, text, refused }, set] = useState({})
   async function show(fields) {
-    const answer = await post({ ...on, from: fields.from, dry_run: true })
-    set({ from: fields.from, plans: answer.items, groups: answer.groups, refused: answer.refused })
+    const wish = { from: fields.from, keep: namesIn(fields.keep), repeat: namesIn(fields.repeat) }
+    const answer = await post({ ...on, ...wish, dry_run: true })
+    set({ order: wish, already: answer.already, plans: answer.items, groups: answer.groups, refused: answer.refused })
   }
   async function redo() {
     const left = {}
     for (let i = 0; i < plans.length; i += 1000) {
       const digests = Object.fromEntries(plans.slice(i, i + 1000).map(plan => [plan.id, plan.digest]))
-      Object.assign(left, (await post({ ids: Object.keys(digests), from, digests })).refused)
+      Object.assign(left, (await post({ ...order, ids: Object.keys(digests), digests })).refused)
     }
     then?.()
     const done = `Redid ${many(plans.length - Object.keys(left).length, 'run')}.`
@@ -51,12 +58,16 @@ function Redo({ on, then }) {
     return html`<${Dialog} title="Redo from a step" verb="Show the plan" submit=${show}>
       <p class="second">That step and the later steps run again. Without a step a run is replayed, and goes on where it is.</p>
       <${Field} label="From the step" name="from" />
-      ${plans && !refused && html`<p class="red">None of them is a parked or failed run.</p>`}
+      <${Field} label="Keep these steps, with commas" name="keep" />
+      <${Field} label="Repeat these steps" name="repeat" />
+      <${Already} of=${already} />
+      ${plans && !refused && !already && html`<p class="red">None of them is a parked or failed run.</p>`}
       <${Refusals} of=${refused} />
     <//>`
   }
   return html`<${Dialog} title="Redo ${many(plans.length, 'run')}?" verb="Redo" submit=${redo}>
     ${groups.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} />`)}
+    <${Already} of=${already} />
     <${Refusals} of=${refused} />
   <//>`
 }

@@ -20,7 +20,7 @@ import (
 // attemptBegins checks that a cancel has not ended the invocation. mu is held.
 func (w *world) attemptBegins(r *run) {
 	v := r.invocation
-	waited := !v.began && r.try.Step() == 1 || v.retries && r.try.Run() == nil // a run wakes for its clean-up
+	waited := !v.began && r.try.Step() == 1 || v.retries && r.try.Run() == nil             // a run wakes for its clean-up
 	presumed := r.try.Step() == v.lateStep && r.try.Step() != v.step && r.try.Number() > 1 // see noteLateCalls
 	v.late = v.late || presumed
 	switch overdue := !v.deadline.IsZero() && time.Since(v.deadline) > 0; {
@@ -101,6 +101,7 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	for _, key := range r.final {
 		w.bank.of(key).final = true
 	}
+	w.checkLock(r, action.Name())
 	v := r.invocation
 	switch why, by := v.stopped(); {
 	case why == "" || a.CleanUp:

@@ -141,6 +141,7 @@ func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dis
 	}
 	action, err := r.try.NewAction(name, input, r.undo(a))
 	if err == nil {
+		action.Declared = a.Declared
 		err = action.Begin(r.scope(a), limits...)
 	}
 	return action, err

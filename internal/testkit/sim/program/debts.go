@@ -74,7 +74,15 @@ func (c *checker) checkWrites() {
 	}
 }
 
-// isSettled reports whether a call, or a caller of it, was undone or reported.
+// isSettled reports whether a call, or a caller of it, was undone or reported. The repetitions of a call share one report.
 func (c *checker) isSettled(v *invocation) bool {
-	return v != nil && (v.undone || c.reported[v.id] || v.wasCall && c.isSettled(v.origin))
+	if v == nil {
+		return false
+	}
+	for _, x := range c.invocations {
+		if (x == v || x.once != 0 && x.once == v.once && c.done[x.id] && !c.done[v.id]) && (x.undone || c.reported[x.id]) {
+			return true // a repetition that has succeeded stands for the failed ones, whose calls it has kept
+		}
+	}
+	return c.reported[engine.ID{Hi: v.once}.String()] || v.wasCall && c.isSettled(v.origin)
 }

@@ -61,6 +61,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -80,6 +81,8 @@ type Program struct {
 	Keepers    bool      // it runs on several processes: see RandomKeepers
 	SlowShelf  bool      // with Keepers: the shelf takes time, and the cache is tiny
 	LastCrash  bool      // the process dies once more when all has drained
+
+	Declares bool // an operator's redo has choices: see WithDeclarations
 
 	Bank    bool     // the scripts use all features: see RandomBooks
 	Calm    bool     // the schedule takes no time, and has a fixed order: see RunTwins
@@ -121,6 +124,7 @@ type Script struct {
 	Next  int           // of a tail call: the script
 	Again int           // attempts that ask for another one first
 	After time.Duration // and after which time
+	Locks bool          // a run does its acts under a lock
 	Loops int           // the number of times that a run repeats the acts, with the same names
 }
 
@@ -171,6 +175,8 @@ type Act struct {
 	Script int
 	Pass   bool          // a failure of the callee is one of the caller
 	After  time.Duration // the delay of a reminder, tell or delegate; the first wait of an action
+
+	Declared dispatch.Declaration // of a charge
 
 	Catch     Reaction
 	UntilPaid int           // a charge makes up to so many actions, or a call so many calls, until one is not refused

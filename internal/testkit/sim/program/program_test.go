@@ -35,6 +35,7 @@ type tally struct {
 	sync.Mutex
 	began                             time.Time
 	programs, failures, points, lives int
+	relocks                           int
 	renewals, redos, rehearsed        int
 	failed                            bool
 	exempted                          map[program.Exemption]int
@@ -49,6 +50,7 @@ func (c *tally) add(r *program.Result) {
 	c.rehearsed += r.Rehearsed
 	c.lives += r.Lives
 	c.redos += r.Redos
+	c.relocks += r.Relocks
 	c.renewals += r.Renewals
 	if c.exempted == nil {
 		c.exempted = map[program.Exemption]int{}
@@ -99,11 +101,13 @@ func TestBooks(t *testing.T) {
 	runAll(t, *programs, inTurns(program.RandomBooks, program.RandomWorkflows), program.Record).requireRepairs(t)
 }
 
-// TestLives runs programs with workflows whose debts span calls.
+// TestLives runs programs with workflows whose debts span calls, and whose steps are declared.
 func TestLives(t *testing.T) {
-	runAll(t, *programs/2, func(seed uint64) *program.Program {
-		return program.WithBills(withEverything(program.RandomWorkflows(seed)))
-	}, program.Record).requireRepairs(t)
+	c := runAll(t, *programs/2, func(seed uint64) *program.Program {
+		return program.WithDeclarations(program.WithBills(withEverything(program.RandomWorkflows(seed))))
+	}, program.Record)
+	c.requireRepairs(t)
+	c.require(t, "a lock that is taken again", c.relocks)
 }
 
 // inTurns gives workflows to the programs of even seeds, and habits to all.

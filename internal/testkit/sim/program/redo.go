@@ -61,7 +61,7 @@ func (w *world) redo() error {
 			}
 		}
 	}
-	ctx, op := context.Background(), w.life.checker.Operator()
+	ctx, op := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: w.redoChoices()}), w.life.checker.Operator()
 	for _, i := range w.choose.Perm(len(choices)) {
 		c := choices[i]
 		plan, err := op.PlanRedo(ctx, c.id, c.from)
@@ -80,9 +80,13 @@ func (w *world) redo() error {
 	return nil
 }
 
-// mayRedo is false if code of a run is at a gate, which the redo would wait for. It is also false if a child run would start
-// anew, since the logs of a program have one entry for each id.
+// mayRedo is false if code of a run is at a gate, which the redo would wait for. It is also false if a run has succeeded, or a
+// child run would start anew, since the logs of a program have one entry for each id.
 func (w *world) mayRedo(plan *engine.RedoPlan) bool {
+	id, _ := engine.ParseID(plan.ID) // the engine has written it
+	if in, err := w.life.checker.Operator().Invocation(context.Background(), id); err != nil || in.Status == engine.StatusDone {
+		return false
+	}
 	w.mu.Lock()
 	runs := false
 	for r := range w.running {
@@ -92,7 +96,7 @@ func (w *world) mayRedo(plan *engine.RedoPlan) bool {
 	restarts := slices.ContainsFunc(plan.Steps, func(s engine.RedoStep) bool {
 		name, _, _ := strings.Cut(s.Name, "#")
 		script, _ := strconv.Atoi(name)
-		return s.Kind == "delegate" && s.Fate != engine.RedoGoesOn && w.p.inWorkflow(script)
+		return s.Kind == "delegate" && s.Fate != engine.RedoGoesOn && s.Fate != engine.RedoKeepsResult && w.p.inWorkflow(script)
 	})
 	return !runs && !restarts && !slices.ContainsFunc(plan.Children, func(child engine.RedoPlan) bool { return !w.mayRedo(&child) })
 }
@@ -112,7 +116,7 @@ func (w *world) noteRedo(plan *engine.RedoPlan) {
 		}
 	}
 	for _, s := range plan.Steps {
-		if s.Kind != "action" && (s.Fate == engine.RedoReport || s.Fate == engine.RedoUndo || s.Fate == engine.RedoWasUndone) {
+		if s.Kind != "action" && (s.Fate == engine.RedoReport || s.Fate == engine.RedoRepeat || s.Fate == engine.RedoUndo || s.Fate == engine.RedoWasUndone) {
 			w.resends++
 		}
 	}

@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -39,6 +40,7 @@ func (w *world) rehearse() error {
 	}
 	for _, v := range found.Verdicts {
 		failsAgain := v.Parked && v.Forecast == string(dispatch.Fails) && v.Detail == scriptFails // at its frontier, for a final refusal
+		failsAgain = failsAgain || strings.Contains(v.Detail, "has cleaned up with")              // it asks an operator, since the script declares no lock
 		if w.res.Rehearsed += v.Count; v.Forecast != string(dispatch.GoesOn) && !failsAgain && !w.addsAfterRenewal(v.Forecast, v.Example) {
 			return fmt.Errorf("a rehearsal: the unchanged code gives %+v", v)
 		}

@@ -35,6 +35,7 @@ type run struct {
 	isBranch bool            // see branch
 	round    int             // of its loop, from 0
 	final    []string        // the keys of the charges whose undos it has dropped
+	cleaning bool            // its present act cleans up
 	undoing  bool            // its present act has an undo
 	offers   []string        // that have answered its questions
 }

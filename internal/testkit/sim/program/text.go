@@ -55,7 +55,7 @@ func (t Type) text() string {
 }
 
 func (a Act) text() string {
-	return string(a.Verb) + when(a.Beside, " beside") + when(a.CleanUp, " to clean up") +
+	return string(a.Verb) + when(a.Beside, " beside") + when(a.CleanUp, " to clean up") + when(a.Declared != 0, " to be kept") +
 		when(a.Undo, " with undo") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
 		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +
 		when(a.Shared, " shared") + when(a.Late, " with late answers") + when(a.Closes, " and close") +
@@ -68,7 +68,7 @@ func (p *Program) write(b *strings.Builder, script int, indent string) {
 	if s.Again > 0 {
 		fmt.Fprintf(b, "%s  %d times again after %v, at the end\n", indent, s.Again, s.After)
 	}
-	b.WriteString(when(s.Loops > 0, "%s  in %d rounds\n", indent, s.Loops+1))
+	b.WriteString(when(s.Locks, "%s  under a lock\n", indent) + when(s.Loops > 0, "%s  in %d rounds\n", indent, s.Loops+1))
 	for _, a := range s.Acts {
 		fmt.Fprintf(b, "%s  %s", indent, a.text())
 		if a.has() {

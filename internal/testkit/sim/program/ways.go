@@ -14,15 +14,16 @@ import (
 
 // sight is what an attempt has got from an action, a call, a tell, a read or a wait.
 type sight struct {
-	text    string
-	failed  bool
-	sealed  bool // an effect or a wait has followed it, so nothing renews it
-	ofWait  bool // only a resume asks the expired questions of a run anew
-	waited  bool // a wait of a run has ended with it or after it
-	batch   bool // its code has since asked for a retry without a later refusal
-	hasUndo bool // the renewal of a delegate repeats its step
-	cut     bool // a failure has since cut its invocation off
-	sure    bool // an action has begun behind it, so it is committed
+	text     string
+	failed   bool
+	sealed   bool // an effect or a wait has followed it, so nothing renews it
+	ofWait   bool // only a resume asks the expired questions of a run anew
+	waited   bool // a wait of a run has ended with it or after it
+	batch    bool // its code has since asked for a retry without a later refusal
+	cleaning bool // it is of an act that cleans up
+	hasUndo  bool // the renewal of a delegate repeats its step
+	cut      bool // a failure has since cut its invocation off
+	sure     bool // an action has begun behind it, so it is committed
 }
 
 // placeOf returns the key of invocation.way for the present round.
@@ -46,7 +47,7 @@ func (w *world) passes(r *run, name, text string, failed bool) {
 		w.failLocked("a run: %s gets %s at %s, where an earlier attempt has got %s", r.text(), text, r.counted(name), old.text)
 	}
 	if old == nil || old.text != text || old.batch {
-		v.way[place] = &sight{text: text, failed: failed, hasUndo: r.undoing, cut: time.Now().Before(w.recoversAt)}
+		v.way[place] = &sight{text: text, failed: failed, hasUndo: r.undoing, cleaning: r.cleaning, cut: time.Now().Before(w.recoversAt)}
 	}
 	r.sights = append(r.sights, v.way[place])
 }
@@ -56,7 +57,7 @@ func (w *world) seals(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, s := range r.sights {
-		s.sealed = s.sealed || r.counts()
+		s.sealed = s.sealed || r.counts() && (s.cleaning || !r.cleaning) // the last clean-ups of an attempt make no earlier refusal final
 	}
 }
 

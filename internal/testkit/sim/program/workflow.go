@@ -43,7 +43,9 @@ func (p *Program) methodOf(script int) string {
 func (r *run) counted(name string) string { return name + when(r.round > 0, "#%d", r.round+1) }
 
 // loop does the acts of a run's script in each of its rounds. A result ends the function.
-func (r *run) loop() *dispatch.Result {
+func (r *run) loop() *dispatch.Result { return r.underLock(r.doRounds) }
+
+func (r *run) doRounds() *dispatch.Result {
 	for r.round = 0; r.round <= r.script.Loops; r.round++ {
 		switch res := r.doRound(); {
 		case r.retryFor != nil:
@@ -97,6 +99,7 @@ func (r *run) branch(index int, a Act) (join func() *dispatch.Result) {
 }
 
 func (r *run) actInRun(index int, a Act) *dispatch.Result {
+	r.cleaning = a.CleanUp
 	switch a.Verb {
 	case DropUndos:
 		return r.dropUndos()

@@ -21,6 +21,7 @@ import (
 
 // Result is the result of a run.
 type Result struct {
+	Relocks  int // counts the locks that runs have taken again
 	Redos    int // counts the runs that an operator has redone
 	Renewals int // counts the delegates that have run again after their error
 
@@ -95,9 +96,11 @@ type world struct {
 	reported    map[string]bool                  // the keys and delegates that Pawl has reported to operators
 	deferring   map[engine.Actor]*invocation     // the invocation whose deferred method is next on the actor
 	cleaning    map[*dispatch.Attempt]*component // the running attempts that clean up
-	sleeps      map[string]time.Time             // the earliest end of each sleep, by place
-	readings    int                              // counts the calls of methodRead
-	webhooks    int                              // counts the troubles Webhook, and the replies
+	locks       map[string]bool                  // whether a step holds its lock, once it has taken it
+	lockKeys    map[string]bool
+	sleeps      map[string]time.Time // the earliest end of each sleep, by place
+	readings    int                  // counts the calls of methodRead
+	webhooks    int                  // counts the troubles Webhook, and the replies
 }
 
 // answer is how a request of a client ended.
@@ -164,6 +167,7 @@ func newWorld(p *Program, res *Result) *world {
 		exempted: map[exemptedSubject]bool{}, overruled: map[int]bool{}, edited: map[engine.Actor]bool{},
 		bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
 		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
+		locks: map[string]bool{}, lockKeys: map[string]bool{},
 		sleeps:  map[string]time.Time{},
 		offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
 	}

@@ -10,6 +10,7 @@ from .._values.data import loose
 from .._wire.messages import Duration, Message, moment, text
 from .actor import Actor
 from .calls import After, WorkflowRef, deadline_members, request
+from .declaration import Declaration, declared_members
 from .flow import Delegated, Question, wait_for
 from .process import link
 from .target import Undo, target_of, undo_members
@@ -66,6 +67,7 @@ def delegate(
     after: After = None,
     within: Duration | None = None,
     undo: Undo | None = None,
+    declared: Declaration | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
@@ -76,6 +78,7 @@ def delegate(
     after: After = None,
     within: Duration | None = None,
     undo: Undo | None = None,
+    declared: Declaration | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
@@ -87,6 +90,7 @@ def delegate(
     after: After = None,
     within: Duration | None = None,
     undo: Undo | None = None,
+    declared: Declaration | None = None,
 ) -> Question[R]: ...
 @overload
 def delegate(
@@ -98,6 +102,7 @@ def delegate(
     after: After = None,
     within: Duration | None = None,
     undo: Undo | None = None,
+    declared: Declaration | None = None,
 ) -> Question[R]: ...
 def delegate(
     name: str,
@@ -107,6 +112,7 @@ def delegate(
     after: After = None,
     within: Duration | None = None,
     undo: Undo | None = None,
+    declared: Declaration | None = None,
 ) -> Question[Any]:
     """Makes a tell whose outcome answers the question that it returns. It needs no await.
 
@@ -123,7 +129,7 @@ def delegate(
     if undo is not None:
         run.link.need("delegate_undo")
     m = {"op": "delegate", "name": text("the name of a delegate", name), **target.members(input)}
-    run.effect(m | moment(after) | deadline_members(within) | undo_members(run, undo))
+    run.effect(m | moment(after) | deadline_members(within) | undo_members(run, undo) | declared_members(run, declared))
     run.delegates += 1
     return Delegated(run, run.delegates - 1, target.method.result)
 

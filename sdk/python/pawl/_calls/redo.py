@@ -14,7 +14,7 @@ class RedoStep:
     name: str
     kind: str
     fate: str
-    """One of again, was_undone, undo, report, same_key, keeps_answer and goes_on."""
+    """One of again, was_undone, undo, report, repeat, keeps_result, same_key, keeps_answer and goes_on."""
 
 
 @dataclass(frozen=True)

@@ -5,6 +5,7 @@ import { present } from '../values/data.js'
 import { moment, seconds, text, workflowMethod, type Fn, type Target } from '../wire/messages.js'
 import { actorOf, targetOf } from './actor.js'
 import { undoOf, type Args, type Method, type StartOptions, type Undo } from './calls.js'
+import { declaredOf, type Declaration } from './declaration.js'
 import { Delegated, waitFor } from './flow.js'
 import { link } from './process.js'
 import type { Question, Result } from './question.js'
@@ -47,6 +48,8 @@ export function offer<A extends object>(actor: A, name: string, value: unknown, 
 export interface DelegateOptions extends Omit<StartOptions, 'key'> {
   /** Takes back a success for which the step no longer waits, as after `onAny`, or when the invocation ends with an error. */
   undo?: Undo
+  /** Says whether the delegate runs again when its workflow goes back. */
+  declared?: Declaration
 }
 
 /**
@@ -56,12 +59,12 @@ export interface DelegateOptions extends Omit<StartOptions, 'key'> {
  * In a workflow it starts at the next wait of any kind. An error of a delegate is its answer. A step has at most 10,000 delegates.
  */
 export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: DelegateOptions]>): Question<Awaited<O>>
-export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo }: DelegateOptions = {}): Question<unknown> {
+export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo, declared }: DelegateOptions = {}): Question<unknown> {
   const run = running('delegate')
   run.link.need('offers')
   if (undo) run.link.need('delegate_undo')
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
-  run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo), clean_up: context.getStore()?.cleansUp })
+  run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo), declared: declaredOf(run, declared), clean_up: context.getStore()?.cleansUp })
   return new Delegated(run, name, run.delegates++)
 }
 

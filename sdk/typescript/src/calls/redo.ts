@@ -10,7 +10,7 @@ export interface RedoPlan {
   from?: string
   /** The reason if that is not the step that was named. */
   why?: string
-  steps?: { name: string; kind: string; fate: 'again' | 'was_undone' | 'undo' | 'report' | 'same_key' | 'keeps_answer' | 'goes_on' }[]
+  steps?: { name: string; kind: string; fate: 'again' | 'was_undone' | 'undo' | 'report' | 'repeat' | 'keeps_result' | 'same_key' | 'keeps_answer' | 'goes_on' }[]
   children?: RedoPlan[]
   digest?: string
 }

@@ -106,7 +106,7 @@ function StepDetails({ row, info, first }) {
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
       ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} offer=${info.sleeps_until && info.status === 'waiting' ? ['wake', 'answer', 'cancel'] : undefined} />`}
-      ${info?.method === '@workflow' && !['done', 'canceled'].includes(info.status) && html`<${RedoButton} on=${{ ids: [step.id] }} />`}
+      ${info?.method === '@workflow' && html`<${RedoButton} on=${{ ids: [step.id] }} />`}
       ${over && first && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
       ${info?.method === '@workflow' && !['done', 'failed', 'canceled'].includes(info.status) && mayAct() && html`
         <p><a class="linked" href=${`${root}invocations/${step.id}/saved`} download=${`${step.type}-${step.actor}.json`}

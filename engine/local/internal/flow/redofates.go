@@ -1,0 +1,205 @@
+package flow
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// This file asks package rewind what a redo does with each step, and adds the choices of the operator.
+
+// decide returns the decisions for a redo that begins at the position first. Named is the position of the operator's step.
+func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
+	unrecognizable := x.unrecognizable(first)
+	entries, beside := make([]rewind.Entry, len(x.steps)), x.besideFailures()
+	for i, s := range x.steps {
+		e := x.entryOf(s)
+		e.Chosen, e.Beside = x.choiceFor(s), beside[s.Step]
+		switch {
+		case i < first && s.Kind == replay.Delegate: // its id may be taken, so it cannot run again in its place
+			e = rewind.Entry{}
+		case i < first:
+		case x.wasUndone(s):
+			e.State = rewind.Undone
+		case s.Kind == replay.Delegate:
+			if err := x.describeDelegate(s, &e); err != nil {
+				return nil, err
+			}
+		case e.State == rewind.Answered && !x.trail.Received(s.ID):
+			e.Chosen = rewind.Keep
+		case e.State == rewind.Answered && i == named:
+			e.Chosen = rewind.Repeat
+		case unrecognizable[s.Step]:
+			e.State, e.Declared, e.Chosen = rewind.Stands, unlessKeep(e.Declared), unlessKeep(e.Chosen)
+		}
+		entries[i] = e
+	}
+	decisions := make([]engine.RedoStep, len(entries))
+	for i, d := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.Redo, From: first}).Steps {
+		s, e := x.steps[i], entries[i]
+		if i == named && e.State == rewind.Stands && d.Fate == rewind.Stay && e.Chosen != rewind.Keep {
+			d = rewind.Step{Fate: rewind.NewKey, Unknown: true}
+		}
+		decisions[i] = engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: fateOf(s, e, d)}
+		if d.Unknown && i != named && !e.CleanUp {
+			decisions[i].Choose = s.CommonName()
+		}
+	}
+	return decisions, nil
+}
+
+// unrecognizable returns the actions that may stand, and cannot keep their records since other work might take those.
+func (x *Redo) unrecognizable(first int) map[*replay.Step]bool {
+	if first == len(x.steps) {
+		return nil
+	}
+	uses, triedAgain := map[string]int{}, map[string]bool{}
+	for _, s := range x.steps[first:] {
+		if e := x.entryOf(s); s.isAction() {
+			keeps := e.State == rewind.Stands && !x.wasUndone(s) && cmp.Or(x.choiceFor(s), e.Declared) == rewind.Keep
+			uses[s.Name], triedAgain[s.Name] = uses[s.Name]+1, triedAgain[s.Name] || !keeps
+		}
+	}
+	found, raced := x.trail.Unrecognizable(x.steps[first].Step), x.trail.Raced(x.steps[first].Step)
+	for _, s := range x.steps[first:] {
+		switch x.entryOf(s).State {
+		case rewind.Stands:
+			found[s.Step] = found[s.Step] && uses[s.Name] > 1 && (triedAgain[s.Name] || raced[s.Step])
+		case rewind.NoEffect:
+			found[s.Step] = false
+		}
+	}
+	return found
+}
+
+func unlessKeep(c rewind.Choice) rewind.Choice {
+	if c == rewind.Keep {
+		return rewind.Undeclared
+	}
+	return c
+}
+
+// fateOf returns the word for a decision.
+func fateOf(s Step, e rewind.Entry, d rewind.Step) engine.RedoFate {
+	switch {
+	case d.Fate == rewind.SameKey && s.Kind == replay.Delegate:
+		return engine.RedoGoesOn
+	case d.Fate == rewind.SameKey:
+		return engine.RedoSameKey
+	case d.Fate == rewind.Undo:
+		return engine.RedoUndo
+	case d.Fate == rewind.Stay && e.State == rewind.Answered:
+		return engine.RedoKeepsAnswer
+	case d.Fate == rewind.Stay:
+		return engine.RedoKeepsResult
+	case e.State == rewind.Undone:
+		return engine.RedoWasUndone
+	case e.State != rewind.Stands:
+		return engine.RedoAgain
+	case d.Unknown:
+		return engine.RedoReport
+	}
+	return engine.RedoRepeat
+}
+
+// describeDelegate completes the entry of a delegate. A child that has succeeded has its steps below it, while these are kept.
+func (x *Redo) describeDelegate(s Step, e *rewind.Entry) error {
+	switch d := x.delegates[s.Unique]; {
+	case d == nil:
+		e.State = rewind.NoEffect
+	case d.answer == nil || d.child != nil:
+		e.State = rewind.InDoubt
+	case !x.hasSucceeded(s.Unique):
+		e.Declared, e.Chosen, e.Beside = unlessKeep(e.Declared), unlessKeep(e.Chosen), false
+	default:
+		var err error
+		e.Below, err = x.stepsBelow(s.ID)
+		return err
+	}
+	return nil
+}
+
+// stepsBelow returns the entries of a run that has succeeded, or nil if they are not all known.
+func (x *Redo) stepsBelow(id engine.ID) ([]rewind.Entry, error) {
+	child, err := x.read(id)
+	if child == nil || !child.Succeeded || child.Request.Step > 1 || !child.hasTrail() {
+		return nil, err
+	}
+	entries := []rewind.Entry{}
+	for _, s := range child.Steps(x.origin, child.Trail()) {
+		e := child.entryOf(s)
+		if s.Kind == replay.Delegate {
+			if e.Below, err = x.stepsBelow(s.ID); err != nil {
+				return nil, err
+			}
+		}
+		entries = append(entries, e)
+	}
+	return entries, nil
+}
+
+// besideFailures returns the delegates of each batch in which one has failed. A batch ends with an effect that follows a wait for
+// its delegates.
+func (x *Redo) besideFailures() map[*replay.Step]bool {
+	beside, batch := map[*replay.Step]bool{}, []Step{}
+	closeBatch := func() {
+		failed := slices.ContainsFunc(batch, func(s Step) bool {
+			d := x.delegates[s.Unique]
+			return d != nil && d.child != nil && d.child.Stopped()
+		})
+		for _, s := range batch {
+			beside[s.Step] = failed
+		}
+		batch = nil
+	}
+	waited := false
+	for _, s := range x.steps {
+		switch {
+		case s.Kind == replay.Delegate:
+			batch, waited = append(batch, s), false
+		case s.Kind == replay.All, s.Kind == replay.AllDelegates, s.Kind == replay.Any:
+			waited = true
+		case waited && s.MayStand():
+			closeBatch()
+		}
+	}
+	closeBatch()
+	return beside
+}
+
+// choiceFor returns the operator's choice for a step.
+func (x *Redo) choiceFor(s Step) (choice rewind.Choice) {
+	for i, names := range [][]string{x.choices.Repeat, x.choices.Keep} {
+		for _, name := range names {
+			if s.hasName() && (name == s.Unique || human.Matches(name, s.Name) || human.Matches(name, s.CommonName())) {
+				choice, x.chosen[name] = []rewind.Choice{rewind.Repeat, rewind.Keep}[i], true
+			}
+		}
+	}
+	return choice
+}
+
+// checkChoices returns an error if a name of the operator fits no step while the plan has a step without a choice, as after a typo.
+func (x *Redo) checkChoices() error {
+	names := slices.Concat(x.choices.Keep, x.choices.Repeat)
+	i := slices.IndexFunc(names, func(name string) bool { return !x.chosen[name] })
+	if open := firstOpenChoice(&x.Plan); i >= 0 && open != "" {
+		return fmt.Errorf("the run has no step %q to keep or to repeat, and its step %q has no choice", names[i], open)
+	}
+	return nil
+}
+
+func firstOpenChoice(plan *engine.RedoPlan) (name string) {
+	for _, s := range plan.Steps {
+		name = cmp.Or(name, s.Choose)
+	}
+	for i := range plan.Children {
+		name = cmp.Or(name, firstOpenChoice(&plan.Children[i]))
+	}
+	return name
+}

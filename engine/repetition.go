@@ -1,0 +1,12 @@
+package engine
+
+// A call made once that fails keeps what it has done: its next repetition finds the results of the calls that it has made once.
+
+var (
+	// StandingCalls is the first half of the id of the note (NoteRead) in which a call lists those results at a
+	// failure or a tail call. The engine does not read the note.
+	StandingCalls = Derive("standing calls")
+	// EarlierCalls is the id under which Delivery.Made has that note of an earlier step or repetition. Made.Failed is true if
+	// that repetition has had a deferred method, which may have taken the calls back.
+	EarlierCalls = Derive("earlier calls")
+)

@@ -1,0 +1,128 @@
+package dispatch
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// A call made once that fails keeps what it has done. Its actions keep their keys (flow/keys.go). Its own calls made once have
+// no key that a provider could recognize, so the failing attempt lists their results in a note, which the next repetition gets.
+
+// standingCall is an element of the note engine.StandingCalls: a call made once that has succeeded with an effect, and has no undo.
+type standingCall struct {
+	Name  uint64 `json:"name"` // the first half of its id
+	Input uint64 `json:"input"`
+	// Value is the result, unless TooLarge is true.
+	Value    []byte `json:"value,omitempty"`
+	TooLarge bool   `json:"too_large,omitempty"`
+	// Stays is true if the repetition begins behind the call.
+	Stays bool `json:"stays,omitempty"`
+}
+
+// standingValues bounds the bytes of the results in the note, which each caller above keeps in its row.
+const standingValues = 256 << 10
+
+func digestOf(r *engine.Request) uint64 {
+	return replay.Input{}.With(r.Payload).To(nameOf(r.Actor, r.Method)).Digest
+}
+
+// earlierCalls returns the list that an earlier repetition has left. Component.mu is held.
+func (attempt *Attempt) earlierCalls() (calls []standingCall) {
+	m := attempt.e.history.find(engine.EarlierCalls)
+	if m == nil || m.Result == nil {
+		return nil
+	}
+	_ = json.Unmarshal(m.Result.Value, &calls) // noteStandingCalls has encoded them
+	for i := range calls {
+		calls[i].Stays = calls[i].Stays && !m.Failed
+	}
+	return calls
+}
+
+// noteStandingCalls records the note of a call made once whose code has ended with an error or a tail call.
+func (attempt *Attempt) noteStandingCalls(res *Result) {
+	if res.Failure == nil && res.Tail == nil || !attempt.req.Once || !attempt.req.Nested() || !attempt.c.polls() {
+		return
+	}
+	if attempt.listStandingCalls(res.Failure != nil) {
+		attempt.noteProgress()
+	}
+}
+
+// listStandingCalls lets the next record have the note, and reports whether that has changed. The repetition of a call runs its
+// ended steps again, so only the calls of a step that has failed can stay.
+func (attempt *Attempt) listStandingCalls(failed bool) (changed bool) {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	entries, calls := attempt.entries(), attempt.earlierCalls()
+	for i, point := range attempt.way {
+		if point.hasUndo && entries[i].State != rewind.NoEffect {
+			entries[i].State = rewind.Undone
+		}
+	}
+	plan, room := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Repetition}), standingValues
+	for i, point := range attempt.way {
+		p := point.call
+		if p == nil || !p.req.Once || !p.settled.Load() {
+			continue
+		}
+		if o := p.resp.Outcome; o.Failure == nil && !p.resp.NoEffect && !point.hasUndo && !p.req.Shielded {
+			calls, changed = slices.DeleteFunc(calls, func(c standingCall) bool { return c.Name == p.id.Hi }), true
+			c := standingCall{Name: p.id.Hi, Input: digestOf(&p.req), Stays: failed && i < plan.Begin, TooLarge: len(o.Value) > room}
+			if !c.TooLarge {
+				c.Value, room = o.Value, room-len(o.Value)
+			}
+			calls = append(calls, c)
+		}
+	}
+	if changed {
+		note, _ := json.Marshal(calls) // numbers and bytes always encode
+		g := attempt.progressing()
+		g.unsure = append(g.unsure, engine.Result{ID: engine.ID{Hi: engine.StandingCalls.Hi, Lo: uint64(attempt.n)}, Note: engine.NoteRead, Outcome: engine.Outcome{Value: note}})
+	}
+	return changed
+}
+
+// meetEarlierCall is called before a repetition first sends a call made once. If an earlier repetition has made that call, it either
+// records the earlier result, with which the engine then answers, or reports that the call happens again.
+func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) {
+	attempt.c.mu.Lock()
+	calls := attempt.earlierCalls()
+	attempt.c.mu.Unlock()
+	i := slices.IndexFunc(calls, func(c standingCall) bool { return c.Name == p.id.Hi })
+	if i < 0 {
+		return
+	}
+	earlier, declared := calls[i], call.Declared.choice()
+	entries := []rewind.Entry{{State: rewind.Stands, Declared: declared}, {Failed: earlier.Stays}}
+	s := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Repetition}).Steps[0]
+	why := "the failure did not come from the last step of the method, or has undone an earlier step. RepeatStep or KeepStep declares whether that is right"
+	switch {
+	case s.Fate != rewind.Stay:
+	case earlier.Input != digestOf(&p.req):
+		why, s.Unknown = "it now has another input", declared != rewind.Read && declared != rewind.Repeat
+	case earlier.TooLarge:
+		why, s.Unknown = "its result was too large to keep", declared != rewind.Read && declared != rewind.Repeat
+	default: // if this record or the report is refused, so is the call
+		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: p.id, Name: call.Method, Note: engine.NoteRead, Outcome: engine.Outcome{Value: earlier.Value}}}})
+		return
+	}
+	if s.Unknown { // all repetitions share one report
+		_ = attempt.reportEffect(engine.ID{Hi: p.id.Hi}, fmt.Sprintf(
+			"the call %q of %s has succeeded, and happens again since its caller has failed and is repeated: %s. "+
+				"Take the first effect back by hand if it is not wanted, and then skip this report", call.Once, nameOf(call.To, call.Method), why))
+	}
+}
+
+// hasNoEffect returns engine.Effects.NoEffect for a step that ends with the attempt's effects.
+func (attempt *Attempt) hasNoEffect(o *engine.Outcome) bool {
+	r, e := attempt.req, &attempt.eff.Effects
+	return r.Once && r.Depth > 1 && r.Step == 1 && attempt.n == 1 && o.Failure == nil && o.Tail == nil &&
+		attempt.progress.Load() == nil && attempt.announcing.Load() == 0 &&
+		len(e.Writes)+len(e.Reminders)+len(e.Requests)+len(e.Stops)+len(e.Offers) == 0
+}
