@@ -204,6 +204,7 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 	w.Call = call
 	x.Write(w, now)
 	sent, resumes, stay := e.sendable(x.Requests, now), p != nil && x.Stopped(), x.Stay()
+	f.OrderRedo(x, sent)
 	for _, r := range sent {
 		w.Request(r, engine.ID{}, false)
 	}

@@ -14,7 +14,10 @@ func (s Span) Overlap(other Span) Span { return Span{max(s.begin, other.begin), 
 // Spans returns the span of each of [Run.Steps]. The trail does not say which wait has ended for a delegate, so its span lasts until
 // the first wait for several that has begun after it has ended. It is called before any replay.
 func (r *Run) Spans() (spans []Span) {
-	index := make([]int, len(r.steps))
+	index, placeOf := make([]int, len(r.steps)), map[int]int{}
+	for _, e := range r.trail {
+		placeOf[e.number] = e.place
+	}
 	var delegates []int // that no such wait has ended yet
 	for _, e := range r.trail {
 		s := e.step
@@ -22,6 +25,8 @@ func (r *Run) Spans() (spans []Span) {
 			spans = append(spans, Span{e.place, math.MaxInt})
 			if index[s.number] = len(spans); s.Kind == Delegate {
 				delegates = append(delegates, len(spans)-1)
+			} else { // a renewed step keeps the place of its first beginning
+				spans[len(spans)-1].begin = max(e.place, placeOf[s.beganAgainAfter])
 			}
 			continue
 		}

@@ -192,3 +192,16 @@ func TestAnUndoFunctionForOtherTypesIsRefusedBeforeTheStep(t *testing.T) {
 		s.want(w, "mail", "nothing")
 	})
 }
+
+func TestARedoTakesALockAgainThatADropUndosHasFreed(t *testing.T) {
+	runSite(t, func(w *pawltest.World, s *site) {
+		s.parent = func(ctx context.Context, _ int) (string, error) {
+			return "", cmp.Or(s.do(ctx, "lock", takeBack.Finally()), s.do(ctx, "work", pawl.RepeatStep), pawl.DropUndos(ctx), nap(ctx, 10))
+		}
+		run := s.start(w)
+		w.Advance(day)
+		redo(w, run, "work", "lock:was_undone work:repeat nap:again")
+		s.want(w, "lock", "work", "-lock", "lock", "work", "-lock")
+		wantReports(w)
+	})
+}

@@ -115,3 +115,31 @@ func TestTheUndosOfAChildOrACalleeComeFirst(t *testing.T) {
 		})
 	}
 }
+
+func TestTheUndosOfARedoRunInOrder(t *testing.T) {
+	runSite(t, func(w *pawltest.World, s *site) {
+		s.slow = map[string]time.Duration{"server": 20 * time.Second}
+		s.parent = func(ctx context.Context, _ int) (string, error) {
+			return "", cmp.Or(s.do(ctx, "network", takeBack.Undo()), s.do(ctx, "server", takeBack.Undo()), nap(ctx, 10))
+		}
+		run := s.start(w)
+		w.Advance(day)
+		redo(w, run, "network", "network:undo server:undo nap:again")
+		s.want(w, "network", "server", "-server", "-network", "network", "server")
+	})
+}
+
+func TestTheUndosOfARenewedChildRunInOrder(t *testing.T) {
+	runSite(t, func(w *pawltest.World, s *site) {
+		s.child = s.build
+		s.parent = func(ctx context.Context, _ int) (string, error) {
+			_, err := childRun(ctx, 1).Wait(ctx)
+			return "", pawl.RetryAfter(err, day)
+		}
+		s.start(w)
+		w.Advance(time.Hour)
+		s.slow = map[string]time.Duration{"server": day + 20*time.Second}
+		w.Advance(day)
+		s.want(w, "network", "server", "-server", "-network", "network", "server", "-server", "-network")
+	})
+}

@@ -55,3 +55,18 @@ func (f *Flow) carryUndos(p *Pending, tail *engine.Request) []Kept {
 	}
 	return nil
 }
+
+// firstFreedInRound returns the position of the first step behind the last DropUndos of some steps whose Finally a later DropUndos
+// has sent, or -1. The code behind that step relies on its effect, so a redo cannot begin there.
+func firstFreedInRound(steps []Step) int {
+	first := -1
+	for i, s := range slices.Backward(steps) {
+		if s.Kind == replay.DropUndos {
+			break
+		}
+		if s.Freed() {
+			first = i
+		}
+	}
+	return first
+}

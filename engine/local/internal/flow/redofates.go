@@ -24,7 +24,7 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 		case i < first && s.Kind == replay.Delegate: // its id may be taken, so it cannot run again in its place
 			e = rewind.Entry{}
 		case i < first:
-		case x.wasUndone(s):
+		case x.wasUndone(s), s.Freed():
 			e.State = rewind.Undone
 		case s.Kind == replay.Delegate:
 			if err := x.describeDelegate(s, &e); err != nil {

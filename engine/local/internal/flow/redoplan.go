@@ -44,6 +44,7 @@ type Redo struct {
 	*redoOrder
 	trail     *replay.Run
 	steps     []Step
+	spans     map[engine.ID]replay.Span     // of these steps
 	undos     map[engine.ID]*engine.Request // by what they take back
 	delegates map[string]*delegated         // by their unique names
 	redoEffects
@@ -79,6 +80,7 @@ func PlanRedo(run *Copy, from string, o engine.RedoOptions, origin engine.Origin
 func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
 	x := &Redo{Copy: run, redoOrder: o, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
 	x.Plan, x.steps = engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String()}, run.Steps(o.origin, x.trail)
+	x.spans = spansOf(x.steps, x.trail)
 	for _, u := range run.Undos() {
 		x.undos[u.Undo.Of] = run.WithResult(u)
 	}
@@ -130,6 +132,9 @@ func (x *Redo) beginning(first int, from string) int {
 		moveTo("the end of the run has undone this step", x.lostAtEnd)
 	} else {
 		moveTo("the failure of the run has undone this step", x.lostAtEnd)
+	}
+	if i := firstFreedInRound(x.steps[:first]); i >= 0 {
+		first, x.Plan.Why = i, "a DropUndos has sent the Finally of this step"
 	}
 	return first
 }

@@ -36,21 +36,43 @@ func (b *batch) add(u *engine.Request, span replay.Span) bool {
 // order lets the undos that p sends in one record await each other, if they are ordered. At the end of the run, the first ones
 // await what its delegates and callees still take back. The undos are changed in place.
 func (f *Flow) order(p *Pending, undos []*engine.Request, ends bool) {
-	if !slices.ContainsFunc(undos, func(u *engine.Request) bool { return u.Undo.Ordered }) || !f.MayWrite(record.OpLives) {
+	if !f.orders(undos) {
 		return
 	}
 	trail := p.Trail()
-	steps, spanOf := p.Steps(f.Origin, trail), map[engine.ID]replay.Span{}
-	for i, span := range trail.Spans() {
-		spanOf[steps[i].ID] = span // the zero span of a step from before a tail call overlaps no other
-	}
+	steps := p.Steps(f.Origin, trail)
 	var awaits []engine.ID
 	if ends { // a program of an earlier release may rely on finding its undos in their lines as soon as the run has ended
 		awaits = f.openBelow(p, steps, slices.ContainsFunc(undos, record.NeedsLives))
 	}
+	f.chain(undos, spansOf(steps, trail), awaits)
+}
+
+// OrderRedo is order for the requests that a redo sends.
+func (f *Flow) OrderRedo(x *Redo, sent []*engine.Request) {
+	if f.orders(sent) {
+		f.chain(sent, x.spans, nil)
+	}
+}
+
+func (f *Flow) orders(undos []*engine.Request) bool {
+	return slices.ContainsFunc(undos, func(u *engine.Request) bool { return u.Undo.Ordered }) && f.MayWrite(record.OpLives)
+}
+
+// spansOf returns the spans of steps by their ids. The zero span of a step from before a tail call overlaps no other.
+func spansOf(steps []Step, trail *replay.Run) map[engine.ID]replay.Span {
+	spans := map[engine.ID]replay.Span{}
+	for i, span := range trail.Spans() {
+		spans[steps[i].ID] = span
+	}
+	return spans
+}
+
+// chain divides undos into batches. The first batch awaits the given invocations.
+func (f *Flow) chain(undos []*engine.Request, spanOf map[engine.ID]replay.Span, awaits []engine.ID) {
 	var present batch
 	for _, u := range undos {
-		if u.Nested() || !u.Replaces().IsZero() { // another invocation is held up until it has run
+		if u.IsReport() || u.Nested() || !u.Replaces().IsZero() { // another invocation is held up until such an undo has run
 			continue
 		}
 		if !present.add(u, spanOf[u.Undo.Of]) {
