@@ -98,6 +98,7 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	for _, s := range r.sights {
 		s.sure = true
 	}
+	w.checkHolds(r)
 	for _, key := range r.final {
 		w.bank.of(key).final = true
 	}
@@ -286,6 +287,7 @@ func (c *checker) checkBooks() {
 	}
 	c.checkRuns()
 	c.checkFinal()
+	c.checkFreed()
 }
 
 // checkUsed checks that nothing is taken back on which a completed step relies, and that no

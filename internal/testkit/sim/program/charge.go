@@ -85,6 +85,8 @@ func (r *run) undo(a Act) *dispatch.Call {
 	switch {
 	case !a.Undo:
 		return nil
+	case a.Function:
+		return r.undoFunction(false)
 	case r.stamp.Script%3 == 0:
 		return &dispatch.Call{To: r.helper(), Method: methodDelegate}
 	}
@@ -206,12 +208,12 @@ func (i *instance) cleanUp(try *dispatch.Attempt, arg []byte) dispatch.Result {
 			return again(-1)
 		}
 		return dispatch.Result{Tail: &dispatch.Tail{To: i.id, Method: methodRepaid, Join: &dispatch.Join{All: true, Parts: []*dispatch.Question{q}}}}
-	case methodRefund, methodRepay:
+	case methodRefund, methodRepay, engine.UndoMethod:
 		action, err := try.BeginAction(try, "refund", nil)
 		if err == nil && action.Kept == nil {
 			defer action.Close()
 			if err = w.linger(try, time.Second); err == nil {
-				w.refund(of)
+				w.takeBack(try.Request(), of)
 				err = action.End(&engine.Outcome{})
 			}
 		}
@@ -222,6 +224,6 @@ func (i *instance) cleanUp(try *dispatch.Attempt, arg []byte) dispatch.Result {
 	return dispatch.Result{}
 }
 
-var cleanUpMethods = []string{methodRefund, methodDelegate, methodRepay, methodRepaid, methodEnded}
+var cleanUpMethods = []string{methodRefund, methodDelegate, methodRepay, methodRepaid, methodEnded, engine.UndoMethod}
 
 func cleansUp(method string) bool { return slices.Contains(cleanUpMethods, method) }

@@ -68,6 +68,7 @@ func (r *run) dropUndos() *dispatch.Result {
 	}
 	r.w.seals(r)
 	r.final = slices.Clone(r.stamp.Paid)
+	r.held, r.released = nil, append(r.released, r.held...)
 	return nil
 }
 

@@ -134,7 +134,7 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	v.deadline = req.Deadline() // a crash may have lost the request that place has seen
 	v.script, v.isRun, v.wasCall = script, try.Run() != nil, v.nested
 	_, cause, _ := parsePayload(req.Payload)
-	if cause != "" && w.p.Bank && !v.isRun {
+	if cause != "" && w.p.Bank && !v.isRun && req.Method != engine.UndoMethod {
 		v.sentAt = fmt.Sprintf("for script %d from %s", script, cause)
 	}
 	if _, round, _ := strings.Cut(cause, "#"); v.nested && req.Once {

@@ -182,6 +182,7 @@ type Act struct {
 	UntilPaid int           // a charge makes up to so many actions, or a call so many calls, until one is not refused
 	Unchanged bool          // an error that the script passes on is the error that it has got
 	Undo      bool          // the action, call or delegate has an undo
+	Function  bool          // that undo is a function
 	Limit     bool          // the action is under actionLimit
 	Tries     int           // bounds the tries of the action; 0 for no bound
 	Within    time.Duration // the deadline of the request, or the time after which the question expires

@@ -35,7 +35,7 @@ type tally struct {
 	sync.Mutex
 	began                             time.Time
 	programs, failures, points, lives int
-	relocks                           int
+	finallys, relocks                 int
 	renewals, redos, rehearsed        int
 	failed                            bool
 	exempted                          map[program.Exemption]int
@@ -50,6 +50,7 @@ func (c *tally) add(r *program.Result) {
 	c.rehearsed += r.Rehearsed
 	c.lives += r.Lives
 	c.redos += r.Redos
+	c.finallys += r.Holds
 	c.relocks += r.Relocks
 	c.renewals += r.Renewals
 	if c.exempted == nil {
@@ -98,7 +99,9 @@ func TestPrograms(t *testing.T) {
 
 // TestBooks runs random programs that use every feature, against a bank. It takes the flags of TestPrograms.
 func TestBooks(t *testing.T) {
-	runAll(t, *programs, inTurns(program.RandomBooks, program.RandomWorkflows), program.Record).requireRepairs(t)
+	c := runAll(t, *programs, inTurns(program.RandomBooks, program.RandomWorkflows), program.Record)
+	c.requireRepairs(t)
+	c.require(t, "a lock with a Finally", c.finallys)
 }
 
 // TestLives runs programs with workflows whose debts span calls, and whose steps are declared.
@@ -114,9 +117,9 @@ func TestLives(t *testing.T) {
 func inTurns(without, with func(uint64) *program.Program) func(uint64) *program.Program {
 	return func(seed uint64) *program.Program {
 		if seed%2 == 0 || *workflows {
-			return withEverything(with(seed))
+			return program.WithFinallys(withEverything(with(seed)))
 		}
-		return program.WithHabits(without(seed))
+		return program.WithFinallys(program.WithHabits(without(seed)))
 	}
 }
 

@@ -36,6 +36,8 @@ type run struct {
 	round    int             // of its loop, from 0
 	final    []string        // the keys of the charges whose undos it has dropped
 	cleaning bool            // its present act cleans up
+	held     []*hold         // that it has got since its last DropUndos
+	released []*hold         // that it had got before
 	undoing  bool            // its present act has an undo
 	offers   []string        // that have answered its questions
 }
@@ -158,6 +160,8 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 	switch a.Verb {
 	case Charge:
 		return r.buy(index, a)
+	case Hold:
+		return r.hold(index, a)
 	case Ask, Await:
 		return r.ask(index, a)
 	case Delegate:

@@ -81,7 +81,11 @@ func (c *checker) visible() (lines []string, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		line := fmt.Sprintf("listed: %v.%s, script %d, %s", in.Request.Actor, in.Request.Method, scriptOf(in.Request), in.Status)
+		actor := in.Request.Actor
+		if in.Request.Method == engine.UndoMethod { // its id has a key
+			actor.ID = ""
+		}
+		line := fmt.Sprintf("listed: %v.%s, script %d, %s", actor, in.Request.Method, scriptOf(in.Request), in.Status)
 		if in.Outcome != nil && in.Outcome.Failure != nil {
 			line += ", " + describe(in.Outcome.Failure)
 		}

@@ -23,6 +23,7 @@ import (
 type Result struct {
 	Relocks  int // counts the locks that runs have taken again
 	Redos    int // counts the runs that an operator has redone
+	Holds    int // counts the locks that were taken with a Finally
 	Renewals int // counts the delegates that have run again after their error
 
 	Err      error // the first violation, or nil
@@ -87,6 +88,7 @@ type world struct {
 
 	// The rest is for programs with a bank.
 	bank        bank
+	holds       map[string]*hold                 // by key
 	recoversAt  time.Time                        // see cutOffInCluster
 	invocations map[string]*invocation           // by id
 	runs        map[int]int                      // counts the invocations of each script that have names of their own
@@ -165,6 +167,7 @@ func newWorld(p *Program, res *Result) *world {
 		answers: map[string]answer{}, purged: map[engine.Actor][]string{}, trace: &trace.Memory{},
 		choose: rand.New(rand.NewPCG(p.Seed, 2)), began: time.Now(), resumed: map[engine.ID]bool{},
 		exempted: map[exemptedSubject]bool{}, overruled: map[int]bool{}, edited: map[engine.Actor]bool{},
+		holds:       map[string]*hold{},
 		bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
 		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
 		locks: map[string]bool{}, lockKeys: map[string]bool{},
