@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -17,13 +16,6 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
-
-// fixedFrom is the first release without the mistakes of the second one.
-const fixedFrom = 2
-
-// mostRepairs bounds how often the operator retries, resumes or redoes one run under one release. A loop has three rounds,
-// and each of them may meet several refusals.
-const mostRepairs = 12
 
 // operator leads lives through their releases, over /v1, and does what Pawl's messages and the manual advise.
 type operator struct {
@@ -185,35 +177,4 @@ func moves(inv v1.Invocation) bool {
 		return !inv.SleepsUntil.IsZero() && inv.SleepsUntil.Before(soon)
 	}
 	return true
-}
-
-// repair retries, resumes or redoes a run if its life allows that, and reports whether it has.
-func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) {
-	l := o.lives[slices.IndexFunc(o.lives, func(l *lives.Life) bool { return l.Name == lives.NameOf(inv.Actor) })]
-	if inv.ID != o.ids[l.Name] || l.Unaided || o.release < l.AttendedFrom || o.repairs[inv.ID] == mostRepairs {
-		return false, nil
-	}
-	var err error
-	switch mended := o.release >= fixedFrom; {
-	case inv.Status == engine.StatusRetrying && !moves(inv):
-		o.note(l.Name, "OPERATOR retries: %s", inv.LastError)
-		_, err = o.api.TryNow(ctx, inv.ID)
-	case inv.Status == engine.StatusParked && mended && !o.resumed[inv.ID+inv.Why]:
-		o.note(l.Name, "OPERATOR resumes: %s", inv.Why)
-		_, err = o.api.Resume(ctx, inv.ID, v1.Resume{})
-		o.resumed[inv.ID+inv.Why] = err == nil || unlessOver(err) == nil
-	case inv.Status == engine.StatusFailed && mended && l.RedoFrom != "":
-		err = o.redo(ctx, l, inv)
-	default:
-		return false, nil
-	}
-	o.repairs[inv.ID]++
-	return true, unlessOver(err)
-}
-
-func (o *operator) redo(ctx context.Context, l *lives.Life, inv v1.Invocation) error {
-	o.with(l.Name, func(w *lives.World) { w.Mended = true })
-	redone, err := o.api.Redo(ctx, v1.Redo{IDs: []string{inv.ID}, From: l.RedoFrom})
-	o.note(l.Name, "OPERATOR redoes: %+v %v", redone.Items, redone.Refused[inv.ID])
-	return err
 }

@@ -91,7 +91,7 @@ func Generate(name string, rollsBack bool) (*Life, error) {
 	lastShape := tailing
 	for _, name := range m.Kinds {
 		lastShape, m.Unaided = min(lastShape, kinds[name].lastShape), m.Unaided && kinds[name].unaided
-		m.Doubtful = m.Doubtful || kinds[name].doubtful && m.Style != Taught
+		m.Doubtful = m.Doubtful || slices.Contains(kinds[name].doubtful, m.Style)
 	}
 	m.shape, m.span = shape(m.random.IntN(int(lastShape)+1)), span(m.random.IntN(int(overAll)+1))
 	m.before, m.behind, m.further = m.part(), m.part(), m.part()
@@ -185,4 +185,16 @@ func (m *maker) legs(body piece, release int) (code Code) {
 		return code
 	}
 	return Code{slices.Concat(code...)}
+}
+
+// Renaming returns a life with two charges and a gate between them. Every release but the first renames the charges.
+func Renaming(name string) *Life {
+	m := newMaker(name, false)
+	m.Style, m.Kinds, m.Unaided = Plain, []string{"renaming"}, true
+	charge := func() *part {
+		pay := m.pay()
+		return &part{block: block{pay.named("charge").in([]int{0}, pay.named("collect"))}}
+	}
+	m.before, m.behind, m.further = charge(), charge(), &part{}
+	return m.finish()
 }

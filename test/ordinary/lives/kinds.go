@@ -11,10 +11,10 @@ type kind struct {
 	// lastShape is the last shape in which the life has one right outcome. After a tail call, for example, a run may
 	// begin under a bad release, and has no record from which that release could differ.
 	lastShape shape
-	unaided   bool // see Life.Unaided
-	doubtful  bool // whether only the style Taught tells Pawl enough: see Life.Doubtful
-	alone     bool // whether the kind is left out of lives with several kinds
-	ends      bool // whether the run fails or is canceled; a life has at most one such kind
+	unaided   bool    // see Life.Unaided
+	doubtful  []Style // those that do not tell Pawl enough: see Life.Doubtful
+	alone     bool    // whether the kind is left out of lives with several kinds
+	ends      bool    // whether the run fails or is canceled; a life has at most one such kind
 }
 
 // several names the lives with two to four kinds.
@@ -38,11 +38,11 @@ var kinds = map[string]kind{
 	"bug_ahead":    {apply: (*maker).bugAhead, lastShape: tailing},
 	"bug_behind":   {apply: (*maker).bugBehind, lastShape: dropping, unaided: true},
 	"retry_action": {apply: (*maker).retryAction, lastShape: tailing},
-	"retry_child":  {apply: (*maker).retryChild, lastShape: tailing, doubtful: true},
+	"retry_child":  {apply: (*maker).retryChild, lastShape: tailing, doubtful: []Style{Plain}},
 	"retry_call":   {apply: (*maker).retryCall, lastShape: tailing},
-	"redo":         {apply: (*maker).redo, lastShape: tailing, doubtful: true, ends: true},
+	"redo":         {apply: (*maker).redo, lastShape: tailing, ends: true},
 
-	"cancel_added":    {apply: (*maker).cancelAdded, lastShape: tailing, doubtful: true, ends: true},
+	"cancel_added":    {apply: (*maker).cancelAdded, lastShape: tailing, doubtful: []Style{Plain, Declared}, ends: true},
 	"cancel_parked":   {apply: (*maker).cancelParked, lastShape: tailing, ends: true},
 	"cancel_retrying": {apply: (*maker).cancelRetrying, lastShape: tailing, ends: true},
 	"tear_down":       {apply: (*maker).tearDown, lastShape: line, ends: true},

@@ -28,7 +28,8 @@ func (m *maker) retryCall() {
 func (m *maker) redo() {
 	parcel := m.thing("parcel")
 	accepted, refused := m.act(Ship, parcel), m.act(Ship, parcel+bulky)
-	m.RedoFrom = "ship"
+	m.RedoFrom, m.Hasty = "ship", m.chance(2)
+	m.Doubtful = m.Doubtful || m.Hasty && m.Style == Plain
 	m.insert(&m.behind.block, func(at place) []Step {
 		if m.shape == line || at.round == 1 {
 			return refused.named(m.RedoFrom)(at)

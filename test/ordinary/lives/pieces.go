@@ -3,6 +3,7 @@ package lives
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // place is where a piece of a program is written out: in which release, and in which round of its loop.
@@ -78,6 +79,12 @@ func (m *maker) about(p piece, deed Deed, thing string) piece {
 var declarations = map[Deed]string{
 	Mail: "keep", PayOut: "keep", Ship: "keep", Close: "keep", Screen: "read",
 	Lock: "repeat", Work: "repeat", SetUp: "repeat", Boot: "repeat",
+}
+
+// Repeats reports whether an operator who knows the program lets the step with that name run again.
+func Repeats(step string) bool {
+	deed, _, _ := strings.Cut(step, " ")
+	return Deed(deed) == Unlock || declarations[Deed(deed)] == "repeat" || declarations[Deed(deed)] == "read"
 }
 
 // act returns an action that has the name of its deed and its thing.

@@ -1,0 +1,90 @@
+//go:build packages
+
+package ordinary_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/test/ordinary/lives"
+)
+
+// fixedFrom is the first release without the mistakes of the second one.
+const fixedFrom = 2
+
+// mostRepairs bounds how often the operator retries, resumes or redoes one run under one release. A loop has three rounds,
+// and each of them may meet several refusals.
+const mostRepairs = 12
+
+// repair retries, resumes or redoes a run if its life allows that, and reports whether it has.
+func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) {
+	l := o.lives[slices.IndexFunc(o.lives, func(l *lives.Life) bool { return l.Name == lives.NameOf(inv.Actor) })]
+	if inv.ID != o.ids[l.Name] || l.Unaided || o.release < l.AttendedFrom || o.repairs[inv.ID] == mostRepairs {
+		return false, nil
+	}
+	var err error
+	switch mended := o.release >= fixedFrom; {
+	case inv.Status == engine.StatusRetrying && !moves(inv):
+		o.note(l.Name, "OPERATOR retries: %s", inv.LastError)
+		_, err = o.api.TryNow(ctx, inv.ID)
+	case inv.Status == engine.StatusParked && mended && (!o.resumed[inv.ID+inv.Why] || asksForRepeats(inv)):
+		err = o.resume(ctx, l, inv)
+		o.resumed[inv.ID+inv.Why] = unlessOver(err) == nil
+	case inv.Status == engine.StatusFailed && mended && l.RedoFrom != "":
+		err = o.redo(ctx, l, inv)
+	default:
+		return false, nil
+	}
+	o.repairs[inv.ID]++
+	return true, unlessOver(err)
+}
+
+// asksForRepeats reports whether the message of a parked run asks for the steps that its clean-up has taken back.
+func asksForRepeats(inv v1.Invocation) bool { return strings.Contains(inv.Why, "--repeat") }
+
+func (o *operator) resume(ctx context.Context, l *lives.Life, inv v1.Invocation) error {
+	o.note(l.Name, "OPERATOR reads: %s", inv.Why)
+	if asksForRepeats(inv) {
+		return o.sendRedo(ctx, l, v1.Redo{IDs: []string{inv.ID}, Repeat: []string{"lock door"}})
+	}
+	o.note(l.Name, "OPERATOR resumes")
+	_, err := o.api.Resume(ctx, inv.ID, v1.Resume{})
+	return err
+}
+
+// redo mends the carrier, reads the plan of a redo, and answers its questions unless the operator is hasty.
+func (o *operator) redo(ctx context.Context, l *lives.Life, inv v1.Invocation) error {
+	o.with(l.Name, func(w *lives.World) { w.Mended = true })
+	redo := v1.Redo{IDs: []string{inv.ID}, From: l.RedoFrom, DryRun: true}
+	shown, err := o.api.Redo(ctx, redo)
+	if err != nil {
+		return err
+	}
+	if !l.Hasty {
+		choose(&redo, shown.Items)
+	}
+	redo.DryRun = false
+	return o.sendRedo(ctx, l, redo)
+}
+
+func choose(redo *v1.Redo, plans []engine.RedoPlan) {
+	for _, plan := range plans {
+		for _, s := range plan.Steps {
+			if lives.Repeats(s.Choose) {
+				redo.Repeat = append(redo.Repeat, s.Choose)
+			} else if s.Choose != "" {
+				redo.Keep = append(redo.Keep, s.Choose)
+			}
+		}
+		choose(redo, plan.Children)
+	}
+}
+
+func (o *operator) sendRedo(ctx context.Context, l *lives.Life, redo v1.Redo) error {
+	redone, err := o.api.Redo(ctx, redo)
+	o.note(l.Name, "OPERATOR redoes: %+v %v", redone.Items, redone.Refused[redo.IDs[0]])
+	return err
+}
