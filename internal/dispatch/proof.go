@@ -98,6 +98,9 @@ func (r *Run) noteDifference(why error) {
 	if c, ok := errors.AsType[*replay.Conflict](why); ok && r.differsAt == nil {
 		r.differsAt = new(c.Step.CommonName())
 	}
+	if _, ok := errors.AsType[*replay.CleanedUp](why); ok {
+		r.asksOperator = true
+	}
 }
 
 // markDifference lets the engine offer a run, which may be nil, to other releases if it is parked before its frontier.
@@ -110,7 +113,7 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	if s := r.replay.Unreached(); s != nil && r.differsAt == nil {
 		r.differsAt = new(s.CommonName())
 	}
-	if r.differsAt == nil {
+	if r.differsAt == nil || r.asksOperator {
 		return f
 	}
 	return f.Shortened(briefFailure / 2).Differing(*r.differsAt)

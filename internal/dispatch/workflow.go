@@ -34,6 +34,7 @@ type Run struct {
 	hasRecord    bool    // an earlier attempt has left a trail
 	unproven     bool    // the attempt has ended at a new step: see proof.go
 	differsAt    *string // the step at which the replay differs, or nil
+	asksOperator bool    // the run is parked for a decision that no other release would make
 	defaults     []byte  // see Describe
 
 	adoptions
