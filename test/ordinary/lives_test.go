@@ -5,7 +5,6 @@ package ordinary_test
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,32 +15,6 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
-
-var strict = flag.Bool("strict", false, "also fail for the kinds of life that are listed as not yet right")
-
-// notYetRight lists the kinds of life whose verdicts are counted, and fail no test.
-var notYetRight = map[string]string{
-	"add":          "a run that a roll-back has parked does not go on by itself",
-	"add_clean_up": "the same",
-	"remove":       "the same",
-	"add_field":    "an empty member counts as a difference",
-	"add_refused":  "the refusal of an added step is final",
-	"add_undo":     "a replay does not adopt an undo",
-	"rename":       "a new step runs before the replay is known to fit",
-	"new_bank":     "the same",
-	"no_fee":       "the same",
-	"retire":       "the same",
-	"bug_behind":   "the same",
-	"new_sum":      "the subject of a question is not compared",
-	"move":         "two places of a patch disagree",
-	"bug_ahead":    "a run goes on after its clean-up",
-	"retry_action": "a clean-up makes a refusal final",
-	"retry_call":   "a failed call is repeated with its effects",
-	"retry_child":  "a new server is not set up",
-	"redo":         "a redo repeats steps that stand",
-	"cancel_added": "a cancel takes effect at an added step",
-	"tear_down":    "undos run side by side",
-}
 
 // TestLives leads random workflows through four releases, and judges them by their worlds.
 func TestLives(t *testing.T) {
@@ -73,10 +46,6 @@ func (r rollout) play(t *testing.T, player, names []string) {
 	if r.kills && o.killed == 0 && *only == "" {
 		t.Error("no player was killed")
 	}
-}
-
-func isExcused(l *lives.Life) bool {
-	return !*strict && slices.ContainsFunc(l.Kinds, func(kind string) bool { return notYetRight[kind] != "" })
 }
 
 func (o *operator) outcome(ctx context.Context, l *lives.Life) lives.Outcome {
@@ -119,12 +88,7 @@ func (o *operator) judge() {
 	var reasons []string
 	o.settle(func(ctx context.Context) bool { // Pawl may still try a parked run on the release that has joined last
 		verdicts, reasons = o.verdicts(ctx)
-		for i, l := range o.lives {
-			if verdicts[i] == lives.Stopped && !isExcused(l) {
-				return false
-			}
-		}
-		return true
+		return !slices.Contains(verdicts, lives.Stopped)
 	})
 	if verdicts == nil {
 		o.t.FailNow()
@@ -138,7 +102,7 @@ func (o *operator) judge() {
 			}
 			byKind[kind][verdicts[i]]++
 		}
-		if !verdicts[i].Passes(l) && !isExcused(l) {
+		if !verdicts[i].Passes(l) {
 			o.t.Errorf("%s %v, %s, is %s: %s", l.Name, l.Kinds, l.Style, verdicts[i], reasons[i])
 		}
 		if *only != "" {

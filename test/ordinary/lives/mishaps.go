@@ -29,12 +29,15 @@ func (m *maker) redo() {
 	parcel := m.thing("parcel")
 	accepted, refused := m.act(Ship, parcel), m.act(Ship, parcel+bulky)
 	m.RedoFrom, m.Hasty = "ship", m.chance(2)
+	if m.shape == loop { // without a DropUndos, the bare name stands for the first round
+		m.RedoFrom = "ship#2"
+	}
 	m.Doubtful = m.Doubtful || m.Hasty && m.Style == Plain
 	m.insert(&m.behind.block, func(at place) []Step {
 		if m.shape == line || at.round == 1 {
-			return refused.named(m.RedoFrom)(at)
+			return refused.named("ship")(at)
 		}
-		return accepted.named(m.RedoFrom)(at)
+		return accepted.named("ship")(at)
 	})
 }
 
