@@ -34,7 +34,8 @@ func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) 
 		err = o.resume(ctx, l, inv)
 		o.resumed[inv.ID+inv.Why] = unlessOver(err) == nil
 	case inv.Status == engine.StatusFailed && mended && l.RedoFrom != "":
-		err = o.redo(ctx, l, inv)
+		o.with(l.Name, func(w *lives.World) { w.Mended = true })
+		err = o.redo(ctx, l, v1.Redo{IDs: []string{inv.ID}, From: l.RedoFrom})
 	default:
 		return false, nil
 	}
@@ -48,26 +49,26 @@ func asksForRepeats(inv v1.Invocation) bool { return strings.Contains(inv.Why, "
 func (o *operator) resume(ctx context.Context, l *lives.Life, inv v1.Invocation) error {
 	o.note(l.Name, "OPERATOR reads: %s", inv.Why)
 	if asksForRepeats(inv) {
-		return o.sendRedo(ctx, l, v1.Redo{IDs: []string{inv.ID}, Repeat: []string{"lock door"}})
+		return o.redo(ctx, l, v1.Redo{IDs: []string{inv.ID}, Repeat: []string{"lock door"}})
 	}
 	o.note(l.Name, "OPERATOR resumes")
 	_, err := o.api.Resume(ctx, inv.ID, v1.Resume{})
 	return err
 }
 
-// redo mends the carrier, reads the plan of a redo, and answers its questions unless the operator is hasty.
-func (o *operator) redo(ctx context.Context, l *lives.Life, inv v1.Invocation) error {
-	o.with(l.Name, func(w *lives.World) { w.Mended = true })
-	redo := v1.Redo{IDs: []string{inv.ID}, From: l.RedoFrom, DryRun: true}
+// redo reads the plan of a redo, answers its questions unless the operator is hasty, and confirms it.
+func (o *operator) redo(ctx context.Context, l *lives.Life, redo v1.Redo) error {
+	redo.DryRun = true
 	shown, err := o.api.Redo(ctx, redo)
 	if err != nil {
 		return err
 	}
-	if !l.Hasty {
+	if redo.DryRun = false; !l.Hasty {
 		choose(&redo, shown.Items)
 	}
-	redo.DryRun = false
-	return o.sendRedo(ctx, l, redo)
+	redone, err := o.api.Redo(ctx, redo)
+	o.note(l.Name, "OPERATOR redoes: %+v %v", redone.Items, redone.Refused[redo.IDs[0]])
+	return err
 }
 
 func choose(redo *v1.Redo, plans []engine.RedoPlan) {
@@ -81,10 +82,4 @@ func choose(redo *v1.Redo, plans []engine.RedoPlan) {
 		}
 		choose(redo, plan.Children)
 	}
-}
-
-func (o *operator) sendRedo(ctx context.Context, l *lives.Life, redo v1.Redo) error {
-	redone, err := o.api.Redo(ctx, redo)
-	o.note(l.Name, "OPERATOR redoes: %+v %v", redone.Items, redone.Refused[redo.IDs[0]])
-	return err
 }
