@@ -48,6 +48,5 @@ func (o *operator) summaryOf(version string) string {
 	if i < 0 {
 		o.t.Fatalf("%s is not among the releases %+v", version, releases)
 	}
-	o.t.Log(releases.Items[i].Summary)
 	return releases.Items[i].Summary
 }

@@ -41,7 +41,7 @@ func Judge(l *Life, w *World, o Outcome) (Verdict, []string) {
 		return Reported, faults
 	case len(faults) > 0:
 		return Silent, faults
-	case o.Status != l.Ending():
+	case !l.EndsWith(o.Status):
 		return Stopped, []string{o.Status + ": " + o.Why}
 	}
 	return Right, nil

@@ -89,14 +89,16 @@ type Life struct {
 	// or with CancelLate when the run has come to rest after that event.
 	CancelUnder int
 	CancelLate  bool
+	// MayFail says that the cancel passes over an added step, on whose empty result the code may fail.
+	MayFail bool
 }
 
-// Ending returns the status with which the run must end.
-func (l *Life) Ending() string {
+// EndsWith reports whether the run may end with a status.
+func (l *Life) EndsWith(status string) bool {
 	if l.CancelUnder > 0 {
-		return "canceled"
+		return status == "canceled" || status == "failed" && l.MayFail
 	}
-	return "done"
+	return status == "done"
 }
 
 // NameOf returns the name of the life to which a debt, a child or the actor of an undo belongs.
