@@ -49,6 +49,7 @@ func (c *Component) Deliver(d engine.Delivery) {
 	case d.Lost > 1 && d.Attempts > 0:
 		c.delayLost(e)
 	}
+	c.refuseIfIDTaken(e)
 	c.schedule(a)
 	c.queue(e)
 	if e.astray() {

@@ -17,14 +17,30 @@ func (c *Component) asStart(call *Call) error {
 	return nil
 }
 
+// idTaken is the error of a delegate whose workflow has a run with its id.
+func idTaken(r *engine.Request) error {
+	return &engine.Error{
+		Code: engine.ErrKeyReused, Invocation: r.ID.String(), Actor: r.Actor.String(), Method: r.Method,
+		Err: errors.New("the workflow has a run with this id already, and a delegate has to start its own: give it another id, or start the run and wait for its result"),
+	}
+}
+
+// refuseIfIDTaken gives such a delegate its error without a turn. It would otherwise wait behind that run while the run is in
+// memory, and not while it is suspended. Component.mu is held.
+func (c *Component) refuseIfIDTaken(e *entry) {
+	if r := e.d.Request; r.Delegation != nil && r.Method == engine.WorkflowMethod && !r.Keyed && r.Step == 1 && e.d.Attempts == 0 {
+		e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: failureOf(idTaken(r))})
+		c.refuseIfOverruled(e)
+	}
+}
+
 // startRun runs a request for a workflow whose id is not that of the run, such as the firing of a reminder or an undo.
 func (attempt *Attempt) startRun() Result {
 	r := attempt.req
 	var err error
 	switch {
 	case r.Delegation != nil:
-		err = attempt.errorf(engine.ErrKeyReused, "the workflow has a run with this id already, and a delegate has to start its own: "+
-			"give it another id, or start the run and wait for its result")
+		err = idTaken(r)
 	case r.Kind != engine.KindTell:
 		err = attempt.errorf(engine.ErrBadMethod, "a tail call cannot lead to a workflow, and neither can a call of an older release: start it, or delegate to it")
 	default:

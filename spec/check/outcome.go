@@ -9,7 +9,7 @@ import (
 
 // refusals are the codes of errors with which the engine or the dispatcher ends
 // requests that cannot run. The request must be at step 1 and must not have begun.
-var refusals = []string{"deadlock", "no_host", "no_method", "overloaded", "too_deep"}
+var refusals = []string{"deadlock", "no_host", "no_method", "overloaded", "too_deep", "key_reused"}
 
 // outcome applies the rules end, tail-other and tail-self, and ends by operators or
 // refusals.

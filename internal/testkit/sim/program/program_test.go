@@ -154,6 +154,8 @@ func TestRareSeeds(t *testing.T) {
 		"a renewed child comes to DropUndos again":          {withEverything(program.RandomWorkflowTwin(4122)), program.RunTwins},
 		"a panic behind DropUndos and a suspension":         {withEverything(program.RandomWorkflowTwin(4444)), program.RunTwins},
 		"a renewed action follows a new refusal":            {withEverything(program.RandomWorkflowTwin(4874)), program.RunTwins},
+		"a loop delegates to the id of a child that sleeps": {withEverything(program.RandomWorkflowTwin(2742)), program.RunTwins},
+		"a loop delegates to the id of a child that waits":  {withEverything(program.RandomWorkflowTwin(3680)), program.RunTwins},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
