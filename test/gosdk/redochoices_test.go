@@ -32,6 +32,7 @@ func TestRedoFollowsDeclarationsAndChoices(t *testing.T) {
 		},
 		"a choice against a declaration": {script: "+vm =mail ship", from: "ship", repeat: "mail", effects: "vm mail unvm vm mail ship"},
 		"a named step that is kept":      {script: "=mail ship", from: "mail", effects: "mail mail ship", reports: 1},
+		"a name of several kept steps":   {script: "=mail =mail ship", from: "mail", effects: "mail mail ship"},
 		"a freed lock":                   {script: "*lock -unlock =mail ship", from: "ship", effects: "lock mail unlock lock ship unlock"},
 		"a freed lock, without a step":   {script: "*lock -unlock =mail ship", effects: "lock mail unlock lock ship unlock"},
 		"a freed lock that is undeclared": {

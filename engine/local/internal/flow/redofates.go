@@ -42,7 +42,7 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 	decisions := make([]engine.RedoStep, len(entries))
 	for i, d := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.Redo, From: first}).Steps {
 		s, e := x.steps[i], entries[i]
-		if i == named && e.State == rewind.Stands && d.Fate == rewind.Stay && e.Chosen != rewind.Keep {
+		if i == named && e.State == rewind.Stands && d.Fate == rewind.Stay && e.Chosen != rewind.Keep && !x.ambiguous {
 			d = rewind.Step{Fate: rewind.NewKey, Unknown: true}
 		}
 		decisions[i] = engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: fateOf(s, e, d)}

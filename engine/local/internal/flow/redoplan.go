@@ -47,6 +47,7 @@ type Redo struct {
 	spans     map[engine.ID]replay.Span     // of these steps
 	undos     map[engine.ID]*engine.Request // by what they take back
 	delegates map[string]*delegated         // by their unique names
+	ambiguous bool                          // the operator's name fits several steps, so it overrides no declaration
 	redoEffects
 }
 
@@ -199,6 +200,7 @@ func (x *Redo) find(name string) (int, error) {
 	}
 	switch {
 	case final < len(all):
+		x.ambiguous = final+1 < len(all)
 		return all[final], nil
 	case len(all) == 1 && !x.forMany:
 		return all[0], nil
