@@ -51,9 +51,10 @@ type misfit struct {
 // judgement is a Forecast, with the consequences for the attempt that waits for it.
 type judgement struct {
 	Forecast
-	failure  *engine.Failure // with which the run is parked; nil unless the replay differs
-	admitted []newStep
-	doubt    string // for a report
+	failure    *engine.Failure // with which the run is parked; nil unless the replay differs
+	admitted   []newStep
+	doubt      string   // for a report
+	rolledBack []string // see replay.Run.SettlePatches
 }
 
 func (m *misfit) judgement() judgement { return judgement{Forecast: m.Forecast, failure: m.failure} }
@@ -74,11 +75,18 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	if err != nil {
 		return judgement{}, err
 	}
+	newer := x.newerPatches(first)
 	if len(first.met) == 0 || saved.Mark != nil {
-		return judgement{Forecast: first.result(), admitted: first.met}, nil
+		j := judgement{Forecast: first.result(), admitted: first.met}
+		if j.Kind == GoesOn {
+			for _, p := range newer {
+				j.rolledBack = append(j.rolledBack, p.Name)
+			}
+		}
+		return j, nil
 	}
-	if p := x.newerPatch(first); p != nil {
-		return lacksPatch(p, first.met[0].name), nil
+	if len(newer) > 0 {
+		return lacksPatch(&newer[0], first.met[0].name), nil
 	}
 	if first.fits {
 		return x.added(first), nil
@@ -111,15 +119,12 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	return judgement{Forecast: first.result(), admitted: first.met[:cmp.Or(first.decisive, len(first.met))]}, nil
 }
 
-// newerPatch returns a patch of a newer release for which the code has not asked, or nil.
-func (x *Rehearser) newerPatch(h *rehearsal) *replay.UnaskedPatch {
+// newerPatches returns the patches of newer releases for which the code has not asked.
+func (x *Rehearser) newerPatches(h *rehearsal) []replay.UnaskedPatch {
 	own := slices.Index(h.saved.Releases, x.cfg.Version)
-	for i, p := range h.patches {
-		if own >= 0 && slices.Index(h.saved.Releases, p.Release) > own {
-			return &h.patches[i]
-		}
-	}
-	return nil
+	return slices.DeleteFunc(slices.Clone(h.patches), func(p replay.UnaskedPatch) bool {
+		return own < 0 || slices.Index(h.saved.Releases, p.Release) <= own
+	})
 }
 
 // removedPatch returns a patch whose place the code has passed without asking, in the first pass and in the second, or nil.
@@ -170,15 +175,17 @@ func misfitOf(c *replay.Conflict) *misfit {
 
 // examine completes the findings of a pass that has its forecast. Component.mu is held.
 func (h *rehearsal) examine() {
-	if h.run == nil || len(h.met) == 0 && h.kind != lentResults {
+	if h.run == nil {
 		return
 	}
 	trail := h.run.replay
+	if h.patches = trail.UnaskedPatches(); len(h.met) == 0 && h.kind != lentResults {
+		return
+	}
 	h.fits = h.misfit == nil && trail.Fits()
 	if x := trail.Renames; x == nil {
 		trail.Reached(h.owned)
 	} else if h.fits && h.forecast.Kind == GoesOn && trail.Unreached() == nil {
 		h.renamed = x.First
 	}
-	h.patches = trail.UnaskedPatches()
 }

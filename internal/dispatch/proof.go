@@ -18,6 +18,9 @@ import (
 type proofs struct {
 	admitted map[newStep]bool
 	count    int
+	// isSettled is true if the last judgement lets the code go on, and rolledBack is then that of the judgement.
+	isSettled  bool
+	rolledBack []string
 }
 
 // newStep names the steps that one judgement covers, such as all rounds of a loop.
@@ -33,6 +36,14 @@ const (
 	// proofStallsAfter is the time for which rehearsed code may make no step.
 	proofStallsAfter = 30 * time.Second
 )
+
+// awaitProofs makes the replay of a run with a record wait for the judgement of its new steps. Component.mu is held.
+func (r *Run) awaitProofs() {
+	r.replay.Proven = r.isProven
+	if p := r.attempt.e.proofs; p != nil && p.isSettled {
+		r.replay.SettlePatches(p.rolledBack)
+	}
+}
 
 // isProven is replay.Run.Proven. Under a cancel no new step runs but a clean-up. Component.mu is held.
 func (r *Run) isProven(kind replay.Kind, name string) bool {
@@ -57,6 +68,7 @@ func (r *Run) prove() {
 	if e.proofs.count++; err != nil { // the engine is of format 42, or this attempt no longer counts
 		e.proofs.count = mostProofs
 	}
+	e.proofs.isSettled, e.proofs.rolledBack = err == nil && j.failure == nil, j.rolledBack
 	for _, s := range j.admitted {
 		e.proofs.admitted[s] = true
 	}

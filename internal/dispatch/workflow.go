@@ -85,7 +85,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	if r.hasRecord = !r.replay.Fresh(); !r.hasRecord && !r.replay.HasAwaitedUndos() {
 		r.inherited = e.history.newestResult()
 	} else if c.rehearsal == nil {
-		r.replay.Proven = r.isProven
+		r.awaitProofs()
 	}
 	c.rehearsal.begin(r)
 	r.loadLabels()

@@ -12,11 +12,13 @@ import (
 //	release  version           the version of the code that writes the following entries
 //	value    length, id, value the id of the step's actor, and its value, where the excerpt does not show them
 //	subject  value             the subject of a question
+//	settled  version           the code of that version has gone past the recorded patches (SettlePatches)
 const (
 	annotationMark    = "\x00"
 	annotationRelease = "r"
 	annotationValue   = "v"
 	annotationSubject = "s"
+	annotationSettled = "p"
 )
 
 // A value is recorded whole up to wholeValue bytes, and otherwise as its outline. Once the values of a run have valueBudget bytes,
@@ -29,6 +31,7 @@ const (
 // annotations is the state of the annotations of a trail.
 type annotations struct {
 	writer     string // the version in the newest annotation release
+	settledBy  string // that in the annotation settled, unless a patch follows it
 	valueBytes int
 }
 
@@ -78,13 +81,15 @@ func (l *loader) readPatch(name string, n int) {
 	annotation, is := strings.CutPrefix(name, annotationMark)
 	if !is || annotation == "" {
 		p := l.patch(name)
-		p.from, p.release, p.after = n, l.writer, len(l.events)
+		p.from, p.release, p.after, l.settledBy = n, l.writer, len(l.events), ""
 		return
 	}
 	kind, body := annotation[:1], annotation[1:]
 	switch l.valueBytes += len(body); {
 	case kind == annotationRelease:
 		l.writer = body
+	case kind == annotationSettled:
+		l.settledBy = body
 	case n >= len(l.steps):
 	case kind == annotationSubject:
 		l.steps[n].subject, l.steps[n].release = []byte(body), l.writer

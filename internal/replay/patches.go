@@ -33,13 +33,44 @@ func (r *Run) Patched(name, place string, replays bool) bool {
 		p.place = place
 	}
 	if p.from == 0 && p.place == place && !replays && r.ahead() == nil {
-		p.from, p.release = p.calls, r.Version
-		r.writeRelease()
-		r.write(tagPatches)
-		r.writeText(name)
-		r.writeNumbers(uint64(p.from))
+		r.writePatch(name, p.calls)
 	}
 	return p.from > 0 && p.calls >= p.from
+}
+
+func (r *Run) writePatch(name string, from int) {
+	p := r.patch(name)
+	p.from, p.release, r.settledBy = from, r.Version, ""
+	r.writeRelease()
+	r.write(tagPatches)
+	r.writeText(name)
+	r.writeNumbers(uint64(from))
+}
+
+// hasUnsettledPatch reports whether the code is about to go past a patch of another release without asking for it.
+func (r *Run) hasUnsettledPatch() bool {
+	if r.Version == "" || r.settledBy == r.Version || r.accepts != 0 || r.Unordered() {
+		return false
+	}
+	for _, p := range r.patches {
+		if p.calls == 0 && p.from > 0 && p.release != "" && p.release != r.Version {
+			return true
+		}
+	}
+	return false
+}
+
+// SettlePatches records that this code may go past the patches for which it does not ask. The code is older than the rolledBack ones,
+// and fits the record without them, so they are false up to the frontier when a newer release asks again.
+func (r *Run) SettlePatches(rolledBack []string) {
+	if !r.hasUnsettledPatch() {
+		return
+	}
+	for _, name := range rolledBack {
+		r.writePatch(name, 0)
+	}
+	r.settledBy = r.Version
+	r.annotate(annotationSettled, r.Version, 0)
 }
 
 // UnaskedPatch is a recorded patch for which the code has not asked.

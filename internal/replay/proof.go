@@ -8,7 +8,7 @@ import (
 // A new step before the frontier may be one that a release has added, or the sign of code that does not fit the run. The driver
 // finds out which by dry passes, in which no step runs. This file has what those passes and the replay that waits for them need.
 
-// ErrUnproven is the error of Begin for a new step before the frontier that Run.Proven does not admit.
+// ErrUnproven is the error of Begin for a new step before the frontier, or behind an unsettled patch, that Run.Proven does not admit.
 var ErrUnproven = errors.New("a new step comes before the frontier")
 
 // proof has the fields of a Run that serve the dry passes.
@@ -32,7 +32,7 @@ type Renames struct {
 
 func (r *Run) needsProof(kind Kind, text string) bool {
 	s := Step{Kind: kind, Name: text}
-	return r.Proven != nil && s.IsNamed() && r.HasRecordsAhead() && !r.Proven(kind, s.CommonName())
+	return r.Proven != nil && s.IsNamed() && (r.HasRecordsAhead() || r.hasUnsettledPatch()) && !r.Proven(kind, s.CommonName())
 }
 
 // HasRecordsAhead reports whether a new step would have to be proven. An operator's decision needs no proof, and the steps of an

@@ -66,6 +66,7 @@ func releasedFlow(o *outside, script string) flowCode {
 			name, what, _ := strings.Cut(word, ":")
 			what, undo, _ := strings.Cut(what, "/")
 			switch name {
+			case "skip":
 			case "typo":
 				defer func() { _ = pawl.CleanUp(ctx, func(ctx context.Context) error { return o.act(ctx, "refund") }) }()
 				panic("a typo")
@@ -254,6 +255,28 @@ func TestAPatchedRunWaitsForItsRelease(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The run takes the patch, and is rolled back before the patch has had an effect. It then is a run of the old code.
+func TestOlderCodeGoesPastAPatchWithoutEffects(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		patched := releaseOf(o, "+skip ?go +new:y -old:x ?end")
+		deploy(w, "v1", releaseOf(o, "?go old:x ?end")).Drain()
+		v2 := deploy(w, "v2", patched)
+		aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		v2.Drain()
+		v1 := deploy(w, "v1", releaseOf(o, "?go old:x ?end"))
+		offerTo(w, "a", "go")
+		w.Advance(time.Hour)
+		v1.Drain()
+		deploy(w, "v3", patched)
+		offerTo(w, "a", "end")
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+		o.want(w, "x")
+	})
 }
 
 // No run is parked, so no client that waits gets an error.
