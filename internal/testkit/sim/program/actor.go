@@ -140,7 +140,10 @@ func (i *instance) get(cell string) string {
 func (i *instance) add(cell, line string) { i.dirty[cell] = i.get(cell) + line + "\n" }
 
 // Invoke implements dispatch.Instance: it runs the script that the payload names.
-func (i *instance) Invoke(try *dispatch.Attempt, _ *dispatch.Method, arg []byte) dispatch.Result {
+func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte) dispatch.Result {
+	if try.Rehearsed() {
+		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.release}.Invoke(try, m, arg)
+	}
 	if try.Method() == methodRead {
 		return dispatch.Result{Value: i.c.life.w.nextReading()}
 	}

@@ -102,6 +102,7 @@ func (w *world) charge(ctx context.Context, by *invocation, debt, name, key stri
 	if !slices.Contains(c.by, by) {
 		c.by = append(c.by, by)
 	}
+	by.noteName(name)
 	if c.refunded {
 		t = refuses
 	}

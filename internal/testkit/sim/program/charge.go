@@ -28,6 +28,9 @@ const (
 
 // buy does the act Charge, which has an index in its script. The act has one debt in each round, however many actions it takes.
 func (r *run) buy(index int, a Act) *dispatch.Result {
+	if a.Change != "" {
+		return r.buyChanged(index, a)
+	}
 	act, most := fmt.Sprintf("%d.%d", r.stamp.Script, index), a.UntilPaid
 	if a.Catch == SecondCard {
 		most = 2
@@ -114,6 +117,9 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 			return r.interrupted(err)
 		}
 	}
+	if dispatch.PlaceholderOf(outcome) != dispatch.NoPlaceholder { // a dry pass or a cancel passes over an added charge
+		return nil, nil
+	}
 	if outcome.Failure != nil && r.w.isBorrowed(r, action.Key(), debt) {
 		return outcome.Failure, nil
 	}
@@ -133,11 +139,12 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 	return outcome.Failure, nil
 }
 
-// beginCharge begins an action. In a checked run the debt is its input, and it stands under a patch that the code has always had.
+// beginCharge begins an action. In a checked run the debt is its input, and unless a release changes the action, it stands
+// under a patch that the code has always had.
 func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dispatch.Action, error) {
 	var input []byte
 	if run := r.try.Run(); run != nil && run.Checked() {
-		if input = []byte(debt); !run.Patched("charges", "") && r.counts() {
+		if input = []byte(debt); a.Change == "" && !run.Patched("charges", "") && r.counts() {
 			r.w.fail("a run: %s has not always had its patch", r.text())
 		}
 	}

@@ -57,6 +57,7 @@ func (w *world) check() error {
 		}
 		c.checkBooks()
 		c.checkWrites()
+		c.checkReleases()
 		c.errs = append(c.errs, c.checkEvents())
 		c.errs = append(c.errs, w.state())
 		c.errs = slices.DeleteFunc(c.errs, func(err error) bool { return err == nil })

@@ -53,6 +53,9 @@ type invocation struct {
 	wasCall bool              // it has begun as a nested call
 	hasUndo bool              // it is a delegate with an undo
 
+	release    int  // of its newest attempt
+	hasNewName bool // see noteName
+
 	shielded    bool              // it has begun in a scope for clean-up
 	join        engine.ID         // of its newest attempt, if it is a delegate
 	delegatedAt map[string]uint32 // the step of each of its delegates

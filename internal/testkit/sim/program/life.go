@@ -33,6 +33,7 @@ type component struct {
 	life    *life
 	name    string
 	slot    int
+	release int         // of its code, from 0
 	session uint64      // its first
 	process *process    // nil without Keepers
 	gone    atomic.Bool // it has died or was declared failed
@@ -55,17 +56,20 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	w.mu.Unlock()
 	c := &component{life: l, slot: slot, process: p, name: fmt.Sprintf("c%d-%d", slot+1, number)}
 	var types []*dispatch.Type
+	var version string
 	if p != nil {
 		types = append(types, c.hostProbe())
 	}
 	if slot < len(w.p.Components) {
+		c.release = w.releaseOf(slot)
+		version = w.p.versionOf(c.release)
 		for _, t := range w.p.Components[slot] {
 			types = append(types, c.host(w.p.Types[t]))
 		}
 	} else {
 		c.name = fmt.Sprintf("client%d-%d", slot-len(w.p.Components)+1, number)
 	}
-	cfg := dispatch.Config{Name: c.name, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number), Linger: w.p.Linger}
+	cfg := dispatch.Config{Name: c.name, Version: version, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number), Linger: w.p.Linger}
 	if w.p.Rests {
 		cfg.Sleepers = -1
 	}
@@ -97,6 +101,7 @@ func (c *component) host(t Type) *dispatch.Type {
 		PassWhileRetrying: t.Pass,
 		ActionsOnly:       t.Early,
 		Checked:           t.Checked,
+		OtherPlaceholders: true, // no script reads the result of a changed charge
 		ParkOnPanic:       t.Parks,
 	}
 	if !c.life.w.p.Bank {

@@ -52,6 +52,8 @@ func (w *world) intervene(f Failure, c *component) error {
 		return w.reply()
 	case Redo:
 		return w.redo()
+	case Deploy:
+		w.deploy()
 	case TryNow:
 		return w.tryNow()
 	}

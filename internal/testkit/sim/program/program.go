@@ -47,6 +47,9 @@
 // have got, and its tells, calls and reads happen once. In twins, the runs of one program are suspended, and those of the
 // other stay in memory. Every acknowledged offer or answer to a run is received once, still waits, or is reported.
 //
+// With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a release that adds, renames, removes and patches
+// charges, its roll-back, and a third release, also side by side. No debt is paid twice, and a run that fits the last release needs no operator.
+//
 // # Several processes
 //
 // A program of [RandomKeepers] runs on package keeper, with a log, a shelf and a network in
@@ -90,6 +93,9 @@ type Program struct {
 	Pages   bool     // tells and timers go to disk as soon as there are two, and runs wake one by one
 	Ahead   bool     // the sweep reads ahead
 	Moments []Moment // the troubles that happen at a time
+
+	Releases   bool // its runs meet releases: see WithReleases
+	SideBySide bool // the second release runs beside the first
 
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default
 }
@@ -191,6 +197,7 @@ type Act struct {
 	Late      bool          // the questions that lose the wait are answered right after it
 	Closes    bool          // and then closed
 	CleanUp   bool          // a run does the act in a scope for clean-up
+	Change    Change        // of a charge, by a release
 	Beside    bool          // a run does the act on a goroutine of its own, for which the end of the round waits
 }
 

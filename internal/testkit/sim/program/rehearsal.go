@@ -21,7 +21,7 @@ const scriptFails = "the script passes an error on"
 
 // rehearse is called while all goroutines wait.
 func (w *world) rehearse() error {
-	if w.res.Steps < w.nextRehearsal {
+	if w.res.Steps < w.nextRehearsal || w.rollout > 0 {
 		return nil
 	}
 	w.nextRehearsal = w.res.Steps + rehearseEvery
@@ -29,7 +29,7 @@ func (w *world) rehearse() error {
 	for _, t := range w.p.Types {
 		hosted := (&component{life: w.life}).host(t)
 		hosted.New = func(id string) dispatch.Instance {
-			return rehearsed{newInstance(nil, engine.Actor{Type: t.Name, ID: id}), w}
+			return rehearsed{newInstance(nil, engine.Actor{Type: t.Name, ID: id}), w, 0}
 		}
 		code.Types = append(code.Types, hosted)
 	}
@@ -60,16 +60,17 @@ func (w *world) addsAfterRenewal(forecast, run string) bool {
 	return w.exempt(renewedAdds, v.id, forecast == "new_step" && v.renewed)
 }
 
-// rehearsed is a run in a rehearsal. Its script has a world of its own, so that the checks of the real one do not see the attempt.
+// rehearsed is a run in a rehearsal or a dry pass. Its script has a world of its own, so that the checks of the real one do not see the attempt.
 type rehearsed struct {
 	*instance
-	real *world
+	real    *world
+	release int
 }
 
 // Invoke implements dispatch.Instance.
 func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) dispatch.Result {
 	w := newWorld(i.real.p, &Result{Exempted: map[Exemption]int{}})
-	i.c = &component{Component: try.Component(), life: &life{w: w, at: func(sim.Point) error { return nil }}}
+	i.c = &component{Component: try.Component(), release: i.release, life: &life{w: w, at: func(sim.Point) error { return nil }}}
 	i.c.gone.Store(true)
 	n := scriptOf(try.Request())
 	r := &run{try: try, inst: i.instance, w: w, script: &w.p.Scripts[n], stamp: stamp{Key: stepKey(try.ID(), try.Step()), Script: n}}

@@ -116,7 +116,7 @@ func (s *shrinker) scripts() (did bool) {
 
 func (s *shrinker) world() (did bool) {
 	for i := range s.p.Types {
-		if plain := (Type{Name: s.p.Types[i].Name, Workflow: s.p.Types[i].Workflow}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
+		if plain := (Type{Name: s.p.Types[i].Name, Workflow: s.p.Types[i].Workflow, Checked: s.p.Types[i].Checked && s.p.Releases}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
 			did = true
 		}
 	}

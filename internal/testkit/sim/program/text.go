@@ -35,6 +35,7 @@ func (p *Program) String() string {
 	}
 	b.WriteString(when(p.Rests, "attempts rest\n") + when(p.Pages, "tells go to disk\n") + when(p.Ahead, "the sweep reads ahead\n"))
 	b.WriteString(when(p.Linger > 0, "runs are suspended after %v\n", p.Linger))
+	b.WriteString(when(p.SideBySide, "the last component keeps the first release beside the second\n"))
 	if p.LastCrash {
 		b.WriteString("at the end: crash\n")
 	}
@@ -55,7 +56,7 @@ func (t Type) text() string {
 }
 
 func (a Act) text() string {
-	return string(a.Verb) + when(a.Beside, " beside") + when(a.CleanUp, " to clean up") + when(a.Declared != 0, " to be kept") +
+	return when(a.Change != "", "%s ", a.Change) + string(a.Verb) + when(a.Beside, " beside") + when(a.CleanUp, " to clean up") + when(a.Declared != 0, " to be kept") +
 		when(a.Undo, " with undo") + when(a.Function, " function") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
 		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +
 		when(a.Shared, " shared") + when(a.Late, " with late answers") + when(a.Closes, " and close") +

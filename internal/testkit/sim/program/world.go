@@ -37,6 +37,9 @@ type Result struct {
 
 	Rehearsed int // counts the replays of rehearsals
 
+	Met     map[Change]int // counts the replays that have come to a charge that a release has changed since
+	Returns int            // counts the runs that have gone to the older of two releases
+
 	Exempted map[Exemption]int // counts the invocations that have needed each
 
 	seen []string // see checker.visible
@@ -70,6 +73,7 @@ type world struct {
 	paused   []engine.Actor // by an operator
 
 	nextRehearsal int // the step of the schedule
+	rollout       int // the index of the present one
 
 	mu        sync.Mutex
 	wrong     error
@@ -103,6 +107,8 @@ type world struct {
 	sleeps      map[string]time.Time // the earliest end of each sleep, by place
 	readings    int                  // counts the calls of methodRead
 	webhooks    int                  // counts the troubles Webhook, and the replies
+
+	changedDebts map[string]string // for each debt that releases change, a description of the code that has come to it first
 }
 
 // answer is how a request of a client ended.
@@ -120,7 +126,7 @@ func Run(t *testing.T, p *Program) *Result { return runProgram(t, p, false) }
 func Record(t *testing.T, p *Program) *Result { return runProgram(t, p, true) }
 
 func runProgram(t *testing.T, p *Program, record bool) *Result {
-	res := &Result{Exempted: map[Exemption]int{}}
+	res := &Result{Exempted: map[Exemption]int{}, Met: map[Change]int{}}
 	inBubble(t, p, record, res)
 	if _, err := check.Events(asInAFile(res.Trace), check.Options{Settled: res.Err == nil && res.Exempted[untracedRestore] == 0}); err != nil {
 		res.Err = errors.Join(res.Err, err)
@@ -170,7 +176,7 @@ func newWorld(p *Program, res *Result) *world {
 		holds:       map[string]*hold{},
 		bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
 		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
-		locks: map[string]bool{}, lockKeys: map[string]bool{},
+		locks: map[string]bool{}, lockKeys: map[string]bool{}, changedDebts: map[string]string{},
 		sleeps:  map[string]time.Time{},
 		offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
 	}
@@ -191,6 +197,9 @@ func (w *world) run() error {
 		go w.client(i)
 	}
 	err := w.schedule()
+	if err == nil {
+		err = w.deployRest()
+	}
 	if err == nil {
 		err = w.redoAtEnd()
 	}
