@@ -58,7 +58,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.noteUnwinding(end)
 	attempt.noteStandingCalls(&res)
 	spoils := end.how != returned || attempt.ahead(res.Failure)
-	switch fault := attempt.fault(res.Failure); {
+	switch fault := cmp.Or(attempt.fault(res.Failure), attempt.run.endsEarly(end)); {
 	case err != nil:
 		attempt.close(errFenced)
 		if c.trace != nil {

@@ -70,3 +70,26 @@ func (w *Awaiting) isPassedOver() bool {
 	defer w.run.c.mu.Unlock()
 	return !slices.ContainsFunc(w.join.Parts, func(q *Question) bool { return q.placeholder == nil })
 }
+
+// hasPassedOver reports whether the code of a run, which may be nil, has ended with an outcome behind a step that is passed over.
+func (r *Run) hasPassedOver(end ending) bool {
+	if r == nil || end.how == rests || end.Retry != nil {
+		return false
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	return r.passes > 0
+}
+
+// endsEarly returns a fault if such code has not come to the frontier, where it would have seen the cancel.
+func (r *Run) endsEarly(end ending) *engine.Failure {
+	if !r.hasPassedOver(end) {
+		return nil
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if !r.replay.CatchingUp() {
+		return nil
+	}
+	return engine.Fail(engine.ErrBadState, "the code has ended on the empty result of an added step, which the cancel has passed over")
+}

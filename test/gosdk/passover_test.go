@@ -1,6 +1,7 @@
 package gosdk
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 	"testing"
@@ -103,4 +104,31 @@ func TestALoopThatIsPassedOverEnds(t *testing.T) {
 		s.want(w, "lock")
 		wantReports(w, `the action "lock" has happened`)
 	})
+}
+
+func TestAnOutcomeFromAnEmptyResultDoesNotCount(t *testing.T) {
+	for name, failure := range map[string]error{"success": nil, "failure": errNoRoom} {
+		t.Run(name, func(t *testing.T) {
+			runSite(t, func(w *pawltest.World, s *site) {
+				var released atomic.Bool
+				s.parent = func(ctx context.Context, _ int) (string, error) {
+					if err := s.do(ctx, "server"); err != nil {
+						return "", err
+					}
+					if released.Load() {
+						if got, _ := pawl.ActOn(ctx, "screen", s.pay, "screen"); got == "" {
+							return "rejected", failure
+						}
+					}
+					return "", cmp.Or(nap(ctx, 1), nap(ctx, 10))
+				}
+				run := s.start(w)
+				w.Advance(2 * day)
+				released.Store(true)
+				wantNoError(w, run.Cancel(w.Context(), "enough"))
+				wantCanceled(w, run, 1)
+				wantReports(w, `the action "server" has happened`)
+			})
+		})
+	}
 }
