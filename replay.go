@@ -143,11 +143,12 @@ func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, on
 	if run == nil || !hasMembers(t) || decodeStrictly(app.cfg.Codec, value, t) == nil {
 		return nil
 	}
-	member := exactjson.LostMember(value, t, onlyRenamed)
+	member := exactjson.LostMemberExcept(value, t, onlyRenamed, func(name string) bool { return run.Passes("member " + name) })
 	if member == "" {
 		return nil
 	}
-	err := fmt.Errorf("the recorded result of %s has the member %q, which %v lacks: give the field the tag `json:%q`, and resume the run", of, member, t, member)
+	err := fmt.Errorf("the recorded result of %s has the member %q, which %v lacks: give the field the tag `json:%q` and resume the run, "+
+		"or resume it with --accept recorded to go on without the member", of, member, t, member)
 	run.Park(err)
 	run.LeaveIfResting()
 	return misuse(ErrBadState, err)

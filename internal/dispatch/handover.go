@@ -64,6 +64,13 @@ func (r *Run) Idle(timers, threads bool) {
 	r.advance()
 }
 
+// AwaitsTimer reports whether the replay can only go on when a timer of the host's code abandons a wait, as in an earlier attempt.
+func (r *Run) AwaitsTimer() bool {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	return r.hostCode == replay.IdleForNow && r.check() == nil && r.replay.AwaitsAbandon()
+}
+
 // Busy says that the host's code has sent something, so that its last answer no longer holds.
 func (r *Run) Busy() {
 	r.c.mu.Lock()

@@ -50,6 +50,7 @@ func (r *Run) NeedsResult() {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	if h := r.c.rehearsal; h != nil {
+		h.decideBy(Differs, r.replay.Borrowed())
 		h.decide(lacksResult)
 		r.halt(replay.ErrAgain)
 		r.advance()

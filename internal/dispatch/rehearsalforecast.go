@@ -148,7 +148,7 @@ func (h *rehearsal) result() Forecast {
 	defer h.c.mu.Unlock()
 	h.decide(Forecast{Kind: Stalls, Reason: "the code has not begun"})
 	f := h.forecast
-	if h.beyond && h.fits {
+	if h.beyond && h.fits && f.Kind != Differs {
 		f = Forecast{Kind: NewStep}
 	}
 	if f.Added = h.added; f.Kind == GoesOn && f.Added != nil {

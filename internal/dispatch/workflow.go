@@ -29,6 +29,7 @@ type Run struct {
 	passes    int  // counts the steps that are passed over
 	tooMany   bool // the code has been told of the limit of steps
 	labels    runLabels
+	lanes     map[string]*agentLanes // by the name of the adapter
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
 	hasRecord    bool    // an earlier attempt has left a trail
@@ -38,6 +39,7 @@ type Run struct {
 	defaults     []byte  // see Describe
 
 	adoptions
+	waivers
 	handovers
 	waits
 	delegations
@@ -89,6 +91,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	}
 	c.rehearsal.begin(r)
 	r.loadLabels()
+	r.loadWaivers()
 	r.prepareToGoBack()
 	attempt.progressing()
 	attempt.run = r
@@ -278,7 +281,7 @@ func (r *Run) report(conflict *replay.Conflict) error {
 	r.c.log.Warn("a step of a workflow has another input than its record", "actor", req.Actor, "invocation", req.ID,
 		"report", r.idOf("report", conflict.Step.Unique), LogMistake, conflict.Difference())
 	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run has gone on with the recorded result. Check its effects, and then skip this report. "+
-		"An input must be the same in each replay: take times and random values from Pawl, and sort the keys of a map")
+		conflict.Advice())
 }
 
 // reportDoubt records a report of the run, unless the run has an open report about that subject.

@@ -31,6 +31,8 @@ var Abilities = []string{
 	abilityAhead,
 	abilityDryPass,
 	abilityDeclare,
+	abilityAgentRuns,
+	abilityWaivers,
 	abilityFinally,
 }
 

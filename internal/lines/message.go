@@ -91,6 +91,9 @@ type Rest struct {
 	Ahead   []json.RawMessage `json:"ahead,omitempty"`   // of an idle: see abilityAhead
 	Threads bool              `json:"threads,omitempty"` // of an idle: the run has threads that Pawl has not started
 
+	Waived  []string `json:"waived,omitempty"`  // of a run: see abilityWaivers
+	Accepts bool     `json:"accepts,omitempty"` // likewise
+
 	UnlessEnded bool `json:"unless_ended,omitempty"` // of an offer: see engine.Offer
 
 	Topic string `json:"topic,omitempty"`

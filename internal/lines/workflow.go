@@ -16,6 +16,12 @@ const abilityWorkflows = "workflows"
 // application with it answers idle while its actions run.
 const abilityReplay = "replay"
 
+// abilityWaivers has the op waive, and the members waived and accepts of a run.
+const abilityWaivers = "waivers"
+
+// abilitySkip is an ability of applications only: they understand the op skip.
+const abilitySkip = "skip"
+
 // workflowRun is the run of a workflow. Its messages begin their steps in the order of their lines, and each answer that
 // lets its code go on leaves in its turn (dispatch.Handover).
 type workflowRun struct {
@@ -44,6 +50,7 @@ func newWorkflowRun(r *run, first *Message) *workflowRun {
 	w.describeReplay(first)
 	if w.stamp(first); w.ordered {
 		first.Seed = w.steps.Seed()
+		first.Waived, first.Accepts = w.steps.Waivers()
 	}
 	return w
 }
@@ -60,7 +67,7 @@ func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
 	case "ask", "close", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
-	case "label", "operate", "took", "uses_placeholder", "needs_result":
+	case "label", "operate", "took", "agent_run", "waive", "uses_placeholder", "needs_result":
 	case "end":
 		if w.ahead.isOpen() {
 			w.recordInOrder(func() error { w.closeAhead(); return nil })
@@ -103,7 +110,9 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 	switch m.Op {
 	case "idle":
 		w.closeAhead()
-		w.steps.Idle(m.Stay, m.Threads)
+		if w.steps.Idle(m.Stay, m.Threads); m.Stay && w.l.can(abilitySkip) && w.steps.AwaitsTimer() {
+			w.l.send(&Message{Op: "skip", Run: w.number})
+		}
 	case "took":
 		if w.ahead.wrong = !w.tookRightly(m.Of); w.ahead.wrong {
 			w.steps.TookWrongEnd()
@@ -120,6 +129,8 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 		w.steps.UsesPlaceholder(m.Used)
 	case "needs_result":
 		w.steps.NeedsResult()
+	case "waive":
+		w.steps.Waive(m.Name)
 	case "park":
 		w.steps.Park(errors.New(cmp.Or(m.Error, &Problem{Message: "the application has parked the run"}).Message))
 	case "note":
@@ -173,6 +184,8 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 		return w.sleep(m)
 	case "drop_undos":
 		err = w.steps.DropUndos()
+	case "agent_run":
+		o, err = w.beginAgentRun(m)
 	case "patched":
 		o = valued(w.steps.Patched(m.Name, m.Stack))
 	case "note":

@@ -27,6 +27,8 @@ const (
 	UndoDiffers    // as InputDiffers, and only the argument of the undo differs
 	SubjectDiffers // of a question
 	Renamed        // a new step fits the record, which the code no longer reaches
+	OwnerUnknown   // a new action has the name of a record without an input
+	PromptDiffers  // the run of an agent has borrowed a record that another run could own
 	noDifference
 )
 
@@ -42,6 +44,12 @@ func (c *Conflict) Difference() string {
 		return fmt.Sprintf("%v has the subject %s, and was asked with the subject %s%s", c.Step, present, shown(c.Step.subject), c.member)
 	case OwnerCameLate:
 		return fmt.Sprintf("%v is recorded with the input %s, but a step with another input has used its result", c.Step, c.Step.Input.Excerpt)
+	case OwnerUnknown:
+		return fmt.Sprintf("%v is recorded without an input, and the code has a further action with that name before the run's present place. "+
+			"Pawl takes the last of them for the new one, so one may run twice and another never", c.Step)
+	case PromptDiffers:
+		return fmt.Sprintf("the run of an agent with the prompt %s has no record with its agent and prompt, and another run could own the record "+
+			"with the prompt %s", present, recorded)
 	case GivenUp:
 		return fmt.Sprintf("the code has stopped waiting for %v, whose end it got in an earlier attempt", c.Step)
 	case Renamed:
@@ -61,6 +69,10 @@ func (c *Conflict) Summary() string {
 		return "the argument of its undo differs"
 	case SubjectDiffers:
 		return "the subject differs"
+	case OwnerUnknown:
+		return "a new action shares its name with a record without an input, and may have taken that record"
+	case PromptDiffers:
+		return "the prompt or the agent differs, and another run could own the record"
 	case Renamed:
 		return "the code has a step with another name in its place"
 	}
@@ -74,6 +86,8 @@ func (c *Conflict) Error() string {
 	case InputDiffers:
 		remedy = "or resume it with --accept recorded to use the recorded result, or with --accept new to run the step again " +
 			"without undoing it. If the recorded input was wrong, redo the run from this step"
+	case PromptDiffers:
+		remedy = "or resume it with --accept recorded to pair the runs with the records in their order, or with --accept new to run the agents again"
 	case UndoDiffers:
 		remedy = "or resume it with --accept recorded to keep the result, and to take the undo of the present code"
 	case SubjectDiffers:
@@ -83,4 +97,12 @@ func (c *Conflict) Error() string {
 			"The id of a callee belongs to the name, and must be the same in each replay"
 	}
 	return fmt.Sprintf("the replay differs from the run's record: %s. Correct the code and resume the run, %s", c.Difference(), remedy)
+}
+
+// Advice says how code avoids a conflict with which a run has gone on.
+func (c *Conflict) Advice() string {
+	if c.Reason == OwnerUnknown {
+		return "Put such an added action under Patched, or give it another name. For future runs, give the actions their inputs, as with ActOn and TransactOn"
+	}
+	return "An input must be the same in each replay: take times and random values from Pawl, and sort the keys of a map"
 }

@@ -10,6 +10,7 @@
 //	compare.go   when another input counts as equal; values.go compares JSON, and conflict.go has the messages
 //	proof.go     a new step before the frontier waits for a dry pass
 //	patches.go   the answers of Patched
+//	namesakes.go the doubt about a record without an input; agentruns.go finds the record of an agent's run
 //	frontier.go  rule 3: when a run is parked
 //	refusals.go  which refusals are final, and what a retry renews
 //	goback.go    a run repeats its locks before it goes on after a clean-up; traits.go has what steps declare

@@ -19,6 +19,9 @@ func (r *Run) Accept(a Acceptance) {
 	}
 }
 
+// AcceptsRecorded reports whether an operator's decision AsRecorded holds.
+func (r *Run) AcceptsRecorded() bool { return r.accepts == AsRecorded }
+
 // tryFrontier ends the replay if no recorded end is to come. No open wait has one.
 func (r *Run) tryFrontier(code Code) error {
 	usedUp := r.ahead() == nil && (code != Busy || r.Unordered())
@@ -85,6 +88,9 @@ func (r *Run) TakeReport() *Conflict {
 
 // checkReached returns a Conflict if a checked run has not reached an effect before a place of the trail.
 func (r *Run) checkReached(place int) error {
+	if err := r.settleAgentLoans(); err != nil {
+		return err
+	}
 	for _, e := range r.trail[:place] {
 		switch s := e.step; {
 		case !e.isSkippedEffect():

@@ -35,6 +35,7 @@ type Run struct {
 	rewinds
 	annotations
 	proof
+	agentRuns
 	receipts
 	records
 	ends

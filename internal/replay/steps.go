@@ -295,6 +295,7 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	if r.needsProof(kind, text) {
 		return nil, ErrUnproven
 	}
+	r.noteNamesakes(kind, text, in)
 	s, err := r.takeLoose(kind, text, in)
 	if err != nil {
 		return nil, err

@@ -120,6 +120,23 @@ class ReleaseTest {
   }
 
   @Test
+  void anOperatorAcceptsALostMemberForGood() throws Exception {
+    deploy(scripted("cents wait wait"));
+    var flow = ref(Careful.class, "a");
+    var run = start(flow, "may");
+    awaitQuestion(run);
+    deploy(scripted("amount wait wait"));
+    flow.offer("go", true, "first");
+    assertParked(run, "--accept recorded");
+    var resume = new ProcessBuilder(System.getenv("PAWL_BIN"), "invocations", "resume", run.id(), "--accept", "recorded", "--engine", data.toString());
+    assertEquals(0, resume.start().waitFor());
+    awaitQuestion(run);
+    deploy(code);
+    flow.offer("go", true, "second");
+    assertEquals("done", run.result());
+  }
+
+  @Test
   void onlyACertainFailureIsARefusal() throws Exception {
     List<RuntimeException> errors = List.of(new Failure("declined"), new IllegalStateException("a bug"), new Retry("503"));
     deploy(() -> errors.stream().map(error -> isRefusal(assertThrows(RuntimeException.class, () -> {

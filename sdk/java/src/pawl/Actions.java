@@ -125,8 +125,10 @@ final class Actions {
     Throwable restored = thrown.restore(loader).orElse(null);
     if (restored != null && plain.getCause() != null) restored.addSuppressed(plain.getCause()); // the stack in the action
     if (run.replay == null || input == null && !run.type().isChecked) return restored == null ? plain : new Failure(problem, restored);
-    if (restored == null) throw run.park("the action \"" + name + "\" has thrown a " + thrown.javaClass() + ", which this release lacks: restore that class, and resume the run");
-    return declarable(restored);
+    if (restored != null) return declarable(restored);
+    String why = "the action \"" + name + "\" has thrown a " + thrown.javaClass() + ", which this release lacks: restore that class and resume the run";
+    Waivers.parkUnlessWaived(run, "class " + thrown.javaClass(), why);
+    return plain;
   }
 
   /** Wraps a checked exception that the calling code cannot expect. That of an action with an input is in the signature of actOn. */
@@ -152,13 +154,13 @@ final class Actions {
     try {
       T value = result.read(resultPath(), json);
       if (replayed && value != null && json != null && json.hasParts()) {
-        LostMembers.find(json, result.writeUncompared(resultPath(), value), run.type().isChecked).ifPresent(member -> {
-          throw new Mismatch(member + " is recorded, and its type lacks that field").at(resultPath());
-        });
+        for (String member : LostMembers.find(json, result.writeUncompared(resultPath(), value), run.type().isChecked)) {
+          Waivers.parkUnlessWaived(run, "member " + member, resultPath() + member + " is recorded, and its type lacks that field: restore the type and resume the run");
+        }
       }
       return value;
     } catch (RuntimeException e) {
-      throw replayed ? run.park(e.getMessage() + ": restore the type, and resume the run") : unfit(e);
+      throw replayed ? run.park(e.getMessage() + ": restore the type and resume the run, or redo the run from this action") : unfit(e);
     }
   }
 

@@ -59,7 +59,7 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
     }
     Object value = input.read("input", run.get("input"));
     if (run.has("from_newer") && value != null && run.has("input")) {
-      LostMembers.find(run.get("input"), input.writeUncompared("input", value), true).ifPresent(member -> {
+      LostMembers.find(run.get("input"), input.writeUncompared("input", value), true).stream().findFirst().ifPresent(member -> {
         throw Context.get().run().park("a newer release has started the run with input" + member + ", which its type lacks: "
             + "deploy that release, or resume the run with --accept recorded to go on without the member");
       });

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the data that a recorded result loses when a release decodes it with a changed type. */
@@ -12,27 +11,27 @@ final class LostMembers {
   private LostMembers() {}
 
   /**
-   * Returns the path of a recorded member that is not empty, and that the known form lacks. The known form is the recorded one,
+   * Returns the paths of the recorded members that are not empty, and that the known form lacks. The known form is the recorded one,
    * decoded and encoded. Unless strict, a loss counts only beside a new member, as after a rename.
    */
-  static Optional<String> find(Json recorded, Json known, boolean strict) {
-    return recorded.equals(known) ? Optional.empty() : find(Stream.ofNullable(recorded.tree()).toList(), Stream.ofNullable(known.tree()).toList(), strict);
+  static List<String> find(Json recorded, Json known, boolean strict) {
+    return recorded.equals(known) ? List.of() : find(Stream.ofNullable(recorded.tree()).toList(), Stream.ofNullable(known.tree()).toList(), strict);
   }
 
-  private static Optional<String> find(List<Object> recorded, List<Object> known, boolean strict) {
+  private static List<String> find(List<Object> recorded, List<Object> known, boolean strict) {
     Map<Object, List<Object>> before = members(recorded), after = members(known);
     var added = after.keySet().stream().filter(name -> !before.containsKey(name)).map(after::get).toList();
+    var lost = new ArrayList<String>();
     for (var member : before.entrySet()) {
       String path = "." + member.getKey();
       List<Object> values = member.getValue();
       if (after.containsKey(member.getKey())) {
-        Optional<String> inner = find(values, after.get(member.getKey()), strict);
-        if (inner.isPresent()) return inner.map(path::concat);
+        find(values, after.get(member.getKey()), strict).forEach(inner -> lost.add(path + inner));
       } else if ((strict || !added.isEmpty()) && !values.stream().allMatch(LostMembers::isEmpty)) {
-        if (!added.contains(values)) return Optional.of(path); // otherwise Jackson has read it as an alias
+        if (!added.contains(values)) lost.add(path); // otherwise Jackson has read it as an alias
       }
     }
-    return Optional.empty();
+    return lost;
   }
 
   /** Returns the values of each member of some objects. The elements of a list are taken together, since a set may change their order. */
@@ -48,6 +47,7 @@ final class LostMembers {
   }
 
   private static boolean isEmpty(Object tree) {
-    return tree == null || tree instanceof Number n && n.doubleValue() == 0 || List.of("", false, List.of(), Map.of()).contains(tree);
+    if (tree instanceof Map<?, ?> object) return object.values().stream().allMatch(LostMembers::isEmpty);
+    return tree == null || tree instanceof Number n && n.doubleValue() == 0 || List.of("", false, List.of()).contains(tree);
   }
 }

@@ -27,8 +27,8 @@ final class OpenTransactions {
   static void check(Run run, String kind, String name) {
     if (current() == null) return;
     String message = "the " + kind + " \"" + name + "\" is inside a transaction of the database, which a long wait or a crash rolls back: " + ADVICE;
-    if (run.type().isChecked) throw run.park(message);
-    Misuse.suspected(run, "transaction " + run, new PawlError("bad_method", message));
+    if (run.type().isChecked) Waivers.parkUnlessWaived(run, "a step in a transaction", message + ". Then resume the run");
+    else Misuse.suspected(run, "transaction " + run, new PawlError("bad_method", message));
   }
 
   /** Notes that an action has returned its recorded result. */
@@ -42,6 +42,7 @@ final class OpenTransactions {
     Object transaction = current();
     String action = transaction == null || Pawl.replaying() ? null : SKIPPED.get(transaction);
     if (action == null) return;
-    throw run.park("the action \"" + action + "\" is recorded, and a wait has rolled back the transaction around it: " + ADVICE + " under a new name");
+    String message = "the action \"" + action + "\" is recorded, and a wait has rolled back the transaction around it: " + ADVICE + " under a new name";
+    Waivers.parkUnlessWaived(run, "rolled back " + action, message + ". Then resume the run");
   }
 }

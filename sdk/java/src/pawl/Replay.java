@@ -12,6 +12,7 @@ import java.util.UUID;
 
 /** The recorded clock and the random values of a workflow's run. */
 final class Replay {
+  final Waivers waivers;
   private final String seed;
   private final Map<String, Integer> draws = new HashMap<>(); // by name; guarded by the turn
   private volatile long now; // in milliseconds since 1970
@@ -19,6 +20,7 @@ final class Replay {
 
   Replay(Message run) {
     seed = run.text("seed");
+    waivers = new Waivers(run);
     update(run);
   }
 

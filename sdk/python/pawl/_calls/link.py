@@ -21,6 +21,7 @@ from .._running.run import Run, line_of, log
 from .._running.state import Type
 from .._running.waiting import Reply, before_blocking, block, running_loop
 from .._running.wakers import watch_pools
+from .._running.wakers import skip_to_timer
 from .._running.workers import Workers
 from .._values.decoders import verdict
 from .._values.thrown import raised_by
@@ -30,7 +31,7 @@ from .._wire.transport import Connection, Writer
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
-_ABILITIES = ["cancel", "decode", "replay", "ahead", "dry_pass", "defaults"]  # the newer ops that this package understands
+_ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults"]  # the newer ops that this package understands
 _OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
 _UNTRACKED = ("await", "wait", "attach")  # a step does not wait for answers
 
@@ -312,6 +313,9 @@ class Link:
             case "idle":
                 if run := self.runs.get(m["run"]):
                     self._ask_idle(run, m.get("ahead"))
+            case "skip":
+                if (run := self.runs.get(m["run"])) and run.loop:
+                    self.workers.on_loop(run.loop, skip_to_timer, run)
             case "interrupt":
                 if run := self.runs.get(m["run"]):
                     run.interrupted = True

@@ -19,7 +19,7 @@ from .guard import Watch
 from .idle import answers_itself
 from .misuse import misuse
 from .placeholder import placeholder
-from .recorded import decode_or_park
+from .recorded import decode_or_park, note_defaults
 from .run import Run
 
 _tasks: set["asyncio.Task[None]"] = set()  # a loop refers to its tasks only weakly
@@ -158,7 +158,8 @@ class Action:
                     raise
                 failed = ending(e)
             else:
-                value = await self._convert(self._result.encode, value)
+                result, value = value, await self._convert(self._result.encode, value)
+                note_defaults(self._run, self._result, result, value)
                 reply = await self._succeeded({} if value is None else {"value": value}, reply.get("quiet", False))
                 continue
             reply = await self._next_try({"op": "acted", **self._about, **failed, "retry": True})

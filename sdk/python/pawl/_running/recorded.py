@@ -4,8 +4,8 @@ import contextlib
 from typing import Any
 
 from .._values.codec import FAULTS, Codec, Mismatch, at, uncompared
-from .._values.compare import dropped
 from .._values.data import ANY
+from .._values.members import default_cause, defaults_in, lost_members
 from .._values.snapshot import Snapshot, rebuilt
 from .._wire.errors import PawlError
 from .._wire.messages import Message
@@ -14,16 +14,29 @@ from .run import Run, line_of
 
 
 def decode_or_park(run: Run, what: str, kind: Codec, plain: Any, only_renamed: bool) -> Any:
-    """Parks the run if a recorded value does not fit its type, or would lose a member."""
+    """Parks the run if a recorded value does not fit its type, or would lose a member.
+
+    Once an operator has accepted a value that does not fit, the result is the recorded JSON.
+    """
     try:
         value = at(what, kind.decode, plain)
     except Mismatch as e:
-        run.park(f"{e}: correct the type, and resume the run")
+        run.park_unless_waived(what, f"{e}: correct the type and resume the run")
+        return plain
     if kind is not ANY and plain.__class__ in (dict, list):
         with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared
-            for path in dropped(what, plain, uncompared(what, kind, value), only_renamed):
-                run.park(f"{path} is recorded, but its type lacks that member: restore the field, and resume the run")
+            for lost in lost_members(what, plain, uncompared(what, kind, value)):
+                if lost.is_renamed or not (only_renamed or run.waivers.has(default_cause(lost.name, lost.value))):
+                    why = f"{lost.path} is recorded, but its type lacks that member: restore the field and resume the run"
+                    run.park_unless_waived(f"member {lost.name}", why)
     return value
+
+
+def note_defaults(run: Run, kind: Codec, value: Any, plain: Any) -> None:
+    """Records which fields of an action's new result have their defaults, since a release without those fields cannot know that."""
+    if run.checked and kind is not ANY:
+        for cause in set(defaults_in(value, plain)):
+            run.waivers.note_default(cause)
 
 
 def decode_result(run: Run | None, kind: Codec, plain: Any) -> Any:
@@ -36,9 +49,9 @@ def decode_result(run: Run | None, kind: Codec, plain: Any) -> Any:
 def park_if_input_is_lossy(run: Run, method: Method, arguments: tuple[Any, ...]) -> None:
     """Parks a run that a newer release has started, if the type of its input lacks a member."""
     with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared
-        for path in dropped("input", run.message.get("input"), method.input(arguments, {}).get("input"), only_renamed=False):
+        for lost in lost_members("input", run.message.get("input"), method.input(arguments, {}).get("input")):
             remedy = "deploy that release, or resume the run with --accept recorded to go on without the member"
-            run.park(f"a newer release has started the run with {path}, which its type lacks: {remedy}")
+            run.park(f"a newer release has started the run with {lost.path}, which its type lacks: {remedy}")
 
 
 async def parsed_arguments(run: Run, method: Method) -> tuple[Any, ...]:

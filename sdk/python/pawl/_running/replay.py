@@ -5,6 +5,7 @@ from collections.abc import Callable
 
 from .._wire.messages import Message
 from .ahead import Ahead
+from .skipping import Timers
 
 
 class Replay:
@@ -19,6 +20,7 @@ class Replay:
         self.stays = False  # the last answer to `idle` had `stay`
         # The timers and pool jobs of the code, each with a function that reports whether it is over.
         self.wakers: dict[object, Callable[[], bool]] = {}
+        self.timers = Timers()
         self._seed: str = run["seed"]
         self._draws: dict[str, int] = {}
 

@@ -19,6 +19,7 @@ from .misuse import log_once, misuse
 from .open_work import OpenWork
 from .replay import Replay
 from .spinning import Refusals, wait_for_ever
+from .waivers import Waivers
 from .workers import Workers
 
 log = logging.getLogger("pawl")
@@ -121,13 +122,22 @@ class Run:
         self.rests = self.over = True
         raise asyncio.CancelledError
 
+    @functools.cached_property
+    def waivers(self) -> Waivers:
+        return Waivers(self.message, functools.partial(self.link.notify, self) if self.link.can("waivers") else None)
+
+    def park_unless_waived(self, cause: str, why: str) -> None:
+        """Is `park` for a difference with which the code can go on, once an operator has accepted it."""
+        if not self.waivers.passes(cause):
+            self.park(f"{why}, or resume it with --accept recorded to go on as the code is")
+
     def complain(self, code: str, text: str, warning: str = "") -> None:
         """Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning.
 
         A checked workflow is parked.
         """
         if self.checked and not self.over:
-            self.park(text)
+            self.park_unless_waived(text, f"{text}. Then resume the run")
         if self.link.explores:
             self.mistake = self.mistake or PawlError(code, text)
         else:

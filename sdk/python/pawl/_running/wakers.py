@@ -22,6 +22,12 @@ def _withdraw_stay(run: Run | None) -> None:
         run.link.withdraw_stay(run)
 
 
+def skip_to_timer(run: Run) -> None:
+    """Handles the op skip on the loop of a run. The code may have gone on since its answer to `idle`."""
+    if run.loop and run.replay and run.replay.stays and not run.over:
+        run.replay.timers.skip(run.loop, run.replay.wakers)
+
+
 def watch_timers(loop: asyncio.AbstractEventLoop) -> None:
     """Call it once for a loop. In asyncio call_later uses call_at, and in uvloop call_at uses call_later."""
     name = "call_at" if isinstance(loop, asyncio.BaseEventLoop) else "call_later"
@@ -40,7 +46,8 @@ def watch_timers(loop: asyncio.AbstractEventLoop) -> None:
             callback(*arguments)
 
         timer = schedule(when, fire, **options)
-        replay.wakers[fire] = lambda: fired or timer.cancelled()
+        due = when if name == "call_at" else loop.time() + when
+        replay.wakers[replay.timers.timer(timer, fire, options.get("context"), due)] = lambda: fired or timer.cancelled()
         return timer
 
     with contextlib.suppress(AttributeError):  # a loop of an extension module may have no attributes

@@ -75,19 +75,6 @@ def lost(path: str, recorded: Any, kept: Any) -> Iterator[str]:
             yield from lost(f"{path}[{i}]", *pair)
 
 
-def dropped(path: str, recorded: Any, kept: Any, only_renamed: bool) -> Iterator[str]:
-    """Is `lost` for members that are not empty. A member counts as renamed if its object has gained another one."""
-    if recorded.__class__ is kept.__class__ is dict:
-        for name, member in recorded.items():
-            if name in kept:
-                yield from dropped(f"{path}.{name}", member, kept[name], only_renamed)
-            elif member and not (only_renamed and kept.keys() <= recorded.keys()):
-                yield f"{path}.{name}"
-    elif recorded.__class__ is kept.__class__ is list:
-        for i, (item, copy) in enumerate(zip(recorded, kept)):
-            yield from dropped(f"{path}[{i}]", item, copy, only_renamed)
-
-
 _warned: set[tuple[str, str]] = set()
 
 

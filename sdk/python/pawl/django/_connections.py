@@ -44,7 +44,7 @@ def prepare_to_block(run: Run, op: str) -> None:
                 f"{run.name} has an action or a wait inside atomic(). A crash or a long wait would roll the block back, "
                 "and leave its steps recorded: move the statements into transact, and the steps out of the block"
             )
-            if run.replay:
-                run.park(text)
-            raise misuse("bad_method", text)
+            if not run.replay:
+                raise misuse("bad_method", text)
+            run.park_unless_waived(text, f"{text}. Then resume the run")
         close_if_idle(connection)

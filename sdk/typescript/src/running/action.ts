@@ -6,7 +6,7 @@ import { ofNetwork } from '../values/network.js'
 import { problemOf } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
 import { exceptionOf, knownClass, thrownOf } from '../values/thrown.js'
-import { ActionFault, Failure, inDoubt, meaningOf, PawlError, Retry } from '../wire/errors.js'
+import { ActionFault, errorOf, Failure, inDoubt, meaningOf, PawlError, Retry } from '../wire/errors.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
@@ -52,20 +52,20 @@ export class Action {
       if (thrown && !reply.error) throw inDoubt(thrown[0], reply.unknown)
     }
     if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not go on
-    if (reply.error?.thrown) throw await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors))
+    if (reply.error?.thrown) throw await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors), () => errorOf(reply.error!))
     if (reply.guess) return placeholder(run, reply)
     const value = valueOf(reply)
-    return recorded && this.schema ? this.#fitting(() => parsedRecord('the result', this.schema!, value, !!run.type.checked)) : value
+    return recorded && this.schema ? this.#fitting(() => parsedRecord(run, 'the result', this.schema!, value), () => value) : value
   }
 
-  /** Returns the result of decode. If that fails, the record does not fit the code, and the invocation is parked. */
-  async #fitting<T>(decode: () => Promise<T>): Promise<T> {
+  /** Returns the result of decode. If that fails, the record does not fit the code, and the invocation is parked until an operator accepts the record. */
+  async #fitting<T>(decode: () => Promise<T>, asRecorded: () => T): Promise<T> {
     const { run } = this
     try {
       return await (run.replay ? run.replay.validate(decode()) : decode())
     } catch (e) {
       const text = `the record of the action "${this.name}" does not fit the code: ${problemOf(e).message}. Let the code accept the record, and resume the invocation`
-      if (run.replay) return run.park(text)
+      if (run.replay) return run.waivers.passes(`the record of ${this.name}`) ? asRecorded() : run.park(`${text}, or resume it with --accept recorded to go on as the code is`)
       const error = new PawlError('bad_state', text)
       await this.#request({ op: 'acted', error: problemOf(error), happened: true })
       throw error
@@ -132,7 +132,7 @@ export class Action {
     if (thrown) return this.#ending(meaningOf(thrown[0]))
     try {
       const what = `the result of the action "${name}"`
-      return { members: { value: data(what, this.schema ? await parsedResult(what, this.schema, value) : value) } }
+      return { members: { value: data(what, this.schema ? await parsedResult(run, what, this.schema, value) : value) } }
     } catch (e) {
       return { members: { error: problemOf(e), happened: true }, thrown: [e] }
     }

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { data, isData, isRecord, valueOf } from '../values/data.js'
+import { defaultCause, lostMembers } from '../values/members.js'
 import { parsed, type Schema } from '../values/shape.js'
 import { PawlError } from '../wire/errors.js'
 import type { Run } from './run.js'
@@ -24,7 +25,7 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   if (!schema || !replay) return present
   const [end] = await Promise.allSettled([replay.validate(present)])
   const accepted = end.status === 'fulfilled'
-  const lost = accepted && question === undefined && !replay.replays && run.message.from_newer && lostMember(raw, end.value, true)
+  const lost = accepted && question === undefined && !replay.replays && run.message.from_newer && lostMembers(raw, end.value).next().value?.path
   if (lost) {
     const remedy = 'deploy that release, or resume the run with --accept recorded to go on without the member'
     return run.park(`a newer release has started the run with input${lost}, which is not in the schema: ${remedy}`)
@@ -38,7 +39,9 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   if (reply.error?.code === 'not_found') return present
   const note = valueOf(reply) as Note
   if (!note.unchanged && !('parsed' in note)) {
-    return accepted ? present : run.park(`the schema refuses a value that it has accepted (${end.reason}), and its result was not data: correct the schema, and resume the run`)
+    if (accepted || run.waivers.passes(`the schema of ${what}`)) return accepted ? present : raw
+    const remedy = 'correct the schema and resume the run, or resume it with --accept recorded to go on with the unparsed value'
+    return run.park(`the schema refuses a value that it has accepted (${end.reason}), and its result was not data: ${remedy}`)
   }
   const first = note.unchanged ? raw : note.parsed
   return accepted ? withAddedMembers(first, end.value) : first
@@ -52,34 +55,19 @@ function withAddedMembers(first: unknown, present: unknown): unknown {
 }
 
 /** Returns the result of an action as it is recorded. A replay parses that record, so the schema must not change it again. */
-export async function parsedResult(what: string, schema: Schema, raw: unknown): Promise<unknown> {
+export async function parsedResult(run: Run, what: string, schema: Schema, raw: unknown): Promise<unknown> {
   const value = await parsed(what, schema, raw)
+  if (run.type.checked) for (const { name, member } of lostMembers(value, raw)) run.waivers.noteDefault(defaultCause(name, member)) // the schema has added them
   if (await parsed(what, schema, value).then(again => isDeepStrictEqual(again, value), () => false)) return value
   throw new PawlError('bad_payload', `the schema for ${what} changes or refuses its own output: transform the value in the action's function`)
 }
 
 /** Parses the recorded result of an action. It throws if the result does not fit, or loses a member. */
-export async function parsedRecord(what: string, schema: Schema, recorded: unknown, checked: boolean): Promise<unknown> {
+export async function parsedRecord(run: Run, what: string, schema: Schema, recorded: unknown): Promise<unknown> {
   const value = await parsed(what, schema, recorded)
-  const lost = lostMember(recorded, value, checked)
-  if (lost) throw new PawlError('bad_payload', `${what}${lost} is not in the schema`)
+  for (const { path, name, member, isRenamed } of lostMembers(recorded, value)) {
+    const counts = isRenamed || (run.type.checked && !run.waivers.has(defaultCause(name, member)))
+    if (counts && !run.waivers.passes(`member ${name}`)) throw new PawlError('bad_payload', `${what}${path} is not in the schema`)
+  }
   return value
 }
-
-const isEmpty = (v: unknown): boolean => !v || ((Array.isArray(v) || isRecord(v)) && Object.keys(v).length === 0)
-
-/** Returns the path of a recorded member that the parsed value lacks. Unless strict, a loss counts only beside a new member, as after a rename. */
-function lostMember(recorded: unknown, value: unknown, strict: boolean): string | undefined {
-  if (typeof recorded !== 'object' || typeof value !== 'object' || !recorded || !value || ArrayBuffer.isView(recorded)) return undefined
-  const [before, after] = [membersOf(recorded), membersOf(value)]
-  const added = [...after].filter(([name]) => !before.has(name)).map(([, member]) => member)
-  for (const [name, member] of before) {
-    const inner = lostMember(member, after.get(name), strict)
-    if (inner) return `.${name}${inner}`
-    if (after.has(name) || isEmpty(member) || added.some(moved => isDeepStrictEqual(moved, member))) continue
-    if (strict || added.length > 0) return `.${name}`
-  }
-  return undefined
-}
-
-const membersOf = (v: object): Map<string, unknown> => new Map(Object.entries(v instanceof Map || v instanceof Set ? [...v] : v))

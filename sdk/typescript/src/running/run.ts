@@ -8,6 +8,7 @@ import { logOnce, misuse } from './misuse.js'
 import { Places } from './place.js'
 import { Replay } from './replay.js'
 import { ifUnhandled } from './unhandled.js'
+import { Waivers } from './waivers.js'
 
 /** The part of a link that its runs use. */
 export interface Host {
@@ -104,6 +105,7 @@ export abstract class Run {
   protected open?: Set<Work>
   #unawaited?: Set<() => string>
   #onStage?: Set<() => void>
+  #waivers?: Waivers
   #abort?: AbortController
   #abortActions?: AbortController
 
@@ -123,6 +125,11 @@ export abstract class Run {
   park(message: string): Promise<never> {
     if (!this.over) this.link.send({ op: 'park', run: this.message.run, error: { message } })
     return new Promise(() => {})
+  }
+
+  get waivers(): Waivers {
+    const send = (name: string) => void (this.over || this.link.send({ op: 'waive', run: this.message.run, name }))
+    return (this.#waivers ??= new Waivers(this.message, this.link.can('waivers') ? send : undefined))
   }
 
   get name(): string {
@@ -161,7 +168,7 @@ export abstract class Run {
 
   /** Reports code that is probably wrong, but may be meant: an error in `explore` and in a checked workflow, and otherwise a warning. */
   complain(code: string, text: string, warning = text): void {
-    if (this.link.where || this.type.checked) this.mistake ??= new PawlError(code, text)
+    if (this.link.where || (this.type.checked && !this.waivers.passes(text))) this.mistake ??= new PawlError(code, text)
     else logOnce('warn', warning)
   }
 

@@ -68,6 +68,8 @@ export interface Message extends Target {
   at?: string
   due?: string
   seed?: string // of the random values of a workflow's run
+  waived?: string[] // see Waivers
+  accepts?: boolean
   now?: number // the recorded clock, in Unix milliseconds
   replays?: boolean
 }

@@ -1,0 +1,152 @@
+package replay
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// The runs of agents share the names of their actions, whose input is the number of the run's lane. So each run begins with a step
+// of the kind Read, whose result is that number. The input of that step is the agent and its prompt, and is matched by the rules of this file.
+
+// AgentInput returns the input of an agent's run. Its digest has a part for the agent and a part for the prompt.
+func AgentInput(agent, prompt, shown string) Input {
+	excerpt := strings.ToValidUTF8(shown[:min(len(shown), excerptBytes/2)], "")
+	return Input{Digest: hash(agent)&^promptBits | hash(prompt)&promptBits | 1, Excerpt: strconv.Quote(excerpt)}
+}
+
+const promptBits = 1<<44 - 1
+
+// likeness ranks two inputs of agents' runs: 3 if they are equal, 2 for the same prompt, 1 for the same agent, and otherwise 0.
+func likeness(x, y Input) (rank int) {
+	differences := x.Digest ^ y.Digest
+	if differences&promptBits == 0 {
+		rank += 2
+	}
+	if differences&^promptBits == 0 {
+		rank++
+	}
+	return rank
+}
+
+const sameInput = 3
+
+// agentRuns is the part of a Run for the runs of agents that have not found a record with their input.
+type agentRuns struct {
+	agentLoans []*Conflict // that are not settled
+	addedRuns  []*Step     // that a release has added before the frontier
+}
+
+func agentRunKey(adapter string) nameKey { return nameKey{Read.String(), "agent " + adapter} }
+
+// RecordedAgentRuns returns the records of the runs of an adapter from the earlier attempts.
+func (r *Run) RecordedAgentRuns(adapter string) []*Step {
+	if n := r.names[agentRunKey(adapter)]; n != nil {
+		return n.records
+	}
+	return nil
+}
+
+// UnlistedAgentActions returns the actions of an adapter if they were recorded by a release whose runs have no step of their own.
+func (r *Run) UnlistedAgentActions(adapter string) (actions []*Step) {
+	if r.names[agentRunKey(adapter)] != nil {
+		return nil
+	}
+	for _, s := range r.steps {
+		if s.isActionOf(adapter) {
+			actions = append(actions, s)
+		}
+	}
+	return actions
+}
+
+func (s *Step) isActionOf(adapter string) bool {
+	rest, has := strings.CutPrefix(s.Name, adapter)
+	return has && s.Kind == ActionWithInput && strings.HasPrefix(rest, "/")
+}
+
+// BeginAgentRun is Begin for the run of an agent. Without a free record of its input, the run borrows the most similar one.
+func (r *Run) BeginAgentRun(adapter string, in Input) (*Step, error) {
+	var best *Step
+	for _, s := range r.RecordedAgentRuns(adapter) {
+		isFree := !s.begin.done && (s.marks&reserved == 0 || s.Input.Digest == in.Digest)
+		if isFree && (best == nil || likeness(s.Input, in) > likeness(best.Input, in)) {
+			best = s
+		}
+	}
+	if best != nil && likeness(best.Input, in) == sameInput {
+		best.begin.done = true
+		return best, nil
+	}
+	if i := slices.IndexFunc(r.agentLoans, func(c *Conflict) bool { return c.isDoubtful() && c.Step.Input.Digest == in.Digest }); i >= 0 {
+		r.mark(r.agentLoans[i].Step, reserved)
+		return nil, ErrAgain
+	}
+	switch {
+	case best == nil || !r.hasActionsBehind(adapter, best):
+	case r.accepts == AsNew && best.marks&misused == 0:
+		r.mark(best, reserved|waived)
+	default:
+		best.begin.done, r.agentLoans = true, append(r.agentLoans, &Conflict{Step: best, Reason: PromptDiffers, Input: in})
+		return best, nil
+	}
+	s, err := r.add(Read, agentRunKey(adapter).name, in)
+	if err == nil && s.added {
+		r.addedRuns = append(r.addedRuns, s)
+		r.reserveActions(adapter)
+	}
+	return s, err
+}
+
+// reserveActions keeps the actions of an added run from borrowing those of the recorded runs.
+func (r *Run) reserveActions(adapter string) {
+	for _, e := range r.trail[r.cursor:] {
+		if e.end == nil && !e.done && e.step.isActionOf(adapter) {
+			r.mark(e.step, reserved)
+		}
+	}
+}
+
+// hasActionsBehind is false for a record whose actions a redo has dropped, so that there is nothing to borrow.
+func (r *Run) hasActionsBehind(adapter string, s *Step) bool {
+	return slices.ContainsFunc(r.trail[s.begin.place:], func(e *event) bool { return e.step.isActionOf(adapter) })
+}
+
+// isDoubtful is false for a loan that an earlier attempt has settled.
+func (c *Conflict) isDoubtful() bool { return c.Step.marks&misused == 0 }
+
+// settleAgentLoans is called when the code has come to all recorded runs. A run keeps its borrowed record if no other run could own
+// that record. Released programs have prompts with the time in them, so a doubt parks only a checked run under another release.
+// Otherwise the doubt is reported.
+func (r *Run) settleAgentLoans() error {
+	loans := slices.DeleteFunc(r.agentLoans, func(c *Conflict) bool { return !c.isDoubtful() })
+	r.agentLoans = loans
+	for _, c := range loans {
+		switch {
+		case r.accepts != 0 || !r.hasRival(c, loans):
+		case r.Checked && c.Step.release != r.Version:
+			return c
+		default:
+			r.report = cmp.Or(r.report, c)
+		}
+	}
+	for _, c := range loans {
+		r.mark(c.Step, misused)
+	}
+	r.agentLoans = nil
+	return nil
+}
+
+// hasRival reports whether another run fits the record of a loan as well as its borrower does, or another record fits the borrower.
+func (r *Run) hasRival(loan *Conflict, loans []*Conflict) bool {
+	record, rank := loan.Step, likeness(loan.Step.Input, loan.Input)
+	fits := func(s *Step, x, y Input) bool { return s != record && s.name == record.name && likeness(x, y) >= rank }
+	return slices.ContainsFunc(loans, func(c *Conflict) bool {
+		return fits(c.Step, c.Input, record.Input) || fits(c.Step, c.Step.Input, loan.Input)
+	}) || slices.ContainsFunc(r.addedRuns, func(s *Step) bool {
+		return fits(s, s.Input, record.Input)
+	}) || slices.ContainsFunc(record.name.records, func(s *Step) bool {
+		return !s.begin.done && s.marks&reserved == 0 && fits(s, s.Input, loan.Input)
+	})
+}

@@ -1,0 +1,26 @@
+package pawl;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The differences that this package finds itself, and for which an operator has let a workflow's run go on. The engine records them. */
+final class Waivers {
+  private static final int LONGEST_CAUSE = 400; // characters
+
+  private final Set<Object> causes = ConcurrentHashMap.newKeySet();
+  private final boolean accepts;
+
+  Waivers(Message run) {
+    if (run.get("waived") instanceof List<?> waived) causes.addAll(waived);
+    accepts = run.has("accepts");
+  }
+
+  /** Parks a run, unless an operator has accepted the cause. That names the difference in words that are the same in each attempt. */
+  static void parkUnlessWaived(Run run, String cause, String why) {
+    String name = cause.substring(0, Math.min(cause.length(), LONGEST_CAUSE));
+    Waivers waivers = run.replay == null ? null : run.replay.waivers;
+    if (waivers != null && waivers.accepts && waivers.causes.add(name)) run.report(Message.of("waive").with("name", name));
+    if (waivers == null || !waivers.causes.contains(name)) throw run.park(why + ", or resume it with --accept recorded to go on as the code is");
+  }
+}

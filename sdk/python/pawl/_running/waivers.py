@@ -1,0 +1,37 @@
+"""The differences that this package finds itself, and for which a workflow's run is not parked."""
+
+from collections.abc import Callable
+
+from .._wire.messages import Message
+
+_LONGEST_CAUSE = 400  # characters
+_ROOM_FOR_DEFAULTS = 100
+
+
+class Waivers:
+    """A cause names a difference in words that are the same in each attempt. The engine records the waived causes."""
+
+    def __init__(self, run: Message, send: Callable[[Message], None] | None) -> None:
+        """`send` is None if the engine lacks the ability."""
+        self._causes: set[str] = set(run.get("waived", ()))
+        self._accepts: bool = run.get("accepts", False)
+        self._send = send
+
+    def has(self, cause: str) -> bool:
+        return cause[:_LONGEST_CAUSE] in self._causes
+
+    def passes(self, cause: str) -> bool:
+        """Reports whether the run goes on, and waives a cause that an operator has just accepted."""
+        if self._accepts:
+            self._waive(cause)
+        return self.has(cause)
+
+    def note_default(self, cause: str) -> None:
+        """Tells a release that lacks a member that the member has had its default."""
+        if len(self._causes) < _ROOM_FOR_DEFAULTS and len(cause) < _LONGEST_CAUSE:
+            self._waive(cause)
+
+    def _waive(self, cause: str) -> None:
+        if self._send and not self.has(cause):
+            self._causes.add(cause[:_LONGEST_CAUSE])
+            self._send({"op": "waive", "name": cause[:_LONGEST_CAUSE]})

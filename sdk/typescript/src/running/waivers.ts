@@ -1,0 +1,41 @@
+// The differences that this package finds itself, and for which a workflow's run is not parked.
+
+import type { Message } from '../wire/messages.js'
+
+const longestCause = 400 // characters
+const roomForDefaults = 100
+
+const shortened = (cause: string): string => Buffer.from(cause.slice(0, longestCause)).toString() // without half of a surrogate pair
+
+/** A cause names a difference in words that are the same in each attempt. The engine records the waived causes. */
+export class Waivers {
+  readonly #causes: Set<string>
+  readonly #accepts: boolean
+
+  /** `send` is undefined if the engine lacks the ability. */
+  constructor({ waived, accepts = false }: Message, readonly send?: (cause: string) => void) {
+    this.#causes = new Set(waived)
+    this.#accepts = accepts
+  }
+
+  has(cause: string): boolean {
+    return this.#causes.has(shortened(cause))
+  }
+
+  /** Reports whether the run goes on, and waives a cause that an operator has just accepted. */
+  passes(cause: string): boolean {
+    if (this.#accepts) this.#waive(cause)
+    return this.has(cause)
+  }
+
+  /** Tells a release that lacks a member that the member has had its default. */
+  noteDefault(cause: string): void {
+    if (this.#causes.size < roomForDefaults && cause.length < longestCause) this.#waive(cause)
+  }
+
+  #waive(cause: string): void {
+    if (!this.send || this.has(cause)) return
+    this.#causes.add(shortened(cause))
+    this.send(shortened(cause))
+  }
+}
