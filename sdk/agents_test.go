@@ -35,6 +35,8 @@ func TestAgentFrameworks(t *testing.T) {
 		old := release{commit: "a6e1fcd9"}
 		run(t, dir, env, rig.Python(t), "upgrade.py", old.checkOut(t), rig.Released(t, old.commit))
 	})
+	t.Run("releases", func(t *testing.T) { run(t, dir, env, rig.Python(t), "releases.py") })
+	t.Run("vercel_releases", func(t *testing.T) { run(t, dir, env, "node", "vercel_releases.mjs") })
 	t.Run("vercel_workflow", func(t *testing.T) { run(t, dir, env, "node", "vercel_workflow.mjs") })
 	t.Run("types", func(t *testing.T) {
 		tsc := filepath.Join(sdk, "typescript", "node_modules", ".bin", "tsc")

@@ -1,6 +1,7 @@
 // The entry point `pawl/vercel-ai`, which makes an agent of the Vercel AI SDK durable.
 
 import { AgentActions, Stopped, type DurableOptions } from './agents/actions.js'
+import type { Identity } from './agents/identity.js'
 import { runningStep } from './agents/steps.js'
 import { durableModel, type Model } from './agents/vercel-model.js'
 import { Actor } from './calls/actor.js'
@@ -15,6 +16,8 @@ interface Event {
   context?: unknown
   runtimeContext?: unknown
   experimental_context?: unknown // in version 6 of the SDK
+  prompt?: unknown
+  messages?: unknown
 }
 
 interface Tool {
@@ -23,11 +26,13 @@ interface Tool {
 
 type PrepareStep = (step: { model: Model; messages: unknown[] }) => Promise<{ model?: Model | string } | undefined>
 
-/** The members of the SDK's settings that the adapter changes. */
-interface Settings {
+/** The members of the SDK's settings that the adapter reads or changes. */
+interface Settings extends Event {
+  id?: string
+  model?: unknown
+  instructions?: unknown
+  system?: unknown
   tools?: Record<string, Tool>
-  prompt?: unknown
-  messages?: unknown
   maxRetries?: number
   _internal?: object
   prepareStep?: PrepareStep
@@ -77,7 +82,10 @@ function withCallbacks(settings: Settings, actions: AgentActions): Settings {
   const entries = Object.entries(settings).map(([name, callback]: [string, unknown]) => {
     if (typeof callback !== 'function' || !callbacks.test(name) || recordedCallbacks.has(callback)) return [name, callback]
     const call = /(prepareStep|repairToolCall)$/.test(name) ? callback : async (event: Event) => void (await callback(event))
-    const step = (event: Event) => actions.callBack(name, event.toolCall?.toolCallId, contextOf(event), () => call(event))
+    const step = (event: Event) => {
+      actions.latest.notePrompt(event.prompt ?? event.messages)
+      return actions.latest.callBack(name, event.toolCall?.toolCallId, contextOf(event), () => call(event))
+    }
     recordedCallbacks.add(step)
     return [name, step]
   })
@@ -85,20 +93,34 @@ function withCallbacks(settings: Settings, actions: AgentActions): Settings {
 }
 
 function withActions(settings: Settings, actions: AgentActions): Settings {
-  const { tools, prepareCall, prepareStep = settings.experimental_prepareStep } = settings
+  const { prepareCall } = settings
   if (prepareCall) return { ...settings, prepareCall: async call => withActions(withCallbacks({ ...((await prepareCall(call)) ?? call), prepareCall: undefined }, actions), actions) }
-  actions.begin(settings.prompt ?? settings.messages)
+  const parts = durableParts(settings, actions.begin(identityOf(settings)))
   return {
     ...settings,
-    async prepareCall(call) {
-      actions.begin(call.prompt ?? call.messages)
-      return call
-    },
+    ...parts,
     ...(!actions.parent && { maxRetries: 0 }), // Pawl tries again, and counts the tries over restarts
-    _internal: { generateId: () => actions.nextId(), ...settings._internal }, // for the ids of approvals
+    // A ToolLoopAgent calls it for each run. The application may have replaced one of the parts.
+    async prepareCall(call) {
+      const own = Object.entries(durableParts(settings, actions.begin(identityOf(call)))) as [keyof Settings, unknown][]
+      return { ...call, ...Object.fromEntries(own.filter(([name]) => call[name] === parts[name])) }
+    },
+  }
+}
+
+function identityOf(settings: Settings): Identity {
+  const { id, model, instructions, system, tools = {}, prompt, messages } = settings
+  return { agent: [id, (model as Partial<Model> | undefined)?.modelId ?? model, instructions ?? system, Object.keys(tools), contextOf(settings)], prompt: prompt ?? messages }
+}
+
+/** Returns the settings that make steps of the model calls and the tools of one run. */
+function durableParts({ tools, _internal, experimental_prepareStep, prepareStep = experimental_prepareStep }: Settings, actions: AgentActions): Settings {
+  return {
+    _internal: { generateId: () => actions.nextId(), ..._internal }, // for the ids of approvals
     tools: tools && Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, durableTool(name, tool, actions)])),
     // The model is wrapped here, where the SDK has resolved its name and the application may choose another one.
     async prepareStep(step) {
+      actions.notePrompt(step.messages)
       const prepared = await prepareStep?.(step)
       const model = prepared?.model ?? step.model
       if (typeof model === 'string' || model.specificationVersion !== step.model.specificationVersion) {

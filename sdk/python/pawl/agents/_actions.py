@@ -12,10 +12,12 @@ from .._calls.flow import act, act_on
 from .._running.backoff import Backoff
 from .._running.context import cancelled, context, within
 from .._running.limit import Limit
+from .._running.placeholder import Placeholder, needs_result
 from .._running.run import Run
 from .._values.network import of_network
 from .._wire.errors import Failure, PawlError, Retry, meaning_of, outcome_unknown, set_doubt
 from ._errors import Raised, Stopped, error_in, form_of
+from ._identity import Identity
 from ._journal import Code, End, Journal
 from ._lanes import Lane, Namesakes
 from ._options import Options
@@ -31,16 +33,21 @@ Work = Callable[[], Awaitable[Any]]
 in_plain_code = ContextVar["AgentActions | None"]("pawl plain tool", default=None)
 
 
-def _digest(prompt: str) -> int:
+def digest_of(prompt: str) -> int:
     return zlib.crc32(prompt.encode(errors="replace"))
 
 
 class AgentActions:
     """Names and runs the steps of one run of an agent. The steps of a nested run go to the journal of its parent."""
 
-    def __init__(self, adapter: Options, run: Run, lane: Lane, scope: Namesakes | Step, prompt: str) -> None:
-        self.adapter, self.run, self.lane, self._scope, self._prompt = adapter, run, lane, scope, _digest(prompt)
-        self._owns_lane, lane.is_free = lane.is_free, False
+    def __init__(
+        self, adapter: Options, run: Run, lane: Lane, scope: Namesakes | Step, prompt: str, identity: Identity | None = None
+    ) -> None:
+        self.adapter, self.run, self.lane, self._scope, self._prompt = adapter, run, lane, scope, digest_of(prompt)
+        self._owned_lane, lane.is_free = lane if lane.is_free else None, False
+        has_record = identity and run.replay and run.link.can("agent_runs")
+        self._input = identity.as_input() if identity and has_record else None  # until the run has found its lane
+        self._finding_lane = asyncio.Lock()
         self._around = running_step()
         self._inherits = False  # the release a6e1fcd9 has recorded the last answer, and may have begun its tools
         self.parent = scope if isinstance(scope, Step) else None
@@ -52,14 +59,28 @@ class AgentActions:
     @classmethod
     def inside(cls, adapter: Options, step: Step, prompt: str) -> "AgentActions":
         """Begins a run inside a step. No order is recorded there, so the run finds its records by its prompt."""
-        digest = _digest(prompt)
+        digest = digest_of(prompt)
         step.runs[digest] += 1
         return cls(adapter, step.owner.run, Lane(f"{step.path}/{digest:x} {step.runs[digest]}"), step, prompt)
 
     def end(self) -> None:
-        if self._owns_lane and isinstance(self._scope, Namesakes):
-            self._owns_lane, self.lane.is_free = False, True
+        if self._owned_lane and isinstance(self._scope, Namesakes):
+            self._owned_lane.is_free, self._owned_lane = True, None
             self._scope.end()
+
+    async def _find_lane(self) -> None:
+        """Precedes each step. A workflow finds the lane of a run by its agent and its prompt."""
+        async with self._finding_lane:
+            if not self._input or not isinstance(self._scope, Namesakes):
+                return
+            found = (await self.run.request({"op": "agent_run", "name": self.adapter.name, "input": self._input}))["value"]
+            self._input = None
+            if "lane" in found:
+                self.lane = Lane(self.adapter.name, found["lane"])
+                self.lane.is_free = False
+            elif not self._scope.unlisted.assign(found.get("prompts", {})):
+                text = f'one of the runs of agents with the name "{self.adapter.name}" has got the answers of another'
+                self.run.complain("bad_method", f"{text}: put the added run under patched")
 
     async def call_model(self, request: Callable[[Show], Awaitable[Any]]) -> Any:
         """Returns the model's answer as JSON, or raises Stopped. The request passes streamed text to its argument."""
@@ -85,6 +106,7 @@ class AgentActions:
             return await request(lambda _: None)
         if self.fault:
             raise self.fault
+        await self._find_lane()
         self.lane.model_calls += 1
         name, step = f"model {self.lane.model_calls}", Step(one_try, Shared())
         try:
@@ -118,12 +140,14 @@ class AgentActions:
 
     async def call_tool(self, tool: str, call_id: str, step: Step) -> Any:
         """Returns the result of a tool, or raises Stopped. Some servers give all calls the same id."""
+        await self._find_lane()
         name = self.lane.counted(f"tool {self.lane.model_calls} {tool} {call_id}")
         return await self._perform(name, step, self.adapter.tool_policy)
 
     async def call_store(self, name: str, code: Work) -> Any:
         """Reads or writes the history, also after a cancel. The result is JSON."""
         self.run.link.need("replay")
+        await self._find_lane()
         return await self._perform(self.lane.counted(name), Step(code, Shared()), DEFAULT_POLICY, hint=Hint.CALLBACK)
 
     async def call_back(
@@ -134,6 +158,7 @@ class AgentActions:
             return await code()
         own = getattr(function, "__self__", None), getattr(function, "__func__", function)
         shared = shared._replace(objects=[*shared.objects, *own])
+        await self._find_lane()
         counted = self.lane.counted(f"callback {name} {call_id}" if call_id else f"callback {name}")
         return await self._perform(counted, Callback(name, code, shared, arguments), DEFAULT_POLICY, hint=Hint.CALLBACK)
 
@@ -178,7 +203,11 @@ class AgentActions:
         name, actor = f"{self.lane.name}/{name}", self.adapter.actor
         try:
             if self.run.replay:  # the lanes of a workflow share their names
-                return await act_on(name, lambda _, key: code(key), self.lane.number, *options)
+                record = await act_on(name, lambda _, key: code(key), self.lane.number, *options)
+                is_dry = "dry" in self.run.message or "rehearsal" in self.run.message
+                if is_dry and (record is None or type(record) is Placeholder):  # no framework can go on with either
+                    needs_result(self.run)
+                return record
             return await (act(name, code, *options) if actor is None else act(actor, name, code, *options))
         except PawlError as e:
             if e.code == "canceled":

@@ -5,7 +5,8 @@ from dataclasses import dataclass, field
 from .._calls.actor import Actor
 from .._running.context import context, leave_action, running, within
 from .._running.guard import context_of
-from ._actions import AgentActions, in_plain_code
+from ._actions import AgentActions, digest_of, in_plain_code
+from ._identity import Identity
 from ._lanes import Lane, namesakes_in
 from ._options import Options
 from ._steps import Step, running_step
@@ -24,7 +25,7 @@ class Adapter(Options):
         if isinstance(self.plain_tools, str):
             raise TypeError(f"plain_tools must be a list of names: write plain_tools=[{self.plain_tools!r}]")
 
-    def begin(self, prompt: str) -> AgentActions:
+    def begin(self, prompt: str, identity: Identity) -> AgentActions:
         """Begins a run for which the application has named this adapter. The caller must end the run."""
         leave_action()
         if (step := running_step()) and (context.get().action or not step.journal.may_leave):
@@ -33,12 +34,13 @@ class Adapter(Options):
             run = running("an agent")
         namesakes = namesakes_in(run, self.name)
         if (outer := step.owner if step else in_plain_code.get()) and outer.adapter is self:
-            return AgentActions(self, run, outer.lane, namesakes, prompt)
+            return AgentActions(self, run, outer.lane, namesakes, prompt, identity)
         namesakes.begin()
         if not (lane := next((lane for lane in self._lanes if lane.is_free), None)):
             n = namesakes.lanes = namesakes.lanes + 1
             self._lanes.append(lane := Lane(self.name if n == 1 or run.is_workflow else f"{self.name}/run {n}", n))
-        return AgentActions(self, run, lane, namesakes, prompt)
+            namesakes.unlisted.waiting[lane] = digest_of(prompt)
+        return AgentActions(self, run, lane, namesakes, prompt, identity)
 
 
 def enclosing_step() -> Step | None:

@@ -23,6 +23,7 @@ from .._running.limit import Limit
 from .._running.log import Log
 from ._actions import DEFAULT_POLICY, AgentActions, in_plain_code
 from ._adapter import Adapter, enclosing_step
+from ._identity import Identity
 from ._openai_callbacks import ORIGINAL, Running, guardrails, hooks, running, session
 from ._openai_copies import Copies, with_original_agent
 from ._openai_model import DurableProvider, durable_model
@@ -88,7 +89,10 @@ class _Run:
         config = given if isinstance(given, RunConfig) else RunConfig(**given or {})
         self._own_provider = config.model_provider if given is None else None
         prompt = repr([agent.name, None if isinstance(input, RunState) else input])
-        actions = AgentActions.inside(runner._adapter, parent, prompt) if parent else runner._adapter.begin(prompt)
+        first = input._original_input if isinstance(input, RunState) else input
+        identity = Identity(agent.name, options.get("context"), repr(first), f"{agent.name}: {first}")
+        adapter = runner._adapter
+        actions = AgentActions.inside(adapter, parent, prompt) if parent else adapter.begin(prompt, identity)
         try:
             self._arguments = (runner._copies.nested if actions.parent else runner._copies).agent(agent), input
             options.update(run_config=_durable(config, actions), hooks=hooks(options.get("hooks")))

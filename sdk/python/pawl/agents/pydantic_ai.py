@@ -15,6 +15,7 @@ from pydantic_ai.messages import (
     ModelResponse,
     TextPart,
     ToolReturn,
+    UserPromptPart,
 )
 from pydantic_ai.models import (
     Model,
@@ -31,6 +32,7 @@ from .._wire.errors import PawlError
 from ._actions import DEFAULT_POLICY, STOPPED_TOOL, AgentActions, in_plain_code
 from ._adapter import Adapter, enclosing_step
 from ._errors import Stopped
+from ._identity import Identity
 from ._pydantic_callbacks import Recording, record_functions, record_methods, shared_in
 from ._pydantic_model import DurableModel
 from ._steps import Step, setting
@@ -78,10 +80,11 @@ class Durable(Recording):
         return CapabilityOrdering(position="innermost")
 
     async def for_run(self, ctx: RunContext[Any]) -> "Durable":
-        own, prompt = copy.copy(self), _prompt_of(ctx)
-        own._actions = (
-            AgentActions.inside(self._adapter, self._parent, prompt) if self._parent else self._adapter.begin(prompt)
-        )
+        own, prompt = copy.copy(self), _text_of(ctx.prompt)
+        if self._parent:
+            own._actions = AgentActions.inside(self._adapter, self._parent, prompt)
+        else:
+            own._actions = self._adapter.begin(prompt, _identity_of(ctx))
         own._usage = ctx.usage
         return own
 
@@ -123,10 +126,20 @@ class Durable(Recording):
         raise error
 
 
-def _prompt_of(ctx: RunContext[Any]) -> str:
-    parts = [ctx.prompt] if isinstance(ctx.prompt, str) else ctx.prompt or ()
-    texts = [part if isinstance(part, str) else getattr(part, "identifier", "") for part in parts]
-    return repr(texts)  # without the agent's name, which the framework may infer from its first caller
+def _text_of(prompt: str | Sequence[object] | None) -> str:
+    parts = [prompt] if isinstance(prompt, str) else prompt or ()
+    return repr([part if isinstance(part, str) else getattr(part, "identifier", "") for part in parts])
+
+
+def _identity_of(ctx: RunContext[Any]) -> Identity:
+    """Leaves out the agent's name, which the framework may infer from its first caller."""
+    agent: Any = ctx.agent
+    recipes = [*agent._system_prompts, *(given.instruction for given in agent._instructions)]
+    instructions = [recipe if isinstance(recipe, str) else getattr(recipe, "__name__", "") for recipe in recipes]
+    parts = [instructions, ctx.model.model_name, sorted(agent._function_toolset.tools), getattr(agent.output_type, "__name__", "")]
+    prompts = [part.content for message in ctx.messages for part in message.parts if isinstance(part, UserPromptPart)]
+    texts = [_text_of(prompt) for prompt in [*prompts, ctx.prompt] if prompt]
+    return Identity(parts, ctx.deps, repr(texts), "".join(texts[-1:]))
 
 
 def _is_durable(capabilities: Sequence[object]) -> bool:

@@ -9,10 +9,12 @@ import { context, inMethodOf, leaveAction, signal } from '../running/context.js'
 import type { Limit } from '../running/limit.js'
 import type { Log } from '../running/log.js'
 import { misuse } from '../running/misuse.js'
+import { needsResult } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { isData } from '../values/data.js'
 import { ofNetwork } from '../values/network.js'
 import { Failure, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { inputOf, type Identity } from './identity.js'
 import { Journal } from './journal.js'
 import { Namesakes } from './lanes.js'
 import { digestOf } from './memory.js'
@@ -77,6 +79,11 @@ export class AgentActions {
   #fault?: PawlError // an error of Pawl in a tool, which the framework would only show to the model
   #prompt = ''
   #lastId: string = randomUUID()
+  #first: AgentActions = this // of the runs that share one result of durable
+  #latest: AgentActions = this // of those runs; only the first has it
+  #identity?: Identity // in a workflow
+  #owner?: AgentActions // see #findOwner
+  #finding?: Promise<AgentActions>
   readonly parent: Step | undefined
   readonly options: Required<Omit<DurableOptions, 'preview'>> & DurableOptions
 
@@ -95,18 +102,48 @@ export class AgentActions {
     if (this.parent) this.parent.isLasting = true
   }
 
-  /** Notes the prompt of the run that begins. */
-  begin(prompt: unknown): void {
-    this.#prompt = digestOf(JSON.stringify(prompt ?? null))
+  /** Returns the actions of a run that begins. In a workflow each run has its own, and its steps are found by its identity. */
+  begin(identity: Identity): AgentActions {
+    const first = this.#first
+    first.#prompt = digestOf(JSON.stringify(identity.prompt ?? null))
+    if (this.parent || context.getStore()?.action || !this.#run.replay || !this.#run.link.can('agent_runs')) return first
+    const own = (first.#latest = new AgentActions(this.#actor, this.options))
+    own.#first = first
+    own.#prompt = first.#prompt
+    own.#identity = identity
+    return own
+  }
+
+  /** Returns the actions of the run that has begun last, for the callbacks that all runs of an agent share. */
+  get latest(): AgentActions {
+    return this.#first.#latest
+  }
+
+  /** Notes the prompt of a run whose settings had none when they were passed to durable. */
+  notePrompt(prompt: unknown): void {
+    if (this.#identity) this.#identity.prompt ??= prompt
+  }
+
+  /** Returns the actions that name the steps of this run. Where an older release has recorded steps, the runs share the lane of the first. */
+  #findOwner(identity: Identity): Promise<AgentActions> {
+    const { name } = this.options
+    return (this.#finding ??= this.#run.link.value({ op: 'agent_run', name, input: inputOf(identity) }, this.#run).then(found => {
+      const { lane, prompts = {} } = found as { lane?: number; prompts?: Record<string, string> }
+      this.#namesakes.noteAnswers(prompts)
+      if (lane) this.#lane = { name, number: lane }
+      return (this.#owner = lane ? this : this.#first)
+    }))
   }
 
   /** Returns an id. Those that follow an answer of the model are the same in each replay. */
   nextId(): string {
-    return (this.#lastId = digestOf(this.#lastId))
+    const owner = this.#owner ?? this
+    return (owner.#lastId = digestOf(owner.#lastId))
   }
 
   /** Returns the model's answer, or throws Stopped. The request passes streamed text to `show`. */
   async callModel<T>(caller: AbortSignal | undefined, request: (signal: AbortSignal, show: (text: string) => void) => PromiseLike<T>): Promise<T> {
+    if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callModel(caller, request)
     if (this.#fault) throw this.#fault
     if (this.#modelIsBusy && (this.parent || !this.#run.replay)) throw misuse('bad_method', 'two runs share one result of durable at the same time: call durable for each run')
     const { preview, modelPolicy: policy, limits } = this.options
@@ -149,6 +186,7 @@ export class AgentActions {
 
   /** Returns the result of a tool. After a cancel it throws an error whose text is meant for the model. */
   async callTool(tool: string, callId: string, caller: AbortSignal | undefined, shared: unknown, execute: (signal: AbortSignal) => Promise<unknown>): Promise<unknown> {
+    if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callTool(tool, callId, caller, shared, execute)
     const name = counted(this.#counts, `tool ${this.#modelCalls} ${tool} ${callId}`) // some servers give all calls the same id
     try {
       return restored(await this.#perform({ name, code: async abort => recorded(await execute(abort)), policy: this.options.toolPolicy, caller, shared }))
@@ -163,6 +201,7 @@ export class AgentActions {
    */
   async callBack(callback: string, callId: string | undefined, shared: unknown, call: () => unknown): Promise<unknown> {
     if (this.options.plainTools.includes(callback) || !this.#run.link.can('replay') || this.#run.stage !== 'running') return call()
+    if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callBack(callback, callId, shared, call)
     let result: Promise<unknown> | undefined
     const code = async (_: AbortSignal, step: Step): Promise<End> => {
       let waited = false
@@ -221,7 +260,7 @@ export class AgentActions {
     const { parent, options: { name } } = this
     if (parent) return (this.#lane = { name: `${parent.path}/${counted(parent.runs, `${name} ${this.#prompt}`)}`, number: 1 })
     this.#namesakes.refuseIf(this.#isLate, 'begins while another is under way')
-    const number = ++this.#namesakes.lanes
+    const number = this.#namesakes.takeLane(this.#prompt, this.#run)
     return (this.#lane = { name: number === 1 || this.#run.inWorkflow ? name : `${name}/run ${number}`, number })
   }
 
@@ -230,7 +269,7 @@ export class AgentActions {
     try {
       const lane = this.#ownLane()
       const name = `${lane.name}/${step}`
-      if (this.#run.replay) return await actOn(name, (_, key) => code(key), lane.number, ...options) // the lanes of a workflow share their names
+      if (this.#run.replay) return (await actOn(name, (_, key) => code(key), lane.number, ...options)) ?? needsResult(this.#run) // the lanes of a workflow share their names
       return await (this.#actor ? act(this.#actor, name, code, ...options) : act(name, code, ...options))
     } catch (e) {
       if (!(e instanceof PawlError)) throw e
