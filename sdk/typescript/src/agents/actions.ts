@@ -172,7 +172,8 @@ export class AgentActions {
       if (!this.parent) this.#namesakes.answered(this.#inherits || end.prompt === prompt)
       return restored(end) as T
     } catch (e) {
-      throw e instanceof Failure && !e.code && !this.parent ? await this.#withMembers(name, e, last) : e
+      const isGivenUp = inherits(e, Failure) && !(e as Failure).code && !this.parent // instanceof also matches the recorded error of the provider
+      throw isGivenUp ? await this.#withMembers(name, e as Failure, last) : e
     } finally {
       this.#modelIsBusy = false
     }
