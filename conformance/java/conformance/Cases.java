@@ -135,9 +135,9 @@ public class Cases extends ActorSkeleton {
     JsonObject put = Json.createObjectBuilder().add("put", 1).build();
     equal(Services.call("java", "app/echo", OBJECT), OBJECT);
     equal(Services.callAsync("java", "app/verb", ONE).toCompletableFuture().get(), put); // a fault of the client, for POST
-    equal(Services.get("java", "app/verb").readEntity(String.class), "GET");
+    equal(Services.get("java", "app/verb").readEntity(String.class), "[\"GET\"]");
     equal(Services.put("java", "app/verb", ONE).readEntity(String.class), put.toString());
-    equal(Services.deleteAsync("java", "app/verb").toCompletableFuture().get().readEntity(String.class), "DELETE");
+    equal(Services.deleteAsync("java", "app/verb").toCompletableFuture().get().readEntity(String.class), "[\"DELETE\"]");
     equal(Services.head("java", "app/verb").getStatus(), 200);
     Services.tell("java", "app/note", OBJECT);
     equal(Notes.next("service"), OBJECT);

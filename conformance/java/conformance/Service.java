@@ -37,9 +37,9 @@ public class Service extends Application {
 
     @GET
     @Path("verb")
-    @Produces("text/plain")
+    @Produces("application/json")
     public String get() {
-      return "GET";
+      return "[\"GET\"]";
     }
 
     @PUT
@@ -51,9 +51,9 @@ public class Service extends Application {
 
     @DELETE
     @Path("verb")
-    @Produces("text/plain")
+    @Produces("application/json")
     public String delete() {
-      return "DELETE";
+      return "[\"DELETE\"]";
     }
   }
 }
