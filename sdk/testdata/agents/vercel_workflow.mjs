@@ -38,3 +38,12 @@ const scenario = async () => {
   assert.equal(new Set(keys).size, 3)
 }
 await explore([nested], scenario, { failures: 1 })
+
+// A redo repeats the calls of the model without a report. Only the tools are unknown.
+const planned = async () => {
+  await weekly.ref('a')()
+  const { steps } = await weekly.planRedo('a', 'agent/model 1')
+  const fatesOf = word => new Set(steps.filter(step => step.name.includes(word)).map(step => step.fate))
+  assert.deepEqual([fatesOf('model'), fatesOf('tool')], [new Set(['repeat']), new Set(['report'])])
+}
+await explore([weekly], planned, { failures: 0 })

@@ -41,7 +41,7 @@ public final class Runs {
     }
   }
 
-  /** A step that a redo changes. Its fate is again, was_undone, undo, report, same_key, keeps_answer or goes_on. */
+  /** A step that a redo changes. Its fate is again, was_undone, undo, report, repeat, keeps_result, same_key, keeps_answer or goes_on. */
   public record RedoStep(String name, String kind, String fate) {}
 
   private final String workflow;
