@@ -58,6 +58,7 @@ var releases = []release{
 	}},
 	{commit: "ae02bb2f", goTests: "test/gosdk", leftOut: map[string][]string{
 		"typescript": {"a class that is not listed is lost the first time too, with a warning"}, // it wants the code of a library's error to be lost
+		"python":     {"test_a_patch_is_only_for_the_future"},                                   // it wants two places that ask for one patch to disagree
 		"go": {
 			"TestCancelOfASuspendedRun",           // it wants no report of an action without an undo that a cancel cuts off
 			"TestRehearsal", "TestCheckRehearses", // they want a new step to run although the replay then differs

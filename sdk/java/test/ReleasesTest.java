@@ -93,7 +93,7 @@ class ReleasesTest {
     ref(Charging.class, "1").start(Charging::run, new Disk(1));
     settled("waiting");
     deploy("v2", next);
-    ref(Charging.class, "1").offer("go", true);
+    ref(Charging.class, "1").offer("go", true, "go");
     return settled("done", "parked") + " " + EFFECTS;
   }
 

@@ -108,9 +108,12 @@ class OpenRuns(unittest.TestCase):
 
     def test_a_patch_is_only_for_the_future(self):
         def second():
-            before = pawl.patched("audit")
-            self.pause()
-            return [before, pawl.patched("audit")]
+            answers = []
+            for round_ in (1, 2):
+                answers.append(pawl.patched("audit"))
+                if round_ == 1:
+                    self.pause()
+            return answers
 
         self.assertEqual(self.upgraded(self.mailing(), second), [False, True])
 

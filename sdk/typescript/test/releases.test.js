@@ -85,6 +85,20 @@ test('a loop changes at its next round, and a helper is no place', async () => {
   assert.deepEqual(await lead(rounds(false), rounds(true)), ['done', 'mail 2', 'late'])
 })
 
+test('a loop turns at its next round below functions that await, and below functions that do not', async () => {
+  const loop = async patched => {
+    for (const n of [1, 2]) {
+      if (patched && (await pawl.patched('mail'))) await act(`mail ${n}`)
+      if (n === 1) await pawl.receive('go')
+    }
+  }
+  const handsOn = patched => loop(patched)
+  const rounds = patched => async () => {
+    await handsOn(patched)
+  }
+  assert.deepEqual(await lead(rounds(false), rounds(true)), ['done', 'mail 2'])
+})
+
 test('old code does not lose a member of an input', async () => {
   const size = z.object({ size: z.number() })
   await (await deploy('v1', charging, { input: size })).runs()
