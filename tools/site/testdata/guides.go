@@ -415,3 +415,10 @@ func _(door string, locks struct {
 	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, Unlock.Finally())
 	use(err)
 }
+
+func _(door string, locks struct {
+	Take func(context.Context, string) (pawl.None, error)
+}) {
+	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
+	use(err)
+}
