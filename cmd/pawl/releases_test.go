@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
-// The release v2 renames the charge of an open run. What Pawl knows about both releases survives a backup and a restore.
+// The release v2 renames the charge of an open run. The list of releases and a bar survive a backup and a restore.
 func TestReleasesShowWhatRunsNeed(t *testing.T) {
 	const invoice pawl.Workflow[int, string] = "invoice"
 	charges, dir := make(chan int, 2), t.TempDir()
