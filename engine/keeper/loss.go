@@ -1,6 +1,7 @@
 package keeper
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -13,7 +14,7 @@ func lossError(k tape.Keeper, accepted bool) error {
 	if accepted {
 		next = "the engine continues without them"
 	}
-	return fmt.Errorf("%w, in at least %d frames: %s", tape.ErrLost, k.Lost, next)
+	return fmt.Errorf("%w, in at least %d frames: %s", tape.ErrLost, max(k.Lost, 1), next)
 }
 
 // succeed returns the home for a claim behind a keeper. It records the loss that this claim accepts.
@@ -34,22 +35,52 @@ func (e *Engine) succeed(k tape.Keeper, own home) home {
 	return own
 }
 
-// witnessed is a loss that this process has noticed. Usually the next claim records it. If a process that knew
-// nothing of it has claimed first, this one reports it until it is the keeper and can record it.
+// witnessed is a loss that this process has noticed, and that no claim has recorded yet.
 type witnessed struct {
 	engine.Loss
 	recorded int // losses that the log recorded before
+	shown    int // times that this process has written it into the log; used by run only
 }
+
+// mostShown bounds witnessed.shown. A claim can overtake the frame, and a keeper of an early release records nothing.
+const mostShown = 3
 
 // witness is called when the log lacks frames that this process knows of.
 func (e *Engine) witness(recorded int) {
 	cause := fmt.Sprintf("%s lost its newest commits, as in a fail-over to a replica that was behind", e.sys)
-	e.witnessed.Store(&witnessed{engine.Loss{At: e.opts.Now(), Cause: cause}, recorded})
+	e.witnessed.Store(&witnessed{Loss: engine.Loss{At: e.opts.Now(), Cause: cause}, recorded: recorded})
+}
+
+// unrecorded returns the loss that this process has noticed, unless a home records it.
+func (e *Engine) unrecorded(h home) *witnessed {
+	if w := e.witnessed.Load(); w != nil && len(h.Losses) <= w.recorded {
+		return w
+	}
+	return nil
+}
+
+// showWitnessed writes the loss into the log if a process that knew nothing of it has claimed the log. That ends its
+// tenure. The next claim then records the loss, and only a process that accepts losses makes that claim.
+func (e *Engine) showWitnessed(ctx context.Context, log *tape.Log) error {
+	if e.witnessed.Load() == nil {
+		return nil
+	}
+	k := log.Keeper()
+	h, _ := decodeHome(k.Home) // there may be none
+	w := e.unrecorded(h)
+	if w == nil || k.Tenure == 0 || k.Lost > 0 || k.Damaged || w.shown == mostShown {
+		return nil
+	}
+	if err := log.ShowEarlierLoss(ctx); err != nil {
+		return err
+	}
+	w.shown++
+	return nil
 }
 
 // losses returns those that a home records, and one that only this process knows of.
 func (e *Engine) losses(h home) []engine.Loss {
-	if w := e.witnessed.Load(); w != nil && len(h.Losses) <= w.recorded {
+	if w := e.unrecorded(h); w != nil {
 		return append(slices.Clip(h.Losses), w.Loss)
 	}
 	return h.Losses

@@ -40,6 +40,9 @@ func (e *Engine) part(ctx context.Context) (*part, error) {
 		e.opts.Logger.Error(tape.ErrLost.Error(), "on", e.sys.String(), "records at least", p.log.Missing(seen))
 		e.witness(losses)
 	}
+	if err := e.showWitnessed(ctx, p.log); err != nil {
+		return nil, errors.Join(err, p.close())
+	}
 	return p, nil
 }
 

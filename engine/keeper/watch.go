@@ -2,6 +2,7 @@ package keeper
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -46,6 +47,9 @@ func (e *Engine) awaitVacancy(ctx context.Context, p *part) (tape.Keeper, error)
 	defer tick.Stop()
 	var away time.Time // when the log last failed to answer; the keeper then gets another second
 	for {
+		if err := e.showWitnessed(ctx, p.log); err != nil {
+			return tape.Keeper{}, cmp.Or(context.Cause(ctx), err)
+		}
 		k := p.log.Keeper()
 		may := e.note(k)
 		silence := e.homes.home.silence()
@@ -82,7 +86,7 @@ func (e *Engine) note(k tape.Keeper) (may bool) {
 	gone := k.Resigned || k.Silent > h.silence()
 	switch {
 	case k.Damaged: // the parameter accepts this loss
-	case k.Lost > 0:
+	case k.Lost > 0, k.Tenure == 0 && e.unrecorded(h) != nil:
 		e.complain(lossError(k, e.cfg.AcceptLoss))
 	case gone && h.Format > local.Format:
 		e.complain(fmt.Errorf("the last keeper wrote records of format %d, and this program reads format %d: start a newer Pawl", h.Format, local.Format))
@@ -95,7 +99,7 @@ func (e *Engine) note(k tape.Keeper) (may bool) {
 }
 
 func (e *Engine) mayClaim(k tape.Keeper, h home) bool {
-	return e.cfg.Role != No && h.Format <= local.Format && (k.Lost == 0 || k.Damaged || e.cfg.AcceptLoss)
+	return e.cfg.Role != No && h.Format <= local.Format && (k.Lost == 0 && e.unrecorded(h) == nil || k.Damaged || e.cfg.AcceptLoss)
 }
 
 // lastHome remembers the last result of decodeHome, which watch needs at every look.

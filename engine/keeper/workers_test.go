@@ -129,24 +129,43 @@ func TestWorkerNoticesALoss(t *testing.T) {
 	})
 }
 
-func TestWorkerReportsALossBehindAnUnknowingKeeper(t *testing.T) {
+// succeedUnknowing lets three new processes take over after a loss, before the workers that can notice it arrive.
+func (c *crowd) succeedUnknowing(cfg Config) {
+	c.loseEnd()
+	witnesses := slices.Clone(c.workers)
+	for _, w := range witnesses {
+		w.cutOff()
+	}
+	c.start(3, cfg)
+	time.Sleep(5 * time.Second)
+	for _, w := range witnesses {
+		w.cut.Store(false)
+		w.wire.Load().Cut(false)
+	}
+	time.Sleep(10 * time.Second)
+}
+
+func TestLossBehindAnUnknowingKeeperIsRecordedOnce(t *testing.T) {
 	inCrowd(t, func(t *testing.T, c *crowd) {
-		c.loseEnd()
-		witnesses := slices.Clone(c.workers)
-		for _, w := range witnesses {
-			w.cutOff()
+		c.succeedUnknowing(Config{Role: Prefer, AcceptLoss: true})
+		k, _ := c.awaitKeeper()
+		if h, err := decodeHome(k.watched.Load().Keeper().Home); len(h.Losses) != 1 {
+			t.Errorf("the log has the losses %+v, %v", h.Losses, err)
 		}
-		c.start(3, Config{Role: Prefer})
-		time.Sleep(5 * time.Second)
-		for _, w := range witnesses {
-			w.cut.Store(false)
-			w.wire.Load().Cut(false)
-		}
-		time.Sleep(2 * time.Second)
-		for _, w := range witnesses {
-			if k := w.Keepers(t.Context()); len(k[0].Losses) != 1 || len(c.readers()) != 3 {
-				t.Errorf("a witness reports %+v, and %d processes read the log", k, len(c.readers()))
+	})
+}
+
+func TestLossBehindAnUnknowingKeeperStopsTheEngine(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.succeedUnknowing(Config{Role: Prefer})
+		for _, w := range c.workers {
+			if _, _, err := w.Dial(t.Context()); err == nil || !strings.Contains(err.Error(), "in at least 1 frames: the engine stops") {
+				t.Errorf("the engine has not stopped: %v", err)
 			}
+		}
+		c.start(1, Config{AcceptLoss: true})
+		if k, _ := c.awaitKeeper(); len(k.Keepers(t.Context())[0].Losses) != 1 {
+			t.Errorf("the keeper reports %+v", k.Keepers(t.Context()))
 		}
 	})
 }

@@ -30,7 +30,7 @@ func (l *Log) Keeper() Keeper {
 	defer l.mu.Unlock()
 	return Keeper{
 		Tenure: l.w.Tenure, Home: l.home, Frames: max(l.w.Next, 1) - 1, Seen: l.newestSeen(),
-		Resigned: l.w.Resigned, Lost: l.w.Lost, Damaged: l.damage.skipped, Silent: time.Since(l.heard),
+		Resigned: l.w.Resigned, Lost: atLeast(l.w.Lost), Damaged: l.damage.skipped, Silent: time.Since(l.heard),
 	}
 }
 

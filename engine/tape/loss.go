@@ -98,6 +98,26 @@ func (l *Log) Has(ctx context.Context, s Seen) (bool, error) {
 	return false, l.showLoss(ctx, core.Head{Kind: core.Sign, Tenure: view.Tenure, Number: view.Next + lost})
 }
 
+// outOfReach is added to the number of a frame that shows a loss to a living keeper, which must not reach that number.
+const outOfReach = 1 << 40
+
+// ShowEarlierLoss appends a frame that shows a loss to every reader, although a process has claimed the log since.
+// That process ceases to be the keeper. The frame is void if another claim comes first.
+func (l *Log) ShowEarlierLoss(ctx context.Context) error {
+	l.mu.Lock()
+	view := l.w.View
+	l.mu.Unlock()
+	return l.showLoss(ctx, core.Head{Kind: core.Sign, Tenure: view.Tenure, Number: view.Next + outOfReach})
+}
+
+// atLeast returns the number of missing frames that a gap in the numbers proves.
+func atLeast(gap uint64) uint64 {
+	if gap > outOfReach/2 {
+		return 1
+	}
+	return gap
+}
+
 func (l *Log) holds(ctx context.Context, s Seen) (bool, error) {
 	frames, err := l.tape.Read(ctx, s.place)
 	if errors.Is(err, ErrTrimmed) {

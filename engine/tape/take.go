@@ -109,7 +109,7 @@ func (l *Log) take(at Frame) error {
 	case err != nil:
 		return fmt.Errorf("%w, or is another one: at %d %w", ErrLost, at.At, err)
 	case l.w.Lost > 0 && l.w.Keeper():
-		return fmt.Errorf("%w: %d frames", ErrLost, l.w.Lost)
+		return fmt.Errorf("%w: %d frames", ErrLost, atLeast(l.w.Lost))
 	case verdict != core.Counts:
 		return nil
 	}
