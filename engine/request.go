@@ -104,7 +104,7 @@ type Request struct {
 	Tentative bool
 	// Generation counts the earlier runs of a keyed request that have had actions, questions or calls
 	// made once, and whose key the engine has forgotten since. The engine sets it. See Scope.
-	// For a workflow the count begins anew in each era, at a higher number (decision 120).
+	// In data of format 43 the count of a workflow may begin at a higher number (decision 120).
 	Generation uint64
 	// KeyScope is set by the engine for a repetition of a call made once, so that its actions keep
 	// their idempotency keys. See Keys.

@@ -38,7 +38,6 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (er
 		return err
 	}
 	defer e.reads.Done()
-	e.holdEras()
 	m, err := e.moment(ctx)
 	if err != nil {
 		return fmt.Errorf("export: %w", err)

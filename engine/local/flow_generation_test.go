@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 )
 
 // order sends a request with a key, and ends it in its second step. It returns the key of the action
@@ -71,7 +71,7 @@ func TestGenerationsOfAKey(t *testing.T) {
 	}
 }
 
-// KeysAtRest counts all keys of the store by their first bytes, once the flow is empty and nothing is due.
+// KeysAtRest counts the keys of the store by their first bytes, except for the counts of generations, once the flow is empty and nothing is due.
 func KeysAtRest(t *testing.T, opened engine.Engine) map[string]int {
 	w := &timed{world: &world{t: t, e: opened.(*handle).Engine}}
 	for w.awake() > 0 {
@@ -83,6 +83,9 @@ func KeysAtRest(t *testing.T, opened engine.Engine) map[string]int {
 	defer it.Close()
 	counts := map[string]int{}
 	for it.First(); it.Valid(); it.Next() {
+		if _, key, _ := keys.CutState(it.Key()); key.Cell == "g" {
+			continue
+		}
 		counts[strconv.Quote(string(it.Key()[:min(len(it.Key()), 22)]))]++
 	}
 	return counts
@@ -97,36 +100,35 @@ func (w *timed) runOnce(typ, id string) engine.ID {
 	return w.p.delivery(w.t, r.ID, 1).Request.Scope()
 }
 
-func TestErasOfRuns(t *testing.T) {
+// A copy is restored although later backups were begun, and although runs have lapsed since.
+func TestRunsKeepTheirKeysOverARestore(t *testing.T) {
+	t.Run("new data", func(t *testing.T) { runsKeepTheirKeys(t, false) })
+	t.Run("data with an era", func(t *testing.T) { runsKeepTheirKeys(t, true) })
+}
+
+func runsKeepTheirKeys(t *testing.T, hasEra bool) {
 	const day = 24 * time.Hour
 	w := newTimed(t)
+	if hasEra {
+		w.succeeds(w.e.SkipFirstEra("A"))
+	}
 	on := func(d time.Duration) {
 		w.set(d * day)
 		w.awake()
 		w.crash()
 		w.s, w.p = w.join("c", "A", "B")
 	}
-	first, open := w.runOnce("A", "reused"), w.suspendedRun(w.s, "A", "open", "", 0)
+	first := w.runOnce("A", "reused")
 	on(6)
 	backup := w.export()
 	before := w.runOnce("A", "before")
-	on(8) // the first run has lapsed
+	on(8)      // the first run has lapsed
+	w.export() // this backup fails, or is too new to be of use
 	after, second := w.runOnce("A", "after"), w.runOnce("A", "reused")
-	w.export() // the second era begins
 	on(30)
-	w.reopen()
-	on(31)
-	if rows, err := w.e.scan(ledger.Actor, "g", "", 10); len(rows) > 0 || err != nil {
-		t.Errorf("%d generations are left, %v", len(rows), err)
-	}
-	if w.offerTo(open); w.p.delivery(t, open.ID, 1).Request.Scope() != open.ID {
-		t.Error("the keys of an open run have changed")
-	}
+	late := w.runOnce("A", "late")
 	if third := w.runOnce("A", "reused"); first == second || second == third || first == third {
 		t.Errorf("three runs have the keys %v, %v and %v", first, second, third)
-	}
-	if w.runOnce("B", "1") != w.e.origin.RunID(engine.Actor{Type: "B", ID: "1"}) {
-		t.Error("another workflow has begun a new era")
 	}
 
 	now := w.opts.Now
@@ -139,7 +141,10 @@ func TestErasOfRuns(t *testing.T) {
 	w.succeeds(w.e.Import(bg, listed(backup)))
 	w.reopen()
 	on(9)
-	if w.runOnce("A", "before") != before || w.runOnce("A", "after") != after || w.runOnce("A", "reused") != second {
-		t.Error("a run that a restore has undone has other keys when it is repeated")
+	w.export() // the hourly backup runs before the lost orders are sent again
+	for id, want := range map[string]engine.ID{"before": before, "after": after, "reused": second, "late": late} {
+		if got := w.runOnce("A", id); got != want {
+			t.Errorf("the run %s, which the restore has undone, has the keys of %v when it is repeated, and had those of %v", id, got, want)
+		}
 	}
 }

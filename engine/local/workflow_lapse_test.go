@@ -64,7 +64,7 @@ func placeOrder(ctx context.Context, n int) (string, error) {
 }
 
 // The second round uses the ids of the first again.
-func TestEndedRunsLeaveNothingAfterKeep(t *testing.T) {
+func TestEndedRunsLeaveOnlyTheirCountsAfterKeep(t *testing.T) {
 	dir := t.TempDir()
 	succeeds := func(err error) {
 		if t.Helper(); err != nil {

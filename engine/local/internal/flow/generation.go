@@ -5,8 +5,7 @@ import "github.com/pawl-go/pawl/engine"
 // A key that comes again after its retention begins a new run with the same id. The outside must not
 // take the actions of that run for those of the earlier one. So the ledger counts the runs of each key
 // that have had derived ids. A count of the key itself, unlike a random number or a count of
-// all keys, is the same again when a request is repeated after a restore. The count of a workflow's
-// id goes when the id becomes free (ledger.Eras).
+// all keys, is the same again when a request is repeated after a restore. So it stays for good.
 
 // countRun notes the generation of the next run with the key of p, whose step ends.
 func (f *Flow) countRun(p *Pending, unrecorded bool) {

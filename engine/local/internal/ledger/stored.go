@@ -138,26 +138,12 @@ func (s *Runs) Any() bool { return s.any }
 // SetNext stores the generation of the next run of an invocation.
 func (s *Runs) SetNext(r *engine.Request) {
 	s.any = true
-	workflow := ""
-	if r.IsRun() {
-		workflow = r.Actor.Type
-	}
-	s.set(mapRuns, idKey(r.ID), encodeGeneration(r.Generation+1, workflow))
-}
-
-func encodeGeneration(next uint64, workflow string) []byte {
-	return append(binary.AppendUvarint(nil, next), workflow...)
+	s.set(mapRuns, idKey(r.ID), binary.AppendUvarint(nil, r.Generation+1))
 }
 
 // Generation returns the generation of the next run of an invocation. That of the first run is 0.
 func (r Reader) Generation(id engine.ID) (uint64, error) {
-	next, _, err := r.GenerationOfRun(id)
-	return next, err
-}
-
-// GenerationOfRun is Generation with the name of the workflow. That is empty for a method, and in format 42.
-func (r Reader) GenerationOfRun(id engine.ID) (next uint64, workflow string, _ error) {
 	b, err := r.state.Lookup(mapRuns, idKey(id))
-	next, size := binary.Uvarint(b)
-	return next, string(b[max(0, size):]), err
+	next, _ := binary.Uvarint(b) // in format 43 the name of a workflow follows
+	return next, err
 }
