@@ -80,13 +80,16 @@ func (d *database) with(ctx context.Context, f func(*pgx.Conn) error) error {
 const session = `SELECT set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), false);
 	SET default_transaction_isolation = 'read committed'; SET enable_seqscan = off; SET jit = off`
 
-// pool returns connections that are opened on demand. Check, unless it is nil, is called for each new one.
+// pool returns connections that are opened on demand, and only to complete tables. Check, unless it is nil, is called for each new one.
 func (d *database) pool(size int32, check func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {
 	c := d.config.Copy()
 	c.MaxConns = size
 	c.BeforeConnect = d.configure
 	c.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
-		if _, err := conn.Exec(ctx, session); err != nil || check == nil {
+		if _, err := conn.Exec(ctx, session); err != nil {
+			return err
+		}
+		if err := d.checkWhole(ctx, conn); err != nil || check == nil {
 			return err
 		}
 		return check(ctx, conn)

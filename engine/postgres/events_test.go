@@ -30,7 +30,7 @@ func TestRunbook(t *testing.T) {
 	for name, event := range map[string]func(*testing.T, *servers.Postgres){
 		"damaged row": damagedRow, "damaged row given up": damagedRowGivenUp, "silent host": silentHost, "slow commits": slowCommits,
 		"damaged state": damagedState, "new password": newPassword, "URLs of psql": pastedURLs, "schema public": schemaPublic, "advisory checks": advisoryChecks,
-		"schema gone": schemaGone, "schema put aside": schemaPutAside,
+		"schema gone": schemaGone, "pg_restore": schemaRestored, "schema put aside": schemaPutAside,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

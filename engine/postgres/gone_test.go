@@ -4,6 +4,8 @@ package postgres_test
 
 import (
 	"log/slog"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -44,4 +46,28 @@ func schemaPutAside(t *testing.T, p *servers.Postgres) {
 	if second := run(); !strings.Contains(first, "begins without data") || !strings.Contains(second, "renamed=aside") {
 		t.Errorf("the first start logs:\n%s\nthe second:\n%s", first, second)
 	}
+}
+
+// pg_restore brings the tables back under a process that waits for them. Its three sections run one by one here.
+func schemaRestored(t *testing.T, p *servers.Postgres) {
+	url, sql, dump := p.URL()+"?schema=restored", psql(t, p), filepath.Join(t.TempDir(), "dump")
+	tool := func(name string, args ...string) {
+		t.Helper()
+		if out, err := exec.CommandContext(t.Context(), name, append(args, "--dbname", p.URL())...).CombinedOutput(); err != nil {
+			t.Fatalf("%s %v: %v\n%s", name, args, err, out)
+		}
+	}
+	s := keepertest.Open(t, url, 1)
+	s.Counts("a", 1)
+	s.Pause()
+	tool("pg_dump", "--format=custom", "--schema=restored", "--file", dump)
+	sql("DROP SCHEMA restored CASCADE")
+	s.Logs("bring the tables back")
+	for _, section := range []string{"pre-data", "data"} {
+		tool("pg_restore", "--section", section, dump)
+		keepertest.Rejects(t, url, "as during pg_restore")
+		keepertest.Finds(t, url, "servers", engine.Unsafe, "as during pg_restore")
+	}
+	tool("pg_restore", "--section=post-data", dump)
+	s.Counts("a", 2)
 }

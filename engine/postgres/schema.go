@@ -56,11 +56,13 @@ func (d *database) version(ctx context.Context, conn *pgx.Conn) (v int, err erro
 	var exists bool
 	err = conn.QueryRow(ctx, ours, d.schema).Scan(&exists)
 	if exists {
-		err = conn.QueryRow(ctx, d.sql(`SELECT max(version) FROM pawl.versions`)).Scan(&v)
+		err = conn.QueryRow(ctx, d.sql(`SELECT coalesce(max(version), 0) FROM pawl.versions`)).Scan(&v)
 	}
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("read the version of schema %s: %w", d.schema, err)
+	case exists && v <= len(migrations):
+		return v, d.checkWhole(ctx, conn)
 	case v > len(migrations):
 		return 0, fmt.Errorf("schema %s has version %d, and this program knows %d: use a newer Pawl", d.schema, v, len(migrations))
 	}

@@ -37,9 +37,9 @@ type handed struct {
 	done  func(int64, error)
 }
 
-// insert appends the frame $1, if $2 is the next place or negative, and notifies the channel $3 unless it is empty.
+// insert appends the frame $1, if $2 is the next place, or with $4 an earlier one. It notifies the channel $3 unless that is empty.
 const insert = `INSERT INTO pawl.log SELECT next, $1 FROM (SELECT coalesce(max(place) + 1, 0) AS next FROM pawl.log) l
-	WHERE next = $2 OR $2 < 0 ON CONFLICT DO NOTHING RETURNING place, CASE WHEN $3 <> '' THEN pg_notify($3, '') END`
+	WHERE next = $2 OR $4 AND next > $2 ON CONFLICT DO NOTHING RETURNING place, CASE WHEN $3 <> '' THEN pg_notify($3, '') END`
 
 // insertNext is the usual case of insert, which costs less: it appends the frame $1 if $2 is the next place.
 const insertNext = `INSERT INTO pawl.log SELECT $2, $1 WHERE $2 = (SELECT place + 1 FROM pawl.log ORDER BY place DESC LIMIT 1)`
@@ -153,9 +153,14 @@ func (t *table) insert(frame []byte, channel string) (at int64, err error) {
 				return err
 			}
 		}
-		for place := at; ; place = -1 {
-			if err := t.writer.QueryRow(ctx, t.insertSQL, frame, place, channel).Scan(&at, nil); !errors.Is(err, pgx.ErrNoRows) {
+		for expected, orLater := at, false; ; orLater = true {
+			if err := t.writer.QueryRow(ctx, t.insertSQL, frame, expected, channel, orLater).Scan(&at, nil); !errors.Is(err, pgx.ErrNoRows) {
 				return err
+			}
+			if orLater { // a rival was faster, or the table was replaced under this connection
+				if err := t.writer.AcquireFunc(ctx, func(c *pgxpool.Conn) error { return t.sameLog(ctx, c.Conn()) }); err != nil {
+					return err
+				}
 			}
 		}
 	})
