@@ -38,3 +38,8 @@ const Schema = `CREATE TABLE IF NOT EXISTS pawl_transactions (
 	root       text NOT NULL,    -- its outermost caller, if that may repeat the call; else the invocation
 	created    timestamptz NOT NULL DEFAULT now()
 )`
+
+// Owners gives each new row an owner, which is the application that has written it. The command pawl database prune deletes
+// only the rows of its own application, so several can share the table. Run it after [Schema]. It may run again, and beside
+// the transactions of any release.
+const Owners = `ALTER TABLE pawl_transactions ADD COLUMN IF NOT EXISTS owner text NOT NULL DEFAULT COALESCE(current_setting('pawl.owner', true), '')`

@@ -224,9 +224,17 @@ var faults = []testCase{
 		s.expect("SELECT count(*) FROM pawl_transactions", "0")
 	}},
 	{"a violated constraint is not tried again", func(s site) {
-		s.fails(Job{SQL: insert("forbidden", "true")}, "violates check constraint")
+		if s.fails(Job{SQL: insert("forbidden", "true")}, "violates check constraint").OutcomeUnknown {
+			s.Error("it is in doubt")
+		}
 		s.expect("SELECT last_value FROM runs", "1")
 		s.expect(takenBack, "")
+	}},
+	{"a key names its application", func(s site) {
+		s.writes(Job{SQL: insert("x", "true")})
+		about, err := s.app.Components(s.Context())
+		s.must(err)
+		s.expect("SELECT DISTINCT owner FROM pawl_transactions WHERE owner <> ''", about.Owner)
 	}},
 	{"an undo whose answer is lost runs once", func(s site) {
 		lost := s.proxy.lose(commitAnswer, 1, false)

@@ -12,8 +12,9 @@ import (
 )
 
 // now() is the start of the transaction, so it tells whether this transaction has inserted the row. The update changes
-// nothing, but it locks and returns a row that exists.
-const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root, result) VALUES ($1, $2, $3, 'open')
+// nothing, but it locks and returns a row that exists. The owner is a setting, since the table may lack that column (see Owners).
+const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root, result)
+SELECT $1::text, $2::text, $3::text, 'open' FROM set_config('pawl.owner', $4, true)
 ON CONFLICT (key) DO UPDATE SET root = t.root
 RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END,
 result, pg_current_xact_id()::text, current_setting('role'), current_setting('search_path')`
@@ -47,9 +48,10 @@ type keyRow struct {
 }
 
 func claim(ctx context.Context, c *control, key string) (*keyRow, error) {
-	request := dispatch.From(ctx).Request()
+	attempt := dispatch.From(ctx)
+	request := attempt.Request()
 	r := &keyRow{tx: c, key: key}
-	err := c.queryRow(ctx, claimKey, key, request.ID.String(), dispatch.KeyRoot(request).String()).
+	err := c.queryRow(ctx, claimKey, key, request.ID.String(), dispatch.KeyRoot(request).String(), dispatch.KeyOwner(attempt.Component().Session())).
 		Scan(&r.state, &r.result, &r.xid, &r.settings.role, &r.settings.searchPath)
 	if sqlstate.Of(err) == sqlstate.UndefinedTable {
 		return nil, fmt.Errorf("create the table pawl_transactions, with database.Schema or pawl database create: %w", err)

@@ -12,7 +12,8 @@ import (
 
 func TestPrune(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, startPostgres(t), "go sql")
+	server := startPostgres(t)
+	s := newSite(t, server, "go sql")
 	s.exec(s.pawl("database", "schema")) // the statements may run again
 	s.serve()
 	s.host()
@@ -56,6 +57,21 @@ func TestPrune(t *testing.T) {
 	// More rows than one page has, of invocations that the engine has forgotten.
 	s.exec(`INSERT INTO pawl_transactions SELECT 'z' || lpad(i::text, 24, '0') || '0', '1', 'ff-' || to_hex(i), 'ff-' || to_hex(i), now() - interval '8 days'
 		FROM generate_series(1, 1100) AS i`)
-	prunes("deleted 1102 key(s); 2 older key(s) are still needed", "--older=1ms")
+	prunes("deleted 2 key(s); 2 older key(s) are still needed\n1100 older key(s) without an owner stay: run pawl database create, so that new keys get one. "+
+		"If no other application has used this table, prune these with --unowned", "--older=1ms")
+	prunes("deleted 1100 key(s); 2 older key(s) are still needed", "--older=1ms", "--unowned")
 	s.expect(names, "callee, pending")
+
+	// Another application with the same name knows nothing of the invocations that need these rows.
+	other := newSite(t, server, "go sql")
+	other.serve()
+	for _, flags := range [][]string{{"--older=1ms"}, {"--older=1ms", "--unowned"}} {
+		other.pawl(append([]string{"database", "prune", s.url, "--engine", other.data}, flags...)...)
+		s.expect(names, "callee, pending")
+	}
+
+	s.exec("ALTER TABLE pawl_transactions DROP COLUMN owner") // as earlier releases have created it
+	s.writes(Job{SQL: insert("unowned", "true")})
+	other.pawl("database", "prune", s.url, "--engine", other.data, "--older=1ms")
+	s.expect(names, "callee, pending, unowned")
 }

@@ -206,6 +206,10 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 		return done(m.N, o, a.End(o))
 	case m.Retry:
 		return r.tryAgain(ctx, m, a)
+	case m.RolledBack && r.workflow != nil:
+		m.Error.Stack = "" // with a stack it would be a panic
+	case m.RolledBack: // a later attempt could not rebuild the exception from a record, so it runs the action again
+		return &Message{Op: "done", N: m.N, Rest: Rest{Unknown: a.InDoubt()}}
 	case r.workflow != nil && (m.Error.Code == "" || m.Error.Pawl && m.Error.Code != string(engine.ErrEnded) && !engine.Code(m.Error.Code).Retryable()):
 		return endInDoubt(m, a.Action)
 	case m.Error.Code == "" || m.Error.Pawl:

@@ -105,6 +105,7 @@ func (l *link) join(h Hosting, m *Message) error {
 	}
 	if l.client == nil {
 		l.client = c
+		l.owner = sync.OnceValue(func() string { return dispatch.KeyOwner(c.Session()) })
 	}
 	if l.slots == nil && len(h.Types) > 0 {
 		l.slots = newSlots(cmp.Or(max(m.Runs, 0), defaultRuns))

@@ -55,7 +55,8 @@ type link struct {
 	// The first hello sets these.
 	client    *dispatch.Component // makes the requests from outside of methods
 	slots     *slots
-	abilities []string // of the application
+	abilities []string      // of the application
+	owner     func() string // see dispatch.KeyOwner
 
 	// Only the reader uses these.
 	components []*dispatch.Component

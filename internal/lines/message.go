@@ -63,6 +63,9 @@ type Rest struct {
 
 	Root string `json:"root,omitempty"` // of a run that a caller may repeat with the same keys
 
+	Owner      string `json:"owner,omitempty"`       // of the keys that the transactions of a run write
+	RolledBack bool   `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect
+
 	After   *Seconds  `json:"after,omitempty"`
 	At      time.Time `json:"at,omitzero"`
 	Every   Seconds   `json:"every,omitempty"`

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, beforeEach, test } from 'node:test'
 import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js'
-import { Actor, close, database, Failure, outbox, serve } from 'pawl'
+import { Actor, close, database, Failure, outbox, outcomeUnknown, serve, workflow } from 'pawl'
 import { explore } from 'pawl/testing'
 import pg from 'pg'
 import * as libraries from './libraries.mjs'
@@ -38,7 +38,8 @@ async function tellsOnlyAfterCommit(orm, transaction) {
 }
 
 const opened = { drizzle: await libraries.drizzle(), kysely: await libraries.kysely(), prisma: await libraries.prisma() }
-await serve(Job)
+const flow = workflow('flow', async () => body())
+await serve(Job, flow)
 beforeEach(() => pool.query('DELETE FROM entries; DELETE FROM pawl_outbox'))
 after(() => Promise.all([close(), pool.end()]))
 
@@ -86,6 +87,49 @@ for (const [library, { orm, transaction, query, insert }] of Object.entries(open
     assert.deepEqual(await transact(orm, tx => insert(tx, `run ${++runs}`)), [{ name: 'run 2' }])
   })
 }
+
+test('the answer to an insert without returning is a result', async () => {
+  assert.deepEqual(await transact(opened.drizzle.orm, tx => tx.execute("INSERT INTO entries (name) VALUES ('a')")), { command: 'INSERT', rowCount: 1, rows: [] })
+  const [{ numInsertedOrUpdatedRows }] = await transact(opened.kysely.orm, tx => tx.insertInto('entries').values({ name: 'b' }).execute())
+  const { numDeletedRows } = await transact(opened.kysely.orm, tx => tx.deleteFrom('entries').where('name', '=', 'b').executeTakeFirst())
+  assert.deepEqual([numInsertedOrUpdatedRows, numDeletedRows, await names()], [1n, 1n, ['a']])
+})
+
+for (const [library, { orm, insert }] of Object.entries(opened)) {
+  test(`${library}: a violated constraint is not in doubt, in a method and in a workflow`, async () => {
+    body = () => database(orm).transact('write', tx => insert(tx, 'forbidden')).catch(e => [/violates|constraint/i.test(`${e} ${e.cause}`), outcomeUnknown(e)])
+    assert.deepEqual([await Job.ref(crypto.randomUUID()).run(), await flow.start(crypto.randomUUID()).then(run => run.result())], [[true, false], [true, false]])
+  })
+}
+
+/** Returns a client like Prisma's whose errors of the server have another form. */
+function withErrors(convert) {
+  const on = sql => ({ $queryRawUnsafe: (text, ...values) => sql.query(text, values).then(({ rows }) => rows, e => Promise.reject(convert(e))) })
+  async function $transaction(code) {
+    const client = await pool.connect()
+    try {
+      await client.query('BEGIN')
+      const value = await code(on(client))
+      await client.query('COMMIT')
+      return value
+    } finally {
+      await client.query('ROLLBACK').finally(() => client.release())
+    }
+  }
+  return { ...on(pool), $connect() {}, $transaction }
+}
+
+const duplicate = tx => tx.$queryRawUnsafe("INSERT INTO entries VALUES (-1, 'a'), (-1, 'b')")
+
+test('the errors of Prisma before 7 are read', { timeout: 60_000 }, async () => {
+  const raw = e => Object.assign(new Error(e.message), { clientVersion: '6.19.0', code: 'P2010', meta: { code: e.code, message: e.message } })
+  const ofModel = e => (e.code === '23505' ? Object.assign(new Error(e.message), { clientVersion: '6.19.0', code: 'P2002', meta: { target: ['n'] } }) : raw(e))
+  for (const form of [raw, ofModel]) await assert.rejects(transact(withErrors(form), duplicate), /duplicate key/)
+})
+
+test('a client whose errors have no SQLSTATE parks the invocation', { timeout: 60_000 }, async () => {
+  await assert.rejects(transact(withErrors(e => new Error(e.message)), duplicate), /have no SQLSTATE/)
+})
 
 test('drizzle: a nested transaction is a savepoint, and relational queries see the open transaction', async () => {
   const { orm, insert } = opened.drizzle

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/release"
 	"github.com/pawl-go/pawl/internal/topics"
 )
@@ -19,7 +20,7 @@ func (h *Handler) components(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := Components{App: h.cfg.App, Version: release.Version(), Items: []Component{}, Engine: Stats{
+	out := Components{App: h.cfg.App, Version: release.Version(), Owner: dispatch.KeyOwner(s), Items: []Component{}, Engine: Stats{
 		Durability: st.Durability, Epoch: st.Epoch, Last: uint64(st.Last), Committed: uint64(st.Committed),
 		InFlow: st.InFlow, FormerInFlow: st.InFlow, Scheduled: st.Scheduled, Parked: st.Parked,
 		Reminders: st.Reminders, Questions: st.Questions, Paused: len(st.Paused), JournalBytes: st.JournalBytes, Records: st.Records,

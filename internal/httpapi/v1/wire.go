@@ -79,6 +79,7 @@ type Component struct {
 type Components struct {
 	App     string      `json:"app,omitempty"`
 	Version string      `json:"version,omitempty"` // of Pawl, in the process that answers
+	Owner   string      `json:"owner,omitempty"`   // of the application's rows in pawl_transactions
 	Items   []Component `json:"items"`
 	Keepers []Keeper    `json:"keepers,omitempty"` // of an engine that another process can take over
 	Engine  Stats       `json:"engine"`

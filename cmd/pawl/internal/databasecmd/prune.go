@@ -23,7 +23,7 @@ const pageRows = 1000
 
 func (c *commands) pruneCommand() *cobra.Command {
 	var older string
-	var dryRun bool
+	var dryRun, unowned bool
 	cmd := &cobra.Command{
 		Use: "prune URL", Short: "Delete the keys of transactions that no invocation can need", Args: cli.Args(1, 1),
 		Long: `Delete the keys of transactions that no invocation can need.
@@ -33,7 +33,10 @@ invocation that wrote it, a caller that may repeat that invocation, or its undo 
 parked, and for the time of --older after their end. Choose a time that is longer than the age of
 any backup of Pawl that you may restore, and than a stopped process may take to wake up.
 
-The table must belong to this application alone: the rows of another one would count as ended.`,
+It deletes only rows that name this application as their owner, since it cannot know whether
+another one still needs a row. Rows have no owner if the table lacks that column, which
+pawl database create adds, or if an earlier release has written them. If no other application
+has ever used the table, --unowned prunes those rows too.`,
 		Example: "  pawl database prune postgres://shop@db/shop --older 30d",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			age, err := human.Duration(older)
@@ -46,7 +49,7 @@ The table must belong to this application alone: the rows of another one would c
 			}
 			defer db.Close()
 			return c.With(cmd, func(app *client.Client) error {
-				p := &pruner{db: db, app: app, before: time.Now().Add(-age), dryRun: dryRun}
+				p := &pruner{db: db, app: app, before: time.Now().Add(-age), dryRun: dryRun, unowned: unowned}
 				if err := p.run(cmd.Context()); err != nil {
 					return fmt.Errorf("prune pawl_transactions, after %d keys: %w", p.Deleted, err)
 				}
@@ -56,6 +59,7 @@ The table must belong to this application alone: the rows of another one would c
 	}
 	cmd.Flags().StringVar(&older, "older", "7d", "how long a key stays after the end of its invocations")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "count the keys, and delete none")
+	cmd.Flags().BoolVar(&unowned, "unowned", false, "take the rows without an owner for those of this application")
 	return cmd
 }
 
@@ -68,24 +72,41 @@ func (c *commands) showPruned(p *pruner) error {
 		verb = "would delete"
 	}
 	_, err := fmt.Fprintf(c.Out, "%s %d key(s); %d older key(s) are still needed\n", verb, p.Deleted, p.Needed)
+	if p.Foreign > 0 {
+		fmt.Fprintf(c.Errs, "%d older key(s) of other applications stay\n", p.Foreign)
+	}
+	if p.Unowned > 0 {
+		fmt.Fprintf(c.Errs, "%d older key(s) without an owner stay: run pawl database create, so that new keys get one. "+
+			"If no other application has used this table, prune these with --unowned\n", p.Unowned)
+	}
 	return err
 }
 
 // pruner is one run of the command. Its exported fields are the result.
 type pruner struct {
 	Deleted int `json:"deleted"`
-	Needed  int `json:"needed"` // rows that are old enough, and stay
+	Needed  int `json:"needed"`  // rows that are old enough, and stay
+	Foreign int `json:"foreign"` // such rows of other applications
+	Unowned int `json:"unowned"` // such rows without an owner
 
 	db     *sql.DB
 	app    *client.Client
 	before time.Time
 	dryRun bool
-	held   map[string]bool // the roots of pending calls, and the keys that pending undos take back
+	// owner is that of the application; empty if its server is of an earlier release. With unowned, rows without one are its rows too.
+	owner   string
+	unowned bool
+	held    map[string]bool // the roots of pending calls, and the keys that pending undos take back
 }
 
-type keyRow struct{ Key, Invocation, Root string }
+type keyRow struct{ Key, Invocation, Root, Owner string }
 
 func (p *pruner) run(ctx context.Context) error {
+	about, err := p.app.Components(ctx)
+	if err != nil {
+		return err
+	}
+	p.owner = about.Owner
 	if err := p.listHeld(ctx); err != nil {
 		return err
 	}
@@ -114,17 +135,18 @@ func (p *pruner) listHeld(ctx context.Context) error {
 	return nil
 }
 
-// page returns the old rows that follow a key.
+// page returns the old rows that follow a key. It reads the owner by way of JSON, since the table may lack that column.
 func (p *pruner) page(ctx context.Context, after string) (page []keyRow, _ error) {
 	rows, err := p.db.QueryContext(ctx,
-		`SELECT key, invocation, root FROM pawl_transactions WHERE key > $1 AND created < $2 ORDER BY key LIMIT $3`, after, p.before, pageRows)
+		`SELECT key, invocation, root, COALESCE(to_jsonb(t) ->> 'owner', '') FROM pawl_transactions t
+		WHERE key > $1 AND created < $2 ORDER BY key LIMIT $3`, after, p.before, pageRows)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
 	for rows.Next() {
 		var r keyRow
-		if err := rows.Scan(&r.Key, &r.Invocation, &r.Root); err != nil {
+		if err := rows.Scan(&r.Key, &r.Invocation, &r.Root, &r.Owner); err != nil {
 			return nil, err
 		}
 		page = append(page, r)
@@ -133,6 +155,7 @@ func (p *pruner) page(ctx context.Context, after string) (page []keyRow, _ error
 }
 
 func (p *pruner) prune(ctx context.Context, rows []keyRow) error {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(r keyRow) bool { return !p.claims(r) })
 	var keys []string
 	for _, r := range rows {
 		needed, err := p.needed(ctx, r)
@@ -150,6 +173,19 @@ func (p *pruner) prune(ctx context.Context, rows []keyRow) error {
 	}
 	p.Deleted, p.Needed = p.Deleted+len(keys), p.Needed+len(rows)-len(keys)
 	return nil
+}
+
+// claims reports whether a row belongs to the application, and counts it if not.
+func (p *pruner) claims(r keyRow) bool {
+	switch {
+	case r.Owner == "" && !p.unowned:
+		p.Unowned++
+	case r.Owner != "" && r.Owner != p.owner:
+		p.Foreign++
+	default:
+		return true
+	}
+	return false
 }
 
 // needed reports whether an invocation may need a row. It asks for the undo last, since the record that ends an

@@ -175,7 +175,8 @@ final class Actions {
     if (e instanceof Failure f && !run.type().finds(f) && !run.link.can("replay")) {
       e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);
     }
-    boolean unknown = request(acted(Errors.ending(Errors.inDoubt(e, false), null), e)).has("unknown");
+    Message acted = acted(Errors.ending(Errors.inDoubt(e, false), null), e);
+    boolean unknown = request(Errors.ROLLED_BACK.remove(e) ? acted.with("rolled_back", true) : acted).has("unknown");
     throw Unchecked.rethrow(Errors.inDoubt(declarable(e), unknown));
   }
 

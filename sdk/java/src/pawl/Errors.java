@@ -15,6 +15,9 @@ import java.util.function.BiConsumer;
 
 /** Converts exceptions to the errors of the protocol, and back. */
 final class Errors {
+  /** The errors of a database for transactions that have certainly not committed, until their actions report them. */
+  static final Set<Throwable> ROLLED_BACK = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
   private static final int TEXT_LIMIT = 64 << 10;
   private static final int DETAIL_LIMIT = 4 << 20;
 

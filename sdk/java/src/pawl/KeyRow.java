@@ -9,7 +9,8 @@ record KeyRow(Connection connection, Loan loan, String key, State state, String 
   enum State { NEW, COMMITTED, CLOSED, OPEN }
 
   private static final String CLAIM_KEY = """
-      INSERT INTO pawl_transactions AS t (key, invocation, root, result) VALUES (?, ?, ?, 'open') ON CONFLICT (key) DO UPDATE SET root = t.root
+      INSERT INTO pawl_transactions AS t (key, invocation, root, result)
+      SELECT ?::text, ?::text, ?::text, 'open' FROM set_config('pawl.owner', ?, true) ON CONFLICT (key) DO UPDATE SET root = t.root
       RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END,
       result, pg_current_xact_id()::text, current_setting('role'), current_setting('search_path')""";
   private static final String SWAP_SETTINGS = """
@@ -22,7 +23,7 @@ record KeyRow(Connection connection, Loan loan, String key, State state, String 
   static KeyRow claim(Connection connection, Loan loan, String key) throws SQLException {
     Message run = Context.get().run().message;
     try {
-      String[] found = firstRow(connection, CLAIM_KEY, key, run.text("inv"), run.text(run.has("root") ? "root" : "inv"));
+      String[] found = firstRow(connection, CLAIM_KEY, key, run.text("inv"), run.text(run.has("root") ? "root" : "inv"), run.has("owner") ? run.text("owner") : "");
       var row = new KeyRow(connection, loan, key, State.valueOf(found[0].toUpperCase(Locale.ROOT)), found[1], found[2], found[3], found[4]);
       if (row.state == State.OPEN) throw row.endedByCode();
       return row;

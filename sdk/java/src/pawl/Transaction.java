@@ -2,6 +2,8 @@ package pawl;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** One try of a transaction that is an action. The Go package database explains the protocol. The isolation level may be null. */
@@ -23,10 +25,16 @@ record Transaction(DataSource source, String isolation, String key) {
     } catch (Exception e) {
       if (e instanceof Retry || e instanceof ActionFault || Network.caused(e) || Pawl.cancelled()) throw e;
       return runPastConflicts(row -> {
-        if (row.state() == KeyRow.State.NEW) throw e;
-        return work.run(row);
+        if (row.state() != KeyRow.State.NEW) return work.run(row);
+        if (!SqlState.of(e).isEmpty() || refusedAtFlush(e)) Errors.ROLLED_BACK.add(e);
+        throw e;
       });
     }
+  }
+
+  /** Reports whether JPA has rolled back instead of committing, as for an entity that is not valid. */
+  private static boolean refusedAtFlush(Throwable e) {
+    return Stream.iterate(e, Objects::nonNull, Throwable::getCause).limit(8).anyMatch(cause -> cause.getClass().getName().equals("jakarta.persistence.RollbackException"));
   }
 
   private <T> T runPastConflicts(Work<T> work) throws Exception {

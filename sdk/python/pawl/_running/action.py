@@ -10,7 +10,7 @@ from .._values.data import Codec, at
 from .._values.ending import ending
 from .._values.network import of_network
 from .._values.thrown import thrown_of
-from .._wire.errors import ActionFault, Failure, PawlError, Retry, meaning_of, set_doubt
+from .._wire.errors import ROLLED_BACK, ActionFault, Failure, PawlError, Retry, meaning_of, set_doubt
 from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
@@ -174,10 +174,11 @@ class Action:
 
     def _ending(self, e: Exception) -> Message:
         """A workflow records each exception of an action, and a method only a Failure."""
+        rolled_back = vars(e).pop(ROLLED_BACK, False)
         m, run = ending(e), self._run
         if "pawl" not in m["error"] and (run.replay or (isinstance(e, Failure) and run.link.can("replay"))):
             m["error"] |= thrown_of(e)
-        return m
+        return m | {"rolled_back": True} if rolled_back else m
 
     def _succeeded(self, result: Message, quiet: bool) -> Awaitable[Message]:
         """Reports a value. A workflow with other open steps waits for its turn, whatever the engine has allowed."""

@@ -6,13 +6,14 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from .._values.sqlstate import UNDEFINED_TABLE, class_of, state_of
-from .._wire.errors import ActionFault, PawlError, Retry
+from .._wire.errors import ROLLED_BACK, ActionFault, PawlError, Retry
 from .context import cancelled, context
 from .drivers import Driver, execute, is_disconnect, settled
 from .loan import Loan
 
 _CLAIM_KEY = """INSERT INTO pawl_transactions AS t (key, invocation, root, result)
-VALUES (:key, :invocation, :root, 'open') ON CONFLICT (key) DO UPDATE SET root = t.root
+SELECT CAST(:key AS text), CAST(:invocation AS text), CAST(:root AS text), 'open' FROM set_config('pawl.owner', :owner, true)
+ON CONFLICT (key) DO UPDATE SET root = t.root
 RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed'
 WHEN created = now() THEN 'new' ELSE 'open' END,
 result, CAST(pg_current_xact_id() AS text), current_setting('role'), current_setting('search_path')"""
@@ -92,6 +93,8 @@ async def try_transaction(driver: Driver, isolation: str | None, key: str, work:
 
     async def confirm(tx: Transaction) -> Any:
         if tx.state == "new":
+            if state_of(failure):
+                vars(failure)[ROLLED_BACK] = True
             raise failure
         return await work(tx)
 
@@ -132,6 +135,7 @@ async def _claim(driver: Driver, connection: Any, key: str) -> Transaction:
     assert run
     invocation = run.message["inv"]
     parameters = {"key": key, "invocation": invocation, "root": run.message.get("root", invocation)}
+    parameters["owner"] = run.message.get("owner", "")
     try:
         tx = Transaction(driver, connection, key, *await driver.first_row(connection, _CLAIM_KEY, parameters))
     except Exception as e:

@@ -7,6 +7,7 @@ _classes: dict[str, type["Failure"]] = {}
 
 DOUBT = "_pawl_doubt"  # the attribute of an exception whose action may have happened
 PROBLEM = "_pawl_problem"  # the attribute with the recorded error from which an unexpected exception was made
+ROLLED_BACK = "_pawl_rolled_back"  # the attribute of a database's error whose transaction has certainly not committed
 
 
 class Failure(Exception):

@@ -9,6 +9,7 @@ import { logOnce, misuse } from '../running/misuse.js'
 import { autocommits, queryableOf, sourceOf, type Drizzle, type Kysely, type OrmTransaction, type Prisma } from '../running/orms.js'
 import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable, type Source } from '../running/transaction.js'
 import { data, present } from '../values/data.js'
+import { plainAnswer } from '../values/statements.js'
 import { ActionFault, PawlError } from '../wire/errors.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
 import { text, type Fn } from '../wire/messages.js'
@@ -61,7 +62,7 @@ export class Database<C> {
   #commitOnce(name: string, code: Fn, key: string): Promise<unknown> {
     return tryTransaction(this.#source, this.#isolation, key, async (loan, row) => {
       if (row.state !== 'new') return resultOf(row)
-      const value = await loan.run(code)
+      const value = plainAnswer(await loan.run(code))
       await row.store(recorded(present(`the result of the transaction "${name}"`, value)))
       return value
     })

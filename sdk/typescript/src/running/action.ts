@@ -6,7 +6,7 @@ import { ofNetwork } from '../values/network.js'
 import { problemOf } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
 import { exceptionOf, knownClass, thrownOf } from '../values/thrown.js'
-import { ActionFault, errorOf, Failure, inDoubt, meaningOf, PawlError, Retry } from '../wire/errors.js'
+import { ActionFault, errorOf, Failure, inDoubt, meaningOf, PawlError, Retry, rolledBackWith } from '../wire/errors.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
@@ -153,6 +153,6 @@ export class Action {
     if (replay && e instanceof Error && !(e instanceof Failure) && knownClass(e, type.errors ?? []) !== e.constructor) {
       logOnce('warn', `an action of ${name} has thrown a ${e.constructor.name}, which loses its class: to catch it with instanceof, list the class in the workflow's option errors`)
     }
-    return { members: { error }, thrown: [e] }
+    return { members: { error, rolled_back: rolledBackWith.has(e as object) || undefined }, thrown: [e] }
   }
 }

@@ -100,6 +100,7 @@ function callbackSource(orm: Handle, queryable: Orm['queryable'], inTransaction:
   return async (isolation, body) => {
     const stop = signal()
     const failures: unknown[] = [] // a failed rollback would hide the first error
+    let seemsLost = false
     const { value, xid } = await inTransaction(async tx => {
       const sql = queryable(tx)
       try {
@@ -109,10 +110,12 @@ function callbackSource(orm: Handle, queryable: Orm['queryable'], inTransaction:
         if (stop.aborted) throw new Retry(stop.reason)
         return { value, xid: rows[0].xid }
       } catch (e) {
-        failures.push(e instanceof Retry || e instanceof ActionFault || (await isConnected(sql)) ? e : new Retry(e))
+        seemsLost = !(e instanceof Retry || e instanceof ActionFault || (await isConnected(sql)))
+        failures.push(seemsLost ? new Retry(e) : e)
         throw e
       }
-    }).catch(e => {
+    }).catch(async e => {
+      if (seemsLost && (await hidesStates(queryable(orm)))) throw new ActionFault(`${unreadable}: ${e}`)
       if (failures.length > 0) throw failures[0]
       throw stateOf(e) || e instanceof PawlError ? e : new Retry(e) // of BEGIN or COMMIT
     }) as Handle
@@ -124,3 +127,10 @@ function callbackSource(orm: Handle, queryable: Orm['queryable'], inTransaction:
 }
 
 const isConnected = (sql: Queryable): Promise<boolean> => sql.query('SELECT 1').then(() => true, e => stateOf(e) !== '')
+
+const unreadable = 'the errors of this database client have no SQLSTATE, so Pawl cannot tell a refusal from a lost connection: use Kysely on pg, or Prisma 7'
+
+/** Reports whether a client gets an error from the server, and passes it on without its SQLSTATE. */
+async function hidesStates(sql: Queryable): Promise<boolean> {
+  return sql.query("SELECT 'pawl probe'::text::int").then(() => false, e => !stateOf(e) && /pawl probe/.test(String(e)) && sql.query('SELECT 1').then(() => true, () => false))
+}

@@ -1,7 +1,7 @@
 // One try of a transaction that is an action. The Go package database explains the protocol.
 
 import { classOf, failedTransaction, stateOf, undefinedTable } from '../values/sqlstate.js'
-import { ActionFault, PawlError, Retry } from '../wire/errors.js'
+import { ActionFault, PawlError, Retry, rolledBackWith } from '../wire/errors.js'
 import { context, signal } from './context.js'
 import { Loan } from './loan.js'
 
@@ -38,7 +38,8 @@ export interface KeyRow {
 
 const settings = "current_setting('role') AS role, current_setting('search_path') AS path"
 const setSettings = "set_config('role', $1, true) || set_config('search_path', $2, true)"
-const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root, result) VALUES ($1, $2, $3, 'open') ON CONFLICT (key) DO UPDATE SET root = t.root
+const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root, result)
+SELECT $1::text, $2::text, $3::text, 'open' FROM set_config('pawl.owner', $4, true) ON CONFLICT (key) DO UPDATE SET root = t.root
 RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END AS state,
 result, pg_current_xact_id()::text AS xid, ${settings}`
 const swapSettings = `SELECT ${settings}, ${setSettings} WHERE pg_current_xact_id()::text = $3`
@@ -69,7 +70,11 @@ export async function tryTransaction<Tx, T>(source: Source<Tx>, isolation: Isola
     return await runPastConflicts(source, isolation, key, work)
   } catch (e) {
     if (e instanceof Retry || e instanceof ActionFault) throw e
-    return runPastConflicts(source, isolation, key, (loan, row) => (row.state === 'new' ? Promise.reject(e) : work(loan, row)))
+    return runPastConflicts(source, isolation, key, (loan, row) => {
+      if (row.state !== 'new') return work(loan, row)
+      if (stateOf(e)) rolledBackWith.add(e as object)
+      return Promise.reject(e)
+    })
   }
 }
 
@@ -131,8 +136,8 @@ async function withClient<C extends PoolClient, T>(pool: Pool<C>, code: (tx: C) 
 }
 
 async function claim(tx: Queryable, key: string): Promise<KeyRow> {
-  const { inv, root = inv } = context.getStore()!.run!.message
-  const { rows } = await own(tx.query(claimKey, [key, inv, root])).catch(e => {
+  const { inv, root = inv, owner = '' } = context.getStore()!.run!.message
+  const { rows } = await own(tx.query(claimKey, [key, inv, root, owner])).catch(e => {
     throw stateOf(e) === undefinedTable ? new PawlError('bad_method', `create the table pawl_transactions, with pawl database create: ${e}`) : e
   })
   const { state, result, xid, role, path } = rows[0]

@@ -23,7 +23,19 @@ export function stateOf(e: unknown, depth = 0): string {
   const { severity, code, originalCode, meta, cause = Object(meta).driverAdapterError } = e as Fields
   if (code === protocolViolation && severity === 'FATAL') return '08006' // PgBouncer reports each lost connection in this way
   if (typeof originalCode === 'string' && originalCode.length === 5) return originalCode // of Prisma
+  if ('clientVersion' in e && !cause) return stateOfEarlyPrisma(e as Fields)
   return severity && typeof code === 'string' && code.length === 5 ? code : stateOf(cause, depth + 1)
+}
+
+/** The codes by which Prisma before 7 reports the errors of its own queries. */
+const prismaStates: Record<string, string> = {
+  P2000: '22001', P2002: '23505', P2003: '23503', P2004: '23514', P2011: '23502', P2020: '22003', P2021: undefinedTable, P2022: '42703', P2034: '40001',
+}
+
+/** Prisma before 7 gives the SQLSTATE as a field for a raw query, and else only its own code or the text of its engine. */
+function stateOfEarlyPrisma({ code, meta, message }: Fields): string {
+  const raw = code === 'P2010' ? /^[0-9A-Z]{5}$/.exec(Object(meta).code)?.[0] : undefined
+  return raw ?? prismaStates[String(code)] ?? /PostgresError \{ code: "([0-9A-Z]{5})"/.exec(String(message))?.[1] ?? ''
 }
 
 export function classOf(e: unknown): Class {

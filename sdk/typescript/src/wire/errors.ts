@@ -67,6 +67,9 @@ export class ActionFault extends Error {}
 /** The errors of actions that may have happened. */
 export const doubted = new WeakSet<object>()
 
+/** @internal The errors of the database for transactions that have certainly not committed. */
+export const rolledBackWith = new WeakSet<object>()
+
 /** @internal */
 export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
   if (typeof e === 'object' && e) doubted[unknown ? 'add' : 'delete'](e)

@@ -36,6 +36,7 @@ export interface Message extends Target {
   run: number
   inv: string
   root?: string
+  owner?: string
   step: number
   try: number
   obj?: number
