@@ -1,11 +1,16 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"iter"
 	"log/slog"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -37,6 +42,7 @@ for the changes since the last one. pawl restore puts one into an engine.`,
 			return cli.Usagef("--keep %d is negative", keep)
 		}
 		if verify {
+			c.WarnIgnored(cmd, "pawl backup --verify", cli.ApplicationFlags...)
 			return c.verifyCopies(args[0])
 		}
 		return c.With(cmd, func(cl *client.Client) error {
@@ -116,7 +122,7 @@ requests that were pending when the copy was made.`,
   pawl restore /backups/shop --to local:./data`,
 	}
 	f := cmd.Flags()
-	f.StringVar(&to, "to", "local:"+cli.StandardData, "URL of the engine, as an application opens it")
+	f.StringVar(&to, "to", "", "URL of the engine, as an application opens it; else --engine, PAWL_ENGINE or local:"+cli.StandardData)
 	f.StringVar(&name, "copy", "", "the copy, as --ls lists it; default: the newest")
 	f.BoolVar(&ls, "ls", false, "list the copies, and restore none")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -125,7 +131,11 @@ requests that were pending when the copy was made.`,
 			return err
 		}
 		if ls {
+			c.WarnIgnored(cmd, "pawl restore --ls", "engine", "app", "to", "copy")
 			return c.Show(copies(all...))
+		}
+		if to, err = c.restoreTarget(to); err != nil {
+			return err
 		}
 		for _, b := range all {
 			if name == "" || name == b.Name {
@@ -137,7 +147,31 @@ requests that were pending when the copy was made.`,
 	return cmd
 }
 
+// restoreTarget returns the URL of the engine to fill. Like every command, restore takes a directory for --engine and PAWL_ENGINE.
+func (c *commands) restoreTarget(to string) (string, error) {
+	named := cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE"), cli.StandardData)
+	if to != "" {
+		if c.Engine != "" && c.Engine != to {
+			fmt.Fprintln(c.Errs, "pawl: --engine has no effect on pawl restore with --to")
+		}
+		return to, nil
+	}
+	if err := c.CheckAddress(named); err != nil {
+		return "", err
+	}
+	switch scheme, _, _ := strings.Cut(named, ":"); {
+	case cli.Shared(named), scheme == "local" && scheme != named:
+		return named, nil
+	case strings.Contains(named, "://"), scheme != named && slices.Contains([]string{"unix", "pawl", "pawl+unix"}, scheme):
+		return "", cli.Usagef("%s is a running application, and a restore needs an engine without data: name its directory or URL with --to", engine.Redact(named))
+	}
+	return "local:" + (&url.URL{Path: filepath.ToSlash(named)}).EscapedPath(), nil
+}
+
 func (c *commands) restore(ctx context.Context, b *backup.Copy, to string) (err error) {
+	if c.App != "" && c.App != b.App {
+		return cli.Usagef("--app %s: the copy is of the application %s, and a restore keeps that name", c.App, b.App)
+	}
 	u, err := engine.ParseURL(to)
 	if err != nil || u.Scheme == "" {
 		return cli.Usagef("--to %s is no engine: write local:./data", engine.Redact(to))

@@ -34,10 +34,12 @@ func root(shared *cli.CLI) *cobra.Command {
 		c.waitsCommand(), c.problemsCommand(), c.statsCommand(), c.schedulesCommand(), c.limitsCommand(), c.releasesCommand(),
 		c.invocationsCommand(), c.stateCommand(), c.actorsCommand(),
 		c.Watchable(c.questionsCommand()), c.replyCommand(), c.offerCommand(), c.Watchable(c.offersCommand()), c.indexesCommand(), c.historyCommand(),
-		c.drainCommand(), c.purgeCommand(), c.backupCommand(), c.restoreCommand(),
-		c.chaosCommand(), c.versionCommand(), c.manualCommand(),
+		c.drainCommand(), c.purgeCommand(), c.backupCommand(), cli.Ignoring(c.restoreCommand(), "token-file"),
 	}
-	return c.Root(fiveLines, slices.Concat(own,
-		serve.Commands(shared), doctor.Commands(shared), databasecmd.Commands(shared),
-		queuecmd.Commands(shared), meshcmd.Commands(shared), benchcmd.Commands(shared))...)
+	withoutApplication := slices.Concat([]*cobra.Command{c.chaosCommand(), c.versionCommand(), c.manualCommand()},
+		queuecmd.Commands(shared), meshcmd.Commands(shared), benchcmd.Commands(shared))
+	for _, cmd := range withoutApplication {
+		cli.Ignoring(cmd, cli.ApplicationFlags...)
+	}
+	return c.Root(fiveLines, slices.Concat(own, serve.Commands(shared), doctor.Commands(shared), databasecmd.Commands(shared), withoutApplication)...)
 }

@@ -55,6 +55,7 @@ func (c *CLI) Root(examples string, commands ...*cobra.Command) *cobra.Command {
 				return err
 			}
 		}
+		c.warnDeclared(cmd)
 		return c.checkFormat()
 	}
 	root.SetIn(c.In)

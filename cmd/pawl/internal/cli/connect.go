@@ -54,7 +54,13 @@ func (c *CLI) open(ctx context.Context, name string) (*client.Client, error) {
 		return nil, err
 	}
 	if Shared(name) {
+		if c.TokenFile != "" {
+			c.warnIgnored("token-file", "an engine on PostgreSQL or Kafka")
+		}
 		return c.visit(ctx, name)
+	}
+	if c.App != "" {
+		c.warnIgnored("app", engine.Redact(name)+", which has one application")
 	}
 	cl, err := client.Open(name)
 	if err != nil {

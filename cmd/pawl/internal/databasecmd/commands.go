@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/outbox"
 )
 
-const schema = database.Schema + ";\n\n" + outbox.Schema + ";\n\n" + outbox.Owners + ";\n"
+const schema = database.Schema + ";\n\n" + database.Owners + ";\n\n" + outbox.Schema + ";\n\n" + outbox.Owners + ";\n"
 
 type commands struct{ *cli.CLI }
 
@@ -23,7 +23,8 @@ type commands struct{ *cli.CLI }
 func Commands(shared *cli.CLI) []*cobra.Command {
 	c := &commands{shared}
 	return []*cobra.Command{
-		cli.Noun("database", "Create and prune the tables for transactions and the outbox in your own PostgreSQL", c.schemaCommand(), c.createCommand(), c.pruneCommand()),
+		cli.Noun("database", "Create and prune the tables for transactions and the outbox in your own PostgreSQL",
+			cli.Ignoring(c.schemaCommand(), cli.ApplicationFlags...), cli.Ignoring(c.createCommand(), cli.ApplicationFlags...), c.pruneCommand()),
 	}
 }
 

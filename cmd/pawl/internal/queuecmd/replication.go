@@ -19,7 +19,8 @@ func addLimit(c *cobra.Command, limit *time.Duration) {
 
 func (q *queues) replication() *cobra.Command {
 	return cli.Noun("replication", "Show the copies of replicated queues, switch their source, take over",
-		q.replicationStatus(), q.replicationSwitch(), q.replicationTakeOver(), byName(q.replicationRepair()))
+		q.replicationStatus(), q.replicationSwitch(), q.replicationTakeOver(),
+		cli.Ignoring(byName(q.replicationRepair()), "app")) // it may ask the other hosts of an engine
 }
 
 func (q *queues) replicationSwitch() *cobra.Command {
