@@ -71,7 +71,8 @@ func TestPrune(t *testing.T) {
 	}
 
 	s.exec("ALTER TABLE pawl_transactions DROP COLUMN owner") // as earlier releases have created it
-	s.writes(Job{SQL: insert("unowned", "true")})
+	_, err = s.outcome(s.begin("e", "write", Job{SQL: insert("unowned", "true")}))
+	s.must(err)
 	other.pawl("database", "prune", s.url, "--engine", other.data, "--older=1ms")
 	s.expect(names, "callee, pending, unowned")
 }

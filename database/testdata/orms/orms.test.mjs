@@ -98,7 +98,7 @@ test('the answer to an insert without returning is a result', async () => {
 for (const [library, { orm, insert }] of Object.entries(opened)) {
   test(`${library}: a violated constraint is not in doubt, in a method and in a workflow`, async () => {
     body = () => database(orm).transact('write', tx => insert(tx, 'forbidden')).catch(e => [/violates|constraint/i.test(`${e} ${e.cause}`), outcomeUnknown(e)])
-    assert.deepEqual([await Job.ref(crypto.randomUUID()).run(), await flow.start(crypto.randomUUID()).then(run => run.result())], [[true, false], [true, false]])
+    assert.deepEqual([await Job.ref(crypto.randomUUID()).run(), await flow.ref(crypto.randomUUID())()], [[true, false], [true, false]])
   })
 }
 

@@ -26,6 +26,7 @@ type CLI struct {
 	TokenFile string
 	Format    string
 	watch     bool
+	warned    []string // the flags that were reported as having no effect
 }
 
 // Root returns the command pawl with the flags that all commands share. Without arguments it

@@ -46,7 +46,10 @@ func (c *CLI) WarnIgnored(cmd *cobra.Command, what string, flags ...string) {
 }
 
 func (c *CLI) warnIgnored(flag, what string) {
-	fmt.Fprintf(c.Errs, "pawl: --%s has no effect on %s\n", flag, what)
+	if !slices.Contains(c.warned, flag) { // a command may connect many times
+		c.warned = append(c.warned, flag)
+		fmt.Fprintf(c.Errs, "pawl: --%s has no effect on %s\n", flag, what)
+	}
 }
 
 func (c *CLI) warnDeclared(cmd *cobra.Command) {
