@@ -2,12 +2,15 @@
 
 import asyncio
 import time
+from unittest import mock
 
 import django
 import pawl
 from django.conf import settings
+from django.core.management import CommandError, call_command
 from django.db import IntegrityError, connection, models, transaction
 from jobs import Case, Job, Refused, column, flow, job, names, observer, told
+from pawl.django._settings import _url_of
 from pawl.testing import explore
 
 info = observer.info
@@ -44,6 +47,39 @@ def transact(code):
 def until(condition):
     while not condition():
         time.sleep(0.05)
+
+
+class Ledger(pawl.Actor):
+    total: int = 0
+
+    def add(self) -> None:
+        self.total += 1
+
+
+class Changed:
+    class Ledger(pawl.Actor):
+        def add(self) -> None:
+            pass
+
+
+ChangedLedger = Changed.Ledger
+
+
+class Settings(Case):
+    def test_the_relay_gets_an_option_or_the_log_warns(self):
+        options = {"channel_binding": "require", "sslcrl": "file", "hostaddr": "127.0.0.1"}
+        with mock.patch.dict(connection.settings_dict, OPTIONS=options), self.assertLogs("pawl") as logs:
+            self.assertIn("channel_binding=require", _url_of("default"))
+        self.assertIn("hostaddr, sslcrl", logs.output[0])
+
+    def test_the_command_checks_the_served_types(self):
+        pawl.serve(Ledger)
+        Ledger.ref("a").add()
+        with mock.patch.dict(settings.PAWL, SERVE=[f"{__name__}.Ledger"]):
+            call_command("pawl_check")
+        with mock.patch.dict(settings.PAWL, SERVE=[f"{__name__}.ChangedLedger"]):
+            self.assertRaisesRegex(CommandError, "Ledger.total", call_command, "pawl_check")
+            call_command("pawl_check", "--ignore", "Ledger.total")
 
 
 class Transactions(Case):

@@ -1,7 +1,7 @@
 """The application for Django: add "pawl.django" to INSTALLED_APPS.
 
 It reads the setting PAWL, creates Pawl's tables in `migrate`, closes the connections of methods and workflows, and
-has the command `pawl_worker`.
+has the commands `pawl_worker` and `pawl_check`.
 """
 
 from .._app import app as _app

@@ -1,5 +1,6 @@
 """The setting PAWL."""
 
+import logging
 from typing import Any
 from urllib.parse import quote, urlencode
 
@@ -14,6 +15,13 @@ _KEYS = ("SERVE", "OUTBOX", "ENGINE", "TOKEN", "RUNS", "VERSION")
 _RELAY_OPTIONS = (
     *("host", "port", "user", "password", "service", "passfile", "options", "connect_timeout", "target_session_attrs"),
     *("sslmode", "sslrootcert", "sslcert", "sslkey", "sslpassword", "sslsni"),
+    *("sslnegotiation", "channel_binding", "require_auth"),
+)
+
+# The OPTIONS that choose the server or protect the connection, and that the relay's client for PostgreSQL lacks.
+_MISSING_OPTIONS = (
+    *("hostaddr", "sslcrl", "sslcrldir", "requirepeer"),
+    *("ssl_min_protocol_version", "ssl_max_protocol_version"),
 )
 
 
@@ -49,6 +57,12 @@ def _url_of(alias: str) -> str:
     if alias not in connections or connections[alias].vendor != "postgresql":
         raise ImproperlyConfigured('PAWL["OUTBOX"] must be the alias of a PostgreSQL in DATABASES, such as "default"')
     database = connections[alias].settings_dict
+    if missing := [name for name in _MISSING_OPTIONS if name in database["OPTIONS"]]:
+        logging.getLogger("pawl").warning(
+            "the relay of the outbox connects without the OPTIONS %s, which it does not support: if you need them, "
+            'leave out PAWL["OUTBOX"], and set PAWL_OUTBOX to the URL of a proxy that does',
+            ", ".join(missing),
+        )
     query = {name: value for name, value in database["OPTIONS"].items() if name in _RELAY_OPTIONS}
     query |= {name.lower(): database[name] for name in ("HOST", "PORT", "USER", "PASSWORD") if database[name]}
     if role := database["OPTIONS"].get("assume_role"):
