@@ -224,9 +224,7 @@ var faults = []testCase{
 		s.expect("SELECT count(*) FROM pawl_transactions", "0")
 	}},
 	{"a violated constraint is not tried again", func(s site) {
-		if s.fails(Job{SQL: insert("forbidden", "true")}, "violates check constraint").OutcomeUnknown {
-			s.Error("it is in doubt")
-		}
+		s.fails(Job{SQL: insert("forbidden", "true")}, "violates check constraint")
 		s.expect("SELECT last_value FROM runs", "1")
 		s.expect(takenBack, "")
 	}},

@@ -87,6 +87,14 @@ class Transactions(Case):
         models.signals.post_save.connect(receiver, Entry)
         self.addCleanup(models.signals.post_save.disconnect, receiver, Entry)
 
+    def test_a_violated_constraint_is_not_in_doubt(self):
+        def body():
+            with self.assertRaises(IntegrityError) as caught:
+                db.transact("write", lambda _: insert("forbidden"))
+            return pawl.outcome_unknown(caught.exception)
+
+        self.assertEqual([job(body).plain(), job(body, flow)()], [False, False])
+
     def test_an_inner_atomic_is_a_savepoint(self):
         def code():
             with self.assertRaises(IntegrityError), transaction.atomic():

@@ -132,6 +132,7 @@ type fakeSession struct {
 }
 
 func (s *fakeSession) Last() engine.Position                       { return 42 }
+func (s *fakeSession) Origin() engine.Origin                       { return 1 }
 func (s *fakeSession) Wait(context.Context, engine.Position) error { return nil }
 func (s *fakeSession) Operator() engine.Operator                   { return s.f }
 func (s *fakeSession) Fenced() <-chan struct{}                     { return s.f.fenced }
