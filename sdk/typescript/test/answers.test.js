@@ -39,11 +39,17 @@ class Declared extends Expense {
   ended() {}
 }
 
+const booking = pawl.workflow('booking', async () => {
+  const { at, cents } = await pawl.receive('booked', { schema: z.object({ at: z.coerce.date(), cents: z.coerce.bigint() }) })
+  await pawl.sleep('later', '1ms')
+  return [at.getUTCFullYear(), String(cents + 1n)]
+})
+
 const dir = mkdtempSync(join(tmpdir(), 'pawl'))
 
 before(() => {
   pawl.connect({ engine: `local:${dir}?durability=process` })
-  return pawl.serve(Expense, Declared)
+  return pawl.serve(Expense, Declared, booking)
 })
 after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
 
@@ -62,6 +68,12 @@ test('an answer is parsed, and a refused one leaves the question open', async t 
   assert.equal(warned.mock.callCount(), 0)
   for (const how of ['one', 'all']) await approve(Expense, how)
   assert.match(warned.mock.calls[0].arguments[0], /declare static input = \{ decided: schema \}/)
+})
+
+test('receive coerces a date and a bigint', async () => {
+  const started = await pawl.start(booking.ref('a'))
+  await pawl.offer(booking.ref('a'), 'booked', { at: '2031-05-06T00:00:00Z', cents: '9007199254740993' })
+  assert.deepEqual(await started.result(), [2031, '9007199254740994'])
 })
 
 test('explore refuses a schema that would be lost with its process', async () => {

@@ -205,6 +205,13 @@ test('was, added one release late, finds the new values and reports a conflict',
   assert.match(said(), /a conflict of was: Till.total was sum/)
 })
 
+test('the errors of Pawl keep their names in a minified bundle', () => {
+  const contents = `import { Failure, PawlError } from 'pawl'; console.log(new Failure('a').name, new Failure('a').code, new PawlError('expired', 'b').name)`
+  const stdin = { contents, resolveDir: fileURLToPath(new URL('..', import.meta.url)) }
+  const [{ text }] = buildSync({ stdin, bundle: true, platform: 'node', format: 'esm', write: false, minify: true }).outputFiles
+  assert.equal(spawnSync(process.execPath, ['--input-type=module'], { input: text, encoding: 'utf8' }).stdout, 'Failure Failure PawlError\n')
+})
+
 test('a class that a minifier has named needs a static type', () => {
   const run = (declaration, options) => {
     const contents = `import { Actor } from 'pawl'; class Base extends Actor {}; class Wallet extends Base { ${declaration} }; class A extends Actor {}

@@ -17,7 +17,7 @@ interface Validated {
   issues?: { message: string; path?: (PropertyKey | { key: PropertyKey })[] }[]
 }
 
-type Writer = (options: { target: string }) => object
+type Writer = (options: { target: string; libraryOptions?: object }) => object
 
 const target = { target: 'draft-2020-12' }
 const writersOf = (schema: unknown) => (schema as { '~standard': { jsonSchema?: { input: Writer; output: Writer } } })['~standard'].jsonSchema
@@ -31,7 +31,29 @@ export function shapeOf(schema: AnswerSchema<unknown> | undefined): object | und
   if (!schema?.['~standard']) return schema
   const writers = writersOf(schema)
   if (!writers) throw new TypeError('this schema cannot write itself as JSON Schema: convert it with its library, and pass the result')
-  return writers.input(target)
+  try {
+    return writers.input(target)
+  } catch (e) {
+    return withCoercions(writers.input, e)
+  }
+}
+
+/** The JSON types from which zod coerces a value that JSON lacks. */
+const coerced: Record<string, string[] | undefined> = { date: ['string', 'number'], bigint: ['string', 'integer'] }
+
+/** Writes a schema of zod that has `z.coerce.date()` or `z.coerce.bigint()`. For any other schema it throws the writer's first error. */
+function withCoercions(write: Writer, error: unknown): object {
+  let found = false
+  const override = ({ zodSchema, jsonSchema }: { zodSchema: { _zod: { def: { type: string; coerce?: boolean } } }; jsonSchema: object }) => {
+    const { type, coerce } = zodSchema._zod.def
+    if (!coerced[type]) return
+    if (!coerce) throw error // no answer in JSON could fit
+    found = true
+    Object.assign(jsonSchema, { type: coerced[type] })
+  }
+  const shape = write({ ...target, libraryOptions: { unrepresentable: 'any', override } })
+  if (!found) throw error
+  return shape
 }
 
 /** @internal Reports whether a schema returns other values than it accepts, as with a transformation or a default. */

@@ -43,6 +43,9 @@ export class PawlError extends Failure {
   }
 }
 
+// A minifier renames these classes, whose names are shown and recorded.
+for (const [name, c] of Object.entries({ Failure, PawlError })) Object.defineProperty(c, 'name', { value: name })
+
 /** Matches the PawlError of a time-out, such as that of `receive` after `within`: `e instanceof Expired`. A cancel does not match. */
 export abstract class Expired extends PawlError {
   declare readonly code: 'expired'
