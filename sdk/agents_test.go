@@ -31,10 +31,11 @@ func TestAgentFrameworks(t *testing.T) {
 	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai"} {
 		t.Run("patterns/"+framework, func(t *testing.T) { run(t, dir, env, rig.Python(t), "-m", "patterns.compare", framework) })
 	}
-	t.Run("upgrade", func(t *testing.T) {
-		old := release{commit: "a6e1fcd9"}
-		run(t, dir, env, rig.Python(t), "upgrade.py", old.checkOut(t), rig.Released(t, old.commit))
-	})
+	for _, old := range []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}} {
+		t.Run("upgrade/"+old.commit, func(t *testing.T) {
+			run(t, dir, env, rig.Python(t), "upgrade.py", old.checkOut(t), rig.Released(t, old.commit))
+		})
+	}
 	t.Run("releases", func(t *testing.T) { run(t, dir, env, rig.Python(t), "releases.py") })
 	t.Run("vercel_releases", func(t *testing.T) { run(t, dir, env, "node", "vercel_releases.mjs") })
 	t.Run("vercel_workflow", func(t *testing.T) { run(t, dir, env, "node", "vercel_workflow.mjs") })

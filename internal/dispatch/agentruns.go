@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -27,10 +26,10 @@ type agentLanes struct {
 	lowest   int          // no lower number is free
 }
 
-// BeginAgentRun returns the lane of the run of an agent, whose input is a replay.AgentInput.
-func (r *Run) BeginAgentRun(adapter string, in replay.Input) (AgentLane, error) {
+// BeginAgentRun returns the lane of the run of an agent, whose input is the agent and the prompt. Messages have the text shown.
+func (r *Run) BeginAgentRun(adapter, agent, prompt, shown string) (AgentLane, error) {
 	r.c.mu.Lock()
-	lane, err := r.findLane(adapter, in)
+	lane, err := r.findLane(adapter, replay.AgentInput(agent, prompt, shown))
 	report := r.replay.TakeReport()
 	r.c.mu.Unlock()
 	return lane, cmp.Or(err, r.report(report))
@@ -109,8 +108,7 @@ func promptIn(m *made) json.RawMessage {
 			Value struct{ Prompt json.RawMessage }
 		} `json:"pawl end"`
 	}
-	value, _ := args.CutMarks(m.Result.Value)
-	if _ = json.Unmarshal(value, &answer); answer.Prompt != nil { // another form has no prompt
+	if _ = json.Unmarshal(m.Result.Value, &answer); answer.Prompt != nil { // another form has no prompt
 		return answer.Prompt
 	}
 	return answer.Python.Value.Prompt

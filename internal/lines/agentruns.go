@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // abilityAgentRuns has the op agent_run.
@@ -16,6 +15,6 @@ func (w *workflowRun) beginAgentRun(m *Message) (*engine.Outcome, error) {
 	if err := json.Unmarshal(m.Input, &in); err != nil {
 		return nil, errorf(engine.ErrBadPayload, "the input of an agent_run has the texts agent, prompt and shown: %v", err)
 	}
-	lane, err := w.steps.BeginAgentRun(m.Name, replay.AgentInput(in.Agent, in.Prompt, in.Shown))
+	lane, err := w.steps.BeginAgentRun(m.Name, in.Agent, in.Prompt, in.Shown)
 	return valued(lane), err
 }
