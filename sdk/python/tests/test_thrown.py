@@ -61,12 +61,15 @@ class Thrown(Explored):
             raise pawl.Retry("503")
 
         def flow():
-            steps = [lambda code=code: pawl.act("charge", code, pawl.backoff(attempts=1)) for code in (refuse, decline, outage)]
+            steps = [
+                lambda code=code: pawl.act("charge", code, pawl.backoff(attempts=1))
+                for code in (refuse, decline, outage)
+            ]
             found = []
             for step in *steps, lambda: pawl.receive("paid", int, within="1d"):
                 try:
                     step()
-                except Exception as e:
+                except (CardError, pawl.Failure) as e:
                     found.append(pawl.is_refusal(e))
             return found
 

@@ -117,7 +117,9 @@ class PydanticAI(unittest.TestCase):
     def test_an_added_run_takes_no_record(self) -> None:
         self.begin(self.reading("bc"))
         next_release = self.reading("abc")
-        self.assertRegex(pawl.rehearse(self.release(next_release)).summary, 'would run the new step "agent/model 1"(: the later|$)')
+        self.assertRegex(
+            pawl.rehearse(self.release(next_release)).summary, 'would run the new step "agent/model 1"(: the later|$)'
+        )
         self.assert_own_answers(self.end(next_release), "abc")
 
     def test_changed_prompts_of_several_runs_park_under_another_release(self) -> None:

@@ -27,7 +27,9 @@ def decode_or_park(run: Run, what: str, kind: Codec, plain: Any, only_renamed: b
         with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared
             for lost in lost_members(what, plain, uncompared(what, kind, value)):
                 if lost.is_renamed or not (only_renamed or run.waivers.has(default_cause(lost.name, lost.value))):
-                    why = f"{lost.path} is recorded, but its type lacks that member: restore the field and resume the run"
+                    why = (
+                        f"{lost.path} is recorded, but its type lacks that member: restore the field and resume the run"
+                    )
                     run.park_unless_waived(f"member {lost.name}", why)
     return value
 

@@ -25,7 +25,9 @@ class Timers:
         self._skipped = 0.0  # in seconds
         self._firing = False
 
-    def timer(self, handle: asyncio.TimerHandle, fire: Callable[[], None], context: contextvars.Context | None, when: float) -> Timer:
+    def timer(
+        self, handle: asyncio.TimerHandle, fire: Callable[[], None], context: contextvars.Context | None, when: float
+    ) -> Timer:
         """A library that finds its timer early, such as anyio, sets it again. The replay then has to wait for that timer."""
         return Timer(handle, fire, context or contextvars.copy_context(), when + self._skipped, not self._firing)
 

@@ -47,7 +47,9 @@ def watch_timers(loop: asyncio.AbstractEventLoop) -> None:
 
         timer = schedule(when, fire, **options)
         due = when if name == "call_at" else loop.time() + when
-        replay.wakers[replay.timers.timer(timer, fire, options.get("context"), due)] = lambda: fired or timer.cancelled()
+        replay.wakers[replay.timers.timer(timer, fire, options.get("context"), due)] = lambda: (
+            fired or timer.cancelled()
+        )
         return timer
 
     with contextlib.suppress(AttributeError):  # a loop of an extension module may have no attributes

@@ -41,7 +41,13 @@ class AgentActions:
     """Names and runs the steps of one run of an agent. The steps of a nested run go to the journal of its parent."""
 
     def __init__(
-        self, adapter: Options, run: Run, lane: Lane, scope: Namesakes | Step, prompt: str, identity: Identity | None = None
+        self,
+        adapter: Options,
+        run: Run,
+        lane: Lane,
+        scope: Namesakes | Step,
+        prompt: str,
+        identity: Identity | None = None,
     ) -> None:
         self.adapter, self.run, self.lane, self._scope, self._prompt = adapter, run, lane, scope, digest_of(prompt)
         self._owned_lane, lane.is_free = lane if lane.is_free else None, False
@@ -73,7 +79,9 @@ class AgentActions:
         async with self._finding_lane:
             if not self._input or not isinstance(self._scope, Namesakes):
                 return
-            found = (await self.run.request({"op": "agent_run", "name": self.adapter.name, "input": self._input}))["value"]
+            found = (await self.run.request({"op": "agent_run", "name": self.adapter.name, "input": self._input}))[
+                "value"
+            ]
             self._input = None
             if "lane" in found:
                 self.lane = Lane(self.adapter.name, found["lane"])

@@ -21,7 +21,11 @@ class Identity(NamedTuple):
         context = None
         with contextlib.suppress(*FAULTS):  # a context that is not data tells no runs apart
             context = loose("the context", self.context)
-        return {"agent": _digest(repr([self.agent, context])), "prompt": _digest(self.prompt), "shown": self.shown[:_SHOWN]}
+        return {
+            "agent": _digest(repr([self.agent, context])),
+            "prompt": _digest(self.prompt),
+            "shown": self.shown[:_SHOWN],
+        }
 
 
 def _digest(text: str) -> str:

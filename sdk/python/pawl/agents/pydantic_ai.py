@@ -136,7 +136,12 @@ def _identity_of(ctx: RunContext[Any]) -> Identity:
     agent: Any = ctx.agent
     recipes = [*agent._system_prompts, *(given.instruction for given in agent._instructions)]
     instructions = [recipe if isinstance(recipe, str) else getattr(recipe, "__name__", "") for recipe in recipes]
-    parts = [instructions, ctx.model.model_name, sorted(agent._function_toolset.tools), getattr(agent.output_type, "__name__", "")]
+    parts = [
+        instructions,
+        ctx.model.model_name,
+        sorted(agent._function_toolset.tools),
+        getattr(agent.output_type, "__name__", ""),
+    ]
     prompts = [part.content for message in ctx.messages for part in message.parts if isinstance(part, UserPromptPart)]
     texts = [_text_of(prompt) for prompt in [*prompts, ctx.prompt] if prompt]
     return Identity(parts, ctx.deps, repr(texts), "".join(texts[-1:]))
