@@ -106,8 +106,8 @@ func newMaker(name string, rollsBack bool) *maker {
 	return &maker{Life: Life{Name: name}, random: random, rollsBack: rollsBack, unlocksIn: []int{0, 1, 2, 3}, beforeUnlock: nothing}
 }
 
-// chance is true once in so many calls.
-func (m *maker) chance(oneIn int) bool { return m.random.IntN(oneIn) == 0 }
+// toss is true in half of the calls.
+func (m *maker) toss() bool { return m.random.IntN(2) == 0 }
 
 func pick[T any](m *maker, from ...T) T { return from[m.random.IntN(len(from))] }
 

@@ -131,7 +131,7 @@ func (m *maker) newSum() {
 func (m *maker) banks() (old, modern, patched piece) {
 	old, patch := m.pay(), m.thing("bank")
 	modern = old.named("pay at " + patch)
-	if m.chance(2) {
+	if m.toss() {
 		modern = join(m.act(Screen, m.thing("card")), modern)
 	}
 	return old, modern, nest(Either, patch, modern, old)
@@ -139,7 +139,7 @@ func (m *maker) banks() (old, modern, patched piece) {
 
 // patchable returns a block in which a run meets a patch at its frontier. A loop has passed one before its gate once.
 func (m *maker) patchable() *block {
-	if m.shape != line && m.chance(2) {
+	if m.shape != line && m.toss() {
 		return m.anywhere(m.before)
 	}
 	return m.anywhere(m.behind)
@@ -170,7 +170,7 @@ func (m *maker) retire() {
 // move moves a payment over the gate, with one patch at two places.
 func (m *maker) move() {
 	pay, patch, from, to := m.pay(), m.thing("move"), m.before, m.behind
-	if m.chance(2) {
+	if m.toss() {
 		from, to = to, from
 	}
 	m.insert(m.anywhere(from), nest(Unless, patch, pay).in(m.intended(), pay))

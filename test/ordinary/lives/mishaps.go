@@ -28,7 +28,7 @@ func (m *maker) retryCall() {
 func (m *maker) redo() {
 	parcel := m.thing("parcel")
 	accepted, refused := m.act(Ship, parcel), m.act(Ship, parcel+bulky)
-	m.RedoFrom, m.Hasty = "ship", m.chance(2)
+	m.RedoFrom, m.Hasty = "ship", m.toss()
 	if m.shape == loop { // without a DropUndos, the bare name stands for the first round
 		m.RedoFrom = "ship#2"
 	}
@@ -60,7 +60,7 @@ func (m *maker) cancelRetrying() {
 func (m *maker) tearDown() {
 	name := m.thing("server")
 	server := join(m.act(Create, name), m.act(SetUp, name))
-	if m.chance(2) {
+	if m.toss() {
 		server = m.child(server, nest(Wait, "never"))
 	}
 	m.further.block = append(m.further.block, m.act(Create, name+network), server)

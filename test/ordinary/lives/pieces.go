@@ -105,7 +105,7 @@ func (m *maker) act(deed Deed, thing string) piece {
 
 // pay returns a payment, whose receipt every second program reads.
 func (m *maker) pay() piece {
-	reads := m.chance(2)
+	reads := m.toss()
 	return m.act(Pay, m.thing("bill")).with(func(s *Step) { s.Reads = reads })
 }
 
