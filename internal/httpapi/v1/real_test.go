@@ -62,7 +62,7 @@ const longestAnswer = time.Minute
 func boxesIn(t *testing.T, dir string) (func(status int, method, path, body string, headers ...string) (string, http.Header), *client.Client) {
 	t.Helper()
 	app, err := pawl.Open(t.Context(), "local:"+dir+"?durability=process",
-		pawl.Config{App: "boxes", Logger: slog.New(slog.DiscardHandler)})
+		pawl.Config{App: "boxes", Version: "v1", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
