@@ -179,7 +179,8 @@ func (e *Engine) Dial(ctx context.Context) (net.Conn, string, error) {
 	}
 	c, token, err := e.route.Dial(ctx)
 	if err != nil {
-		return nil, "", cmp.Or(why, fmt.Errorf("the keeper at %s does not answer from here; if it lives, check its parameters listen and advertise: %w", h.Addr, err))
+		return nil, "", cmp.Or(why, fmt.Errorf("the keeper at %s does not answer from here; if it lives and can write to its servers (pawl doctor checks them), "+
+			"check its parameters listen and advertise: %w", h.Addr, err))
 	}
 	return c, token, nil
 }
@@ -205,17 +206,27 @@ func (e *Engine) Keepers(ctx context.Context) []engine.Keeper {
 	if plan, h, _ := e.scout.present(); !plan.Read && e.cfg.Role != No {
 		return []engine.Keeper{{Role: engine.RoleCandidate, Losses: e.losses(h)}}
 	}
-	if log == nil || e.cfg.Role == No {
+	if e.cfg.Role == No || log == nil && !e.hasComplained() {
 		return nil
+	}
+	if log == nil {
+		return []engine.Keeper{{Role: engine.RoleDown}}
 	}
 	standing := log.Keeper()
 	h, _ := decodeHome(standing.Home) // there may be none
 	if standing.Tenure == log.Claimed() && standing.Tenure != 0 {
 		return []engine.Keeper{{Role: engine.RoleKeeper, Address: h.Addr, Losses: e.losses(h)}}
 	}
-	k := engine.Keeper{Role: engine.RoleCandidate, Losses: e.losses(h)}
+	k := engine.Keeper{Role: engine.RoleDown, Losses: e.losses(h)} // it cannot take over without the log
 	if lag, err := log.Lag(ctx); err == nil {
-		k.Lag = &lag
+		k.Role, k.Lag = engine.RoleCandidate, &lag
 	}
 	return []engine.Keeper{k}
+}
+
+// hasComplained reports whether this process has logged an error since it has found the present keeper.
+func (e *Engine) hasComplained() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.complaint != ""
 }

@@ -1,6 +1,7 @@
 package keeper
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -28,6 +29,27 @@ func TestOnlyThreeOfSixtyUseTheServers(t *testing.T) {
 		}
 		if roles[engine.RoleKeeper] != 1 || roles[engine.RoleCandidate] != 59 {
 			t.Errorf("the roles are %v", roles)
+		}
+	})
+}
+
+func TestStandbysThatAreCutOffAreDown(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.start(3, Config{})
+		keeper, _ := c.awaitKeeper()
+		standbys := slices.DeleteFunc(slices.Clone(c.workers), func(w *worker) bool { return w == keeper })
+		for _, w := range standbys {
+			w.cutOff()
+		}
+		for range 20 {
+			time.Sleep(1700 * time.Millisecond)
+			for _, w := range standbys {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				if k := w.Keepers(ctx); len(k) != 1 || k[0].Role != engine.RoleDown {
+					t.Errorf("a standby reports %+v", k)
+				}
+				cancel()
+			}
 		}
 	})
 }

@@ -5,6 +5,7 @@ package postgres_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -19,12 +20,16 @@ func TestDiskFull(t *testing.T) {
 	}
 	t.Cleanup(func() { syscall.Unmount(disk, syscall.MNT_DETACH) })
 	p := rig.Postgres(t, disk)
-	s := keepertest.Open(t, emptyURL(p.Addr()), 2)
+	url := emptyURL(p.Addr())
+	s := keepertest.Open(t, url, 2)
 	filler := filepath.Join(disk, "filler")
 	if os.WriteFile(filler, make([]byte, 96<<20), 0o600) == nil {
 		t.Fatal("the disk is not full")
 	}
 	s.Logs("free space on the disk")
+	if found := keepertest.Examine(t, url); !strings.Contains(found["space"].Says, "PostgreSQL is full") {
+		t.Errorf("the doctor finds %+v", found)
+	}
 	s.Must(os.Remove(filler))
 	s.Check()
 }

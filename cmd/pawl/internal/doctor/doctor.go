@@ -115,6 +115,7 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 		return append(out, finding{"components", false, err.Error()})
 	}
 	out = append(out, examineVersion(release.Version(), all.Version), examineHosts(all.Engine.Durability, all.Keepers))
+	out = append(out, examineStandbys(all.Engine.Durability, all.Keepers)...)
 	out = append(out, examineReleases(all.Items)...)
 	if losses := v1.Losses(all.Keepers); len(losses) > 0 {
 		f := engine.ExamineLosses(losses, time.Now())

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -119,4 +120,19 @@ func examineHosts(durability string, hosts []v1.Keeper) finding {
 		return finding{"hosts", false, "the keeper does not answer: try again, or read its log"}
 	}
 	return finding{"hosts", true, fmt.Sprintf("%d, all up to date", len(hosts))}
+}
+
+// examineStandbys reports the processes that should follow the log of a shared engine, and cannot read it.
+func examineStandbys(durability string, processes []v1.Keeper) []finding {
+	var down []string
+	for _, p := range processes {
+		if engine.KeeperRole(p.Role) == engine.RoleDown {
+			down = append(down, p.Component)
+		}
+	}
+	if len(down) == 0 || durability == "replicated" { // examineHosts reports those
+		return nil
+	}
+	return []finding{{"standbys", false, "the log does not answer the processes of " + strings.Join(down, ", ") +
+		", so they cannot take over: read their logs, and check their way to the servers"}}
 }

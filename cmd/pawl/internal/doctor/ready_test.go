@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
@@ -11,5 +12,15 @@ func TestHostThatIsBehind(t *testing.T) {
 		if f := examineHosts("replicated", []v1.Keeper{{Role: "keeper"}, {Role: "candidate", Lag: &lag}}); f.OK != want {
 			t.Errorf("lag %d: %+v", lag, f)
 		}
+	}
+}
+
+func TestStandbyThatIsCutOff(t *testing.T) {
+	processes := []v1.Keeper{{Role: "keeper"}, {Role: "candidate", Component: "web"}, {Role: "down", Component: "worker"}}
+	if f := examineStandbys("shared", processes[:2]); f != nil {
+		t.Errorf("with a standby that reads the log: %+v", f)
+	}
+	if f := examineStandbys("shared", processes); len(f) != 1 || f[0].OK || !strings.Contains(f[0].Says, "of worker, so") {
+		t.Errorf("with a standby that is cut off: %+v", f)
 	}
 }
