@@ -89,14 +89,12 @@ type Life struct {
 	// or with CancelLate when the run has come to rest after that event.
 	CancelUnder int
 	CancelLate  bool
-	// MayFail says that the cancel passes over an added step, on whose empty result the code may fail.
-	MayFail bool
 }
 
 // EndsWith reports whether the run may end with a status.
 func (l *Life) EndsWith(status string) bool {
 	if l.CancelUnder > 0 {
-		return status == "canceled" || status == "failed" && l.MayFail
+		return status == "canceled"
 	}
 	return status == "done"
 }

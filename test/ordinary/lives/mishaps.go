@@ -43,7 +43,7 @@ func (m *maker) redo() {
 
 func (m *maker) cancelAdded() {
 	m.add()
-	m.CancelUnder, m.MayFail = 1, true
+	m.CancelUnder = 1
 }
 
 func (m *maker) cancelParked() {
