@@ -101,10 +101,10 @@ func (a *agent) attach(c net.Conn, r *bufio.Reader, w wire.Welcome, peer uint64)
 	last, left := a.turn == turn, a.left
 	a.mu.Unlock()
 	switch {
-	case !last || left || a.ctx.Err() != nil:
-	case isTimeout(err), errors.Is(err, wire.ErrMalformed):
+	case left || a.ctx.Err() != nil:
+	case errors.Is(err, wire.ErrMalformed), last && isTimeout(err): // a component may be back before its malformed frame counts
 		a.fail(err)
-	default:
+	case last:
 		a.s.owned.Go(func() { a.await(turn, err) })
 	}
 }
