@@ -34,6 +34,7 @@ type subscriptions struct {
 
 func openSubscriptions(t *testing.T, engineURL, version string) *subscriptions {
 	t.Setenv("PAWL_SUSPEND_AFTER", "0")
+	t.Setenv("PAWL_APP", "orders")
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Version: version, Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	s := &subscriptions{T: t, app: app, url: engineURL}
@@ -80,7 +81,7 @@ func (s *subscriptions) startFailing(n int, pause time.Duration) {
 
 // check runs a command line, whose output must match a pattern.
 func (s *subscriptions) check(pattern, line string) error {
-	out, _ := command(s.T, append([]string{"--engine", s.url, "--app", "orders"}, strings.Split(line, " ")...)...)
+	out, _ := command(s.T, append([]string{"--engine", s.url}, strings.Split(line, " ")...)...)
 	if !regexp.MustCompile(pattern).MatchString(out) {
 		return fmt.Errorf("pawl %s does not print %s:\n%s", line, pattern, out)
 	}
@@ -233,6 +234,6 @@ func TestAdviceLeadsToReports(t *testing.T) {
 	s.reaches("is redone", "invocations redo subscription/ann --from mail --yes")
 	s.reaches(`unused_effect.*\nresume or skip each report .* by its id`, "problems")
 	s.says("resume a report by its id", "invocations resume --status parked --yes")
-	cause, _ := command(t, "--engine", s.url, "--app", "orders", "problems", "-o", "id")
+	cause, _ := command(t, "--engine", s.url, "problems", "-o", "id")
 	s.says("parked .*unused_effect", "invocations ls --cause "+strings.Fields(cause)[0])
 }

@@ -36,11 +36,11 @@ func Ignores(cmd *cobra.Command, flag string) bool {
 	return false
 }
 
-// WarnIgnored warns about each of these flags that was given. What names the command, or the way it is used.
-func (c *CLI) WarnIgnored(cmd *cobra.Command, what string, flags ...string) {
+// WarnIgnored warns about each of these flags that was given. The text usage names the command, or the way it is used.
+func (c *CLI) WarnIgnored(cmd *cobra.Command, usage string, flags ...string) {
 	for _, flag := range flags {
 		if cmd.Flags().Changed(flag) {
-			c.warnIgnored(flag, what)
+			c.warnIgnored(flag, usage)
 		}
 	}
 }
