@@ -53,8 +53,8 @@ func fillOther(v reflect.Value, depth int) bool {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		return fillOther(v.Index(0), depth-1)
 	case kind == reflect.Struct:
-		for i := range v.NumField() {
-			if !v.Field(i).CanSet() || !fillOther(v.Field(i), depth-1) {
+		for _, field := range v.Fields() {
+			if !field.CanSet() || !fillOther(field, depth-1) {
 				return false
 			}
 		}

@@ -49,12 +49,13 @@ func effectsOfRemoval(ctx context.Context, cl *client.Client, a engine.Actor) (s
 	if names := effectsThatStay(timeline, sent); names != nil {
 		text += "it does not take back these steps: " + strings.Join(names, ", ") + "\n"
 	}
+	var reports strings.Builder
 	for _, one := range open.Items {
 		if in := one.Invocation; in != nil && in.Undoes != "" && in.Method == engine.WorkflowMethod && in.Attempts == 0 && in.Status == engine.StatusParked {
-			text += "it drops this report: " + cli.Visible(in.Why) + "\n"
+			reports.WriteString("it drops this report: " + cli.Visible(in.Why) + "\n")
 		}
 	}
-	return text + events, nil
+	return text + reports.String() + events, nil
 }
 
 // mostEventsNamed bounds the offers that droppedEvents names.

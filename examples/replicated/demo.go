@@ -51,7 +51,7 @@ func demonstrate(ctx context.Context, program string, total int, out io.Writer) 
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }()
 	file, err := writeConfig(dir)
 	if err != nil {
 		return err

@@ -177,8 +177,7 @@ func (attempt *Attempt) Remind(ctx context.Context, ch engine.ReminderChange) er
 		return err
 	}
 	if attempt.run != nil {
-		_, err := attempt.run.sendOnce(replay.Schedule, nameOf(ch.Actor, ch.Name), inputOf(&Call{Payload: ch.Payload}), nil, engine.Effects{Reminders: []engine.ReminderChange{ch}})
-		return err
+		return attempt.run.sendOnce(replay.Schedule, nameOf(ch.Actor, ch.Name), inputOf(&Call{Payload: ch.Payload}), engine.Effects{Reminders: []engine.ReminderChange{ch}})
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -64,8 +65,7 @@ func (attempt *Attempt) failedCleanUps() (reports []*engine.Request) {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	done := map[work]bool{}
-	for i := len(g.cleanUps) - 1; i >= 0; i-- {
-		s := g.cleanUps[i]
+	for _, s := range slices.Backward(g.cleanUps) {
 		var same work
 		if s.step != nil && s.step.Kind != replay.Action {
 			same = work{s.step.Name, s.step.Input.Digest}

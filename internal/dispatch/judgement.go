@@ -37,8 +37,8 @@ type findings struct {
 	used         bool // see Run.UsesPlaceholder
 
 	fits    bool
-	misfit  *misfit          // nil unless the pass has ended with a difference
-	renamed *replay.Conflict // of the pass lentResults, if it fits
+	misfit  *misfit // nil unless the pass has ended with a difference
+	renamed *misfit // of the pass lentResults, if it fits
 	patches []replay.UnaskedPatch
 }
 
@@ -107,7 +107,7 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 			return judgement{}, err
 		}
 		if third.renamed != nil {
-			return misfitOf(third.renamed).judgement(), nil
+			return third.renamed.judgement(), nil
 		}
 	}
 	if m := first.misfit; m != nil && (first.placeholders == 0 || m.recursIn(&second.findings)) {
@@ -185,7 +185,7 @@ func (h *rehearsal) examine() {
 	h.fits = h.misfit == nil && trail.Fits()
 	if x := trail.Renames; x == nil {
 		trail.Reached(h.owned)
-	} else if h.fits && h.forecast.Kind == GoesOn && trail.Unreached() == nil {
-		h.renamed = x.First
+	} else if h.fits && h.forecast.Kind == GoesOn && trail.Unreached() == nil && x.First != nil {
+		h.renamed = misfitOf(x.First)
 	}
 }

@@ -64,17 +64,17 @@ func (r *Run) noted(result *engine.Result) {
 	r.attempt.e.history.note(m)
 }
 
-// sendOnce records effects at once, unless an earlier attempt has. It returns the value that was noted with them.
-func (r *Run) sendOnce(kind replay.Kind, name string, in func() replay.Input, value []byte, effects engine.Effects) ([]byte, error) {
+// sendOnce records effects at once, unless an earlier attempt has.
+func (r *Run) sendOnce(kind replay.Kind, name string, in func() replay.Input, effects engine.Effects) error {
 	r.noteGoroutine()
 	n, err := r.beginNote(kind, name, in)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		_, err = r.sendWith(n, nil, effects)
 	}
-	return r.sendWith(n, value, effects)
+	return err
 }
 
-// sendWith is the part of sendOnce for a step that has begun.
+// sendWith is the part of sendOnce for a step that has begun. It returns the value that was noted with the effects.
 func (r *Run) sendWith(n note, value []byte, effects engine.Effects) ([]byte, error) {
 	if n.Result != nil && !mutant.Is(mutant.TellRepeated) {
 		return n.Result.Value, nil

@@ -98,8 +98,7 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 		return err
 	}
 	if attempt.run != nil {
-		_, err := attempt.run.sendOnce(replay.Offer, nameOf(o.Actor, o.Name), inputOf(&Call{Payload: o.Value}), nil, e)
-		return err
+		return attempt.run.sendOnce(replay.Offer, nameOf(o.Actor, o.Name), inputOf(&Call{Payload: o.Value}), e)
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()

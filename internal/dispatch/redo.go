@@ -21,7 +21,7 @@ const (
 // take back the new charge. The run may be nil.
 func (r *Run) awaitUndos() error {
 	if r == nil || r.replay.AwaitedUndos() == nil || r.attempt.Canceled() != nil || r.c.rehearsal != nil {
-		return nil
+		return nil //nolint:nilerr // a canceled run repeats no effect
 	}
 	return r.awaitEnds(r.replay.AwaitedUndos())
 }

@@ -36,11 +36,11 @@ func (s *site) start(w *pawltest.World, opts ...pawl.TypeOption) *pawl.Future[st
 }
 
 func (s *site) takeBack(ctx context.Context, what, key string, result *string) error {
-	s.since.CompareAndSwap(nil, new(time.Now()))
+	s.since.CompareAndSwap(nil, new(time.Now())) //nolint:forbidigo // the clock of the test's world
 	switch {
 	case key == "" || key == pawl.StepID(ctx), result != nil && *result != what:
 		return fmt.Errorf("the undo of %s has the key %q and the result %v", what, key, result)
-	case time.Since(*s.since.Load()) < s.slow[what]:
+	case time.Since(*s.since.Load()) < s.slow[what]: //nolint:forbidigo // the clock of the test's world
 		return pawl.Retry(errBusy)
 	case what == s.refuse:
 		return errors.New("403")

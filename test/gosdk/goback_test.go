@@ -90,7 +90,7 @@ func (o *outsideLog) play(ctx context.Context, script string) (_ string, err err
 		case step == "final":
 			err = pawl.DropUndos(ctx)
 		case step[0] == '-':
-			defer pawl.CleanUp(ctx, func(ctx context.Context) error { //nolint:errcheck // as in the guide
+			defer pawl.CleanUp(ctx, func(ctx context.Context) error {
 				_, err := pawl.ActOn(ctx, name, o.request, name)
 				return err
 			})

@@ -221,7 +221,7 @@ func TestRedoHasANewClock(t *testing.T) {
 			run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
 				for _, name := range []string{"first", "second"} {
 					if _, err := pawl.ActOn(ctx, name, func(_ context.Context, now time.Time) (pawl.None, error) {
-						ages[name] = time.Since(now)
+						ages[name] = time.Since(now) //nolint:forbidigo // the clock of the test's world
 						return pawl.None{}, nil
 					}, pawl.Now(ctx), pawl.RepeatStep); err != nil {
 						return "", err

@@ -40,8 +40,10 @@ func (c *clerk) Undo(ctx context.Context, what string) (string, error) {
 	return pawl.ActOn(ctx, "undo", c.o.pay, what)
 }
 
-type oldWallet struct{ clerk }
-type newWallet struct{ clerk }
+type (
+	oldWallet struct{ clerk }
+	newWallet struct{ clerk }
+)
 
 func (*oldWallet) ActorType() string { return "wallet" }
 func (*newWallet) ActorType() string { return "wallet" }
@@ -357,7 +359,7 @@ func TestOneReleaseWithAnotherSubject(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		code := func(app *pawl.App) {
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
-				_, err := pawl.Ask[bool](ctx, "ok", time.Now()).Wait(ctx)
+				_, err := pawl.Ask[bool](ctx, "ok", time.Now()).Wait(ctx) //nolint:forbidigo // the clock of the test's world
 				return "done", errors.Join(err, askOrPay(ctx, nil, "?go", "", ""))
 			}, pawl.Checked())
 		}

@@ -42,9 +42,9 @@ func TestAParkedUndoHoldsUpNoOther(t *testing.T) {
 	runSite(t, func(w *pawltest.World, s *site) {
 		s.parent, s.refuse = s.build, "server"
 		s.start(w)
-		began := time.Now()
-		if err := aFlow.WaitUndos(w.Context(), "a"); !errors.Is(err, pawl.ErrParked) || time.Since(began) > time.Second {
-			w.Errorf("the wait for the undos gives %v after %v", err, time.Since(began))
+		began := time.Now()                                                                                               //nolint:forbidigo // the clock of the test's world
+		if err := aFlow.WaitUndos(w.Context(), "a"); !errors.Is(err, pawl.ErrParked) || time.Since(began) > time.Second { //nolint:forbidigo // the clock of the test's world
+			w.Errorf("the wait for the undos gives %v after %v", err, time.Since(began)) //nolint:forbidigo // the clock of the test's world
 		}
 		s.want(w, "network", "server", "-network")
 	})
