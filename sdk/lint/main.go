@@ -45,9 +45,16 @@ func lint(ctx context.Context) error {
 	if err := errors.Join(pythonErr, scriptsErr, ruffErr, mypyErr, frameworksErr, spawn.NPM(ctx, "sdk/lint"), spawn.NPM(ctx, "sdk/typescript")); err != nil {
 		return err
 	}
-	programs := slices.DeleteFunc(slices.Clone(python), func(file string) bool {
-		return strings.HasPrefix(file, "sdk/python/") || strings.Contains(file, "/testdata/") || strings.HasPrefix(path.Base(file), "test_")
-	})
+	var programs, namesakes []string // one run of mypy takes no two modules with one name
+	for _, file := range python {
+		switch name := path.Base(file); {
+		case strings.HasPrefix(file, "sdk/python/") || strings.Contains(file, "/testdata/") || strings.HasPrefix(name, "test_"):
+		case slices.ContainsFunc(programs, func(other string) bool { return path.Base(other) == name }):
+			namesakes = append(namesakes, file)
+		default:
+			programs = append(programs, file)
+		}
+	}
 	if err := errors.Join(os.Setenv("PYTHONPATH", mypy+string(filepath.ListSeparator)+frameworks), os.Setenv("MYPYPATH", "sdk/python")); err != nil {
 		return err
 	}
@@ -57,6 +64,7 @@ func lint(ctx context.Context) error {
 		check(ctx, python, ruff, "format", "--check", "--no-cache", "--config", "sdk/lint/ruff.toml"),
 		check(ctx, scripts, "sdk/lint/node_modules/.bin/oxlint", "--deny-warnings"),
 		check(ctx, append(programs, "sdk/python/pawl"), "python3", "-m", "mypy", "--strict"),
+		check(ctx, namesakes, "python3", "-m", "mypy", "--strict"),
 		check(ctx, []string{"sdk/typescript"}, "sdk/typescript/node_modules/.bin/tsc", "--noEmit", "--project"),
 	)
 }

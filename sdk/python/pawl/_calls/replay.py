@@ -14,7 +14,8 @@ from .._running.waiting import Work, block, running_loop, tracked
 from .._wire.messages import text
 from .calls import request
 
-_OWN_FOLDER = os.path.join(os.path.dirname(os.path.dirname(__file__)), "_")  # the adapters of agents count as the application
+# The adapters of agents count as the application.
+_OWN_FOLDER = os.path.join(os.path.dirname(os.path.dirname(__file__)), "_")
 
 
 def _in_workflow() -> bool:

@@ -74,7 +74,10 @@ def undo_of_method(method: object, args: tuple[Any, ...], kwargs: dict[str, Any]
         target = Target([actor.__pawl_type__, actor.id], name, method_of(getattr(actor.__class__, name)))
         return Undo(target.members(args, kwargs), actor)  # the context may be that of a shared queue
     if inspect.isfunction(method) and "." not in method.__qualname__.rpartition("<locals>.")[2]:
-        raise misuse("bad_method", f"an undo is a method of an actor, or a declared function: write @undo_function above {name}, and pass it to serve")
+        raise misuse(
+            "bad_method",
+            f"an undo is a method of an actor, or a declared function: write @undo_function above {name}, and pass it to serve",
+        )
     return Undo(target_of(method).members(args, kwargs))
 
 

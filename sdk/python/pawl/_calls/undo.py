@@ -36,7 +36,9 @@ class UndoFunction:
 
         def perform(input: object) -> Any:
             key, value = undone_id(), running("undo").message.get("value")
-            arguments = (input, key, None if value is None else at("the result", result.decode, value))[: len(self._parameters)]
+            arguments = (input, key, None if value is None else at("the result", result.decode, value))[
+                : len(self._parameters)
+            ]
 
             def plain(_: str) -> None:
                 self._function(*arguments)
@@ -67,17 +69,23 @@ class UndoFunction:
 
 def _parameters_of(function: object) -> list[str]:
     if not inspect.isfunction(function):
-        raise TypeError(f'@undo_function needs a function, and has {function!r}: for a name write @undo_function(name="...")')
+        raise TypeError(
+            f'@undo_function needs a function, and has {function!r}: for a name write @undo_function(name="...")'
+        )
     parameters = list(inspect.signature(function).parameters.values())
     if len(parameters) > 3 or any(p.kind > p.POSITIONAL_OR_KEYWORD or p.name in ("self", "cls") for p in parameters):
-        raise TypeError(f"the undo function {function.__name__} may have three positional parameters: the input of the step, its key and its result")
+        raise TypeError(
+            f"the undo function {function.__name__} may have three positional parameters: the input of the step, its key and its result"
+        )
     return [p.name for p in parameters]
 
 
 @overload
 def undo_function(function: Callable[..., object], /) -> UndoFunction: ...
 @overload
-def undo_function(*options: Backoff | Limit, name: str | None = None) -> Callable[[Callable[..., object]], UndoFunction]: ...
+def undo_function(
+    *options: Backoff | Limit, name: str | None = None
+) -> Callable[[Callable[..., object]], UndoFunction]: ...
 def undo_function(*options: Any, name: str | None = None) -> Any:
     """Declares a plain or an async function that takes steps back: `def refund(cents: int, key: str, receipt: str | None)`.
 
@@ -104,7 +112,9 @@ def undo(method: Any, /, *args: Any, **kwargs: Any) -> Undo:
     if not isinstance(method, UndoFunction):
         return undo_of_method(method, args, kwargs)
     if args or kwargs:
-        raise misuse("bad_method", f"the undo function {method.name} gets the input of its step: write undo({method.name})")
+        raise misuse(
+            "bad_method", f"the undo function {method.name} gets the input of its step: write undo({method.name})"
+        )
     return Undo({"to": [method.name, ""], "method": UNDO})
 
 

@@ -181,7 +181,9 @@ def workflow(
     if checked:
         options["checked"] = True
     if was:
-        options["former_steps"] = {text("the name of a step", now): text("a former name", old) for now, old in was.items()}
+        options["former_steps"] = {
+            text("the name of a step", now): text("a former name", old) for now, old in was.items()
+        }
     if keep is not None:
         if not 0 < seconds(keep) < float("inf"):
             raise ValueError(f"keep of a workflow must be positive; it is {keep!r}")

@@ -109,7 +109,7 @@ class Wallet(pawl.Actor):
 
 async def patched(step: Step) -> bool:
     """Is a helper, so that only the call stack tells two places apart."""
-    return await pawl.patched(step.name)
+    return bool(await pawl.patched(step.name))
 
 
 class Play:
