@@ -28,6 +28,12 @@ func checkShelf(t *testing.T, sys keeper.System) {
 		is(err, want)
 		return s, files
 	}
+	log, err := sys.Tape(ctx) // a keeper writes to the log before it takes the shelf
+	is(err, nil)
+	t.Cleanup(func() { _ = log.Close() })
+	appended := make(chan error, 1)
+	log.Append([]byte("claim"), func(_ int64, err error) { appended <- err })
+	is(<-appended, nil)
 	first, _ := take(9, nil)
 	twin, _ := take(9, nil) // repeats calls as if their answers were lost
 	begin := []shelf.Change{{Name: "a", ID: "1"}, {ID: "1", Data: []byte("abc")}, {Name: "b", ID: "2"}, {ID: "2", Data: []byte("x")}}
