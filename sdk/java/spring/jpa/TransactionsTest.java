@@ -137,20 +137,8 @@ class TransactionsTest {
         assertThrows(Declined.class, () -> context.getBean(Accounts.class).charge("bob", id, 1));
       }));
       assertThrows(DataIntegrityViolationException.class, () -> db.transact("flush", tx -> context.getBean(Purchases.class).save(new Purchase(id, "nobody", "book"))));
-      insertThenSpoil();
     });
     assertEquals(0, rows());
-  }
-
-  /** Hibernate refuses a changed entity when it flushes for the commit, as it does for one that violates its bean validation. */
-  void insertThenSpoil() {
-    var runs = new AtomicInteger();
-    var refusal = assertThrows(RuntimeException.class, () -> db.transact("spoil", tx -> {
-      if (runs.incrementAndGet() > 1) throw new Declined("the transaction is tried again");
-      insert();
-      context.getBean(Purchases.class).findById(id).orElseThrow().id = "another";
-    }));
-    assertFalse(refusal instanceof Declined || outcomeUnknown(refusal), refusal::toString);
   }
 
   @Test

@@ -4,8 +4,6 @@ import static org.springframework.transaction.support.TransactionSynchronization
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -92,18 +90,11 @@ final class SpringTransactions implements Database.Framework {
 
   /**
    * Reports whether only another try can learn the outcome of a commit that has thrown. A callback may throw after the commit, and a
-   * pool reports a connection that it has closed without an SQLSTATE. JPA's RollbackException without an error of JDBC comes before the
-   * commit is sent, as for an entity that is not valid.
+   * pool reports a connection that it has closed without an SQLSTATE.
    */
   private static boolean hidesOutcome(RuntimeException e, int status) {
     if (status == TransactionSynchronization.STATUS_COMMITTED) return true;
-    List<Throwable> causes = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause).limit(16).toList();
-    if (causes.stream().anyMatch(SpringTransactions::isJpaRollback) && causes.stream().noneMatch(SQLException.class::isInstance)) return false;
     return NestedExceptionUtils.getMostSpecificCause(e) instanceof SQLException sql ? sql.getSQLState() == null : status == TransactionSynchronization.STATUS_UNKNOWN;
-  }
-
-  private static boolean isJpaRollback(Throwable e) {
-    return e.getClass().getName().equals("jakarta.persistence.RollbackException"); // JPA may be absent
   }
 
   /** JDBC joins a transaction of JPA, but not the reverse. JdbcTemplate also joins that of a manager that is no bean. */
