@@ -61,6 +61,7 @@ var releases = []release{
 		"python":     {"test_a_patch_is_only_for_the_future"},                                   // it wants two places that ask for one patch to disagree
 		"go": {
 			"TestCancelOfASuspendedRun",           // it wants no report of an action without an undo that a cancel cuts off
+			"TestRedo",                            // it wants no report of an answer that a redo keeps behind a repeated charge
 			"TestRehearsal", "TestCheckRehearses", // they want a new step to run although the replay then differs
 		},
 	}},

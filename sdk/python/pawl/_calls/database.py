@@ -88,7 +88,11 @@ class Database(Generic[Tx]):
         actor, name, code, options = _parts(args)
         returns = _hints(code).get("return", Any) if returns is None else returns
         work = _committing(name, returns, code)
-        return _act(*actor, name, lambda key: self._try(key, work), *options, returns=returns)
+
+        def try_work(key: str) -> Any:
+            return self._try(key, work)
+
+        return _act(*actor, name, try_work, *options, returns=returns)
 
     @overload
     def transact_on(

@@ -97,7 +97,11 @@ def undo_function(*options: Any, name: str | None = None) -> Any:
     """
     if len(options) == 1 and not isinstance(options[0], (Backoff, Limit)):
         return UndoFunction(options[0], name, ())
-    return lambda function: UndoFunction(function, name, options)
+
+    def declare(function: Callable[..., object]) -> UndoFunction:
+        return UndoFunction(function, name, options)
+
+    return declare
 
 
 @overload
