@@ -15,8 +15,23 @@ import (
 
 // someArguments has arguments that each command accepts, so that it gets as far as to look for the application.
 var someArguments = [][]string{
-	{"--wait", "0"}, {"1-1", "--value", "1"}, {}, {"A/b"}, {"A/b", "m"}, {"A/b", "m", "1"}, {"A"}, {"A", "b"}, {"1-1"}, {"1-1", "m"}, {"1-1", "m", "1"}, {"1-1", "1"}, {"1-1", "--from", "m"},
-	{"A/b", "--yes"}, {"A", "--at-once", "1"}, {"A/b", "n", "m", "--every", "1h"}, {"postgres://127.0.0.1:1/db"},
+	{"--wait", "0"},
+	{"1-1", "--value", "1"},
+	{},
+	{"A/b"},
+	{"A/b", "m"},
+	{"A/b", "m", "1"},
+	{"A"},
+	{"A", "b"},
+	{"1-1"},
+	{"1-1", "m"},
+	{"1-1", "m", "1"},
+	{"1-1", "1"},
+	{"1-1", "--from", "m"},
+	{"A/b", "--yes"},
+	{"A", "--at-once", "1"},
+	{"A/b", "n", "m", "--every", "1h"},
+	{"postgres://127.0.0.1:1/db"},
 }
 
 // TestNoCommandIgnoresAFlag gives each command the flags that name an application. The command has to try to use the value,

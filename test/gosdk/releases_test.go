@@ -49,6 +49,7 @@ func (*oldWallet) ActorType() string { return "wallet" }
 func (*newWallet) ActorType() string { return "wallet" }
 
 func (x *oldWallet) Debit(ctx context.Context, what string) (string, error) { return x.Undo(ctx, what) }
+
 func (x *newWallet) Withdraw(ctx context.Context, what string) (string, error) {
 	return x.Undo(ctx, what)
 }
