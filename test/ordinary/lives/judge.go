@@ -21,7 +21,7 @@ const (
 	Right    Verdict = "right"
 	Stopped  Verdict = "stopped"  // the run has done no harm, and has not come to its ending
 	Reported Verdict = "reported" // the world is wrong, and Pawl has told the operator
-	Silent   Verdict = "silent"   // the world is wrong, and nobody is told
+	Silent   Verdict = "silent"   // the world is wrong, and Pawl has no report of it
 )
 
 // Passes reports whether Pawl promises no more than this verdict to a life.

@@ -81,7 +81,7 @@ var declarations = map[Deed]string{
 	Lock: "repeat", Work: "repeat", SetUp: "repeat", Boot: "repeat",
 }
 
-// Repeats reports whether an operator who knows the program lets the step with that name run again.
+// Repeats reports whether the right choice in a redo is to run the step with that name again.
 func Repeats(step string) bool {
 	deed, _, _ := strings.Cut(step, " ")
 	return Deed(deed) == Unlock || declarations[Deed(deed)] == "repeat" || declarations[Deed(deed)] == "read"
