@@ -57,7 +57,7 @@ func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
 	// Release 2 adds this action, and Patched skips it for orders that have passed this line.
 	// The first condition is there only because one program plays both releases.
 	if s.Release >= 2 && pawl.Patched(ctx, "screening") {
-		if _, err := pawl.ActOn(ctx, "screen", s.screen, charge, patient); err != nil {
+		if _, err := pawl.ActOn(ctx, "screen", s.screen, charge, patient, pawl.ReadStep); err != nil {
 			return "", err
 		}
 	}

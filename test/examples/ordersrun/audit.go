@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -64,6 +65,10 @@ func (r *run) verdict(ctx context.Context) error {
 	return err
 }
 
+// cutOffWithoutHarm matches the reports that the shop's operator skips. A withdrawal can cut off the two actions that have no undo,
+// and Pawl cannot know that they need none: Tracker.Close overwrites the status, and the link in the mail finds no question.
+var cutOffWithoutHarm = regexp.MustCompile(`the action "(accept|mail)" may have happened .*a cancel has cut it off`)
+
 // settled returns the stock that is left, or an error while an order or an invocation is open.
 func (r *run) settled(ctx context.Context) (map[string]int, error) {
 	closed, err := r.text(ctx, `SELECT count(*) FROM orders WHERE status IN ('shipped', 'refused', 'canceled')`)
@@ -73,6 +78,9 @@ func (r *run) settled(ctx context.Context) (map[string]int, error) {
 	left := map[string]int{}
 	return left, r.operate(ctx, func(ctx context.Context, app *pawl.App) (err error) {
 		for in, err := range app.Admin().Invocations(ctx, pawl.Query{}) {
+			if err == nil && cutOffWithoutHarm.MatchString(in.Why) {
+				return cmp.Or(app.Admin().Skip(ctx, in.ID), errors.New("a report was open"))
+			}
 			if err != nil || !in.Status.Over() {
 				return cmp.Or(err, fmt.Errorf("%s/%s.%s is %s: %s", in.Type, in.Actor, in.Method, in.Status, in.Why))
 			}
