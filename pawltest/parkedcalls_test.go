@@ -3,6 +3,7 @@ package pawltest_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -107,5 +108,92 @@ func TestResumedCallIsNotRepeatedWhileItRuns(t *testing.T) {
 		w.Advance(2 * time.Hour)
 		p.mustResume(p.order)
 		p.wantOneCharge()
+	})
+}
+
+// parkedDeposit is a failed tell whose Once call has parked before any action. The call has no key by which anybody could recognize its repetition.
+type parkedDeposit struct {
+	parkedPayment
+	deposits int // the runs of the call's code that have succeeded
+	input    string
+	got      string // the result that the caller has got
+}
+
+func newParkedDeposit(w *pawltest.World) *parkedDeposit {
+	b, _ := newTill(w)
+	p := &parkedDeposit{parkedPayment: parkedPayment{till: b, w: w}, input: "pay"}
+	b.code["order"] = func(ctx context.Context) (_ string, err error) {
+		p.got, err = pawl.Call(ctx, payer("pay"), (*Payer).Do, p.input, pawl.Once("pay"))
+		return "", err
+	}
+	b.code["pay"] = func(ctx context.Context) (string, error) {
+		if p.afterFix == nil {
+			return "", &pawl.Error{Code: pawl.ErrBadState}
+		}
+		if err := p.afterFix(ctx); err != nil {
+			return "", err
+		}
+		p.deposits++
+		return fmt.Sprint("deposit ", p.deposits), nil
+	}
+	b.code["pay more"] = b.code["pay"]
+	_ = pawl.Tell(w.Context(), payer("order"), (*Payer).Do, "order")
+	w.Settle()
+	for _, in := range w.Pending() {
+		if strings.Contains(in.Actor, "pay") {
+			p.pay = in.ID
+		} else {
+			p.order = in.ID
+		}
+	}
+	p.afterFix = func(context.Context) error { return nil }
+	return p
+}
+
+// In whichever order an operator resumes a parked call and its caller, the call succeeds once, and the caller gets that result.
+func TestParkedCallSucceedsOnce(t *testing.T) {
+	failsOnce := func(p *parkedDeposit, err error) {
+		fixed := p.afterFix
+		p.afterFix = func(context.Context) error { p.afterFix = fixed; return err }
+	}
+	for name, repair := range map[string]func(p *parkedDeposit){
+		"the call first":   func(p *parkedDeposit) { p.mustResume(p.pay); p.mustResume(p.order) },
+		"the caller first": func(p *parkedDeposit) { p.mustResume(p.order); p.mustResume(p.pay) },
+		"the caller while the call is open": func(p *parkedDeposit) {
+			failsOnce(p, pawl.RetryAfter(errors.New("not yet"), time.Hour))
+			p.mustResume(p.pay)
+			p.mustResume(p.order)
+			p.w.Crash()
+			p.w.Advance(2 * time.Hour)
+		},
+		"the call fails, and is resumed again behind its caller": func(p *parkedDeposit) {
+			failsOnce(p, errors.New("still wrong"))
+			p.mustResume(p.pay)
+			p.mustResume(p.order)
+			p.mustResume(p.pay)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				p := newParkedDeposit(w)
+				if repair(p); p.deposits != 1 || p.got != "deposit 1" || len(w.Pending()) > 0 {
+					w.Errorf("%d deposits; the caller has got %q; pending: %v", p.deposits, p.got, w.Pending())
+				}
+			})
+		})
+	}
+}
+
+func TestResumedCallWithAnotherInputIsReported(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		p := newParkedDeposit(w)
+		p.mustResume(p.pay)
+		p.input = "pay more"
+		p.mustResume(p.order)
+		pending := w.Pending()
+		if p.deposits != 1 || len(pending) != 1 || !strings.Contains(pending[0].Why, "another input") {
+			w.Fatalf("%d deposits; pending: %v", p.deposits, pending)
+		}
+		_ = w.Admin().Skip(w.Context(), pending[0].ID)
 	})
 }
