@@ -258,8 +258,10 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
 		}
-		if p.Repeated() {
+		if p.Repeated() && len(p.Undos()) > 0 {
 			return 0, flow.ErrRepeated
+		} else if p.Repeated() {
+			return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, "its caller has made the call again")}, record.FlagOperator)
 		}
 		if p.Request.IsReport() && p.Request.Undo.When == engine.UndoNone {
 			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New(

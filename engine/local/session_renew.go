@@ -55,6 +55,11 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 	if err := e.mu.flow.WriteProgress(w, p, by, sent.Progress, new([]engine.Response)); err != nil {
 		return 0, err
 	}
+	if refusal == nil {
+		var ofCalls []*engine.Request
+		ofCalls, refusal = e.mu.flow.MayRenew(ended)
+		reports = append(reports, ofCalls...)
+	}
 	returnEvents := func() {}
 	if refusal == nil {
 		reopens.When = e.set.Now()
@@ -62,6 +67,7 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 		w.Progress(record.OpLoaded, reopens)
 		returnEvents = e.mu.flow.WriteReportedEvents(w, ended.Request)
 	} else {
+		reports = nil
 		e.set.Logger.Warn("a delegate is not renewed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())
 		w.Progress(record.OpReply, &record.ProgressOp{
 			Invocation: by.ID, ID: join.Question, When: e.set.Now(), Actor: p.Request.Actor, Method: p.Request.Method, Out: engine.Outcome{Failure: join.Renews.Failure},

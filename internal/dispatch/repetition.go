@@ -119,6 +119,22 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) {
 	}
 }
 
+// standsIn reports whether the attempt must run no code: see engine.StandsIn.
+func (attempt *Attempt) standsIn() bool {
+	if attempt.req.KeyScope == 0 {
+		return false
+	}
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	return attempt.e.history.find(engine.StandsIn) != nil
+}
+
+func errStandIn(r *engine.Request) *engine.Failure {
+	f := engine.Fail(engine.ErrParked, "an operator has resumed this call, which has not succeeded yet: retry or resume the caller when the call has ended")
+	f.Invocation, f.Actor, f.Method = r.ID.String(), r.Actor.String(), r.Method
+	return f
+}
+
 // hasNoEffect returns engine.Effects.NoEffect for a step that ends with the attempt's effects.
 func (attempt *Attempt) hasNoEffect(o *engine.Outcome) bool {
 	r, e := attempt.req, &attempt.eff.Effects

@@ -211,6 +211,9 @@ func (attempt *Attempt) invoke() (end ending) {
 			return ending{Result: r, how: broke}
 		}
 	}
+	if attempt.standsIn() {
+		return ending{Result: Result{Failure: errStandIn(attempt.req)}}
+	}
 	if attempt.m.Name == engine.WorkflowMethod && attempt.run == nil {
 		return ending{Result: attempt.startRun()}
 	}

@@ -55,6 +55,7 @@ func (f *Flow) enter(p *Pending) {
 	f.tally(p, InFlow, 1)
 	f.Reminders.noteFiring(p)
 	f.adopt(p)
+	p.markStandIn()
 	p.Actor = f.Entry(p.Request.Actor)
 	f.line(p)
 	f.deliver(p)

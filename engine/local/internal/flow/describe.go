@@ -145,8 +145,10 @@ func (f *Flow) Relate(p *Pending, in *engine.Info, now time.Time) {
 		in.HeldBy = f.holderOf(p, now)
 	}
 	in.Why = in.Explain(now)
-	if p.Repeated() {
+	if p.Repeated() && len(p.Undos()) > 0 {
 		in.Why += "; " + ErrRepeated.Error()
+	} else if p.Repeated() {
+		in.Why += "; its caller has made this call again, so a resume only ends it"
 	}
 }
 

@@ -22,6 +22,10 @@ type Ender struct {
 // the undos that it sends. Settle returns the undos and the reports of all that x would otherwise leave behind, and changes only x.
 func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engine.Request) {
 	x.Finger, x.Lost, x.Keep = p.Fingerprint, p.Lost, f.KeepOf(p)
+	standsIn := p.standsIn() && x.Outcome.Failure != nil
+	if standsIn && by.Attempt != nil && x.Outcome.Failure.Is(engine.ErrParked) {
+		leftovers = p.takeResult(x)
+	}
 	if fail := x.Outcome.Failure; fail != nil && p.InDoubt(x) && !mutant.Is(mutant.DoubtFromCode) {
 		x.Outcome = &engine.Outcome{Failure: fail.Doubted()}
 	}
@@ -41,6 +45,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 		}
 	}
 	switch {
+	case standsIn: // the resumed call has settled its own effects
 	case by.Attempt == nil:
 		leftovers = p.unusedWithoutAttempt(x.Outcome)
 	case mutant.Is(mutant.UnreachedStays):

@@ -185,6 +185,9 @@ const callValuesFrom, callValuesLimit = 12, 1 << 20
 
 // made lists what the next attempt of p may find: see engine.Delivery.Made.
 func (p *Pending) made() (list []engine.Made) {
+	if p.standsIn() {
+		list = append(list, engine.Made{ID: engine.StandsIn, Note: engine.NoteRead})
+	}
 	if p.Request.KeyScope != 0 {
 		for _, x := range p.knownKeys() {
 			if !x.call && p.keptAs(x.key) == nil {

@@ -45,6 +45,8 @@ type keyFact struct {
 	// parked is the id of the call while it must not run beside a repetition: see parkedcalls.go.
 	parked  engine.ID
 	resumed bool
+	input   uint64          // inputDigest of the parked call
+	result  *engine.Outcome // of a resumed call that has succeeded, until a stand-in has taken it
 }
 
 // keyState says whether a key may be sent again.
@@ -226,7 +228,7 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 	doubt := failure != nil && failure.InDoubt() || p.InDoubt(x)
 	fact := doubtBelow
 	switch {
-	case !p.Request.Once && !doubt:
+	case !p.Request.Once && !doubt, p.standsIn() && failure != nil && p.Keeps == nil:
 		return
 	case !p.Request.Once:
 	case failure == nil && !doubt && !caller.passesKeysOn() && p.Request.KeyScope == 0: // nobody will ask
@@ -318,6 +320,11 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Flag(13, x.noEffect)
 		w.Bytes(14, x.calls)
 		w.Flag(15, x.deferred)
+		w.Uint(16, x.input)
+		if x.result != nil {
+			w.Flag(17, true)
+			w.Bytes(18, x.result.Value)
+		}
 		w.Shut(at)
 	}
 }
@@ -378,6 +385,12 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.calls = d.Bytes()
 		case 15:
 			x.deferred = d.Num != 0
+		case 16:
+			x.input = d.Num
+		case 17:
+			x.result = &engine.Outcome{}
+		case 18:
+			x.result = &engine.Outcome{Value: d.Bytes()}
 		}
 	}
 	return x, d.Err

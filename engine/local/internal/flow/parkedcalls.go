@@ -9,24 +9,22 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// A parked call made once can go on in two ways: an operator resumes it, or a caller repeats it. The repetition
-// gets new keys for the actions that were refused or whose undo the parked call holds (keys.go). If there is such an
-// action, both together would break rule 1 of docs/internals/books.md. The first of the two therefore decides:
+// A parked call made once can go on in two ways: an operator resumes it, or a caller repeats it. Both together would do its work
+// twice, so the first of the two decides:
 //
-//   - After a repetition of the call, or of a call above it, the parked call can only be skipped.
-//   - After a resume, a repetition is refused until the call has ended. The callers then learn its keys, so a later
-//     repetition finds its effects.
-//
-// Neither rule applies to any other parked call, since its repetition sends the same keys.
+//   - After a repetition of the call, or of a call above it, the parked call never runs again.
+//   - After a resume, a repetition only stands in for the call (standin.go), unless the call has failed or is parked again.
+//     A repetition of a call above it is refused until the call has ended.
 
 // parkedCall is what such a call keeps of the callers that it has lost. It is never changed.
 type parkedCall struct {
 	callers  []engine.ID // the invocations that have its keyFact, or get it when their callee ends
 	repeated bool        // one of them has made the call again, or a call above it
+	standsIn bool        // this invocation was not parked, but stands in for such a call
 }
 
-// ErrRepeated is the reason why a parked call cannot be resumed.
-var ErrRepeated = errors.New("its caller has made this call again, so a resume could do its actions twice: skip it, which sends any undos that it holds")
+// ErrRepeated is the reason why a repeated call that holds undos cannot be resumed. A resume ends any other repeated call.
+var ErrRepeated = errors.New("its caller has made this call again, so a resume could do its actions twice: skip it, which sends the undos that it holds")
 
 func (p *Pending) parkedCall() *parkedCall {
 	if p.owed == nil {
@@ -35,7 +33,7 @@ func (p *Pending) parkedCall() *parkedCall {
 	return p.owed.parked
 }
 
-// Repeated reports whether p is a parked call that must not be resumed.
+// Repeated reports whether p is a parked call that must not run again.
 func (p *Pending) Repeated() bool { return p.parkedCall() != nil && p.parkedCall().repeated }
 
 // FormerCallers returns the invocations whose rows a resume of p changes. The stored ones have to be loaded first.
@@ -63,10 +61,7 @@ func (p *Pending) linkParked() {
 	}
 	c := p.Parent
 	fact := *findKey(c.ownKeys(), p.Request.Keys())
-	if !anySpent(fact.below) {
-		return
-	}
-	fact.parked = p.Request.ID
+	fact.parked, fact.input = p.Request.ID, inputDigest(p.Request)
 	c.learn(fact)
 	callers := []engine.ID{c.Request.ID}
 	for c.repeatable() && c.Parent != nil {
@@ -94,31 +89,57 @@ func (x *keyFact) walkParked(yield func(*keyFact) bool) bool {
 	return true
 }
 
-// markRepeated marks the parked calls whose work p repeats. p has just entered the flow.
+// markRepeated marks the parked calls whose work p repeats, and those that have failed since their resume. p has just entered the flow.
 func (f *Flow) markRepeated(p *Pending) {
-	if f.Count[Parked] == 0 || !p.repeatable() || p.Parent == nil {
+	if f.Count[Parked]+f.Count[Failed] == 0 || !p.repeatable() || p.Parent == nil || p.standsIn() {
 		return
 	}
 	for x := range p.Parent.callFact(p.Request.ID).parkedBelow {
-		if old := f.Requests[x.parked]; old != nil && old.Status == Parked && !old.Repeated() {
+		if old := f.Requests[x.parked]; old != nil && old.awaitsOperator() && !old.Repeated() {
 			f.Rows.touch(old)
 			old.owing().parked = &parkedCall{repeated: true}
 		}
 	}
 }
 
-// MayRepeat returns an error if a call of p would repeat a call that an operator has resumed, and that has not ended.
+func (p *Pending) awaitsOperator() bool { return p.Status == Parked || p.Status == Failed }
+
+// MayRepeat returns an error if an operator has resumed a call below the one that p would repeat, and that call has not ended.
 func (p *Pending) MayRepeat(call *engine.Request) error {
-	for x := range p.callFact(call.ID).parkedBelow {
+	repeated := p.callFact(call.ID)
+	if repeated.wentOnAlone() {
+		return nil
+	}
+	for x := range repeated.parkedBelow {
 		if x.resumed {
 			return &engine.Error{
 				Code: engine.ErrParked, Invocation: x.parked.String(), Actor: call.Actor.String(), Method: call.Method,
-				Err: fmt.Errorf("an operator has resumed the earlier call %v, and a repetition beside it could do its actions twice: "+
+				Err: fmt.Errorf("an operator has resumed the earlier call %v, and a repetition beside it could do its work twice: "+
 					"retry or resume the caller when that call has ended", x.parked),
 			}
 		}
 	}
 	return nil
+}
+
+// MayRenew returns an error if a call of the last row p was parked, and has been resumed since. A delegate that has ended learns
+// nothing of its calls, so there is a report for each such call that has ended too. p may be nil.
+func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
+	if p == nil {
+		return nil, nil
+	}
+	for x := range (&keyFact{below: p.ownKeys()}).parkedBelow {
+		switch call := f.Requests[x.parked]; {
+		case anySpent(x.below):
+			return nil, errors.New("one of its calls is parked, and may be resumed alone")
+		case call == nil:
+			reports = append(reports, unknownEffect(p.Request, x.parked, fmt.Sprintf(
+				"the call %v of %s was parked, and an operator has resumed or skipped it. Its caller is renewed, and makes the call again", x.parked, x.name)))
+		case !call.awaitsOperator():
+			return nil, fmt.Errorf("an operator has resumed its call %v, which has not ended yet: a later retry or resume renews the delegate", x.parked)
+		}
+	}
+	return reports, nil
 }
 
 // noteResumed tells the former callers of p that an operator has resumed it.
@@ -132,14 +153,14 @@ func (f *Flow) bequeathResumed(p *Pending, end *record.Ending, undone []*engine.
 		return
 	}
 	below := f.lastKeys(p, undone)
-	linked := parks && anySpent(below)
+	linked := parks || end.Flags&record.FlagKept != 0 // it can be resumed again
 	f.amendCallers(p, func(x *keyFact) {
-		x.below, x.cut, x.resumed = below, p.unrecorded(end), false
+		x.below, x.calls, x.cut, x.resumed = below, p.standingCalls(), p.unrecorded(end), false
 		if !linked {
 			x.parked = engine.ID{}
 		}
 		if end.Outcome.Failure == nil {
-			x.state = keyStands
+			x.state, x.result = keyStands, &engine.Outcome{Value: end.Outcome.Value}
 		}
 	})
 	if !linked {
@@ -187,6 +208,7 @@ func (c *parkedCall) encode(w *record.Encoder) {
 	}
 	at := w.Open(fieldParkedCall)
 	w.Flag(1, c.repeated)
+	w.Flag(3, c.standsIn)
 	for _, id := range c.callers {
 		encodeID(w, 2, id)
 	}
@@ -202,6 +224,8 @@ func decodeParkedCall(b []byte) (*parkedCall, error) {
 		case 2:
 			id, err := decodeID(d.Body)
 			c.callers, d.Err = append(c.callers, id), err
+		case 3:
+			c.standsIn = d.Num != 0
 		}
 	}
 	return c, d.Err

@@ -87,9 +87,6 @@ func UndoInvocations(u *engine.Request, origin engine.Origin) []engine.ID {
 
 // spendUndone turns the actions and calls of a last row whose undos were sent into refusals, and returns their ids.
 func (p *Pending) spendUndone() (map[engine.ID]bool, error) {
-	if anyParked(p.ownKeys()) {
-		return nil, errors.New("one of its calls is parked, and may be resumed alone")
-	}
 	p.reindex(0)
 	undone := map[engine.ID]bool{}
 	for _, u := range p.Undos() {
@@ -107,10 +104,6 @@ func (p *Pending) spendUndone() (map[engine.ID]bool, error) {
 	}
 	p.replaceUndos(nil)
 	return undone, nil
-}
-
-func anyParked(facts []keyFact) bool {
-	return slices.ContainsFunc(facts, func(x keyFact) bool { return !x.parked.IsZero() || anyParked(x.below) })
 }
 
 // reopenTrail adds the page of replay.Run.Reopen to a last row.

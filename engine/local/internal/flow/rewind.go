@@ -20,7 +20,7 @@ func (x *keyFact) entry() (e rewind.Entry) {
 		e.State = rewind.Stands
 	case x.state == keySpent && x.call: // its undo takes back all below it
 		e.State = rewind.Undone
-	case x.cut || !x.parked.IsZero(): // a parked call may be resumed
+	case x.cut || x.resumed || !x.parked.IsZero() && anySpent(x.below): // a parked call holds the undos of its effects
 		e.State = rewind.InDoubt
 	}
 	for i := range x.below {

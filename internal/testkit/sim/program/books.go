@@ -305,9 +305,7 @@ func (c *checker) checkUsed(s *stamp) {
 			}
 			return false
 		})
-		shared := slices.ContainsFunc(x.by, func(by *invocation) bool { return by.parked }) &&
-			slices.ContainsFunc(x.by, func(by *invocation) bool { return c.failed[by.id] })
-		if !x.stands() && !undone && !c.failed[id] && !c.exempt(sharedKeys, id, shared) {
+		if !x.stands() && !undone && !c.failed[id] {
 			c.wrong("rule 2: %s has used %s, which was taken back", v.name, x.name)
 		}
 	}

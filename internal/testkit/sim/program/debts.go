@@ -68,8 +68,7 @@ func (c *checker) checkWrites() {
 		}
 	}
 	for debt, ids := range writers {
-		unresumed := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return c.invocations[id].parked })
-		if len(ids) > 1 && !c.exempt(resumedAlone, ids[0], len(unresumed) <= 1) {
+		if len(ids) > 1 {
 			c.wrong("rule 2: the writes of %s count %d times, and none is undone or reported: %v", debt, len(ids), ids)
 		}
 	}

@@ -16,7 +16,6 @@ const (
 	retryOfABatch   Exemption = "retry of a batch"
 	resumedAlone    Exemption = "resumed alone"
 	renewedAdds     Exemption = "renewed child"
-	sharedKeys      Exemption = "shared keys"
 	deferredLater   Exemption = "deferred later"
 	cancelOnItsWay  Exemption = "cancel on its way"
 	calledBack      Exemption = "called back"
@@ -28,7 +27,7 @@ const (
 
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone, renewedAdds,
-	sharedKeys, deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, lostEarlyBegin, untracedRestore,
+	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

@@ -304,7 +304,7 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	skips := strings.Contains(in.Why, "skip it")
 	w.mu.Lock()
 	v := w.invocation(id)
-	if !skips {
+	if !skips && !strings.Contains(in.Why, "a resume only ends it") {
 		v.renews(true)
 		v.returnedAt = time.Time{}
 		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero(), nil, map[int]int{}
