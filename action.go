@@ -10,6 +10,7 @@ import (
 	"net"
 	"reflect"
 	"slices"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -48,6 +49,8 @@ import (
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
 // [Retry], and [OutcomeUnknown] is true for the error.
 //
+// A long action calls [SaveProgress], so that its next try need not begin anew.
+//
 // A [Workflow] waits for the next try on disk, and a method in memory. While more than 1,000 actions
 // of a process wait, a method rests if its next try is more than a minute away, or its type has
 // [ActionsOnly]: Act returns [ErrEnded], nothing that the method then does counts, and it runs again
@@ -62,7 +65,7 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 	if err != nil {
 		return out, err
 	}
-	return perform(ctx, action{origin: o, inputType: reflect.TypeFor[None]()}, name, f, opts)
+	return perform(ctx, &action{origin: o, inputType: reflect.TypeFor[None]()}, name, f, opts)
 }
 
 // ActOn is [Act] for a function that takes an input. Prefer it in a [Workflow]:
@@ -80,13 +83,13 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 	if err != nil {
 		return out, badPayload("encode", "input", in, err)
 	}
-	return perform(ctx, action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, func(ctx context.Context) (T, error) { return f(ctx, in) }, opts)
+	return perform(ctx, &action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, func(ctx context.Context) (T, error) { return f(ctx, in) }, opts)
 }
 
-func perform[T any](ctx context.Context, a action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
+func perform[T any](ctx context.Context, a *action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
 	o := a.origin
 	for _, opt := range opts {
-		opt.actOption(&a)
+		opt.actOption(a)
 	}
 	if err := a.undo.fits(a.inputType, reflect.TypeFor[T]()); err != nil {
 		return out, o.app.placed(err)
@@ -126,6 +129,7 @@ type action struct {
 
 	declared  dispatch.Declaration
 	inputType reflect.Type
+	stall     atomic.Pointer[time.Timer] // see watchProgress
 }
 
 // outcome returns the recorded outcome of the action, after running f if there is none.
@@ -199,6 +203,9 @@ func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error)
 func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
 	if a.app.probe != nil {
 		f = a.probed(f)
+	}
+	if a.backoff.ProgressTimeout > 0 {
+		f = a.watchProgress(f)
 	}
 	var op Op
 	if len(a.app.hooks) > 0 {

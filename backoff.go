@@ -25,6 +25,9 @@ type Backoff struct {
 	// and the next one waits for that code. 0 means no limit. A method whose last attempt times
 	// out ends with [ErrExpired].
 	Timeout time.Duration
+	// ProgressTimeout ends a try of an action as Timeout does, if the try has not called [SaveProgress] or
+	// [CommitProgress] for so long. 0 means no limit. A method cannot have it.
+	ProgressTimeout time.Duration
 
 	on *func(error) bool // a pointer, so that a Backoff is comparable
 }
@@ -38,7 +41,7 @@ func (b Backoff) On(retry func(error) bool) Backoff {
 }
 
 func (b Backoff) policy() dispatch.Backoff {
-	p := dispatch.Backoff{First: b.First, Max: b.Max, Attempts: b.Attempts, Timeout: b.Timeout}
+	p := dispatch.Backoff{First: b.First, Max: b.Max, Attempts: b.Attempts, Timeout: b.Timeout, ProgressTimeout: b.ProgressTimeout}
 	if b.on != nil {
 		p.On = *b.on
 	}
@@ -48,8 +51,9 @@ func (b Backoff) policy() dispatch.Backoff {
 func (b Backoff) actOption(a *action) { a.backoff = b.policy() }
 
 func (b Backoff) typeOption(r *registration) {
-	if r.t.rt.Backoff = new(b.policy()); r.t.rt.Backoff.Check() != nil {
-		r.mistake("Backoff: %+v has a negative field", b)
+	r.t.rt.Backoff = new(b.policy())
+	if err := r.t.rt.Backoff.Check(); err != nil {
+		r.mistake("Backoff: %w", err)
 	}
 }
 

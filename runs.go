@@ -52,6 +52,8 @@ type Step struct {
 	Error   string          // of the step, or of its last try while it is retrying
 	Doubt   bool            // the action has no result, and may have happened
 	Tries   int             // of an action
+	// Progress is what an action without a value has saved last with [SaveProgress], as JSON of up to 4 KiB.
+	Progress json.RawMessage
 
 	Began time.Time
 	Ended time.Time

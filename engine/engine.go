@@ -318,6 +318,8 @@ type Made struct {
 	Renewed    bool   `cbor:",omitempty"` // a retry or a resume has renewed the failed delegates of that join
 	// When is the time of the answer to a run's question or join, or at which the offer for it was made; zero if unknown.
 	When time.Time `cbor:",omitzero"`
+	// Saved is the progress that an action in doubt has saved last: see Result.Doubt.
+	Saved []byte `cbor:",omitempty"`
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for

@@ -55,6 +55,7 @@ type Progress struct {
 const (
 	ProgressLimit = 10_000  // actions and questions of a step; undos of an invocation
 	UndoLimit     = 4 << 20 // bytes of all undos of an invocation
+	SavedLimit    = 1 << 16 // bytes of the saved progress of an action
 	OpenLimit     = 32      // open questions of a step, which its end withdraws at once
 )
 
@@ -76,7 +77,8 @@ type Result struct {
 	// and its key. The outcome is the refusal of a later try, or empty. Next is set too, for engines
 	// that do not know Doubt.
 	//
-	// An action is announced as a result in doubt without an outcome, which its answer replaces.
+	// An action is announced as a result in doubt without an outcome, which its answer replaces. An announcement with a
+	// value saves the progress of the action, which lasts as long as the action is in doubt under this key.
 	Doubt bool
 	// Withdrawn takes that announcement back: the try has not begun after all. Next is set too.
 	Withdrawn bool

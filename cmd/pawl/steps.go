@@ -53,6 +53,13 @@ func drawSteps(l *cli.List, t *report.Timeline) {
 }
 
 func resultOfStep(s *report.RunStep) string {
+	if s.Progress == nil {
+		return endOfStep(s)
+	}
+	return strings.TrimSuffix("progress "+cli.Brief(s.Progress, 60)+"; "+endOfStep(s), "; -")
+}
+
+func endOfStep(s *report.RunStep) string {
 	switch {
 	case s.Status == engine.StatusRetrying:
 		return s.Error + "; next try " + cli.Moment(s.Until)

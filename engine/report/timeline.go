@@ -32,6 +32,8 @@ type RunStep struct {
 	Error   string          `json:"error,omitempty"`
 	Doubt   bool            `json:"doubt,omitempty"`
 	Tries   int             `json:"tries,omitempty"`
+	// Progress is what an action without a value has saved last.
+	Progress json.RawMessage `json:"progress,omitempty"`
 
 	Began time.Time `json:"began,omitzero"`
 	Ended time.Time `json:"ended,omitzero"`

@@ -46,6 +46,7 @@ type Action struct {
 	timer  *time.Timer // while it waits for the next try
 	stays  bool        // its wait keeps the attempt in memory
 	closed bool
+	saved  bool   // it has saved progress in this attempt
 	share  *share // counts the action from its first wait on
 
 	onCancel func() // guarded by Component.mu
@@ -268,6 +269,7 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	c.mu.Lock()
 	g.size += len(o.Value)
 	size := g.size
+	a.doubt = a.doubt || a.saved
 	c.mu.Unlock()
 	if err := attempt.Check(); err != nil {
 		return err
@@ -284,6 +286,9 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	}
 	r.Outcome = *o
 	results := []engine.Result{r}
+	if o.Failure != nil {
+		results = append(a.repeatSaved(), r)
+	}
 	lazy := c.poster != nil && o.Failure == nil
 	if lazy {
 		attempt.sendLazily(results)

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"time"
 
@@ -15,7 +16,9 @@ import (
 type Backoff struct {
 	First, Max time.Duration // of the wait, which doubles; default 100 ms, and 1 minute or First
 	Timeout    time.Duration // of one attempt or try; default none
-	Attempts   int           // default no limit
+	// ProgressTimeout ends a try of an action that saves no progress for so long. The binding enforces it, like Timeout.
+	ProgressTimeout time.Duration
+	Attempts        int // default no limit
 	// On selects further errors to try again. The binding evaluates it.
 	On func(error) bool
 
@@ -46,8 +49,11 @@ func (c *Component) backoffWait(b *Backoff, n int) time.Duration {
 	return b.wait(n, c.cfg.Jitter)
 }
 
-// Check returns ErrBadMethod for a policy that makes no sense.
+// Check returns ErrBadMethod for a policy that makes no sense for a method.
 func (b *Backoff) Check() error {
+	if b.ProgressTimeout != 0 {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only an action saves progress, so the backoff of a method cannot have a ProgressTimeout")}
+	}
 	if min(b.First, b.Max, b.Timeout) < 0 || b.Attempts < 0 {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf(
 			"the backoff (first %v, max %v, timeout %v, attempts %d) has a negative field", b.First, b.Max, b.Timeout, b.Attempts)}

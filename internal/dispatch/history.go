@@ -46,6 +46,9 @@ func (h *history) note(m engine.Made) {
 	order := len(*h)
 	if old := h.find(m.ID); old != nil {
 		order = old.order
+		if m.Saved == nil && m.Doubt && old.ID == m.ID {
+			m.Saved = old.Saved
+		}
 	}
 	(*h)[m.ID.Hi] = &made{Made: m, order: order}
 }
@@ -87,7 +90,7 @@ func (h history) renew(s *engine.Setback) {
 		case m.Join:
 			m.Renewed = true
 		case m.Doubt:
-			m.Made = engine.Made{ID: m.ID, Doubt: true}
+			m.Made = engine.Made{ID: m.ID, Doubt: true, Saved: m.Saved}
 		case m.Failed:
 			m.Made = engine.Made{ID: m.ID.Again()}
 		}

@@ -65,7 +65,7 @@ func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Dur
 			"invocation", attempt.req.ID, "tries", a.tries, "last_error", cause.Text())
 	}
 	r := engine.Result{ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait), Tries: uint32(a.tries), NamedWaits: uint32(a.named)}
-	progress := engine.Progress{Results: []engine.Result{r}}
+	progress := engine.Progress{Results: append(a.repeatSaved(), r)}
 	c.mu.Lock()
 	a.setActing(false)
 	delete(g.open, a.id)

@@ -34,6 +34,7 @@ var Abilities = []string{
 	abilityAgentRuns,
 	abilityWaivers,
 	abilityFinally,
+	abilityProgress,
 }
 
 // can reports whether the application has named an ability in its first hello.

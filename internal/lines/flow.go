@@ -137,6 +137,7 @@ func (r *run) actionID(name, key string) string {
 
 // perform returns the answer that lets the code of an action run.
 func (r *run) perform(m *Message, a *action) *Message {
+	saved, _ := inline("the progress", a.Saved()) // another codec would fail at the input of the run already
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.mu.actions == nil {
@@ -144,7 +145,7 @@ func (r *run) perform(m *Message, a *action) *Message {
 	}
 	key := a.Key()
 	r.mu.actions[r.actionID(m.Name, key)] = a
-	return &Message{Op: "done", N: m.N, Key: key, Turn: a.Turn()}
+	return &Message{Op: "done", N: m.N, Key: key, Turn: a.Turn(), Value: saved}
 }
 
 // takeAction removes an action from those whose code runs. It returns nil for another action.

@@ -142,6 +142,8 @@ func (r *run) take(m *Message) error {
 		r.mistake = cmp.Or(r.mistake, r.inst.writeLog(m))
 	case "preview":
 		r.mistake = cmp.Or(r.mistake, r.preview(m))
+	case "progress":
+		r.takeProgress(m)
 	case "entries":
 		r.answer(m, r.readLog(m))
 	case "get", "scan":

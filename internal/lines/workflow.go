@@ -75,6 +75,10 @@ func (w *workflowRun) take(m *Message) bool {
 		return false
 	case "call", "start", "attach", "wait", "await", "drop_undos":
 		w.release()
+	case "progress":
+		if m.N == 0 { // the code of an action sends it, so it is no step
+			return false
+		}
 	case "act", "acted":
 		if m.Under != nil || m.Retry {
 			w.release()
@@ -192,6 +196,8 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 		o, err = w.note(m)
 	case "answer":
 		err = answerQuestion(ctx, w.try.Component(), m)
+	case "progress":
+		err = w.saveProgress(ctx, m)
 	case "find":
 		o, err = findQuestion(w.try.Component(), m)(ctx)
 	case "holders", "stop":

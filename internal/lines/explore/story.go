@@ -184,6 +184,8 @@ func describe(m *lines.Message) string {
 		return fmt.Sprintf("comes to the action %q", m.Name)
 	case "acted":
 		return fmt.Sprintf("has run the action %q: %s", m.Name, result(m))
+	case "progress":
+		return fmt.Sprintf("saves the progress %s of the action %q", brief(m.Value), m.Name)
 	case "defer":
 		return "defers " + m.Method
 	case "stop":

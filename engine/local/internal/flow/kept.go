@@ -32,6 +32,7 @@ type Kept struct {
 	final bool
 
 	failing *setback // the last failed try of an action that has no other outcome; of a sleep, only its end
+	saved   []byte   // see engine.Made.Saved
 
 	// The remaining fields only serve the timeline of a run.
 
@@ -127,6 +128,9 @@ func (f *Flow) keep(p *Pending, k Kept) {
 		k.failedTries += p.Keeps[i].failedTries
 		if p.Keeps[i].failed() && p.Keeps[i].ID != k.ID {
 			k.failedTries++
+		}
+		if k.saved == nil && k.doubt && p.Keeps[i].ID == k.ID {
+			k.saved = p.Keeps[i].saved
 		}
 		p.Keeps[i] = k
 	} else {
@@ -232,6 +236,9 @@ func (k *Kept) made(ofRun bool) engine.Made {
 	if k.kind == keptAction || ofRun && k.kind != keptCall {
 		m.Result = k.Outcome
 	}
+	if k.doubt {
+		m.Saved = k.saved
+	}
 	if k.kind == keptJoin {
 		m.Join, m.Renewed, m.Failed = true, k.renewed, false
 	}
@@ -264,6 +271,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	if k.kind == keptSleep {
 		w.Uint(46, uint64(k.recordedAt))
 	}
+	w.Bytes(60, k.saved)
 	w.OutcomeBody(k.Outcome)
 	w.Shut(at)
 }
@@ -305,6 +313,8 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.failedTries = uint32(d.Num)
 		case 46:
 			k.recordedAt = int64(d.Num)
+		case 60:
+			k.saved = d.Bytes()
 		case 6:
 			o.Value = d.Bytes()
 		case 7:

@@ -190,7 +190,7 @@ var undoneOutcome = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "it
 // spend notes that the undo of an action or call is sent while p goes on. The row is touched already.
 func (p *Pending) spend(of engine.ID) {
 	if k := p.KeptOf(of); k != nil && k.kind == keptAction {
-		k.Outcome, k.doubt = undoneOutcome, false
+		k.Outcome, k.doubt, k.saved = undoneOutcome, false, nil
 	} else if x := findKey(p.ownKeys(), of); x != nil {
 		p.learn(spent(*x))
 	}

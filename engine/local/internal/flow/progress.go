@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -151,11 +152,13 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 
 // needsRecord reports whether a result has to be recorded, because the action's kept entry does not have that
 // information yet. old is that entry, or nil if the action has none.
-func needsRecord(old *Kept, kind record.ResultKind) bool {
+func needsRecord(old *Kept, x *record.ProgressOp) bool {
 	switch {
 	case old == nil:
 		return true
-	case kind == record.Unanswered:
+	case x.SavesProgress():
+		return old.Outcome == nil && !bytes.Equal(old.saved, x.Out.Value)
+	case x.Kind == record.Unanswered:
 		return !old.doubt && old.Outcome == nil
 	}
 	return old.doubt || old.Outcome == nil
@@ -183,7 +186,10 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 			if old == nil || old.Outcome == nil && r.Next.IsZero() {
 				w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, r, f.Now()))
 			}
-		} else if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(old, x.Kind) {
+		} else if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(old, x) {
+			if x.SavesProgress() {
+				w.GuardLives()
+			}
 			w.Progress(record.OpResult, x)
 		}
 	}

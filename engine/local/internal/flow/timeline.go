@@ -145,7 +145,7 @@ func (p *Pending) timed(s *Step) TimedStep {
 	}
 	switch s.Kind {
 	case replay.Action, replay.ActionWithInput:
-		t.ID, t.Tries = k.ID.String(), int(k.failedTries)+1
+		t.ID, t.Tries, t.Progress = k.ID.String(), int(k.failedTries)+1, k.saved
 	case replay.Call:
 		t.ID = k.ID.String()
 	case replay.Question:

@@ -93,7 +93,12 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 	case record.Answered:
 		f.keep(p, k)
 	case record.Unanswered, record.Withdrawn:
-		k.Outcome = nil
+		if k.Outcome = nil; x.SavesProgress() {
+			k.saved = x.Out.Value
+			if old := p.KeptOf(x.ID); old != nil {
+				k.failing = old.failing
+			}
+		}
 		f.keep(p, k)
 	case record.FailedInDoubt:
 		if x.Tries > 0 {

@@ -39,6 +39,9 @@ const (
 // InDoubt reports whether the kind leaves it open if the action has happened.
 func (k ResultKind) InDoubt() bool { return k == FailedInDoubt || k == Unanswered }
 
+// SavesProgress reports whether an op result has the progress of an action as its value.
+func (x *ProgressOp) SavesProgress() bool { return x.Kind == Unanswered && len(x.Out.Value) > 0 }
+
 // ResultOp returns the op for a result of an invocation.
 func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits}

@@ -81,6 +81,9 @@ func (v *Views) present(s report.RunStep, run *engine.Info) report.RunStep {
 	if json.Valid([]byte(s.Excerpt)) {
 		s.Input, s.Excerpt = json.RawMessage(s.Excerpt), ""
 	}
+	if s.Progress != nil {
+		s.Progress = report.Short(view.JSON(s.Progress))
+	}
 	if whole := view.JSON(s.Value); report.Short(whole) != nil {
 		s.Value = whole
 	} else {

@@ -164,6 +164,9 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 	policy := &dispatch.Backoff{Attempts: a.Tries, First: a.After}
 	for {
 		r.w.tryBegins(r, action, a)
+		if err := r.saveProgress(action, a); err != nil {
+			return nil, err
+		}
 		answer := r.w.charge(ctx, r.invocation, debt, r.invocation.name+":"+action.Name(), action.Key(), a.Undo)
 		r.w.tryEnded(r, action.Key(), answer)
 		if err := r.inst.c.pass(r.try); err != nil {

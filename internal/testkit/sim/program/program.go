@@ -189,6 +189,7 @@ type Act struct {
 	Unchanged bool          // an error that the script passes on is the error that it has got
 	Undo      bool          // the action, call or delegate has an undo
 	Function  bool          // that undo is a function
+	Saves     bool          // each try of the action saves its progress
 	Limit     bool          // the action is under actionLimit
 	Tries     int           // bounds the tries of the action; 0 for no bound
 	Within    time.Duration // the deadline of the request, or the time after which the question expires

@@ -37,7 +37,7 @@ type tally struct {
 	programs, failures, points, lives int
 	finallys, relocks                 int
 	renewals, redos, rehearsed        int
-	returns                           int
+	returns, resumptions              int
 	met                               map[program.Change]int
 	failed                            bool
 	exempted                          map[program.Exemption]int
@@ -56,6 +56,7 @@ func (c *tally) add(r *program.Result) {
 	c.relocks += r.Relocks
 	c.renewals += r.Renewals
 	c.returns += r.Returns
+	c.resumptions += r.Resumptions
 	if c.exempted == nil {
 		c.exempted, c.met = map[program.Exemption]int{}, map[program.Change]int{}
 	}
@@ -116,10 +117,11 @@ func TestBooks(t *testing.T) {
 // TestLives runs programs with workflows whose debts span calls, and whose steps are declared.
 func TestLives(t *testing.T) {
 	c := runAll(t, *programs/2, func(seed uint64) *program.Program {
-		return program.WithDeclarations(program.WithBills(withEverything(program.RandomWorkflows(seed))))
+		return program.WithProgress(program.WithDeclarations(program.WithBills(withEverything(program.RandomWorkflows(seed)))))
 	}, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a lock that is taken again", c.relocks)
+	c.require(t, "a try that begins with saved progress", c.resumptions)
 }
 
 // TestReleases lets the runs of programs with workflows meet releases. They have no redos, since a redo under a roll-back can leave

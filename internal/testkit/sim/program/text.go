@@ -58,6 +58,7 @@ func (t Type) text() string {
 func (a Act) text() string {
 	return when(a.Change != "", "%s ", a.Change) + string(a.Verb) + when(a.Beside, " beside") + when(a.CleanUp, " to clean up") + when(a.Declared != 0, " to be kept") +
 		when(a.Undo, " with undo") + when(a.Function, " function") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
+		when(a.Saves, " that saves progress") +
 		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +
 		when(a.Shared, " shared") + when(a.Late, " with late answers") + when(a.Closes, " and close") +
 		when(a.UntilPaid > 0, " up to %d times", a.UntilPaid) + when(a.Pass, " or fail") + when(a.Unchanged, " (with its error)") + when(a.Catch != "", " or %s", a.Catch)

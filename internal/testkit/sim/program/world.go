@@ -21,10 +21,11 @@ import (
 
 // Result is the result of a run.
 type Result struct {
-	Relocks  int // counts the locks that runs have taken again
-	Redos    int // counts the runs that an operator has redone
-	Holds    int // counts the locks that were taken with a Finally
-	Renewals int // counts the delegates that have run again after their error
+	Relocks     int // counts the locks that runs have taken again
+	Resumptions int // counts the tries that have begun with saved progress
+	Redos       int // counts the runs that an operator has redone
+	Holds       int // counts the locks that were taken with a Finally
+	Renewals    int // counts the delegates that have run again after their error
 
 	Err      error // the first violation, or nil
 	Steps    int   // of the schedule
@@ -51,6 +52,7 @@ type world struct {
 
 	journals journals
 	events   events
+	progress map[string]*progress // by the invocation and the key of an action
 
 	p        *Program
 	disk     *sim.Disk

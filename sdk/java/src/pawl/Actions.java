@@ -58,8 +58,9 @@ final class Actions {
 
   /** Runs the try that the engine has permitted, and returns the answer to its end. */
   private Message tryOnce(Message permit, Pawl.Action<?> code, Backoff policy) {
-    var inside = new Context(run, Context.get().labels(), name, permit.number("turn"), Context.get().cleansUp());
-    Callable<Object> timed = () -> run.interruptible(() -> policy.timed(run, () -> code.run(permit.text("key"))));
+    var own = new ActionTry(permit);
+    var inside = new Context(run, Context.get().labels(), name, own, Context.get().cleansUp());
+    Callable<Object> timed = () -> run.interruptible(() -> policy.timed(run, own, () -> code.run(permit.text("key"))));
     Callable<Object> oneTry = () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, timed));
     Object value;
     try {

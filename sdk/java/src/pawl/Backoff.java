@@ -1,11 +1,12 @@
 package pawl;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -15,43 +16,50 @@ import java.util.function.Predicate;
 public final class Backoff implements ActOption {
   final Message members;
   private final Duration timeout;
+  final Duration progressTimeout;
   private final Predicate<Throwable> on;
 
   /** Tries without end, after waits that double from 100 ms to a minute. */
   public Backoff() {
-    this(new Message(), null, e -> false);
+    this(new Message(), null, null, e -> false);
   }
 
-  private Backoff(Message members, Duration timeout, Predicate<Throwable> on) {
+  private Backoff(Message members, Duration timeout, Duration progressTimeout, Predicate<Throwable> on) {
     this.members = members;
     this.timeout = timeout;
+    this.progressTimeout = progressTimeout;
     this.on = on;
   }
 
   /** After so many attempts the error stays. */
   public Backoff attempts(int most) {
     if (most <= 0) throw new IllegalArgumentException("attempts of a backoff must be positive; it is " + most);
-    return new Backoff(new Message().with(members).with("attempts", most), timeout, on);
+    return new Backoff(new Message().with(members).with("attempts", most), timeout, progressTimeout, on);
   }
 
   /** Sets the first wait. */
   public Backoff first(Duration wait) {
-    return new Backoff(with("first", wait), timeout, on);
+    return new Backoff(with("first", wait), timeout, progressTimeout, on);
   }
 
   /** Sets the longest wait. */
   public Backoff max(Duration wait) {
-    return new Backoff(with("max", wait), timeout, on);
+    return new Backoff(with("max", wait), timeout, progressTimeout, on);
   }
 
   /** Interrupts the thread of a try. That has then failed whatever it returns, and the next one waits for its code. */
   public Backoff timeout(Duration limit) {
-    return new Backoff(with("timeout", limit), limit, on);
+    return new Backoff(with("timeout", limit), limit, progressTimeout, on);
+  }
+
+  /** Ends a try of an action as {@link #timeout} does, if the try has not called {@link Pawl#saveProgress} or {@link Pawl#commitProgress} for so long. */
+  public Backoff progressTimeout(Duration limit) {
+    return new Backoff(members, timeout, positive("progressTimeout", limit), on);
   }
 
   /** Adds exceptions to those that are tried again. */
   public Backoff on(Predicate<Throwable> selection) {
-    return new Backoff(members, timeout, on.or(selection));
+    return new Backoff(members, timeout, progressTimeout, on.or(selection));
   }
 
   public Backoff on(Class<? extends Throwable> type) {
@@ -59,8 +67,12 @@ public final class Backoff implements ActOption {
   }
 
   private Message with(String name, Duration d) {
+    return new Message().with(members).with(name, positive(name, d));
+  }
+
+  private static Duration positive(String name, Duration d) {
     if (d.isNegative() || d.isZero()) throw new IllegalArgumentException(name + " of a backoff must be positive; it is " + d);
-    return new Message().with(members).with(name, d);
+    return d;
   }
 
   /** The exception of a future is also selected by its cause. An error of the predicate selects nothing. */
@@ -73,21 +85,33 @@ public final class Backoff implements ActOption {
   }
 
   /** Runs a try of an action. One that is late throws Retry. */
-  <T> T timed(Run run, Callable<T> code) throws Exception {
-    if (timeout == null) return code.call();
-    var late = new CompletableFuture<Boolean>().completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+  <T> T timed(Run run, ActionTry own, Callable<T> code) throws Exception {
+    if (timeout == null && progressTimeout == null) return code.call();
+    var late = new CompletableFuture<String>(); // what the try has done; null if it is in time
+    if (timeout != null) late.completeOnTimeout("timed out after " + Scalars.seconds(timeout), NANOSECONDS.convert(timeout), NANOSECONDS);
+    if (progressTimeout != null) watchProgress(own, late);
     var acting = Thread.currentThread();
-    var interrupted = late.thenAccept(now -> run.timeOut(acting, now));
+    var interrupted = late.thenAccept(how -> run.timeOut(acting, how != null));
     try {
       T value = code.call();
-      if (late.complete(false)) return value;
+      if (late.complete(null)) return value;
     } catch (Exception e) {
-      if (late.complete(false)) throw e;
+      if (late.complete(null)) throw e;
     } finally {
-      late.complete(false);
+      late.complete(null);
       interrupted.join();
       run.timeOut(acting, false);
     }
-    throw new Retry("the try has timed out after " + Scalars.seconds(timeout) + "s");
+    throw new Retry("the try has " + late.join() + "s");
+  }
+
+  private void watchProgress(ActionTry own, CompletableFuture<String> late) {
+    if (late.isDone()) return;
+    long left = NANOSECONDS.convert(progressTimeout) - (System.nanoTime() - own.progressedAt);
+    if (left <= 0) {
+      late.complete("saved no progress for " + Scalars.seconds(progressTimeout));
+      return;
+    }
+    late.copy().completeOnTimeout(null, left, NANOSECONDS).thenRun(() -> watchProgress(own, late)); // the end of the try cancels the timer
   }
 }

@@ -3,13 +3,13 @@ package pawl;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** The run, labels and action of the code on a thread. Each may be null. The turn tells the tries of an action apart. */
-record Context(Run run, Map<String, String> labels, String action, long turn, boolean cleansUp) {
+/** The run, labels and action of the code on a thread. Each may be null. The try is null outside of actions. */
+record Context(Run run, Map<String, String> labels, String action, ActionTry own, boolean cleansUp) {
   private static final Context OUTSIDE = new Context(null, null, null);
   private static final ThreadLocal<Context> CURRENT = ThreadLocal.withInitial(() -> OUTSIDE);
 
   Context(Run run, Map<String, String> labels, String action) {
-    this(run, labels, action, 0, false);
+    this(run, labels, action, null, false);
   }
 
   /** Returns the run if this is the code of a workflow outside of its actions, and otherwise null. */

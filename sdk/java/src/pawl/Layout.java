@@ -151,6 +151,9 @@ class Layout {
 
   /** Returns the policy of a method, or null. */
   static Backoff policy(Method m) {
-    return m.isAnnotationPresent(Retried.class) ? constant(m, "@Retried", m.getAnnotation(Retried.class).value(), Backoff.class) : null;
+    if (!m.isAnnotationPresent(Retried.class)) return null;
+    Backoff policy = constant(m, "@Retried", m.getAnnotation(Retried.class).value(), Backoff.class);
+    if (policy.progressTimeout != null) throw new PawlError("bad_method", "only an action saves progress, so the policy of " + m.getName() + " cannot have a progressTimeout");
+    return policy;
   }
 }

@@ -195,6 +195,26 @@ public final class Pawl {
     return act(name, result, code, null);
   }
 
+  /**
+   * In an action: records how far it has come, as data of at most 64 KiB. Its next try has the same key, and gets the value from
+   * {@link #savedProgress}. It waits for nothing, so a crash can lose the newest values: see {@link #commitProgress}.
+   *
+   * <p>An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and its progress.
+   */
+  public static void saveProgress(Object progress) {
+    ActionTry.save("saveProgress", progress, false);
+  }
+
+  /** Is {@link #saveProgress}, but returns when no crash can lose the value. */
+  public static void commitProgress(Object progress) {
+    ActionTry.save("commitProgress", progress, true);
+  }
+
+  /** In an action: returns the progress that its earlier tries have saved last. If the value does not fit the type, the invocation is parked. */
+  public static <T> Optional<T> savedProgress(Class<T> type) {
+    return ActionTry.saved(Codec.of(type));
+  }
+
   /** The result has a generic type: {@code new TypeOf<List<Receipt>>() {}}. The undo may be null. */
   public static <T> T act(String name, TypeOf<T> result, Action<T> code, Target<?, ?> undo, ActOption... options) {
     return Actions.perform(name, result.codec(), code, undo, null, options);
@@ -384,7 +404,7 @@ public final class Pawl {
   public static <X extends Exception> void cleanUp(Block<X> code) throws X {
     Run run = Context.running("cleanUp");
     Context.need("replay");
-    new Context(run, Context.get().labels(), null, 0, true).within(() -> {
+    new Context(run, Context.get().labels(), null, null, true).within(() -> {
       code.run();
       return null;
     });
@@ -411,7 +431,7 @@ public final class Pawl {
     var c = Context.get();
     var labels = new TreeMap<String, String>(c.labels() == null ? Map.of() : c.labels());
     labels.put(name, Objects.requireNonNull(value));
-    return new Context(c.run(), labels, c.action(), c.turn(), c.cleansUp()).within(code::run);
+    return new Context(c.run(), labels, c.action(), c.own(), c.cleansUp()).within(code::run);
   }
 
   public static <X extends Exception> void withLabel(String name, String value, Block<X> code) throws X {

@@ -78,8 +78,8 @@ public final class PawlLog<V> implements Iterable<V> {
     if (text.isEmpty()) return;
     Link link = c.run().link;
     link.need("live");
-    var m = message("preview").with("run", c.run().number).with("name", c.action()).with("turn", c.turn());
-    String key = c.run().number + " " + c.turn() + " " + c.action();
+    var m = message("preview").with("run", c.run().number).with("name", c.action()).with("turn", c.own().turn);
+    String key = c.run().number + " " + c.own().turn + " " + c.action();
     synchronized (link) { // so that it cannot reach the next connection
       String whole = Objects.toString(halves.remove(key), "") + text.substring(0, Math.min(text.length(), PREVIEW_LIMIT));
       int end = whole.length();

@@ -56,6 +56,8 @@ class StepInfo:
     doubt: bool = False
     """The action has no result, and may have happened."""
     tries: int = 0
+    progress: Any = None
+    """What an action without a value has saved last with `save_progress`, as plain JSON of up to 4 KiB."""
 
 
 T = TypeVar("T", RunInfo, StepInfo)

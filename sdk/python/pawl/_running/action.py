@@ -2,7 +2,6 @@
 
 import asyncio
 import inspect
-import time
 from collections.abc import Awaitable, Callable
 from typing import Any
 
@@ -21,6 +20,7 @@ from .misuse import misuse
 from .placeholder import placeholder
 from .recorded import decode_or_park, note_defaults
 from .run import Run
+from .timelimit import TimeLimit
 
 _tasks: set["asyncio.Task[None]"] = set()  # a loop refers to its tasks only weakly
 
@@ -146,7 +146,7 @@ class Action:
         while reply["op"] == "done" and reply.get("key"):  # a quiet report comes back with its own key
             self._tried = True
             try:
-                value = await self._one_try(reply["key"], Try(reply.get("turn", 0)))
+                value = await self._one_try(Try(reply.get("turn", 0), reply["key"], reply.get("value")))
             except ActionFault as fault:
                 error = PawlError("bad_method", str(fault))
                 await self._acted({"happened": True} | ending(error))
@@ -207,21 +207,20 @@ class Action:
             raise self._error()
         return reply
 
-    async def _one_try(self, key: str, own: Try) -> Any:
+    async def _one_try(self, own: Try) -> Any:
         """Runs the code once. Only after a cancel of the invocation does the result of stopped code count."""
-        run, timeout = self._run, self._policy and self._policy.members.get("timeout")
-        if timeout:
-            own.deadline = time.monotonic() + timeout
+        run, limit = self._run, self._policy and TimeLimit.of(self._policy, own)
         self._try, value, error = own, None, None
         if self._context.interrupted or self._unwanted():
             self._notice()
         c = context.get()
         outer = context.set(Context(c.run, c.labels, self._name, c.origin, own, cleans_up=c.cleans_up))
-        timer = self._loop.call_later(timeout, self._cancel, own) if self._loop and timeout else None
+        if limit and self._loop:
+            limit.watch(self._loop, lambda: self._cancel(own))
         self._set_acting(True)
         try:
             with hooked("action", run.message["to"], self._name):
-                value = await self._call(key)
+                value = await self._call(own.key)
         except BaseException as e:
             if not isinstance(error := meaning_of(e), (Exception, asyncio.CancelledError)):
                 raise
@@ -229,14 +228,14 @@ class Action:
             context.reset(outer)
             self._set_acting(False)
             self._try = None
-            if timer:
-                timer.cancel()
+            if limit:
+                limit.close()
             while self._task and getattr(self._task, "uncancel", int)():  # from Python 3.11
                 pass
         if (own.stopped and self._unwanted()) or (self._outcome and self._outcome.cancelled()):
             raise self._error()
-        if timeout and (time.monotonic() >= own.deadline or (own.stopped and not own.stop)):
-            raise Retry(f"the try has timed out after {timeout:g}s")
+        if limit and (limit.is_over() or (own.stopped and not own.stop)):
+            raise limit.error()
         if isinstance(error, asyncio.CancelledError):
             stray = Retry("the code of the action has raised CancelledError")
             raise PawlError("canceled", "the action was interrupted") if self._context.interrupted else stray

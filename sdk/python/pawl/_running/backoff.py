@@ -18,23 +18,25 @@ class Backoff:
 
     The wait doubles from `first` to `max`, by default from 100 ms to a minute. After `attempts` the error stays. `on`
     names further exceptions to try again, by their classes or by a function. A try that exceeds `timeout` has failed
-    whatever it returns: async code is cancelled, and plain code asks `cancelled()`.
+    whatever it returns: async code is cancelled, and plain code asks `cancelled()`. `progress_timeout` ends a try of an
+    action in the same way, if the try has not called `save_progress` or `commit_progress` for so long.
     """
 
     def __init__(
         self, *, attempts: int | None = None, first: Duration | None = None, max: Duration | None = None,
-        timeout: Duration | None = None, on: Selection | None = None,
+        timeout: Duration | None = None, progress_timeout: Duration | None = None, on: Selection | None = None,
     ) -> None:  # fmt: skip
         self.members: Message = {}
         if attempts is not None:
             if type(attempts) is not int or not 0 < attempts < 2**31:
                 raise TypeError(f"attempts of a backoff must be a positive int; it is {attempts!r}")
             self.members["attempts"] = attempts
-        for member, d in {"first": first, "max": max, "timeout": timeout}.items():
+        for member, d in {"first": first, "max": max, "timeout": timeout, "progress_timeout": progress_timeout}.items():
             if d is not None:
                 if not 0 < seconds(d) < float("inf"):
                     raise ValueError(f"{member} of a backoff must be positive; it is {d!r}")
                 self.members[member] = seconds(d)
+        self.progress_timeout: float | None = self.members.pop("progress_timeout", None)  # the engine need not know it
         if not (on is None or callable(on) or type(on) is tuple):
             raise TypeError(
                 f"on of a backoff must be a class of exceptions, a tuple of them, or a function; it is {on!r}"
@@ -62,6 +64,8 @@ def retried(policy: Backoff) -> Callable[[F], F]:
     """Gives a method a policy for its attempts: `@retried(patient)`."""
     if type(policy) is not Backoff:
         raise TypeError(f"{policy!r} is no policy: write @retried(backoff(attempts=5))")
+    if policy.progress_timeout:
+        raise TypeError("only an action saves progress, so the policy of a method cannot have a progress_timeout")
 
     def mark(method: F) -> F:
         vars(method)[_POLICY] = policy

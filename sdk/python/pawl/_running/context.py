@@ -25,7 +25,10 @@ class Try:
     """One try of an action."""
 
     turn: int  # tells the tries of an action apart
+    key: str = ""
+    saved: Any = None  # the progress with which it begins, as it is recorded
     deadline: float = math.inf  # by time.monotonic
+    progressed: Callable[[], None] | None = None  # restarts its progress_timeout
     stop: bool = False  # its code is told to stop
     stopped: bool = False  # its code has learnt of that, or of the deadline
     halves: dict[str, str] = field(default_factory=dict[str, str])  # by log: the surrogate with which its preview ends

@@ -48,6 +48,8 @@ export interface StepInfo {
   /** The action has no result, and may have happened. */
   doubt?: boolean
   tries?: number
+  /** What an action without a value has saved last with `saveProgress`, as plain JSON of up to 4 KiB. */
+  progress?: unknown
   began: Date
   ended?: Date
   /** The end of an open sleep, the expiry of an open question, or the next try of an action. */

@@ -106,12 +106,13 @@ export class Action {
     })
   }
 
-  async #try({ key, turn }: Message): Promise<Ending> {
+  async #try({ key, turn, value: saved }: Message): Promise<Ending> {
     const { run, name, policy } = this
     if (run.onDisk) return this.#ending(this.#givenUp(false))
-    const own: Try = { turn, signal: undefined, listens: false }
-    const once = (signal?: AbortSignal) => {
+    const own: Try = { turn, key, saved, progressed: undefined, signal: undefined, listens: false }
+    const once = (signal?: AbortSignal, progressed?: () => void) => {
       own.signal = signal
+      own.progressed = progressed
       return hooked('action', run.message.to, name, () => this.code(key!))
     }
     const { run: outer, origin, labels, cleansUp } = context.getStore() ?? {}

@@ -13,13 +13,15 @@ export interface Policy {
   max?: Duration
   /** Aborts the `signal()` of a try. It has then failed whatever it returns, and the next one waits for its code. */
   timeout?: Duration
+  /** Ends a try of an action as `timeout` does, if the try has not called `saveProgress` or `commitProgress` for so long. */
+  progressTimeout?: Duration
   /** Selects further errors to try again. */
   on?: (error: unknown) => boolean
 }
 
 /** The result of `backoff`. */
 export class Backoff {
-  constructor(readonly members: { timeout?: number } & Fields, readonly on?: Policy['on']) {}
+  constructor(readonly members: { timeout?: number } & Fields, readonly on?: Policy['on'], readonly progressTimeout?: number) {}
 
   /** @internal An AggregateError is also selected if all of its members are. An error of `on` selects nothing. */
   selects(e: unknown): boolean {
@@ -31,40 +33,46 @@ export class Backoff {
   }
 
   /** @internal Runs a try, whose signal also follows that of its action. One that is late throws Retry. */
-  async timed(outer: AbortSignal, code: (signal?: AbortSignal) => unknown): Promise<unknown> {
-    const { timeout } = this.members
-    if (timeout === undefined) return code()
+  async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void) => unknown): Promise<unknown> {
+    const { members: { timeout }, progressTimeout } = this
+    if (timeout === undefined && progressTimeout === undefined) return code()
     const abort = new AbortController()
     const follow = () => abort.abort(outer.reason)
-    const late = new Retry(`the try has timed out after ${timeout}s`)
-    const timer = setTimeout(() => abort.abort(late), Math.min(timeout * 1000, 2 ** 31 - 1))
+    let late: Retry | undefined
+    const abortAfter = (limit: number | undefined, what: string) =>
+      limit === undefined ? undefined : setTimeout(() => abort.abort((late ??= new Retry(`the try has ${what} ${limit}s`))), Math.min(limit * 1000, 2 ** 31 - 1))
+    const timer = abortAfter(timeout, 'timed out after')
+    let stall = abortAfter(progressTimeout, 'saved no progress for')
     if (outer.aborted) follow()
     outer.addEventListener('abort', follow)
-    const [end] = await Promise.allSettled([(async () => code(abort.signal))()])
+    const [end] = await Promise.allSettled([(async () => code(abort.signal, () => stall?.refresh()))()])
     clearTimeout(timer)
+    clearTimeout(stall)
+    stall = undefined
     outer.removeEventListener('abort', follow)
-    if (abort.signal.reason === late) throw late
+    if (late && abort.signal.reason === late) throw late
     if (end.status === 'rejected') throw end.reason
     return end.value
   }
 }
 
 /** Makes a policy, for `act` and for the `static retried` of a class: `const patient = backoff({ attempts: 8, timeout: '10s' })`. */
-export function backoff({ attempts, first, max, timeout, on, ...unknown }: Policy): Backoff {
-  for (const other in unknown) throw new TypeError(`the backoff has ${other}: use attempts, first, max, timeout and on`)
+export function backoff({ attempts, first, max, timeout, progressTimeout, on, ...unknown }: Policy): Backoff {
+  for (const other in unknown) throw new TypeError(`the backoff has ${other}: use attempts, first, max, timeout, progressTimeout and on`)
   if (attempts !== undefined && !(Number.isSafeInteger(attempts) && attempts > 0)) throw new TypeError(`attempts of a backoff must be a positive integer, not ${attempts}`)
   if (on !== undefined && typeof on !== 'function') throw new TypeError('on of a backoff must be a function: write on: e => e instanceof Busy')
   const positive = (d?: Duration) => {
     if (d !== undefined && !(seconds(d) > 0)) throw new RangeError(`the times of a backoff must be positive, not ${d}`)
     return d === undefined ? d : seconds(d)
   }
-  return new Backoff({ attempts, first: positive(first), max: positive(max), timeout: positive(timeout) }, on)
+  return new Backoff({ attempts, first: positive(first), max: positive(max), timeout: positive(timeout) }, on, positive(progressTimeout))
 }
 
 /** @internal Returns the policies of a class for the hello. */
 export function backoffsOf(retried: Record<string, Backoff>): Fields {
   return Object.fromEntries(Object.entries(retried).map(([method, b]) => {
     if (!(b instanceof Backoff)) throw new TypeError(`the policy of ${method} is none: write backoff({ attempts: 5 })`)
+    if (b.progressTimeout) throw new TypeError(`only an action saves progress, so the policy of ${method} cannot have a progressTimeout`)
     return [method, b.members]
   }))
 }

@@ -8,6 +8,9 @@ import { text, type Labels } from '../wire/messages.js'
 /** @internal One try of an action. */
 export interface Try {
   turn?: number // tells the tries of an action apart
+  key?: string
+  saved?: unknown // the progress with which it begins
+  progressed?: () => void // restarts its progressTimeout
   signal?: AbortSignal // if it has a time-out
   listens?: boolean // its code has taken the signal
   // The adapter for agents sets these two.

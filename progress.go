@@ -1,0 +1,92 @@
+package pawl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// SaveProgress records how far a long action has come. The next try of the action has the same key, and gets that
+// value from [SavedProgress]:
+//
+//	next, err := pawl.SavedProgress[int](ctx)
+//	for ; err == nil && next < pages; next++ {
+//		if err = importPage(ctx, next); err == nil {
+//			err = pawl.SaveProgress(ctx, next+1)
+//		}
+//	}
+//
+// Call it in an action, with the context of the action. It does not wait for a commit, so a crash can lose the newest values:
+// see [CommitProgress]. Each call is a record, of at most 64 KiB. The timeline of a run shows the newest value.
+//
+// An action that has saved progress has had an effect. So a refusal leaves it in doubt, with its undo, its key and its progress.
+func SaveProgress(ctx context.Context, progress any) error {
+	return saveProgress(ctx, "SaveProgress", progress, false)
+}
+
+// CommitProgress is like [SaveProgress], but returns when no crash can lose the value.
+func CommitProgress(ctx context.Context, progress any) error {
+	return saveProgress(ctx, "CommitProgress", progress, true)
+}
+
+// SavedProgress returns the value that the action has saved last with [SaveProgress], or else the zero value. If the
+// value does not fit T, the invocation is parked.
+func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
+	a, err := runningAction(ctx, "SavedProgress")
+	if err != nil {
+		return progress, err
+	}
+	saved := a.Saved()
+	if saved == nil {
+		return progress, nil
+	}
+	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err != nil {
+		misfit := misuse(ErrBadMethod, fmt.Errorf("its saved progress does not fit the code: %w", err))
+		return progress, &dispatch.ActionFault{Err: a.try.Fault(a.Name(), misfit)}
+	}
+	return progress, nil
+}
+
+func saveProgress(ctx context.Context, what string, progress any, commit bool) error {
+	a, err := runningAction(ctx, what)
+	if err != nil {
+		return err
+	}
+	value, err := encode(a.app.cfg.Codec, progress)
+	if err != nil {
+		return badPayload("encode", "progress", progress, err)
+	}
+	turn, _ := ctx.Value(turnKey{}).(int)
+	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
+		stall.Reset(a.backoff.ProgressTimeout)
+	}
+	return a.Save(ctx, turn, value, commit)
+}
+
+// runningAction is actionOf for a function that only the code of an action may call.
+func runningAction(ctx context.Context, what string) (*action, error) {
+	if a := actionOf(ctx); a != nil {
+		return a, nil
+	}
+	return nil, misuse(ErrNotInMethod, fmt.Errorf("%s needs the context of an action: call it inside Act", what))
+}
+
+// watchProgress returns f with the ProgressTimeout of the action's policy.
+func (a *action) watchProgress(f func(context.Context) (any, error)) func(context.Context) (any, error) {
+	return func(ctx context.Context) (any, error) {
+		stalled := fmt.Errorf("the try has saved no progress for %v: %w", a.backoff.ProgressTimeout, context.DeadlineExceeded)
+		ctx, cancel := context.WithCancelCause(ctx)
+		defer cancel(nil)
+		a.stall.Store(time.AfterFunc(a.backoff.ProgressTimeout, func() { cancel(stalled) }))
+		defer func() { a.stall.Swap(nil).Stop() }()
+		v, err := f(ctx)
+		if errors.Is(context.Cause(ctx), stalled) {
+			return nil, stalled
+		}
+		return v, err
+	}
+}

@@ -1,0 +1,63 @@
+"""The progress of a long action, with which its next try begins."""
+
+from typing import TypeVar
+
+from .._running.context import Try, acting_context
+from .._running.misuse import misuse
+from .._running.run import Run
+from .._running.waiting import Done
+from .._values.data import at, codec, loose
+from .._wire.errors import ActionFault
+from .._wire.messages import Message
+
+T = TypeVar("T")
+
+
+def _running_try(what: str) -> tuple[Run, str, Try]:
+    c = acting_context()
+    if not c.run or not c.own:
+        raise misuse("not_in_method", f"{what} works only in an action: call it inside act")
+    return c.run, c.action, c.own
+
+
+def _saving(what: str, progress: object) -> tuple[Run, Message]:
+    """Returns the message that saves a value, and restarts the progress_timeout of the try."""
+    run, action, own = _running_try(what)
+    run.link.need("progress")
+    value = loose("the progress", progress)
+    if own.progressed:
+        own.progressed()
+    return run, {"op": "progress", "name": action, "key": own.key, "turn": own.turn, "value": value}
+
+
+def save_progress(progress: object) -> None:
+    """In an action: records how far it has come, as data of at most 64 KiB.
+
+    Its next try has the same key, and gets the value from `saved_progress`. It waits for nothing, so a crash can lose
+    the newest values: see `commit_progress`.
+
+    An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and
+    its progress.
+    """
+    run, message = _saving("save_progress", progress)
+    run.link.notify(run, message)
+
+
+def commit_progress(progress: object) -> Done:
+    """Is `save_progress`, but returns when no crash can lose the value. In async code, await it."""
+    run, message = _saving("commit_progress", progress)
+    return Done("commit_progress", run.link.request(message, run))
+
+
+def saved_progress(of: type[T]) -> T | None:
+    """In an action: returns the progress that its earlier tries have saved last, or None.
+
+    If the value does not fit the type, the invocation is parked.
+    """
+    saved = _running_try("saved_progress")[2].saved
+    decoder = at("the type of the progress", codec, of)
+    try:
+        progress: T | None = None if saved is None else at("its saved progress", decoder.decode, saved)
+    except Exception as e:
+        raise ActionFault(str(e)) from e
+    return progress

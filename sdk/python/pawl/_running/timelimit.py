@@ -1,0 +1,57 @@
+"""Enforces the `timeout` and the `progress_timeout` of a policy on one try of an action."""
+
+import asyncio
+import math
+import time
+from collections.abc import Callable
+
+from .._wire.errors import Retry
+from .backoff import Backoff
+from .context import Try
+
+
+class TimeLimit:
+    """Keeps `Try.deadline` at the earlier of the two limits."""
+
+    def __init__(self, timeout: float, progress_timeout: float, own: Try) -> None:
+        self._timeout, self._progress_timeout, self._own = timeout, progress_timeout, own
+        self._latest = time.monotonic() + timeout
+        self._timer: asyncio.TimerHandle | None = None
+        own.progressed = self._put_off
+        self._put_off()
+
+    @classmethod
+    def of(cls, policy: Backoff, own: Try) -> "TimeLimit | None":
+        timeout = policy.members.get("timeout")
+        if not timeout and not policy.progress_timeout:
+            return None
+        return cls(timeout or math.inf, policy.progress_timeout or math.inf, own)
+
+    def is_over(self) -> bool:
+        return time.monotonic() >= self._own.deadline
+
+    def _put_off(self) -> None:
+        """Any thread may call it."""
+        if not self.is_over():
+            self._own.deadline = min(self._latest, time.monotonic() + self._progress_timeout)
+
+    def watch(self, loop: asyncio.AbstractEventLoop, stop: Callable[[], None]) -> None:
+        """Calls stop on the loop at the deadline."""
+        deadline = self._own.deadline
+
+        def look() -> None:
+            if self._own.deadline > deadline:
+                self.watch(loop, stop)
+            else:
+                stop()
+
+        self._timer = loop.call_later(deadline - time.monotonic(), look)
+
+    def close(self) -> None:
+        if self._timer:
+            self._timer.cancel()
+
+    def error(self) -> Retry:
+        if self._own.deadline < self._latest:
+            return Retry(f"the try has saved no progress for {self._progress_timeout:g}s")
+        return Retry(f"the try has timed out after {self._timeout:g}s")
