@@ -9,6 +9,9 @@ var (
 	// EarlierCalls is the id under which Delivery.Made has that note of an earlier step or repetition. Made.Failed is true if
 	// that repetition has had a deferred method, which may have taken the calls back.
 	EarlierCalls = Derive("earlier calls")
+	// EarlierEffects is the id under which Delivery.Made lists the calls that have had an effect in earlier repetitions, as the first
+	// halves of their ids, each in 8 bytes of little endian. A repetition that an operator or a cancel has ended may have left no note.
+	EarlierEffects = Derive("earlier effects")
 	// StandsIn is in Delivery.Made of a repetition whose call an operator has resumed. Its attempt runs no code, and ends with
 	// ErrParked. The engine replaces that error by the result of the resumed call, if that call has succeeded by then.
 	StandsIn = Derive("stands in")

@@ -56,10 +56,9 @@ func (r *Run) noteUnwinding(end ending) {
 	r.replay.MarkUnwound()
 }
 
-// goBack ends the attempt with an error if the code has come to a new step before its unwound clean-ups. After a cancel no
-// step would begin, so those clean-ups are still right.
+// goBack ends the attempt with an error if the code has come to a new step before its unwound clean-ups.
 func (r *Run) goBack(kind replay.Kind, name string) error {
-	if !r.hasCleanedUp || r.attempt.e.canceled() != nil {
+	if !r.hasCleanedUp {
 		return nil
 	}
 	r.c.mu.Lock()
@@ -68,7 +67,7 @@ func (r *Run) goBack(kind replay.Kind, name string) error {
 		r.c.mu.Unlock()
 		return err
 	}
-	err = r.replay.GoBack(kind, r.recordedName(kind, name))
+	err = r.replay.GoBack(kind, r.recordedName(kind, name), r.attempt.e.canceled() != nil)
 	doubt, _ := errors.AsType[*replay.CleanedUp](err)
 	reports := doubt != nil && !doubt.Parks
 	if err != nil && !reports {

@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -42,6 +43,22 @@ func (attempt *Attempt) earlierCalls() (calls []standingCall) {
 		calls[i].Stays = calls[i].Stays && !m.Failed
 	}
 	return calls
+}
+
+// earlierCall returns the call of an earlier repetition that p would repeat. A call without a note has neither an input nor a result.
+// Component.mu is held.
+func (attempt *Attempt) earlierCall(p *Wait) (_ standingCall, found bool) {
+	for _, c := range attempt.earlierCalls() {
+		if c.Name == p.id.Hi {
+			return c, true
+		}
+	}
+	if m := attempt.e.history.find(engine.EarlierEffects); m != nil && !p.req.Shielded {
+		for name := range slices.Chunk(m.Result.Value, 8) {
+			found = found || binary.LittleEndian.Uint64(name) == p.id.Hi
+		}
+	}
+	return standingCall{Name: p.id.Hi}, found
 }
 
 // noteStandingCalls records the note of a call made once whose code has ended with an error or a tail call.
@@ -92,18 +109,19 @@ func (attempt *Attempt) listStandingCalls(failed bool) (changed bool) {
 // records the earlier result, with which the engine then answers, or reports that the call happens again.
 func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) {
 	attempt.c.mu.Lock()
-	calls := attempt.earlierCalls()
+	earlier, found := attempt.earlierCall(p)
 	attempt.c.mu.Unlock()
-	i := slices.IndexFunc(calls, func(c standingCall) bool { return c.Name == p.id.Hi })
-	if i < 0 {
+	if !found {
 		return
 	}
-	earlier, declared := calls[i], call.Declared.choice()
+	declared := call.Declared.choice()
 	entries := []rewind.Entry{{State: rewind.Stands, Declared: declared}, {Failed: earlier.Stays}}
 	s := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Repetition}).Steps[0]
 	why := "the failure did not come from the last step of the method, or has undone an earlier step. RepeatStep or KeepStep declares whether that is right"
 	switch {
 	case s.Fate != rewind.Stay:
+	case earlier.Input == 0:
+		why, s.Unknown = "its result was lost when its caller was ended from outside", true
 	case earlier.Input != digestOf(&p.req):
 		why, s.Unknown = "it now has another input", declared != rewind.Read && declared != rewind.Repeat
 	case earlier.TooLarge:

@@ -118,14 +118,18 @@ func (c *CleanedUp) Error() string {
 
 // GoBack is called before the code begins a step. It returns ErrAgain if the run has gone back, and a *CleanedUp if it cannot.
 // A crash may have come between a clean-up and its mark, so a run also goes back over unmarked clean-ups if it can.
-func (r *Run) GoBack(kind Kind, name string) error {
+// A canceled run begins no step, so its clean-ups are still right, and it only goes on before them.
+func (r *Run) GoBack(kind Kind, name string, canceled bool) error {
 	steps, last := r.cleanUps, lastOf(r.cleanUps)
 	marked := last.traits&unwound != 0
 	isAhead := func(s *Step) bool { return !s.begin.done && s.stands() && (marked || s.marks&waived == 0) }
 	if !slices.ContainsFunc(steps, isAhead) || r.findsRecord(kind, name, marked) {
 		return nil
 	}
-	r.cleanUps = nil
+	if r.cleanUps = nil; canceled {
+		r.waive(steps)
+		return nil
+	}
 	unknown := r.goBackOver(steps)
 	switch {
 	case unknown == nil:
@@ -139,10 +143,15 @@ func (r *Run) GoBack(kind Kind, name string) error {
 		return c
 	}
 	r.setTraits(last, last.traits&^(unwound|asked))
-	for _, s := range steps { // the frontier now lies before them
+	r.waive(steps)
+	return c
+}
+
+// waive moves the frontier before some steps.
+func (r *Run) waive(steps []*Step) {
+	for _, s := range steps {
 		r.mark(s, waived)
 	}
-	return c
 }
 
 // findsRecord reports whether a step with a name finds a record, or is one of the last clean-ups. If those are marked, the

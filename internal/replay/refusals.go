@@ -72,7 +72,11 @@ func (r *Run) KeptAtRetry() []engine.ID {
 	all := len(final)
 	maps.DeleteFunc(final, func(_ engine.ID, isFinal bool) bool { return !isFinal })
 	if len(final) == all && !r.Checked {
+		freesLocks := slices.ContainsFunc(r.steps, (*Step).Freed)
 		for _, e := range slices.Backward(r.trail) {
+			if e.step.Kind == DropUndos && freesLocks { // the steps before it would run without their locks
+				break
+			}
 			if e.done || e.end == nil {
 				continue
 			}

@@ -19,6 +19,9 @@ func (r *Run) Reopen(states map[*Step]rewind.State) error {
 			if canceled = canceled || e.end.How == Canceled; undone || e.end.How == Canceled || canceled && e.end.How == Abandoned {
 				r.renew(e)
 			}
+			if e.end.How == Canceled && !stands && s.Kind <= ActionWithInput { // it has never begun
+				r.mark(s, spent)
+			}
 		case stands && canceled:
 			return fmt.Errorf("it has reacted to a cancel with %v", s)
 		case s.Kind == DropUndos && len(redone) > 0: // the repeated steps have new undos, so the drop is repeated too

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"encoding/binary"
 	"slices"
 	"time"
 
@@ -193,10 +194,18 @@ func (p *Pending) made() (list []engine.Made) {
 		list = append(list, engine.Made{ID: engine.StandsIn, Note: engine.NoteRead})
 	}
 	if p.Request.KeyScope != 0 {
+		var effects []byte
 		for _, x := range p.knownKeys() {
-			if !x.call && p.keptAs(x.key) == nil {
+			switch {
+			case p.keptAs(x.key) != nil:
+			case !x.call:
 				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut()})
+			case x.state == keyStands && !x.noEffect && x.result == nil: // else the call only takes that result
+				effects = binary.LittleEndian.AppendUint64(effects, x.key.Hi)
 			}
+		}
+		if effects != nil {
+			list = append(list, engine.Made{ID: engine.EarlierEffects, Note: engine.NoteRead, Result: &engine.Outcome{Value: effects}})
 		}
 	}
 	if calls, deferred := p.earlierCalls(); calls != nil {

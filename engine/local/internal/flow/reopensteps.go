@@ -32,6 +32,10 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 	if i := slices.IndexFunc(steps, func(s Step) bool { return s.Step == cleanUp }); i >= 0 {
 		steps = steps[:i]
 	}
+	for _, s := range freedLocks(steps, undone) {
+		p.spend(s.ID)
+		s.Kept.Outcome, undone[s.ID] = undoneOutcome, true
+	}
 	entries := make([]rewind.Entry, len(steps))
 	for i, s := range steps {
 		if entries[i] = p.entryOf(s); undone[s.ID] {
@@ -56,4 +60,17 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 	p.replaceKeeps(slices.DeleteFunc(slices.Clone(p.Keeps), func(k Kept) bool { return k.kind == keptSent && undone[k.ID] }))
 	p.indexKeeps()
 	return reports
+}
+
+// freedLocks returns the steps whose Finallys a DropUndos behind the first undone step has sent. The renewal repeats that DropUndos,
+// and the steps before it need those effects again.
+func freedLocks(steps []Step, undone map[engine.ID]bool) []Step {
+	begin := slices.IndexFunc(steps, func(s Step) bool { return undone[s.ID] })
+	if begin < 0 {
+		return nil
+	}
+	if first := firstFreedInRound(steps[:begin]); first >= 0 {
+		begin = first
+	}
+	return slices.DeleteFunc(slices.Clone(steps[begin:]), func(s Step) bool { return !s.Freed() || s.Kept == nil })
 }

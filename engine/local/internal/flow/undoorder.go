@@ -44,8 +44,14 @@ func (f *Flow) order(p *Pending, undos []*engine.Request, ends bool) {
 	var awaits []engine.ID
 	if ends { // a program of an earlier release may rely on finding its undos in their lines as soon as the run has ended
 		awaits = f.openBelow(p, steps, slices.ContainsFunc(undos, record.NeedsLives))
+		awaits = append(awaits, f.openAmong(trail.AwaitedUndos())...) // of a redo, which has taken back later steps
 	}
 	f.chain(undos, spansOf(steps, trail), awaits)
+}
+
+// openAmong returns those of some invocations that are in memory.
+func (f *Flow) openAmong(ids []engine.ID) []engine.ID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id engine.ID) bool { return f.Requests[id] == nil })
 }
 
 // OrderRedo is order for the requests that a redo sends.

@@ -117,7 +117,7 @@ func TestBooks(t *testing.T) {
 // TestLives runs programs with workflows whose debts span calls, and whose steps are declared.
 func TestLives(t *testing.T) {
 	c := runAll(t, *programs/2, func(seed uint64) *program.Program {
-		return program.WithProgress(program.WithDeclarations(program.WithBills(withEverything(program.RandomWorkflows(seed)))))
+		return program.WithProgress(withLives(seed))
 	}, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a lock that is taken again", c.relocks)
@@ -186,6 +186,13 @@ func TestRareSeeds(t *testing.T) {
 		"a renewed action follows a new refusal":            {withEverything(program.RandomWorkflowTwin(4874)), program.RunTwins},
 		"a loop delegates to the id of a child that sleeps": {withEverything(program.RandomWorkflowTwin(2742)), program.RunTwins},
 		"a loop delegates to the id of a child that waits":  {withEverything(program.RandomWorkflowTwin(3680)), program.RunTwins},
+		"a batch is retried behind a freed lock":            {program.WithFinallys(withEverything(program.RandomWorkflows(2622))), program.Record},
+		"a renewal goes back behind a freed lock":           {program.WithFinallys(withEverything(program.RandomWorkflows(3396))), program.Record},
+		"a forced cancel meets the undos of a redo":         {program.WithFinallys(withEverything(program.RandomWorkflows(3176))), program.Record},
+		"a renewed child takes two locks again":             {program.WithFinallys(withEverything(program.RandomWorkflows(3338))), program.Record},
+		"a call is canceled by force behind its own call":   {withLives(1260), program.Record},
+		"a cancel meets a run behind its clean-up":          {withLives(1036), program.Record},
+		"a canceled run gets the end of a renewed call":     {program.WithProgress(withLives(132)), program.Record},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
@@ -215,6 +222,10 @@ func TestRareRedos(t *testing.T) {
 
 func withEverything(p *program.Program) *program.Program {
 	return program.WithRedos(program.WithChildren(program.WithEvents(program.WithHabits(p))))
+}
+
+func withLives(seed uint64) *program.Program {
+	return program.WithDeclarations(program.WithBills(withEverything(program.RandomWorkflows(seed))))
 }
 
 func withChildren(seed uint64) *program.Program {
