@@ -99,7 +99,8 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 //
 // Which one was first is recorded, unlike the choice of a select. The other delegates are canceled as by [OnAny]. The
 // other timers and questions stay open, and the next Ask with the name of such a question continues it, with the earlier of
-// their two expiries. Its answer also outlasts a tail call. See [Question.Close] for a question that is no longer needed.
+// their two expiries. Its answer also outlasts a tail call. A Timer with the name of an open timer begins anew, so keep a fixed
+// deadline in a variable. See [Question.Close] for a question that is no longer needed.
 func Any(ctx context.Context, qs ...Awaitable) (Awaitable, error) {
 	_, first, err := await(ctx, "Any", qs)
 	if err != nil {

@@ -18,6 +18,13 @@ func (q *Question) noteReceipt(received bool) {
 	}
 }
 
+// SetReceived corrects whether the code has got the answer that a wait has returned. An event that it has not got stays with the run.
+func (q *Question) SetReceived(received bool) {
+	q.attempt.c.mu.Lock()
+	defer q.attempt.c.mu.Unlock()
+	q.noteReceipt(received)
+}
+
 // owesReceipt reports whether the code of a run, which may be nil, has got an answer of which the engine may not know.
 func (r *Run) owesReceipt() bool {
 	if r == nil {

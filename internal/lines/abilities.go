@@ -33,6 +33,7 @@ var Abilities = []string{
 	abilityDeclare,
 	abilityAgentRuns,
 	abilityWaivers,
+	abilityRaces,
 	abilityFinally,
 	abilityProgress,
 }

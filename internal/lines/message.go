@@ -117,7 +117,7 @@ type Rest struct {
 	Guess     bool     `json:"guess,omitempty"` // the step has a placeholder: see dispatch.Placeholder
 
 	Other     bool            `json:"other,omitempty"` // with Guess: it is dispatch.OtherPlaceholder
-	Used      bool            `json:"used,omitempty"`  // of a uses_placeholder
+	Used      bool            `json:"used,omitempty"`  // of a uses_placeholder or an event
 	Dry       bool            `json:"dry,omitempty"`   // the run is a dry pass of a worker
 	FromNewer bool            `json:"from_newer,omitempty"`
 	Describes bool            `json:"describes,omitempty"` // the steps of the run are to have Defaults

@@ -67,7 +67,7 @@ func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
 	case "ask", "close", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
-	case "label", "operate", "took", "agent_run", "waive", "uses_placeholder", "needs_result":
+	case "label", "operate", "took", "agent_run", "waive", "uses_placeholder", "needs_result", "event":
 	case "end":
 		if w.ahead.isOpen() {
 			w.recordInOrder(func() error { w.closeAhead(); return nil })
@@ -133,6 +133,8 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 		w.steps.UsesPlaceholder(m.Used)
 	case "needs_result":
 		w.steps.NeedsResult()
+	case "event":
+		w.noteEventUse(m)
 	case "waive":
 		w.steps.Waive(m.Name)
 	case "park":

@@ -422,3 +422,15 @@ func _(door string, locks struct {
 	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
 	use(err)
 }
+
+func copyBatch(context.Context, string, int) (next int, more bool, err error) { return 0, false, nil }
+
+func copyRows(ctx context.Context, file string) (int, error) {
+	row, err := pawl.SavedProgress[int](ctx) // 0 in the first try
+	for more := true; more && err == nil; {
+		if row, more, err = copyBatch(ctx, file, row); err == nil {
+			err = pawl.SaveProgress(ctx, row)
+		}
+	}
+	return row, err
+}

@@ -10,6 +10,7 @@ import { errorOf, PawlError } from '../wire/errors.js'
 import { restored } from '../wire/marks.js'
 import { moment, text, type Duration, type Fields, type Message } from '../wire/messages.js'
 import { parts, questionOf, type Answer, type AskOptions, type Part, type Question, type Result } from './question.js'
+import { countListeners, noteListener, noteValue } from './races.js'
 
 /**
  * The result of `sleep` and `receive`. It has begun already. Await it, or pass it to `all` or `any`. The engine hears of the wait
@@ -21,6 +22,7 @@ export class Wait<T> implements Promise<T> {
 
   // oxlint-disable-next-line unicorn/no-thenable -- it is a promise
   then<A = T, B = never>(ok?: ((value: T) => A | PromiseLike<A>) | null, failed?: ((e: any) => B | PromiseLike<B>) | null): Promise<A | B> {
+    if (this.#value) noteListener(this)
     return (this.#value ??= awaitOne<T>(this)).then(ok, failed)
   }
 
@@ -67,7 +69,7 @@ export function receive<T = unknown>(name: string, options: AskOptions<T> = {}):
   const run = runningWorkflow('receive', 'write return onAnswer(await ask(name), this.method)')
   if (typeof options !== 'object' || !options || '~standard' in options) throw new TypeError(`receive takes a name and options: write receive(name, { within: '7d', schema })`)
   for (const other in options) if (!['within', 'schema', 'example'].includes(other)) throw new TypeError(`receive has the option ${other}: use within, schema and example`)
-  return begin(run, 'receive', questionOf(run, name, undefined, options), validatorOf(options.schema))
+  return countListeners(begin(run, 'receive', questionOf(run, name, undefined, options), validatorOf(options.schema)))
 }
 
 /** Something for which `all` and `any` can wait: the result of `sleep`, `receive`, `delegate` or `await ask`. */
@@ -95,7 +97,7 @@ export function all(waits: Iterable<Awaitable>): Promise<unknown> {
  *     if (first.name === 'paid') ...
  *
  * A `receive` that loses takes no offer, whereas the loser of `Promise.race` still waits. The other delegates are cancelled as by `onAny`.
- * The other sleeps and questions stay open: wait for them again, or `receive` with the same name again.
+ * The other sleeps and questions stay open: wait for them again, or `receive` with the same name again. A `sleep` with the same name begins anew.
  */
 export function any<W extends Record<string, Awaitable>>(waits: W): Promise<{ [K in keyof W]-?: Answer<ValueOf<W[K]>> & { name: K } }[keyof W]>
 /** Waits for the first of a list. The `name` is the one given to `sleep`, `receive`, `ask` or `delegate`. */
@@ -114,7 +116,10 @@ const isIterable = (value: unknown): value is Iterable<unknown> => Symbol.iterat
 export function awaitOne<T>(awaitable: object): Promise<T> {
   const run = maybeRunning('a wait') ?? parts.get(awaitable)!.run
   const listed = partsOf(run, 'a wait', [awaitable])
-  return wait(run, 'all', listed, ({ answers }) => valueOf(listed[0]!, answers![0]!) as Promise<T>)
+  return wait(run, 'all', listed, ({ answers }) => {
+    if (!answers![0]!.error) noteValue(awaitable)
+    return valueOf(listed[0]!, answers![0]!) as Promise<T>
+  })
 }
 
 /** @internal Closes a question of a workflow. */
@@ -132,6 +137,7 @@ function partsOf(run: Run, what: string, waits: object[]): Part[] {
     if (!part) throw new TypeError(`${what} needs the results of sleep(...), receive(...), delegate(...) and await ask(...). For actions and calls, use Promise.all`)
     if (part.run !== run) throw new PawlError('bad_method', `${what} has "${part.name}", which belongs to another run or attempt: keep it in a local variable of the workflow`)
     part.awaited?.()
+    noteListener(one)
     return part
   })
 }

@@ -2,6 +2,7 @@
 
 import { methodOf } from './actor.js'
 import { attach, type Invocation } from './calls.js'
+import { watchRaces } from './races.js'
 import { request } from './request.js'
 import { redoRun, type RedoPlan } from './redo.js'
 import { operate, runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
@@ -146,6 +147,7 @@ export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOp
   if (was !== undefined && !(was && typeof was === 'object' && Object.values(was).every(old => typeof old === 'string'))) throw mistake(`needs names as its option was: write was: { collect: 'charge' }`)
   const twin = errors?.find(c => errors.some(other => other !== c && other.name === c.name))
   if (twin) throw mistake(`has two classes with the name ${twin.name} in its option errors: catch one of them in its action, and throw a Failure`)
+  if (code) watchRaces()
   return new Workflow(name, code, { keep, input, retried, limit, parkOnPanic, checked, errors, was })
 }
 
