@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"hash/fnv"
@@ -12,10 +13,11 @@ import (
 // bank is the world outside of Pawl. It honours idempotency keys, and knows which charges stand for each debt.
 // The seed decides how it treats each request. world.mu guards it.
 type bank struct {
-	seed     uint64
-	charges  map[string]*charge // by key
-	requests map[string]int     // counts the requests for each name
-	busy     int                // counts the requests that have no answer yet
+	seed      uint64
+	charges   map[string]*charge // by key
+	requests  map[string]int     // counts the requests for each name
+	firstKeys map[string]string  // of each name
+	busy      int                // counts the requests that have no answer yet
 }
 
 // charge is what the bank knows of one key.
@@ -103,6 +105,7 @@ func (w *world) charge(ctx context.Context, by *invocation, debt, name, key stri
 		c.by = append(c.by, by)
 	}
 	by.noteName(name)
+	w.bank.firstKeys[name] = cmp.Or(w.bank.firstKeys[name], key)
 	if c.refunded {
 		t = refuses
 	}

@@ -329,7 +329,7 @@ func (c *checker) checkUsed(s *stamp) {
 func (c *checker) readOutcomes() error {
 	c.listed = map[engine.Actor]bool{}
 	c.failures, c.failed, c.done = map[engine.ID]*engine.Failure{}, map[string]bool{}, map[string]bool{}
-	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{}) {
+	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{Since: c.since}) {
 		if err != nil {
 			return err
 		}

@@ -134,6 +134,7 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 	if f != nil {
 		r.w.passes(r, place, describe(f), true)
 	} else {
+		r.w.checkReceipt(r, place, string(outcome.Value))
 		r.w.passes(r, place, string(outcome.Value), false)
 	}
 	return outcome.Failure, nil

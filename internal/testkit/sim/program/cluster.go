@@ -24,19 +24,45 @@ import (
 type cluster struct {
 	w     *world
 	net   *memnet.Network
-	tape  *memtape.Disk
-	shelf *memshelf.Disk
 	life  context.Context // ends with the run
 	owned sync.WaitGroup  // processes, clients and failures
 
-	processes sync.Map     // its keys
-	operator  *component   // never fails
-	busy      atomic.Int32 // failures and starts of components that are not over
+	processes sync.Map      // its keys
+	operator  *component    // never fails
+	busy      atomic.Int32  // failures and starts of components that are not over
+	restores  chan struct{} // has a value if a restore is due
 
 	mu     sync.Mutex
 	random *rand.Rand
 	keeper *process  // the last that has opened the engine
 	due    []Failure // still to come; nil until the clients begin
+
+	untraced bool // the data are restored, or are those of an earlier time of the program
+}
+
+// servers hold the data of a cluster.
+type servers struct {
+	tape  *memtape.Disk
+	shelf *memshelf.Disk
+}
+
+// newServers returns empty servers. The seed decides which frames the log appends twice.
+func newServers(seed uint64) *servers {
+	s := &servers{memtape.NewDisk(), memshelf.NewDisk()}
+	var mu sync.Mutex
+	r := rand.New(rand.NewPCG(seed, 3))
+	s.tape.Twice = func([]byte) bool {
+		mu.Lock()
+		defer mu.Unlock()
+		return r.IntN(20) == 0
+	}
+	return s
+}
+
+func (w *world) newCluster(life context.Context) *cluster {
+	c := &cluster{w: w, life: life, random: rand.New(rand.NewPCG(w.choose.Uint64(), 1)), restores: make(chan struct{}, 1), untraced: !w.since.IsZero()}
+	c.net = memnet.New(c.latency)
+	return c
 }
 
 // candidates is the number of processes that can keep the engine: two more than the keeper and its standbys.
@@ -48,9 +74,7 @@ const clusterTime = 15 * time.Minute
 // runCluster is run for a program with Keepers.
 func (w *world) runCluster() (err error) {
 	ctx, end := context.WithCancel(context.Background())
-	c := &cluster{w: w, tape: memtape.NewDisk(), shelf: memshelf.NewDisk(), life: ctx, random: w.pick}
-	c.net = memnet.New(c.latency)
-	c.tape.Twice = func([]byte) bool { return c.draw(20) == 0 }
+	c := w.newCluster(ctx)
 	w.life = &life{w: w, at: func(sim.Point) error { time.Sleep(c.latency()); return nil }}
 	defer func() {
 		w.giveUp(errEnded)
@@ -58,6 +82,21 @@ func (w *world) runCluster() (err error) {
 		c.owned.Wait()
 		time.Sleep(time.Minute) // for the timers of the dead
 	}()
+	if err := c.startAll(w.p.Failures); err != nil {
+		return err
+	}
+	defer time.AfterFunc(clusterTime+time.Minute, end).Stop() // ends calls of the checker that hang
+	w.clients = len(w.p.Clients)
+	for i := range w.p.Clients {
+		c.owned.Go(func() { w.client(i) })
+	}
+	return c.finish()
+}
+
+// startAll starts all processes. When the components have joined, the failures begin.
+func (c *cluster) startAll(due []Failure) error {
+	w := c.w
+	c.operator = nil
 	for range candidates {
 		c.candidate()
 	}
@@ -70,15 +109,10 @@ func (w *world) runCluster() (err error) {
 	}
 	c.operator = w.living(slots)
 	w.life.checker = c.operator.Session()
-	defer time.AfterFunc(clusterTime+time.Minute, end).Stop() // ends calls of the checker that hang
 	c.mu.Lock()
-	c.due = w.p.Failures
-	c.mu.Unlock()
-	w.clients = len(w.p.Clients)
-	for i := range w.p.Clients {
-		c.owned.Go(func() { w.client(i) })
-	}
-	return c.finish()
+	defer c.mu.Unlock()
+	c.due = due
+	return nil
 }
 
 // finish waits until the flow has drained, and checks the result.
@@ -106,7 +140,7 @@ func (c *cluster) finish() error {
 
 // until waits until no failure goes on, and done reports true.
 func (c *cluster) until(done func() (bool, error)) error {
-	for began := time.Now(); time.Since(began) < clusterTime; time.Sleep(200 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < clusterTime; c.pause() {
 		if err := c.w.state(); err != nil {
 			return err
 		}
@@ -129,6 +163,17 @@ func (c *cluster) until(done func() (bool, error)) error {
 		return fmt.Errorf("the components have not joined after %v of virtual time", clusterTime)
 	}
 	return fmt.Errorf("no end after %v of virtual time, with %d failures going on: %s", clusterTime, c.busy.Load(), c.w.life.pending())
+}
+
+// pause waits between two looks of until, and restores a backup if that is due.
+func (c *cluster) pause() {
+	select {
+	case <-time.After(200 * time.Millisecond):
+	case <-c.restores:
+		if err := c.restore(); err != nil {
+			c.w.fail("restore a backup: %w", err)
+		}
+	}
 }
 
 func (c *cluster) draw(n int) int {

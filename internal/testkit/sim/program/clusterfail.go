@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// The failures of programs with Keepers, beside Death, Suspicion and an operator's acts.
+// The failures of programs with Keepers, beside Death, Suspicion, Restore and an operator's acts.
 // Crash is the death of the keeper there.
 const (
 	Unheard  Trouble = "unheard"   // the keeper dies, and its messages of the last moments are lost
@@ -68,7 +68,7 @@ func RandomWorkflowKeepers(seed uint64) *Program {
 	return p
 }
 
-// failKeepers adds failures of the keeper that are less than so many steps apart, and some of the others.
+// failKeepers adds failures of the keeper that are less than so many steps apart, some of the others, and perhaps a restore.
 func (p *Program) failKeepers(r *rand.Rand, ofOthers []Trouble, apart int) {
 	others, step := r.IntN(2) == 0, 1
 	for range 2 + r.IntN(4) {
@@ -77,6 +77,9 @@ func (p *Program) failKeepers(r *rand.Rand, ofOthers []Trouble, apart int) {
 		}
 		step += r.IntN(6)
 		p.Failures = append(p.Failures, Failure{Step: step, Trouble: ofKeepers[r.IntN(len(ofKeepers))]})
+	}
+	if i := r.IntN(3 * len(p.Failures)); i < len(p.Failures) {
+		p.Failures = slices.Insert(p.Failures, i, Failure{Step: p.Failures[i].Step, Trouble: Restore})
 	}
 }
 
@@ -92,6 +95,10 @@ func (c *cluster) step() {
 func (c *cluster) begin(f Failure) {
 	c.w.res.Failures++
 	c.w.note("step %d: %s", c.w.res.Steps, f.Trouble)
+	if f.Trouble == Restore {
+		c.restores <- struct{}{} // a program has one at most
+		return
+	}
 	c.busy.Add(1)
 	k := c.keeper
 	c.owned.Go(func() {
@@ -107,6 +114,7 @@ func (c *cluster) begin(f Failure) {
 			time.Sleep(30 * time.Second)
 			c.cutAll(false)
 		case slices.Contains(ofKeepers, f.Trouble):
+			c.busy.Add(1)
 			c.owned.Go(c.probe)
 			c.failKeeper(f.Trouble, k)
 		case f.ofComponent():
@@ -152,7 +160,7 @@ func (c *cluster) failKeeper(t Trouble, k *process) {
 		c.killStandbys()
 	case FallBack:
 		k.kill()
-		c.shelf.FallBack(1 + c.draw(3))
+		k.servers.shelf.FallBack(1 + c.draw(3))
 	default:
 		k.kill()
 	}
@@ -232,6 +240,7 @@ func (c *cluster) operate(t Trouble) error {
 
 // probe writes a new cell, and checks that a read by another component then finds it.
 func (c *cluster) probe() {
+	defer c.busy.Add(-1)
 	cell := fmt.Sprint(c.draw(1 << 30))
 	err := c.operator.Session().Operator().Write(c.life, probed, []engine.Write{{Key: engine.Key{Cell: cell}, Value: []byte(cell)}})
 	x := c.w.living(c.draw(c.operator.slot))

@@ -13,7 +13,7 @@ import (
 
 // Shelf implements keeper.System.
 func (p *process) Shelf(context.Context) (shelf.Shelf, error) {
-	return &mortalShelf{Shelf: p.c.shelf.Open(), p: p}, nil
+	return &mortalShelf{Shelf: p.servers.shelf.Open(), p: p}, nil
 }
 
 // mortalShelf takes no writes of a dead process. With Program.SlowShelf the reads and writes of the store's tables

@@ -157,7 +157,7 @@ func (c *checker) fates() (map[event][]string, error) {
 			fates[e] = append(fates[e], "received by "+s.Key)
 		}
 	}
-	for in, err := range op.Invocations(ctx, engine.Query{Type: workflowType}) {
+	for in, err := range op.Invocations(ctx, engine.Query{Type: workflowType, Since: c.since}) {
 		if err != nil {
 			return nil, err
 		}

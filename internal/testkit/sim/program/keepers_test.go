@@ -15,7 +15,8 @@ var (
 	slowShelf = flag.Bool("slowshelf", false, "the shelf of TestKeepers takes time, behind a tiny cache; a run hangs if a goroutine waits for a mutex that is held meanwhile")
 )
 
-// TestKeepers runs random programs on several processes whose keepers fail. Every eighth has workflows and a bank:
+// TestKeepers runs random programs on several processes whose keepers fail. Every eighth has workflows and a bank, and half of
+// those run again after the end of Keep:
 //
 //	go test ./internal/testkit/sim/program -run TestKeepers -clusters 2000
 //
@@ -36,6 +37,7 @@ func TestKeepers(t *testing.T) {
 		if s%8 == 5 || *workflows {
 			p = program.WithEvents(program.RandomWorkflowKeepers(s))
 		}
+		p.Lapses = p.Bank && s%16 == 5
 		p.SlowShelf = *slowShelf
 		r := program.Record(t, p)
 		if c.add(r); r.Err == nil {
@@ -50,6 +52,9 @@ func TestKeepers(t *testing.T) {
 		}
 	}
 	t.Log(c.summary())
+	if *seed == 0 && c.programs >= 16 && c.restores == 0 {
+		t.Error("no cluster was restored")
+	}
 	if c.lives < 2*c.programs {
 		t.Errorf("the keeper has hardly changed: %v", c)
 	}

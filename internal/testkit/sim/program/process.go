@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"math"
 	"net/url"
 	"sync"
 	"sync/atomic"
@@ -18,11 +19,12 @@ import (
 // process is a process of a cluster: a candidate for the keeper, or that of a component. It
 // is its own keeper.System and trace.Recorder, so that its death ends all its effects.
 type process struct {
-	c    *cluster
-	host *memnet.Host
-	life context.Context // ends when the process is to close its engine
-	end  context.CancelFunc
-	dead atomic.Bool
+	c       *cluster
+	servers *servers
+	host    *memnet.Host
+	life    context.Context // ends when the process is to close its engine
+	end     context.CancelFunc
+	dead    atomic.Bool
 
 	role    keeper.Role
 	reading atomic.Int32 // its open tapes
@@ -33,21 +35,31 @@ type process struct {
 	cut   bool // from the log
 }
 
-// start starts a process, and calls opened when it has found the keeper.
-func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) error) {
-	p := &process{c: c, host: c.net.Host(), role: role}
+func (c *cluster) newProcess(role keeper.Role) *process {
+	p := &process{c: c, servers: c.w.servers, host: c.net.Host(), role: role}
 	p.life, p.end = context.WithCancel(c.life)
 	c.processes.Store(p, nil)
 	context.AfterFunc(c.life, p.kill)
-	cfg := keeper.Config{Role: role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
-	if c.w.p.SlowShelf {
+	return p
+}
+
+func (p *process) config() keeper.Config {
+	cfg := keeper.Config{Role: p.role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
+	if p.c.w.p.SlowShelf {
 		cfg.Engine.Set("cache", "4KiB")
 	}
-	if c.w.p.Bank { // the check reads all outcomes
+	if p.c.w.p.Bank { // the check reads all outcomes
 		cfg.Engine.Set("retain", mostTime.String())
 	}
+	return cfg
+}
+
+// start starts a process, and calls opened when it has found the keeper.
+func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) error) {
+	p, o := c.newProcess(role), programOptions
+	o.Trace = p
 	c.owned.Go(func() {
-		eng, err := keeper.Open(p.life, p, cfg, engine.Options{App: "program", Logger: quiet, MissingTimeout: mostTime, Trace: p})
+		eng, err := keeper.Open(p.life, p, p.config(), o)
 		if err == nil {
 			defer eng.Close()
 			err = opened(p, eng)
@@ -82,7 +94,7 @@ func (p *process) String() string { return "the simulated log" }
 func (p *process) Tape(context.Context) (tape.Tape, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	t := p.c.tape.Open()
+	t := p.servers.tape.Open()
 	t.Cut(p.cut)
 	p.tapes = append(p.tapes, t)
 	p.reading.Add(1)
@@ -134,6 +146,9 @@ func (p *process) Seen() uint64 {
 	if !p.dead.Load() {
 		c.keeper = p
 	}
+	if c.untraced { // the engine need not trace the past, and its new events only count as steps
+		return math.MaxUint64
+	}
 	return c.w.trace.Seen()
 }
 
@@ -145,7 +160,9 @@ func (p *process) Record(events ...trace.Event) {
 	if c.keeper != p || p.dead.Load() {
 		return
 	}
-	c.w.trace.Record(events...)
+	if !c.untraced {
+		c.w.trace.Record(events...)
+	}
 	if events[0].Kind == trace.Open {
 		c.w.res.Lives++
 		p.opened.Store(true)

@@ -49,11 +49,12 @@
 //
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a release that adds, renames, removes and patches
 // charges, its roll-back, and a third release, also side by side. No debt is paid twice, and a run that fits the last release needs no operator.
+// With [WithLapses] the program runs again after the end of Keep, with new keys, and once more on a backup, with the keys that were lost.
 //
 // # Several processes
 //
 // A program of [RandomKeepers] runs on package keeper, with a log, a shelf and a network in
-// memory. Keepers die, hang and resign at random events, and the checks are the same. In
+// memory. Keepers die, hang and resign at random events, all processes move to a restored backup, and the checks are the same. In
 // addition a component that has not failed keeps its session and repeats no step, and a read
 // finds every write before it. Goroutines do not stop at gates there, so a seed repeats the
 // program and its failures, but not every detail of a run.
@@ -84,6 +85,8 @@ type Program struct {
 	Keepers    bool      // it runs on several processes: see RandomKeepers
 	SlowShelf  bool      // with Keepers: the shelf takes time, and the cache is tiny
 	LastCrash  bool      // the process dies once more when all has drained
+
+	Lapses bool // it runs again after the end of Keep, and after a restore: see WithLapses
 
 	Declares bool // an operator's redo has choices: see WithDeclarations
 

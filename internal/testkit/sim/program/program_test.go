@@ -38,6 +38,7 @@ type tally struct {
 	finallys, relocks                 int
 	renewals, redos, rehearsed        int
 	returns, resumptions              int
+	restores, newKeys, sameKeys       int
 	met                               map[program.Change]int
 	failed                            bool
 	exempted                          map[program.Exemption]int
@@ -57,6 +58,7 @@ func (c *tally) add(r *program.Result) {
 	c.renewals += r.Renewals
 	c.returns += r.Returns
 	c.resumptions += r.Resumptions
+	c.restores, c.newKeys, c.sameKeys = c.restores+r.Restores, c.newKeys+r.NewKeys, c.sameKeys+r.SameKeys
 	if c.exempted == nil {
 		c.exempted, c.met = map[program.Exemption]int{}, map[program.Change]int{}
 	}
@@ -89,6 +91,9 @@ func (c *tally) summary() string {
 	lines := []string{c.String()}
 	if len(c.met) > 0 {
 		lines = append(lines, fmt.Sprintf("replays have met changes: %v; %d runs have gone to the older release", c.met, c.returns))
+	}
+	if c.restores > 0 {
+		lines = append(lines, fmt.Sprintf("%d restores; %d actions have run again after the end of Keep, and %d after a loss", c.restores, c.newKeys, c.sameKeys))
 	}
 	for _, e := range slices.Sorted(maps.Keys(c.exempted)) {
 		lines = append(lines, fmt.Sprintf("%7d exempted: %s", c.exempted[e], e))

@@ -36,6 +36,7 @@ func (p *Program) String() string {
 	b.WriteString(when(p.Rests, "attempts rest\n") + when(p.Pages, "tells go to disk\n") + when(p.Ahead, "the sweep reads ahead\n"))
 	b.WriteString(when(p.Linger > 0, "runs are suspended after %v\n", p.Linger))
 	b.WriteString(when(p.SideBySide, "the last component keeps the first release beside the second\n"))
+	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
 	if p.LastCrash {
 		b.WriteString("at the end: crash\n")
 	}

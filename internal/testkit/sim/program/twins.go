@@ -77,7 +77,7 @@ func (c *checker) visible() (lines []string, _ error) {
 			lines = append(lines, fmt.Sprintf("a key of %s: paid %v, refunded %v", x.name, x.paid, x.refunded))
 		}
 	}
-	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{}) {
+	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{Since: c.since}) {
 		if err != nil {
 			return nil, err
 		}

@@ -41,6 +41,10 @@ type Result struct {
 	Met     map[Change]int // counts the replays that have come to a charge that a release has changed since
 	Returns int            // counts the runs that have gone to the older of two releases
 
+	Restores int // counts the backups that were restored into new servers, or after a loss
+	NewKeys  int // counts the actions that have run again after the end of Keep
+	SameKeys int // counts the actions that have run again after a loss
+
 	Exempted map[Exemption]int // counts the invocations that have needed each
 
 	seen []string // see checker.visible
@@ -56,6 +60,8 @@ type world struct {
 
 	p        *Program
 	disk     *sim.Disk
+	servers  *servers  // with Keepers, in place of the disk
+	since    time.Time // older invocations are those of an earlier time of the program
 	life     *life
 	pick     *rand.Rand // draws the schedule
 	choose   *rand.Rand // draws the targets of troubles
@@ -159,13 +165,23 @@ func inBubble(t *testing.T, p *Program, record bool, res *Result) {
 		w := newWorld(p, res)
 		w.record = record
 		w.traced = w.trace.Life()
-		if p.Keepers {
-			res.Err = w.runCluster()
-		} else if res.Err = w.run(); w.life != nil {
-			res.Err = errors.Join(res.Err, w.life.end())
+		res.Err = w.runToEnd()
+		if res.Trace = w.trace.Events(); res.Err == nil && p.Lapses {
+			res.Err = w.runAfterKeep()
 		}
-		res.Trace = w.trace.Events()
 	})
+}
+
+// runToEnd runs the program, checks it, and ends its processes.
+func (w *world) runToEnd() error {
+	if w.p.Keepers {
+		return w.runCluster()
+	}
+	err := w.run()
+	if w.life != nil {
+		err = errors.Join(err, w.life.end())
+	}
+	return err
 }
 
 func newWorld(p *Program, res *Result) *world {
@@ -183,6 +199,9 @@ func newWorld(p *Program, res *Result) *world {
 		offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
 	}
 	w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}
+	if w.bank.firstKeys = map[string]string{}; p.Keepers {
+		w.servers = newServers(p.Seed)
+	}
 	return w
 }
 
@@ -298,7 +317,7 @@ func (w *world) begin() error {
 	l := &life{w: w, gates: &sim.Gates{}}
 	l.at = l.gates.At
 	w.res.Lives++
-	o := sim.Options{Options: engine.Options{App: "program", Logger: quiet, MissingTimeout: mostTime}, Durability: w.p.Durability}
+	o := sim.Options{Options: programOptions, Durability: w.p.Durability}
 	if w.traced != nil {
 		o.Trace = w.traced
 	}

@@ -1,0 +1,23 @@
+package program_test
+
+import (
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/sim/program"
+)
+
+// TestLapses runs programs with workflows again after the end of Keep, and once more on a backup. It takes the flags of TestPrograms.
+func TestLapses(t *testing.T) {
+	c := runAll(t, *programs/6, func(seed uint64) *program.Program {
+		return program.WithLapses(program.WithFinallys(withEverything(program.RandomWorkflows(seed))))
+	}, program.Record)
+	c.requireLapses(t)
+}
+
+// requireLapses fails the test if the bank has compared no keys.
+func (c *tally) requireLapses(t *testing.T) {
+	t.Helper()
+	if *seed == 0 && !c.failed && (c.newKeys == 0 || c.sameKeys == 0) {
+		t.Errorf("%d actions have run again after the end of Keep, and %d after a restore", c.newKeys, c.sameKeys)
+	}
+}
