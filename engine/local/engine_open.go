@@ -178,7 +178,7 @@ func openEngine(ctx context.Context, s *settings) (*Engine, error) {
 // recoverEngine brings the flow back from the newest checkpoint and the journal
 // behind it.
 func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
-	if err := s.disk.Files.MkdirAll(s.dir, 0o700); err != nil {
+	if err := makeDirectory(s); err != nil {
 		return nil, fmt.Errorf("make directory: %w", err)
 	}
 	e := &Engine{set: s, again: sparing.New(s.Logger), opened: s.Now(), alarm: make(chan struct{}, 1), quit: make(chan struct{}), over: make(chan struct{})}
