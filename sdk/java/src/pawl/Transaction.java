@@ -2,8 +2,7 @@ package pawl;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 
 /** One try of a transaction that is an action. The Go package database explains the protocol. The isolation level may be null. */
@@ -17,24 +16,26 @@ record Transaction(DataSource source, String isolation, String key) {
 
   /**
    * Runs work in a transaction that holds the row of the key. An error counts only when a second transaction has found no row,
-   * since the code may have committed before it failed.
+   * since the code may have committed before it failed. The error is a refusal if the database has sent it, or if the commit has
+   * thrown it, as JPA does for an entity that is not valid.
    */
   <T> T attempt(Work<T> work) throws Exception {
+    var committing = new AtomicBoolean();
     try {
-      return runPastConflicts(work);
+      return runPastConflicts(row -> {
+        committing.set(false);
+        T value = work.run(row);
+        committing.set(row.loan().refusal == null);
+        return value;
+      });
     } catch (Exception e) {
       if (e instanceof Retry || e instanceof ActionFault || Network.caused(e) || Pawl.cancelled()) throw e;
       return runPastConflicts(row -> {
         if (row.state() != KeyRow.State.NEW) return work.run(row);
-        if (!SqlState.of(e).isEmpty() || refusedAtFlush(e)) Errors.ROLLED_BACK.add(e);
+        if (!SqlState.of(e).isEmpty() || committing.get()) Errors.ROLLED_BACK.add(e);
         throw e;
       });
     }
-  }
-
-  /** Reports whether JPA has rolled back instead of committing, as for an entity that is not valid. */
-  private static boolean refusedAtFlush(Throwable e) {
-    return Stream.iterate(e, Objects::nonNull, Throwable::getCause).limit(8).anyMatch(cause -> cause.getClass().getName().equals("jakarta.persistence.RollbackException"));
   }
 
   private <T> T runPastConflicts(Work<T> work) throws Exception {

@@ -4,12 +4,13 @@ import static org.springframework.transaction.support.TransactionSynchronization
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -28,6 +29,7 @@ final class SpringTransactions implements Database.Framework {
   private static final boolean HAS_JPA = Stream.of("org.springframework.orm.jpa.JpaTransactionManager", "jakarta.persistence.EntityManager")
       .allMatch(name -> ClassUtils.isPresent(name, SpringTransactions.class.getClassLoader()));
   private static final TransactionDefinition NEW = new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+  private static final int MOST_CAUSES = 8;
 
   /** Stands for one transaction, and learns its end. */
   private static final class Witness implements TransactionSynchronization {
@@ -83,18 +85,21 @@ final class SpringTransactions implements Database.Framework {
     try {
       manager.commit(transaction);
     } catch (RuntimeException e) {
-      throw hidesOutcome(e, witness.status) ? new Retry(e) : e;
+      throw needsAnotherTry(e, witness.status) ? new Retry(e) : e;
     }
     return value;
   }
 
   /**
-   * Reports whether only another try can learn the outcome of a commit that has thrown. A callback may throw after the commit, and a
-   * pool reports a connection that it has closed without an SQLSTATE.
+   * Reports whether a commit that has thrown is to be tried again, although its error has no SQLSTATE. A callback may throw after the
+   * commit, and a pool reports a connection that it has closed in that way. Only JDBC sends the COMMIT, so any other error comes before
+   * it, also if Spring calls the outcome unknown. Pawl confirms that by the row of the key.
    */
-  private static boolean hidesOutcome(RuntimeException e, int status) {
+  private static boolean needsAnotherTry(RuntimeException e, int status) {
     if (status == TransactionSynchronization.STATUS_COMMITTED) return true;
-    return NestedExceptionUtils.getMostSpecificCause(e) instanceof SQLException sql ? sql.getSQLState() == null : status == TransactionSynchronization.STATUS_UNKNOWN;
+    List<SQLException> ofJdbc = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause).limit(MOST_CAUSES)
+        .filter(SQLException.class::isInstance).map(SQLException.class::cast).toList();
+    return !ofJdbc.isEmpty() && ofJdbc.stream().allMatch(sql -> sql.getSQLState() == null);
   }
 
   /** JDBC joins a transaction of JPA, but not the reverse. JdbcTemplate also joins that of a manager that is no bean. */
