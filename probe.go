@@ -29,6 +29,10 @@ func init() {
 		return typeName(recv)
 	}
 	probe.FailureOf, probe.AppName, probe.Origin = failureOf, appName, dataOrigin
+	probe.Component = func(app any) *dispatch.Component {
+		o, _ := originOf(app.(*App).Context(context.Background())) // it fails only before the start
+		return o.comp
+	}
 	probe.NewApp = func(eng engine.Engine, config any) (any, error) {
 		cfg := config.(Config)
 		if err := cfg.validate(); err != nil {

@@ -26,6 +26,9 @@
 // closes it. First it takes a row of its own, the receipt, whose key is the id of the undo. The result of the receipt is
 // the key of the action that has taken the transaction back, which tells a repeated try from a second Revert.
 //
+// A missing row means that the transaction has not committed, unless the row was deleted too early. So Revert parks its undo if Pawl has
+// recorded the success of the transaction, or if the trigger of [Owners] has noted a deletion that may have reached the row.
+//
 // The packages for TypeScript, Python and Java use the same table and statements. Package spec/transaction is the model.
 package database
 
@@ -40,6 +43,7 @@ const Schema = `CREATE TABLE IF NOT EXISTS pawl_transactions (
 )`
 
 // Owners gives each new row an owner, which is the application that has written it. The command pawl database prune deletes
-// only the rows of its own application, so several can share the table. Run it after [Schema]. It may run again, and beside
-// the transactions of any release.
-const Owners = `ALTER TABLE pawl_transactions ADD COLUMN IF NOT EXISTS owner text NOT NULL DEFAULT COALESCE(current_setting('pawl.owner', true), '')`
+// only the rows of its own application, so several can share the table. A trigger notes all other deletions, for [Revert].
+// Run these statements after [Schema]. They may run again, and beside the transactions of any release.
+const Owners = `ALTER TABLE pawl_transactions ADD COLUMN IF NOT EXISTS owner text NOT NULL DEFAULT COALESCE(current_setting('pawl.owner', true), '');
+` + notePruned

@@ -118,7 +118,7 @@ func TestFaults(t *testing.T) {
 				test(s)
 			})
 		}
-		for _, c := range slices.Concat(faults, outcomes) {
+		for _, c := range slices.Concat(faults, outcomes, prunes) {
 			run(c.name, c.test)
 		}
 		run("an undo waits for a commit that is under way", func(s site) {
@@ -140,11 +140,11 @@ func TestFaults(t *testing.T) {
 			id := s.begin("a", "write", Job{SQL: insert("x", "pg_advisory_xact_lock(1) IS NOT NULL")})
 			s.until(waitsForGate)
 			program.Apply(system.Pause)
-			open()
 			server.Kill()
 			s.serve()
 			s.host()
 			s.until(waitsForKey)
+			open() // not earlier, since the signal stops the threads of a program one by one, and the others could commit
 			program.Apply(system.Resume)
 			n, err := s.outcome(id)
 			s.must(err)
@@ -224,9 +224,18 @@ var faults = []testCase{
 		s.expect("SELECT count(*) FROM pawl_transactions", "0")
 	}},
 	{"a violated constraint is not tried again", func(s site) {
-		s.fails(Job{SQL: insert("forbidden", "true")}, "violates check constraint")
+		if s.fails(Job{SQL: insert("forbidden", "true")}, "violates check constraint").OutcomeUnknown {
+			s.Error("it is in doubt")
+		}
 		s.expect("SELECT last_value FROM runs", "1")
 		s.expect(takenBack, "")
+	}},
+	{"a commit that is refused is not tried again", func(s site) {
+		if s.fails(Job{SQL: insert("tenant", "true")}, "").OutcomeUnknown { // its deferred trigger fails
+			s.Error("it is in doubt")
+		}
+		s.expect("SELECT last_value FROM runs", "1")
+		s.expect(rows, "")
 	}},
 	{"a key names its application", func(s site) {
 		s.writes(Job{SQL: insert("x", "true")})

@@ -50,8 +50,9 @@ type keyRow struct {
 func claim(ctx context.Context, c *control, key string) (*keyRow, error) {
 	attempt := dispatch.From(ctx)
 	request := attempt.Request()
-	r := &keyRow{tx: c, key: key}
-	err := c.queryRow(ctx, claimKey, key, request.ID.String(), dispatch.KeyRoot(request).String(), dispatch.KeyOwner(attempt.Component().Session())).
+	session := attempt.Component().Session()
+	r := &keyRow{tx: c, key: dispatch.KeyPrefix(session) + key}
+	err := c.queryRow(ctx, claimKey, r.key, request.ID.String(), dispatch.KeyRoot(request).String(), dispatch.KeyOwner(session)).
 		Scan(&r.state, &r.result, &r.xid, &r.settings.role, &r.settings.searchPath)
 	if sqlstate.Of(err) == sqlstate.UndefinedTable {
 		return nil, fmt.Errorf("create the table pawl_transactions, with database.Schema or pawl database create: %w", err)

@@ -32,11 +32,8 @@ var outcomes = []testCase{
 		s.expect(rows, "1 x")
 	}},
 	{"a revert that finds an open key parks until the row is deleted", func(s site) {
-		s.exec("ALTER TABLE taken_back RENAME TO hidden") // holds the undo back
-		s.begin("a", "write", Job{SQL: insert("x", "true"), Ending: "fail"})
-		held := s.parked("") // each ORM has its own words for the missing table
-		s.exec("ALTER TABLE hidden RENAME TO taken_back; UPDATE pawl_transactions SET result = 'open'")
-		s.resume(held)
+		s.begin("a", "write", Job{SQL: insert("x", "true"), Ending: "commit"})
+		s.skipKeepingKeys(s.parked(endedByCode))
 		undo := s.parked(endedByCode)
 		s.exec("DELETE FROM pawl_transactions")
 		s.resume(undo)
@@ -137,7 +134,6 @@ func (s site) resume(id string) {
 
 func (s site) skip(id string) {
 	s.exec("DELETE FROM pawl_transactions")
-	_, err := s.app.Skip(s.Context(), id)
-	s.must(err)
+	s.skipKeepingKeys(id)
 	s.settle()
 }

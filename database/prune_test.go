@@ -3,11 +3,14 @@
 package database_test
 
 import (
+	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 func TestPrune(t *testing.T) {
@@ -70,9 +73,15 @@ func TestPrune(t *testing.T) {
 		s.expect(names, "callee, pending")
 	}
 
-	s.exec("ALTER TABLE pawl_transactions DROP COLUMN owner") // as earlier releases have created it
+	s.expect("SELECT string_agg(quote_literal(owner), ', ') FROM pawl_transactions_pruned", "''") // only --unowned has left a note
+
+	s.exec("ALTER TABLE pawl_transactions DROP COLUMN owner; DROP TRIGGER note_pruned ON pawl_transactions") // as earlier releases have created it
 	_, err = s.outcome(s.begin("e", "write", Job{SQL: insert("unowned", "true")}))
 	s.must(err)
 	other.pawl("database", "prune", s.url, "--engine", other.data, "--older=1ms")
+	out, err := exec.CommandContext(t.Context(), rig.Pawl(t), "database", "prune", s.url, "--engine", other.data, "--older=1ms", "--unowned").CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "pawl database create") {
+		t.Errorf("--unowned without the trigger gives %v: %s", err, out)
+	}
 	s.expect(names, "callee, pending, unowned")
 }

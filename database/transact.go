@@ -25,13 +25,13 @@ var errClosed = errors.New("the key of the transaction is closed: its undo has r
 //
 // The options are those of Act. The method that a [pawl.Undo] names should call [Revert].
 func Transact[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error), opts ...pawl.ActOption) (T, error) {
-	return pawl.Act(ctx, name, func(ctx context.Context) (T, error) { return commitOnce(ctx, db, name, f) }, opts...)
+	return pawl.Act(dispatch.AsTransaction(ctx), name, func(ctx context.Context) (T, error) { return commitOnce(ctx, db, name, f) }, opts...)
 }
 
 // TransactOn is [Transact] for a function that takes an input, as [pawl.ActOn] is for Act. Prefer it in a workflow, whose
 // replay then finds the transaction by its name and its input.
 func TransactOn[Tx, In, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx, In) (T, error), in In, opts ...pawl.ActOption) (T, error) {
-	return pawl.ActOn(ctx, name, func(ctx context.Context, in In) (T, error) {
+	return pawl.ActOn(dispatch.AsTransaction(ctx), name, func(ctx context.Context, in In) (T, error) {
 		return commitOnce(ctx, db, name, func(ctx context.Context, tx Tx) (T, error) { return f(ctx, tx, in) })
 	}, in, opts...)
 }
@@ -57,8 +57,8 @@ func commitOnce[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(
 
 // Revert takes back a transaction, in the method that the [pawl.Undo] of its [Transact] names. If that transaction has
 // committed, f gets its result, and the statements of f commit once. Otherwise f does not run, and the transaction can
-// no longer commit. A second Revert of a committed transaction parks the undo. In all other respects
-// Revert is like Transact.
+// no longer commit. A second Revert of a committed transaction parks the undo, and so does a key whose row may have been
+// pruned. In all other respects Revert is like Transact.
 //
 // In the undo of anything else, such as a call or a plain action, Revert finds no transaction and never runs f.
 func Revert[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx, T) error, opts ...pawl.ActOption) error {
@@ -84,6 +84,9 @@ func revertOnce[T any](ctx context.Context, receipt *keyRow, undone string, f fu
 		return nil
 	}
 	row, err := claim(ctx, receipt.tx, undone)
+	if err == nil && row.state == stateNew {
+		err = row.checkNotPruned(ctx)
+	}
 	if err != nil {
 		return err
 	}

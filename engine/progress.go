@@ -124,10 +124,15 @@ type Undo struct {
 	Finally bool `cbor:",omitempty"`
 	// Ordered is true for the undos of a checked workflow, which run one after the other.
 	Ordered bool `cbor:",omitempty"`
+	// OfTransaction is true if the action commits its key in the application's database. Since is a time before which the step had
+	// not begun; zero if format 43 has recorded the undo. They tell a pruned key from one that was never committed.
+	OfTransaction bool      `cbor:",omitempty"`
+	Since         time.Time `cbor:",omitzero"`
 
 	// The engine sets the remaining fields when it sends the undo.
 
 	// Result is the value of the step, for an undo with UndoMethod. HasResult is false if the step is in doubt.
+	// The undo of a transaction gets only HasResult.
 	Result    []byte `cbor:",omitempty"`
 	HasResult bool   `cbor:",omitempty"`
 	// The undo stays scheduled until the invocations in Awaits have ended, are parked or have taken UndoPatience, and until

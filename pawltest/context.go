@@ -32,7 +32,7 @@ import (
 // registered; ctx ends with the test.
 func Context[A any](t testing.TB, id string, actor A) context.Context {
 	t.Helper()
-	r := &rig{t: t, over: make(chan struct{}), begun: make(chan *dispatch.Attempt, 1)}
+	r := &rig{keyPrefix: dispatch.NewKeyPrefix(), t: t, over: make(chan struct{}), begun: make(chan *dispatch.Attempt, 1)}
 	name := worlds.add(func(string) (engine.Engine, error) { return r, nil })
 	defer worlds.remove(name)
 	app, err := pawl.Open(background, "pawltest:"+name, pawl.Config{

@@ -23,6 +23,7 @@ type rig struct {
 	begun          chan *dispatch.Attempt
 	left           chan struct{} // closed when the app leaves
 	over           chan struct{} // closed when the test has ended
+	keyPrefix      string
 	ids            atomic.Uint64
 
 	mu    sync.Mutex

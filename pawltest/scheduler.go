@@ -132,6 +132,9 @@ func (w *World) move() bool {
 	}
 	w.mu.Unlock()
 	if len(moves) == 0 {
+		if w.relay() {
+			return true
+		}
 		do, ok := w.takeAsk(true)
 		if ok {
 			do()

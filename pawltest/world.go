@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,6 +21,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/memdisk"
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/outboxfeed"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/spec/check"
 )
@@ -50,6 +52,9 @@ type World struct {
 	eng  engine.Engine
 	up   chan struct{} // closed when every component of this life has started
 	days int           // times maxIdle in a row
+
+	outbox    atomic.Pointer[outboxfeed.Feed]
+	keyPrefix string
 
 	doomed sync.Map // the keys of the actions whose next try is refused
 
@@ -87,6 +92,7 @@ func play(t *testing.T, cfg config, s schedule, scenario func(*World)) (w *World
 			w.said.keep(fmt.Sprintf("the run did not end: %v", v), true)
 		}
 	}()
+	prepareResolver()
 	synctest.Test(t, func(*testing.T) {
 		w = newWorld(t, cfg, s)
 		if err := w.open(); err != nil {
@@ -112,7 +118,7 @@ func (w *World) checkTrace() {
 
 func newWorld(t testing.TB, cfg config, s schedule) *World {
 	w := &World{
-		TB: t, cfg: cfg, plan: s, start: time.Now(),
+		TB: t, cfg: cfg, plan: s, start: time.Now(), keyPrefix: dispatch.NewKeyPrefix(),
 		rng:  rand.New(rand.NewPCG(s.seed, 0)),
 		news: make(chan struct{}, 1), done: make(chan struct{}), over: make(chan struct{}),
 		up:   make(chan struct{}),

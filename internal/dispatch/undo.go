@@ -43,7 +43,9 @@ func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call, input
 	return &engine.Request{
 		Frame: engine.Frame{ID: UndoID(of), Actor: attempt.run.undoTarget(&call)},
 		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels,
-		Undo: &engine.Undo{Of: of, Finally: call.Finally, Ordered: attempt.run != nil && attempt.run.Checked()},
+		Undo: &engine.Undo{
+			Of: of, Finally: call.Finally, Ordered: attempt.run != nil && attempt.run.Checked(), OfTransaction: isTransaction(ctx), Since: attempt.req.Created,
+		},
 	}, nil
 }
 

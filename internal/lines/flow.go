@@ -31,6 +31,7 @@ func describeFlow(m *Message, r *engine.Request) {
 	}
 	if r.Undo != nil && r.Undo.When != engine.UndoDeferred {
 		m.Key = r.Undo.Of.String()
+		m.Committed, m.Since = dispatch.Undone(r.Undo)
 	}
 	if root := dispatch.KeyRoot(r); root != r.ID {
 		m.Root = root.String()
@@ -45,6 +46,9 @@ func describeFlow(m *Message, r *engine.Request) {
 func (m *Message) labelled(ctx context.Context) context.Context {
 	if m.CleanUp {
 		ctx = dispatch.Shield(ctx)
+	}
+	if m.Transaction {
+		ctx = dispatch.AsTransaction(ctx)
 	}
 	if m.Labels == nil {
 		return ctx
@@ -210,6 +214,7 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 	case m.RolledBack && r.workflow != nil:
 		m.Error.Stack = "" // with a stack it would be a panic
 	case m.RolledBack: // a later attempt could not rebuild the exception from a record, so it runs the action again
+		a.RolledBack()
 		return &Message{Op: "done", N: m.N, Rest: Rest{Unknown: a.InDoubt()}}
 	case r.workflow != nil && (m.Error.Code == "" || m.Error.Pawl && m.Error.Code != string(engine.ErrEnded) && !engine.Code(m.Error.Code).Retryable()):
 		return endInDoubt(m, a.Action)

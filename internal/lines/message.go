@@ -63,8 +63,12 @@ type Rest struct {
 
 	Root string `json:"root,omitempty"` // of a run that a caller may repeat with the same keys
 
-	Owner      string `json:"owner,omitempty"`       // of the keys that the transactions of a run write
-	RolledBack bool   `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect
+	Owner       string `json:"owner,omitempty"`       // of the keys that the transactions of a run write
+	RolledBack  bool   `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect
+	Prefix      string `json:"prefix,omitempty"`      // of those keys, in an exploration
+	Transaction bool   `json:"transaction,omitempty"` // the action commits its key
+	Committed   bool   `json:"committed,omitempty"`   // see dispatch.Undone
+	Since       string `json:"since,omitempty"`       // likewise
 
 	After   *Seconds  `json:"after,omitempty"`
 	At      time.Time `json:"at,omitzero"`

@@ -67,6 +67,8 @@ var (
 	AppName func(context.Context) string
 	// Origin gives the identity of that application's data. The app must run.
 	Origin func(context.Context) (engine.Origin, error)
+	// Component gives the component of a *pawl.App that has started.
+	Component func(app any) *dispatch.Component
 	// FailureOf encodes an error as an outcome keeps it.
 	FailureOf func(error) *engine.Failure
 )

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { after, beforeEach, test } from 'node:test'
 import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js'
 import { Actor, close, database, Failure, outbox, outcomeUnknown, serve, workflow } from 'pawl'
-import { explore } from 'pawl/testing'
+import { advance, explore } from 'pawl/testing'
 import pg from 'pg'
 import * as libraries from './libraries.mjs'
 
@@ -168,6 +168,19 @@ test('prisma: a refusal in the middle of a query with several statements leaves 
     await branch
   }
   assert.deepEqual(await names(), [])
+})
+
+test('pg: explore gives each run keys of its own, and relays the outbox', async () => {
+  const checkout = workflow('checkout', async name => {
+    await database(pool).transactOn('insert', (tx, name) => tx.query('INSERT INTO entries (name) VALUES ($1)', [name]), name)
+  })
+  const { runs } = await explore([checkout], async () => {
+    await pool.query('DELETE FROM entries')
+    await opened.drizzle.orm.transaction(tx => outbox(tx, checkout.ref('a'), 'book'))
+    await advance()
+    assert.deepEqual([await names(), await told()], [['book'], []])
+  }, { outbox: process.env.DATABASE })
+  assert.ok(runs > 2)
 })
 
 test('pg: a handle outside of a transaction is a warning, and an error in explore', async t => {

@@ -11,7 +11,7 @@ from django.core.management import CommandError, call_command
 from django.db import IntegrityError, connection, models, transaction
 from jobs import Case, Job, Refused, column, flow, job, names, observer, told
 from pawl.django._settings import _url_of
-from pawl.testing import explore
+from pawl.testing import advance, explore
 
 info = observer.info
 DATABASE = {"NAME": info.dbname, "HOST": info.host, "PORT": info.port, "USER": info.user, "CONN_MAX_AGE": None}
@@ -140,6 +140,53 @@ class Transactions(Case):
         until(lambda: run.status().status == "parked")
         self.assertIn("inside atomic", run.status().why)
         self.assertEqual(names(), [])
+
+
+@pawl.workflow(checked=True)
+def checkout(cents: int) -> None:
+    db.transact_on("charge", lambda _, cents: insert(f"payment of {cents}"), cents)
+
+
+def view(cents: int) -> None:
+    with transaction.atomic():
+        purchase = Entry.objects.create(name=f"purchase of {cents}")
+        pawl.outbox(connection, checkout.ref(str(purchase.pk)), cents)
+        if cents == 0:
+            refuse()
+
+
+class Explorations(Case):
+    def test_each_run_has_keys_of_its_own(self):
+        def scenario():
+            Entry.objects.all().delete()
+            checkout.ref("a")(1200)
+            self.assertEqual(names(), ["payment of 1200"])
+
+        for _ in range(2):
+            self.assertGreater(explore([checkout], scenario, failures=1).runs, 2)
+
+    def test_the_view_of_the_guide_charges_once(self):
+        def scenario():
+            Entry.objects.all().delete()
+            view(1200)
+            self.assertRaises(Refused, view, 0)
+            advance()
+            self.assertEqual(names(), ["purchase of 1200", "payment of 1200"])
+
+        observer.execute("INSERT INTO pawl_outbox (type, id, method) VALUES ('Other', 'older', 'take')")
+        self.assertGreater(explore([checkout], scenario, outbox=connection).runs, 2)
+        self.assertEqual(told(), ["older"])
+
+    def test_an_action_that_ignores_its_key_is_found_behind_the_outbox(self):
+        def scenario():
+            Entry.objects.all().delete()
+            with transaction.atomic():
+                pawl.outbox(connection, job(lambda: pawl.act("charge", lambda _: insert("payment"))).plain)
+            advance()
+            self.assertEqual(names(), ["payment"])
+
+        with self.assertRaisesRegex(AssertionError, "the outbox sends its row for Job/"):
+            explore([Job], scenario, outbox=connection)
 
 
 class Connections(Case):

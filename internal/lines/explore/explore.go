@@ -2,6 +2,7 @@ package explore
 
 import (
 	"cmp"
+	"database/sql"
 	"errors"
 	"fmt"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/lines"
 )
 
@@ -23,6 +25,8 @@ type Options struct {
 	Runs        int   // runs, at most; schedules with fewer deaths come first
 	Schedule    []int // if not nil, the only run, as a report names it
 
+	Outbox *sql.DB // if not nil, the runs relay its outbox
+
 	patience time.Duration // for tests
 }
 
@@ -31,11 +35,12 @@ type Options struct {
 func Run(t *testing.T, conn lines.Conn, o Options) {
 	app := newApplication(conn, cmp.Or(o.patience, patience))
 	defer conn.Close()
+	outbox := newOutbox(o.Outbox)
 	start := time.Now().UTC().Truncate(time.Second).Add(time.Millisecond) // never a time of a cron expression
 	report := &lines.Message{Op: "report"}
 	runs, todo := 0, []schedule{o.Schedule}
 	for ; len(todo) > 0 && runs < o.Runs && report.Error == nil; runs, todo = runs+1, todo[1:] {
-		w := &world{app: app, schedule: todo[0], start: start, rests: o.Rests}
+		w := &world{app: app, schedule: todo[0], start: start, rests: o.Rests, outbox: outbox, keyPrefix: dispatch.NewKeyPrefix()}
 		var err error
 		synctest.Test(t, func(*testing.T) { err = w.run() })
 		if err != nil {

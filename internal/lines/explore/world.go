@@ -20,10 +20,12 @@ const (
 
 // world is one run of the scenario.
 type world struct {
-	app      *application
-	schedule schedule
-	start    time.Time
-	rests    bool
+	app       *application
+	schedule  schedule
+	start     time.Time
+	rests     bool
+	outbox    *outbox // or nil
+	keyPrefix string  // see dispatch.NewKeyPrefix
 
 	disk           *memdisk.Disk
 	life           *life
@@ -37,6 +39,7 @@ type world struct {
 	fromApp, toApp []*lines.Message // not passed on yet
 	parties        parties
 	alarms         map[int64]time.Time // the ends of requests to advance
+	mayHaveRows    bool                // code of the application has run since the last look at the outbox
 	passed         bool                // the scenario has ended without an error
 }
 
@@ -50,6 +53,9 @@ func (w *world) run() error {
 			w.life.close()
 		}
 	}()
+	if err := w.outbox.begin(); err != nil {
+		return err
+	}
 	err := w.boot("scenario")
 	for steps := 0; err == nil; steps++ {
 		for _, m := range w.life.take() {
@@ -71,6 +77,8 @@ func (w *world) run() error {
 		case w.parties.rest(w.app.awaited, false):
 		case w.parties.busy():
 			err = w.listen()
+		case w.mayHaveRows:
+			err = w.relay()
 		case w.passed:
 			losses, _ := w.schedule.tally(loss, refusal)
 			return w.life.parked(losses > 0)
@@ -104,7 +112,7 @@ func (w *world) boot(op string) (err error) {
 
 func (w *world) heard(m *lines.Message) {
 	w.parties.sent(m)
-	w.fromApp = append(w.fromApp, m)
+	w.fromApp, w.mayHaveRows = append(w.fromApp, m), w.outbox != nil
 }
 
 // listen waits for code of the application that is running.
@@ -197,7 +205,9 @@ func (w *world) deliver() error {
 		return nil
 	}
 	delete(w.alarms, m.N)
-	m.At = time.Now()
+	if m.At = time.Now(); m.Op == "run" {
+		m.Owner, m.Prefix = w.keyPrefix, w.keyPrefix
+	}
 	w.story.received(m)
 	w.parties.received(m)
 	w.app.Send(m)

@@ -68,7 +68,7 @@ var arrows = map[string][]string{
 	"spec/check":               {"engine/trace", "spec"},
 	"":                         {"engine", "engine/chain", "engine/local", "engine/remote", "engine/report", "internal/..."},
 	"cmd":                      {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/...", "database", "outbox"},
-	"pawltest":                 {"", "engine/...", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/testkit/sim", "queue", "spec/check"}, // a test kit: it may look inside
+	"pawltest":                 {"", "engine/...", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/outboxfeed", "internal/testkit/sim", "queue", "spec/check"}, // a test kit: it may look inside
 	"test":                     {"", "engine/kafka", "engine/local", "engine/postgres", "examples/...", "outbox", "queue", "service", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples":                 {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples/billing":         {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue", "service"},
@@ -97,7 +97,8 @@ var arrows = map[string][]string{
 	"internal/dev":           {"engine", "internal/lines", "internal/sys/system"},
 	"internal/fit":           {"engine", "engine/report", "internal/dispatch", "internal/human", "internal/topics"},
 	"internal/lines":         {"internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/topics"},
-	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/topics", "queue"},
+	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/outboxfeed", "internal/topics", "queue"},
+	"internal/outboxfeed":    {"engine", "internal/dispatch"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
 
 	"internal/testkit/servers": {"engine", "internal/sys/ports", "internal/testkit/spawn", "internal/httpapi/v1/client"},

@@ -11,7 +11,7 @@ import threading
 import traceback
 from collections.abc import Callable, Sequence
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from ._calls.actor import Actor
 from ._calls.link import Link
@@ -44,7 +44,7 @@ class Report(NamedTuple):
 
 def explore(
     classes: Sequence[type[Actor] | Workflow[..., Any] | UndoFunction], scenario: Callable[[], object], *, failures: int = 2, cancels: int = 0, rests: bool = False,
-    lost_answers: int = 0, runs: int = 2000, schedule: Sequence[int] | None = None,
+    lost_answers: int = 0, runs: int = 2000, schedule: Sequence[int] | None = None, outbox: object = None,
 ) -> Report:
     """Runs a scenario once, then with the death of the process at each point, then with each pair of deaths.
 
@@ -58,11 +58,14 @@ def explore(
     rests: a method rests whenever its action waits, as one of a class with `actions_only` may. A workflow always does.
     runs: runs, at most. Those with fewer deaths come first.
     schedule: repeats the one run that a report names.
+    outbox: the URL of a PostgreSQL for tests, or a connection of Django. The rows that a run commits to its outbox are
+        sent whenever all code waits, so call `advance()` before you look at their effects.
     """
     flags = ["--explore", f"--failures={failures if schedule is None else 0}", f"--runs={runs}", *(f"--schedule={p}" for p in schedule or ())]
     flags += ["--rests"] if rests else []
     flags += [f"--lost-answers={lost_answers}"] if lost_answers else []
-    link = _Exploration([*flags, f"--cancels={cancels}"] if cancels else flags)
+    flags += [] if outbox is None else ["--relay"]
+    link = _Exploration([*flags, f"--cancels={cancels}"] if cancels else flags, _outbox_url(outbox))
     link.host([Type(cls) for cls in classes])
     with _one_at_a_time:
         Process.exploration = link
@@ -75,6 +78,18 @@ def explore(
             Process.exploration = Clock.virtual = None
 
 
+def _outbox_url(outbox: object) -> str:
+    if outbox is None:
+        return ""
+    if isinstance(outbox, str) and outbox:
+        return outbox
+    if not hasattr(outbox, "settings_dict"):
+        raise TypeError(f"outbox must be the URL of a PostgreSQL or a connection of Django, and is {outbox!r}")
+    from .django._settings import _url_of  # most programs have no Django
+
+    return _url_of(cast(Any, outbox).alias)
+
+
 def advance(by: Duration = 0) -> Done:
     """Lets virtual time pass, and waits for all tells and timers until then."""
     if Process.exploration is None:
@@ -85,8 +100,8 @@ def advance(by: Duration = 0) -> Done:
 class _Exploration(Link):
     explores = True
 
-    def __init__(self, flags: list[str]) -> None:
-        super().__init__(lambda: child(flags))
+    def __init__(self, flags: list[str], outbox: str) -> None:
+        super().__init__(lambda: child(flags, PAWL_OUTBOX=outbox))
         self._cues: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
         self._interrupt: Callable[[], object] | None = None  # ends the scenario, while it runs
         self._stuck = False

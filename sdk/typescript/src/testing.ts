@@ -27,6 +27,11 @@ export interface ExploreOptions {
   runs?: number
   /** Repeats the one run that a report names. */
   schedule?: number[]
+  /**
+   * The URL of a PostgreSQL for tests. The rows that a run commits to its outbox are sent whenever all code waits, so call
+   * `advance()` before you look at their effects.
+   */
+  outbox?: string
 }
 
 export interface Report {
@@ -50,8 +55,9 @@ export function explore(classes: Servable[], scenario: () => unknown, options: E
   if (options.rests) flags.push('--rests')
   if (cancels) flags.push(`--cancels=${cancels}`)
   if (options.lostAnswers) flags.push(`--lost-answers=${options.lostAnswers}`)
+  if (options.outbox) flags.push('--relay')
   const report = previous
-    .then(() => new Promise<Report>((resolve, reject) => (exploration.link = new Exploration(flags, classes.map(typeOf), scenario, resolve, reject))))
+    .then(() => new Promise<Report>((resolve, reject) => (exploration.link = new Exploration(flags, options.outbox ?? '', classes.map(typeOf), scenario, resolve, reject))))
     .finally(() => (exploration.link = clock.virtual = undefined))
   previous = report.catch(() => {})
   return report
@@ -66,8 +72,8 @@ export async function advance(by: Duration = 0): Promise<void> {
 class Exploration extends Link {
   #thrown: unknown
 
-  constructor(flags: string[], types: Hosted[], readonly scenario: () => unknown, readonly resolve: (r: Report) => void, readonly reject: (e: Error) => void) {
-    super(child(flags))
+  constructor(flags: string[], outbox: string, types: Hosted[], readonly scenario: () => unknown, readonly resolve: (r: Report) => void, readonly reject: (e: Error) => void) {
+    super(child(flags, { PAWL_OUTBOX: outbox }))
     for (const type of types) this.types.set(type.name, type)
   }
 

@@ -21,6 +21,9 @@ import (
 // pageRows is how many rows are read, and deleted, by one statement.
 const pageRows = 1000
 
+// deleteKeys names the owner, so that the trigger of database.Owners trusts the deletion of its rows.
+const deleteKeys = `DELETE FROM pawl_transactions USING set_config('pawl.owner', $2, true) WHERE key = ANY ($1)`
+
 func (c *commands) pruneCommand() *cobra.Command {
 	var older string
 	var dryRun, unowned bool
@@ -36,7 +39,8 @@ any backup of Pawl that you may restore, and than a stopped process may take to 
 It deletes only rows that name this application as their owner, since it cannot know whether
 another one still needs a row. Rows have no owner if the table lacks that column, which
 pawl database create adds, or if an earlier release has written them. If no other application
-has ever used the table, --unowned prunes those rows too.`,
+has ever used the table, --unowned prunes those rows too. A revert whose row it may have
+deleted then parks its undo.`,
 		Example: "  pawl database prune postgres://shop@db/shop --older 30d",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			age, err := human.Duration(older)
@@ -107,7 +111,7 @@ func (p *pruner) run(ctx context.Context) error {
 		return err
 	}
 	p.owner = about.Owner
-	if err := p.listHeld(ctx); err != nil {
+	if err := errors.Join(p.checkTrigger(ctx), p.listHeld(ctx)); err != nil {
 		return err
 	}
 	for after := ""; ; {
@@ -120,6 +124,19 @@ func (p *pruner) run(ctx context.Context) error {
 		}
 		after = rows[len(rows)-1].Key
 	}
+}
+
+// checkTrigger returns an error if the deletion of rows without an owner would leave no note for the reverts of other applications.
+func (p *pruner) checkTrigger(ctx context.Context) error {
+	if !p.unowned || p.dryRun {
+		return nil
+	}
+	var exists bool
+	err := p.db.QueryRowContext(ctx, `SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'pawl_transactions'::regclass AND tgname = 'note_pruned')`).Scan(&exists)
+	if err == nil && !exists {
+		return errors.New("--unowned needs the trigger that notes such deletions: run pawl database create first")
+	}
+	return err
 }
 
 // listHeld finds the invocations whose ids no row names: the repetition of a call that is parked after the end of its
@@ -167,7 +184,7 @@ func (p *pruner) prune(ctx context.Context, rows []keyRow) error {
 		}
 	}
 	if !p.dryRun && len(keys) > 0 {
-		if _, err := p.db.ExecContext(ctx, `DELETE FROM pawl_transactions WHERE key = ANY ($1)`, keys); err != nil {
+		if _, err := p.db.ExecContext(ctx, deleteKeys, keys, p.owner); err != nil {
 			return err
 		}
 	}

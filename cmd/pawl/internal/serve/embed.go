@@ -39,7 +39,7 @@ const lockPatience = time.Minute
 // embedCommand is the engine that the SDKs of other languages start as their child.
 func (c *commands) embedCommand() *cobra.Command {
 	var o explore.Options
-	var exploring bool
+	var exploring, relays bool
 	cmd := &cobra.Command{
 		Use: "embed", Short: "Be the engine of the parent process, over standard input and output", Args: cli.Args(0, 0),
 		Long: `Be the engine of the parent process, over standard input and output.
@@ -56,6 +56,12 @@ With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 				debug.SetGCPercent(300) // the heap is small, so it would be collected very often
 			}
 			parent := c.parent()
+			if exploring && relays {
+				var err error
+				if o.Outbox, err = c.openOutbox(cmd.Context(), ""); err != nil {
+					return refuse(parent, err)
+				}
+			}
 			if exploring {
 				exploreAndExit(lines.NewConn(parent), o)
 			}
@@ -68,6 +74,7 @@ With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 	f.IntVar(&o.Cancels, "cancels", 0, "with --explore: cancels in one run, at most")
 	f.IntVar(&o.LostAnswers, "lost-answers", 0, "with --explore: lost answers of actions in one run, at most")
 	f.BoolVar(&o.Rests, "rests", false, "with --explore: a method rests whenever its action waits")
+	f.BoolVar(&relays, "relay", false, "with --explore: relay the outbox that PAWL_OUTBOX names")
 	f.IntVar(&o.Runs, "runs", 2000, "with --explore: runs, at most")
 	f.IntSliceVar(&o.Schedule, "schedule", nil, "with --explore: make only the run that a report names")
 	return cmd

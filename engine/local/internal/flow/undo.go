@@ -33,8 +33,9 @@ func (p *Pending) undoOf(of engine.ID) *engine.Request {
 }
 
 // WithResult returns an undo of p as it is sent: an undo function gets the value of its step, if that is on record.
+// The undo of a transaction learns of its success.
 func (p *Pending) WithResult(u *engine.Request) *engine.Request {
-	if u.Method != engine.UndoMethod {
+	if !wantsResult(u) {
 		return u
 	}
 	if k := p.KeptOf(u.Undo.Of); k != nil && k.succeeded() {
@@ -44,12 +45,18 @@ func (p *Pending) WithResult(u *engine.Request) *engine.Request {
 }
 
 func withResult(u *engine.Request, success *engine.Outcome) *engine.Request {
-	if u.Method != engine.UndoMethod {
+	if !wantsResult(u) {
 		return u
 	}
 	u = SentAs(u, u.Undo.When)
-	u.Undo.Result, u.Undo.HasResult = success.Value, true
+	if u.Undo.HasResult = true; u.Method == engine.UndoMethod {
+		u.Undo.Result = success.Value
+	}
 	return u
+}
+
+func wantsResult(u *engine.Request) bool {
+	return u.Method == engine.UndoMethod || u.Undo.OfTransaction
 }
 
 func undoing(of engine.ID) func(*engine.Request) bool {

@@ -133,7 +133,9 @@ func describeEffect(call bool, name string, doubt bool) string {
 // SentAs returns a copy of an undo with another time of sending, and without a place among other undos.
 func SentAs(undo *engine.Request, when engine.UndoWhen) *engine.Request {
 	u, old := *undo, undo.Undo
-	u.Undo = &engine.Undo{Of: old.Of, When: when, Finally: old.Finally, Ordered: old.Ordered, Result: old.Result, HasResult: old.HasResult}
+	u.Undo = &engine.Undo{
+		Of: old.Of, When: when, Finally: old.Finally, Ordered: old.Ordered, OfTransaction: old.OfTransaction, Since: old.Since, Result: old.Result, HasResult: old.HasResult,
+	}
 	return &u
 }
 

@@ -20,6 +20,8 @@ func (w *Encoder) undo(u *engine.Undo) {
 	w.Flag(12, u.HasResult)
 	w.Bytes(13, PackIDs(u.Awaits))
 	w.Buf = putID(w.Buf, 14, u.Follows)
+	w.Flag(16, u.OfTransaction)
+	w.Time(17, u.Since)
 	w.Shut(at)
 }
 
@@ -47,6 +49,10 @@ func decodeUndoField(b []byte) (*engine.Undo, error) {
 			u.Awaits = UnpackIDs(d.Body)
 		case 14, 15:
 			d.ID(&u.Follows, d.Field-14)
+		case 16:
+			u.OfTransaction = d.Num != 0
+		case 17:
+			u.Since = d.Time()
 		}
 	}
 	return u, d.Err

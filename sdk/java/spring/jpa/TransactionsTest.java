@@ -3,8 +3,12 @@ package orders;
 import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Pawl.*;
 
+import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
+import jakarta.persistence.Table;
+import jakarta.validation.constraints.Size;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -67,6 +71,13 @@ class TransactionsTest {
 
     public void withdraw() { db.revert("withdraw", tx -> purchases.findById(id()).orElseThrow().status = "withdrawn"); }
     public String status() { return purchases.findById(id()).orElseThrow().status; }
+  }
+
+  @Entity(name = "Label")
+  @Table(name = "purchase")
+  static class Label {
+    @Id String id;
+    @Size(max = 8) String product;
   }
 
   @Service
@@ -139,6 +150,43 @@ class TransactionsTest {
       assertThrows(DataIntegrityViolationException.class, () -> db.transact("flush", tx -> context.getBean(Purchases.class).save(new Purchase(id, "nobody", "book"))));
     });
     assertEquals(0, rows());
+  }
+
+  @Test
+  void anErrorBeforeTheCommitIsSentIsARefusal() throws Exception {
+    List<Runnable> mistakes = List.of(
+        () -> context.getBean(EntityManager.class).find(Label.class, id).product = "more than eight letters",
+        () -> context.getBean(Purchases.class).findById(id).orElseThrow().id = "another",
+        () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) { throw new IllegalStateException("a listener objects"); }
+        }));
+    var runs = new AtomicInteger();
+    run(Careful.class, () -> {
+      for (int i = 0; i < mistakes.size(); i++) {
+        Runnable mistake = mistakes.get(i);
+        var refusal = assertThrows(RuntimeException.class, () -> db.transact("spoil", tx -> {
+          if (runs.incrementAndGet() > mistakes.size()) throw new Declined("a transaction is tried again");
+          insert();
+          mistake.run();
+        }));
+        assertFalse(refusal instanceof Declined || outcomeUnknown(refusal), refusal::toString);
+      }
+    });
+    assertEquals(0, rows());
+  }
+
+  @Test
+  void anExplorationCommitsInEachRunAndRelaysTheOutbox() {
+    code = () -> db.transact("insert", tx -> insert());
+    var report = Exploration.of(Careful.class).failures(1).outbox(System.getenv("SPRING_DATASOURCE_URL")).explore(() -> {
+      jdbc.update("DELETE FROM payment WHERE purchase = ?", id);
+      jdbc.update("DELETE FROM purchase WHERE id = ?", id);
+      transactional(() -> Outbox.tell(db, ref(Careful.class, id).target(Plain::run)));
+      Exploration.advance(Duration.ZERO);
+      assertEquals(2, rows());
+    });
+    assertTrue(report.runs() > 2);
   }
 
   @Test

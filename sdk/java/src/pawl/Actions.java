@@ -15,6 +15,7 @@ final class Actions {
   private final String name;
   private final Json input; // null for an action without one
   private final Codec result;
+  private boolean transaction; // the code commits the key
 
   private Actions(String name, Json input, Codec result) {
     this.name = Objects.requireNonNull(name);
@@ -23,17 +24,31 @@ final class Actions {
   }
 
   static <T> T perform(String name, Codec result, Pawl.Action<T> code, Target<?, ?> undo, ActOption option, ActOption... more) {
-    return new Actions(name, null, result).perform(code, undo, option, more);
+    return named(name, result).perform(code, undo, option, more);
   }
 
   static <I, T> T performOn(String name, Codec result, Pawl.ActionOn<I, T, ?> code, I input, Target<?, ?> undo, ActOption... options) {
+    return on(name, input, result).perform(key -> code.run(input, key), undo, null, options);
+  }
+
+  static Actions named(String name, Codec result) {
+    return new Actions(name, null, result);
+  }
+
+  static Actions on(String name, Object input, Codec result) {
     var action = new Actions(name, Codec.loose("the input of the action \"" + name + "\"", input), result);
     Context.need("replay");
-    return action.perform(key -> code.run(input, key), undo, null, options);
+    return action;
+  }
+
+  <T> T performTransaction(Pawl.Action<T> code, Target<?, ?> undo, ActOption[] options) {
+    transaction = true;
+    return perform(code, undo, null, options);
   }
 
   private <T> T perform(Pawl.Action<T> code, Target<?, ?> undo, ActOption option, ActOption[] more) {
     var begin = Message.of("act").with("name", name).with("input", input).with("undo", Target.undoOf(undo));
+    if (transaction) begin.with("transaction", true);
     List<ActOption> options = Stream.concat(Stream.ofNullable(option), Stream.of(more)).toList();
     List<Backoff> policies = options.stream().filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
     if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Backoff");

@@ -40,7 +40,7 @@ public final class Database {
   public interface Framework {
     /**
      * Runs code in a new transaction, which the framework's own statements on this thread join. It returns only after the commit,
-     * and rolls back after any exception. It throws a {@link Retry} if the rollback fails, or if an exception follows the commit.
+     * and rolls back after any exception. It throws a {@link Retry} if the connection has failed, or if an exception follows the commit.
      */
     <T> T inNewTransaction(DataSource source, Statements<T> code) throws Exception;
 
@@ -150,7 +150,7 @@ public final class Database {
    * Takes back a transaction, in the method that the undo of its {@link #transact} names. If that transaction has committed,
    * the code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
    * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs. A second revert of a
-   * committed transaction parks the undo.
+   * committed transaction parks the undo, and so does a key whose row may have been pruned.
    */
   public <T> void revert(String name, Class<T> result, Reversal<T> code, ActOption... options) {
     revert(name, Codec.of(result), code, options);
@@ -166,13 +166,13 @@ public final class Database {
   }
 
   private <T> T transact(String name, Codec result, Statements<T> code, Target<?, ?> undo, ActOption[] options) {
-    return Actions.perform(name, result, committing(name, result, code), undo, null, options);
+    return Actions.named(name, result).performTransaction(committing(name, result, code), undo, options);
   }
 
   private <I, T> T transactOn(String name, Codec result, StatementsOn<I, T> code, I input, Target<?, ?> undo, ActOption[] options) {
     Pawl.Action<T> action = committing(name, result, tx -> code.run(tx, input));
     try {
-      return Actions.<I, T>performOn(name, result, (given, key) -> action.run(key), input, undo, options);
+      return Actions.on(name, input, result).performTransaction(action, undo, options);
     } catch (Exception e) { // unlike actOn, this method does not declare the checked exceptions of its code
       boolean passes = e instanceof RuntimeException || e instanceof InterruptedException || Context.get().run().method.declared(e) != null;
       throw Unchecked.rethrow(passes ? e : new CompletionException(e));
@@ -211,6 +211,7 @@ public final class Database {
     }
     if (receipt.state() != KeyRow.State.NEW) return;
     KeyRow row = receipt.claim(undone);
+    if (row.state() == KeyRow.State.NEW) row.checkNotPruned();
     boolean committed = row.state() == KeyRow.State.COMMITTED;
     if (committed) {
       row.run(tx -> {

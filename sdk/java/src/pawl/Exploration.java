@@ -15,6 +15,7 @@ public final class Exploration {
   private final List<Class<? extends Actor>> classes;
   private final List<String> flags = new ArrayList<>(List.of("--explore"));
   private Actor.Factory factory = Actor.Factory.PLAIN;
+  private String outbox = "";
 
   private Exploration(List<Class<? extends Actor>> classes) {
     this.classes = classes;
@@ -59,6 +60,17 @@ public final class Exploration {
     return this;
   }
 
+  /**
+   * Relays the outbox of a PostgreSQL for tests, whose URL may be that of JDBC. The rows that a run commits are sent whenever all code
+   * waits, so call {@link #advance} before you look at their effects.
+   */
+  public Exploration outbox(String url) {
+    if (url.isEmpty()) throw new IllegalArgumentException("the outbox needs the URL of a PostgreSQL");
+    flags.add("--relay");
+    outbox = url;
+    return this;
+  }
+
   /** Limits the runs. Those with fewer deaths come first. Default: 2,000. */
   public Exploration runs(int most) {
     flags.add("--runs=" + most);
@@ -78,7 +90,7 @@ public final class Exploration {
    * @throws AssertionError with the timeline of the first run that fails
    */
   public Report explore(Pawl.Block<?> scenario) {
-    var link = new ExploringLink(flags);
+    var link = new ExploringLink(flags, outbox);
     link.host(classes.stream().map(c -> Hosted.of(c, factory)).toList());
     synchronized (Exploration.class) {
       App.exploring = link;

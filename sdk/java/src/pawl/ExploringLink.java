@@ -22,8 +22,8 @@ final class ExploringLink extends Link {
   private boolean reported;
   private PawlError stray; // a misuse on a thread that is neither the scenario nor a method
 
-  ExploringLink(List<String> flags) {
-    super(() -> Dialer.child(flags, Map.of()), new Options());
+  ExploringLink(List<String> flags, String outbox) {
+    super(() -> Dialer.child(flags, Map.of("PAWL_OUTBOX", outbox)), new Options());
     closed.thenRun(() -> cues.add(Message.of("bye")));
   }
 

@@ -18,12 +18,15 @@ record KeyRow(Connection connection, Loan loan, String key, State state, String 
       WHERE pg_current_xact_id()::text = ?""";
   private static final String STORE_RESULT =
       "UPDATE pawl_transactions SET result = ? WHERE key = ? RETURNING set_config('role', ?, true) || set_config('search_path', ?, true)";
+  private static final String NOTES_PRUNED = "SELECT WHERE to_regclass('pawl_transactions_pruned') IS NOT NULL";
+  private static final String PRUNED_SINCE = "SELECT FROM pawl_transactions_pruned WHERE owner IN ('', ?) AND until >= ?::text::timestamptz";
 
   /** Inserts or locks a row. It throws an ActionFault for a row that is open. */
-  static KeyRow claim(Connection connection, Loan loan, String key) throws SQLException {
+  static KeyRow claim(Connection connection, Loan loan, String id) throws SQLException {
     Message run = Context.get().run().message;
+    String key = run.has("prefix") ? run.text("prefix") + id : id;
     try {
-      String[] found = firstRow(connection, CLAIM_KEY, key, run.text("inv"), run.text(run.has("root") ? "root" : "inv"), run.has("owner") ? run.text("owner") : "");
+      String[] found = firstRow(connection, CLAIM_KEY, key, run.text("inv"), run.text(run.has("root") ? "root" : "inv"), ownerOf(run));
       var row = new KeyRow(connection, loan, key, State.valueOf(found[0].toUpperCase(Locale.ROOT)), found[1], found[2], found[3], found[4]);
       if (row.state == State.OPEN) throw row.endedByCode();
       return row;
@@ -36,6 +39,20 @@ record KeyRow(Connection connection, Loan loan, String key, State state, String 
   /** Claims another key in the same transaction. */
   KeyRow claim(String other) throws SQLException {
     return claim(connection, loan, other);
+  }
+
+  /** For the new row of an undo's transaction: throws unless the missing row means that the transaction has not committed. */
+  void checkNotPruned() throws SQLException {
+    Message run = Context.get().run().message;
+    String since = run.has("since") ? run.text("since") : "-infinity";
+    if (run.has("committed") || firstRow(connection, NOTES_PRUNED) != null && firstRow(connection, PRUNED_SINCE, ownerOf(run), since) != null) {
+      throw new ActionFault("the key " + key + " is missing from pawl_transactions, and may have been pruned: "
+          + "insert it with the result of its transaction, or with NULL if that has not committed, and resume the undo");
+    }
+  }
+
+  private static String ownerOf(Message run) {
+    return run.has("owner") ? run.text("owner") : "";
   }
 
   /** Runs the application's code. */

@@ -10,15 +10,16 @@ from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args
 from .._running.context import context
 from .._running.drivers import Django, driver_of, execute, has_autocommitted
 from .._running.misuse import misuse, suspect
+from .._running.pruned import check_not_pruned
 from .._running.transaction import Transaction, Work, try_transaction
 from .._running.waiting import Done, block, running_loop
 from .._values.data import Codec, at, codec, hints_of, loose
 from .._wire.errors import ActionFault, PawlError
 from .._wire.marks import from_recorded, recorded
-from .._wire.messages import dumps, text
+from .._wire.messages import Message, dumps, text
 from .actor import Actor
 from .calls import WorkflowRef
-from .flow import Option, act, act_on, undone_id
+from .flow import TRANSACTION, Option, act, act_on, undone_id
 from .process import Process
 from .target import target_of
 
@@ -92,7 +93,7 @@ class Database(Generic[Tx]):
         def try_work(key: str) -> Any:
             return self._try(key, work)
 
-        return _act(*actor, name, try_work, *options, returns=returns)
+        return _act(*actor, name, try_work, *options, TRANSACTION, returns=returns)
 
     @overload
     def transact_on(
@@ -118,7 +119,7 @@ class Database(Generic[Tx]):
             return self._try(key, work)
 
         one_try.__annotations__ = {"_input": hints.get(_second_parameter(code), Any)}  # act_on may need it to encode
-        return _act_on(*actor, name, one_try, *rest, returns=returns)
+        return _act_on(*actor, name, one_try, *rest, TRANSACTION, returns=returns)
 
     @overload
     def revert(self, actor: Actor, name: str, code: Callable[[Tx, Any], object], /, *options: Option) -> Any: ...
@@ -130,18 +131,20 @@ class Database(Generic[Tx]):
         If that transaction has committed, the code gets its result, as the type of the code's second parameter, and
         the statements of the code commit once. Otherwise the code does not run, and the transaction can no longer
         commit. In the undo of a call or of a plain action, the code never runs. A second revert of a committed
-        transaction parks the undo.
+        transaction parks the undo, and so does a key whose row may have been pruned.
         """
         actor, name, code, options = _parts(args)
         what = f'the result that "{name}" takes back'
         kind: Codec = at(what, codec, _hints(code).get(_second_parameter(code), Any))
 
-        async def work(receipt: Transaction, action: str) -> None:
+        async def work(receipt: Transaction, action: str, undo: Message) -> None:
             if receipt.state == "committed" and receipt.result != action:
                 advice = "move the statements into that revert, or use transact for them"
                 raise ActionFault(f"another revert has taken this transaction back: {advice}")
             if receipt.state == "new":
                 undone = await receipt.claim(undone_id())
+                if undone.state == "new":
+                    await check_not_pruned(undone, undo)
                 if committed := undone.state == "committed":
                     await receipt.run(code, at(what, kind.decode, _result_of(undone)))
                 await receipt.store(action if committed else None)
@@ -151,7 +154,7 @@ class Database(Generic[Tx]):
             run = context.get().run
             if not (run and undone_id()):
                 raise misuse("bad_method", "revert works only in the method that the undo of a transaction names")
-            return self._try(run.message["inv"], lambda receipt: work(receipt, dumps(key)))
+            return self._try(run.message["inv"], lambda receipt: work(receipt, dumps(key), run.message))
 
         return _act(*actor, name, one_try, *options, returns=Any)
 

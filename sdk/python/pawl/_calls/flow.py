@@ -40,6 +40,9 @@ def undone_id() -> str:
     return str(run.message.get("key", "")) if run else ""
 
 
+TRANSACTION: Any = object()
+"""The option with which `transact` marks its action."""
+
 Option = Undo | Limit | Backoff | Declaration | Hint | None
 
 
@@ -122,6 +125,8 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
 
 def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...], undo: Undo | None, limit: Limit | None) -> Backoff | None:
     """Adds the members for the options of an action to its message, and returns its policy."""
+    if any(o is TRANSACTION for o in options):
+        begin["transaction"], options = True, tuple(o for o in options if o is not TRANSACTION)
     policies = [o for o in options if isinstance(o, Backoff)]
     limits = [limit_members(o) for o in (*(o for o in options if isinstance(o, Limit)), limit) if o is not None]
     undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit, Declaration, Hint))]

@@ -133,7 +133,7 @@ async def _run(driver: Driver, isolation: str | None, key: str, work: Work) -> A
 async def _claim(driver: Driver, connection: Any, key: str) -> Transaction:
     run = context.get().run
     assert run
-    invocation = run.message["inv"]
+    invocation, key = run.message["inv"], run.message.get("prefix", "") + key
     parameters = {"key": key, "invocation": invocation, "root": run.message.get("root", invocation)}
     parameters["owner"] = run.message.get("owner", "")
     try:

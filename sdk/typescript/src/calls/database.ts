@@ -2,7 +2,7 @@
 
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
-import { act, actOn, isOwner, undoneId, type ActOption as Option, type Owner } from './flow.js'
+import { act, actOn, isOwner, transaction, undoneId, type ActOption as Option, type Owner } from './flow.js'
 import { exploration } from './process.js'
 import { context } from '../running/context.js'
 import { logOnce, misuse } from '../running/misuse.js'
@@ -42,7 +42,7 @@ export class Database<C> {
   transact<T>(owner: Owner, name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact<T>(name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact(...args: unknown[]): Promise<unknown> {
-    return actWith(args, (name, code, key) => this.#commitOnce(name, code, key))
+    return actWith([...args, transaction], (name, code, key) => this.#commitOnce(name, code, key))
   }
 
   /**
@@ -56,7 +56,7 @@ export class Database<C> {
     const [name, code, input, ...options] = args.slice(owner ? 1 : 0) as [string, Fn, unknown, ...Option[]]
     if (typeof code !== 'function') throw new TypeError(`the transaction "${name}" needs a function, and then its input: write db.transactOn(name, (tx, input) => ..., input)`)
     const oneTry = (given: unknown, key: string) => this.#commitOnce(name, (tx: C) => code(tx, given), key)
-    return owner ? actOn(owner, name, oneTry, input, ...options) : actOn(name, oneTry, input, ...options)
+    return owner ? actOn(owner, name, oneTry, input, ...options, transaction) : actOn(name, oneTry, input, ...options, transaction)
   }
 
   #commitOnce(name: string, code: Fn, key: string): Promise<unknown> {
@@ -72,7 +72,7 @@ export class Database<C> {
    * Takes back a transaction, in the method that the undo of its `transact` names. If that transaction has committed, the
    * code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
    * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs. A second revert
-   * of a committed transaction parks the undo.
+   * of a committed transaction parks the undo, and so does a key whose row may have been pruned.
    */
   revert<T>(owner: Owner, name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert<T>(name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
@@ -86,6 +86,7 @@ export class Database<C> {
         }
         if (receipt.state !== 'new') return
         const undone = await receipt.claim(undoneId())
+        if (undone.state === 'new') await undone.checkNotPruned()
         const committed = undone.state === 'committed'
         if (committed) await loan.run(tx => code(tx, resultOf(undone)))
         await receipt.store(committed ? action : null)

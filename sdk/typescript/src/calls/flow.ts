@@ -25,6 +25,9 @@ export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
 
 export type ActOption = Undo | Limit | Backoff | Schema | Declaration | undefined
 
+/** @internal The option with which `transact` marks its action. */
+export const transaction = {} as ActOption
+
 /** The owner of an action: `this` in a method, or the third argument of a workflow's function. */
 export type Owner = Actor | WorkflowRun
 
@@ -92,11 +95,11 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   const schemas = options.filter(isSchema)
   const declarations = options.filter(o => o instanceof Declaration)
   if (declarations.length > 1) throw new TypeError(`the action "${name}" can have one of readStep, repeatStep and keepStep`)
-  const undos = options.filter(o => o && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
+  const undos = options.filter(o => o && o !== transaction && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
   if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { op: 'act', input, undo: undoOf(run, undos[0], bound), declared: declaredOf(run, declarations[0]), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
+  const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, undo: undoOf(run, undos[0], bound), declared: declaredOf(run, declarations[0]), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
   const action = new Action(run, name, code, policies[0], schemas[0])
   return run.track(`the action "${name}"`, action.perform(members), true, action.begun)
 }

@@ -34,6 +34,8 @@ export interface KeyRow {
   store(result: string | null): Promise<void>
   /** Claims another key in the same transaction. */
   claim(key: string): Promise<KeyRow>
+  /** For the new row of an undo's transaction: throws unless the missing row means that the transaction has not committed. */
+  checkNotPruned(): Promise<void>
 }
 
 const settings = "current_setting('role') AS role, current_setting('search_path') AS path"
@@ -44,6 +46,8 @@ RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'com
 result, pg_current_xact_id()::text AS xid, ${settings}`
 const swapSettings = `SELECT ${settings}, ${setSettings} WHERE pg_current_xact_id()::text = $3`
 const storeResult = `UPDATE pawl_transactions SET result = $3 WHERE key = $4 RETURNING ${setSettings}`
+const notesPruned = "SELECT to_regclass('pawl_transactions_pruned') IS NOT NULL AS holds"
+const prunedSince = "SELECT EXISTS (SELECT FROM pawl_transactions_pruned WHERE owner IN ('', $1) AND until >= $2::text::timestamptz) AS holds"
 
 /** How often one try runs a transaction that conflicts with others. It has certainly not committed, whereas a failed try is in doubt. */
 const conflictRuns = 10
@@ -135,8 +139,9 @@ async function withClient<C extends PoolClient, T>(pool: Pool<C>, code: (tx: C) 
   }
 }
 
-async function claim(tx: Queryable, key: string): Promise<KeyRow> {
-  const { inv, root = inv, owner = '' } = context.getStore()!.run!.message
+async function claim(tx: Queryable, id: string): Promise<KeyRow> {
+  const { inv, root = inv, owner = '', prefix = '' } = context.getStore()!.run!.message
+  const key = prefix + id
   const { rows } = await own(tx.query(claimKey, [key, inv, root, owner])).catch(e => {
     throw stateOf(e) === undefinedTable ? new PawlError('bad_method', `create the table pawl_transactions, with pawl database create: ${e}`) : e
   })
@@ -146,12 +151,21 @@ async function claim(tx: Queryable, key: string): Promise<KeyRow> {
     state,
     result,
     claim: other => claim(tx, other),
+    checkNotPruned: () => checkNotPruned(tx, key),
     async store(text) {
       const [ofCode] = (await own(tx.query(swapSettings, [role, path, xid]))).rows
       const stored = ofCode && (await own(tx.query(storeResult, [ofCode.role, ofCode.path, text, key]))).rows[0]
       if (!stored) throw endedByCode(key)
     },
   }
+}
+
+async function checkNotPruned(tx: Queryable, key: string): Promise<void> {
+  const { committed, owner = '', since = '-infinity' } = context.getStore()!.run!.message
+  const holds = async (sql: string, values: string[]): Promise<boolean> => (await own(tx.query(sql, values))).rows[0].holds
+  if (!committed && !(await holds(notesPruned, []) && await holds(prunedSince, [owner, since]))) return
+  throw new ActionFault(`the key ${key} is missing from pawl_transactions, and may have been pruned: ` +
+    'insert it with the result of its transaction, or with NULL if that has not committed, and resume the undo')
 }
 
 function endedByCode(key: string): ActionFault {

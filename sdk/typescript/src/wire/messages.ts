@@ -37,6 +37,9 @@ export interface Message extends Target {
   inv: string
   root?: string
   owner?: string
+  prefix?: string
+  committed?: boolean
+  since?: string
   step: number
   try: number
   obj?: number

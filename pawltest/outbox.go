@@ -1,0 +1,57 @@
+package pawltest
+
+import (
+	"context"
+	"database/sql"
+	"net"
+	"sync"
+
+	"github.com/pawl-go/pawl/internal/outboxfeed"
+	"github.com/pawl-go/pawl/internal/probe"
+)
+
+// Outbox makes the world the relay of the table pawl_outbox, in place of outbox.Register. Whenever all goroutines wait, it sends and
+// deletes the rows that were committed since this call. So call [World.Settle] before you look at their effects.
+//
+// Open db in the scenario, and close it with [World.Cleanup]: a connection belongs to the virtual time of the run that has made it.
+// For a pool of pgx, db is stdlib.OpenDBFromPool(pool).
+func (w *World) Outbox(db *sql.DB) {
+	w.Helper()
+	feed, err := outboxfeed.Open(background, db)
+	if err != nil {
+		w.Fatalf("Outbox: %v", err)
+	}
+	w.outbox.Store(feed)
+	w.Cleanup(func() { w.outbox.Store(nil) })
+}
+
+// relay sends the new rows of the outbox, and reports whether there are any.
+func (w *World) relay() bool {
+	feed := w.outbox.Load()
+	if feed == nil {
+		return false
+	}
+	rows, err := feed.Take(background)
+	for i := 0; i < len(rows) && err == nil; i++ {
+		err = rows[i].Send(w.client.ctx, probe.Component(w.client.app))
+	}
+	if err != nil {
+		w.outbox.Store(nil)
+		w.giveUp("Outbox: %v", err)
+	}
+	return len(rows) > 0 || err != nil
+}
+
+// prepareResolver lets package net make its channels outside of a bubble. If the first run made them, as it connects to its database,
+// the second run would crash. The context has ended, so no query leaves the process.
+var prepareResolver = sync.OnceFunc(func() {
+	ended, end := context.WithCancel(background)
+	end()
+	_, _ = net.DefaultResolver.LookupHost(ended, "localhost")
+})
+
+// KeyPrefix gives the transactions of each run their own rows: see dispatch.KeyPrefix.
+func (s *session) KeyPrefix() string { return s.c.w.keyPrefix }
+
+// KeyPrefix does the same for a method that a test calls directly.
+func (r *rig) KeyPrefix() string { return r.keyPrefix }
