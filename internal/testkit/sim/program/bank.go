@@ -1,7 +1,6 @@
 package program
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"hash/fnv"
@@ -16,7 +15,7 @@ type bank struct {
 	seed      uint64
 	charges   map[string]*charge // by key
 	requests  map[string]int     // counts the requests for each name
-	firstKeys map[string]string  // of each name
+	firstKeys map[string]string  // see noteFirstKey
 	busy      int                // counts the requests that have no answer yet
 }
 
@@ -105,7 +104,7 @@ func (w *world) charge(ctx context.Context, by *invocation, debt, name, key stri
 		c.by = append(c.by, by)
 	}
 	by.noteName(name)
-	w.bank.firstKeys[name] = cmp.Or(w.bank.firstKeys[name], key)
+	w.noteFirstKey(by, name, key)
 	if c.refunded {
 		t = refuses
 	}

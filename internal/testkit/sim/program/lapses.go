@@ -162,7 +162,7 @@ func (w *world) checkNewKeys(later *world) error {
 func (w *world) checkSameKeys(lost, repeated *world) error {
 	for _, name := range slices.Sorted(maps.Keys(lost.bank.firstKeys)) {
 		before, after := lost.bank.firstKeys[name], repeated.bank.firstKeys[name]
-		if after == "" || !w.p.isRepeatable(lost.bank.of(before).by[0]) {
+		if after == "" {
 			continue
 		}
 		if w.res.SameKeys++; before != after {
@@ -172,13 +172,22 @@ func (w *world) checkSameKeys(lost, repeated *world) error {
 	return nil
 }
 
-// isRepeatable reports whether an invocation is the same one when its clients send their requests again. That holds for a run, for a
-// request with a key, and for their calls made once.
-func (p *Program) isRepeatable(v *invocation) bool {
-	if v.once != 0 {
-		return p.isRepeatable(v.origin)
+// noteFirstKey notes the key with which an action begins, if that depends only on the requests of the clients. Later keys also
+// depend on the answers of the bank and on the operator, which differ between the times. mu is held.
+func (w *world) noteFirstKey(by *invocation, name, key string) {
+	if w.p.Lapses && w.bank.firstKeys[name] == "" && w.res.Redos == 0 && w.isRepeatable(by) {
+		w.bank.firstKeys[name] = key
 	}
-	return v.isRun || slices.ContainsFunc(slices.Concat(p.Clients...), func(r Request) bool { return r.Script == v.script && r.Key != "" })
+}
+
+// isRepeatable reports whether an invocation is the same one when its clients send their requests again. That holds for a run, for a
+// request with a key, and for the first repetition of their calls made once. mu is held.
+func (w *world) isRepeatable(v *invocation) bool {
+	if v.once != 0 {
+		first := slices.IndexFunc(w.begun, func(r *run) bool { return r.invocation.name == v.name })
+		return first >= 0 && w.begun[first].invocation == v && w.isRepeatable(v.origin)
+	}
+	return v.isRun || slices.ContainsFunc(slices.Concat(w.p.Clients...), func(r Request) bool { return r.Script == v.script && r.Key != "" })
 }
 
 // checkReceipt checks that an attempt gets the receipt that an earlier attempt has got at that place. The receipt is the key, so
