@@ -47,7 +47,7 @@ func AnswerID(ctx context.Context, id string, answer any) error {
 
 // answerer returns the operator for ctx, and the encoded answer.
 func answerer(ctx context.Context, answer any) (engine.Operator, []byte, error) {
-	o, err := answerOrigin(ctx)
+	o, err := answerOrigin(ctx, "an answer")
 	if err != nil {
 		return nil, nil, err
 	}
@@ -58,8 +58,8 @@ func answerer(ctx context.Context, answer any) (engine.Operator, []byte, error) 
 	return engine.Answering(o.comp.Session()), b, engine.CheckSize("the answer", len(b), o.app.cfg.Limits.Payload)
 }
 
-// answerOrigin is originOf for an answer, which a method gives inside an action and nowhere else.
-func answerOrigin(ctx context.Context) (origin, error) {
+// answerOrigin is originOf for an answer or a request, which a method sends inside an action and nowhere else.
+func answerOrigin(ctx context.Context, what string) (origin, error) {
 	if a := actionOf(ctx); a != nil {
 		if app, other := ctx.Value(appKey{}).(*App); !other || app == a.app {
 			return a.origin, nil
@@ -67,7 +67,7 @@ func answerOrigin(ctx context.Context) (origin, error) {
 	}
 	o, err := originOf(ctx)
 	if err == nil && o.try != nil {
-		err = misuse(ErrBadMethod, errors.New("an answer counts at once, whatever becomes of the method: give it inside Act"))
+		err = misuse(ErrBadMethod, errors.New(what+" counts at once, whatever becomes of the method: give it inside Act"))
 	}
 	return o, err
 }

@@ -53,7 +53,7 @@ func ask[T any](ctx context.Context, open asker, name string, subject any, opts 
 	}
 	q, err := open(o.try, ctx, name, about, expected, within)
 	o.run().LeaveIfResting()
-	return &Question[T]{o.app, q, o.app.placed(err)}
+	return &Question[T]{app: o.app, q: q, err: o.app.placed(err)}
 }
 
 // AskOption is an option of [Ask], and a [SendOption].
@@ -78,6 +78,8 @@ type Question[T any] struct {
 	app *App
 	q   *dispatch.Question
 	err error
+
+	decodeBatch func(*App, []byte) (T, error) // nil unless the question comes from AskBatch
 }
 
 // Err returns the error with which Ask has failed, or nil.

@@ -10,19 +10,33 @@ import (
 )
 
 // Cancel cancels the invocation that holds an actor, and those that wait there for answers, as
-// [Future.Cancel] does. It does nothing if there is none. Requests that are queued behind the holder
-// still run. A method cannot cancel itself or its callers in this way.
+// [Future.Cancel] does. It does nothing if there is none: for a run, [Workflow.Cancel] says so. Requests that are
+// queued behind the holder still run. A method cannot cancel itself or its callers in this way.
 func Cancel[A any](ctx context.Context, of Ref[A], reason string) error {
 	o, err := originOf(ctx)
 	if err != nil {
 		return err
 	}
-	ids, err := o.caller().Holders(ctx, of.actor())
-	if err != nil {
-		return err
-	}
-	return o.caller().Stop(ctx, ids, reason)
+	_, err = dispatch.CancelActor(ctx, o.caller(), of.actor(), reason, false)
+	return err
 }
+
+// Cancel cancels the run with an id as [Future.Cancel] does, and reports whether it has found an open run. The option is [OrWait].
+func (w Workflow[In, Out]) Cancel(ctx context.Context, id, reason string, opts ...CancelOption) (found bool, err error) {
+	o, err := originOf(ctx)
+	if err != nil {
+		return false, err
+	}
+	ids, err := dispatch.CancelActor(ctx, o.caller(), w.Ref(id).actor(), reason, slices.Contains(opts, OrWait()))
+	return len(ids) > 0 && err == nil, err
+}
+
+// CancelOption is an option of [Workflow.Cancel].
+type CancelOption struct{ waits bool }
+
+// OrWait lets a cancel that finds no open run wait for its run, as an [Offer] does. That run then ends with [ErrCanceled] before its
+// code begins. If the run has ended already, or does not start within 7 days, operators get a report with the code unused_event.
+func OrWait() CancelOption { return CancelOption{waits: true} }
 
 // Cancel cancels the invocation, and returns when that is committed. It does not wait for the end of
 // the invocation, and does nothing if that has ended. The reason has at most 1 KiB, and becomes the

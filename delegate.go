@@ -55,7 +55,7 @@ func Delegate[A, In, Out any](
 	}
 	q, err := r.delegate(ctx, name)
 	r.run().LeaveIfResting()
-	return &Question[Out]{r.app, q, r.app.placed(err)}
+	return &Question[Out]{app: r.app, q: q, err: r.app.placed(err)}
 }
 
 func (r *request) delegate(ctx context.Context, name string) (*dispatch.Question, error) {

@@ -93,6 +93,9 @@ const (
 	// ErrAnswered (answered) is chosen when a question has another answer already. The first
 	// one counts.
 	ErrAnswered = engine.ErrAnswered
+	// ErrNoReply (no_reply) is chosen when a run has received a [Request], and has ended without a reply. The result of the run
+	// says what has become of the request.
+	ErrNoReply = engine.ErrNoReply
 )
 
 // The engine, the network or this component has failed.

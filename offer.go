@@ -23,8 +23,8 @@ import (
 // waits for ([OnAnswer], [OnAll], [OnAny], [Question.Wait]). An offer of another shape than the question expects is
 // passed over. Put the provider's id into the name, so that a late event cannot answer the next question.
 //
-// The options are [Key], [UnlessEnded] and [Workflow.OrStart]. Of the offers with one actor, name and key the first counts, whatever its value; the
-// others are no error. Offers and their keys last 7 days (the engine's parameter offers). [Admin.Offers] lists the
+// The options are [Key], [UnlessEnded], [Workflow.OrStart] and [NextRun]. Of the offers with one actor, name and key the first counts,
+// whatever its value; the others are no error. Offers and their keys last 7 days (the engine's parameter offers). [Admin.Offers] lists the
 // unused ones.
 //
 // An offer to a [Workflow] lasts while the run is open. If the run ends without receiving it, or has ended, operators get a
@@ -37,22 +37,30 @@ func Offer[A any](ctx context.Context, to Ref[A], name string, answer any, opts 
 	if err != nil {
 		return err
 	}
-	offer := dispatch.Offer{Offer: engine.Offer{Actor: to.actor(), Name: name}}
+	offer, err := newOffer(o.app, to.actor(), name, answer, opts)
+	if err != nil {
+		return err
+	}
+	return o.caller().Offer(ctx, offer)
+}
+
+func newOffer(app *App, to engine.Actor, name string, value any, opts []TellOption) (offer dispatch.Offer, err error) {
+	offer.Actor, offer.Name = to, name
 	var call dispatch.Call
 	for _, opt := range opts {
 		if apply, ok := opt.(offerOption); ok {
-			err = cmp.Or(err, apply(&offer, o.app))
+			err = cmp.Or(err, apply(&offer, app))
 		} else if call = opt.tellOption(call); call.Once != "" || call.Within != 0 || call.Undo != nil || !call.NotBefore.IsZero() {
-			return misuse(ErrBadMethod, errors.New("the only options of an offer are Key, UnlessEnded and OrStart"))
+			return offer, misuse(ErrBadMethod, errors.New("the only options of an offer are Key, UnlessEnded, OrStart and NextRun"))
 		}
 	}
 	if offer.Key = call.Key; err != nil {
-		return err
+		return offer, err
 	}
-	if offer.Value, err = encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer); err != nil {
-		return badPayload("encode", "offer", answer, err)
+	if offer.Value, err = encodeFor(exactjson.PlainJSON, app.cfg.Codec, value); err != nil {
+		return offer, badPayload("encode", "offer", value, err)
 	}
-	return o.caller().Offer(ctx, offer)
+	return offer, nil
 }
 
 // offerOption is an option that only Offer takes.
@@ -82,6 +90,17 @@ func (w Workflow[In, Out]) OrStart(in In) TellOption {
 		if o.Input, err = encode(app.cfg.Codec, in); err != nil {
 			return badPayload("encode", "argument", in, err)
 		}
+		return nil
+	})
+}
+
+// NextRun lets an [Offer] with [Workflow.OrStart] start the next run with this id, if the present run has ended or ends without
+// receiving the offer. The new run takes the place of the ended one, and of its result. An offer starts at most one run.
+//
+//	err := pawl.Offer(ctx, Digest.Ref("ann"), "note", note, Digest.OrStart("ann"), pawl.NextRun())
+func NextRun() TellOption {
+	return offerOption(func(o *dispatch.Offer, _ *App) error {
+		o.StartsNext = true
 		return nil
 	})
 }

@@ -36,7 +36,7 @@ func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 	}
 	q, err := run.Sleep(ctx, name, end.moment())
 	run.LeaveIfResting()
-	return &Question[None]{o.app, q, o.app.placed(err)}
+	return &Question[None]{app: o.app, q: q, err: o.app.placed(err)}
 }
 
 // Receive asks a question without a subject ([Ask]), and waits for its answer, such as an [Offer] with this name:
@@ -78,6 +78,9 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 		if r := &results[i]; qs[i].q.IsDelegate() {
 			r.Name = answers[i].Name
 			r.Value, r.Err = stepResultOf[T](ctx, qs[i].app, &answers[i].Outcome)
+		} else if qs[i].decodeBatch != nil && answers[i].Failure == nil {
+			r.Name = answers[i].Name
+			r.Value, r.Err = qs[i].decodeBatch(qs[i].app, answers[i].Value)
 		} else {
 			r.setAnswer(qs[i].app, answers[i].Name, &answers[i].Outcome)
 		}

@@ -25,9 +25,13 @@ type Ask struct {
 	Asked      time.Time
 	Expires    time.Time // zero: never
 	Shielded   bool      `cbor:",omitempty"` // a cancel leaves the question open
+	Batch      Batch     `cbor:",omitzero"`
 
 	Offer *Offer // only for AskQuery.Offers; the other fields are then zero
 }
+
+// TakesBatch reports whether the answer is a [Batch]. Check is then for each of its events.
+func (a *Ask) TakesBatch() bool { return a.Batch.Most > 0 }
 
 // AskID returns the id of the question with a name in a step. It cannot be computed without
 // the origin, so it can serve as the permission to answer.

@@ -56,6 +56,7 @@ const (
 	ErrKeyReused      Code = "key_reused"
 	ErrExpired        Code = "expired"
 	ErrAnswered       Code = "answered"
+	ErrNoReply        Code = "no_reply"
 )
 
 // CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].

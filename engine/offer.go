@@ -26,6 +26,13 @@ type Offer struct {
 	// offer with this name and key. It is not recorded.
 	UnlessEnded bool `cbor:",omitempty"`
 
+	Kind OfferKind `cbor:",omitempty"`
+	// Question is the question whose answer an OfferReply replies to. The engine records the keys of that answer in its place.
+	Question ID `cbor:",omitzero"`
+	// NextRun, if set, is the run that starts if the actor's run has ended, or ends, without receiving the offer. The offer then waits
+	// for that run. An offer starts at most one run, and the start in its own record counts.
+	NextRun *NextRun `cbor:",omitempty"`
+
 	Made, Expires time.Time // set by the engine
 }
 

@@ -25,7 +25,6 @@ import (
 	"os"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/probe"
 )
 
@@ -76,28 +75,6 @@ func tell[A, In, Out, Tag any](
 		return err
 	}
 	return add(ctx, exec, to, method, input, maps.Collect(pawl.Labels(ctx)))
-}
-
-// offerMethod is the method of a row that is an offer. Its input is the value, and its labels are "name" and perhaps "key".
-const offerMethod = "@offer"
-
-// Offer is pawl.Offer as a part of the transaction tx. The key is that of pawl.Key, and may be empty. To start a
-// workflow with the offer, [Tell] its Run in the same transaction.
-func Offer[A any](ctx context.Context, tx Tx, to pawl.Ref[A], name string, value any, key string) error {
-	return offer(ctx, tx.ExecContext, to, name, value, key)
-}
-
-// OfferPgx is [Offer] for a transaction of pgx.
-func OfferPgx[A, Tag any](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[A], name string, value any, key string) error {
-	return offer(ctx, tx.Exec, to, name, value, key)
-}
-
-func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], name string, value any, key string) error {
-	encoded, err := exactjson.Marshal(value, exactjson.PlainJSON)
-	if err != nil {
-		return fmt.Errorf("encode the offer %q: %w", name, err)
-	}
-	return add(ctx, exec, to, offerMethod, encoded, map[string]string{"name": name, "key": key})
 }
 
 func add[A, Tag any](

@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
@@ -165,9 +164,12 @@ func (x *row) tell(ctx context.Context) error {
 	if err := json.Unmarshal(x.labels, &labels); err != nil {
 		return fmt.Errorf("its labels are no object of strings: %w", err)
 	}
-	if x.method == offerMethod { // pawl.Offer would encode the value anew, and drop the marks of the other SDKs
-		o := engine.Offer{Actor: engine.Actor{Type: x.typ, ID: x.id}, Name: labels["name"], Key: cmp.Or(labels["key"], x.key), Value: x.input}
-		return dispatch.From(ctx).Offer(ctx, dispatch.Offer{Offer: o})
+	if slices.Contains([]string{offerMethod, nextRunMethod, cancelMethod}, x.method) {
+		o, err := x.offer(labels)
+		if err != nil {
+			return err
+		}
+		return dispatch.From(ctx).Offer(dispatch.WithLabels(ctx, ""), o)
 	}
 	for _, k := range slices.Sorted(maps.Keys(labels)) {
 		ctx = pawl.WithLabel(ctx, k, labels[k])

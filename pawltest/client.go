@@ -28,8 +28,9 @@ type client struct {
 
 	mu struct {
 		sync.Mutex
-		inner engine.Session                // of the current life
-		calls map[engine.ID]*engine.Request // calls without an answer, by id
+		inner    engine.Session                // of the current life
+		calls    map[engine.ID]*engine.Request // calls without an answer, by id
+		requests map[engine.ID]engine.Effects  // offers without their reply, by the id of that reply
 	}
 }
 
@@ -37,6 +38,7 @@ type client struct {
 func (c *client) open() (err error) {
 	c.fenced = make(chan struct{})
 	c.mu.calls = map[engine.ID]*engine.Request{}
+	c.mu.requests = map[engine.ID]engine.Effects{}
 	cfg := c.w.cfg.app
 	cfg.Component = "client"
 	if c.app, err = pawl.Open(background, "pawltest:"+c.w.id+"/client", cfg); err != nil {
@@ -81,8 +83,13 @@ func (c *client) join() {
 	}
 	c.mu.Lock()
 	c.mu.inner = s
-	calls := maps.Clone(c.mu.calls)
+	calls, requests := maps.Clone(c.mu.calls), maps.Clone(c.mu.requests)
 	c.mu.Unlock()
+	for _, id := range slices.SortedFunc(maps.Keys(requests), engine.ID.Compare) {
+		if _, err := s.Send(engine.Attempt{}, new(requests[id])); err != nil {
+			c.w.giveUp("the client cannot repeat its request to %v: %v", requests[id].Offers[0].Actor, err)
+		}
+	}
 	for _, id := range slices.SortedFunc(maps.Keys(calls), engine.ID.Compare) {
 		err := s.Attach(id)
 		if errors.Is(err, engine.ErrNotFound) {
@@ -115,6 +122,7 @@ func (c *client) respond(r engine.Response) {
 	c.mu.Lock()
 	req := c.mu.calls[r.ID]
 	delete(c.mu.calls, r.ID)
+	delete(c.mu.requests, r.ID)
 	c.mu.Unlock()
 	if req != nil {
 		c.w.note(event{kind: answered, by: &attempt{Request: req}, outcome: r.Outcome})
@@ -139,6 +147,9 @@ func (c *client) Send(by engine.Attempt, e *engine.Effects) (engine.Position, er
 			c.mu.calls[r.ID] = r
 		}
 	}
+	if id, ok := c.replyTo(e); ok {
+		c.mu.requests[id] = *e
+	}
 	s := c.mu.inner
 	c.mu.Unlock()
 	c.w.noteEffects(nil, e)
@@ -150,9 +161,20 @@ func (c *client) Send(by engine.Attempt, e *engine.Effects) (engine.Position, er
 	return at, err
 }
 
+// replyTo returns the id of the reply for which the sender of some effects waits, if it does.
+func (c *client) replyTo(e *engine.Effects) (engine.ID, bool) {
+	if len(e.Offers) == 0 || e.Offers[0].Kind != engine.OfferRequest {
+		return engine.ID{}, false
+	}
+	return c.Origin().ReplyID(&e.Offers[0]), true
+}
+
 func (c *client) forget(e *engine.Effects) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if id, ok := c.replyTo(e); ok {
+		delete(c.mu.requests, id)
+	}
 	for _, r := range e.Requests {
 		delete(c.mu.calls, r.ID)
 	}

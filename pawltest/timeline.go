@@ -237,7 +237,17 @@ func awaited(j *engine.Join) string {
 
 func offers(who string, all []engine.Offer) (lines []line) {
 	for _, o := range all {
-		lines = append(lines, line{who: who, what: fmt.Sprintf("offers %q to %v%s", o.Name, o.Actor, argument(o.Value))})
+		what := fmt.Sprintf("offers %q to %v", o.Name, o.Actor)
+		switch o.Kind {
+		case engine.OfferRequest:
+			what = fmt.Sprintf("requests %q from %v", o.Name, o.Actor)
+		case engine.OfferReply:
+			what = fmt.Sprintf("replies to %q", o.Name)
+		case engine.OfferCancel:
+			what = fmt.Sprintf("leaves a cancel for %v", o.Actor)
+		case engine.OfferEvent:
+		}
+		lines = append(lines, line{who: who, what: what + argument(o.Value)})
 	}
 	return lines
 }

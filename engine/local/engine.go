@@ -124,6 +124,8 @@ type Engine struct {
 	askers askers
 	// passed remembers the offers that fit no question. Only the sweep uses it.
 	passed passedOver
+	// batchCounts remembers the batches that are not complete. Only the sweep uses it.
+	batchCounts batchCounts
 	// agenda is the progress of the sweep among the entries that are due.
 	agenda agenda
 	// offerBytes counts the bytes of the unused offers. Only the sweep changes it.

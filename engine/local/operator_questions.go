@@ -43,6 +43,9 @@ func (o operator) Reply(ctx context.Context, id engine.ID, answer []byte) error 
 		return o.acted(ctx, at)
 	}
 	known, same, err := o.e.ledger.Answered(id, answer)
+	if known && !same {
+		_, same, err = o.e.ledger.Answered(id, engine.EncodeAnswers([]engine.Answered{{Outcome: engine.Outcome{Value: answer}}})) // as a batch
+	}
 	switch err = cmp.Or(err, o.e.wait(ctx, engine.Position(o.e.last.Load()))); {
 	case err != nil:
 		return err
@@ -75,7 +78,9 @@ func (o operator) close(question engine.ID, outcome func(*engine.Ask) (engine.Ou
 		w.Call = o.call
 		reply := s.replyOp(a, engine.Answered{Name: a.Name, Outcome: out})
 		if out.Failure == nil && o.e.keepsEvents(p) {
-			reply.Body = o.e.numberAnswer(a, x).Envelope()
+			event := o.e.numberAnswer(a, x)
+			event.Value = out.Value
+			reply.Out.Value, reply.Body = ledger.Pack(a, []*ledger.Offer{event})
 		}
 		return s.recordReply(w, p, reply, x)
 	})

@@ -51,7 +51,7 @@ func (e *Engine) readForChore(n uint64, c *ledger.Chore) {
 		e.readSlot(c.Slot)
 	case ledger.QuestionWaits, ledger.OfferReturned:
 		e.readSlot(c.Slot)
-	case ledger.RunEnded, ledger.ActorPurged:
+	case ledger.RunEnded, ledger.RunIsOver, ledger.ActorPurged:
 		e.ledger.Offers(c.Slot)(func(*ledger.Offer, error) bool { return false }) // reads the first page
 	default:
 		if t, _ := e.ledger.JoinCount(c.Join); t != nil {
@@ -113,7 +113,7 @@ func (e *Engine) readForDue(first *ledger.DueEntry) {
 
 func (e *Engine) readForEntry(due *ledger.DueEntry) {
 	switch due.Kind {
-	case ledger.QuestionExpires:
+	case ledger.QuestionExpires, ledger.BatchIsDue:
 		e.readQuestion(due.ID)
 	case ledger.RunWakes, ledger.CancelIsDue:
 		e.readInvocation(due.ID)

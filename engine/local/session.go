@@ -89,6 +89,10 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	if err := e.refuseLateOffers(sent.Offers); err != nil {
 		return 0, err
 	}
+	sent, err := e.addressReply(by, sent)
+	if err != nil {
+		return 0, err
+	}
 	ef := new(e.effectsOf(by, sent))
 	if flow.DependsOnFlow(sent) || sent.Progress != nil {
 		return s.record(by, ef, nil)

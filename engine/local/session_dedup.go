@@ -17,7 +17,8 @@ type found struct {
 	stored *flow.Pending // is set instead if the invocation is in the ledger
 	moves  uint32        // is ledger.Stored.Moves at the time of the read
 
-	generation uint64 // is that of a new run, if nothing is kept
+	generation uint64        // is that of a new run, if nothing is kept
+	cancel     *engine.Offer // waits for such a run; nil for none
 }
 
 // known is how the requests of a record that may be known already stand.
@@ -163,6 +164,9 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 			s.e.set.Logger.Warn("an undo has not run: its workflow has a run with this id", "actor", r.Actor.String(), "report", r.ID.String())
 			k.skip[i] = false
 			delete(ef.Fingerprints, r)
+		}
+		if l := looked[r.ID]; l != nil && !k.skip[i] && r.IsRun() {
+			ef.CancelStart(r, l.cancel, s.e.set.Now)
 		}
 		// A component that announces nothing is of format 40, and would not use the keys.
 		if !k.skip[i] && r.Once && r.Nested() && p != nil && (ef.Announces || p.Announced != 0) {

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -101,7 +102,7 @@ func (s *session) Await(waits []engine.ListedWait) error {
 		if w.Nested && s.answerParked(w.ID) || mutant.Is(mutant.WaitsForgotten) {
 			continue
 		}
-		if err := s.e.awaitAnswer(w.ID); err != nil {
+		if err := cmp.Or(s.e.awaitAnswer(w.ID), s.awaitReply(w.ID)); err != nil {
 			return err
 		}
 		if err := s.Attach(w.ID); err != nil && !errors.Is(err, engine.ErrNotFound) {

@@ -95,13 +95,16 @@ func (e *Engine) lookKeyed(r *engine.Request) (l *found, err error) {
 	e.mu.lockAhead() // classify sees a late tell with this id
 	p, err := e.find(id)
 	stored, moves := p != nil && e.mu.flow.Requests[id] == nil, e.mu.flow.Ledger.Stored.Moves(id)
-	counted := e.mu.flow.Ledger.Runs.Any()
+	counted, cancelsWait := e.mu.flow.Ledger.Runs.Any(), e.mu.flow.Ledger.Offers.AnyCancels()
 	e.mu.Unlock()
 	if stored || err != nil {
 		return &found{stored: p, moves: moves}, err
 	}
 	if l = (&found{moves: moves}); r.IsRun() {
-		return l, e.lookRun(id, l)
+		if err = e.lookRun(id, l); err == nil && cancelsWait && l.At == 0 {
+			l.cancel, err = e.waitingCancel(r.Actor)
+		}
+		return l, err
 	}
 	ended, err := e.views.LookBack(id)
 	if err != nil {

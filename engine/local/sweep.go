@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/pawl-go/pawl/engine"
@@ -36,7 +37,12 @@ func (e *Engine) doChores() (err error) {
 		next += uint64(len(page))
 	}
 	for len(nudged) > 0 && err == nil {
-		if err = s.match(nudged[0], end, &ledger.Changes{}); err == nil {
+		if at := nudged[0]; at.Name == "" {
+			err = s.tellParked(at.Actor)
+		} else {
+			err = s.match(at, end, &ledger.Changes{})
+		}
+		if err == nil {
 			nudged = nudged[1:]
 		}
 	}
@@ -67,7 +73,7 @@ func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
 			return err
 		}
 		n, chores, unrecorded = n+last.Done, chores[last.Done:], unrecorded+last.Done
-		if isRoutine(kind) && last.Entries == nil && len(chores) > 0 && isRoutine(chores[0].Kind) {
+		if isRoutine(kind) && last.Entries == nil && last.Chore == nil && len(chores) > 0 && isRoutine(chores[0].Kind) {
 			continue
 		}
 		last.Done, unrecorded = unrecorded, 0
@@ -86,16 +92,23 @@ func isRoutine(k ledger.ChoreKind) bool { return k == ledger.OfferMade || k == l
 func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error {
 	switch c := &chores[0]; c.Kind {
 	case ledger.OfferMade:
-		return s.admit(c.Slot, n, last)
+		end, err := s.admit(c.Slot, n, last)
+		if err != nil || len(chores) > 1 && chores[1] == *c { // the next chore matches this offer too
+			return err
+		}
+		return s.match(c.Slot, end, last)
 	case ledger.QuestionWaits:
 		return s.match(c.Slot, n, last)
 	case ledger.OfferReturned:
 		s.e.passed.forget(c.Slot)
+		s.e.batchCounts.forget(c.Slot)
 		return s.match(c.Slot, n, last)
 	case ledger.RunEnded:
-		return s.reportLeftOffers(c.Slot, n)
+		return s.reportLeftOffers(c.Slot, n, last)
+	case ledger.RunIsOver:
+		return s.followRun(c, n, last)
 	case ledger.ActorPurged:
-		return s.dropOffers(c.Slot, n)
+		return cmp.Or(s.dropRequests(c.Slot.Actor), s.dropOffers(c.Slot, n))
 	case ledger.DelegateEnded, ledger.JoinChanged:
 		return s.count(chores, last)
 	case ledger.JoinCanceled:

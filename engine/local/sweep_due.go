@@ -108,6 +108,10 @@ func (s sweeper) doDue(due *ledger.DueEntry) error {
 		return s.lapseRun(due)
 	case ledger.OfferLapses:
 		return s.lapseOffer(due)
+	case ledger.BatchIsDue:
+		return s.lookAtBatch(due)
+	case ledger.ReplyLapses:
+		return s.lapseReply(due)
 	}
 	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
 		if due.Kind == ledger.CancelIsDue {

@@ -17,29 +17,40 @@ func (s sweeper) remove(b *ledger.Offer, x *ledger.Changes) {
 	x.RemoveOffer(b)
 }
 
-// admit drops the offer with the number n if its key is known, and else looks for its question.
-func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) error {
+// admit does the work for the new offer with the number n. It returns the end for match, which includes the offer unless that is gone.
+func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) (end uint64, _ error) {
 	b, err := s.e.ledger.Offer(at, n)
-	if b != nil {
-		s.e.offerBytes.add(b)
+	if b == nil {
+		return n + 1, err
 	}
-	if b != nil && b.Key != "" {
-		var duplicate bool
+	if s.e.offerBytes.add(b); b.Kind == engine.OfferReply {
+		return n, s.keepReply(b)
+	}
+	duplicate := false
+	if b.Key != "" {
 		last.Guarded = s.e.mayWrite(record.OpRuns)
-		if duplicate, err = s.e.ledger.ClaimKey(b, last); duplicate {
-			s.remove(b, last)
-			return nil
+		duplicate, err = s.e.ledger.ClaimKey(b, last)
+	}
+	if b.Kind == engine.OfferRequest && err == nil {
+		duplicate, err = s.admitRequest(b, duplicate, last)
+	}
+	switch {
+	case err != nil:
+		return n, err
+	case duplicate:
+		s.remove(b, last)
+		return n, nil
+	case b.Kind == engine.OfferCancel:
+		return n, s.admitCancel(b, last)
+	case b.NextRun != nil:
+		run, err := s.runOf(b.Actor)
+		if run.ended {
+			last.LookAfterRun(b.Actor, run.moves)
 		}
+		return n + 1, err
 	}
-	if err != nil {
-		return err
-	}
-	if b != nil {
-		if late, err := s.reportIfEnded(b, last); late || err != nil {
-			return err
-		}
-	}
-	return s.match(at, n+1, last)
+	_, err = s.reportIfEnded(b, last)
+	return n + 1, err
 }
 
 // match gives the offers of a slot with numbers below end to the questions that steps wait for. The changes
@@ -181,16 +192,21 @@ func (s sweeper) firstOffer(at ledger.Slot, end uint64, a *engine.Ask) (*ledger.
 	}
 }
 
-// give answers a question with its first offer, if a step waits for it. It reports whether the question is closed.
+// give answers a question with its first offer or its batch, if a step waits for it. It reports whether the question is closed.
 func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed bool, err error) {
 	b, err := s.firstOffer(ledger.SlotOf(a), end, a)
 	if b != nil {
-		a, b, err = s.earliest(a, b)
+		a, b, err = s.earliest(a, b, end)
 	}
 	if b == nil || err != nil {
 		return false, err
 	}
-	s.e.awaitRoom(len(b.Value))
+	offers, err := s.answerFrom(a, b, end)
+	if offers == nil {
+		return false, err
+	}
+	value, envelope := ledger.Pack(a, offers)
+	s.e.awaitRoom(len(value))
 	var overdue engine.ID
 	_, err = s.locked(func(f *flow.Flow) (engine.Position, error) {
 		p, err := s.e.find(a.Invocation)
@@ -205,12 +221,14 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 			return 0, err
 		}
 		x := last.TakeEntries()
-		s.remove(b, x)
+		for _, o := range offers {
+			s.remove(o, x)
+		}
 		closed = true
-		w, reply := record.NewEncoder(), s.replyOp(a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: b.Value}})
+		w, reply := record.NewEncoder(), s.replyOp(a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: value}})
 		defer w.Free()
-		if reply.Due = b.Made; s.e.keepsEvents(p) {
-			reply.Body, x.Guarded = b.Envelope(), true
+		if reply.Due = completedAt(a, offers); s.e.keepsEvents(p) {
+			reply.Body, x.Guarded = envelope, true
 		}
 		return s.recordReply(w, p, reply, x)
 	})
@@ -221,7 +239,7 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 }
 
 // earliest returns a question and its offer, or an older offer with its question if a step waits for any of both.
-func (s sweeper) earliest(a *engine.Ask, b *ledger.Offer) (*engine.Ask, *ledger.Offer, error) {
+func (s sweeper) earliest(a *engine.Ask, b *ledger.Offer, end uint64) (*engine.Ask, *ledger.Offer, error) {
 	var rivals []engine.ID
 	err := s.look(a.Invocation, func(p *flow.Pending) { rivals = s.e.mu.flow.Rivals(p, a.ID) })
 	for i := 0; i < len(rivals) && err == nil; i++ {
@@ -230,7 +248,11 @@ func (s sweeper) earliest(a *engine.Ask, b *ledger.Offer) (*engine.Ask, *ledger.
 		if rival, err = s.e.ledger.Question(rivals[i]); rival != nil && rival.Name != "" {
 			older, err = s.firstOffer(ledger.SlotOf(rival), b.Number, rival)
 		}
+		var answer []*ledger.Offer
 		if older != nil {
+			answer, err = s.answerFrom(rival, older, end)
+		}
+		if answer != nil {
 			a, b = rival, older
 		}
 	}

@@ -38,7 +38,7 @@ func laneOf(due *ledger.DueEntry) lane {
 	switch due.Kind {
 	case ledger.RunWakes:
 		return lane{wakes, due.Type}
-	case ledger.QuestionExpires, ledger.CancelIsDue:
+	case ledger.QuestionExpires, ledger.CancelIsDue, ledger.BatchIsDue:
 		return lane{timeLimits, due.Type}
 	}
 	return lane{work: lapses}

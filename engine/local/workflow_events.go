@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -69,9 +70,10 @@ func (e *Engine) lateOffer(o *engine.Offer, run *ledger.EndedRun) error {
 
 // runState is the state of the run of an actor at one moment.
 type runState struct {
-	id    engine.ID
-	ended bool   // it has ended, and keeps its id
-	moves uint32 // is ledger.Stored.Moves, which a purge changes
+	id       engine.ID
+	ended    bool   // it has ended, and keeps its id
+	canceled bool   // that end is a cancel
+	moves    uint32 // is ledger.Stored.Moves, which a purge changes
 }
 
 func (s sweeper) runOf(a engine.Actor) (runState, error) {
@@ -86,17 +88,30 @@ func (s sweeper) runOf(a engine.Actor) (runState, error) {
 	}
 	ended, err := s.e.ledger.EndedRun(run.id)
 	run.ended = ended != nil
+	run.canceled = run.ended && ended.Outcome.Failure != nil && ended.Outcome.Failure.Is(engine.ErrCanceled)
 	return run, err
 }
 
-// reportLeftOffers reports the offers of an ended run with numbers below end.
-func (s sweeper) reportLeftOffers(of ledger.Slot, end uint64) error {
-	return forEach(s.e.ledger.Offers(of), func(o *ledger.Offer) (err error) {
-		if o.Number < end {
+// reportLeftOffers reports the offers of an ended run with numbers below end, apart from those for the next run. These, and the requests
+// without a reply, are left to a chore that it adds to last.
+func (s sweeper) reportLeftOffers(of ledger.Slot, end uint64, last *ledger.Changes) error {
+	more := false
+	err := forEach(s.e.ledger.Offers(of), func(o *ledger.Offer) (err error) {
+		if more = more || o.NextRun != nil; o.Number < end && o.NextRun == nil {
 			_, err = s.reportIfEnded(o, &ledger.Changes{})
 		}
 		return err
 	})
+	if !more && err == nil && s.anyOpenRequests() {
+		s.e.ledger.OpenRequests(of.Actor)(func(_ *ledger.Request, unread error) bool {
+			more, err = true, unread
+			return false
+		})
+	}
+	if more {
+		last.LookAfterRun(of.Actor, s.movesOf(of.Actor))
+	}
+	return err
 }
 
 // reportIfEnded turns an offer into a report if its run has ended. The entries of earlier are then recorded first. After a
@@ -111,26 +126,36 @@ func (s sweeper) reportIfEnded(o *ledger.Offer, earlier *ledger.Changes) (report
 			err = s.book(earlier.TakeEntries())
 			continue
 		}
+		if o.Kind == engine.OfferCancel && run.canceled {
+			s.remove(o, earlier)
+			return true, s.book(earlier.TakeEntries())
+		}
 		reported, err = s.reportIf(o, "the run has ended", func(f *flow.Flow) bool { return f.Ledger.Stored.Moves(run.id) == run.moves })
 	}
 	return reported, err
 }
 
-// reportIf turns an offer into a report if a condition holds under the mutex.
+// reportIf turns an offer into a report if a condition holds under the mutex. The sender of a request gets an error instead.
 func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bool) (reported bool, _ error) {
 	x := &ledger.Changes{}
-	if err := s.e.ledger.NoteReport(o, x); err != nil {
+	request, err := s.openRequestOf(o)
+	if err = cmp.Or(err, s.e.ledger.NoteReport(o, x)); err != nil {
 		return false, err
+	}
+	if request != nil {
+		x.CloseRequest(request, notReceived(o, why), s.e.set.Now().Add(s.e.set.offers))
 	}
 	w := record.NewEncoder()
 	defer w.Free()
 	s.e.awaitRoom(len(o.Value))
-	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+	_, err = s.locked(func(f *flow.Flow) (engine.Position, error) {
 		if reported = holds(f); !reported {
 			return 0, nil
 		}
+		if s.remove(o, x); o.Kind == engine.OfferRequest && request != nil {
+			return s.e.recordBooked(x)
+		}
 		report := f.EventReport(o, why)
-		s.remove(o, x)
 		w.Booked(&x.BookedOp)
 		w.Request(report, engine.ID{}, false)
 		s.e.again.Warn("a workflow has not received an event", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "report", report.ID.String())
@@ -139,6 +164,9 @@ func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bo
 			f.ApplyRequest(report, 0, engine.ID{}, false, at)
 		})
 	})
+	if reported && request != nil && err == nil {
+		s.sendOutcome(request.ID, request.Outcome)
+	}
 	return reported, err
 }
 
@@ -165,5 +193,5 @@ func (s sweeper) outlastLapse(o *ledger.Offer) (bool, error) {
 	if reported, err := s.reportIfEnded(o, &ledger.Changes{}); reported || err != nil {
 		return reported, err
 	}
-	return s.reportIf(o, "no run with this id has started", func(f *flow.Flow) bool { return f.IsWorkflow(o.Actor.Type) })
+	return s.reportIf(o, "no run with this id has started", func(f *flow.Flow) bool { return o.Kind != engine.OfferEvent || f.IsWorkflow(o.Actor.Type) })
 }

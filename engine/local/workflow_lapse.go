@@ -4,6 +4,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // readRemains returns the entry of an ended run as it is at the return, or nil after a purge. mu is held, and released meanwhile.
@@ -26,7 +27,7 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	if err := s.e.doChores(); err != nil { // they report the offers of the run, which a later run must not get
 		return err
 	}
-	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
+	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
 		ended, err := s.e.readRemains(due.ID)
 		if err != nil {
 			return 0, err
@@ -34,6 +35,10 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 		x := &ledger.Changes{}
 		if x.RemoveRunEntry(due); ended != nil && !ended.Lapses().After(due.When) {
 			x.RemoveEndedRun(due.ID)
+			f.Ledger.Stored.Touch(due.ID)
+			if f.Ledger.Chores.Any() && s.e.mayWrite(record.OpLives) { // an offer for the next run may have found the id taken
+				x.LookAfterRun(ended.Request.Actor, f.Ledger.Stored.Moves(due.ID))
+			}
 		}
 		return s.e.recordBooked(x)
 	})

@@ -17,10 +17,11 @@ import (
 
 // inRun has the fields of a Question that only runs use. Component.mu guards them.
 type inRun struct {
-	step   *replay.Step
-	sleep  bool
-	closed bool            // see Question.Close
-	taken  *engine.Outcome // the answer, once a wait has returned it
+	step    *replay.Step
+	sleep   bool
+	closed  bool            // see Question.Close
+	replied bool            // see Question.Reply
+	taken   *engine.Outcome // the answer, once a wait has returned it
 	departing
 }
 
@@ -323,13 +324,13 @@ func (r *Run) setLost(q *Question, lost bool) {
 }
 
 // takeLost returns the oldest open question with a name for which the code has stopped waiting, or nil. The run may be nil.
-func (r *Run) takeLost(name string, shielded bool) *Question {
+func (r *Run) takeLost(name string, shielded bool, batch engine.Batch) *Question {
 	if r == nil {
 		return nil
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	i := slices.IndexFunc(r.lost[name], func(q *Question) bool { return q.ask.Shielded == shielded })
+	i := slices.IndexFunc(r.lost[name], func(q *Question) bool { return q.ask.Shielded == shielded && q.ask.Batch == batch })
 	if i < 0 {
 		return nil
 	}

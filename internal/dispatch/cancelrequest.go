@@ -24,11 +24,13 @@ func (c *Component) Needs(ability string) error {
 	return nil
 }
 
+const defaultReason = "canceled by the application"
+
 // cancels returns the cancels of some invocations.
 func (c *Component) cancels(ids []engine.ID, reason string) ([]engine.Stop, error) {
 	cancels := make([]engine.Stop, len(ids))
 	for i, id := range ids {
-		cancels[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, "canceled by the application")}
+		cancels[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, defaultReason)}
 	}
 	return cancels, cmp.Or(c.Needs("a cancel"), engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit))
 }

@@ -15,6 +15,8 @@ type Offer struct {
 	// Starts is true if the same record starts the run of the offer's actor with the argument Input, unless there is a run.
 	Starts bool
 	Input  []byte
+	// StartsNext is true, with Starts, for an offer with engine.Offer.NextRun.
+	StartsNext bool
 }
 
 // effectsOfOffer checks an offer, and returns its effects. The labels are those of a start.
@@ -23,6 +25,9 @@ func (c *Component) effectsOfOffer(ctx context.Context, o *Offer, labels engine.
 	err := cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit), c.Needs("an offer"))
 	if err == nil && o.UnlessEnded {
 		err = c.needsRuns("an offer that an ended run refuses")
+	}
+	if err = cmp.Or(err, c.checkEvent(o)); o.StartsNext {
+		e.Offers[0].NextRun = &engine.NextRun{Input: o.Input, Labels: labels}
 	}
 	if err != nil || !o.Starts {
 		return e, err
@@ -92,6 +97,9 @@ func unknownOffer(o *Offer, cause error) error {
 func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 	if o.UnlessEnded {
 		return attempt.errorf(engine.ErrBadMethod, "only a client can have its offer refused by an ended run: leave the option out, and operators get a report of a late offer")
+	}
+	if o.Kind == engine.OfferRequest {
+		return attempt.errorf(engine.ErrBadMethod, "a request counts at once, whatever becomes of the method: make it inside an action")
 	}
 	e, err := attempt.c.effectsOfOffer(ctx, &o, attempt.labels(ctx))
 	if err = cmp.Or(attempt.writable("offer"), err); err != nil {

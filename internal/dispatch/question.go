@@ -24,7 +24,7 @@ type Question struct {
 // Ask records a question, unless an earlier attempt has. It expires after within, if that is
 // positive. See engine.Ask for subject and example, and BeginAction for the errors.
 func (attempt *Attempt) Ask(ctx context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
-	return attempt.ask(ctx, name, subject, example, within, false)
+	return attempt.ask(ctx, name, subject, example, within, engine.Batch{}, false)
 }
 
 // AskForWait is Ask for code that waits for the answer at once. If the engine is elsewhere, a run leaves the record of
@@ -32,15 +32,15 @@ func (attempt *Attempt) Ask(ctx context.Context, name string, subject, example [
 // causes the answer.
 func (attempt *Attempt) AskForWait(ctx context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
 	alone := attempt.run != nil && !attempt.run.branched.Load()
-	return attempt.ask(ctx, name, subject, example, within, alone && attempt.c.poster != nil && attempt.c.polls())
+	return attempt.ask(ctx, name, subject, example, within, engine.Batch{}, alone && attempt.c.poster != nil && attempt.c.polls())
 }
 
-func (attempt *Attempt) ask(ctx context.Context, name string, subject, example []byte, within time.Duration, recordLater bool) (*Question, error) {
+func (attempt *Attempt) ask(ctx context.Context, name string, subject, example []byte, within time.Duration, batch engine.Batch, recordLater bool) (*Question, error) {
 	c, r := attempt.c, attempt.req
-	if q := attempt.run.takeLost(name, shielded(ctx)); q != nil {
+	if q := attempt.run.takeLost(name, shielded(ctx), batch); q != nil {
 		return q, cmp.Or(q.send(engine.Progress{}), q.hasten(within))
 	}
-	step, unique, err := attempt.run.begin(replay.Question, name, nil)
+	step, unique, err := attempt.run.begin(replay.Question, stepNameOf(name, batch), nil)
 	if err == nil {
 		err = attempt.run.compareSubject(step, subject)
 	}
@@ -54,6 +54,7 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 	}
 	q := &Question{attempt: attempt, inRun: inRun{step: step}, ask: engine.Ask{
 		ID: m.ID, Name: name, Invocation: r.ID, Actor: r.Actor, Method: r.Method, Subject: subject, Example: example, Asked: time.Now(), Shielded: shielded(ctx),
+		Batch: batch,
 	}}
 	if within > 0 {
 		q.ask.Expires = q.ask.Asked.Add(within)

@@ -11,7 +11,7 @@ import (
 
 // NeedsLives returns an error if the engine is of format 43 or older, and so would ignore something.
 func (attempt *Attempt) NeedsLives(what string) error {
-	if s, ok := attempt.c.session.(engine.LivesLacker); ok && s.LacksLives() {
+	if attempt.c.lacksLives() {
 		return attempt.errorf(engine.ErrBadMethod, "%s needs a newer release of Pawl at the server: upgrade it first", what)
 	}
 	return nil

@@ -36,6 +36,7 @@ var Abilities = []string{
 	abilityRaces,
 	abilityFinally,
 	abilityProgress,
+	abilityReplies,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"reflect"
+	"strings"
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
@@ -82,6 +83,7 @@ func (w *workflowRun) lookAhead() {
 // that begin in the same list.
 func (w *workflowRun) describeUpcoming(u dispatch.Upcoming, names map[engine.ID]string) (m *Message) {
 	switch kind := u.Step.Kind.String(); {
+	case u.Begins && strings.HasSuffix(u.Step.Name, dispatch.BatchSuffix): // a batch is rare and large, so its round trip does not matter
 	case u.Begins:
 		m, names[u.ID] = &Message{Op: "sleep", Value: appendString(nil, u.ID.String())}, u.Step.Name
 		if m.Name = u.Step.Name; kind == "question" {
@@ -97,7 +99,7 @@ func (w *workflowRun) describeUpcoming(u dispatch.Upcoming, names map[engine.ID]
 		id, name := u.ID.String(), names[u.ID]
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if q := w.mu.questions[id]; q != nil {
+		if q := w.mu.questions[id]; q != nil && !q.TakesBatch() {
 			name = q.Name()
 		}
 		if f := u.Result.Failure; name != "" && (f == nil || !f.Is(engine.ErrCanceled)) { // a cancel is an error of the wait

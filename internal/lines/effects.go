@@ -16,7 +16,11 @@ func (r *run) hold(m *Message) error {
 	case "put", "remove", "clear":
 		return r.inst.writeEntry(m)
 	case "offer":
-		return r.try.Offer(m.labelled(r.try), m.offer())
+		o, err := m.offer()
+		if err != nil {
+			return err
+		}
+		return r.try.Offer(m.labelled(r.try), o)
 	case "delegate":
 		return r.delegate(m)
 	case "schedule", "unschedule":

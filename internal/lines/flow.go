@@ -235,7 +235,12 @@ func (r *run) ask(ctx context.Context, m *Message) *Message {
 	if err != nil {
 		return done(m.N, nil, err)
 	}
-	q, err := r.try.Ask(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
+	var q *dispatch.Question
+	if m.Batch != nil {
+		q, err = r.try.AskBatch(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline(), m.Batch.batch())
+	} else {
+		q, err = r.try.Ask(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
+	}
 	if err != nil {
 		return done(m.N, nil, err)
 	}

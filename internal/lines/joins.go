@@ -26,24 +26,8 @@ type Answered struct {
 	Marks map[string]string `json:"marks,omitempty"` // as in a Message, like the remaining fields
 	Guess bool              `json:"guess,omitempty"`
 	Other bool              `json:"other,omitempty"`
-}
 
-func (m *Message) offer() dispatch.Offer {
-	return dispatch.Offer{
-		Offer:  engine.Offer{Actor: m.actor(), Name: m.Name, Key: m.Key, Value: m.Value, UnlessEnded: m.UnlessEnded},
-		Starts: m.Method == engine.WorkflowMethod, Input: m.Input,
-	}
-}
-
-// closeQuestion closes a question of the run.
-func (r *run) closeQuestion(m *Message) error {
-	r.mu.Lock()
-	q := r.mu.questions[m.Inv]
-	r.mu.Unlock()
-	if q == nil {
-		return errorf(engine.ErrBadMethod, "a workflow can only close a question of this attempt, and %.80q is not one", m.Inv)
-	}
-	return q.Close()
+	Answers []Answered `json:"answers,omitempty"` // the events of a batch, in place of its value
 }
 
 // delegate takes a delegate of the run. The end names it by its number, from 0.

@@ -103,6 +103,11 @@ type Rest struct {
 
 	UnlessEnded bool `json:"unless_ended,omitempty"` // of an offer: see engine.Offer
 
+	NextRun bool   `json:"next_run,omitempty"` // of an offer, like the next two: see abilityReplies
+	Reply   bool   `json:"reply,omitempty"`
+	Cancels bool   `json:"cancels,omitempty"`
+	Batch   *Batch `json:"batch,omitempty"` // of an ask
+
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`
 	Limit int    `json:"limit,omitempty"`

@@ -92,8 +92,7 @@ func (l *link) record(m *Message, alone bool) (waiter, error) {
 	case "answer":
 		return nil, answerQuestion(l.ctx, c, m)
 	case "offer":
-		committed, err := c.SendOffer(m.labelled(l.ctx), m.offer())
-		return func(ctx context.Context) (*engine.Outcome, error) { return nil, committed(ctx) }, err
+		return recordOffer(m.labelled(l.ctx), c, m)
 	case "schedule", "unschedule":
 		change, err := m.reminder()
 		if err != nil {

@@ -66,7 +66,7 @@ func (w *workflowRun) stamp(m *Message) {
 func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
-	case "ask", "close", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
+	case "ask", "close", "reply", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
 	case "label", "operate", "took", "agent_run", "waive", "uses_placeholder", "needs_result", "event":
 	case "end":
 		if w.ahead.isOpen() {
@@ -184,8 +184,8 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 	switch m.Op {
 	case "ask":
 		return w.ask(ctx, m)
-	case "close":
-		err = w.closeQuestion(m)
+	case "close", "reply":
+		err = w.onQuestion(m)
 	case "sleep":
 		return w.sleep(m)
 	case "drop_undos":

@@ -114,9 +114,9 @@ func (w *workflowRun) beginWait(ctx context.Context, m *Message) (later, error) 
 		case m.Op == "await":
 			reply = done(m.N, &answers[0].Outcome, nil)
 		case j.All:
-			reply.Answers = describeAnswers(answers)
+			reply.Answers = describeAnswersTo(j.Parts, answers)
 		default:
-			reply.Answers, reply.First = describeAnswers(answers), &first
+			reply.Answers, reply.First = describeAnswersTo(j.Parts[first:], answers), &first
 		}
 		w.deliver(wait.Handover, reply)
 	}, nil

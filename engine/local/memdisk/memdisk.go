@@ -45,6 +45,7 @@ type Disk struct {
 	large   bool // the cycles have their default size
 
 	sweepDelay time.Duration // guarded by mu
+	flushDelay time.Duration // likewise
 	misses     func() uint64 // likewise
 
 	draws struct { // the source of ids
@@ -129,7 +130,7 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...s
 		o.Random = d.random
 	}
 	eng, err := local.OpenOn(local.Disk{
-		Journal: d.journal, Files: roomy{d.files},
+		Journal: d.journalFS(), Files: roomy{d.files},
 		Buffer: bufferBytes, Cache: cacheBytes, Ballast: ballastBytes,
 		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay, Misses: d.misses, SplitRowsFrom: splitRowsFrom,
 	}, u, o)

@@ -197,6 +197,14 @@ func offer(c *coder, m *engine.Offer) {
 	c.time(5, &m.Made)
 	c.time(6, &m.Expires)
 	c.flag(7, &m.UnlessEnded)
+	number(c, 8, &m.Kind)
+	nested(c, 9, &m.Question, id)
+	optional(c, 10, &m.NextRun, nextRun)
+}
+
+func nextRun(c *coder, m *engine.NextRun) {
+	c.bytes(1, &m.Input)
+	c.text(2, (*string)(&m.Labels))
 }
 
 func stop(c *coder, m *engine.Stop) {

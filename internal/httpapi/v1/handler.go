@@ -33,6 +33,8 @@ type Runtime interface {
 	// Tell returns when the request is committed.
 	Tell(ctx context.Context, c dispatch.Call) (engine.ID, error)
 	Offer(ctx context.Context, o dispatch.Offer) error
+	// SendRequest records an offer, and returns the wait for its reply.
+	SendRequest(ctx context.Context, o dispatch.Offer) (func(context.Context) (*engine.Outcome, error), error)
 	// Attach waits for an invocation. Its errors surface at Outcome.
 	Attach(id engine.ID) Wait
 	// Call makes a call from outside and waits for its outcome.

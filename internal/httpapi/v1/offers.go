@@ -2,6 +2,7 @@ package v1
 
 import (
 	"cmp"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"net/http"
@@ -23,45 +24,81 @@ type StartingOffer struct {
 	Value json.RawMessage `json:"value"`           // of the offer
 }
 
-// offer serves POST /v1/actors/{type}/{id}/offers/{name}.
-func (h *Handler) offer(w http.ResponseWriter, r *http.Request) error {
-	value, err := h.valueOf(r)
-	if err != nil {
-		return err
+// offer serves POST /v1/actors/{type}/{id}/offers/{name}, and requests/{name} with the kind engine.OfferRequest.
+func (h *Handler) offer(kind engine.OfferKind) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		value, err := h.valueOf(r)
+		if err != nil {
+			return err
+		}
+		return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(value), Kind: kind}})
 	}
-	return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(value)}})
 }
 
-// startAndOffer serves POST /v1/workflows/{type}/{id}/offers/{name}.
-func (h *Handler) startAndOffer(w http.ResponseWriter, r *http.Request) error {
-	var in StartingOffer
-	if err := body(r, &in); err != nil {
-		return err
+// startAndOffer is offer for the routes below /v1/workflows/{type}/{id}.
+func (h *Handler) startAndOffer(kind engine.OfferKind) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		var in StartingOffer
+		if err := body(r, &in); err != nil {
+			return err
+		}
+		if in.Value == nil {
+			return problem(CodeBadRequest, `the body needs the "value" of the offer, and may have the "input" of the run`)
+		}
+		if _, err := h.methodOf(actorOf(r).Type, engine.WorkflowMethod); err != nil {
+			return err
+		}
+		return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(in.Value), Kind: kind}, Starts: true, Input: in.Input})
 	}
-	if in.Value == nil {
-		return problem(CodeBadRequest, `the body needs the "value" of the offer, and may have the "input" of the run`)
-	}
-	if _, err := h.methodOf(actorOf(r).Type, engine.WorkflowMethod); err != nil {
-		return err
-	}
-	return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(in.Value)}, Starts: true, Input: in.Input})
 }
 
 // doOffer completes an offer from the path, the query and the header, and makes it.
 func (h *Handler) doOffer(w http.ResponseWriter, r *http.Request, o dispatch.Offer) (err error) {
 	key, badKey := keyOf(r)
-	o.Actor, o.Name, o.Key = actorOf(r), r.PathValue("name"), key
+	nextRun, badFlag := flag(r.URL.Query().Get, "next_run")
+	o.Actor, o.Name, o.Key, o.StartsNext = actorOf(r), r.PathValue("name"), key, nextRun
 	o.UnlessEnded, err = flag(r.URL.Query().Get, "unless_ended")
 	if o.Actor.Check() != nil || o.Name == "" {
 		return problem(CodeBadRequest, "an offer needs the type and the id of an actor, and a name")
 	}
-	if err = cmp.Or(err, badKey); err == nil {
-		err = h.rt.Offer(r.Context(), o)
+	if err = cmp.Or(err, badKey, badFlag); err != nil {
+		return err
 	}
-	if err == nil {
+	if o.Kind == engine.OfferRequest {
+		return h.awaitReply(w, r, o)
+	}
+	if err = h.rt.Offer(r.Context(), o); err == nil {
 		w.WriteHeader(http.StatusNoContent)
 	}
+	return asBadRequest(err)
+}
+
+// asBadRequest blames the client for an offer whose options do not fit each other or its actor. The error may be nil.
+func asBadRequest(err error) error {
+	if engine.CodeOf(err) == engine.ErrBadMethod {
+		return problem(CodeBadRequest, "%s", engine.FailureOf(err).Message)
+	}
 	return err
+}
+
+// awaitReply makes a request, and answers with its reply.
+func (h *Handler) awaitReply(w http.ResponseWriter, r *http.Request, o dispatch.Offer) error {
+	wait, err := h.waitOf(r)
+	if err != nil {
+		return err
+	}
+	patient(w)
+	reply, err := h.rt.SendRequest(r.Context(), o)
+	if err != nil {
+		return asBadRequest(err)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), cmp.Or(wait, h.cfg.Wait))
+	defer cancel()
+	outcome, err := reply(ctx)
+	if err != nil {
+		return err
+	}
+	return h.answered(w, outcome)
 }
 
 // listOffers serves GET /v1/offers.

@@ -108,3 +108,25 @@ func TestOffersThatDoNotFitCostLinearWork(t *testing.T) {
 		t.Errorf("each of the first offers takes %.0f allocations, and each later one %.0f", first, later)
 	}
 }
+
+func TestRequestsAndCancelsOverREST(t *testing.T) {
+	do := boxes(t)
+	if got, _ := do(200, "POST", "/v1/workflows/sum/a/requests/more", `{"input":1,"value":2}`, "Idempotency-Key: first"); got != "3" {
+		t.Error(got)
+	}
+	if got, _ := do(200, "POST", "/v1/actors/sum/a/requests/more", "9", "Idempotency-Key: first"); got != "3" {
+		t.Error(got)
+	}
+	do(404, "POST", "/v1/actors/sum/a/requests/more", "5")
+	do(400, "POST", "/v1/actors/Box/a/requests/size", "5")
+	do(504, "POST", "/v1/actors/sum/unborn/requests/more?wait=10ms", "5")
+	if got, _ := do(200, "POST", "/v1/workflows/sum/a/requests/more?next_run=true", `{"input":10,"value":2}`); got != "12" {
+		t.Error(got)
+	}
+	if got, _ := do(200, "POST", "/v1/actors/sum/b/cancel?or_wait=true", `{"reason":"withdrawn"}`); !strings.Contains(got, `"items":[]`) {
+		t.Error(got)
+	}
+	if got, _ := do(409, "POST", "/v1/actors/sum/b/call/@workflow", "1"); !strings.Contains(got, "withdrawn") {
+		t.Error(got)
+	}
+}

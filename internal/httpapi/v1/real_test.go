@@ -68,8 +68,12 @@ func boxesIn(t *testing.T, dir string) (func(status int, method, path, body stri
 	}
 	pawl.Register[Box](app)
 	pawl.RegisterWorkflow(app, "sum", func(ctx context.Context, n int) (int, error) {
-		more, err := pawl.Receive[int](ctx, "more")
-		return n + more, err
+		q := pawl.Ask[int](ctx, "more", nil)
+		more, err := q.Wait(ctx)
+		if err != nil {
+			return 0, err
+		}
+		return n + more, q.Reply(ctx, n+more)
 	})
 	pawl.RegisterWorkflow(app, "echo", func(_ context.Context, n int) (int, error) { return n, nil })
 	if err := app.Start(t.Context()); err != nil {

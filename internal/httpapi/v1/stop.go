@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 // Reason is the body of POST /v1/actors/{type}/{id}/cancel.
@@ -21,15 +22,13 @@ type Reason struct {
 func (h *Handler) cancelHolders(w http.ResponseWriter, r *http.Request) error {
 	var in Reason
 	a, err := targetOf(r)
-	if err = cmp.Or(err, body(r, &in)); err != nil {
+	waits, badFlag := flag(r.URL.Query().Get, "or_wait")
+	if err = cmp.Or(err, badFlag, body(r, &in)); err != nil {
 		return err
 	}
-	ids, err := h.rt.Holders(r.Context(), a)
+	ids, err := dispatch.CancelActor(r.Context(), h.rt, a, in.Reason, waits)
 	if err != nil {
-		return err
-	}
-	if err := h.rt.Stop(r.Context(), ids, in.Reason); err != nil {
-		return err
+		return asBadRequest(err)
 	}
 	out := Acted{Items: []ActedOn{}}
 	for _, id := range ids {

@@ -192,7 +192,12 @@ func describe(m *lines.Message) string {
 		return strings.TrimSuffix("cancels: "+m.Reason, ": ")
 	case "ask":
 		return fmt.Sprintf("asks %q", m.Name)
+	case "reply":
+		return "replies with " + brief(m.Value)
 	case "offer":
+		if m.Cancels {
+			return fmt.Sprintf("leaves a cancel for %s/%s", m.To[0], m.To[1])
+		}
 		return fmt.Sprintf("offers %q to %s/%s: %s", m.Name, m.To[0], m.To[1], brief(m.Value))
 	case "answer":
 		return "answers with " + brief(m.Value)

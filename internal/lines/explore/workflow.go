@@ -149,6 +149,8 @@ func (a *attempt) describeAnswers(wait, m *lines.Message) string {
 	for i, answer := range m.Answers {
 		if a.sleeps[string(parts[i])] && answer.Error == nil {
 			texts = append(texts, fmt.Sprintf("the sleep %q is over", answer.Name))
+		} else if answer.Answers != nil {
+			texts = append(texts, fmt.Sprintf("%q gives a batch of %d", answer.Name, len(answer.Answers)))
 		} else {
 			texts = append(texts, fmt.Sprintf("%q gives %s", answer.Name, result(&lines.Message{Value: answer.Value, Rest: lines.Rest{Error: answer.Error}})))
 		}

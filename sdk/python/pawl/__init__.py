@@ -7,10 +7,11 @@ from ._app.pickles import keep_module_names as _keep_module_names
 from ._app.rehearse import Rehearsal, Verdict, rehearse
 from ._calls.actor import Actor, read_only
 from ._calls.calls import Invocation, Status, WorkflowRef, attach, call, later, once, start, tail, tell
-from ._calls.cancel import cancel, defer
+from ._calls.cancel import cancel, cancel_run, defer
 from ._calls.cleanup import clean_up, drop_undos
-from ._calls.database import Database, outbox, outbox_offer
+from ._calls.database import Database, outbox, outbox_cancel, outbox_offer
 from ._calls.declaration import KEEP_STEP, READ_STEP, REPEAT_STEP, Declaration
+from ._calls.events import arequest, ask_batch, receive_batch, request
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, act_on, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
@@ -49,6 +50,7 @@ __all__ = [
     "Declaration", "KEEP_STEP", "READ_STEP", "REPEAT_STEP",
     "commit_progress", "save_progress", "saved_progress",
     "Database", "outbox", "outbox_offer",
+    "arequest", "ask_batch", "cancel_run", "outbox_cancel", "receive_batch", "request",
     "Rehearsal", "Verdict", "rehearse",
     "ConsoleUser", "web_console",
     "delegate", "offer", "on_all", "on_any",

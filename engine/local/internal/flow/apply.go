@@ -38,6 +38,7 @@ func (f *Flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 		f.keepReport(p)
 		return p
 	}
+	f.cancelIfAwaited(p)
 	if later || r.AwaitsTurn() {
 		f.setAside(p, Scheduled)
 		f.Due.push(r.NotBefore, p, nil)

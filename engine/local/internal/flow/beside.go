@@ -93,6 +93,7 @@ func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time
 		f.leave(p)
 	}
 	f.setAside(p, Parked)
+	f.NudgeIfParked(p)
 	f.passTurn(p.Request.ID)
 	if parent != nil && p.Nested() && p.Request.Once {
 		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at, when: record.Nanos(when)})

@@ -21,6 +21,8 @@ type Effects struct {
 
 	removed *PurgedPart // firings that end with their reminders; may be nil
 
+	canceledStarts []*record.ProgressOp // see CancelStart
+
 	announces    *record.ProgressOp // the op for Effects.Announces, or nil
 	Fingerprints fingerprints
 	written      []byte // the op writes; nil if it is encoded with the rest
@@ -89,7 +91,9 @@ func (ef *Effects) ValueBytes(o *engine.Outcome) int {
 		n += len(ef.Reminders[i].Payload)
 	}
 	for i := range ef.Offers {
-		n += len(ef.Offers[i].Value)
+		if n += len(ef.Offers[i].Value); ef.Offers[i].NextRun != nil {
+			n += len(ef.Offers[i].NextRun.Input)
+		}
 	}
 	for _, r := range ef.Requests {
 		n += len(r.Payload)
@@ -131,12 +135,14 @@ func WriteEffects(w *record.Encoder, by engine.ID, e *Effects) {
 	for i := range e.Reminders {
 		w.Reminder(&e.Reminders[i])
 	}
+	e.spendNextRuns()
 	for i := range e.Offers {
 		w.Offer(&e.Offers[i])
 	}
 	for _, r := range e.Requests {
 		w.Request(r, by, isScheduled(r, e.Now))
 	}
+	e.writeCanceledStarts(w)
 	w.Effected = len(w.Buf)
 }
 
@@ -222,7 +228,13 @@ func (f *Flow) ApplyEffects(m *Member, p *Pending, by engine.Attempt, ef *Effect
 		}
 	}
 	for i := range ef.Offers {
-		f.offer(&ef.Offers[i])
+		o := &ef.Offers[i]
+		if f.offer(o); o.Kind == engine.OfferRequest && p == nil {
+			f.AwaitReply(f.Origin.ReplyID(o), m)
+		}
+	}
+	for _, x := range ef.canceledStarts {
+		f.canceledStarts[x.Invocation] = x
 	}
 	if ef.late != nil {
 		f.putOff(ef.late, at)

@@ -24,7 +24,7 @@ func (f *Flow) LeavesEvents(p *Pending, x *record.Ending, ef *engine.Effects) bo
 	case ef != nil && slices.Contains(ef.Unreached, replay.PageID(0)): // a component of format 42 does not say what it has received
 		return false
 	}
-	return x.Outcome.Tail == nil && f.Ledger.Offers.Unused() > 0 || p.unreceived() != nil
+	return x.Outcome.Tail == nil && (f.Ledger.Offers.Unused() > 0 || f.Ledger.Requests.AnyOpen()) || p.unreceived() != nil
 }
 
 // unreceived returns the answers of p's step that its code has not received.
@@ -125,7 +125,9 @@ func (f *Flow) IsWorkflow(typ string) bool {
 // in its message, which the log and the role monitor show.
 func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
 	run, event := f.Origin.RunID(o.Actor), fmt.Sprintf("the event %q of %s", o.Name, o.Made.UTC().Format(time.RFC3339))
-	if o.Key != "" {
+	if o.Kind == engine.OfferCancel {
+		event = "the cancel of " + o.Made.UTC().Format(time.RFC3339)
+	} else if o.Key != "" {
 		event += fmt.Sprintf(" (key %q)", o.Key)
 	}
 	id := engine.Derive("event", run.String(), strconv.FormatUint(o.Number, 10))
@@ -144,7 +146,7 @@ func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
 func (f *Flow) WriteReportedEvents(w *record.Encoder, run *engine.Request) (apply func()) {
 	var reports []*Pending
 	for p := range f.about(run.Actor) {
-		if r := p.Request; r.IsReport() && r.After != nil && r.After.Name != "" && !r.Created.Before(run.Created) { // else it is of an earlier run
+		if r := p.Request; r.IsReport() && r.After != nil && r.After.Name != "" && r.After.Name != engine.CancelName && !r.Created.Before(run.Created) { // else it is of an earlier run
 			reports = append(reports, p)
 		}
 	}

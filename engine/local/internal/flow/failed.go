@@ -24,6 +24,7 @@ func (f *Flow) keepFailed(p *Pending, x *record.Ending, at engine.Position) {
 	f.list.stand(p, at)
 	f.Rows.add(p)
 	f.addFailed(p)
+	f.NudgeIfParked(p)
 }
 
 func (f *Flow) addFailed(p *Pending) {

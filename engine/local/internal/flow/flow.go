@@ -79,6 +79,8 @@ type recorded struct {
 	StoredRuns StoredRuns
 	// canceledJoins has the cancel of each join whose delegates are canceled, until the sweep has removed the join.
 	canceledJoins map[engine.ID]*cancelMark
+	// canceledStarts has the ops stop for runs of the same record that have not entered the flow yet: see Effects.CancelStart.
+	canceledStarts map[engine.ID]*record.ProgressOp
 	// UntoldJoins has the closed joins among these whose running delegates may not have been interrupted yet. It is not stored,
 	// since a component that joins or resumes gets the cancels with its requests.
 	UntoldJoins map[engine.ID]struct{}
@@ -105,7 +107,7 @@ type volatile struct {
 	Drafts []*Draft
 	// Sweeping is true while a sweep runs. A new chore then need not wake the clock.
 	Sweeping bool
-	// Watchers has the components that wait for the outcome of a stored invocation.
+	// Watchers has the components that wait for the outcome of a stored invocation, or for a reply.
 	Watchers map[engine.ID][]*Member
 	// Turns knows what the scheduled undos wait for.
 	Turns Turns
@@ -113,7 +115,8 @@ type volatile struct {
 	Woken Woken
 	// Awaited has the open questions for which a running attempt waits, each with its rivals.
 	Awaited map[engine.ID][]engine.ID
-	// Nudged lists the slots of such questions, in which the next sweep has to look for offers.
+	// Nudged lists the slots of such questions, in which the next sweep has to look for offers. A slot without a name
+	// stands for a parked run, of which the senders of requests have to hear.
 	Nudged []ledger.Slot
 	Polls  []Poll // that wait for this
 	// lastCause is the cause of the newest failed try. Equal causes share its memory.
@@ -163,16 +166,17 @@ type volatile struct {
 func New(done *completed.Index) *Flow {
 	f := &Flow{
 		recorded: recorded{
-			Sessions:      map[uint64]record.JoinedOp{},
-			Requests:      map[engine.ID]*Pending{},
-			Beside:        map[engine.Actor]*Pending{},
-			Actors:        actors.NewTable[*ActorEntry](),
-			Paused:        map[engine.Actor]bool{},
-			Tombs:         map[engine.ID]*Pending{},
-			Reminders:     Reminders{ByActor: map[engine.Actor]map[string]*Reminder{}, firings: map[ReminderKey][]*Pending{}},
-			canceledJoins: map[engine.ID]*cancelMark{},
-			UntoldJoins:   map[engine.ID]struct{}{},
-			Limits:        Limits{Overrides: map[string]engine.Override{}},
+			Sessions:       map[uint64]record.JoinedOp{},
+			Requests:       map[engine.ID]*Pending{},
+			Beside:         map[engine.Actor]*Pending{},
+			Actors:         actors.NewTable[*ActorEntry](),
+			Paused:         map[engine.Actor]bool{},
+			Tombs:          map[engine.ID]*Pending{},
+			Reminders:      Reminders{ByActor: map[engine.Actor]map[string]*Reminder{}, firings: map[ReminderKey][]*Pending{}},
+			canceledJoins:  map[engine.ID]*cancelMark{},
+			canceledStarts: map[engine.ID]*record.ProgressOp{},
+			UntoldJoins:    map[engine.ID]struct{}{},
+			Limits:         Limits{Overrides: map[string]engine.Override{}},
 		},
 		volatile: volatile{
 			Placement: Placement{Hosts: map[string][]Hosting{}, Missing: map[Need]*Absence{}},

@@ -12,7 +12,11 @@ import (
 // offer applies the op offer. The offer counts as present at once, so that a wait which begins before the sweep has
 // seen it gets a chore too.
 func (f *Flow) offer(o *engine.Offer) {
-	f.addChore(f.Ledger.Offers.Add(o))
+	if f.addChore(f.Ledger.Offers.Add(o)); o.Kind == engine.OfferCancel {
+		run := f.Origin.RunID(o.Actor)
+		f.Ledger.Stored.Touch(run)
+		f.outdateKey(run)
+	}
 }
 
 func (f *Flow) replayOffer(b []byte) error {

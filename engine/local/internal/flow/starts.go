@@ -1,12 +1,17 @@
 package flow
 
 import (
+	"encoding/json"
 	"errors"
+	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// A start with the id of a run finds that run, and does nothing else. This file has the two starts for which that would be a silent loss.
+// A start with the id of a run finds that run, and does nothing else. This file has the starts for which that would be a silent loss,
+// and those that meet a cancel.
 
 // HoldUndo turns the start of a run for an undo, whose id is taken, into a report. Sender is the undo that makes the start.
 func HoldUndo(start *engine.Request, sender engine.ID) {
@@ -27,4 +32,59 @@ func (p *Pending) RefusesCorrection(finger uint64) error {
 	}
 	return &engine.Error{Code: engine.ErrKeyReused, Invocation: r.ID.String(), Err: errors.New(
 		"the run with this id is parked, since its input does not fit; " + engine.HowToFreeID(r.Actor))}
+}
+
+// spendNextRuns clears engine.Offer.NextRun of the first offer to each run that the same record starts.
+func (ef *Effects) spendNextRuns() {
+	if !slices.ContainsFunc(ef.Offers, func(o engine.Offer) bool { return o.NextRun != nil }) {
+		return
+	}
+	spent := *ef.Effects
+	spent.Offers = slices.Clone(ef.Offers)
+	for _, r := range ef.Requests {
+		if i := slices.IndexFunc(ef.Offers, func(o engine.Offer) bool { return o.Actor == r.Actor }); i >= 0 && r.IsRun() {
+			spent.Offers[i].NextRun = nil
+		}
+	}
+	ef.Effects = &spent
+}
+
+// CancelStart lets the record cancel a run that it starts, if a cancel waits for the run or is among the offers of the record. Waiting
+// may be nil.
+func (ef *Effects) CancelStart(start *engine.Request, waiting *engine.Offer, now func() time.Time) {
+	for i := 0; i < len(ef.Offers) && waiting == nil; i++ {
+		if o := &ef.Offers[i]; o.Kind == engine.OfferCancel && o.Actor == start.Actor {
+			waiting = o
+		}
+	}
+	if waiting != nil {
+		ef.canceledStarts = append(ef.canceledStarts, CancelOpOf(waiting, start.ID, now()))
+	}
+}
+
+// CancelOpOf returns the op stop for an offer of the kind engine.OfferCancel.
+func CancelOpOf(o *engine.Offer, run engine.ID, when time.Time) *record.ProgressOp {
+	x := engine.Stop{ID: run}
+	if json.Unmarshal(o.Value, &x.Reason) != nil {
+		x.Reason = "canceled"
+	}
+	return CancelOp(x, when)
+}
+
+// writeCanceledStarts writes those ops stop behind their requests. They are not among the encoder's Progressed: see cancelIfAwaited.
+func (ef *Effects) writeCanceledStarts(w *record.Encoder) {
+	for _, x := range ef.canceledStarts {
+		w.Guard()
+		at := w.Open(record.OpStop)
+		w.ProgressBody(x)
+		w.Shut(at)
+	}
+}
+
+// cancelIfAwaited applies such an op to a new request before its delivery, so that the run cannot begin.
+func (f *Flow) cancelIfAwaited(p *Pending) {
+	if x := f.canceledStarts[p.Request.ID]; x != nil {
+		delete(f.canceledStarts, p.Request.ID)
+		f.applyCancel(p, x)
+	}
 }

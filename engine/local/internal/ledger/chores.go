@@ -63,6 +63,9 @@ const (
 	JoinClosed    ChoreKind = 7 // no step waits for a join any longer
 	OfferReturned ChoreKind = 8 // an answer that a run has not received is an offer again
 	RunEnded      ChoreKind = 9 // the offers of a run have to be reported
+	// RunIsOver follows the end of a run: its requests without a reply fail, and an offer may start the next run. Index is Stored.Moves
+	// of the run. If that still holds, all chores that the run has caused are done.
+	RunIsOver ChoreKind = 10
 )
 
 // Encode returns the stored form of the chore.

@@ -14,6 +14,9 @@
 //	           r          question                        digest of its answer
 //	Offers     offers     type, id, name, number          its op offer
 //	           keys       type, id, name, key             number, expiry and fate of its first offer
+//	Requests   requests   reply                           its offer, and its outcome once it has one
+//	           unreplied  type, id, reply                 reply, while it has no outcome
+//	           replied    type, id, reply                 reply, afterwards
 //	Joins      tallies    join                            JoinCount
 //	           tallies    join, "u"                       the results that its step has received
 //	           delegates  join                            ids of its delegates

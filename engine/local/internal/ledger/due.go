@@ -100,6 +100,8 @@ const (
 	OfferLapses                    // an offer or its key is removed: see Reader.Lapse
 	RunWakes                       // the suspended run ID wakes
 	RunLapses                      // the id of the ended run ID becomes free
+	BatchIsDue                     // the batch of the question ID may be complete
+	ReplyLapses                    // the outcome of the request ID is forgotten
 )
 
 // DueEntry is an entry of Due.
@@ -142,6 +144,10 @@ func decodeDue(c engine.Cell) (*DueEntry, error) {
 		e.Kind = QuestionExpires
 	case value == dueWake:
 		e.Kind, e.ID = RunWakes, wakeID(e.ID)
+	case value == dueBatch:
+		e.Kind, e.ID = BatchIsDue, wakeID(e.ID)
+	case value == mapRequests:
+		e.Kind = ReplyLapses
 	case value == dueLapse:
 		e.Kind, e.ID = RunLapses, lapseID(e.ID)
 	case strings.HasPrefix(value, dueCancel):

@@ -14,6 +14,7 @@ var Actor = engine.Actor{Type: "\x00questions", ID: "all"}
 type Ledger struct {
 	Questions Questions
 	Offers    Offers
+	Requests  Requests
 	Joins     Joins
 	Stored    Stored
 	Failed    Failed
@@ -59,7 +60,11 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 		l.set(e.Map, e.Key, e.Value)
 		switch {
 		case e.Map == mapOffers && e.Value == nil:
-			l.Offers.unused--
+			l.Offers.count(e.Key, -1)
+		case e.Map == mapUnreplied && e.Value == nil:
+			l.Requests.open--
+		case e.Map == mapUnreplied:
+			l.Requests.open++
 		case e.Map == mapDue && e.Value != nil && len(e.Key) >= numberSize:
 			l.Due.LookAgain(firstTime(e.Key))
 		case e.Map == mapEras && len(e.Value) == numberSize:
@@ -70,7 +75,7 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 	}
 }
 
-// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, and the eras.
+// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, 20 and 21, and the eras.
 func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(3, uint64(l.Questions.named))
 	w.Uint(4, uint64(l.Stored.count))
@@ -83,17 +88,19 @@ func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(11, l.Chores.first)
 	w.Uint(12, l.Chores.end)
 	l.Eras.encode(w)
+	w.Uint(20, uint64(l.Requests.open))
+	w.Uint(21, uint64(l.Offers.cancels))
 }
 
 // DecodeCounts reads the fields that EncodeCounts writes, and skips all other fields.
 func (l *Ledger) DecodeCounts(b []byte) error {
-	var n [13]uint64
+	var n [22]uint64
 	d := record.Decoder{Rest: b}
 	for d.Next() {
-		if int(d.Field) < len(n) {
-			n[d.Field] = d.Num
-		} else if d.Field == fieldEra && len(d.Body) > numberSize {
+		if d.Field == fieldEra && len(d.Body) > numberSize {
 			l.Eras.numbers[string(d.Body[numberSize:])] = firstNumber(string(d.Body))
+		} else if int(d.Field) < len(n) {
+			n[d.Field] = d.Num
 		}
 	}
 	l.Questions.named, l.Questions.joins = int(n[3]), int(n[8])
@@ -101,6 +108,7 @@ func (l *Ledger) DecodeCounts(b []byte) error {
 	l.Due.next, l.Runs.any = int64(n[5]), n[7] != 0
 	l.Offers.unused, l.Offers.any = int(n[9]), n[10] != 0
 	l.Chores.first, l.Chores.end = n[11], n[12]
+	l.Requests.open, l.Offers.cancels = int(n[20]), int(n[21])
 	return d.Err
 }
 

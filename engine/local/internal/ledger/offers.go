@@ -39,11 +39,12 @@ func (o *Offer) due() engine.ID { return engine.ID{Hi: 0, Lo: o.Number} }
 
 // Offers owns the unused offers, and the idempotency keys of all recent offers.
 type Offers struct {
-	create setter
-	due    *Due
-	chores *Chores
-	unused int
-	any    bool // there has been an offer, so keys may exist
+	create  setter
+	due     *Due
+	chores  *Chores
+	unused  int
+	cancels int  // counts the unused offers with engine.CancelName
+	any     bool // there has been an offer, so keys may exist
 }
 
 // Unused returns the number of unused offers. It includes duplicates that the sweep has not dropped yet.
@@ -59,7 +60,7 @@ func (s *Offers) Any() bool { return s.any }
 // Add stores an offer. The caller must add the returned chore before any other, since the offer has the chore's number.
 func (s *Offers) Add(made *engine.Offer) Chore {
 	o := &Offer{Offer: *made, Number: s.chores.end}
-	if s.store(o); o.Key != "" {
+	if s.store(o); o.Key != "" && o.Kind != engine.OfferReply {
 		s.due.add(o.Expires, o.key().due(), mapOfferKeys+beforeEntry+o.key().entry)
 	}
 	return Chore{Kind: OfferMade, Slot: o.slot()}
@@ -72,19 +73,20 @@ func (o *Offer) Envelope() []byte {
 	return empty.encode()
 }
 
-// Return puts an answer that a run has not received back among the offers, at its former place in their order.
+// Return puts the events of an answer that a run has not received back among the offers, at their former places in their order.
 func (s *Offers) Return(envelope, value []byte) Chore {
-	o := &Offer{}
-	_ = o.decode(envelope) // an offer without a name is never taken, and lapses
-	o.Value = value
-	s.store(o)
-	return Chore{Kind: OfferReturned, Slot: o.slot()}
+	events := Unpack(envelope, value)
+	for _, o := range events {
+		s.store(o)
+	}
+	return Chore{Kind: OfferReturned, Slot: events[0].slot()}
 }
 
 func (s *Offers) store(o *Offer) {
 	s.create(mapOffers, o.entry(), o.encode())
 	s.due.addNew(o.Expires, o.due(), mapOffers+beforeEntry+o.entry())
-	s.unused, s.any = s.unused+1, true
+	s.count(o.entry(), 1)
+	s.any = true
 }
 
 // RemoveOffer removes an offer. Its key stays.
@@ -185,6 +187,11 @@ func (r Reader) Offers(s Slot) iter.Seq2[*Offer, error] {
 	return each(context.Background(), r, mapOffers, s.prefix(), "", smallPage, decodeOffer)
 }
 
+// OffersFrom yields the offers of a slot with a name whose numbers are at least from.
+func (r Reader) OffersFrom(s Slot, from uint64) iter.Seq2[*Offer, error] {
+	return each(context.Background(), r, mapOffers, s.prefix(), s.prefix()+numberKey(from), largePage, decodeOffer)
+}
+
 // ListOffers is ListQuestions for the unused offers.
 func (r Reader) ListOffers(ctx context.Context, q *engine.AskQuery) (page []engine.Ask, next string, _ error) {
 	size := 0
@@ -192,7 +199,7 @@ func (r Reader) ListOffers(ctx context.Context, q *engine.AskQuery) (page []engi
 		switch {
 		case err != nil:
 			return nil, "", err
-		case !q.Selects(&engine.Ask{Actor: o.Actor, Name: o.Name}):
+		case !q.Selects(&engine.Ask{Actor: o.Actor, Name: o.Name}), o.Kind == engine.OfferReply:
 		case len(page) >= cmp.Or(q.Limit, 100) || size > PageBytes:
 			return page, o.entry(), nil
 		default:

@@ -9,6 +9,9 @@ import (
 
 // Offer writes the op offer.
 func (w *Encoder) Offer(o *engine.Offer) {
+	if o.Kind != engine.OfferEvent || o.NextRun != nil {
+		w.GuardLives()
+	}
 	at := w.Open(OpOffer)
 	w.OfferBody(o)
 	w.Shut(at)
@@ -22,11 +25,18 @@ func (w *Encoder) OfferBody(o *engine.Offer) {
 	w.Bytes(5, o.Value)
 	w.Time(6, o.Made)
 	w.Time(7, o.Expires)
+	w.Uint(9, uint64(o.Kind))
+	if next := o.NextRun; next != nil {
+		w.Flag(10, true)
+		w.Bytes(11, next.Input)
+		w.Str(12, string(next.Labels))
+	}
 }
 
 // DecodeOffer reads the op offer.
 func DecodeOffer(b []byte) (o engine.Offer, err error) {
 	d := Decoder{Rest: b}
+	var next engine.NextRun
 	for d.Next() {
 		switch d.Field {
 		case 1:
@@ -43,6 +53,14 @@ func DecodeOffer(b []byte) (o engine.Offer, err error) {
 			o.Made = d.Time()
 		case 7:
 			o.Expires = d.Time()
+		case 9:
+			o.Kind = engine.OfferKind(d.Num)
+		case 10:
+			o.NextRun = &next
+		case 11:
+			next.Input = d.Bytes()
+		case 12:
+			next.Labels = engine.Labels(d.Body)
 		}
 	}
 	return o, d.Err
@@ -55,6 +73,8 @@ type BookedOp struct {
 	Chore   []byte // an item for the end of that queue; nil for none
 	// Guarded is true if a build of format 42 would misread the entries. It is not stored.
 	Guarded bool
+	// NeedsLives is the same for format 43 and the chore.
+	NeedsLives bool
 }
 
 // Entry is a change of an entry of the ledger. A nil value removes it.
@@ -72,6 +92,9 @@ func (x *BookedOp) Set(cell, key string, value []byte) {
 func (w *Encoder) Booked(x *BookedOp) {
 	if x.Guarded {
 		w.GuardRuns()
+	}
+	if x.NeedsLives {
+		w.GuardLives()
 	}
 	at := w.Open(OpBooked)
 	for _, e := range x.Entries {

@@ -23,6 +23,7 @@ type ProgressOp struct {
 	Method     string
 	Workflow   WorkflowKind // of the op workflow
 	Shielded   bool         // of a question or a join
+	Batch      engine.Batch // of a question
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
@@ -36,6 +37,9 @@ func (w *Encoder) Progress(op protowire.Number, x *ProgressOp) {
 	x.Op, w.Progressed = op, append(w.Progressed, x)
 	if op == OpStop {
 		w.Guard()
+	}
+	if x.Batch.Most > 0 {
+		w.GuardLives()
 	}
 	at := w.Open(op)
 	w.ProgressBody(x)
@@ -57,6 +61,9 @@ func (w *Encoder) ProgressBody(x *ProgressOp) {
 	w.resultFields(x)
 	w.Uint(21, uint64(x.Workflow))
 	w.Flag(41, x.Shielded)
+	w.Uint(60, uint64(x.Batch.Most))
+	w.Uint(61, uint64(x.Batch.Quiet))
+	w.Uint(62, uint64(x.Batch.Longest))
 }
 
 // DecodeProgress reads an op of progress.
@@ -91,6 +98,12 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 			x.Method = string(d.Body)
 		case 41:
 			x.Shielded = d.Num != 0
+		case 60:
+			x.Batch.Most = int(min(d.Num, engine.BatchLimit))
+		case 61:
+			x.Batch.Quiet = time.Duration(d.Num)
+		case 62:
+			x.Batch.Longest = time.Duration(d.Num)
 		case 21:
 			x.Workflow = WorkflowKind(d.Num)
 		default:
@@ -105,7 +118,7 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 func AskOp(a *engine.Ask) *ProgressOp {
 	return &ProgressOp{
 		Invocation: a.Invocation, ID: a.ID, Name: a.Name, Out: engine.Outcome{Value: a.Subject}, Body: a.Example,
-		When: a.Asked, Due: a.Expires, Actor: a.Actor, Method: a.Method, Shielded: a.Shielded,
+		When: a.Asked, Due: a.Expires, Actor: a.Actor, Method: a.Method, Shielded: a.Shielded, Batch: a.Batch,
 	}
 }
 
@@ -113,7 +126,7 @@ func AskOp(a *engine.Ask) *ProgressOp {
 func (x *ProgressOp) Ask() engine.Ask {
 	return engine.Ask{
 		Invocation: x.Invocation, ID: x.ID, Name: x.Name, Subject: x.Out.Value, Example: x.Body,
-		Asked: x.When, Expires: x.Due, Actor: x.Actor, Method: x.Method, Shielded: x.Shielded,
+		Asked: x.When, Expires: x.Due, Actor: x.Actor, Method: x.Method, Shielded: x.Shielded, Batch: x.Batch,
 	}
 }
 

@@ -27,6 +27,16 @@ public final class Outbox {
     add(tx, Row.ofOffer(actor, name, value, key));
   }
 
+  /** Is {@link Target#offerOrStartNext} as a part of the open transaction. */
+  public static void offerOrStartNext(Connection tx, Target<?, ?> run, String name, Object value, String key) throws SQLException {
+    add(tx, Row.ofNextRun(run, name, value, key));
+  }
+
+  /** Is {@link Ref#cancelRunOrWait} as a part of the open transaction. */
+  public static void cancel(Connection tx, Ref<? extends Workflow> run, String reason) throws SQLException {
+    add(tx, Row.ofCancel(run, reason));
+  }
+
   private static void add(Connection tx, Row row) throws SQLException {
     if (tx.getAutoCommit()) {
       var error = Misuse.refused(new PawlError("bad_method", "the outbox has a connection in auto-commit mode, so no rollback takes the tell back: "
@@ -47,6 +57,16 @@ public final class Outbox {
   /** Is an offer in the transaction that Spring has open on this thread. */
   public static void offer(Database database, Ref<?> actor, String name, Object value, String key) {
     add(database, Row.ofOffer(actor, name, value, key));
+  }
+
+  /** Is {@link Target#offerOrStartNext} in the transaction that Spring has open on this thread. */
+  public static void offerOrStartNext(Database database, Target<?, ?> run, String name, Object value, String key) {
+    add(database, Row.ofNextRun(run, name, value, key));
+  }
+
+  /** Is {@link Ref#cancelRunOrWait} in the transaction that Spring has open on this thread. */
+  public static void cancel(Database database, Ref<? extends Workflow> run, String reason) {
+    add(database, Row.ofCancel(run, reason));
   }
 
   private static void add(Database database, Row row) {
@@ -70,6 +90,17 @@ public final class Outbox {
 
     static Row ofOffer(Ref<?> actor, String name, Object value, String key) {
       return new Row(actor.to(), "@offer", Codec.loose("the offer", value), Map.of("name", name, "key", Objects.requireNonNullElse(key, "")));
+    }
+
+    static Row ofNextRun(Target<?, ?> run, String name, Object value, String key) {
+      Message start = run.startOfOffer("offerOrStartNext");
+      String input = start.has("input") ? Recorded.text(start.get("input")) : "";
+      var labels = Map.of("name", name, "key", Objects.requireNonNullElse(key, ""), "input", input);
+      return new Row(start.get("to"), "@offer_next_run", Codec.loose("the offer", value), labels);
+    }
+
+    static Row ofCancel(Ref<?> run, String reason) {
+      return new Row(run.to(), "@cancel", Json.of(Objects.requireNonNullElse(reason, "")), Map.of());
     }
   }
 

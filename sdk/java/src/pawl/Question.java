@@ -29,6 +29,13 @@ public final class Question<T> {
     return new Question<>(name, Context.request(m, Context.running("ask")).id(), answer, null, null, 0);
   }
 
+  static <T> Question<List<T>> askBatch(String name, Class<T> event, Batch batch, Duration within) {
+    Run run = Context.inWorkflow("receiveBatch");
+    run.link.need("replies");
+    var m = Message.of("ask").with("name", name).with("within", within).with("shape", AnswerSchema.of(event)).with("batch", batch.members());
+    return new Question<>(name, Context.request(m, run).id(), Codec.of(event), null, null, 0);
+  }
+
   static Question<Void> timer(String name, Message end) {
     var m = Message.of("sleep").with("name", Objects.requireNonNull(name)).with(end);
     return new Question<>(name, Context.request(m, Context.inWorkflow("sleep")).id(), Codec.of(Void.class), null, null, 0);
@@ -72,6 +79,16 @@ public final class Question<T> {
     Context.request(Message.of("close").with("inv", id()), closing).await();
   }
 
+  /**
+   * In a workflow: replies, once, to the event that the code has received from the question, or to each event of its batch. The sender
+   * of a {@link Ref#request} gets the value.
+   */
+  public void reply(Object value) {
+    Run replying = Context.inWorkflow("reply");
+    replying.link.need("replies");
+    Context.request(Message.of("reply").with("inv", id()).with("value", Codec.loose("the reply", value)), replying).await();
+  }
+
   /** Lets a workflow wait until each question has received its answer. */
   static void awaitAll(List<? extends Question<?>> questions) {
     Run run = Context.inWorkflow("all");
@@ -102,10 +119,16 @@ public final class Question<T> {
     if (q.received.has("error")) return new Result<>(q.name, null, Errors.failure(q.received.get("error"), q.callee));
     if (q.received.has("guess")) return new Result<>(q.name, Placeholders.<T>of(q.run, q.received, q.answer), null);
     try {
-      return new Result<>(q.name, q.answer.<T>read("the answer", q.received.get("value")), null);
+      return new Result<>(q.name, q.<T>decoded(), null);
     } catch (PawlError e) {
       return new Result<>(q.name, null, e);
     }
+  }
+
+  @SuppressWarnings("unchecked") // only askBatch asks for a batch, and its T is a List
+  private <V> V decoded() {
+    if (!received.has("answers")) return answer.read("the answer", received.get("value"));
+    return (V) received.<List<Message>>get("answers").stream().map(event -> answer.read("the answer", event.get("value"))).toList();
   }
 
   boolean isDelegate() {

@@ -142,6 +142,28 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     Context.change(offerOf(name, value, key).with("to", to()).with("unless_ended", true));
   }
 
+  /**
+   * Makes an {@link #offer} to the run of a workflow, and returns the run's {@link Question#reply}. A request with a known key gets the
+   * first reply to that key, for 7 days. A method makes a request inside an action, with the action's key.
+   *
+   * <p>The error is not_found if the run has ended without receiving the request, no_reply if the run has received it and ended, and
+   * parked while the run waits for an operator.
+   *
+   * @param timeout the time after which the wait ends with the error outcome_unknown while the request stays open, or null for none
+   */
+  public <R> R request(String name, Object value, String key, Class<R> reply, Duration timeout) {
+    return replyTo(offerOf(name, value, key).with("to", to()), reply, timeout);
+  }
+
+  static <R> R replyTo(Message offer, Class<R> reply, Duration timeout) {
+    var code = Context.get();
+    if (code.run() != null && code.action() == null) {
+      throw Misuse.refused(new PawlError("bad_method", "a request counts at once, whatever becomes of the method: make it inside act"));
+    }
+    App.link().need("replies");
+    return Context.request(offer.with("reply", true).with("within", timeout), null).value(Codec.of(reply), null);
+  }
+
   static Message offerOf(String name, Object value, String key) {
     return Message.of("offer").with("name", name).with("value", Codec.loose("the offer", value)).with("key", key);
   }
@@ -156,9 +178,26 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    * It does nothing if there is none. Requests that are queued behind the holder still run.
    */
   public void cancel(String reason) {
+    cancelRun(reason);
+  }
+
+  /** Cancels the run of a workflow as {@link #cancel} does, and reports whether it has found an open run. */
+  public boolean cancelRun(String reason) {
     Context.need("cancel");
     String[] ids = Context.request(Message.of("holders").with("to", to())).value(Codec.of(String[].class), null);
     Invocation.stop(List.of(ids), reason);
+    return ids.length > 0;
+  }
+
+  /**
+   * Is {@link #cancelRun}, but a cancel that finds no open run waits for its run, as an offer does. That run then ends as canceled before
+   * its code begins. If the run has ended already, or does not start within 7 days, operators get a report.
+   */
+  public boolean cancelRunOrWait(String reason) {
+    Context.need("replies");
+    boolean found = cancelRun(reason);
+    if (!found) Context.change(Message.of("offer").with("to", to()).with("cancels", true).with("reason", reason));
+    return found;
   }
 
   /**

@@ -169,9 +169,29 @@ public final class Target<O, X extends Exception> {
 
   /** Starts the run of a workflow, unless there is one, and makes an {@link Ref#offer} to it, in one commit. */
   public void startAndOffer(String name, Object value, String key) {
-    if (!method.owner().isWorkflow || within != null) throw new IllegalArgumentException("startAndOffer needs the run of a workflow, without a deadline");
     Context.need("events");
-    Context.change(Ref.offerOf(name, value, key).with(members));
+    Context.change(Ref.offerOf(name, value, key).with(startOfOffer("startAndOffer")));
+  }
+
+  /** Is {@link #startAndOffer}, but also starts the next run with this id if the present run has ended, or ends without receiving the offer. */
+  public void offerOrStartNext(String name, Object value, String key) {
+    Context.need("replies");
+    Context.change(Ref.offerOf(name, value, key).with(startOfOffer("offerOrStartNext")).with("next_run", true));
+  }
+
+  /** Is {@link #startAndOffer} for a {@link Ref#request}. */
+  public <R> R startAndRequest(String name, Object value, String key, Class<R> reply, Duration timeout) {
+    return Ref.replyTo(Ref.offerOf(name, value, key).with(startOfOffer("startAndRequest")), reply, timeout);
+  }
+
+  /** Is {@link #offerOrStartNext} for a {@link Ref#request}. */
+  public <R> R requestOrStartNext(String name, Object value, String key, Class<R> reply, Duration timeout) {
+    return Ref.replyTo(Ref.offerOf(name, value, key).with(startOfOffer("requestOrStartNext")).with("next_run", true), reply, timeout);
+  }
+
+  Message startOfOffer(String use) {
+    if (!method.owner().isWorkflow || within != null) throw new IllegalArgumentException(use + " needs the run of a workflow, without a deadline");
+    return members;
   }
 
   /** Runs the method at set times. It replaces the actor's schedule with that name, unless that is the same. */

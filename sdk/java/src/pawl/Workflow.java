@@ -97,6 +97,23 @@ public abstract class Workflow extends Actor {
   }
 
   /**
+   * Waits for the events with a name, and returns at least one, in their order. It is one step, whatever the number of events. Further
+   * events wait for the next batch.
+   */
+  public static <T> List<T> receiveBatch(String name, Class<T> event, Batch batch) {
+    return askBatch(name, event, batch, null).await();
+  }
+
+  /**
+   * Begins a {@link #receiveBatch}, and does not wait. It is for {@link #any} and {@link Question#reply}.
+   *
+   * @param within the time at which the batch ends at the latest, with {@link Expired} if it has no event; or null for none
+   */
+  public static <T> Question<List<T>> askBatch(String name, Class<T> event, Batch batch, Duration within) {
+    return Question.askBatch(name, event, batch, within);
+  }
+
+  /**
    * Waits until all the questions, timers and delegates have their answers, and returns them in that order, each with its value
    * or its error. Afterwards {@link Question#await} returns each answer at once, with its own type.
    */

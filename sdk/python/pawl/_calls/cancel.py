@@ -3,9 +3,10 @@
 from collections.abc import Callable
 from typing import Any
 
-from .._running.context import running
+from .._running.context import maybe_running, running
 from .._running.method import Answer
-from .._running.waiting import Done
+from .._running.waiting import Done, Work
+from .._wire.messages import Message, text
 from .actor import Actor
 from .calls import WorkflowRef, request, stop
 from .process import link
@@ -15,19 +16,49 @@ from .target import target_of
 def cancel(actor: Actor | WorkflowRef[..., Any], reason: str = "") -> Done:
     """Cancels the invocation that holds an actor, and those that wait there for answers. See `Invocation.cancel`.
 
-    It does nothing if there is none. Requests that are queued behind the holder still run.
+    It does nothing if there is none: for a run, `cancel_run` says so. Requests that are queued behind the holder still run.
     """
+    return Done("cancel", _cancel_holders(actor, reason, waits=False))
+
+
+class Canceled(Done):
+    """The result of `cancel_run`, which is true if the cancel has found an open run."""
+
+    def __bool__(self) -> bool:
+        return bool(self._awaited("cancel_run"))
+
+
+def cancel_run(run: WorkflowRef[..., Any], reason: str = "", *, or_wait: bool = False) -> Canceled:
+    """Cancels the run of a workflow as `cancel` does. The result is true if it has found an open run. On an event loop, await it.
+
+    With `or_wait`, a cancel that finds none waits for its run, as an offer does. That run then ends as canceled before its code
+    begins. If the run has ended already, or does not start within 7 days, operators get a report.
+    """
+    if or_wait:
+        link().need("replies")
+    return Canceled("cancel_run", _cancel_holders(run, reason, waits=or_wait))
+
+
+def _cancel_holders(actor: Actor | WorkflowRef[..., Any], reason: str, *, waits: bool) -> Work[bool]:
     if not hasattr(actor, "__pawl_type__") or isinstance(actor, type):
         raise TypeError(
             "cancel needs an actor, such as Chat.ref(id), or the ref of a workflow. For an invocation write invocation.cancel()"
         )
     link().need("cancel")
+    to = [actor.__pawl_type__, actor.id]
 
-    async def work() -> None:
-        if ids := await request({"op": "holders", "to": [actor.__pawl_type__, actor.id]}):
+    async def work() -> bool:
+        if ids := await request({"op": "holders", "to": to}):
             await stop(ids, reason)
+        elif waits:
+            m: Message = {"op": "offer", "to": to, "cancels": True, "reason": reason and text("a reason", reason)}
+            if run := maybe_running("cancel_run"):
+                run.effect(m)
+            else:
+                await request(m)
+        return bool(ids)
 
-    return Done("cancel", work())
+    return work()
 
 
 def defer(method: Callable[[Answer[None]], object] | Callable[[], object]) -> None:

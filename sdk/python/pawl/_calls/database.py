@@ -20,6 +20,7 @@ from .._wire.messages import Message, dumps, text
 from .actor import Actor
 from .calls import WorkflowRef
 from .flow import TRANSACTION, Option, act, act_on, undone_id
+from .many import start_members
 from .process import Process
 from .target import target_of
 
@@ -224,12 +225,31 @@ def outbox(tx: object, method: Callable[P, object], /, *args: P.args, **kwargs: 
 
 
 def outbox_offer(
-    tx: object, actor: Actor | WorkflowRef[..., Any], name: str, value: object, *, key: str | None = None
+    tx: object,
+    actor: Actor | WorkflowRef[..., Any],
+    name: str,
+    value: object,
+    *,
+    key: str | None = None,
+    or_start_next: tuple[object, ...] | None = None,
 ) -> Done:
-    """Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`."""
+    """Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`.
+
+    `or_start_next=(input,)` stands for `or_start=(input,), next_run=True`. After the commit, `request` with the same key gets
+    the run's reply.
+    """
     labels = {"name": text("the name of an offer", name), "key": "" if key is None else text("a key", key)}
-    row = {"type": actor.__pawl_type__, "id": actor.id, "method": "@offer", "labels": dumps(labels)}
+    if or_start_next is not None and "input" in (start := start_members(actor, or_start_next)):
+        labels["input"] = recorded(start["input"])
+    method = "@offer" if or_start_next is None else "@offer_next_run"
+    row = {"type": actor.__pawl_type__, "id": actor.id, "method": method, "labels": dumps(labels)}
     return _insert("outbox_offer", tx, row | {"input": recorded(loose("the offer", value))})
+
+
+def outbox_cancel(tx: object, run: WorkflowRef[..., Any], reason: str = "") -> Done:
+    """Is `cancel_run` with `or_wait` as a part of an open transaction."""
+    row = {"type": run.__pawl_type__, "id": run.id, "method": "@cancel", "labels": "{}"}
+    return _insert("outbox_cancel", tx, row | {"input": dumps(reason and text("a reason", reason))})
 
 
 def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:

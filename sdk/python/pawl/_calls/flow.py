@@ -183,6 +183,14 @@ class Question(Done, Generic[T]):
         running("close").link.need("events")
         return Done("close", request({"op": "close", "inv": self.id}))
 
+    def reply(self, value: object) -> Done:
+        """In a workflow: replies, once, to the event that the code has received, or to each event of its batch.
+
+        The sender of a `request` gets the value. On an event loop, await it.
+        """
+        running("reply").link.need("replies")
+        return Done("reply", request({"op": "reply", "inv": self.id, "value": loose("the reply", value)}))
+
     async def _wait_in(self, run: Run, parts: list[int | str]) -> T:
         return answer_of(self, (await run.request({"op": "wait", "all": parts}))["answers"][0]).value
 
@@ -194,6 +202,10 @@ def answer_of(question: Question[T], one: Message) -> Answer[T]:
         return Answer(placeholder(question.run, one, kind), name=one["name"])
     if isinstance(question, Delegated) and question.run.checks_replay and "error" not in one:
         return Answer(decode_result(question.run, kind, one.get("value")), name=one["name"])
+    if "answers" in one:
+        events = [decode_answer(kind, restored(event)) for event in one["answers"]]
+        error = next((event.error for event in events if event.error), None)
+        return Answer[Any](error=error, name=one["name"]) if error else Answer[Any]([e.value for e in events], name=one["name"])
     return decode_answer(kind, one)
 
 
@@ -238,9 +250,15 @@ def ask(name: str, answer: type[T] | Adapter[T], subject: object = None, *, with
     An answer that does not fit the type, or that a validator of it rejects, is refused. The console offers the example as an answer.
     """
     running("ask")
+    m, kind = ask_members(name, answer, subject, within, example)
+    return Question(request(m), kind)
+
+
+def ask_members(name: str, answer: Any, subject: object, within: Duration | None, example: object) -> tuple[Message, Codec]:
+    """Returns the request that asks a question, and the codec of its answer."""
     kind: Codec = at("the answer", codec, answer)
     m: Message = {"op": "ask", "name": text("the name of a question", name)}
-    if shape := shape_of(cast(Any, answer)):
+    if shape := shape_of(answer):
         m["shape"] = shape | {"decoder": decoder_of(answer)} if "$defs" in shape else shape  # a class may validate
     if subject is not None:
         m["input"] = loose("the subject", subject)
@@ -249,7 +267,7 @@ def ask(name: str, answer: type[T] | Adapter[T], subject: object = None, *, with
         m["within"] = max(seconds(within), 1e-6)  # an older engine takes 0 for no limit
     if example is not None:
         m["value"] = at("the example", kind.encode, example)
-    return Question(request(m), kind)
+    return m, kind
 
 
 @overload

@@ -28,6 +28,7 @@ def offer(
     key: str | None = None,
     or_start: tuple[object, ...] | None = None,
     unless_ended: bool = False,
+    next_run: bool = False,
 ) -> Done:
     """Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
 
@@ -37,25 +38,43 @@ def offer(
     An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
     `or_start=(email,)` starts the run with these arguments in the same commit, unless there is a run. With `unless_ended`,
     a client gets the error `not_found` if the run has ended, unless it has received an offer with this name and key.
+    With `or_start` and `next_run`, the offer starts the next run if the present run has ended, or ends without receiving it.
     """
+    m = offer_members(actor, name, value, key, or_start, next_run)
+    if unless_ended:
+        m["unless_ended"] = True
+    run = maybe_running("offer")
+    (run.link if run else link()).need("replies" if next_run else "events" if unless_ended or or_start is not None else "offers")
+    if not run:
+        return Done("offer", request(m))
+    run.effect(m)
+    return Done()
+
+
+def start_members(run: object, arguments: object) -> Message:
+    """Returns the members of the start that an offer makes."""
+    if not isinstance(run, WorkflowRef) or not isinstance(arguments, tuple):
+        raise TypeError("or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))")
+    return run.members(cast(tuple[object, ...], arguments))
+
+
+def offer_members(
+    actor: Actor | WorkflowRef[..., Any],
+    name: str,
+    value: object,
+    key: str | None,
+    or_start: tuple[object, ...] | None,
+    next_run: bool,
+) -> Message:
     m: Message = {"op": "offer", "to": [actor.__pawl_type__, actor.id], "name": text("the name of an offer", name)}
     m["value"] = loose("the offer", value)
     if key is not None:
         m["key"] = text("a key", key)
     if or_start is not None:
-        if not isinstance(actor, WorkflowRef) or not isinstance(cast(object, or_start), tuple):
-            raise TypeError(
-                "or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))"
-            )
-        m |= actor.members(or_start)
-    if unless_ended:
-        m["unless_ended"] = True
-    run = maybe_running("offer")
-    (run.link if run else link()).need("events" if unless_ended or or_start is not None else "offers")
-    if not run:
-        return Done("offer", request(m))
-    run.effect(m)
-    return Done()
+        m |= start_members(actor, or_start)
+    if next_run and or_start is None:
+        raise TypeError("next_run needs the arguments of that run: write or_start=(input,), next_run=True")
+    return m | {"next_run": True} if next_run else m
 
 
 @overload

@@ -2,7 +2,7 @@
 
 import { maybeRunning, running } from '../running/context.js'
 import type { Failure } from '../wire/errors.js'
-import { text, type Fields } from '../wire/messages.js'
+import { text, type Fields, type Fn } from '../wire/messages.js'
 import { actorOf, targetOf } from './actor.js'
 import { link } from './process.js'
 import { request } from './request.js'
@@ -41,14 +41,32 @@ export function statusOf(id: string): Promise<Status> {
 
 /**
  * Cancels the invocation that holds an actor, and those that wait there for answers: see `Invocation.cancel`.
- * It does nothing if there is none. Requests that are queued behind the holder still run.
+ * It does nothing if there is none: for a run, `cancelRun` says so. Requests that are queued behind the holder still run.
  */
 export function cancel(actor: object, reason?: string): Promise<void> {
+  return cancelHolders(actor, reason, false, () => {})
+}
+
+/**
+ * Cancels the run of a workflow as `cancel` does, and reports whether it has found an open run.
+ *
+ * With `orWait`, a cancel that finds none waits for its run, as an offer does. That run then ends as canceled before its code begins.
+ * If the run has ended already, or does not start within 7 days, operators get a report.
+ */
+export function cancelRun(run: Fn, reason?: string, { orWait = false }: { orWait?: boolean } = {}): Promise<boolean> {
+  if (orWait) link().need('replies')
+  return cancelHolders(run, reason, orWait, found => found)
+}
+
+function cancelHolders<T>(actor: object, reason: string | undefined, waits: boolean, result: (found: boolean) => T): Promise<T> {
   const [run, to, why] = [maybeRunning('cancel'), actorOf(actor), reasonOf(reason)]
   link().need('cancel')
   const work = (async () => {
     const invs = (await link().value({ op: 'holders', to }, run)) as string[]
+    const waiting = { op: 'offer', to, cancels: true, reason: why }
     if (invs.length > 0) await link().value({ op: 'stop', invs, reason: why }, run)
+    else if (waits) await (run ? run.effect(waiting) : link().value(waiting))
+    return result(invs.length > 0)
   })()
   return run ? run.track('cancel', work) : work
 }

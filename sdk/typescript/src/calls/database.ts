@@ -3,6 +3,7 @@
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
 import { act, actOn, isOwner, transaction, undoneId, type ActOption as Option, type Owner } from './flow.js'
+import { startOf } from './many.js'
 import { exploration } from './process.js'
 import { context } from '../running/context.js'
 import { logOnce, misuse } from '../running/misuse.js'
@@ -140,10 +141,21 @@ export async function outbox(tx: Queryable | OrmTransaction, method: Fn, input?:
   ])
 }
 
-/** Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`. */
-export async function outboxOffer(tx: Queryable | OrmTransaction, actor: object, name: string, value: unknown, { key }: { key?: string } = {}): Promise<void> {
-  const labels = { name: text('the name of an offer', name), key: key === undefined ? key : text('a key', key) }
-  await insert(tx, [...actorOf(actor), '@offer', recorded(present('the offer', value)), JSON.stringify(labels), sender()])
+/**
+ * Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`.
+ * `{ orStartNext: input }` stands for `{ orStart: input, nextRun: true }`. After the commit, `request` with the same key gets the run's reply.
+ */
+export async function outboxOffer(tx: Queryable | OrmTransaction, actor: object, name: string, value: unknown, options: { key?: string; orStartNext?: unknown } = {}): Promise<void> {
+  const { key, orStartNext } = options
+  const start = 'orStartNext' in options ? startOf(actor, orStartNext) : undefined
+  const input = orStartNext === undefined ? undefined : recorded(data('input', orStartNext))
+  const labels = { name: text('the name of an offer', name), key: key === undefined ? key : text('a key', key), input }
+  await insert(tx, [...actorOf(actor), start ? '@offer_next_run' : '@offer', recorded(present('the offer', value)), JSON.stringify(labels), sender()])
+}
+
+/** Is `cancelRun` with `orWait` as a part of an open transaction. */
+export async function outboxCancel(tx: Queryable | OrmTransaction, run: Fn, reason = ''): Promise<void> {
+  await insert(tx, [...actorOf(run), '@cancel', JSON.stringify(reason && text('a reason', reason)), '{}', sender()])
 }
 
 async function insert(tx: object, row: unknown[]): Promise<void> {

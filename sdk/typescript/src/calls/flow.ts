@@ -6,7 +6,7 @@ import { undoOf, type Undo } from './calls.js'
 import { Declaration, declaredOf } from './declaration.js'
 import { parts, questionOf, type Answer, type Question } from './question.js'
 import { request } from './request.js'
-import { awaitOne, closeOne } from './waits.js'
+import { awaitOne, closeOne, replyTo } from './waits.js'
 import { WorkflowRun } from './workflow.js'
 import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
@@ -134,6 +134,10 @@ export class Delegated implements Question<never> {
   close(): Promise<void> {
     return closeOne(this)
   }
+
+  reply(value: unknown): Promise<void> {
+    return replyTo(this, value)
+  }
 }
 
 /** Returns the tail call to a method that takes the answers to some questions. A single answer comes without its name. */
@@ -169,7 +173,8 @@ export function ask<T>(name: string, subject?: unknown, options: { within?: Dura
   const [run, validator] = [running('ask'), validatorOf(options.schema)]
   return request(questionOf(run, name, subject, options), id => {
     const holdingActor = () => (running('wait'), request({ op: 'await', inv: id }, value => parsed('the answer', validator, value)) as Promise<T>)
-    const question: Question<T> = { id: id as string, wait: () => (run.inWorkflow ? awaitOne(question) : holdingActor()), close: () => closeOne(question) }
+    const wait = () => (run.inWorkflow ? awaitOne<T>(question) : holdingActor())
+    const question: Question<T> = { id: id as string, wait, close: () => closeOne(question), reply: value => replyTo(question, value) }
     parts.set(question, { run, name, id: question.id, validator })
     return question
   })

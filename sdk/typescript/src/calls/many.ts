@@ -2,7 +2,7 @@
 
 import { context, maybeRunning, running } from '../running/context.js'
 import { present } from '../values/data.js'
-import { moment, seconds, text, workflowMethod, type Fn, type Target } from '../wire/messages.js'
+import { moment, seconds, text, workflowMethod, type Fields, type Fn, type Target } from '../wire/messages.js'
 import { actorOf, targetOf } from './actor.js'
 import { undoOf, type Args, type Method, type StartOptions, type Undo } from './calls.js'
 import { declaredOf, type Declaration } from './declaration.js'
@@ -18,9 +18,12 @@ export interface OfferOptions<I = unknown> {
   orStart?: I
   /** Throws `not_found` if the run has ended, unless it has received an offer with this name and key. It is for clients only. */
   unlessEnded?: boolean
+  /** With `orStart`: starts the next run with this id if the present run has ended, or ends without receiving the offer. */
+  nextRun?: boolean
 }
 
-function startOf(run: object, input: unknown): Target {
+/** @internal */
+export function startOf(run: object, input: unknown): Target {
   const start = typeof run === 'function' ? targetOf(run as Fn, input) : undefined
   if (start?.method !== workflowMethod) throw new TypeError('orStart needs the run of a workflow: write offer(workflow.ref(id), name, value, { orStart: input })')
   return start
@@ -34,15 +37,20 @@ function startOf(run: object, input: unknown): Target {
  * An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
  */
 export function offer<A extends object>(actor: A, name: string, value: unknown, options: OfferOptions<A extends Fn ? Parameters<A>[0] : never> = {}): Promise<void> {
-  const { key, unlessEnded } = options
-  const start = 'orStart' in options ? startOf(actor, options.orStart) : undefined
-  const m = {
-    op: 'offer', ...start, to: actorOf(actor), name: text('the name of an offer', name), value: present('the offer', value),
-    key: key === undefined ? key : text('a key', key), unless_ended: unlessEnded || undefined,
-  }
-  const run = maybeRunning('offer')
-  ;(run?.link ?? link()).need(start || unlessEnded ? 'events' : 'offers')
+  const [m, run] = [offerOf(actor, name, value, options), maybeRunning('offer')]
+  ;(run?.link ?? link()).need(options.nextRun ? 'replies' : 'orStart' in options || options.unlessEnded ? 'events' : 'offers')
   return run ? Promise.resolve(run.effect(m)) : request(m, () => {})
+}
+
+/** @internal */
+export function offerOf(actor: object, name: string, value: unknown, options: OfferOptions): Fields {
+  const { key, unlessEnded, nextRun } = options
+  const start = 'orStart' in options ? startOf(actor, options.orStart) : undefined
+  if (nextRun && !start) throw new TypeError('nextRun needs the input of that run: write { orStart: input, nextRun: true }')
+  return {
+    op: 'offer', ...start, to: actorOf(actor), name: text('the name of an offer', name), value: present('the offer', value),
+    key: key === undefined ? key : text('a key', key), unless_ended: unlessEnded || undefined, next_run: nextRun || undefined,
+  }
 }
 
 export interface DelegateOptions extends Omit<StartOptions, 'key'> {

@@ -18,6 +18,8 @@ export interface Question<T> {
    * has come already waits for the next question with the name. It does nothing once the code has received the answer.
    */
   close(): Promise<void>
+  /** In a workflow: replies, once, to the event that the code has received from the question. The sender of a `request` gets the value. */
+  reply(value: unknown): Promise<void>
 }
 
 /** The options of a question. */

@@ -4,7 +4,7 @@ import { maybeRunning, runningWorkflow } from '../running/context.js'
 import { parsedOnce } from '../running/parsing.js'
 import { placeholder } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
-import { received } from '../values/data.js'
+import { present, received } from '../values/data.js'
 import { validatorOf, type Schema } from '../values/shape.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { restored } from '../wire/marks.js'
@@ -38,10 +38,15 @@ export class Wait<T> implements Promise<T> {
   close(): Promise<void> {
     return closeOne(this)
   }
+
+  /** Replies, once, to the event that the code has received, or to each event of the batch. The sender of a `request` gets the value. */
+  reply(value: unknown): Promise<void> {
+    return replyTo(this, value)
+  }
 }
 
-/** Sends the request that begins a sleep or a question. */
-function begin<T>(run: Run, what: string, m: Fields & { name: string }, validator?: Schema): Wait<T> {
+/** @internal Sends the request that begins a sleep or a question. */
+export function begin<T>(run: Run, what: string, m: Fields & { name: string }, validator?: Schema): Wait<T> {
   const [wait, begun] = [new Wait<T>(), run.places.note()]
   const id = run.link.value(m, run) as Promise<string>
   id.catch(() => {}) // the wait throws the error
@@ -131,6 +136,16 @@ export function closeOne(question: object): Promise<void> {
   return run.track('close', (async () => void (await run.link.value({ op: 'close', inv: await id }, run)))())
 }
 
+/** @internal Replies to the event of a question. */
+export function replyTo(question: object, value: unknown): Promise<void> {
+  const run = runningWorkflow('reply', 'return the result of a call')
+  const { id, name } = partsOf(run, 'reply', [question])[0]!
+  if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a delegate, and only an event can get a reply`)
+  const reply = present('the reply', value)
+  run.link.need('replies')
+  return run.track('reply', (async () => void (await run.link.value({ op: 'reply', inv: await id, value: reply }, run)))())
+}
+
 function partsOf(run: Run, what: string, waits: object[]): Part[] {
   return waits.map(one => {
     const part = parts.get(one)
@@ -154,7 +169,8 @@ function wait<T>(run: Run, member: 'all' | 'any', listed: Part[], read: (reply: 
 async function valueOf(part: Part, answer: Message): Promise<unknown> {
   if (answer.error) throw errorOf(answer.error)
   if (answer.guess) return placeholder(part.run, answer)
-  return parsedOnce(part.run, part.validator, received('the answer', restored(answer).value), part.name)
+  const eventOf = (one: Message): unknown => received('the answer', restored(one).value)
+  return parsedOnce(part.run, part.validator, answer.answers?.map(eventOf) ?? eventOf(answer), part.name)
 }
 
 /** An answer that does not fit its schema must not hide the others. */

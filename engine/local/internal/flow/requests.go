@@ -1,0 +1,54 @@
+package flow
+
+import (
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+)
+
+// The reply to an offer is an offer too, so that the sweep meets a request, its reply and the end of its run in the order of the
+// journal. The sweep keeps the first outcome of each request in the ledger, and sends it to the components that wait.
+
+// AwaitReply notes that m waits for the outcome of a request. That is not recorded: a component that resumes says it again.
+func (f *Flow) AwaitReply(id engine.ID, m *Member) {
+	f.Unwatch(id, m)
+	f.Watchers[id] = append(f.Watchers[id], m)
+}
+
+// SendReply ends the waits for the outcome of a request.
+func (f *Flow) SendReply(r engine.Response) {
+	for _, m := range f.Watchers[r.ID] {
+		m.Respond(r)
+	}
+	delete(f.Watchers, r.ID)
+}
+
+// WaitsForOperator reports whether p is parked, or is kept as a failed tell.
+func (p *Pending) WaitsForOperator() bool { return p.Status == Parked || p.Status == Failed }
+
+// NudgeIfParked has the sweep end the waits for the replies of p, if that is a run which waits for an operator.
+func (f *Flow) NudgeIfParked(p *Pending) {
+	if len(f.Watchers) > 0 && p.Request.IsRun() && p.WaitsForOperator() && f.Ledger.Offers.Any() {
+		f.Nudged = append(f.Nudged, ledger.Slot{Actor: p.Request.Actor})
+		f.Alarm()
+	}
+}
+
+// Replies returns a copy of a reply for each event with a key in the answer to its question.
+func (p *Pending) Replies(reply *engine.Offer) (replies []engine.Offer, _ error) {
+	k := p.KeptOf(reply.Question)
+	if k == nil || k.envelope == "" {
+		return nil, nil
+	}
+	for _, event := range ledger.Unpack([]byte(k.envelope), nil) {
+		if event.Key != "" {
+			replies = append(replies, engine.Offer{Actor: event.Actor, Name: event.Name, Key: event.Key, Value: reply.Value, Kind: engine.OfferReply})
+		}
+	}
+	if size := len(replies) * len(reply.Value); len(replies) > 1 && size > engine.AnswersLimit {
+		return nil, &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf(
+			"the replies to the %d events of the batch have %d bytes, the limit is %d", len(replies), size, engine.AnswersLimit)}
+	}
+	return replies, nil
+}

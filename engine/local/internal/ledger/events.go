@@ -1,0 +1,103 @@
+package ledger
+
+import (
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// This file has the entries for batches, for cancels that wait, and for offers that start the next run.
+
+// fieldOfBatch is the field of the envelope of a batch for the envelope of each event.
+const fieldOfBatch = 20
+
+// Pack returns the answer of a question for some offers, and its envelope. A question that takes no batch gets one offer.
+func Pack(a *engine.Ask, offers []*Offer) (value, envelope []byte) {
+	if !a.TakesBatch() {
+		return offers[0].Value, offers[0].Envelope()
+	}
+	var w record.Encoder
+	values := make([]engine.Answered, len(offers))
+	for i, o := range offers {
+		w.Bytes(fieldOfBatch, o.Envelope())
+		values[i].Value = o.Value
+	}
+	return engine.EncodeAnswers(values), w.Buf
+}
+
+// Unpack undoes Pack, and returns at least one offer. Without a value the offers have none. An envelope that cannot be read gives
+// an offer without a name, which is never taken, and lapses.
+func Unpack(envelope, value []byte) (offers []*Offer) {
+	for d := (record.Decoder{Rest: envelope}); d.Next() && d.Field == fieldOfBatch; {
+		o := &Offer{}
+		_ = o.decode(d.Body)
+		offers = append(offers, o)
+	}
+	if offers == nil {
+		o := &Offer{}
+		_ = o.decode(envelope)
+		o.Value = value
+		return []*Offer{o}
+	}
+	if values, _ := engine.DecodeAnswers(value); len(values) == len(offers) {
+		for i, o := range offers {
+			o.Value = values[i].Value
+		}
+	}
+	return offers
+}
+
+// dueBatch is the value of an entry of Due of the kind BatchIsDue. Its key has wakeID of the question, whose expiry may be at the same time.
+const dueBatch = "batch"
+
+// LookAtBatch has the sweep look at the batch of a question at a time.
+func (x *Changes) LookAtBatch(a *engine.Ask, t time.Time) {
+	x.Set(mapDue, dueKey(t, wakeID(a.ID)), []byte(withType(a.Actor.Type, dueBatch)))
+}
+
+// RemoveDue removes an entry of Due.
+func (x *Changes) RemoveDue(e *DueEntry) { x.Set(mapDue, string(e.Key), nil) }
+
+// cancelPart ends the prefix of each slot with engine.CancelName.
+var cancelPart = partsKey(engine.CancelName)
+
+// count adds the offer with a key in mapOffers to the counts (by = 1), or takes it away (by = -1).
+func (s *Offers) count(entry string, by int) {
+	if s.unused += by; strings.HasSuffix(entry[:max(len(entry)-numberSize, 0)], cancelPart) {
+		s.cancels = max(s.cancels+by, 0) // format 43 has not counted its offers with that name
+	}
+}
+
+// AnyCancels reports whether a cancel may wait for its run.
+func (s *Offers) AnyCancels() bool { return s.cancels > 0 }
+
+// WaitingCancel returns the oldest cancel that waits for the run of an actor, or nil. A cancel whose key is known does not count.
+func (r Reader) WaitingCancel(a engine.Actor) (*Offer, error) {
+	for o, err := range r.Offers(Slot{a, engine.CancelName}) {
+		if err != nil {
+			return nil, err
+		}
+		if first, err := r.storedKey(o); err != nil || o.Kind == engine.OfferCancel && (first == nil || first.number == o.Number) {
+			return o, err
+		}
+	}
+	return nil, nil
+}
+
+// SpendNextRun notes that an offer has started its run, and frees the id of the ended run.
+func (x *Changes) SpendNextRun(o *Offer, run engine.ID) {
+	spent := *o
+	spent.NextRun = nil
+	x.Set(mapOffers, o.entry(), spent.encode())
+	x.RemoveEndedRun(run)
+}
+
+// LookAfterRun adds the chore RunIsOver. Moves is Stored.Moves of the actor's run, read before this call.
+func (x *Changes) LookAfterRun(a engine.Actor, moves uint32) {
+	x.Chore, x.NeedsLives = (&Chore{Kind: RunIsOver, Slot: Slot{Actor: a}, Index: int(moves)}).Encode(), true
+}
+
+// Touch changes Moves for a run, so that a start which has read the ledger reads it again.
+func (s *Stored) Touch(run engine.ID) { s.moves[stripe(run)]++ }

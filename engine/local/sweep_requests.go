@@ -1,0 +1,189 @@
+package local
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+)
+
+// This file gives each request (engine.OfferRequest) its one outcome. See also internal/flow/requests.go.
+
+// addressReply returns effects in which the reply of a run, if they have one, names the keys that it is for. mu is not held.
+func (e *Engine) addressReply(by engine.Attempt, ef *engine.Effects) (_ *engine.Effects, err error) {
+	if len(ef.Offers) != 1 || ef.Offers[0].Kind != engine.OfferReply {
+		return ef, nil
+	}
+	addressed := *ef
+	addressed.Offers = nil
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if p := e.mu.flow.Requests[by.ID]; p != nil { // else the record is refused
+		addressed.Offers, err = p.Replies(&ef.Offers[0])
+	}
+	return &addressed, err
+}
+
+// awaitReply renews the wait of a resumed component, if that is for a reply. The sweep may not have seen the request yet.
+func (s *session) awaitReply(id engine.ID) error {
+	if !id.MayBeReply() {
+		return nil
+	}
+	s.e.mu.Lock()
+	s.e.mu.flow.AwaitReply(id, s.m)
+	s.e.mu.Unlock()
+	q, err := s.e.ledger.Request(id)
+	if q == nil || err != nil {
+		return err
+	}
+	return sweeper{operator{e: s.e}}.repeatOutcome(q)
+}
+
+// repeatOutcome tells the senders of a request of its outcome, or of its parked run.
+func (s sweeper) repeatOutcome(q *ledger.Request) error {
+	if q.Outcome == nil {
+		return s.look(s.e.origin.RunID(q.Actor), func(p *flow.Pending) { s.e.mu.flow.NudgeIfParked(p) })
+	}
+	s.sendOutcome(q.ID, q.Outcome)
+	return nil
+}
+
+// sendOutcome ends the waits for a request. Its senders wait for the commit of all records so far.
+func (s sweeper) sendOutcome(request engine.ID, o *engine.Outcome) {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	s.e.mu.flow.SendReply(engine.Response{ID: request, Outcome: o, At: engine.Position(s.e.last.Load())})
+}
+
+// admitRequest opens the request of a new offer, unless its key has one. It reports whether the offer is a duplicate.
+func (s sweeper) admitRequest(o *ledger.Offer, knownKey bool, last *ledger.Changes) (duplicate bool, _ error) {
+	id := s.e.origin.ReplyID(&o.Offer)
+	q, err := s.e.ledger.Request(id)
+	if err != nil {
+		return false, err
+	}
+	if q != nil { // it may have outlasted the key
+		return knownKey || q.Number != o.Number, s.repeatOutcome(q)
+	}
+	first, reported := o.Number, false
+	if knownKey { // the first offer has not asked for a reply, and its run may be over
+		if first, reported, err = s.e.ledger.FirstWithKey(o); err != nil {
+			return false, err
+		}
+		last.LookAfterRun(o.Actor, s.movesOf(o.Actor))
+	}
+	if q = ledger.NewRequest(id, &o.Offer, first); reported {
+		return true, s.closeRequest(q, notReceived(o, "operators have a report of it"), &ledger.Changes{})
+	}
+	last.OpenRequest(q)
+	return knownKey, s.repeatOutcome(q)
+}
+
+// keepReply makes a reply the outcome of its request, unless that has one, and removes the offer.
+func (s sweeper) keepReply(reply *ledger.Offer) error {
+	id, x := s.e.origin.ReplyID(&reply.Offer), &ledger.Changes{}
+	q, err := s.e.ledger.Request(id)
+	if err != nil {
+		return err
+	}
+	if s.remove(reply, x); q != nil && q.Outcome != nil {
+		return s.book(x)
+	}
+	s.e.awaitRoom(len(reply.Value))
+	return s.closeRequest(cmp.Or(q, ledger.NewRequest(id, &reply.Offer, reply.Number)), &engine.Outcome{Value: reply.Value}, x)
+}
+
+// closeRequest records the outcome of a request together with x, and sends it.
+func (s sweeper) closeRequest(q *ledger.Request, o *engine.Outcome, x *ledger.Changes) error {
+	x.CloseRequest(q, o, s.e.set.Now().Add(s.e.set.offers))
+	err := s.book(x)
+	if err == nil {
+		s.sendOutcome(q.ID, o)
+	}
+	return err
+}
+
+// openRequestOf returns the request for the key of an offer if it has no outcome, or nil.
+func (s sweeper) openRequestOf(o *ledger.Offer) (*ledger.Request, error) {
+	if o.Key == "" || !s.anyOpenRequests() {
+		return nil, nil
+	}
+	q, err := s.e.ledger.Request(s.e.origin.ReplyID(&o.Offer))
+	if q == nil || q.Outcome != nil || err != nil {
+		return nil, err
+	}
+	return q, nil
+}
+
+func (s sweeper) anyOpenRequests() bool {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	return s.e.mu.flow.Ledger.Requests.AnyOpen()
+}
+
+func requestFails(o *ledger.Offer, code engine.Code, message string) *engine.Outcome {
+	f := engine.Fail(code, message)
+	f.Actor = o.Actor.String()
+	return &engine.Outcome{Failure: f}
+}
+
+func notReceived(o *ledger.Offer, why string) *engine.Outcome {
+	return requestFails(o, engine.ErrNotFound, fmt.Sprintf("the request %q was not received: %s", o.Name, why))
+}
+
+// failRequests ends the requests that an ended run has received. The others wait for the next run.
+func (s sweeper) failRequests(a engine.Actor) error {
+	return forEach(s.e.ledger.OpenRequests(a), func(q *ledger.Request) error {
+		if unused, err := s.e.ledger.Offer(ledger.Slot{Actor: a, Name: q.Name}, q.Number); unused != nil || err != nil {
+			return err
+		}
+		message := fmt.Sprintf("the run has received the request %q, and has ended without a reply", q.Name)
+		return s.closeRequest(q, requestFails(&q.Offer, engine.ErrNoReply, message), &ledger.Changes{})
+	})
+}
+
+// tellParked ends the waits for the replies of a run that waits for an operator. Its requests stay open.
+func (s sweeper) tellParked(a engine.Actor) error {
+	var parked *engine.Outcome
+	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) {
+		if p.WaitsForOperator() {
+			parked = &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}
+		}
+	})
+	if parked == nil || err != nil {
+		return err
+	}
+	return forEach(s.e.ledger.OpenRequests(a), func(q *ledger.Request) error {
+		s.sendOutcome(q.ID, parked)
+		return nil
+	})
+}
+
+// dropRequests removes the requests to a purged actor.
+func (s sweeper) dropRequests(a engine.Actor) error {
+	drop := func(q *ledger.Request) error {
+		x := &ledger.Changes{}
+		x.RemoveRequest(q)
+		err := s.book(x)
+		if err == nil && q.Outcome == nil {
+			s.sendOutcome(q.ID, requestFails(&q.Offer, engine.ErrNoReply, fmt.Sprintf("the request %q has no reply, since its actor was purged", q.Name)))
+		}
+		return err
+	}
+	return cmp.Or(forEach(s.e.ledger.OpenRequests(a), drop), forEach(s.e.ledger.ClosedRequests(a), drop))
+}
+
+// lapseReply does the work for an entry of ledger.Due of the kind ReplyLapses.
+func (s sweeper) lapseReply(due *ledger.DueEntry) error {
+	q, err := s.e.ledger.Request(due.ID)
+	if err != nil {
+		return err
+	}
+	x := &ledger.Changes{}
+	if x.RemoveDue(due); q != nil && q.Outcome != nil && !q.Expires.After(due.When) {
+		x.RemoveRequest(q)
+	}
+	return s.book(x)
+}

@@ -1,0 +1,129 @@
+package local
+
+import (
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// This file has the offers that start or cancel a run: engine.Offer.NextRun and engine.OfferCancel.
+
+func (s sweeper) movesOf(a engine.Actor) uint32 {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	return s.e.mu.flow.Ledger.Stored.Moves(s.e.origin.RunID(a))
+}
+
+// ifRunIsOver calls do under the mutex if the actor of a chore RunIsOver has no open run, and has had none since that chore was added.
+// If it may have had one, the chore goes to the end of the queue, behind the chores of that run.
+func (s sweeper) ifRunIsOver(c *ledger.Chore, last *ledger.Changes, do func(*flow.Flow) (engine.Position, error)) error {
+	id := s.e.origin.RunID(c.Slot.Actor)
+	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+		if p, err := s.e.find(id); p != nil || err != nil {
+			return 0, err
+		}
+		if moves := f.Ledger.Stored.Moves(id); moves != uint32(c.Index) {
+			last.LookAfterRun(c.Slot.Actor, moves)
+			return 0, nil
+		}
+		return do(f)
+	})
+	return err
+}
+
+// followRun does the chore RunIsOver, which has the number n.
+func (s sweeper) followRun(c *ledger.Chore, n uint64, last *ledger.Changes) error {
+	over := false
+	err := s.ifRunIsOver(c, last, func(*flow.Flow) (engine.Position, error) {
+		over = true
+		return 0, nil
+	})
+	if !over || err != nil {
+		return err
+	}
+	if err := s.failRequests(c.Slot.Actor); err != nil {
+		return err
+	}
+	for o, err := range s.e.ledger.Offers(c.Slot) {
+		if err != nil {
+			return err
+		}
+		if o.NextRun != nil && o.Number < n {
+			return s.startNextRun(c, o, last)
+		}
+	}
+	return nil
+}
+
+// startNextRun starts the run of an offer in place of the ended run.
+func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, last *ledger.Changes) error {
+	start := &engine.Request{
+		Frame: engine.Frame{ID: s.e.origin.RunID(o.Actor), Actor: o.Actor}, Step: 1, Kind: engine.KindTell, Keyed: true, Tracked: true,
+		Method: engine.WorkflowMethod, Payload: o.NextRun.Input, Labels: o.NextRun.Labels, Created: s.e.set.Now(),
+	}
+	counted, err := s.e.ledger.Generation(start.ID)
+	if err != nil {
+		return err
+	}
+	x, w, finger := &ledger.Changes{}, record.NewEncoder(), flow.Fingerprint(start)
+	defer w.Free()
+	x.SpendNextRun(o, start.ID)
+	s.e.awaitRoom(len(o.Value) + len(start.Payload))
+	return s.ifRunIsOver(c, last, func(f *flow.Flow) (engine.Position, error) {
+		start.Generation = f.GenerationOf(start, counted)
+		w.Booked(&x.BookedOp)
+		w.Request(start, engine.ID{}, false)
+		return s.e.recordOp(w, func(at engine.Position) {
+			f.ApplyBooked(&x.BookedOp)
+			f.Ledger.Stored.Touch(start.ID)
+			f.ApplyRequest(start, finger, engine.ID{}, false, at)
+		})
+	})
+}
+
+// waitingCancel returns the cancel that waits for the run of an actor, or nil. mu is not held.
+func (e *Engine) waitingCancel(a engine.Actor) (*engine.Offer, error) {
+	o, err := e.ledger.WaitingCancel(a)
+	if o == nil || err != nil {
+		return nil, err
+	}
+	return &o.Offer, nil
+}
+
+// admitCancel cancels the open run of a new offer, or reports the offer if its run has ended. Otherwise the offer waits for a start.
+func (s sweeper) admitCancel(o *ledger.Offer, last *ledger.Changes) error {
+	id, failed, open := s.e.origin.RunID(o.Actor), false, false
+	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+		p, err := s.e.find(id)
+		if failed = p != nil && p.Status == flow.Failed; p == nil || failed || err != nil {
+			return 0, err
+		}
+		if _, err = s.e.takeIn(p); err != nil {
+			return 0, err
+		}
+		x, w := last.TakeEntries(), record.NewEncoder()
+		defer w.Free()
+		s.remove(o, x)
+		w.Progress(record.OpStop, flow.CancelOpOf(&o.Offer, id, s.e.set.Now()))
+		w.Booked(&x.BookedOp)
+		at, err := s.e.recordOp(w, func(at engine.Position) {
+			f.ApplyProgress(w, at)
+			f.ApplyBooked(&x.BookedOp)
+		})
+		if open = true; err == nil {
+			s.e.spreadOrLeave(id)
+		}
+		return at, err
+	})
+	switch {
+	case open || err != nil:
+	case failed:
+		if err = s.book(last.TakeEntries()); err == nil {
+			_, err = s.reportIf(o, "the run has failed", func(*flow.Flow) bool { return true })
+		}
+	default:
+		_, err = s.reportIfEnded(o, last)
+	}
+	return err
+}

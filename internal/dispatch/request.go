@@ -1,0 +1,160 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// This file has the offers that get a reply, and the checks of all offers that only a workflow can get.
+
+// lacksLives reports whether the engine is of format 43 or older.
+func (c *Component) lacksLives() bool {
+	s, ok := c.session.(engine.LivesLacker)
+	return ok && s.LacksLives()
+}
+
+func (c *Component) needsLives(ability string) error {
+	if c.lacksLives() {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New(ability + " needs a newer release of Pawl at the server: upgrade it first")}
+	}
+	return nil
+}
+
+// checkEvent returns an error if an offer has a kind or options that do not fit.
+func (c *Component) checkEvent(o *Offer) error {
+	refuse := func(text string) error {
+		return &engine.Error{Code: engine.ErrBadMethod, Actor: o.Actor.String(), Err: errors.New(text)}
+	}
+	switch {
+	case o.StartsNext && !o.Starts:
+		return refuse("an offer can only start the next run if it has the input of a start")
+	case o.StartsNext && o.UnlessEnded:
+		return refuse("an ended run cannot both refuse an offer and be followed by the next run: leave one option out")
+	case o.Kind == engine.OfferRequest && o.UnlessEnded:
+		return refuse("an ended run refuses each request: leave that option out")
+	case o.StartsNext:
+		return c.needsLives("an offer that starts the next run")
+	case o.Kind == engine.OfferEvent:
+		return nil
+	}
+	for _, t := range c.session.Members().Hosting(o.Actor.Type) {
+		if t.Closed() && t.Method(engine.WorkflowMethod) == nil {
+			return refuse(o.Actor.Type + " is no workflow, and only a workflow can reply to an offer, or have a cancel wait for it")
+		}
+	}
+	return c.needsLives("a request, a reply or a cancel that waits")
+}
+
+// Request makes an offer from outside of methods, and waits for its reply: see engine.OfferRequest.
+func (c *Component) Request(ctx context.Context, o Offer) (*engine.Outcome, error) {
+	reply, err := c.SendRequest(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	return reply(ctx)
+}
+
+// SendRequest is Request up to the record. The function that it returns waits for the reply, whose commit includes that of the offer.
+// An offer without a key gets one, so that it can be made again in the next incarnation.
+func (c *Component) SendRequest(ctx context.Context, o Offer) (reply func(context.Context) (*engine.Outcome, error), err error) {
+	n, err := c.present(ctx)
+	for err == nil {
+		var p *Wait
+		if p, err = n.trySendRequest(ctx, &o); err == nil {
+			return func(ctx context.Context) (*engine.Outcome, error) { return p.awaitReply(ctx, o) }, nil
+		}
+		if !errors.Is(err, engine.ErrFenced) {
+			return nil, err
+		}
+		if n, err = n.after(ctx); err != nil && p != nil {
+			return nil, unknownReply(&o, err)
+		}
+	}
+	return nil, err
+}
+
+// trySendRequest records a request in this incarnation. No Wait with an error: it did not leave.
+func (c *Component) trySendRequest(ctx context.Context, o *Offer) (*Wait, error) {
+	if err := c.open(); err != nil {
+		return nil, err
+	}
+	if o.Kind = engine.OfferRequest; o.Key == "" {
+		o.Key = c.session.NewID().String()
+	}
+	e, err := c.effectsOfOffer(ctx, o, LabelsOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	p := &Wait{c: c, id: c.session.Origin().ReplyID(&o.Offer), ready: make(chan struct{})}
+	c.mu.Lock()
+	c.addWait(p.id, p)
+	c.mu.Unlock()
+	e.Person = engine.PersonOf(ctx)
+	if _, err = c.sendOutside(ctx, &e); err != nil {
+		c.dropWait(p)
+	}
+	return p, err
+}
+
+// awaitReply returns the outcome of a request once it is committed. The engine forgets the wait when the request has its outcome.
+func (p *Wait) awaitReply(ctx context.Context, o Offer) (*engine.Outcome, error) {
+	c := p.c
+	defer c.dropWait(p)
+	var err error
+	select {
+	case <-p.ready:
+		err = c.commit(ctx, p.resp.At)
+	case <-c.ended:
+		err = engine.ErrFenced
+	case <-ctx.Done():
+		err = context.Cause(ctx)
+	}
+	if err == nil {
+		return p.resp.Outcome, nil
+	}
+	if errors.Is(err, engine.ErrFenced) {
+		var reply *engine.Outcome
+		if c, err = c.after(ctx); err == nil {
+			reply, err = c.Request(ctx, o)
+		}
+		if err == nil || engine.CodeOf(err) == engine.ErrOutcomeUnknown {
+			return reply, err
+		}
+	}
+	return nil, unknownReply(&o, err)
+}
+
+func unknownReply(o *Offer, cause error) error {
+	return &engine.Error{Code: engine.ErrOutcomeUnknown, Actor: o.Actor.String(), Err: fmt.Errorf(
+		"the request %q has no reply yet, and the run may still receive it: repeat it with the key %q for its reply: %w", o.Name, o.Key, cause)}
+}
+
+// Reply replies, once, to the events that a question of a run has received. It is a step of the run, like an offer.
+func (q *Question) Reply(value []byte) error {
+	attempt, c := q.attempt, q.attempt.c
+	r, err := attempt.RunFor("reply to an offer", "return the result of a call")
+	o := Offer{Offer: engine.Offer{Actor: attempt.req.Actor, Name: q.Name(), Value: value, Kind: engine.OfferReply, Question: q.ID()}}
+	var e engine.Effects
+	if err == nil {
+		e, err = c.effectsOfOffer(attempt, &o, "")
+	}
+	if err = cmp.Or(err, attempt.writable("reply")); err != nil {
+		return err
+	}
+	c.mu.Lock()
+	received, again := !q.sleep && !q.IsDelegate() && q.taken != nil && q.taken.Failure == nil, q.replied
+	q.replied = received
+	c.mu.Unlock()
+	switch {
+	case !received:
+		return attempt.errorf(engine.ErrBadMethod, "the workflow replies to %q, from which it has received no event: wait for the question first", q.Name())
+	case again:
+		return attempt.errorf(engine.ErrBadMethod, "the workflow has replied to this event %q already", q.Name())
+	}
+	return r.sendOnce(replay.Offer, "reply to "+q.step.Unique, inputOf(&Call{Payload: value}), e)
+}

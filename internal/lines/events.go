@@ -1,0 +1,83 @@
+package lines
+
+import (
+	"context"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// abilityReplies has the op reply, the members reply, next_run and cancels in an offer, and batch in an ask.
+const abilityReplies = "replies"
+
+// Batch is an engine.Batch on the wire.
+type Batch struct {
+	Most    int     `json:"most"`
+	Quiet   Seconds `json:"quiet,omitempty"`
+	Longest Seconds `json:"longest,omitempty"`
+}
+
+func (b *Batch) batch() engine.Batch {
+	return engine.Batch{Most: b.Most, Quiet: b.Quiet.Duration(), Longest: b.Longest.Duration()}
+}
+
+func (m *Message) offer() (dispatch.Offer, error) {
+	if m.Cancels {
+		return dispatch.CancelOffer(m.actor(), m.Reason, m.Key)
+	}
+	o := dispatch.Offer{
+		Offer:  engine.Offer{Actor: m.actor(), Name: m.Name, Key: m.Key, Value: m.Value, UnlessEnded: m.UnlessEnded},
+		Starts: m.Method == engine.WorkflowMethod, Input: m.Input, StartsNext: m.NextRun,
+	}
+	if m.Reply {
+		o.Kind = engine.OfferRequest
+	}
+	return o, nil
+}
+
+// recordOffer records an offer from outside of methods. The member within bounds the wait for a reply.
+func recordOffer(ctx context.Context, c *dispatch.Component, m *Message) (waiter, error) {
+	o, err := m.offer()
+	if err != nil {
+		return nil, err
+	}
+	if o.Kind != engine.OfferRequest {
+		committed, err := c.SendOffer(ctx, o)
+		return func(ctx context.Context) (*engine.Outcome, error) { return nil, committed(ctx) }, err
+	}
+	reply, err := c.SendRequest(ctx, o)
+	if m.Within == nil {
+		return reply, err
+	}
+	return func(ctx context.Context) (*engine.Outcome, error) {
+		ctx, stop := context.WithTimeout(ctx, m.Within.deadline())
+		defer stop()
+		return reply(ctx)
+	}, err
+}
+
+// onQuestion does the op close or reply.
+func (r *run) onQuestion(m *Message) error {
+	r.mu.Lock()
+	q := r.mu.questions[m.Inv]
+	r.mu.Unlock()
+	switch {
+	case q == nil:
+		return errorf(engine.ErrBadMethod, "a workflow can only close a question of this attempt, or reply to it, and %.80q is not one", m.Inv)
+	case m.Op == "reply":
+		return q.Reply(m.Value)
+	}
+	return q.Close()
+}
+
+// describeAnswersTo is describeAnswers for the answers to some parts of a wait, of which some may be batches.
+func describeAnswersTo(parts []*dispatch.Question, all []engine.Answered) []Answered {
+	list := describeAnswers(all)
+	for i, a := range all {
+		if parts[i].TakesBatch() && a.Failure == nil {
+			events, _ := engine.DecodeAnswers(a.Value) // the engine has encoded them
+			list[i] = Answered{Name: a.Name, Answers: describeAnswers(events)}
+		}
+	}
+	return list
+}

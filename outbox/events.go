@@ -1,0 +1,99 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
+)
+
+// The methods of the rows that are no tells.
+const (
+	// offerMethod is that of an offer. The input is its value, and the labels are "name" and perhaps "key".
+	offerMethod = "@offer"
+	// nextRunMethod is that of an offer with pawl.NextRun. It has one more label, "input", with the JSON of the start.
+	nextRunMethod = "@offer_next_run"
+	// cancelMethod is that of a cancel that waits for its run. The input is its reason, as a JSON string.
+	cancelMethod = "@cancel"
+)
+
+// Offer is pawl.Offer as a part of the transaction tx. The key is that of pawl.Key, and may be empty. To start a
+// workflow with the offer, [Tell] its Run in the same transaction. After the commit, pawl.Request with the same key gets the run's reply.
+func Offer[A any](ctx context.Context, tx Tx, to pawl.Ref[A], name string, value any, key string) error {
+	return offer(ctx, tx.ExecContext, to, offerMethod, value, map[string]string{"name": name, "key": key})
+}
+
+// OfferPgx is [Offer] for a transaction of pgx.
+func OfferPgx[A, Tag any](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[A], name string, value any, key string) error {
+	return offer(ctx, tx.Exec, to, offerMethod, value, map[string]string{"name": name, "key": key})
+}
+
+func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], method string, value any, labels map[string]string) error {
+	encoded, err := exactjson.Marshal(value, exactjson.PlainJSON)
+	if err != nil {
+		return fmt.Errorf("encode the offer %q: %w", labels["name"], err)
+	}
+	return add(ctx, exec, to, method, encoded, labels)
+}
+
+// OfferOrStartNext is [Offer] with the options OrStart(in) and pawl.NextRun: it starts a run unless an open run receives the offer.
+func OfferOrStartNext[In, Out any](ctx context.Context, tx Tx, to pawl.Ref[pawl.Workflow[In, Out]], name string, value any, key string, in In) error {
+	return offerOrStartNext(ctx, tx.ExecContext, to, name, value, key, in)
+}
+
+// OfferOrStartNextPgx is [OfferOrStartNext] for a transaction of pgx.
+func OfferOrStartNextPgx[In, Out, Tag any](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[pawl.Workflow[In, Out]], name string, value any, key string, in In) error {
+	return offerOrStartNext(ctx, tx.Exec, to, name, value, key, in)
+}
+
+func offerOrStartNext[In, Out, Tag any](
+	ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[pawl.Workflow[In, Out]], name string, value any, key string, in In,
+) error {
+	_, input, err := pawl.Raw(pawl.Workflow[In, Out](to.Type).Run, in)
+	if err != nil {
+		return err
+	}
+	return offer(ctx, exec, to, nextRunMethod, value, map[string]string{"name": name, "key": key, "input": string(input)})
+}
+
+// Cancel cancels the run of a workflow if tx commits. If the run has not started by then, the cancel waits for it: see pawl.OrWait.
+func Cancel[In, Out any](ctx context.Context, tx Tx, run pawl.Ref[pawl.Workflow[In, Out]], reason string) error {
+	return cancel(ctx, tx.ExecContext, run, reason)
+}
+
+// CancelPgx is [Cancel] for a transaction of pgx.
+func CancelPgx[In, Out, Tag any](ctx context.Context, tx PgxTx[Tag], run pawl.Ref[pawl.Workflow[In, Out]], reason string) error {
+	return cancel(ctx, tx.Exec, run, reason)
+}
+
+func cancel[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), run pawl.Ref[A], reason string) error {
+	if err := engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit); err != nil {
+		return err
+	}
+	encoded, _ := json.Marshal(reason) // a string always encodes
+	return add(ctx, exec, run, cancelMethod, encoded, map[string]string{})
+}
+
+// offer returns the offer of a row with one of these methods. pawl.Offer would encode the value anew, and drop the marks of the other SDKs.
+func (x *row) offer(labels map[string]string) (dispatch.Offer, error) {
+	to := engine.Actor{Type: x.typ, ID: x.id}
+	if x.method == cancelMethod {
+		var reason string
+		if x.input != nil {
+			if err := json.Unmarshal(x.input, &reason); err != nil {
+				return dispatch.Offer{}, fmt.Errorf("the input of a cancel is its reason, as a string: %w", err)
+			}
+		}
+		return dispatch.CancelOffer(to, reason, x.key)
+	}
+	o := dispatch.Offer{Offer: engine.Offer{Actor: to, Name: labels["name"], Key: cmp.Or(labels["key"], x.key), Value: x.input}}
+	if o.Starts, o.StartsNext = x.method == nextRunMethod, x.method == nextRunMethod; o.Starts && labels["input"] != "" {
+		o.Input = []byte(labels["input"])
+	}
+	return o, nil
+}

@@ -1,0 +1,91 @@
+"""Replies, batches, next runs and cancels that wait, on virtual time."""
+
+import asyncio
+import unittest
+from datetime import date
+
+import pawl
+from pawl import act, ask, cancel_run, offer, receive_batch, request, sleep, start, workflow
+from pawl.testing import advance, explore
+
+mails: dict[str, str] = {}
+
+
+@workflow(checked=True)
+async def sums(total: int) -> int:
+    while True:
+        add = await ask("add", int)
+        if (n := await add.aresult()) == 0:
+            return total
+        total += n
+        await add.reply(total)
+
+
+@workflow(checked=True)
+def asker() -> int:
+    return act("ask", lambda key: request(sums.ref("a"), "add", 5, int, key=key))
+
+
+@workflow(checked=True)
+def digest(to: str) -> None:
+    notes = receive_batch("note", date, most=2, quiet="5m")
+    act("mail", lambda key: mails.update({key: f"{to} {[note.day for note in notes]}"}))
+    sleep("mailing", "1h")
+
+
+@workflow(checked=True)
+def claim() -> None:
+    sleep("review", "1d")
+
+
+@workflow(checked=True)
+async def clerk() -> bool:
+    return bool(await cancel_run(claim.ref("c"), "withdrawn", or_wait=True))
+
+
+class Events(unittest.TestCase):
+    def code_of(self, code, *args, **options) -> str:
+        with self.assertRaises(pawl.PawlError) as raised:
+            code(*args, **options)
+        return raised.exception.code
+
+    def test_every_request_gets_one_reply(self) -> None:
+        def scenario() -> None:
+            ref = sums.ref("a")
+            self.assertEqual(request(ref, "add", 1, int, key="first", or_start=(100,)), 101)
+            advance("1d")
+            self.assertEqual(asker.ref("b")(), 106)
+            self.assertEqual(self.code_of(request, ref, "add", 7, str, key="first"), "bad_payload")
+            self.assertEqual(self.code_of(request, ref, "add", 0, int), "no_reply")
+            self.assertEqual(self.code_of(request, ref, "add", 1, int), "not_found")
+            self.assertEqual(self.code_of(request, sums.ref("unborn"), "add", 1, int, timeout="1s"), "outcome_unknown")
+
+        explore([sums, asker], scenario, failures=1)
+
+    def test_a_request_from_async_code(self) -> None:
+        async def scenario() -> None:
+            replies = await asyncio.gather(*(pawl.arequest(sums.ref("a"), "add", 1, int, or_start=(0,)) for _ in range(3)))
+            self.assertEqual(sorted(replies), [1, 2, 3])
+
+        explore([sums], scenario, failures=0)
+
+    def test_a_late_note_starts_the_next_digest(self) -> None:
+        def scenario() -> None:
+            mails.clear()
+            for n in (1, 2, 3):
+                offer(digest.ref("a"), "note", date(2026, 1, n), key=str(n), or_start=(f"for {n}",), next_run=True)
+            advance("1d")
+            self.assertEqual(list(mails.values()), ["for 1 [1, 2]", "for 3 [3]"])
+
+        explore([digest], scenario, failures=1)
+
+    def test_a_cancel_says_whether_it_has_found_a_run_and_can_wait(self) -> None:
+        def scenario() -> None:
+            self.assertFalse(cancel_run(claim.ref("a")))
+            start(claim.ref("a"))
+            self.assertTrue(cancel_run(claim.ref("a"), "withdrawn"))
+            self.assertFalse(cancel_run(claim.ref("b"), "withdrawn", or_wait=True))
+            self.assertFalse(start(clerk.ref("x")).result())
+            self.assertEqual([self.code_of(claim.ref(id)) for id in "abc"], ["canceled"] * 3)
+
+        explore([claim, clerk], scenario, failures=0)
