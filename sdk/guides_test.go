@@ -24,7 +24,7 @@ func TestComingFrom(t *testing.T) {
 	p := newProject(t, "venv/bin")
 	p.env = append(p.env, sources(t)...)
 	p.sh(rig.Python(t) + " -m venv --without-pip venv")
-	if programs := p.followPage("../docs/coming-from.md"); programs != 3 {
+	if programs := p.followPage("../docs/coming-from.md"); programs != 4 {
 		t.Errorf("the page has %d programs", programs)
 	}
 }

@@ -34,6 +34,17 @@ public class Suite extends Actor {
     public Object run(String how) {
       return switch (how) {
         case "nap" -> nap();
+        case "batch" -> {
+          var notes = askBatch("note", Long.class, new Batch(3, MINUTE, null), null);
+          notes.reply(notes.await().size());
+          yield notes.await();
+        }
+        case "withdraw" -> ref(Flow.class, "b").cancelRunOrWait("withdrawn");
+        case "note" -> {
+          ref(Flow.class, "b").target(Flow::run, "batch").offerOrStartNext("note", 4, "evt");
+          yield "noted";
+        }
+        case "request" -> act("ask", Long.class, key -> ref(Flow.class, "b").request("note", 4, key, Long.class, MINUTE));
         case "receive" -> paid();
         case "all" -> all(B.delegate("x", Suite::add, 1L), ref(Flow.class, "b").delegate("y", Flow::run, "nap"))
             .stream().map(r -> r.name() + "=" + (r.error() == null ? r.value() : r.error().code())).toList();

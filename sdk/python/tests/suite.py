@@ -391,6 +391,18 @@ def flow(how: str):
                 b.echo("caught")
                 raise
             return "awake"
+        case "batch":
+            batch = pawl.ask_batch("note", int, most=3, quiet=60)
+            notes = batch.wait()
+            batch.reply(len(notes))
+            return notes
+        case "withdraw":
+            return bool(pawl.cancel_run(flow.ref("b"), "withdrawn", or_wait=True))
+        case "note":
+            pawl.offer(flow.ref("b"), "note", 4, key="evt", or_start=("batch",), next_run=True)
+            return "noted"
+        case "request":
+            return pawl.act("ask", lambda key: pawl.request(flow.ref("b"), "note", 4, int, key=key, timeout=60))
         case "receive":
             try:
                 return f"paid={pawl.receive('paid', int, within=60)}"
@@ -427,6 +439,22 @@ async def async_flow(how: str):
                 await pawl.call(b.echo, "caught")
                 raise
             return "awake"
+        case "batch":
+            batch = await pawl.ask_batch("note", int, most=3, quiet=60)
+            notes = await batch.aresult()
+            await batch.reply(len(notes))
+            return notes
+        case "withdraw":
+            return bool(await pawl.cancel_run(async_flow.ref("b"), "withdrawn", or_wait=True))
+        case "note":
+            pawl.offer(async_flow.ref("b"), "note", 4, key="evt", or_start=("batch",), next_run=True)
+            return "noted"
+        case "request":
+
+            async def ask(key):
+                return await pawl.arequest(async_flow.ref("b"), "note", 4, int, key=key, timeout=60)
+
+            return await pawl.act("ask", ask)
         case "receive":
             try:
                 return f"paid={await pawl.receive('paid', int, within=60)}"

@@ -30,15 +30,15 @@ test('every request gets one reply', () => {
 test('a digest gets its notes in batches, and a late note starts the next run', () => {
   const mails = new Map()
   const digest = workflow('digest', async to => {
-    const notes = receiveBatch('note', { most: 2, quiet: '5m', schema: z.date() })
+    const notes = receiveBatch('note', { most: 2, quiet: '5m', schema: z.object({ at: z.any() }).transform(note => note.at.getTime()) })
     await any([notes, sleep('long', '1d')])
-    const times = (await notes).map(Number)
+    const times = await notes
     await act('mail', key => void mails.set(key, `${to} ${times}`))
     await sleep('mailing', '1h')
   }, { checked: true })
   return explore([digest], async () => {
     mails.clear()
-    for (const n of [1, 2, 3]) await offer(digest.ref('a'), 'note', new Date(n), { key: `${n}`, orStart: `for ${n}`, nextRun: true })
+    for (const n of [1, 2, 3]) await offer(digest.ref('a'), 'note', { at: new Date(n) }, { key: `${n}`, orStart: `for ${n}`, nextRun: true })
     await advance('1d')
     assert.deepEqual([...mails.values()], ['for 1 1,2', 'for 3 3'])
     assert.throws(() => offer(digest.ref('a'), 'note', 1, { nextRun: true }), /orStart/)

@@ -244,6 +244,18 @@ const flow = pawl.workflow('flow', async (how, id) => {
         throw e
       }
       return 'awake'
+    case 'batch': {
+      const notes = pawl.receiveBatch('note', { most: 3, quiet: '1m' })
+      await notes.reply((await notes).length)
+      return notes
+    }
+    case 'withdraw':
+      return pawl.cancelRun(flow.ref('b'), 'withdrawn', { orWait: true })
+    case 'note':
+      await pawl.offer(flow.ref('b'), 'note', 4, { key: 'evt', orStart: 'batch', nextRun: true })
+      return 'noted'
+    case 'request':
+      return pawl.act('ask', key => pawl.request(flow.ref('b'), 'note', 4, { key, timeout: '1m' }))
     case 'receive':
       try {
         return `paid=${await pawl.receive('paid', { within: '1m' })}`

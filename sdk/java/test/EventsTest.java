@@ -1,0 +1,93 @@
+import static java.time.Duration.*;
+import static org.junit.jupiter.api.Assertions.*;
+import static pawl.Exploration.advance;
+import static pawl.Pawl.*;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import pawl.*;
+
+/** Replies, batches, next runs and cancels that wait, on virtual time. */
+class EventsTest {
+  static final Ref<Sums> SUMS = ref(Sums.class, "a");
+  static final Map<String, String> MAILS = Collections.synchronizedMap(new LinkedHashMap<>()); // by their keys
+
+  @Checked
+  static class Sums extends Workflow {
+    public int run(int sum) {
+      while (true) {
+        var add = ask("add", Integer.class, null, null);
+        if (add.await() == 0) return sum;
+        add.reply(sum += add.await());
+      }
+    }
+  }
+
+  @Checked
+  static class Asker extends Workflow {
+    public int run() {
+      return act("ask", Integer.class, key -> SUMS.request("add", 5, key, Integer.class, null));
+    }
+  }
+
+  record Note(int number) {}
+
+  @Checked
+  static class Digest extends Workflow {
+    public void run(String to) {
+      List<Note> notes = receiveBatch("note", Note.class, new Batch(2, ofMinutes(5), null));
+      act("mail", String.class, key -> MAILS.computeIfAbsent(key, unsent -> to + " " + notes.stream().map(Note::number).toList()));
+      sleep("mailing", ofHours(1));
+    }
+  }
+
+  @Checked
+  static class Claim extends Workflow {
+    public void run() {
+      sleep("review", ofDays(1));
+    }
+  }
+
+  static String codeOf(Executable code) {
+    return assertThrows(PawlError.class, code).code();
+  }
+
+  @Test
+  void everyRequestGetsOneReply() {
+    Exploration.of(Sums.class, Asker.class).failures(1).explore(() -> {
+      assertEquals(101, SUMS.target(Sums::run, 100).startAndRequest("add", 1, "first", Integer.class, null));
+      advance(ofDays(1));
+      assertEquals(106, ref(Asker.class, "b").start(Asker::run).result());
+      assertEquals(101, SUMS.request("add", 7, "first", Integer.class, null));
+      assertEquals("no_reply", codeOf(() -> SUMS.request("add", 0, null, Integer.class, null)));
+      assertEquals("not_found", codeOf(() -> SUMS.request("add", 1, null, Integer.class, null)));
+      assertEquals(11, SUMS.target(Sums::run, 10).requestOrStartNext("add", 1, null, Integer.class, null));
+      assertEquals("outcome_unknown", codeOf(() -> ref(Sums.class, "unborn").request("add", 1, null, Integer.class, ofSeconds(1))));
+      assertTrue(SUMS.cancelRun("enough"));
+    });
+  }
+
+  @Test
+  void aLateNoteStartsTheNextDigest() {
+    Exploration.of(Digest.class).failures(1).explore(() -> {
+      MAILS.clear();
+      for (int n = 1; n <= 3; n++) ref(Digest.class, "a").target(Digest::run, "for " + n).offerOrStartNext("note", new Note(n), "note " + n);
+      advance(ofDays(1));
+      assertEquals(List.of("for 1 [1, 2]", "for 3 [3]"), List.copyOf(MAILS.values()));
+    });
+  }
+
+  @Test
+  void aCancelSaysWhetherItHasFoundARunAndCanWait() {
+    Exploration.of(Claim.class).failures(0).explore(() -> {
+      var claim = ref(Claim.class, "a");
+      assertFalse(claim.cancelRun("too early"));
+      assertFalse(claim.cancelRunOrWait("withdrawn"));
+      assertEquals("canceled", codeOf(() -> claim.start(Claim::run).result()));
+    });
+  }
+}
