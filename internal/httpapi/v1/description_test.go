@@ -207,6 +207,8 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{202, "POST", actor + "/tell/{method}", box + "/tell/Add?delay=1h", "1"},
 		{202, "POST", "/v1/workflows/{type}/{id}", "/v1/workflows/echo/a", "1"},
 		{204, "POST", "/v1/workflows/{type}/{id}/offers/{name}", "/v1/workflows/echo/b/offers/paid", `{"input":1,"value":2}`},
+		{200, "POST", "/v1/workflows/{type}/{id}/requests/{name}", "/v1/workflows/sum/b/requests/more", `{"input":1,"value":2}`},
+		{404, "POST", actor + "/requests/{name}", "/v1/actors/sum/b/requests/more", "2"},
 		{200, "GET", inv + "/outcome", "/v1/invocations/echo%2Fa/outcome?wait=1m", ""},
 		{200, "GET", inv + "/steps", "/v1/invocations/echo%2Fa/steps", ""},
 		{200, "POST", "/v1/invocations:redo", "/v1/invocations:redo", `{"ids": ["echo/a"], "dry_run": true}`},

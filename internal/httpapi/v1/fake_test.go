@@ -306,4 +306,8 @@ func (f *fake) Reply(_ context.Context, id engine.ID, _ []byte) error {
 
 func (f *fake) Report(context.Context, engine.Inquiry) ([]byte, error) { return []byte("{}"), nil }
 
+func (*fake) SendRequest(context.Context, dispatch.Offer) (func(context.Context) (*engine.Outcome, error), error) {
+	return nil, errors.ErrUnsupported
+}
+
 func (*fake) Offer(context.Context, dispatch.Offer) error { return nil }

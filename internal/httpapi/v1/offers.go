@@ -81,24 +81,35 @@ func asBadRequest(err error) error {
 	return err
 }
 
-// awaitReply makes a request, and answers with its reply.
+// awaitReply makes a request, and answers with its reply. If that does not come in time, the answer is 202 with the id of the run, and
+// with the key under which the client can ask again.
 func (h *Handler) awaitReply(w http.ResponseWriter, r *http.Request, o dispatch.Offer) error {
 	wait, err := h.waitOf(r)
 	if err != nil {
 		return err
 	}
-	patient(w)
+	if patient(w); o.Key == "" {
+		o.Key = h.rt.Session().NewID().String()
+	}
 	reply, err := h.rt.SendRequest(r.Context(), o)
 	if err != nil {
 		return asBadRequest(err)
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), cmp.Or(wait, h.cfg.Wait))
+	ctx, cancel := context.WithTimeout(r.Context(), wait)
 	defer cancel()
 	outcome, err := reply(ctx)
-	if err != nil {
+	if err == nil {
+		return h.answered(w, outcome)
+	}
+	if ctx.Err() == nil || r.Context().Err() != nil {
 		return err
 	}
-	return h.answered(w, outcome)
+	o.Kind, o.Starts, o.StartsNext = engine.OfferEvent, false, false
+	if err := h.rt.Offer(r.Context(), o); err != nil { // a duplicate, whose commit includes that of the request
+		return err
+	}
+	w.Header().Set("Idempotency-Key", o.Key)
+	return respond(w, http.StatusAccepted, Accepted{ID: h.rt.Session().Origin().RunID(o.Actor).String()})
 }
 
 // listOffers serves GET /v1/offers.

@@ -119,7 +119,10 @@ func TestRequestsAndCancelsOverREST(t *testing.T) {
 	}
 	do(404, "POST", "/v1/actors/sum/a/requests/more", "5")
 	do(400, "POST", "/v1/actors/Box/a/requests/size", "5")
-	do(504, "POST", "/v1/actors/sum/unborn/requests/more?wait=10ms", "5")
+	_, header := do(202, "POST", "/v1/actors/sum/unborn/requests/more", "5", "Prefer: wait=0")
+	if got, _ := do(200, "POST", "/v1/workflows/sum/unborn/requests/more", `{"input":1,"value":0}`, "Idempotency-Key: "+header.Get("Idempotency-Key")); got != "6" {
+		t.Error(got)
+	}
 	if got, _ := do(200, "POST", "/v1/workflows/sum/a/requests/more?next_run=true", `{"input":10,"value":2}`); got != "12" {
 		t.Error(got)
 	}
