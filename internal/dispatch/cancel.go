@@ -44,7 +44,8 @@ func (c *Component) refuseIfUnwanted(e *entry) {
 // dropIfUnwanted gives such an entry its outcome. The caller has claimed the entry, or holds mu
 // while the entry is unclaimed.
 func (e *entry) dropIfUnwanted() {
-	if m := e.canceled(); m != nil && (m.Early && e.d.Attempts == 0 || e.last == failed && !e.hasSteps) {
+	unbegun := e.d.Attempts == 0 || e.d.Mark != nil && e.d.Mark.Early // a failure may have counted an attempt of a run that was canceled with its start
+	if m := e.canceled(); m != nil && (m.Early && unbegun || e.last == failed && !e.hasSteps) {
 		e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: canceledBy(m, e.d.Request)})
 	}
 }

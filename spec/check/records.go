@@ -124,8 +124,9 @@ func (c *Checker) send(e *trace.Event) error {
 		ID: spec.ID(e.ID), Once: e.Once, Sender: attemptOf(e.By),
 		Actor: spec.Actor(e.Actor), Method: e.Method, Arg: spec.Value(e.Hash),
 	}
-	if e.Keyed && e.Method == workflowMethod { // the id of an ended run becomes free, by its time or by a purge
+	if e.Keyed && e.Method == workflowMethod { // the id of an ended run becomes free, by its time, by a purge or for the next run
 		take(c, c.outcomes, m.ID)
+		c.s.E = slices.DeleteFunc(slices.Clone(c.s.E), func(p spec.Process) bool { return p.Zombie && p.ID == m.ID }) // the new attempts have their numbers
 	}
 	if e.Scheduled {
 		put(c, c.scheduled, m.ID, m)

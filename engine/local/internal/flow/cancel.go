@@ -28,6 +28,8 @@ type cancelMark struct {
 	reason string
 	place  uint64    // the newest place when it was made; callees with a higher one do begin
 	due    time.Time // is the time of its entry in ledger.Due
+	// withStart is true if the record of the request has the cancel. No attempt has begun then, whatever a failure has counted.
+	withStart bool
 }
 
 // applyCancel applies the op stop. p is nil if the invocation is not in memory.
@@ -38,7 +40,7 @@ func (f *Flow) applyCancel(p *Pending, x *record.ProgressOp) {
 			return
 		}
 		f.Rows.touch(p)
-		p.CancelMark = &cancelMark{x.Name, f.Places, due}
+		p.CancelMark = &cancelMark{x.Name, f.Places, due, x.Workflow == record.StopsStart}
 		for _, join := range p.JoinsToCancel() {
 			f.cancelDelegates(join, x.Name)
 		}
@@ -75,7 +77,7 @@ func (f *Flow) forgetCancels(p *Pending) {
 func (p *Pending) recordedCancel() *engine.Mark {
 	for c := range p.lineage {
 		if s := c.CancelMark; s != nil {
-			return &engine.Mark{Reason: s.reason, Early: p.unbegun() && (c == p || p.Place <= s.place)}
+			return &engine.Mark{Reason: s.reason, Early: s.withStart || p.unbegun() && (c == p || p.Place <= s.place)}
 		}
 	}
 	return nil
@@ -121,7 +123,7 @@ func (f *Flow) cancelAndDeadline(p *Pending) (_ *engine.Mark, within time.Durati
 			}
 		}
 		if reason != "" || c.CancelMark != nil {
-			return &engine.Mark{Reason: reason, Early: p.unbegun() && (c == p || before)}, 0
+			return &engine.Mark{Reason: reason, Early: c.CancelMark != nil && c.CancelMark.withStart || p.unbegun() && (c == p || before)}, 0
 		}
 	}
 	return nil, within
@@ -224,6 +226,7 @@ func (s *cancelMark) encode(w *record.Encoder) {
 	w.Str(1, s.reason)
 	w.Uint(2, s.place)
 	w.Time(3, s.due)
+	w.Flag(4, s.withStart)
 	w.Shut(at)
 }
 
@@ -237,6 +240,8 @@ func decodeCancelMark(b []byte) (*cancelMark, error) {
 			s.place = d.Num
 		case 3:
 			s.due = d.Time()
+		case 4:
+			s.withStart = d.Num != 0
 		}
 	}
 	return s, d.Err

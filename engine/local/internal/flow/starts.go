@@ -58,7 +58,8 @@ func (ef *Effects) CancelStart(start *engine.Request, waiting *engine.Offer, now
 		}
 	}
 	if waiting != nil {
-		ef.canceledStarts = append(ef.canceledStarts, CancelOpOf(waiting, start.ID, now()))
+		x := CancelOpOf(waiting, start.ID, now())
+		x.Workflow, ef.canceledStarts = record.StopsStart, append(ef.canceledStarts, x)
 	}
 }
 

@@ -73,6 +73,9 @@ const (
 	AdoptsUndo
 )
 
+// StopsStart marks an op stop that stands in the record of its request.
+const StopsStart WorkflowKind = 60
+
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
 func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
 

@@ -50,6 +50,9 @@ func (w *world) check() error {
 	for key, s := range c.stamps {
 		c.step(key, s)
 	}
+	if err := c.checkDesks(); err != nil {
+		return err
+	}
 	if w.p.Bank {
 		var err error
 		if w.res.seen, err = c.visible(); err != nil {

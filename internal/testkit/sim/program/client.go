@@ -43,6 +43,9 @@ type asking struct {
 // ask makes the request until it has an answer, or it is not known whether it
 // ever left. It returns false when the world has ended.
 func (a *asking) ask() bool {
+	if a.Verb == Visit {
+		return a.visit()
+	}
 	if a.After > 0 && !a.w.delay(a.After) {
 		return false
 	}

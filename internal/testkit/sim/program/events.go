@@ -57,6 +57,8 @@ type events struct {
 	sync.Mutex
 	any          bool
 	acknowledged []event
+	tickets      []*ticket          // of the desks
+	hooks        []*ticket          // see fetchReplies
 	seenBy       map[event][]string // the keys of the steps whose attempts have got the event
 }
 
@@ -135,6 +137,7 @@ func (w *world) awaitReports() {
 // checkEvents checks the rule when all runs have ended. A step that has failed leaves no stamp, so for its events the attempts count.
 func (c *checker) checkEvents() error {
 	fates, err := c.fates()
+	c.checkReplies(fates)
 	for e, list := range fates {
 		if len(list) > 1 {
 			c.wrong("events: %v is %s", e, strings.Join(list, " and "))

@@ -104,7 +104,7 @@ func (c *component) host(t Type) *dispatch.Type {
 		OtherPlaceholders: true, // no script reads the result of a changed charge
 		ParkOnPanic:       t.Parks,
 	}
-	if !c.life.w.p.Bank {
+	if !c.life.w.p.Bank && !t.Workflow {
 		return hosted
 	}
 	script := &dispatch.Method{Name: "run", Backoff: &dispatch.Backoff{Attempts: 3, First: time.Second, Timeout: t.Timeout}}

@@ -178,6 +178,9 @@ func (w *world) open() (list []engine.Info, err error) {
 		if err != nil {
 			return nil, err
 		}
+		if in.Request.Actor.Type == deskType { // only their clients cancel those
+			continue
+		}
 		// A firing waits behind a run that is in memory, and ends at once beside a run that is suspended.
 		if firing := in.Request.Method == engine.WorkflowMethod && !in.Request.IsRun() && in.Request.Undo == nil; !in.Status.Over() && !(firing && w.p.Calm) {
 			list = append(list, in)
@@ -362,6 +365,9 @@ func (w *world) webhook() error {
 	}
 	if offers == nil {
 		return nil
+	}
+	for i := 0; i < len(offers) && w.p.Replies; i++ {
+		offers[i].Key = string(offers[i].Value)
 	}
 	w.setFull(false)
 	w.note("webhook %d makes its offers", w.webhooks)

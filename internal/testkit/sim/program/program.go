@@ -46,6 +46,7 @@
 // A program of [RandomWorkflows] has workflows beside all that. Every attempt of a run must get what the earlier attempts
 // have got, and its tells, calls and reads happen once. In twins, the runs of one program are suspended, and those of the
 // other stay in memory. Every acknowledged offer or answer to a run is received once, still waits, or is reported.
+// With [WithReplies] and [WithDesks] that also holds for batches and for runs that follow each other, and every request gets one reply.
 //
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a release that adds, renames, removes and patches
 // charges, its roll-back, and a third release, also side by side. No debt is paid twice, and a run that fits the last release needs no operator.
@@ -99,6 +100,9 @@ type Program struct {
 
 	Releases   bool // its runs meet releases: see WithReleases
 	SideBySide bool // the second release runs beside the first
+
+	Replies    bool // its runs reply to their events: see WithReplies
+	LateSweeps bool // the sweep lags, as it does with a bank
 
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default
 }
@@ -200,6 +204,7 @@ type Act struct {
 	Shared    bool          // the question of a run has the name sharedName
 	Late      bool          // the questions that lose the wait are answered right after it
 	Closes    bool          // and then closed
+	Batch     engine.Batch  // of the question of a run; zero for none
 	CleanUp   bool          // a run does the act in a scope for clean-up
 	Change    Change        // of a charge, by a release
 	Beside    bool          // a run does the act on a goroutine of its own, for which the end of the round waits

@@ -41,6 +41,7 @@ type tally struct {
 	restores, newKeys, sameKeys       int
 	met                               map[program.Change]int
 	failed                            bool
+	replies, batched, nextRuns        int
 	exempted                          map[program.Exemption]int
 }
 
@@ -52,6 +53,7 @@ func (c *tally) add(r *program.Result) {
 	c.points += r.Steps
 	c.rehearsed += r.Rehearsed
 	c.lives += r.Lives
+	c.replies, c.batched, c.nextRuns = c.replies+r.Replies, c.batched+r.Batched, c.nextRuns+r.NextRuns
 	c.redos += r.Redos
 	c.finallys += r.Holds
 	c.relocks += r.Relocks
@@ -94,6 +96,9 @@ func (c *tally) summary() string {
 	}
 	if c.restores > 0 {
 		lines = append(lines, fmt.Sprintf("%d restores; %d actions have run again after the end of Keep, and %d after a loss", c.restores, c.newKeys, c.sameKeys))
+	}
+	if c.replies > 0 {
+		lines = append(lines, fmt.Sprintf("%d requests have got a reply; desks: %d events in batches, %d next runs", c.replies, c.batched, c.nextRuns))
 	}
 	for _, e := range slices.Sorted(maps.Keys(c.exempted)) {
 		lines = append(lines, fmt.Sprintf("%7d exempted: %s", c.exempted[e], e))

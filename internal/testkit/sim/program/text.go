@@ -19,6 +19,10 @@ func (p *Program) String() string {
 	for i, calls := range p.Clients {
 		fmt.Fprintf(&b, "client %d\n", i+1)
 		for _, c := range calls {
+			if c.Verb == Visit {
+				b.WriteString("  visits the desks\n")
+				continue
+			}
 			key := ""
 			if c.Key != "" {
 				key = " with key " + c.Key
@@ -37,6 +41,7 @@ func (p *Program) String() string {
 	b.WriteString(when(p.Linger > 0, "runs are suspended after %v\n", p.Linger))
 	b.WriteString(when(p.SideBySide, "the last component keeps the first release beside the second\n"))
 	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
+	b.WriteString(when(p.Replies, "runs reply to their events\n") + when(p.LateSweeps, "the sweep lags\n"))
 	if p.LastCrash {
 		b.WriteString("at the end: crash\n")
 	}
@@ -61,7 +66,7 @@ func (a Act) text() string {
 		when(a.Undo, " with undo") + when(a.Function, " function") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
 		when(a.Saves, " that saves progress") +
 		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +
-		when(a.Shared, " shared") + when(a.Late, " with late answers") + when(a.Closes, " and close") +
+		when(a.Batch.Most > 0, " a batch %v", a.Batch) + when(a.Shared, " shared") + when(a.Late, " with late answers") + when(a.Closes, " and close") +
 		when(a.UntilPaid > 0, " up to %d times", a.UntilPaid) + when(a.Pass, " or fail") + when(a.Unchanged, " (with its error)") + when(a.Catch != "", " or %s", a.Catch)
 }
 

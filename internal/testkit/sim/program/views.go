@@ -43,7 +43,7 @@ func (w *world) checkViews() error {
 	q, retrying := engine.Query{OnlyRuns: true, Status: engine.StatusWaiting + "," + engine.StatusRetrying}, 0
 	runs := map[engine.ID]bool{}
 	for in, err := range op.Invocations(ctx, q) {
-		if err == nil && in.Waits != nil && in.Status == engine.StatusWaiting {
+		if err == nil && in.Waits != nil && in.Status == engine.StatusWaiting && in.Request.Actor.Type != deskType {
 			err = w.checkWaitingRun(&in)
 		}
 		if err != nil {
@@ -84,7 +84,7 @@ func (w *world) checkWaitingRun(in *engine.Info) error {
 	for _, at := range in.At {
 		name, _, _ := strings.Cut(at, "#")
 		inCode := !strings.HasPrefix(at, "the run waits for the undo")
-		if inCode && w.p.labels(scriptOf(in.Request)) && !slices.Contains(strings.Fields(label), name) {
+		if inCode && w.p.labels(scriptOf(in.Request)) && !slices.Contains(strings.Fields(label), strings.TrimSuffix(name, dispatch.BatchSuffix)) {
 			return fmt.Errorf("a view: %v is at %s, and its code waits for %q", in.Request.Actor, at, label)
 		}
 		if !slices.ContainsFunc(t.Steps, func(s report.RunStep) bool { return s.Name == at && s.Ended.IsZero() }) {

@@ -26,6 +26,9 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 	if a.Verb == Await && len(r.parts) == 0 {
 		ask = r.try.AskForWait
 	}
+	if a.Batch.Most > 0 {
+		ask = r.askBatch(a)
+	}
 	q, err := ask(r.scope(a), name, nil, nil, a.Within)
 	if err != nil {
 		return r.broken(err)

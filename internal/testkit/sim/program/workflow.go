@@ -157,6 +157,11 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 	}
 	var failure *engine.Failure
 	var seen string
+	answered, whole := join.Parts, answers
+	if !join.All {
+		answered = answered[first:]
+	}
+	answers = unpack(answered, whole)
 	for _, x := range answers {
 		if r.heard(x); x.Failure != nil {
 			failure, seen = x.Failure, seen+fmt.Sprintf("%s: %s; ", x.Name, describe(x.Failure))
@@ -169,7 +174,7 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 	}
 	r.w.passes(r, place, seen, failure != nil)
 	r.w.waitEnded(r, answers)
-	if err := r.leaveLosers(a, join.Parts, first); err != nil {
+	if err := cmp.Or(r.reply(answered, whole), r.leaveLosers(a, join.Parts, first)); err != nil {
 		return r.broken(err)
 	}
 	return r.caught(a, failure)

@@ -36,6 +36,10 @@ type Result struct {
 	Points []string
 	Trace  []trace.Event // of all lives
 
+	Replies  int // counts the requests that have got a reply of their run
+	Batched  int // counts the events that desks have received together with others
+	NextRuns int // counts the runs of desks that have followed another run
+
 	Rehearsed int // counts the replays of rehearsals
 
 	Met     map[Change]int // counts the replays that have come to a charge that a release has changed since
@@ -227,6 +231,9 @@ func (w *world) run() error {
 	if err == nil {
 		err = w.resumeAll(w.schedule)
 	}
+	if err == nil {
+		err = w.fetchReplies(w.schedule)
+	}
 	if err == nil && w.p.LastCrash {
 		if err = w.reopen("all has drained", 0, w.disk.Crash); err == nil {
 			err = w.schedule()
@@ -330,7 +337,7 @@ func (w *world) begin() error {
 	if w.p.Pages {
 		o.Settings = append(o.Settings, "in_memory=1")
 	}
-	if w.p.Bank && !w.p.Calm {
+	if w.p.Bank && !w.p.Calm || w.p.LateSweeps {
 		w.disk.DelaySweeps(sweepDelay)
 	}
 	eng, err := sim.Open(w.disk, o)

@@ -4,6 +4,7 @@ import { runningWorkflow } from '../running/context.js'
 import { parsed, validatorOf, type Schema } from '../values/shape.js'
 import { seconds, type Duration } from '../wire/messages.js'
 import { questionOf, type AskOptions } from './question.js'
+import { countListeners } from './races.js'
 import { begin, type Wait } from './waits.js'
 
 /** The options of `receiveBatch`. The schema and the example are those of one event. */
@@ -37,5 +38,6 @@ export function receiveBatch<T = unknown>(name: string, options: BatchOptions<T>
   const [quiet, longest] = [options.quiet, options.longest].map(time => (time === undefined ? time : seconds(time)))
   const validator = validatorOf(options.schema)
   run.link.need('replies')
-  return begin(run, 'receiveBatch', { ...questionOf(run, name, undefined, options), batch: { most: options.most, quiet, longest } }, validator && listOf(validator))
+  const m = { ...questionOf(run, name, undefined, options), batch: { most: options.most, quiet, longest } }
+  return countListeners(begin(run, 'receiveBatch', m, validator && listOf(validator)))
 }

@@ -1,0 +1,36 @@
+package program_test
+
+import (
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/sim/program"
+)
+
+// fewPrograms is the number of programs among which each kind of event must occur.
+const fewPrograms = 20
+
+// TestDesks runs programs whose clients send requests, notes and cancels to runs that follow each other. Every tenth runs on several processes.
+func TestDesks(t *testing.T) {
+	c := runAll(t, *programs/6, func(seed uint64) *program.Program {
+		if seed%10 == 0 {
+			return program.WithDesks(program.RandomKeepers(seed))
+		}
+		return program.WithDesks(program.Random(seed))
+	}, program.Record)
+	if c.programs >= fewPrograms && min(c.replies, c.batched, c.nextRuns) == 0 {
+		t.Errorf("the programs lack a reply, a batch or a next run: %s", c.summary())
+	}
+}
+
+// TestReplies runs programs with every feature, whose runs receive batches and reply to their events. Every fourth meets releases.
+func TestReplies(t *testing.T) {
+	c := runAll(t, *programs/6, func(seed uint64) *program.Program {
+		if seed%4 == 0 {
+			return program.WithReleases(program.WithReplies(withChildren(seed)))
+		}
+		return program.WithReplies(program.WithFinallys(withEverything(program.RandomWorkflows(seed))))
+	}, program.Record)
+	if c.programs >= fewPrograms && min(c.replies, c.redos) == 0 {
+		t.Errorf("the programs lack a reply or a redo: %s", c.summary())
+	}
+}

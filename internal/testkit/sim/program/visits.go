@@ -1,0 +1,190 @@
+package program
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
+)
+
+// This file has the clients of the desks. Every acknowledged event is received once, or is reported, or its sender learns that it was
+// not received. Every request gets one reply, which is that of the step that has received it. Each violation begins with "events:".
+
+var desks = []engine.Actor{{Type: deskType, ID: "a"}, {Type: deskType, ID: "b"}}
+
+// ticket is an event that a client has sent to a desk. Its key is its value.
+type ticket struct {
+	dispatch.Offer
+	outcome string // of its first request: the reply, or the code of the error
+}
+
+// visit sends some events, cancels some runs, and then asks for the reply to each event. It returns false when the world has ended.
+func (a *asking) visit() bool {
+	r := rand.New(rand.NewPCG(a.w.p.Seed, uint64(a.slot)))
+	var tickets []*ticket
+	alive := true
+	for n := 3 + r.IntN(6); n > 0 && alive; n-- {
+		key := fmt.Sprintf("%s.%d", a.name, n)
+		t := &ticket{Offer: dispatch.Offer{
+			Offer:  engine.Offer{Actor: desks[r.IntN(4)/3], Name: deskEvent, Key: key, Value: []byte(key)},
+			Starts: true, Input: fmt.Append(nil, r.Uint32()), StartsNext: r.IntN(4) > 0,
+		}}
+		switch r.IntN(10) {
+		case 0:
+			alive = a.cancelDesk(t.Actor, r.IntN(2) == 0)
+		case 1:
+			t.Actor.ID, t.StartsNext = withdrawnDesk+key, false
+			alive, tickets = a.cancelDesk(t.Actor, true) && a.offer(t), append(tickets, t)
+		case 2, 3, 4:
+			t.Kind = engine.OfferRequest
+			alive, tickets = a.request(t), append(tickets, t)
+		default:
+			alive, tickets = a.offer(t), append(tickets, t)
+		}
+		alive = alive && a.w.delay(time.Duration(r.IntN(2)*r.IntN(5_000_000))*time.Microsecond)
+	}
+	for _, t := range tickets {
+		t.Starts, t.StartsNext = false, false
+		alive = alive && a.request(t)
+	}
+	a.w.events.Lock()
+	a.w.events.tickets, a.w.events.any = append(a.w.events.tickets, tickets...), true
+	a.w.events.Unlock()
+	return alive && a.awaitDesks()
+}
+
+// insist repeats an act of a client on each of its components, until the act succeeds. It returns false when the world has ended.
+func (a *asking) insist(act func(context.Context, *dispatch.Component) error) bool {
+	for {
+		c := a.w.living(a.slot)
+		if c == nil {
+			return false
+		}
+		if c.life.at(sim.Point{Kind: acts, Component: c.name, Session: c.Session().Number(), Client: a.name}) == nil {
+			switch err := act(sim.AsClient(context.Background(), a.name), c.Component); {
+			case err == nil:
+				return true
+			case a.refused(err) && a.w.room():
+				continue
+			case !c.gone.Load():
+				a.w.fail("events: %s gets %w from a component that has not failed", a.name, err)
+			}
+		}
+		if !a.w.lost(c) {
+			return false
+		}
+	}
+}
+
+func (a *asking) offer(t *ticket) bool {
+	return a.insist(func(ctx context.Context, c *dispatch.Component) error { return c.Offer(ctx, t.Offer) })
+}
+
+func (a *asking) cancelDesk(run engine.Actor, waits bool) bool {
+	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		_, err := dispatch.CancelActor(ctx, c, run, "withdrawn", waits)
+		return err
+	})
+}
+
+func (a *asking) request(t *ticket) bool {
+	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		o, err := c.Request(ctx, t.Offer)
+		if err != nil {
+			return err
+		}
+		got := outcomeText(o)
+		if t.outcome != "" && t.outcome != got {
+			a.w.fail("events: the request %s gets %q, and has got %q before", t.Key, got, t.outcome)
+		}
+		t.outcome = got
+		return nil
+	})
+}
+
+func outcomeText(o *engine.Outcome) string {
+	if o.Failure != nil {
+		return o.Failure.Code
+	}
+	return string(o.Value)
+}
+
+// awaitDesks returns when no desk has an open run, or an event that may start one.
+func (a *asking) awaitDesks() bool {
+	for quiet := 0; quiet < 2; { // a run may end, and return an event, between the two looks
+		if !a.w.delay(2*sweepDelay) || !a.insist(func(ctx context.Context, c *dispatch.Component) error {
+			waiting, _, err := engine.Offers(ctx, c.Session().Operator(), engine.AskQuery{Type: deskType, Name: deskEvent})
+			busy := len(waiting) > 0
+			for i := 0; i < len(desks) && err == nil; i++ {
+				var runs []engine.ID
+				runs, err = c.Holders(ctx, desks[i])
+				busy = busy || len(runs) > 0
+			}
+			if quiet++; busy || err != nil {
+				quiet = 0
+			}
+			return err
+		}) {
+			return false
+		}
+	}
+	return true
+}
+
+// checkDesks compares what the clients have learnt with what the desks have recorded.
+func (c *checker) checkDesks() error {
+	if c.events.tickets == nil {
+		return nil
+	}
+	fates, err := c.fatesOfTickets()
+	for _, t := range c.events.tickets {
+		want := []string{"received, with the reply " + t.outcome}
+		switch engine.Code(t.outcome) {
+		case engine.ErrNoReply:
+			want = []string{"received, with the reply "}
+		case engine.ErrNotFound:
+			if want = []string{"reported"}; t.Kind == engine.OfferRequest {
+				want = nil
+			}
+		default:
+			c.res.Replies++
+		}
+		if !slices.Equal(fates[t.Key], want) {
+			c.wrong("events: the sender of %s has got %q, and the event is %q", t.Key, t.outcome, fates[t.Key])
+		}
+	}
+	return err
+}
+
+func (c *checker) fatesOfTickets() (map[string][]string, error) {
+	ctx, fates := context.Background(), map[string][]string{}
+	for _, a := range desks {
+		served, _, err := c.life.checker.Lookup(ctx, a, engine.Key{Cell: cellServed})
+		if err != nil {
+			return nil, err
+		}
+		for line := range strings.Lines(string(served)) {
+			event, reply, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
+			if fates[event] = append(fates[event], "received, with the reply "+reply); strings.Contains(reply, " and ") {
+				c.res.Batched++
+			}
+		}
+	}
+	for in, err := range c.life.checker.Operator().Invocations(ctx, engine.Query{Type: deskType}) {
+		if err != nil {
+			return nil, err
+		}
+		if r := in.Request; reportsEvent(r) {
+			fates[string(r.Payload)] = append(fates[string(r.Payload)], "reported")
+		} else if r.Generation > 0 {
+			c.res.NextRuns++
+		}
+	}
+	return fates, nil
+}
