@@ -124,6 +124,7 @@ func stepsOfRun(ctx context.Context, c *dispatch.Component, run *runName) (any, 
 // redoInput is the input of the operation redo.
 type redoInput struct {
 	runName
+	engine.RedoChoices
 	From   string `json:"from"`
 	DryRun bool   `json:"dry_run"`
 	Digest string `json:"digest"`
@@ -132,6 +133,7 @@ type redoInput struct {
 func redoRun(ctx context.Context, c *dispatch.Component, in *redoInput) (any, error) {
 	run, op := engine.Actor{Type: in.Workflow, ID: in.ID}, c.Session().Operator()
 	id := c.Session().Origin().RunID(run)
+	ctx = engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: in.RedoChoices})
 	plan, err := op.PlanRedo(ctx, id, in.From)
 	if err == nil && !in.DryRun {
 		err = op.Redo(ctx, id, in.From, cmp.Or(in.Digest, plan.Digest))

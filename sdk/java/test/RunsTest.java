@@ -42,7 +42,8 @@ class RunsTest {
       while (orders.status("waiting").list().isEmpty()) Thread.sleep(10);
       Runs.RedoPlan plan = orders.planRedo("2", "charge");
       assertEquals(new Runs.RedoStep("charge", "action", "report"), plan.steps().get(0));
-      orders.redo("2", "charge", plan);
+      Runs chosen = orders.repeating("charge");
+      assertEquals("repeat", chosen.redo("2", "charge", chosen.planRedo("2", "charge")).steps().get(0).fate());
       ref(Order.class, "2").offer("packed", "box", "event-2");
       second.result();
       assertEquals("charge#2", orders.steps("2").get(0).name());

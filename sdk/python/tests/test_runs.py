@@ -52,6 +52,8 @@ class Runs(unittest.TestCase):
         self.assertRaisesRegex(pawl.PawlError, "no such step", order.redo, "1", "ship")
         plan = order.plan_redo("1", "charge")
         self.assertEqual([(s.name, s.fate) for s in plan.steps], [("charge", "report"), ("packed", "again")])
+        plan = order.plan_redo("1", "charge", repeat=["charge"])
+        self.assertEqual(plan.steps[0].fate, "repeat")
         self.assertEqual(order.redo("1", "charge", plan), plan)
         pawl.offer(order.ref("1"), "packed", 2)
         self.assertEqual(run.result(), "parcel")

@@ -134,19 +134,12 @@ func TestLives(t *testing.T) {
 	c.require(t, "a try that begins with saved progress", c.resumptions)
 }
 
-// TestReleases lets the runs of programs with workflows meet releases. They have no redos, since a redo under a roll-back can leave
-// a record that no release fits.
+// TestReleases lets the runs of programs with workflows meet releases and redos.
 func TestReleases(t *testing.T) {
-	// This program is left out unless it is asked for. A run's added step is refused, and the run then asks for a retry because its
-	// clean-up has failed. It is parked as differing, although the code fits.
-	const notYetRight = 22
-	c := runAll(t, *programs/3, func(s uint64) *program.Program {
-		if s == notYetRight && *seed == 0 {
-			return withChildren(s)
-		}
-		return program.WithReleases(withChildren(s))
+	c := runAll(t, *programs/3, func(seed uint64) *program.Program {
+		return program.WithReleases(program.WithRedos(withChildren(seed)))
 	}, program.Record)
-	c.require(t, "a renewed delegate", c.renewals)
+	c.requireRepairs(t)
 	c.require(t, "a run that goes to the older of two releases", c.returns)
 	for _, change := range program.Changes {
 		c.require(t, fmt.Sprintf("a replay over a charge that was %s", change), c.met[change])

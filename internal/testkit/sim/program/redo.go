@@ -65,7 +65,7 @@ func (w *world) redo() error {
 	for _, i := range w.choose.Perm(len(choices)) {
 		c := choices[i]
 		plan, err := op.PlanRedo(ctx, c.id, c.from)
-		if err != nil || !w.mayRedo(plan) {
+		if err != nil || !w.mayRedo(plan) || w.p.ordersSecondCharge(plan, c.from) {
 			continue
 		}
 		w.setFull(false)

@@ -46,6 +46,9 @@ func WithReleases(p *Program) *Program {
 		for count := 1 + r.IntN(2); p.inWorkflow(n) && count > 0; count-- {
 			a := Act{Verb: Charge, Change: Changes[r.IntN(len(Changes))], After: time.Second}
 			a.Undo = (a.Change == Patched || a.Change == Renamed) && r.IntN(2) == 0 // the others may follow a DropUndos that stands behind them
+			if !a.Undo { // so that no redo may repeat it
+				a.Declared = dispatch.KeepStep
+			}
 			nap := Act{Verb: Nap, After: longWait/2 + time.Duration(r.Int64N(int64(longWait)))}
 			s := &p.Scripts[n]
 			s.Acts = slices.Insert(s.Acts, r.IntN(len(s.Acts)+1), a, nap)
@@ -155,6 +158,19 @@ func (w *world) noteRelease(r *run) {
 // noteName notes a run that has sent a charge under a name that only the second release has. mu is held.
 func (v *invocation) noteName(name string) {
 	v.hasNewName = v.hasNewName || strings.Contains(name, "-renamed")
+}
+
+// ordersSecondCharge reports whether a redo from a step would repeat a changed charge, as its plan says. That happens to the named
+// step whatever it declares, and to a step whose undo is dropped. The operator declines such a plan.
+func (p *Program) ordersSecondCharge(plan *engine.RedoPlan, from string) bool {
+	return slices.ContainsFunc(plan.Steps, func(s engine.RedoStep) bool {
+		var script, index int
+		if _, err := fmt.Sscanf(s.Name, "%d.%d", &script, &index); err != nil || s.Fate != engine.RedoReport {
+			return false
+		}
+		a := p.Scripts[script].Acts[index]
+		return a.Change != "" && (a.Undo || strings.HasPrefix(s.Name, from))
+	})
 }
 
 // checkReleases checks that no changed charge has paid its debt twice. A report is no excuse.

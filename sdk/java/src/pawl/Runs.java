@@ -47,12 +47,14 @@ public final class Runs {
   private final String workflow;
   private final Message filter;
   private final Map<String, String> labels;
+  private final Message choices; // of a redo
 
   Runs(Class<? extends Workflow> type) {
-    this(Shape.nameOf(type), new Message(), Map.of());
+    this(Shape.nameOf(type), new Message(), Map.of(), new Message());
   }
 
-  private Runs(String workflow, Message filter, Map<String, String> labels) {
+  private Runs(String workflow, Message filter, Map<String, String> labels, Message choices) {
+    this.choices = choices;
     this.workflow = workflow;
     this.filter = filter;
     this.labels = labels;
@@ -67,7 +69,7 @@ public final class Runs {
   public Runs label(String key, String value) {
     var more = new TreeMap<>(labels);
     more.put(key, Objects.requireNonNull(value, "the value of a label"));
-    return new Runs(workflow, filter, more);
+    return new Runs(workflow, filter, more, choices);
   }
 
   /** Selects the runs that work, wait or have stopped at the step with a name. */
@@ -100,6 +102,16 @@ public final class Runs {
     operate("undos", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Object.class);
   }
 
+  /** Names undeclared steps that keep their results in {@link #planRedo} and {@link #redo}, and questions that keep their answers. */
+  public Runs keeping(String... steps) {
+    return new Runs(workflow, filter, labels, new Message().with(choices).with("keep", List.of(steps)));
+  }
+
+  /** Names undeclared steps that run again there without a report, and questions that are asked again. */
+  public Runs repeating(String... steps) {
+    return new Runs(workflow, filter, labels, new Message().with(choices).with("repeat", List.of(steps)));
+  }
+
   /** Returns what {@link #redo} would do, and changes nothing. */
   public RedoPlan planRedo(String id, String from) {
     return operate("redo", redoOf(id, from).with("dry_run", true), RedoPlan.class);
@@ -113,12 +125,12 @@ public final class Runs {
     return operate("redo", redoOf(id, from).with("digest", plan == null ? null : plan.digest()), RedoPlan.class);
   }
 
-  private static Message redoOf(String id, String from) {
-    return new Message().with("id", Objects.requireNonNull(id, "the id of a run")).with("from", from);
+  private Message redoOf(String id, String from) {
+    return new Message().with(choices).with("id", Objects.requireNonNull(id, "the id of a run")).with("from", from);
   }
 
   private Runs with(String name, Object value) {
-    return new Runs(workflow, new Message().with(filter).with(name, Objects.requireNonNull(value, name)), labels);
+    return new Runs(workflow, new Message().with(filter).with(name, Objects.requireNonNull(value, name)), labels, choices);
   }
 
   /** Calls a function of operators in the engine. */

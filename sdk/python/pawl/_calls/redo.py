@@ -1,5 +1,6 @@
 """The redo of a workflow's run from a step."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from .._running.waiting import Work, tracked
@@ -29,18 +30,26 @@ class RedoPlan:
     steps: list[RedoStep]
     children: list["RedoPlan"]
     digest: str
+    keep: tuple[str, ...] = ()
+    """The choices of `Workflow.plan_redo`, as is repeat."""
+    repeat: tuple[str, ...] = ()
 
 
 def _plan_of(plan: Message) -> RedoPlan:
     steps = [RedoStep(step["name"], step["kind"], step["fate"]) for step in plan.get("steps", ())]
     children = [_plan_of(child) for child in plan.get("children", ())]
-    return RedoPlan(plan["run"], plan.get("from", ""), plan.get("why", ""), steps, children, plan.get("digest", ""))
+    keep, repeat = (tuple(plan.get("choices", {}).get(choice, ())) for choice in ("keep", "repeat"))
+    texts = plan["run"], plan.get("from", ""), plan.get("why", "")
+    return RedoPlan(*texts, steps, children, plan.get("digest", ""), keep, repeat)
 
 
 async def _redo(arguments: Message) -> RedoPlan:
     return _plan_of(await operate("redo", arguments))
 
 
-def redo_run(workflow: str, id: str, from_step: str, **options: object) -> Work[RedoPlan]:
-    run = {"workflow": workflow, "id": text("the id of a run", id)}
+def redo_run(workflow: str, id: str, from_step: str, keep: Sequence[str], repeat: Sequence[str], **options: object) -> Work[RedoPlan]:
+    run: Message = {"workflow": workflow, "id": text("the id of a run", id)}
+    for choice, names in {"keep": keep, "repeat": repeat}.items():
+        if names:
+            run[choice] = [names] if isinstance(names, str) else list(names)
     return tracked("aredo", _redo({**run, "from": from_step, **options}))

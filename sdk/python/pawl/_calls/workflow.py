@@ -2,7 +2,7 @@
 
 import functools
 import inspect
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Generic, ParamSpec, TypeVar, overload
 
 from .._running.context import context
@@ -87,13 +87,17 @@ class Workflow(Generic[P, R]):
         """Is `wait_undos` for an event loop."""
         return tracked("await_undos", operate("undos", {"workflow": self.name, "id": text("the id of a run", id)}))
 
-    def plan_redo(self, id: str, from_step: str = "") -> RedoPlan:
-        """Returns what `redo` would do, and changes nothing."""
-        return block(self.aplan_redo(id, from_step), f"await {self.name}.aplan_redo(id, step)")
+    def plan_redo(self, id: str, from_step: str = "", *, keep: Sequence[str] = (), repeat: Sequence[str] = ()) -> RedoPlan:
+        """Returns what `redo` would do, and changes nothing.
 
-    def aplan_redo(self, id: str, from_step: str = "") -> Work[RedoPlan]:
+        `keep` names undeclared steps that keep their results, and `repeat` those that run again without a report. Pass
+        the plan to `redo` for these choices to count.
+        """
+        return block(self.aplan_redo(id, from_step, keep=keep, repeat=repeat), f"await {self.name}.aplan_redo(id, step)")
+
+    def aplan_redo(self, id: str, from_step: str = "", *, keep: Sequence[str] = (), repeat: Sequence[str] = ()) -> Work[RedoPlan]:
         """Is `plan_redo` for an event loop."""
-        return redo_run(self.name, id, from_step, dry_run=True)
+        return redo_run(self.name, id, from_step, keep, repeat, dry_run=True)
 
     def redo(self, id: str, from_step: str = "", plan: RedoPlan | None = None) -> RedoPlan:
         """Lets a waiting, parked or failed run repeat its steps from one on, and returns what it has done.
@@ -104,7 +108,8 @@ class Workflow(Generic[P, R]):
 
     def aredo(self, id: str, from_step: str = "", plan: RedoPlan | None = None) -> Work[RedoPlan]:
         """Is `redo` for an event loop."""
-        return redo_run(self.name, id, from_step, digest=plan.digest if plan else "")
+        keep, repeat, digest = (plan.keep, plan.repeat, plan.digest) if plan else ((), (), "")
+        return redo_run(self.name, id, from_step, keep, repeat, digest=digest)
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
         """Raises an error. It only lets a type checker follow `tail(billing, input)`."""

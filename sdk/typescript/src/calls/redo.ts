@@ -3,6 +3,14 @@
 import { text, type Fields } from '../wire/messages.js'
 import { operate } from './runs.js'
 
+/** Decides on the steps of a redo that are not declared, by their names. */
+export interface RedoChoices {
+  /** The steps that keep their results, and the questions that keep their answers. */
+  keep?: string[]
+  /** The steps that run again without a report, and the questions that are asked again. */
+  repeat?: string[]
+}
+
 /** What `Workflow.redo` does with a run and its children. */
 export interface RedoPlan {
   run: string
@@ -12,6 +20,7 @@ export interface RedoPlan {
   why?: string
   steps?: { name: string; kind: string; fate: 'again' | 'was_undone' | 'undo' | 'report' | 'repeat' | 'keeps_result' | 'same_key' | 'keeps_answer' | 'goes_on' }[]
   children?: RedoPlan[]
+  choices?: RedoChoices
   digest?: string
 }
 

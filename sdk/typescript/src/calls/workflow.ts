@@ -4,7 +4,7 @@ import { methodOf } from './actor.js'
 import { attach, type Invocation } from './calls.js'
 import { watchRaces } from './races.js'
 import { request } from './request.js'
-import { redoRun, type RedoPlan } from './redo.js'
+import { redoRun, type RedoChoices, type RedoPlan } from './redo.js'
 import { operate, runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
 import { Backoff } from '../running/backoff.js'
 import { context } from '../running/context.js'
@@ -100,9 +100,9 @@ export class Workflow<I = any, O = unknown> {
     return operate('undos', { workflow: this.name, id: text('the id of a run', id) }, () => {})
   }
 
-  /** Returns what `redo` would do, and changes nothing. */
-  planRedo(id: string, from = ''): Promise<RedoPlan> {
-    return redoRun(this.name, id, { from, dry_run: true })
+  /** Returns what `redo` would do, and changes nothing. Pass the plan to `redo` for the choices to count. */
+  planRedo(id: string, from = '', choices?: RedoChoices): Promise<RedoPlan> {
+    return redoRun(this.name, id, { ...choices, from, dry_run: true })
   }
 
   /**
@@ -110,7 +110,7 @@ export class Workflow<I = any, O = unknown> {
    * replayed, and goes on where it is. With a plan, any other redo is refused.
    */
   redo(id: string, from = '', plan?: RedoPlan): Promise<RedoPlan> {
-    return redoRun(this.name, id, { from, digest: plan?.digest ?? '' })
+    return redoRun(this.name, id, { ...plan?.choices, from, digest: plan?.digest ?? '' })
   }
 
   /** Refers to the run with this id, and does not start one. If there is none, its `result()` and `status()` throw `not_found`. */
