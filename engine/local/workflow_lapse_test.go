@@ -31,7 +31,7 @@ func init() {
 		e := &agedEngine{}
 		aged.Store(u.Path, e)
 		o.Now = func() time.Time { return time.Now().Add(time.Duration(e.ahead.Load())) } //nolint:forbidigo // the component has the real clock
-		e.Engine, err = engine.Open(ctx, "local:"+u.Path+"?durability=process", o)
+		e.Engine, err = engine.Open(ctx, "local:"+u.Path+"?durability=process&"+u.RawQuery, o)
 		return e.Engine, err
 	})
 }
