@@ -127,7 +127,7 @@ func (e *Engine) outcomeOf(id engine.ID) (*views.EndedRecord, error) {
 	}
 	l, err := e.views.LookBack(id)
 	if err == nil && l.At == 0 && id.Derived() {
-		return e.endedRun(id)
+		return e.resultOfRun(id)
 	}
 	return l, err
 }

@@ -96,6 +96,15 @@ func (e *Engine) endedRun(id engine.ID) (*views.EndedRecord, error) {
 	return e.recordOfRun(x), err
 }
 
+// resultOfRun is endedRun, but also finds the result that is held for the starters of a run. mu is not held.
+func (e *Engine) resultOfRun(id engine.ID) (*views.EndedRecord, error) {
+	if ended, err := e.endedRun(id); ended != nil || err != nil {
+		return ended, err
+	}
+	x, err := e.ledger.HeldResult(id)
+	return e.recordOfRun(x), err
+}
+
 // recordOfRun returns the outcome of an ended run, or nil for nil.
 func (e *Engine) recordOfRun(x *ledger.EndedRun) *views.EndedRecord {
 	if x == nil {

@@ -1,6 +1,9 @@
 package local
 
 import (
+	"context"
+	"time"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
@@ -22,19 +25,25 @@ func (e *Engine) readRemains(id engine.ID) (ended *ledger.EndedRun, err error) {
 }
 
 // lapseRun frees the id of an ended run whose time is over, and removes all that the run has left but the count of its
-// generations. After a purge the id may belong to a later run.
+// generations, and the result that its starters may still ask for. After a purge the id may belong to a later run.
 func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	if err := s.e.doChores(); err != nil { // they report the offers of the run, which a later run must not get
 		return err
 	}
 	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+		x := &ledger.Changes{}
+		awaited, err := s.e.keepForStarters(x, due)
+		if err != nil {
+			return 0, err
+		}
 		ended, err := s.e.readRemains(due.ID)
 		if err != nil {
 			return 0, err
 		}
-		x := &ledger.Changes{}
 		if x.RemoveRunEntry(due); ended != nil && !ended.Lapses().After(due.When) {
-			x.RemoveEndedRun(due.ID)
+			if x.RemoveEndedRun(due.ID); awaited {
+				x.HoldResult(ended)
+			}
 			f.Ledger.Stored.Touch(due.ID)
 			if f.Ledger.Chores.Any() && s.e.mayWrite(record.OpLives) { // an offer for the next run may have found the id taken
 				x.LookAfterRun(ended.Request.Actor, f.Ledger.Stored.Moves(due.ID))
@@ -43,6 +52,40 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 		return s.e.recordBooked(x)
 	})
 	return err
+}
+
+// startersAgain is the time between two looks at the starters of a run that has lapsed.
+const startersAgain = 24 * time.Hour
+
+// keepForStarters reports whether a starter of a run is still open, and adds the changes that follow from that. mu is held, and
+// released meanwhile.
+func (e *Engine) keepForStarters(x *ledger.Changes, due *ledger.DueEntry) (awaited bool, _ error) {
+	var starters []ledger.Starter
+	err := e.unlocked(func() error {
+		for s, err := range e.ledger.Starters(context.Background(), due.ID) {
+			if err != nil {
+				return err
+			}
+			starters = append(starters, s)
+		}
+		return nil
+	})
+	if err != nil || starters == nil {
+		return false, err
+	}
+	for _, s := range starters {
+		p, err := e.find(s.Run)
+		if err != nil {
+			return false, err
+		}
+		if awaited = p != nil && p.Request.Step == s.Step; awaited { // the next look finds the others
+			x.LookAtStarters(e.set.Now().Truncate(startersAgain).Add(startersAgain), due.ID)
+			return true, nil
+		}
+		x.RemoveStarter(s)
+	}
+	x.DropResult(due.ID)
+	return false, nil
 }
 
 // SkipFirstEra gives the new runs of a workflow the generations that they have in data of format 43. Tests use it.

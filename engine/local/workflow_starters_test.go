@@ -3,6 +3,7 @@ package local_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"strconv"
 	"strings"
@@ -14,12 +15,16 @@ import (
 	"github.com/pawl-go/pawl/engine/local"
 )
 
+// The names of two maps of the ledger, as far as KeysAtRest shows them.
+const heldResults, starters = `mhe"`, `mst"`
+
 type filler struct{}
 
 func (*filler) Fill(context.Context, string) (pawl.None, error) { return pawl.None{}, nil }
 
 // An order starts two parcels, and asks for their results long after their Keep. One of them is purged meanwhile.
 func TestAnOpenRunKeepsTheResultsOfRunsThatItHasStarted(t *testing.T) {
+	t.Setenv("PAWL_SUSPEND_AFTER", "0")
 	dir := t.TempDir()
 	app, err := pawl.Open(t.Context(), "aged:"+dir+"?cycle=64KiB&checkpoint=64KiB&retain=0s", pawl.Config{App: "shop", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -62,7 +67,9 @@ func TestAnOpenRunKeepsTheResultsOfRunsThatItHasStarted(t *testing.T) {
 	if err := app.Admin().Purge(ctx, string(parcel), "purged"); err != nil {
 		t.Fatal(err)
 	}
-	passKeep()
+	if keys := fmt.Sprint(passKeep()); !strings.Contains(keys, heldResults) || !strings.Contains(keys, starters) {
+		t.Errorf("the store has only the keys %s", keys)
+	}
 	for err == nil { // until the journal has forgotten the parcels too
 		if _, err = pawl.Call(ctx, pawl.Actor[*filler]("f"), (*filler).Fill, strings.Repeat("x", 8<<10)); err == nil {
 			_, err = parcel.Attach(ctx, "alone").Wait(ctx)
@@ -81,7 +88,7 @@ func TestAnOpenRunKeepsTheResultsOfRunsThatItHasStarted(t *testing.T) {
 		t.Errorf("the id of the parcel is not free: another start gives %q, %v", got, err)
 	}
 	for name := range passKeep() {
-		if strings.Contains(name, "held") || strings.Contains(name, "starters") {
+		if strings.Contains(name, heldResults) || strings.Contains(name, starters) {
 			t.Errorf("the store still has entries of %s", name)
 		}
 	}

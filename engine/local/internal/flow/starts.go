@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -87,5 +89,16 @@ func (f *Flow) cancelIfAwaited(p *Pending) {
 	if x := f.canceledStarts[p.Request.ID]; x != nil {
 		delete(f.canceledStarts, p.Request.ID)
 		f.applyCancel(p, x)
+	}
+}
+
+// noteStarter keeps the result of a run for p if a note of p stands for the start of that run. The note of a tell has the
+// receiver's method in its name, and the id of the request as its value.
+func (f *Flow) noteStarter(p *Pending, note *record.ProgressOp) {
+	if note.Workflow != record.Sent || !strings.Contains(note.Name, "."+engine.WorkflowMethod) {
+		return
+	}
+	if started, err := engine.ParseID(string(note.Out.Value)); err == nil && started.Derived() {
+		f.Ledger.Workflows.AddStarter(ledger.Starter{Of: started, Run: p.Request.ID, Step: p.Request.Step})
 	}
 }

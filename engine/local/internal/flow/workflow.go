@@ -45,6 +45,7 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 		f.keep(p, Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, failing: &setback{next: x.Due}})
 	case record.Read, record.Sent, record.Delegated, record.SleepEnds:
 		f.keep(p, Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], recordedAt: record.Nanos(x.When)})
+		f.noteStarter(p, x)
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
 		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates}, x.Shielded)

@@ -28,6 +28,8 @@
 //	Runs       g          invocation with a key           generation of its next run, and its workflow
 //	Eras       eras       kind, workflow                  a generation or a time
 //	Workflows  w          run of a workflow               its request and outcome, after its end
+//	           starters   run, run that has started it    step of the latter
+//	           held       run of a workflow               as in w, after Keep, while it has starters
 //	           retrying   stored run that retries         that run
 //	Backlog    bq         type, id, place                 row of a queued tell
 //	           bd         type, id, tell                  delayed tell

@@ -39,6 +39,9 @@ const (
 	mapDue       = "d"
 	mapChores    = "chores"
 	mapErased    = "erased"
+
+	mapStarters    = "starters"
+	mapHeldResults = "held"
 )
 
 // The sizes of the parts of keys, in bytes.

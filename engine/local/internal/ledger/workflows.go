@@ -74,6 +74,12 @@ func (x *EndedRun) Lapses() time.Time { return x.Ended.Add(x.Keep) }
 
 // Keep stores an ended run until it lapses.
 func (s *Workflows) Keep(x *EndedRun) {
+	s.set(mapEndedRuns, idKey(x.ID), x.encode())
+	s.due.add(x.Lapses(), lapseID(x.ID), dueLapse)
+	s.stored.moves[stripe(x.ID)]++
+}
+
+func (x *EndedRun) encode() []byte {
 	var w record.Encoder
 	at := w.Open(record.OpRequest)
 	w.RequestBody(x.Request, engine.ID{}, false)
@@ -83,15 +89,14 @@ func (s *Workflows) Keep(x *EndedRun) {
 	w.Bytes(fieldAftermath, record.PackIDs(x.Aftermath))
 	w.Shut(at)
 	w.Outcome(record.OpOutcome, &x.Ending)
-	s.set(mapEndedRuns, idKey(x.ID), w.Buf)
-	s.due.add(x.Lapses(), lapseID(x.ID), dueLapse)
-	s.stored.moves[stripe(x.ID)]++
+	return w.Buf
 }
 
 // Forget frees the id of a run, if it has ended. Its entry of Due stays.
 func (s *Workflows) Forget(run engine.ID) {
 	s.set(mapEndedRuns, idKey(run), nil)
 	s.set(mapEndedRows, idKey(run), nil)
+	s.set(mapHeldResults, idKey(run), nil)
 	s.stored.moves[stripe(run)]++
 }
 

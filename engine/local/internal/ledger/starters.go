@@ -1,0 +1,55 @@
+package ledger
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// A run may ask for the result of a run that it has started, however late. So that result outlives the id of its run, as a held
+// result, while the step that has started the run is open.
+
+// Starter is a step of a run that has started another run, or has found that run by its id.
+type Starter struct {
+	Of, Run engine.ID
+	Step    uint32
+}
+
+func (s Starter) key() string { return idKey(s.Of) + idKey(s.Run) }
+
+// AddStarter stores a starter until the sweep finds its step ended.
+func (s *Workflows) AddStarter(x Starter) {
+	s.set(mapStarters, x.key(), []byte(numberKey(uint64(x.Step))))
+}
+
+// Starters yields the starters of a run.
+func (r Reader) Starters(ctx context.Context, of engine.ID) iter.Seq2[Starter, error] {
+	return each(ctx, r, mapStarters, idKey(of), "", smallPage, func(c engine.Cell) (Starter, error) {
+		return Starter{Of: of, Run: firstID(c.Entry[idSize:]), Step: uint32(firstNumber(string(c.Value)))}, nil
+	})
+}
+
+// RemoveStarter undoes AddStarter.
+func (x *Changes) RemoveStarter(s Starter) { x.Set(mapStarters, s.key(), nil) }
+
+// HoldResult keeps an ended run without its id, in place of an earlier one.
+func (x *Changes) HoldResult(run *EndedRun) { x.Set(mapHeldResults, idKey(run.ID), run.encode()) }
+
+// DropResult undoes HoldResult.
+func (x *Changes) DropResult(run engine.ID) { x.Set(mapHeldResults, idKey(run), nil) }
+
+// LookAtStarters has the sweep look at the starters of a run again at a time, as if the run lapsed then.
+func (x *Changes) LookAtStarters(t time.Time, run engine.ID) {
+	x.Set(mapDue, dueKey(t, lapseID(run)), []byte(dueLapse))
+}
+
+// HeldResult returns the run that HoldResult has kept, or nil.
+func (r Reader) HeldResult(id engine.ID) (*EndedRun, error) {
+	b, err := r.state.Lookup(mapHeldResults, idKey(id))
+	if b == nil {
+		return nil, err
+	}
+	return decodeEndedRun(id, b)
+}
