@@ -91,9 +91,10 @@ type Info struct {
 
 	Labels  Labels `cbor:",omitempty"` // that the run has set
 	Release string `cbor:",omitempty"` // the version of the component that has begun the run, or its present tail call
-	// At names the first 20 steps that have begun and not ended. A parked or failed run without such a step is at its last step.
-	At    []string `cbor:",omitempty"`
-	Steps int      `cbor:",omitempty"` // counts the steps that have begun; 0 once the run is done or canceled
+	// At names the first 20 steps that have begun and not ended. A parked or failed run is at the step that has stopped it.
+	At      []string  `cbor:",omitempty"`
+	AtSince time.Time `cbor:",omitzero"`  // the beginning of the first of them
+	Steps   int       `cbor:",omitempty"` // counts the steps that have begun; 0 once the run is done or canceled
 	// OpenUndos lists the undos of an ended run and of its children that have not ended, and the children that still run. The
 	// undo that runs last is first. Only Operator.Invocation sets it.
 	OpenUndos []ID `cbor:",omitempty"`

@@ -31,6 +31,7 @@ const (
 	SubjectSchedules Subject = "schedules" // Schedules of Query.Type and Query.Prefix, up to Query.Limit
 	SubjectLimits    Subject = "limits"    // Limits
 	SubjectReleases  Subject = "releases"  // Releases
+	SubjectWorkflows Subject = "workflows" // Workflows, with rates over Window; with Query.Type that workflow, and its steps
 	SubjectSaved     Subject = "saved"     // the [SavedRun] of Invocation
 	SubjectMembers   Subject = "members"   // []Change
 	SubjectUses      Subject = "uses"      // []*Use of Query.Type, from all its state; without a type, the types of all invocations

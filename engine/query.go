@@ -26,13 +26,24 @@ type Query struct {
 	// OnlyRuns leaves out the reports and firings for a workflow's method. The next three fields imply it.
 	OnlyRuns bool   `cbor:",omitempty"`
 	Labels   Labels `cbor:",omitempty"` // each of them is a label of the run, or else of its request
-	At       string `cbor:",omitempty"` // one of Info.At, with or without its count: "remind" selects "remind#2"
+	At       string `cbor:",omitempty"` // one of Info.At, with or without its count: "remind" selects "remind#2". A * stands for any text
 	Release  string `cbor:",omitempty"` // Info.Release, or NoRelease
+
+	Only Only `cbor:",omitempty"`
 
 	Order  Order
 	Limit  int    // 0: no limit
 	Behind Cursor // those after it in the list; zero: from the newest on
 }
+
+// Only restricts a query to one sort of invocations.
+type Only string
+
+// The sorts. Counts of them are exact, however old their records are.
+const (
+	KeptRuns    Only = "runs"    // the runs of workflows that are open, or have ended and keep their ids
+	OpenReports Only = "reports" // the reports that wait for an operator: see Request.IsReport
+)
 
 // Order is the order of a list of invocations. The zero Order is the newest first. A list in
 // another order has one page, and only the newest of the ended invocations take part.
@@ -56,7 +67,7 @@ func (q *Query) HasActor(a Actor) bool {
 
 // HasEnded reports whether q may select invocations that have ended.
 func (q *Query) HasEnded() bool {
-	return slices.ContainsFunc(Statuses, func(s Status) bool { return s.Over() && q.HasStatus(s) })
+	return q.Only != OpenReports && slices.ContainsFunc(Statuses, func(s Status) bool { return s.Over() && q.HasStatus(s) })
 }
 
 // LooksBack reports whether q searches the history too, which has the ended invocations that have
@@ -83,6 +94,7 @@ func (q *Query) Selects(in *Info, of Origin) bool {
 		!q.HasActor(r.Actor),
 		q.Method != "" && q.Method != r.Method,
 		q.OnlyRuns && !r.IsRun(),
+		q.Only == OpenReports && (!r.IsReport() || in.Status != StatusParked),
 		q.Kinds != 0 && q.Kinds&(1<<r.Kind) == 0,
 		!q.Root.IsZero() && q.Root != r.Root().ID,
 		q.Key != "" && !of.HasKey(r.ID, q.Key),
@@ -98,8 +110,10 @@ func (q *Query) Selects(in *Info, of Origin) bool {
 // NoRelease is the Query.Release of the runs whose release is not known.
 const NoRelease = "none"
 
-// FiltersRuns reports whether q selects by labels, step or release.
-func (q *Query) FiltersRuns() bool { return q.Labels != "" || q.At != "" || q.Release != "" }
+// FiltersRuns reports whether q selects only KeptRuns, as a filter by labels, step or release does.
+func (q *Query) FiltersRuns() bool {
+	return q.Only == KeptRuns || q.Labels != "" || q.At != "" || q.Release != ""
+}
 
 func (q *Query) selectsRun(in *Info) bool {
 	if !in.Request.IsRun() || q.Release != "" && q.Release != cmp.Or(in.Release, NoRelease) {
@@ -110,5 +124,15 @@ func (q *Query) selectsRun(in *Info) bool {
 			return false
 		}
 	}
-	return q.At == "" || slices.ContainsFunc(in.At, func(step string) bool { return step == q.At || strings.HasPrefix(step, q.At+"#") })
+	return q.At == "" || slices.ContainsFunc(in.At, func(step string) bool {
+		return step == q.At || strings.HasPrefix(step, q.At+"#") || human.Matches(q.At, StepName(step))
+	})
+}
+
+// StepName returns the name of a step without its count: "remind" for "remind#2".
+func StepName(unique string) string {
+	if i := strings.LastIndexByte(unique, '#'); i > 0 && i+1 < len(unique) && strings.Trim(unique[i+1:], "0123456789") == "" {
+		return unique[:i]
+	}
+	return unique
 }

@@ -121,6 +121,9 @@ func (in *Info) tries(now time.Time) string {
 // String returns "Order/17.Ship, which is parked: connection refused".
 func (h *Holder) String() string {
 	text := fmt.Sprintf("%v.%s, which is %s", h.Actor, h.Method, h.Status)
+	if h.Method == WorkflowMethod {
+		text = fmt.Sprintf("%v, which is %s", h.Actor, h.Status)
+	}
 	switch {
 	case h.Why == "":
 		return text

@@ -22,19 +22,39 @@ type snapshot struct {
 	walk    *flow.Walk
 	frozen  *frozenLedger // nil if q selects nothing there
 	stored  bool
+	rows    int // of the ledger
 
 	page []engine.Info
 	runs map[int]*flow.Pending // has copies of the runs of the page, whose steps are read without the mutex
 }
 
-func (s source) Snapshot(q *engine.Query, details bool) (_ views.Snapshot, err error) {
+func (s source) Snapshot(q *engine.Query, details bool) (views.Snapshot, error) {
+	return s.snapshot(q, details, nil)
+}
+
+func (s source) FollowedSnapshot(q *engine.Query, details bool) (_ views.Snapshot, moved map[engine.ID]struct{}, err error) {
+	x, err := s.snapshot(q, details, func(l *ledger.Ledger) { moved = l.Moved.Take() })
+	return x, moved, err
+}
+
+func (s source) StopFollowing() {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	s.e.mu.flow.Ledger.Moved.Stop()
+}
+
+// snapshot calls follow, unless that is nil, in the hold that freezes the ledger.
+func (s source) snapshot(q *engine.Query, details bool, follow func(*ledger.Ledger)) (_ views.Snapshot, err error) {
 	e, x := s.e, &snapshot{e: s.e, q: q, early: *q, details: details, runs: map[int]*flow.Pending{}}
 	x.early.At, x.page = "", make([]engine.Info, min(cmp.Or(max(q.Limit, 0), flow.PerHold), flow.PerHold/2))
 	clear(x.page) // new memory is mapped by its first write, which should not be under the mutex
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if x.frozen, err = e.freezeLedger(func() bool { return e.mayBeStored(q) || q.FiltersRuns() }); err != nil {
+	if x.frozen, err = e.freezeLedger(func() bool { return e.mayBeStored(q) || follow != nil }); err != nil {
 		return nil, err
+	}
+	if x.rows = e.mu.flow.Ledger.Stored.Len(); follow != nil {
+		follow(e.mu.flow.Ledger)
 	}
 	x.at, x.stored, x.walk = s.Applied(), e.mayBeStored(q), e.mu.flow.BeginWalk(q.Behind)
 	return x, nil
@@ -51,6 +71,8 @@ func (e *Engine) mayBeStored(q *engine.Query) bool {
 
 func (s *snapshot) At() engine.Position { return s.at }
 func (s *snapshot) HasStored() bool     { return s.stored }
+
+func (s *snapshot) Ledger() (r ledger.Reader, rows int) { return ledger.NewReader(s.frozen), s.rows }
 
 func (s *snapshot) Close() {
 	if s.frozen != nil {
@@ -122,9 +144,13 @@ func (s *snapshot) needsSteps(p *flow.Pending) bool {
 }
 
 func (s *snapshot) Stored(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error] {
+	return s.Describe(ledger.NewReader(s.frozen).Recent(ctx, behind))
+}
+
+func (s *snapshot) Describe(stored iter.Seq2[ledger.Listed, error]) iter.Seq2[*engine.Info, error] {
 	return s.describeRows(func(yield func([]byte, error) bool) {
 		r := ledger.NewReader(s.frozen)
-		for c, err := range r.Recent(ctx, behind) {
+		for c, err := range stored {
 			var row []byte
 			if err == nil {
 				row, err = r.Row(c.ID)
@@ -174,10 +200,6 @@ func (s *snapshot) describeStored(p *flow.Pending) *engine.Info {
 		p.DescribeSteps(&in, s.e.origin)
 	}
 	return &in
-}
-
-func (s *snapshot) EndedRuns(ctx context.Context) iter.Seq2[*ledger.EndedRun, error] {
-	return ledger.NewReader(s.frozen).EndedRuns(ctx)
 }
 
 func (s source) Describe(id engine.ID) (in engine.Info, ok bool, err error) {

@@ -64,6 +64,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.limits(), nil
 	case engine.SubjectReleases:
 		return e.releases(ctx)
+	case engine.SubjectWorkflows:
+		return e.views.Workflows(ctx, q.Query.Type, q.Window)
 	case engine.SubjectSaved:
 		return e.savedRun(q.Invocation)
 	case engine.SubjectUses:
@@ -164,6 +166,7 @@ func (e *Engine) keepWatching() {
 		case <-e.quit:
 			return
 		case <-time.After(pause):
+			e.views.DropIdleIndex()
 		}
 	}
 }

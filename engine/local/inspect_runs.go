@@ -93,6 +93,29 @@ func (e *Engine) countUnwoken(c *report.Census, firstDue int64) error {
 	return nil
 }
 
+func (s source) KeepsRuns(typ string) (bool, error) {
+	s.e.mu.Lock()
+	f := s.e.mu.flow
+	isActorType := len(f.Placement.Hosts[typ]) > 0 && !f.IsWorkflow(typ)
+	stored, mayHaveEnded := f.StoredRuns.Counts != report.RunCounts{}, f.Ledger.Due.Next() != 0 // each ended run has the time of its lapse there
+	s.e.mu.Unlock()
+	if isActorType || stored || !mayHaveEnded {
+		return stored && !isActorType, nil
+	}
+	return s.e.ledger.AnyEndedRun()
+}
+
+func (s source) Workflows() (names []string) {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	for typ := range s.e.mu.flow.Placement.Hosts {
+		if s.e.mu.flow.IsWorkflow(typ) {
+			names = append(names, typ)
+		}
+	}
+	return names
+}
+
 func (s source) EndedRow(id engine.ID) (*flow.Pending, error) {
 	return s.e.lastRow(id)
 }

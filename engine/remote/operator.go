@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
@@ -32,6 +33,9 @@ func (o operator) act(ctx context.Context, c *wire.Call) error {
 
 // askWith makes a call that has a query, unless the server would ignore a part of that query, and so select too much.
 func (o operator) askWith(ctx context.Context, q *engine.Query, c *wire.Call) (wire.Reply, error) {
+	if (q.Only != "" || strings.Contains(q.At, "*")) && o.s.LacksLives() {
+		return wire.Reply{}, unavailable("a filter for runs or reports, or a step with a *, needs a newer release of Pawl at the server: upgrade it first")
+	}
 	if q.FiltersRuns() && o.s.LacksReplay() {
 		return wire.Reply{}, unavailable("a filter by label, step or release needs a newer release of Pawl at the server: upgrade it first")
 	}

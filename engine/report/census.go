@@ -113,11 +113,11 @@ type Counts struct {
 	Total    int                   `json:"total"`
 	ByStatus map[engine.Status]int `json:"by_status"`
 	ByType   map[string]int        `json:"by_type"`
-	// More is true if older invocations have ended that were not counted.
+	// More is true if older invocations have ended that were not counted. Runs that keep their ids are always counted.
 	More bool `json:"more,omitempty"`
 	// EndedSince is the time from which ended invocations are counted. It is zero if the count has all that are kept.
 	EndedSince time.Time `json:"ended_since,omitzero"`
-	// MoreWaiting is true if more than MostStored invocations are on disk. The counts of all statuses that are not
+	// MoreWaiting is true if more than MostStored invocations other than runs are on disk. The counts of all statuses that are not
 	// over may then be too low.
 	MoreWaiting bool `json:"more_waiting,omitempty"`
 }
@@ -132,10 +132,13 @@ func Count(q *engine.Query, of engine.Origin, lists ...[]Call) *Counts {
 }
 
 // Add counts a call.
-func (n *Counts) Add(x *Call) {
-	n.Total++
-	n.ByStatus[x.Status]++
-	n.ByType[x.Request.Actor.Type]++
+func (n *Counts) Add(x *Call) { n.AddMany(x, 1) }
+
+// AddMany counts several calls with the type and the status of x.
+func (n *Counts) AddMany(x *Call, calls int) {
+	n.Total += calls
+	n.ByStatus[x.Status] += calls
+	n.ByType[x.Request.Actor.Type] += calls
 }
 
 // top sorts a list, and returns at most its first n elements.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -13,6 +14,8 @@ import (
 type Problems struct {
 	Parked   int        `json:"parked"`
 	Causes   int        `json:"causes"`            // of the parked ones
+	Reports  int        `json:"reports,omitempty"` // the reports among the parked ones
+	Runs     int        `json:"runs,omitempty"`    // the runs of workflows among the parked ones
 	Items    []*Problem `json:"items"`             // the 100 largest of those
 	Retrying int        `json:"retrying"`          // an attempt or a try of an action has failed, and another follows
 	Failing  []*Problem `json:"failing"`           // the 100 largest causes of those
@@ -34,9 +37,10 @@ type Problem struct {
 	Count   int       `json:"count"`
 	GivenUp bool      `json:"given_up"` // of parked ones; false: tells that ended with an error
 	Error   string    `json:"error"`
-	Since   time.Time `json:"since"`          // when the oldest was parked, or its step was requested
-	Actors  []string  `json:"actors"`         // at most five
-	Held    int       `json:"held,omitempty"` // other calls that wait for them
+	Since   time.Time `json:"since"`            // when the oldest was parked, or its step was requested
+	Actors  []string  `json:"actors"`           // at most five
+	Held    int       `json:"held,omitempty"`   // other calls that wait for them
+	Report  *Report   `json:"report,omitempty"` // of the oldest, if they are reports
 
 	// Only those that keep failing have these.
 	Action string    `json:"action,omitempty"` // empty if the method fails
@@ -44,6 +48,24 @@ type Problem struct {
 	Next   time.Time `json:"next,omitzero"`    // the earliest next try
 
 	Deaths uint32 `json:"deaths,omitempty"` // of suspects: the most that one has run during
+}
+
+// Report describes a parked invocation that has never run, and only asks an operator for a decision: see engine.Request.IsReport.
+type Report struct {
+	Code string `json:"code"` // unused_effect, unused_event, not_cleaned_up or input_differs
+	Of   Name   `json:"of"`   // the invocation that has had the effect, or the run that has missed the event
+	// Undo is true if a resume sends the undo of the effect. Otherwise the report can only be skipped.
+	Undo bool `json:"undo"`
+}
+
+// ReportOf returns nil unless a request is a report.
+func ReportOf(r *engine.Request) *Report {
+	if !r.IsReport() || r.After == nil || r.After.Failure == nil {
+		return nil
+	}
+	f := r.After.Failure
+	typ, actor, _ := strings.Cut(f.Actor, "/")
+	return &Report{Code: f.Code, Of: Name{f.Invocation, typ, actor, f.Method}, Undo: r.Undo.When == engine.UndoHeld}
 }
 
 // failing reports whether the call has had a failure of its own, and will try again.
@@ -59,7 +81,11 @@ func (c *Census) Problems() *Problems {
 	for i := len(c.Calls) - 1; i >= 0; i-- {
 		switch x := &c.Calls[i]; {
 		case x.Status == engine.StatusParked:
-			out.Parked++
+			if out.Parked++; x.Request.IsReport() {
+				out.Reports++
+			} else if x.Request.IsRun() {
+				out.Runs++
+			}
 			of[i] = x.join(parked, x.Ended)
 		case x.Stop != nil && x.Stop.Stalled != "":
 			out.Stalled++
@@ -91,6 +117,7 @@ func (x *Call) join(groups map[string]*Problem, since int64) *Problem {
 	}
 	if t := time.Unix(0, since); g.Count == 0 || t.Before(g.Since) {
 		g.Name, g.Error, g.Since, g.GivenUp = NameOf(x.Request), text(x.Error), t, x.GivenUp
+		g.Report = ReportOf(x.Request)
 	}
 	if id := x.Request.Actor.ID; len(g.Actors) < 5 && !slices.Contains(g.Actors, id) {
 		g.Actors = append(g.Actors, id)

@@ -16,6 +16,19 @@ type Timeline struct {
 	Partial bool `json:"partial,omitempty"`
 	// Unreceived names the questions of an open run that have answers which its code has not received.
 	Unreceived []string `json:"unreceived,omitempty"`
+	// Undos has the undos of the steps, in the order of these.
+	Undos []StepUndo `json:"undos,omitempty"`
+}
+
+// StepUndo is the undo of a step. It has an id and a status once it is sent.
+type StepUndo struct {
+	Name
+	Step    int           `json:"step"` // the index in Timeline.Steps
+	Finally bool          `json:"finally,omitempty"`
+	Status  engine.Status `json:"status,omitempty"` // done also for an undo that has ended before the history begins
+	Error   string        `json:"error,omitempty"`
+	Began   time.Time     `json:"began,omitzero"`
+	Ended   time.Time     `json:"ended,omitzero"`
 }
 
 // RunStep is a step of a run. pawl.Step has the same fields, and explains them.

@@ -33,7 +33,7 @@ func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) (list []ActedOn
 		if err != nil {
 			return nil, err
 		}
-		if !b.namedReports || !info.Request.IsReport() {
+		if !b.namedReports || q.Only == engine.OpenReports || !info.Request.IsReport() {
 			list = append(list, in.selects(&info, b, engine.Condition{Query: q, Shown: b.shown(&info)}))
 		}
 	}

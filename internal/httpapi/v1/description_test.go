@@ -279,6 +279,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "GET", "/v1/components", "/v1/components", ""},
 		{204, "POST", "/v1/releases/{version}/bar", "/v1/releases/v1/bar", ""},
 		{200, "GET", "/v1/releases", "/v1/releases", ""},
+		{200, "GET", "/v1/workflows", "/v1/workflows?window=24h", ""},
 		{204, "POST", "/v1/releases/{version}/unbar", "/v1/releases/v1/unbar", ""},
 		{200, "GET", "/v1/types", "/v1/types?all=true", ""},
 		{200, "GET", "/v1/events", "/v1/events?after=0&follow=false", ""},

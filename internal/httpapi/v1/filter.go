@@ -12,7 +12,7 @@ import (
 )
 
 // filter lists the parameters that select invocations.
-const filter = "type id prefix method status form root key error cause since until label at release"
+const filter = "type id prefix method status form root key error cause since until label at release only"
 
 // queryOf reads the filter, and the order.
 func queryOf(v url.Values) (q engine.Query, err error) {
@@ -29,6 +29,9 @@ func queryOf(v url.Values) (q engine.Query, err error) {
 	}
 	if _, err := among(v, "status", engine.Statuses...); err != nil {
 		return q, err
+	}
+	if q.Only = engine.Only(v.Get("only")); q.Only != "" && q.Only != engine.KeptRuns && q.Only != engine.OpenReports {
+		return q, problem(CodeBadRequest, "only=%s: it is runs or reports", q.Only)
 	}
 	forms, err := among(v, "form", view.FormOf(engine.KindTell), view.FormOf(engine.KindNested), view.FormOf(engine.KindCall))
 	if q.Kinds = uint8(forms); err != nil {

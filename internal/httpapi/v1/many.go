@@ -67,7 +67,7 @@ type bulk struct {
 	// atOnce is how many are acted on side by side, so that they share flushes; 0: one, for
 	// acts of which the order matters.
 	atOnce int
-	// namedReports is true if a filter selects no reports of unused effects, so that an operator has to name them.
+	// namedReports is true if a filter selects no reports, unless it asks only for those.
 	namedReports bool
 	// anyStep is true if the act means the same at each step, so that an invocation may go on within the filter.
 	anyStep bool

@@ -48,8 +48,12 @@ func (h *Handler) inquiryOf(r *http.Request, subject engine.Subject) (q engine.I
 		if q.Query.At = ""; v.Has("at") { // here it is a time
 			q.At, err = moment("at", v.Get("at"))
 		}
-	case engine.SubjectStats:
-		if q.Window, err = duration(cmp.Or(v.Get("window"), "10m")); err != nil || q.Window < time.Second || q.Window > report.MaxWindow {
+	case engine.SubjectStats, engine.SubjectWorkflows:
+		standard := "10m"
+		if subject == engine.SubjectWorkflows {
+			standard = "1h"
+		}
+		if q.Window, err = duration(cmp.Or(v.Get("window"), standard)); err != nil || q.Window < time.Second || q.Window > report.MaxWindow {
 			err = problem(CodeBadRequest, "window=%s: use a duration of at most 24h, such as 10m", v.Get("window"))
 		}
 	case engine.SubjectHistory, engine.SubjectSteps:

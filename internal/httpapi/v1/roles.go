@@ -35,7 +35,7 @@ var sights = map[string]sight{
 	"/v1/invocations": document, "/v1/invocations:count": document, "/v1/invocations/{inv}": document,
 	"/v1/invocations/{inv}/tree": document, "/v1/invocations/{inv}/history": document, "/v1/invocations/{inv}/steps": document,
 	"/v1/invocations/{inv}/story": document, "/v1/actors/{type}/{id}/story": document, "/v1/search": document,
-	"/v1/releases": document, "/v1/offers": document, "/v1/history": document, "/v1/indexes": document, "/v1/actors:count": rawPayload,
+	"/v1/workflows": document, "/v1/releases": document, "/v1/offers": document, "/v1/history": document, "/v1/indexes": document, "/v1/actors:count": rawPayload,
 	"/v1/actors": document, "/v1/actors/{type}/{id}": document, "/v1/actors/{type}/{id}/history": document,
 	"/v1/actors/{type}/{id}/state": document, "/v1/actors/{type}/{id}/subscriptions": document,
 	"/v1/actors/{type}/{id}/reminders": document, "/v1/actors/{type}/{id}/reminders/{name}": document,

@@ -24,12 +24,17 @@ type TimedStep struct {
 	report.RunStep
 	// Awaited is the id under which the run waits for the step. For a delegate it is that of the join.
 	Awaited engine.ID
+	// Undo is nil unless the step has an undo on record.
+	Undo *engine.Request
+
+	step    *replay.Step
+	failure *engine.Failure
 }
 
 // mostAt bounds engine.Info.At.
 const mostAt = 20
 
-// DescribeSteps sets the fields At and Steps in the description of a run.
+// DescribeSteps sets the fields At, AtSince and Steps in the description of a run.
 func (p *Pending) DescribeSteps(in *engine.Info, origin engine.Origin) {
 	steps, awaits := p.Timeline(origin), map[engine.ID]bool{}
 	if in.Steps = len(steps); p.Suspended() || in.Waits != nil {
@@ -41,14 +46,18 @@ func (p *Pending) DescribeSteps(in *engine.Info, origin engine.Origin) {
 	for last > 0 && !steps[last-1].Status.Over() {
 		last--
 	}
-	for i := 0; i < len(steps) && len(in.At) < mostAt; i++ {
+	var at []*TimedStep
+	for i := 0; i < len(steps) && len(at) < mostAt; i++ {
 		s := &steps[i]
 		if !s.Status.Over() && (awaits[s.Awaited] || len(awaits) == 0 && (s.Status != engine.StatusWaiting || i >= last)) {
-			in.At = append(in.At, s.Name)
+			at = append(at, s)
 		}
 	}
-	if in.At == nil && len(steps) > 0 && (in.Status == engine.StatusParked || in.Status == engine.StatusFailed) {
-		in.At = []string{steps[len(steps)-1].Name}
+	if len(steps) > 0 && (in.Status == engine.StatusParked || in.Status == engine.StatusFailed) {
+		at = p.stoppedAt(steps, at, in.LastError)
+	}
+	for _, s := range at {
+		in.At, in.AtSince = append(in.At, s.Name), at[0].Began
 	}
 }
 
@@ -65,7 +74,10 @@ func (p *Pending) Timeline(origin engine.Origin) []TimedStep {
 	p.indexKeeps()
 	steps := p.Steps(origin, p.Trail())
 	delegates := p.delegatesByName()
-	list := make([]TimedStep, 0, len(steps))
+	list, undos := make([]TimedStep, 0, len(steps)), map[engine.ID]*engine.Request{}
+	for _, u := range p.Undos() {
+		undos[u.Undo.Of] = u
+	}
 	for _, s := range append(steps, p.stepsWithoutTrail(steps)...) {
 		switch s.Kind {
 		case replay.All, replay.AllDelegates, replay.Any, replay.Read, replay.DropUndos:
@@ -73,7 +85,9 @@ func (p *Pending) Timeline(origin engine.Origin) []TimedStep {
 		case replay.Delegate:
 			s.Kept = delegates[s.Unique]
 		}
-		list = append(list, p.timed(&s))
+		t := p.timed(&s)
+		t.Undo, t.step = undos[s.ID], s.Step
+		list = append(list, t)
 	}
 	return list
 }
@@ -164,9 +178,10 @@ func (t *TimedStep) addEnd(s *Step, k *Kept, mayGoOn func() bool) {
 	switch b := k.failing; {
 	case k.Outcome != nil:
 		t.End(k.Outcome)
-		t.Doubt = k.doubt
+		t.Doubt, t.failure = k.doubt, k.Outcome.Failure
 	case s.End != nil && s.End.How == replay.Failed:
 		t.End(&engine.Outcome{Failure: s.End.Failure})
+		t.failure = s.End.Failure
 	case s.End != nil && s.End.Refusal.IsZero() && !mayGoOn(): // the code has abandoned the step, or a cancel has ended it
 		t.Status, t.Doubt = engine.StatusCanceled, k.doubt
 	case b != nil && b.cause != nil:

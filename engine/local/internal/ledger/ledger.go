@@ -24,6 +24,7 @@ type Ledger struct {
 	Backlog   Backlog
 	Due       Due
 	Chores    Chores
+	Moved     *Moved
 
 	set setter
 }
@@ -34,7 +35,9 @@ type setter func(cell, key string, value []byte)
 // New returns an empty ledger. Set writes an entry of a map of [Actor], or removes the entry if the value is nil.
 // Create writes an entry that does not exist, and is likely to be removed soon. Wake is called when Due.Next has become earlier.
 func New(set, create func(cell, key string, value []byte), wake func()) *Ledger {
-	l := &Ledger{set: set, Due: Due{set: set, create: create, wake: wake}, Chores: Chores{set: set, create: create}}
+	moved := &Moved{}
+	set = moved.noting(set)
+	l := &Ledger{Moved: moved, set: set, Due: Due{set: set, create: create, wake: wake}, Chores: Chores{set: set, create: create}}
 	l.Questions = Questions{set: set, create: create, due: &l.Due}
 	l.Offers = Offers{create: create, due: &l.Due, chores: &l.Chores}
 	l.Stored = Stored{set: set, moves: map[uint16]uint32{}}

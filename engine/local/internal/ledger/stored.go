@@ -58,8 +58,8 @@ func (r Reader) Row(id engine.ID) ([]byte, error) {
 	return r.withParts(row)
 }
 
-// ListedMaps are the maps that Row, Rows, Recent and EndedRuns read.
-var ListedMaps = []string{mapStored, mapParts, mapRecent, mapQueued, mapEndedRuns}
+// ListedMaps are the maps that Row, Rows, Recent, EndedRuns and EndedRow read.
+var ListedMaps = []string{mapStored, mapParts, mapRecent, mapQueued, mapEndedRuns, mapEndedRows}
 
 // Rows yields the rows of all stored invocations, in no order.
 func (r Reader) Rows(ctx context.Context) iter.Seq2[[]byte, error] {

@@ -2,11 +2,13 @@ package views
 
 import (
 	"context"
+	"iter"
 	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
@@ -17,7 +19,7 @@ type takeCall func(x *report.Call, outcome engine.Position)
 // Count counts the invocations that a query selects.
 func (v *Views) Count(ctx context.Context, q *engine.Query) (*report.Counts, error) {
 	n := report.Count(q, v.src.Origin())
-	return n, v.eachCall(ctx, q, n, func(x *report.Call, _ engine.Position) { n.Add(x) })
+	return n, v.eachCall(ctx, q, n, func(x *report.Call, _ engine.Position) { n.Add(x) }, n.AddMany)
 }
 
 // ActorsWith returns the first ids of the actors with requests that q selects, and that have not ended.
@@ -27,7 +29,7 @@ func (v *Views) ActorsWith(ctx context.Context, q *engine.Query, from string) (l
 		if id := x.Request.Actor.ID; id >= from && !x.Status.Over() {
 			ids = append(ids, id)
 		}
-	})
+	}, nil)
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
 	for _, id := range ids[:min(len(ids), max(0, q.Limit))] {
@@ -36,40 +38,131 @@ func (v *Views) ActorsWith(ctx context.Context, q *engine.Query, from string) (l
 	return list, err
 }
 
-// eachCall passes on the invocations that q selects, in no order, and says in bounds which ones it has not examined.
-func (v *Views) eachCall(ctx context.Context, q *engine.Query, bounds *report.Counts, take takeCall) error {
+// takeMany takes a number of invocations with the type and the status of x.
+type takeMany func(x *report.Call, n int)
+
+// eachCall passes on the invocations that q selects, in no order, and says in bounds which ones it has not examined. Those
+// of the index of runs go to many, unless that is nil.
+func (v *Views) eachCall(ctx context.Context, q *engine.Query, bounds *report.Counts, take takeCall, many takeMany) error {
+	keeps, err := v.mayKeepRunsOf(q)
+	if err != nil {
+		return err
+	}
+	if keeps || needsIndex(q) {
+		return v.eachCallWithIndex(ctx, q, bounds, take, many)
+	}
 	s, err := v.src.Snapshot(q, false)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	if !s.HasStored() && !q.FiltersRuns() && v.eachOfCensus(q, take) {
+	if !s.HasStored() && v.eachOfCensus(q, take) {
 		return v.eachNewestEnded(q, v.src.Applied(), bounds, take)
 	}
-	give := func(in *engine.Info) {
-		take(&report.Call{Request: in.Request, Status: in.Status, Ended: record.Nanos(in.Ended)}, 0)
-	}
-	if _, err := (&openList{v: v, s: s, q: q}).give(engine.Cursor{}, func(in *engine.Info) bool { give(in); return true }); err != nil {
+	if err := v.eachInMemory(s, q, take); err != nil {
 		return err
 	}
+	if err := v.eachOnDisk(ctx, s, q, bounds, take, func(*engine.Request) bool { return false }); err != nil {
+		return err
+	}
+	return v.eachNewestEnded(q, s.At(), bounds, take)
+}
+
+func (take takeCall) info(in *engine.Info) bool {
+	take(&report.Call{Request: in.Request, Status: in.Status, Ended: record.Nanos(in.Ended)}, 0)
+	return true
+}
+
+func (v *Views) eachInMemory(s Snapshot, q *engine.Query, take takeCall) error {
+	_, err := (&openList{v: v, s: s, q: q}).give(engine.Cursor{}, take.info)
+	return err
+}
+
+// eachOnDisk is the part of eachCall for the stored invocations, except for some.
+func (v *Views) eachOnDisk(ctx context.Context, s Snapshot, q *engine.Query, bounds *report.Counts, take takeCall, except func(*engine.Request) bool) error {
 	examined := 0
 	for in, err := range s.StoredInAnyOrder(ctx) {
 		if err != nil {
 			return err
 		}
-		// A filter for runs is to show that none is left, and no screen repeats it by default.
-		if examined++; examined > report.MostStored && !q.FiltersRuns() {
+		if except(in.Request) {
+			continue
+		}
+		if examined++; examined > report.MostStored {
 			bounds.MoreWaiting = true
 			break
 		}
 		if q.Selects(in, v.src.Origin()) {
-			give(in)
+			take.info(in)
 		}
 	}
-	if q.FiltersRuns() {
-		return v.eachEndedRun(ctx, s, q, give)
+	return nil
+}
+
+// eachCallWithIndex is eachCall for a query that may select runs. It passes on every run that is kept.
+func (v *Views) eachCallWithIndex(ctx context.Context, q *engine.Query, bounds *report.Counts, take takeCall, many takeMany) error {
+	var unsure indexedSnapshot
+	var indexedRows int
+	onlyIndexed := needsIndex(q) || q.OnlyRuns || q.Method == engine.WorkflowMethod
+	s, err := v.readIndex(ctx, q, false, func(s Snapshot) {
+		indexedRows, onlyIndexed = v.runs.stored, onlyIndexed || v.runs.hasRunsOf(q.Type)
+		if needsRow(q) {
+			unsure.collect(v, s, q)
+		} else {
+			v.runs.eachCall(q, v.src.Origin(), take, many)
+		}
+	})
+	if err != nil {
+		return err
 	}
-	return v.eachNewestEnded(q, s.At(), bounds, take)
+	defer s.Close()
+	unsure.Snapshot = s
+	for _, list := range []iter.Seq2[*engine.Info, error]{unsure.Stored(ctx, engine.Cursor{}), v.describeEndedRuns(s, q, unsure.ended)} {
+		for in, err := range list {
+			if err != nil {
+				return err
+			}
+			if q.Selects(in, v.src.Origin()) {
+				take.info(in)
+			}
+		}
+	}
+	err = v.eachInMemory(s, q, take)
+	if _, rows := s.Ledger(); err == nil && !onlyIndexed && rows > indexedRows {
+		err = v.eachOnDisk(ctx, s, q, bounds, take, isIndexed)
+	}
+	if err != nil || needsIndex(q) {
+		return err
+	}
+	return v.eachEndedBesideRuns(s, q, bounds, take, onlyIndexed)
+}
+
+// eachEndedBesideRuns is eachNewestEnded without the runs that keep their ids. If a query for runs cannot get all the
+// others, it gets none of them, so that its count is exactly that of the runs that are kept.
+func (v *Views) eachEndedBesideRuns(s Snapshot, q *engine.Query, bounds *report.Counts, take takeCall, forRuns bool) error {
+	var calls []report.Call
+	var outcomes []engine.Position
+	var reach report.Counts
+	err := v.eachNewestEnded(q, s.At(), &reach, func(x *report.Call, at engine.Position) { calls, outcomes = append(calls, *x), append(outcomes, at) })
+	if err != nil || forRuns && reach.More {
+		return err
+	}
+	if !forRuns {
+		bounds.More, bounds.EndedSince = reach.More, reach.EndedSince
+	}
+	r, _ := s.Ledger()
+	for i := range calls {
+		var kept *ledger.EndedRun
+		if request := calls[i].Request; request.IsRun() || request.Keyed && request.Method == "" {
+			if kept, err = r.EndedRun(request.ID); err != nil {
+				return err
+			}
+		}
+		if kept == nil {
+			take(&calls[i], outcomes[i])
+		}
+	}
+	return nil
 }
 
 // eachOfCensus passes on the open invocations of a recent census, which inquiries share. It does nothing, and returns false,

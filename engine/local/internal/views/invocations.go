@@ -38,11 +38,11 @@ func (v *Views) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engin
 
 // each calls give for every invocation that q selects, newest first, until it returns false. It leaves out the stored ones.
 func (v *Views) each(ctx context.Context, s Snapshot, q *engine.Query, give func(*engine.Info) bool) error {
-	open, ended := &openList{v: v, s: s, q: q}, v.endedInfos
-	if q.FiltersRuns() {
-		ended = v.endedRunsInOrder
+	open, ended := &openList{v: v, s: s, q: q}, v.endedInfos(ctx, s, q)
+	if indexed, ok := s.(*indexedSnapshot); ok {
+		ended = v.describeEndedRuns(s, q, indexed.ended)
 	}
-	for in, err := range ended(ctx, s, q) {
+	for in, err := range ended {
 		if err != nil {
 			return err
 		}
@@ -64,16 +64,18 @@ func (v *Views) endedInfos(ctx context.Context, s Snapshot, q *engine.Query) ite
 			return
 		}
 		var unselected engine.Info
+		reached := s.At() + 1
 		for x, err := range v.endedFor(ctx, q) {
 			var in *engine.Info
 			if err = cmp.Or(err, ctx.Err()); err == nil && x.At <= s.At() {
 				in, err = v.selectEnded(x.Entry, q)
 			}
 			in = cmp.Or(in, &unselected)
-			if in.Cursor = x.Cursor(); !yield(in, err) {
+			if in.Cursor, reached = x.Cursor(), min(reached, x.At); !yield(in, err) {
 				return
 			}
 		}
+		v.olderEndedRuns(ctx, q, reached)(yield)
 	}
 }
 
@@ -83,10 +85,13 @@ func (v *Views) selectEnded(x completed.Entry, q *engine.Query) (*engine.Info, e
 		return nil, nil
 	}
 	in, ok, err := v.endedInfo(x)
-	if !ok || !q.Selects(in, v.src.Origin()) {
+	if !ok || in.Request.Method != "" && !q.Selects(in, v.src.Origin()) {
 		return nil, err
 	}
-	return in, v.completeEndedRun(in)
+	if err := v.completeEndedRun(in); err != nil || !q.Selects(in, v.src.Origin()) { // the ledger has the request of a run that the history lacks
+		return nil, err
+	}
+	return in, nil
 }
 
 // Invocation is engine.Operator.Invocation.

@@ -26,7 +26,7 @@ func (v *Views) rank(ctx context.Context, q *engine.Query) (list []ranked, err e
 			key -= cmp.Or(x.Ended, now)
 		}
 		list = append(list, ranked{completed.Entry{ID: x.Request.ID, At: at}, key})
-	})
+	}, nil)
 	slices.SortFunc(list, func(a, b ranked) int { return cmp.Compare(a.key, b.key) })
 	return list, err
 }

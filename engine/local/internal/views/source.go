@@ -66,6 +66,14 @@ type Unended interface {
 	// Snapshot returns the invocations that exist now, for a query. Without details their descriptions have only what
 	// the query reads. The caller must close the snapshot.
 	Snapshot(q *engine.Query, details bool) (Snapshot, error)
+	// FollowedSnapshot is Snapshot, and also returns the invocations whose entries in the ledger have changed since its last
+	// call. These are nil if the engine has not followed the changes all the time, as after StopFollowing.
+	FollowedSnapshot(q *engine.Query, details bool) (s Snapshot, moved map[engine.ID]struct{}, err error)
+	StopFollowing()
+	// KeepsRuns reports whether the ledger may have waiting or ended runs of a type, or of any type if that is empty.
+	KeepsRuns(typ string) (bool, error)
+	// Workflows returns the workflows that components host, in no order.
+	Workflows() []string
 	// TakeCensus fills an empty census.
 	TakeCensus(c *report.Census)
 	// ExplainHolders adds estimates, and the reasons of limits, to a picture of the waits.
@@ -93,8 +101,10 @@ type Snapshot interface {
 	Stored(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error]
 	// StoredInAnyOrder is quicker than Stored.
 	StoredInAnyOrder(ctx context.Context) iter.Seq2[*engine.Info, error]
-	// EndedRuns yields the ended runs that have their ids. The query must filter runs.
-	EndedRuns(ctx context.Context) iter.Seq2[*ledger.EndedRun, error]
+	// Describe is Stored for some invocations of the ledger.
+	Describe(stored iter.Seq2[ledger.Listed, error]) iter.Seq2[*engine.Info, error]
+	// Ledger returns the ledger.ListedMaps of a followed snapshot, and the number of the stored invocations.
+	Ledger() (r ledger.Reader, rows int)
 	Close()
 }
 

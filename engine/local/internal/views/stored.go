@@ -16,7 +16,7 @@ func (v *Views) eachWithStored(ctx context.Context, q *engine.Query, give func(*
 	if q.Order != "" {
 		return v.eachInOrder(ctx, q, give)
 	}
-	s, err := v.src.Snapshot(q, true)
+	s, err := v.snapshotForList(ctx, q)
 	if err != nil {
 		return err
 	}

@@ -36,6 +36,11 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 	if run == nil && err == nil {
 		run, err = v.recollect(ctx, in.Request)
 	}
+	row := run // has the undos
+	if in.Status == engine.StatusDone && err == nil {
+		row, err = v.src.EndedRow(id)
+		run = cmp.Or(run, row)
+	}
 	t := &report.Timeline{Name: report.NameOf(in.Request), Status: in.Status, Steps: []report.RunStep{}, Partial: run == nil}
 	if run == nil || err != nil {
 		return t, err
@@ -48,7 +53,58 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 	for i := range steps {
 		t.Steps = append(t.Steps, v.present(steps[i].RunStep, &in))
 	}
+	if row != nil && err == nil {
+		t.Undos, err = v.undosOf(row, &in, t.Steps)
+	}
 	return t, err
+}
+
+// mostUndosRead bounds the sent undos of a timeline that are looked up in the journal and the history. Open ones are always read.
+const mostUndosRead = 50
+
+// undosOf returns the undos that the row of a run has for some steps.
+func (v *Views) undosOf(row *flow.Pending, run *engine.Info, steps []report.RunStep) (list []report.StepUndo, err error) {
+	index := map[[2]string]int{}
+	for i := range steps {
+		index[[2]string{steps[i].Form, steps[i].Name}] = i
+	}
+	hasEnded := run.Status.Over() || run.Status == engine.StatusParked && !run.GivenUp
+	for _, s := range row.Timeline(v.src.Origin()) {
+		i, shown := index[[2]string{s.Form, s.Name}]
+		if s.Undo == nil || !shown {
+			continue
+		}
+		u := report.StepUndo{Name: report.NameOf(s.Undo), Step: i, Finally: s.Undo.Undo.Finally}
+		if u.ID = ""; hasEnded && run.Outcome != nil && flow.IsSentAt(s.Undo, run.Outcome) {
+			err = cmp.Or(err, v.addProgress(&u, flow.UndoInvocations(s.Undo, v.src.Origin()), len(list) < mostUndosRead))
+		}
+		list = append(list, u)
+	}
+	return list, err
+}
+
+// addProgress describes a sent undo by the last of its invocations that exists. An undo that fails is parked, so one that is not known is done.
+func (v *Views) addProgress(u *report.StepUndo, invocations []engine.ID, lookBack bool) error {
+	u.ID, u.Status = invocations[0].String(), engine.StatusDone
+	for _, id := range invocations {
+		in, _, err := v.src.Describe(id)
+		if in.Request == nil && err == nil && lookBack {
+			in, err = v.endedInvocation(id)
+		}
+		if err != nil && !errors.Is(err, engine.ErrNotFound) {
+			return err
+		}
+		if in.Request == nil {
+			continue
+		}
+		if u.ID, u.Status, u.Began, u.Ended = id.String(), in.Status, cmp.Or(in.Began, in.Request.Created), in.Ended; in.LastError != nil {
+			u.Error = in.LastError.Text()
+		}
+		if in.Status != engine.StatusDone {
+			break
+		}
+	}
+	return nil
 }
 
 // addEndedDelegates adds the results that the ledger holds until the other delegates of a wait have ended.

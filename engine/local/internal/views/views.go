@@ -20,6 +20,7 @@ type Views struct {
 	life   context.Context
 
 	watch    watch        // caches the census
+	runs     runIndex     // caches the runs and reports of the ledger
 	readings readings     // caches the histories and stories that were read last
 	split    splitRecords // caches large records
 }
@@ -36,7 +37,8 @@ type Config struct {
 
 // New returns the views of a source.
 func New(s Source, c Config) *Views {
-	return &Views{src: s, done: c.Ended, past: c.History, erased: c.Erased, now: c.Now, again: c.Logger, life: c.Life}
+	return &Views{src: s, done: c.Ended, past: c.History, erased: c.Erased, now: c.Now, again: c.Logger, life: c.Life,
+		runs: runIndex{turn: make(chan struct{}, 1)}}
 }
 
 // mostListed bounds the steps of one invocation, and the changes of one write, that a view shows.

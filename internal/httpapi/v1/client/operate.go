@@ -20,6 +20,7 @@ type Filter struct {
 	Type, ID, Method, Status, Root, Key string
 	Prefix, Form, Error, Cause          string
 	Label, At, Release                  string // of runs
+	Only                                string // runs or reports
 	Order                               string // of a list
 	Since, Until                        string // a time, or how long ago
 }
@@ -33,7 +34,7 @@ func (f Filter) Fields() map[string]string {
 		"type": f.Type, "id": f.ID, "method": f.Method, "status": f.Status,
 		"root": f.Root, "key": f.Key, "since": f.Since, "until": f.Until,
 		"prefix": f.Prefix, "form": f.Form, "error": f.Error, "cause": f.Cause, "order": f.Order,
-		"label": f.Label, "at": f.At, "release": f.Release,
+		"label": f.Label, "at": f.At, "release": f.Release, "only": f.Only,
 	}
 	maps.DeleteFunc(fields, func(_, v string) bool { return v == "" })
 	return fields

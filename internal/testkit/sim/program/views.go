@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -53,8 +54,8 @@ func (w *world) checkViews() error {
 			retrying++
 		}
 	}
-	if len(runs) == 0 {
-		return nil
+	if err := w.checkKeptRuns(); err != nil || len(runs) == 0 {
+		return w.unlessKeeperEnds(err)
 	}
 	n, err := engine.Inquire[report.Counts](ctx, op, engine.Inquiry{Subject: engine.SubjectCounts, Query: q})
 	problems, err2 := engine.Inquire[report.Problems](ctx, op, engine.Inquiry{Subject: engine.SubjectProblems})
@@ -62,6 +63,39 @@ func (w *world) checkViews() error {
 		err = fmt.Errorf("a view: the list has %d runs and %d failing, the count %d, and the problems %d failing", len(runs), retrying, n.Total, problems.Retrying)
 	}
 	return w.unlessKeeperEnds(err)
+}
+
+// checkKeptRuns checks the index of the runs: its counts are those of a list, and a list that reads the records has no further open run.
+func (w *world) checkKeptRuns() error {
+	ctx, op := context.Background(), w.life.checker.Operator()
+	kept, listed := map[engine.ID]engine.Status{}, report.ByStatus{}
+	for in, err := range op.Invocations(ctx, engine.Query{Only: engine.KeptRuns}) {
+		if err != nil {
+			return err
+		}
+		kept[in.Request.ID] = in.Status
+		listed[in.Status]++
+	}
+	for in, err := range op.Invocations(ctx, engine.Query{OnlyRuns: true}) {
+		if err != nil {
+			return err
+		}
+		if status, is := kept[in.Request.ID]; status != in.Status && (is || !in.Status.Over()) {
+			return fmt.Errorf("a view: %v is %s, and %q among the runs that are kept", in.Request.Actor, in.Status, status)
+		}
+		delete(kept, in.Request.ID)
+	}
+	all, err := engine.Inquire[report.Workflows](ctx, op, engine.Inquiry{Subject: engine.SubjectWorkflows})
+	counted := report.ByStatus{}
+	for _, workflow := range all.Items {
+		for status, n := range workflow.ByStatus {
+			counted[status] += n
+		}
+	}
+	if err == nil && (len(kept) > 0 || !maps.Equal(counted, listed)) {
+		err = fmt.Errorf("a view: the kept runs are %v, the workflows count %v, and the list of all runs lacks %v", listed, counted, kept)
+	}
+	return err
 }
 
 func (w *world) unlessKeeperEnds(err error) error {

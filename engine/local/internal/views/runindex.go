@@ -1,0 +1,236 @@
+package views
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// runIndex has the fields by which filters select the runs and reports of the ledger, in about 100 bytes for each. The first inquiry
+// reads the whole ledger, and each later one only the entries that have changed. So a run costs no further write, and no memory
+// unless an operator is looking.
+type runIndex struct {
+	turn chan struct{} // is full during an inquiry, which may wait for the disk
+	runTable
+	stored int       // counts the entries that are not ended runs
+	used   time.Time // is zero while the index is not built
+}
+
+// indexIdle is the time without an inquiry after which the index is dropped.
+const indexIdle = time.Hour
+
+// runTable has invocations in no order. All that many of them share is in their group, so a filter tests it only once.
+type runTable struct {
+	entries []runEntry
+	groups  []runGroup
+	numbers map[groupKey]uint32
+}
+
+type runEntry struct {
+	id      engine.ID
+	at      engine.Position // with n the place in lists; for an ended run, see Views.placer
+	n       uint32
+	group   uint32
+	created int64
+	changed int64  // when it has ended or was parked, or else when its present step has begun
+	text    string // the actor's id and the labels: see textOf
+}
+
+type groupKey struct {
+	typ, method, release, at, cause string
+	status                          engine.Status
+	kind                            engine.Kind
+	isRun, isReport, givenUp        bool
+}
+
+// runGroup describes the first invocation of a group, without the fields of runEntry.
+type runGroup struct {
+	engine.Info
+	cause string // is empty without an error
+}
+
+// isIndexed reports whether the index has a stored invocation.
+func isIndexed(r *engine.Request) bool { return r.Method == engine.WorkflowMethod || r.IsReport() }
+
+func (t *runTable) add(in *engine.Info) {
+	r := in.Request
+	key := groupKey{r.Actor.Type, r.Method, in.Release, strings.Join(in.At, "\x00"), "", in.Status, r.Kind, r.IsRun(), r.IsReport(), in.GivenUp}
+	if in.LastError != nil {
+		key.cause = engine.CauseOf(r, in.LastError)
+	}
+	n, known := t.numbers[key]
+	if !known {
+		if n = uint32(len(t.groups)); t.numbers == nil {
+			t.numbers = map[groupKey]uint32{}
+		}
+		shared := &engine.Request{Frame: engine.Frame{Actor: engine.Actor{Type: r.Actor.Type}}, Method: r.Method, Kind: r.Kind, Keyed: r.Keyed}
+		if r.IsReport() {
+			shared.Undo = &engine.Undo{When: r.Undo.When}
+		}
+		t.numbers[key] = n
+		t.groups = append(t.groups, runGroup{engine.Info{Request: shared, Status: in.Status, At: in.At, Release: in.Release, GivenUp: in.GivenUp}, key.cause})
+	}
+	t.entries = append(t.entries, runEntry{
+		id: r.ID, at: in.Cursor.At, n: in.Cursor.N, group: n, text: textOf(in),
+		created: record.Nanos(r.Created), changed: record.Nanos(cmp.Or(in.Ended, in.AtSince, r.Created)),
+	})
+}
+
+// labelMark ends the actor's id and each label in runEntry.text. It is no UTF-8.
+const labelMark = "\xff\x00"
+
+func labelText(key, value string) string { return key + "\xfe" + value + labelMark }
+
+func textOf(in *engine.Info) string {
+	var b strings.Builder
+	b.WriteString(in.Request.Actor.ID + labelMark)
+	for key, value := range in.Labels.All {
+		b.WriteString(labelText(key, value))
+	}
+	for key, value := range in.Request.Labels.All {
+		if in.Labels.Get(key) == "" {
+			b.WriteString(labelText(key, value))
+		}
+	}
+	return strings.Clone(b.String())
+}
+
+func (e *runEntry) actor() string {
+	id, _, _ := strings.Cut(e.text, labelMark)
+	return id
+}
+
+// readIndex calls read while the index has the ledger of a new snapshot, which the caller must close.
+func (v *Views) readIndex(ctx context.Context, q *engine.Query, details bool, read func(Snapshot)) (Snapshot, error) {
+	x := &v.runs
+	select {
+	case x.turn <- struct{}{}:
+		defer func() { <-x.turn }()
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+	s, moved, err := v.src.FollowedSnapshot(q, details)
+	if err != nil {
+		return nil, err
+	}
+	const few = 1000
+	if r, _ := s.Ledger(); moved == nil || x.used.IsZero() || len(moved) > len(x.entries)/2+few || len(x.groups) > 2*len(x.entries)+few {
+		err = v.buildIndex(r)
+	} else {
+		err = v.updateIndex(r, moved)
+	}
+	if x.used = v.now(); err != nil {
+		x.drop()
+		s.Close()
+		return nil, err
+	}
+	read(s)
+	return s, nil
+}
+
+func (x *runIndex) drop() { x.runTable, x.stored, x.used = runTable{}, 0, time.Time{} }
+
+// DropIdleIndex frees the index of the runs if no inquiry has used it for some time.
+func (v *Views) DropIdleIndex() {
+	select {
+	case v.runs.turn <- struct{}{}:
+		if used := v.runs.used; !used.IsZero() && v.now().Sub(used) > indexIdle {
+			v.runs.drop()
+			v.src.StopFollowing()
+		}
+		<-v.runs.turn
+	default:
+	}
+}
+
+// buildIndex reads the whole ledger. It outlasts an impatient client, so that the next request finds the index.
+func (v *Views) buildIndex(r ledger.Reader) error {
+	var pacer pace.Pacer
+	v.runs.drop()
+	for row, err := range r.Rows(v.life) {
+		if pacer.Step(); err != nil {
+			return err
+		}
+		if err := v.indexRow(row); err != nil {
+			return err
+		}
+	}
+	for run, err := range r.EndedRuns(v.life) {
+		if pacer.Step(); err != nil {
+			return err
+		}
+		if err := v.indexEndedRun(r, run); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// updateIndex reads some invocations again.
+func (v *Views) updateIndex(r ledger.Reader, moved map[engine.ID]struct{}) error {
+	if len(moved) == 0 {
+		return nil
+	}
+	x := &v.runs
+	var mayHaveMoved [1 << 16]bool // spares most entries the look into the map
+	for id := range moved {
+		mayHaveMoved[uint16(id.Hi)] = true
+	}
+	x.entries = slices.DeleteFunc(x.entries, func(e runEntry) (hasMoved bool) {
+		if mayHaveMoved[uint16(e.id.Hi)] {
+			_, hasMoved = moved[e.id]
+		}
+		if hasMoved && !x.groups[e.group].Status.Over() {
+			x.stored--
+		}
+		return hasMoved
+	})
+	var pacer pace.Pacer
+	for id := range moved {
+		pacer.Step()
+		row, err := r.Row(id)
+		run, err2 := r.EndedRun(id)
+		if err = cmp.Or(err, err2); err == nil {
+			err = cmp.Or(v.indexRow(row), v.indexEndedRun(r, run))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// indexRow adds a stored invocation, unless the row is nil or of another sort.
+func (v *Views) indexRow(row []byte) error {
+	p, err := flow.DecodeStored(row)
+	if p == nil || !isIndexed(p.Request) {
+		return err
+	}
+	in := p.Brief(v.now())
+	if p.Request.IsRun() {
+		p.DescribeSteps(&in, v.src.Origin())
+	}
+	v.runs.add(&in)
+	v.runs.stored++
+	return nil
+}
+
+// indexEndedRun adds an ended run, unless that is nil, erased, or a delegate that is no run.
+func (v *Views) indexEndedRun(r ledger.Reader, run *ledger.EndedRun) error {
+	if run == nil || !run.Request.IsRun() {
+		return nil
+	}
+	in, err := v.describeKept(r, run)
+	if in != nil {
+		v.runs.add(in)
+	}
+	return err
+}

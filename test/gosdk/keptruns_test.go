@@ -1,0 +1,194 @@
+package gosdk
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+var anOperator = pawl.WithLogin(func(*http.Request) (string, string) { return "ann", "operator" })
+
+func getFrom[T any](t testing.TB, api http.Handler, path string) (v T) {
+	t.Helper()
+	answer := httptest.NewRecorder()
+	api.ServeHTTP(answer, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/"+path, nil))
+	if err := json.Unmarshal(answer.Body.Bytes(), &v); err != nil || answer.Code != http.StatusOK {
+		t.Fatalf("%s: %s", path, answer.Body)
+	}
+	return v
+}
+
+var errNoAddress = errors.New("no address")
+
+// failsIfOdd has an undo, so that its error ends the run.
+func failsIfOdd(ctx context.Context, n int) (string, error) {
+	if _ = pawl.SetLabel(ctx, "rest", strconv.Itoa(n%3)); n%2 == 0 {
+		return "done", nil
+	}
+	_, _ = pawl.ActOn(ctx, "charge", failing(0), n, pawl.Undo(aTally, (*tally).Add, 1))
+	return pawl.Act(ctx, "ship", func(context.Context) (string, error) { return "", errNoAddress })
+}
+
+func TestKeptRunsAreCountedAndListedBeyondTheRecords(t *testing.T) {
+	t.Parallel()
+	const runs = 1500 // with their undos they are more than the newest 2,000 outcomes
+	for _, history := range []string{"0", "7d"} {
+		url := "local:" + t.TempDir() + "?durability=process&cycle=64KiB&retain=1ms&keys=1ms&history=" + history
+		open := func() (*pawl.App, http.Handler) {
+			app, err := pawl.Open(t.Context(), url, pawl.Config{App: "shop", Logger: slog.New(slog.DiscardHandler)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			pawl.Register[tally](app)
+			pawl.RegisterWorkflow(app, aFlow, failsIfOdd)
+			if err := app.Start(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			return app, app.Console(anOperator)
+		}
+		app, api := open()
+		for i := range runs {
+			_, _ = aFlow.Start(app.Context(t.Context()), strconv.Itoa(i), i).Wait(t.Context()) // the counts show the errors
+			if i%500 == 0 {                                                                    // the index follows the changes
+				wantCount(t, api, "type=flow", i+1)
+			}
+		}
+		for range 2 {
+			wantCount(t, api, "type=flow", runs)
+			for filter, want := range map[string]int{"type=flow&status=failed": runs / 2, "only=runs&label=rest=1": runs / 3, "at=sh*&error=address": runs / 2, "type=flow&id=0": 1, "type=flow&prefix=149": 11} {
+				wantCount(t, api, filter, want)
+				wantPages(t, api, filter, want)
+			}
+			wantPages(t, api, "type=flow", runs)
+			wantPages(t, api, "status=failed", runs/2)
+			if err := app.Close(); err != nil { // a checkpoint releases the journal
+				t.Fatal(err)
+			}
+			app, api = open()
+		}
+		if kept := getFrom[report.Retention](t, api, "history"); kept.InJournal > runs {
+			t.Errorf("the journal still has %d outcomes, so the test shows nothing", kept.InJournal)
+		}
+		_ = app.Close()
+	}
+}
+
+func wantCount(t *testing.T, api http.Handler, filter string, want int) {
+	t.Helper()
+	if n := getFrom[report.Counts](t, api, "invocations:count?"+filter); n.Total != want || n.More || n.MoreWaiting {
+		t.Errorf("%s counts %+v, want exactly %d", filter, n, want)
+	}
+}
+
+func wantPages(t *testing.T, api http.Handler, filter string, want int) {
+	t.Helper()
+	seen, rows := map[string]bool{}, 0
+	for cursor := ""; ; {
+		page := getFrom[v1.Page[v1.Invocation]](t, api, "invocations?limit=170&"+filter+cursor)
+		for _, in := range page.Items {
+			seen[in.Actor], rows = true, rows+1
+		}
+		if cursor = "&cursor=" + page.Next; page.Next == "" {
+			break
+		}
+	}
+	if len(seen) != want || rows != want {
+		t.Errorf("%s lists %d runs in %d rows, want %d", filter, len(seen), rows, want)
+	}
+}
+
+func TestStepsOfAWorkflow(t *testing.T) {
+	inMemoryAndOnDisk(t, func(w *pawltest.World) {
+		var api http.Handler
+		w.Host(func(app *pawl.App) {
+			api = app.Console(anOperator)
+			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) {
+				_, _ = pawl.ActOn(ctx, fmt.Sprint("charge/", n), failing(0), n)
+				if n < 4 {
+					_ = pawl.Sleep(ctx, "review", 9*day)
+				}
+				_, err := pawl.ActOn(ctx, fmt.Sprint("ship/", n), func(_ context.Context, n int) (int, error) {
+					if n < 10 {
+						return 0, fmt.Errorf("no address for %d", n)
+					}
+					return n, nil
+				}, n)
+				return "done", err
+			})
+		})
+		for n := range 12 {
+			aFlow.Start(w.Context(), strconv.Itoa(n), n)
+		}
+		w.Advance(time.Minute)
+		flow := getFrom[report.Workflows](w, api, "workflows?type=flow").Items[0]
+		var steps []string
+		for _, s := range flow.Steps {
+			steps = append(steps, fmt.Sprint(s.Name, " ", s.ByStatus))
+		}
+		if got, want := strings.Join(steps, ", "), "charge/* map[], review map[waiting:4], ship/* map[parked:6]"; got != want {
+			w.Errorf("the steps are %s, want %s", got, want)
+		}
+		if want := (report.ByStatus{engine.StatusWaiting: 4, engine.StatusParked: 6, engine.StatusDone: 2}); !maps.Equal(flow.ByStatus, want) || slices.Max(flow.Started[:]) != 12 {
+			w.Errorf("the workflow has %v, and the starts %v", flow.ByStatus, flow.Started)
+		}
+		if c := flow.Causes; len(c) != 1 || c[0].Count != 6 || c[0].At != "ship/*" || !strings.Contains(c[0].Error, "no address") {
+			w.Fatalf("the causes are %+v", c)
+		}
+		if n := getFrom[report.Counts](w, api, "invocations:count?at=ship/*&cause="+flow.Causes[0].Cause); n.Total != 6 {
+			w.Errorf("the filter of the cause selects %d runs", n.Total)
+		}
+	})
+}
+
+func TestRunIsAtTheStepThatHasStoppedIt(t *testing.T) {
+	ship := func(ctx context.Context) (string, error) {
+		return pawl.Act(ctx, "ship", func(context.Context) (string, error) { return "", errNoAddress })
+	}
+	unlock := func(ctx context.Context) error {
+		_, err := pawl.ActOn(ctx, "unlock", failing(0), 1)
+		return err
+	}
+	for name, code := range map[string]flowCode{
+		"a clean-up": func(ctx context.Context, _ int) (string, error) {
+			_, err := ship(ctx)
+			return "", errors.Join(err, pawl.CleanUp(ctx, unlock))
+		},
+		"a clean-up and another error": func(ctx context.Context, _ int) (string, error) {
+			_, _ = ship(ctx)
+			return "", errors.Join(errors.New("sorry"), pawl.CleanUp(ctx, unlock))
+		},
+		"a sibling": func(ctx context.Context, _ int) (string, error) {
+			g := pawl.Branches[string](ctx, 0)
+			g.Go(ship)
+			g.Go(func(ctx context.Context) (string, error) { return "", pawl.Sleep(ctx, "nap", time.Minute) })
+			_, err := g.Wait()
+			return "", err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				run := startFlow(w, code, pawl.Checked())
+				w.Advance(time.Hour)
+				if in, err := run.Status(w.Context()); err != nil || !slices.Equal(in.At, []string{"ship"}) {
+					w.Errorf("the run is %s at %q (%v), want ship", in.Status, in.At, err)
+				}
+			})
+		})
+	}
+}
