@@ -21,6 +21,7 @@ import (
 	"github.com/pawl-go/pawl/internal/live"
 	"github.com/pawl-go/pawl/internal/member"
 	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/webhook"
 )
 
 // Config configures an [App]. Zero fields have the defaults that are given below.
@@ -198,6 +199,8 @@ func (a *App) start(ctx context.Context) error {
 		if p, ok := a.probe.(probe.Resting); ok && p.Rests() {
 			cfg.Component.Sleepers = -1
 		}
+	} else { // a test sends no notice
+		cfg.Webhook = os.Getenv(webhook.Variable)
 	}
 	m, err := member.New(a.eng, cfg)
 	if err != nil {

@@ -23,6 +23,7 @@ import (
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/release"
 	"github.com/pawl-go/pawl/internal/topics"
+	"github.com/pawl-go/pawl/internal/webhook"
 )
 
 // VersionVariable is the environment variable that names the build of an application.
@@ -41,6 +42,8 @@ type Config struct {
 	Drain func(grace time.Duration)
 	// Hosted is [lines.Config.Hosted] for the applications that connect to /v1.
 	Hosted func(context.Context, engine.Session, map[string]*lines.Type)
+	// Webhook is the URL of package webhook, which the member serves beside its component; empty for none.
+	Webhook string
 
 	guest bool // another member speaks for this process
 }
@@ -55,6 +58,9 @@ type Member struct {
 	eng   engine.Engine
 	log   *slog.Logger
 	stop  func() error // ends the control socket; nil: there is none
+
+	webhook     webhook.Config
+	stopWebhook func()
 }
 
 func newName() string {
@@ -80,6 +86,9 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	if err := engine.CheckName("version", c.Version, engine.NameLimit); err != nil {
 		return nil, err
 	}
+	if err := webhook.Check(cfg.Webhook); err != nil {
+		return nil, err
+	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}
@@ -102,7 +111,7 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	}
 	maps.Copy(answers, c.Answers)
 	c.Answers = answers
-	m := &Member{Name: c.Name, eng: eng, log: c.Logger}
+	m := &Member{Name: c.Name, eng: eng, log: c.Logger, webhook: webhook.Config{URL: cfg.Webhook, App: cfg.API.App, Logger: c.Logger}, stopWebhook: func() {}}
 	var err error
 	if m.Component, err = dispatch.New(c); err != nil {
 		return nil, err
@@ -123,6 +132,7 @@ func (m *Member) Join(ctx context.Context) error {
 	if err := m.Component.Join(ctx, m.eng); err != nil {
 		return err
 	}
+	m.stopWebhook = webhook.Start(m.eng, m.webhook)
 	data, ok := m.eng.(interface{ DataDir() string })
 	if !ok || data.DataDir() == "" {
 		return nil
@@ -140,9 +150,10 @@ func (m *Member) Close(ctx context.Context) error {
 	return errors.Join(m.Abandon(), m.Component.Close(ctx))
 }
 
-// Abandon ends only the control socket and the connections of applications.
+// Abandon ends only the control socket, the webhook and the connections of applications.
 // The component has failed when its engine is closed.
 func (m *Member) Abandon() error {
+	m.stopWebhook()
 	m.links.close()
 	if m.stop == nil {
 		return nil

@@ -92,7 +92,7 @@ func exploreAndExit(conn lines.Conn, o explore.Options) {
 // embed serves the parent until its connection ends.
 func (c *commands) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 	name := cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE"), cli.StandardData)
-	if err := c.CheckAddress(name); err != nil {
+	if err := cmp.Or(c.CheckAddress(name), c.checkWebhook()); err != nil {
 		return refuse(parent, err)
 	}
 	outbox, err := c.openOutbox(ctx, "")
@@ -142,6 +142,7 @@ func (c *commands) linkParent(ctx context.Context, parent io.ReadWriteCloser, en
 		return err
 	}
 	defer cli.Leave(m)
+	defer c.startWebhook(eng, o.App, o.Logger)()
 	err = m.Link(context.WithoutCancel(ctx), lines.NewConn(parent)) // ctx ends with a signal, which a terminal and systemd send to both processes
 	if dir != "" && c.Getenv("PAWL_EMBED_STAYS") != "" {
 		m.Outlast(func() { detach(parent, filepath.Join(dir, "embed.log"), o.Logger) })

@@ -177,6 +177,9 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 // run serves until ctx ends.
 func (s *serveCLI) run(ctx context.Context) (err error) {
 	s.log = slog.New(slog.NewTextHandler(s.Errs, nil))
+	if err := s.checkWebhook(); err != nil {
+		return err
+	}
 	if s.outbox, err = s.openOutbox(ctx, s.outboxURL); err != nil {
 		return err
 	}
@@ -301,6 +304,7 @@ func (s *serveCLI) face(ctx context.Context, eng remote.Host, server *remote.Ser
 		requests = others
 	}
 	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()
+	defer s.startWebhook(eng, s.app, s.log)()
 	m, err := cli.Join(ctx, eng, s.app, s.log)
 	if err != nil {
 		return err

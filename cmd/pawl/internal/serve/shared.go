@@ -66,6 +66,7 @@ func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine
 	}
 	defer func() { err = errors.Join(err, eng.Close()) }()
 	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()
+	defer s.startWebhook(eng, s.app, s.log)()
 	for ctx.Err() == nil {
 		m, err := cli.Join(ctx, eng, s.app, s.log)
 		if err != nil {

@@ -1,0 +1,103 @@
+package webhook
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+)
+
+// Notice is the body of a POST. Its counts are those at the time of sending.
+type Notice struct {
+	ID    string    `json:"id"`   // is the same if the notice is sent again
+	Text  string    `json:"text"` // one message for a chat
+	App   string    `json:"app"`
+	Event string    `json:"event"` // parked or report
+	Cause string    `json:"cause"` // selects the invocations in a filter
+	Count int       `json:"count"`
+	Since time.Time `json:"since"`
+
+	// The remaining fields describe the oldest invocation. For a report that is the invocation which has had the effect.
+	Workflow string `json:"workflow,omitempty"`
+	Method   string `json:"method,omitempty"` // as in "Order.Ship", if it is no run
+	Example  string `json:"example"`          // as in "order/ann"
+	Step     string `json:"step,omitempty"`   // at which a run is parked
+	Error    string `json:"error"`
+}
+
+// postTimeout bounds one POST.
+const postTimeout = 10 * time.Second
+
+func (a *announcer) noticeOf(id string, p *report.Problem) *Notice {
+	n, of := &Notice{ID: id, App: a.App, Event: "parked", Cause: p.Cause, Count: p.Count, Since: p.Since, Error: p.Error}, p.Name
+	if p.Report != nil {
+		n.Event, of = "report", p.Report.Of
+	}
+	if n.Example = of.Type + "/" + of.Actor; of.Method == engine.WorkflowMethod {
+		n.Workflow = of.Type
+	} else {
+		n.Method = strings.TrimSuffix(of.Type+"."+of.Method, "."+engine.UndoMethod)
+	}
+	if id, err := engine.ParseID(p.ID); err == nil {
+		if in, _ := a.component.Session().Operator().Invocation(a.life, id); len(in.At) > 0 { // it may have been resumed
+			n.Step = in.At[0]
+		}
+	}
+	n.Text = n.sentence()
+	return n
+}
+
+// sentence returns "shop: 12 runs of order are parked at ship, such as order/ann: the error", and the command that lists them.
+func (n *Notice) sentence() string {
+	noun, state, list := "call", "parked", "invocations"
+	if n.Event == "report" {
+		noun, state = "report", "waiting for a decision"
+	} else if n.Workflow != "" {
+		noun, list = "run", "runs"
+	}
+	if n.Step != "" {
+		state += " at " + n.Step
+	}
+	subject := fmt.Sprintf("%d %ss of %s are %s, such as %s", n.Count, noun, n.Workflow+n.Method, state, n.Example)
+	if n.Count == 1 {
+		subject = fmt.Sprintf("a %s of %s is %s (%s)", noun, n.Workflow+n.Method, state, n.Example)
+	}
+	return fmt.Sprintf("%s: %s: %s\npawl %s ls --cause %s", n.App, subject, n.Error, list, n.Cause)
+}
+
+// A redirect would turn the POST into a GET, whose success says nothing.
+var client = &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+
+// post sends a notice. Its error does not have the URL.
+func (a *announcer) post(n *Notice) error {
+	ctx, cancel := context.WithTimeout(a.life, postTimeout)
+	defer cancel()
+	body, _ := json.Marshal(n) // it has only strings, a number and a time
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, a.URL, bytes.NewReader(body))
+	if err != nil {
+		return errors.New("send the notice: the URL is malformed")
+	}
+	r.Header.Set("Content-Type", "application/json")
+	r.Header.Set("Idempotency-Key", n.ID)
+	r.Close = true
+	answer, err := client.Do(r)
+	if withURL, ok := errors.AsType[*url.Error](err); ok {
+		err = withURL.Err
+	}
+	if err != nil {
+		return fmt.Errorf("send the notice: %w", err)
+	}
+	defer answer.Body.Close()
+	if answer.StatusCode/100 != 2 {
+		return fmt.Errorf("send the notice: the receiver answers %s", answer.Status)
+	}
+	return nil
+}
