@@ -93,7 +93,7 @@ func TestBadRelease(t *testing.T) {
 	app.Close()
 
 	app = deploy(false)
-	redo := strings.Fields("invocations redo --type order --from ship --yes --app shop --engine " + u)
+	redo := strings.Fields("runs redo --workflow order --from ship --yes --app shop --engine " + u)
 	prints(t, v1.ExitDone, `order/0 and 166 more: from charge, since the failure of the run has undone this step
   the action charge was undone, and runs again
   the action ship runs again

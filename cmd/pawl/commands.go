@@ -23,16 +23,19 @@ pawl invocations ls -w                          # what happens now
 `
 
 // commands has a method for each command that calls, inspects or changes actors.
-type commands struct{ *cli.CLI }
+type commands struct {
+	*cli.CLI
+	ofRuns bool // the commands are those below pawl runs
+}
 
 // root returns the command pawl with all commands below it.
 func root(shared *cli.CLI) *cobra.Command {
-	c := &commands{shared}
+	c := &commands{CLI: shared}
 	own := []*cobra.Command{
 		c.callCommand(), c.tellCommand(), c.startCommand(), c.followCommand(), c.watchCommand(),
 		c.psCommand(), c.typesCommand(), c.eventsCommand(),
 		c.waitsCommand(), c.problemsCommand(), c.statsCommand(), c.schedulesCommand(), c.limitsCommand(), c.releasesCommand(),
-		c.invocationsCommand(), c.stateCommand(), c.actorsCommand(),
+		c.runsCommand(), c.invocationsCommand(), c.stateCommand(), c.actorsCommand(),
 		c.Watchable(c.questionsCommand()), c.replyCommand(), c.offerCommand(), c.Watchable(c.offersCommand()), c.indexesCommand(), c.historyCommand(),
 		c.drainCommand(), c.purgeCommand(), c.backupCommand(), cli.Ignoring(c.restoreCommand(), "token-file"),
 	}

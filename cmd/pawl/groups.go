@@ -12,7 +12,7 @@ var groups = []struct{ title, commands string }{
 	{"Run an application:", "dev serve run embed"},
 	{"Call actors:", "call tell start follow watch questions answer offer offers"},
 	{"See what happens:", "ps types stats waits problems events history indexes"},
-	{"Inspect and change:", "invocations actors state schedules limits purge"},
+	{"Inspect and change:", "runs invocations actors state schedules limits purge"},
 	{"Operate:", "doctor ready releases drain hosts backup restore database"},
 	{"Test and measure:", "chaos bench"},
 	{"Use the queue or the mesh alone:", "queue mesh"},

@@ -34,27 +34,40 @@ func (c *commands) invocationsCommand() *cobra.Command {
 
 // filterFlags are the flags that select invocations.
 func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
-	cmd.Flags().StringVar(&f.Type, "type", "", "of actors of this type")
-	cmd.Flags().StringVar(&f.ID, "id", "", "of the actor with this id")
-	cmd.Flags().StringVar(&f.Method, "method", "", "of this method")
+	if c.ofRuns {
+		cmd.Flags().StringVar(&f.Type, "workflow", "", "of this workflow")
+		cmd.Flags().StringVar(&f.Prefix, "prefix", "", "whose ids begin with this")
+		cmd.Flags().StringVar(&f.Until, "until", "", "created before then")
+		_ = cmd.RegisterFlagCompletionFunc("workflow", c.CompleteType)
+	} else {
+		c.actorFilterFlags(cmd, f)
+	}
 	cmd.Flags().StringVar(&f.Status, "status", "", "one or more, with commas, of "+strings.Join(statusWords(), ", "))
-	cmd.Flags().StringVar(&f.Prefix, "prefix", "", "of actors whose ids begin with this")
-	cmd.Flags().StringVar(&f.Form, "form", "", "one or more of call, tell, nested")
 	cmd.Flags().StringVar(&f.Error, "with-error", "", "whose last error contains this text")
 	cmd.Flags().StringVar(&f.Cause, "cause", "", "with this cause, as pawl problems names it")
-	cmd.Flags().StringVar(&f.Root, "root", "", "nested in this invocation, at any depth")
-	cmd.Flags().StringVar(&f.Key, "key", "", "with this idempotency key")
 	cmd.Flags().StringVar(&f.Since, "since", "", "created since then: 10m, 7d, or 2026-01-02T15:04:05Z")
-	cmd.Flags().StringVar(&f.Until, "until", "", "created before then; with --since, --until or --id, the history is searched too")
 	cmd.Flags().Func("label", "runs with this label, as `KEY=VALUE`; may be repeated", func(label string) error {
 		f.Label = strings.TrimPrefix(f.Label+","+cmp.Or(label, "="), ",")
 		_, err := engine.ParseLabelFilter(f.Label)
 		return err
 	})
-	cmd.Flags().StringVar(&f.At, "at", "", "runs that work, wait or have stopped at the step with this name")
+	cmd.Flags().StringVar(&f.At, "at", "", "runs that work, wait or have stopped at the step with this name; * stands for any text")
 	cmd.Flags().StringVar(&f.Release, "release", "", "runs that this version of the application has begun, or none")
-	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 	_ = cmd.RegisterFlagCompletionFunc("status", cobra.FixedCompletions(statusWords(), cobra.ShellCompDirectiveNoFileComp))
+}
+
+// actorFilterFlags are the flags of filterFlags that the commands for runs lack.
+func (c *commands) actorFilterFlags(cmd *cobra.Command, f *client.Filter) {
+	cmd.Flags().StringVar(&f.Type, "type", "", "of actors of this type")
+	cmd.Flags().StringVar(&f.ID, "id", "", "of the actor with this id")
+	cmd.Flags().StringVar(&f.Method, "method", "", "of this method")
+	cmd.Flags().StringVar(&f.Only, "only", "", "runs (of workflows, for as long as they keep their ids), or reports")
+	cmd.Flags().StringVar(&f.Prefix, "prefix", "", "of actors whose ids begin with this")
+	cmd.Flags().StringVar(&f.Form, "form", "", "one or more of call, tell, nested")
+	cmd.Flags().StringVar(&f.Root, "root", "", "nested in this invocation, at any depth")
+	cmd.Flags().StringVar(&f.Key, "key", "", "with this idempotency key")
+	cmd.Flags().StringVar(&f.Until, "until", "", "created before then; with --since, --until or --id, the history is searched too")
+	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 }
 
 func statusWords() []string {
@@ -202,14 +215,19 @@ func (c *commands) invocationsShow() *cobra.Command {
 	return cmd
 }
 
-// describe prints an invocation for people, beginning with the reason why it is not done.
-func (c *commands) describe(in *v1.Invocation) {
-	tints := map[string]cli.Colour{"status": statusColour(in.Status), "error": cli.Red}
-	line := func(name, value string) {
+// factPrinter returns the function that prints a line about an invocation with a status, unless the value is empty.
+func (c *commands) factPrinter(status engine.Status) func(name, value string) {
+	tints := map[string]cli.Colour{"status": statusColour(status), "error": cli.Red}
+	return func(name, value string) {
 		if value != "" {
 			fmt.Fprintf(c.Out, "%s %s\n", c.Paint(cli.Dim, fmt.Sprintf("%-12s", name)), c.Paint(tints[name], cli.VisibleLines(value)))
 		}
 	}
+}
+
+// describe prints an invocation for people, beginning with the reason why it is not done.
+func (c *commands) describe(in *v1.Invocation) {
+	line := c.factPrinter(in.Status)
 	line("id", in.ID)
 	line("status", string(in.Status))
 	line("why", cli.Visible(in.Why))

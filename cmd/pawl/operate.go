@@ -42,23 +42,24 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 		Example: fmt.Sprintf("  pawl invocations %[1]s 3sv8t2hm9q4xw-1a%[2]s\n  pawl invocations %[1]s --type Account --since 10m%[2]s --dry-run", b.verb, b.required),
 	}
 	c.filterFlags(cmd, &f)
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the selected invocations, and change nothing")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the selected "+c.noun()+"s, and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, ids []string) error {
 		switch {
 		case len(ids) == 0 && f.Empty():
-			return cli.Usagef("%s needs ids, or a filter such as --type or --status", cmd.CommandPath())
+			return cli.Usagef("%s needs ids, or a filter such as %s or --status", cmd.CommandPath(), c.typeFlag())
 		case len(ids) > 0 && !f.Empty():
 			return cli.Usagef("%s takes either ids or a filter", cmd.CommandPath())
 		}
 		if err := checkFilter(f); err != nil {
 			return err
 		}
+		f := c.narrowed(f)
 		return c.With(cmd, func(cl *client.Client) error {
 			if len(ids) == 1 && !dryRun {
 				return c.doOne(cmd, cl, b, ids[0])
 			}
-			l, chosen, err := selected(cmd, cl, f, ids, b)
+			l, chosen, err := c.selected(cmd, cl, f, ids, b)
 			if err != nil {
 				return err
 			}
@@ -67,7 +68,7 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 			}
 			if len(ids) == 0 && !yes {
 				c.Table(l)
-				if err := c.Confirm(fmt.Sprintf("%s %d invocation(s)?", b.verb, len(l.Rows))); err != nil {
+				if err := c.Confirm(fmt.Sprintf("%s %d %s(s)?", b.verb, len(l.Rows), c.noun())); err != nil {
 					return err
 				}
 			}
@@ -79,19 +80,23 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 
 // selected lists the invocations with the ids, none of which may be unknown, or those that
 // a filter selects among the statuses to which the act applies.
-func selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []string, b bulk) (*cli.List, []v1.ActedOn, error) {
+func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filter, ids []string, b bulk) (*cli.List, []v1.ActedOn, error) {
 	in := b.many()
 	in.IDs, in.Filter, in.DryRun = ids, f.Fields(), true
 	out, err := cl.Many(cmd.Context(), b.verb, in)
 	if err != nil {
 		return nil, nil, err
 	}
-	l := &cli.List{Empty: "there are no such invocations"}
-	if b.verb == "resume" {
-		l.Empty += ". A filter leaves out the reports of unused effects and events: resume a report by its id"
+	l := &cli.List{Empty: "there are no such " + c.noun() + "s"}
+	if b.verb == "resume" && f.Only == "" {
+		l.Empty += ". A filter leaves out the reports of unused effects and events: resume a report by its id, or add --only reports"
 	}
 	for _, one := range out.Items {
-		addInvocation(l, one.Invocation)
+		if c.ofRuns {
+			addRun(l, one.Invocation)
+		} else {
+			addInvocation(l, one.Invocation)
+		}
 	}
 	l.Note = strings.TrimSpace(reachNote(out.Reach) + undosNote(out.Undos))
 	return l, out.Items, nil
@@ -156,6 +161,12 @@ func (b bulk) asShown(f client.Filter, chosen []v1.ActedOn) v1.Many {
 // doAll goes on after an error; the first one decides on the exit code.
 func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, f client.Filter, chosen []v1.ActedOn) error {
 	p := progress{c: c, verb: b.done, all: len(chosen)}
+	names := map[string]string{}
+	for _, one := range chosen {
+		if names[one.ID] = one.ID; c.ofRuns {
+			names[one.ID] = runName(one.Invocation)
+		}
+	}
 	for part := range slices.Chunk(chosen, manyAtOnce) {
 		in := b.asShown(f, part)
 		out, err := cl.Many(cmd.Context(), b.verb, in)
@@ -164,20 +175,20 @@ func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, f client
 		}
 		if len(chosen) == 1 && len(out.Items) == 1 { // it is printed as after an act by its id
 			after, err := cl.Invocation(cmd.Context(), in.IDs[0])
-			return c.acted(b, in.IDs[0], &client.Act{Invocation: after, Dropped: err != nil, Pending: true})
+			return c.acted(b, names[in.IDs[0]], &client.Act{Invocation: after, Dropped: err != nil, Pending: true})
 		}
 		for _, one := range out.Items {
 			detail := ""
 			if b.ends && one.Status.InFlow() {
 				detail = b.later()
 			}
-			if err := p.did(one.ID, detail, one); err != nil {
+			if err := p.did(names[one.ID], detail, one); err != nil {
 				return err
 			}
 		}
 		for _, id := range in.IDs {
 			if why := out.Refused[id]; why != nil {
-				p.refused(fmt.Errorf("%s %s: %w", b.verb, id, why))
+				p.refused(fmt.Errorf("%s %s: %w", b.verb, cli.Visible(names[id]), why))
 			}
 		}
 		p.tell()
@@ -222,7 +233,7 @@ func (c *commands) cancelCommand() *cobra.Command {
 func (c *commands) resumeCommand() *cobra.Command {
 	var in v1.Resume
 	cmd := c.bulkCommand(bulk{
-		verb: "resume", short: "Run parked invocations again", done: "resumed",
+		verb: "resume", short: "Let parked invocations go on", done: "resumed",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
 			return cl.Resume(cmd.Context(), id, in)
 		},

@@ -32,14 +32,14 @@ func (c *commands) redoCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, ids []string) error {
 		if (len(ids) == 0) == f.Empty() {
-			return cli.Usagef("%s needs either ids, or a filter such as --type or --status", cmd.CommandPath())
+			return cli.Usagef("%s needs either ids, or a filter such as %s or --status", cmd.CommandPath(), c.typeFlag())
 		}
 		if err := checkFilter(f); err != nil {
 			return err
 		}
 		return c.With(cmd, func(cl *client.Client) error {
 			trial := order
-			trial.IDs, trial.Filter, trial.DryRun = ids, f.Fields(), true
+			trial.IDs, trial.Filter, trial.DryRun = ids, c.narrowed(f).Fields(), true
 			plans, err := cl.Redo(cmd.Context(), trial)
 			if err != nil {
 				return err

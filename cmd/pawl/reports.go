@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -55,7 +56,7 @@ func (c *commands) problemsCommand() *cobra.Command {
 func listProblems(l *cli.List, all *report.Problems) {
 	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "TRIES", "NEXT", "ERROR"}, "nothing is failing or parked"
 	add := func(p *report.Problem, status engine.Status, tries, next string) {
-		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), p.Type+"."+p.Method, cli.Ago(p.Since), tries, next, p.Error)
+		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodName(p.Name), cli.Ago(p.Since), tries, next, p.Error)
 	}
 	if all.Dying || all.OnDisk+all.Overdue > 0 {
 		l.Empty = ""
@@ -74,7 +75,11 @@ func listProblems(l *cli.List, all *report.Problems) {
 		add(p, engine.StatusRetrying, fmt.Sprint(p.Tries), next)
 	}
 	for _, p := range all.Items {
-		add(p, engine.StatusParked, "-", "-")
+		if isReport(p) {
+			add(p, "report", "-", "-")
+		} else {
+			add(p, engine.StatusParked, "-", "-")
+		}
 	}
 	for _, p := range all.Stalls[:min(len(all.Stalls), 3)] {
 		l.Say("%s/%s (%s): %s", p.Type, p.Actor, p.ID, p.Error)
@@ -91,18 +96,30 @@ func listProblems(l *cli.List, all *report.Problems) {
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")
 	}
-	reports := 0
-	for _, p := range all.Items {
-		if code, _, _ := strings.Cut(p.Error, ":"); code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent || code == engine.CodeNotCleanedUp {
-			reports += p.Count
-		}
+	has := func(is func(*report.Problem) bool) bool { return slices.ContainsFunc(all.Items, is) }
+	if has(func(p *report.Problem) bool { return !isReport(p) && p.Method == engine.WorkflowMethod }) {
+		l.Say("let the parked runs go on: pawl runs resume --cause CAUSE")
 	}
-	if all.Parked > reports {
+	if has(func(p *report.Problem) bool { return !isReport(p) && p.Method != engine.WorkflowMethod }) {
 		l.Say("run the parked ones again: pawl invocations resume --cause CAUSE")
 	}
-	if reports > 0 {
+	if has(isReport) {
 		l.Say("resume or skip each report of an unused effect or event by its id: pawl invocations ls --cause CAUSE")
 	}
+}
+
+// isReport reports whether a cause is that of reports. A server of format 43 only has their codes in the text.
+func isReport(p *report.Problem) bool {
+	code, _, _ := strings.Cut(p.Error, ":")
+	return p.Report != nil || code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent || code == engine.CodeNotCleanedUp
+}
+
+// methodName returns "Order.Ship", or only the name of a workflow or of an undo function.
+func methodName(n report.Name) string {
+	if n.Method == engine.WorkflowMethod || n.Method == engine.UndoMethod {
+		return n.Type
+	}
+	return n.Type + "." + n.Method
 }
 
 func (c *commands) statsCommand() *cobra.Command {

@@ -37,7 +37,11 @@ func drawSteps(l *cli.List, t *report.Timeline) {
 	if t.Partial {
 		l.Empty = "the history no longer has the steps of the run"
 	}
-	for _, s := range t.Steps {
+	undos := map[int]*report.StepUndo{}
+	for i := range t.Undos {
+		undos[t.Undos[i].Step] = &t.Undos[i]
+	}
+	for i, s := range t.Steps {
 		tries, took, input := "-", "-", s.Input
 		if s.Tries > 0 {
 			tries = strconv.Itoa(s.Tries)
@@ -48,8 +52,19 @@ func drawSteps(l *cli.List, t *report.Timeline) {
 		if input == nil {
 			input = []byte(s.Excerpt)
 		}
-		l.Add(s, s.Name, statusColour(s.Status), s.Name, s.Form, string(s.Status), tries, s.Began.Local().Format(time.DateTime), took, cmp.Or(cli.Brief(input, 30), "-"), resultOfStep(&s))
+		l.Add(s, s.Name, statusColour(s.Status), s.Name, s.Form, string(s.Status), tries, s.Began.Local().Format(time.DateTime), took, cmp.Or(cli.Brief(input, 30), "-"), resultOfStep(&s)+undoneText(undos[i]))
 	}
+}
+
+// undoneText describes an undo that was sent. It is empty for any other, and for nil.
+func undoneText(u *report.StepUndo) string {
+	switch {
+	case u == nil || u.Status == "":
+		return ""
+	case u.Status == engine.StatusDone:
+		return "; undone by " + methodName(u.Name)
+	}
+	return strings.TrimSuffix(fmt.Sprintf("; its undo %s is %s: %s", methodName(u.Name), u.Status, u.Error), ": ")
 }
 
 func resultOfStep(s *report.RunStep) string {

@@ -1,0 +1,211 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+)
+
+// runsCommand has the commands for the runs of workflows. Those that act are the commands for invocations, with other filters.
+func (c *commands) runsCommand() *cobra.Command {
+	c = &commands{CLI: c.CLI, ofRuns: true}
+	show := c.runsShow()
+	acts := []*cobra.Command{c.resumeCommand(), c.redoCommand(), c.cancelCommand()}
+	for i, text := range []struct{ short, example string }{
+		{"Let parked runs go on; their recorded steps are not repeated", "  pawl runs resume order/ann\n  pawl runs resume --workflow order --at ship --dry-run"},
+		{"Let runs repeat their steps from one on", "  pawl runs redo order/ann --from ship\n  pawl runs redo --workflow order --since 2h --from ship --dry-run"},
+		{"End runs with the error canceled, and send their undos", "  pawl runs cancel order/ann\n  pawl runs cancel --workflow order --label customer=ann --dry-run"},
+	} {
+		cmd := acts[i]
+		cmd.Use, cmd.Short, cmd.Example = cmd.Name()+" WORKFLOW/ID... | --workflow W --status S ...", text.short, text.example
+		cmd.ValidArgsFunction = c.completeRun
+	}
+	show.ValidArgsFunction = c.completeRun
+	return cli.Noun("runs", "List, inspect and repair the runs of workflows", append([]*cobra.Command{c.runsLs(), show}, acts...)...)
+}
+
+func (c *commands) noun() string {
+	if c.ofRuns {
+		return "run"
+	}
+	return "invocation"
+}
+
+func (c *commands) typeFlag() string {
+	if c.ofRuns {
+		return "--workflow"
+	}
+	return "--type"
+}
+
+// narrowed restricts the filter of a command for runs. An empty filter stays empty, since it stands for none.
+func (c *commands) narrowed(f client.Filter) client.Filter {
+	if c.ofRuns && !f.Empty() {
+		f.Only = string(engine.KeptRuns)
+	}
+	return f
+}
+
+func runName(in *v1.Invocation) string { return in.Type + "/" + in.Actor }
+
+// completeRun completes the names of the newest runs.
+func (c *commands) completeRun(cmd *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {
+	const most = 100
+	cl, err := c.Connect(cmd.Context())
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	defer cl.Close()
+	f := client.Filter{Only: string(engine.KeptRuns)}
+	if workflow, prefix, named := strings.Cut(begun, "/"); named {
+		f.Type, f.Prefix = workflow, prefix
+	}
+	var words []string
+	for in, err := range cl.Invocations(cmd.Context(), f, most) {
+		if err != nil {
+			break
+		}
+		words = append(words, cobra.CompletionWithDesc(runName(&in), string(in.Status)))
+	}
+	return words, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
+}
+
+func (c *commands) runsLs() *cobra.Command {
+	f, most := client.Filter{Only: string(engine.KeptRuns)}, 0
+	cmd := &cobra.Command{
+		Use: "ls", Short: "List the runs that are open or keep their ids, the last changed first", Args: cli.Args(0, 0),
+		Example: "  pawl runs ls --status parked,failed\n  pawl runs ls --workflow order --at ship\n  pawl runs ls --label customer=ann -o id",
+	}
+	c.filterFlags(cmd, &f)
+	cmd.Flags().IntVar(&most, "limit", 50, "maximum number of rows; 0: all")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := checkFilter(f); err != nil {
+			return err
+		}
+		return c.With(cmd, func(cl *client.Client) error {
+			return c.Watched(cmd.Context(), func() (*cli.List, error) { return listRuns(cmd.Context(), cl, f, most) })
+		})
+	}
+	return c.Watchable(cmd)
+}
+
+// listRuns returns up to most runs. If there are more, its note counts them all.
+func listRuns(ctx context.Context, cl *client.Client, f client.Filter, most int) (*cli.List, error) {
+	l := &cli.List{Empty: "there are no such runs"}
+	for in, err := range cl.Invocations(ctx, f, most) {
+		if err != nil {
+			return nil, err
+		}
+		addRun(l, &in)
+	}
+	if len(l.Rows) == 0 && f.Type != "" {
+		return l, cli.KnownType(ctx, cl, f.Type)
+	}
+	if most == 0 || len(l.Rows) < most {
+		return l, nil
+	}
+	var n report.Counts
+	if err := cl.Report(ctx, "/v1/invocations:count", f.Fields(), &n); err != nil || n.Total <= most {
+		return l, err
+	}
+	var parts []string
+	for _, s := range engine.Statuses {
+		if n.ByStatus[s] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", n.ByStatus[s], s))
+		}
+	}
+	l.Note = fmt.Sprintf("%d of %d runs (%s); --limit 0 shows all", most, n.Total, strings.Join(parts, ", "))
+	return l, nil
+}
+
+func addRun(l *cli.List, in *v1.Invocation) {
+	l.Head = []string{"RUN", "STATUS", "AT", "RELEASE", "AGE", "WHY, OR ITS RESULT"}
+	l.Add(*in, runName(in), statusColour(in.Status), runName(in), string(in.Status), cmp.Or(strings.Join(in.At, ", "), "-"), cmp.Or(in.Release, "-"),
+		cli.Ago(in.Created), cmp.Or(in.Why, cli.Brief(in.Value, 40)))
+}
+
+// shownRun is a run with its timeline, for the JSON of pawl runs show.
+type shownRun struct {
+	v1.Invocation
+	Timeline report.Timeline `json:"timeline"`
+}
+
+func (c *commands) runsShow() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "show WORKFLOW/ID", Short: "Show a run with its steps, and what has stopped it", Args: cli.Args(1, 1), Example: "  pawl runs show order/ann",
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return c.With(cmd, func(cl *client.Client) (err error) {
+			var run shownRun
+			if run.Invocation, err = cl.Invocation(cmd.Context(), args[0]); err != nil {
+				return err
+			}
+			if err := cl.Report(cmd.Context(), stepsPath(run.ID), nil, &run.Timeline); err != nil {
+				return err
+			}
+			l := &cli.List{All: run}
+			if c.Format != "" {
+				addRun(l, &run.Invocation)
+				return c.Show(l)
+			}
+			c.describeRun(&run.Invocation)
+			fmt.Fprintln(c.Out)
+			drawSteps(l, &run.Timeline)
+			l.Note = repairsOf(&run)
+			return c.Show(l)
+		})
+	}
+	return cmd
+}
+
+func (c *commands) describeRun(in *v1.Invocation) {
+	line := c.factPrinter(in.Status)
+	line("run", cli.Visible(runName(in)))
+	line("status", string(in.Status))
+	line("at", cli.Visible(strings.Join(in.At, ", ")))
+	if in.Error == nil {
+		line("why", cli.Visible(in.Why))
+	}
+	line("labels", labelsText(in.Labels))
+	line("release", cli.Visible(in.Release))
+	line("started", cli.Moment(in.Created))
+	line("deadline", cli.Moment(in.Deadline))
+	line("ended", cli.Moment(in.Ended))
+	line("child of", in.DelegateOf)
+	line("id", in.ID)
+	line("input", pretty(in.Input))
+	line("result", pretty(in.Value))
+	if in.Error != nil {
+		line("error", in.Error.Error())
+		line("stack", strings.TrimRight(in.Error.Stack, "\n"))
+	}
+}
+
+// repairsOf names the commands that let a stopped run go on.
+func repairsOf(run *shownRun) string {
+	in := &run.Invocation
+	redo := "pawl runs redo " + cli.Visible(runName(in))
+	isAtFault := func(s report.RunStep) bool { return s.Name == in.At[0] && (s.Status != engine.StatusDone || in.Differs) }
+	if len(in.At) > 0 && slices.ContainsFunc(run.Timeline.Steps, isAtFault) {
+		redo += " --from " + cli.Visible(fmt.Sprintf("%q", in.At[0]))
+	}
+	switch {
+	case in.Status == engine.StatusParked && in.Differs:
+		return fmt.Sprintf("after a correction of the code: pawl runs resume %s\nif the record is wrong: %s", cli.Visible(runName(in)), redo)
+	case in.Status == engine.StatusParked:
+		return "to go on, without repeating a recorded step: pawl runs resume " + cli.Visible(runName(in))
+	case in.Status == engine.StatusFailed && in.DelegateOf == "":
+		return "to go on, and to repeat the steps that were undone: " + redo
+	}
+	return ""
+}
