@@ -25,10 +25,10 @@ func TestRepairFromThePage(t *testing.T) {
 	p.Press("Ctrl-Enter")
 	p.Shows(".state", "alice")
 	p.Click("nav a", "Problems")
-	p.Click(".cause button", "Run again")
-	p.Shows("dialog", "Run 3 invocations again?")
+	p.Click(".cause button", "Resume")
+	p.Shows("dialog", "Resume 3 invocations?")
 	picture(p, "confirm")
-	p.Click("dialog button", "Run again")
+	p.Click("dialog button", "Resume")
 	p.Shows(".say", "2 calls are parked for 1 reason.")
 	s.until("invocations:count?type=Mailbox&id=ines", `{"done":3}`)
 
@@ -127,9 +127,9 @@ func TestKeyboardAlone(t *testing.T) {
 	p.Press("j", "x")
 	p.Shows(".bar", "1 selected")
 	p.Press("Enter")
-	p.Shows(".side button", "Run again")
+	p.Shows(".side button", "Resume")
 	p.Press("j", "Tab", "Tab", "Tab", "Enter") // past the links to the actor and to the events
-	p.Shows("dialog", "Run 1 invocation again?")
+	p.Shows("dialog", "Resume 1 invocation?")
 	p.Press("Enter")
 	p.Shows(".side .status", "done")
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/testkit/browser"
 )
 
@@ -38,17 +39,7 @@ func TestPictures(t *testing.T) {
 	}
 	s.until("waits", `"waiting":0,"longest`)
 	p := s.open("")
-	for _, to := range s.badDay() {
-		s.visit(p, to)
-		for _, width := range []int{420, 1440} {
-			for _, scheme := range []string{"dark", "light"} {
-				p.Size(width, 900)
-				p.Scheme(scheme)
-				work(200) // for the plots
-				picture(p, fmt.Sprint(to.name, "-", width, "-", scheme))
-			}
-		}
-	}
+	s.picturesOf(p, "", s.badDay())
 	for i := range 20 {
 		s.checkouts(12+6*i, 18+6*i)
 		work(int(traffic.Milliseconds()/60) + 1)
@@ -57,6 +48,55 @@ func TestPictures(t *testing.T) {
 	s.visit(p, screen{path: "waits", shows: "Wallet.Charge"})
 	picture(p, "console-waits")
 	picturesOfOrders(t, p)
+}
+
+// picturesOf takes each screen in four looks.
+func (s *shop) picturesOf(p *browser.Page, prefix string, screens []screen) {
+	for _, to := range screens {
+		s.visit(p, to)
+		for _, width := range []int{420, 1440} {
+			for _, scheme := range []string{"dark", "light"} {
+				p.Size(width, 900)
+				p.Scheme(scheme)
+				work(200) // for the plots
+				picture(p, fmt.Sprint(prefix, to.name, "-", width, "-", scheme))
+			}
+		}
+	}
+}
+
+// TestPicturesOfWorkflows is TestPictures for the screens of workflows.
+func TestPicturesOfWorkflows(t *testing.T) {
+	if *pictures == "" {
+		t.Skip("needs -pictures DIRECTORY")
+	}
+	s := newStore(t)
+	s.pace = 40 * time.Millisecond
+	s.badRelease([]string{"bob"}, []string{"gil"})
+	p := s.open("")
+	p.Size(1280, 560)
+	s.visit(p, screen{path: "runs/order/bob", shows: "takes back charge"})
+	picture(p, "console-run")
+	s.picturesOf(p, "", s.screens())
+
+	s = newStore(t)
+	inParallel(1284, func(i int) {
+		id := fmt.Sprint("o", i)
+		s.order(id, Basket{Cents: 2000 + 5*i, Country: "DE"})
+		if i%3 != 0 {
+			s.must(pawl.Offer(s.ctx, order.Ref(id), "delivered", true))
+		}
+	})
+	s.settle("type=invoice&status=done", 1284)
+	s.badRelease(customers("o2", 212), nil)
+	s.deploy("v43")
+	for _, id := range customers("o3", 37) {
+		s.order(id, Basket{Cents: 3100, Country: "AQ"})
+	}
+	s.settle("status=retrying", 37)
+	p.Size(1280, 724)
+	s.visit(p, screen{path: "workflows/order", says: "212 runs have failed", shows: "Where the runs are"})
+	picture(p, "console-workflow")
 }
 
 func picturesOfOrders(t *testing.T, p *browser.Page) {

@@ -73,7 +73,7 @@ func TestReadingRoles(t *testing.T) {
 
 	p := s.openAs("bo", "needs")
 	p.Shows("nav", "may only read")
-	p.Shows("button:disabled", "Run again")
+	p.Shows("button:disabled", "Resume")
 	p.Click("button", "log out")
 	logIn(p, "cy")
 	for path, shows := range map[string]string{"actors/Mailbox/jun": "hidden from your role", "invocations/" + id: "hidden from your role", "events": "Mailbox/jun"} {

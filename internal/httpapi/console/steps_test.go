@@ -36,13 +36,13 @@ func TestStepsOfARun(t *testing.T) {
 	s.do("POST", "workflows/parcel/ann0", `"ann"`)
 	s.until("invocations/parcel%2Fann0", `"retrying"`)
 	p := s.open("invocations/parcel%2Fann0")
-	p.Shows("h1", "parcel/ann0")
+	p.Shows("h1", "parcel / ann0")
 	p.Shows(".run-steps", "the carrier answers 503")
-	p.Click(".run-steps a", "charge")
+	p.Click(".run-steps button", "charge")
 	p.Shows(".run-steps .opened", `"cents": 4900`)
 	picture(p, "workflow-steps")
 
-	p.Click(".side button", "Try now")
+	p.Click(".top button", "Try now")
 	p.Shows("dialog", "begins its next try")
 	s.do("POST", "invocations/parcel%2Fann0/retry", "") // the run recovers while the dialog is open
 	s.until("invocations/parcel%2Fann0", `"sleeps_until"`)
@@ -52,7 +52,7 @@ func TestStepsOfARun(t *testing.T) {
 	p.Go(s.url + "/ui/search?q=ann0")
 	p.Shows(".run-steps", "1Z999")
 	p.Click(".side a", "customer=ann")
-	p.Shows(".say", "1 invocation matches")
+	p.Shows(".say", "1 run with customer=ann.")
 	p.Shows("tbody", "(returns)")
 
 	s.do("POST", "actors/parcel/ann0/offers/lost", "true")

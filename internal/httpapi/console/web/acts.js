@@ -5,16 +5,26 @@ import { request, useLive } from './api.js'
 import { attempt, Dialog, open } from './dialog.js'
 import { Check, Field, schemaOf, ValueFields, valueOf } from './form.js'
 import { many, number } from './format.js'
+import { callName, codeName, isOver, methodName, plain } from './names.js'
 import { Act, html, Json } from './parts.js'
 import { Reach, Undos } from './undos.js'
 
+// An act has the label of its button, the question of its dialog, and the word for the notice afterwards. `ofRuns` replaces its effect for runs.
 const verbs = {
-  retry: { label: 'Try now', needs: 'retrying', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
-  wake: { label: 'Wake now', route: 'retry', needs: 'waiting', done: 'Ended the sleep of', effect: 'Each goes on as if the time of its sleep were over.' },
-  resume: { label: 'Run again', done: 'Resumed', effect: 'Each is queued again, with the same input.', body: ({ accept }) => (accept ? { accept } : {}) },
-  skip: { label: 'Skip', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
+  retry: { label: 'Try now', ask: n => `Try ${n} now?`, needs: 'retrying', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
+  wake: { label: 'Wake now', ask: n => `Wake ${n} now?`, route: 'retry', needs: 'waiting', done: 'Ended the sleep of', effect: 'Each goes on as if the time of its sleep were over.' },
+  resume: {
+    label: 'Resume',
+    needs: 'parked',
+    done: 'Resumed',
+    effect: 'Each method runs again with the same input. Its recorded actions are not repeated, except those that were refused.',
+    ofRuns: 'Each goes on with the code that is deployed now. Recorded steps are not repeated. A step that was refused is tried again.',
+    body: ({ accept }) => (accept ? { accept } : {}),
+  },
+  skip: { label: 'Skip', needs: 'parked', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
   answer: {
     label: 'Set result',
+    ask: n => `Set the result of ${n}?`,
     done: 'Set the result of',
     effect: 'Each ends with the result that you enter here. Its method does not run again, and its caller cannot tell the difference.',
     undos: 'An error sends',
@@ -25,26 +35,35 @@ const verbs = {
     label: 'Cancel',
     done: 'Canceled',
     effect: 'Each ends with the error canceled, as soon as its code has returned.',
+    ofRuns: 'Each ends with the error canceled. That is final: a canceled run cannot be resumed or redone.',
     undos: 'This sends',
     fields: () => html`<${Field} label="Reason" name="reason" /><${Check} label="By force: do not wait for running code" name="force" />`,
     body: ({ reason, force }) => ({ reason, force: Boolean(force) }),
   },
+  // The acts on reports get their labels and effects from the report.
+  send: { route: 'resume', needs: 'parked', ask: (n, label) => `${label} for ${n}?`, done: 'Sent the undo of' },
+  close: { route: 'skip', needs: 'parked', ask: n => `Close ${n}?`, done: 'Closed' },
 }
 
 const offered = { parked: ['resume', 'skip', 'answer', 'cancel'], retrying: ['retry', 'answer', 'cancel'] }
 
+/** Returns the acts that can work on invocations with some statuses. */
+export const offerFor = statuses => ['retry', 'resume', 'skip', 'answer', 'cancel']
+  .filter(verb => statuses.some(s => !isOver(s) && (offered[s] ?? ['answer', 'cancel']).includes(verb)))
+
 const Accept = () => html`
-  <label>If the replay differs from the run's record<select name="accept">
+  <label>If the replay still differs from the record<select name="accept">
     <option value="">Park the run again</option>
     <option value="recorded">Go on with the recorded result</option>
-    <option value="new">Run the step as a new step</option>
+    <option value="new">Run the step as a new step, without undoing the recorded one</option>
   </select></label>`
 
 /** Asks about the invocations that a dry run has found, and acts on those that are still in that state, and in the `filter`. */
-function Confirm({ verb, found, filter, owed, reach, then }) {
-  const { label, done, effect, fields, body, undos, route = verb } = verbs[verb]
+function Confirm({ verb, words, found, filter, owed, reach, then }) {
+  const { label, ask = n => `${label} ${n}?`, done, effect, ofRuns = effect, fields, body, undos, route = verb } = { ...verbs[verb], ...words }
   const [result, setResult] = useState(null)
-  const names = new Map(found.map(({ id, invocation: x }) => [id, `${x.type}/${x.actor} ${x.method}`]))
+  const noun = ['run', 'report'].find(sort => found.every(x => x.invocation[sort])) ?? 'invocation'
+  const names = new Map(found.map(({ id, invocation: x }) => [id, x.report || x.method.startsWith('@') ? callName(x.report?.of ?? x) : `${x.type}/${x.actor} ${x.method}`]))
   async function submit(values) {
     const ids = [...names.keys()].reverse() // the oldest first, so that resumed ones keep their order
     const states = new Map(found.map(x => [x.id, x.shown]))
@@ -56,43 +75,46 @@ function Confirm({ verb, found, filter, owed, reach, then }) {
       refused.push(...Object.entries(value.refused ?? {}))
     }
     then?.()
-    const text = `${done} ${many(ids.length - refused.length, 'invocation')}.`
+    const text = `${done} ${many(ids.length - refused.length, noun)}.`
     return refused.length ? setResult({ text, refused }) : text
   }
   if (result) {
     return html`<${Dialog} title="${result.text} ${number(result.refused.length)} refused:">
-      <ul>${result.refused.slice(0, 100).map(([id, why]) => html`<li><b>${names.get(id)}</b>: ${why.detail}</li>`)}</ul>
+      <ul>${result.refused.slice(0, 100).map(([id, why]) => html`<li><b>${names.get(id)}</b>: ${plain(why.detail)}</li>`)}</ul>
     <//>`
   }
-  const count = many(found.length, 'invocation')
+  const count = many(found.length, noun)
   return html`
-    <${Dialog} title=${{ resume: `Run ${count} again?`, retry: `Try ${count} now?`, wake: `Wake ${count} now?`, answer: `Set the result of ${count}?` }[verb] ?? `${label} ${count}?`}
-      verb=${verb === 'cancel' ? `Cancel ${count}` : label} submit=${submit}>
-      <p class="second">${effect}</p>
+    <${Dialog} title=${ask(count, label)} verb=${verb === 'cancel' ? `Cancel ${count}` : label} submit=${submit}>
+      <p class="second">${noun === 'run' ? ofRuns : effect}</p>
       <ul>
         ${[...names.values()].slice(0, 5).map(name => html`<li>${name}</li>`)}
         ${found.length > 5 && html`<li class="third">and ${number(found.length - 5)} more</li>`}
       </ul>
-      <${Reach} of=${reach} />
+      ${noun !== 'report' && html`<${Reach} of=${reach} />`}
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
-      ${verb === 'resume' && found.some(x => x.invocation.method === '@workflow') && html`<${Accept} />`}
+      ${verb === 'resume' && found.some(x => x.invocation.differs || x.invocation.error?.detail?.includes('--accept')) && html`<${Accept} />`}
     <//>`
 }
 
-/** Buttons for acts on invocations. `on` is {filter}, or {ids} with an optional filter `if`. By default their `status` determines the buttons. */
-export function Acts({ on, then, calm, status, offer = offered[status] ?? (status ? ['answer', 'cancel'] : Object.keys(verbs).filter(verb => !verbs[verb].route)) }) {
+/**
+ * Buttons for acts on invocations. `on` is {filter}, or {ids} with an optional filter `if`. By default their `status` determines the
+ * buttons. `words` has the label and the effect of each act that lacks them. Further buttons, the children, stand before Cancel.
+ */
+export function Acts({ on, then, calm, status, words = {}, offer = offerFor([status]), children }) {
   const begin = verb => attempt(async () => {
     const { value } = await request('POST', 'invocations:' + (verbs[verb].route ?? verb), { body: { ...on, dry_run: true } })
     const { needs } = verbs[verb] // one route tries an action and ends a sleep
-    const found = value.items.filter(x => !needs || x.status === needs)
-    if (!found.length) return 'None of them is in a state for that.'
-    open(html`<${Confirm} verb=${verb} found=${found} filter=${on.filter ?? on.if} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
+    const found = value.items.filter(x => (needs ? x.status === needs : !isOver(x.status)) && !(verb === 'resume' && x.invocation.report))
+    if (!found.length) return 'Nothing is left to do: their state has changed.'
+    open(html`<${Confirm} verb=${verb} words=${words[verb]} found=${found} filter=${on.filter ?? on.if} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
   })
-  return html`<div class="buttons">${offer.map(verb => html`
-    <${Act} look=${(verb === 'resume' || verb === 'retry') && !calm && offer.length < 5 ? 'main' : ''} onClick=${() => begin(verb)}>
-      ${verbs[verb].label}${verbs[verb].fields && '…'}
-    <//>`)}</div>`
+  const button = verb => html`
+    <${Act} look=${['resume', 'retry', 'send'].includes(verb) && !calm && offer.length < 5 ? 'main' : ''} onClick=${() => begin(verb)}>
+      ${words[verb]?.label ?? verbs[verb].label}${verbs[verb].fields && '…'}
+    <//>`
+  return html`<div class="buttons">${offer.filter(verb => verb !== 'cancel').map(button)}${children}${offer.includes('cancel') && button('cancel')}</div>`
 }
 
 /** The fields for an input. If the SDK knows no type for it, they have the shape of an earlier input. */
@@ -116,7 +138,7 @@ function Target({ type, actor, method, input }) {
     ${!actor && html`<${Field} label="Id of the ${type}" name="actor" required />`}
     ${present
       ? html`<label>Method<select name="method" value=${present.name} onChange=${event => choose(event.target.value)}>
-          ${methods.map(m => html`<option>${m.name}</option>`)}</select></label>`
+          ${methods.map(m => html`<option value=${m.name}>${methodName(m.name)}</option>`)}</select></label>`
       : html`<${Field} label="Method" name="method" required defaultValue=${method} />`}
     <${Input} key=${chosen} type=${type} method=${present?.name} schema=${present?.input} value=${chosen === method ? input : undefined} />`
 }
@@ -130,7 +152,7 @@ function Call(target) {
     const id = answer.headers.get('Pawl-Invocation')
     if (!id) return setRead(answer) // a read-only method leaves no invocation
     go(invocationLink(id))
-    return `Called ${method}.`
+    return `Called ${codeName({ type: target.type, method })}.`
   }
   return html`<${Dialog} title="Call ${target.type}${target.actor ? '/' + target.actor : ''}" verb="Call" submit=${submit}>
     <${Target} ...${target} />
@@ -163,7 +185,7 @@ export const remind = of => attempt(async () => {
 
 export function runReminder(of) {
   const submit = () => request('POST', reminderPath(of, of.reminder) + '/run').then(() => `Started ${of.reminder}.`)
-  open(html`<${Dialog} title="Run ${of.method} of ${of.type}/${of.actor} now?" verb="Run" submit=${submit}><p>Its schedule stays as it is.</p><//>`)
+  open(html`<${Dialog} title="Run ${of.method.startsWith('@') ? '' : of.method + ' of '}${of.type}/${of.actor} now?" verb="Run" submit=${submit}><p>Its schedule stays as it is.</p><//>`)
 }
 
 export function unremind(of) {

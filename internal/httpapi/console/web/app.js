@@ -6,6 +6,7 @@ import { mayAct, online, request, session, useLive } from './api.js'
 import { attempt, Dialog, dialog, notice, open } from './dialog.js'
 import { Field } from './form.js'
 import { number } from './format.js'
+import { isWorkflow } from './names.js'
 import { Facts, html, Screen } from './parts.js'
 import { switchScheme } from './plot.js'
 import { Actor } from './screens/actor.js'
@@ -20,14 +21,21 @@ import { Limits, PausedLimits } from './screens/limits.js'
 import { Overview } from './screens/overview.js'
 import { Problems } from './screens/problems.js'
 import { Questions } from './screens/questions.js'
+import { Reports } from './screens/reports.js'
+import { Runs } from './screens/runs.js'
 import { Schedules } from './screens/schedules.js'
 import { Search, SearchField } from './screens/search.js'
 import { Waits } from './screens/waits.js'
+import { Workflow } from './screens/workflow.js'
+import { Workflows } from './screens/workflows.js'
 
-// The entries of the rail, each with its screens. The key of a screen is the first letter of its path.
+// The entries of the rail, each with its screens. The key of a screen is the first letter of its path, unless it has another.
 const entries = [
-  [{ path: '', title: 'Overview', All: Overview }],
+  [{ path: 'workflows', key: 'k', title: 'Workflows', All: Workflows, One: Workflow }],
+  [{ path: 'runs', title: 'Runs', All: Runs, One: Invocation }],
+  [{ path: 'reports', key: 't', title: 'Reports', All: Reports }],
   [{ path: 'problems', title: 'Problems', All: Problems }, { path: 'needs', All: Problems }],
+  [{ path: 'overview', title: 'Overview', All: Overview, beginsGroup: true }],
   [
     { path: 'waits', title: 'Waits', tab: 'Calls', All: Waits },
     { path: 'questions', title: 'Questions', All: Questions },
@@ -43,7 +51,7 @@ const entries = [
   [{ path: 'components', title: 'Components', All: Components }],
 ]
 const screens = [...entries.flat(), { path: 'search', All: Search }]
-const keyOf = screen => screen.path[0] ?? 'o'
+const keyOf = screen => screen.key ?? screen.path[0]
 
 const showKeys = () => open(html`<${Dialog} title="Keys"><${Facts} of=${[
   ...screens.filter(s => s.title).map(s => ['g ' + keyOf(s), s.title]),
@@ -86,7 +94,8 @@ const Brand = () => html`
 
 function Rail({ current }) {
   const [problems] = useLive('problems', { every: 5 })
-  const trouble = problems && problems.parked + (problems.retrying ?? 0) + (problems.on_disk ?? 0) + (problems.stalled ?? 0) + (problems.dying ? 1 : 0)
+  const reports = problems?.reports ?? 0
+  const trouble = problems && problems.parked - reports + (problems.retrying ?? 0) + (problems.on_disk ?? 0) + (problems.stalled ?? 0) + (problems.dying ? 1 : 0)
   const { name, cookie } = session.value
   const logOut = () => attempt(() => request('DELETE', 'session').then(() => (session.value = null)))
   useEffect(() => void document.querySelector('nav [aria-current=page]')?.scrollIntoView({ block: 'nearest', inline: 'center' }), [current])
@@ -95,8 +104,9 @@ function Rail({ current }) {
       <${Brand} />
       <${SearchField} />
       ${entries.map(entry => html`
-        <a href=${link(entry[0].path)} aria-current=${entry === current && 'page'}>
-          ${entry[0].title}${entry[0].All === Problems && trouble > 0 && html`<b class=${problems.parked ? 'plum' : 'amber'}>${number(trouble)}</b>`}
+        <a href=${link(entry[0].path)} class=${entry[0].beginsGroup && 'apart'} aria-current=${entry === current && 'page'}>
+          ${entry[0].title}${entry[0].All === Problems && trouble > 0 && html`<b class=${problems.parked > reports ? 'plum' : 'amber'}>${number(trouble)}</b>`}
+          ${entry[0].All === Reports && reports > 0 && html`<b>${number(reports)}</b>`}
         </a>`)}
       <footer>
         ${name && html`<span>${name}${!mayAct() && ', may only read'}</span>`}
@@ -132,14 +142,22 @@ function Login() {
     </main>`
 }
 
+/** Returns the path of the first screen, which shows the workflows if the application has any; undefined until that is known. */
+function useHome(needed) {
+  const [types, error] = useLive(needed && 'types', { every: 10 })
+  const hasRuns = type => type.methods?.some(m => isWorkflow({ method: m.name }))
+  if (types || error) return types?.items.some(hasRuns) ? 'workflows' : 'overview'
+}
+
 function App() {
+  const [path, ...names] = address.value.pathname.slice(base.length).split('/')
+  const home = useHome(session.value && !path)
   const [answer, error] = useLive(session.value !== null && 'session', { every: 60 })
   useEffect(() => void (answer && (session.value = answer)), [answer])
   if (session.value === null) return html`<${Login} />`
   const offline = !online.value && html`<p class="offline" role="alert">The server does not answer. This page is not up to date.</p>`
   if (!session.value) return html`<main class="login">${offline}${error?.message}</main>`
-  const [first, ...names] = address.value.pathname.slice(base.length).split('/')
-  const screen = screens.find(s => s.path === first)
+  const screen = screens.find(s => s.path === (path || home))
   const entry = entries.find(e => e.includes(screen))
   const Shown = names[0] ? screen?.One : screen?.All
   return html`
@@ -149,7 +167,7 @@ function App() {
       ${offline}
       <${PausedLimits} />
       ${!names[0] && html`<${Siblings} entry=${entry} current=${screen} />`}
-      ${Shown ? html`<${Shown} names=${names} />` : html`<${Screen} title="Not found" say="There is no such screen." />`}
+      ${Shown ? html`<${Shown} names=${names} />` : path && html`<${Screen} title="Not found" say="There is no such screen." />`}
       ${dialog.value}
       <div role="status">${notice.value && html`<p class="bar notice">${notice.value}</p>`}</div>
     </main>`

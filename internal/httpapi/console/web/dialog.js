@@ -20,9 +20,9 @@ export const attempt = act => act().then(tell, error => tell(error.message))
 
 /**
  * The button `verb` calls `submit` with the values of the named fields. The dialog stays open and
- * shows the error if that throws. It closes, with a notice, if that returns a text.
+ * shows the error if that throws. It closes, with a notice, if that returns a text. It does nothing while it `waits`.
  */
-export function Dialog({ title, verb, submit, children }) {
+export function Dialog({ title, verb, submit, waits, wide, children }) {
   const element = useRef()
   const [{ busy, error }, set] = useState({})
   useLayoutEffect(() => element.current.showModal(), [])
@@ -32,7 +32,7 @@ export function Dialog({ title, verb, submit, children }) {
   }
   async function send(event) {
     event.preventDefault()
-    if (busy || !verb) return
+    if (busy || waits || !verb) return
     set({ busy: true })
     try {
       const done = await submit(Object.fromEntries(new FormData(event.target)))
@@ -44,13 +44,13 @@ export function Dialog({ title, verb, submit, children }) {
     }
   }
   return html`
-    <dialog ref=${element} aria-labelledby="dialog-title" onCancel=${close}>
+    <dialog ref=${element} class=${wide ? 'broad' : ''} aria-labelledby="dialog-title" onCancel=${close}>
       <form onSubmit=${send} onKeyDown=${submitOnCtrlEnter}>
         <h2 id="dialog-title">${title}</h2>
         ${children}
         ${error && html`<p class="red" role="alert">${error.message}</p>`}
         <div class="buttons">
-          ${verb && html`<button class="button main" aria-disabled=${busy}>${verb}</button>`}
+          ${verb && html`<button class="button main" aria-disabled=${busy} disabled=${waits}>${verb}</button>`}
           <button type="button" class="button quiet" onClick=${close}>Close</button>
         </div>
       </form>

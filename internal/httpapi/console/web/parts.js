@@ -5,6 +5,7 @@ import htm from 'htm'
 import { actorPath, changed, go, link, parameters } from './address.js'
 import { acted, mayAct, seesPayloads, session } from './api.js'
 import { many } from './format.js'
+import { isWorkflow, runLink } from './names.js'
 
 export const html = htm.bind(h)
 
@@ -36,8 +37,8 @@ export const Status = ({ of, children }) => html`
   </span>`
 
 /** A link to the actor of something, or else to its limit or type. j and k stop at those of a `row`. */
-export const ActorLink = ({ of: { type, actor, limit }, row }) => html`
-  <a class=${row ? 'name row' : 'name'} href=${actor ? link(actorPath(type, actor)) : limit ? link('limits') : link('actors', { type })}>
+export const ActorLink = ({ of, of: { type, actor, limit }, row }) => html`
+  <a class=${row ? 'name row' : 'name'} href=${actor && isWorkflow(of) ? runLink(of) : actor ? link(actorPath(type, actor)) : limit ? link('limits') : link('actors', { type })}>
     ${actor ? html`<span class="second">${type}/</span>${actor}` : limit ? html`<span class="second">Limit </span>${limit}` : type}
   </a>`
 

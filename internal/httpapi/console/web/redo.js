@@ -1,9 +1,11 @@
 // The dialog that lets runs repeat their steps. It shows the plans first, and does only what it has shown.
-import { useState } from 'preact/hooks'
-import { request } from './api.js'
+import { useEffect, useState } from 'preact/hooks'
+import { query } from './address.js'
+import { request, useLive } from './api.js'
 import { Dialog, open } from './dialog.js'
-import { Field } from './form.js'
+import { Check } from './form.js'
 import { many, number } from './format.js'
+import { plain, stepName } from './names.js'
 import { Act, html } from './parts.js'
 
 const fates = {
@@ -18,60 +20,102 @@ const fates = {
   goes_on: 'goes on',
 }
 
+// An operator may overrule the fates of the steps that have happened.
+const hasHappened = ['undo', 'report', 'repeat', 'keeps_result', 'keeps_answer']
+
 const post = async body => (await request('POST', 'invocations:redo', { body })).value
 
-const Plan = ({ of, more }) => html`
-  <p><b>${of.run}</b>${more > 0 && ` and ${number(more)} more`}: ${of.from ? `from ${of.from}` : 'replayed up to the present step'}${of.why && `, since ${of.why}`}</p>
-  <ul>
-    ${of.steps?.map(s => html`<li class=${s.fate === 'report' || s.choose ? 'red' : ''}>The ${s.kind} <b>${s.name}</b> ${fates[s.fate]}.${s.choose && ` To decide, name ${s.choose} under Keep or Repeat.`}</li>`)}
-    ${of.children?.map(child => html`<li><${Plan} of=${child} /></li>`)}
-  </ul>`
+function Step({ of: s, choices, choose }) {
+  const name = s.choose ?? [s.name, stepName(s.name)].find(n => n in choices) ?? s.name
+  const button = (choice, label) => html`
+    <button type="button" class="button" aria-pressed=${choices[name] === choice} aria-label="${label}: ${s.name}"
+      onClick=${() => choose(name, choices[name] === choice ? undefined : choice)}>${label}</button>`
+  const isQuestion = s.kind === 'question'
+  return html`
+    <li>
+      <span class=${s.choose ? 'plum' : ''}>The ${s.kind} <b>${s.name}</b> ${fates[s.fate]}.</span>
+      ${(hasHappened.includes(s.fate) || name in choices) && html`<span class="buttons">
+        ${button('keep', isQuestion ? 'Keep the answer' : 'Keep')}${button('repeat', isQuestion ? 'Ask again' : 'Repeat')}</span>`}
+    </li>`
+}
+
+const Plan = ({ of, more, ...choosing }) => html`
+  <div class="plan">
+    <p><b>${of.run}</b>${more > 0 && ` and ${number(more)} more`}: ${of.from ? `from ${of.from}` : 'replayed up to the present step'}${of.why && `, since ${of.why}`}</p>
+    <ul>${of.steps?.map(s => html`<${Step} of=${s} ...${choosing} />`)}</ul>
+    ${of.children?.map(child => html`<${Plan} of=${child} ...${choosing} />`)}
+  </div>`
+
+const isUndecided = plan => plan.steps?.some(s => s.choose) || plan.children?.some(isUndecided)
 
 function Refusals({ of = {} }) {
   const groups = Object.entries(Object.groupBy(Object.values(of), why => why.detail))
-  return groups.map(([detail, all]) => html`<p class="red">${many(all.length, 'run')} refused: ${detail}</p>`)
+  return groups.slice(0, 10).map(([detail, all]) => html`<p class="red">${many(all.length, 'run')} left alone: ${plain(detail)}</p>`)
 }
 
-const namesIn = (text = '') => text.split(',').map(name => name.trim()).filter(Boolean)
+/** The choice of the first step, among those of one of the runs. */
+function From({ on, from, set }) {
+  const [first] = useLive(on.filter && 'invocations' + query({ status: 'parked,failed', ...on.filter, limit: 1 }), { every: 3600 })
+  const id = on.ids?.[0] ?? first?.items[0]?.id
+  const [run] = useLive(id && `invocations/${id}/steps`, { every: 3600 })
+  const isOne = on.ids?.length === 1
+  const names = new Set([...run?.steps.slice(-200).map(s => (isOne ? exactStep(s.name) : stepName(s.name))) ?? [], ...(from ? [from] : [])])
+  return html`
+    <label>From the step<select name="from" value=${from} onChange=${event => set(event.target.value)}>
+      <option value="">None: replay, and go on at the present step</option>
+      ${[...names].map(name => html`<option value=${name}>${name.replace(/#1$/, '')}</option>`)}
+    </select></label>`
+}
 
-const Already = ({ of }) => of && html`<p>${many(of.length, 'run')} redone from this step already, and left alone.</p>`
+/** Returns the name by which a redo finds exactly one step of a timeline. */
+export const exactStep = unique => (unique === stepName(unique) ? unique + '#1' : unique)
 
-function Redo({ on, then }) {
-  const [{ order, plans, groups, already, text, refused }, set] = useState({})
-  async function show(fields) {
-    const wish = { from: fields.from, keep: namesIn(fields.keep), repeat: namesIn(fields.repeat) }
-    const answer = await post({ ...on, ...wish, dry_run: true })
-    set({ order: wish, already: answer.already, plans: answer.items, groups: answer.groups, refused: answer.refused })
-  }
+function Redo({ on, from: first = '', then }) {
+  const [wish, setWish] = useState({ from: first, choices: {}, again: false })
+  const [shown, setShown] = useState({}) // the answer to a wish
+  const [result, setResult] = useState(null)
+  const chosen = choice => Object.keys(wish.choices).filter(name => wish.choices[name] === choice)
+  const order = { from: wish.from, keep: chosen('keep'), repeat: chosen('repeat'), again: wish.again }
+  useEffect(() => {
+    let current = true
+    post({ ...on, ...order, dry_run: true }).then(answer => ({ ...answer, wish }), error => ({ error, wish })).then(answer => current && setShown(answer))
+    return () => (current = false)
+  }, [wish])
+  const plans = shown.items ?? []
   async function redo() {
+    if (shown.wish !== wish) return
     const left = {}
     for (let i = 0; i < plans.length; i += 1000) {
       const digests = Object.fromEntries(plans.slice(i, i + 1000).map(plan => [plan.id, plan.digest]))
       Object.assign(left, (await post({ ...order, ids: Object.keys(digests), digests })).refused)
     }
     then?.()
-    const done = `Redid ${many(plans.length - Object.keys(left).length, 'run')}.`
-    return Object.keys(left).length ? set({ text: done, refused: left }) : done
+    const text = `Redid ${many(plans.length - Object.keys(left).length, 'run')}.`
+    return Object.keys(left).length ? setResult({ text, left }) : text
   }
-  if (text) return html`<${Dialog} title=${text}><${Refusals} of=${refused} /><//>`
-  if (!plans?.length) {
-    return html`<${Dialog} title="Redo from a step" verb="Show the plan" submit=${show}>
-      <p class="second">That step and the later steps run again. Without a step a run is replayed, and goes on where it is.</p>
-      <${Field} label="From the step" name="from" />
-      <${Field} label="Keep these steps, with commas" name="keep" />
-      <${Field} label="Repeat these steps" name="repeat" />
-      <${Already} of=${already} />
-      ${plans && !refused && !already && html`<p class="red">None of them is a parked or failed run.</p>`}
-      <${Refusals} of=${refused} />
+  if (result) return html`<${Dialog} title=${result.text}><${Refusals} of=${result.left} /><//>`
+  const choose = (name, choice) => setWish({ ...wish, choices: { ...wish.choices, [name]: choice } })
+  const isPlanning = shown.wish !== wish
+  const count = many(plans.length, 'run')
+  return html`
+    <${Dialog} title=${plans.length ? `Redo ${count}?` : 'Redo'} verb=${plans.length > 0 && `Redo ${count}`} waits=${isPlanning} submit=${redo} wide>
+      <${From} on=${on} from=${wish.from} set=${from => setWish({ ...wish, from, choices: {} })} />
+      <p class="second">The steps before keep their results. The runs go on with the code that is deployed now.</p>
+      <div class="plans" aria-busy=${isPlanning}>
+        ${shown.groups?.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} choices=${wish.choices} choose=${choose} />`)}
+        ${!shown.wish && html`<p class="third">Planning…</p>`}
+      </div>
+      ${plans.some(isUndecided) && html`<p class="plum">Pawl cannot know whether the marked steps should happen again. Without your choice it does as shown, with a report.</p>`}
+      ${(shown.already || wish.again) && html`<${Check} checked=${wish.again} onChange=${() => setWish({ ...wish, again: !wish.again })}
+        label="Also the ${shown.already ? many(shown.already.length, 'run') : 'runs'} that an earlier redo has begun at this step" />`}
+      ${shown.error && html`<p class="red" role="alert">${shown.error.message}</p>`}
+      ${shown.items && !plans.length && !shown.refused && !shown.already && html`<p class="red">No run is selected any more.</p>`}
+      <${Refusals} of=${shown.refused} />
+      ${shown.refused && order.keep.length + order.repeat.length > 0 && html`
+        <p><button type="button" class="button" onClick=${() => setWish({ ...wish, choices: {} })}>Take back my choices</button></p>`}
     <//>`
-  }
-  return html`<${Dialog} title="Redo ${many(plans.length, 'run')}?" verb="Redo" submit=${redo}>
-    ${groups.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} />`)}
-    <${Already} of=${already} />
-    <${Refusals} of=${refused} />
-  <//>`
 }
 
-/** `on` is {ids} or {filter}. */
-export const RedoButton = ({ on, then }) => html`
-  <div class="buttons"><${Act} onClick=${() => open(html`<${Redo} on=${on} then=${then} />`)}>Redo…<//></div>`
+/** `on` is {ids} or {filter}. The dialog begins with the plan from the step `from`. */
+export const RedoButton = ({ on, from, then, look, children = 'Redo…' }) => html`
+  <${Act} look=${look} onClick=${() => open(html`<${Redo} on=${on} from=${from} then=${then} />`)}>${children}<//>`

@@ -1,12 +1,13 @@
 // The undos that an act will send, and the invocations that it cancels too.
 import { many, number, sum } from './format.js'
+import { callName, codeName, plain } from './names.js'
 import { cut, html } from './parts.js'
 
 const json = value => html`<span class="mono">${cut(JSON.stringify(value), 120)}</span>`
 
 function TakenBack({ of: { action, call, deferred } }) {
   if (deferred) return 'is deferred: it runs at every end'
-  if (call) return `takes back the call ${call.method} ${call.type}/${call.actor}`
+  if (call) return `takes back the call ${callName(call)}`
   if (!action) return null
   return html`takes back the action <b>${action.name}</b>, key <span class="mono">${action.key}</span>
     ${action.status !== 'done' ? ', which may have happened' : action.value !== undefined && html`, result ${json(action.value)}`}`
@@ -19,8 +20,8 @@ export function Undos({ title, of: undos }) {
   return html`<div class="undos">
     <p>${title} ${many(undos.length, 'undo')}:</p>
     <ul>${undos.length > 10
-      ? [...Map.groupBy(undos, u => `${u.type}.${u.method}`)].map(([name, all]) => html`<li><b>${name}</b> × ${number(all.length)}</li>`)
-      : undos.map(u => html`<li><b>${u.method}</b> ${u.type}/${u.actor} ${hasInput(u) && json(u.input)}<p class="second"><${TakenBack} of=${u} /></p></li>`)}
+      ? [...Map.groupBy(undos, codeName)].map(([name, all]) => html`<li><b>${name}</b> × ${number(all.length)}</li>`)
+      : undos.map(u => html`<li>${u.method.startsWith('@') ? html`<b>${callName(u)}</b>` : html`<b>${u.method}</b> ${u.type}/${u.actor}`} ${hasInput(u) && json(u.input)}<p class="second"><${TakenBack} of=${u} /></p></li>`)}
     </ul>
   </div>`
 }
@@ -28,7 +29,7 @@ export function Undos({ title, of: undos }) {
 /** Shows the callees and the delegates that an act cancels too, as a tree with counts. */
 export function Reach({ of: reach }) {
   const paths = Object.keys(reach).sort()
-  const row = (levels, count) => html`<li style=${{ marginLeft: 14 * (levels.length - 1) + 'px' }}>${levels.at(-1)} × ${number(count)}</li>`
+  const row = (levels, count) => html`<li style=${{ marginLeft: 14 * (levels.length - 1) + 'px' }}>${plain(levels.at(-1))} × ${number(count)}</li>`
   return paths.length > 0 && html`<div class="undos reach">
     <p>This also cancels ${many(sum(Object.values(reach)), 'invocation')}:</p>
     <ul>${paths.map(path => row(path.split('\n'), reach[path]))}</ul>

@@ -5,6 +5,7 @@ import { now, request, useLive } from '../api.js'
 import { attempt, Dialog, open } from '../dialog.js'
 import { Field } from '../form.js'
 import { clock, duration, many, number, time } from '../format.js'
+import { methodName, plain } from '../names.js'
 import { Act, ActorLink, cut, html, Screen, Short, Status, Table, useSteady } from '../parts.js'
 import { Undos } from '../undos.js'
 import { answer, Offers } from './questions.js'
@@ -15,7 +16,7 @@ import { HolderStatus } from './waits.js'
 
 /** Returns the names of the steps that a purge does not take back, and of the events that it drops. */
 async function lossesOfPurge(type, actor, { items, undos = {} }) {
-  const run = items.find(({ invocation: i }) => i.method === '@workflow' && !i.undoes)
+  const run = items.find(({ invocation: i }) => i.run)
   const { steps = [], unreceived = [] } = run ? (await request('GET', `invocations/${run.id}/steps`)).value : {}
   const offers = (await request('GET', 'offers' + query({ type, id: actor, limit: 20 }))).value.items
   const undone = new Set(Object.values(undos).flat().map(u => u.of))
@@ -43,7 +44,7 @@ const purge = ({ path, type, actor }) => attempt(async () => {
 function Doing({ history: { paused, parked, line: [first] = [] }, holder, questions, open }) {
   const step = open.find(s => s.id === first?.id)
   const failing = step?.actions?.find(a => a.status === 'retrying')
-  const method = first && html`<a href=${invocationLink(first.id)}>${first.method}</a>`
+  const method = first && html`<a href=${invocationLink(first.id)}>${methodName(first.method)}</a>`
   if (paused) return 'is paused'
   if (failing) return html`keeps trying the action ${failing.name} of ${method}`
   if (first) {
@@ -52,7 +53,7 @@ function Doing({ history: { paused, parked, line: [first] = [] }, holder, questi
   }
   if (parked) return `has ${many(parked, 'parked call')}`
   if (questions.length) return questions.length > 1 ? `waits for ${questions.length} answers` : `waits for the answer to ${questions[0].name}`
-  return open.length ? html`waits to run <a href=${invocationLink(open[0].id)}>${open[0].method}</a>` : 'is idle'
+  return open.length ? html`waits to run <a href=${invocationLink(open[0].id)}>${methodName(open[0].method)}</a>` : 'is idle'
 }
 
 const lastWords = ({ status, error }) =>
@@ -99,7 +100,7 @@ function History({ history: { steps, partial } }) {
           ${rows.map(s => html`<tr key="${s.id} ${s.step}">
             <td class="second">${clock(s.ended)}</td>
             <td><${Status} of=${s.status} /></td>
-            <td><a class="row medium" href=${invocationLink(s.id)}>${s.method}</a>${s.attempts > 1 && html`<span class="third"> ${s.attempts} attempts</span>`}</td>
+            <td><a class="row medium" href=${invocationLink(s.id)}>${methodName(s.method)}</a>${s.attempts > 1 && html`<span class="third"> ${s.attempts} attempts</span>`}</td>
             <td class="wide">${s.caller?.type ? html`<${ActorLink} of=${s.caller} />` : s.person ?? html`<span class="third">–</span>`}</td>
             <td class="grow wide third">${s.error ?? s.wrote?.join(', ')}</td>
             <td class="right second">${duration(time(s.began ?? s.ended) - time(s.sent))}</td>
@@ -120,7 +121,7 @@ function Side({ owner, holder, questions, open, history: { at, pending, parked, 
       <h2>Queue${holder && html`<${HolderStatus} of=${holder} />`}</h2>
       ${holder?.error && html`<p class="why">${holder.error}</p>`}
       ${line.map((c, i) => html`<p class="spread">
-        <a href=${invocationLink(c.id)}>${c.method} ${c.for && html`<span class="third">for ${c.for}</span>`}</a>
+        <a href=${invocationLink(c.id)}>${methodName(c.method)} ${c.for && html`<span class="third">for ${plain(c.for)}</span>`}</a>
         <span class="second">${duration(time(at) - time(c.since))}</span>
       </p>
       ${i === 0 && first && first.status !== 'parked' &&
@@ -135,7 +136,7 @@ function Side({ owner, holder, questions, open, history: { at, pending, parked, 
       <section>
         <h2>Reminders<${Act} look="end" onClick=${() => remind(owner)}>Add…<//></h2>
         ${reminders?.items.slice(0, 20).map(r => html`<p class="spread">
-          <a href=${link('schedules', own)}>${r.name} <span class="third">${r.method}</span></a>
+          <a href=${link('schedules', own)}>${r.name} <span class="third">${methodName(r.method)}</span></a>
           <span class="second">${r.paused ? 'paused' : 'in ' + duration(time(r.next) - now())}</span>
         </p>`)}
         ${reminders?.items.length === 0 && html`<p class="second">It has none.</p>`}

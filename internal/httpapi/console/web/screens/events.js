@@ -3,6 +3,7 @@ import { Acts, PauseButton } from '../acts.js'
 import { actorPath, changed, invocationLink, parameters, pick, query } from '../address.js'
 import { now, seesPayloads, useLive } from '../api.js'
 import { clock, duration, many, nanoseconds, time } from '../format.js'
+import { methodName } from '../names.js'
 import { ActorLink, cut, Empty, Filter, html, Screen, Status, Table, Tabs, useSteady } from '../parts.js'
 
 const names = ['type', 'id', 'method', 'invocation', 'event']
@@ -57,7 +58,7 @@ export function Events() {
             <td class="second">${clock(e.time)}</td>
             <td><${Status} of=${e.status ?? { action: e.error ? (e.due ? 'retrying' : 'failed') : 'done', lost: 'failed', pause: 'paused' }[e.event]}>${e.event}<//></td>
             <td>${e.type ? html`<${ActorLink} of=${e} />` : e.component}</td>
-            <td>${e.id ? html`<a class="row medium" href=${invocationLink(e.id)}>${e.method ?? e.id}</a>` : e.method}</td>
+            <td>${e.id ? html`<a class="row medium" href=${invocationLink(e.id)}>${methodName(e.method) ?? e.id}</a>` : methodName(e.method)}</td>
             <td class="grow second"><${Detail} of=${e} /></td>
             <td>${e.person}</td>
             <td><${Repair} of=${e} rows=${rows} /></td>

@@ -1,11 +1,13 @@
 // One invocation: its story from the outermost caller on, and the details of one row.
 import { Acts, call } from '../acts.js'
 import { link, parameters } from '../address.js'
-import { mayAct, root, useLive } from '../api.js'
+import { useLive } from '../api.js'
+import { Trouble } from '../difference.js'
 import { clock, duration, most, nanoseconds, nextTry, number, time } from '../format.js'
+import { callName, codeName, methodName, plain, runLink } from '../names.js'
 import { Act, ActorLink, commas, Facts, html, Json, Screen, Status } from '../parts.js'
-import { RedoButton } from '../redo.js'
-import { runFacts, Steps } from './steps.js'
+import { ReportButtons, reportText, SourceLink } from './reports.js'
+import { Run, runPath } from './run.js'
 import { Origin, rowLink, StepLink, Story, UndoOf } from './story.js'
 import { axisOf, length, rowsOf } from './timeline.js'
 
@@ -22,7 +24,7 @@ function Sentence({ rows }) {
   ]), ([ms]) => ms)
   const { fold, link: kind } = rows.find(r => r.step.fold && r.step.status !== 'done')?.step ?? {}
   const where = row.action ? html`the action <a href=${rowLink(row)}>${row.action.name}</a>` : html`<${ActorLink} of=${row.step} />`
-  return html`${step.method} for <${ActorLink} of=${step} /> ${verb ?? 'has taken'} ${duration(last.end - sent)}.${' '}
+  return html`${step.method.startsWith('@') ? `The ${methodName(step.method)} ` : `${step.method} for `}<${ActorLink} of=${step} /> ${verb ?? 'has taken'} ${duration(last.end - sent)}.${' '}
     ${fold ? html`<em>${number(fold.ended.done ?? 0)} of its ${number(fold.count)} ${kind === 'reminder' ? 'firing' : kind}s are done.</em>`
       : last.step.status !== 'scheduled' && html`<em>${duration(took)} of it ${how} ${where}.</em>`}`
 }
@@ -62,7 +64,7 @@ function ActionDetails({ row: { action: a, step } }) {
         ['Began', clock(a.began)],
         ['Tries', a.tries + (waits ? ', ' + nextTry(a.next) : '')],
         ['Last try took', nanoseconds(a.ran_ns)],
-        ['Undo', a.undo && (a.undo.id ? html`<${UndoOf} of=${a.undo} />` : `${a.undo.method} ${a.undo.type}/${a.undo.actor}, if the call fails`)],
+        ['Undo', a.undo && (a.undo.id ? html`<${UndoOf} of=${a.undo} />` : `${callName(a.undo)}, if the call fails`)],
       ]} />
       ${waits && html`<${Acts} on=${{ ids: [step.id] }} offer=${['retry', 'cancel']} />`}
       <${Events} title="Failed tries" of=${tries} />
@@ -80,12 +82,11 @@ function StepDetails({ row, info, first }) {
   const some = ms => ms > 0.001 && duration(ms)
   return html`
     <div class="side">
-      <h2>${step.type}.${step.method}</h2>
+      <h2>${codeName(step)}</h2>
       <${Facts} of=${[
         ['Actor', html`<${ActorLink} of=${step} />`],
         ['Status', html`<${Status} of=${step.status} />`],
-        ['Why', !step.ended && info?.why],
-        ...runFacts(info),
+        ['Why', !step.ended && plain(info?.why)],
         ['No answer from', asking && info?.progress?.open && html`<${Parts} of=${info.progress.open} />`],
         ['Errors from', asking && info?.progress?.failures && html`<${Parts} of=${info.progress.failures} />`],
         ['Created', clock(row.sent) + (step.person ? ` by ${step.person}` : '')],
@@ -105,41 +106,51 @@ function StepDetails({ row, info, first }) {
           html`<a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Its question</a>`}
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
-      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} offer=${info.sleeps_until && info.status === 'waiting' ? ['wake', 'answer', 'cancel'] : undefined} />`}
-      ${info?.method === '@workflow' && html`<${RedoButton} on=${{ ids: [step.id] }} />`}
-      ${over && first && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
-      ${info?.method === '@workflow' && !['done', 'failed', 'canceled'].includes(info.status) && mayAct() && html`
-        <p><a class="linked" href=${`${root}invocations/${step.id}/saved`} download=${`${step.type}-${step.actor}.json`}
-          title="Keep the file as private as a backup">Save for a replay</a></p>`}
+      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} />`}
+      ${over && first && !first.method.startsWith('@') && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
       <${Events} title="Events" of=${notesOf(row)} />
       ${!step.question && html`<h3>Input</h3><${Json} of=${step.input} />`}
       ${!info?.error && html`<h3>Result</h3><${Json} of=${info?.value} absent=${over ? 'nothing' : 'not yet'} />`}
     </div>`
 }
 
-export function Invocation({ names: [name] }) {
-  const [story, error] = useLive(`invocations/${name}/story`, { every: 1.5, stale: 3, keep: true })
-  const [info] = useLive('invocations/' + name, { every: 1.5, stale: 3 })
-  const id = info?.id ?? name // the address may name a run as order/ann
-  const isRun = info?.method === '@workflow'
-  const steps = isRun && html`<${Steps} id=${id} />`
-  const frame = { title: isRun ? `${info.type}/${info.actor}` : name, above: html`<a href=${link('invocations')}>Invocations</a>`, error }
+const Report = ({ of: x }) => html`
+  <${Screen} title="Report" above=${html`<a href=${link('reports')}>Reports</a>`} say=${html`A report about <${SourceLink} of=${x.report.of} look="" /> waits for your decision.`}
+    tools=${html`<${ReportButtons} of=${x} on=${{ ids: [x.id] }} />`}>
+    <div class="run-trouble"><${Trouble} text=${x.report.code === 'input_differs' ? x.error.detail : reportText(x.error.detail)} /></div>
+    <${Facts} of=${[['Since', clock(x.created)], ['Undo', x.report.undo && callName(x)], ['Key', x.report.code !== 'unused_event' && html`<span class="mono key">${x.undoes}</span>`]]} />
+    ${x.input !== undefined && html`<h3>${x.report.undo ? 'Input of the undo' : 'Value'}</h3><${Json} of=${x.input} />`}
+  <//>`
+
+function StoryOf({ path, info }) {
+  const [story, error] = useLive(path + '/story', { every: 1.5, stale: 3, keep: true })
+  const id = info?.id ?? path.split('/')[1]
+  const frame = info?.run ? { title: 'History', above: html`<a href=${runLink(info)}>${callName(info)}</a>`, error }
+    : { title: id, above: html`<a href=${link('invocations')}>Invocations</a>`, error }
   const rows = story?.steps ? rowsOf(story) : []
   const own = rows.filter(r => r.chain && r.step.id === id)
-  if (!own.length && isRun) { // it keeps its id for longer than the history has its story
-    return html`<${Screen} ...${frame} error=${null} say=${`${frame.title} is ${info.status}. ${info.why ?? ''}`}><${Facts} of=${runFacts(info)} />${steps}<//>`
-  }
   if (!own.length) return html`<${Screen} ...${frame} />`
   const { step, action } = parameters()
   const chosen = (action && rows.find(r => r.action?.key === action))
     || (own.find(r => r.step.step === Number(step)) ?? own.find(r => r.step.status !== 'done') ?? own[0])
   return html`
     <${Screen} ...${frame} say=${html`<${Sentence} rows=${rows} />`}>
-      ${info?.error && html`<pre class="trace" tabindex="0"><span class="red">${info.error.detail}</span>${info.error.stack && '\n\n' + info.error.stack}</pre>`}
+      ${info?.error && html`<pre class="trace" tabindex="0"><span class="red">${plain(info.error.detail)}</span>${info.error.stack && '\n\n' + info.error.stack}</pre>`}
       <div class="split">
-        <div>${steps}${isRun && html`<h2>Story</h2>`}<${Story} rows=${rows} axis=${axisOf(rows)} chosen=${chosen} partial=${story.partial} /></div>
+        <div><${Story} rows=${rows} axis=${axisOf(rows)} chosen=${chosen} partial=${story.partial} /></div>
         ${chosen.action ? html`<${ActionDetails} row=${chosen} />`
           : html`<${StepDetails} row=${chosen} info=${info} first=${story.id === id && chosen.step.step === 1 && chosen.step} />`}
       </div>
     <//>`
+}
+
+/** The page of an id, or of the two names of a run. A run has its timeline, unless the address names a part of its story. */
+export function Invocation({ names }) {
+  const path = names.length > 1 ? runPath(names) : 'invocations/' + names[0]
+  const [info, error] = useLive(path, { every: 1.5, stale: 3 })
+  const { history, step } = parameters()
+  if (info?.report) return html`<${Report} of=${info} />`
+  if (info?.run && !history && !step) return html`<${Run} key=${info.id} run=${info} />`
+  if (!info && (names.length > 1 || !(error || step))) return html`<${Screen} title=${decodeURIComponent(names.join('/'))} error=${error} />`
+  return html`<${StoryOf} path=${path} info=${info} />`
 }

@@ -1,28 +1,26 @@
 // Invocations: a filter, counts by status, and acts on many.
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
-import { Acts } from '../acts.js'
-import { invocationLink, parameters, pick, query } from '../address.js'
+import { Acts, offerFor } from '../acts.js'
+import { invocationLink, link, parameters, pick, query } from '../address.js'
 import { now, useLive } from '../api.js'
 import { clock, duration, many, number, sum, time, whenNext } from '../format.js'
+import { methodName, openStatuses, plain, statuses } from '../names.js'
 import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
-import { RedoButton } from '../redo.js'
 
-const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until', 'label', 'at', 'release']
-const unended = ['running', 'waiting', 'queued', 'retrying', 'scheduled', 'parked']
-const statuses = [...unended, 'failed', 'canceled', 'done']
+const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until', 'label', 'at', 'release', 'only']
 
 /** The fact that helps most: the error, the end of the chain, the reason, or the input. */
 function Remark({ of }) {
   if (of.held_by && !of.last_error) return html`held up by <${ActorLink} of=${of.held_by} />`
-  return of.last_error || (of.status !== 'running' && of.why) || html`<${Short} of=${of.input} />`
+  return plain(of.last_error) || (of.status !== 'running' && plain(of.why)) || html`<${Short} of=${of.input} />`
 }
 
 function Cells({ of }) {
   const took = of.status === 'scheduled' ? NaN : Math.max(0, (time(of.ended) ?? now()) - time(of.due ?? of.created))
   return html`
-    <td><${Status} of=${of.status} /></td>
+    <td><${Status} of=${of.status}>${of.report ? 'report' : undefined}<//></td>
     <td><${ActorLink} of=${of} /></td>
-    <td><a class="row name medium" href=${invocationLink(of.id)}>${of.method || of.id}</a></td>
+    <td><a class="row name medium" href=${invocationLink(of.id)}>${methodName(of.method) || of.id}</a></td>
     <td class="grow wide second"><${Remark} of=${of} /></td>
     <td class="right wide second">${clock(of.created)}</td>
     <td class="right">${duration(took)}</td>
@@ -35,7 +33,7 @@ function Row({ of, chosen, choose }) {
   const cells = useMemo(() => html`<${Cells} of=${of} />`, [of, of.ended ?? Math.floor(now() / 3000)]) // a key redraws no cell
   return html`
     <tr class=${chosen ? 'chosen' : ''}>
-      <td><input type="checkbox" aria-label="Select ${of.method} of ${of.actor}" checked=${chosen} onChange=${choose} /></td>
+      <td><input type="checkbox" aria-label="Select ${methodName(of.method)} of ${of.actor}" checked=${chosen} onChange=${choose} /></td>
       ${cells}
     </tr>`
 }
@@ -58,11 +56,11 @@ export function Invocations() {
   const count = list => sum(list, s => counts?.by_status[s] ?? 0)
   const selected = given.status?.split(',') ?? statuses
   const fit = Math.max(count(selected), counts?.more ? rows.length : 0) // the history is not counted
-  const open = count(selected.filter(s => unended.includes(s)))
-  const partly = s => (unended.includes(s) ? counts?.more_waiting : counts?.more)
+  const open = count(selected.filter(s => openStatuses.includes(s)))
+  const partly = s => (openStatuses.includes(s) ? counts?.more_waiting : counts?.more)
   const bound = list => list.some(partly) && 'At least '
   const say = counts && (unfiltered
-    ? html`${bound(unended)}${many(open, 'invocation is', 'invocations are')} open. <em>${bound(['done'])}${many(fit - open, 'has', 'have')} ended.</em>`
+    ? html`${bound(openStatuses)}${many(open, 'invocation is', 'invocations are')} open. <em>${bound(['done'])}${many(fit - open, 'has', 'have')} ended.</em>`
     : html`${bound(selected)}${many(fit, 'invocation matches', 'invocations match')}. ${open > 0 && open < fit && html`<em>${many(open, 'is', 'are')} open.</em>`}`)
   const tab = s => [s, html`<${Status} of=${s} /><span class="third">${counts && number(count([s])) + (partly(s) && count([s]) ? '+' : '')}</span>`]
   const tools = html`
@@ -88,8 +86,9 @@ export function Invocations() {
           <b>${number(chosen === 'all' ? fit : ids.length)} selected</b>
           ${chosen !== 'all' && !unfiltered && fit > ids.length &&
             html`<button class="button quiet" onClick=${() => setChosen('all')}>All ${number(fit)} that match</button>`}
-          <${Acts} on=${chosen === 'all' ? { filter } : { ids, if: given }} then=${() => setChosen([])} />
-          ${page?.items.some(x => x.method === '@workflow') && html`<${RedoButton} on=${chosen === 'all' ? { filter } : { ids }} then=${() => setChosen([])} />`}
+          <${Acts} on=${chosen === 'all' ? { filter } : { ids, if: given }} then=${() => setChosen([])} calm
+            offer=${offerFor(chosen === 'all' ? selected.filter(s => count([s])) : rows.filter(x => ids.includes(x.id) && !x.report).map(x => x.status))} />
+          ${rows.some(x => x.report && ids.includes(x.id)) && html`<a class="button" href=${link('reports')}>Decide on reports</a>`}
           <button class="button quiet" aria-label="Select none" onClick=${() => setChosen([])}>×</button>
         </div>`}
     <//>`

@@ -4,6 +4,7 @@ import { now, request, useLive } from '../api.js'
 import { attempt, Dialog, open } from '../dialog.js'
 import { Field } from '../form.js'
 import { duration, many, most, nanoseconds, number, time } from '../format.js'
+import { methodName } from '../names.js'
 import { Act, ActorLink, Empty, html, Screen, Short, Status, Table } from '../parts.js'
 
 const second = 1e9
@@ -51,7 +52,7 @@ const Waiters = ({ of }) => html`
   <${Table} class="stack" columns=${['Waits longest', 'Method', ['for', 'right'], ['Priority', 'wide'], 'Why']}>
     ${of.slice(0, 5).map(w => html`<tr>
       <td>${w.type && html`<${ActorLink} of=${w} />`}</td>
-      <td><a class="row medium" href=${invocationLink(w.id)}>${w.method ?? 'has ended'}</a></td>
+      <td><a class="row medium" href=${invocationLink(w.id)}>${methodName(w.method) ?? 'has ended'}</a></td>
       <td class="right">${duration(now() - time(w.since))}</td>
       <td class="wide second">${w.priority}</td>
       <td class="grow second">${w.why}</td>

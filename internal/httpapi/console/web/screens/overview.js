@@ -3,6 +3,7 @@ import { Acts } from '../acts.js'
 import { link, parameters, query } from '../address.js'
 import { useLive } from '../api.js'
 import { clock, duration, many, nanoseconds, number, percent, rate, sum, time } from '../format.js'
+import { isWorkflow, workflowLink } from '../names.js'
 import { ActorLink, Empty, html, Screen, Status, Table, Tabs, useSteady } from '../parts.js'
 import { Plot, Spark } from '../plot.js'
 import { errorOf, filterOf, ProblemLink, ProblemsSentence, Tries } from './problems.js'
@@ -63,7 +64,7 @@ const Holders = ({ holders, spells, questions }) => html`
     ${questions > 0 && html`<div class="item"><a class="row" href=${link('questions')}><${Status} of="question">${many(questions, 'open question')}<//></a></div>`}
   </section>`
 
-const Problems = ({ of: { failing = [], items } }) => html`
+const Problems = ({ failing = [], items }) => html`
   <section>
     <h2>Problems<a class="end third" href=${link('problems')}>all</a></h2>
     ${[...failing.slice(0, Math.max(2, 4 - items.length)), ...items].slice(0, 4).map(p => html`
@@ -87,7 +88,8 @@ function Methods({ methods }) {
       <h2>Where the time goes</h2>
       <${Table} columns=${['Method', ['calls', 'wide'], ...['calls/s', 'p50', 'p99', 'errors'].map(c => [c, 'right']), ['failed tries', 'right wide'], [key, 'wide share']]}>
         ${rows.map(({ type, method, ...m }) => html`<tr key=${type + method}>
-          <td><a class="row name" href=${link('invocations', { type, method })}><span class="second">${type}.</span>${method}</a></td>
+          <td><a class="row name" href=${isWorkflow({ method }) ? workflowLink(type) : link('invocations', { type, method })}>
+            ${method.startsWith('@') ? type : html`<span class="second">${type}.</span>${method}`}</a></td>
           <td class="wide"><${Spark} counts=${m.counts} /></td>
           <td class="right">${rate(m.rate)}</td>
           <td class="right">${nanoseconds(m.whole.p50_ns)}</td>
@@ -116,7 +118,7 @@ export function Overview() {
     <${Screen} title="Overview" tools=${tools} say=${html`<${Sentence} waits=${waits} problems=${problems} />`}>
       ${stats.methods.length > 0 && html`<${Plots} stats=${stats} />`}
       <div class="columns">
-        <${Problems} of=${problems} />
+        <${Problems} failing=${problems.failing} items=${problems.items.filter(p => !p.report)} />
         <${Holders} holders=${waits.holders.filter(h => h.held || h.state !== 'retrying')} spells=${waits.spells} questions=${components?.engine.questions} />
       </div>
       ${stats.methods.length ? html`<${Methods} methods=${stats.methods} />`

@@ -1,6 +1,7 @@
 // The picture of the calls that one holder holds up: each is a mark, and arrows point to what it waits for.
 import { invocationLink, link } from '../address.js'
 import { many, number, sum } from '../format.js'
+import { codeName, methodName, plain } from '../names.js'
 import { cut, html, useWidth } from '../parts.js'
 
 const HEAD = 38 // height of the two lines above the marks of a group
@@ -13,7 +14,7 @@ export function scaleFor(waiting) {
   return { side, pitch, named: side === 12, calls: 10 ** Math.max(0, Math.floor(Math.log10(waiting / 2000))) }
 }
 
-export const titleOf = group => (group.depth === 0 ? 'queued' : group.type ? `${group.type}.${group.method}` : 'others')
+export const titleOf = group => (group.depth === 0 ? 'queued' : group.type ? codeName(group) : 'others')
 
 export const linkOf = (group, holder) => holder.limit && !group.depth ? link('limits') : link('invocations', group.depth
   ? { type: group.type, method: group.method, status: 'waiting,queued' }
@@ -33,7 +34,7 @@ function measure(group, scale, rows) {
   const count = number(begun.count || line.count) + (solid && hollow ? ` + ${number(line.count)} queued` : '') +
     (several ? `, ${number(several)} with more callees` : '')
   const names = [...(begun.calls ?? []), ...(line.calls ?? [])].map(c =>
-    ({ id: c.id, text: cut(group.depth ? c.actor : c.for ? 'for ' + c.for : c.method, 32) }))
+    ({ id: c.id, text: cut(group.depth ? c.actor : c.for ? 'for ' + plain(c.for) : methodName(c.method), 32) }))
   const lineAt = scale.named ? [0, solid * scale.pitch] : [wide(solid) + (solid && 9), 0]
   const inner = scale.named ? 20 + Math.max(...names.map(n => widthOf(n.text))) : lineAt[0] + wide(hollow)
   const high = scale.named ? names.length : Math.min(rows, Math.max(solid, hollow))

@@ -2,16 +2,21 @@
 import { Acts } from '../acts.js'
 import { link } from '../address.js'
 import { useLive } from '../api.js'
+import { Trouble } from '../difference.js'
 import { clock, many, nextTry, number, time } from '../format.js'
+import { codeName, isWorkflow, plain } from '../names.js'
 import { ActorLink, commas, Empty, html, Screen, Status } from '../parts.js'
+import { Repairs } from './causes.js'
 
 /** Returns the filter for the invocations of a problem. One that is tried again has `tries`. */
 export const filterOf = ({ type, cause, tries }) => ({ type, status: tries ? 'retrying' : 'parked', cause })
 
-export const ProblemLink = ({ of, look = '' }) => html`
-  <a class="row ${look}" href=${link('invocations', filterOf(of))}>${of.type}.${of.method}${of.action && `, action ${of.action}`}</a>`
+const listOf = problem => link(isWorkflow(problem) ? 'runs' : 'invocations', filterOf(problem))
 
-export const errorOf = ({ error, action }) => (action ? error.replace(/^action ".*?": /, '') : error)
+export const ProblemLink = ({ of, look = '' }) => html`
+  <a class="row ${look}" href=${listOf(of)}>${codeName(of)}${of.action && `, action ${of.action}`}</a>`
+
+export const errorOf = ({ error, action }) => (action ? plain(error).replace(/^action ".*?": /, '') : plain(error))
 
 export const Tries = ({ of }) => html`${of.count > 1 && of.tries > 1 && 'up to '}${many(of.tries, 'failed try', 'failed tries')}, ${nextTry(of.next)}`
 
@@ -22,17 +27,18 @@ const Cause = ({ of }) => html`
       <p>
         <${ProblemLink} of=${of} look="strong" />${' '}
         ${of.tries ? html`<${Status} of="retrying"><${Tries} of=${of} /><//>`
-          : html`<${Status} of="parked">${of.given_up ? 'parked: given up' : 'parked: a tell has failed'}<//>`}
+          : html`<${Status} of="parked">${isWorkflow(of) ? 'parked' : of.given_up ? 'parked: given up' : 'parked: a tell has failed'}<//>`}
         <span class="third"> since ${clock(of.since)}</span>
       </p>
-      <pre tabindex="0">${errorOf(of)}</pre>
+      <${Trouble} text=${errorOf(of)} />
       <p>
-        ${commas(of.actors.map(actor => html`<${ActorLink} of=${{ type: of.type, actor }} />`))}
-        ${of.actors.length === 5 && of.count > 5 && html`, <a class="second" href=${link('invocations', filterOf(of))}>all ${number(of.count)}</a>`}
+        ${commas(of.actors.map(actor => html`<${ActorLink} of=${{ ...of, actor }} />`))}
+        ${of.actors.length === 5 && of.count > 5 && html`, <a class="second" href=${listOf(of)}>all ${number(of.count)}</a>`}
         ${of.held > 0 && html` · <a class="second" href=${link('waits')}>${many(of.held, 'more call waits', 'more calls wait')} for ${of.count > 1 ? 'them' : 'it'}</a>`}
       </p>
     </div>
-    <${Acts} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} />
+    ${isWorkflow(of) ? html`<${Repairs} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} />`
+      : html`<${Acts} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} />`}
   </article>`
 
 /** The band of running invocations that no filter selects. Its buttons act on the oldest. */
@@ -40,37 +46,42 @@ const Running = ({ of, why }) => html`
   <article class="cause">
     <p class="large red">${number(of.count)}</p>
     <div>
-      <p><a class="row strong" href=${link('invocations/' + of.id)}>${of.type}.${of.method}</a> <span class="third"> since ${clock(of.since)}</span></p>
+      <p><a class="row strong" href=${link('invocations/' + of.id)}>${codeName(of)}</a> <span class="third"> since ${clock(of.since)}</span></p>
       <pre tabindex="0">${why}</pre>
-      <p>${commas(of.actors.map(actor => html`<${ActorLink} of=${{ type: of.type, actor }} />`))}</p>
+      <p>${commas(of.actors.map(actor => html`<${ActorLink} of=${{ ...of, actor }} />`))}</p>
     </div>
     <${Acts} on=${{ ids: [of.id] }} offer=${['answer', 'cancel']} />
   </article>`
 
 /** The sentence about all problems. With `to`, its counts are links. */
-export function ProblemsSentence({ of: { retrying, parked, causes, dying, stalled, on_disk }, to }) {
+export function ProblemsSentence({ of, of: { retrying, runs = 0, reports = 0, dying, stalled, on_disk }, to }) {
+  const calls = of.parked - runs - reports
+  const causes = of.causes - of.items.filter(p => p.report || isWorkflow(p)).length
   const part = text => (to ? html`<a href=${to}>${text}</a>` : text)
   return html`
     ${dying && html`${part('Processes keep dying')}.${' '}`}
     ${stalled > 0 && html`${part(many(stalled, 'run is', 'runs are') + ' stalled')}.${' '}`}
     ${retrying > 0 && html`${part(many(retrying, 'call keeps', 'calls keep') + ' failing')}.${' '}`}
-    ${parked > 0 && html`${part(many(parked, 'call is', 'calls are') + ' parked')}${!to && ` for ${many(causes, 'reason')}`}.${' '}`}
+    ${runs > 0 && html`${part(many(runs, 'run is', 'runs are') + ' parked')}.${' '}`}
+    ${calls > 0 && html`${part(many(calls, 'call is', 'calls are') + ' parked')}${!to && ` for ${many(causes, 'reason')}`}.${' '}`}
+    ${to && reports > 0 && html`<a href=${link('reports')}>${many(reports, 'report waits', 'reports wait')}</a>.${' '}`}
     ${on_disk > 0 && html`${part(many(on_disk, 'more failed tell is', 'more failed tells are') + ' parked on disk')}.${' '}`}`
 }
 
 export function Problems() {
   const [all, error] = useLive('problems', { stale: 0 })
   const bands = list => list?.toSorted((a, b) => time(a.since) - time(b.since)).map(p => html`<${Cause} key=${p.cause + Boolean(p.tries)} of=${p} />`)
-  const calm = all && !all.parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk
+  const parked = all && all.parked - (all.reports ?? 0)
+  const calm = all && !parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk
   const say = all && (calm ? 'Nothing is failing or parked.' : html`<${ProblemsSentence} of=${all} />
-    <em>${all.parked || all.on_disk ? 'A parked call waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : 'They are tried again automatically.'}</em>`)
+    <em>${parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : 'They are tried again automatically.'}</em>`)
   return html`
     <${Screen} title="Problems" say=${say} error=${error}>
       ${all?.suspects?.map(p => html`<${Running} key=${p.cause} of=${p} why="A suspect: its process has died ${many(p.deaths, 'time')} while it ran." />`)}
       ${all?.stalls?.map(p => html`<${Running} key=${p.cause} of=${p} why="Stalled: ${p.error}." />`)}
-      ${bands(all?.failing)}${bands(all?.items)}
+      ${bands(all?.failing)}${bands(all?.items.filter(p => !p.report))}
       ${(all?.causes > 100 || all?.failing?.length === 100) && html`<p class="second">These are the 100 most frequent causes.</p>`}
       ${calm && html`<${Empty} title="Failing and parked calls appear here" command="pawl problems">
-        Equal errors share one line. You can try them now, run them again, skip them, or set their result.<//>`}
+        Equal errors share one line. You can try them now, resume them, skip them, or set their result.<//>`}
     <//>`
 }

@@ -15,6 +15,8 @@ function bar({ version, barred, summary }) {
   <//>`)
 }
 
+export const BarButton = ({ of }) => html`<${Act} look="row" onClick=${() => bar(of)}>${of.barred ? 'Unbar…' : 'Bar…'}<//>`
+
 /** The report reads each run on disk, so it is refreshed slowly. */
 export function Releases() {
   const [all] = useLive('releases', { every: 30 })
@@ -28,8 +30,8 @@ export function Releases() {
           <td><${Status} of=${r.barred ? 'failed' : r.components ? 'running' : 'done'}>${r.barred ? 'barred' : r.components ? 'up' : 'down'}<//></td>
           <td class="right">${number(r.runs)}</td>
           <td class="grow">${r.summary && html`<span class=${r.components && !r.barred ? '' : 'red'}>${r.summary}</span>, such as${' '}
-            ${commas(r.needed_by.slice(0, 3).map(n => html`<${ActorLink} of=${{ type: n.workflow, actor: n.example }} />`))}`}</td>
-          <td>${r.version && html`<${Act} look="row" onClick=${() => bar(r)}>${r.barred ? 'Unbar…' : 'Bar…'}<//>`}</td>
+            ${commas(r.needed_by.slice(0, 3).map(n => html`<${ActorLink} of=${{ type: n.workflow, actor: n.example, method: '@workflow' }} />`))}`}</td>
+          <td>${r.version && html`<${BarButton} of=${r} />`}</td>
         </tr>`)}
       <//>
     </section>`

@@ -3,6 +3,7 @@ import { Acts, PauseButton, remind, reminderPath, runReminder, unremind } from '
 import { invocationLink, parameters, pick, query } from '../address.js'
 import { now, useLive } from '../api.js'
 import { clock, duration, many, time } from '../format.js'
+import { methodName } from '../names.js'
 import { Act, ActorLink, Empty, Filter, html, Screen, Short, Status, Table, useSteady } from '../parts.js'
 
 const names = ['type', 'id', 'prefix']
@@ -16,7 +17,7 @@ export function Schedules() {
   const next = all?.items[0]
   const say = all && (next
     ? html`${many(all.reminders, 'reminder')} and ${many(all.tells, 'delayed tell')} wait for their time.${' '}
-      <em>${next.paused ? 'All are paused.' : html`Next is ${next.method} of <${ActorLink} of=${next} />, ${due(next)}.`}</em>`
+      <em>${next.paused ? 'All are paused.' : html`Next is ${methodName(next.method)} of <${ActorLink} of=${next} />, ${due(next)}.`}</em>`
     : 'Nothing is scheduled.')
   return html`
     <${Screen} title="Schedules" say=${say} error=${error}>
@@ -27,7 +28,7 @@ export function Schedules() {
             <td>${s.paused ? html`<${Status} of="paused" />` : due(s)}</td>
             <td class="wide second">${clock(s.due)}</td>
             <td><${ActorLink} of=${s} row /></td>
-            <td class="medium">${s.method}</td>
+            <td class="medium">${methodName(s.method)}</td>
             <td class="second">${s.id ? html`<a href=${invocationLink(s.id)}>a delayed tell</a>` : html`<span class="name">reminder ${s.reminder}</span>, ${period(s)}
               <p class="third">${[s.last && 'last at ' + clock(s.last), s.edited && 'set by an operator'].filter(Boolean).join(', ')}</p>`}</td>
             <td class="grow wide second"><${Short} of=${s.input} /></td>

@@ -3,6 +3,7 @@ import { useLayoutEffect } from 'preact/hooks'
 import { actorPath, go, link, parameters, query } from '../address.js'
 import { useLive } from '../api.js'
 import { many } from '../format.js'
+import { methodName } from '../names.js'
 import { Empty, html, Screen, Status, Table } from '../parts.js'
 
 export function SearchField() {
@@ -15,7 +16,7 @@ export function SearchField() {
   }
   return html`
     <form class="search" role="search" aria-label="Everything" onSubmit=${submit}>
-      <input id="search" name="q" aria-label="Search for an actor, an id or a key" placeholder="Actor, id or key" autocomplete="off" spellcheck=${false} />
+      <input id="search" name="q" aria-label="Search for a run, an actor, an id or a key" placeholder="Run, actor or key" autocomplete="off" spellcheck=${false} />
     </form>`
 }
 
@@ -34,7 +35,7 @@ export function Search() {
       ${found?.items.length > 0 && html`<${Table} columns=${['Actor', 'Invocation', 'Matches']}>
         ${found.items.map(m => html`<tr>
           <td><a class="row name" href=${target(m, q)}><span class="second">${m.type}/</span>${m.actor}</a></td>
-          <td>${m.id && html`<a class="medium" href=${target(m, q)}>${m.method}</a> <${Status} of=${m.status} />`}</td>
+          <td>${m.id && html`<a class="medium" href=${target(m, q)}>${methodName(m.method)}</a> <${Status} of=${m.status} />`}</td>
           <td class="grow second">${reasons[m.by] ?? `its field ${m.cell}`}</td>
         </tr>`)}
       <//>`}

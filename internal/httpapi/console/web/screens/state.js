@@ -4,6 +4,7 @@ import { changed, go, invocationLink, parameters, query, segment } from '../addr
 import { mayAct, request, seesPayloads, useLive } from '../api.js'
 import { submitOnCtrlEnter } from '../dialog.js'
 import { clock, many } from '../format.js'
+import { methodName } from '../names.js'
 import { cut, html, Table } from '../parts.js'
 
 /** Reads a value with its tag. A value that does not exist has none. */
@@ -91,7 +92,7 @@ function Value({ owner, cell, entry, value }) {
     </td>
     <td class="right">
       ${!writer ? html`<span class="third" title="The records that were read do not say">–</span>`
-        : html`${writer.id ? html`<a href=${invocationLink(writer.id)}>${writer.method}</a>` : writer.person ?? 'an operator'}
+        : html`${writer.id ? html`<a href=${invocationLink(writer.id)}>${methodName(writer.method)}</a>` : writer.person ?? 'an operator'}
           <span class="third wide"> ${clock(writer.time)}</span>`}
     </td>
   </tr>`

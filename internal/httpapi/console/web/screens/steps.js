@@ -1,66 +1,119 @@
-// The steps of a workflow's run, which come from its record, and so are there however old the run is.
-import { changed, invocationLink, link, parameters } from '../address.js'
+// The timeline of a run: its steps, its children and its undos on one axis. They come from the run's record, however old that is.
+import { useState } from 'preact/hooks'
+import { changed, invocationLink, parameters } from '../address.js'
 import { now, useLive } from '../api.js'
-import { clock, duration, many, nextTry, number, percent, time } from '../format.js'
-import { commas, Facts, html, Json, Short, Status, Table } from '../parts.js'
+import { clock, duration, many, nextTry, number, time } from '../format.js'
+import { codeName, isOver, plain, runLink } from '../names.js'
+import { Facts, html, Json, Short, Status } from '../parts.js'
+import { exactStep, RedoButton } from '../redo.js'
 
 const newest = 100 // steps are shown unless all are asked for
+const deepest = 4 // levels of children
 
-const RunsWith = ({ filter, children }) => html`<a class="linked" href=${link('invocations', filter)}>${children}</a>`
+const isLive = s => ['running', 'waiting', 'retrying'].includes(s.status)
+const endOf = s => time(s.ended) ?? (isLive(s) ? now() : time(s.began))
 
-/** Returns the facts by which runs are found, each as a link to the runs that share it. */
-export function runFacts({ type, at, labels, release } = {}) {
-  const escaped = text => text.replace(/[%,=]/g, encodeURIComponent)
-  const label = pair => html`<${RunsWith} filter=${{ label: pair.map(escaped).join('=') }}>${pair.join('=')}<//>`
-  return [
-    ['At', at && commas(at.map(step => html`<${RunsWith} filter=${{ type, at: step }}>${step}<//>`))],
-    ['Labels', labels && commas(Object.entries(labels).map(label))],
-    ['Begun by', release && html`<${RunsWith} filter=${{ type, release }}>${release}<//>`],
-  ]
+/**
+ * Returns the function from a time to its place on the axis, in percent. Each period between two events gets the logarithm of its
+ * length, so that an action of 20 ms stays visible beside a sleep of 30 days.
+ */
+function axisOf(spans) {
+  const times = [...new Set(spans.filter(s => s.began).flatMap(s => [time(s.began), endOf(s)]))].sort((a, b) => a - b)
+  const places = [0]
+  for (let i = 1; i < times.length; i++) places.push(places[i - 1] + Math.log2(1 + (times[i] - times[i - 1]) / 5))
+  return t => {
+    const i = Math.max(0, times.findLastIndex(x => x <= t))
+    const within = i + 1 < times.length ? Math.max(0, t - times[i]) / (times[i + 1] - times[i]) : 0
+    return (100 * (places[i] + within * ((places[i + 1] ?? 0) - places[i]))) / (places.at(-1) || 1)
+  }
 }
 
 function Remark({ of: s }) {
-  if (s.status === 'retrying') return `${s.error}; ${nextTry(s.until)}`
+  const error = plain(s.error)?.replace(/^action ".*?": /, '')
+  if (s.status === 'retrying') return html`<span class="amber">${error}; ${nextTry(s.until)}</span>`
+  if (s.progress !== undefined && !isOver(s.status)) return html`<span class="third">progress</span> <${Short} of=${s.progress} />`
   if (s.until) return `until ${clock(s.until)}`
-  return s.error ?? (s.size ? many(s.size, 'byte') : html`<${Short} of=${s.value} />`)
+  if (error) return html`<span class=${s.status === 'canceled' ? '' : 'red'}>${error}</span>`
+  return s.doubt ? 'it may have happened' : s.size ? many(s.size, 'byte') : s.value !== null && html`<${Short} of=${s.value} />`
 }
 
-const Details = ({ of: s }) => html`
-  <tr class="opened"><td colspan="6"><${Facts} of=${[
-    ['Began', clock(s.began)],
-    ['Ended', s.ended && clock(s.ended)],
-    s.kind === 'action' ? ['Key', html`<span class="mono">${s.id}</span>`] : ['Id', s.id && html`<a class="mono linked" href=${invocationLink(s.id)}>${s.id}</a>`],
-    ['Input', s.excerpt ? html`<pre tabindex="0">${s.excerpt}</pre>` : s.input !== undefined && html`<${Json} of=${s.input} />`],
-    ['Result', s.status === 'done' && html`<${Json} of=${s.value} absent=${s.size ? 'It is too long to show here.' : 'nothing'} />`],
-    ['Error', s.error],
-    ['In doubt', s.doubt && 'It may have happened.'],
-  ]} /></td></tr>`
+function Line({ of: s, x, depth, look = '', name, remark, ...rest }) {
+  const took = s.began ? Math.max(0, endOf(s) - time(s.began)) : 0
+  const Tag = rest.href ? 'a' : 'button'
+  return html`
+    <${Tag} class="row plain moment-row ${look}" ...${rest}>
+      <span class="step" style=${{ paddingLeft: 18 * depth + 'px' }}>
+        <${Status} of=${s.status}><span class="unseen">${s.status}</span><//> <span class="medium step-name">${name}</span> <span class="third">${s.kind}</span>
+      </span>
+      <span class="remark second">${remark}</span>
+      <span class="right second">${s.tries > 1 && html`<span class="amber">${s.tries} tries </span>`}${took > 0 && duration(took)}</span>
+      <span class="span-of-step">${s.began && html`<i data-kind=${s.kind} data-status=${s.status} style=${{ left: x(time(s.began)) + '%', width: x(endOf(s)) - x(time(s.began)) + '%' }} />`}</span>
+    <//>`
+}
 
-export function Steps({ id }) {
-  const [run] = useLive(`invocations/${id}/steps`, { every: 1.5, stale: 3 })
-  if (!run?.steps.length) return run?.partial && html`<p class="third">The history no longer has the steps of this run.</p>`
-  const { opened, all } = parameters()
-  const shown = all ? run.steps : run.steps.slice(-newest)
-  const end = s => time(s.ended) ?? (['running', 'waiting', 'retrying'].includes(s.status) ? now() : time(s.began))
-  const from = time(shown[0].began)
-  const whole = Math.max(...shown.map(end)) - from
-  function row(s) {
+const Details = ({ of: s, undo, redo }) => html`
+  <div class="opened">
+    <${Facts} of=${[
+      ['Began', clock(s.began)],
+      ['Ended', s.ended && clock(s.ended)],
+      s.kind === 'action' ? ['Key', html`<span class="mono key">${s.id}</span>`] : ['Id', s.id && html`<a class="mono linked" href=${invocationLink(s.id)}>${s.id}</a>`],
+      ['Input', s.excerpt ? html`<pre tabindex="0">${s.excerpt}</pre>` : s.input !== undefined && html`<${Json} of=${s.input} />`],
+      ['Progress', s.progress !== undefined && html`<${Json} of=${s.progress} />`],
+      ['Result', s.status === 'done' && s.kind !== 'sleep' && html`<${Json} of=${s.value} absent=${s.size ? 'It is too long to show here.' : 'nothing'} />`],
+      ['Error', plain(s.error)],
+      ['In doubt', s.doubt && 'It may have happened.'],
+      ['Undo', undo && `${codeName(undo)}, ${undo.status ? (undo.status === 'done' ? 'done' : 'sent, and ' + undo.status) : undo.finally ? 'at every end of the run' : 'if the run fails'}`],
+    ]} />
+    ${redo && html`<div class="buttons"><${RedoButton} on=${{ ids: [redo.id] }} from=${redo.from}>Redo from ${s.name}…<//></div>`}
+  </div>`
+
+/** The steps of a child, below its row. A delegate that is a method has none. */
+function Child({ id, depth, ...shared }) {
+  const [child] = useLive('invocations/' + id, { every: 3 })
+  const [timeline] = useLive(child?.run && `invocations/${id}/steps`, { every: 3 })
+  return timeline && html`
+    <p class="child" style=${{ paddingLeft: 8 + 18 * depth + 'px' }}><span class="third">its run </span><a class="linked" href=${runLink(child)}>${child.type}/${child.actor}</a></p>
+    <${Steps} run=${child} of=${timeline} depth=${depth} ...${shared} />`
+}
+
+function Steps({ run, of: { steps, undos = [] }, x, depth, redo, from = Math.max(0, steps.length - newest) }) {
+  const [flipped, setFlipped] = useState({})
+  const hasStopped = ['parked', 'failed'].includes(run.status)
+  const undoOf = new Map(undos.map(u => [u.step, u]))
+  const delegates = steps.filter(s => s.kind === 'delegate')
+  const inTrouble = delegates.filter(s => run.at?.includes(s.name) && s.status !== 'done').slice(0, 3)
+  function row(s, i) {
     const key = `${s.kind} ${s.name}`
-    const took = Math.max(0, end(s) - time(s.began))
+    const undo = undoOf.get(from + i)
+    const here = run.at?.includes(s.name)
+    const undone = undo?.status === 'done' && !undo.finally
+    const showsChild = s.kind === 'delegate' && depth < deepest && (flipped[key] || delegates.length <= 3 || inTrouble.includes(s))
+    const remark = html`${here && hasStopped && html`<span class="tag stop">${run.differs ? 'differs' : s.status === 'done' ? 'stopped after this' : 'stopped here'}</span>`}${undone && html`<span class="tag">undone</span>`}<${Remark} of=${s} />`
     return html`
-      <tr key=${key} class=${key === opened ? 'chosen' : ''}>
-        <td><a class="row name" href=${changed({ opened: key !== opened && key })}><span class="second">${s.kind} </span>${s.name}</a></td>
-        <td><${Status} of=${s.status} /></td>
-        <td class="grow second"><${Remark} of=${s} /></td>
-        <td class="right wide ${s.tries > 1 ? 'amber' : 'third'}">${s.tries}</td>
-        <td class="right">${took > 0 && duration(took)}</td>
-        <td class="wide"><div class="span-of-step"><i data-kind=${s.kind} data-status=${s.status} style=${{ left: percent(time(s.began) - from, whole), width: percent(took, whole) }} /></div></td>
-      </tr>
-      ${key === opened && html`<${Details} of=${s} />`}`
+      <div key=${key} class="entry ${here ? (hasStopped ? 'here ' + run.status : 'here') : ''}">
+        <${Line} of=${s} x=${x} depth=${depth} name=${s.name} remark=${remark} look=${undone ? 'undone' : ''}
+          aria-expanded=${Boolean(flipped[key])} onClick=${() => setFlipped({ ...flipped, [key]: !flipped[key] })} />
+        ${flipped[key] && html`<${Details} of=${s} undo=${undo} redo=${redo && { id: redo, from: exactStep(s.name) }} />`}
+      </div>
+      ${showsChild && html`<${Child} key=${s.id} id=${s.id} x=${x} depth=${depth + 1} />`}`
   }
+  const sent = undos.filter(u => u.status).reverse().slice(0, newest)
+  return html`
+    ${steps.slice(from).map(row)}
+    ${sent.map(u => html`<div key=${u.id} class="entry">
+      <${Line} of=${{ ...u, kind: u.finally ? 'finally' : 'undo' }} x=${x} depth=${depth} name=${codeName(u)} href=${invocationLink(u.id)}
+        remark=${html`${u.finally ? 'cleans up after' : 'takes back'} ${steps[u.step].name}${u.error && html`: <span class="red">${plain(u.error)}</span>`}`} />
+    </div>`)}`
+}
+
+export function Timeline({ run, of: timeline, mayRedo }) {
+  const { steps, undos = [], partial } = timeline
+  if (!steps.length) return html`<p class="third">${partial ? 'The history no longer has the steps of this run.' : 'The run has recorded no step.'}</p>`
+  const from = parameters().all ? 0 : Math.max(0, steps.length - newest)
   return html`
     <section class="run-steps" aria-label="Steps of the run">
-      ${shown.length < run.steps.length && html`<p><a class="linked" href=${changed({ all: '1' })}>Show all ${number(run.steps.length)} steps</a></p>`}
-      <${Table} columns=${['Step', 'Status', 'Result', ['Tries', 'right wide'], ['Took', 'right'], ['When', 'wide']]}>${shown.map(row)}<//>
+      ${from > 0 && html`<p><a class="linked" href=${changed({ all: '1' })}>Show all ${number(steps.length)} steps</a></p>`}
+      <${Steps} run=${run} of=${timeline} x=${axisOf([...steps.slice(from), ...undos])} depth=${0} from=${from} redo=${mayRedo && run.id} />
+      <p class="why third">A click on a step shows its input and result${mayRedo && ', and begins a redo there'}. Long times are compressed.</p>
     </section>`
 }

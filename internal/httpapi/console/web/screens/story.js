@@ -2,13 +2,14 @@
 import { link } from '../address.js'
 import { seesPayloads } from '../api.js'
 import { clock, duration, many, nextTry, number, percent, sum, time } from '../format.js'
+import { callName, methodName, plain } from '../names.js'
 import { cut, html, Status } from '../parts.js'
 import { foldSiblings, length } from './timeline.js'
 
 export const rowLink = ({ step, action }) => link('invocations/' + step.id, { step: step.step, action: action?.key })
 
 export const StepLink = ({ of, action }) => html`
-  <a class="linked" href=${link('invocations/' + of.id, { action })}>${of.method ? `${of.method} ${of.type}/${of.actor}` : of.id}</a>`
+  <a class="linked" href=${link('invocations/' + of.id, { action })}>${of.method ? callName(of) : of.id}</a>`
 
 /** Says how an outermost step has come about. */
 export function Origin({ of: { link: how, caller, undoes, reminder, person } }) {
@@ -19,7 +20,7 @@ export function Origin({ of: { link: how, caller, undoes, reminder, person } }) 
 }
 
 /** An undo has an id once it is sent. */
-export const UndoOf = ({ of }) => (of.id ? html`undone by <${StepLink} of=${of} />` : `undo: ${of.method} ${of.type}/${of.actor}`)
+export const UndoOf = ({ of }) => (of.id ? html`undone by <${StepLink} of=${of} />` : `undo: ${callName(of)}`)
 
 export const resultOf = action => (!seesPayloads() ? '' : action.size ? `${number(action.size)} bytes` : JSON.stringify(action.value) ?? '')
 
@@ -70,8 +71,8 @@ function stepFacts(row, rows) {
   const explained = row.below.some(r => !r.linked && (r.action ? r.action.status === 'retrying' : !r.step.ended))
   return [
     !row.caller && row.chain === row && html`${clock(row.sent)}, <${Origin} of=${step} />`,
-    undone && html`takes back <a class="linked" href=${rowLink(undone)}>${undone.action?.name ?? `${undone.step.method} ${undone.step.type}/${undone.step.actor}`}</a>`,
-    step.ended ? step.error && html`<span class="red">${cut(step.error, 200)}</span>` : !explained && (behindAnother(step, rows) ? step.why?.split(';')[0] : step.why),
+    undone && html`takes back <a class="linked" href=${rowLink(undone)}>${undone.action?.name ?? callName(undone.step)}</a>`,
+    step.ended ? step.error && html`<span class="red">${cut(plain(step.error), 200)}</span>` : !explained && plain(behindAnother(step, rows) ? step.why?.split(';')[0] : step.why),
     ...waitFacts(step),
     step.undo && html`<${UndoOf} of=${step.undo} />`,
     step.omitted_actions && `${many(step.omitted_actions, 'further action is', 'further actions are')} not shown`,
@@ -87,13 +88,13 @@ function describe(row, rows) {
   if (reminder) {
     const { type, actor, method, due, ended } = reminder
     return {
-      kind: 'reminder', name: reminder.reminder, where: `${method} ${type}/${actor}`, status: ended ? 'done' : 'scheduled',
+      kind: 'reminder', name: reminder.reminder, where: callName({ type, actor, method }), status: ended ? 'done' : 'scheduled',
       href: link('schedules', { type, id: actor }), facts: [!ended && (due ? `due at ${clock(due)}` : 'paused')],
     }
   }
   const kind = step.step > 1 ? 'then' : row.caller && (step.link === 'reminder' ? 'firing' : step.link)
   const times = step.fold?.count ?? row.equals
-  const name = step.method + (times > 1 ? ` × ${number(times)}` : '')
+  const name = methodName(step.method) + (times > 1 ? ` × ${number(times)}` : '')
   const status = step.question && step.status === 'waiting' && !step.began ? 'question' : step.status
   if (step.fold) return { kind, name, status, where: step.type, href: foldLink(step), facts: foldFacts(step) }
   return { kind, name, status, where: `${step.type}/${step.actor}`, href: rowLink(row), facts: stepFacts(row, rows) }

@@ -4,6 +4,7 @@ import { Acts, PauseButton } from '../acts.js'
 import { actorPath, changed, go, invocationLink, link, parameters, query } from '../address.js'
 import { now, useLive } from '../api.js'
 import { clock, duration, many, most, nanoseconds, number, sum, time } from '../format.js'
+import { isWorkflow, methodName } from '../names.js'
 import { ActorLink, Empty, html, Screen, Status, Table, Tabs } from '../parts.js'
 import { linkOf, Picture, scaleFor, titleOf } from './picture.js'
 
@@ -44,7 +45,7 @@ function Band({ holder: h, scale, at, past }) {
       <div class="holder">
         <h2><${ActorLink} of=${h} row /></h2>
         <p>
-          ${h.id && html`<a href=${invocationLink(h.id)}>${h.method}</a> `}<${HolderStatus} of=${h} />
+          ${h.id && html`<a href=${invocationLink(h.id)}>${methodName(h.method)}</a> `}<${HolderStatus} of=${h} />
           ${when && html`<span class="second"> · ${when}</span>`}
         </p>
         ${h.why && !h.paused && html`<p class="second">${h.why}</p>`}
@@ -128,7 +129,7 @@ function Sentence({ waits: { holders, waiting, retrying, more, at }, past }) {
   const [first] = holders
   const then = past && html`<em>At ${clock(at)}:</em>${' '}`
   if (!waiting && retrying) return html`${then}<a href=${link('problems')}>${many(retrying, 'call keeps', 'calls keep')} failing</a>. <em>No other call waits for ${retrying > 1 ? 'them' : 'it'}.</em>`
-  if (!waiting) return html`${then}No call is held up. ${first && html`<em><${ActorLink} of=${first} /> is running ${first.method}.</em>`}`
+  if (!waiting) return html`${then}No call is held up. ${first && html`<em><${ActorLink} of=${first} /> is running${isWorkflow(first) ? '' : ' ' + methodName(first.method)}.</em>`}`
   const others = holders.filter(h => h.held).length - 1 + (holders.at(-1).held && more)
   return html`${then}<${ActorLink} of=${first} /> ${first.missing && 'has no host, and '}${first.paused && 'is paused, and '}holds up ${many(first.held, 'call')}.${' '}
     <em>${others ? `${many(waiting - first.held, 'other waits', 'others wait')} for ${many(others, 'more actor')}.` : 'No other call waits.'}</em>`

@@ -1,0 +1,46 @@
+// An error, and the two values of a replay that differs from its record.
+import { parse } from './api.js'
+import { plain } from './names.js'
+import { html, isObject } from './parts.js'
+
+// The wording is that of replay.Conflict. A browser test fails if it changes.
+const wording = /(the \w[\w -]* ".*?") has the (input|subject) (.*), and (?:is recorded with the input|was asked with the subject) (.*?)(?: \((\S+) is (.*), and was (.*)\)| \((the [^()]*)\))?\. (?:Correct the code|The run has gone on)/s
+
+function parsed(text) {
+  try {
+    return parse(text)
+  } catch { // it is only the beginning of a long value
+    return undefined
+  }
+}
+
+/** Returns the lines of a value as [text, marked]. The lines of the member with a path, such as "items[0].price", are marked. */
+function linesOf(value, marked, path = '', indent = '', label = '') {
+  const isMarked = path === marked
+  if (!isObject(value) || isMarked || !Object.keys(value).length) {
+    return (label + JSON.stringify(value, null, 2)).split('\n').map(line => [indent + line, isMarked])
+  }
+  const list = Array.isArray(value)
+  const members = Object.entries(value).flatMap(([name, x]) => list ? linesOf(x, marked, `${path}[${name}]`, indent + '  ')
+    : linesOf(x, marked, path ? `${path}.${name}` : name, indent + '  ', `${JSON.stringify(name)}: `))
+  return [[indent + label + (list ? '[' : '{'), false], ...members, [indent + (list ? ']' : '}'), false]]
+}
+
+function Side({ title, text, member, part }) {
+  const value = parsed(text)
+  const lines = value === undefined ? [[text, !member]] : linesOf(value, member ?? '')
+  const shown = member && !lines.some(([, marked]) => marked) ? [...lines, [`${member}: ${part}`, true]] : lines
+  return html`<div><h3>${title}</h3><pre tabindex="0">${shown.map(([line, marked]) => (marked ? html`<mark>${line}\n</mark>` : line + '\n'))}</pre></div>`
+}
+
+/** Shows the text of an error, or else the difference that it describes. */
+export function Trouble({ text, stack }) {
+  const [, step, what, present, recorded, member, is, was, remark] = wording.exec(text) ?? []
+  if (!step) return html`<pre class="trouble" tabindex="0"><span>${plain(text)}</span>${stack && html`<span class="third">${'\n\n' + stack}</span>`}</pre>`
+  return html`
+    <div class="difference">
+      <p>The code gives ${step} another ${what} than its record has${member && html`: <b>${member}</b> differs`}${remark && `: ${remark}`}.</p>
+      <${Side} title="Recorded" text=${recorded} member=${member} part=${was} />
+      <${Side} title="The present code" text=${present} member=${member} part=${is} />
+    </div>`
+}
