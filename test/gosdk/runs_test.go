@@ -219,11 +219,17 @@ func TestRunsAsAMonitorSeesThem(t *testing.T) {
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, days int) (string, error) {
 				_ = pawl.SetLabel(ctx, "customer", "secret")
 				_, _ = pawl.ActOn(ctx, "mail", func(_ context.Context, s string) (string, error) { return s, nil }, strings.Repeat("secret", 30))
+				if days == 3 {
+					_, _ = pawl.Act(ctx, "upload", func(ctx context.Context) (string, error) {
+						_ = pawl.SaveProgress(ctx, "secret")
+						return "", pawl.RetryAfter(errors.New("down"), 9*day)
+					})
+				}
 				_ = pawl.Sleep(ctx, "nap", time.Duration(days)*day)
 				return pawl.Receive[string](ctx, "paid")
 			})
 		})
-		for days, id := range []string{"waits", "overdue", "sleeps"} {
+		for days, id := range []string{"waits", "overdue", "sleeps", "uploads"} {
 			aFlow.Start(w.Context(), id, days)
 		}
 		w.Advance(time.Hour)
@@ -234,6 +240,8 @@ func TestRunsAsAMonitorSeesThem(t *testing.T) {
 			{"/metrics", "pawl_runs_waiting 1\n"},
 			{"/metrics", "pawl_runs_overdue 1\n"},
 			{"/v1/invocations/flow%2Fwaits/steps", `"name":"mail"`},
+			{"/v1/invocations/flow%2Fuploads/steps", `"name":"upload"`},
+			{"/v1/workflows?type=flow", `"name":"nap"`},
 			{"/v1/invocations?at=paid", `"actor":"waits"`},
 			{"/v1/invocations?label=customer%3Dsecret", `"status":403`},
 			{"/v1/search?q=customer%3Dsecret", `"items":[]`},

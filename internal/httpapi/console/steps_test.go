@@ -16,8 +16,9 @@ import (
 func parcel() func(context.Context, string) (string, error) {
 	var tries atomic.Int32
 	charge := func(_ context.Context, _ map[string]int) (string, error) { return "ch_4821", nil }
-	ship := func(_ context.Context, _ string) (string, error) {
+	ship := func(ctx context.Context, _ string) (string, error) {
 		if tries.Add(1) == 1 {
+			_ = pawl.SaveProgress(ctx, map[string]int{"boxes": 2})
 			return "", pawl.RetryAfter(errors.New("the carrier answers 503"), time.Hour)
 		}
 		return "1Z999", nil
@@ -38,6 +39,8 @@ func TestStepsOfARun(t *testing.T) {
 	p := s.open("invocations/parcel%2Fann0")
 	p.Shows("h1", "parcel / ann0")
 	p.Shows(".run-steps", "the carrier answers 503")
+	p.Shows(".run-steps .here", "progress")
+	p.Shows(".run-steps .here", "boxes 2")
 	p.Click(".run-steps button", "charge")
 	p.Shows(".run-steps .opened", `"cents": 4900`)
 	picture(p, "workflow-steps")

@@ -112,6 +112,9 @@ func dropPayloads(v any) {
 		for _, name := range payloadMembers {
 			delete(v, name)
 		}
+		if _, isStep := v["name"]; isStep { // the progress of an invocation has only counts
+			delete(v, "progress")
+		}
 		for _, x := range v {
 			dropPayloads(x)
 		}

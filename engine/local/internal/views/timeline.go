@@ -76,15 +76,15 @@ func (v *Views) undosOf(row *flow.Pending, run *engine.Info, steps []report.RunS
 		}
 		u := report.StepUndo{Name: report.NameOf(s.Undo), Step: i, Finally: s.Undo.Undo.Finally}
 		if u.ID = ""; hasEnded && run.Outcome != nil && flow.IsSentAt(s.Undo, run.Outcome) {
-			err = cmp.Or(err, v.addProgress(&u, flow.UndoInvocations(s.Undo, v.src.Origin()), len(list) < mostUndosRead))
+			err = cmp.Or(err, v.describeSentUndo(&u, flow.UndoInvocations(s.Undo, v.src.Origin()), len(list) < mostUndosRead))
 		}
 		list = append(list, u)
 	}
 	return list, err
 }
 
-// addProgress describes a sent undo by the last of its invocations that exists. An undo that fails is parked, so one that is not known is done.
-func (v *Views) addProgress(u *report.StepUndo, invocations []engine.ID, lookBack bool) error {
+// describeSentUndo describes a sent undo by the last of its invocations that exists. An undo that fails is parked, so one that is not known is done.
+func (v *Views) describeSentUndo(u *report.StepUndo, invocations []engine.ID, lookBack bool) error {
 	u.ID, u.Status = invocations[0].String(), engine.StatusDone
 	for _, id := range invocations {
 		in, _, err := v.src.Describe(id)

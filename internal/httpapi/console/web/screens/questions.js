@@ -24,7 +24,7 @@ export const Offers = ({ of, named }) => of?.length > 0 && html`
     <h2>Unused offers</h2>
     ${named && html`<p class="second">Each is an answer that waits for a question of its name.</p>`}
     ${of.map(o => html`<div class="item">
-      <span><span class="medium name">${o.name}</span> ${named && html`<${ActorLink} of=${o} />`}</span>
+      <span><span class="medium name">${o.name === '@cancel' ? 'a cancel' : o.name}</span> ${named && html`<${ActorLink} of=${o} />`}</span>
       <span class="second right">${duration(now() - time(o.made))} ago</span>
       <p class="why"><${Short} of=${o.value} /> ${o.key && html`<span class="third">key</span> ${o.key}`}</p>
       <p class="why third">lapses in ${duration(time(o.expires) - now())}</p>

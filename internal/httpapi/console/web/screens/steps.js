@@ -30,8 +30,9 @@ function axisOf(spans) {
 
 function Remark({ of: s }) {
   const error = plain(s.error)?.replace(/^action ".*?": /, '')
-  if (s.status === 'retrying') return html`<span class="amber">${error}; ${nextTry(s.until)}</span>`
-  if (s.progress !== undefined && !isOver(s.status)) return html`<span class="third">progress</span> <${Short} of=${s.progress} />`
+  const progress = s.progress !== undefined && !isOver(s.status) && html`<span class="tag">progress</span><${Short} of=${s.progress} /> `
+  if (s.status === 'retrying') return html`${progress}<span class="amber">${error}; ${nextTry(s.until)}</span>`
+  if (progress) return progress
   if (s.until) return `until ${clock(s.until)}`
   if (error) return html`<span class=${s.status === 'canceled' ? '' : 'red'}>${error}</span>`
   return s.doubt ? 'it may have happened' : s.size ? many(s.size, 'byte') : s.value !== null && html`<${Short} of=${s.value} />`
