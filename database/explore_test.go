@@ -6,8 +6,10 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -18,6 +20,8 @@ import (
 	"github.com/pawl-go/pawl/outbox"
 	"github.com/pawl-go/pawl/pawltest"
 )
+
+const checkout = pawl.Workflow[string, int]("checkout")
 
 // shop has the workflow checkout, which inserts an entry, and takes it back unless it is paid.
 type shop[Tx any] struct {
@@ -52,9 +56,16 @@ func (c *clerk) Remove(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return pawl.None{}, c.remove(ctx)
 }
 
+func (s *shop[Tx]) host(w *pawltest.World) {
+	w.Host(func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, checkout, s.checkout, pawl.Checked())
+		pawl.RegisterFunc(app, func(string) *clerk { return &clerk{s.remove} })
+	})
+}
+
 // sell begins a paid and a declined checkout through the outbox, and rolls a third one back.
 func (s *shop[Tx]) sell(w *pawltest.World, pool *sql.DB) {
-	ctx, checkout := w.Context(), pawl.Workflow[string, int]("checkout")
+	ctx := w.Context()
 	must := func(err error) {
 		w.Helper()
 		if err != nil {
@@ -64,10 +75,7 @@ func (s *shop[Tx]) sell(w *pawltest.World, pool *sql.DB) {
 	_, err := pool.ExecContext(ctx, "DELETE FROM entries; DELETE FROM taken_back")
 	must(err)
 	w.Outbox(pool)
-	w.Host(func(app *pawl.App) {
-		pawl.RegisterWorkflow(app, checkout, s.checkout, pawl.Checked())
-		pawl.RegisterFunc(app, func(string) *clerk { return &clerk{s.remove} })
-	})
+	s.host(w)
 	for _, name := range []string{"paid", "declined", "rolled back"} {
 		tx, err := pool.BeginTx(ctx, nil)
 		must(err)
@@ -87,6 +95,39 @@ func (s *shop[Tx]) sell(w *pawltest.World, pool *sql.DB) {
 	}
 }
 
+// A run is on disk while its key is deleted, from a table without the trigger.
+func TestRevertAfterASleepAndAPrune(t *testing.T) {
+	t.Parallel()
+	s := newDatabase(t, startPostgres(t))
+	s.exec(tables + "; DROP TRIGGER note_pruned ON pawl_transactions; DROP TABLE pawl_transactions_pruned")
+	pawltest.Run(t, func(w *pawltest.World) {
+		shop, _ := openShop(w, s.url)
+		shop.host(w)
+		checkout.Start(w.Context(), "a", "book")
+		w.Advance(30 * 24 * time.Hour)
+		s.exec("DELETE FROM pawl_transactions")
+		if err := pawl.Offer(w.Context(), checkout.Ref("a"), "paid", false); err != nil {
+			w.Fatal(err)
+		}
+		w.Settle()
+		if got := fmt.Sprint(w.Pending()); !strings.Contains(got, mayBePruned) {
+			w.Errorf("pending: %s", got)
+		}
+	})
+}
+
+func openShop(w *pawltest.World, url string) (*shop[*sql.Tx], *sql.DB) {
+	pool, err := sql.Open("pgx", url)
+	if err != nil {
+		w.Fatal(err)
+	}
+	w.Cleanup(func() { _ = pool.Close() })
+	query := func(ctx context.Context, tx *sql.Tx, q string, args ...any) database.Row {
+		return tx.QueryRowContext(ctx, q, args...)
+	}
+	return &shop[*sql.Tx]{database.New(pool), query}, pool
+}
+
 func TestExplore(t *testing.T) {
 	t.Parallel()
 	s := newDatabase(t, startPostgres(t))
@@ -94,15 +135,8 @@ func TestExplore(t *testing.T) {
 	s.exec("INSERT INTO pawl_outbox (type, id, method) VALUES ('Other', 'older', 'take')")
 	for name, scenario := range map[string]func(*pawltest.World){
 		"sql": func(w *pawltest.World) {
-			pool, err := sql.Open("pgx", s.url)
-			if err != nil {
-				w.Fatal(err)
-			}
-			w.Cleanup(func() { _ = pool.Close() })
-			query := func(ctx context.Context, tx *sql.Tx, q string, args ...any) database.Row {
-				return tx.QueryRowContext(ctx, q, args...)
-			}
-			(&shop[*sql.Tx]{database.New(pool), query}).sell(w, pool)
+			shop, pool := openShop(w, s.url)
+			shop.sell(w, pool)
 		},
 		"pgx": func(w *pawltest.World) {
 			pool, err := pgxpool.New(w.Context(), strings.Replace(s.url, "127.0.0.1", "localhost", 1)) // the resolver outlives a run
