@@ -15,7 +15,7 @@ func makeDirectory(s *settings) error {
 		return err
 	}
 	if _, err := files.Stat(files.PathJoin(s.dir, "state")); !errors.Is(err, fs.ErrNotExist) {
-		return nil //nolint:nilerr // opening the store reports the error
+		return nil // opening the store reports any error
 	}
 	for dir := s.dir; files.PathDir(dir) != dir; dir = files.PathDir(dir) {
 		if parent, err := files.OpenDir(files.PathDir(dir)); err == nil { // one that the process may not read or flush is not new
