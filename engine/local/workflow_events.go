@@ -156,6 +156,9 @@ func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bo
 			return s.e.recordBooked(x)
 		}
 		report := f.EventReport(o, why)
+		if o.Key != "" && s.e.mayWrite(record.OpLives) {
+			flow.KeepKeyInReport(report, o.Key)
+		}
 		w.Booked(&x.BookedOp)
 		w.Request(report, engine.ID{}, false)
 		s.e.again.Warn("a workflow has not received an event", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "report", report.ID.String())

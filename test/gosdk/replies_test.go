@@ -181,3 +181,28 @@ func TestMisuseOfReplies(t *testing.T) {
 		wantResult(w, run, 0, "true <nil> true true")
 	})
 }
+
+func TestRedoRepliesToAReportedEvent(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		var world outside
+		code := flowCode(func(ctx context.Context, _ int) (string, error) {
+			return "", errors.Join(world.act(ctx, "greet", pawl.ReadStep), pawl.Sleep(ctx, "nap", time.Hour))
+		})
+		hostFlow(w, &code)
+		run := aFlow.Start(w.Context(), "a", 0)
+		offer(w, "add", 1)
+		w.Advance(day)
+		wantEventReports(w, "1")
+		code = func(ctx context.Context, sum int) (string, error) {
+			_ = world.act(ctx, "greet", pawl.ReadStep)
+			return replySums(ctx, sum)
+		}
+		plan, err := w.Admin().PlanRedo(w.Context(), run.ID(), "greet")
+		wantNoError(w, err)
+		wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "greet", plan))
+		wantReply(w, 1, 1, nil)
+		offer(w, "add", 1)
+		wantReply(w, 2, 3, nil)
+	})
+}

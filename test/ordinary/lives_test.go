@@ -120,6 +120,9 @@ func (o *operator) judge() {
 		if !verdicts[i].Passes(l) && !isExcused(l) {
 			o.t.Errorf("%s %v, %s, is %s: %s", l.Name, l.Kinds, l.Style, verdicts[i], reasons[i])
 		}
+		if l.Style == lives.Taught && verdicts[i] == lives.Right {
+			o.checkReplies(l)
+		}
 		if *only != "" {
 			o.t.Logf("%s is %s: %s\n%s", l.Name, verdicts[i], reasons[i], o.story(l))
 		}

@@ -108,7 +108,7 @@ func (h *Handler) awaitReply(w http.ResponseWriter, r *http.Request, o dispatch.
 	if err := h.rt.Offer(r.Context(), o); err != nil { // a duplicate, whose commit includes that of the request
 		return err
 	}
-	w.Header().Set("Idempotency-Key", o.Key)
+	w.Header().Set(HeaderKey, QuoteKey(o.Key))
 	return respond(w, http.StatusAccepted, Accepted{ID: h.rt.Session().Origin().RunID(o.Actor).String()})
 }
 

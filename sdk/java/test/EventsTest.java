@@ -3,6 +3,11 @@ import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Exploration.advance;
 import static pawl.Pawl.*;
 
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,5 +94,22 @@ class EventsTest {
       assertFalse(claim.cancelRunOrWait("withdrawn"));
       assertEquals("canceled", codeOf(() -> claim.start(Claim::run).result()));
     });
+  }
+
+  @Test
+  void theRowsOfTheOutboxForANextRunAndACancel() throws SQLException {
+    var columns = new ArrayList<Object>();
+    Class<?>[] both = {Connection.class, PreparedStatement.class};
+    var tx = (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), both, (self, method, arguments) -> switch (method.getName()) {
+      case "prepareStatement" -> self;
+      case "getAutoCommit" -> false;
+      case "setString" -> columns.add(arguments[1]);
+      default -> 1;
+    });
+    Outbox.offerOrStartNext(tx, ref(Digest.class, "a").target(Digest::run, "ann"), "note", 1, null);
+    Outbox.cancel(tx, ref(Digest.class, "a"), "withdrawn");
+    assertEquals(List.of("Digest", "a", "@offer_next_run", "1"), columns.subList(0, 4));
+    assertTrue(columns.get(4).toString().contains("\"input\":\"\\\"ann\\\"\""), columns.toString());
+    assertEquals(List.of("Digest", "a", "@cancel", "\"withdrawn\"", "{}"), columns.subList(6, 11));
   }
 }

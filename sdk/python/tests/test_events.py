@@ -1,8 +1,10 @@
 """Replies, batches, next runs and cancels that wait, on virtual time."""
 
 import asyncio
+import json
 import unittest
 from datetime import date
+from unittest import mock
 
 import pawl
 from pawl import act, ask, cancel_run, offer, receive_batch, request, sleep, start, workflow
@@ -89,3 +91,10 @@ class Events(unittest.TestCase):
             self.assertEqual([self.code_of(claim.ref(id)) for id in "abc"], ["canceled"] * 3)
 
         explore([claim, clerk], scenario, failures=0)
+
+    def test_the_rows_of_the_outbox_for_a_next_run_and_a_cancel(self) -> None:
+        with mock.patch("pawl._calls.database._insert") as insert:
+            pawl.outbox_offer(None, digest.ref("a"), "note", 1, or_start_next=("ann",))
+            pawl.outbox_cancel(None, digest.ref("a"), "withdrawn")
+        rows = [(row["method"], row["input"], json.loads(row["labels"])) for _, _, row in (c.args for c in insert.call_args_list)]
+        self.assertEqual(rows, [("@offer_next_run", "1", {"name": "note", "key": "", "input": '"ann"'}), ("@cancel", '"withdrawn"', {})])

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { act, any, cancelRun, offer, receive, receiveBatch, request, sleep, start, workflow } from 'pawl'
+import { act, any, cancelRun, offer, outboxCancel, outboxOffer, receive, receiveBatch, request, sleep, start, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import { z } from 'zod'
 
@@ -56,4 +56,12 @@ test('a cancel says whether it has found a run, and can wait for its run', () =>
     assert.equal(await clerk.ref('x')(), false)
     for (const id of 'abc') await assert.rejects(claim.ref(id)(), { code: 'canceled', message: /withdrawn/ })
   }, { failures: 0 })
+})
+
+test('the rows of the outbox for a next run and a cancel', async () => {
+  const [rows, ref] = [[], workflow('mail', () => {}).ref('a')]
+  const tx = { query: (_, row) => rows.push(row.slice(0, 5)) }
+  await outboxOffer(tx, ref, 'note', 1, { orStartNext: 'ann' })
+  await outboxCancel(tx, ref, 'withdrawn')
+  assert.deepEqual(rows, [['mail', 'a', '@offer_next_run', '1', '{"name":"note","input":"\\"ann\\""}'], ['mail', 'a', '@cancel', '"withdrawn"', '{}']])
 })

@@ -17,7 +17,7 @@ type Style string
 const (
 	Plain    Style = "plain"    // frees its lock in a scope for clean-up, and declares nothing
 	Declared Style = "declared" // the same, but declares each step without an undo as Read, Repeat or Keep
-	Taught   Style = "taught"   // declares its steps, has functions as its undos, and frees its lock with Finally
+	Taught   Style = "taught"   // declares its steps, has functions as its undos, frees its lock with Finally, and replies at its gates
 )
 
 // styles take turns by the number of a life.
@@ -160,6 +160,9 @@ func (m *maker) finish() *Life {
 // body returns the whole of a line, or one round of a loop.
 func (m *maker) body() piece {
 	gate := nest(Wait, Gate)
+	if m.Style == Taught {
+		gate = nest(Gather, Gate)
+	}
 	parts := []piece{m.before.steps, gate, m.behind.steps}
 	if m.shape == line {
 		parts = append(parts, gate, m.further.steps, gate)

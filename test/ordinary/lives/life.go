@@ -16,6 +16,9 @@ const (
 	Hold = "hold" // comes under the last release
 )
 
+// Passed is the reply of a step Gather.
+const Passed = "passed"
+
 // Verb says what a step does. Every player has code for each verb.
 type Verb string
 
@@ -23,6 +26,7 @@ type Verb string
 const (
 	Act       Verb = "act"      // sends the Order to the world, in an action
 	Wait      Verb = "wait"     // receives an event
+	Gather    Verb = "gather"   // receives a batch of one event, and replies with Passed
 	Approve   Verb = "approve"  // asks a person, with the Order as the subject
 	Child     Verb = "child"    // delegates to the run Order.What, whose code is Blocks[0]
 	Checkout  Verb = "checkout" // calls a method that debits a wallet with Once, and then sends the deed Boot

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -141,6 +142,16 @@ func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
 	}
 }
 
+// reportedKey is the detail of the report of an event with a key.
+type reportedKey struct {
+	Key string `json:"key"`
+}
+
+// KeepKeyInReport lets the event of a report have its key again if its run is reopened, so that its sender can get a reply.
+func KeepKeyInReport(report *engine.Request, key string) {
+	report.After.Failure.Detail, _ = json.Marshal(reportedKey{key}) // a string always encodes
+}
+
 // WriteReportedEvents adds the ops to a record that turn the reports of a run's events back into offers, the oldest first, and
 // returns the function that applies them. It finds only the reports in memory: see FailedInMemory.
 func (f *Flow) WriteReportedEvents(w *record.Encoder, run *engine.Request) (apply func()) {
@@ -155,6 +166,9 @@ func (f *Flow) WriteReportedEvents(w *record.Encoder, run *engine.Request) (appl
 	for i, p := range reports {
 		r := p.Request
 		offers[i] = engine.Offer{Actor: r.Actor, Name: r.After.Name, Value: r.Payload, Made: r.Created, Expires: f.Now().Add(engine.DefaultKeep)}
+		if detail := (reportedKey{}); json.Unmarshal(r.After.Failure.Detail, &detail) == nil {
+			offers[i].Key, offers[i].Kind = detail.Key, record.OfferAgain
+		}
 		w.IDOp(record.OpSettled, r.ID)
 		w.Offer(&offers[i])
 	}

@@ -72,7 +72,7 @@ func (r Reader) keyOf(o *Offer) (*OfferKey, error) {
 // and the caller must remove the offer. The key has the form of format 42 unless x is Guarded.
 func (r Reader) ClaimKey(o *Offer, x *Changes) (duplicate bool, _ error) {
 	first, err := r.storedKey(o)
-	if first != nil && first.number != o.Number {
+	if first != nil && first.number != o.Number && o.Kind != record.OfferAgain {
 		x.Set(mapDue, dueKey(o.Expires, o.key().due()), nil)
 		return true, nil
 	}

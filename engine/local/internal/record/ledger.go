@@ -7,6 +7,9 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
+// OfferAgain is the kind of an event that was reported, and is an offer again. It takes its key over from that first offer.
+const OfferAgain engine.OfferKind = 64
+
 // Offer writes the op offer.
 func (w *Encoder) Offer(o *engine.Offer) {
 	if o.Kind != engine.OfferEvent || o.NextRun != nil {

@@ -18,7 +18,6 @@ const (
 	renewedAdds     Exemption = "renewed child"
 	deferredLater   Exemption = "deferred later"
 	cancelOnItsWay  Exemption = "cancel on its way"
-	reportedFirst   Exemption = "reported first"
 	calledBack      Exemption = "called back"
 	purgedState     Exemption = "purged"
 	ranAhead        Exemption = "ran ahead"
@@ -28,7 +27,7 @@ const (
 
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone, renewedAdds,
-	deferredLater, cancelOnItsWay, reportedFirst, calledBack, purgedState, ranAhead, lostEarlyBegin, untracedRestore,
+	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

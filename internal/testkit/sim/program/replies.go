@@ -104,7 +104,6 @@ func (c *checker) checkReplies(fates map[event][]string) {
 		case replied && c.events.seenBy[e] != nil:
 			c.res.Replies++
 		case t.outcome == string(engine.ErrNotFound) && reported:
-		case c.exempt(reportedFirst, t.Key, t.outcome == string(engine.ErrNotFound) && c.res.Redos+c.res.Renewals > 0):
 		case t.outcome == string(engine.ErrNoReply) && fates[e] == nil: // its step has failed before the reply
 		default:
 			c.wrong("events: the request for %v gets %q, and the event is %q", e, t.outcome, fates[e])

@@ -39,6 +39,11 @@ class Play {
         else act(step, step.order);
       }
       case "wait" -> Workflow.receive(step.name, Boolean.class);
+      case "gather" -> {
+        var events = Workflow.askBatch(step.name, Boolean.class, new Batch(1, null, null), null);
+        events.await();
+        events.reply("passed");
+      }
       case "approve" -> Pawl.ask(step.name, Boolean.class, step.order, null).await();
       case "child" -> child(step);
       case "checkout" -> step.declare(ref(Player.Desk.class, step.what()).target(Player.Desk::checkout, step.what())).call();

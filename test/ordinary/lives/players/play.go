@@ -60,6 +60,8 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 		return act(ctx, s, s.Order)
 	case lives.Wait:
 		_, err = pawl.Receive[bool](ctx, s.Name)
+	case lives.Gather:
+		return gather(ctx, s)
 	case lives.Approve:
 		_, err = pawl.Ask[bool](ctx, s.Name, s.Order).Wait(ctx)
 	case lives.Child:
@@ -93,6 +95,14 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 		}
 	}
 	return err
+}
+
+func gather(ctx context.Context, s lives.Step) error {
+	events := pawl.AskBatch[bool](ctx, s.Name, pawl.Batch{Most: 1})
+	if _, err := events.Wait(ctx); err != nil {
+		return err
+	}
+	return events.Reply(ctx, lives.Passed)
 }
 
 // patched is a helper, so that only the call stack tells two places apart.

@@ -70,6 +70,12 @@ class Play {
     await pawl.receive(step.name)
   }
 
+  async gather(step) {
+    const events = pawl.receiveBatch(step.name, { most: 1 })
+    await events
+    await events.reply('passed')
+  }
+
   async approve(step) {
     await (await pawl.ask(step.name, step.order)).wait()
   }

@@ -139,6 +139,11 @@ class Play:
     async def on_wait(self, step: Step) -> None:
         await pawl.receive(step.name, bool)
 
+    async def on_gather(self, step: Step) -> None:
+        events = await pawl.ask_batch(step.name, bool, most=1)
+        await events.aresult()
+        await events.reply("passed")
+
     async def on_approve(self, step: Step) -> None:
         await (await pawl.ask(step.name, bool, step.order)).aresult()
 
