@@ -3,6 +3,7 @@ import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Exploration.advance;
 import static pawl.Pawl.*;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -57,6 +58,10 @@ class EventsTest {
     }
   }
 
+  static <T> T fake(Class<T> type, InvocationHandler methods) {
+    return type.cast(Proxy.newProxyInstance(EventsTest.class.getClassLoader(), new Class<?>[] {type}, methods));
+  }
+
   static String codeOf(Executable code) {
     return assertThrows(PawlError.class, code).code();
   }
@@ -99,13 +104,8 @@ class EventsTest {
   @Test
   void theRowsOfTheOutboxForANextRunAndACancel() throws SQLException {
     var columns = new ArrayList<Object>();
-    Class<?>[] both = {Connection.class, PreparedStatement.class};
-    var tx = (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), both, (self, method, arguments) -> switch (method.getName()) {
-      case "prepareStatement" -> self;
-      case "getAutoCommit" -> false;
-      case "setString" -> columns.add(arguments[1]);
-      default -> 1;
-    });
+    var insert = fake(PreparedStatement.class, (self, method, arguments) -> method.getName().equals("setString") ? columns.add(arguments[1]) : 1);
+    var tx = fake(Connection.class, (self, method, arguments) -> method.getName().equals("prepareStatement") ? insert : false);
     Outbox.offerOrStartNext(tx, ref(Digest.class, "a").target(Digest::run, "ann"), "note", 1, null);
     Outbox.cancel(tx, ref(Digest.class, "a"), "withdrawn");
     assertEquals(List.of("Digest", "a", "@offer_next_run", "1"), columns.subList(0, 4));
