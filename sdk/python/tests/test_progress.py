@@ -83,15 +83,23 @@ async def stalls_async() -> str:
 class Progress(unittest.TestCase):
     def test_the_next_try_begins_with_the_saved_value(self):
         for commits in (False, True):
-            for kind, target in ((copy, lambda: copy.ref("a")), (copy_async, lambda: copy_async.ref("a")), (Copier, lambda: Copier.ref("a").copy)):
+            for kind, target in (
+                (copy, lambda: copy.ref("a")),
+                (copy_async, lambda: copy_async.ref("a")),
+                (Copier, lambda: Copier.ref("a").copy),
+            ):
                 with self.subTest(kind=kind, commits=commits):
-                    explore([kind], lambda t=target, c=commits: self.assertEqual(pawl.start(t(), c).result(), 2), failures=1)
+                    explore(
+                        [kind], lambda t=target, c=commits: self.assertEqual(pawl.start(t(), c).result(), 2), failures=1
+                    )
 
     def test_a_try_that_saves_no_progress_is_ended_and_repeated(self):
         with tempfile.TemporaryDirectory() as data:
             pawl.connect(f"local:{data}?durability=process")
             try:
                 pawl.serve(stalls, stalls_async)
-                self.assertEqual([pawl.start(flow.ref("a")).result() for flow in (stalls, stalls_async)], ["repeated"] * 2)
+                self.assertEqual(
+                    [pawl.start(flow.ref("a")).result() for flow in (stalls, stalls_async)], ["repeated"] * 2
+                )
             finally:
                 pawl.close()

@@ -47,7 +47,9 @@ async def _redo(arguments: Message) -> RedoPlan:
     return _plan_of(await operate("redo", arguments))
 
 
-def redo_run(workflow: str, id: str, from_step: str, keep: Sequence[str], repeat: Sequence[str], **options: object) -> Work[RedoPlan]:
+def redo_run(
+    workflow: str, id: str, from_step: str, keep: Sequence[str], repeat: Sequence[str], **options: object
+) -> Work[RedoPlan]:
     run: Message = {"workflow": workflow, "id": text("the id of a run", id)}
     for choice, names in {"keep": keep, "repeat": repeat}.items():
         if names:

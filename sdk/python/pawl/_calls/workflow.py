@@ -87,15 +87,21 @@ class Workflow(Generic[P, R]):
         """Is `wait_undos` for an event loop."""
         return tracked("await_undos", operate("undos", {"workflow": self.name, "id": text("the id of a run", id)}))
 
-    def plan_redo(self, id: str, from_step: str = "", *, keep: Sequence[str] = (), repeat: Sequence[str] = ()) -> RedoPlan:
+    def plan_redo(
+        self, id: str, from_step: str = "", *, keep: Sequence[str] = (), repeat: Sequence[str] = ()
+    ) -> RedoPlan:
         """Returns what `redo` would do, and changes nothing.
 
         `keep` names undeclared steps that keep their results, and `repeat` those that run again without a report. Pass
         the plan to `redo` for these choices to count.
         """
-        return block(self.aplan_redo(id, from_step, keep=keep, repeat=repeat), f"await {self.name}.aplan_redo(id, step)")
+        return block(
+            self.aplan_redo(id, from_step, keep=keep, repeat=repeat), f"await {self.name}.aplan_redo(id, step)"
+        )
 
-    def aplan_redo(self, id: str, from_step: str = "", *, keep: Sequence[str] = (), repeat: Sequence[str] = ()) -> Work[RedoPlan]:
+    def aplan_redo(
+        self, id: str, from_step: str = "", *, keep: Sequence[str] = (), repeat: Sequence[str] = ()
+    ) -> Work[RedoPlan]:
         """Is `plan_redo` for an event loop."""
         return redo_run(self.name, id, from_step, keep, repeat, dry_run=True)
 
