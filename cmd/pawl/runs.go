@@ -195,7 +195,9 @@ func (c *commands) describeRun(in *v1.Invocation) {
 func repairsOf(run *shownRun) string {
 	in := &run.Invocation
 	redo := "pawl runs redo " + cli.Visible(runName(in))
-	isAtFault := func(s report.RunStep) bool { return s.Name == in.At[0] && (s.Status != engine.StatusDone || in.Differs) }
+	isAtFault := func(s report.RunStep) bool {
+		return s.Name == in.At[0] && (s.Status != engine.StatusDone || in.Differs)
+	}
 	if len(in.At) > 0 && slices.ContainsFunc(run.Timeline.Steps, isAtFault) {
 		redo += " --from " + cli.Visible(fmt.Sprintf("%q", in.At[0]))
 	}

@@ -58,8 +58,8 @@ type Report struct {
 	Undo bool `json:"undo"`
 }
 
-// ReportOf returns nil unless a request is a report.
-func ReportOf(r *engine.Request) *Report {
+// AsReport returns nil unless a request is a report.
+func AsReport(r *engine.Request) *Report {
 	if !r.IsReport() || r.After == nil || r.After.Failure == nil {
 		return nil
 	}
@@ -117,7 +117,7 @@ func (x *Call) join(groups map[string]*Problem, since int64) *Problem {
 	}
 	if t := time.Unix(0, since); g.Count == 0 || t.Before(g.Since) {
 		g.Name, g.Error, g.Since, g.GivenUp = NameOf(x.Request), text(x.Error), t, x.GivenUp
-		g.Report = ReportOf(x.Request)
+		g.Report = AsReport(x.Request)
 	}
 	if id := x.Request.Actor.ID; len(g.Actors) < 5 && !slices.Contains(g.Actors, id) {
 		g.Actors = append(g.Actors, id)

@@ -82,7 +82,7 @@ func TestSpeedOfWorkflowPages(t *testing.T) {
 	s.deploy("v42")
 	before, elapsed := liveHeap(), stopwatch()
 	s.do("GET", "workflows", "")
-	t.Logf("the first request takes %v, and the index %d MiB", elapsed(), (liveHeap()-before)>>20)
+	t.Logf("the first request takes %v, and %d MiB for the index and the cache of the store", elapsed(), (liveHeap()-before)>>20)
 
 	list := func(filter string) []string {
 		return []string{"invocations?only=runs" + filter, "invocations:count?only=runs" + filter}

@@ -40,7 +40,7 @@ func invocationOf(in *engine.Info) Invocation {
 		_, out.Differs = o.Failure.DiffersAt()
 	}
 	if out.Run, out.AtSince = in.Request.IsRun(), in.AtSince; in.Status == engine.StatusParked {
-		out.Report = report.ReportOf(in.Request)
+		out.Report = report.AsReport(in.Request)
 	}
 	return out
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// runIndex has the fields by which filters select the runs and reports of the ledger, in about 100 bytes for each. The first inquiry
+// runIndex has the fields by which filters select the runs and reports of the ledger, in 64 bytes and a text for each. The first inquiry
 // reads the whole ledger, and each later one only the entries that have changed. So a run costs no further write, and no memory
 // unless an operator is looking.
 type runIndex struct {

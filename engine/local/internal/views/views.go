@@ -37,8 +37,10 @@ type Config struct {
 
 // New returns the views of a source.
 func New(s Source, c Config) *Views {
-	return &Views{src: s, done: c.Ended, past: c.History, erased: c.Erased, now: c.Now, again: c.Logger, life: c.Life,
-		runs: runIndex{turn: make(chan struct{}, 1)}}
+	return &Views{
+		src: s, done: c.Ended, past: c.History, erased: c.Erased, now: c.Now, again: c.Logger, life: c.Life,
+		runs: runIndex{turn: make(chan struct{}, 1)},
+	}
 }
 
 // mostListed bounds the steps of one invocation, and the changes of one write, that a view shows.

@@ -32,7 +32,10 @@ function Sentence({ rows }) {
 /** Merges neighbours for which `same` holds: the first gets the last as `until`. */
 function runsOf(list, same) {
   const runs = []
-  for (const x of list) runs.length && same(runs.at(-1), x) ? (runs.at(-1).until = x) : runs.push({ ...x })
+  for (const x of list) {
+    if (runs.length && same(runs.at(-1), x)) runs.at(-1).until = x
+    else runs.push({ ...x })
+  }
   return runs
 }
 
