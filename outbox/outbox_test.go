@@ -91,8 +91,12 @@ func newSite(t *testing.T, url string) *site {
 	t.Cleanup(func() { _ = db.Close() })
 	guide, err := os.ReadFile("../docs/reference/database.md")
 	s.must(err)
-	_, trigger, _ := strings.Cut(string(guide), "```sql\n")
-	trigger, _, _ = strings.Cut(trigger, "```")
+	var trigger string
+	for _, block := range strings.Split(string(guide), "```sql\n")[1:] {
+		if code, _, _ := strings.Cut(block, "```"); strings.Contains(code, "TRIGGER") {
+			trigger = code
+		}
+	}
 	s.exec(outbox.Schema + ";" + outbox.Owners + "; CREATE TABLE letters (inbox text, number int, PRIMARY KEY (inbox, number));" + trigger)
 	return s
 }

@@ -36,12 +36,12 @@ func TestReplyCostsAtMostOneCommitMoreThanAnOffer(t *testing.T) {
 		ctx := app.Context(t.Context())
 		echo.Start(ctx, "a", pawl.None{})
 		commits := func(send func() error) int {
-			time.Sleep(10 * commitTime)
-			began := time.Now()
+			time.Sleep(10 * commitTime) //nolint:forbidigo // virtual time
+			began := time.Now()         //nolint:forbidigo // virtual time
 			if err := send(); err != nil {
 				t.Fatal(err)
 			}
-			return int(time.Since(began) / commitTime)
+			return int(time.Since(began) / commitTime) //nolint:forbidigo // virtual time
 		}
 		for n := range 20 {
 			offer := commits(func() error { return pawl.Offer(ctx, echo.Ref("a"), "n", n) })

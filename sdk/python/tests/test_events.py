@@ -66,7 +66,9 @@ class Events(unittest.TestCase):
 
     def test_a_request_from_async_code(self) -> None:
         async def scenario() -> None:
-            replies = await asyncio.gather(*(pawl.arequest(sums.ref("a"), "add", 1, int, or_start=(0,)) for _ in range(3)))
+            replies = await asyncio.gather(
+                *(pawl.arequest(sums.ref("a"), "add", 1, int, or_start=(0,)) for _ in range(3))
+            )
             self.assertEqual(sorted(replies), [1, 2, 3])
 
         explore([sums], scenario, failures=0)
@@ -96,5 +98,11 @@ class Events(unittest.TestCase):
         with mock.patch("pawl._calls.database._insert") as insert:
             pawl.outbox_offer(None, digest.ref("a"), "note", 1, or_start_next=("ann",))
             pawl.outbox_cancel(None, digest.ref("a"), "withdrawn")
-        rows = [(row["method"], row["input"], json.loads(row["labels"])) for _, _, row in (c.args for c in insert.call_args_list)]
-        self.assertEqual(rows, [("@offer_next_run", "1", {"name": "note", "key": "", "input": '"ann"'}), ("@cancel", '"withdrawn"', {})])
+        rows = [
+            (row["method"], row["input"], json.loads(row["labels"]))
+            for _, _, row in (c.args for c in insert.call_args_list)
+        ]
+        self.assertEqual(
+            rows,
+            [("@offer_next_run", "1", {"name": "note", "key": "", "input": '"ann"'}), ("@cancel", '"withdrawn"', {})],
+        )

@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -47,11 +48,11 @@ func unpack(parts []*dispatch.Question, answers []engine.Answered) (list []engin
 
 // replyTo names the events of an answer.
 func replyTo(events []engine.Answered) string {
-	reply := "to"
+	reply := []byte("to")
 	for _, e := range events {
-		reply += " " + string(e.Value) + ";"
+		reply = fmt.Appendf(reply, " %s;", e.Value)
 	}
-	return reply
+	return string(reply)
 }
 
 // reply replies to the events among the answers of a wait. Parts is as for unpack.

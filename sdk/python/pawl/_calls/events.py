@@ -98,7 +98,9 @@ def ask_batch(
         raise TypeError(f"most is the number of events of a full batch, and not {most!r}")
     running("ask_batch").link.need("replies")
     m, kind = ask_members(name, event, None, within, None)
-    times: Message = {limit: seconds(time) for limit, time in (("quiet", quiet), ("longest", longest)) if time is not None}
+    times: Message = {
+        limit: seconds(time) for limit, time in (("quiet", quiet), ("longest", longest)) if time is not None
+    }
     return Question(send(m | {"batch": {"most": most, **times}}), kind, "ask_batch")
 
 

@@ -44,7 +44,9 @@ def offer(
     if unless_ended:
         m["unless_ended"] = True
     run = maybe_running("offer")
-    (run.link if run else link()).need("replies" if next_run else "events" if unless_ended or or_start is not None else "offers")
+    (run.link if run else link()).need(
+        "replies" if next_run else "events" if unless_ended or or_start is not None else "offers"
+    )
     if not run:
         return Done("offer", request(m))
     run.effect(m)
@@ -54,7 +56,9 @@ def offer(
 def start_members(run: object, arguments: object) -> Message:
     """Returns the members of the start that an offer makes."""
     if not isinstance(run, WorkflowRef) or not isinstance(arguments, tuple):
-        raise TypeError("or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))")
+        raise TypeError(
+            "or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))"
+        )
     return run.members(cast(tuple[object, ...], arguments))
 
 
