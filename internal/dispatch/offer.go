@@ -114,7 +114,7 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 	if len(x.offers) >= engine.OfferLimit {
 		return attempt.errorf(engine.ErrTooLarge, "the step has %d offers, which is the limit: continue with a tail call", len(x.offers))
 	}
-	x.offers, attempt.mu.held = append(x.offers, o.Offer), append(attempt.mu.held, e.Requests...)
+	x.offers, attempt.mu.held = append(x.offers, e.Offers...), append(attempt.mu.held, e.Requests...)
 	return nil
 }
 

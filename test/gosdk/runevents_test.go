@@ -40,9 +40,38 @@ func TestNoteStartsTheNextRun(t *testing.T) {
 		sendNote(w, 5) // afterwards
 		w.Advance(2 * day)
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 0, "[5]")
+		w.Crash()
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 0, "[5]")
 		world.want(w, "1 [1]", "2 [2 3]", "4 [4]", "5 [5]")
 		wantEventReports(w, "9")
 	}, pawltest.Failures(1))
+}
+
+// notifier sends its notes with its outcome.
+type notifier struct{}
+
+func (*notifier) Send(ctx context.Context, notes []int) (_ pawl.None, err error) {
+	for _, n := range notes {
+		err = errors.Join(err, pawl.Offer(ctx, aFlow.Ref("a"), "note", n, aFlow.OrStart(10*n), pawl.NextRun()))
+	}
+	return pawl.None{}, err
+}
+
+func TestNotesOfAMethodStartTheNextRuns(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		var world outside
+		code := flowCode(func(ctx context.Context, input int) (string, error) {
+			n, err := pawl.Receive[int](ctx, "note")
+			return "", errors.Join(err, world.act(ctx, fmt.Sprint(input+n)))
+		})
+		hostFlow(w, &code)
+		w.Host(func(app *pawl.App) { pawl.Register[notifier](app) })
+		_, err := pawl.Call(w.Context(), pawl.Actor[*notifier]("n"), (*notifier).Send, []int{1, 2, 3})
+		wantNoError(w, err)
+		wantEventReports(w)
+		world.want(w, "11", "22", "33")
+	})
 }
 
 func TestOfferStartsAtMostOneRun(t *testing.T) {
