@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -113,6 +114,9 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 	x := attempt.extras()
 	if len(x.offers) >= engine.OfferLimit {
 		return attempt.errorf(engine.ErrTooLarge, "the step has %d offers, which is the limit: continue with a tail call", len(x.offers))
+	}
+	if o.Starts && slices.ContainsFunc(attempt.mu.held, func(r *engine.Request) bool { return r.ID == e.Requests[0].ID }) {
+		e.Requests = nil // the first start counts
 	}
 	x.offers, attempt.mu.held = append(x.offers, e.Offers...), append(attempt.mu.held, e.Requests...)
 	return nil
