@@ -46,7 +46,7 @@ func WithReleases(p *Program) *Program {
 		for count := 1 + r.IntN(2); p.inWorkflow(n) && count > 0; count-- {
 			a := Act{Verb: Charge, Change: Changes[r.IntN(len(Changes))], After: time.Second}
 			a.Undo = (a.Change == Patched || a.Change == Renamed) && r.IntN(2) == 0 // the others may follow a DropUndos that stands behind them
-			if !a.Undo { // so that no redo may repeat it
+			if !a.Undo {                                                            // so that no redo may repeat it
 				a.Declared = dispatch.KeepStep
 			}
 			nap := Act{Verb: Nap, After: longWait/2 + time.Duration(r.Int64N(int64(longWait)))}
