@@ -48,6 +48,7 @@ func (s *store) fill(open, ended int) {
 			}
 		})
 		s.settle("type=invoice&status=done", from+n)
+		s.settle("type=order&at=bill", 0) // the results of the invoices have reached their orders
 	}
 	inParallel(ended-open, func(i int) {
 		ctx, cancel := context.WithTimeout(s.ctx, time.Minute)
