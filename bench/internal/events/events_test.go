@@ -1,6 +1,6 @@
 // Package events measures replies and batches on the embedded engine, with a flush for each commit:
 //
-//	go test ./bench/events -run - -bench .
+//	go test ./bench/internal/events -run - -bench .
 package events
 
 import (
