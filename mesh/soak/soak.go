@@ -187,7 +187,7 @@ func (s *side) send(ctx context.Context, to string, count int, sent func()) erro
 func (s *side) sendTo(ctx context.Context, to *mesh.Ref[[]byte], count int, sent func()) error {
 	for n := range count {
 		if n%probeEvery == 0 {
-			if err := s.probe(ctx, to); err != nil {
+			if err := s.probe(ctx, to, n == 0); err != nil {
 				return err
 			}
 		}
@@ -208,8 +208,8 @@ func (s *side) sendTo(ctx context.Context, to *mesh.Ref[[]byte], count int, sent
 	return nil
 }
 
-// probe calls an actor until it answers.
-func (s *side) probe(ctx context.Context, to *mesh.Ref[[]byte]) error {
+// probe calls an actor until it answers. A node joins before it has spawned its actors, so the first probe may find none.
+func (s *side) probe(ctx context.Context, to *mesh.Ref[[]byte], first bool) error {
 	for {
 		if err := s.node.WaitForMembers(ctx, 2); err != nil {
 			return err
@@ -218,7 +218,8 @@ func (s *side) probe(ctx context.Context, to *mesh.Ref[[]byte]) error {
 		if err == nil || ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if !isDown(err) && !mesh.OutcomeUnknown(err) && !errors.Is(err, mesh.RemoteOverloaded) {
+		starting := first && errors.Is(err, mesh.RemoteNoSuchActor)
+		if !starting && !isDown(err) && !mesh.OutcomeUnknown(err) && !errors.Is(err, mesh.RemoteOverloaded) {
 			return err
 		}
 	}
