@@ -226,6 +226,12 @@ func (r *Run) lend(c *Conflict) {
 	}
 }
 
+// mayPark reports whether a step has borrowed a record for which the run is parked unless the owner comes. Such a step must not go
+// on before that is settled, since it would send the record's key with another input.
+func (r *Run) mayPark(s *Step) bool {
+	return s.lent && r.accepts == 0 && slices.ContainsFunc(r.loans, func(c *Conflict) bool { return c.Step == s && (c.parks || r.Checked) })
+}
+
 // HasBorrowed reports whether a step has taken a record with another input since the last new step.
 func (r *Run) HasBorrowed() bool { return len(r.loans) > 0 }
 

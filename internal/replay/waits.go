@@ -106,7 +106,7 @@ func (r *Run) Open(w *Wait, s *Step) {
 		if w.Abandons && w.recorded.end.How == Abandoned && r.Mutant != OpenStepsRunAtOnce {
 			r.Move(w, Held)
 		}
-	case s.added && (s.dry || r.catchingUp()) && r.Mutant != AddedStepsEndLate:
+	case s.added && (s.dry || r.catchingUp()) && !r.mayPark(s) && r.Mutant != AddedStepsEndLate:
 		w.inPlace = true
 		r.inPlace++
 	case s.begin != nil && !r.atFrontier && r.Mutant != OpenStepsRunAtOnce:
