@@ -1,6 +1,7 @@
 """Tests on the real engine, in memory and on virtual time. They work with every test runner."""
 
 import asyncio
+import importlib
 import inspect
 import os
 import queue
@@ -85,9 +86,9 @@ def _outbox_url(outbox: object) -> str:
         return outbox
     if not hasattr(outbox, "settings_dict"):
         raise TypeError(f"outbox must be the URL of a PostgreSQL or a connection of Django, and is {outbox!r}")
-    from .django._settings import _url_of  # most programs have no Django
-
-    return _url_of(cast(Any, outbox).alias)
+    settings = importlib.import_module("pawl.django._settings")  # most programs have no Django
+    url: str = settings._url_of(cast(Any, outbox).alias)
+    return url
 
 
 def advance(by: Duration = 0) -> Done:
