@@ -29,7 +29,9 @@ func TestJavaSDK(t *testing.T) {
 		"run", "--app", "conformance", "--engine", "local:" + t.TempDir(), "--runtime-port", strconv.Itoa(port),
 		"--actors", "Cases,Peer", "--service", "java", "--idle-after", "1h", "--", "java",
 	}, spawn.QuickJVM, []string{"-jar", filepath.Join(liberty, "bin", "tools", "ws-server.jar"), "conformance"})...)
-	pair.Line("CWWKF0012I") // its features are installed; each of the two stages has the patience of the rig
+	pair.Line("CWWKE0001I") // the server is launched; each of these stages has the patience of the rig
+	pair.Line("CWWKT0016I") // it has found the application
+	pair.Line("CWWKF0012I") // its features are installed
 	pair.Line("CWWKF0011I") // the server is ready
 	for _, name := range []string{"calls", "errors", "tailCalls", "lifeCycle", "state", "submaps", "reminders", "events", "services", "system"} {
 		t.Run(name, func(t *testing.T) {
