@@ -94,7 +94,7 @@ const (
 	// one counts.
 	ErrAnswered = engine.ErrAnswered
 	// ErrNoReply (no_reply) is chosen when a run has received a [Request], and has ended without a reply. The result of the run
-	// says what has become of the request.
+	// may show whether the run has acted on the request.
 	ErrNoReply = engine.ErrNoReply
 )
 

@@ -1,4 +1,4 @@
-// One run of a workflow: what has become of it, what to press, and its timeline.
+// One run of a workflow: its status, the buttons that repair it, and its timeline.
 import { Acts } from '../acts.js'
 import { actorPath, invocationLink, link, query, segment } from '../address.js'
 import { mayAct, now, root, useLive } from '../api.js'

@@ -1,4 +1,4 @@
-// Workflows: what is broken, and the runs of each workflow by status.
+// Workflows: the causes of stopped runs, and the runs of each workflow by status.
 import { link, parameters, query } from '../address.js'
 import { useLive } from '../api.js'
 import { number, sum } from '../format.js'
