@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// block is a run of entries that count, or may yet: those of one frame, or one long entry that takes several.
+// block holds consecutive entries, committed or pending: those of one frame, or one long entry that takes several.
 type block struct {
 	first  queue.Index
 	n      int // entries

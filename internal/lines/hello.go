@@ -94,7 +94,7 @@ func (l *link) hello(m *Message) error {
 			return err
 		}
 	}
-	l.send(&Message{Op: "hello", Rest: Rest{V: Version, Can: Abilities}})
+	l.send(&Message{Op: "hello", RareFields: RareFields{V: Version, Can: Abilities}})
 	return nil
 }
 

@@ -35,11 +35,11 @@ type Message struct {
 	Now     int64  `json:"now,omitempty"`     // the recorded clock of a workflow's run, in Unix milliseconds
 	Replays bool   `json:"replays,omitempty"` // an earlier attempt has run the code that follows
 	Seed    string `json:"seed,omitempty"`    // of the run's random values
-	Rest
+	RareFields
 }
 
-// Rest holds the members that plain calls and actions do not send to the application.
-type Rest struct {
+// RareFields holds the fields that the messages of plain calls and actions leave empty, so that encoding skips them at once.
+type RareFields struct {
 	State  map[string]json.RawMessage `json:"state,omitzero"`
 	Set    map[string]json.RawMessage `json:"set,omitempty"`
 	Unset  []string                   `json:"unset,omitempty"`
@@ -83,20 +83,20 @@ type Rest struct {
 
 	Declared declaration `json:"declared,omitempty"`
 
-	Backoff *Backoff          `json:"backoff,omitempty"`
-	Also    []Limit           `json:"also,omitempty"`     // the limits of an action besides Under
-	CleanUp bool              `json:"clean_up,omitempty"` // the step begins in a scope for clean-up
-	Stay    bool              `json:"stay,omitempty"`     // the method must not rest
-	Months  int               `json:"months,omitempty"`
-	Due     time.Time         `json:"due,omitzero"`
-	All     []json.RawMessage `json:"all,omitzero"`
-	Any     []json.RawMessage `json:"any,omitzero"`
-	Answers []Answered        `json:"answers,omitzero"`
-	First   *int              `json:"first,omitempty"`   // the position of the answer to a wait for any
-	Rests   bool              `json:"rests,omitempty"`   // the cancel is that of a workflow's run which goes to disk
-	Of      int64             `json:"of,omitempty"`      // the request that is abandoned, or has taken an answer
-	Ahead   []json.RawMessage `json:"ahead,omitempty"`   // of an idle: see abilityAhead
-	Threads bool              `json:"threads,omitempty"` // of an idle: the run has threads that Pawl has not started
+	Backoff   *Backoff          `json:"backoff,omitempty"`
+	Also      []Limit           `json:"also,omitempty"`     // the limits of an action besides Under
+	CleanUp   bool              `json:"clean_up,omitempty"` // the step begins in a scope for clean-up
+	Stay      bool              `json:"stay,omitempty"`     // the method must not rest
+	Months    int               `json:"months,omitempty"`
+	Due       time.Time         `json:"due,omitzero"`
+	All       []json.RawMessage `json:"all,omitzero"`
+	Any       []json.RawMessage `json:"any,omitzero"`
+	Answers   []Answered        `json:"answers,omitzero"`
+	First     *int              `json:"first,omitempty"`   // the position of the answer to a wait for any
+	Suspended bool              `json:"rests,omitempty"`   // of a cancel: the workflow is suspended, and its run leaves memory
+	Of        int64             `json:"of,omitempty"`      // the request that is abandoned, or has taken an answer
+	Ahead     []json.RawMessage `json:"ahead,omitempty"`   // of an idle: see abilityAhead
+	Threads   bool              `json:"threads,omitempty"` // of an idle: the run has threads that Pawl has not started
 
 	Waived  []string `json:"waived,omitempty"`  // of a run: see abilityWaivers
 	Accepts bool     `json:"accepts,omitempty"` // likewise
@@ -276,11 +276,11 @@ func (m *Message) Append(b []byte) []byte {
 		b = append(b, `,"replays":true`...)
 	}
 	text(`,"seed":`, m.Seed)
-	return append(m.Rest.append(b), '}', '\n')
+	return append(m.RareFields.append(b), '}', '\n')
 }
 
 // append appends the members of r, each behind a comma.
-func (r *Rest) append(b []byte) []byte {
+func (r *RareFields) append(b []byte) []byte {
 	others := *r
 	if r.State != nil && len(r.State) == 0 { // that of a new actor
 		b, others.State = append(b, `,"state":{}`...), nil
@@ -297,8 +297,8 @@ func (r *Rest) append(b []byte) []byte {
 
 // isBlank reports whether all bytes of r are zero, so that it has no member. Reflection over its
 // fields would cost more than the rest of a message.
-func (r *Rest) isBlank() bool {
-	type memory = [unsafe.Sizeof(Rest{})]byte
+func (r *RareFields) isBlank() bool {
+	type memory = [unsafe.Sizeof(RareFields{})]byte
 	return *(*memory)(unsafe.Pointer(r)) == memory{}
 }
 

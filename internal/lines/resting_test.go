@@ -20,7 +20,7 @@ func TestRunGoesToDiskWithoutAnErrorOfItsWait(t *testing.T) {
 		io.WriteString(a, `{"op":"wait","n":2,"all":[`+string(a.gets("done").Value)+`],`+of+"}\n")
 		a.gets("idle")
 		io.WriteString(a, `{"op":"idle",`+of+"}\n")
-		if !a.gets("cancel").Rests {
+		if !a.gets("cancel").Suspended {
 			w.Error("the cancel lacks rests")
 		}
 		synctest.Wait()

@@ -9,8 +9,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// An act on many has two parts, between which an operator may think for minutes: a dry run chooses the invocations, and
-// a request with their ids acts. Each act has an engine.Condition, so it applies only in the state that was chosen.
+// A bulk command has two phases, between which an operator may think for minutes: a dry run chooses the invocations, and
+// a second request changes them by their ids. Each change has an engine.Condition, so it applies only in the state that was chosen.
 
 // chosen are the invocations that a request names, or whose filter selects.
 func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) (list []ActedOn, err error) {
@@ -40,7 +40,7 @@ func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) (list []ActedOn
 	return list, nil
 }
 
-// narrow gives a query without statuses those to which the act applies.
+// narrow limits a query that names no status to the statuses to which the command applies.
 func (b *bulk) narrow(q engine.Query) engine.Query {
 	var statuses []string
 	for _, s := range engine.Statuses {
@@ -84,7 +84,7 @@ func (h *Handler) named(ctx context.Context, in *Many, b *bulk) (list []ActedOn,
 	return list, nil
 }
 
-// selects describes an invocation before the act.
+// selects describes an invocation before the command.
 func (m *Many) selects(info *engine.Info, b *bulk, c engine.Condition) ActedOn {
 	one := ActedOn{ID: info.Request.ID.String(), Status: info.Status, condition: c}
 	if m.DryRun {

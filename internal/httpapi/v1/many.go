@@ -23,7 +23,7 @@ type Many struct {
 	DryRun bool              `json:"dry_run,omitempty"`
 	// If is a filter that must still select each of IDs at its act. A dry run leaves out the others.
 	If map[string]string `json:"if,omitempty"`
-	// Shown has ActedOn.Shown of a dry run by the ids. The act is refused for an invocation that has gone on since.
+	// Shown has ActedOn.Shown of a dry run by the ids. The command is refused for an invocation that has gone on since.
 	Shown map[string]string `json:"shown,omitempty"`
 	Cancel
 	Answer
@@ -36,18 +36,18 @@ type Resume struct {
 	Accept engine.Acceptance `json:"accept,omitempty"`
 }
 
-// Acted is the answer of an act on many. Refused says why some could not be.
+// Acted is the answer to a bulk command. Refused has the reason for each invocation that the command did not change.
 type Acted struct {
 	Items   []ActedOn           `json:"items"`
 	Refused map[string]*Problem `json:"refused,omitempty"`
 	DryRun  bool                `json:"dry_run,omitempty"`
-	// Undos are those that each invocation of a dry run sends if the act makes it fail, by its id.
+	// Undos are those that each invocation of a dry run sends if the command makes it fail, by its id.
 	Undos map[string][]report.Owed `json:"undos,omitempty"`
 	// Reach counts the callees and the delegates that are canceled with the invocations of a dry run.
 	Reach report.Reach `json:"reach,omitempty"`
 }
 
-// ActedOn is one of them: an invocation with its status after the act (before
+// ActedOn is an item of Acted: an invocation with its status after the command (before
 // it, if it was a dry run; empty: nothing is kept of it), or an actor.
 type ActedOn struct {
 	ID     string        `json:"id"`
@@ -60,7 +60,7 @@ type ActedOn struct {
 	condition engine.Condition
 }
 
-// bulk is an act on many invocations.
+// bulk is a command for many invocations.
 type bulk struct {
 	on func(engine.Status) bool // the statuses that a filter selects by default
 	do func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error
@@ -69,7 +69,7 @@ type bulk struct {
 	atOnce int
 	// namedReports is true if a filter selects no reports, unless it asks only for those.
 	namedReports bool
-	// anyStep is true if the act means the same at each step, so that an invocation may go on within the filter.
+	// anyStep is true if the command means the same at each step, so that an invocation may go on within the filter.
 	anyStep bool
 }
 
@@ -108,7 +108,7 @@ var bulks = map[string]bulk{
 }
 
 // many serves POST /v1/invocations:VERB. It does nothing if one of the ids is unknown, and
-// goes on after an invocation that is in no state for the act.
+// goes on after an invocation that is in no state for the command.
 func (h *Handler) many(verb string) serve {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		var in Many
@@ -154,7 +154,7 @@ func (h *Handler) many(verb string) serve {
 	}
 }
 
-// actOnAll does the act on all of list, and sets their statuses after it, or why it was
+// actOnAll applies the command to each invocation of list, and records its new status, or the reason why the command was
 // refused.
 func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error, in *Many, b *bulk) {
 	op := h.rt.Session().Operator()
@@ -170,7 +170,7 @@ func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error
 	acts.Wait()
 }
 
-// actOn does the act on one, and gives its status after that.
+// actOn applies the command to one invocation, and returns its new status.
 func (h *Handler) actOn(ctx context.Context, op engine.Operator, text string, in *Many, b *bulk) (engine.Status, error) {
 	id, err := h.parseID(text)
 	if err != nil {

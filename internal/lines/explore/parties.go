@@ -85,7 +85,7 @@ func (ps parties) received(m *lines.Message) {
 	switch p := ps.byRequest[m.N]; {
 	case m.Op == "run" || m.Op == "decode":
 		ps.byRun[m.Run] = &party{}
-	case m.Op == "idle" || m.Op == "cancel" && m.Rests:
+	case m.Op == "idle" || m.Op == "cancel" && m.Suspended:
 		if asked := ps.byRun[m.Run]; asked != nil {
 			asked.owes, asked.stalled = true, false
 		}

@@ -131,7 +131,7 @@ func (s *story) received(m *lines.Message) {
 	switch request := s.asked[m.N]; {
 	case m.Op == "run":
 		s.begin(m)
-	case m.Op == "cancel" && m.Rests && s.attempts[m.Run] != nil:
+	case m.Op == "cancel" && m.Suspended && s.attempts[m.Run] != nil:
 		s.attempts[m.Run].resting = true
 	case request == nil:
 	case s.attempts[request.Run] != nil:

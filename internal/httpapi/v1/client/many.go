@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
-// Many does an act on many invocations: cancel, resume, skip or answer.
+// Many sends a bulk command for invocations: cancel, resume, skip or answer.
 func (c *Client) Many(ctx context.Context, verb string, in v1.Many) (v1.Acted, error) {
 	return posted[v1.Acted](ctx, c, "/v1/invocations:"+verb, in)
 }

@@ -1,4 +1,4 @@
-// Invocations: a filter, counts by status, and acts on many.
+// Invocations: a filter, counts by status, and bulk commands.
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import { Acts, offerFor } from '../acts.js'
 import { invocationLink, link, parameters, pick, query } from '../address.js'
