@@ -57,6 +57,7 @@ const (
 	ErrExpired        Code = "expired"
 	ErrAnswered       Code = "answered"
 	ErrNoReply        Code = "no_reply"
+	ErrOtherGroup     Code = "other_group"
 )
 
 // CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].
