@@ -1,4 +1,4 @@
-# Everything that a checkout can do. `make` alone lists it.
+# Everything that a checkout can do. `make` alone lists the usual targets, and `make help-all` the others.
 
 GO     ?= go
 TOOL   := $(GO) tool -modfile=tools/go.mod
@@ -14,15 +14,21 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath '-toolexec=env GOGC=400'
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo demo20 test test-long test-systems test-packages test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-keepers release clean
+.PHONY: help help-all test-race build demo demo20 test test-long test-systems test-packages test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-keepers release clean
 
-help: ## list these targets
-	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+USUAL := build demo shop agent test test-long test-all lint fmt bench packages help-all
+LIST = awk -v usual=" $(USUAL) " 'BEGIN {FS = ":.*\#\# "} /^[a-z0-9-]+:.*\#\# / && (index(usual, " " $$1 " ") > 0) == $(1) {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+help:
+	@$(call LIST,1)
+
+help-all: ## the other targets: further tests, soaks, examples, measurements, and the steps of a release
+	@$(call LIST,0)
 
 build: ## the command line: bin/pawl
 	$(GO) build -o bin/pawl ./cmd/pawl
 
-demo: ## the airline: 20,000 flights, 20 times kill -9, and a verdict; STAY=1: flies on, for the console; ENGINE=hosts, kafka or postgres: on many hosts, every kind of process killed
+demo: ## an airline with 20,000 flights is killed 20 times, and its books are checked; STAY=1 keeps it running; ENGINE=hosts, kafka or postgres
 ifdef ENGINE
 	$(FAILOVER) --apps airline --units 20000 --rate 500 --kills 18 --system-every 3 -v
 else
@@ -45,7 +51,7 @@ demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)
 test: ## the quick tests that need only Go; installs nothing, and repeats no test whose inputs are unchanged
 	@tools/test go
 
-test-long: ## the other tests that need only Go: all variants of the engine suite, deep explorations, soaks, and programs that are built
+test-long: ## the other tests that need only Go: further variants of the engine suite, deep explorations, soaks, and programs that are built
 	@tools/test long
 
 test-systems: ## the tests on PostgreSQL, Kafka and Redis, mutants and benchmarks; installs what they need, after a question
@@ -57,7 +63,11 @@ test-packages: ## the tests of the SDKs, KAR's clients, the console, the release
 	@tools/needs packages
 	@tools/test packages
 
-test-all: test test-long test-systems test-packages cross ## these four, and what takes longer: data races, every path of the semantics, fuzzing, and hundreds of processes killed
+test-race: ## the quick tests of the dispatcher, the replay and the local engine, with the race detector; needs a C compiler
+	CGO_ENABLED=1 $(GO) test -race -vet=off -short -timeout 30m ./internal/dispatch/... ./internal/replay/... ./engine/local/...
+
+test-all: export PAWL_ROTATION = all
+test-all: test test-long test-systems test-packages cross ## every suite with every variant and release, and what takes hours: data races, every path of the semantics, fuzzing, and hundreds of processes killed
 	$(GO) test -tags systems -count=1 -timeout 20m ./engine/kafka -long -run 'TestLeaderKilled|TestRealServers/broker_killed'
 	$(GO) test -count=1 -timeout 20m ./engine/local -v -run TestQuestionsTakeDisk -questions 1000000
 	cd examples/uploads && $(GO) test . -mib 1024
@@ -162,8 +172,8 @@ evaluation: ## the same under 20 single, 20 paired and 10 total failures, with a
 	rm -rf chaos-results/short
 	$(SHIPPING) evaluate --engine $(or $(ENGINE),hosts) --size 10 --sittings 1 --seed $(or $(SEED),1) --results chaos-results/short
 
-evaluation-all: ## all 6,100 failures of docs/reference/evaluation.md (4 hours); after an interruption it continues
-	for e in $(or $(ENGINE),kafka hosts postgres server); do $(SHIPPING) evaluate --engine $$e --commit "$$(git rev-parse --short=8 HEAD)" || exit 1; done
+evaluation-all: ## all 6,100 failures of docs/reference/evaluation.md (4 hours), or SITTINGS=4 on each engine (an hour); after an interruption it continues
+	for e in $(or $(ENGINE),kafka hosts postgres server); do $(SHIPPING) evaluate --engine $$e $(if $(SITTINGS),--sittings $(SITTINGS)) --commit "$$(git rev-parse --short=8 HEAD)" || exit 1; done
 	$(SHIPPING) publish --from chaos-results
 
 sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; SEED=42 tells of one program
@@ -192,14 +202,6 @@ bench: build ## the durable counter, both durabilities, beside a bare probe; and
 .PHONY: figures
 figures: ## measures and writes all tables of docs/performance.md (about 35 minutes, with nothing else running); TABLES='kafka mesh' for some
 	$(GO) run ./bench/figures $(TABLES)
-
-ARTIFACTS ?= $(HOME)/.cache/pawl
-.PHONY: overhead
-overhead: build ## pawl bench overhead, added as one line with commit and date to ARTIFACTS/overhead.jsonl
-	@mkdir -p "$(ARTIFACTS)"
-	@report=$$(bin/pawl bench overhead --rounds 3 -o jsonl) && \
-		printf '{"commit":"%s","date":"%s","report":%s}\n' "$$(git rev-parse HEAD)" "$$(date -u +%FT%TZ)" "$$report" >>"$(ARTIFACTS)/overhead.jsonl"
-	@echo "added to $(ARTIFACTS)/overhead.jsonl"
 
 fuzz: ## every fuzz target, FUZZTIME=10s each
 	@for p in $$($(GO) list ./...); do \

@@ -10,26 +10,36 @@ import (
 
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 	"github.com/pawl-go/pawl/spec/check"
 )
+
+// serveOn starts the servers of an engine until the test ends, and waits for their keeper.
+func serveOn(t *testing.T, e *servers.Fleet) *servers.Servers {
+	t.Helper()
+	s, err := e.Serve(rig.Pawl(t), "conformance", t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() }) // it only writes a log
+	if _, err := s.Keeper(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
 
 // TestSDKsOnManyHosts runs every case of both clients on each engine for many hosts, and checks
 // the trace. Where a component can keep the engine, the cases also run without pawl serve.
 func TestSDKsOnManyHosts(t *testing.T) {
 	t.Parallel()
-	for _, name := range servers.FleetNames() {
+	names := servers.FleetNames()
+	for i, name := range names {
 		t.Run(name, func(t *testing.T) {
+			rotation.OneOf(t, len(names), i)
 			t.Parallel()
 			e := rig.Fleet(t, name)
-			servers, err := e.Serve(rig.Pawl(t), "conformance", t.TempDir())
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer servers.Close()
-			if _, err := servers.Keeper(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+			servers := serveOn(t, e)
 			t.Run("JavaScript", func(t *testing.T) {
 				rig.NPM(t, jsDir(t))
 				app := (&town{t: t, w: rig.NewWitness(t), url: servers.URL}).cases()
@@ -62,14 +72,7 @@ func TestSDKsOnManyHosts(t *testing.T) {
 func TestPausedPairEnds(t *testing.T) {
 	t.Parallel()
 	e := rig.Fleet(t, "postgres")
-	servers, err := e.Serve(rig.Pawl(t), "conformance", t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer servers.Close()
-	if _, err := servers.Keeper(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	serveOn(t, e)
 	rig.NPM(t, jsDir(t))
 	n := &town{t: t, w: rig.NewWitness(t), url: e.URL("conformance")}
 	paused, old := n.pair("paused", "Slow")

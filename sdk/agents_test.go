@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -31,8 +32,10 @@ func TestAgentFrameworks(t *testing.T) {
 	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai"} {
 		t.Run("patterns/"+framework, func(t *testing.T) { run(t, dir, env, rig.Python(t), "-m", "patterns.compare", framework) })
 	}
-	for _, old := range []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}} {
+	recorded := []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}}
+	for i, old := range recorded {
 		t.Run("upgrade/"+old.commit, func(t *testing.T) {
+			rotation.OneOf(t, len(recorded), i)
 			run(t, dir, env, rig.Python(t), "upgrade.py", old.checkOut(t), rig.Released(t, old.commit))
 		})
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -27,14 +28,14 @@ type release struct {
 }
 
 // TestReleases runs the tutorials and the package tests of each release, from the history of git, against
-// the packages and the engine of this checkout.
+// the packages and the engine of this checkout. The newest release runs at every commit, and each language takes the others in turns.
 func TestReleases(t *testing.T) {
 	t.Parallel()
-	for _, r := range releases {
+	for i, r := range releases {
 		t.Run(r.commit, func(t *testing.T) {
 			t.Parallel()
 			tree := r.checkOut(t)
-			for _, part := range []struct {
+			for j, part := range []struct {
 				language, needs string
 				test            func(t *testing.T, tree string, leftOut []string)
 			}{
@@ -45,6 +46,9 @@ func TestReleases(t *testing.T) {
 			} {
 				if exists(tree, part.needs) {
 					t.Run(part.language, func(t *testing.T) {
+						if older := len(releases) - 1; i < older {
+							rotation.OneOf(t, older, i+j)
+						}
 						t.Parallel()
 						part.test(t, tree, r.removeFiles(t, tree, part.language))
 					})

@@ -37,6 +37,9 @@ var someArguments = [][]string{
 // TestNoCommandIgnoresAFlag gives each command the flags that name an application. The command has to try to use the value,
 // which shows in its error, or has to say that the flag has no effect.
 func TestNoCommandIgnoresAFlag(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs each command with each of its flags")
+	}
 	t.Chdir(t.TempDir())
 	// These start something that their own tests look at.
 	starts := []string{"pawl serve", "pawl dev", "pawl embed", "pawl run", "pawl restore", "pawl hosts replace", "pawl hosts accept-loss", "pawl queue replication repair"}

@@ -175,6 +175,9 @@ func (c *takers) after(event string) {
 
 // TestThreeHosts kills, stops and ends the keeper under load.
 func TestThreeHosts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for several elections")
+	}
 	if runtime.GOOS == "windows" {
 		t.Skip("processes cannot be stopped and woken")
 	}

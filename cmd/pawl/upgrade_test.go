@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -19,10 +21,25 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
 
 // releases are the released commits with several hosts, and their formats.
 var releases = map[string]int{"7d67aab": 37, "624c154e": 40, "a6e1fcd9": 42, "ae02bb2f": 43}
+
+// eachRelease runs a test for the releases with at least this format. The newest release runs at every commit, and the others in turns.
+func eachRelease(t *testing.T, leastFormat int, test func(t *testing.T, commit string, format int)) {
+	commits := slices.SortedFunc(maps.Keys(releases), func(a, b string) int { return releases[a] - releases[b] })
+	commits = slices.DeleteFunc(commits, func(commit string) bool { return releases[commit] < leastFormat })
+	for i, commit := range commits {
+		t.Run(commit, func(t *testing.T) {
+			if older := len(commits) - 1; i < older {
+				rotation.OneOf(t, older, i)
+			}
+			test(t, commit, releases[commit])
+		})
+	}
+}
 
 // upgrade restarts a host with this build.
 func (h *trio) upgrade(i int) {
@@ -80,45 +97,43 @@ func failTells(t *testing.T, engineURL string) {
 // TestUpgradeOfHosts upgrades the real programs of each release one by one, under load. Meanwhile a new keeper
 // writes nothing that ends the older hosts.
 func TestUpgradeOfHosts(t *testing.T) {
-	for commit, format := range releases {
-		t.Run(commit, func(t *testing.T) {
-			h := newTrio(t, "")
-			h.program = rig.Released(t, commit)
-			h.start(0, 1, 2)
-			h.keeper(2)
-			h.args = goldenFlags
-			h.upgrade(0)
-			h.makeKeeper(0)
-			load := startTakers(t, h.url())
-			defer load.end()
-			failTells(t, h.url())
-			bequeath := bequeath // the work of the release, without the features of later ones
-			if format < 40 {
-				bequeath = bequeathEstate
-				offerIsRefused(t, h.url())
-			}
-			bequeath(t, h.url(), "mixed")
-			load.after("the keeper is upgraded")
-			h.allRun()
-			if format < 43 {
-				comesToPrint(t, v1.ReleaseUnstated+" on ", "doctor", "--engine", h.url())
-			}
-			if format < local.Format {
-				comesToPrint(t, fmt.Sprintf("%s reads up to format %d", h.addrs[1], format), "doctor", "--engine", h.url())
-			}
+	eachRelease(t, 0, func(t *testing.T, commit string, format int) {
+		h := newTrio(t, "")
+		h.program = rig.Released(t, commit)
+		h.start(0, 1, 2)
+		h.keeper(2)
+		h.args = goldenFlags
+		h.upgrade(0)
+		h.makeKeeper(0)
+		load := startTakers(t, h.url())
+		defer load.end()
+		failTells(t, h.url())
+		bequeath := bequeath // the work of the release, without the features of later ones
+		if format < 40 {
+			bequeath = bequeathEstate
+			offerIsRefused(t, h.url())
+		}
+		bequeath(t, h.url(), "mixed")
+		load.after("the keeper is upgraded")
+		h.allRun()
+		if format < 43 {
+			comesToPrint(t, v1.ReleaseUnstated+" on ", "doctor", "--engine", h.url())
+		}
+		if format < local.Format {
+			comesToPrint(t, fmt.Sprintf("%s reads up to format %d", h.addrs[1], format), "doctor", "--engine", h.url())
+		}
 
-			h.makeKeeper(1)
-			load.after("an older host is the keeper again")
-			load.end()
-			h.upgrade(2)
-			h.upgrade(1)
-			h.allRun()
-			inherit(t, h.url(), "mixed")
-			if out, _ := command(t, "doctor", "--engine", h.url()); strings.Contains(out, "reads up to format") || strings.Contains(out, "older release") {
-				t.Errorf("the upgrade is not over:\n%s", out)
-			}
-		})
-	}
+		h.makeKeeper(1)
+		load.after("an older host is the keeper again")
+		load.end()
+		h.upgrade(2)
+		h.upgrade(1)
+		h.allRun()
+		inherit(t, h.url(), "mixed")
+		if out, _ := command(t, "doctor", "--engine", h.url()); strings.Contains(out, "reads up to format") || strings.Contains(out, "older release") {
+			t.Errorf("the upgrade is not over:\n%s", out)
+		}
+	})
 }
 
 func offerIsRefused(t *testing.T, engineURL string) {
@@ -171,14 +186,10 @@ func TestEmptyDirectoryAmongOlderHosts(t *testing.T) {
 // TestUpgradeOnPostgres lets this build take over from the real program of each release that has all that bequeath uses.
 func TestUpgradeOnPostgres(t *testing.T) {
 	t.Parallel()
-	for commit, format := range releases {
-		if format >= 40 {
-			t.Run(commit, func(t *testing.T) { upgradeOnPostgres(t, commit) })
-		}
-	}
+	eachRelease(t, 40, upgradeOnPostgres)
 }
 
-func upgradeOnPostgres(t *testing.T, commit string) {
+func upgradeOnPostgres(t *testing.T, commit string, _ int) {
 	url := rig.Postgres(t, "").URL() + "?"
 	startOlder := func() *rig.Process {
 		older := rig.Start(t, commit, nil, rig.Released(t, commit), append([]string{"serve", "--app", "orders", "--engine", url, "--listen", "127.0.0.1:0"}, goldenFlags...)...)

@@ -23,6 +23,7 @@ import (
 	_ "github.com/pawl-go/pawl/engine/postgres"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
@@ -55,6 +56,7 @@ func psql(t *testing.T, p *servers.Postgres) func(statement string) string {
 }
 
 func TestConformance(t *testing.T) {
+	rotation.OneOf(t, 2, 0) // in turns with Kafka
 	p := rig.Postgres(t, "")
 	keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, emptyURL(p.Addr())) })
 }

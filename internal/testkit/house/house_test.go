@@ -92,6 +92,8 @@ var arrows = map[string][]string{
 	"mesh/soak":                {"internal/testkit/spawn", "mesh"},
 	"test/crash/hosts":         {"test/crash", "internal/sys/ports", "internal/sys/system", "queue/replica", "queue/replica/config", "queue/replica/control"}, // it is the operator
 
+	"internal/testkit/rotation": {},
+
 	"internal/live":          {"engine", "internal/dispatch", "internal/overlay"},
 	"internal/cron":          {},
 	"internal/exactjson":     {"engine"},

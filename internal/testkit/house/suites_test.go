@@ -106,7 +106,7 @@ func isRunByGo(t *testing.T, file string) bool {
 }
 
 func TestCIRunsEverySuite(t *testing.T) {
-	for _, target := range []string{"test", "test-long", "test-systems", "test-packages"} {
+	for _, target := range []string{"test", "test-long", "test-systems", "test-packages", "test-race"} {
 		if !strings.Contains(read(t, ".ci/run"), "\nstep make "+target+"\n") {
 			t.Errorf(".ci/run does not run make %s", target)
 		}

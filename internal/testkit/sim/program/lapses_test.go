@@ -8,6 +8,9 @@ import (
 
 // TestLapses runs programs with workflows again after the end of Keep, and once more on a backup. It takes the flags of TestPrograms.
 func TestLapses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further kind of random programs")
+	}
 	c := runAll(t, *programs/15, func(seed uint64) *program.Program {
 		return program.WithLapses(program.WithFinallys(withEverything(program.RandomWorkflows(seed))))
 	}, program.Record)

@@ -126,6 +126,9 @@ func TestBooks(t *testing.T) {
 
 // TestLives runs programs with workflows whose debts span calls, and whose steps are declared.
 func TestLives(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further kind of random programs")
+	}
 	c := runAll(t, *programs/2, func(seed uint64) *program.Program {
 		return program.WithProgress(withLives(seed))
 	}, program.Record)
@@ -136,6 +139,9 @@ func TestLives(t *testing.T) {
 
 // TestReleases lets the runs of programs with workflows meet releases and redos.
 func TestReleases(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further kind of random programs")
+	}
 	c := runAll(t, *programs/3, func(seed uint64) *program.Program {
 		return program.WithReleases(program.WithRedos(withChildren(seed)))
 	}, program.Record)
@@ -158,6 +164,9 @@ func inTurns(without, with func(uint64) *program.Program) func(uint64) *program.
 
 // TestTwins runs such programs with and without restarts, restores, rests, suspensions and paging, and compares them.
 func TestTwins(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further kind of random programs")
+	}
 	runAll(t, *programs/2, inTurns(program.RandomTwin, program.RandomWorkflowTwin), program.RunTwins)
 }
 
