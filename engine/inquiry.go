@@ -49,6 +49,8 @@ type Inquiry struct {
 	From        string
 	Reminders   bool // of schedules: leave out the delayed tells
 	All         bool // of an actor: read the whole journal, not only its newest records
+	// Part is true if the answer is that of one shard, for report.Merge. Some reports then have more details.
+	Part bool `cbor:",omitempty"`
 }
 
 // Inquire returns a report decoded.

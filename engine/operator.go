@@ -10,12 +10,14 @@ import (
 type Cursor struct {
 	At Position
 	N  uint32
+	// Shards has a place for each shard, as text, if the list is one of a [Sharded] session. At and N are then zero.
+	Shards string `cbor:"-"`
 }
 
 // IsZero reports whether c is the zero Cursor, which is not a place.
 func (c Cursor) IsZero() bool { return c == Cursor{} }
 
-// Behind reports whether c comes after d in a list.
+// Behind reports whether c comes after d in a list of one log.
 func (c Cursor) Behind(d Cursor) bool { return c.At < d.At || c.At == d.At && c.N < d.N }
 
 // Operator holds the actions of an operator. Each is committed before it returns.
@@ -108,7 +110,7 @@ type Operator interface {
 	// Tail returns a reader of events, from the first record at or after a position: 0
 	// is the oldest that is kept, Session.Last()+1 the next one. It returns ErrNotFound
 	// if the record is no longer kept, or is newer than any. The reader waits for
-	// records to be committed.
+	// records to be committed. Each shard of a [Sharded] session has its own tail.
 	Tail(ctx context.Context, from Position, f EventFilter) (Tail, error)
 	// Ready returns nil if the engine can record: it has written a record that changes
 	// nothing within the last quarter of a second. Otherwise it returns the reason. It

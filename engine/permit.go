@@ -91,6 +91,9 @@ type Permit struct {
 	// Crowd is nil for a real permit. Otherwise nothing is granted: the engine shows the report to operators as the
 	// full line of Limit, until it is freed or the next one replaces it.
 	Crowd *Crowd
+	// Elsewhere is true for the copy of a permit that waits in another shard. Nothing is granted: until the copy is freed, the
+	// engine only knows that the invocation waits for the limit.
+	Elsewhere bool `cbor:",omitempty"`
 }
 
 // Crowd reports the invocations that wait in a component since all of its slots are taken.

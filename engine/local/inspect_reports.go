@@ -32,6 +32,9 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 	case engine.SubjectCounts:
 		return e.views.Count(ctx, &q.Query)
 	case engine.SubjectStats:
+		if q.Part {
+			return e.readMeter().StatsPart(q.Window, q.Query.Type), nil
+		}
 		return e.readMeter().Stats(q.Window, q.Query.Type), nil
 	case engine.SubjectRetention:
 		return e.views.Retention(e.set.history, e.set.historyBytes), nil
@@ -63,7 +66,7 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 	case engine.SubjectLimits:
 		return e.limits(), nil
 	case engine.SubjectReleases:
-		return e.releases(ctx)
+		return e.releases(ctx, q.Part)
 	case engine.SubjectWorkflows:
 		return e.views.Workflows(ctx, q.Query.Type, q.Window)
 	case engine.SubjectSaved:

@@ -101,7 +101,7 @@ type releaseCensus struct {
 type releaseNeed struct{ release, workflow, step, differsOn string }
 
 // releases answers engine.SubjectReleases. It reads the row of each run on disk.
-func (e *Engine) releases(ctx context.Context) (*report.Releases, error) {
+func (e *Engine) releases(ctx context.Context, part bool) (*report.Releases, error) {
 	c := releaseCensus{items: map[string]*report.Release{}, needs: map[releaseNeed]*report.Need{}}
 	if e.countReleasesInMemory(&c); len(c.known) == 0 {
 		return &report.Releases{Items: []report.Release{}}, nil
@@ -113,7 +113,7 @@ func (e *Engine) releases(ctx context.Context) (*report.Releases, error) {
 		}
 		return err
 	})
-	return c.report(), err
+	return c.report(part), err
 }
 
 func (e *Engine) countReleasesInMemory(c *releaseCensus) {
@@ -165,20 +165,13 @@ func (c *releaseCensus) count(p *flow.Pending) {
 	}
 }
 
-// mostNeeds bounds the needs of a release in a report. Each run has its own need if the names of its steps have its id.
-const mostNeeds = 20
-
-func (c *releaseCensus) report() *report.Releases {
+func (c *releaseCensus) report(part bool) *report.Releases {
 	for key, n := range c.needs {
 		c.items[key.release].NeededBy = append(c.items[key.release].NeededBy, *n)
 	}
 	all := &report.Releases{}
 	for _, r := range c.items {
-		slices.SortFunc(r.NeededBy, func(x, y report.Need) int {
-			return cmp.Or(cmp.Compare(y.Runs, x.Runs), cmp.Compare(x.Workflow, y.Workflow), cmp.Compare(x.Step, y.Step), cmp.Compare(x.DiffersOn, y.DiffersOn))
-		})
-		r.Summarize()
-		r.NeededBy = r.NeededBy[:min(len(r.NeededBy), mostNeeds)]
+		r.Complete(part)
 		all.Items = append(all.Items, *r)
 	}
 	slices.SortFunc(all.Items, func(x, y report.Release) int {

@@ -89,7 +89,11 @@ func (p *Past) Around(w *Waits) *Waits {
 		}
 		before = k.At
 	}
-	weight := func(s Spell) float64 { return float64(s.Peak.Waiting) * s.To.Sub(s.From).Seconds() }
-	out.Spells = top(out.Spells, 8, func(a, b Spell) int { return cmp.Compare(weight(b), weight(a)) })
+	out.Spells = worst(out.Spells)
 	return &out
+}
+
+func worst(spells []Spell) []Spell {
+	weight := func(s Spell) float64 { return float64(s.Peak.Waiting) * s.To.Sub(s.From).Seconds() }
+	return top(spells, 8, func(a, b Spell) int { return cmp.Compare(weight(b), weight(a)) })
 }

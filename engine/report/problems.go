@@ -50,6 +50,8 @@ type Problem struct {
 	Deaths uint32 `json:"deaths,omitempty"` // of suspects: the most that one has run during
 }
 
+const mostActors = 5 // of a Problem
+
 // Report describes a parked invocation that has never run, and only asks an operator for a decision: see engine.Request.IsReport.
 type Report struct {
 	Code string `json:"code"` // unused_effect, unused_event, not_cleaned_up or input_differs
@@ -119,7 +121,7 @@ func (x *Call) join(groups map[string]*Problem, since int64) *Problem {
 		g.Name, g.Error, g.Since, g.GivenUp = NameOf(x.Request), text(x.Error), t, x.GivenUp
 		g.Report = AsReport(x.Request)
 	}
-	if id := x.Request.Actor.ID; len(g.Actors) < 5 && !slices.Contains(g.Actors, id) {
+	if id := x.Request.Actor.ID; len(g.Actors) < mostActors && !slices.Contains(g.Actors, id) {
 		g.Actors = append(g.Actors, id)
 	}
 	g.Count++

@@ -1,7 +1,9 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -29,6 +31,29 @@ type Need struct {
 	Runs      int    `json:"runs"`
 	Parked    int    `json:"parked"`  // those of them that wait for a release that fits
 	Example   string `json:"example"` // the id of one of the runs
+}
+
+// mostNeeds bounds the needs of a release in a report. Each run has its own need if the names of its steps have its id.
+const mostNeeds = 20
+
+// Complete sorts the needs, sets Summary, and keeps the most frequent needs. In the part of a shard, a last need without a workflow
+// counts the runs of the others.
+func (r *Release) Complete(part bool) {
+	slices.SortFunc(r.NeededBy, func(x, y Need) int {
+		return cmp.Or(cmp.Compare(y.Runs, x.Runs), cmp.Compare(x.Workflow, y.Workflow), cmp.Compare(x.Step, y.Step), cmp.Compare(x.DiffersOn, y.DiffersOn))
+	})
+	r.Summarize()
+	r.NeededBy = slices.DeleteFunc(r.NeededBy, func(n Need) bool { return n.Workflow == "" })
+	if len(r.NeededBy) <= mostNeeds {
+		return
+	}
+	var others Need
+	for _, n := range r.NeededBy[mostNeeds:] {
+		others.Runs += n.Runs
+	}
+	if r.NeededBy = r.NeededBy[:mostNeeds]; part {
+		r.NeededBy = append(r.NeededBy, others)
+	}
 }
 
 // mostStepsNamed bounds the steps in a summary.

@@ -84,7 +84,18 @@ type Reading struct {
 
 // Stats sums up a window, for one type or, if typ is empty, for all.
 func (r *Reading) Stats(window time.Duration, typ string) *Stats {
-	s := &Stats{At: r.At, Interval: Interval, Methods: []MethodStats{}, Actors: r.busiest(typ)}
+	return &r.StatsPart(window, typ).Stats
+}
+
+// StatsPart is the Stats of one shard. Quantiles cannot be added, so it has the histogram of each point.
+type StatsPart struct {
+	Stats
+	Points []Times `json:"points"`
+}
+
+// StatsPart is Stats for [Merge].
+func (r *Reading) StatsPart(window time.Duration, typ string) *StatsPart {
+	s := &StatsPart{Stats: Stats{At: r.At, Interval: Interval, Methods: []MethodStats{}, Actors: r.busiest(typ)}}
 	if window > time.Hour {
 		s.Interval = longInterval
 	}
@@ -117,11 +128,16 @@ func (r *Reading) Stats(window time.Duration, typ string) *Stats {
 	}
 	for i := range points {
 		t := timesOf(&points[i].times[outside])
+		s.Points = append(s.Points, t)
 		s.Series = append(s.Series, Point{first.Add(time.Duration(i) * s.Interval), points[i].count, points[i].errors, points[i].failedTries, t.P50, t.P99})
 	}
 	s.Outside = timesOf(&all.times[outside])
-	slices.SortStableFunc(s.Methods, func(a, b MethodStats) int { return cmp.Compare(b.Line.Sum+b.Work.Sum, a.Line.Sum+a.Work.Sum) })
+	slices.SortStableFunc(s.Methods, slowestFirst)
 	return s
+}
+
+func slowestFirst(a, b MethodStats) int {
+	return cmp.Compare(b.Line.Sum+b.Work.Sum, a.Line.Sum+a.Work.Sum)
 }
 
 func (m *Method) tallies(interval time.Duration) []*tally[uint32] {
@@ -143,6 +159,10 @@ func (r *Reading) busiest(typ string) []Pace {
 			at[key], list = len(list), append(list, p)
 		}
 	}
+	return busiest(list)
+}
+
+func busiest(list []Pace) []Pace {
 	return top(list, 100, func(a, b Pace) int { return b.Count - a.Count })
 }
 

@@ -212,3 +212,11 @@ type Match struct {
 	Cell   string        `json:"cell,omitempty"`
 	Status engine.Status `json:"status,omitempty"`
 }
+
+// MostMatches bounds the matches of one kind, or of one type.
+const MostMatches = 10
+
+// Rank orders matches: the most exact has the lowest number.
+func (m *Match) Rank() int {
+	return slices.Index([]string{"id", "run", "key", "action", "actor", "label", "index", "prefix"}, m.By)
+}

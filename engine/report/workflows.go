@@ -1,6 +1,8 @@
 package report
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -66,4 +68,25 @@ type RunsAtStep struct {
 	ByStatus ByStatus      `json:"by_status"`
 	Since    time.Time     `json:"since,omitzero"`     // when the open run that has been here longest has come, or was parked
 	Usual    time.Duration `json:"usual_ns,omitempty"` // the median duration in the sample
+}
+
+// Troubles are the statuses that have causes, the most urgent first.
+var Troubles = []engine.Status{engine.StatusParked, engine.StatusRetrying, engine.StatusFailed}
+
+// MostUrgent sorts causes, and returns those for Workflow.Causes.
+func MostUrgent(causes []*RunsOfCause) []*RunsOfCause {
+	return top(causes, 20, func(a, b *RunsOfCause) int {
+		return cmp.Or(slices.Index(Troubles, a.Status)-slices.Index(Troubles, b.Status), b.Count-a.Count, cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.At, b.At))
+	})
+}
+
+// MostSteps bounds Workflow.Steps.
+const MostSteps = 200
+
+// BoundSteps returns at most MostSteps of the steps. It first leaves out those without runs.
+func BoundSteps(steps []*RunsAtStep) []*RunsAtStep {
+	if len(steps) > MostSteps {
+		steps = slices.DeleteFunc(steps, func(s *RunsAtStep) bool { return len(s.ByStatus) == 0 })
+	}
+	return steps[:min(len(steps), MostSteps)]
 }

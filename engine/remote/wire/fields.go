@@ -274,6 +274,7 @@ func permit(c *coder, m *engine.Permit) {
 	number(c, 12, &m.Cost)
 	rare(c, 13, &m.With)
 	optional(c, 14, &m.Crowd, crowd)
+	c.flag(15, &m.Elsewhere)
 }
 
 func crowd(c *coder, m *engine.Crowd) {

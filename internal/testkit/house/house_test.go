@@ -19,6 +19,7 @@ var arrows = map[string][]string{
 	"engine/actors":            {"engine"},
 	"engine/chain":             {"engine"},
 	"engine/permits":           {"engine", "engine/report"},
+	"engine/internal/shards":   {"engine", "engine/report"},
 	"engine/report":            {"engine"},
 	"internal/httpapi/access":  {"internal/human"},
 	"internal/httpapi/console": {},

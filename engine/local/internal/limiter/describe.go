@@ -18,8 +18,8 @@ func (r *Limiter) Awaited(id engine.ID) string {
 // Explain returns engine.Info.Limit. The limiter may be nil.
 func (r *Limiter) Explain(id engine.ID) string {
 	name, why, queued := r.wait(id, true)
-	if name == "" {
-		return ""
+	if why == "" { // it waits in another shard, or not at all
+		return name
 	}
 	return fmt.Sprintf("%s: %s, %d queued", name, why, queued)
 }
@@ -58,6 +58,9 @@ func (r *Limiter) wait(id engine.ID, details bool) (name, why string, queued int
 			why, queued = l.Why(t), l.Waiting()
 		}
 		return t.Limit.Name, why, queued
+	}
+	if list := r.elsewhere[id]; list != nil {
+		return list[0].Limit.Name, "", 0
 	}
 	for name, c := range r.crowds {
 		if _, waits := c.since[id]; waits {

@@ -25,6 +25,8 @@ type Limiter struct {
 	bundles permits.Bundles
 	waiters map[engine.ID][]*permits.Ticket // lists the waiting permits of each invocation
 	crowds  map[string]*crowd               // has the full bounds of components, by the name of their limit
+	// elsewhere has the permits of each invocation that wait in another shard.
+	elsewhere map[engine.ID][]*engine.Permit
 }
 
 // limit is a line with the timer of its rate.
@@ -38,6 +40,7 @@ type limit struct {
 type Holder struct {
 	Number uint64 // is the component's session, so a newer component has a higher number
 	of     map[*engine.Permit]*permits.Ticket
+	copies map[*engine.Permit]struct{} // see engine.Permit.Elsewhere
 	ended  bool
 }
 
@@ -64,6 +67,10 @@ func (r *Limiter) Acquire(m *Holder, p *engine.Permit, granted func(engine.Grant
 	}
 	if p.Crowd != nil {
 		r.showCrowd(m, p)
+		return engine.GrantLater
+	}
+	if p.Elsewhere {
+		r.addCopy(m, p)
 		return engine.GrantLater
 	}
 	if m.of == nil {
@@ -108,6 +115,9 @@ func (r *Limiter) Free(m *Holder, p *engine.Permit) {
 	if c := r.crowds[p.Limit.Name]; c != nil && c.permit == p {
 		delete(r.crowds, p.Limit.Name)
 	}
+	if p.Elsewhere {
+		r.removeCopy(m, p)
+	}
 	if t := m.of[p]; t != nil {
 		delete(m.of, p)
 		r.serve(r.remove(t))
@@ -125,6 +135,9 @@ func (r *Limiter) Dismiss(holders ...*Holder) {
 	for _, m := range holders {
 		for _, t := range m.of {
 			freed[r.remove(t)] = true
+		}
+		for p := range m.copies {
+			r.removeCopy(m, p)
 		}
 		m.of, m.ended = nil, true
 		maps.DeleteFunc(r.crowds, func(_ string, c *crowd) bool { return c.holder == m })

@@ -12,11 +12,8 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 )
 
-const (
-	mostMatches = 10 // bounds the matches of one kind, or of one type
-	// matchRecords is the number of records that a search reads after its first match.
-	matchRecords = 20_000
-)
+// matchRecords is the number of records that a search reads after its first match.
+const matchRecords = 20_000
 
 // search collects the matches of a text.
 type search struct {
@@ -44,8 +41,7 @@ func (v *Views) Search(ctx context.Context, text string, values bool) (*report.M
 	if err == nil {
 		err = s.actors(ctx)
 	}
-	rank := []string{"id", "run", "key", "action", "actor", "label", "index", "prefix"}
-	slices.SortStableFunc(s.items, func(a, b report.Match) int { return slices.Index(rank, a.By) - slices.Index(rank, b.By) })
+	slices.SortStableFunc(s.items, func(a, b report.Match) int { return a.Rank() - b.Rank() })
 	return &report.Matches{Items: s.items}, err
 }
 
@@ -81,7 +77,7 @@ func (s *search) labels(ctx context.Context) error {
 	if key == "" || value == "" {
 		return nil
 	}
-	for in, err := range s.v.Invocations(ctx, engine.Query{Labels: engine.Labels("").With(key, value), Limit: mostMatches}) {
+	for in, err := range s.v.Invocations(ctx, engine.Query{Labels: engine.Labels("").With(key, value), Limit: report.MostMatches}) {
 		if err != nil {
 			return err
 		}
@@ -102,7 +98,7 @@ func (s *search) records(ctx context.Context) error {
 	named := engine.Actor{Type: typ, ID: id}
 	left := matchRecords
 	return s.v.scanRecords(ctx, chronicle.Scan{Backward: true, Wants: Marked(append(keys, actorKey(named))...)}, func(b []byte, _ engine.Position) bool {
-		for d := (record.Decoder{Rest: b}); d.Next() && len(s.items) < mostMatches; {
+		for d := (record.Decoder{Rest: b}); d.Next() && len(s.items) < report.MostMatches; {
 			if (d.Field == record.OpResult || d.Field == record.OpUndo) && action.Derived() && idIn(d.Body, 3) == action {
 				s.invocation(idIn(d.Body, 1), "action")
 			}
@@ -120,7 +116,7 @@ func (s *search) records(ctx context.Context) error {
 		if len(s.items) > 0 {
 			left--
 		}
-		return left > 0 && len(s.items) < mostMatches
+		return left > 0 && len(s.items) < report.MostMatches
 	})
 }
 
@@ -132,7 +128,7 @@ func (s *search) actors(ctx context.Context) error {
 		if n := len(typ); len(prefix) > n && strings.EqualFold(prefix[:n], typ) && (prefix[n] == '/' || prefix[n] == ' ') {
 			prefix = prefix[n+1:]
 		}
-		list, err := s.v.src.Actors(ctx, typ, prefix, mostMatches)
+		list, err := s.v.src.Actors(ctx, typ, prefix, report.MostMatches)
 		if err != nil {
 			return err
 		}
@@ -156,7 +152,7 @@ func (s *search) indexes(ctx context.Context) error {
 	quoted, _ := json.Marshal(s.text) // a string always encodes
 	for _, x := range all.Items {
 		for _, value := range [][]byte{quoted, []byte(s.text)} {
-			hits, _ := s.v.src.Find(ctx, engine.Search{Type: x.Type, Index: x.Cell, Value: value, Limit: mostMatches}) // the text is no scalar, or the index is being built
+			hits, _ := s.v.src.Find(ctx, engine.Search{Type: x.Type, Index: x.Cell, Value: value, Limit: report.MostMatches}) // the text is no scalar, or the index is being built
 			for _, hit := range hits.Items {
 				s.add(report.Match{Name: report.Name{Type: x.Type, Actor: hit.ID}, By: "index", Cell: x.Cell})
 			}

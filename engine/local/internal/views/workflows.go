@@ -149,15 +149,10 @@ func patternsOf(groups []*groupSum, samples [][]report.RunStep, allSteps bool) m
 	return human.Patterns(usages)
 }
 
-const mostCauses = 20
-
-// troubles are the statuses that have causes, the most urgent first.
-var troubles = []engine.Status{engine.StatusParked, engine.StatusRetrying, engine.StatusFailed}
-
 func causesOf(groups []*groupSum, patterns map[string]string) []*report.RunsOfCause {
 	list, byKey := []*report.RunsOfCause{}, map[[3]string]*report.RunsOfCause{}
 	for _, g := range groups {
-		if g.cause == "" || !slices.Contains(troubles, g.Status) {
+		if g.cause == "" || !slices.Contains(report.Troubles, g.Status) {
 			continue
 		}
 		key, first, last := [3]string{g.cause, string(g.Status)}, time.Unix(0, g.first), time.Unix(0, g.last)
@@ -179,10 +174,7 @@ func causesOf(groups []*groupSum, patterns map[string]string) []*report.RunsOfCa
 			c.Releases = append(c.Releases, g.Release)
 		}
 	}
-	slices.SortFunc(list, func(a, b *report.RunsOfCause) int {
-		return cmp.Or(slices.Index(troubles, a.Status)-slices.Index(troubles, b.Status), b.Count-a.Count, cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.At, b.At))
-	})
-	return list[:min(len(list), mostCauses)]
+	return report.MostUrgent(list)
 }
 
 // describeExample reads the error of a cause's example. The index keeps no text, which might be that of an erased run.

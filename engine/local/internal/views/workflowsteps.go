@@ -12,10 +12,7 @@ import (
 // A workflow is code, so only its runs show which steps it has. Their order comes from a sample: the newest run of each
 // of the largest groups.
 
-const (
-	mostSamples = 40
-	mostSteps   = 200
-)
+const mostSamples = 40
 
 // sampleRuns returns the steps of some runs of the groups. The runs that are done come first, since they show the usual way.
 func (v *Views) sampleRuns(groups []*groupSum) (samples [][]report.RunStep, err error) {
@@ -76,10 +73,7 @@ func stepsOf(groups []*groupSum, samples [][]report.RunStep, patterns map[string
 			}
 		}
 	}
-	if len(list) > mostSteps {
-		list = slices.DeleteFunc(list, func(s *report.RunsAtStep) bool { return len(s.ByStatus) == 0 })
-	}
-	return list[:min(len(list), mostSteps)]
+	return report.BoundSteps(list)
 }
 
 // learnOrder merges the steps of some runs. A step that earlier runs lack goes behind the step before it in its own run.
@@ -87,7 +81,7 @@ func learnOrder(samples [][]report.RunStep, patterns map[string]string) (list []
 	took := map[string][]time.Duration{}
 	for _, steps := range samples {
 		next := 0
-		for i := 0; i < len(steps) && len(list) <= mostSteps; i++ {
+		for i := 0; i < len(steps) && len(list) <= report.MostSteps; i++ {
 			s := &steps[i]
 			name := patterns[engine.StepName(s.Name)]
 			known := slices.IndexFunc(list, func(x *report.RunsAtStep) bool { return x.Name == name })

@@ -1,0 +1,105 @@
+package shards
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+)
+
+// The shard of an invocation only knows the name of the limit for which that waits, and the shard of the limits only knows the id of
+// the invocation. The functions here put the two together.
+
+// mostNamed bounds the waiters whose names one report of the limits looks up. The others keep only their ids.
+const mostNamed = 200
+
+func (o operator) limits(ctx context.Context, q engine.Inquiry) ([]byte, error) {
+	all, err := engine.Inquire[report.Limits](ctx, o.at(limitsShard), q)
+	if err != nil {
+		return nil, err
+	}
+	left := mostNamed
+	for _, l := range all.Items {
+		for i, w := range l.Waiters {
+			id, err := engine.ParseID(w.ID)
+			if w.Type != "" || err != nil || left == 0 {
+				continue
+			}
+			left--
+			if in, err := o.invocation(ctx, id); err == nil { // else it has ended, or its shard is away
+				l.Waiters[i].Name = report.NameOf(in.Request)
+			}
+		}
+	}
+	return json.Marshal(all)
+}
+
+// limitTexts reads the limits when the first invocation needs them.
+type limitTexts struct {
+	all  []report.Limit
+	read bool
+}
+
+// find returns the limit with a name, or nil.
+func (t *limitTexts) find(ctx context.Context, o operator, name string) *report.Limit {
+	if !t.read { // after an error the names have to do
+		all, _ := engine.Inquire[report.Limits](ctx, o.at(limitsShard), engine.Inquiry{Subject: engine.SubjectLimits})
+		t.all, t.read = all.Items, true
+	}
+	if i := slices.IndexFunc(t.all, func(l report.Limit) bool { return l.Name == name }); i >= 0 {
+		return &t.all[i]
+	}
+	return nil
+}
+
+// complete adds the use of the limit to an invocation that only has the limit's name.
+func (t *limitTexts) complete(ctx context.Context, o operator, in *engine.Info) {
+	if in.Limit == "" || o.shardOf(in.Request.Actor.ID) == limitsShard {
+		return
+	}
+	l := t.find(ctx, o, in.Limit)
+	if l == nil {
+		return
+	}
+	text := fmt.Sprintf("%s: %d queued", l.Name, l.Waiting)
+	if why := reasonOf(l, in.Request.ID.String()); why != "" {
+		text = fmt.Sprintf("%s: %s, %d queued", l.Name, why, l.Waiting)
+	}
+	in.Why, in.Limit = strings.Replace(in.Why, "the limit "+in.Limit, "the limit "+text, 1), text
+}
+
+// reasonOf returns the part of a limit that holds an invocation back, or "" if that is not known. A limit names only its oldest
+// waiters, but without shares all have one reason.
+func reasonOf(l *report.Limit, id string) string {
+	for _, w := range l.Waiters {
+		if w.ID == id {
+			return w.Why
+		}
+	}
+	if l.Share == "" && len(l.Waiters) > 0 {
+		return l.Waiters[0].Why
+	}
+	return ""
+}
+
+// explainLimits adds the state of the limits to a picture of the waits.
+func (o operator) explainLimits(ctx context.Context, picture []byte) ([]byte, error) {
+	var w report.Waits
+	if err := json.Unmarshal(picture, &w); err != nil {
+		return nil, fmt.Errorf("read the merged waits: %w", err)
+	}
+	var limits limitTexts
+	for _, h := range w.Holders {
+		if h.State != report.Limited {
+			continue
+		}
+		if l := limits.find(ctx, o, h.Limit); l != nil && len(l.Waiters) > 0 {
+			h.Why, h.Paused = l.Waiters[0].Why, l.Override.Paused
+		}
+	}
+	return json.Marshal(&w)
+}
