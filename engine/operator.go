@@ -11,7 +11,7 @@ type Cursor struct {
 	At Position
 	N  uint32
 	// Shards has a place for each shard, as text, if the list is one of a [Sharded] session. At and N are then zero.
-	Shards string `cbor:"-"`
+	Shards string `cbor:",omitempty"`
 }
 
 // IsZero reports whether c is the zero Cursor, which is not a place.

@@ -81,7 +81,6 @@ func unordered(v any, names ...string) {
 
 // The same work on one engine and divided among three gives the same lists and reports.
 func TestOperatorTwin(t *testing.T) {
-	t.Parallel()
 	one, three := newSite(t, 1).work(), newSite(t, 3).work()
 	same := func(name string, view func(op engine.Operator) any) {
 		t.Helper()
@@ -238,7 +237,6 @@ func (a awayOperator) Skip(ctx context.Context, _ engine.ID) error {
 }
 
 func TestActsByID(t *testing.T) {
-	t.Parallel()
 	s := newSite(t, 3).work()
 	ctx, op := t.Context(), s.operator()
 	parked := make([][]engine.Info, 3)
@@ -293,7 +291,6 @@ func TestActsByID(t *testing.T) {
 
 // As with one log, work that begins after the first page is on no later page, also in a shard from which that page has nothing.
 func TestLaterPagesLackNewWork(t *testing.T) {
-	t.Parallel()
 	s := newSite(t, 3)
 	set := func(n int) {
 		for i := range tenants {

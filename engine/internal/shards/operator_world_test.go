@@ -54,6 +54,7 @@ type site struct {
 }
 
 func newSite(t *testing.T, shards int) *site {
+	t.Setenv("PAWL_SUSPEND_AFTER", "0") // else a run is shown as waiting only after a second
 	s, quiet := &site{t: t}, slog.New(slog.DiscardHandler)
 	for range shards {
 		url := "local:" + t.TempDir() + "?durability=process"
