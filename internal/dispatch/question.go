@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // Question is a question that an attempt has asked: the rule ask. The step waits for the answer
@@ -150,7 +151,7 @@ func (attempt *Attempt) unrenewed() (ids []engine.ID) {
 	if attempt.run != nil {
 		ids = append(attempt.run.finalRefusals(), attempt.run.unheardJoins()...)
 	} else {
-		ids = attempt.finalRefusals()
+		ids = attempt.finalRefusals(rewind.RetryOfBatch)
 	}
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()

@@ -56,9 +56,9 @@ func (attempt *Attempt) entries() []rewind.Entry {
 	return entries
 }
 
-// finalRefusals returns the failed entries that the attempt's request for a retry does not renew. A method without a
+// finalRefusals returns the failed entries that a retry does not renew. With rewind.RetryOfBatch, a method without a
 // later refusal has none: a batch that asks for a retry because of its first item would never end.
-func (attempt *Attempt) finalRefusals() (final []engine.ID) {
+func (attempt *Attempt) finalRefusals(reason rewind.Reason) (final []engine.ID) {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	entries, ids := attempt.entries(), make([]engine.ID, len(attempt.way))
@@ -68,7 +68,7 @@ func (attempt *Attempt) finalRefusals() (final []engine.ID) {
 			ids[i] = m.ID
 		}
 	}
-	for i, s := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.RetryOfBatch}).Steps {
+	for i, s := range rewind.Rewind(entries, rewind.Cause{Reason: reason}).Steps {
 		if entries[i].Failed && s.Fate == rewind.Stay && !mutant.Is(mutant.FinalRefusalRenewed) {
 			final = append(final, ids[i])
 		}

@@ -20,7 +20,9 @@ func (c *Component) again(attempt *Attempt, r *Retry) *entry {
 	}
 	after := attempt.wait(r)
 	s := engine.Setback{Next: time.Now().Add(after), KeepsRefusals: r.Unasked, NamedWait: r.NamedWait, CleansUp: r.Unasked && e.canceled() != nil}
-	s.Unseen = attempt.unrenewed()
+	if s.Unseen = attempt.unrenewed(); !r.Unasked {
+		attempt.warnOfRenewedRefusal(s.Unseen)
+	}
 	c.mu.Lock()
 	c.backoff(e, after) // before an operator can end it
 	c.mu.Unlock()
