@@ -19,12 +19,12 @@ import (
 	"github.com/pawl-go/pawl/internal/sqlstate"
 )
 
-// Act runs f, an action on the outside world, and records its result under a name. If the
-// method runs again, Act returns that result and does not run f:
+// Act runs f, an action on the outside world, and records its result under a name. If the method or workflow runs again, Act
+// returns that result and does not run f. In a [Workflow], prefer [ActOn], whose input a replay can compare.
 //
 //	receipt, err := pawl.Act(ctx, "charge", func(ctx context.Context) (string, error) {
 //		return bank.Charge(ctx, pawl.StepID(ctx), amount)
-//	}, pawl.Undo(order, (*Order).Refund, amount))
+//	}, Refund.Undo())
 //
 // f begins when all that the method has seen is committed. It runs again if the process dies
 // before its result is recorded, so pass [StepID] to the outside as an idempotency key. With its

@@ -12,19 +12,20 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-// Ask opens a question to a person or a system outside, whose answer is a T. The subject says what
-// it is about, and is shown with the question. Usually the method then ends with [OnAnswer]:
+// Ask opens a question to a person or a system outside, whose answer is a T. The subject says what it is about, and is shown with
+// the question. Unlike [Receive], Ask does not wait, so a [Workflow] can first send the question's id, or pass the question to [Any]:
 //
 //	approval := pawl.Ask[Decision](ctx, "approval", purchase, pawl.Within(72*time.Hour))
-//	return pawl.OnAnswer(ctx, approval, (*Order).Decided)
+//	decision, err := approval.Wait(ctx)
 //
 // An answer is refused, and the question stays open, if it does not decode into a T, has a misspelt
 // member, or has none of T's members. Fields whose members are left out stay zero. A type that decodes
 // itself is checked only while a component hosts the actor.
 //
-// The name is as for [Act]: if the method runs again, it finds its question, and the answer if
-// there is one. Questions that are open when the method ends are withdrawn, except that of
-// OnAnswer. An error of Ask is returned by OnAnswer, [Question.Wait] and [Question.Err].
+// The name is as for [Act]: code that runs again finds its question, and the answer if there is one. An error of Ask is returned
+// by [Question.Wait] and [Question.Err].
+//
+// A method of an actor can end with [OnAnswer] instead of waiting. Its other open questions are withdrawn when it ends.
 func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption) *Question[T] {
 	return ask[T](ctx, (*dispatch.Attempt).Ask, name, subject, opts)
 }

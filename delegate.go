@@ -11,26 +11,22 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Delegate makes a tell whose outcome is the answer to the question that it returns. The method must then end with
-// [OnAll], [OnAny] or [OnAnswer] for all its delegates:
+// Delegate makes a method of an actor the child of a [Workflow], for work that may take long. It returns a question whose answer
+// is the method's result. For a child that is a workflow, use [Workflow.Delegate].
 //
-//	var bills []*pawl.Question[Total]
-//	for _, c := range customers {
-//		bills = append(bills, pawl.Delegate(ctx, c.ID, c, (*Customer).Bill, month))
-//	}
-//	return pawl.OnAll(ctx, bills, (*Run).Billed)
+//	total, err := pawl.Delegate(ctx, "bill", customer, (*Customer).Bill, month).Wait(ctx)
 //
-// The delegates start when the method's outcome is recorded, all or none, and each runs once. The name comes back as
-// Result.Name. An error of a delegate is its answer, and is not parked; if its attempts are given up, the answer is
-// [ErrParked]. A cancel of the invocation reaches its delegates.
+// Delegates start at the run's next wait of any kind, and each runs once. The run waits for them on disk, with [Question.Wait],
+// [All] or [Any], and must wait for each before it succeeds. An error of a delegate is its answer, and is not parked. A cancel of
+// the run reaches its delegates. A retry or a resume of the run resumes a failed delegate, which repeats only its refused and
+// undone steps.
 //
-// The options are [Within], [After], [At] and [Undo]. A limit on m paces the delegates. A step has at most 10,000; a larger
-// run continues page by page. An error of Delegate is returned by the wait, and by [Question.Err]. It is
-// [ErrDeadlock] for an actor that a caller of the method holds.
+// The options are [Within], [After], [At], [Undo] and a [Declaration]. A limit on m paces the delegates. The name comes back as
+// Result.Name. An error of Delegate is returned by the wait, and by [Question.Err]. It is [ErrDeadlock] for an actor that a
+// caller holds.
 //
-// A [Workflow] waits for its delegates with [Question.Wait], [All] or [Any], and they start at its next wait of any kind.
-// A delegate to a workflow starts the run; its answer is [ErrKeyReused] if the id has one already. A retry or a resume of the
-// workflow resumes a failed delegate, which repeats only its refused and undone steps.
+// A method can make up to 10,000 delegates too, and must then end with [OnAll], [OnAny] or [OnAnswer] for all of them. They
+// start when the method's outcome is recorded, all or none. If the attempts of such a delegate are given up, its answer is [ErrParked].
 func Delegate[A, In, Out any](
 	ctx context.Context, name string, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TellOption,
 ) *Question[Out] {

@@ -108,15 +108,14 @@ func ExampleBranches() {
 }
 
 // An order waits for its child, which has its own id and events.
-func ExampleDelegate() {
+func ExampleWorkflow_Delegate() {
 	const Order, Delivery pawl.Workflow[string, string] = "order", "delivery"
 	delivery := func(ctx context.Context, item string) (string, error) {
 		name, err := pawl.Receive[string](ctx, "signed")
 		return name + " has the " + item, err
 	}
 	order := func(ctx context.Context, item string) (string, error) {
-		parcel := Delivery.Ref("parcel-" + pawl.Self(ctx, Order).ID)
-		return pawl.Delegate(ctx, "deliver", parcel, Delivery.Run, item).Wait(ctx)
+		return Delivery.Delegate(ctx, "parcel-"+pawl.Self(ctx, Order).ID, item).Wait(ctx)
 	}
 
 	withShop(func(app *pawl.App) {

@@ -23,8 +23,9 @@ func (e *finalError) Unwrap() error { return e.err }
 // Retry marks an error so that the method that returns it runs again. The writes and tells of
 // the current attempt are discarded, and the actor stays locked. By default the wait between
 // attempts grows from 10 ms to 10 s, without a limit on their number; a [Backoff] changes that.
-// Refused actions, and failed calls with [Once], are made anew; the others keep their results. Retry(nil)
-// returns nil.
+// The actions that were refused and the calls with [Once] that have failed since the last effect or wait are made anew; the other
+// steps keep their results. A workflow retries in the same way, and an action that returns the error gets another try.
+// Retry(nil) returns nil.
 func Retry(err error) error { return retryIn(err, -1) }
 
 // RetryAfter is like [Retry], but waits for d before the next attempt. A negative d means no

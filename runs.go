@@ -61,7 +61,7 @@ type Step struct {
 }
 
 // Steps returns the steps of the run with an id, in the order of their beginnings, since its start or its last tail call. A run
-// that is done has them as long as the history has its records. Steps returns [ErrNotFound] if there is no such run. The result is
+// that has ended has them for as long as it keeps its id ([Keep]). Steps returns [ErrNotFound] if there is no such run. The result is
 // not recorded, so a workflow calls Steps in an action.
 func (w Workflow[In, Out]) Steps(ctx context.Context, id string) ([]Step, error) {
 	o, err := originOfView(ctx)

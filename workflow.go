@@ -46,7 +46,7 @@ func (w Workflow[In, Out]) Ref(id string) Ref[Workflow[In, Out]] {
 
 // Run stands for the workflow's function where Pawl takes a method. Calling it directly returns [ErrBadMethod].
 //
-//	child := pawl.Delegate(ctx, "trial", Trial.Ref("ann"), Trial.Run, "ann@example.org")
+//	err := pawl.Schedule(ctx, Report.Ref("sales"), "nightly", Report.Run, "EUR", pawl.Cron("@daily", ""))
 func (w Workflow[In, Out]) Run(Workflow[In, Out], context.Context, In) (out Out, err error) { //nolint:revive // the form of a method expression
 	return out, misuse(ErrBadMethod, fmt.Errorf("the workflow %s is not called directly: use its Start", w))
 }
@@ -73,6 +73,16 @@ func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...
 		return &Future[Out]{err: err}
 	}
 	return w.Attach(ctx, id)
+}
+
+// Delegate starts the run with an id as a child of the calling workflow, and returns a question whose answer is the child's result:
+//
+//	visa, err := Visa.Delegate(ctx, id, city).Wait(ctx)
+//
+// The step has the name of the child's workflow. The answer is [ErrKeyReused] if the id has a run already. The function [Delegate]
+// has the rules and the options, and takes another name for the step.
+func (w Workflow[In, Out]) Delegate(ctx context.Context, id string, in In, opts ...TellOption) *Question[Out] {
+	return Delegate(ctx, string(w), w.Ref(id), w.Run, in, opts...)
 }
 
 // Attach returns the run with an id, and does not start one. [Future.Wait] returns [ErrNotFound] if there is none.

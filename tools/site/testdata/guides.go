@@ -383,7 +383,7 @@ func _(orders []Parcel, server string, cloud struct {
 }) {
 	g := pawl.Branches[Receipt](ctx, 0)
 	for _, order := range orders {
-		g.Go(pawl.Delegate(ctx, order.ID, Ship.Ref(order.ID), Ship.Run, order).Wait)
+		g.Go(Ship.Delegate(ctx, order.ID, order).Wait)
 	}
 	for receipt, err := range g.Results() {
 		use(receipt, err)
