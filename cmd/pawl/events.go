@@ -203,6 +203,9 @@ func eventDetail(e *v1.Event) string {
 	if e.Epoch > 0 {
 		say("epoch %d", e.Epoch)
 	}
+	if e.Epoch > 0 && e.Shard != nil {
+		say("of shard %d", *e.Shard)
+	}
 	return strings.Join(words, " ")
 }
 

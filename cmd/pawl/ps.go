@@ -35,14 +35,29 @@ func (c *commands) psCommand() *cobra.Command {
 				e := comps.Engine
 				l.Note = fmt.Sprintf("%d in the flow, %d scheduled, %d parked, %d reminders, %d paused; journal %s, durability %s",
 					e.InFlow, e.Scheduled, e.Parked, e.Reminders, e.Paused, cli.BytesText(e.JournalBytes), e.Durability)
-				for _, k := range comps.Keepers {
-					l.Note += "\n" + cli.KeeperText(k)
-				}
+				l.Note += keepersText(&comps)
 				return l, nil
 			})
 		})
 	}
 	return c.Watchable(cmd)
+}
+
+// keepersText has a line for the keeper and for each candidate, below the line of their shard if there are several.
+func keepersText(comps *v1.Components) string {
+	var b strings.Builder
+	indent := ""
+	for shard := range max(len(comps.Shards), 1) {
+		if len(comps.Shards) > 0 {
+			s := comps.Shards[shard]
+			fmt.Fprintf(&b, "\nshard %d: %d in the flow, %d parked; journal %s", shard, s.InFlow, s.Parked, cli.BytesText(s.JournalBytes))
+			indent = "  "
+		}
+		for _, k := range v1.OfShard(comps.Keepers, shard) {
+			b.WriteString("\n" + indent + cli.KeeperText(k))
+		}
+	}
+	return b.String()
 }
 
 func (c *commands) typesCommand() *cobra.Command {

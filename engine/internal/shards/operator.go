@@ -115,7 +115,13 @@ func (o operator) Bar(ctx context.Context, version string, on bool) error {
 }
 
 func (o operator) Ready(ctx context.Context) error {
-	_, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) (struct{}, error) { return struct{}{}, o.at(shard).Ready(ctx) })
+	_, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) (struct{}, error) {
+		err := o.at(shard).Ready(ctx)
+		if err != nil && engine.CodeOf(err) == "" { // the time is over, and askEach is to name the shard
+			err = &engine.Error{Code: engine.ErrUnavailable, Err: errors.New(err.Error())}
+		}
+		return struct{}{}, err
+	})
 	return err
 }
 

@@ -13,7 +13,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 )
@@ -292,16 +291,9 @@ func TestActsByID(t *testing.T) {
 // As with one log, work that begins after the first page is on no later page, also in a shard from which that page has nothing.
 func TestLaterPagesLackNewWork(t *testing.T) {
 	s := newSite(t, 3)
-	set := func(n int) {
-		for i := range tenants {
-			id := fmt.Sprint(i)
-			_, err := pawl.Call(s.appOf(id).Context(t.Context()), accounts.Actor(id), (*account).Set, n)
-			s.must(err)
-		}
-	}
-	set(1)
+	s.setAll(1)
 	q, listed := engine.Query{Limit: 1}, 0
-	for more := true; more; set(2) {
+	for more := true; more; s.setAll(2) {
 		more = false
 		for in, err := range s.operator().Invocations(t.Context(), q) {
 			s.must(err)

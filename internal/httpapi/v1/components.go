@@ -28,6 +28,9 @@ func (h *Handler) components(w http.ResponseWriter, r *http.Request) error {
 	for _, f := range st.Findings {
 		out.Engine.Findings = append(out.Engine.Findings, EngineFinding{Check: f.Check, Says: f.Says})
 	}
+	if out.Shards, err = describeShards(r.Context(), s); err != nil {
+		return err
+	}
 	var releases map[string]string
 	if st.Durability == "replicated" {
 		out.Keepers, releases = keepers(r.Context(), s)

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -39,7 +38,8 @@ const (
 type Event struct {
 	Position string           `json:"position"` // opaque; for after= and Last-Event-ID
 	Event    engine.EventKind `json:"event"`
-	Time     time.Time        `json:"time,omitzero"` // when; left out if the record does not say
+	Time     time.Time        `json:"time,omitzero"`   // when; left out if the record does not say
+	Shard    *int             `json:"shard,omitempty"` // that has the record; only with several shards
 
 	ID     string `json:"id,omitempty"` // of the invocation
 	Type   string `json:"type,omitempty"`
@@ -106,7 +106,7 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	defer s.tail.Close()
+	defer s.source.close()
 	s.w, s.rc = w, http.NewResponseController(w)
 	patient(w)
 	live.SetHeaders(w.Header())
@@ -120,13 +120,13 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) error {
 
 // stream is one client of the events.
 type stream struct {
-	w    io.Writer
-	rc   *http.ResponseController
-	tail engine.Tail
-	from eventPosition
-	all  bool            // those of our own types too
-	told engine.Position // the newest position that the client knows
-	buf  []byte
+	w        io.Writer
+	rc       *http.ResponseController
+	source   *eventSource
+	from, at eventPlace      // where the stream has begun, and how far it has read
+	all      bool            // those of our own types too
+	told     engine.Position // the sum of the newest positions that the client knows
+	buf      []byte
 
 	hidden bool // the client does not see the names of entries
 }
@@ -139,29 +139,27 @@ func (h *Handler) openEvents(r *http.Request) (*stream, error) {
 	if err != nil {
 		return nil, err
 	}
-	stats, err := h.rt.Session().Operator().Stats(r.Context())
+	logs, err := eventLogs(r.Context(), h.rt.Session(), f.ID)
 	if err != nil {
 		return nil, err
 	}
-	s := &stream{all: q.Get("all") != "" || topics.IsReserved(f.Type), from: eventPosition{at: stats.Last, whole: true}}
+	s := &stream{all: q.Get("all") != "" || topics.IsReserved(f.Type), from: endOf(logs)}
 	s.hidden = visitorOf(r).Role == access.Monitor
 	after := q.Get("after")
 	if last := r.Header.Get(HeaderLastEvent); last != "" {
 		after = last // of a client that comes back: newer than its URL
 	}
 	if after != "" {
-		if s.from, err = parseEventPosition(after); err != nil {
+		if s.from, err = parseEventPlace(after, len(logs)); err != nil {
 			return nil, err
 		}
 	}
-	switch follow := q.Get("follow"); follow {
-	case "", "true":
-	case "false":
-		f.Until = stats.Last
-	default:
+	follow := q.Get("follow")
+	if follow != "" && follow != "true" && follow != "false" {
 		return nil, problem(CodeBadRequest, "follow=%s: it is true or false", follow)
 	}
-	s.tail, err = h.rt.Session().Operator().Tail(r.Context(), s.from.next(), f)
+	s.at = slices.Clone(s.from)
+	s.source, err = openEventSource(r.Context(), logs, s.from, f, follow != "false", h.cfg.Heartbeat)
 	if errors.Is(err, engine.ErrNotFound) {
 		return nil, passed(after, err)
 	}
@@ -212,31 +210,32 @@ var errNotRead = errors.New("the client does not read")
 func (s *stream) tell(ctx context.Context, beat time.Duration) error {
 	next, cancel := context.WithTimeout(ctx, beat)
 	defer cancel()
-	events, err := s.tail.Next(next)
+	shard, events, err := s.source.next(next)
 	if err != nil && (next.Err() == nil || ctx.Err() != nil) {
 		return err
 	}
 	s.buf = s.buf[:0]
 	for i := range events {
-		s.append(&events[i])
+		s.append(&events[i], shard)
+	}
+	if s.source.advance(s.at); len(s.buf) > 0 {
+		return s.write(string(s.buf))
 	}
 	// How far it is, for a client that takes the stream up again much later. It
 	// is no event: a browser takes the id, and dispatches nothing.
-	if at := s.tail.At(); len(s.buf) == 0 && at > s.told {
+	if at := s.at.sum(); at > s.told {
 		s.told = at
-		s.buf = fmt.Appendf(s.buf, "id: %d\n\n", at)
+		return s.write("id: " + s.at.String() + "\n\n")
 	}
-	if len(s.buf) == 0 {
-		s.buf = append(s.buf, ":\n\n"...)
-	}
-	return s.write(string(s.buf))
+	return s.write(":\n\n")
 }
 
-func (s *stream) append(e *engine.Event) {
-	if s.from.covers(e) || !s.all && topics.IsReserved(e.Actor.Type) {
+func (s *stream) append(e *engine.Event, shard int) {
+	if s.from[shard].covers(e) || !s.all && topics.IsReserved(e.Actor.Type) || isRepeated(e, shard) {
 		return
 	}
-	out := eventOf(e)
+	s.at[shard] = eventPosition{at: e.At, n: e.N}
+	out := eventOf(e, shard, s.at)
 	if s.hidden {
 		out.Keys = nil
 	}
@@ -244,7 +243,7 @@ func (s *stream) append(e *engine.Event) {
 	if err != nil { // our own struct: a programmer's error
 		panic(fmt.Sprintf("v1: encode event: %v", err))
 	}
-	s.told = e.At
+	s.told = s.at.sum()
 	s.buf = fmt.Appendf(s.buf, "id: %s\nevent: %s\ndata: %s\n\n", out.Position, out.Event, data)
 }
 
@@ -273,7 +272,7 @@ func (s *stream) last(ctx context.Context, err error) {
 	}
 	p := problemOf(err)
 	if p.Code == engine.ErrNotFound {
-		p = problemOf(passed(strconv.FormatUint(uint64(s.told), 10), err))
+		p = problemOf(passed(s.at.String(), err))
 	}
 	if data, err := json.Marshal(p); err == nil {
 		_ = s.write("event: " + EventEnd + "\ndata: " + string(data) + "\n\n")
@@ -325,47 +324,17 @@ func unknownEvent(name string) error {
 	return problem(CodeBadRequest, "event=%s: it is one of %s", name, strings.Join(names, ", "))
 }
 
-// eventPosition is a place between two events: "7.2" behind event 2 of record
-// 7, "7" behind all of it, "0" before everything.
-type eventPosition struct {
-	at    engine.Position
-	n     int
-	whole bool
-}
-
-func parseEventPosition(text string) (eventPosition, error) {
-	record, n, part := strings.Cut(text, ".")
-	at, err := strconv.ParseUint(record, 10, 64)
-	p := eventPosition{at: engine.Position(at), whole: !part}
-	if part && err == nil {
-		p.n, err = strconv.Atoi(n)
-	}
-	if err != nil || p.n < 0 {
-		return p, problem(CodeBadRequest, "%s is not the position of an event: pass the field id of an event unchanged", text)
-	}
-	return p, nil
-}
-
-// next is the record with which a tail begins; 0: the oldest kept.
-func (p eventPosition) next() engine.Position {
-	if p.whole && p.at != 0 {
-		return p.at + 1
-	}
-	return p.at
-}
-
-// covers reports whether e is before the position.
-func (p eventPosition) covers(e *engine.Event) bool {
-	return e.At == p.at && (p.whole || e.N <= p.n)
-}
-
-func eventOf(e *engine.Event) *Event {
+// eventOf describes an event of a shard. The place is the one behind the event.
+func eventOf(e *engine.Event, shard int, place eventPlace) *Event {
 	out := &Event{
-		Position: fmt.Sprintf("%d.%d", e.At, e.N), Event: e.Kind, Time: e.Time,
+		Position: place.String(), Event: e.Kind, Time: e.Time,
 		Type: e.Actor.Type, Actor: e.Actor.ID, Method: e.Method, Step: e.Step, FormerAttempts: uint32(e.Attempt),
 		ToType: e.To.Type, ToActor: e.To.ID, ToMethod: e.ToMethod, Operator: e.Operator, Kept: e.Kept,
 		Component: e.Component, Session: e.Session, Version: e.Version, Epoch: e.Epoch,
 		Name: e.Name, Due: e.Due, Writes: e.Writes, Keys: keysOf(e), Person: e.Person,
+	}
+	if len(place) > 1 {
+		out.Shard = &shard
 	}
 	for _, t := range e.Types {
 		if !topics.IsReserved(t) {

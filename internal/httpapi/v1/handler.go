@@ -205,6 +205,9 @@ func payload(w http.ResponseWriter, b []byte) error {
 // the response.
 func (h *Handler) settle(w http.ResponseWriter, r *http.Request) error {
 	s := h.rt.Session()
+	if _, ok := s.(engine.Sharded); ok { // it reads only committed state, and has no one position
+		return nil
+	}
 	last := s.Last()
 	if err := s.Wait(r.Context(), last); err != nil {
 		return err

@@ -32,7 +32,7 @@ func (h *Handler) listInvocations(w http.ResponseWriter, r *http.Request) error 
 		if q.Order != "" {
 			return problem(CodeBadRequest, "a list with order=%s has one page: leave the cursor out", q.Order)
 		}
-		if q.Behind, err = parseCursor(text); err != nil {
+		if q.Behind, err = parseCursor(text, len(shardsOf(h.rt.Session()))); err != nil {
 			return err
 		}
 	}
@@ -47,7 +47,7 @@ func (h *Handler) listInvocations(w http.ResponseWriter, r *http.Request) error 
 			return err
 		}
 		if len(p.Items) == n || size > mostPageBytes && q.Order == "" {
-			p.Next = fmt.Sprintf("%d.%d", last.At, last.N)
+			p.Next = cursorText(last)
 			break
 		}
 		item := invocationOf(&in)
@@ -59,13 +59,27 @@ func (h *Handler) listInvocations(w http.ResponseWriter, r *http.Request) error 
 	return respond(w, http.StatusOK, p)
 }
 
-// parseCursor reads the place of the last invocation of a page.
-func parseCursor(text string) (c engine.Cursor, err error) {
-	at, n, _ := strings.Cut(text, ".")
-	place, err := strconv.ParseUint(at, 10, 64)
-	number, err2 := strconv.ParseUint(n, 10, 32)
-	if c = (engine.Cursor{At: engine.Position(place), N: uint32(number)}); err != nil || err2 != nil || c.IsZero() {
-		return c, problem(CodeBadRequest, "cursor=%s does not come from a list of invocations", text)
+// cursorText returns the place of the last invocation of a page.
+func cursorText(c engine.Cursor) string {
+	if c.Shards != "" {
+		return c.Shards
+	}
+	return fmt.Sprintf("%d.%d", c.At, c.N)
+}
+
+// parseCursor reads a cursorText, which has a place for each shard.
+func parseCursor(text string, shards int) (c engine.Cursor, err error) {
+	places := strings.Split(text, shardSeparator)
+	for _, part := range places {
+		at, n, _ := strings.Cut(part, ".")
+		place, err := strconv.ParseUint(at, 10, 64)
+		number, err2 := strconv.ParseUint(n, 10, 32)
+		if c = (engine.Cursor{At: engine.Position(place), N: uint32(number)}); err != nil || err2 != nil || c.IsZero() || len(places) != shards {
+			return c, problem(CodeBadRequest, "cursor=%s does not come from a list of invocations", text)
+		}
+	}
+	if shards > 1 {
+		c = engine.Cursor{Shards: text}
 	}
 	return c, nil
 }

@@ -17,16 +17,24 @@ type Keeper struct {
 	Address   string  `json:"address,omitempty"`
 	Component string  `json:"component,omitempty"` // one in that process, if it is known
 	Lag       *uint64 `json:"lag,omitempty"`       // records of the log that a candidate does not have yet
+	Shard     int     `json:"shard,omitempty"`     // in which it has the role
 
 	Losses []engine.Loss `json:"losses,omitempty"` // of acknowledged work, the oldest first
 }
 
-// Losses returns the most complete list of losses that one of the keepers and candidates has.
+// Losses returns, for each shard, the most complete list of losses that one of the keepers and candidates has. The oldest is first.
 func Losses(hosts []Keeper) (losses []engine.Loss) {
+	byShard := map[int][]engine.Loss{}
 	for _, k := range hosts {
-		if len(k.Losses) > len(losses) {
-			losses = k.Losses
+		if len(k.Losses) > len(byShard[k.Shard]) {
+			byShard[k.Shard] = k.Losses
 		}
+	}
+	for _, list := range byShard {
+		losses = append(losses, list...)
+	}
+	if len(byShard) > 1 {
+		slices.SortFunc(losses, func(a, b engine.Loss) int { return a.At.Compare(b.At) })
 	}
 	return losses
 }
@@ -57,8 +65,8 @@ func keepers(ctx context.Context, s engine.Session) (all []Keeper, releases map[
 	for i, m := range members {
 		asking.Go(func() {
 			b, err := s.Ask(ctx, &engine.Question{Component: m.Name, Name: QuestionKeepers})
-			if err == nil && json.Unmarshal(b, &answers[i]) == nil && len(answers[i]) == 1 { // it speaks for itself
-				answers[i][0].Component = m.Name
+			if err == nil && json.Unmarshal(b, &answers[i]) == nil {
+				nameOwn(answers[i], m.Name)
 			}
 			if err == nil && (len(answers[i]) > 0 || len(m.Types) == 0) { // the keeper speaks for a standby of pawl serve, which hosts no types
 				stated[i] = releaseOf(ctx, s, m.Name)
@@ -71,9 +79,24 @@ func keepers(ctx context.Context, s engine.Session) (all []Keeper, releases map[
 		releases[m.Name] = stated[i]
 	}
 	for _, k := range slices.Concat(answers...) { // the components of one process give the same answer
-		if k.Address == "" || !slices.ContainsFunc(all, func(have Keeper) bool { return have.Address == k.Address }) {
+		if k.Address == "" || !slices.ContainsFunc(all, func(have Keeper) bool { return have.Address == k.Address && have.Shard == k.Shard }) {
 			all = append(all, k)
 		}
 	}
+	slices.SortStableFunc(all, func(a, b Keeper) int { return a.Shard - b.Shard })
 	return all, releases
+}
+
+// nameOwn sets the component in its answer, wherever it speaks only for its own process.
+func nameOwn(answer []Keeper, component string) {
+	for i, k := range answer {
+		if len(OfShard(answer, k.Shard)) == 1 {
+			answer[i].Component = component
+		}
+	}
+}
+
+// OfShard returns the keeper and the candidates of a shard.
+func OfShard(hosts []Keeper, shard int) []Keeper {
+	return slices.DeleteFunc(slices.Clone(hosts), func(k Keeper) bool { return k.Shard != shard })
 }

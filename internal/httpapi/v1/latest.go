@@ -48,30 +48,48 @@ func (h *Handler) latestEvents(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	op := h.rt.Session().Operator()
-	stats, err := op.Stats(r.Context())
+	logs, err := eventLogs(r.Context(), h.rt.Session(), f.ID)
 	if err != nil {
 		return err
 	}
-	var events []engine.Event
-	f.Until = stats.Last
-	for _, f.Back = range []int{2 * n, 20_000, 0} {
-		if len(events) == n || f.Back == 0 && !deep {
+	lists := make([][]engine.Event, len(logs))
+	for shard, log := range logs {
+		f.Until = log.last
+		for _, f.Back = range []int{2 * n, 20_000, 0} {
+			if log.op == nil || len(lists[shard]) == n || f.Back == 0 && !deep {
+				break
+			}
+			if lists[shard], err = lastEvents(r.Context(), log.op, f, shard, n); err != nil {
+				return err
+			}
+		}
+	}
+	return respond(w, http.StatusOK, Page[Event]{Items: newestOf(lists, endOf(logs), n)})
+}
+
+// newestOf merges the last events of the shards, and returns at most n, the newest first. It changes the lists, and the place behind them.
+func newestOf(lists [][]engine.Event, place eventPlace, n int) []Event {
+	out := []Event{}
+	for len(out) < n {
+		var newest *engine.Event
+		shard := 0
+		for i, list := range lists {
+			if len(list) > 0 && (newest == nil || list[len(list)-1].Time.After(newest.Time)) {
+				newest, shard = &list[len(list)-1], i
+			}
+		}
+		if newest == nil {
 			break
 		}
-		if events, err = lastEvents(r.Context(), op, f, n); err != nil {
-			return err
-		}
+		place[shard] = eventPosition{at: newest.At, n: newest.N}
+		out = append(out, *eventOf(newest, shard, place))
+		lists[shard], place[shard] = lists[shard][:len(lists[shard])-1], before(newest)
 	}
-	out := Page[Event]{Items: []Event{}}
-	for i := range slices.Backward(events) {
-		out.Items = append(out.Items, *eventOf(&events[i]))
-	}
-	return respond(w, http.StatusOK, out)
+	return out
 }
 
 // lastEvents returns the last n events of a tail that ends.
-func lastEvents(ctx context.Context, op engine.Operator, f engine.EventFilter, n int) (last []engine.Event, err error) {
+func lastEvents(ctx context.Context, op engine.Operator, f engine.EventFilter, shard, n int) (last []engine.Event, err error) {
 	tail, err := op.Tail(ctx, 0, f)
 	if err != nil {
 		return nil, err
@@ -85,7 +103,9 @@ func lastEvents(ctx context.Context, op engine.Operator, f engine.EventFilter, n
 		case err != nil:
 			return nil, err
 		}
-		last = append(last, slices.DeleteFunc(events, func(e engine.Event) bool { return f.Type == "" && topics.IsReserved(e.Actor.Type) })...)
+		last = append(last, slices.DeleteFunc(events, func(e engine.Event) bool {
+			return f.Type == "" && topics.IsReserved(e.Actor.Type) || isRepeated(&e, shard)
+		})...)
 		last = last[max(0, len(last)-n):]
 	}
 }

@@ -290,17 +290,21 @@ func (h *Handler) idleFor(ctx context.Context, typ string, age time.Duration) ([
 // busySince are the actors of which an event tells that stands behind the first
 // one younger than a time: not every record has a time of its own.
 func (h *Handler) busySince(ctx context.Context, before time.Time) (map[engine.Actor]bool, error) {
-	op := h.rt.Session().Operator()
-	stats, err := op.Stats(ctx)
-	if err != nil {
-		return nil, err
+	logs, err := eventLogs(ctx, h.rt.Session(), "")
+	busy := map[engine.Actor]bool{}
+	for i := 0; i < len(logs) && err == nil; i++ {
+		err = logs[i].addBusy(ctx, before, busy)
 	}
-	tail, err := op.Tail(ctx, 0, engine.EventFilter{Until: stats.Last})
+	return busy, err
+}
+
+// addBusy is busySince for one log.
+func (l eventLog) addBusy(ctx context.Context, before time.Time, busy map[engine.Actor]bool) error {
+	tail, err := l.op.Tail(ctx, 0, engine.EventFilter{Until: l.last})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer tail.Close()
-	busy := map[engine.Actor]bool{}
 	var oldest time.Time
 	young, whole := false, false
 	for {
@@ -309,7 +313,7 @@ func (h *Handler) busySince(ctx context.Context, before time.Time) (map[engine.A
 			break
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for i := range events {
 			e := &events[i]
@@ -324,8 +328,8 @@ func (h *Handler) busySince(ctx context.Context, before time.Time) (map[engine.A
 		}
 	}
 	if !whole && (oldest.IsZero() || oldest.After(before)) {
-		return nil, problem(CodeConflict, "the journal does not reach back to %s: it is kept for retain= of the engine's URL; say a shorter time, or ids",
+		return problem(CodeConflict, "the journal does not reach back to %s: it is kept for retain= of the engine's URL; say a shorter time, or ids",
 			before.UTC().Format(time.RFC3339))
 	}
-	return busy, nil
+	return nil
 }

@@ -80,11 +80,16 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	if t.Replicated {
 		hosts, _ = keepers(ctx, s)
 	}
+	shards, err := describeShards(ctx, s)
+	if err != nil {
+		return "", err
+	}
 	var x exposition
-	for _, g := range append(list, replicationGauges(hosts)...) {
+	for _, g := range append(list, replicationGauges(hosts, len(shards))...) {
 		x.family(g.name, "gauge", g.help)
 		fmt.Fprintf(&x, "%s %v\n", g.name, g.value)
 	}
+	x.shards(shards, hosts)
 	x.limits("running", "Methods and actions that run under a limit.", t.Limits, func(l *report.Limit) any { return l.Running })
 	x.limits("waiting", "Methods and actions that wait for one.", t.Limits, func(l *report.Limit) any { return l.Waiting })
 	x.limits("paused", "1 while an operator has paused the limit.", t.Limits, func(l *report.Limit) any { return map[bool]int{true: 1}[l.Override.Paused] })
@@ -103,12 +108,17 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	return x.String(), nil
 }
 
-func replicationGauges(hosts []Keeper) []gauge {
-	roles, lag := map[engine.KeeperRole]float64{}, uint64(0)
-	for _, k := range hosts {
-		if roles[engine.KeeperRole(k.Role)]++; k.Lag != nil {
-			lag = max(lag, *k.Lag)
+// replicationGauges has the figures of the worst shard, so that an alert needs no label.
+func replicationGauges(hosts []Keeper, shards int) []gauge {
+	candidates, down, lag := len(hosts), 0, uint64(0)
+	for shard := range max(shards, 1) {
+		roles := map[engine.KeeperRole]int{}
+		for _, k := range OfShard(hosts, shard) {
+			if roles[engine.KeeperRole(k.Role)]++; k.Lag != nil {
+				lag = max(lag, *k.Lag)
+			}
 		}
+		candidates, down = min(candidates, roles[engine.RoleCandidate]), max(down, roles[engine.RoleDown])
 	}
 	var lost float64
 	if losses := Losses(hosts); len(losses) > 0 {
@@ -116,8 +126,8 @@ func replicationGauges(hosts []Keeper) []gauge {
 	}
 	return []gauge{
 		{"pawl_last_loss_timestamp_seconds", "When the engine last continued without acknowledged work; 0: never.", lost},
-		{"pawl_candidates", "Processes that can take the engine over.", roles[engine.RoleCandidate]},
-		{"pawl_hosts_down", "Candidates that the keeper does not reach.", roles[engine.RoleDown]},
+		{"pawl_candidates", "Processes that can take the engine over.", float64(candidates)},
+		{"pawl_hosts_down", "Candidates that the keeper does not reach.", float64(down)},
 		{"pawl_replication_lag_records", "The most records that a standby lacks.", float64(lag)},
 	}
 }

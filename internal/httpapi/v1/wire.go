@@ -91,7 +91,8 @@ type Components struct {
 	Owner   string      `json:"owner,omitempty"`   // of the application's rows in pawl_transactions
 	Items   []Component `json:"items"`
 	Keepers []Keeper    `json:"keepers,omitempty"` // of an engine that another process can take over
-	Engine  Stats       `json:"engine"`
+	Engine  Stats       `json:"engine"`            // with several shards, the sums
+	Shards  []Shard     `json:"shards,omitempty"`  // only with several, by number
 }
 
 // EngineFinding is a condition of the engine that needs an operator, such as an unfinished upgrade.

@@ -114,7 +114,8 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 	if err != nil {
 		return append(out, finding{"components", false, err.Error()})
 	}
-	out = append(out, examineVersion(release.Version(), all.Version), examineHosts(all.Engine.Durability, all.Keepers))
+	out = append(out, examineVersion(release.Version(), all.Version))
+	out = append(out, examineShards(all.Engine.Durability, all.Keepers, len(all.Shards))...)
 	out = append(out, examineStandbys(all.Engine.Durability, all.Keepers)...)
 	out = append(out, examineReleases(all.Items)...)
 	if losses := v1.Losses(all.Keepers); len(losses) > 0 {

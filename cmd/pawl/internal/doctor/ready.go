@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,8 +82,10 @@ func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int)
 	if err != nil {
 		return false, err
 	}
-	if f := examineHosts(all.Engine.Durability, all.Keepers); !f.OK {
-		return false, &cli.Failure{Exit: v1.ExitFound, Text: f.Says}
+	for _, f := range examineShards(all.Engine.Durability, all.Keepers, len(all.Shards)) {
+		if !f.OK {
+			return false, &cli.Failure{Exit: v1.ExitFound, Text: f.Says}
+		}
 	}
 	for typ, want := range replicas {
 		have := 0
@@ -95,7 +98,24 @@ func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int)
 			return false, &cli.Failure{Exit: v1.ExitFound, Text: fmt.Sprintf("%d of %d components host %s", have, want, typ), Next: "pawl ps lists them"}
 		}
 	}
-	return len(all.Keepers) > 1, nil
+	return len(all.Keepers) > max(len(all.Shards), 1), nil
+}
+
+// examineShards is examineHosts for each of several shards, or for the one log.
+func examineShards(durability string, hosts []v1.Keeper, shards int) (out []finding) {
+	if shards == 0 {
+		return []finding{examineHosts(durability, hosts)}
+	}
+	for shard := range shards {
+		own := v1.OfShard(hosts, shard)
+		f := examineHosts(durability, own)
+		if keeper := slices.IndexFunc(own, func(k v1.Keeper) bool { return engine.KeeperRole(k.Role) == engine.RoleKeeper }); f.OK && keeper >= 0 {
+			f.Says += "; the keeper is " + cmp.Or(own[keeper].Component, own[keeper].Address)
+		}
+		f.Says = fmt.Sprintf("shard %d: %s", shard, f.Says)
+		out = append(out, f)
+	}
+	return out
 }
 
 // examineHosts checks that each host of a replicated engine could take over.
@@ -109,7 +129,7 @@ func examineHosts(durability string, hosts []v1.Keeper) finding {
 		case role == engine.RoleKeeper:
 			kept = true
 		case role == engine.RoleDown:
-			return finding{"hosts", false, h.Address + " is down: start it, or read its log"}
+			return finding{"hosts", false, cmp.Or(h.Address, h.Component) + " is down: start it, or read its log"}
 		case role == engine.RoleFilling:
 			return finding{"hosts", false, h.Address + " is being filled, and cannot take over yet: wait, or read its log"}
 		case h.Lag != nil && *h.Lag > mostLag:

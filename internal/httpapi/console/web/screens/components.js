@@ -20,24 +20,28 @@ function drain(component, all) {
   <//>`)
 }
 
-function Sentence({ hosting, types, keepers = [] }) {
+const ofShard = (keepers, shard) => keepers.filter(k => (k.shard ?? 0) === shard)
+
+function Sentence({ hosting, types, keepers = [], shards }) {
   const hosted = new Set(hosting.flatMap(c => c.types))
   const missing = types.map(t => t.name).filter(name => !hosted.has(name))
-  const down = keepers.filter(k => k.role === 'down').length
-  const candidates = keepers.filter(k => k.role === 'candidate').length
+  const counts = role => (shards ?? [null]).map((_, shard) => ofShard(keepers, shard).filter(k => k.role === role).length)
+  const down = Math.max(...counts('down'))
+  const candidates = Math.min(...counts('candidate'))
   return html`
     ${missing.length > 0 && html`<span class="red">No component hosts ${missing.join(', ')}. </span>`}
     ${down > 0 && html`<span class="red">${many(down, 'host is', 'hosts are')} down. </span>`}
     ${many(hosting.length, 'component hosts', 'components host')} ${many(hosted.size, 'type')}.${' '}
-    <em>${keepers.length ? `${many(candidates, 'host')} can take over from the keeper.` : !missing.length && hosted.size > 0 && 'Each type has a host.'}</em>`
+    <em>${keepers.length ? `${many(candidates, 'host')} can take over from ${shards ? 'each' : 'the'} keeper.` : !missing.length && hosted.size > 0 && 'Each type has a host.'}</em>`
 }
 
-const Hosts = ({ keepers }) => html`
+const Hosts = ({ title, keepers, children }) => html`
   <section>
-    <h2>Hosts</h2>
+    <h2>${title}</h2>
+    ${children}
     <${Table} columns=${['Host', 'Role', 'Lag']}>
       ${keepers.map(k => html`<tr>
-        <td class="strong">${k.address ?? k.component}</td>
+        <td class="strong">${k.address ?? k.component} <span class="second">${k.address && children && k.component}</span></td>
         <td><${Status} of=${{ keeper: 'running', candidate: 'done' }[k.role] ?? 'failed'}>${k.role}<//></td>
         <td class="grow second">${k.role === 'keeper' ? '' : k.lag === undefined ? 'not known' : k.lag ? many(k.lag, 'record') + ' behind' : 'none'}</td>
       </tr>`)}
@@ -51,11 +55,11 @@ export function Components() {
   const [stats] = useLive('stats?window=1m', { every: 10 })
   const [history] = useLive('components:history', { every: 10 })
   if (!all || !types) return html`<${Screen} title="Components and hosts" error=${error} />`
-  const { engine, keepers } = all
+  const { engine, keepers, shards } = all
   const hosting = all.items.filter(c => c.types.length)
   const rateOf = c => sum(stats?.methods.filter(m => c.types.includes(m.type)) ?? [], m => m.rate)
   return html`
-    <${Screen} title="Components and hosts" say=${html`<${Sentence} hosting=${hosting} types=${types.items} keepers=${keepers} />`}>
+    <${Screen} title="Components and hosts" say=${html`<${Sentence} hosting=${hosting} types=${types.items} keepers=${keepers} shards=${shards} />`}>
       ${!hosting.length ? html`<${Empty} title="No component hosts actors" command="pawl run --app ${all.app} --actors TYPE -- COMMAND">
           Start a program that hosts actor types.<//>` : html`
         <${Table} columns=${['Component', 'Types', ['Version', 'wide'], ['actors in memory', 'right wide'], ['queued', 'right'],
@@ -72,7 +76,11 @@ export function Components() {
           </tr>`)}
         <//>`}
       <${Releases} />
-      ${keepers && html`<${Hosts} keepers=${keepers} />`}
+      ${keepers && !shards && html`<${Hosts} title="Hosts" keepers=${keepers} />`}
+      ${shards?.map((s, shard) => html`
+        <${Hosts} title="Hosts of shard ${shard}" keepers=${ofShard(keepers ?? [], shard)}>
+          <p class="second">${number(s.in_flow)} in the flow, ${number(s.parked)} parked; ${many(s.records, 'record')} in the journal.</p>
+        <//>`)}
       <div class="columns">
         <section>
           <h2>Joins and leaves</h2>
