@@ -41,6 +41,7 @@
 //	internal/ledger   the work that waits outside of memory: questions, offers, joins, failed tells, the backlog
 //	internal/views    lists, events, histories and stories, on interfaces that only read
 //	internal/store    the files of checkpoints and indexes
+//	internal/divide   the restore of a copy into shards
 //	internal/record   the format of the journal
 //
 // The files of this package are named after the one who acts:

@@ -25,7 +25,7 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 	if err := o.purge(ctx, a, true); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(o.Unpause(ctx, a), e.awaitChores(ctx), e.forgetDelegates(ctx, a)); err != nil { // a pause and a chore have the actor's name
+	if err := cmp.Or(o.Unpause(ctx, a), e.awaitChores(ctx), e.forgetDelegates(ctx, a), e.eraseDepartures(ctx, a)); err != nil { // a pause and a chore have the actor's name
 		return nil, err
 	}
 	upto := engine.Position(e.last.Load())

@@ -40,7 +40,7 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string) (*flo
 	case err != nil:
 		return nil, err
 	case run == nil && in.Request.IsRun():
-		return nil, errors.New("its steps are not kept, since it has ended by force or under an older release, or its id has become free")
+		return nil, errors.New("its steps are not kept, since it has ended by force or under an older release, or had undos in other groups when the application got shards, or its id has become free")
 	case run == nil || !run.Request.IsRun():
 		return nil, errors.New("it is not the run of a workflow")
 	case (in.Status == engine.StatusCanceled || run.Canceled) && !run.MissedDeadline:

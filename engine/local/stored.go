@@ -96,6 +96,7 @@ func (e *Engine) lookKeyed(r *engine.Request) (l *found, err error) {
 	p, err := e.find(id)
 	stored, moves := p != nil && e.mu.flow.Requests[id] == nil, e.mu.flow.Ledger.Stored.Moves(id)
 	counted, cancelsWait := e.mu.flow.Ledger.Runs.Any(), e.mu.flow.Ledger.Offers.AnyCancels()
+	departed := e.mu.flow.Ledger.Departures.Any()
 	e.mu.Unlock()
 	if stored || err != nil {
 		return &found{stored: p, moves: moves}, err
@@ -111,7 +112,10 @@ func (e *Engine) lookKeyed(r *engine.Request) (l *found, err error) {
 		return nil, err
 	}
 	l.EndedRecord = *ended
-	if l.At == 0 && counted {
+	if l.At == 0 && departed {
+		err = e.lookDeparted(id, l)
+	}
+	if l.At == 0 && counted && err == nil {
 		l.generation, err = e.ledger.Generation(id)
 	}
 	return l, err

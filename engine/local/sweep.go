@@ -115,6 +115,8 @@ func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error
 		return s.passOnCancel(c.Join, c.Text)
 	case ledger.JoinClosed:
 		return s.dropJoin(c.Join, last)
+	case ledger.OfOtherShard:
+		return nil
 	}
 	return fmt.Errorf("read chore %d: %w", n, record.ErrBad)
 }

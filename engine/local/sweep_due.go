@@ -112,6 +112,8 @@ func (s sweeper) doDue(due *ledger.DueEntry) error {
 		return s.lookAtBatch(due)
 	case ledger.ReplyLapses:
 		return s.lapseReply(due)
+	case ledger.DepartureLapses:
+		return s.lapseDeparture(due)
 	}
 	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
 		if due.Kind == ledger.CancelIsDue {

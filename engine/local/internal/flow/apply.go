@@ -280,7 +280,7 @@ func (f *Flow) Purge(id engine.Actor, at engine.Position) {
 	}
 	a := f.Entry(id)
 	f.wipe(a)
-	if f.Ledger.Runs.Any() {
+	if f.Ledger.Runs.Any() && f.Importing == nil { // the ledger of a copy is newer than its purges
 		f.Ledger.Workflows.Forget(f.Origin.RunID(id))
 	}
 	if f.Ledger.Offers.Any() {

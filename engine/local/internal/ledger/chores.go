@@ -66,6 +66,8 @@ const (
 	// RunIsOver follows the end of a run: its requests without a reply fail, and an offer may start the next run. Index is Stored.Moves
 	// of the run. If that still holds, all chores that the run has caused are done.
 	RunIsOver ChoreKind = 10
+	// OfOtherShard has no work. It keeps the number of a chore that a restore has given to another shard.
+	OfOtherShard ChoreKind = 11
 )
 
 // Encode returns the stored form of the chore.

@@ -26,6 +26,7 @@
 //	           l          place in lists, invocation      invocation
 //	Failed     f          type, id, invocation            invocation
 //	Runs       g          invocation with a key           generation of its next run, and its workflow
+//	Departures departed   invocation with a key           its outcome, while it is in another shard
 //	Eras       eras       kind, workflow                  a generation or a time
 //	Workflows  w          run of a workflow               its request and outcome, after its end
 //	           starters   run, run that has started it    step of the latter

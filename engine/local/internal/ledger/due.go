@@ -102,6 +102,7 @@ const (
 	RunLapses                      // the id of the ended run ID becomes free
 	BatchIsDue                     // the batch of the question ID may be complete
 	ReplyLapses                    // the outcome of the request ID is forgotten
+	DepartureLapses                // the key of the Departure ID may have lapsed
 )
 
 // DueEntry is an entry of Due.
@@ -148,6 +149,8 @@ func decodeDue(c engine.Cell) (*DueEntry, error) {
 		e.Kind, e.ID = BatchIsDue, wakeID(e.ID)
 	case value == mapRequests:
 		e.Kind = ReplyLapses
+	case value == mapDeparted:
+		e.Kind = DepartureLapses
 	case value == dueLapse:
 		e.Kind, e.ID = RunLapses, lapseID(e.ID)
 	case strings.HasPrefix(value, dueCancel):

@@ -42,6 +42,7 @@ const (
 
 	mapStarters    = "starters"
 	mapHeldResults = "held"
+	mapDeparted    = "departed"
 )
 
 // The sizes of the parts of keys, in bytes.

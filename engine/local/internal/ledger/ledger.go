@@ -26,6 +26,8 @@ type Ledger struct {
 	Chores    Chores
 	Moved     *Moved
 
+	Departures Departures
+
 	set setter
 }
 
@@ -78,7 +80,7 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 	}
 }
 
-// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, 20 and 21, and the eras.
+// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, 20, 21 and 40, and the eras.
 func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(3, uint64(l.Questions.named))
 	w.Uint(4, uint64(l.Stored.count))
@@ -91,6 +93,7 @@ func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(11, l.Chores.first)
 	w.Uint(12, l.Chores.end)
 	l.Eras.encode(w)
+	w.Flag(fieldDepartures, l.Departures.any)
 	w.Uint(20, uint64(l.Requests.open))
 	w.Uint(21, uint64(l.Offers.cancels))
 }
@@ -102,6 +105,8 @@ func (l *Ledger) DecodeCounts(b []byte) error {
 	for d.Next() {
 		if d.Field == fieldEra && len(d.Body) > numberSize {
 			l.Eras.numbers[string(d.Body[numberSize:])] = firstNumber(string(d.Body))
+		} else if d.Field == fieldDepartures {
+			l.Departures.any = true
 		} else if int(d.Field) < len(n) {
 			n[d.Field] = d.Num
 		}
