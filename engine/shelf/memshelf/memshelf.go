@@ -27,6 +27,13 @@ type moment struct {
 // NewDisk returns an empty one.
 func NewDisk() *Disk { return &Disk{moments: []moment{{}}} }
 
+// Clone returns a disk with the files that d has now.
+func (d *Disk) Clone() *Disk {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return &Disk{moments: []moment{d.now()}}
+}
+
 // Open returns the shelf of one more process.
 func (d *Disk) Open() *Shelf { return &Shelf{d: d} }
 

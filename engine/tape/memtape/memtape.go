@@ -31,6 +31,15 @@ type Disk struct {
 // NewDisk returns an empty one.
 func NewDisk() *Disk { return &Disk{news: make(chan struct{}), cut: map[*Tape]bool{}} }
 
+// Clone returns a disk with the frames that d has now, as a replica that falls behind would have.
+func (d *Disk) Clone() *Disk {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	c := NewDisk()
+	c.frames, c.next = slices.Clone(d.frames), d.next
+	return c
+}
+
 // Open returns the tape of one more process.
 func (d *Disk) Open() *Tape {
 	t := &Tape{d: d, work: make(chan handed, 1024), quit: make(chan struct{})}

@@ -104,6 +104,17 @@ const (
 	RecallForgotten   // an outcome counts that was posted upon one which the last server refused
 	OldConnection     // the answer to a question of the last server goes to the next
 	ReleaseLate       // a request begins on an idle actor before its Release is sent
+
+	// Faults of shards. The programs on shards, or the tests of package keeper, refute them.
+	ShownUnconfirmed      // components learn of a record before its parcels are confirmed
+	ShownUncleared        // a parcel is delivered before the other parcels of its record have arrived
+	OpensVisible          // a new keeper shows its records before it has heard from the other shards
+	ParcelBeforeCommit    // a parcel is sent before its record is committed
+	ConfirmedBeforeCommit // a parcel is confirmed before the receiver has committed it
+	ParcelTellsAgain      // each attempt sends a tell made once to another shard again
+	LossUnnoticed         // a new keeper does not compare its numbers
+	CopiedUnpaused        // the parts of a backup have different moments
+
 	end
 )
 
@@ -123,6 +134,9 @@ var names = [end]string{
 	"cancel-not-told", "only-paused-told", "refusals-forgotten", "waits-forgotten", "not-found-at-once", "kept-until-taken",
 	"again-unordered", "no-numbers", "sync-again", "refused-forgotten", "look-trusted", "recall-forgotten",
 	"old-connection", "release-late",
+
+	"shown-unconfirmed", "shown-uncleared", "opens-visible", "parcel-before-commit", "confirmed-before-commit", "parcel-tells-again",
+	"loss-unnoticed", "copied-unpaused",
 }
 
 // String gives the mutant's name: the words of the semantics, shortened.
@@ -138,7 +152,10 @@ func OfBooks() []Fault { return between(AnyRetryRenews, AnswerCrossesSuspension)
 func OfWorkflows() []Fault { return between(AnswerCrossesSuspension, PlaceAtOnce) }
 
 // OfSessions lists the mutants of sessions that outlive their server.
-func OfSessions() []Fault { return between(PlaceAtOnce, end) }
+func OfSessions() []Fault { return between(PlaceAtOnce, ShownUnconfirmed) }
+
+// OfShards lists the mutants of shards.
+func OfShards() []Fault { return between(ShownUnconfirmed, end) }
 
 func between(first, limit Fault) (list []Fault) {
 	for f := first; f < limit; f++ {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -49,6 +50,30 @@ func (n *Network) Host() *Host { return &Host{n: n} }
 
 // Hold sets whether the bytes to the host, and those from it, are held back.
 func (h *Host) Hold(in, out bool) { h.n.change(func() { h.deaf, h.mute = in, out }) }
+
+// Stall holds back the bytes of those connections from the host for which pick returns true, in one direction. Resume lets the bytes
+// go on, or loses them with their connections.
+func (h *Host) Stall(pick func(to *Host) bool) (resume func(lose bool)) {
+	h.n.mu.Lock()
+	flows := slices.Clone(h.flows)
+	h.n.mu.Unlock()
+	flows = slices.DeleteFunc(flows, func(f *flow) bool { return f.from != h || !pick(f.to) })
+	h.n.change(func() {
+		for _, f := range flows {
+			f.stalls++
+		}
+	})
+	return func(lose bool) {
+		h.n.change(func() {
+			for _, f := range flows {
+				if f.stalls--; lose {
+					f.lost = true
+					_, _ = f.in.Close(), f.out.Close()
+				}
+			}
+		})
+	}
+}
 
 // Reset ends the host's connections. The bytes on their way are lost.
 func (h *Host) Reset() {
@@ -105,6 +130,7 @@ type flow struct {
 	// Guarded by Network.mu.
 	packets []packet
 	lost    bool
+	stalls  int
 }
 
 // packet is one write, or without data the end of the connection.
@@ -145,7 +171,7 @@ func (f *flow) next() (p packet) {
 	n := f.from.n
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for !f.lost && (len(f.packets) == 0 || f.from.mute || f.to.deaf) {
+	for !f.lost && (len(f.packets) == 0 || f.from.mute || f.to.deaf || f.stalls > 0) {
 		n.changed.Wait()
 	}
 	if !f.lost {

@@ -46,7 +46,7 @@ func (w *world) aloneOnServers(do func(engine.Engine, engine.Archive) error) err
 	ctx, end := context.WithTimeout(context.Background(), clusterTime)
 	defer end()
 	p := w.newCluster(ctx).newProcess(keeper.Yes)
-	eng, err := keeper.Open(ctx, p, p.config(), programOptions)
+	eng, err := p.open(ctx, programOptions)
 	if err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func (w *world) backUp() (b backup, err error) {
 
 // replaceData gives the world a new disk, or new servers, and restores a backup there.
 func (w *world) replaceData(b backup) error {
-	w.disk, w.servers = sim.NewDisk(w.choose.Uint64()), newServers(w.choose.Uint64())
+	w.disk, w.servers = sim.NewDisk(w.choose.Uint64()), newShards(w.choose.Uint64(), w.p.Shards)
 	w.res.Restores++
 	return w.alone(func(_ engine.Engine, a engine.Archive) error { return a.Import(context.Background(), b.records) })
 }

@@ -53,11 +53,14 @@ func (w *world) check() error {
 	if err := c.checkDesks(); err != nil {
 		return err
 	}
-	if w.p.Bank {
+	c.checkCauses()
+	if w.p.Bank || w.p.Shards > 0 {
 		var err error
 		if w.res.seen, err = c.visible(); err != nil {
 			return err
 		}
+	}
+	if w.p.Bank {
 		c.checkBooks()
 		c.checkWrites()
 		c.checkReleases()

@@ -37,10 +37,10 @@ type cluster struct {
 	keeper *process  // the last that has opened the engine
 	due    []Failure // still to come; nil until the clients begin
 
-	untraced bool // the data are restored, or are those of an earlier time of the program
+	untraced bool // the data are restored, are those of an earlier time of the program, or have several logs
 }
 
-// servers hold the data of a cluster.
+// servers hold the data of a cluster, or of one of its shards.
 type servers struct {
 	tape  *memtape.Disk
 	shelf *memshelf.Disk
@@ -60,7 +60,7 @@ func newServers(seed uint64) *servers {
 }
 
 func (w *world) newCluster(life context.Context) *cluster {
-	c := &cluster{w: w, life: life, random: rand.New(rand.NewPCG(w.choose.Uint64(), 1)), restores: make(chan struct{}, 1), untraced: !w.since.IsZero()}
+	c := &cluster{w: w, life: life, random: rand.New(rand.NewPCG(w.choose.Uint64(), 1)), restores: make(chan struct{}, 1), untraced: !w.since.IsZero() || w.p.Shards > 1}
 	c.net = memnet.New(c.latency)
 	return c
 }
@@ -214,7 +214,7 @@ func (c *cluster) component(slot int) {
 func (w *world) undisturbed() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	early := w.p.beginsEarly()
+	early := w.p.beginsEarly() && len(w.servers) == 1
 	rejoined := map[*component]bool{}
 	for _, c := range w.life.comps {
 		// All components are in the keeper's process here, so a lost request that has begun early may end their sessions.

@@ -23,6 +23,7 @@ const (
 	Resign   Trouble = "resign"    // it closes
 	FallBack Trouble = "fall back" // it dies, and the shelf loses its last writes
 	Outage   Trouble = "outage"    // the log is away for half a minute
+	Sever    Trouble = "sever"     // some connections between the keepers of shards stall, and may break
 	Edit     Trouble = "edit"      // an operator writes a cell of an actor, any
 )
 
@@ -103,12 +104,15 @@ func (c *cluster) begin(f Failure) {
 	k := c.keeper
 	c.owned.Go(func() {
 		defer c.busy.Add(-1)
+		k = c.anyKeeper(k)
 		time.Sleep(c.latency())
 		if slices.Contains(ofKeepers, f.Trouble) || f.ofComponent() {
 			c.w.cutOffInCluster()
 		}
 		var err error
 		switch {
+		case f.Trouble == Sever:
+			c.sever()
 		case f.Trouble == Outage:
 			c.cutAll(true)
 			time.Sleep(30 * time.Second)
@@ -160,7 +164,7 @@ func (c *cluster) failKeeper(t Trouble, k *process) {
 		c.killStandbys()
 	case FallBack:
 		k.kill()
-		k.servers.shelf.FallBack(1 + c.draw(3))
+		k.servers[c.drawShard()].shelf.FallBack(1 + c.draw(3))
 	default:
 		k.kill()
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 // Shelf implements keeper.System.
-func (p *process) Shelf(context.Context) (shelf.Shelf, error) {
-	return &mortalShelf{Shelf: p.servers.shelf.Open(), p: p}, nil
+func (p place) Shelf(context.Context) (shelf.Shelf, error) {
+	return &mortalShelf{Shelf: p.servers[p.shard].shelf.Open(), p: p.process}, nil
 }
 
 // mortalShelf takes no writes of a dead process. With Program.SlowShelf the reads and writes of the store's tables

@@ -44,6 +44,11 @@ func TestMutantsOfSessions(t *testing.T) {
 	}, program.RandomKeepers, program.Run)
 }
 
+// TestMutantsOfShards: the programs on shards catch the faults of parcels. The tests of package keeper refute the others.
+func TestMutantsOfShards(t *testing.T) {
+	catch(t, []mutant.Fault{mutant.ShownUnconfirmed, mutant.ShownUncleared, mutant.ParcelBeforeCommit, mutant.ConfirmedBeforeCommit}, program.RandomCauses, program.Run)
+}
+
 func catch(t *testing.T, faults []mutant.Fault, random func(uint64) *program.Program, run runner) {
 	const most = 1000
 	for _, f := range faults {

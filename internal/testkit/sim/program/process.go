@@ -17,14 +17,15 @@ import (
 )
 
 // process is a process of a cluster: a candidate for the keeper, or that of a component. It
-// is its own keeper.System and trace.Recorder, so that its death ends all its effects.
+// is its own trace.Recorder, and has its own keeper.System for each shard, so that its death ends all its effects.
 type process struct {
 	c       *cluster
-	servers *servers
+	servers []*servers
 	host    *memnet.Host
 	life    context.Context // ends when the process is to close its engine
 	end     context.CancelFunc
 	dead    atomic.Bool
+	engine  atomic.Pointer[keeper.Shards] // nil with one log
 
 	role    keeper.Role
 	reading atomic.Int32 // its open tapes
@@ -45,6 +46,9 @@ func (c *cluster) newProcess(role keeper.Role) *process {
 
 func (p *process) config() keeper.Config {
 	cfg := keeper.Config{Role: p.role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
+	if p.c.w.p.Shards > 0 && len(p.servers) == 1 {
+		cfg.Engine.Set("shards", "1")
+	}
 	if p.c.w.p.SlowShelf {
 		cfg.Engine.Set("cache", "4KiB")
 	}
@@ -59,7 +63,7 @@ func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) e
 	p, o := c.newProcess(role), programOptions
 	o.Trace = p
 	c.owned.Go(func() {
-		eng, err := keeper.Open(p.life, p, p.config(), o)
+		eng, err := p.open(p.life, o)
 		if err == nil {
 			defer eng.Close()
 			err = opened(p, eng)
@@ -88,17 +92,17 @@ func (p *process) cutOff(cut bool) {
 	}
 }
 
-func (p *process) String() string { return "the simulated log" }
+func (place) String() string { return "the simulated log" }
 
 // Tape implements keeper.System.
-func (p *process) Tape(context.Context) (tape.Tape, error) {
+func (p place) Tape(context.Context) (tape.Tape, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	t := p.servers.tape.Open()
+	t := p.servers[p.shard].tape.Open()
 	t.Cut(p.cut)
 	p.tapes = append(p.tapes, t)
 	p.reading.Add(1)
-	return &slowTape{Tape: t, p: p, closed: make(chan struct{})}, nil
+	return &slowTape{Tape: t, p: p.process, closed: make(chan struct{})}, nil
 }
 
 // slowTape takes time before a frame is stored, and before it is acknowledged.
@@ -157,7 +161,7 @@ func (p *process) Record(events ...trace.Event) {
 	c := p.c
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.keeper != p || p.dead.Load() {
+	if c.keeper != p && len(p.servers) == 1 || p.dead.Load() {
 		return
 	}
 	if !c.untraced {

@@ -59,6 +59,9 @@
 // addition a component that has not failed keeps its session and repeats no step, and a read
 // finds every write before it. Goroutines do not stop at gates there, so a seed repeats the
 // program and its failures, but not every detail of a run.
+//
+// [WithShards] gives such a program groups and several logs, whose keepers also lose the lines between them. [RunShardTwins] compares
+// it with the same program on one log, and [RandomCauses] checks that tells come before all that their step has caused.
 package program
 
 import (
@@ -84,6 +87,8 @@ type Program struct {
 	Clients    [][]Request
 	Failures   []Failure // by step
 	Keepers    bool      // it runs on several processes: see RandomKeepers
+	Shards     int       // with Keepers: the number of logs; 0 for one log without groups. See WithShards
+	Causes     bool      // the order of its tells is checked: see RandomCauses
 	SlowShelf  bool      // with Keepers: the shelf takes time, and the cache is tiny
 	LastCrash  bool      // the process dies once more when all has drained
 

@@ -36,7 +36,11 @@ func RunTwins(t *testing.T, troubled *Program) *Result {
 	plain := troubled.clone()
 	plain.Rests, plain.Pages, plain.Ahead, plain.Linger = false, false, false, never
 	plain.Moments = slices.DeleteFunc(plain.Moments, func(m Moment) bool { return slices.Contains(invisible, m.Trouble) })
-	one, two := Record(t, plain), Record(t, troubled)
+	return compareTwins(Record(t, plain), Record(t, troubled))
+}
+
+// compareTwins returns the result of the run with troubles, with an error if it differs from the plain run.
+func compareTwins(one, two *Result) *Result {
 	if one.Err != nil {
 		return one
 	}

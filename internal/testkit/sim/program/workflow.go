@@ -202,7 +202,7 @@ func (r *run) read(index int) *dispatch.Result {
 // helper returns the actor for the undos and reads of a script. A workflow has no methods for them.
 func (r *run) helper() engine.Actor {
 	if r.try.Run() != nil {
-		return engine.Actor{Type: r.w.p.Types[0].Name, ID: "for" + r.inst.id.ID}
+		return engine.Actor{Type: r.w.p.Types[0].Name, ID: r.w.p.inGroupOf(r.inst.id, "for"+r.inst.id.ID)}
 	}
 	return r.inst.id
 }

@@ -64,8 +64,8 @@ type world struct {
 
 	p        *Program
 	disk     *sim.Disk
-	servers  *servers  // with Keepers, in place of the disk
-	since    time.Time // older invocations are those of an earlier time of the program
+	servers  []*servers // with Keepers, in place of the disk: those of each shard
+	since    time.Time  // older invocations are those of an earlier time of the program
 	life     *life
 	pick     *rand.Rand // draws the schedule
 	choose   *rand.Rand // draws the targets of troubles
@@ -204,7 +204,7 @@ func newWorld(p *Program, res *Result) *world {
 	}
 	w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}
 	if w.bank.firstKeys = map[string]string{}; p.Keepers {
-		w.servers = newServers(p.Seed)
+		w.servers = newShards(p.Seed, p.Shards)
 	}
 	return w
 }
