@@ -1,6 +1,10 @@
 package engine
 
-import "strings"
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
 
 // An application with shards has several logs. Its actors form groups, each group lives in one shard, and a tree of
 // invocations stays in its group. docs/decisions/0190-a-tree-stays-in-its-shard.md has the rules.
@@ -30,6 +34,27 @@ func (a Actor) Shard(among int) int {
 	hash = (hash ^ hash>>30) * 0xbf58476d1ce4e5b9 // the low bits of FNV depend only on the low bits of the bytes
 	hash = (hash ^ hash>>27) * 0x94d049bb133111eb
 	return int((hash ^ hash>>31) % uint64(among))
+}
+
+// Shard names one log of an application.
+type Shard struct {
+	Index int // from 0
+	Count int // of all shards; 0 for an application without groups
+	// Origin is that of shard 0, which the other shards must have too. It is not set for shard 0.
+	Origin Origin
+}
+
+// Fits returns an error unless data that are the shard s can be opened as the shard that a URL names. It ignores the origins.
+func (s Shard) Fits(named Shard) error {
+	switch has, wants := max(s.Count, 1), max(named.Count, 1); {
+	case has == 1 && wants > 1:
+		return errors.New("the data have one log: leave the parameter shards out, or restore a backup of them into new shards")
+	case has != wants:
+		return fmt.Errorf("the data have %d shards: add shards=%[1]d to the URL, with a release of Pawl that has shards", has)
+	case s.Index != named.Index:
+		return fmt.Errorf("the place of shard %d has the data of shard %d: correct the URL", named.Index, s.Index)
+	}
+	return nil
 }
 
 // Grouped is an optional interface of a Session.

@@ -26,6 +26,7 @@ type Options struct {
 	Now            func() time.Time // the wall clock; default time.Now
 	Random         func() uint64    // source of random bits for ids; default [Random]
 	Trace          trace.Recorder   // records all events, for checks and timelines; nil: off
+	Shard          Shard            // which log of an application with shards is opened; package keeper sets it
 }
 
 // Opener opens an engine by a URL of its scheme. If the same data are opened twice in a

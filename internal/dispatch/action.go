@@ -172,6 +172,9 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 		if g.Undo, err = attempt.undo(ctx, a.id, *undo, a.input); err != nil {
 			return err
 		}
+		if err = attempt.checkGroup("undo", g.Undo.Actor, g.Undo.Method); err != nil {
+			return err
+		}
 	}
 	if attempt.c.rehearsal != nil {
 		return a.neverBegin(ctx)
@@ -309,5 +312,5 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 }
 
 func (attempt *Attempt) sendLazily(results []engine.Result) {
-	_, _ = attempt.c.session.Send(attempt.ref(), effectsOf(engine.Progress{Results: results, Lazy: true})) // it may be lost
+	_, _ = attempt.Session().Send(attempt.ref(), effectsOf(engine.Progress{Results: results, Lazy: true})) // it may be lost
 }

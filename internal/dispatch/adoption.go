@@ -28,7 +28,7 @@ func (r *Run) compareUndo(id engine.ID, s *replay.Step, undo *Call, input []byte
 		return
 	}
 	u, err := r.attempt.undo(r.attempt, id, *undo, input)
-	if err != nil { // a new step with that undo gets the error
+	if err != nil || r.attempt.leavesGroup(u.Actor) { // a new step with that undo gets the error
 		return
 	}
 	r.c.mu.Lock()

@@ -55,7 +55,7 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 		e.Progress = cmp.Or(e.Progress, &engine.Progress{})
 		e.Progress.Adoptions = adoptions
 	}
-	at, err := attempt.c.session.Send(attempt.ref(), e)
+	at, err := attempt.Session().Send(attempt.ref(), e)
 	if err == nil {
 		attempt.announcing.Store(announced)
 		attempt.recorded(due[:lazy], due[lazy:])
@@ -157,7 +157,7 @@ func (e *entry) promiseBegin() bool {
 
 // announceWaiting tells the engine that a request has not begun. If the message is lost, a crash counts an attempt.
 func (c *Component) announceWaiting(r *engine.Request) {
-	_, _ = c.session.Send(engine.Attempt{ID: r.ID, Step: r.Step}, &engine.Effects{Announces: true, Progress: &engine.Progress{Lazy: true}})
+	_, _ = c.sessionOf(r.Actor).Send(engine.Attempt{ID: r.ID, Step: r.Step}, &engine.Effects{Announces: true, Progress: &engine.Progress{Lazy: true}})
 }
 
 // announceClaimed calls announceWaiting for a claimed entry that is about to wait. mu is held, and is released

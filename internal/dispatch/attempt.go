@@ -235,7 +235,7 @@ func (attempt *Attempt) Component() *Component { return attempt.c }
 
 // Session is the membership under which it was begun, which is the one that its
 // records are of: not that of Component, once the component has joined again.
-func (attempt *Attempt) Session() engine.Session { return attempt.c.session }
+func (attempt *Attempt) Session() engine.Session { return attempt.c.sessionOf(attempt.req.Actor) }
 
 // Instance is the instance on which it runs.
 func (attempt *Attempt) Instance() Instance { return attempt.inst }

@@ -286,7 +286,7 @@ func (r *Run) listen(w *wait) (stop func()) {
 		waits = slices.DeleteFunc(waits[:len(w.questions)], func(p *Wait) bool { return p.settled.Load() || c.mu.waits[p.id] != nil })
 		c.mu.Unlock()
 		for _, p := range waits {
-			c.session.Detach(p.id) // it takes no more offers
+			w.of.run.attempt.Session().Detach(p.id) // it takes no more offers
 		}
 	}
 }

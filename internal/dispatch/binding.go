@@ -30,6 +30,8 @@ type Config struct {
 	Sleepers int
 	// Linger is the longest wait for which the run of a workflow stays in memory (suspend.go); default 2 min.
 	Linger time.Duration
+	// Groups keeps each tree of invocations in its group, also if the engine has no shards.
+	Groups bool
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
 

@@ -53,6 +53,9 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if attempt.run.passOverCall(ctx, p) {
 		return p, nil
 	}
+	if err := attempt.checkCallGroup(p.id, &call); err != nil {
+		return nil, err
+	}
 	attempt.run.noteUndo(p.id, step, call.Undo)
 	attempt.run.compareUndo(p.id, step, call.Undo, call.Payload)
 	e := effectsOfCall(&p.req, &call)
@@ -66,6 +69,9 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 			return nil, err
 		}
 		if step == nil || !step.HasRecordedEnd() { // else compareUndo decides
+			if err := attempt.checkGroup("undo", undo.Actor, undo.Method); err != nil {
+				return nil, err
+			}
 			e.Progress = &engine.Progress{Undo: undo}
 		}
 	}
@@ -284,7 +290,7 @@ func (attempt *Attempt) Write(ctx context.Context, writes []engine.Write) error 
 	if err := attempt.confirm(); err != nil {
 		return err
 	}
-	at, err := attempt.c.session.Send(attempt.ref(), &engine.Effects{Writes: writes})
+	at, err := attempt.Session().Send(attempt.ref(), &engine.Effects{Writes: writes})
 	if err != nil {
 		return err
 	}

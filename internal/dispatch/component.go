@@ -27,11 +27,13 @@ type Component struct {
 	types    map[string]*hosted
 	eng      engine.Engine
 	session  engine.Session
-	gate     Gate           // nil: none
-	poster   engine.Poster  // nil: outcomes are waited for
-	resuming Resuming       // nil: the session ends with its engine
-	trace    trace.Recorder // the engine's; nil: off
-	joined   chan struct{}  // closed when session is set
+	shards   []engine.Session // those behind session; nil for one log
+	groups   bool             // a tree of invocations must stay in its group
+	gate     Gate             // nil: none
+	poster   engine.Poster    // nil: outcomes are waited for
+	resuming Resuming         // nil: the session ends with its engine
+	trace    trace.Recorder   // the engine's; nil: off
+	joined   chan struct{}    // closed when session is set
 
 	rehearsal *rehearsal // nil unless the component is that of a Rehearser
 
@@ -120,6 +122,7 @@ func (c *Component) Join(ctx context.Context, eng engine.Engine) error {
 		return err
 	}
 	c.session = s
+	c.noteShards(s)
 	c.gate, _ = s.(Gate)
 	c.resuming, _ = s.(Resuming)
 	if p, ok := s.(engine.Poster); ok && p.Posts() {

@@ -16,6 +16,8 @@
 // Actions are in action.go, questions in question.go, and undos in progress.go. history.go has what the attempts
 // of a step have made, announce.go how doubt gets on record, and cancel.go how a cancel ends an invocation.
 //
+// With shards, groups.go keeps a tree of invocations in its group, and leads the records of an attempt to its shard.
+//
 // # Workflows
 //
 // A Run drives package replay, which has the rules.

@@ -55,7 +55,7 @@ func (attempt *Attempt) fault(f *engine.Failure) *engine.Failure {
 // mistakes are the errors of Pawl that only a change of the code ends.
 var mistakes = []engine.Code{
 	engine.ErrBadPayload, engine.ErrTooLarge, engine.ErrBadMethod, engine.ErrNoMethod, engine.ErrReadOnly,
-	engine.ErrTailMisuse, engine.ErrNotInMethod, engine.ErrKeyReused,
+	engine.ErrTailMisuse, engine.ErrNotInMethod, engine.ErrKeyReused, engine.ErrOtherGroup,
 }
 
 // isBug reports whether f is a panic or a mistake, or passes on that of a callee. A callee that is

@@ -146,10 +146,10 @@ func (attempt *Attempt) leavesDoubt(o *engine.Outcome) bool {
 // conclude records an outcome and its effects, and waits for that.
 func (c *Component) conclude(attempt *Attempt, v verdict) *entry {
 	o := v.Outcome
-	_, err := c.session.Finish(attempt.ref(), &attempt.eff.Effects, o)
+	_, err := attempt.Session().Finish(attempt.ref(), &attempt.eff.Effects, o)
 	if errors.Is(err, engine.ErrUnavailable) {
 		err = c.insist(func() error {
-			_, err := c.session.Finish(attempt.ref(), &attempt.eff.Effects, o)
+			_, err := attempt.Session().Finish(attempt.ref(), &attempt.eff.Effects, o)
 			return err
 		})
 	}
@@ -274,7 +274,7 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 		c.log.Error("invocation is parked", "actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message)
 	}
 	err := c.insist(func() error {
-		_, err := c.session.Park(by, f)
+		_, err := c.sessionOf(r.Actor).Park(by, f)
 		return err
 	})
 	if err != nil && errors.Is(err, engine.ErrUnavailable) {
@@ -292,7 +292,7 @@ func (c *Component) refuse(e *entry) *entry {
 	c.withdraw(e)
 	r := e.d.Request
 	err := c.insist(func() error {
-		_, err := c.session.Finish(engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts}, &engine.Effects{}, e.overruling.Load())
+		_, err := c.sessionOf(r.Actor).Finish(engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts}, &engine.Effects{}, e.overruling.Load())
 		return err
 	})
 	if errors.Is(err, engine.ErrUnavailable) {

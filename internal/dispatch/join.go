@@ -51,6 +51,9 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		r.Delegation.Undo = undo
 		attempt.run.noteFinally(r.ID, q.step, call.Undo, func() bool { return q.taken != nil && q.taken.Failure == nil })
 	}
+	if err := attempt.checkDelegateGroup(q); err != nil {
+		return nil, err
+	}
 	if attempt.run != nil {
 		attempt.run.compareUndo(r.ID, q.step, call.Undo, call.Payload)
 		attempt.run.addDelegate(q)

@@ -44,11 +44,17 @@ var _ engine.Lister = handler{}
 
 // List implements engine.Lister.
 func (h handler) List(take func([]engine.ListedActor, []engine.ListedWait)) {
+	h.ListShard(func(engine.Actor) bool { return true }, take)
+}
+
+// ListShard is List for the actors of one shard. The waits of methods and clients are listed for each shard.
+func (h handler) ListShard(here func(engine.Actor) bool, take func([]engine.ListedActor, []engine.ListedWait)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	actors := make([]engine.ListedActor, 0, h.mu.actors.Len())
 	for a := range h.mu.actors.All {
 		switch {
+		case !here(a.Actor()):
 		case a.box == nil && a.inst == nil:
 			a.paused = false // it may be placed elsewhere; the next delivery says whether it is paused
 		case a.box == nil || !a.box.givenBack:
@@ -56,14 +62,14 @@ func (h handler) List(take func([]engine.ListedActor, []engine.ListedWait)) {
 		}
 	}
 	for _, a := range h.mu.retiring { // they stay here until their hooks have returned
-		if a.inst != nil && h.mu.actors.Get(a.Actor()) == nil {
+		if a.inst != nil && here(a.Actor()) && h.mu.actors.Get(a.Actor()) == nil {
 			actors = append(actors, a.listed())
 		}
 	}
 	waits := make([]engine.ListedWait, 0, len(h.mu.waits))
 	for id, p := range h.mu.waits {
 		if p.ofRun != nil { // a listing has neither its rivals nor its poll, so the wait begins again
-			for ; p != nil && p.ofRun != nil; p = p.also {
+			for ; p != nil && p.ofRun != nil && here(p.ofRun.of.run.attempt.req.Actor); p = p.also {
 				p.ofRun.forgotten.Store(true)
 				p.ofRun.end()
 			}

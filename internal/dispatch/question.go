@@ -124,7 +124,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	}()
 	defer func() {
 		if c.dropWait(p); !p.settled.Load() {
-			c.session.Detach(p.id) // it takes no more offers
+			attempt.Session().Detach(p.id) // it takes no more offers
 		}
 	}()
 	if err := attempt.note(engine.Progress{Ask: &q.ask, Waits: true}); err != nil { // for an answer that is there
@@ -173,6 +173,9 @@ func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
 			return nil, err
 		}
 		t.Release = true
+	}
+	if err := attempt.checkGroup("tail call", t.To, t.Method); err != nil {
+		return nil, err
 	}
 	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
 	if attempt.run != nil {

@@ -76,7 +76,7 @@ func (attempt *Attempt) settle(announce bool) {
 	if rests {
 		attempt.seat.close()
 	} else if sleeps && announce {
-		_, _ = c.session.Send(attempt.ref(), &engine.Effects{Progress: &engine.Progress{Idle: engine.Sleeps, Lazy: true}}) // it may be lost
+		_, _ = attempt.Session().Send(attempt.ref(), &engine.Effects{Progress: &engine.Progress{Idle: engine.Sleeps, Lazy: true}}) // it may be lost
 	}
 }
 

@@ -73,11 +73,11 @@ func (c *Component) tellRetry(attempt *Attempt, err error, s engine.Setback) {
 	}
 	c.log.Log(context.Background(), level, "an attempt has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method,
 		"invocation", attempt.req.ID, "attempts", attempt.n, "next_attempt", s.Next, "last_error", s.Cause.Text())
-	c.session.Retry(attempt.ref(), s)
+	attempt.Session().Retry(attempt.ref(), s)
 }
 
 func (c *Component) postpone(attempt *Attempt) {
-	_, err := c.session.Postpone(attempt.ref())
+	_, err := attempt.Session().Postpone(attempt.ref())
 	if err != nil {
 		c.log.Warn("cannot let others pass", "invocation", attempt.req.ID, "error", err)
 	}

@@ -152,7 +152,7 @@ func (c *Component) begin(attempt *Attempt) error {
 	if attempt.n > 1 || len(writes) > 0 || attempt.e.recordsBegin {
 		attempt.announcing.Store(announcing) // its actions wait for the commit of this record anyway
 		err := c.insist(func() error {
-			_, err := c.session.Begin(attempt.ref(), under, writes)
+			_, err := attempt.Session().Begin(attempt.ref(), under, writes)
 			return err
 		})
 		if err != nil {

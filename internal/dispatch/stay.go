@@ -46,7 +46,7 @@ func (r *Run) setStay(s *engine.Stay) {
 // tellStay sends the changes one at a time, so that the last one counts.
 func (r *Run) tellStay(s *engine.Stay) {
 	for again := true; again; {
-		_, _ = r.c.session.Send(r.attempt.ref(), effectsOf(engine.Progress{Stay: cmp.Or(s, &engine.Stay{})})) // the run goes on without it
+		_, _ = r.attempt.Session().Send(r.attempt.ref(), effectsOf(engine.Progress{Stay: cmp.Or(s, &engine.Stay{})})) // the run goes on without it
 		r.c.mu.Lock()
 		again = r.stay != s
 		s, r.telling = r.stay, again

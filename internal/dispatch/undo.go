@@ -52,11 +52,15 @@ func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call, input
 // undoFunctionID returns the id of the actor on which an undo function runs. Each undo has an actor of its own, so that none holds up
 // another. The id names the sender for operators, if it has room.
 func (attempt *Attempt) undoFunctionID(function string, of engine.ID) string {
-	id := attempt.req.Actor.ID + "@" + of.String()
-	if engine.CheckNames(engine.Actor{Type: function, ID: id}, engine.UndoMethod) != nil {
-		return of.String()
+	for _, prefix := range []string{attempt.req.Actor.ID, attempt.req.Actor.Group()} {
+		if id := prefix + "@" + of.String(); engine.CheckNames(engine.Actor{Type: function, ID: id}, engine.UndoMethod) == nil {
+			return id
+		}
+		if !attempt.c.groups {
+			break
+		}
 	}
-	return id
+	return of.String()
 }
 
 // undoable is an action or a call of a run that has an undo.

@@ -7,6 +7,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -92,7 +93,7 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}
-	if err := setSuspendAfter(&c); err != nil {
+	if err := cmp.Or(setSuspendAfter(&c), setGroups(&c)); err != nil {
 		return nil, err
 	}
 	if len(c.Types) > 0 {

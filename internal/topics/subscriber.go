@@ -75,7 +75,13 @@ func (i *instance) giveUp(try *dispatch.Attempt, name string, topic text) dispat
 
 // pass passes a change on to the topic; not nil: it could not.
 func pass(try *dispatch.Attempt, m *message, method string) *dispatch.Result {
-	o, err := try.Call(try, dispatch.Call{To: topicActor(string(m.Topic)), Method: method, Payload: m.encode()})
+	call, o := dispatch.Call{To: topicActor(string(m.Topic)), Method: method, Payload: m.encode()}, &engine.Outcome{}
+	var err error
+	if try.HasGroups() { // the topic has the tell before the subscriber's caller has its answer
+		_, err = try.Tell(try, call)
+	} else {
+		o, err = try.Call(try, call)
+	}
 	switch {
 	case err != nil:
 		res := failed(err)
