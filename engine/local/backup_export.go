@@ -33,18 +33,31 @@ import (
 //	paused, indexed, joined
 //	imported{row}                   an invocation that has not ended
 //	imported{end}                   with the newest place
-func (e *Engine) Export(ctx context.Context, give func(record []byte) error) (err error) {
+func (e *Engine) Export(ctx context.Context, give func(record []byte) error) error {
+	if e.border != nil {
+		return errors.New("export: a shard cannot be copied alone: run pawl backup with the URL of the engine")
+	}
+	return e.export(ctx, nil, give)
+}
+
+// export is Export. The meeting is nil unless the copy is a part of that of all shards.
+func (e *Engine) export(ctx context.Context, meet Meeting, give func(record []byte) error) (err error) {
 	if err := e.enterRead(); err != nil {
 		return err
 	}
 	defer e.reads.Done()
-	m, err := e.moment(ctx)
+	m, err := e.moment(ctx, meet)
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
 	defer func() { err = errors.Join(err, m.snap.Close()) }()
 	if err := e.awaitCommit(ctx, m.f.Last); err != nil {
 		return fmt.Errorf("export: %w", err)
+	}
+	if meet != nil {
+		if err := meet(ctx); err != nil {
+			return fmt.Errorf("export: %w", err)
+		}
 	}
 	x := &exporter{w: &record.Encoder{}, give: func(b []byte) error {
 		select {
@@ -78,12 +91,18 @@ type moment struct {
 
 // moment looks at the newest checkpoint and replays the journal behind it, as an
 // opening would.
-func (e *Engine) moment(ctx context.Context) (m *moment, err error) {
+func (e *Engine) moment(ctx context.Context, meet Meeting) (m *moment, err error) {
 	end, err := e.excludeCheckpoints(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer end()
+	last := queue.Index(e.last.Load())
+	if meet != nil {
+		if last, err = e.agreeOnMoment(ctx, meet); err != nil {
+			return nil, err
+		}
+	}
 	m = &moment{f: flow.New(completed.NewIndex(nil, "", func() {})), snap: e.st.DB.NewSnapshot()}
 	defer func() {
 		if err != nil {
@@ -93,7 +112,7 @@ func (e *Engine) moment(ctx context.Context) (m *moment, err error) {
 	if _, err := store.RestoreFlow(m.f, m.snap); err != nil {
 		return nil, err
 	}
-	from, last := queue.Index(m.f.Last), queue.Index(e.last.Load())
+	from := queue.Index(m.f.Last)
 	if from != 0 {
 		from++
 	}
@@ -129,7 +148,11 @@ func (x *exporter) next() {
 }
 
 func (x *exporter) begin(f *flow.Flow) {
-	x.w.Imported(flow.ImportBegin, flow.ThisWriter.Encode())
+	writer := flow.ThisWriter
+	if f.Shard != nil {
+		writer.Shard, writer.Shards = f.Shard.Index, len(f.Shard.Peers)
+	}
+	x.w.Imported(flow.ImportBegin, writer.Encode())
 	x.w.Opened(&record.OpenedOp{Epoch: f.Epoch, App: f.App, Tokens: f.Tokens, Origin: f.Origin})
 	x.next()
 }
@@ -193,7 +216,7 @@ func (x *exporter) state(snap *pebble.Snapshot) {
 			x.err = store.ReadFailed(record.ErrBad)
 			break
 		}
-		if ledger.HoldsErasures(a, key.Cell) {
+		if ledger.IsLeftOutOfCopies(a, key.Cell) {
 			continue
 		}
 		if a != actor {
@@ -219,7 +242,7 @@ func (x *exporter) changes(f *flow.Flow) {
 		if a.Changes.Wiped {
 			x.w.Purged(a.Actor())
 		}
-		x.w.Writes(engine.ID{}, a.Actor(), slices.DeleteFunc(a.Changes.Writes(), func(w engine.Write) bool { return ledger.HoldsErasures(a.Actor(), w.Cell) }))
+		x.w.Writes(engine.ID{}, a.Actor(), slices.DeleteFunc(a.Changes.Writes(), func(w engine.Write) bool { return ledger.IsLeftOutOfCopies(a.Actor(), w.Cell) }))
 		x.next()
 	}
 }

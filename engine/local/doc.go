@@ -28,6 +28,7 @@
 //	offers_bytes  the size of all unused offers at which those from outside are refused (1GiB)
 //	history, history_bytes   how long ended invocations can be looked up after they have left
 //	              the journal: up to a time (7d) or a size (1GiB), whichever is less; 0: not at all
+//	shards        1: a tree of invocations must stay in its group of actors, as with several shards
 //	trace         a file into which all that happens is recorded, to be checked or
 //	              looked at (package trace); off by default. Hosts with copies share one, in
 //	              which the keeper writes; it must have ended before the next one takes over
@@ -42,6 +43,7 @@
 //	internal/views    lists, events, histories and stories, on interfaces that only read
 //	internal/store    the files of checkpoints and indexes
 //	internal/divide   the restore of a copy into shards
+//	internal/parcels  which records the components of a shard may learn of
 //	internal/record   the format of the journal
 //
 // The files of this package are named after the one who acts:
@@ -54,6 +56,7 @@
 //	sweep_*        the sweep, which matches offers, counts delegates and expires questions; readahead* fills its cache
 //	backlog_*      the pager, which moves tells and timers to the ledger and back; stored.go loads single invocations
 //	checkpoint_*   the saver, which also deletes old files of the journal; backup_*, export and import
+//	shard_*        another shard, and the courier that carries parcels to it
 //	standby_*      a host with a copy of the journal; shared_*, a journal in another system
 //
 // # How it works

@@ -80,6 +80,9 @@ type Engine struct {
 	// origin identifies the data. It is set before any component joins.
 	origin engine.Origin
 
+	// border decides what the components may learn while parcels are under way. It is nil without other shards.
+	border *border
+
 	// examineServer returns the findings of the server that offers this engine; nil without a server.
 	examineServer atomic.Pointer[func() []engine.Finding]
 	// strangers lists the components that refuse this engine, since they have known other data.
@@ -195,6 +198,9 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 		e.countUnsaved(size)
 		if e.saver.bytes >= e.set.checkpointBytes {
 			e.saver.due()
+		}
+		if w.ParcelsTo|w.ParcelFrom != 0 {
+			e.border.recorded(w.ParcelsTo, w.ParcelFrom, engine.Position(i))
 		}
 		// Now, not once it is applied: an answer that applying it sends may be
 		// asked for its commit at once.

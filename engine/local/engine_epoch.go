@@ -35,6 +35,7 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	}
 	w := record.NewEncoder()
 	defer w.Free()
+	shard := e.foundShard(w, &x)
 	w.Opened(&x)
 	at, err := e.append(w)
 	if err != nil {
@@ -42,6 +43,7 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	}
 	f.ApplyOpened(&x)
 	e.origin = x.Origin
+	e.openBorder(shard)
 	e.applied(at)
 	if e.gathering == nil {
 		f.GoLive()

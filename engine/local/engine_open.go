@@ -392,7 +392,7 @@ func (e *Engine) replay(from engine.Position) error {
 		return fmt.Errorf("the data belong to the application %q, not %q; name another directory, topic or schema", f.App, e.set.App)
 	}
 	e.last.Store(uint64(f.Last))
-	return nil
+	return e.checkShard()
 }
 
 // replayOne applies a record.

@@ -148,6 +148,12 @@ var parameters = map[string]func(s *settings, v string) error{
 		s.copies.standby = v
 		return nil
 	},
+	"shards": func(s *settings, v string) error {
+		if s.Shard.Count = 1; v != "1" {
+			return fmt.Errorf("%q is not 1: only PostgreSQL and Kafka have several shards", v)
+		}
+		return nil
+	},
 	"trace": func(s *settings, v string) (err error) {
 		if v == "" {
 			return errors.New("no file is named")

@@ -20,6 +20,8 @@ type session struct {
 	m    *flow.Member
 	ids  *engine.Series
 	call *record.SessionOp // see Numbered; nil for none
+
+	arrival *record.ShardOp // is set if the session stands for another shard, and records one of its parcels
 }
 
 func (s *session) Number() uint64 { return s.m.Number }
@@ -28,9 +30,14 @@ func (s *session) NewID() engine.ID { return s.ids.Next() }
 
 func (s *session) Origin() engine.Origin { return s.e.origin }
 
-func (s *session) Committed(p engine.Position) bool { return s.e.committed(p) }
+func (s *session) Committed(p engine.Position) bool { return s.e.committed(p) && s.e.border.shows(p) }
 
-func (s *session) Wait(ctx context.Context, p engine.Position) error { return s.e.wait(ctx, p) }
+func (s *session) Wait(ctx context.Context, p engine.Position) error {
+	if err := s.e.awaitVisible(ctx, p); err != nil {
+		return err
+	}
+	return s.e.wait(ctx, p)
+}
 
 func (s *session) Last() engine.Position { return engine.Position(s.e.last.Load()) }
 
@@ -93,6 +100,15 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	if err != nil {
 		return 0, err
 	}
+	if e.border != nil {
+		return s.recordInShard(by, sent, nil)
+	}
+	return s.sendHere(by, sent)
+}
+
+// sendHere is the rest of Send for effects without cancels that stay in this log.
+func (s *session) sendHere(by engine.Attempt, sent *engine.Effects) (engine.Position, error) {
+	e := s.e
 	ef := new(e.effectsOf(by, sent))
 	if flow.DependsOnFlow(sent) || sent.Progress != nil {
 		return s.record(by, ef, nil)
@@ -169,6 +185,9 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*flow.Pending, 
 	}
 	if !by.ID.IsZero() {
 		return s.current(by)
+	}
+	if s.arrival != nil { // its sender can no longer fail
+		return nil, nil
 	}
 	if len(ef.Writes) > 0 || ef.Progress != nil || ef.Announces {
 		return nil, fmt.Errorf("send: writes without an attempt")
@@ -293,6 +312,15 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	if len(made.Stops) > 0 {
 		return s.recordCancels(by, made, o)
 	}
+	if e.border != nil {
+		return s.recordInShard(by, made, o)
+	}
+	return s.finishHere(by, made, o)
+}
+
+// finishHere is the rest of Finish for effects without cancels that stay in this log.
+func (s *session) finishHere(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
+	e := s.e
 	ef := new(e.effectsOf(by, made))
 	if flow.DependsOnFlow(made) {
 		return s.record(by, ef, o)

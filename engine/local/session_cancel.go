@@ -21,9 +21,13 @@ func (s *session) recordCancels(by engine.Attempt, made *engine.Effects, o *engi
 	if open.Stops, err = e.cancelable(made.Stops); err != nil {
 		return 0, err
 	}
-	ef := new(e.effectsOf(by, &open))
+	here, crossing, err := s.divide(by, &open, o, made.Stops)
+	if err != nil {
+		return 0, err
+	}
+	ef := new(e.effectsOf(by, here))
 	ef.Now = e.set.Now()
-	at, err := s.record(by, ef, o)
+	at, err := s.recordCrossing(by, ef, crossing, o)
 	if err == nil {
 		e.mu.Lock()
 		defer e.mu.Unlock()

@@ -27,6 +27,8 @@ type known struct {
 	joins   []*flow.Pending // in the flow or scheduled: this session waits with others
 	answers []engine.Response
 	missing []*engine.Request // to be looked up
+
+	ofParcel bool // a method of another shard has sent the requests
 }
 
 // record is Send and Finish (with o) for requests whose id may be known already, such as
@@ -148,10 +150,16 @@ func (s *session) author(by engine.Attempt, ef *engine.Effects, o *engine.Outcom
 // check classifies the requests of ef. Unless some have to be looked up, it resolves its reminders. It
 // calls between before each request and reminder. mu is held.
 func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]*found, between func()) (k known, err error) {
-	k.skip = make([]bool, len(ef.Requests))
+	k.skip, k.ofParcel = make([]bool, len(ef.Requests)), s.arrival != nil
+	ef.Crossing.SentBy(p)
 	for i, r := range ef.Requests {
 		between()
-		if err := s.classify(&k, i, r, ef.Fingerprints[r], p, looked); err != nil {
+		switch err := s.classify(&k, i, r, ef.Fingerprints[r], p, looked); {
+		case s.arrival != nil && errors.Is(err, engine.ErrKeyReused):
+			flow.ReportReusedKey(r, s.arrival)
+			k.skip[i] = false
+			delete(ef.Fingerprints, r)
+		case err != nil:
 			return known{}, err
 		}
 		// A delegate owns its run, so it cannot join one. It leaves as a plain request, which the workflow refuses.
@@ -219,7 +227,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		if n := f.GenerationOf(r, l.generation); n > 0 { // only then: the sender may be reading r
 			r.Generation = n
 		}
-		if sender == nil {
+		if sender == nil && s.arrival == nil {
 			return f.Placement.Unheard(r)
 		}
 		return nil
@@ -237,7 +245,7 @@ func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger ui
 	if r.Keyed && !flow.SameRequest(r, finger, p.Fingerprint) {
 		return keyReused(r)
 	}
-	if err := p.RefusesCorrection(finger); err != nil && sender == nil {
+	if err := p.RefusesCorrection(finger); err != nil && sender == nil && !k.ofParcel {
 		return err
 	}
 	switch {

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,7 @@ func (e *Engine) Join(ctx context.Context, c engine.Component, h engine.Handler)
 }
 
 func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *record.Lasting) (engine.Lasting, error) {
-	if err := e.gathered(ctx); err != nil {
+	if err := cmp.Or(e.border.fault(), e.gathered(ctx)); err != nil {
 		return nil, err
 	}
 	m := flow.NewMember(c, h, e.set.Now())

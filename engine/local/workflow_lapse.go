@@ -78,7 +78,7 @@ func (e *Engine) keepForStarters(x *ledger.Changes, due *ledger.DueEntry) (await
 		if err != nil {
 			return false, err
 		}
-		if awaited = p != nil && p.Request.Step == s.Step; awaited { // the next look finds the others
+		if awaited = p != nil && p.Request.Step == s.Step || p == nil && e.isOpenElsewhere(s); awaited { // the next look finds the others
 			x.LookAtStarters(e.set.Now().Truncate(startersAgain).Add(startersAgain), due.ID)
 			return true, nil
 		}

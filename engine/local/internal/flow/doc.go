@@ -62,6 +62,7 @@
 //	workflow                         the notes, suspensions and outcomes of runs
 //	reminders, firings, beside       timers, and the requests beside the flow; failed, purge
 //	backlog, backlog_gates           which tells wait on disk, and how their order is kept
+//	shard, parcels                   which shard the data are, and the messages to and from the others
 //	rows, rowtracker, snapshot       checkpoints; import and format, backups
 //	rowparts, rowlists               the row of a long run, which is stored in parts
 //	describe, census, recency        what operators see

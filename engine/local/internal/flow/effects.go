@@ -23,6 +23,8 @@ type Effects struct {
 
 	canceledStarts []*record.ProgressOp // see CancelStart
 
+	Crossing *Crossing // nil unless the record sends parcels, or takes a parcel
+
 	announces    *record.ProgressOp // the op for Effects.Announces, or nil
 	Fingerprints fingerprints
 	written      []byte // the op writes; nil if it is encoded with the rest
@@ -143,6 +145,7 @@ func WriteEffects(w *record.Encoder, by engine.ID, e *Effects) {
 		w.Request(r, by, isScheduled(r, e.Now))
 	}
 	e.writeCanceledStarts(w)
+	e.Crossing.write(w, by)
 	w.Effected = len(w.Buf)
 }
 
@@ -213,6 +216,7 @@ func (ef *Effects) KeepNew(known []bool) {
 // ApplyEffects applies the effects that a member has recorded at a position. p is the invocation of the attempt, or nil
 // for a client.
 func (f *Flow) ApplyEffects(m *Member, p *Pending, by engine.Attempt, ef *Effects, at engine.Position) {
+	ef.Crossing.apply(f)
 	if ef.removed != nil {
 		ef.removed.Apply(f, at)
 	}

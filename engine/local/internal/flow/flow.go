@@ -27,6 +27,8 @@ type recorded struct {
 	App string
 	// Origin identifies the data. Ids that come from keys are derived from it.
 	Origin engine.Origin
+	// Shard says which shard these data are, and counts their parcels. It is nil for the only log of an application.
+	Shard *Shard
 	// Epoch counts the openings of the engine.
 	Epoch uint64
 	// Tokens is the newest fence token that was given out.

@@ -18,17 +18,20 @@ var ErrNewer = errors.New("the data are newer than this program")
 type Writer struct {
 	Format  uint64
 	Release string
+	// Shard and Shards are set in the copy of an application with two or more shards, which has a part for each.
+	Shard, Shards int
 }
 
 // MarkerWriter is the field for it in the marker of a checkpoint. It is written first.
 const MarkerWriter = 100
 
 // ThisWriter identifies this build.
-var ThisWriter = Writer{uint64(record.Newest), release.Version()}
+var ThisWriter = Writer{Format: uint64(record.Newest), Release: release.Version()}
 
 // Encode returns the stored form of the writer.
 func (b Writer) Encode() []byte {
-	return record.PutString(record.PutUint(nil, 1, b.Format), 2, b.Release)
+	encoded := record.PutString(record.PutUint(nil, 1, b.Format), 2, b.Release)
+	return record.PutUint(record.PutUint(encoded, 3, uint64(b.Shard)), 4, uint64(b.Shards))
 }
 
 // checkWriter returns an error if the encoded writer has a newer format than this one reads.
@@ -41,7 +44,12 @@ func checkWriter(encoded []byte) error {
 			b.Format = d.Num
 		case 2:
 			b.Release = string(d.Body)
+		case 4:
+			b.Shards = int(d.Num)
 		}
+	}
+	if b.Shards > 1 && b.Format <= ThisWriter.Format {
+		return fmt.Errorf("the copy has %d shards: restore it into PostgreSQL or Kafka with shards=%[1]d, or with a multiple of that", b.Shards)
 	}
 	if b.Format > ThisWriter.Format {
 		return b.refuse()
@@ -62,7 +70,9 @@ func CheckCopy(first []byte) error {
 }
 
 // UnknownOp is the error for a kind of op that this build lacks.
-func UnknownOp(op protowire.Number) error { return Writer{uint64(op), "of a later release"}.refuse() }
+func UnknownOp(op protowire.Number) error {
+	return Writer{Format: uint64(op), Release: "of a later release"}.refuse()
+}
 
 func (b Writer) refuse() error {
 	return fmt.Errorf("%w: Pawl %s wrote format %d, and Pawl %s reads up to format %d; run the newer release, or restore a backup from before the upgrade",

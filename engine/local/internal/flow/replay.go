@@ -80,6 +80,8 @@ func (f *Flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		return nil
 	case record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives:
 		return nil
+	case record.OpParcel, record.OpShard:
+		return f.replayShardOp(op, b)
 	case record.OpPaged:
 		return f.replayPaged(b)
 	case record.OpIndexed:

@@ -72,6 +72,7 @@ func (f *Flow) EncodeMarker() []byte {
 	for _, n := range f.KeyedCycles {
 		w.Uint(14, uint64(n))
 	}
+	f.Shard.encode(w)
 	w.Overrides(f.Limits.Overrides)
 	f.encodeReleases(w)
 	for _, x := range f.Edits.newest {
@@ -130,6 +131,8 @@ func (f *Flow) DecodeMarker(b []byte) error {
 			d.Err = f.decodeBacklog(d.Body)
 		case 14:
 			f.KeyedCycles = append(f.KeyedCycles, uint32(d.Num))
+		case record.OpShard:
+			f.Shard, d.Err = decodeShard(d.Body)
 		case fieldReleases:
 			d.Err = f.decodeRelease(d.Body)
 		case record.OpOverride:

@@ -99,6 +99,6 @@ func (f *Flow) noteStarter(p *Pending, note *record.ProgressOp) {
 		return
 	}
 	if started, err := engine.ParseID(string(note.Out.Value)); err == nil && started.Derived() {
-		f.Ledger.Workflows.AddStarter(ledger.Starter{Of: started, Run: p.Request.ID, Step: p.Request.Step})
+		f.Ledger.Workflows.AddStarter(ledger.Starter{Of: started, Run: p.Request.ID, Step: p.Request.Step, Group: f.Shard.groupOf(p.Request.Actor)})
 	}
 }

@@ -29,7 +29,7 @@
 //	Departures departed   invocation with a key           its outcome, while it is in another shard
 //	Eras       eras       kind, workflow                  a generation or a time
 //	Workflows  w          run of a workflow               its request and outcome, after its end
-//	           starters   run, run that has started it    step of the latter
+//	           starters   run, run that has started it    step of the latter, and with shards its group
 //	           held       run of a workflow               as in w, after Keep, while it has starters
 //	           retrying   stored run that retries         that run
 //	Backlog    bq         type, id, place                 row of a queued tell
@@ -38,6 +38,7 @@
 //	           bt         time, tell or reminder          "bd" or "br", the map that has the timer
 //	Due        d          time, id                        what is due then
 //	Chores     chores     number                          Chore
+//	Parcels    parcels    shard, number                   messages to another shard, until that has confirmed them
 //	erasures   erased     mark                            the last record that the mark is for
 //
 // # Writing and reading

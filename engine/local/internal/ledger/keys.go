@@ -39,6 +39,7 @@ const (
 	mapDue       = "d"
 	mapChores    = "chores"
 	mapErased    = "erased"
+	mapParcels   = "parcels"
 
 	mapStarters    = "starters"
 	mapHeldResults = "held"

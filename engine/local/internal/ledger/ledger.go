@@ -24,6 +24,7 @@ type Ledger struct {
 	Backlog   Backlog
 	Due       Due
 	Chores    Chores
+	Parcels   Parcels
 	Moved     *Moved
 
 	Departures Departures
@@ -45,6 +46,7 @@ func New(set, create func(cell, key string, value []byte), wake func()) *Ledger 
 	l.Stored = Stored{set: set, moves: map[uint16]uint32{}}
 	l.Joins, l.Failed, l.Runs, l.Backlog = Joins{set: set}, Failed{set: set}, Runs{set: set}, Backlog{set: set}
 	l.Workflows = Workflows{set: set, due: &l.Due, stored: &l.Stored}
+	l.Parcels = Parcels{set: set, create: create}
 	l.Eras = Eras{numbers: map[string]uint64{}}
 	return l
 }

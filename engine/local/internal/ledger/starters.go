@@ -15,19 +15,24 @@ import (
 type Starter struct {
 	Of, Run engine.ID
 	Step    uint32
+	// Group is that of Run with a colon behind it, so that it is never empty. It is empty if one log has recorded the start.
+	Group string
 }
 
 func (s Starter) key() string { return idKey(s.Of) + idKey(s.Run) }
 
 // AddStarter stores a starter until the sweep finds its step ended.
 func (s *Workflows) AddStarter(x Starter) {
-	s.set(mapStarters, x.key(), []byte(numberKey(uint64(x.Step))))
+	s.set(mapStarters, x.key(), []byte(numberKey(uint64(x.Step))+x.Group))
 }
+
+// DropStarter undoes AddStarter for a run of another shard.
+func (s *Workflows) DropStarter(x Starter) { s.set(mapStarters, x.key(), nil) }
 
 // Starters yields the starters of a run.
 func (r Reader) Starters(ctx context.Context, of engine.ID) iter.Seq2[Starter, error] {
 	return each(ctx, r, mapStarters, idKey(of), "", smallPage, func(c engine.Cell) (Starter, error) {
-		return Starter{Of: of, Run: firstID(c.Entry[idSize:]), Step: uint32(firstNumber(string(c.Value)))}, nil
+		return Starter{Of: of, Run: firstID(c.Entry[idSize:]), Step: uint32(firstNumber(string(c.Value))), Group: string(c.Value[numberSize:])}, nil
 	})
 }
 

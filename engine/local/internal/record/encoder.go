@@ -28,6 +28,10 @@ type Encoder struct {
 
 	Progressed []*ProgressOp // the ops of progress, to be applied
 
+	// ParcelsTo and ParcelFrom are sets of shards, with the bit 1<<shard for each: those to which the record sends a parcel, and
+	// the one from which it takes a parcel.
+	ParcelsTo, ParcelFrom uint16
+
 	// Books is true if the record has a field of format 41 that applications get without using a new feature. A build
 	// of format 40 ignores the field, and acts as its release did. The engine adds GuardBooks once all hosts read it.
 	Books bool
@@ -58,7 +62,7 @@ func (w *Encoder) Reset() {
 		w.inserts = w.inserts[:0]
 	}
 	w.Buf, w.Asked, w.Timed, w.Person, w.Progressed = w.Buf[:0], 0, false, "", nil
-	w.Books = false
+	w.Books, w.ParcelsTo, w.ParcelFrom = false, 0, 0
 }
 
 // Empty reports whether the record has no op.

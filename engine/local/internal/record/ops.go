@@ -39,6 +39,8 @@ const (
 	OpOffer     protowire.Number = 28
 	OpBooked    protowire.Number = 29
 	OpStop      protowire.Number = 30
+	OpParcel    protowire.Number = 32
+	OpShard     protowire.Number = 33
 	OpIndexed   protowire.Number = 37
 	OpStored    protowire.Number = 38
 	OpGuard     protowire.Number = 39
@@ -57,9 +59,12 @@ const Newest = OpLives
 // so that such a build names the right reason. Rows need none: a checkpoint names its format.
 func (w *Encoder) Guard() { w.Shut(w.Open(OpGuard)) }
 
-// FormatOf returns the oldest format whose builds read a kind of op. That is its number, except for three
-// kinds that format 40 has added in a gap.
+// FormatOf returns the oldest format whose builds read a kind of op. That is its number, except for the
+// kinds that formats 40 and 44 have added in a gap.
 func FormatOf(op protowire.Number) int {
+	if op == OpParcel || op == OpShard {
+		return int(OpLives)
+	}
 	if op >= OpOffer && op <= OpStop {
 		return int(OpPaged)
 	}
