@@ -8,6 +8,7 @@ type Keeper struct {
 	Role    KeeperRole `json:"role"`
 	Lag     *uint64    `json:"lag,omitempty"`    // records of the log that it does not have yet; nil: not known
 	Losses  []Loss     `json:"losses,omitempty"` // that this process knows of, the oldest first
+	Shard   int        `json:"shard,omitempty"`  // that it keeps, or can take over
 }
 
 // KeeperRole is the present part of a Keeper.

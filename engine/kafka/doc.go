@@ -7,7 +7,7 @@
 //	            cluster (escape "?" and "&" in it)
 //	redis_password_file, redis_ca, redis_cert, redis_key   its password (or PAWL_REDIS_PASSWORD), and its TLS
 //	redis_sentinel_password_file   that of its sentinels (or PAWL_REDIS_SENTINEL_PASSWORD); default: the same
-//	topic       default: pawl.APP; the history is in TOPIC.history
+//	topic       default: pawl.APP; the history is in TOPIC.history. Shard K, from 1, has the topic TOPIC.shardK
 //	single      yes: one broker is enough; without it the topic is on three
 //	tls, ca, cert, key     TLS to Kafka: tls=yes trusts whom the machine trusts, ca names a file
 //	sasl, user, password_file   plain, scram-sha-256 or scram-sha-512; the password may be in PAWL_KAFKA_PASSWORD

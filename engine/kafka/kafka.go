@@ -44,6 +44,9 @@ func parse(u *url.URL, cfg *keeper.Config, o engine.Options) (_ keeper.Service, 
 	s := &service{brokers: strings.Split(u.Host, ","), now: o.Now}
 	cfg.History = s.history
 	s.log.Topic = cmp.Or(q.Take("topic"), "pawl."+o.App)
+	if o.Shard.Index > 0 {
+		s.log.Topic = fmt.Sprint(s.log.Topic, ".shard", o.Shard.Index)
+	}
 	if s.log.Single, err = yes(q, "single"); err != nil {
 		return nil, err
 	}

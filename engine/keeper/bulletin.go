@@ -15,7 +15,7 @@ import (
 
 // Bulletins have a connection of their own, which TLS tells from that of a component by the name bulletinsALPN. The
 // subscriber's text in the handshake is an application. Then each line is a bulletin in JSON, which the subscriber
-// confirms with one byte. Both sides ignore fields that they do not know.
+// confirms with one byte: a newline, plus the number of shards that its process keeps. Both sides ignore fields that they do not know.
 var bulletinsProtocol = handshake.Protocol{Name: "bulletin", Version: 1, Oldest: 1}
 
 const (
@@ -29,6 +29,8 @@ const (
 type application struct {
 	duty.Applicant
 	Door *home `json:"door,omitempty"` // nil: it cannot be an heir
+
+	enrolled time.Time // by the publisher
 }
 
 // bulletin is what a process knows of the log.
@@ -80,7 +82,7 @@ func subscribe(ctx context.Context, n Network, h home, apply func() application,
 			return err
 		}
 		hear(b)
-		if _, err := c.Write([]byte{'\n'}); err != nil {
+		if _, err := c.Write([]byte{'\n' + byte(apply().Shards)}); err != nil {
 			return err
 		}
 	}

@@ -14,6 +14,8 @@
 //	lease (700ms)         how long a keeper answers after it has sent its newest commit; about three times the
 //	            slowest commit. A take-over waits 10/7 of it
 //	resume_timeout (1s)   how long it waits, as a new keeper, for the components of the last one
+//	shards      the number of logs, up to 16; it is fixed when the data are created. 1 only keeps each tree of invocations in its group
+//	NAME.K      a parameter for shard K alone, from 0; host.K replaces the servers of the URL
 //	cache (96MiB), checkpoint (8MiB), checkpoint_every (30s), cycle, in_memory, retain, retain_bytes, keys, history, history_bytes, trace
 //	            as for package local
 //
@@ -29,4 +31,9 @@
 // the keeper (bulletin.go, publish.go), and lets run open the log by the rules of package duty.
 //
 // A component resumes its session at the next keeper, as after a restart of pawl serve: its methods run on.
+//
+// # Shards
+//
+// With shards, a process has one [Engine] for each (shards.go, shardurl.go), and package shards routes the calls of its components. The
+// keepers exchange parcels over lines of their own (courier.go, lines.go), and spread the shards over the processes (balance.go).
 package keeper

@@ -3,6 +3,7 @@ package keeper
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
 	"time"
 
@@ -18,6 +19,26 @@ func Examine(ctx context.Context, u *url.URL, o engine.Options) []engine.Finding
 	if parsers[u.Scheme] == nil {
 		return nil
 	}
+	urls, err := shardURLs(u)
+	if err != nil {
+		return []engine.Finding{engine.Found("URL", engine.Unsafe, "%v", err)}
+	}
+	if len(urls) == 1 {
+		return examineLog(ctx, u, o)
+	}
+	var found []engine.Finding
+	for i, shard := range urls {
+		o.Shard = engine.Shard{Index: i, Count: len(urls)}
+		for _, f := range examineLog(ctx, shard, o) {
+			f.Check = fmt.Sprintf("shard %d: %s", i, f.Check)
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+// examineLog is Examine for one log.
+func examineLog(ctx context.Context, u *url.URL, o engine.Options) []engine.Finding {
 	s, cfg, err := parse(u, filled(o))
 	if err != nil {
 		return []engine.Finding{engine.Found("URL", engine.Unsafe, "%v", err)}

@@ -59,6 +59,8 @@ type Config struct {
 	AcceptLoss bool
 	// History opens a tape for the history. Without it the history is on the shelf.
 	History func(context.Context) (tape.Tape, error)
+
+	siblings *siblings // nil without other shards
 }
 
 // Engine is this process's part in an engine. It implements engine.Engine.
@@ -68,10 +70,11 @@ type Engine struct {
 	cfg  Config
 	opts engine.Options
 
-	life    context.Context // ends with Close
-	stop    context.CancelFunc
-	owned   sync.WaitGroup
-	started chan error // has the first result of reportStart
+	life     context.Context // ends with Close
+	stop     context.CancelFunc
+	owned    sync.WaitGroup
+	handOver chan struct{} // asks the keeper to resign in favour of a process with fewer shards
+	started  chan error    // has the first result of reportStart
 
 	scout     *scout
 	door      *door                     // used by run only; nil: this process does not listen
@@ -104,7 +107,7 @@ func newEngine(sys System, cfg Config, o engine.Options) *Engine {
 	}
 	o = filled(o)
 	cfg.Log.Random, cfg.Log.Logger, cfg.Log.LeaseOf = o.Random, o.Logger, leaseOf
-	e := &Engine{sys: sys, cfg: cfg, opts: o, started: make(chan error, 1)}
+	e := &Engine{sys: sys, cfg: cfg, opts: o, started: make(chan error, 1), handOver: make(chan struct{})}
 	e.scout = newScout(e)
 	return e
 }
@@ -202,6 +205,14 @@ func (e *Engine) moved(t core.Tenure, h home) {
 
 // Keepers implements engine.Kept: each process speaks for itself.
 func (e *Engine) Keepers(ctx context.Context) []engine.Keeper {
+	all := e.keepers(ctx)
+	for i := range all {
+		all[i].Shard = e.opts.Shard.Index
+	}
+	return all
+}
+
+func (e *Engine) keepers(ctx context.Context) []engine.Keeper {
 	log := e.watched.Load()
 	if plan, h, _ := e.scout.present(); !plan.Read && e.cfg.Role != No {
 		return []engine.Keeper{{Role: engine.RoleCandidate, Losses: e.losses(h)}}

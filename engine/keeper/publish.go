@@ -46,7 +46,9 @@ func (p *publisher) serve(ctx context.Context, c net.Conn, token string) error {
 		if _, err := io.ReadFull(c, confirmation); err != nil {
 			return err
 		}
-		last = b
+		if last = b; keeps {
+			p.weigh(a, int(confirmation[0]-'\n'))
+		}
 		select {
 		case <-next:
 		case <-changed:
@@ -69,12 +71,30 @@ func (b bulletin) since(last bulletin) bulletin {
 func (p *publisher) enroll(a *application) (leave func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	a.enrolled = time.Now()
 	p.ranked = append(p.ranked, a)
-	slices.SortStableFunc(p.ranked, func(x, y *application) int { return x.Compare(y.Applicant) })
+	p.sort()
 	return func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.ranked = slices.DeleteFunc(p.ranked, func(x *application) bool { return x == a })
+	}
+}
+
+func (p *publisher) sort() {
+	slices.SortStableFunc(p.ranked, func(x, y *application) int { return x.Compare(y.Applicant) })
+}
+
+// weigh notes how many shards a subscriber keeps, and lets this process resign if the first standby should keep this shard.
+func (p *publisher) weigh(a *application, shards int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if a.Shards != shards {
+		a.Shards = shards
+		p.sort()
+	}
+	if p.ranked[0] == a {
+		p.scout.e.balance(a.Applicant, a.enrolled)
 	}
 }
 

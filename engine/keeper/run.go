@@ -42,6 +42,10 @@ func (e *Engine) attend(ctx context.Context) {
 		if e.scout.closed(); dismissed || e.life.Err() != nil {
 			return
 		}
+		if errors.Is(err, errHandedOver) {
+			wait = least / 2
+			continue
+		}
 		if errors.Is(err, errKept) {
 			wait = least
 		}
@@ -111,6 +115,8 @@ func (e *Engine) remember(log *tape.Log) {
 var (
 	// errKept is matched when this process has lost its tenure.
 	errKept = errors.New("this process is no longer the keeper")
+	// errHandedOver is matched when it has resigned in favour of a process with fewer shards.
+	errHandedOver = errors.New("this process has handed the shard over")
 	// errCannotKeep is matched when this process cannot be the keeper until an operator acts.
 	errCannotKeep = errors.New("cannot keep the engine")
 )
@@ -138,12 +144,13 @@ func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 	if behindDamage { // other processes can read the log only from a checkpoint behind the damage
 		eng.Save(time.Minute)
 	}
-	server, err := remote.NewServer(eng, remote.ServerConfig{App: e.opts.App, Gather: e.cfg.ResumeTimeout, Logger: e.opts.Logger})
+	server, err := remote.NewServer(eng, remote.ServerConfig{App: e.opts.App, Gather: e.cfg.ResumeTimeout, Logger: e.opts.Logger, Lines: e.lineServer(eng)})
 	if err != nil {
 		return errors.Join(err, eng.Close())
 	}
 	e.setKept(eng)
 	defer e.setKept(nil)
+	stopCouriers := e.startCouriers(eng)
 	server.Serve(d.components, d.home.Token)
 	server.Serve(d.inner, d.near.Token)
 	e.moved(tenure, d.near)
@@ -159,8 +166,12 @@ func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 		err = fmt.Errorf("%w: %w", errKept, eng.Err())
 	case <-e.life.Done():
 		eng.Save(2 * time.Second)
+	case <-e.handOver:
+		eng.Save(2 * time.Second)
+		err = errHandedOver
 	}
 	err = errors.Join(err, server.Close())
+	stopCouriers()
 	d.close() // before it resigns, since the next keeper may need the port
 	return errors.Join(err, eng.Close())
 }

@@ -41,6 +41,13 @@ func Register(scheme string, p Parser) {
 }
 
 func openURL(ctx context.Context, u *url.URL, o engine.Options) (engine.Engine, error) {
+	urls, err := shardURLs(u)
+	if err != nil {
+		return nil, fmt.Errorf("open engine %s://%s: %w", u.Scheme, u.Host, err)
+	}
+	if len(urls) > 1 {
+		return openShardURLs(ctx, urls, o)
+	}
 	s, cfg, err := Resolve(ctx, u, o)
 	if err != nil {
 		return nil, err
@@ -71,7 +78,7 @@ func Resolve(ctx context.Context, u *url.URL, o engine.Options) (System, Config,
 	return s, cfg, nil
 }
 
-// ServiceAt returns the service that the URL of an application's engine names. It does not connect to it.
+// ServiceAt returns the service that the URL of an application's engine names. It does not connect to it. With shards it is that of shard 0.
 func ServiceAt(engineURL, app string) (Service, error) {
 	u, err := engine.ParseURL(engineURL)
 	if err != nil {
@@ -80,7 +87,11 @@ func ServiceAt(engineURL, app string) (Service, error) {
 	if parsers[u.Scheme] == nil {
 		return nil, fmt.Errorf("read engine URL: an engine of the scheme %q has no keeper", u.Scheme)
 	}
-	s, _, err := parse(u, filled(engine.Options{App: app}))
+	urls, err := shardURLs(u)
+	if err != nil {
+		return nil, fmt.Errorf("read engine URL: %w", err)
+	}
+	s, _, err := parse(urls[0], filled(engine.Options{App: app}))
 	return s, err
 }
 
@@ -129,6 +140,9 @@ func parse(u *url.URL, o engine.Options) (_ Service, cfg Config, err error) {
 			cfg.Engine.Set(name, q.Take(name))
 		}
 	}
+	if q.Take("shards") == "1" { // the URL of one of several shards has no such parameter
+		cfg.Engine.Set("shards", "1")
+	}
 	if cfg.Log.CycleBytes, err = local.CheckShared(cfg.Engine, o); err != nil {
 		return nil, cfg, err
 	}
@@ -142,6 +156,8 @@ func parse(u *url.URL, o engine.Options) (_ Service, cfg Config, err error) {
 	switch {
 	case err != nil:
 		return nil, cfg, err
+	case o.Shard.Count > 1:
+		return s, cfg, cfg.forShard(o.Shard.Index, lost)
 	case lost == "accept" || lost == "stop":
 		cfg.AcceptLoss = lost == "accept"
 	case lost != "":

@@ -118,7 +118,7 @@ func (s *scout) apply(h home) (a application) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.since = cmp.Or(s.since, time.Now().UnixNano()+int64(s.e.opts.Random()%1e6)) // a coarse clock makes no ties
-	switch a.Since = s.since; {
+	switch a.Since, a.Shards = s.since, s.e.cfg.siblings.load(); {
 	case s.e.opts.Guest:
 		a.Fitness = duty.Guest
 	case s.e.cfg.Role == No || h.Format > local.Format:

@@ -39,9 +39,9 @@ func (e *Engine) awaitVacancy(ctx context.Context, p *part) (tape.Keeper, error)
 		stop(nil)
 		<-followed
 	}()
-	var yield time.Duration // to the processes with Prefer
+	var lot time.Duration // of the processes without Prefer
 	if e.cfg.Role != Prefer {
-		yield = 60*time.Millisecond + time.Duration(e.opts.Random()%uint64(60*time.Millisecond))
+		lot = 60*time.Millisecond + time.Duration(e.opts.Random()%uint64(60*time.Millisecond))
 	}
 	tick := time.NewTicker(look)
 	defer tick.Stop()
@@ -52,7 +52,7 @@ func (e *Engine) awaitVacancy(ctx context.Context, p *part) (tape.Keeper, error)
 		}
 		k := p.log.Keeper()
 		may := e.note(k)
-		silence := e.homes.home.silence()
+		silence, yield := e.homes.home.silence(), lot+yieldPerShard*time.Duration(e.cfg.siblings.load())
 		switch {
 		case !may:
 		case k.Tenure == 0, k.Resigned && k.Silent >= yield:

@@ -30,6 +30,11 @@ var schemaName = regexp.MustCompile(`^[a-z_][a-z0-9_]{0,62}$`)
 func parse(u *url.URL, cfg *keeper.Config, o engine.Options) (_ keeper.Service, err error) {
 	q := parameters(u.RawQuery)
 	d := &database{schema: cmp.Or(q.Take("schema"), standardSchema), log: o.Logger, now: o.Now, answerWait: 15 * time.Second}
+	if shard := o.Shard.Index; shard > 0 && d.schema == "public" {
+		d.schema = fmt.Sprint(standardSchema, "_", shard)
+	} else if shard > 0 {
+		d.schema = fmt.Sprint(d.schema, "_", shard)
+	}
 	if !schemaName.MatchString(d.schema) {
 		return nil, fmt.Errorf("parameter schema is %q: use up to 63 lower-case letters, digits and underscores", d.schema)
 	}

@@ -57,6 +57,7 @@ type Client struct {
 	rejoin        time.Duration
 	random        func() uint64
 	noWait        bool
+	shard         engine.Shard // that the URL names; after the probe it has the Origin of the data
 
 	origin    atomic.Pointer[engine.Origin] // nil before the first join
 	anyOrigin bool                          // origin stays nil
@@ -104,7 +105,7 @@ func (c *Client) probe(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.traced = w.Traced
+	c.traced, c.shard.Origin = w.Traced, w.Origin
 	_ = conn.Close() // the server may have closed it, or the route
 	return nil
 }
@@ -136,7 +137,7 @@ func newClient(u *url.URL, o engine.Options) (*Client, error) {
 }
 
 func emptyClient(o engine.Options) *Client {
-	c := &Client{app: o.App, log: o.Logger, noWait: o.NoWait, rejoin: defaultRejoin, random: o.Random, mostPause: 500 * time.Millisecond, sessions: map[uint64]*session{}}
+	c := &Client{shard: o.Shard, app: o.App, log: o.Logger, noWait: o.NoWait, rejoin: defaultRejoin, random: o.Random, mostPause: 500 * time.Millisecond, sessions: map[uint64]*session{}}
 	if c.random == nil {
 		c.random = engine.Random
 	}
@@ -166,6 +167,10 @@ func (c *Client) parameters(u *url.URL) error {
 			if c.rejoin, err = engine.ParseAge(v); err != nil {
 				return fmt.Errorf("parameter rejoin: %q is no duration, such as 5m or 0", v)
 			}
+		case "shards":
+			if c.shard.Count = 1; v != "1" {
+				return fmt.Errorf("parameter shards: %q is not 1: only PostgreSQL and Kafka have several shards", v)
+			}
 		case "ca":
 			authority = tlsfiles.Authority(v)
 		case "cert":
@@ -173,7 +178,7 @@ func (c *Client) parameters(u *url.URL) error {
 		case "key":
 			own.Key = v
 		default:
-			return fmt.Errorf("unknown parameter %q (there are: ca, cert, key, rejoin, token_file)", name)
+			return fmt.Errorf("unknown parameter %q (there are: ca, cert, key, rejoin, shards, token_file)", name)
 		}
 	}
 	return c.secure(authority, own)
@@ -203,7 +208,7 @@ func (c *Client) secure(authority tlsfiles.Authority, own tlsfiles.Pair) error {
 
 // greet connects, says hello and reads the answer.
 func (c *Client) greet(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Reader, *wire.Welcome, error) {
-	h.App, h.Known = c.app, c.origin.Load()
+	h.App, h.Known, h.Shard, h.Shards = c.app, c.origin.Load(), c.shard.Index, c.shard.Count
 	body, err := wire.Encode(h)
 	if err != nil {
 		return nil, nil, nil, err

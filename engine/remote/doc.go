@@ -11,6 +11,7 @@
 //
 //	token_file              a file with the server's token; default: PAWL_TOKEN of the environment
 //	rejoin      for how long a component tries to join again when its server went away; default 5m
+//	shards      1: a tree of invocations must stay in its group of actors, as with several shards
 //	ca          with TLS: the file of the authority that signs the server's certificate; "system": whom the machine trusts
 //	cert, key   with mutual TLS: the files of one's own certificate and its key
 //

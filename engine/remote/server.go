@@ -42,6 +42,8 @@ type ServerConfig struct {
 
 	// Tokens, unless it is nil, returns the present tokens, which replace the one of a listener that has one.
 	Tokens func() []string
+	// Lines serves a line to this shard until ctx ends. It is nil without other shards.
+	Lines func(ctx context.Context, l *Line)
 	// Last, on one of several hosts, returns the last record on its disk: see Survey.
 	Last func() (engine.Position, error)
 }
@@ -55,6 +57,7 @@ type Server struct {
 	eng   Host
 	cfg   ServerConfig
 	trace trace.Recorder
+	shard engine.Shard
 	id    uint64 // tells it from those before and after it
 	ctx   context.Context
 	stop  context.CancelFunc
@@ -96,6 +99,9 @@ func NewServer(eng Host, cfg ServerConfig) (*Server, error) {
 	s := &Server{eng: eng, cfg: cfg, trace: trace.Of(eng), id: binary.NativeEndian.Uint64(newSecret())}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	s.mu.listeners, s.mu.conns, s.mu.agents = map[net.Listener]bool{}, map[net.Conn]bool{}, map[uint64]*agent{}
+	if x, ok := eng.(Sharded); ok {
+		s.shard = x.Shard()
+	}
 	if x, ok := eng.(Examined); ok {
 		x.ExamineWith(s.examineConnections)
 	}
@@ -203,6 +209,11 @@ func (s *Server) connection(c net.Conn, token string) {
 		return
 	case hello.App != s.cfg.App:
 		err = otherApp(s.cfg.App, hello.App)
+	case s.shard.Fits(shardOf(hello)) != nil:
+		err = s.shard.Fits(shardOf(hello))
+	case hello.Line && s.cfg.Lines != nil:
+		s.serveLine(c, r)
+		return
 	case s.isStranger(hello):
 		_ = answer(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(errOtherData), Server: s.id, Later: true, OtherData: true})
 		return
@@ -260,6 +271,9 @@ func unavailable(format string, args ...any) error {
 func (s *Server) welcome(c net.Conn, w wire.Welcome) error {
 	w.Heartbeat, w.Traced, w.Server, w.Posts = int64(s.cfg.Heartbeat), s.trace != nil, s.id, true
 	w.Revision = wire.Revision
+	if w.Shards = s.shard.Count; w.Shards > 0 {
+		w.Origin = s.shard.Origin
+	}
 	return answer(c, wire.KindWelcome, w)
 }
 

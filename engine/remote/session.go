@@ -30,6 +30,7 @@ type session struct {
 	starts   starts
 	notes    notes
 	replies  sync.Pool     // of the channels that have brought their reply
+	groups   bool          // see engine.Grouped
 	posts    bool          // the server takes posted outcomes
 	traced   atomic.Uint64 // the number of the newest event of the trace
 	ids      *engine.Series
@@ -64,6 +65,7 @@ func newSession(c *Client, m engine.Component, h engine.Handler, lister engine.L
 		fenced: make(chan struct{}), over: make(chan struct{}),
 	}
 	s.roster.Change(w.Members)
+	s.groups = max(w.Shards, c.shard.Count) > 0
 	s.noteRevision(w.Revision)
 	if i := slices.IndexFunc(w.Members, func(m engine.Member) bool { return m.Session == s.number }); i >= 0 {
 		s.member.Joined = w.Members[i].Joined

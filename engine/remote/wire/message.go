@@ -42,6 +42,12 @@ type Hello struct {
 	Known *engine.Origin `cbor:"21,keyasint,omitempty"`
 	// Survey, with Probe, asks one of several hosts for a Refusal with Last, whatever App is.
 	Survey bool `cbor:"22,keyasint,omitempty"`
+
+	// Shard and Shards name the log that the sender means, as engine.Shard does.
+	Shard  int `cbor:"23,keyasint,omitempty"`
+	Shards int `cbor:"24,keyasint,omitempty"`
+	// Line, with Probe, asks for a connection between the keepers of shards, which follows the Welcome.
+	Line bool `cbor:"25,keyasint,omitempty"`
 }
 
 // Welcome answers a Hello.
@@ -60,6 +66,8 @@ type Welcome struct {
 
 	Members []engine.Member `cbor:"9,keyasint,omitempty"`  // all that live; EventMembers tells of changes
 	Opening uint64          `cbor:"10,keyasint,omitempty"` // engine.Lasting.Epoch
+
+	Shards int `cbor:"24,keyasint,omitempty"` // engine.Shard.Count; if it is set, the answer to a probe has Origin too
 }
 
 // Refusal says why a Hello is refused.

@@ -28,7 +28,7 @@ var arrows = map[string][]string{
 	"engine/local":             {"internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/..."},
 	"engine/tape":              {"engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":             {"engine", "engine/shelf"},
-	"engine/keeper":            {"engine", "engine/keeper/internal/duty", "engine/local", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue"},
+	"engine/keeper":            {"engine", "engine/internal/shards", "internal/backup", "engine/keeper/internal/duty", "engine/local", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue"},
 	"engine/kafka":             {"engine", "engine/keeper", "engine/shelf/...", "engine/tape/...", "internal/sys/secret", "internal/sys/tlsfiles"},
 	"engine/postgres":          {"engine", "engine/keeper", "engine/shelf", "engine/tape", "internal/sys/socket"},
 	"engine/remote":            {"engine", "engine/remote/...", "engine/trace", "internal/backup", "internal/sys/handshake", "internal/testkit/mutant", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles"},

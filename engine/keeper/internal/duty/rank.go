@@ -28,12 +28,19 @@ const (
 // Applicant is a process that asks the keeper for a rank.
 type Applicant struct {
 	Fitness Fitness `json:"fitness"`
-	Since   int64   `json:"since"` // when it first applied, in Unix ns; so each keeper finds the same order
+	Shards  int     `json:"shards,omitempty"` // the number of other shards that it keeps
+	Since   int64   `json:"since"`            // when it first applied, in Unix ns; so each keeper finds the same order
 }
 
 // Compare orders applicants by rank.
 func (a Applicant) Compare(b Applicant) int {
-	return cmp.Or(cmp.Compare(a.Fitness, b.Fitness), cmp.Compare(a.Since, b.Since))
+	return cmp.Or(cmp.Compare(a.Fitness, b.Fitness), cmp.Compare(a.Shards, b.Shards), cmp.Compare(a.Since, b.Since))
+}
+
+// Relieves reports whether a keeper should resign one of its shards in favour of the applicant. With a difference of one shard,
+// the two would only swap their places.
+func (a Applicant) Relieves(keeper Applicant) bool {
+	return a.Fitness <= min(keeper.Fitness, Able) && keeper.Shards >= a.Shards+2
 }
 
 // Rank returns the rank of an applicant behind so many others.

@@ -1,0 +1,65 @@
+package keeper
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pawl-go/pawl/engine/keeper/internal/duty"
+)
+
+// The shards spread over the processes by three rules. A keeper appoints the processes with the fewest shards as its standbys. A
+// process waits longer with its claim for each shard that it keeps. And a keeper with two shards more than its first standby resigns.
+
+const (
+	// yieldPerShard is more than the random part of the wait before a claim.
+	yieldPerShard = 100 * time.Millisecond
+	// settleTime is the time for which a process keeps its shards after their number has changed. A new standby has opened the log by then.
+	settleTime = 3 * time.Second
+)
+
+// balance counts the shards that a process keeps.
+type balance struct {
+	kept atomic.Int32
+
+	mu      sync.Mutex
+	changed time.Time // when the process has last claimed or resigned a shard
+}
+
+// load returns the number of shards that this process keeps. The siblings may be nil.
+func (s *siblings) load() int {
+	if s == nil {
+		return 0
+	}
+	return int(s.balance.kept.Load())
+}
+
+func (b *balance) add(shards int32) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.kept.Add(shards)
+	b.changed = time.Now()
+}
+
+// balance lets this keeper resign if its first standby, which has been a subscriber since a time, would relieve it.
+func (e *Engine) balance(standby duty.Applicant, since time.Time) {
+	own := duty.Applicant{Fitness: duty.Able, Shards: e.cfg.siblings.load()}
+	if e.cfg.Role == Prefer {
+		own.Fitness = duty.Preferred
+	}
+	if !standby.Relieves(own) || time.Since(since) < settleTime {
+		return
+	}
+	b := &e.cfg.siblings.balance
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if time.Since(b.changed) < settleTime {
+		return
+	}
+	select {
+	case e.handOver <- struct{}{}:
+		b.changed = time.Now()
+		e.opts.Logger.Info("this process hands a shard over to a process with fewer", "own", own.Shards, "other", standby.Shards)
+	default:
+	}
+}

@@ -1,0 +1,87 @@
+package keeper
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// shardURLs returns the URL of each shard, without the parameter shards and with NAME.K in place of NAME. For one log it returns u.
+func shardURLs(u *url.URL) ([]*url.URL, error) {
+	values, _ := url.ParseQuery(u.RawQuery) // parse reports the error
+	count, err := strconv.Atoi(values.Get("shards"))
+	switch {
+	case !values.Has("shards") || count == 1:
+		return []*url.URL{u}, nil
+	case err != nil || count < 1 || count > engine.MostShards:
+		return nil, fmt.Errorf("parameter shards is %q, not a number from 1 to %d", values.Get("shards"), engine.MostShards)
+	}
+	urls, own := make([]*url.URL, count), make([][]string, count)
+	for i := range urls {
+		urls[i] = new(*u)
+	}
+	var shared []string
+	for pair := range strings.SplitSeq(u.RawQuery, "&") { // the values stay as written
+		key, value, _ := strings.Cut(pair, "=")
+		name, number, ofShard := strings.Cut(key, ".")
+		shard, err := strconv.Atoi(number)
+		switch {
+		case key == "shards":
+		case !ofShard || err != nil:
+			shared = append(shared, pair)
+		case shard < 0 || shard >= count:
+			return nil, fmt.Errorf("parameter %s: the shards have the numbers 0 to %d", key, count-1)
+		case name == "host":
+			urls[shard].Host = values.Get(key)
+		default:
+			own[shard] = append(own[shard], name+"="+value)
+		}
+	}
+	for i, pairs := range own {
+		inherited := slices.DeleteFunc(slices.Clone(shared), func(pair string) bool {
+			name, _, _ := strings.Cut(pair, "=")
+			return slices.ContainsFunc(pairs, func(p string) bool { return strings.HasPrefix(p, name+"=") })
+		})
+		urls[i].RawQuery = strings.Join(append(inherited, pairs...), "&")
+	}
+	return urls, nil
+}
+
+// forShard adjusts the parameters of a URL for one of several shards.
+func (c *Config) forShard(shard int, lost string) error {
+	switch {
+	case lost != "" && lost != "stop":
+		return fmt.Errorf("parameter lost is %q: with shards it can only be stop, since the other shards would keep the effects of lost records", lost)
+	case c.Engine.Has("trace"):
+		return errors.New("parameter trace: a trace describes one log, so record it without shards, or with shards=1")
+	}
+	c.AcceptLoss, c.Listen, c.Advertise = false, portOfShard(c.Listen, shard), portOfShard(c.Advertise, shard)
+	return nil
+}
+
+// portOfShard adds the number of a shard to the port of an address, if that names a port.
+func portOfShard(address string, shard int) string {
+	host, text, _ := net.SplitHostPort(address)
+	if port, err := strconv.Atoi(text); err == nil && port > 0 {
+		return net.JoinHostPort(host, strconv.Itoa(port+shard))
+	}
+	return address
+}
+
+// openShardURLs opens the result of shardURLs. It prepares the place of a shard only when shard 0 has agreed with the URL.
+func openShardURLs(ctx context.Context, urls []*url.URL, o engine.Options) (engine.Engine, error) {
+	e, err := OpenShards(ctx, len(urls), o, func(ctx context.Context, o engine.Options) (System, Config, error) {
+		return Resolve(ctx, urls[o.Shard.Index], o)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return e, nil
+}
