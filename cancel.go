@@ -45,7 +45,8 @@ func OrWait() CancelOption { return CancelOption{waits: true} }
 // A cancel ends waits and actions, and no other code. It holds for all later steps and for nested
 // calls, but not for tells, undos and deferred methods:
 //
-//   - An invocation that has not begun, is parked, or waits for a retry that it has asked for, ends.
+//   - An invocation that has not begun ends, and so does a method that is parked or waits for a retry that it has asked for.
+//     Such a run of a [Workflow] is replayed first, so that its [CleanUp] runs.
 //   - The context of a running action ends. A value that the action still returns is recorded.
 //   - Otherwise [Act] returns ErrCanceled, unless it finds a recorded result.
 //   - [Question.Wait], or the method of [OnAnswer], gets ErrCanceled.
@@ -56,6 +57,8 @@ func OrWait() CancelOption { return CancelOption{waits: true} }
 //
 // In a method, a cancel is recorded with the outcome, like a tell. Only one of the method's own
 // nested calls is cancelled at once.
+//
+// Repeating a cancel changes nothing. Only an operator can end a loop of tail calls that has no action or wait, or an undo.
 func (f *Future[Out]) Cancel(ctx context.Context, reason string) error {
 	o, id, err := f.invocation(ctx)
 	if err != nil {

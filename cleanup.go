@@ -19,6 +19,8 @@ import (
 // The context of f has the values of ctx, and ends only with the attempt. Only a forced cancel ends f, so give its waits a limit.
 // CleanUp returns the error of f, and operators get a report of each step of f that fails. Prefer [Finally] for a lock or a server, since a
 // deferred function also runs after a bug and before a retry. CleanUp does not call f while a run leaves memory, which also runs deferred functions.
+//
+// CleanUp does not cover a question or a delegate that has begun outside of f, or the delegates of a method.
 func CleanUp(ctx context.Context, f func(context.Context) error) error {
 	o, err := stepOrigin(ctx, "CleanUp")
 	if err != nil {

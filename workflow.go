@@ -33,6 +33,9 @@ import (
 // with [Branches], and keep no state but its local variables. Its calls, also read-only ones, and its tells happen once,
 // and a tell is sent at once. A name may come again, so loops and branches need no names of their own.
 //
+// A wait for a sleep or a question refuses a context with a deadline: use [Within]. A workflow cannot [Call] another workflow:
+// use [Workflow.Delegate].
+//
 // A run has at most 10,000 actions, calls, tells and waits. An endless loop continues with
 // TailSelf(ctx, Trial.Run, in).
 type Workflow[In, Out any] string

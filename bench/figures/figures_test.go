@@ -35,12 +35,10 @@ func TestPagesShowTheData(t *testing.T) {
 }
 
 func TestHeadlinesTakeRowsOfTables(t *testing.T) {
-	for _, h := range headlines {
-		for _, e := range h.rows {
-			for _, key := range []string{e.one, e.many} {
-				if !slices.ContainsFunc(tableNamed(e.table).rows, func(r row) bool { return r.key == key }) {
-					t.Errorf("the table %s has no row %q", e.table, key)
-				}
+	for _, e := range headlines {
+		for _, key := range []string{e.one, e.many} {
+			if !slices.ContainsFunc(tableNamed(e.table).rows, func(r row) bool { return r.key == key }) {
+				t.Errorf("the table %s has no row %q", e.table, key)
 			}
 		}
 	}

@@ -1,5 +1,5 @@
 // Command many waits for two approvals and three payments: one comes early and twice, one later, one never.
-// See docs/reference/continuations.md.
+// See docs/reference/older-forms.md.
 package main
 
 import (

@@ -13,7 +13,7 @@ import (
 const QuestionRelease = "release"
 
 // ReleaseUnstated stands for the releases that have no answer to QuestionRelease.
-const ReleaseUnstated = "a6e1fcd9 or earlier"
+const ReleaseUnstated = "0.4 or earlier"
 
 // AnswerRelease answers QuestionRelease.
 func AnswerRelease(context.Context, *dispatch.Component, []byte) ([]byte, error) {

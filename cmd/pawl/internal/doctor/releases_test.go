@@ -12,7 +12,7 @@ func TestExamineReleases(t *testing.T) {
 		{"v0.2.0", "v0.2.0", ""}:            "",
 		{"v0.2.0", "(devel)", ""}:           "",
 		{"v0.2.0", "v0.1.0", "v0.2.0"}:      ": v0.1.0 on b; v0.2.0 on a, c",
-		{"(devel)", v1.ReleaseUnstated, ""}: ": a6e1fcd9 or earlier on b",
+		{"(devel)", v1.ReleaseUnstated, ""}: ": 0.4 or earlier on b",
 	} {
 		found := examineReleases([]v1.Component{{Name: "a", Release: releases[0]}, {Name: "b", Release: releases[1]}, {Name: "c", Release: releases[2]}})
 		if (found == nil) != (want == "") || found != nil && (found[0].OK || !strings.HasSuffix(found[0].Says, want)) {
