@@ -68,7 +68,7 @@ func checkMultiple(from, shards int) error {
 	if from == 1 {
 		return fmt.Errorf("a copy cannot be restored into %d shards: choose a number from 1 to %d", shards, engine.MostShards)
 	}
-	return fmt.Errorf("the copy has %d shards, which can be divided but not merged, so it cannot be restored into %d: set shards to one of %s",
+	return fmt.Errorf("the copy has %d shards, which can be divided but not merged, so it cannot be restored into %d: restore it into PostgreSQL or Kafka, with shards set to one of %s",
 		from, shards, strings.Join(possible, ", "))
 }
 

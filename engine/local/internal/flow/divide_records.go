@@ -84,15 +84,8 @@ func writtenActor(b []byte) (a engine.Actor, _ error) {
 
 // Shard returns the shard whose copy begins with the record, and the number of all shards. It refuses a copy of a later format.
 func (x *CopyRecord) Shard() (shard, shards int, _ error) {
-	for d := (record.Decoder{Rest: x.Row}); d.Next(); {
-		switch d.Field {
-		case 3:
-			shard = int(d.Num)
-		case 4:
-			shards = int(d.Num)
-		}
-	}
-	return shard, max(1, shards), checkWriter(x.Row)
+	w, err := decodeWriter(x.Row)
+	return w.Shard, max(1, w.Shards), err
 }
 
 // Ending returns the outcome of an ended invocation.

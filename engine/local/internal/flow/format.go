@@ -34,9 +34,8 @@ func (b Writer) Encode() []byte {
 	return record.PutUint(record.PutUint(encoded, 3, uint64(b.Shard)), 4, uint64(b.Shards))
 }
 
-// checkWriter returns an error if the encoded writer has a newer format than this one reads.
-func checkWriter(encoded []byte) error {
-	var b Writer
+// decodeWriter undoes Encode. It returns an error if the writer has a newer format than this one reads.
+func decodeWriter(encoded []byte) (b Writer, _ error) {
 	d := record.Decoder{Rest: encoded}
 	for d.Next() {
 		switch d.Field {
@@ -44,17 +43,25 @@ func checkWriter(encoded []byte) error {
 			b.Format = d.Num
 		case 2:
 			b.Release = string(d.Body)
+		case 3:
+			b.Shard = int(d.Num)
 		case 4:
 			b.Shards = int(d.Num)
 		}
 	}
-	if b.Shards > 1 && b.Format <= ThisWriter.Format {
+	if b.Format > ThisWriter.Format {
+		return b, b.refuse()
+	}
+	return b, d.Err
+}
+
+// checkWriter is decodeWriter for the data of one log.
+func checkWriter(encoded []byte) error {
+	b, err := decodeWriter(encoded)
+	if b.Shards > 1 && err == nil {
 		return fmt.Errorf("the copy has %d shards: restore it into PostgreSQL or Kafka with shards=%[1]d, or with a multiple of that", b.Shards)
 	}
-	if b.Format > ThisWriter.Format {
-		return b.refuse()
-	}
-	return d.Err
+	return err
 }
 
 // CheckCopy is checkWriter for the first record of a backup.

@@ -19,7 +19,7 @@ func TestEachMapHasARuleForShards(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range constant.FindAllStringSubmatch(string(text), -1) {
-			if found++; owners[m[2]] == nil && !HoldsErasures(Actor, m[2]) {
+			if found++; owners[m[2]] == nil && !IsLeftOutOfCopies(Actor, m[2]) {
 				t.Errorf("%s has no rule in owners, so a restore into shards would refuse it", m[1])
 			}
 		}
