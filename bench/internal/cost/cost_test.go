@@ -1,0 +1,164 @@
+// Package cost counts the work that an order causes, and fails if a count grows:
+//
+//	go test -v ./bench/internal/cost
+//
+// Four workers, each with a connection of its own, use a keeper with two standbys. The log commits one frame at a time, as on
+// PostgreSQL. Time is virtual, so the counts do not depend on the machine's speed.
+package cost
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/url"
+	"runtime"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/keeper"
+	"github.com/pawl-go/pawl/engine/tape"
+)
+
+const workers, standbys = 4, 2
+
+const orders pawl.Workflow[pawl.None, string] = "order"
+
+func echo(_ context.Context, text string) (string, error) { return text, nil }
+
+// order is the workflow of bench/aged.
+func order(ctx context.Context, _ pawl.None) (string, error) {
+	reserved, err := pawl.ActOn(ctx, "reserve", echo, "reserve")
+	if err != nil {
+		return "", err
+	}
+	charged, err := pawl.ActOn(ctx, "charge", echo, "charge")
+	if err != nil {
+		return "", err
+	}
+	payment, err := pawl.Receive[string](ctx, "payment", pawl.Within(30*24*time.Hour))
+	if err != nil {
+		return "", err
+	}
+	shipped, err := pawl.ActOn(ctx, "ship", echo, "ship")
+	return reserved + charged + payment + shipped, err
+}
+
+// load is a way to place orders, with the most of each count that one order may cause on average.
+type load struct {
+	name            string
+	clients, orders int           // the orders are those of each client
+	paysAfter       time.Duration // is the time from the start of an order to its event
+	most            map[string]float64
+}
+
+// docs/performance.md explains these counts. The store is read for none of the loads.
+var loads = []load{
+	{name: "one client", clients: 1, orders: 256, most: map[string]float64{
+		commits: 6.3, records: 8.2, loggedBytes: 1650, frames: 21.3, sentBytes: 2700, writes: 18, standbyReads: 0.2,
+	}},
+	{name: "one client that pays when the run waits", clients: 1, orders: 128, paysAfter: 3 * time.Millisecond, most: map[string]float64{
+		commits: 7.2, records: 8.2, loggedBytes: 1650, frames: 21.3, sentBytes: 2700, writes: 19, standbyReads: 0.25,
+	}},
+	{name: "64 clients", clients: 64, orders: 8, most: map[string]float64{
+		commits: 0.25, records: 8.2, loggedBytes: 1650, frames: 21.3, sentBytes: 2700, writes: 2.5, standbyReads: 0.02,
+	}},
+}
+
+func TestCountsOfAnOrder(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // else the processors decide which messages share a write
+	for _, l := range loads {
+		t.Run(l.name, func(t *testing.T) { synctest.Test(t, l.check) })
+	}
+}
+
+func (l load) check(t *testing.T) {
+	s := newSite()
+	fleet := s.startWorkers(t)
+	load{clients: 64, orders: 16}.place(t, fleet, "first") // from then on the workers release the actors of ended runs
+	counts := s.during(t, func() { l.place(t, fleet, "counted") })
+	for _, what := range slices.Sorted(maps.Keys(counts)) {
+		each := float64(counts[what]) / float64(l.clients*l.orders)
+		if t.Logf("%-22s %8.2f", what, each); each > l.most[what] {
+			t.Errorf("an order causes %.2f %s, want at most %v", each, what, l.most[what])
+		}
+	}
+}
+
+// place places the orders. Each client uses the workers in turn.
+func (l load) place(t *testing.T, fleet []context.Context, series string) {
+	var clients sync.WaitGroup
+	for client := range l.clients {
+		clients.Go(func() {
+			for n := range l.orders {
+				ctx, id := fleet[(client+n*len(fleet)/l.orders)%len(fleet)], fmt.Sprintf("%s-%02d-%03d", series, client, n)
+				run := orders.Start(ctx, id, pawl.None{})
+				time.Sleep(l.paysAfter)
+				if err := pawl.Offer(ctx, orders.Ref(id), "payment", "paid"); err != nil {
+					t.Error(err)
+				}
+				if receipt, err := run.Wait(ctx); receipt != "reservechargepaidship" || err != nil {
+					t.Errorf("order %s has the receipt %q: %v", id, receipt, err)
+				}
+			}
+		})
+	}
+	clients.Wait()
+}
+
+// kept is the engine that the scheme "counted" opens.
+var kept engine.Engine
+
+// unclosed lets several workers share an engine.
+type unclosed struct{ *keeper.Engine }
+
+func (unclosed) Close() error { return nil }
+
+// Join denies a worker the early deliveries, which only the keeper's own process gets.
+func (e unclosed) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+	c.Types = slices.Clone(c.Types)
+	for i := range c.Types {
+		c.Types[i].ActionsOnly = false
+	}
+	return e.Engine.Join(ctx, c, h)
+}
+
+func init() {
+	engine.Register("counted", func(context.Context, *url.URL, engine.Options) (engine.Engine, error) { return kept, nil })
+}
+
+// startWorkers starts the keeper, its standbys and the workers, and returns the contexts of the workers' clients.
+func (s *site) startWorkers(t *testing.T) (fleet []context.Context) {
+	silent := slog.New(slog.DiscardHandler)
+	t.Cleanup(func() {
+		s.Kill()
+		time.Sleep(time.Minute) // for the goroutines of the network
+	})
+	for i := range 1 + standbys {
+		e, err := keeper.Open(t.Context(), s, keeper.Config{Network: s, Log: tape.Config{InFlight: 1}}, engine.Options{App: "shop", Logger: silent})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if t.Cleanup(func() { _ = e.Close() }); i == 0 {
+			kept = unclosed{e}
+		}
+	}
+	for i := range workers {
+		app, err := pawl.Open(t.Context(), "counted:", pawl.Config{App: "shop", Component: fmt.Sprint("worker-", i), Logger: silent})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = app.Close() })
+		pawl.RegisterWorkflow(app, orders, order, pawl.Checked())
+		if err := app.Start(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		fleet = append(fleet, app.Context(t.Context()))
+	}
+	return fleet
+}
