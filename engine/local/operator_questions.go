@@ -76,7 +76,7 @@ func (o operator) close(question engine.ID, outcome func(*engine.Ask) (engine.Ou
 		s, w, x := sweeper{o}, record.NewEncoder(), &ledger.Changes{}
 		defer w.Free()
 		w.Call = o.call
-		reply := s.replyOp(a, engine.Answered{Name: a.Name, Outcome: out})
+		reply := s.e.replyOp(a, engine.Answered{Name: a.Name, Outcome: out})
 		if out.Failure == nil && o.e.keepsEvents(p) {
 			event := o.e.numberAnswer(a, x)
 			event.Value = out.Value

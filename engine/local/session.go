@@ -126,21 +126,31 @@ func (s *session) sendHere(by engine.Attempt, sent *engine.Effects) (engine.Posi
 	if w.Empty() {
 		return s.Last(), nil
 	}
-	at, err := s.send(p, by, ef, w)
+	at, err := s.send(p, by, ef, w, e.matchOffer(ef.Effects))
 	if err == nil {
 		s.follow(ef, p.WritesTo(), ef.Calls(), nil)
 	}
 	return at, err
 }
 
-// send records and applies effects without an outcome. mu is held.
-func (s *session) send(p *flow.Pending, by engine.Attempt, ef *flow.Effects, w *record.Encoder) (engine.Position, error) {
+// send records and applies effects without an outcome, and a match unless that is nil. mu is held.
+func (s *session) send(p *flow.Pending, by engine.Attempt, ef *flow.Effects, w *record.Encoder, m *match) (engine.Position, error) {
+	if m != nil {
+		s.e.writeMatch(w, m)
+	}
 	at, err := s.e.append(w)
 	if err != nil {
 		return 0, err
 	}
 	s.e.mu.flow.ApplyProgress(w, at)
-	s.e.mu.flow.ApplyEffects(s.m, p, by, ef, at)
+	if f := s.e.mu.flow; m == nil {
+		f.ApplyEffects(s.m, p, by, ef, at)
+	} else {
+		f.Sweeping = true // the chore of a new offer is done already, and must not wake the clock
+		f.ApplyEffects(s.m, p, by, ef, at)
+		f.Sweeping = false
+		s.e.applyMatch(m)
+	}
 	if p != nil && ef.Progress != nil {
 		s.e.mu.flow.Interrupt(p) // an action that is announced now must see a cancel that the sweep has not brought yet
 	}

@@ -93,6 +93,7 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 	}
 	written, calls := p.WritesTo(), ef.Calls()
 	var k known
+	var m *match
 	if d == nil {
 		if k, err = s.check(p, &ef, looked, func() { e.mu.flow.Seen++ }); err != nil || len(k.missing) > 0 {
 			return 0, k.missing, err
@@ -100,7 +101,11 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 		ef.KeepNew(k.skip)
 		if ef.Progress != nil && o == nil {
 			e.mu.flow.SendFinallys(p, &ef)
-			if err := e.mu.flow.WriteProgress(w, p, by, ef.Progress, &k.answers); err != nil {
+			g := ef.Progress
+			if m = e.matchWait(p, ef.Effects); m != nil {
+				g = withoutWait(g)
+			}
+			if err := e.mu.flow.WriteProgress(w, p, by, g, &k.answers); err != nil {
 				return 0, nil, err
 			}
 		}
@@ -111,10 +116,10 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 	case o != nil:
 		w.Outcome(record.OpOutcome, x)
 		at, err = s.finish(p, by, &ef, x, w)
-	case w.Empty():
+	case w.Empty() && m == nil:
 		at = s.Last()
 	default:
-		at, err = s.send(p, by, &ef, w)
+		at, err = s.send(p, by, &ef, w, m)
 	}
 	if err != nil {
 		return 0, nil, err

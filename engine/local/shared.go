@@ -139,6 +139,15 @@ func (s *Shared) Linger() {
 	}
 }
 
+// LingerBriefly precedes a record that nobody waits for, so that it can share the commit of the next record.
+func (s *Shared) LingerBriefly() { s.lingerBriefly() }
+
+func (e *Engine) lingerBriefly() {
+	if j, ok := e.set.shared.(interface{ LingerBriefly() }); ok {
+		j.LingerBriefly()
+	}
+}
+
 // leaveWait bounds the last checkpoint of a keeper that closes.
 const leaveWait = 5 * time.Second
 

@@ -77,6 +77,7 @@ func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
 			continue
 		}
 		last.Done, unrecorded = unrecorded, 0
+		s.e.lingerBriefly()
 		if err := s.book(last); err != nil {
 			return err
 		}
@@ -143,8 +144,8 @@ func (s sweeper) bookIfFull(x *ledger.Changes) error {
 	return s.book(x.TakeEntries())
 }
 
-func (s sweeper) replyOp(a *engine.Ask, answer engine.Answered) *record.ProgressOp {
-	return &record.ProgressOp{Invocation: a.Invocation, ID: a.ID, Name: answer.Name, Out: answer.Outcome, When: s.e.set.Now(), Actor: a.Actor, Method: a.Method}
+func (e *Engine) replyOp(a *engine.Ask, answer engine.Answered) *record.ProgressOp {
+	return &record.ProgressOp{Invocation: a.Invocation, ID: a.ID, Name: answer.Name, Out: answer.Outcome, When: e.set.Now(), Actor: a.Actor, Method: a.Method}
 }
 
 // recordReply ends the record in w with a reply and changes of the ledger. mu is held.

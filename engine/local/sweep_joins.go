@@ -200,7 +200,7 @@ func (s sweeper) replyToJoin(p *flow.Pending, a *engine.Ask, x engine.Answered, 
 	for _, u := range got.undos {
 		w.Progress(record.OpUndo, record.UndoOp(p.Request.ID, u))
 	}
-	reply, changes := s.replyOp(a, x), &ledger.Changes{}
+	reply, changes := s.e.replyOp(a, x), &ledger.Changes{}
 	if slices.ContainsFunc(got.all, func(x engine.Answered) bool { return x.Failure != nil && x.Failure.InDoubt() }) {
 		reply.Kind = record.FailedInDoubt
 	}

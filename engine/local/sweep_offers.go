@@ -225,7 +225,7 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 			s.remove(o, x)
 		}
 		closed = true
-		w, reply := record.NewEncoder(), s.replyOp(a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: value}})
+		w, reply := record.NewEncoder(), s.e.replyOp(a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: value}})
 		defer w.Free()
 		if reply.Due = completedAt(a, offers); s.e.keepsEvents(p) {
 			reply.Body, x.Guarded = envelope, true

@@ -25,7 +25,7 @@ func (f *Flow) LeavesEvents(p *Pending, x *record.Ending, ef *engine.Effects) bo
 	case ef != nil && slices.Contains(ef.Unreached, replay.PageID(0)): // a component of format 42 does not say what it has received
 		return false
 	}
-	return x.Outcome.Tail == nil && (f.Ledger.Offers.Unused() > 0 || f.Ledger.Requests.AnyOpen()) || p.unreceived() != nil
+	return x.Outcome.Tail == nil && (f.MayHaveOffers(ledger.Slot{Actor: p.Request.Actor}) || f.Ledger.Requests.AnyOpen()) || p.unreceived() != nil
 }
 
 // unreceived returns the answers of p's step that its code has not received.

@@ -120,6 +120,9 @@ func (p *Pending) positionOf(id engine.ID) int {
 	return i
 }
 
+// usualKeeps is the number of entries of a short run: four steps, each with a page of the trail.
+const usualKeeps = 8
+
 // keep keeps the newest try of an entry. The entries stay in the order of their first tries.
 func (f *Flow) keep(p *Pending, k Kept) {
 	f.Rows.touch(p)
@@ -135,6 +138,9 @@ func (f *Flow) keep(p *Pending, k Kept) {
 		}
 		p.Keeps[i] = k
 	} else {
+		if p.Keeps == nil && p.Request.IsRun() {
+			p.Keeps = make([]Kept, 0, usualKeeps)
+		}
 		i, p.Keeps = len(p.Keeps), append(p.Keeps, k)
 	}
 	p.reindex(i)

@@ -47,7 +47,7 @@ func (f *Flow) invite(p *Pending) {
 func (f *Flow) Await(a *engine.Ask, rivals ...engine.ID) {
 	f.expireAgain(a)
 	f.Awaited[a.ID] = rivals
-	if f.Ledger.Offers.Unused() > 0 {
+	if f.MayHaveOffers(ledger.SlotOf(a)) {
 		f.Nudged = append(f.Nudged, ledger.SlotOf(a))
 		f.Alarm()
 	}

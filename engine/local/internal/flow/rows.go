@@ -168,7 +168,8 @@ func (p *Taken) Encode() []byte {
 	if s := p.savedParts(); s != nil {
 		size += len(s.row) + len(s.row)/8
 	}
-	w := &record.Encoder{Buf: make([]byte, 0, size)}
+	w := record.NewValue()
+	w.Buf = slices.Grow(w.Buf, size)
 	at := w.Open(1)
 	w.RequestBody(p.Request, engine.ID{}, false)
 	if !p.called {
@@ -230,7 +231,7 @@ func (p *Taken) Encode() []byte {
 	for _, j := range p.joinsInOrder() {
 		w.Progress(record.OpAsk, record.AskOp(&j.Ask))
 	}
-	return w.Buf
+	return w.Value()
 }
 
 // fieldsOfNewRequest are the fields that the row of a request has before any op changes the request.

@@ -9,7 +9,8 @@ import (
 )
 
 // Chores is the queue of the sweep (invariant L2). The sweep alone drops duplicate offers, matches offers with
-// questions and counts results, so these decisions cannot race. A chore stays in the queue until it is done, and may be
+// questions and counts results, so these decisions cannot race; a session decides only while the sweep is idle.
+// A chore stays in the queue until it is done, and may be
 // begun again after a crash. Package spec/offer explores these rules.
 type Chores struct {
 	set, create setter
@@ -72,7 +73,7 @@ const (
 
 // Encode returns the stored form of the chore.
 func (c *Chore) Encode() []byte {
-	var w record.Encoder
+	w := record.NewValue()
 	w.ID(c.Join)
 	w.Uint(3, uint64(c.Kind))
 	w.Actor(4, c.Slot.Actor)
@@ -82,7 +83,7 @@ func (c *Chore) Encode() []byte {
 	w.Uint(9, uint64(c.Index))
 	w.Flag(10, c.Failed)
 	w.Str(11, c.Text)
-	return w.Buf
+	return w.Value()
 }
 
 // DecodeChore undoes Chore.Encode.

@@ -52,6 +52,7 @@
 //	L1 A write never depends on a read. So a record can be applied again to a store that is newer than the record.
 //	   The exception is a read of parts, which stay until no record that needs them can be applied again.
 //	L2 If the effect of a record depends on stored entries, the record adds a Chore, and the sweep decides later.
+//	   While the sweep is idle, the record itself may have that decision, from entries in memory.
 //	L3 Each count equals the number of its entries. Checkpoints save the counts with the flow.
 //	L4 No entry of Due is earlier than Due.Next, and no timer of the backlog is earlier than Backlog.NextTimer.
 //	L5 Names and keys are part of the stored format, and never change.

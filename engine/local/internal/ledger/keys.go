@@ -53,9 +53,13 @@ const (
 )
 
 // numberKey encodes a number so that keys sort like numbers.
-func numberKey(n uint64) string { return string(binary.BigEndian.AppendUint64(nil, n)) }
+func numberKey(n uint64) string {
+	return string(binary.BigEndian.AppendUint64(make([]byte, 0, numberSize), n))
+}
 
-func idKey(id engine.ID) string { return numberKey(id.Hi) + numberKey(id.Lo) }
+func idKey(id engine.ID) string {
+	return string(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(make([]byte, 0, idSize), id.Hi), id.Lo))
+}
 
 func timeKey(t time.Time) string { return numberKey(uint64(record.Nanos(t))) }
 
@@ -78,7 +82,7 @@ func actorKey(a engine.Actor) string {
 
 // partsKey returns the key of the parts before the first empty part. As a prefix it selects all values of the other parts.
 func partsKey(parts ...string) string {
-	var k []byte
+	k := make([]byte, 0, 128) // on the stack
 	for _, p := range parts {
 		if p == "" {
 			break

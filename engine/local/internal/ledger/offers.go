@@ -83,9 +83,10 @@ func (s *Offers) Return(envelope, value []byte) Chore {
 }
 
 func (s *Offers) store(o *Offer) {
-	s.create(mapOffers, o.entry(), o.encode())
-	s.due.addNew(o.Expires, o.due(), mapOffers+beforeEntry+o.entry())
-	s.count(o.entry(), 1)
+	entry := o.entry()
+	s.create(mapOffers, entry, o.encode())
+	s.due.addNew(o.Expires, o.due(), mapOffers+beforeEntry+entry)
+	s.count(entry, 1)
 	s.any = true
 }
 
@@ -136,11 +137,11 @@ func (r Reader) Lapse(e *DueEntry, x *Changes) (*Offer, error) {
 const fieldNumber = 8
 
 func (o *Offer) encode() []byte {
-	var w record.Encoder
+	w := record.NewValue()
 	if w.OfferBody(&o.Offer); o.Returned {
 		w.Uint(fieldNumber, o.Number+1)
 	}
-	return w.Buf
+	return w.Value()
 }
 
 func (o *Offer) decode(b []byte) (err error) {
@@ -180,6 +181,12 @@ func (r Reader) NextOffer(s Slot, from uint64) (*Offer, error) {
 		return nil, err
 	}
 	return decodeOffer(next[0])
+}
+
+// HasOffers reports whether a slot has an unused offer.
+func (r Reader) HasOffers(s Slot) (bool, error) {
+	first, err := r.scan(mapOffers, s.prefix(), "", 1)
+	return len(first) > 0, err
 }
 
 // Offers yields the offers of a slot, the oldest of each name first.

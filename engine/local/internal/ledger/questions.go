@@ -31,11 +31,11 @@ func (q *Questions) All() int { return q.named + q.joins }
 
 // Open stores the question of an op ask.
 func (q *Questions) Open(x *record.ProgressOp) {
-	var w record.Encoder
+	w := record.NewValue()
 	w.ProgressBody(x)
 	a := x.Ask()
 	q.count(&a, 1)
-	q.create(mapOpen, idKey(a.ID), w.Buf)
+	q.create(mapOpen, idKey(a.ID), w.Value())
 	q.create(mapByActor, byActorKey(&a), []byte(idKey(a.ID)))
 	if !a.Expires.IsZero() {
 		q.due.addNew(a.Expires, a.ID, withType(a.Actor.Type, mapOpen))

@@ -80,7 +80,7 @@ func (s *Workflows) Keep(x *EndedRun) {
 }
 
 func (x *EndedRun) encode() []byte {
-	var w record.Encoder
+	w := record.NewValue()
 	at := w.Open(record.OpRequest)
 	w.RequestBody(x.Request, engine.ID{}, false)
 	w.Str(fieldLabels, string(x.Labels))
@@ -89,7 +89,7 @@ func (x *EndedRun) encode() []byte {
 	w.Bytes(fieldAftermath, record.PackIDs(x.Aftermath))
 	w.Shut(at)
 	w.Outcome(record.OpOutcome, &x.Ending)
-	return w.Buf
+	return w.Value()
 }
 
 // Forget frees the id of a run, if it has ended. Its entry of Due stays.

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"encoding/binary"
 	"sync"
 	"time"
@@ -54,6 +55,22 @@ func (w *Encoder) Free() {
 	}
 }
 
+var values = sync.Pool{New: func() any { return &Encoder{Buf: make([]byte, 0, 512)} }}
+
+// NewValue returns an encoder for an entry of the store. The caller must call Value.
+func NewValue() *Encoder { return values.Get().(*Encoder) }
+
+// Value returns the bytes of an encoder from NewValue, without spare room unless they are many, and gives the encoder back.
+func (w *Encoder) Value() []byte {
+	if cap(w.Buf) > 64<<10 {
+		return w.Buf
+	}
+	value := bytes.Clone(w.Buf)
+	w.Reset()
+	values.Put(w)
+	return value
+}
+
 // Reset empties the record.
 func (w *Encoder) Reset() {
 	if len(w.inserts) > 0 { // the pool must not keep the values alive
@@ -61,7 +78,8 @@ func (w *Encoder) Reset() {
 		clear(w.pieces)
 		w.inserts = w.inserts[:0]
 	}
-	w.Buf, w.Asked, w.Timed, w.Person, w.Progressed = w.Buf[:0], 0, false, "", nil
+	clear(w.Progressed)
+	w.Buf, w.Asked, w.Timed, w.Person, w.Progressed = w.Buf[:0], 0, false, "", w.Progressed[:0]
 	w.Books, w.ParcelsTo, w.ParcelFrom = false, 0, 0
 }
 
