@@ -85,7 +85,7 @@ func (in *received) decode(body []byte) (*wire.Call, error) {
 	if err := wire.Decode(body, c); err != nil {
 		return nil, err
 	}
-	if c.Op != wire.OpSend && c.Op != wire.OpNote && c.Op != wire.OpFinish && c.Op != wire.OpStarting {
+	if c.Op != wire.OpSend && c.Op != wire.OpNote && c.Op != wire.OpFinish && c.Op != wire.OpStarting && c.Op != wire.OpAttach {
 		c = new(*c)
 		c.Effects = new(in.effects)
 	}
@@ -123,6 +123,9 @@ func (a *agent) call(c *wire.Call) error {
 		a.ends(c.By)
 		return nil
 	case wire.OpNote:
+		if eng, ok := a.s.eng.(lingering); ok { // the attempt's next record mostly follows at once
+			eng.LingerBriefly()
+		}
 		_, _ = a.sessionOf(c).Send(c.By, c.Effects) // the next call that depends on it repeats it
 		return nil
 	case wire.OpAnswered:
@@ -135,7 +138,10 @@ func (a *agent) call(c *wire.Call) error {
 		a.session.Detach(c.ID)
 		return nil
 	case wire.OpRelease:
-		a.session.Release(c.Actor)
+		if c.Actors == nil {
+			c.Actors = []engine.Actor{c.Actor}
+		}
+		a.session.Release(c.Actors...)
 		return nil
 	case wire.OpAcquire:
 		return a.acquire(c.Token, c.Permit)

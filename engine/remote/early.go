@@ -18,6 +18,8 @@ import (
 type lingering interface {
 	// Linger lets the next commit begin only when somebody waits for it.
 	Linger()
+	// LingerBriefly is Linger for at most a millisecond.
+	LingerBriefly()
 }
 
 // earlyTypes returns the types whose requests are delivered early to a component.

@@ -336,6 +336,10 @@ func (s *session) Reminders(ctx context.Context, a engine.Actor) ([]engine.Remin
 
 // Release implements engine.Session.
 func (s *session) Release(as ...engine.Actor) {
+	if len(as) > 1 && !s.LacksLives() {
+		s.post(&wire.Call{Op: wire.OpRelease, Actors: as})
+		return
+	}
 	for _, a := range as {
 		s.post(&wire.Call{Op: wire.OpRelease, Actor: a})
 	}

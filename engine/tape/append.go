@@ -48,6 +48,36 @@ func (l *Log) Linger() {
 	l.lingers = true
 }
 
+// briefly is the time for which LingerBriefly keeps entries back.
+const briefly = time.Millisecond
+
+// LingerBriefly is Linger for at most a millisecond. It precedes an entry that nobody waits for, and that another entry is likely to follow.
+func (l *Log) LingerBriefly() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.sending > 0 || l.lingerEnds { // the end of that frame, or the timer, wakes the sender
+		return
+	}
+	if l.lingers, l.lingerEnds = true, true; l.lingerTimer != nil {
+		l.lingerTimer.Reset(briefly)
+		return
+	}
+	l.lingerTimer = time.AfterFunc(briefly, func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.endLinger()
+	})
+}
+
+// endLinger wakes the sender. mu is held.
+func (l *Log) endLinger() {
+	if l.lingerEnds {
+		l.lingerTimer.Stop()
+	}
+	l.lingers, l.lingerEnds = false, false
+	l.work.Signal()
+}
+
 // guessedBytes bounds the room that a new block has for entries that may follow.
 const guessedBytes = 8 << 10
 

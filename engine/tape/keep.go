@@ -168,8 +168,7 @@ func (l *Log) WaitDurable(ctx context.Context, i queue.Index) error {
 		return l.err
 	}
 	if l.lingers {
-		l.lingers = false
-		l.work.Signal()
+		l.endLinger()
 	}
 	w := l.counting.Add(i)
 	l.mu.Unlock()

@@ -91,6 +91,9 @@ type Log struct {
 	counting waiters.List  // for entries to count
 	news     chan struct{} // closed at the next change; nil: nobody waits for one
 
+	lingerTimer *time.Timer // see LingerBriefly
+	lingerEnds  bool        // that timer runs
+
 	damage     damage
 	rhythm     rhythm
 	warnedSlow time.Time

@@ -90,8 +90,13 @@ const sweptAtOnce = 256
 // reports whether there is more to do.
 func (c *Component) sweepSome() bool {
 	c.mu.Lock()
+	var halved *hosted // else each further run of a workflow would wake the sweeper, and cost a message
 	gone := c.takeIdle(sweptAtOnce, func(k *hosted, a *actor) bool {
-		return k.MaxLive > 0 && k.idle > k.MaxLive || c.coarse.Load()-a.used > int64(k.IdleAfter)
+		surplus := k.MaxLive > 0 && k.idle > k.MaxLive
+		if surplus && k.Stateless {
+			halved = k
+		}
+		return surplus || k == halved && k.idle > k.MaxLive/2 || c.coarse.Load()-a.used > int64(k.IdleAfter)
 	})
 	c.mu.retiring = gone
 	c.mu.Unlock()

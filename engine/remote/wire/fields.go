@@ -46,6 +46,7 @@ func (m *Call) fields(c *coder) {
 	c.flag(42, &m.CleansUp)
 	repeated(c, 43, &m.Unseen, id)
 	rare(c, 45, &m.Condition)
+	repeated(c, 46, &m.Actors, actor)
 }
 
 func (m *Reply) fields(c *coder) {

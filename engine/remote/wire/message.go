@@ -209,6 +209,8 @@ type Call struct {
 	Token   uint64 // of OpGiveBack; of OpAcquire and OpFree, the number of the permit
 	Asks    *engine.AskQuery
 
+	Actors []engine.Actor // of OpRelease in place of Actor, from Revision 5
+
 	Inquiry *engine.Inquiry
 	Person  string // of an act: see engine.WithPerson
 	Search  *engine.Search
