@@ -41,42 +41,79 @@ func parseValue(b []byte) (*value, error) {
 	if !utf8.Valid(b) {
 		return nil, errors.New("the text is not UTF-8")
 	}
-	if err := json.Unmarshal(b, new(json.RawMessage)); err != nil { // also bounds the depth
-		return nil, err
+	if !json.Valid(b) { // also bounds the depth
+		return nil, json.Unmarshal(b, new(json.RawMessage))
 	}
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber()
-	return nextValue(d), nil
+	return (*validJSON)(&b).value(), nil
 }
 
-// nextValue reads a value from a decoder of valid JSON.
-func nextValue(d *json.Decoder) *value {
-	token, _ := d.Token()
-	switch token := token.(type) {
-	case bool:
-		return &value{kind: kindBoolean, text: strconv.FormatBool(token)}
-	case string:
-		return &value{kind: kindString, text: token}
-	case json.Number:
-		if strings.ContainsAny(string(token), ".eE") {
-			return &value{kind: kindNumber, text: string(token)}
-		}
-		return &value{kind: kindInteger, text: string(token)}
-	case json.Delim:
-		v := &value{kind: kindArray}
-		if token == '{' {
-			v.kind = kindObject
-		}
-		for d.More() {
-			if v.kind == kindObject {
-				v.names = append(v.names, nextValue(d).text)
-			}
-			v.parts = append(v.parts, nextValue(d))
-		}
-		_, _ = d.Token() // the closing bracket
-		return v
+// validJSON is the unread part of a text that json.Valid has accepted. The tokens of a json.Decoder would cost kilobytes of memory for each text.
+type validJSON []byte
+
+// next skips white space and separators, and returns the next byte.
+func (in *validJSON) next() byte {
+	*in = bytes.TrimLeft(*in, " \t\r\n,:")
+	return (*in)[0]
+}
+
+// take reads n bytes.
+func (in *validJSON) take(n int) (taken []byte) {
+	taken, *in = (*in)[:n], (*in)[n:]
+	return taken
+}
+
+func (in *validJSON) value() *value {
+	switch in.next() {
+	case '"':
+		return &value{kind: kindString, text: in.text()}
+	case '[':
+		return in.parts(kindArray, ']')
+	case '{':
+		return in.parts(kindObject, '}')
 	}
-	return &value{kind: kindNull, text: "null"}
+	end := bytes.IndexAny(*in, " \t\r\n,]}")
+	if end < 0 {
+		end = len(*in)
+	}
+	v := &value{kind: kindInteger, text: string(in.take(end))}
+	switch {
+	case v.text == "null":
+		v.kind = kindNull
+	case v.text == "true", v.text == "false":
+		v.kind = kindBoolean
+	case strings.ContainsAny(v.text, ".eE"):
+		v.kind = kindNumber
+	}
+	return v
+}
+
+// parts reads an array or an object.
+func (in *validJSON) parts(kind string, closing byte) *value {
+	v := &value{kind: kind}
+	for in.take(1); in.next() != closing; v.parts = append(v.parts, in.value()) {
+		if kind == kindObject {
+			v.names = append(v.names, in.text())
+		}
+	}
+	in.take(1)
+	return v
+}
+
+// text reads a string.
+func (in *validJSON) text() string {
+	end, escapes := 1, false
+	for ; (*in)[end] != '"'; end++ {
+		if (*in)[end] == '\\' {
+			end, escapes = end+1, true
+		}
+	}
+	literal := in.take(end + 1)
+	if !escapes {
+		return string(literal[1:end])
+	}
+	var text string
+	_ = json.Unmarshal(literal, &text) // it is valid
+	return text
 }
 
 // String describes the value briefly, for an error.

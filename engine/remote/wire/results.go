@@ -13,7 +13,7 @@ import (
 
 // Progress is CBOR in every revision, and each action sends it. Coding it by reflection takes a quarter of
 // the processor time of an order on PostgreSQL. This file writes and reads the CBOR of the frequent case directly:
-// the announcements of actions, their values, and notes. It leaves all other progress to the library, which reads both forms.
+// the announcements of actions, their values, notes, and a question. It leaves all other progress to the library, which reads both forms.
 
 // The major types of CBOR, and its bytes that stand alone (RFC 8949).
 const (
@@ -55,7 +55,7 @@ func (c *coder) progress(n protowire.Number, p **engine.Progress) {
 			c.fail(decoding.Unmarshal(b, p))
 		}
 	default:
-		var room [512]byte
+		var room [1024]byte
 		c.b = protowire.AppendBytes(c.b, appendPlainProgress(room[:0], *p))
 	}
 }
@@ -69,7 +69,8 @@ func isPlainProgress(g *engine.Progress) bool {
 			return false
 		}
 	}
-	return len(g.Results) > 0 && g.Undo == nil && g.Abandoned.IsZero() && g.Ask == nil && !g.Waits && !g.Hastens && g.Close.IsZero() && g.Idle == 0 &&
+	return (len(g.Results) > 0 || g.Ask != nil) && (g.Ask == nil || isPlainAsk(g.Ask)) && g.Undo == nil && g.Abandoned.IsZero() &&
+		!g.Hastens && g.Close.IsZero() && g.Idle == 0 &&
 		g.Awaits == nil && g.Poll.IsZero() && g.Join == nil && g.Withdraw.IsZero() && g.Stay == nil && !g.Shielded && g.DropUndos == nil &&
 		g.Adoptions == nil
 }
@@ -80,18 +81,12 @@ func appendPlainProgress(b []byte, g *engine.Progress) []byte {
 		r := &g.Results[i]
 		b = appendHead(b, resultHi, cborNumber, r.ID.Hi)
 		b = appendHead(b, resultLo, cborNumber, r.ID.Lo)
-		b = append(appendHead(b, resultName, cborText, uint64(len(r.Name))), r.Name...)
-		if value := r.Outcome.Value; value != nil {
-			b = append(appendHead(b, resultValue, cborBytes, uint64(len(value))), value...)
-		}
+		b = appendText(b, resultName, r.Name)
+		b = appendBytes(b, resultValue, r.Outcome.Value)
 		if r.Ran != 0 {
 			b = appendHead(b, resultRan, cborNumber, uint64(r.Ran))
 		}
-		if !r.Next.IsZero() {
-			var room [len(time.RFC3339Nano)]byte
-			next := r.Next.AppendFormat(room[:0], time.RFC3339Nano)
-			b = append(appendHead(b, resultNext, cborText, uint64(len(next))), next...)
-		}
+		b = appendTime(b, resultNext, r.Next)
 		if r.Doubt {
 			b = append(b, resultDoubt...)
 		}
@@ -100,7 +95,13 @@ func appendPlainProgress(b []byte, g *engine.Progress) []byte {
 		}
 		b = append(b, cborClose...)
 	}
-	if b = append(b, cborClose...); g.Lazy {
+	if b = append(b, cborClose...); g.Ask != nil {
+		b = appendPlainAsk(b, g.Ask)
+	}
+	if g.Waits {
+		b = append(b, progressWaits...)
+	}
+	if g.Lazy {
 		b = append(b, progressLazy...)
 	}
 	return append(b, cborClose...)
@@ -120,9 +121,9 @@ func readPlainProgress(b []byte) (*engine.Progress, bool) {
 	if !in.skip(progressBegin) {
 		return nil, false
 	}
-	room := &struct { // one allocation for a result and the announcement of the next action
+	room := &struct { // one allocation for a result, a page of the trail and the announcement of the next action
 		engine.Progress
-		results [2]engine.Result
+		results [3]engine.Result
 	}{}
 	g := &room.Progress
 	g.Results = room.results[:0]
@@ -133,8 +134,12 @@ func readPlainProgress(b []byte) (*engine.Progress, bool) {
 		}
 		g.Results = append(g.Results, r)
 	}
-	g.Lazy = in.skip(progressLazy)
-	return g, string(in) == cborClose
+	if len(g.Results) == 0 {
+		g.Results = nil
+	}
+	ask, ok := in.ask()
+	g.Ask, g.Waits, g.Lazy = ask, in.skip(progressWaits), in.skip(progressLazy)
+	return g, ok && string(in) == cborClose
 }
 
 // plainReader is the unread part of the direct form. A method that returns false has read nothing, except for result.
@@ -150,7 +155,7 @@ func (in *plainReader) result() (r engine.Result, ok bool) {
 	r.Outcome.Value = bytes.Clone(in.content(resultValue, cborBytes))
 	ran, _ := in.head(resultRan, cborNumber)
 	r.Ran = time.Duration(ran)
-	if next := in.content(resultNext, cborText); next != nil && r.Next.UnmarshalText(next) != nil {
+	if !in.time(resultNext, &r.Next) {
 		return r, false
 	}
 	r.Doubt = in.skip(resultDoubt)

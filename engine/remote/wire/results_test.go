@@ -17,6 +17,11 @@ var plainProgress = []*engine.Progress{
 		{Name: "ship", Next: time.Unix(1e9, 1).UTC(), Doubt: true},
 		{Name: "nap", Note: engine.NoteSleep},
 	}},
+	{Results: []engine.Result{{}}, Ask: &engine.Ask{}},
+	{Results: []engine.Result{{Name: "charge"}}, Waits: true, Ask: &engine.Ask{
+		ID: engine.ID{Hi: 1, Lo: 2}, Name: "paid", Invocation: engine.ID{Hi: 3, Lo: 4}, Actor: engine.Actor{Type: "order", ID: "7"}, Method: "run",
+		Subject: []byte{}, Example: []byte("0"), Asked: time.Unix(1e9, 1).UTC(), Expires: time.Unix(2e9, 0).UTC(),
+	}},
 }
 
 // Released servers read progress with the library.
@@ -38,9 +43,10 @@ func TestOtherProgressIsNotPlain(t *testing.T) {
 			t.Errorf("the direct form would lose a part of %+v", g)
 		}
 	}
-	g := &engine.Progress{Results: make([]engine.Result, 2)}
-	direct := []string{"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note"}
-	for _, part := range []any{g, &g.Results[1], &g.Results[1].Outcome} {
+	g := &engine.Progress{Results: make([]engine.Result, 2), Ask: &engine.Ask{}}
+	direct := []string{"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note",
+		"Ask", "Waits", "Invocation", "Actor", "Method", "Subject", "Example", "Asked", "Expires"}
+	for _, part := range []any{g, g.Ask, &g.Results[1], &g.Results[1].Outcome} {
 		for field, value := range reflect.ValueOf(part).Elem().Fields() {
 			if slices.Contains(direct, field.Name) {
 				continue
