@@ -44,7 +44,8 @@ func openDoor(ctx context.Context, n Network, listen, advertise string, s *scout
 	if err != nil {
 		return nil, fmt.Errorf("listen for components: %w", err)
 	}
-	outer = tls.NewListener(socket.Intact(outer), &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}, NextProtos: []string{bulletinsALPN}})
+	outer = socket.Intact(socket.QuickListener(outer))
+	outer = tls.NewListener(outer, &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}, NextProtos: []string{bulletinsALPN}})
 	inner, err := n.Listen(ctx, within)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("listen for components: %w", err), outer.Close())

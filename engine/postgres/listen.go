@@ -11,7 +11,7 @@ import (
 const (
 	// notifyEvery is the least time between two notifications. Each wakes a process of the server for every
 	// reader, and readers of a busy log read no more often than this anyway.
-	notifyEvery = 20 * time.Millisecond
+	notifyEvery = 50 * time.Millisecond
 	// pollEvery is the time after which a reader looks for frames without a notification.
 	pollEvery = 100 * time.Millisecond
 )

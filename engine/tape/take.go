@@ -45,7 +45,7 @@ func (l *Log) forget(first int64) {
 
 // pace is the least time between two reads of a process that follows the log. Reading each frame of a busy
 // keeper singly would cost this process and the system below more than writing it.
-const pace = 20 * time.Millisecond
+const pace = 50 * time.Millisecond
 
 // Follow reads the frames of other processes until ctx ends or the log fails. It must return before Claim is called.
 func (l *Log) Follow(ctx context.Context) error {
