@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/sys/goroutine"
 )
 
 // The code of a run in this process has branches: goroutines that Pawl has started, of which one has the turn at a time.
@@ -18,6 +19,10 @@ type branches struct {
 	branched   atomic.Bool // the function has started a branch
 	dismissed  []*Handover // of the branches that wait for the turn in order to end
 	panicked   *Panic      // the first panic of a branch
+
+	// The goroutines of the living branches. Most runs have only one.
+	firstBranch   atomic.Uintptr
+	otherBranches sync.Map // its keys are of goroutine.ID
 
 	foreignWaits int
 	sawForeign   bool
@@ -59,17 +64,15 @@ func (r *Run) Branch(f func(error)) {
 	r.spawn(func() { f(h.Take()) })
 }
 
-// branchBottom is the address in spawn to which the stack of each branch leads.
-var branchBottom atomic.Uintptr
-
-//go:noinline
 func (r *Run) spawn(f func()) {
 	r.running.Add(1)
-	go func() { r.runBranch(f) }()
+	go r.runBranch(f)
 }
 
 func (r *Run) runBranch(f func()) {
 	defer r.running.Done()
+	r.enlist()
+	defer r.delist()
 	defer func() {
 		if v := recover(); v != nil {
 			if r.Returned(); r.panicked == nil {
@@ -81,23 +84,33 @@ func (r *Run) runBranch(f func()) {
 		r.active--
 		r.advance()
 	}()
-	if branchBottom.Load() == 0 {
-		branchBottom.Store(stackBottom())
-	}
 	f()
 }
 
-// stackBottom returns the return address in the function with which the calling goroutine has begun.
-func stackBottom() uintptr {
-	var pcs [48]uintptr
-	for skip := 0; ; skip += len(pcs) - 2 {
-		if n := runtime.Callers(skip, pcs[:]); n < len(pcs) {
-			return pcs[n-2] // runtime.goexit is below it
-		}
+// enlist notes that the calling goroutine is a branch, until it calls delist.
+func (b *branches) enlist() {
+	if id := goroutine.Current(); !b.firstBranch.CompareAndSwap(0, uintptr(id)) {
+		b.otherBranches.Store(id, nil)
 	}
 }
 
-func (r *Run) onForeignGoroutine() bool { return r.identifies && stackBottom() != branchBottom.Load() }
+func (b *branches) delist() {
+	if id := goroutine.Current(); !b.firstBranch.CompareAndSwap(uintptr(id), 0) {
+		b.otherBranches.Delete(id)
+	}
+}
+
+func (b *branches) onForeignGoroutine() bool {
+	if !b.identifies {
+		return false
+	}
+	id := goroutine.Current()
+	if b.firstBranch.Load() == uintptr(id) {
+		return false
+	}
+	_, isBranch := b.otherBranches.Load(id)
+	return !isBranch
+}
 
 // LeaveIfResting ends the calling goroutine if it is a branch of a run that has left memory. An error in place of that would
 // run the workflow's handling of errors at each long wait. The run may be nil.

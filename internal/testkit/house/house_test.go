@@ -49,7 +49,7 @@ var arrows = map[string][]string{
 	"internal/replay":          {"engine", "internal/args", "internal/rewind"},
 	"internal/rewind":          {},
 	"spec/workflow":            {"engine", "internal/replay", "spec/..."}, // it explores the real code
-	"internal/dispatch":        {"internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/testkit/mutant", "internal/dispatch/..."},
+	"internal/dispatch":        {"internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/..."},
 	"internal/testkit/house":   {},
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},
@@ -58,6 +58,7 @@ var arrows = map[string][]string{
 	"internal/release":         {},
 	"internal/sys/secret":      {"internal/human"},
 	"internal/sys/socket":      {"internal/sys/system"},
+	"internal/sys/goroutine":   {},
 	"internal/sys/system":      {},
 	"internal/sys/tlsfiles":    {"internal/human", "internal/sys/tlsfiles/..."},
 	"internal/topics":          {"engine", "internal/args", "internal/dispatch"},
