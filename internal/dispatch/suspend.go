@@ -27,6 +27,10 @@ type idleness struct {
 // patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
 const patience = time.Second
 
+// graceInCrowd replaces replay.Grace for a long sleep in a crowded process. A burst of starts would otherwise hold all runs of a
+// second in memory, each with two goroutines.
+const graceInCrowd = 50 * time.Millisecond
+
 // mostInStay bounds engine.Stay.Awaits, which a run with thousands of delegates records again after each answer.
 const mostInStay = 512
 
@@ -50,14 +54,26 @@ func (r *Run) watchIdleness() {
 			r.stopWatching()
 			return
 		}
-	case r.host != nil:
+	case r.host != nil && r.code() != replay.Idle:
 		r.askIdle()
+	case r.c.mu.waitingRuns > r.c.cfg.Sleepers && r.onlySleepsLong():
+		after = min(after, graceInCrowd)
 	}
 	if r.idleSince = time.Now(); r.timer == nil {
 		r.timer = time.AfterFunc(after, r.leaveIfIdle)
 	} else {
 		r.timer.Reset(after)
 	}
+}
+
+// onlySleepsLong reports whether each wait of the run is a sleep for which it will leave memory.
+func (r *Run) onlySleepsLong() bool {
+	for w := range r.blocked {
+		if w.questions != nil || time.Until(w.until) <= r.suspendAfter()+time.Second {
+			return false
+		}
+	}
+	return len(r.attempt.progress.Load().waiters) == 0
 }
 
 func (r *Run) stopWatching() {
