@@ -88,6 +88,9 @@ func (f fleet) cpu(s *server) time.Duration {
 	return sum
 }
 
+// keeperCPU returns the processor time of the first worker, which is Pawl's keeper. It includes a quarter of the runs and clients.
+func (f fleet) keeperCPU() time.Duration { return measure.CPUWithChildren(f[0].PID()) }
+
 // settle waits until the fleet and the server use less than a fifth of a processor, or the limit is over. So the
 // compaction or the vacuum that one side has caused counts in its processor time, and does not slow the next side.
 func (f fleet) settle(ctx context.Context, s *server, limit time.Duration) {
@@ -103,13 +106,18 @@ func (f fleet) settle(ctx context.Context, s *server, limit time.Duration) {
 
 func (f fleet) side(name string, s *server, clients int, d time.Duration) rounds.Side {
 	return rounds.Side{Name: name, Do: func(ctx context.Context) (rounds.Figure, error) {
-		cpu, begun := f.cpu(s), time.Now()
+		cpu, keeper, begun := f.cpu(s), f.keeperCPU(), time.Now()
 		placed, err := f.load(clients, d)
 		if err != nil {
 			return rounds.Figure{}, err
 		}
 		rate := float64(placed) / time.Since(begun).Seconds()
 		f.settle(ctx, s, 2*d)
-		return rounds.Figure{Ops: placed, OpsPerS: rate, CPUPerOp: float64((f.cpu(s) - cpu).Microseconds()) / float64(placed)}, nil
+		each := func(d time.Duration) float64 { return float64(d.Microseconds()) / float64(placed) }
+		figure := rounds.Figure{Ops: placed, OpsPerS: rate, CPUPerOp: each(f.cpu(s) - cpu)}
+		if name != peerName {
+			figure.CPUParts = map[string]float64{"keeper": each(f.keeperCPU() - keeper)}
+		}
+		return figure, nil
 	}}
 }

@@ -24,6 +24,8 @@ import (
 
 const workers, manyClients = 4, 64
 
+const peerName = "DBOS"
+
 type options struct {
 	age                 age
 	languages, postgres string
@@ -112,7 +114,7 @@ func (o *options) compare(ctx context.Context, s *server, language string) (*rou
 	for _, side := range []struct {
 		name, url string
 		program   program
-	}{{"pawl", aged, pawl}, {"pawl, empty", empty, pawl}, {"DBOS", peer, dbos}} {
+	}{{"pawl", aged, pawl}, {"pawl, empty", empty, pawl}, {peerName, peer, dbos}} {
 		f, err := startFleet(side.program, side.url, workers)
 		if err != nil {
 			return nil, fmt.Errorf("start %s: %w", side.name, err)
