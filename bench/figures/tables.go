@@ -33,12 +33,11 @@ var (
 	rate   = column{"per second", "ops_per_s"}
 	orders = column{"orders/s", "ops_per_s"}
 	cpu    = column{"CPU each", "cpu_us_per_op"}
-	factor = column{"Pawl's rate in the same rounds", "ops_ratio"} // Pawl is the first side of a job
+	factor = column{"Pawl's lead", "ops_ratio"} // Pawl is the first side of a job
 )
 
 const (
 	many     = "--clients 64 --keys 1000"
-	most     = "--clients 1024 --keys 1000"
 	oneRound = "--rounds 1 --duration 30ms"
 )
 

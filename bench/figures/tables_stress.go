@@ -26,37 +26,33 @@ var stressTables = []*table{{
 }, {
 	name: "neighbours", seconds: 30, command: "pawl bench neighbours --json --rounds 3 --load list-all,purge,cancel-tree,write-large,garbage",
 	quick:   "--rounds 1 --duration 150ms --size 1000",
-	columns: []column{p50, p99},
+	columns: []column{p99},
 	rows: []row{
 		{"nothing else", "list-all / idle"},
 		{"listing all invocations", "list-all / busy"},
 		{"purging an actor", "purge / busy"},
 		{"canceling a tree of calls", "cancel-tree / busy"},
-		{"writing values of 64 KiB, as fast as the journal takes them", "write-large / busy"},
-		{"allocating memory, without using the engine", "garbage / busy"},
+		{"writing values of 64 KiB at full speed", "write-large / busy"},
 	},
 }, {
 	name: "memory", seconds: 75, command: "pawl bench size --json --many 1000000 --actors 200000 --live 20000", runs: 3,
 	quick:   "--few 100 --many 1000 --actors 1000 --live 100",
-	columns: []column{{"resident", "rss_mib"}, {"Go heap", "heap_mib"}},
+	columns: []column{{"resident", "rss_mib"}},
 	rows: []row{
 		{"after the start", "after_start"},
-		{"after 100,000 calls to 1,000 actors", "after_few_calls"},
-		{"after a million calls", "after_many_calls"},
+		{"after a million calls to 1,000 actors", "after_many_calls"},
 		{"200,000 actors, 20,000 of them live", "some_actors_live"},
 		{"200,000 live actors", "all_actors_live"},
 	},
 }, {
 	name: "backlog", seconds: 110, command: "bench/backlog --json --compare --tells 50000 --timers 30000 --times 6", runs: 3,
 	quick:   "--tells 100 --timers 100",
-	columns: []column{peak, takeOver, {"tells/s", "ops_per_s"}, {"other calls: p99", "p99_us"}},
+	columns: []column{peak, takeOver},
+	details: []column{{"tells/s", "ops_per_s"}},
 	rows: []row{
 		{"300,000 tells for 31 actors", "lines"},
-		{"the same, all in memory", "lines_in_memory"},
 		{"300,000 tells for as many actors", "actors"},
-		{"the same, all in memory", "actors_in_memory"},
 		{"180,000 reminders for tomorrow", "timers"},
-		{"the same, all in memory", "timers_in_memory"},
 	},
 }, {
 	name: "waiting", seconds: 55, command: "bench/backlog --json --tells 0 --timers 0 --sleeping 50000 --waking 20000", runs: 3,
@@ -65,12 +61,11 @@ var stressTables = []*table{{
 	rows:    []row{{"50,000 runs sleep", "sleeping"}, {"20,000 runs wake at once", "waking"}},
 }, {
 	name: "large", seconds: 110, command: "bench/large --on postgres --divide 8", runs: 3, quick: "--divide 500",
-	columns: []column{{"reads each", "reads"}, {"read each", "read_bytes"}, rate},
-	details: []column{{"written to the store", "written_bytes"}},
+	columns: []column{{"reads each", "reads"}, rate},
+	details: []column{{"read each", "read_bytes"}},
 	rows: []row{
 		{"a call to an actor that is not in memory", "call"},
 		{"the start of a run", "start"},
-		{"the same, with 20 ms added to each read", "slow start"},
 		{"an event that ends a waiting run", "offer"},
 		{"the same, with 20 ms added to each read", "slow offer"},
 		{"the result of an ended run", "result"},
