@@ -13,6 +13,7 @@ import (
 func TestEntryLingersForAMillisecondOrUntilAWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := open(t, memtape.NewDisk().Open(), tape.Mark{}, tape.Config{})
+		defer l.Close()
 		claim(t, l, "a")
 		lingering := func() queue.Index {
 			synctest.Wait()
