@@ -45,7 +45,7 @@ func (a *Action) acquire(ctx context.Context) error {
 		a.claim = &claim{Permit: *a.permit, action: a.id}
 	}
 	c.mu.Unlock()
-	if k, granted := a.claim, make(chan struct{}); kept == nil && c.session.Acquire(&k.Permit, c.granting(k, granted)) == engine.GrantLater {
+	if k, granted := a.claim, make(chan struct{}); kept == nil && c.acquire(a.attempt.req.Actor, &k.Permit, c.granting(k, granted)) == engine.GrantLater {
 		if err := a.await(ctx, granted, false); err != nil {
 			return err
 		}

@@ -26,6 +26,19 @@ func (c *Component) sessionOf(a engine.Actor) engine.Session {
 	return c.shards[a.Shard(len(c.shards))]
 }
 
+// permitRouter is implemented by a session with shards, which tells the shard of an invocation that this waits for a permit.
+type permitRouter interface {
+	AcquireFor(engine.Actor, *engine.Permit, func(engine.Grant)) engine.Grant
+}
+
+// acquire asks for a permit for an invocation on an actor.
+func (c *Component) acquire(a engine.Actor, p *engine.Permit, granted func(engine.Grant)) engine.Grant {
+	if router, ok := c.session.(permitRouter); ok {
+		return router.AcquireFor(a, p, granted)
+	}
+	return c.session.Acquire(p, granted)
+}
+
 // HasGroups reports whether the calls of the attempt must stay in its group.
 func (attempt *Attempt) HasGroups() bool { return attempt.c.groups }
 

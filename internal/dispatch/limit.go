@@ -56,7 +56,7 @@ func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 	if e.last == rested {
 		asked.first.Priority = engine.PriorityBegun
 	}
-	if c.session.Acquire(asked.permit, func(engine.Grant) { c.admitted(e, asked) }) != engine.GrantLater {
+	if c.acquire(e.d.Request.Actor, asked.permit, func(engine.Grant) { c.admitted(e, asked) }) != engine.GrantLater {
 		return asked, nil
 	}
 	c.mu.Lock()
@@ -156,7 +156,7 @@ func (s *seat) ask() <-chan struct{} {
 	wake := sync.OnceFunc(func() { close(granted) })
 	s.permit, s.wake = new(s.first), wake
 	s.permit.Priority = engine.PriorityBegun
-	if s.c.session.Acquire(s.permit, func(engine.Grant) { wake() }) != engine.GrantLater {
+	if s.c.acquire(s.actor.Actor(), s.permit, func(engine.Grant) { wake() }) != engine.GrantLater {
 		return nil
 	}
 	return granted

@@ -3,6 +3,7 @@
 //	join.go       joins all shards; if one session ends, all end
 //	session.go    leads each call to the shard of its actor
 //	attach.go     finds an invocation by its id alone
+//	permits.go    gets permits from shard 0, and tells the other shards which invocations wait for them
 //	operator*.go  the operator's acts, and lists and reports over all shards
 //
 // Each shard is served by another process, or by this one over a connection, so a component hears only of committed records. That is why

@@ -39,7 +39,7 @@ func Join(ctx context.Context, engines []engine.Engine, c engine.Component, h en
 	if err != nil { // nothing has begun
 		return nil, errors.Join(err, s.leaveAll(ctx))
 	}
-	s.operator = NewOperator(s.all)
+	s.operator = newOperator(s.all)
 	for _, l := range s.links {
 		go func() {
 			<-l.Fenced()

@@ -13,8 +13,8 @@ type operator struct {
 	sessions []engine.Session // by shard
 }
 
-// NewOperator returns one operator over the sessions of all shards, in their order.
-func NewOperator(sessions []engine.Session) engine.Operator { return operator{sessions} }
+// newOperator returns one operator over the sessions of all shards, in their order.
+func newOperator(sessions []engine.Session) engine.Operator { return operator{sessions} }
 
 // limitsShard has the limits of the application.
 const limitsShard = 0
@@ -117,8 +117,8 @@ func (o operator) Bar(ctx context.Context, version string, on bool) error {
 func (o operator) Ready(ctx context.Context) error {
 	_, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) (struct{}, error) {
 		err := o.at(shard).Ready(ctx)
-		if err != nil && engine.CodeOf(err) == "" { // the time is over, and askEach is to name the shard
-			err = &engine.Error{Code: engine.ErrUnavailable, Err: errors.New(err.Error())}
+		if errors.Is(err, context.DeadlineExceeded) { // with this code askEach names the shard
+			err = &engine.Error{Code: engine.ErrUnavailable, Err: &shardError{"it does not answer: it has no keeper, or its server is away", err}}
 		}
 		return struct{}{}, err
 	})

@@ -115,7 +115,7 @@ func ofShard(shard int, err error) error {
 	return &engine.Error{Code: engine.ErrUnavailable, Err: &shardError{fmt.Sprintf("shard %d: %s", shard, cause), err}}
 }
 
-// shardError has the text of its cause without the code, which the outer error has.
+// shardError replaces the text of its cause.
 type shardError struct {
 	text  string
 	cause error

@@ -163,3 +163,17 @@ func TestEventsAndPagesOverHTTP(t *testing.T) {
 	three.open("/v1/invocations?cursor=7.1", http.StatusBadRequest)
 	three.open("/v1/questions?cursor=YWJj", http.StatusBadRequest)
 }
+
+// A read that needs a shard which hangs ends, and names the shard.
+func TestReadNamesASilentShard(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for ten seconds")
+	}
+	s := newSite(t, 3)
+	s.sessions[2] = away{Session: s.sessions[2]}
+	for _, path := range []string{"/v1/components", "/v1/health/ready"} {
+		if body, _ := io.ReadAll(s.serve().open(path, http.StatusServiceUnavailable)); !strings.Contains(string(body), "shard 2: ") {
+			t.Errorf("%s: %s", path, body)
+		}
+	}
+}

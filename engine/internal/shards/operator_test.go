@@ -235,6 +235,12 @@ func (a awayOperator) Skip(ctx context.Context, _ engine.ID) error {
 	return a.err
 }
 
+func (a awayOperator) Ready(ctx context.Context) error { return a.Skip(ctx, engine.ID{}) }
+
+func (a awayOperator) Stats(ctx context.Context) (engine.Stats, error) {
+	return engine.Stats{}, a.Skip(ctx, engine.ID{})
+}
+
 func TestActsByID(t *testing.T) {
 	s := newSite(t, 3).work()
 	ctx, op := t.Context(), s.operator()
@@ -246,7 +252,7 @@ func TestActsByID(t *testing.T) {
 	with := func(shard int, err error) engine.Operator {
 		sessions := slices.Clone(s.sessions)
 		sessions[shard] = away{sessions[shard], err}
-		return NewOperator(sessions)
+		return newOperator(sessions)
 	}
 	down := &engine.Error{Code: engine.ErrUnavailable, Err: errors.New("no keeper")}
 	if err := with(0, down).Skip(ctx, parked[1][0].Request.ID); err != nil {

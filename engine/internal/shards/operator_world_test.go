@@ -95,7 +95,7 @@ func (s *site) operator() engine.Operator {
 	if len(s.sessions) == 1 {
 		return s.sessions[0].Operator()
 	}
-	return NewOperator(s.sessions)
+	return newOperator(s.sessions)
 }
 
 func (s *site) appOf(id string) *pawl.App { return s.apps[engine.Actor{ID: id}.Shard(len(s.apps))] }

@@ -15,6 +15,7 @@ type session struct {
 	all      []engine.Session // the same
 	operator engine.Operator
 	hints    hints
+	copies   copies
 
 	leaving atomic.Bool
 	ending  sync.Once
@@ -40,11 +41,6 @@ func (s *session) Number() uint64           { return s.links[0].Number() }
 func (s *session) NewID() engine.ID         { return s.links[0].NewID() }
 func (s *session) Origin() engine.Origin    { return s.links[0].Origin() }
 func (s *session) Members() *engine.Members { return s.links[0].Members() }
-func (s *session) Free(p *engine.Permit)    { s.links[0].Free(p) }
-
-func (s *session) Acquire(p *engine.Permit, granted func(engine.Grant)) engine.Grant {
-	return s.links[0].Acquire(p, granted)
-}
 
 func (s *session) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	return s.links[0].Ask(ctx, q)

@@ -226,6 +226,18 @@ func TestOnePollWithoutAnswer(t *testing.T) {
 	p.Shows("nav", "live")
 }
 
+// With shards the console says which process keeps each.
+func TestShards(t *testing.T) {
+	s := &shop{T: t}
+	server := rig.Start(t, "server", nil, command(t), "serve", "--app", "roastery", "--listen", "127.0.0.1:0", "--engine", rig.Postgres(t, "").URL()+"?shards=3")
+	s.url = "http://" + server.Line("/ui/ tcp=")
+	p := s.open("components")
+	p.Shows(".say", "can take over from each keeper.")
+	p.Shows("h2", "Hosts of shard 2")
+	picture(p, "shards")
+	p.Wait(`[...document.querySelectorAll("td")].filter(cell => cell.textContent.trim() === "keeper").length === 3`)
+}
+
 // The console of a host that is not the keeper shows the hosts, and the keeper's reports.
 func TestHosts(t *testing.T) {
 	s := &shop{T: t}

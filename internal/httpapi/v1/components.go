@@ -2,6 +2,7 @@ package v1
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -124,7 +125,7 @@ func (h *Handler) ready(w http.ResponseWriter, r *http.Request) error {
 		return problem(engine.ErrFenced, "this component was declared failed; start the process again")
 	default:
 	}
-	late := problem(engine.ErrUnavailable, "the engine has not shown for %v that it records: its disk or file system hangs, or the way to it", readyWait)
+	late := &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the engine has not shown for %v that it records: its disk or file system hangs, or the way to it", readyWait)}
 	ctx, cancel := context.WithTimeoutCause(r.Context(), readyWait, late)
 	defer cancel()
 	if err := s.Operator().Ready(ctx); err != nil {

@@ -27,15 +27,15 @@ func (r *described) answersAtOnce() bool {
 // returns only committed data, so it would block while the disk hangs or the engine has no keeper.
 func (h *Handler) unlessStalled(do serve) serve {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		ctx, end := context.WithCancel(r.Context())
-		defer end()
-		slow := time.AfterFunc(stallWait, func() {
-			defer end()
-			h.awaitStall(ctx)
-		})
+		ctx, end := context.WithCancelCause(r.Context())
+		defer end(nil)
+		slow := time.AfterFunc(stallWait, func() { end(h.awaitStall(ctx)) })
 		defer slow.Stop()
 		err := do(w, r.WithContext(ctx))
 		if err != nil && ctx.Err() != nil && r.Context().Err() == nil {
+			if _, sharded := h.rt.Session().(engine.Sharded); sharded {
+				return context.Cause(ctx) // names the shard
+			}
 			return problem(engine.ErrUnavailable,
 				"the engine does not answer: its disk hangs, or it has no keeper (with --hosts, more than half of the hosts must run)")
 		}
@@ -43,20 +43,20 @@ func (h *Handler) unlessStalled(do serve) serve {
 	}
 }
 
-// awaitStall returns when the engine does not answer a check, or when ctx ends. An engine that
+// awaitStall returns the error of a check that the engine does not answer, or nil when ctx ends. An engine that
 // rejects records, for example on a full disk, still answers reads.
-func (h *Handler) awaitStall(ctx context.Context) {
+func (h *Handler) awaitStall(ctx context.Context) error {
 	for {
 		check, cancel := context.WithTimeout(ctx, checkWait)
 		err := h.rt.Session().Operator().Ready(check)
 		cancel()
 		if errors.Is(err, context.DeadlineExceeded) {
-			return
+			return err
 		}
 		select {
 		case <-time.After(stallWait):
 		case <-ctx.Done():
-			return
+			return nil
 		}
 	}
 }
