@@ -77,7 +77,8 @@ func Go[A, In, Out any](
 // In a method, tells are sent together with the method's outcome: all of them, once and in
 // order, or none if the attempt fails. So a method must not wait for the effect of its own
 // tell, and calls that it makes later are sent earlier. To send a request at once, use [Go]
-// with the context of [Detach]; a retry of the method then sends it again.
+// with the context of [Detach]; a retry of the method then sends it again. Tells wait for the outcome because a
+// repeated mail is easy to cause and hard to see.
 //
 // When a caller has the method's result, the tells are in the lines of their actors, unless they
 // are delayed. So a call that it then makes to one of these actors runs after the tell. Read-only

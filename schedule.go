@@ -114,7 +114,8 @@ type Reminder struct {
 // [FireAll], a firing that is due while the last one has not begun is one with it.
 //
 // To set a repeating reminder again with the same method, input and times changes nothing: its
-// next firing stays, and so does an operator's change. So a program can do that at each start.
+// next firing stays, and so does an operator's change. So a program can do that at each start. The
+// reminder has a digest of its declaration for that. A reminder that fires once has none, so setting it again puts it off.
 //
 // In a method the reminder is recorded together with the method's outcome.
 // Outside of methods, Schedule returns once the reminder is committed.

@@ -1,5 +1,6 @@
 // The tools of the house, apart from the module so that nobody who imports it
-// sees what they need. Run one with: go tool -modfile=tools/go.mod NAME
+// sees what they need: the linter alone has some 250 modules, which would constrain their versions.
+// Run one with: go tool -modfile=tools/go.mod NAME
 module github.com/pawl-go/pawl/tools
 
 go 1.26.0

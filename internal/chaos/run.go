@@ -8,6 +8,9 @@
 // URLs and commands (probe.go). It signals only processes that it has started. A seed decides
 // the order, the victims and the pauses; the schedule of the operating system is not repeated.
 // Package report presents the results.
+//
+// The engine cannot be asked during an outage, so the phases end at lines in the output of the processes. Those few log messages are
+// an interface, which TestSittings of examples/shipping checks. The plots are SVG, so that a report needs no script.
 package chaos
 
 import (

@@ -23,4 +23,8 @@
 // subscription is told to the topic directly as well, so that an event published after the
 // outcome reaches it. An event that a subscriber's method refuses is parked, as any
 // tell.
+//
+// Topics are actors so that no engine has to implement them. The price is that an event is written once for each subscriber, and that
+// all events of a topic pass through one actor, which handles thousands a second. Names that begin with "pawl." are reserved. Only
+// [Client.Purge] removes the subscriptions of a purged actor, since the engine's operator does not know of them.
 package topics

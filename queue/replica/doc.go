@@ -29,7 +29,9 @@
 // it, whole or not at all. All that waits to be written to a connection goes out in one
 // call.
 //
-// How the whole set stands (Overview) a host asks the others on the same connections.
+// How the whole set stands (Overview) a host asks the others on the same connections, since only the
+// user of a host can open its control socket. The answer is the JSON of Report, whose head has a version of
+// its own. Answers have their own limit, so a peer that asks without reading does not delay the copying.
 //
 // Beside the cycles of a queue lie replica.promises, which is no hint: a host that
 // has lost it promises nothing until it has caught up; and replica.chain, which is

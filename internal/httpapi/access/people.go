@@ -11,6 +11,10 @@
 // A request proves its sender by a token, or by the cookie of a login. A login proxy sends its own
 // token, and the name of its user in a header. A line without a token ("-") is for such a user, and
 // the name "*" stands for all users of the proxy that have no line.
+//
+// Hidden payloads are a role and not a flag of the server, so that one server has both kinds of readers. A proxy proves itself by a
+// token and not by its address, which on loopback every process has. The routes for viewers are listed one by one (roles.go of
+// package v1), since "every GET" would include the backup, and the connections that host actors.
 package access
 
 import (

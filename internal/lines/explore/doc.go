@@ -9,4 +9,7 @@
 //
 // At a death the engine is opened again from its disk, and the application abandons its
 // methods and forgets its objects. The scenario survives, and repeats its unanswered requests.
+//
+// Package synctest works only in tests, so pawl embed --explore calls testing.Main. The command therefore links package testing, and
+// in return the engine needs no second clock.
 package explore

@@ -11,7 +11,7 @@ import (
 // The keys of the store. Every byte is legal in types, ids, cells and entries,
 // and their order is kept, so that actors can be listed by id and entries of a
 // map by name: a part that another one follows is escaped (0x00 becomes 0x00
-// 0xff) and ended by 0x00 0x01.
+// 0xff) and ended by 0x00 0x01. A length prefix would sort "b" before "aa".
 //
 //	's' type id 'f' cell         -> value    a flat cell
 //	's' type id 'm' cell entry   -> value    an entry of a map
