@@ -85,7 +85,7 @@ test-all: test test-long test-systems test-packages cross ## every suite with ev
 	$(MAKE) soak demo evaluation ENGINE=kafka KILLS=100
 
 mutants: ## the faults built into the runtime on purpose: the check of traces, and the simulation, catch each
-	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./engine/local ./engine/remote ./internal/testkit/sim/program ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
+	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./engine/keeper ./engine/local ./engine/remote ./internal/testkit/sim/program ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
 
 plainfiles: ## the queue and the engine suite without mapped files, as on Windows
 	$(GO) test -vet=off -tags plainfiles ./queue ./queue/memfs
@@ -146,7 +146,7 @@ histories: ## what CLIENTS=8 are told over KILLS=1000 times kill -9 is lineariza
 	$(GO) run ./test/histories --kills $(KILLS) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(SEED),--seed $(SEED))
 
 orders: ## an order service on three replicas: ORDERS=600 with KILLS=20, cancels and an upgrade, then stock, money and mails are checked; ORDERS=0: try it by hand; needs PostgreSQL
-	$(GO) run ./examples/orders/cmd/orders $(if $(ORDERS),--orders $(ORDERS)) $(if $(filter file,$(origin KILLS)),,--kills $(KILLS)) $(if $(SEED),--seed $(SEED))
+	$(GO) run ./examples/orders/cmd/orders $(if $(ORDERS),--orders $(ORDERS)) $(if $(filter file,$(origin KILLS)),,--kills $(KILLS)) $(if $(SEED),--seed $(SEED)) $(if $(SHARDS),--shards $(SHARDS))
 
 .PHONY: agent
 agent: ## an AI agent in Python at http://127.0.0.1:8096, started again whenever you kill it; needs python3
@@ -190,6 +190,7 @@ lives: ## ROUNDS=20 times 225 lives of workflows in each language, through relea
 CLUSTERS ?= 1000
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run 'TestShards$$' -sharded $(CLUSTERS)
 
 bench: build ## the durable counter, both durabilities, beside a bare probe; and beside DBOS Transact
 	bin/pawl bench call --clients 1 --durability process

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -15,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
+	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/shelf/memshelf"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
 	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
@@ -27,6 +29,8 @@ type estate struct {
 	net     *memnet.Network
 	wrap    func(keeper.System) keeper.System // may be nil
 	log     *slog.Logger
+
+	parameters url.Values // of the engine
 }
 
 func emptySystem() *system {
@@ -50,7 +54,8 @@ type worker struct {
 }
 
 func (s *estate) open(ctx context.Context, name string, role keeper.Role, count int, o engine.Options) (engine.Engine, error) {
-	cfg := keeper.Config{Role: role, Network: s.net.Host()}
+	cfg := keeper.Config{Role: role, Network: s.net.Host(), Engine: s.parameters}
+	cfg.Log.CycleBytes, _ = local.CheckShared(s.parameters, o)
 	locate := func(_ context.Context, o engine.Options) (keeper.System, keeper.Config, error) {
 		var sys keeper.System = process{s.systems[o.Shard.Index], name}
 		if s.wrap != nil {
@@ -145,6 +150,8 @@ func (*Wallet) Run(ctx context.Context, e errand) (n int, err error) {
 		return 0, err
 	case "remind":
 		return 0, pawl.Remind(ctx, to, "later", (*Wallet).Add, 1, pawl.After(time.Second))
+	case "nothing":
+		return 0, nil
 	case "offer":
 		return 0, pawl.Offer(ctx, shipment.Ref(e.To), "packed", e.N)
 	}

@@ -3,6 +3,7 @@ package keeper_test
 import (
 	"context"
 	"errors"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -141,6 +142,7 @@ func TestAStarterInAnotherShardKeepsTheResult(t *testing.T) {
 	t.Setenv("PAWL_SUSPEND_AFTER", "0")
 	synctest.Test(t, func(t *testing.T) {
 		s := newEstate(t, 2)
+		s.parameters = url.Values{"cycle": {"64KiB"}, "checkpoint": {"64KiB"}, "retain": {"0s"}, "history": {"0s"}}
 		w := s.start("a", keeper.Yes)
 		buyer, shipped := groupIn(0, 2, 0), groupIn(1, 2, 0)
 		bought := purchase.Start(w.ctx, buyer, errand{To: shipped})
@@ -152,7 +154,10 @@ func TestAStarterInAnotherShardKeepsTheResult(t *testing.T) {
 			w.Close()
 			time.Sleep(engine.DefaultKeep + 24*time.Hour)
 			w = s.start("a", keeper.Yes)
-			time.Sleep(5 * time.Second)
+			for range 20 { // the journal lets go of the outcome
+				w.run(t, shipped, errand{Do: "nothing", To: strings.Repeat("x", 20_000)})
+				time.Sleep(200 * time.Millisecond)
+			}
 			if !open {
 				break
 			}
@@ -165,6 +170,34 @@ func TestAStarterInAnotherShardKeepsTheResult(t *testing.T) {
 		defer w.Close()
 		if _, err := shipment.Attach(w.ctx, shipped).Wait(w.ctx); !errors.Is(err, pawl.ErrNotFound) {
 			t.Errorf("after the end of its starter the run is still there: %v", err)
+		}
+	})
+}
+
+// A keeper ends between the commit of a step and the confirmation of its parcel. Its successor must not show the step either.
+func TestANewKeeperWaitsForTheOtherShards(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newEstate(t, 2)
+		w := s.start("a", keeper.Yes)
+		defer w.Close()
+		defer s.start("b", keeper.Yes).Close()
+		time.Sleep(time.Second)
+		from, to := groupIn(0, 2, 0), groupIn(1, 2, 0)
+		s.systems[1].cut("a", true)
+		s.systems[1].cut("b", true)
+		given := pawl.Go(w.ctx, wallet(from), (*Wallet).Give, []string{to})
+		time.Sleep(100 * time.Millisecond)
+		s.systems[0].cut("a", true)
+		ctx, cancel := context.WithTimeout(w.ctx, 4*time.Second)
+		defer cancel()
+		if n, err := given.Wait(ctx); err == nil {
+			t.Errorf("a call returns %d, and its tell has not arrived", n)
+		}
+		s.systems[1].cut("b", false)
+		s.systems[1].cut("a", false)
+		s.systems[0].cut("a", false)
+		if n, err := given.Wait(w.ctx); n != -1 || err != nil || w.coins(t, to) != 1 {
+			t.Errorf("the call returns %d, %v, and the other wallet has %d coins", n, err, w.coins(t, to))
 		}
 	})
 }

@@ -63,7 +63,7 @@ func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
 	}
 
 	for _, product := range slices.Sorted(maps.Keys(p.Items)) { // a replay needs the same order
-		stock, n := pawl.Actor[*Stock](product), p.Items[product]
+		stock, n := StockOf(id, product), p.Items[product]
 		if _, err := pawl.Call(ctx, stock, (*Stock).Take, n, pawl.Undo(stock, (*Stock).Add, n)); err != nil {
 			return "", err
 		}

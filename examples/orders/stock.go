@@ -3,6 +3,7 @@ package orders
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/pawl-go/pawl"
 )
@@ -12,6 +13,15 @@ var ErrSoldOut = errors.New("sold out")
 
 // Stock is the actor of one product.
 type Stock struct{ left pawl.Value[int] }
+
+// StockOf returns the stock from which an order takes a product. An order with an id such as acme:17 belongs to a tenant, which has
+// its own stock. The common prefix puts both into one group, as shards require.
+func StockOf(order, product string) pawl.Ref[*Stock] {
+	if tenant, _, ok := strings.Cut(order, ":"); ok {
+		product = tenant + ":" + product
+	}
+	return pawl.Actor[*Stock](product)
+}
 
 // Take takes n pieces, and returns how many are left.
 func (s *Stock) Take(ctx context.Context, n int) (int, error) {

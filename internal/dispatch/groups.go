@@ -2,12 +2,25 @@ package dispatch
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/pawl-go/pawl/engine"
 )
 
 // With shards a tree of invocations stays in its group (engine.Actor.Group). The rule holds also where two groups share a shard,
 // so that one log shows the same mistakes as many. A step that is on record passes, since one log may have recorded it.
+
+// ShardsVariable is the environment variable that does the work of the parameter shards=1. Tests and pawl dev need it, since they
+// make their own engine.
+const ShardsVariable = "PAWL_SHARDS"
+
+// SetGroups sets Groups from the value of ShardsVariable.
+func (c *Config) SetGroups(value string) error {
+	if c.Groups = value == "1"; value != "" && !c.Groups {
+		return fmt.Errorf("%s is %q, and can only be 1: for several shards add shards=N to the URL of the engine", ShardsVariable, value)
+	}
+	return nil
+}
 
 // noteShards reads what a new session says about shards.
 func (c *Component) noteShards(s engine.Session) {

@@ -93,7 +93,7 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}
-	if err := cmp.Or(setSuspendAfter(&c), setGroups(&c)); err != nil {
+	if err := cmp.Or(setSuspendAfter(&c), c.SetGroups(os.Getenv(dispatch.ShardsVariable))); err != nil {
 		return nil, err
 	}
 	if len(c.Types) > 0 {

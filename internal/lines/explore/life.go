@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"math"
 	"slices"
 	"sync"
@@ -46,10 +47,13 @@ func newLife(disk *memdisk.Disk, rests bool, log *slog.Logger) (*life, error) {
 	l := &life{eng: eng, in: make(chan *lines.Message), wake: make(chan struct{}, 1)}
 	l.ctx, l.end = context.WithCancel(context.Background())
 	cfg := lines.Config{Engine: eng, Logger: log, Stepwise: true, New: func(h lines.Hosting) (_ *dispatch.Component, err error) {
-		l.client, err = dispatch.New(dispatch.Config{
+		c := dispatch.Config{
 			Name: "test", Answers: h.Answers, Types: append(h.Types, topics.Types(0)...), Logger: log, Sleepers: sleepers, Linger: dispatch.LingerInTests,
 			Jitter: func(time.Duration) time.Duration { return 0 },
-		})
+		}
+		if err = c.SetGroups(os.Getenv(dispatch.ShardsVariable)); err == nil {
+			l.client, err = dispatch.New(c)
+		}
 		return l.client, err
 	}}
 	l.served.Go(func() { _ = lines.Serve(l.ctx, l, cfg) }) // its bye has the error

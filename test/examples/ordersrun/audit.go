@@ -118,7 +118,8 @@ func (r *run) audit(ctx context.Context, left map[string]int) (wrong error) {
 		}
 	}
 	for product, n := range r.supply() {
-		shipped, err := r.text(ctx, `SELECT COALESCE(sum((purchase->'items'->($1::text))::int), 0) FROM orders WHERE status = 'shipped'`, product)
+		shipped, err := r.text(ctx, `SELECT COALESCE(sum(pieces::int), 0) FROM orders, jsonb_each_text(purchase->'items') AS items(name, pieces)
+			WHERE status = 'shipped' AND COALESCE(substring(id FROM '^.*:'), '') || name = $1`, product)
 		if shipped != strconv.Itoa(n-left[product]) || left[product] < 0 {
 			wrong = errors.Join(wrong, cmp.Or(err, fmt.Errorf("stock: of %d %s, %s were shipped and %d are left", n, product, shipped, left[product])))
 		}

@@ -27,6 +27,7 @@ import (
 type Ordeal struct {
 	Orders int // 0: no customers and no kills; the shop runs until the context ends
 	Kills  int
+	Shards string    // "postgres" or "kafka": see shards.go; "" for one log
 	Seed   uint64    // of the orders and the victims
 	Out    io.Writer // for progress and the verdict
 	Log    *os.File  // for the logs of all processes
@@ -41,6 +42,10 @@ type run struct {
 	db       *sql.DB
 	bank     string   // address of the partners
 	fronts   []string // addresses of the replicas
+
+	moving  sync.RWMutex // keeps operators away while the data move
+	at      string       // the URL of the engine
+	release int
 }
 
 // Run starts PostgreSQL, the partners and three replicas. It sends the orders while it kills them,
@@ -62,8 +67,15 @@ func (o *Ordeal) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	r.bank, r.fronts = addrs[0], addrs[1:]
-	cast := r.cast()
+	r.bank, r.fronts, r.at, r.release = addrs[0], addrs[1:], r.postgres.URL()+"?schema=pawl", 1
+	var shards *shardServers
+	if o.Shards != "" {
+		if shards, err = r.startShardServers(ctx); err != nil {
+			return err
+		}
+		defer shards.close()
+	}
+	cast := r.cast(shards)
 	if o.Orders == 0 {
 		cast.Kills, cast.Work = 0, r.serve
 		if _, err := cast.Run(ctx); ctx.Err() == nil { // Ctrl-C is the normal end
@@ -81,12 +93,10 @@ func (o *Ordeal) Run(ctx context.Context) (err error) {
 	return err
 }
 
-func (r *run) engine() string { return r.postgres.URL() + "?schema=pawl" }
-
 // cast returns the processes and their kills. Every sixth kill hits PostgreSQL, and an additional one in
 // the middle is the upgrade. All members may end by themselves: the partners die on purpose, and a
-// replica may lose its place in the application while PostgreSQL is away.
-func (r *run) cast() *crash.Cast {
+// replica may lose its place in the application while PostgreSQL is away. The servers of the shards may be nil.
+func (r *run) cast(shards *shardServers) *crash.Cast {
 	cast := &crash.Cast{
 		Kills: r.Kills + 1, Fixed: map[int]crash.Victim{}, Seed: r.Seed, Unit: "orders", Units: r.Orders,
 		Patience: persistence + time.Minute, Out: r.Out, Log: r.Log,
@@ -96,7 +106,7 @@ func (r *run) cast() *crash.Cast {
 	}
 	var replicas []*crash.Member
 	for i, addr := range r.fronts {
-		m := &crash.Member{Name: fmt.Sprint("replica ", i+1), Command: r.replica(addr, 1), MayEnd: true}
+		m := &crash.Member{Name: fmt.Sprint("replica ", i+1), Command: r.replica(addr), MayEnd: true}
 		m.Ready = func(ctx context.Context, _ *spawn.Process) (spawn.App, error) {
 			return spawn.App{}, insist(ctx, func() error { return request(ctx, http.MethodGet, "http://"+addr+"/orders/none", nil) })
 		}
@@ -122,28 +132,39 @@ func (r *run) cast() *crash.Cast {
 			return r.postgres.Start(ctx)
 		}}
 	}
-	cast.Fixed[cast.Kills/2+1] = crash.Victim{Name: "rolling upgrade to release 2", Kill: func(ctx context.Context) (err error) {
-		for i, m := range replicas {
-			err = errors.Join(err, m.Replace(ctx, r.replica(r.fronts[i], 2)))
-		}
-		return err
+	cast.Fixed[cast.Kills/2+1] = crash.Victim{Name: "rolling upgrade to release 2", Kill: func(ctx context.Context) error {
+		r.release = 2
+		return r.replace(ctx, replicas, r.replica)
 	}}
+	if shards != nil {
+		r.planMove(cast, replicas, shards)
+	}
 	return cast
 }
 
-// replica returns the command of a replica with the given release.
-func (r *run) replica(addr string, release int) []string {
+// replace gives the replicas another command, one after the other.
+func (r *run) replace(ctx context.Context, replicas []*crash.Member, command func(addr string) []string) (err error) {
+	for i, m := range replicas {
+		err = errors.Join(err, m.Replace(ctx, command(r.fronts[i])))
+	}
+	return err
+}
+
+// replica returns the command of a replica with the present release and engine.
+func (r *run) replica(addr string) []string {
 	patience := 10 * time.Second
 	if r.Orders == 0 {
 		patience = 72 * time.Hour
 	}
-	settings := fmt.Sprintf(`{"Partners": "http://%s", "Patience": %d, "Release": %d}`, r.bank, patience, release)
-	return crash.Self("replica", r.postgres.URL(), addr, r.engine(), settings)
+	settings := fmt.Sprintf(`{"Partners": "http://%s", "Patience": %d, "Release": %d}`, r.bank, patience, r.release)
+	return crash.Self("replica", r.postgres.URL(), addr, r.at, settings)
 }
 
 // operate joins the application for one task, as the command line does.
 func (r *run) operate(ctx context.Context, task func(context.Context, *pawl.App) error) error {
-	return crash.Join(ctx, r.engine()+"&keeper=no", "orders", task)
+	r.moving.RLock()
+	defer r.moving.RUnlock()
+	return crash.Join(ctx, r.at+"&keeper=no", "orders", task)
 }
 
 // fill fills the stock.
@@ -158,10 +179,15 @@ func (r *run) fill(ctx context.Context) error {
 	})
 }
 
-// supply returns the stock at the beginning. The pots do not last.
+// supply returns the stock at the beginning, by the ids of its actors. The pots do not last.
 func (r *run) supply() map[string]int {
-	n := cmp.Or(r.Orders, 100)
-	return map[string]int{"tea": 3 * n, "cups": 3 * n, "pots": n / 3}
+	n, all := cmp.Or(r.Orders, 100), map[string]int{}
+	for tenant := range r.tenants() {
+		for product, pieces := range map[string]int{"tea": 3 * n, "cups": 3 * n, "pots": n / 3 / r.tenants()} {
+			all[orders.StockOf(r.orderID(tenant), product).ID] = pieces
+		}
+	}
+	return all
 }
 
 // serve leaves the shop to a person.
@@ -173,7 +199,7 @@ func (r *run) serve(ctx context.Context) error {
   curl -X PUT -d '{"customer":"ann","items":{"tea":2},"amount":5000}' http://%s/orders/17
   curl -X DELETE http://%[1]s/orders/17
   pawl questions --engine '%s' --app orders
-`, r.fronts[0], r.engine())
+`, r.fronts[0], r.at)
 	r.readMails(ctx, func(_ context.Context, m orders.Mail) error {
 		_, err := fmt.Fprintf(r.Out, "mail to %s about order %s: %s\n", m.To, m.Order, m.Text)
 		return err

@@ -3,12 +3,16 @@
 package ordersrun
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -36,5 +40,28 @@ func TestOrdeal(t *testing.T) {
 	if err := o.Run(t.Context()); err != nil {
 		text, _ := os.ReadFile(logs.Name())
 		t.Fatalf("%v\n%s", err, text)
+	}
+}
+
+// The shop moves from one log to four shards while orders are open. Then keepers and a server of the shards are killed.
+func TestOrdealOnShards(t *testing.T) {
+	for i, system := range []string{"postgres", "kafka"} {
+		t.Run(system, func(t *testing.T) {
+			rotation.OneOf(t, 2, i)
+			var logs bytes.Buffer
+			file, err := os.Create(filepath.Join(t.TempDir(), "log"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer file.Close()
+			o := Ordeal{Orders: 120, Kills: 7, Shards: system, Seed: 1, Out: io.MultiWriter(t.Output(), &logs), Log: file}
+			if err := o.Run(t.Context()); err != nil {
+				text, _ := os.ReadFile(file.Name())
+				t.Fatalf("%v\n%s", err, text)
+			}
+			if !regexp.MustCompile(`(?s)[1-9]\d* open orders move.*of the shards crashes`).Match(logs.Bytes()) {
+				t.Errorf("no open order has moved, or no server has crashed afterwards")
+			}
+		})
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -30,7 +29,7 @@ func (r *run) order(ctx context.Context, method string, n int, body any) error {
 	tries := n
 	return insist(ctx, func() error {
 		tries++
-		return request(ctx, method, fmt.Sprintf("http://%s/orders/%d", r.fronts[tries%len(r.fronts)], n), body)
+		return request(ctx, method, fmt.Sprintf("http://%s/orders/%s", r.fronts[tries%len(r.fronts)], r.orderID(n)), body)
 	})
 }
 
@@ -46,7 +45,7 @@ func (r *run) withdraw(ctx context.Context, n int, after time.Duration) error {
 	}
 	return insist(ctx, func() error {
 		_, err := r.db.ExecContext(ctx, `INSERT INTO in_time SELECT id FROM `+accounts+`
-			WHERE id = $1 AND (status = 'new' OR amount >= $2 AND asked = 0) ON CONFLICT DO NOTHING`, strconv.Itoa(n), orders.NeedsApproval)
+			WHERE id = $1 AND (status = 'new' OR amount >= $2 AND asked = 0) ON CONFLICT DO NOTHING`, r.orderID(n), orders.NeedsApproval)
 		return err
 	})
 }

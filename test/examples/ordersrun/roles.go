@@ -13,7 +13,8 @@ import (
 
 	_ "github.com/jackc/pgx/v5/stdlib" // the driver "pgx"
 
-	_ "github.com/pawl-go/pawl/engine/postgres" // the scheme of the engine
+	_ "github.com/pawl-go/pawl/engine/kafka"    // a scheme of the engine
+	_ "github.com/pawl-go/pawl/engine/postgres" // a scheme of the engine
 	"github.com/pawl-go/pawl/examples/orders"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
@@ -22,7 +23,7 @@ import (
 
 // Roles are the processes of the ordeal, for spawn.Main. Their arguments begin with the URL of the
 // database and their own address.
-var Roles = spawn.Roles{"replica": role(replica), "partners": role(partners)}
+var Roles = spawn.Roles{"replica": role(replica), "partners": role(partners), "closed": role(closed)}
 
 // role returns a process with a database and a listener.
 func role(run func(context.Context, *sql.DB, net.Listener, []string) error) func([]string) error {

@@ -29,6 +29,7 @@ func run() (err error) {
 	flag.IntVar(&o.Orders, "orders", 600, "orders to place; 0 leaves the shop to you")
 	flag.IntVar(&o.Kills, "kills", 20, "kills of replicas and of PostgreSQL")
 	flag.Uint64Var(&o.Seed, "seed", rand.Uint64(), "seed of the orders and the victims")
+	flag.StringVar(&o.Shards, "shards", "", "postgres or kafka: the shop has tenants, and moves to four shards there after a quarter of the kills")
 	flag.Parse()
 	if o.Orders < 0 || o.Kills < 0 {
 		return errors.New("--orders and --kills cannot be negative")
