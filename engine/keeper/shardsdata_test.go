@@ -178,9 +178,10 @@ func TestAStarterInAnotherShardKeepsTheResult(t *testing.T) {
 func TestANewKeeperWaitsForTheOtherShards(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newEstate(t, 2)
-		w := s.start("a", keeper.Yes)
-		defer w.Close()
+		defer s.start("a", keeper.Yes).Close()
 		defer s.start("b", keeper.Yes).Close()
+		w := s.start("c", keeper.No)
+		defer w.Close()
 		time.Sleep(time.Second)
 		from, to := groupIn(0, 2, 0), groupIn(1, 2, 0)
 		s.systems[1].cut("a", true)
