@@ -145,12 +145,13 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 		return at, nil, err
 	}
 	req, hosted := p.Request, p.Hosted()
-	if !hosted && p.Child == nil {
+	cancels := out.Failure != nil && out.Failure.Is(engine.ErrCanceled) && e.mayWrite(record.OpStop)
+	moves := cancels && !hosted && p.Component != nil && p.WakesForCancel() // its component has ended, and the next one runs its clean-up
+	if !hosted && !moves && p.Child == nil {
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
 		return at, nil, err
 	}
-	cancels := out.Failure != nil && out.Failure.Is(engine.ErrCanceled) && e.mayWrite(record.OpStop)
-	runs := hosted && (p.Runs() || cancels && (p.Rests() || p.WakesForCancel())) // a method that rests runs again, and sees the cancel
+	runs := moves || hosted && (p.Runs() || cancels && (p.Rests() || p.WakesForCancel())) // a method that rests runs again, and sees the cancel
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = call
