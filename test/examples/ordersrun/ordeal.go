@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -46,6 +47,7 @@ type run struct {
 	moving  sync.RWMutex // keeps operators away while the data move
 	at      string       // the URL of the engine
 	release int
+	staying atomic.Bool // the data have yet to move, and the manager leaves the orders open for that
 }
 
 // Run starts PostgreSQL, the partners and three replicas. It sends the orders while it kills them,
@@ -74,6 +76,7 @@ func (o *Ordeal) Run(ctx context.Context) (err error) {
 			return err
 		}
 		defer shards.close()
+		r.staying.Store(true)
 	}
 	cast := r.cast(shards)
 	if o.Orders == 0 {
@@ -155,6 +158,8 @@ func (r *run) replica(addr string) []string {
 	patience := 10 * time.Second
 	if r.Orders == 0 {
 		patience = 72 * time.Hour
+	} else if r.staying.Load() {
+		patience *= 3
 	}
 	settings := fmt.Sprintf(`{"Partners": "http://%s", "Patience": %d, "Release": %d}`, r.bank, patience, r.release)
 	return crash.Self("replica", r.postgres.URL(), addr, r.at, settings)

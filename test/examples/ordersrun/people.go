@@ -87,6 +87,8 @@ func (r *run) readMails(ctx context.Context, read func(context.Context, orders.M
 func (r *run) decide(ctx context.Context, m orders.Mail) error {
 	switch digit := m.Order[len(m.Order)-1]; {
 	case m.To != "manager":
+	case r.staying.Load():
+		return errors.New("the manager decides after the move")
 	case digit < '8':
 		return request(ctx, http.MethodPost, m.Text, orders.Decision{OK: digit < '6'})
 	case digit == '8':

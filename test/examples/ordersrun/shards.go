@@ -111,6 +111,7 @@ func (r *run) planMove(cast *crash.Cast, replicas []*crash.Member, to *shardServ
 			return err
 		}
 		r.at = to.url
+		r.staying.Store(false)
 		return r.replace(ctx, replicas, r.replica)
 	}}
 	for number := cast.Kills - 1; number > move; number -= 6 {
