@@ -62,7 +62,7 @@ func (s sweeper) answerIfDue(join engine.ID, t *ledger.JoinCount, first int) err
 	case a == nil:
 		return err
 	case t.All:
-		return s.answerAll(a, t.Total)
+		return s.answerAll(a, t)
 	}
 	return s.answerAny(a, first)
 }
@@ -107,13 +107,13 @@ func (a *answers) setResult(index int, result []byte) error {
 }
 
 // answerAll answers a join whose delegates have ended, unless a question of it is open.
-func (s sweeper) answerAll(a *engine.Ask, total int) error {
+func (s sweeper) answerAll(a *engine.Ask, t *ledger.JoinCount) error {
 	got := answers{used: ledger.AllUsed}
 	err := s.look(a.Invocation, func(p *flow.Pending) {
 		if p.OpenAsk(a.ID) == nil || p.Join() != nil && len(p.Asks()) > 1 {
 			return
 		}
-		got.all = make([]engine.Answered, total)
+		got.all = make([]engine.Answered, t.Total)
 		if p.Join() == nil { // the join of a run has no questions
 			return
 		}
@@ -126,7 +126,7 @@ func (s sweeper) answerAll(a *engine.Ask, total int) error {
 		return err
 	}
 	size := 0
-	for c, err := range s.e.ledger.Results(a.ID) {
+	for c, err := range s.e.ledger.ResultsOf(a.ID, t) {
 		if err == nil {
 			err = got.setResult(c.Index, c.Encoded)
 		}
@@ -273,7 +273,11 @@ func (s sweeper) dropJoin(join engine.ID, last *ledger.Changes) error {
 	if err != nil {
 		return err
 	}
-	for c, err := range s.e.ledger.Results(join) {
+	t, err := s.e.ledger.JoinCount(join)
+	if err != nil {
+		return err
+	}
+	for c, err := range s.e.ledger.ResultsOf(join, t) {
 		switch {
 		case err != nil:
 		case used.Has(c):

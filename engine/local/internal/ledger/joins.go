@@ -85,6 +85,30 @@ func (r Reader) Result(join engine.ID, index int) (Result, error) {
 	return Result{join, index, b}, err
 }
 
+// fewResults is the number of answers up to which their look-ups cost less than a scan. A look-up mostly ends in memory or at
+// a Bloom filter, whereas a scan reads each level of the store.
+const fewResults = 16
+
+// ResultsOf is Results for a join with a count, which may be nil.
+func (r Reader) ResultsOf(join engine.ID, t *JoinCount) iter.Seq2[Result, error] {
+	if t == nil || t.Total > fewResults {
+		return r.Results(join)
+	}
+	var found []Result
+	for index := range t.Total {
+		if x, err := r.Result(join, index); x.Encoded != nil && err == nil {
+			found = append(found, x)
+		}
+	}
+	if len(found) != t.Delegates { // the scan reports an error again
+		return r.Results(join)
+	}
+	return func(yield func(Result, error) bool) {
+		for i := 0; i < len(found) && yield(found[i], nil); i++ {
+		}
+	}
+}
+
 // Results yields the results of a join, by index.
 func (r Reader) Results(join engine.ID) iter.Seq2[Result, error] {
 	return each(context.Background(), r, mapResults, idKey(join), "", smallPage, func(c engine.Cell) (Result, error) {
