@@ -220,6 +220,11 @@ func (r *Run) beginWait(w *wait, poll engine.ID) error {
 	return r.attempt.note(engine.Progress{Awaits: w.questions, Poll: poll})
 }
 
+// Record records a question of AskForWait, unless its wait has done so. A host calls it before its code begins another step.
+func (q *Question) Record() {
+	_ = q.send(engine.Progress{}) // the wait tries again, and returns the error
+}
+
 // settle lets the time of a wait run, once the engine has said that no answer is there. Component.mu is held, as for end.
 func (w *wait) settle() {
 	if !w.begun || !w.poll.IsZero() || w.ended || w.timer != nil {

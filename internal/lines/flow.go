@@ -236,9 +236,13 @@ func (r *run) ask(ctx context.Context, m *Message) *Message {
 		return done(m.N, nil, err)
 	}
 	var q *dispatch.Question
-	if m.Batch != nil {
+	switch {
+	case m.Batch != nil:
 		q, err = r.try.AskBatch(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline(), m.Batch.batch())
-	} else {
+	case m.Waits && r.workflow != nil:
+		q, err = r.try.AskForWait(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
+		r.workflow.receiving = q
+	default:
 		q, err = r.try.Ask(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
 	}
 	if err != nil {

@@ -107,6 +107,7 @@ type RareFields struct {
 	Reply   bool   `json:"reply,omitempty"`
 	Cancels bool   `json:"cancels,omitempty"`
 	Batch   *Batch `json:"batch,omitempty"` // of an ask
+	Waits   bool   `json:"waits,omitempty"` // of an ask: the wait for its answer follows at once
 
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`

@@ -33,6 +33,8 @@ type workflowRun struct {
 	// waits has the requests that the application may abandon. Only functions of inOrder use it.
 	waits map[int64]abandonable
 	ahead ahead
+	// receiving is the newest question whose record is left to its wait, or nil. Only functions of inOrder use it.
+	receiving *dispatch.Question
 }
 
 type abandonable struct {
@@ -93,6 +95,7 @@ func (w *workflowRun) take(m *Message) bool {
 		if m.Op != "idle" && (m.Op != "acted" || m.N == 0) {
 			w.steps.Busy()
 		}
+		w.recordQuestionBefore(m)
 		if w.describes {
 			w.steps.Describe(m.Defaults)
 		}

@@ -1,6 +1,7 @@
 package lines
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -87,6 +88,16 @@ func (w *workflowRun) sleep(m *Message) *Message {
 		return done(m.N, nil, err)
 	}
 	return w.remember(m, q)
+}
+
+// recordQuestionBefore records the question of a receive before any other step than its wait, since that step may cause the answer.
+func (w *workflowRun) recordQuestionBefore(m *Message) {
+	q := w.receiving
+	if q == nil || m.Op == "idle" || m.Op == "wait" && len(m.All) == 1 && bytes.Equal(m.All[0], valued(q.ID().String()).Value) {
+		return
+	}
+	q.Record()
+	w.receiving = nil
 }
 
 // beginWait begins a wait for all or any of some questions, sleeps and delegates, or the await of one question.

@@ -14,7 +14,7 @@ from .._values.models import Adapter
 from .._wire.errors import Failure
 from .._wire.messages import Duration, Message, moment, text
 from .calls import request
-from .flow import Question, answer_of, ask, parts_of
+from .flow import Question, answer_of, ask_members, parts_of
 
 T = TypeVar("T")
 
@@ -61,7 +61,9 @@ def receive(name: str, answer: type[T] | Adapter[T], *, within: Duration | None 
     running("receive")
 
     async def work() -> T:
-        return await (await ask(name, answer, within=within)).aresult()
+        m, kind = ask_members(name, answer, None, within, None)
+        question: Question[T] = Question(request(m | {"waits": True}), kind)
+        return await (await question).aresult()
 
     return tracked(f'receive("{name}")', work()) if running_loop() else cast(Work[T], block(work()))
 
