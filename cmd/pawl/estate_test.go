@@ -92,6 +92,13 @@ func bequeathEstate(t *testing.T, engineURL, id string) {
 
 // inherit finishes the work that bequeath has left.
 func inherit(t *testing.T, engineURL string, ids ...string) {
+	inheritEstates(t, engineURL, ids...)
+	if !strings.Contains(t.Name(), "7d67aab") { // that release has left no voyages
+		inheritVoyages(t, engineURL, ids...)
+	}
+}
+
+func inheritEstates(t *testing.T, engineURL string, ids ...string) {
 	app, shows := hostEstates(t, engineURL, true)
 	defer app.Close()
 	for _, id := range ids {
@@ -106,8 +113,5 @@ func inherit(t *testing.T, engineURL string, ids ...string) {
 		shows("", "invocations resume --yes --status parked --type Estate --id "+id)
 		shows("", "answer "+e+" consent false")
 		shows("4321", "state get "+e+" worth")
-	}
-	if !strings.Contains(t.Name(), "7d67aab") { // that release has left no voyages
-		inheritVoyages(t, engineURL, ids...)
 	}
 }

@@ -1,0 +1,164 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"log/slog"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/internal/backup"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+)
+
+func (c *commands) restoreCommand() *cobra.Command {
+	var to, name string
+	var ls, dryRun bool
+	cmd := &cobra.Command{
+		Use: "restore DIR", Short: "Put a copy made by pawl backup into an engine", Args: cli.Args(1, 1),
+		Long: `Put a copy made by pawl backup into an engine that has no data yet: the newest copy in DIR,
+or the one named by --copy. The engine may be of another kind than the one that was copied.
+
+Stop the application that was copied before this one is started: both would run the
+requests that were pending when the copy was made.
+
+With shards=N in the URL the copy is divided among N shards. N must be a multiple of the
+number of shards that were copied. A copy in which open trees of invocations span groups
+is refused before anything is created, with a list of those trees.`,
+		Example: `  pawl restore /backups/shop --ls
+  pawl restore /backups/shop --to local:./data
+  pawl restore /backups/shop --to 'postgres://db/shop?shards=4' --dry-run`,
+	}
+	f := cmd.Flags()
+	f.StringVar(&to, "to", "", "URL of the engine, as an application opens it; else --engine, PAWL_ENGINE or local:"+cli.StandardData)
+	f.StringVar(&name, "copy", "", "the copy, as --ls lists it; default: the newest")
+	f.BoolVar(&ls, "ls", false, "list the copies, and restore none")
+	f.BoolVar(&dryRun, "dry-run", false, "only check that the copy is intact, and fits the shards of the URL; connects to no engine")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		all, err := backup.List(args[0])
+		if err != nil {
+			return err
+		}
+		if ls {
+			c.WarnIgnored(cmd, "pawl restore --ls", "engine", "app", "to", "copy", "dry-run")
+			return c.Show(copies(all...))
+		}
+		if to, err = c.restoreTarget(to); err != nil {
+			return err
+		}
+		for _, b := range all {
+			if name == "" || name == b.Name {
+				return c.restore(cmd.Context(), b, to, dryRun)
+			}
+		}
+		return &cli.Failure{Exit: v1.ExitNotFound, Text: args[0] + " has no copy " + name, Next: "pawl restore " + args[0] + " --ls"}
+	}
+	return cmd
+}
+
+// restoreTarget returns the URL of the engine to fill. Like every command, restore takes a directory for --engine and PAWL_ENGINE.
+func (c *commands) restoreTarget(to string) (string, error) {
+	named := cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE"), cli.StandardData)
+	if to != "" {
+		if c.Engine != "" && c.Engine != to {
+			fmt.Fprintln(c.Errs, "pawl: --engine has no effect on pawl restore with --to")
+		}
+		return to, nil
+	}
+	if err := c.CheckAddress(named); err != nil {
+		return "", err
+	}
+	switch scheme, _, _ := strings.Cut(named, ":"); {
+	case cli.Shared(named), scheme == "local" && scheme != named:
+		return named, nil
+	case strings.Contains(named, "://"), scheme != named && slices.Contains([]string{"unix", "pawl", "pawl+unix"}, scheme):
+		return "", cli.Usagef("%s is a running application, and a restore needs an engine without data: name its directory or URL with --to", engine.Redact(named))
+	}
+	return "local:" + (&url.URL{Path: filepath.ToSlash(named)}).EscapedPath(), nil
+}
+
+func (c *commands) restore(ctx context.Context, b *backup.Copy, to string, dryRun bool) error {
+	if c.App != "" && c.App != b.App {
+		return cli.Usagef("--app %s: the copy is of the application %s, and a restore keeps that name", c.App, b.App)
+	}
+	u, err := engine.ParseURL(to)
+	if err != nil || u.Scheme == "" {
+		return cli.Usagef("--to %s is no engine: write local:./data", engine.Redact(to))
+	}
+	shards, err := shardsIn(u)
+	if err != nil {
+		return err
+	}
+	noRedo, err := local.CheckDivision(ctx, loaded(b, c.tellCopy("checked")), shards)
+	if err != nil {
+		return err
+	}
+	if noRedo > 0 {
+		fmt.Fprintf(c.Errs, "pawl: ended runs with undos in other groups (%d) keep their results, but cannot be redone after the restore\n", noRedo)
+	}
+	verb := "can restore"
+	if !dryRun {
+		if verb, err = "restored", c.fill(ctx, b, to); err != nil {
+			return err
+		}
+	}
+	if c.Format != "" {
+		return c.Show(copies(b))
+	}
+	fmt.Fprintf(c.Out, "%s %s of %s to %s\n", verb, b.App, b.Time.Local().Format(time.DateTime), engine.Redact(to))
+	return nil
+}
+
+// shardsIn returns the number of logs of the engine at a URL.
+func shardsIn(u *url.URL) (int, error) {
+	text := cmp.Or(u.Query().Get("shards"), "1")
+	switch n, err := strconv.Atoi(text); {
+	case err != nil || n < 1 || n > engine.MostShards:
+		return 0, cli.Usagef("parameter shards is %q, not a number from 1 to %d", text, engine.MostShards)
+	case n > 1 && !cli.Shared(u.Scheme+"://"):
+		return 0, cli.Usagef("shards=%d needs an engine on PostgreSQL or Kafka", n)
+	default:
+		return n, nil
+	}
+}
+
+// fill imports a copy into the engine at a URL.
+func (c *commands) fill(ctx context.Context, b *backup.Copy, to string) (err error) {
+	eng, err := engine.Open(ctx, to, engine.Options{App: b.App, NoWait: true, Logger: slog.New(slog.NewTextHandler(c.Errs, &slog.HandlerOptions{Level: slog.LevelWarn}))})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, eng.Close()) }()
+	a, ok := eng.(engine.Archive)
+	if !ok {
+		return cli.Usagef("--to %s: another process keeps that engine; stop it, and name its data", engine.Redact(to))
+	}
+	return a.Import(ctx, loaded(b, c.tellCopy("read")))
+}
+
+// loaded yields the records of b, and tells how far it has come.
+func loaded(b *backup.Copy, tell func(*backup.Copy)) iter.Seq2[[]byte, error] {
+	return func(yield func([]byte, error) bool) {
+		var so backup.Copy
+		for r, err := range b.Load() {
+			so.Records++
+			so.Bytes += int64(len(r))
+			tell(&so)
+			if !yield(r, err) {
+				return
+			}
+		}
+	}
+}
