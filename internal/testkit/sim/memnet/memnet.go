@@ -18,7 +18,7 @@ type Network struct {
 	latency func() time.Duration
 
 	mu        sync.Mutex
-	changed   sync.Cond // of any field that mu guards
+	changed   sync.Cond // of any field that mu guards, but the packets of flows
 	listeners map[string]*listener
 }
 
@@ -67,8 +67,8 @@ func (h *Host) Stall(pick func(to *Host) bool) (resume func(lose bool)) {
 		h.n.change(func() {
 			for _, f := range flows {
 				if f.stalls--; lose {
-					f.lost = true
-					_, _ = f.in.Close(), f.out.Close()
+					f.lose()
+					_ = f.in.Close()
 				}
 			}
 		})
@@ -79,8 +79,7 @@ func (h *Host) Stall(pick func(to *Host) bool) (resume func(lose bool)) {
 func (h *Host) Reset() {
 	h.n.change(func() {
 		for _, f := range h.flows {
-			f.lost = true
-			_ = f.out.Close()
+			f.lose()
 		}
 		h.flows = nil
 	})
@@ -114,6 +113,7 @@ func (h *Host) Dial(_ context.Context, addr string) (c net.Conn, err error) {
 		there, far := net.Pipe()
 		for _, f := range []*flow{{from: h, to: l.h, in: near, out: far}, {from: l.h, to: h, in: far, out: near}} {
 			h.flows, l.h.flows = append(h.flows, f), append(l.h.flows, f)
+			f.ready.L = &h.n.mu
 			go f.read()
 			go f.write()
 		}
@@ -131,6 +131,14 @@ type flow struct {
 	packets []packet
 	lost    bool
 	stalls  int
+	ready   sync.Cond // of a packet or the loss, so that a packet does not wake all idle flows
+}
+
+// lose ends the flow. Network.mu is held.
+func (f *flow) lose() {
+	f.lost = true
+	f.ready.Signal()
+	_ = f.out.Close()
 }
 
 // packet is one write, or without data the end of the connection.
@@ -147,7 +155,10 @@ func (f *flow) read() {
 		if err == nil {
 			p.data = bytes.Clone(buf[:size])
 		}
-		if n.change(func() { f.packets = append(f.packets, p) }); err != nil {
+		n.mu.Lock()
+		f.packets = append(f.packets, p)
+		n.mu.Unlock()
+		if f.ready.Signal(); err != nil {
 			return
 		}
 	}
@@ -171,7 +182,10 @@ func (f *flow) next() (p packet) {
 	n := f.from.n
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for !f.lost && (len(f.packets) == 0 || f.from.mute || f.to.deaf || f.stalls > 0) {
+	for !f.lost && len(f.packets) == 0 {
+		f.ready.Wait()
+	}
+	for !f.lost && (f.from.mute || f.to.deaf || f.stalls > 0) {
 		n.changed.Wait()
 	}
 	if !f.lost {
