@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -65,11 +66,27 @@ func (w *world) backUp() (b backup, err error) {
 	return b, err
 }
 
-// replaceData gives the world a new disk, or new servers, and restores a backup there.
+// replaceData gives the world a new disk, or new servers, and restores a backup there. A program with groups
+// grows from one log to three shards, and from three to six.
 func (w *world) replaceData(b backup) error {
-	w.disk, w.servers = sim.NewDisk(w.choose.Uint64()), newShards(w.choose.Uint64(), w.p.Shards)
+	shards := w.p.Shards
+	if shards > 0 {
+		shards = min(3*len(w.servers), 6)
+	}
+	w.disk, w.servers = sim.NewDisk(w.choose.Uint64()), newShards(w.choose.Uint64(), shards)
 	w.res.Restores++
 	return w.alone(func(_ engine.Engine, a engine.Archive) error { return a.Import(context.Background(), b.records) })
+}
+
+// WithGrowth lets a program with Keepers begin on one log with groups, and restores it twice, which gives it six shards.
+func WithGrowth(p *Program) *Program {
+	r := rand.New(rand.NewPCG(p.Seed, 0x6407))
+	p.Failures = slices.DeleteFunc(p.Failures, func(f Failure) bool { return f.Trouble == Restore })
+	for range 2 {
+		p.Failures = append(p.Failures, Failure{Step: 1 + r.IntN(4*len(p.Scripts)), Trouble: Restore})
+	}
+	slices.SortStableFunc(p.Failures, func(x, y Failure) int { return x.Step - y.Step })
+	return WithShards(p, 1)
 }
 
 // restore is the trouble Restore of a cluster. All processes die at once. An operator copies the data that they have left to

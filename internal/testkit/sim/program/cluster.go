@@ -37,7 +37,8 @@ type cluster struct {
 	keeper *process  // the last that has opened the engine
 	due    []Failure // still to come; nil until the clients begin
 
-	untraced bool // the data are restored, are those of an earlier time of the program, or have several logs
+	restoring bool // a restore has begun, and the next one has to wait
+	untraced  bool // the data are restored, are those of an earlier time of the program, or have several logs
 }
 
 // servers hold the data of a cluster, or of one of its shards.
@@ -111,7 +112,7 @@ func (c *cluster) startAll(due []Failure) error {
 	w.life.checker = c.operator.Session()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.due = due
+	c.due, c.restoring = due, false
 	return nil
 }
 
@@ -214,7 +215,7 @@ func (c *cluster) component(slot int) {
 func (w *world) undisturbed() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	early := w.p.beginsEarly() && len(w.servers) == 1
+	early := w.p.beginsEarly() && w.p.Shards <= 1
 	rejoined := map[*component]bool{}
 	for _, c := range w.life.comps {
 		// All components are in the keeper's process here, so a lost request that has begun early may end their sessions.

@@ -86,7 +86,7 @@ func (p *Program) failKeepers(r *rand.Rand, ofOthers []Trouble, apart int) {
 
 // step counts a step, and begins the failure that is due. mu is held.
 func (c *cluster) step() {
-	if c.w.res.Steps++; len(c.due) > 0 && c.due[0].Step <= c.w.res.Steps {
+	if c.w.res.Steps++; len(c.due) > 0 && c.due[0].Step <= c.w.res.Steps && (c.due[0].Trouble != Restore || !c.restoring) {
 		c.begin(c.due[0])
 		c.due = c.due[1:]
 	}
@@ -97,7 +97,8 @@ func (c *cluster) begin(f Failure) {
 	c.w.res.Failures++
 	c.w.note("step %d: %s", c.w.res.Steps, f.Trouble)
 	if f.Trouble == Restore {
-		c.restores <- struct{}{} // a program has one at most
+		c.restoring = true
+		c.restores <- struct{}{}
 		return
 	}
 	c.busy.Add(1)

@@ -61,7 +61,8 @@
 // program and its failures, but not every detail of a run.
 //
 // [WithShards] gives such a program groups and several logs, whose keepers also lose the lines between them. [RunShardTwins] compares
-// it with the same program on one log, and [RandomCauses] checks that tells come before all that their step has caused.
+// it with the same program on one log, and [RandomCauses] checks that tells come before all that their step has caused. A restore
+// divides the logs, and [WithGrowth] lets a program go from one log to six shards.
 package program
 
 import (
