@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
-	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -156,9 +155,7 @@ type Taken struct {
 func (p *Pending) Taken() Taken {
 	t := Taken{Pending: *p, holds: p.Actor != nil && p.Actor.holder == p, called: p.Parent != nil && &p.Parent.Request.Frame == p.Request.Caller}
 	t.Keeps = slices.Clone(p.Keeps)
-	if open := p.runJoins(); open != nil {
-		t.owing().joins.open = maps.Clone(open)
-	}
+	t.unshareJoins()
 	return t
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // runJoins has the open joins of a run. There may be thousands, so it changes in place, unlike the rest of owed.
-// Pending.Taken copies it.
+// A copy of a Pending calls unshareJoins.
 type runJoins struct {
 	open   map[engine.ID]*runJoin
 	opened int // counts the joins so far
@@ -29,6 +29,13 @@ func (p *Pending) runJoins() map[engine.ID]*runJoin {
 		return nil
 	}
 	return p.owed.joins.open
+}
+
+// unshareJoins gives the copy of a run its own open joins, so that they can be read without the engine's mutex.
+func (p *Pending) unshareJoins() {
+	if open := p.runJoins(); open != nil {
+		p.owing().joins.open = maps.Clone(open)
+	}
 }
 
 // joinsInOrder returns the open joins of a run, the oldest first.

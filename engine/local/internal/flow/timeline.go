@@ -16,7 +16,9 @@ import (
 // CopyOf returns a copy of p whose steps can be read without the engine's mutex.
 func (f *Flow) CopyOf(p *Pending) *Pending {
 	f.Seen += min(len(p.Keeps)/longStep, LeastPerHold)
-	return &Pending{Request: p.Request, Status: p.Status, Keeps: slices.Clone(p.Keeps), owed: p.owed}
+	c := &Pending{Request: p.Request, Status: p.Status, Keeps: slices.Clone(p.Keeps), owed: p.owed}
+	c.unshareJoins()
+	return c
 }
 
 // TimedStep is a step of a timeline. Its value is as it is recorded.
