@@ -84,7 +84,7 @@ type Reading struct {
 
 // Stats sums up a window, for one type or, if typ is empty, for all.
 func (r *Reading) Stats(window time.Duration, typ string) *Stats {
-	return &r.StatsPart(window, typ).Stats
+	return r.sumUp(window, typ, func(Times) {})
 }
 
 // StatsPart is the Stats of one shard. Quantiles cannot be added, so it has the histogram of each point.
@@ -95,7 +95,14 @@ type StatsPart struct {
 
 // StatsPart is Stats for [Merge].
 func (r *Reading) StatsPart(window time.Duration, typ string) *StatsPart {
-	s := &StatsPart{Stats: Stats{At: r.At, Interval: Interval, Methods: []MethodStats{}, Actors: r.busiest(typ)}}
+	p := &StatsPart{}
+	p.Stats = *r.sumUp(window, typ, func(t Times) { p.Points = append(p.Points, t) })
+	return p
+}
+
+// sumUp is Stats, and passes on the histogram of each point.
+func (r *Reading) sumUp(window time.Duration, typ string, point func(Times)) *Stats {
+	s := &Stats{At: r.At, Interval: Interval, Methods: []MethodStats{}, Actors: r.busiest(typ)}
 	if window > time.Hour {
 		s.Interval = longInterval
 	}
@@ -128,7 +135,7 @@ func (r *Reading) StatsPart(window time.Duration, typ string) *StatsPart {
 	}
 	for i := range points {
 		t := timesOf(&points[i].times[outside])
-		s.Points = append(s.Points, t)
+		point(t)
 		s.Series = append(s.Series, Point{first.Add(time.Duration(i) * s.Interval), points[i].count, points[i].errors, points[i].failedTries, t.P50, t.P99})
 	}
 	s.Outside = timesOf(&all.times[outside])

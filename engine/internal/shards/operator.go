@@ -33,9 +33,11 @@ func (o operator) PauseReminder(ctx context.Context, a engine.Actor, name string
 	return o.of(a).PauseReminder(ctx, a, name, on)
 }
 
-func (o operator) Pause(ctx context.Context, a engine.Actor) error   { return o.of(a).Pause(ctx, a) }
+func (o operator) Pause(ctx context.Context, a engine.Actor) error { return o.of(a).Pause(ctx, a) }
+
 func (o operator) Unpause(ctx context.Context, a engine.Actor) error { return o.of(a).Unpause(ctx, a) }
-func (o operator) Purge(ctx context.Context, a engine.Actor) error   { return o.of(a).Purge(ctx, a) }
+
+func (o operator) Purge(ctx context.Context, a engine.Actor) error { return o.of(a).Purge(ctx, a) }
 
 func (o operator) Write(ctx context.Context, a engine.Actor, writes []engine.Write) error {
 	return o.of(a).Write(ctx, a, writes)

@@ -103,18 +103,22 @@ func (s *site) appOf(id string) *pawl.App { return s.apps[engine.Actor{ID: id}.S
 // await returns when an invocation of an actor has a status.
 func (s *site) await(typ, id string, status engine.Status) {
 	s.t.Helper()
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+	for late := time.After(time.Minute); ; {
 		for _, err := range s.operator().Invocations(s.t.Context(), engine.Query{Type: typ, ID: id, Status: status}) {
 			s.must(err)
 			return
 		}
+		select {
+		case <-time.After(time.Millisecond):
+		case <-late:
+			s.t.Fatalf("%s/%s has no invocation that is %s", typ, id, status)
+		}
 	}
-	s.t.Fatalf("%s/%s has no invocation that is %s", typ, id, status)
 }
 
 // work leaves invocations of most statuses for each tenant, one after the other. All have keys, so twins have equal ids.
 func (s *site) work() *site {
-	due := time.Now().Add(24 * time.Hour).Truncate(24 * time.Hour).Add(24 * time.Hour)
+	due := time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC)
 	for i := range tenants {
 		tenant := fmt.Sprintf("t%02d", i)
 		app := s.appOf(tenant)

@@ -65,8 +65,9 @@ func (*session) Finish(engine.Attempt, *engine.Effects, *engine.Outcome) (engine
 }
 
 func (*session) Park(engine.Attempt, *engine.Failure) (engine.Position, error) { return 0, errAttempt }
-func (*session) Postpone(engine.Attempt) (engine.Position, error)              { return 0, errAttempt }
-func (*session) Retry(engine.Attempt, engine.Setback)                          { panic(errAttempt) }
+
+func (*session) Postpone(engine.Attempt) (engine.Position, error) { return 0, errAttempt }
+func (*session) Retry(engine.Attempt, engine.Setback)             { panic(errAttempt) }
 
 // Send implements engine.Session for clients.
 func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, error) {

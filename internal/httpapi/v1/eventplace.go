@@ -44,8 +44,7 @@ func parseEventPlace(text string, shards int) (eventPlace, error) {
 		text += strings.Repeat(shardSeparator+"0", shards-1)
 	}
 	var place eventPlace
-	parts := strings.Split(text, shardSeparator)
-	for _, part := range parts {
+	for part := range strings.SplitSeq(text, shardSeparator) {
 		record, n, within := strings.Cut(part, ".")
 		at, err := strconv.ParseUint(record, 10, 64)
 		p := eventPosition{at: engine.Position(at), whole: !within}

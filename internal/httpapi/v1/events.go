@@ -334,7 +334,7 @@ func eventOf(e *engine.Event, shard int, place eventPlace) *Event {
 		Name: e.Name, Due: e.Due, Writes: e.Writes, Keys: keysOf(e), Person: e.Person,
 	}
 	if len(place) > 1 {
-		out.Shard = &shard
+		out.Shard = new(shard)
 	}
 	for _, t := range e.Types {
 		if !topics.IsReserved(t) {

@@ -69,12 +69,12 @@ func cursorText(c engine.Cursor) string {
 
 // parseCursor reads a cursorText, which has a place for each shard.
 func parseCursor(text string, shards int) (c engine.Cursor, err error) {
-	places := strings.Split(text, shardSeparator)
-	for _, part := range places {
+	places := strings.Count(text, shardSeparator) + 1
+	for part := range strings.SplitSeq(text, shardSeparator) {
 		at, n, _ := strings.Cut(part, ".")
 		place, err := strconv.ParseUint(at, 10, 64)
 		number, err2 := strconv.ParseUint(n, 10, 32)
-		if c = (engine.Cursor{At: engine.Position(place), N: uint32(number)}); err != nil || err2 != nil || c.IsZero() || len(places) != shards {
+		if c = (engine.Cursor{At: engine.Position(place), N: uint32(number)}); err != nil || err2 != nil || c.IsZero() || places != shards {
 			return c, problem(CodeBadRequest, "cursor=%s does not come from a list of invocations", text)
 		}
 	}
