@@ -14,7 +14,7 @@ import (
 
 // chargeTwoCards asks for a retry after the first card was declined and the second card has paid.
 func chargeTwoCards(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	_, declined := pawl.Act(ctx, "first", func(ctx context.Context) (bool, error) { return false, errors.New("declined") })
+	_, declined := pawl.Act(ctx, "first", func(context.Context) (bool, error) { return false, errors.New("declined") })
 	if _, err := pawl.Act(ctx, "second", func(context.Context) (bool, error) { return true, nil }); err != nil || pawl.Attempt(ctx) > 1 {
 		return pawl.None{}, err
 	}
