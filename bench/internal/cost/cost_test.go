@@ -79,7 +79,11 @@ func TestCountsOfAnOrder(t *testing.T) {
 
 func (l load) check(t *testing.T) {
 	s := newSite()
-	fleet := s.startWorkers(t)
+	s.startKeeper(t)
+	var fleet []context.Context
+	for i := range workers {
+		fleet = append(fleet, startWorker(t, fmt.Sprint("worker-", i), func(app *pawl.App) { pawl.RegisterWorkflow(app, orders, order, pawl.Checked()) }))
+	}
 	load{clients: 64, orders: 16}.place(t, fleet, "first") // from then on the workers release the actors of ended runs
 	counts := s.during(t, func() { l.place(t, fleet, "counted") })
 	for _, what := range slices.Sorted(maps.Keys(counts)) {
@@ -98,7 +102,7 @@ func (l load) place(t *testing.T, fleet []context.Context, series string) {
 			for n := range l.orders {
 				ctx, id := fleet[(client+n*len(fleet)/l.orders)%len(fleet)], fmt.Sprintf("%s-%02d-%03d", series, client, n)
 				run := orders.Start(ctx, id, pawl.None{})
-				time.Sleep(l.paysAfter)
+				pass(l.paysAfter)
 				if err := pawl.Offer(ctx, orders.Ref(id), "payment", "paid"); err != nil {
 					t.Error(err)
 				}
@@ -132,12 +136,13 @@ func init() {
 	engine.Register("counted", func(context.Context, *url.URL, engine.Options) (engine.Engine, error) { return kept, nil })
 }
 
-// startWorkers starts the keeper, its standbys and the workers, and returns the contexts of the workers' clients.
-func (s *site) startWorkers(t *testing.T) (fleet []context.Context) {
-	silent := slog.New(slog.DiscardHandler)
+var silent = slog.New(slog.DiscardHandler)
+
+// startKeeper starts the keeper and its standbys.
+func (s *site) startKeeper(t *testing.T) {
 	t.Cleanup(func() {
 		s.Kill()
-		time.Sleep(time.Minute) // for the goroutines of the network
+		pass(time.Minute) // for the goroutines of the network
 	})
 	for i := range 1 + standbys {
 		e, err := keeper.Open(t.Context(), s, keeper.Config{Network: s, Log: tape.Config{InFlight: 1}}, engine.Options{App: "shop", Logger: silent})
@@ -148,17 +153,23 @@ func (s *site) startWorkers(t *testing.T) (fleet []context.Context) {
 			kept = unclosed{e}
 		}
 	}
-	for i := range workers {
-		app, err := pawl.Open(t.Context(), "counted:", pawl.Config{App: "shop", Component: fmt.Sprint("worker-", i), Logger: silent})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = app.Close() })
-		pawl.RegisterWorkflow(app, orders, order, pawl.Checked())
-		if err := app.Start(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		fleet = append(fleet, app.Context(t.Context()))
+}
+
+// startWorker starts a worker of that keeper, and returns the context of its clients.
+func startWorker(t *testing.T, name string, register func(*pawl.App)) context.Context {
+	app, err := pawl.Open(t.Context(), "counted:", pawl.Config{App: "shop", Component: name, Logger: silent})
+	if err != nil {
+		t.Fatal(err)
 	}
-	return fleet
+	t.Cleanup(func() { _ = app.Close() })
+	register(app)
+	if err := app.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return app.Context(t.Context())
+}
+
+// pass lets virtual time pass.
+func pass(d time.Duration) {
+	time.Sleep(d) //nolint:forbidigo // the time is virtual
 }

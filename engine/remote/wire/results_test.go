@@ -44,8 +44,10 @@ func TestOtherProgressIsNotPlain(t *testing.T) {
 		}
 	}
 	g := &engine.Progress{Results: make([]engine.Result, 2), Ask: &engine.Ask{}}
-	direct := []string{"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note",
-		"Ask", "Waits", "Invocation", "Actor", "Method", "Subject", "Example", "Asked", "Expires"}
+	direct := []string{
+		"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note",
+		"Ask", "Waits", "Invocation", "Actor", "Method", "Subject", "Example", "Asked", "Expires",
+	}
 	for _, part := range []any{g, g.Ask, &g.Results[1], &g.Results[1].Outcome} {
 		for field, value := range reflect.ValueOf(part).Elem().Fields() {
 			if slices.Contains(direct, field.Name) {
