@@ -204,10 +204,8 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 
 // withdraw takes back the announcement of a first try that does not begin after all.
 func (a *Action) withdraw() {
-	attempt, g := a.attempt, a.attempt.progress.Load()
-	attempt.c.mu.Lock()
-	delete(g.open, a.id)
-	attempt.c.mu.Unlock()
+	attempt := a.attempt
+	attempt.forgetOpen(a.id)                        // the record of another branch would otherwise announce the action again
 	if !a.doubt && attempt.announcing.Load() != 0 { // if the record is refused, the action stays in doubt
 		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Next: time.Now(), Withdrawn: true}}})
 	}

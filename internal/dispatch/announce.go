@@ -44,7 +44,7 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 	}
 	attempt.announcing.CompareAndSwap(0, announcing)
 	e.Announces = attempt.announcing.Load() == announcing
-	due, lazy := attempt.unrecorded()
+	due, lazy := attempt.unrecorded(true)
 	if len(due) > 0 {
 		if e.Progress == nil {
 			e.Progress = &engine.Progress{}
@@ -58,14 +58,14 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 	at, err := attempt.Session().Send(attempt.ref(), e)
 	if err == nil {
 		attempt.announcing.Store(announced)
-		attempt.recorded(due[:lazy], due[lazy:])
 	}
+	attempt.sent(due[:lazy], due[lazy:], err == nil)
 	return at, err
 }
 
 // unrecorded returns the results that were sent lazily and may be lost, followed by the announcements of the open actions
-// that are not on record. It also returns the number of the former.
-func (attempt *Attempt) unrecorded() (due []engine.Result, lazy int) {
+// that are not on record. It also returns the number of the former. If sends is true, the caller must call sent.
+func (attempt *Attempt) unrecorded(sends bool) (due []engine.Result, lazy int) {
 	g := attempt.progress.Load()
 	if g == nil {
 		return nil, 0
@@ -80,6 +80,9 @@ func (attempt *Attempt) unrecorded() (due []engine.Result, lazy int) {
 		if !a.recorded {
 			due = append(due, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true})
 		}
+	}
+	if sends && len(due) > lazy {
+		g.announcements++
 	}
 	slices.SortFunc(due[lazy:], func(x, y engine.Result) int { return x.ID.Compare(y.ID) })
 	return due, lazy
@@ -101,14 +104,23 @@ func (attempt *Attempt) RecordResults() {
 	}
 }
 
-// recorded notes that the engine has what unrecorded has returned.
-func (attempt *Attempt) recorded(unsure, open []engine.Result) {
+// sent notes that the engine has recorded or refused the results that unrecorded has returned.
+func (attempt *Attempt) sent(unsure, open []engine.Result, recorded bool) {
 	if len(unsure)+len(open) == 0 {
 		return
 	}
 	g := attempt.progress.Load()
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
+	if len(open) > 0 {
+		if g.announcements--; g.announcements == 0 && g.allAnnounced != nil {
+			close(g.allAnnounced)
+			g.allAnnounced = nil
+		}
+	}
+	if !recorded {
+		return
+	}
 	if len(unsure) > 0 {
 		last := &unsure[len(unsure)-1]
 		g.unsure = slices.Delete(g.unsure, 0, 1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last.ID && r.Next.Equal(last.Next) }))
@@ -117,6 +129,20 @@ func (attempt *Attempt) recorded(unsure, open []engine.Result) {
 		if _, still := g.open[r.ID]; still {
 			g.open[r.ID] = openAction{name: r.Name, recorded: true}
 		}
+	}
+}
+
+// forgetOpen removes an open action, and returns when no record that announces the action is under way.
+func (attempt *Attempt) forgetOpen(id engine.ID) {
+	g := attempt.progress.Load()
+	attempt.c.mu.Lock()
+	if delete(g.open, id); g.announcements > 0 && g.allAnnounced == nil {
+		g.allAnnounced = make(chan struct{})
+	}
+	underWay := g.allAnnounced
+	attempt.c.mu.Unlock()
+	if underWay != nil {
+		<-underWay
 	}
 }
 
@@ -134,7 +160,7 @@ func (attempt *Attempt) noteProgress() {
 	if g == nil {
 		return
 	}
-	if due, _ := attempt.unrecorded(); len(due) > 0 {
+	if due, _ := attempt.unrecorded(false); len(due) > 0 {
 		_ = attempt.note(engine.Progress{}) // if it is refused, so is the attempt's next record
 	}
 	attempt.c.mu.Lock()
@@ -192,9 +218,9 @@ func (c *Component) awaitAnnouncements(ctx context.Context) {
 }
 
 // announceUnbegun calls announceWaiting for the requests that are next on their actors after a drain. It also records
-// the ends that halted runs have seen, so that their replays see the same.
+// the ends that halted runs have seen, so that their replays see the same, and announces the attempts that have begun since the drain.
 func (c *Component) announceUnbegun(ctx context.Context) {
-	var runs []*Attempt
+	var attempts []*Attempt
 	var waiting []*engine.Request
 	c.mu.Lock()
 	for a := range c.mu.actors.All {
@@ -208,8 +234,8 @@ func (c *Component) announceUnbegun(ctx context.Context) {
 			if (!e.claimed() || e.phase == refusing) && e.promiseBegin() {
 				waiting = append(waiting, e.d.Request)
 			}
-			if attempt := e.inv.Load(); attempt != nil && attempt.run != nil {
-				runs = append(runs, attempt)
+			if attempt := e.inv.Load(); attempt != nil && attempt.progress.Load() != nil {
+				attempts = append(attempts, attempt)
 			}
 		}
 	}
@@ -218,8 +244,9 @@ func (c *Component) announceUnbegun(ctx context.Context) {
 	for i := 0; i < len(waiting) && ctx.Err() == nil; i++ {
 		c.announceWaiting(waiting[i])
 	}
-	slices.SortFunc(runs, func(x, y *Attempt) int { return x.req.ID.Compare(y.req.ID) })
-	for i := 0; i < len(runs) && ctx.Err() == nil; i++ {
-		runs[i].RecordResults()
+	slices.SortFunc(attempts, func(x, y *Attempt) int { return x.req.ID.Compare(y.req.ID) })
+	for i := 0; i < len(attempts) && ctx.Err() == nil; i++ {
+		attempts[i].RecordResults()
+		_ = attempts[i].announce() // without the record the actions of the step are in doubt
 	}
 }

@@ -143,7 +143,7 @@ func (c *Component) next(a *actor) (e *entry, resumed bool) {
 func (c *Component) mayBegin(e *entry) bool {
 	a := e.actor
 	return !a.paused && !a.misplaced && !e.astray() && !c.mu.stopped && (e.seat == nil || e.seat.granted) &&
-		(!c.mu.draining || e.d.Request.Nested()) && !c.mu.before.occupies(a.Actor()) &&
+		(!c.mu.draining || e.d.Request.Nested() && !c.isDrained()) && !c.mu.before.occupies(a.Actor()) &&
 		(len(c.mu.releasing) == 0 || !c.mu.releasing[a.Actor()]) &&
 		(len(a.box.posts.unanswered) == 0 || e.goesAhead())
 }

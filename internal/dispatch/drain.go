@@ -71,12 +71,20 @@ func (c *Component) lookIfDrained() bool {
 			return false
 		}
 	}
-	select {
-	case <-c.mu.drained:
-	default:
+	if !c.isDrained() {
 		close(c.mu.drained)
 	}
 	return true
+}
+
+// isDrained reports whether a drain is over. No attempt begins then, since the close would cut it off. mu is held.
+func (c *Component) isDrained() bool {
+	select {
+	case <-c.mu.drained:
+		return true
+	default:
+		return false
+	}
 }
 
 // wakeDrain lets a drain look whether it is over. mu is held, as for the functions that follow.

@@ -139,7 +139,7 @@ func (attempt *Attempt) leavesDoubt(o *engine.Outcome) bool {
 	if o.Tail == nil && !attempt.req.Nested() {
 		return false
 	}
-	due, lazy := attempt.unrecorded()
+	due, lazy := attempt.unrecorded(false)
 	return len(due) > lazy
 }
 

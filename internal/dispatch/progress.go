@@ -26,6 +26,9 @@ type progress struct {
 	listening     []*Action     // see OnCancel
 	cleanUps      []cleanUpStep
 
+	announcements int           // counts the records under way that announce actions
+	allAnnounced  chan struct{} // is closed when that count is 0; nil unless forgetOpen waits
+
 	open    map[engine.ID]openAction
 	fault   *engine.Failure // why the invocation is parked when its code has returned
 	acting  int             // actions whose code may run
