@@ -35,7 +35,8 @@ func (r *Run) Refusals() map[engine.ID]bool {
 				ends[len(entries)] = e.end
 			}
 			waited := kinds[s.Kind].wait && s.Kind != AllDelegates && e.end.How != Abandoned
-			entries = append(entries, rewind.Entry{Failed: e.end.isRefusal(), Waited: waited, Order: e.number, Unwound: unwound[s]})
+			cleanUp := unwound[s] || s.traits&cleansUp != 0 && !waited // the effect of another branch may have split the clean-up
+			entries = append(entries, rewind.Entry{Failed: e.end.isRefusal(), Waited: waited, Order: e.number, Unwound: cleanUp})
 		}
 	}
 	for _, s := range r.steps {

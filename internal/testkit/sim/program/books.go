@@ -48,11 +48,10 @@ func (w *world) attemptBegins(r *run) {
 func (w *world) attemptFails(r *run, repeated bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !r.counts() {
+	v, policy := r.invocation, r.try.Backoff()
+	if v.failures[r.stamp.Script]++; !r.counts() { // the engine counts the failure of a component that it has not declared failed yet
 		return
 	}
-	v, policy := r.invocation, r.try.Backoff()
-	v.failures[r.stamp.Script]++
 	if n := v.failures[r.stamp.Script]; !repeated && policy.Timeout == 0 && n < policy.Attempts {
 		w.failLocked("rule 5: %s is given up after %d failures, and its policy allows %d", r.text(), n, policy.Attempts)
 	}

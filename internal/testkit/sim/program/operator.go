@@ -313,7 +313,7 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero(), nil, map[int]int{}
 	}
 	w.mu.Unlock()
-	w.note("an operator resumes %v", id)
+	w.note("an operator resumes %v: %s", id, in.Why)
 	switch err := op.Resume(ctx, id); {
 	case !skips:
 		return err

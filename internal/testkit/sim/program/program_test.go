@@ -205,6 +205,11 @@ func TestRareSeeds(t *testing.T) {
 		"a call is canceled by force behind its own call":   {withLives(1260), program.Record},
 		"a cancel meets a run behind its clean-up":          {withLives(1036), program.Record},
 		"a canceled run gets the end of a renewed call":     {program.WithProgress(withLives(132)), program.Record},
+		"a limited call begins between a drain and a close": {program.WithProgress(withLives(1162)), program.Record},
+		"a call begins between a drain and a close":         {program.WithProgress(withLives(2195)), program.Record},
+		"a dying component records a failed attempt":        {program.WithProgress(withLives(5039)), program.Record},
+		"a branch announces an action that is withdrawn":    {program.WithFinallys(withEverything(program.RandomWorkflows(2446))), program.Record},
+		"a branch interrupts the tries of a clean-up":       {program.WithFinallys(withEverything(program.RandomWorkflows(5578))), program.Record},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
