@@ -26,6 +26,9 @@ func (e *Engine) doChores() (err error) {
 	f.Nudged = nil
 	e.mu.Unlock()
 	s := sweeper{operator{e: e}}
+	if a := &e.agenda; !a.hasSwept {
+		a.hasSwept, a.ownFrom = true, end
+	}
 	if next < end {
 		err = e.countOffers(next)
 	}

@@ -34,6 +34,10 @@ func (s sweeper) ifRunIsOver(c *ledger.Chore, last *ledger.Changes, do func(*flo
 
 // followRun does the chore RunIsOver, which has the number n.
 func (s sweeper) followRun(c *ledger.Chore, n uint64, last *ledger.Changes) error {
+	if n < s.e.agenda.ownFrom { // each process counts the moves in its own way
+		last.LookAfterRun(c.Slot.Actor, s.movesOf(c.Slot.Actor))
+		return nil
+	}
 	over := false
 	err := s.ifRunIsOver(c, last, func(*flow.Flow) (engine.Position, error) {
 		over = true

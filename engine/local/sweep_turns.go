@@ -55,6 +55,9 @@ type agenda struct {
 	passAt    ledger.DueKey // is empty between passes
 	passUntil time.Time
 	lags      []*lag
+
+	hasSwept bool
+	ownFrom  uint64 // the chores with lower numbers may be those of another process
 }
 
 func (a *agenda) lagOf(l lane) *lag {

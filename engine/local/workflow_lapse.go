@@ -10,18 +10,22 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// readRemains returns the entry of an ended run as it is at the return, or nil after a purge. mu is held, and released meanwhile.
-func (e *Engine) readRemains(id engine.ID) (ended *ledger.EndedRun, err error) {
+// readRemains returns the entry of an ended run as it is at the return, or nil after a purge. It also returns the results of keepForStarters,
+// as they are then. mu is held, and released meanwhile.
+func (e *Engine) readRemains(due *ledger.DueEntry) (ended *ledger.EndedRun, awaited bool, x *ledger.Changes, err error) {
 	stored := &e.mu.flow.Ledger.Stored
 	for outdated := true; outdated && err == nil; {
-		moves := stored.Moves(id)
-		err = e.unlocked(func() (err error) {
-			ended, err = e.ledger.EndedRun(id)
-			return err
-		})
-		outdated = moves != stored.Moves(id)
+		moves := stored.Moves(due.ID)
+		x = &ledger.Changes{}
+		if awaited, err = e.keepForStarters(x, due); err == nil {
+			err = e.unlocked(func() (err error) {
+				ended, err = e.ledger.EndedRun(due.ID)
+				return err
+			})
+		}
+		outdated = moves != stored.Moves(due.ID)
 	}
-	return ended, err
+	return ended, awaited, x, err
 }
 
 // lapseRun frees the id of an ended run whose time is over, and removes all that the run has left but the count of its
@@ -31,12 +35,7 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 		return err
 	}
 	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
-		x := &ledger.Changes{}
-		awaited, err := s.e.keepForStarters(x, due)
-		if err != nil {
-			return 0, err
-		}
-		ended, err := s.e.readRemains(due.ID)
+		ended, awaited, x, err := s.e.readRemains(due)
 		if err != nil {
 			return 0, err
 		}

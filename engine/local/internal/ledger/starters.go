@@ -21,9 +21,11 @@ type Starter struct {
 
 func (s Starter) key() string { return idKey(s.Of) + idKey(s.Run) }
 
-// AddStarter stores a starter until the sweep finds its step ended.
+// AddStarter stores a starter until the sweep finds its step ended. It counts as a move of the started run, so that a lapse which
+// is reading the starters reads them again.
 func (s *Workflows) AddStarter(x Starter) {
 	s.set(mapStarters, x.key(), []byte(numberKey(uint64(x.Step))+x.Group))
+	s.stored.Touch(x.Of)
 }
 
 // DropStarter undoes AddStarter for a run of another shard.
