@@ -55,6 +55,7 @@ type judgement struct {
 	admitted   []newStep
 	doubt      string   // for a report
 	rolledBack []string // see replay.Run.SettlePatches
+	holdsPatch bool     // see judgeKept
 }
 
 func (m *misfit) judgement() judgement { return judgement{Forecast: m.Forecast, failure: m.failure} }
@@ -179,6 +180,7 @@ func (h *rehearsal) examine() {
 		return
 	}
 	trail := h.run.replay
+	h.search.examine(trail)
 	if h.patches = trail.UnaskedPatches(); len(h.met) == 0 && h.kind != lentResults {
 		return
 	}

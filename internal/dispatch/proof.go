@@ -21,6 +21,8 @@ type proofs struct {
 	// isSettled is true if the last judgement lets the code go on, and rolledBack is then that of the judgement.
 	isSettled  bool
 	rolledBack []string
+	// heldPatches says for each judged patch whether it stays false: see keptsteps.go.
+	heldPatches map[string]bool
 }
 
 // newStep names the steps that one judgement covers, such as all rounds of a loop.
@@ -39,7 +41,7 @@ const (
 
 // awaitProofs makes the replay of a run with a record wait for the judgement of its new steps. Component.mu is held.
 func (r *Run) awaitProofs() {
-	r.replay.Proven = r.isProven
+	r.replay.Proven, r.replay.Turns = r.isProven, r.turns
 	if p := r.attempt.e.proofs; p != nil && p.isSettled {
 		r.replay.SettlePatches(p.rolledBack)
 	}
@@ -64,11 +66,15 @@ func (r *Run) prove() {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[newStep]bool{}})
+	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[newStep]bool{}, heldPatches: map[string]bool{}})
 	if e.proofs.count++; err != nil { // the engine is of format 42, or this attempt no longer counts
 		e.proofs.count = mostProofs
 	}
-	e.proofs.isSettled, e.proofs.rolledBack = err == nil && j.failure == nil, j.rolledBack
+	if r.keptDoubt == nil {
+		e.proofs.isSettled, e.proofs.rolledBack = err == nil && j.failure == nil, j.rolledBack
+	} else if patch := r.keptDoubt.patch; patch != "" && err == nil {
+		e.proofs.heldPatches[patch] = j.holdsPatch
+	}
 	for _, s := range j.admitted {
 		e.proofs.admitted[s] = true
 	}
@@ -102,6 +108,9 @@ func (r *Run) judge() (j judgement, err error) {
 		return j, err
 	}
 	saved.Attempts, saved.Rests = r.attempt.n-1, r.attempt.e.d.Rests
+	if r.keptDoubt != nil {
+		return c.Rehearser(c.cfg.Types).judgeKept(ctx, saved, r.keptDoubt)
+	}
 	return c.Rehearser(c.cfg.Types).judge(ctx, saved, proofStallsAfter)
 }
 

@@ -27,6 +27,7 @@ type rehearsal struct {
 
 	kind     passKind
 	owned    map[int]bool // see replay.Renames; the passes of a judgement share it
+	search   *keptSearch  // nil unless the pass looks for kept steps
 	restarts int
 	run      *Run // nil until the attempt begins
 
@@ -43,7 +44,7 @@ type rehearsal struct {
 func (h *rehearsal) again(r *Run) *rehearsal {
 	next := &rehearsal{
 		saved: h.saved, delivery: h.delivery, calls: maps.Clone(h.calls), delegates: maps.Clone(h.delegates), stallAfter: h.stallAfter,
-		kind: h.kind, owned: h.owned, restarts: h.restarts + 1, added: h.added, findings: h.findings,
+		kind: h.kind, owned: h.owned, search: h.search, restarts: h.restarts + 1, added: h.added, findings: h.findings,
 	}
 	r.replay.Reached(h.owned)
 	r.cutPage()
@@ -61,6 +62,9 @@ func (h *rehearsal) begin(r *Run) {
 	}
 	if h.run = r; h.kind == lentResults {
 		r.replay.Renames = &replay.Renames{Owned: h.owned}
+	}
+	if h.search != nil {
+		r.replay.Turns = func(patch string) bool { return patch == h.search.turned }
 	}
 }
 
@@ -83,7 +87,7 @@ func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
 	if !s.IsNew() && h.met == nil {
 		h.lastOld = s
 	}
-	if !s.IsNew() || !r.beforeFrontier() {
+	if h.passBeyond(r, s) || !s.IsNew() || !r.beforeFrontier() {
 		return
 	}
 	if !s.IsNamed() && h.placeholders > 0 { // it may be the wait for a new delegate

@@ -44,6 +44,9 @@ func (h *rehearsal) decideBy(kind ForecastKind, c *replay.Conflict) {
 // halts is called with each reason to park the run, which may be nil, as may the rehearsal.
 func (h *rehearsal) halts(why error) {
 	if c, ok := errors.AsType[*replay.Conflict](why); ok && h != nil {
+		if h.search != nil {
+			h.search.contested = c.Step
+		}
 		h.decideBy(Parks, c)
 	}
 }

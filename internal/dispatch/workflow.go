@@ -32,11 +32,12 @@ type Run struct {
 	lanes     map[string]*agentLanes // by the name of the adapter
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
-	hasRecord    bool    // an earlier attempt has left a trail
-	unproven     bool    // the attempt has ended at a new step: see proof.go
-	differsAt    *string // the step at which the replay differs, or nil
-	asksOperator bool    // the run is parked for a decision that no other release would make
-	defaults     []byte  // see Describe
+	hasRecord    bool       // an earlier attempt has left a trail
+	unproven     bool       // the attempt has ended at a new step: see proof.go
+	keptDoubt    *keptDoubt // or at this patch or step: see keptsteps.go
+	differsAt    *string    // the step at which the replay differs, or nil
+	asksOperator bool       // the run is parked for a decision that no other release would make
+	defaults     []byte     // see Describe
 
 	adoptions
 	waivers
@@ -157,6 +158,9 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 	switch {
 	case err == nil && r.replay.HasBorrowed() && r.askForDefaults():
 		return nil, attempt.Check()
+	case errors.Is(err, replay.ErrMayReplace):
+		step := replay.Step{Kind: kind, Name: r.recordedName(kind, name)}
+		r.unproven, r.keptDoubt, err = true, &keptDoubt{step: newStep{kind, step.CommonName()}}, replay.ErrAgain
 	case errors.Is(err, replay.ErrUnproven):
 		r.unproven, err = true, replay.ErrAgain
 	case err == nil:

@@ -81,7 +81,7 @@ func (l *loader) readPatch(name string, n int) {
 	annotation, is := strings.CutPrefix(name, annotationMark)
 	if !is || annotation == "" {
 		p := l.patch(name)
-		p.from, p.release, p.after, l.settledBy = n, l.writer, len(l.events), ""
+		p.from, p.release, p.after, p.isRecent, l.settledBy = n, l.writer, len(l.events), true, ""
 		return
 	}
 	kind, body := annotation[:1], annotation[1:]

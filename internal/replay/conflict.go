@@ -11,7 +11,7 @@ type Conflict struct {
 	Reason Reason
 	Input  Input  // the present input, or the present subject
 	member string // says where the two values differ, unless they differ as a whole
-	other  string // the name of the new step, for Renamed
+	other  string // the name of the new step, for Renamed and MayBeReplaced
 	parks  bool   // even if the run is not checked
 }
 
@@ -29,6 +29,7 @@ const (
 	Renamed        // a new step fits the record, which the code no longer reaches
 	OwnerUnknown   // a new action has the name of a record without an input
 	PromptDiffers  // the run of an agent has borrowed a record that another run could own
+	MayBeReplaced  // a new step comes before a step that a redo has kept, and no dry pass comes to the kept step
 	noDifference
 )
 
@@ -54,6 +55,8 @@ func (c *Conflict) Difference() string {
 		return fmt.Sprintf("the code has stopped waiting for %v, whose end it got in an earlier attempt", c.Step)
 	case Renamed:
 		return fmt.Sprintf("%v has happened, and the code has the new step %q in its place", c.Step, c.other)
+	case MayBeReplaced:
+		return fmt.Sprintf("%v has happened before a redo, and the new step %q may do the same work, since a dry pass does not come to the kept step", c.Step, c.other)
 	}
 	return fmt.Sprintf("%v has happened, but the code no longer reaches it", c.Step)
 }
@@ -75,6 +78,8 @@ func (c *Conflict) Summary() string {
 		return "the prompt or the agent differs, and another run could own the record"
 	case Renamed:
 		return "the code has a step with another name in its place"
+	case MayBeReplaced:
+		return "a new step may replace it"
 	}
 	return "the input differs"
 }
@@ -92,6 +97,8 @@ func (c *Conflict) Error() string {
 		remedy = "or resume it with --accept recorded to keep the result, and to take the undo of the present code"
 	case SubjectDiffers:
 		remedy = "or redo the run from this question to ask again, or resume it with --accept recorded to let the answer count for the new subject"
+	case MayBeReplaced:
+		remedy = "or resume it with --accept new to run the new step as well. If a patch leads to the new step, --accept recorded takes the way without that patch"
 	case Renamed:
 		remedy = "or resume it with --accept new to run the new step as well. If the step is only renamed, declare its former name. " +
 			"The id of a callee belongs to the name, and must be the same in each replay"

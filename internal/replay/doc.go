@@ -17,6 +17,7 @@
 //	reopen.go    what a failed child does again when its parent renews it
 //	stay.go      rule 4: whether an attempt that waits stays in memory, rests or is suspended
 //	redo.go      an operator takes the trail back to a step
+//	kept.go      the code must still come to the steps that a redo has kept
 //	rehearsal.go what a replay without effects asks
 //	upcoming.go  the ends that code in another process may take without a round trip
 //	trail.go     the stored form, which load.go reads; annotations.go has the entries that older releases skip

@@ -7,11 +7,12 @@ import (
 
 // patch counts the calls of Patched with one name.
 type patch struct {
-	calls   int
-	place   string // of the attempt's first call
-	from    int    // the first call that is true; 0 for none
-	release string // the version of the code that has got that answer
-	after   int    // the number of the last event before that answer
+	calls    int
+	place    string // of the attempt's first call
+	from     int    // the first call that is true; 0 for none
+	release  string // the version of the code that has got that answer
+	after    int    // the number of the last event before that answer
+	isRecent bool   // no redo has followed that answer
 }
 
 func (r *Run) patch(name string) *patch {
@@ -26,13 +27,16 @@ func (r *Run) patch(name string) *patch {
 
 // Patched is false for code that an earlier attempt has passed without the patch, and true from the frontier on. Place stands for
 // the call stack. Only the place that has asked first may turn the answer, so a loop changes at its next round, and two places agree.
-// Replays is true while the run has results before it that the trail lacks.
+// After a redo, see also kept.go. Replays is true while the run has results before it that the trail lacks.
 func (r *Run) Patched(name, place string, replays bool) bool {
 	p := r.patch(name)
 	if p.calls++; p.calls == 1 || r.Mutant == PatchTurnsAnywhere {
 		p.place = place
 	}
-	if p.from == 0 && p.place == place && !replays && r.ahead() == nil {
+	if p.from == p.calls && p.isRecent && r.accepts == AsRecorded && len(r.Replaceable()) > 0 { // the operator has chosen the kept step
+		r.writePatch(name, 0)
+	}
+	if p.from == 0 && p.place == place && !replays && r.ahead() == nil && r.mayTurn(name) {
 		r.writePatch(name, p.calls)
 	}
 	return p.from > 0 && p.calls >= p.from
@@ -40,7 +44,7 @@ func (r *Run) Patched(name, place string, replays bool) bool {
 
 func (r *Run) writePatch(name string, from int) {
 	p := r.patch(name)
-	p.from, p.release, r.settledBy = from, r.Version, ""
+	p.from, p.release, p.isRecent, r.settledBy = from, r.Version, true, ""
 	r.writeRelease()
 	r.write(tagPatches)
 	r.writeText(name)

@@ -15,6 +15,8 @@ var ErrUnproven = errors.New("a new step comes before the frontier")
 type proof struct {
 	// Proven reports whether a new step with a CommonName may run before the frontier. If it is nil, each step may.
 	Proven func(kind Kind, name string) bool
+	// Turns reports whether a patch may turn true while the run has steps in KeptAhead. If it is nil, each patch may.
+	Turns func(patch string) bool
 	// Renames is set in the dry pass in which each new effect borrows the first record that the code has not reached.
 	Renames *Renames
 }

@@ -145,6 +145,12 @@ func (r *Run) unrecognizable(from *Step, triedAgain bool) map[*Step]bool {
 func (l *loader) readRedo() {
 	s := l.step()
 	if s.marks = mark(l.number()); !l.bad {
+		if s.keepsEffect = s.isKeptEffect(); s.marks&loose != 0 {
+			l.kept = append(l.kept, s)
+		}
+		for _, p := range l.patches {
+			p.isRecent = false
+		}
 		s.voidUpTo, s.ends, s.beganAgainAfter = len(l.events), nil, 0
 		s.name.redone = append(s.name.redone, redone{s, s.voidUpTo})
 		if s.traits &^= unwound | asked | freed; s.marks&dropped != 0 {

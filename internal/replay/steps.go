@@ -83,8 +83,9 @@ type Step struct {
 	newUndo  bool   // see HasNewUndo
 	dry      bool   // see EndInPlace
 
-	run      engine.ID // see Run.StartsRun
-	voidUpTo int       // the number of the last event that a redo has taken from it
+	run         engine.ID // see Run.StartsRun
+	keepsEffect bool      // it is loose, and known to have happened
+	voidUpTo    int       // the number of the last event that a redo has taken from it
 
 	beganAgainAfter int // the number of the last event before the step was renewed and began again, or 0
 
@@ -111,6 +112,7 @@ type records struct {
 	joins  int // counts the first waits for delegates, so that each of engine.DelegateLimit can have its own
 	reads  int // counts the first reads, so that an SDK can record what it has parsed from the input and from each result
 	last   *Step
+	kept   []*Step     // see KeptAhead
 	loans  []*Conflict // that are not settled
 	report *Conflict
 
@@ -300,6 +302,11 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	}
 	if r.needsProof(kind, text) {
 		return nil, ErrUnproven
+	}
+	if !added {
+		if err := r.checkReplacement(kind, text); err != nil {
+			return nil, err
+		}
 	}
 	r.noteNamesakes(kind, text, in)
 	s, err := r.takeLoose(kind, text, in)

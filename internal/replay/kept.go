@@ -1,0 +1,79 @@
+package replay
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// After a redo the frontier lies before the loose steps, although they have happened. Code that passes such a step by may do its work
+// a second time, under another name. So the driver finds out by dry passes whether the code still comes to them: before a patch
+// turns true, and before an effect begins whose name the run has never used.
+
+// ErrMayReplace is the error of Begin for such an effect that Run.Proven does not admit.
+var ErrMayReplace = errors.New("a new step may replace a step that a redo has kept")
+
+// KeptAhead returns the loose steps to which the code has not come, and which no operator has waived.
+func (r *Run) KeptAhead() []*Step {
+	r.kept = slices.DeleteFunc(r.kept, func(s *Step) bool { return s.marks&(loose|dropped|replaced|waived) != loose })
+	return r.kept
+}
+
+// Number identifies a step in all replays of its run.
+func (s *Step) Number() int { return s.number }
+
+// Replaceable returns the steps of KeptAhead that keep their effects, and that the code may have replaced since it has run them.
+func (r *Run) Replaceable() (list []*Step) {
+	if len(r.KeptAhead()) == 0 {
+		return nil
+	}
+	turned := false
+	for _, p := range r.patches {
+		turned = turned || p.from > 0 && p.isRecent
+	}
+	for _, s := range r.kept {
+		if s.keepsEffect && (turned || r.Checked && s.release != r.Version) {
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
+// isKeptEffect reports whether a step that becomes loose is known to have happened. It is called while the step has its ends.
+func (s *Step) isKeptEffect() bool {
+	switch k := kinds[s.Kind]; {
+	case !k.effect:
+		return false
+	case s.Kind == Delegate:
+		return rewind.Choice(s.traits&declaredBits) == rewind.Keep
+	case k.result:
+		return slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How == Ended })
+	}
+	return true
+}
+
+// checkReplacement is called for a new step at the frontier.
+func (r *Run) checkReplacement(kind Kind, text string) error {
+	if !kinds[kind].effect || kind == DropUndos || r.Proven == nil || len(r.kept) == 0 || r.HasName(kind, text) {
+		return nil
+	}
+	steps := r.Replaceable()
+	if len(steps) > 0 && r.accepts == 0 && !r.Proven(kind, (&Step{Kind: kind, Name: text}).CommonName()) {
+		return ErrMayReplace
+	}
+	for i := 0; i < len(steps) && r.accepts != 0; i++ {
+		r.mark(steps[i], waived)
+	}
+	return nil
+}
+
+// mayTurn reports whether a patch may turn true at the frontier.
+func (r *Run) mayTurn(name string) bool {
+	return len(r.KeptAhead()) == 0 || r.accepts != AsRecorded && (r.Turns == nil || r.Turns(name))
+}
+
+// Replacement returns the conflict of a new step with a kept step that the code may not come to.
+func Replacement(kept *Step, name string) *Conflict {
+	return &Conflict{Step: kept, Reason: MayBeReplaced, other: name}
+}
