@@ -144,8 +144,8 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte)
 	if try.Rehearsed() {
 		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.release}.Invoke(try, m, arg)
 	}
-	if i.id.Type == deskType {
-		return i.serveDesk(i.c.life.w, try)
+	if isOfDesks(i.id.Type) {
+		return i.c.life.w.runDesk(try, i.c.release)
 	}
 	if try.Method() == methodRead {
 		return dispatch.Result{Value: i.c.life.w.nextReading()}

@@ -1,6 +1,8 @@
 package program
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strconv"
@@ -11,122 +13,162 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// A desk is a workflow whose runs follow each other under one id. Each run receives a few events, alone or in batches, replies
-// to most of them, and ends. This file has its code, and visits.go its clients and its checks.
+// A desk is a workflow whose runs follow each other under one id. Each run receives a few events, alone or in batches, serves them
+// in an action, replies to most of them, and ends. This file has its code, visits.go its clients, and served.go its checks.
 
 const (
 	deskType  = "Desk"
 	deskEvent = "event"
-	// cellServed has a line for each event that a completed step has received: the event, a tab, and the reply if there is one.
-	cellServed = "served"
 	// withdrawnDesk begins the id of a desk that is canceled before its start.
 	withdrawnDesk = "withdrawn"
 )
 
-// Visit is the verb of a client that sends a series of events to the desks.
-const Visit Verb = "visit"
-
-// WithDesks adds desks and their clients to a program without a bank, and returns it.
-func WithDesks(p *Program) *Program {
-	r := rand.New(rand.NewPCG(p.Seed, 0xde5c))
-	p.Types = append(p.Types, Type{Name: deskType, Workflow: true, Checked: r.IntN(2) == 0})
-	for i := range p.Components {
-		p.Components[i] = append(p.Components[i], len(p.Types)-1)
-	}
-	for range 1 + r.IntN(3) {
-		p.Clients = append(p.Clients, []Request{{Verb: Visit}})
-	}
-	for i := range p.Failures { // the visits make the schedule longer
-		p.Failures[i].Step *= 1 + r.IntN(4)
-	}
-	p.Linger, p.LateSweeps = []time.Duration{time.Second, never}[r.IntN(2)], r.IntN(2) == 0
-	return p
-}
+// The names of the steps of a desk, beside its questions.
+const (
+	stepGreet    = "greet" // a release adds it
+	stepPatience = "patience"
+	stepServe    = "serve"
+	stepWork     = "work"
+	stepAudit    = "audit" // it is refused once, which fails the run
+)
 
 // desk is an attempt of a desk's run.
 type desk struct {
-	*rand.Rand
-	try *dispatch.Attempt
+	*rand.Rand // of the present round
+	w          *world
+	try        *dispatch.Attempt
+	release    int
+	seed       uint64 // is the input of the run, and decides what the run does
 }
 
-// serveDesk is the code of a desk. Its argument is the seed of what it does.
-func (i *instance) serveDesk(w *world, try *dispatch.Attempt) dispatch.Result {
-	if strings.HasPrefix(i.id.ID, withdrawnDesk) && !try.Rehearsed() {
-		w.fail("events: the code of %v has begun, although a cancel has waited for it", i.id)
+// runDesk is the code of the desks and of their parcels.
+func (w *world) runDesk(try *dispatch.Attempt, release int) dispatch.Result {
+	if try.Self().Type == parcelType {
+		return dispatch.Result{Value: try.Request().Payload}
+	}
+	if strings.HasPrefix(try.Self().ID, withdrawnDesk) && !try.Rehearsed() {
+		w.fail("events: the code of %v has begun, although a cancel has waited for it", try.Self())
 	}
 	seed, _ := strconv.ParseUint(string(try.Request().Payload), 10, 64)
-	d := desk{rand.New(rand.NewPCG(seed, 0)), try}
-	var err error
-	for rounds := 1 + d.IntN(3); rounds > 0 && err == nil; rounds-- {
-		var events []string
-		var reply string
-		events, reply, err = d.serve()
-		for _, e := range events {
-			i.add(cellServed, e+"\t"+reply)
-		}
-		if err == nil && d.IntN(2) == 0 {
-			err = d.work()
-		}
-	}
-	switch {
+	d := &desk{w: w, try: try, release: release, seed: seed}
+	switch err := d.withParcel(d.rounds); {
+	case errors.Is(err, errRefused):
+		return failed(scriptFails)
 	case err != nil && engine.CodeOf(err) != engine.ErrCanceled:
 		res := again(-1)
 		res.Retry.Unasked = true
 		return res
 	case err == nil && seed%4 == 3:
-		return dispatch.Result{Tail: &dispatch.Tail{To: i.id, Method: engine.WorkflowMethod, Payload: fmt.Append(nil, seed+1)}}
+		return dispatch.Result{Tail: &dispatch.Tail{To: try.Self(), Method: engine.WorkflowMethod, Payload: fmt.Append(nil, seed+1)}}
 	}
 	return dispatch.Result{}
 }
 
-// serve waits for events for some time, and mostly replies to them.
-func (d desk) serve() (events []string, reply string, _ error) {
+func (d *desk) rounds() (err error) {
+	for round := uint64(0); round <= d.seed/4%3 && err == nil; round++ {
+		d.Rand = rand.New(rand.NewPCG(d.seed, round))
+		greets, hasBug, works, audits := d.IntN(2) == 0, d.IntN(4) == 0, d.IntN(2) == 0, d.IntN(5) == 0
+		if hasBug && d.release == 1 {
+			panic(scripted("the bug of a desk"))
+		}
+		if greets && d.release > 0 {
+			err = d.act(d.try, stepGreet, fmt.Sprint(round), dispatch.RepeatStep, func(string) error { return nil })
+		}
+		if err == nil {
+			err = d.serve()
+		}
+		if works && err == nil {
+			err = d.sleep(stepWork, d.seconds(4))
+		}
+		if audits && d.w.p.DeskRepairs && err == nil {
+			err = d.act(d.try, stepAudit, fmt.Sprint(round), dispatch.RepeatStep, func(string) error { return d.w.audit(d.seed, round) })
+		}
+	}
+	return err
+}
+
+// serve waits for events for some time, serves them, and mostly replies to them.
+func (d *desk) serve() error {
 	q, err := d.ask()
 	if err != nil {
-		return nil, "", err
+		return err
 	}
 	wait := &dispatch.Join{All: true, Parts: []*dispatch.Question{q}}
 	if d.IntN(3) == 0 {
-		timer, err := d.try.Run().Sleep(d.try, "patience", time.Now().Add(d.seconds(4)))
+		timer, err := d.try.Run().Sleep(d.try, stepPatience, time.Now().Add(d.seconds(4)))
 		if err != nil {
-			return nil, "", err
+			return err
 		}
 		wait = &dispatch.Join{Parts: []*dispatch.Question{q, timer}}
 	}
 	answers, first, err := d.try.Run().Await(d.try, wait)
 	if err != nil || first != 0 || answers[0].Failure != nil {
-		return nil, "", err
+		return err
 	}
+	var events []string
 	for _, a := range eventsIn(q, answers[0]) {
 		events = append(events, string(a.Value))
 	}
-	if d.IntN(5) == 0 {
-		return events, "", nil
-	}
-	reply = "to " + strings.Join(events, " and ")
-	return events, reply, q.Reply([]byte(reply))
-}
-
-func (d desk) ask() (*dispatch.Question, error) {
-	if d.IntN(2) == 0 {
-		return d.try.Ask(d.try, deskEvent, nil, nil, d.seconds(12))
-	}
-	batch := engine.Batch{Most: 1 + d.IntN(4), Quiet: time.Duration(d.IntN(2)) * d.seconds(3), Longest: time.Duration(d.IntN(2)) * d.seconds(6)}
-	return d.try.AskBatch(d.try, deskEvent, nil, nil, d.seconds(12), batch)
-}
-
-// work lets some time pass in which the run takes no event.
-func (d desk) work() error {
-	q, err := d.try.Run().Sleep(d.try, "work", time.Now().Add(d.seconds(4)))
-	if err == nil {
-		_, err = q.Wait(d.try)
+	d.w.deskReceives(events)
+	err = d.act(dispatch.Shield(d.try), stepServe, strings.Join(events, " "), dispatch.CallbackStep, func(key string) error {
+		d.w.deskServes(key, events)
+		return nil
+	})
+	if reply := replyOfDesk(events); reply != "" && err == nil {
+		return q.Reply([]byte(reply))
 	}
 	return err
 }
 
+// ask asks for an event or for a batch. The releases after the first one always ask for a batch, under a patch.
+func (d *desk) ask() (*dispatch.Question, error) {
+	single, within := d.IntN(2) == 0, d.seconds(12)
+	batch := engine.Batch{Most: 1 + d.IntN(4), Quiet: time.Duration(d.IntN(2)) * d.seconds(3), Longest: time.Duration(d.IntN(2)) * d.seconds(6)}
+	if single && (d.release == 0 || !d.try.Run().Patched("batches", "")) {
+		return d.try.Ask(d.try, deskEvent, nil, nil, within)
+	}
+	return d.try.AskBatch(d.try, deskEvent, nil, nil, within, batch)
+}
+
+// act runs an action with one try. An error of its code is a refusal, for which act returns errRefused.
+func (d *desk) act(ctx context.Context, name, input string, declared dispatch.Declaration, code func(key string) error) error {
+	action, err := d.try.NewAction(name, []byte(input), nil)
+	if err != nil {
+		return err
+	}
+	action.Declared = declared
+	if err := action.Begin(ctx); err != nil {
+		return err
+	}
+	o := action.Kept
+	if o == nil {
+		o = &engine.Outcome{}
+		if err := code(action.Key()); err != nil {
+			o.Failure = &engine.Failure{Code: refusalCode, Message: err.Error()}
+		}
+		err = action.End(o)
+		action.Close()
+	}
+	if err == nil && o.Failure != nil {
+		return errRefused
+	}
+	return err
+}
+
+func (d *desk) sleep(name string, span time.Duration) error {
+	q, err := d.try.Run().Sleep(d.try, name, time.Now().Add(span))
+	if err != nil {
+		return err
+	}
+	_, err = q.Wait(d.try)
+	return err
+}
+
 // seconds returns a positive time of up to about so many seconds.
-func (d desk) seconds(most int) time.Duration {
-	return time.Duration(1+d.IntN(most*1_000_000)) * time.Microsecond
+func (d *desk) seconds(most int) time.Duration { return someSeconds(d.Rand, most) }
+
+func someSeconds(r *rand.Rand, most int) time.Duration {
+	return time.Duration(1+r.IntN(most*1_000_000)) * time.Microsecond
 }
 
 // eventsIn returns the events of a batch, and any other answer as it is.

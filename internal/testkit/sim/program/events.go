@@ -57,9 +57,12 @@ type events struct {
 	sync.Mutex
 	any          bool
 	acknowledged []event
-	tickets      []*ticket          // of the desks
-	hooks        []*ticket          // see fetchReplies
-	seenBy       map[event][]string // the keys of the steps whose attempts have got the event
+	tickets      []*ticket           // of the desks
+	canceled     []engine.Actor      // the desks that a client has canceled
+	received     []string            // the events that attempts of desks have got
+	served       map[string][]string // the events that desks have served, by idempotency key
+	hooks        []*ticket           // see fetchReplies
+	seenBy       map[event][]string  // the keys of the steps whose attempts have got the event
 }
 
 // sent notes offers, which are acknowledged unless there is an error.

@@ -22,11 +22,24 @@ func TestDesks(t *testing.T) {
 	}
 }
 
+// TestDeskLives lets such runs meet releases, resumes and redos.
+func TestDeskLives(t *testing.T) {
+	c := runAll(t, *programs/10, program.RandomDeskLives, program.Record)
+	if c.programs >= fewPrograms && min(c.replies, c.batched, c.nextRuns, c.redos, c.heldResults) == 0 {
+		t.Errorf("the programs lack a reply, a batch, a next run, a redo or a held result: %s", c.summary())
+	}
+}
+
+// TestDeskTwins runs desks with and without restarts, restores and suspensions, and compares the replies and the batches.
+func TestDeskTwins(t *testing.T) {
+	runAll(t, *programs/20, program.RandomDeskTwin, program.RunTwins)
+}
+
 // TestReplies runs programs with every feature, whose runs receive batches and reply to their events. Every fourth meets releases.
 func TestReplies(t *testing.T) {
 	c := runAll(t, *programs/6, func(seed uint64) *program.Program {
 		if seed%4 == 0 {
-			return program.WithReleases(program.WithReplies(withChildren(seed)))
+			return program.WithReleases(program.WithProgress(program.WithReplies(program.WithRedos(withChildren(seed)))))
 		}
 		return program.WithReplies(program.WithFinallys(withEverything(program.RandomWorkflows(seed))))
 	}, program.Record)

@@ -111,6 +111,9 @@ func (c *component) host(t Type) *dispatch.Type {
 	if t.Limit {
 		script.Limit = &methodLimit
 	}
+	if t.Name == parcelType {
+		hosted.Keep = parcelKeep
+	}
 	if t.Workflow {
 		script.Name = engine.WorkflowMethod
 		hosted.Methods = map[string]*dispatch.Method{script.Name: script}
@@ -180,8 +183,8 @@ func (l *life) pending() string {
 			return err.Error()
 		}
 		if !i.Status.Over() && (i.Status != engine.StatusParked || i.GivenUp) {
-			fmt.Fprintf(&b, "\n  %v %v.%s step %d: %s at %q, attempts %d, callees %v, waits for %v",
-				i.Request.ID, i.Request.Actor, i.Request.Method, i.Request.Step, i.Status, i.Component, i.Attempts, i.Callees, i.WaitsFor)
+			fmt.Fprintf(&b, "\n  %v %v.%s step %d: %s at %q, attempts %d, callees %v, waits for %v: %s",
+				i.Request.ID, i.Request.Actor, i.Request.Method, i.Request.Step, i.Status, i.Component, i.Attempts, i.Callees, i.WaitsFor, i.Why)
 		}
 	}
 	return b.String()

@@ -47,6 +47,7 @@
 // have got, and its tells, calls and reads happen once. In twins, the runs of one program are suspended, and those of the
 // other stay in memory. Every acknowledged offer or answer to a run is received once, still waits, or is reported.
 // With [WithReplies] and [WithDesks] that also holds for batches and for runs that follow each other, and every request gets one reply.
+// Those runs meet releases and repairs in [RandomDeskLives], and have twins in [RandomDeskTwin].
 //
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a release that adds, renames, removes and patches
 // charges, its roll-back, and a third release, also side by side. No debt is paid twice, and a run that fits the last release needs no operator.
@@ -107,8 +108,11 @@ type Program struct {
 	Releases   bool // its runs meet releases: see WithReleases
 	SideBySide bool // the second release runs beside the first
 
-	Replies    bool // its runs reply to their events: see WithReplies
-	LateSweeps bool // the sweep lags, as it does with a bank
+	Replies      bool // its runs reply to their events: see WithReplies
+	DeskOperator bool // an operator resumes its desks
+	DeskRepairs  bool // they also fail, and the operator redoes them
+	Forgets      bool // the engine keeps no outcome in its journal, but only those of runs in its ledger
+	LateSweeps   bool // the sweep lags, as it does with a bank
 
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default
 }

@@ -42,6 +42,7 @@ type tally struct {
 	met                               map[program.Change]int
 	failed                            bool
 	replies, batched, nextRuns        int
+	heldResults                       int
 	exempted                          map[program.Exemption]int
 }
 
@@ -54,6 +55,7 @@ func (c *tally) add(r *program.Result) {
 	c.rehearsed += r.Rehearsed
 	c.lives += r.Lives
 	c.replies, c.batched, c.nextRuns = c.replies+r.Replies, c.batched+r.Batched, c.nextRuns+r.NextRuns
+	c.heldResults += r.HeldResults
 	c.redos += r.Redos
 	c.finallys += r.Holds
 	c.relocks += r.Relocks
@@ -98,7 +100,8 @@ func (c *tally) summary() string {
 		lines = append(lines, fmt.Sprintf("%d restores; %d actions have run again after the end of Keep, and %d after a loss", c.restores, c.newKeys, c.sameKeys))
 	}
 	if c.replies > 0 {
-		lines = append(lines, fmt.Sprintf("%d requests have got a reply; desks: %d events in batches, %d next runs", c.replies, c.batched, c.nextRuns))
+		lines = append(lines, fmt.Sprintf("%d requests have got a reply; desks: %d events in batches, %d next runs, %d held results",
+			c.replies, c.batched, c.nextRuns, c.heldResults))
 	}
 	for _, e := range slices.Sorted(maps.Keys(c.exempted)) {
 		lines = append(lines, fmt.Sprintf("%7d exempted: %s", c.exempted[e], e))
@@ -167,7 +170,13 @@ func TestTwins(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	runAll(t, *programs/2, inTurns(program.RandomTwin, program.RandomWorkflowTwin), program.RunTwins)
+	twins := inTurns(program.RandomTwin, program.RandomWorkflowTwin)
+	runAll(t, *programs/2, func(seed uint64) *program.Program {
+		if seed%4 == 0 {
+			return program.WithProgress(program.WithReplies(twins(seed)))
+		}
+		return twins(seed)
+	}, program.RunTwins)
 }
 
 // TestRareSeeds runs programs beyond the usual seeds, each with a case that is about one in a thousand.

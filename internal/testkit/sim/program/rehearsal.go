@@ -69,8 +69,8 @@ type rehearsed struct {
 
 // Invoke implements dispatch.Instance.
 func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) dispatch.Result {
-	if i.id.Type == deskType {
-		return i.serveDesk(i.real, try)
+	if isOfDesks(i.id.Type) {
+		return i.real.runDesk(try, i.release)
 	}
 	w := newWorld(i.real.p, &Result{Exempted: map[Exemption]int{}})
 	i.c = &component{Component: try.Component(), release: i.release, life: &life{w: w, at: func(sim.Point) error { return nil }}}

@@ -42,6 +42,7 @@ func (p *Program) String() string {
 	b.WriteString(when(p.SideBySide, "the last component keeps the first release beside the second\n"))
 	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
 	b.WriteString(when(p.Replies, "runs reply to their events\n") + when(p.LateSweeps, "the sweep lags\n"))
+	b.WriteString(when(p.DeskRepairs, "an operator resumes and redoes desks\n") + when(p.Forgets, "the journal keeps no outcomes\n"))
 	if p.LastCrash {
 		b.WriteString("at the end: crash\n")
 	}

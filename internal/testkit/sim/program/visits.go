@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -13,8 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
-// This file has the clients of the desks. Every acknowledged event is received once, or is reported, or its sender learns that it was
-// not received. Every request gets one reply, which is that of the step that has received it. Each violation begins with "events:".
+// This file has the clients of the desks.
 
 var desks = []engine.Actor{{Type: deskType, ID: "a"}, {Type: deskType, ID: "b"}}
 
@@ -28,7 +25,7 @@ type ticket struct {
 func (a *asking) visit() bool {
 	r := rand.New(rand.NewPCG(a.w.p.Seed, uint64(a.slot)))
 	var tickets []*ticket
-	alive := true
+	alive := a.pause(r)
 	for n := 3 + r.IntN(6); n > 0 && alive; n-- {
 		key := fmt.Sprintf("%s.%d", a.name, n)
 		t := &ticket{Offer: dispatch.Offer{
@@ -47,7 +44,7 @@ func (a *asking) visit() bool {
 		default:
 			alive, tickets = a.offer(t), append(tickets, t)
 		}
-		alive = alive && a.w.delay(time.Duration(r.IntN(2)*r.IntN(5_000_000))*time.Microsecond)
+		alive = alive && a.pause(r)
 	}
 	for _, t := range tickets {
 		t.Starts, t.StartsNext = false, false
@@ -57,6 +54,11 @@ func (a *asking) visit() bool {
 	a.w.events.tickets, a.w.events.any = append(a.w.events.tickets, tickets...), true
 	a.w.events.Unlock()
 	return alive && a.awaitDesks()
+}
+
+// pause waits for some seconds in half of its calls. In twins it always waits, since the order of simultaneous events is open.
+func (a *asking) pause(r *rand.Rand) bool {
+	return r.IntN(2) == 0 && !a.w.p.Calm || a.w.delay(someSeconds(r, 5))
 }
 
 // insist repeats an act of a client on each of its components, until the act succeeds. It returns false when the world has ended.
@@ -87,26 +89,41 @@ func (a *asking) offer(t *ticket) bool {
 }
 
 func (a *asking) cancelDesk(run engine.Actor, waits bool) bool {
+	a.w.events.Lock()
+	a.w.events.canceled = append(a.w.events.canceled, run)
+	a.w.events.Unlock()
 	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
 		_, err := dispatch.CancelActor(ctx, c, run, "withdrawn", waits)
 		return err
 	})
 }
 
+// request waits for the outcome of a request. It repeats the request while the run waits for an operator or for a release.
 func (a *asking) request(t *ticket) bool {
-	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
-		o, err := c.Request(ctx, t.Offer)
-		if err != nil {
+	got, began := "", time.Now()
+	for got == "" || got == string(engine.ErrParked) {
+		if got != "" && !a.w.delay(time.Second) || !a.insist(func(ctx context.Context, c *dispatch.Component) error {
+			o, err := c.Request(ctx, t.Offer)
+			if err == nil {
+				got = outcomeText(o)
+			}
 			return err
+		}) {
+			return false
 		}
-		got := outcomeText(o)
-		if t.outcome != "" && t.outcome != got {
-			a.w.fail("events: the request %s gets %q, and has got %q before", t.Key, got, t.outcome)
+		if got == string(engine.ErrParked) && time.Since(began) > mostVisitTime {
+			a.w.fail("events: the request %s gets %q after %v: %s", t.Key, got, mostVisitTime, a.w.life.pending())
 		}
-		t.outcome = got
-		return nil
-	})
+	}
+	if t.outcome != "" && t.outcome != got {
+		a.w.fail("events: the request %s gets %q, and has got %q before", t.Key, got, t.outcome)
+	}
+	t.outcome = got
+	return true
 }
+
+// mostVisitTime bounds the virtual time for which a client repeats a request.
+const mostVisitTime = 5 * time.Minute
 
 func outcomeText(o *engine.Outcome) string {
 	if o.Failure != nil {
@@ -122,9 +139,12 @@ func (a *asking) awaitDesks() bool {
 			waiting, _, err := engine.Offers(ctx, c.Session().Operator(), engine.AskQuery{Type: deskType, Name: deskEvent})
 			busy := len(waiting) > 0
 			for i := 0; i < len(desks) && err == nil; i++ {
-				var runs []engine.ID
-				runs, err = c.Holders(ctx, desks[i])
-				busy = busy || len(runs) > 0
+				var in engine.Info
+				if in, err = c.Session().Operator().Invocation(ctx, c.Session().Origin().RunID(desks[i])); engine.CodeOf(err) == engine.ErrNotFound {
+					err = nil
+				} else {
+					busy = busy || in.Status != engine.StatusDone && in.Status != engine.StatusCanceled
+				}
 			}
 			if quiet++; busy || err != nil {
 				quiet = 0
@@ -135,56 +155,4 @@ func (a *asking) awaitDesks() bool {
 		}
 	}
 	return true
-}
-
-// checkDesks compares what the clients have learnt with what the desks have recorded.
-func (c *checker) checkDesks() error {
-	if c.events.tickets == nil {
-		return nil
-	}
-	fates, err := c.fatesOfTickets()
-	for _, t := range c.events.tickets {
-		want := []string{"received, with the reply " + t.outcome}
-		switch engine.Code(t.outcome) {
-		case engine.ErrNoReply:
-			want = []string{"received, with the reply "}
-		case engine.ErrNotFound:
-			if want = []string{"reported"}; t.Kind == engine.OfferRequest {
-				want = nil
-			}
-		default:
-			c.res.Replies++
-		}
-		if !slices.Equal(fates[t.Key], want) {
-			c.wrong("events: the sender of %s has got %q, and the event is %q", t.Key, t.outcome, fates[t.Key])
-		}
-	}
-	return err
-}
-
-func (c *checker) fatesOfTickets() (map[string][]string, error) {
-	ctx, fates := context.Background(), map[string][]string{}
-	for _, a := range desks {
-		served, _, err := c.life.checker.Lookup(ctx, a, engine.Key{Cell: cellServed})
-		if err != nil {
-			return nil, err
-		}
-		for line := range strings.Lines(string(served)) {
-			event, reply, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
-			if fates[event] = append(fates[event], "received, with the reply "+reply); strings.Contains(reply, " and ") {
-				c.res.Batched++
-			}
-		}
-	}
-	for in, err := range c.life.checker.Operator().Invocations(ctx, engine.Query{Type: deskType}) {
-		if err != nil {
-			return nil, err
-		}
-		if r := in.Request; reportsEvent(r) {
-			fates[string(r.Payload)] = append(fates[string(r.Payload)], "reported")
-		} else if r.Generation > 0 {
-			c.res.NextRuns++
-		}
-	}
-	return fates, nil
 }

@@ -40,6 +40,8 @@ type Result struct {
 	Batched  int // counts the events that desks have received together with others
 	NextRuns int // counts the runs of desks that have followed another run
 
+	HeldResults int // counts the results that desks have got from runs which the engine has forgotten otherwise
+
 	Rehearsed int // counts the replays of rehearsals
 
 	Met     map[Change]int // counts the replays that have come to a charge that a release has changed since
@@ -57,6 +59,8 @@ type Result struct {
 // world is a program being run.
 type world struct {
 	resends int // counts the requests of runs that the plans of redos have shown as repeated
+
+	deskRedos int // counts the redos of desks that an operator has begun
 
 	journals journals
 	events   events
@@ -216,7 +220,9 @@ func (w *world) run() error {
 	if err := w.begin(); err != nil {
 		return err
 	}
-	w.schedules(w.p.Moments...)
+	if w.schedules(w.p.Moments...); w.p.DeskOperator {
+		w.schedules(Moment{At: attendEvery, do: w.attendDesks})
+	}
 	w.clients = len(w.p.Clients)
 	for i := range w.p.Clients {
 		go w.client(i)
@@ -330,6 +336,9 @@ func (w *world) begin() error {
 	}
 	if w.p.Bank {
 		o.Settings = []string{"retain=" + mostTime.String()}
+	}
+	if w.p.Forgets {
+		o.Settings = []string{"retain=0s", "keys=0s", "history=0s"}
 	}
 	if w.p.Ahead {
 		w.disk.ReadAhead()

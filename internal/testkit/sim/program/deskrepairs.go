@@ -1,0 +1,75 @@
+package program
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// This file has the operator of the desks in a program of RandomDeskLives.
+
+const (
+	attendEvery = 2300 * time.Millisecond
+	// mostDeskRedos bounds the redos of runs that have not failed, so that a program ends.
+	mostDeskRedos = 4
+)
+
+// audit returns a refusal at the first audit in a round of a desk.
+func (w *world) audit(seed, round uint64) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	key := fmt.Sprint(stepAudit, seed, " ", round)
+	if w.happened[key]++; w.happened[key] == 1 {
+		return errRefused
+	}
+	return nil
+}
+
+// attendDesks resumes or redoes the desks that have failed or have met a bug, redoes some others, and comes again while the desks have clients.
+func (w *world) attendDesks() error {
+	w.mu.Lock()
+	clients := w.clients
+	w.mu.Unlock()
+	if clients == 0 {
+		return nil
+	}
+	w.schedules(Moment{At: time.Since(w.began) + attendEvery, do: w.attendDesks})
+	for _, a := range desks {
+		in, err := w.life.checker.Operator().Invocation(context.Background(), w.life.checker.Origin().RunID(a))
+		if engine.CodeOf(err) == engine.ErrNotFound {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		w.repairDesk(&in)
+	}
+	return nil
+}
+
+func (w *world) repairDesk(in *engine.Info) {
+	op, id := w.life.checker.Operator(), in.Request.ID
+	hasFailed := in.Outcome != nil && in.Outcome.Failure != nil && in.Outcome.Failure.Message == scriptFails
+	from := []string{stepWork, stepWork, stepPatience, stepGreet, stepAudit, ""}[w.choose.IntN(6)]
+	switch acts := w.choose.IntN(2) == 0; {
+	case hasFailed && acts, in.GivenUp && in.Outcome.Failure.Kind == engine.FailurePanic && rollouts[w.rollout] != 1:
+		w.note("an operator resumes %v: %v", in.Request.Actor, op.Resume(context.Background(), id))
+	case hasFailed, w.p.DeskRepairs && acts && !in.Status.Over() && w.deskRedos < mostDeskRedos:
+		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: []string{"*"}}})
+		plan, err := op.PlanRedo(ctx, id, from)
+		if err != nil {
+			return
+		}
+		w.deskRedos++
+		w.aside(func() { // a run in memory has to go to disk first
+			err := op.Redo(ctx, id, from, plan.Digest)
+			if w.note("an operator redoes %+v: %v", *plan, err); err == nil {
+				w.mu.Lock()
+				defer w.mu.Unlock()
+				w.res.Redos++
+			}
+		})
+	}
+}
