@@ -51,6 +51,23 @@ class EventsTest {
     }
   }
 
+  record Odd(int number) {
+    Odd {
+      if (number % 2 == 0) throw new IllegalArgumentException(number + " is even");
+    }
+  }
+
+  @Checked
+  static class Tally extends Workflow {
+    public String run() {
+      try {
+        return receiveBatch("count", Odd.class, new Batch(3, ofMinutes(1), null)).toString();
+      } catch (RejectedEvents e) {
+        return e.code() + " " + e.accepted(Odd.class) + " " + e.reasons().stream().map(reason -> reason.contains("2 is even")).toList();
+      }
+    }
+  }
+
   @Checked
   static class Claim extends Workflow {
     public void run() {
@@ -88,6 +105,14 @@ class EventsTest {
       for (int n = 1; n <= 3; n++) ref(Digest.class, "a").target(Digest::run, "for " + n).offerOrStartNext("note", new Note(n), "note " + n);
       advance(ofDays(1));
       assertEquals(List.of("for 1 [1, 2]", "for 3 [3]"), List.copyOf(MAILS.values()));
+    });
+  }
+
+  @Test
+  void aRejectedEventLeavesTheOthersOfItsBatch() {
+    Exploration.of(Tally.class).failures(0).explore(() -> {
+      for (int n = 1; n <= 3; n++) ref(Tally.class, "a").offer("count", new Note(n), "count " + n);
+      assertEquals("bad_payload [Odd[number=1], Odd[number=3]] [true]", ref(Tally.class, "a").call(Tally::run));
     });
   }
 

@@ -3,6 +3,7 @@ import static pawl.Pawl.*;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
@@ -48,6 +49,17 @@ class ProgressTest {
       Exploration.of(Copy.class).failures(1).explore(() -> assertEquals(2, ref(Copy.class, "a").call(Copy::run, commits)));
       Exploration.of(Copier.class).failures(1).explore(() -> assertEquals(2, ref(Copier.class, "a").call(Copier::copy, commits)));
     }
+  }
+
+  @Test
+  void anOperatorSeesTheProgress() {
+    Exploration.of(Copy.class).failures(0).explore(() -> {
+      ref(Copy.class, "a").start(Copy::run, true);
+      Exploration.advance(Duration.ofMinutes(1));
+      assertEquals("{copy={page=1}}", runs(Copy.class).progress("a").toString());
+      Exploration.advance(Duration.ofDays(1));
+      assertEquals(Map.of(), runs(Copy.class).progress("a"));
+    });
   }
 
   @Test

@@ -39,6 +39,12 @@ public class Suite extends Actor {
           notes.reply(notes.await().size());
           yield notes.await();
         }
+        case "progress" -> act("copy", Long.class, key -> {
+          long page = savedProgress(Long.class).orElse(0L);
+          saveProgress(page + 1);
+          commitProgress(page + 2);
+          return page;
+        });
         case "withdraw" -> ref(Flow.class, "b").cancelRunOrWait("withdrawn");
         case "note" -> {
           ref(Flow.class, "b").target(Flow::run, "batch").offerOrStartNext("note", 4, "evt");

@@ -34,7 +34,7 @@ from ._running.log import Log
 from ._running.map import Map
 from ._running.method import Answer
 from ._running.waiting import Done
-from ._wire.errors import Expired, Failure, PawlError, Retry, is_refusal, outcome_unknown
+from ._wire.errors import Expired, Failure, PawlError, RejectedEvents, Retry, is_refusal, outcome_unknown
 
 _keep_module_names()
 
@@ -50,7 +50,7 @@ __all__ = [
     "Declaration", "KEEP_STEP", "READ_STEP", "REPEAT_STEP",
     "commit_progress", "save_progress", "saved_progress",
     "Database", "outbox", "outbox_offer",
-    "arequest", "ask_batch", "cancel_run", "outbox_cancel", "receive_batch", "request",
+    "arequest", "ask_batch", "cancel_run", "outbox_cancel", "receive_batch", "RejectedEvents", "request",
     "Rehearsal", "Verdict", "rehearse",
     "ConsoleUser", "web_console",
     "delegate", "offer", "on_all", "on_any",

@@ -396,6 +396,15 @@ def flow(how: str):
             notes = batch.wait()
             batch.reply(len(notes))
             return notes
+        case "progress":
+
+            def copy(key):
+                page = pawl.saved_progress(int) or 0
+                pawl.save_progress(page + 1)
+                pawl.commit_progress(page + 2)
+                return page
+
+            return pawl.act("copy", copy)
         case "withdraw":
             return bool(pawl.cancel_run(flow.ref("b"), "withdrawn", or_wait=True))
         case "note":
@@ -444,6 +453,15 @@ async def async_flow(how: str):
             notes = await batch.aresult()
             await batch.reply(len(notes))
             return notes
+        case "progress":
+
+            async def copy(key):
+                page = pawl.saved_progress(int) or 0
+                pawl.save_progress(page + 1)
+                await pawl.commit_progress(page + 2)
+                return page
+
+            return await pawl.act("copy", copy)
         case "withdraw":
             return bool(await pawl.cancel_run(async_flow.ref("b"), "withdrawn", or_wait=True))
         case "note":

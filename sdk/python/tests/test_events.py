@@ -3,6 +3,7 @@
 import asyncio
 import json
 import unittest
+from dataclasses import dataclass
 from datetime import date
 from unittest import mock
 
@@ -33,6 +34,23 @@ def digest(to: str) -> None:
     notes = receive_batch("note", date, most=2, quiet="5m")
     act("mail", lambda key: mails.update({key: f"{to} {[note.day for note in notes]}"}))
     sleep("mailing", "1h")
+
+
+@dataclass
+class Odd:
+    number: int
+
+    def __post_init__(self) -> None:
+        if self.number % 2 == 0:
+            raise ValueError(f"{self.number} is even")
+
+
+@workflow(checked=True)
+def tally() -> str:
+    try:
+        return str(receive_batch("count", Odd, most=3, quiet="1m"))
+    except pawl.RejectedEvents as error:
+        return f"{error.code} {[odd.number for odd in error.accepted]} {error.rejected}"
 
 
 @workflow(checked=True)
@@ -72,6 +90,14 @@ class Events(unittest.TestCase):
             self.assertEqual(sorted(replies), [1, 2, 3])
 
         explore([sums], scenario, failures=0)
+
+    def test_a_rejected_event_leaves_the_others_of_its_batch(self) -> None:
+        def scenario() -> None:
+            for n in (1, 2, 3):
+                offer(tally.ref("a"), "count", {"number": n}, key=str(n))
+            self.assertEqual(tally.ref("a")(), "bad_payload [1, 3] [{'number': 2}]")
+
+        explore([tally], scenario, failures=0)
 
     def test_a_late_note_starts_the_next_digest(self) -> None:
         def scenario() -> None:

@@ -20,7 +20,7 @@ export { delegate, offer, onAll, onAny, type DelegateOptions, type OfferOptions 
 export { map, type LargeMap } from './running/map.js'
 export type { Answer, AskOptions, Question, Result } from './calls/question.js'
 export { commitProgress, savedProgress, saveProgress } from './calls/progress.js'
-export { receiveBatch, type BatchOptions } from './calls/batch.js'
+export { receiveBatch, RejectedEvents, type BatchOptions } from './calls/batch.js'
 export { request, type RequestOptions } from './calls/reply.js'
 export { cleanUp, dropUndos } from './calls/cleanup.js'
 export { patched, random, replaying, uuid } from './calls/replay.js'

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { act, any, cancelRun, offer, outboxCancel, outboxOffer, receive, receiveBatch, request, sleep, start, workflow } from 'pawl'
+import { act, any, cancelRun, offer, outboxCancel, outboxOffer, receive, receiveBatch, RejectedEvents, request, sleep, start, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import { z } from 'zod'
 
@@ -43,6 +43,19 @@ test('a digest gets its notes in batches, and a late note starts the next run', 
     assert.deepEqual([...mails.values()], ['for 1 1,2', 'for 3 3'])
     assert.throws(() => offer(digest.ref('a'), 'note', 1, { nextRun: true }), /orStart/)
   }, { failures: 1 })
+})
+
+test('an event that the schema rejects leaves the others of its batch', () => {
+  const tally = workflow('tally', async () => {
+    const counts = receiveBatch('count', { most: 3, quiet: '1m', schema: z.number().refine(n => n !== 2) })
+    const error = await counts.catch(e => e)
+    await sleep('replay', '1d')
+    return [error instanceof RejectedEvents, error.code, error.accepted, error.rejected]
+  }, { checked: true })
+  return explore([tally], async () => {
+    for (const n of [1, 2, 3]) await offer(tally.ref('a'), 'count', n, { key: `${n}` })
+    assert.deepEqual(await tally.ref('a')(), [true, 'bad_payload', [1, 3], [2]])
+  }, { failures: 0 })
 })
 
 test('a cancel says whether it has found a run, and can wait for its run', () => {

@@ -249,6 +249,13 @@ const flow = pawl.workflow('flow', async (how, id) => {
       await notes.reply((await notes).length)
       return notes
     }
+    case 'progress':
+      return pawl.act('copy', async () => {
+        const page = pawl.savedProgress() ?? 0
+        pawl.saveProgress(page + 1)
+        await pawl.commitProgress(page + 2)
+        return page
+      })
     case 'withdraw':
       return pawl.cancelRun(flow.ref('b'), 'withdrawn', { orWait: true })
     case 'note':

@@ -1,6 +1,8 @@
 package pawl;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -128,7 +130,17 @@ public final class Question<T> {
   @SuppressWarnings("unchecked") // only askBatch asks for a batch, and its T is a List
   private <V> V decoded() {
     if (!received.has("answers")) return answer.read("the answer", received.get("value"));
-    return (V) received.<List<Message>>get("answers").stream().map(event -> answer.read("the answer", event.get("value"))).toList();
+    List<Object> accepted = new ArrayList<>();
+    List<String> reasons = new ArrayList<>();
+    for (Message event : received.<List<Message>>get("answers")) {
+      try {
+        accepted.add(answer.read("the answer", event.get("value")));
+      } catch (PawlError e) {
+        reasons.add(e.getMessage());
+      }
+    }
+    if (!reasons.isEmpty()) throw new RejectedEvents(accepted, reasons);
+    return (V) Collections.unmodifiableList(accepted);
   }
 
   boolean isDelegate() {

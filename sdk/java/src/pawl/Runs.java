@@ -1,6 +1,7 @@
 package pawl;
 
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,6 +97,21 @@ public final class Runs {
   public List<Step> steps(String id) {
     return List.of(operate("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Step[].class));
   }
+
+  /**
+   * Returns what the actions without a value have saved last with {@link Pawl#saveProgress}, as plain JSON of up to 4 KiB, by the names of
+   * their steps. It throws {@code not_found} if there is no such run.
+   */
+  public Map<String, Object> progress(String id) {
+    Map<String, Object> saved = new LinkedHashMap<>();
+    for (Progress step : operate("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Progress[].class)) {
+      if (step.progress() != null) saved.put(step.name(), step.progress());
+    }
+    return saved;
+  }
+
+  /** Is no part of Step, since a further component would break the record patterns of applications. */
+  record Progress(String name, Object progress) {}
 
   /** Returns when a run has ended, and so have its undos and those of its children. It throws {@code parked} if the run or one of the undos waits for an operator. */
   public void waitUndos(String id) {

@@ -98,7 +98,7 @@ public abstract class Workflow extends Actor {
 
   /**
    * Waits for the events with a name, and returns at least one, in their order. It is one step, whatever the number of events. Further
-   * events wait for the next batch.
+   * events wait for the next batch. If the type rejects some events, it throws {@link RejectedEvents}, which has the others.
    */
   public static <T> List<T> receiveBatch(String name, Class<T> event, Batch batch) {
     return askBatch(name, event, batch, null).await();

@@ -117,7 +117,8 @@ def receive_batch(
 
     The batch is complete with `most` events (up to 1,000, or 1 MiB), when no event has come for `quiet`, or `longest` after its
     first event. These times count from the moments at which the events were sent. Further events wait for the next batch.
-    The batch ends after `within` at the latest, and raises Expired if it has no event.
+    The batch ends after `within` at the latest, and raises Expired if it has no event. If the type rejects some events, it raises
+    RejectedEvents, which has the others.
 
     In plain code it blocks, as `receive` does. There a type checker needs the long form, `ask_batch(...).wait()`.
     """

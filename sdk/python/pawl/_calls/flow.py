@@ -21,7 +21,7 @@ from .._values.models import Adapter
 from .._values.decoders import decoder_of
 from .._values.shape import shape_of
 from .._values.signature import encode_input, result_type
-from .._wire.errors import PawlError
+from .._wire.errors import PawlError, RejectedEvents
 from .._wire.marks import restored
 from .._wire.messages import Duration, Message, seconds, text
 from .actor import Actor
@@ -203,10 +203,17 @@ def answer_of(question: Question[T], one: Message) -> Answer[T]:
     if isinstance(question, Delegated) and question.run.checks_replay and "error" not in one:
         return Answer(decode_result(question.run, kind, one.get("value")), name=one["name"])
     if "answers" in one:
-        events = [decode_answer(kind, restored(event)) for event in one["answers"]]
-        error = next((event.error for event in events if event.error), None)
-        return Answer[Any](error=error, name=one["name"]) if error else Answer[Any]([e.value for e in events], name=one["name"])
+        return _batch_of(kind, [restored(event) for event in one["answers"]], one["name"])
     return decode_answer(kind, one)
+
+
+def _batch_of(kind: Codec, events: list[Message], name: str) -> Answer[Any]:
+    answers = [decode_answer(kind, event) for event in events]
+    accepted = [answer.value for answer in answers if not answer.error]
+    if error := next((answer.error for answer in answers if answer.error), None):
+        rejected = [event.get("value") for event, answer in zip(events, answers) if answer.error]
+        return Answer[Any](error=RejectedEvents(str(error), accepted, rejected), name=name)
+    return Answer[Any](accepted, name=name)
 
 
 class Delegated(Question[T]):

@@ -40,7 +40,18 @@ class Expired(PawlError):
         super().__init__("expired", message)
 
 
-del _classes["Expired"]  # the name is free for the failures of applications
+class RejectedEvents(PawlError):
+    """The PawlError `bad_payload` of a batch in which the type has rejected some events. The run has received all events of the batch.
+
+    `accepted` has the other events in their order, and `rejected` the rejected ones as plain JSON.
+    """
+
+    def __init__(self, message: str, accepted: list[Any], rejected: list[Any]) -> None:
+        super().__init__("bad_payload", message)
+        self.accepted, self.rejected = accepted, rejected
+
+
+del _classes["Expired"], _classes["RejectedEvents"]  # the names are free for the failures of applications
 
 
 class ActionFault(Exception):

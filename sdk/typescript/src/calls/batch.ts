@@ -2,6 +2,7 @@
 
 import { runningWorkflow } from '../running/context.js'
 import { parsed, validatorOf, type Schema } from '../values/shape.js'
+import { PawlError } from '../wire/errors.js'
 import { seconds, type Duration } from '../wire/messages.js'
 import { questionOf, type AskOptions } from './question.js'
 import { countListeners } from './races.js'
@@ -19,8 +20,27 @@ export interface BatchOptions<T> extends AskOptions<T> {
 
 const names = ['most', 'quiet', 'longest', 'within', 'schema', 'example']
 
+/** The error `bad_payload` of a batch in which the schema has rejected some events. The run has received all events of the batch. */
+export class RejectedEvents<T = unknown> extends PawlError {
+  /**
+   * @param accepted the other events, in their order
+   * @param rejected the rejected events, as they were sent
+   */
+  constructor(message: string, readonly accepted: T[], readonly rejected: unknown[]) {
+    super('bad_payload', message)
+  }
+}
+
 function listOf(event: Schema): Schema {
-  const validate = async (events: unknown) => ({ value: await Promise.all((events as unknown[]).map((one, i) => parsed(`event ${i} of the batch`, event, one))) })
+  async function validate(batch: unknown): Promise<{ value: unknown[] }> {
+    const events = batch as unknown[]
+    const ends = await Promise.allSettled(events.map((one, i) => parsed(`event ${i} of the batch`, event, one)))
+    const accepted = ends.flatMap(end => (end.status === 'fulfilled' ? [end.value] : []))
+    const first = ends.find(end => end.status === 'rejected')
+    if (!first) return { value: accepted }
+    const message = first.reason instanceof Error ? first.reason.message : String(first.reason)
+    throw new RejectedEvents(message, accepted, events.filter((_, i) => ends[i]!.status === 'rejected'))
+  }
   return { '~standard': { validate } }
 }
 
@@ -30,6 +50,7 @@ function listOf(event: Schema): Schema {
  *
  * It is one step, and further events wait for the next batch. The times count from the moments at which the events were sent. Without
  * `quiet` and `longest`, the batch has the events that are there. It ends after `within` at the latest, and throws `Expired` if it has no event.
+ * If the schema rejects some events, it throws `RejectedEvents`, which has the others.
  */
 export function receiveBatch<T = unknown>(name: string, options: BatchOptions<T>): Wait<T[]> {
   const run = runningWorkflow('receiveBatch', "collect the events in the actor's state")
