@@ -150,6 +150,12 @@ func (o *operator) attend(ctx context.Context) (moving string, err error) {
 		}
 		moving = "the approval of " + q.Actor
 	}
+	for note, err := range o.api.Offers(ctx, engine.Actor{}, "note", 1) { // the next run of its digest may not have started yet
+		if err != nil {
+			return "", err
+		}
+		moving = "a note for the digest of " + note.Actor
+	}
 	for inv, err := range o.api.Invocations(ctx, client.Filter{Status: strings.Join(openStatuses, ",") + ",parked,failed"}, 0) {
 		if err != nil {
 			return "", err

@@ -21,8 +21,12 @@ const mostRepairs = 12
 
 // repair retries, resumes or redoes a run if its life allows that, and reports whether it has.
 func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) {
-	l := o.lives[slices.IndexFunc(o.lives, func(l *lives.Life) bool { return l.Name == lives.NameOf(inv.Actor) })]
-	if inv.ID != o.ids[l.Name] || l.Unaided || o.release < l.AttendedFrom || o.repairs[inv.ID] == mostRepairs {
+	i := slices.IndexFunc(o.lives, func(l *lives.Life) bool { return o.ids[l.Name] == inv.ID })
+	if i < 0 {
+		return false, nil
+	}
+	l := o.lives[i]
+	if l.Unaided || o.release < l.AttendedFrom || o.repairs[inv.ID] == mostRepairs {
 		return false, nil
 	}
 	var err error

@@ -21,14 +21,19 @@ type rollout struct {
 	sideBySide bool
 	// kills says that a player is killed in an action, under each release but the first.
 	kills bool
+	// parameters are those of an embedded engine.
+	parameters string
 }
+
+// forgetful lets the journal drop the outcomes of ended runs at once, so that only a held result answers for a run after its Keep.
+const forgetful = "?retain=0s&keys=0s&history=0s&cycle=64KiB&checkpoint=64KiB"
 
 var (
 	rising   = [lives.Releases]string{"v1", "v2", "v3", "v4"}
 	rollBack = [lives.Releases]string{"v1", "v2", "v1", "v3"}
 	rollouts = []rollout{
 		{name: "rising", versions: rising, kills: true},
-		{name: "back", versions: rollBack},
+		{name: "back", versions: rollBack, parameters: forgetful},
 		{name: "beside", versions: rollBack, postgres: true, sideBySide: true, kills: true},
 	}
 )
@@ -47,7 +52,7 @@ type site struct {
 
 // newSite returns a site without players. An embedded engine has its data in dir, and a player is its keeper.
 func newSite(t *testing.T, r rollout, o *outside, dir string, player []string) *site {
-	s := &site{rollout: r, outside: o, t: t, engine: "local:" + dir + "/data", command: player, players: map[int]*spawn.Process{}}
+	s := &site{rollout: r, outside: o, t: t, engine: "local:" + dir + "/data" + r.parameters, command: player, players: map[int]*spawn.Process{}}
 	if r.postgres {
 		url := rig.Postgres(t, "").URL() + "?schema=lives"
 		server := rig.Start(t, "the keeper", nil, rig.Pawl(t), "serve", "--app", "lives", "--engine", url, "--listen", "127.0.0.1:0")

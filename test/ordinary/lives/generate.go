@@ -17,7 +17,7 @@ type Style string
 const (
 	Plain    Style = "plain"    // frees its lock in a scope for clean-up, and declares nothing
 	Declared Style = "declared" // the same, but declares each step without an undo as Read, Repeat or Keep
-	Taught   Style = "taught"   // declares its steps, has functions as its undos, frees its lock with Finally, and replies at its gates
+	Taught   Style = "taught"   // declares its steps, has functions as its undos, frees its lock with Finally, and has events and other runs around its gates
 )
 
 // styles take turns by the number of a life.
@@ -159,13 +159,9 @@ func (m *maker) finish() *Life {
 
 // body returns the whole of a line, or one round of a loop.
 func (m *maker) body() piece {
-	gate := nest(Wait, Gate)
-	if m.Style == Taught {
-		gate = nest(Gather, Gate)
-	}
-	parts := []piece{m.before.steps, gate, m.behind.steps}
+	parts := []piece{m.before.steps, m.gate(), m.behind.steps}
 	if m.shape == line {
-		parts = append(parts, gate, m.further.steps, gate)
+		parts = append(parts, m.gate(), m.further.steps, m.gate())
 	}
 	if m.span != nowhere {
 		ends := map[span][2]int{beforeGate: {0, 1}, behindGate: {2, 3}, overGate: {0, 3}, overAll: {0, len(parts)}}[m.span]

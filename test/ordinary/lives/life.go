@@ -27,6 +27,11 @@ const (
 	Act       Verb = "act"      // sends the Order to the world, in an action
 	Wait      Verb = "wait"     // receives an event
 	Gather    Verb = "gather"   // receives a batch of one event, and replies with Passed
+	Note      Verb = "note"     // offers Order.What to the life's digest, whose next run it may start; the digest mails each note
+	Withdraw  Verb = "withdraw" // cancels the claim Order.What, and lets the cancel wait for its run
+	Claim     Verb = "claim"    // starts that claim, whose code sends the deed GiveUp
+	Send      Verb = "send"     // starts the parcel Order.What, which is kept for a second, and returns its id
+	Collect   Verb = "collect"  // waits for that result, and fails the run unless it is Order.What
 	Approve   Verb = "approve"  // asks a person, with the Order as the subject
 	Child     Verb = "child"    // delegates to the run Order.What, whose code is Blocks[0]
 	Checkout  Verb = "checkout" // calls a method that debits a wallet with Once, and then sends the deed Boot
@@ -57,6 +62,8 @@ type Step struct {
 	Order Order  `json:"order"`
 	// Reads says that the action has a result, and that the run fails unless the result is Order.What.
 	Reads bool `json:"reads"`
+	// Paged says that the action first sends as many deeds Page as Order.Sum says, and commits its progress after each.
+	Paged bool `json:"paged"`
 	// Currency says that the action's input has a newer type, with a further member that is empty.
 	Currency bool `json:"currency"`
 	// Booked says that the run enters Order.What in its books, which are its result.

@@ -87,6 +87,9 @@ func Repeats(step string) bool {
 	return Deed(deed) == Unlock || declarations[Deed(deed)] == "repeat" || declarations[Deed(deed)] == "read"
 }
 
+// pages is the number of pages of a step with Step.Paged.
+const pages = 2
+
 // act returns an action that has the name of its deed and its thing.
 func (m *maker) act(deed Deed, thing string) piece {
 	return m.about(nest(Act, fmt.Sprint(deed, " ", thing)), deed, thing).with(func(s *Step) {
@@ -96,6 +99,9 @@ func (m *maker) act(deed Deed, thing string) piece {
 		}
 		if s.Undo != "" && m.Style == Taught {
 			s.Undo = UndoFunction
+		}
+		if s.Paged = m.Style == Taught && (deed == Mail || deed == Boot); s.Paged {
+			s.Order.Sum = pages
 		}
 		if m.Style != Plain {
 			s.Declared = declarations[deed]
@@ -135,4 +141,16 @@ func (m *maker) locked(inner piece) piece {
 		freed = join(lock.with(func(s *Step) { s.Undo = Finally }), work)
 	}
 	return freed.in(m.unlocksIn, join(lock, work))
+}
+
+// gate returns the wait for the event of the next release. In the style Taught a release also comes between the cancel of a claim and its
+// start, and between the start of a parcel and the wait for its result.
+func (m *maker) gate() piece {
+	if m.Style != Taught {
+		return nest(Wait, Gate)
+	}
+	claim, parcel := m.thing("claim"), m.thing("parcel")
+	step := func(verb Verb, thing string) piece { return m.about(nest(verb, ""), "", thing) }
+	note := func() piece { return step(Note, m.thing("note")).with(func(s *Step) { s.Booked = true }) }
+	return join(note(), step(Withdraw, claim), step(Send, parcel), note(), nest(Gather, Gate), note(), step(Claim, claim), step(Collect, parcel))
 }

@@ -13,6 +13,7 @@ type Deed string
 const (
 	Pay      Deed = "pay"       // pays a debt, which a refund can take back
 	Mail     Deed = "mail"      // sends a letter
+	Page     Deed = "page"      // sends the page with the number Order.Sum, ahead of the deed with the same key
 	Debit    Deed = "debit"     // shows a write that a wallet has recorded
 	PayOut   Deed = "pay_out"   // pays a sum that a person must have approved
 	Ship     Deed = "ship"      // sends a parcel; a bulky one is refused until the operator has mended the carrier
@@ -51,6 +52,7 @@ type World struct {
 	Standing map[string]*Thing // by name
 	Locks    map[string]bool
 	Booted   map[string]bool
+	Pages    map[string]int // the number of the last page of each key, whose predecessors are committed as progress
 	Harm     []string
 	Log      []string // each request and each act of the operator, for the reader of a failure
 }
@@ -78,7 +80,11 @@ func (w *World) harm(format string, args ...any) {
 func (w *World) Request(o Order, key string) bool {
 	w.Note("%s %s, key %s", o.Deed, o.What, key)
 	first, known := w.Keys[key]
+	if o.Deed == Page || o.Sum > 0 && (o.Deed == Mail || o.Deed == Boot) {
+		w.turnPage(o, key)
+	}
 	switch {
+	case o.Deed == Page:
 	case o.Deed == TakeBack:
 		w.takeBack(first, key)
 		w.Keys[key] = o
@@ -96,6 +102,21 @@ func (w *World) Request(o Order, key string) bool {
 		w.carryOut(o, key)
 	}
 	return true
+}
+
+// turnPage checks that an action repeats at most its last page, and leaves none out. Its deed counts as the page behind the last one.
+func (w *World) turnPage(o Order, key string) {
+	last, begun := w.Pages[key]
+	switch {
+	case o.Sum < last:
+		w.harm("%s has gone back from page %d to page %d, before its committed progress", o.What, last, o.Sum)
+	case o.Sum > last+1, o.Sum > 0 && !begun:
+		w.harm("%s has left out the pages before page %d", o.What, o.Sum)
+	}
+	if w.Pages == nil { // as in the golden data of a release without progress
+		w.Pages = map[string]int{}
+	}
+	w.Pages[key] = o.Sum
 }
 
 func (w *World) carryOut(o Order, key string) {
@@ -118,7 +139,7 @@ func (w *World) carryOut(o Order, key string) {
 	case o.Deed == Work && !w.Locks[o.What]:
 		w.harm("work was done without the lock %s", o.What)
 	case o.Deed == GiveUp:
-		w.harm("the handler of a bug has given up a run that could go on")
+		w.harm("%s was given up: by the handler of a bug in a run that could go on, or by a claim that was withdrawn", o.What)
 	case o.Deed == Close:
 		for _, t := range w.Standing {
 			t.Final = true

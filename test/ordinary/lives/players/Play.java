@@ -2,14 +2,16 @@ import static pawl.Pawl.ref;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import pawl.*;
 
 /** One attempt of a run. ../life.go describes the verbs. */
 class Play {
-  record Step(String verb, String name, Player.Order order, boolean reads, boolean currency, boolean booked, String undo, String declared,
-      List<List<Step>> blocks) {
+  record Step(String verb, String name, Player.Order order, boolean reads, boolean paged, boolean currency, boolean booked, String undo,
+      String declared, List<List<Step>> blocks) {
     String what() { return order.what(); }
     Declaration declaration() { return Declaration.valueOf(declared.toUpperCase(Locale.ROOT) + "_STEP"); }
     ActOption[] options() { return declared.isEmpty() ? new ActOption[0] : new ActOption[] {declaration()}; }
@@ -20,6 +22,7 @@ class Play {
   record PricedOrder(String deed, String what, int sum, String currency) {}
 
   final List<String> books;
+  private final Map<String, Invocation<String, RuntimeException>> parcels = new HashMap<>();
 
   Play(List<String> books) {
     this.books = new ArrayList<>(books);
@@ -43,6 +46,14 @@ class Play {
         var events = Workflow.askBatch(step.name, Boolean.class, new Batch(1, null, null), null);
         events.await();
         events.reply("passed");
+      }
+      case "note" -> ref(Player.Digest.class, step.what().split("\\.")[0]).target(Player.Digest::run, "").offerOrStartNext("note", step.what(), step.what());
+      case "withdraw" -> ref(Player.Claim.class, step.what()).cancelRunOrWait("withdrawn");
+      case "claim" -> ref(Player.Claim.class, step.what()).start(Player.Claim::run, step.what());
+      case "send" -> parcels.put(step.what(), ref(Player.Parcel.class, step.what()).start(Player.Parcel::run, step.what()));
+      case "collect" -> {
+        String result = parcels.get(step.what()).result();
+        if (!step.what().equals(result)) throw new Failure(step.what() + " has the result " + result);
       }
       case "approve" -> Pawl.ask(step.name, Boolean.class, step.order, null).await();
       case "child" -> child(step);
@@ -76,11 +87,20 @@ class Play {
       default -> null;
     };
     if (!step.reads) {
-      Pawl.actOn(step.name, (given, key) -> Player.request(step.order, key), input, undo, step.options());
+      Pawl.actOn(step.name, (given, key) -> send(step, key), input, undo, step.options());
       return;
     }
-    String receipt = Pawl.actOn(step.name, String.class, (given, key) -> Player.request(step.order, key), input, undo, step.options());
+    String receipt = Pawl.actOn(step.name, String.class, (given, key) -> send(step, key), input, undo, step.options());
     if (!step.what().equals(receipt)) throw new Failure(step.what() + " has the receipt " + receipt);
+  }
+
+  /** Begins with the pages that no earlier try has committed. */
+  private static String send(Step step, String key) {
+    for (int page = Pawl.savedProgress(Integer.class).orElse(0); step.paged && page < step.order.sum(); page++) {
+      Player.request(new Player.Order("page", step.what(), page), key);
+      Pawl.commitProgress(page + 1);
+    }
+    return Player.request(step.order, key);
   }
 
   private void child(Step step) {

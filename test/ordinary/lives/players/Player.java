@@ -68,6 +68,33 @@ public class Player {
     }
   }
 
+  @Name("digest")
+  @Checked
+  static class Digest extends Workflow {
+    public void run(String unused) {
+      for (String what : receiveBatch("note", String.class, new Batch(2, null, null))) {
+        Pawl.actOn("mail", String.class, Player::request, new Order("mail", what, 0));
+      }
+    }
+  }
+
+  @Name("claim")
+  @Checked
+  static class Claim extends Workflow {
+    public String run(String what) {
+      return Pawl.actOn("give up", String.class, Player::request, new Order("give_up", what, 0));
+    }
+  }
+
+  @Name("parcel")
+  @Checked
+  @Keep(seconds = 1)
+  static class Parcel extends Workflow {
+    public String run(String what) {
+      return what;
+    }
+  }
+
   @Name("life")
   @Checked
   @Keep(days = 20000)
@@ -83,7 +110,7 @@ public class Player {
 
   public static void main(String[] args) throws IOException {
     programs = new ObjectMapper().readValue(fetch(null), new TypeReference<>() {});
-    Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class);
+    Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class);
     System.out.println("the player is ready");
     Pawl.await();
   }

@@ -29,10 +29,13 @@ type pricedOrder struct {
 }
 
 // play is one attempt of a run.
-type play struct{ books []string }
+type play struct {
+	books   []string
+	parcels map[string]*pawl.Future[string] // by their ids
+}
 
 func playLeg(ctx context.Context, code lives.Code, leg Leg) ([]string, error) {
-	p := &play{books: leg.Books}
+	p := &play{books: leg.Books, parcels: map[string]*pawl.Future[string]{}}
 	if err := p.block(ctx, code[leg.Number]); err != nil || leg.Number+1 == len(code) {
 		return p.books, err
 	}
@@ -62,6 +65,8 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 		_, err = pawl.Receive[bool](ctx, s.Name)
 	case lives.Gather:
 		return gather(ctx, s)
+	case lives.Note, lives.Withdraw, lives.Claim, lives.Send, lives.Collect:
+		return p.event(ctx, s)
 	case lives.Approve:
 		_, err = pawl.Ask[bool](ctx, s.Name, s.Order).Wait(ctx)
 	case lives.Child:
@@ -97,14 +102,6 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 	return err
 }
 
-func gather(ctx context.Context, s lives.Step) error {
-	events := pawl.AskBatch[bool](ctx, s.Name, pawl.Batch{Most: 1})
-	if _, err := events.Wait(ctx); err != nil {
-		return err
-	}
-	return events.Reply(ctx, lives.Passed)
-}
-
 // patched is a helper, so that only the call stack tells two places apart.
 func patched(ctx context.Context, s lives.Step) bool { return pawl.Patched(ctx, s.Name) }
 
@@ -126,15 +123,15 @@ func act[In any](ctx context.Context, s lives.Step, in In) error {
 	case lives.Finally:
 		opts = append(opts, revoke.Finally())
 	}
-	send := func(ctx context.Context, _ In) (string, error) { return request(ctx, s.Order, pawl.StepID(ctx)) }
+	code := func(ctx context.Context, _ In) (string, error) { return sendPaged(ctx, s) }
 	if !s.Reads {
 		_, err := pawl.ActOn(ctx, s.Name, func(ctx context.Context, in In) (pawl.None, error) {
-			_, err := send(ctx, in)
+			_, err := code(ctx, in)
 			return pawl.None{}, err
 		}, in, opts...)
 		return err
 	}
-	receipt, err := pawl.ActOn(ctx, s.Name, send, in, opts...)
+	receipt, err := pawl.ActOn(ctx, s.Name, code, in, opts...)
 	if err == nil && receipt != s.Order.What {
 		return fmt.Errorf("%s has the receipt %q", s.Order.What, receipt)
 	}

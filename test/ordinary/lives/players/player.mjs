@@ -14,6 +14,23 @@ async function request({ deed, what, sum = 0 }, key) {
   return receipt
 }
 
+/** Begins with the pages that no earlier try has committed. */
+async function requestPaged(order, key) {
+  for (let page = pawl.savedProgress() ?? 0; page < order.sum; page++) {
+    await request({ deed: 'page', what: order.what, sum: page }, key)
+    await pawl.commitProgress(page + 1)
+  }
+  return request(order, key)
+}
+
+const digest = pawl.workflow('digest', async _ => {
+  for (const what of await pawl.receiveBatch('note', { most: 2 })) await pawl.actOn('mail', request, { deed: 'mail', what })
+}, { checked: true })
+
+const claim = pawl.workflow('claim', what => pawl.actOn('give up', request, { deed: 'give_up', what }), { checked: true })
+
+const parcel = pawl.workflow('parcel', async what => what, { checked: true, keep: '1s' })
+
 const revoke = pawl.undoFunction('revoke', async ({ what }, key) => {
   await request({ deed: 'take_back', what }, key)
 })
@@ -50,6 +67,7 @@ const patched = step => pawl.patched(step.name)
 class Play {
   constructor(books) {
     this.books = [...books]
+    this.parcels = new Map()
   }
 
   async block(steps) {
@@ -59,10 +77,10 @@ class Play {
     }
   }
 
-  async act({ name, order, reads, currency, undo, declared }) {
+  async act({ name, order, reads, paged, currency, undo, declared }) {
     const options = undo ? [undos[undo](order)] : []
     if (declared) options.push(declarations[declared])
-    const receipt = await pawl.actOn(name, request, currency ? { ...order, currency: '' } : order, ...options)
+    const receipt = await pawl.actOn(name, paged ? requestPaged : request, currency ? { ...order, currency: '' } : order, ...options)
     if (reads && receipt !== order.what) throw new pawl.Failure(`${order.what} has the receipt ${receipt}`)
   }
 
@@ -74,6 +92,27 @@ class Play {
     const events = pawl.receiveBatch(step.name, { most: 1 })
     await events
     await events.reply('passed')
+  }
+
+  async note({ order: { what } }) {
+    await pawl.offer(digest.ref(what.split('.')[0]), 'note', what, { key: what, orStart: '', nextRun: true })
+  }
+
+  async withdraw({ order }) {
+    await pawl.cancelRun(claim.ref(order.what), 'withdrawn', { orWait: true })
+  }
+
+  async claim({ order }) {
+    await pawl.start(claim.ref(order.what), order.what)
+  }
+
+  async send({ order }) {
+    this.parcels.set(order.what, await pawl.start(parcel.ref(order.what), order.what))
+  }
+
+  async collect({ order }) {
+    const result = await this.parcels.get(order.what).result()
+    if (result !== order.what) throw new pawl.Failure(`${order.what} has the result ${result}`)
   }
 
   async approve(step) {
@@ -143,5 +182,5 @@ const life = pawl.workflow('life', async ({ id, number, books }) => {
   return pawl.tail(life.ref(id), { id, number: number + 1, books: play.books })
 }, { checked: true, keep: '480000h' })
 
-await pawl.serve(Desk, Wallet, revoke, life)
+await pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel)
 console.log('the player is ready')

@@ -34,6 +34,7 @@ class Step:
     name: str
     order: Order
     reads: bool
+    paged: bool
     currency: bool
     booked: bool
     undo: str
@@ -79,6 +80,30 @@ async def send_priced(order: PricedOrder, key: str) -> str:
     return await send(order, key)
 
 
+async def send_paged(order: Order, key: str) -> str:
+    """Begins with the pages that no earlier try has committed."""
+    for page in range(pawl.saved_progress(int) or 0, order.sum):
+        await send(Order("page", order.what, page), key)
+        await pawl.commit_progress(page + 1)
+    return await send(order, key)
+
+
+@pawl.workflow(checked=True)
+async def digest(_: str) -> None:
+    for what in await pawl.receive_batch("note", str, most=2):
+        await pawl.act_on("mail", send, Order("mail", what))
+
+
+@pawl.workflow(checked=True)
+async def claim(what: str) -> None:
+    await pawl.act_on("give up", send, Order("give_up", what))
+
+
+@pawl.workflow(checked=True, keep=1)
+async def parcel(what: str) -> str:
+    return what
+
+
 @pawl.undo_function
 def revoke(order: Order, key: str) -> None:
     request(Order("take_back", order.what), key)
@@ -117,6 +142,7 @@ class Play:
 
     def __init__(self, books: list[str]) -> None:
         self.books = list(books)
+        self.parcels: dict[str, pawl.Invocation[str]] = {}
 
     async def block(self, steps: list[Step]) -> None:
         for step in steps:
@@ -132,7 +158,7 @@ class Play:
         if step.currency:
             receipt = await pawl.act_on(step.name, send_priced, PricedOrder(**asdict(step.order)), *options)
         else:
-            receipt = await pawl.act_on(step.name, send, step.order, *options)
+            receipt = await pawl.act_on(step.name, send_paged if step.paged else send, step.order, *options)
         if step.reads and receipt != what:
             raise pawl.Failure(f"{what} has the receipt {receipt}")
 
@@ -143,6 +169,23 @@ class Play:
         events = await pawl.ask_batch(step.name, bool, most=1)
         await events.aresult()
         await events.reply("passed")
+
+    async def on_note(self, step: Step) -> None:
+        what = step.order.what
+        await pawl.offer(digest.ref(what.split(".")[0]), "note", what, key=what, or_start=("",), next_run=True)
+
+    async def on_withdraw(self, step: Step) -> None:
+        await pawl.cancel_run(claim.ref(step.order.what), "withdrawn", or_wait=True)
+
+    async def on_claim(self, step: Step) -> None:
+        await pawl.start(claim.ref(step.order.what), step.order.what)
+
+    async def on_send(self, step: Step) -> None:
+        self.parcels[step.order.what] = await pawl.start(parcel.ref(step.order.what), step.order.what)
+
+    async def on_collect(self, step: Step) -> None:
+        if (result := await self.parcels[step.order.what].aresult()) != step.order.what:
+            raise pawl.Failure(f"{step.order.what} has the result {result}")
 
     async def on_approve(self, step: Step) -> None:
         await (await pawl.ask(step.name, bool, step.order)).aresult()
@@ -202,6 +245,6 @@ async def life(leg: Leg) -> list[str]:
 
 
 if __name__ == "__main__":
-    pawl.serve(Desk, Wallet, revoke, life)
+    pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel)
     print("the player is ready", flush=True)
     pawl.wait()

@@ -54,6 +54,7 @@ func Serve() error {
 	pawl.RegisterWorkflow(app, life, func(ctx context.Context, leg Leg) ([]string, error) {
 		return playLeg(ctx, programs[leg.ID], leg)
 	}, pawl.Checked(), pawl.Keep(keep))
+	registerStarted(app)
 	if err := app.Start(ctx); err != nil {
 		return err
 	}
