@@ -167,6 +167,7 @@ func (l *loader) readEnd() {
 		e.end.TimedOut, l.rest = true, l.rest[1:]
 	}
 	e.step.forgetEnd(e.wait)
+	e.step.refusedInPlace = l.insertsBefore != 0 && e.end.isRefusal() && e.step.Kind <= Call
 	e.step.ends = append(e.step.ends, e)
 	l.add(e)
 }

@@ -151,7 +151,7 @@ func (l *loader) readRedo() {
 		for _, p := range l.patches {
 			p.isRecent = false
 		}
-		s.voidUpTo, s.ends, s.beganAgainAfter = len(l.events), nil, 0
+		s.voidUpTo, s.ends, s.beganAgainAfter, s.refusedInPlace = len(l.events), nil, 0, false
 		s.name.redone = append(s.name.redone, redone{s, s.voidUpTo})
 		if s.traits &^= unwound | asked | freed; s.marks&dropped != 0 {
 			l.retired = append(l.retired, *s)

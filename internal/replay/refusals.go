@@ -24,11 +24,12 @@ func (r *Run) Refusals() map[engine.ID]bool {
 			entries = append(entries, rewind.Entry{State: rewind.Stands, Order: s.beganAgainAfter + 1, Unwound: unwound[s]})
 		}
 	}
+	passed := r.lastPassed()
 	for _, e := range r.trail {
 		switch s := e.step; {
 		case e.done:
 		case e.end == nil && s.stands():
-			entries = append(entries, rewind.Entry{State: rewind.Stands, Order: e.number, Unwound: unwound[s]})
+			entries = append(entries, rewind.Entry{State: rewind.Stands, Order: passed[e.place], Unwound: unwound[s]})
 		case e.end != nil:
 			addRenewed(s)
 			if e.end.isRefusal() {
@@ -36,7 +37,11 @@ func (r *Run) Refusals() map[engine.ID]bool {
 			}
 			waited := kinds[s.Kind].wait && s.Kind != AllDelegates && e.end.How != Abandoned
 			cleanUp := unwound[s] || s.traits&cleansUp != 0 && !waited // the effect of another branch may have split the clean-up
-			entries = append(entries, rewind.Entry{Failed: e.end.isRefusal(), Waited: waited, Order: e.number, Unwound: cleanUp})
+			order := passed[e.place]
+			if e.end.isRefusal() {
+				order = e.number
+			}
+			entries = append(entries, rewind.Entry{Failed: e.end.isRefusal(), Waited: waited, Order: order, Unwound: cleanUp})
 		}
 	}
 	for _, s := range r.steps {
@@ -53,6 +58,17 @@ func (r *Run) Refusals() map[engine.ID]bool {
 		}
 	}
 	return final
+}
+
+// lastPassed returns for each place of the trail the number of the newest event there or behind it. The code has passed the place on its
+// way to that event, so a recorded effect follows the refusal of a step that a release has added before it.
+func (r *Run) lastPassed() []int {
+	passed, newest := make([]int, len(r.trail)), 0
+	for place, e := range slices.Backward(r.trail) {
+		newest = max(newest, e.number)
+		passed[place] = newest
+	}
+	return passed
 }
 
 // NoteEffectsBelow lets the failed calls count as effects below which something stands. A release of format 43 has not recorded that.

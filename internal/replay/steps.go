@@ -65,16 +65,17 @@ type Step struct {
 	Unique string
 	Input  Input
 
-	name   *name
-	number int
-	begin  *event   // nil for a step of this attempt
-	ends   []*event // of earlier attempts
-	waits  int      // counts those of this attempt
-	marks  mark
-	added  bool // a release has added it before the frontier
-	lent   bool
-	got    bool // see Succeeded
-	open   bool // it counts in name.open
+	name           *name
+	number         int
+	begin          *event   // nil for a step of this attempt
+	ends           []*event // of earlier attempts
+	waits          int      // counts those of this attempt
+	marks          mark
+	added          bool // a release has added it before the frontier
+	refusedInPlace bool // its last end was a refusal before the frontier
+	lent           bool
+	got            bool // see Succeeded
+	open           bool // it counts in name.open
 
 	release  string // the version of the code that has recorded the input
 	subject  []byte // of a question, or its outline; nil if none is recorded
@@ -279,6 +280,7 @@ func oldestIn(index map[uint64][]*Step, digest uint64) (own, lent *Step) {
 
 func (r *Run) take(s *Step, in Input) *Step {
 	s.newUndo = s.Input.Digest != in.Digest && s.Input.Digest == in.own
+	s.added = s.added || s.refusedInPlace && len(s.ends) == 0 // the recorded steps behind it have waited for its first try too
 	if s.begin.done = true; s.marks&spent != 0 {
 		s.renewed = true
 		r.rebind(s, in)

@@ -16,16 +16,6 @@ import (
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
 
-// notYetRight lists the kinds of life, each with a style, whose verdicts are counted and fail no test.
-var notYetRight = map[string]lives.Style{
-	// The lock is freed before the frontier. After the redo that takes it again, the run may be parked as differing at a kept step.
-	"add_refused": lives.Plain,
-}
-
-func isExcused(l *lives.Life) bool {
-	return *only == "" && slices.ContainsFunc(l.Kinds, func(kind string) bool { return notYetRight[kind] == l.Style })
-}
-
 // TestLives leads random workflows through four releases, and judges them by their worlds.
 func TestLives(t *testing.T) {
 	eachLanguage(t, lifePlayers, func(t *testing.T, _ string, player []string) {
@@ -98,12 +88,7 @@ func (o *operator) judge() {
 	var reasons []string
 	o.settle(func(ctx context.Context) bool { // Pawl may still try a parked run on the release that has joined last
 		verdicts, reasons = o.verdicts(ctx)
-		for i, l := range o.lives {
-			if verdicts[i] == lives.Stopped && !isExcused(l) {
-				return false
-			}
-		}
-		return true
+		return !slices.Contains(verdicts, lives.Stopped)
 	})
 	if verdicts == nil {
 		o.t.FailNow()
@@ -117,7 +102,7 @@ func (o *operator) judge() {
 			}
 			byKind[kind][verdicts[i]]++
 		}
-		if !verdicts[i].Passes(l) && !isExcused(l) {
+		if !verdicts[i].Passes(l) {
 			o.t.Errorf("%s %v, %s, is %s: %s", l.Name, l.Kinds, l.Style, verdicts[i], reasons[i])
 		}
 		if l.Style == lives.Taught && verdicts[i] == lives.Right {
