@@ -24,6 +24,9 @@ func TestDesks(t *testing.T) {
 
 // TestDeskLives lets such runs meet releases, resumes and redos.
 func TestDeskLives(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further kind of random programs")
+	}
 	c := runAll(t, *programs/10, program.RandomDeskLives, program.Record)
 	if c.programs >= fewPrograms && min(c.replies, c.batched, c.nextRuns, c.redos, c.heldResults) == 0 {
 		t.Errorf("the programs lack a reply, a batch, a next run, a redo or a held result: %s", c.summary())
@@ -32,6 +35,9 @@ func TestDeskLives(t *testing.T) {
 
 // TestDeskTwins runs desks with and without restarts, restores and suspensions, and compares the replies and the batches.
 func TestDeskTwins(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further kind of random programs")
+	}
 	runAll(t, *programs/20, program.RandomDeskTwin, program.RunTwins)
 }
 
