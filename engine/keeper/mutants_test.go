@@ -25,10 +25,12 @@ func init() {
 // TestMutantsOfShards: a test fails with each fault that the simulation does not have to find.
 func TestMutantsOfShards(t *testing.T) {
 	for f, c := range map[mutant.Fault]struct{ test, says string }{
-		mutant.ParcelTellsAgain: {"TestEachMessageCrosses", "once: the wallet has"},
-		mutant.LossUnnoticed:    {"TestShardsRefuseOtherData/older", "has lost its end"},
-		mutant.OpensVisible:     {"TestANewKeeperWaitsForTheOtherShards", "a call returns"},
-		mutant.CopiedUnpaused:   {"TestABackupOfShardsHasOneMoment", "coins more than"},
+		mutant.ParcelTellsAgain:      {"TestEachMessageCrosses", "once: the wallet has"},
+		mutant.LossUnnoticed:         {"TestShardsRefuseOtherData/older", "has lost its end"},
+		mutant.OpensVisible:          {"TestANewKeeperWaitsForTheOtherShards", "a call returns"},
+		mutant.ConfirmedBeforeCommit: {"TestANewKeeperWaitsForTheOtherShards", "a call returns"},
+		mutant.ParcelBeforeCommit:    {"TestAParcelWaitsForItsCommit", "is not committed"},
+		mutant.CopiedUnpaused:        {"TestABackupOfShardsHasOneMoment", "coins more than"},
 	} {
 		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", c.test, "-test.timeout", "2m")
 		cmd.Env = append(os.Environ(), faultVariable+"="+f.String())

@@ -150,6 +150,9 @@ func (*Wallet) Run(ctx context.Context, e errand) (n int, err error) {
 		return 0, err
 	case "remind":
 		return 0, pawl.Remind(ctx, to, "later", (*Wallet).Add, 1, pawl.After(time.Second))
+	case "slowly":
+		time.Sleep(time.Second)
+		return 0, pawl.Tell(ctx, to, (*Wallet).Add, 1)
 	case "nothing":
 		return 0, nil
 	case "offer":

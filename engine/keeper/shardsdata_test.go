@@ -202,3 +202,22 @@ func TestANewKeeperWaitsForTheOtherShards(t *testing.T) {
 		}
 	})
 }
+
+func TestAParcelWaitsForItsCommit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newEstate(t, 2)
+		w := s.start("a", keeper.Yes)
+		defer w.Close()
+		from, to := groupIn(0, 2, 0), groupIn(1, 2, 0)
+		given := pawl.Go(w.ctx, wallet(from), (*Wallet).Run, errand{Do: "slowly", To: to})
+		time.Sleep(900 * time.Millisecond)
+		s.systems[0].cut("a", true)
+		if time.Sleep(300 * time.Millisecond); w.coins(t, to) != 0 {
+			t.Error("a tell has arrived, and its step is not committed")
+		}
+		s.systems[0].cut("a", false)
+		if _, err := given.Wait(w.ctx); err != nil || w.coins(t, to) != 1 {
+			t.Errorf("the call returns %v, and the other wallet has %d coins", err, w.coins(t, to))
+		}
+	})
+}

@@ -1,14 +1,23 @@
 package program
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// RandomCauses makes a program on three shards in which three actors only tell each other. A tell must begin before each later request
+// The verbs of RandomCauses, beside Tell. Their scripts only name an actor, and never run.
+const (
+	Deposit Verb = "deposit" // an offer, which no question takes
+	Retract Verb = "retract" // a delayed tell that is made once and at once, and that the outcome cancels
+)
+
+// RandomCauses makes a program on three shards in which three actors only send each other messages. A tell must begin before each later request
 // to its actor that its step has caused: by the other tells of the step, or by the answer to the client.
 func RandomCauses(seed uint64) *Program {
 	r := rand.New(rand.NewPCG(seed, 0xca05e))
@@ -28,6 +37,11 @@ func RandomCauses(seed uint64) *Program {
 				p.Scripts[n].Acts = append(p.Scripts[n].Acts, Act{Verb: Tell, Script: told})
 			}
 		}
+		if r.IntN(4) == 0 {
+			p.Scripts = append(p.Scripts, Script{Actor: r.IntN(len(p.Actors)), End: Value})
+			p.Scripts[n].Acts = append(p.Scripts[n].Acts, Act{Verb: []Verb{Deposit, Retract}[r.IntN(2)], Script: len(p.Scripts) - 1})
+			p.Scripts[n].Again, p.Scripts[n].After = r.IntN(2), time.Millisecond
+		}
 		return n
 	}
 	p.Clients = make([][]Request, 1+r.IntN(2))
@@ -42,6 +56,46 @@ func RandomCauses(seed uint64) *Program {
 	return p
 }
 
+// cross does the acts Deposit and Retract.
+func (r *run) cross(a Act) *dispatch.Result {
+	var err error
+	if call := r.request(a); a.Verb == Deposit {
+		err = r.try.Offer(r.try, dispatch.Offer{Offer: engine.Offer{Actor: call.To, Name: fmt.Sprint(a.Script), Value: []byte("1")}})
+	} else {
+		var id engine.ID
+		call.Once, call.AtOnce, call.NotBefore = "retracted", true, time.Now().Add(clusterTime/2)
+		if id, err = r.try.Tell(r.try, call); err == nil {
+			err = r.try.Stop(r.try, []engine.ID{id}, "")
+		}
+	}
+	if err != nil {
+		return r.broken(err)
+	}
+	return nil
+}
+
+// checkCrossed checks that a step which counts has left one offer, or one tell that was canceled before it began.
+func (c *checker) checkCrossed(a Act) {
+	op, actor, found := c.life.checker.Operator(), c.actorOf(a.Script), 0
+	if a.Verb == Deposit {
+		offers, _, err := engine.Offers(context.Background(), op, engine.AskQuery{Type: actor.Type, ID: actor.ID, Name: fmt.Sprint(a.Script)})
+		if len(offers) != 1 || err != nil {
+			c.wrong("%v has %d offers for script %d, want one (%v)", actor, len(offers), a.Script, err)
+		}
+		return
+	}
+	for in, err := range op.Invocations(context.Background(), engine.Query{Type: actor.Type, ID: actor.ID}) {
+		if err != nil || scriptOf(in.Request) == a.Script && in.Status != engine.StatusCanceled {
+			c.wrong("the tell of script %d was retracted, and is %s (%v)", a.Script, in.Status, err)
+		} else if scriptOf(in.Request) == a.Script {
+			found++
+		}
+	}
+	if found != 1 {
+		c.wrong("%v has %d canceled tells of script %d, want one", actor, found, a.Script)
+	}
+}
+
 // checkCauses checks the order of a program of RandomCauses, in which each script has one invocation.
 func (c *checker) checkCauses() {
 	if !c.p.Causes {
@@ -53,15 +107,17 @@ func (c *checker) checkCauses() {
 	precede := func(step int, later []int) {
 		for _, tell := range c.p.Scripts[step].Acts {
 			for _, n := range later {
-				if c.actorOf(n) == c.actorOf(tell.Script) && first(n) >= 0 && first(n) < first(tell.Script) {
+				if tell.Verb == Tell && c.actorOf(n) == c.actorOf(tell.Script) && first(n) >= 0 && first(n) < first(tell.Script) {
 					c.wrong("script %d has begun on %v before the tell of script %d, although the step of script %d has sent that tell and caused it", n, c.actorOf(n), tell.Script, step)
 				}
 			}
 		}
 	}
 	for n, s := range c.p.Scripts {
-		for _, tell := range s.Acts {
-			precede(n, c.p.below(tell.Script))
+		for _, a := range s.Acts {
+			if precede(n, c.p.below(a.Script)); a.Verb != Tell {
+				c.checkCrossed(a)
+			}
 		}
 	}
 	for _, requests := range c.p.Clients {

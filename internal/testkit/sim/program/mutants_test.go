@@ -44,9 +44,9 @@ func TestMutantsOfSessions(t *testing.T) {
 	}, program.RandomKeepers, program.Run)
 }
 
-// TestMutantsOfShards: the programs on shards catch the faults of parcels. The tests of package keeper refute the others.
+// TestMutantsOfShards: the programs on shards catch the faults against the order of causes. The tests of package keeper refute the others.
 func TestMutantsOfShards(t *testing.T) {
-	catch(t, []mutant.Fault{mutant.ShownUnconfirmed, mutant.ShownUncleared, mutant.ParcelBeforeCommit, mutant.ConfirmedBeforeCommit}, program.RandomCauses, program.Run)
+	catch(t, []mutant.Fault{mutant.ShownUnconfirmed, mutant.ShownUncleared}, program.RandomCauses, program.Run)
 }
 
 func catch(t *testing.T, faults []mutant.Fault, random func(uint64) *program.Program, run runner) {

@@ -200,6 +200,8 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 			r.w.passes(r, "tell "+strconv.Itoa(a.Script), id.String(), false)
 		}
 		r.stamp.Told = append(r.stamp.Told, told{id.String(), a.Script})
+	case Deposit, Retract:
+		return r.cross(a)
 	case Remind:
 		err := r.try.Remind(r.try, engine.ReminderChange{Reminder: engine.Reminder{
 			Actor: r.w.actorOf(a.Script), Name: fmt.Sprintf("%s-%d-%d", r.stamp.Key, a.Script, index), Method: r.w.p.methodOf(a.Script),
