@@ -16,7 +16,7 @@ type Archive interface {
 
 	// Import fills an engine that has never had a component. No component can join
 	// until it returns nil, and then the engine must be opened again. An engine whose
-	// import was interrupted cannot be opened: delete its data.
+	// import was interrupted cannot be opened: delete its data. Shards read the records several times.
 	Import(ctx context.Context, records iter.Seq2[[]byte, error]) error
 }
 

@@ -116,7 +116,7 @@ func (d *dealer) record(b []byte, x *flow.CopyRecord) error {
 // ended deals an ended invocation. The first shard gets one whose request the journal has not kept.
 func (d *dealer) ended(b []byte, x *flow.CopyRecord) (err error) {
 	s, a, known := d.shares[0], x.Actor, x.Actor != engine.Actor{}
-	_, isRun := d.trees.homes[x.Ended.ID]
+	_, hasHome := d.trees.homes[x.Ended.ID] // it is a run, or is open again
 	if !known {
 		a, known = d.trees.actorOf(ledger.Owner{ID: x.Ended.ID})
 	}
@@ -125,7 +125,7 @@ func (d *dealer) ended(b []byte, x *flow.CopyRecord) (err error) {
 			return err
 		}
 	}
-	if err := s.give(b); err != nil || isRun || !flow.MayHaveMoved(x.Ended) {
+	if err := s.give(b); err != nil || hasHome || !flow.MayHaveMoved(x.Ended) {
 		return err
 	}
 	end, err := x.Ending()

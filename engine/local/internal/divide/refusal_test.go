@@ -64,6 +64,10 @@ func TestTreesThatSpanGroupsAreRefused(t *testing.T) {
 			s.tell("a", (*Desk).Gather, "b")
 			s.has("Desk", "b:first", pawl.StatusDone)
 		},
+		"Desk/a.Insist: Desk/a.Insist has the parked call Desk/b.Panic": func(s *shop) {
+			s.tell("a", (*Desk).Insist, "b")
+			s.has("Desk", "a", pawl.StatusRetrying)
+		},
 		"long/a: long/a has an undo for Desk/b": func(s *shop) { // in a part of its row
 			must(s.T, Long.Start(s.ctx, "a", "b").Err())
 			s.has("long", "a", pawl.StatusWaiting)

@@ -16,7 +16,7 @@ import (
 // This file has an application that uses every map of the ledger. The ids of a tenant's actors begin with its name.
 
 func TestMain(m *testing.M) {
-	os.Setenv("PAWL_SUSPEND_AFTER", "1ms") //nolint:errcheck // the name is valid
+	os.Setenv("PAWL_SUSPEND_AFTER", "1ms")
 	os.Exit(m.Run())
 }
 
@@ -72,6 +72,17 @@ func (d *Desk) Call(ctx context.Context, other string) (string, error) {
 
 func (d *Desk) CallDetached(ctx context.Context, other string) (string, error) {
 	return pawl.Call(pawl.Detach(ctx), desk(other), (*Desk).Write, "called")
+}
+
+// Insist waits for a retry, since its call is parked.
+func (d *Desk) Insist(ctx context.Context, other string) (string, error) {
+	_, err := pawl.Call(ctx, desk(other), (*Desk).Panic, "", pawl.Once("call"))
+	return "", pawl.RetryAfter(err, year)
+}
+
+func (d *Desk) Panic(ctx context.Context, _ string) (string, error) {
+	_, err := pawl.Act(ctx, "book", succeed, pawl.Undo(pawl.Self(ctx, d), (*Desk).Write, "undone"))
+	panic(fmt.Sprint("a mistake, after ", err))
 }
 
 func (d *Desk) Forward(ctx context.Context, other string) (string, error) {
@@ -166,7 +177,7 @@ func openShop(t *testing.T, url string, fixed bool) *shop {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "shop", Version: "v1", Logger: quiet, DrainTimeout: time.Millisecond})
 	must(t, err)
 	t.Cleanup(func() { _ = app.Close() })
-	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{fixed: fixed} })
+	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{fixed: fixed} }, pawl.ParkOnPanic())
 	pawl.RegisterWorkflow(app, Long, long)
 	pawl.RegisterWorkflow(app, Brief, func(_ context.Context, s string) (string, error) { return s, nil }, pawl.Keep(time.Millisecond))
 	pawl.RegisterWorkflow(app, Chat, chat)
@@ -196,8 +207,10 @@ func must(t *testing.T, errs ...error) {
 
 func (s *shop) until(what string, holds func() bool) {
 	s.Helper()
-	for ; !holds(); time.Sleep(2 * time.Millisecond) {
-		if s.ctx.Err() != nil {
+	for look := time.Tick(2 * time.Millisecond); !holds(); {
+		select {
+		case <-look:
+		case <-s.ctx.Done():
 			s.Fatal("waited in vain for ", what)
 		}
 	}

@@ -81,6 +81,9 @@ func (t homeFinder) Row(row []byte) error {
 	if r.Delegation != nil {
 		h.above = r.Delegation.For
 	}
+	if callers := p.FormerCallers(); len(callers) > 0 {
+		h.above = callers[0]
+	}
 	t.homes[r.ID] = h
 	for _, join := range append(p.OpenJoins(), p.EndedJoins()...) {
 		t.homes[join] = home{actor: h.actor, method: h.method, above: r.ID, open: true}

@@ -45,7 +45,7 @@ func copyWithEverything(t *testing.T, tenants []string) records {
 		for _, tenant := range tenants {
 			w.Offer(&engine.Offer{
 				Actor: engine.Actor{Type: "Desk", ID: tenant + ":offered"}, Name: "news", Key: word, Value: []byte(`"` + word + `"`),
-				Made: time.Now(), Expires: time.Now().Add(year),
+				Made: time.Unix(1, 0), Expires: time.Unix(1, 0).Add(200 * year),
 			})
 		}
 	}
