@@ -67,7 +67,7 @@ func TestAChoreFromBeforeARestartFailsNoRequestThatHasAReply(t *testing.T) {
 		app, ctx := open(disk, true)
 		for _, note := range []string{"first", "second"} {
 			succeeds(pawl.Offer(ctx, desk.Ref("a"), "note", note, pawl.Key(note), desk.OrStart(0), pawl.NextRun()))
-			time.Sleep(time.Minute)
+			time.Sleep(time.Minute) //nolint:forbidigo // virtual time, in which the sweep does all its work
 		}
 		_, _ = request(ctx, sweepLag*3/2) // one turn of the sweep admits the request, and adds the chore
 		disk = disk.Kill()

@@ -23,7 +23,7 @@ async function requestPaged(order, key) {
   return request(order, key)
 }
 
-const digest = pawl.workflow('digest', async _ => {
+const digest = pawl.workflow('digest', async _input => {
   for (const what of await pawl.receiveBatch('note', { most: 2 })) await pawl.actOn('mail', request, { deed: 'mail', what })
 }, { checked: true })
 
