@@ -31,8 +31,8 @@ func WithShards(p *Program, shards int) *Program {
 		p.Scripts[n].Actor = slices.Index(actors, a)
 	}
 	p.Actors = actors
-	for i := len(p.Failures) - 1; i >= 0; i-- {
-		if f := p.Failures[i]; slices.Contains(ofKeepers, f.Trouble) && r.IntN(2) == 0 {
+	for i, f := range slices.Backward(slices.Clone(p.Failures)) {
+		if slices.Contains(ofKeepers, f.Trouble) && r.IntN(2) == 0 {
 			p.Failures = slices.Insert(p.Failures, i, Failure{Step: f.Step, Trouble: Sever})
 		}
 	}
