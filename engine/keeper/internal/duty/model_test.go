@@ -50,7 +50,7 @@ type process struct {
 }
 
 func (m *model) start(f Fitness) {
-	m.all = append(m.all, &process{State: New(m.now, f < Unable, lease, m.random.Uint64), Applicant: Applicant{f, int64(len(m.all))}})
+	m.all = append(m.all, &process{State: New(m.now, f < Unable, lease, m.random.Uint64), Applicant: Applicant{Fitness: f, Since: int64(len(m.all))}})
 }
 
 func (m *model) where(holds func(*process) bool) []*process {
