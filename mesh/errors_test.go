@@ -344,11 +344,8 @@ func TestOrderOfChecks(t *testing.T) {
 		}
 		w.Crash("b")
 		w.Heal()
-		err := whenUnreachable(w, func() error { return on[number](w, "x").Cast(t.Context(), number{}) })
-		if !errors.Is(err, mesh.SendUnreachable) {
-			t.Fatal(err)
-		}
-		if err := on[opaque](w, "x").Cast(t.Context(), opaque{}); !errors.Is(err, mesh.SendUnreachable) {
+		// While the node tries to reconnect, it accepts messages, and so encodes them.
+		if err := whenUnreachable(w, func() error { return on[opaque](w, "x").Cast(t.Context(), opaque{}) }); !errors.Is(err, mesh.SendUnreachable) {
 			t.Errorf("unreachable comes before encode: %v", err)
 		}
 		w.a.Close()
