@@ -149,7 +149,7 @@ func (*Wallet) Run(ctx context.Context, e errand) (n int, err error) {
 		}
 		return 0, err
 	case "remind":
-		return 0, pawl.Remind(ctx, to, "later", (*Wallet).Add, 1, pawl.After(time.Second))
+		return 0, pawl.Remind(ctx, to, "later", (*Wallet).Add, 1, pawl.After(time.Second)) //nolint:staticcheck // released programs send reminders too
 	case "slowly":
 		time.Sleep(time.Second)
 		return 0, pawl.Tell(ctx, to, (*Wallet).Add, 1)

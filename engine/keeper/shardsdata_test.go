@@ -145,7 +145,7 @@ func TestAStarterInAnotherShardKeepsTheResult(t *testing.T) {
 		s.parameters = url.Values{"cycle": {"64KiB"}, "checkpoint": {"64KiB"}, "retain": {"0s"}, "history": {"0s"}}
 		w := s.start("a", keeper.Yes)
 		buyer, shipped := groupIn(0, 2, 0), groupIn(1, 2, 0)
-		bought := purchase.Start(w.ctx, buyer, errand{To: shipped})
+		purchase.Start(w.ctx, buyer, errand{To: shipped})
 		if err := pawl.Offer(w.ctx, shipment.Ref(shipped), "packed", 5); err != nil {
 			t.Fatal(err)
 		}
@@ -161,7 +161,7 @@ func TestAStarterInAnotherShardKeepsTheResult(t *testing.T) {
 			if !open {
 				break
 			}
-			bought = purchase.Attach(w.ctx, buyer)
+			bought := purchase.Attach(w.ctx, buyer)
 			err := pawl.Offer(w.ctx, purchase.Ref(buyer), "ask", 0)
 			if n, failed := bought.Wait(w.ctx); n != 5 || errors.Join(err, failed) != nil {
 				t.Errorf("the starter gets %d, %v, %v", n, err, failed)

@@ -9,7 +9,7 @@ import (
 
 // FuzzParcel checks that no bytes make the decoder panic, and that a parcel which it accepts survives another encoding.
 func FuzzParcel(f *testing.F) {
-	id, to := engine.ID{1, 2}, engine.Actor{Type: "Stock", ID: "acme:tea"}
+	id, to := engine.ID{Hi: 1, Lo: 2}, engine.Actor{Type: "Stock", ID: "acme:tea"}
 	f.Add(EncodeParcel(&engine.Effects{
 		Stops:    []engine.Stop{{ID: id, Reason: "too late"}},
 		Offers:   []engine.Offer{{Actor: to, Name: "packed"}},
