@@ -163,7 +163,15 @@ func (c *cluster) until(done func() (bool, error)) error {
 	if c.operator == nil {
 		return fmt.Errorf("the components have not joined after %v of virtual time", clusterTime)
 	}
-	return fmt.Errorf("no end after %v of virtual time, with %d failures going on: %s", clusterTime, c.busy.Load(), c.w.life.pending())
+	stats, err := c.w.life.checker.Operator().Stats(context.Background())
+	if err != nil {
+		return err
+	}
+	c.w.mu.Lock()
+	clients := c.w.clients
+	c.w.mu.Unlock()
+	return fmt.Errorf("no end after %v of virtual time, with %d failures going on, %d clients at work, %d invocations in the flow, %d scheduled and %d reminders: %s",
+		clusterTime, c.busy.Load(), clients, stats.InFlow, stats.Scheduled, stats.Reminders, c.w.life.pending())
 }
 
 // pause waits between two looks of until, and restores a backup if that is due.
