@@ -169,6 +169,17 @@ func (w *world) settle(idle bool) (did bool, err error) {
 
 // drained reports whether there is nothing left to do.
 func (w *world) drained() (bool, error) {
+	if idle, err := w.isIdle(); !idle || err != nil || !w.p.Bank {
+		return idle, err
+	}
+	if quiet, err := w.sweepsAreOver(); !quiet || err != nil {
+		return false, err
+	}
+	return w.isIdle()
+}
+
+// isIdle reports whether the clients have ended, and all invocations have ended or are parked.
+func (w *world) isIdle() (bool, error) {
 	w.mu.Lock()
 	clients := w.clients
 	w.mu.Unlock()
@@ -180,13 +191,32 @@ func (w *world) drained() (bool, error) {
 		return st.InFlow+st.Scheduled+st.Reminders == 0, err
 	}
 	open, err := w.open()
-	if slices.ContainsFunc(open, func(in engine.Info) bool { return in.Status != engine.StatusParked }) || err != nil {
-		return false, err
+	return !slices.ContainsFunc(open, func(in engine.Info) bool { return in.Status != engine.StatusParked }), err
+}
+
+// sweepsAreOver reports whether each log gets no record for the time of three sweeps. A keeper also writes records while it is
+// idle, so several shards may never be quiet at the same time, and get as many chances as there are shards.
+func (w *world) sweepsAreOver() (bool, error) {
+	busy := []engine.Session{w.life.checker}
+	if s, ok := w.life.checker.(engine.Sharded); ok {
+		busy = slices.Clone(s.Shards())
 	}
-	time.Sleep(3 * sweepDelay)
-	synctest.Wait()
-	after, err := w.life.checker.Operator().Stats(context.Background())
-	return after.Last == st.Last, err
+	var failed error
+	last := func(s engine.Session) engine.Position {
+		st, err := s.Operator().Stats(context.Background())
+		failed = cmp.Or(failed, err)
+		return st.Last
+	}
+	for chances := len(busy); chances > 0 && len(busy) > 0; chances-- {
+		before := map[engine.Session]engine.Position{}
+		for _, s := range busy {
+			before[s] = last(s)
+		}
+		time.Sleep(3 * sweepDelay)
+		synctest.Wait()
+		busy = slices.DeleteFunc(busy, func(s engine.Session) bool { return last(s) == before[s] })
+	}
+	return len(busy) == 0, failed
 }
 
 // trouble lets a failure happen where a goroutine is held.
