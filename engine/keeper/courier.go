@@ -11,7 +11,8 @@ import (
 	"github.com/pawl-go/pawl/engine/remote"
 )
 
-// A keeper has a courier for each other shard, which carries the parcels there. Package local decides what is sent, and when.
+// A keeper has a courier for each other shard, a goroutine that sends parcels to that shard's keeper.
+// Package local decides which parcels are sent, and when.
 //
 //	sender                          receiver
 //	request{Greeting}  --------->

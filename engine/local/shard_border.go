@@ -20,7 +20,7 @@ type border struct {
 
 	mu       sync.Mutex
 	state    *parcels.State
-	changed  chan struct{}   // is closed by the next change; nil while nobody waits
+	changed  chan struct{}   // closed when the border's state next changes; nil while no goroutine waits
 	faults   []error         // says for each shard why it does not fit this one; nil if it does
 	pausedAt engine.Position // the first record that a backup hides, or parcels.Never
 	sending  int             // counts the sessions that are about to record a parcel

@@ -179,7 +179,8 @@ func (o *Outbound) batch(ctx context.Context, newest uint64, at engine.Position)
 	return x, o.removeConfirmed(bookedAtOnce)
 }
 
-// removeConfirmed removes the confirmed parcels from the ledger, if there are at least so many. Nobody waits for those records.
+// removeConfirmed removes the confirmed parcels from the ledger, unless there are fewer than least.
+// It does not wait for the commit of the removal.
 func (o *Outbound) removeConfirmed(least uint64) (err error) {
 	e, confirmed := o.e, o.e.border.peers[o.to].confirmed.Load()
 	for removed := e.peer(o.to).Confirmed; removed+least <= confirmed && err == nil; removed += bookedAtOnce {

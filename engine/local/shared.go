@@ -139,7 +139,8 @@ func (s *Shared) Linger() {
 	}
 }
 
-// LingerBriefly precedes a record that nobody waits for, so that it can share the commit of the next record.
+// LingerBriefly lets the log delay the next record by up to a millisecond, so that it can share a commit with the record after it.
+// Call it before a record whose commit no caller waits for.
 func (s *Shared) LingerBriefly() { s.lingerBriefly() }
 
 func (e *Engine) lingerBriefly() {

@@ -51,7 +51,8 @@ func (l *Log) Linger() {
 // briefly is the time for which LingerBriefly keeps entries back.
 const briefly = time.Millisecond
 
-// LingerBriefly is Linger for at most a millisecond. It precedes an entry that nobody waits for, and that another entry is likely to follow.
+// LingerBriefly is Linger for at most a millisecond. Call it before appending an entry whose commit no caller waits for,
+// if another entry is likely to follow.
 func (l *Log) LingerBriefly() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
