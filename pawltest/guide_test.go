@@ -123,14 +123,9 @@ func TestReminderAfterACrash(t *testing.T) {
 	})
 }
 
-// The code in the guide and in the reference is the code of these tests, and the report is their output.
+// The code in the guide is the code of these tests.
 func TestGuide(t *testing.T) {
-	for _, name := range []string{"docs/guides/testing.md", "docs/reference/testing.md"} {
-		checkPage(t, name)
-	}
-}
-
-func checkPage(t *testing.T, name string) {
+	const name = "docs/guides/testing.md"
 	page, err := os.ReadFile("../" + name)
 	if err != nil {
 		t.Fatal(err)
@@ -147,27 +142,37 @@ func checkPage(t *testing.T, name string) {
 		}
 		code.Write(text)
 	}
-	report, schedule, _ := pawltest.Find(t, increments)
-	said := report + "\n" + schedule
-	fence := regexp.MustCompile("(?ms)^```(go|text)\n(.*?)^```$")
+	fence := regexp.MustCompile("(?ms)^```go\n(.*?)^```$")
 	blocks := fence.FindAllStringSubmatch(string(page), -1)
 	if len(blocks) == 0 {
 		t.Fatalf("%s shows %d blocks: has its form changed?", name, len(blocks))
 	}
 	for _, b := range blocks {
-		switch kind, text := b[1], b[2]; kind {
-		case "go":
-			for part := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
-				if !strings.Contains(unindent(code.String()), unindent(part)) {
-					t.Errorf("%s shows code that no test here has:\n%s", name, part)
-				}
+		for part := range strings.SplitSeq(strings.TrimSpace(b[1]), "\n\n") {
+			if !strings.Contains(unindent(code.String()), unindent(part)) {
+				t.Errorf("%s shows code that no test here has:\n%s", name, part)
 			}
-		case "text":
-			for line := range strings.Lines(text) {
-				if line = strings.TrimSpace(line); !strings.Contains(said, line) {
-					t.Errorf("%s shows a line that no report says: %s", name, line)
-				}
-			}
+		}
+	}
+}
+
+// The report of a failure has the failed check, the timeline and the schedule.
+func TestReportOfAFailure(t *testing.T) {
+	report, schedule, _ := pawltest.Find(t, increments)
+	said := report + "\n" + schedule
+	for _, line := range []string{
+		"increment 1 gives 2, <nil>",
+		"Counter/c.IncrNested  calls Cell/c.Set(1)",
+		"------ the process dies, when Counter/c.IncrNested had just sent that",
+		"------ and starts again",
+		"Cell/c.Set            returns 1, and records value = 1",
+		"Counter/c.IncrNested  begins again (attempt 2)",
+		"Cell/c.Get            returns 1",
+		"Counter/c.IncrNested  calls Cell/c.Set(2)",
+		"1@sent:Counter/c.IncrNested/1.1#2",
+	} {
+		if !strings.Contains(said, line) {
+			t.Errorf("the report lacks %q:\n%s", line, said)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// Common mistakes, each with its correction. docs/reference/testing.md shows one of them.
+// Common mistakes, each with its correction.
 
 // Cell is a number that can be got and set, and nothing else.
 type Cell struct{ value pawl.Value[int] }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"flag"
-	"fmt"
 	"go/doc/comment"
 	"go/parser"
 	"go/token"
@@ -11,8 +10,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/spf13/pflag"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 )
@@ -27,91 +24,41 @@ var (
 	readParameter = regexp.MustCompile(`(?m)(?:Take\(|^\t)"([a-z_]+)"(?:\)|: +func\(s \*settings)`)
 )
 
-// The table of commands and the flags of pawl serve come from the commands, and the parameters of URLs from the package
-// comments of the engines.
+// The parameters of URLs come from the package comments of the engines.
 func TestReferenceIsCurrent(t *testing.T) {
-	for _, page := range []string{"docs/reference/cli.md", "docs/reference/serve.md", "docs/reference/engines.md"} {
-		file := filepath.Join("../..", page)
-		old, err := os.ReadFile(file)
-		if err != nil {
+	const page = "docs/reference/engines.md"
+	file := filepath.Join("../..", page)
+	old, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := generatedPart.ReplaceAllStringFunc(string(old), func(part string) string {
+		source := generatedPart.FindStringSubmatch(part)[1]
+		return "<!-- generated from " + source + " -->\n\n" + parameterTable(t, filepath.Join("../..", source)) + "\n<!-- end of the generated part -->"
+	})
+	switch {
+	case !generatedPart.Match(old):
+		t.Errorf("%s has no generated part", page)
+	case *renewReference:
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		text := generatedPart.ReplaceAllStringFunc(string(old), func(part string) string {
-			source := generatedPart.FindStringSubmatch(part)[1]
-			switch source {
-			case "cmd/pawl":
-				part = serveReference(t)
-			case "cmd/pawl/groups.go":
-				part = commandTable(t)
-			default:
-				part = parameterTable(t, filepath.Join("../..", source))
-			}
-			return "<!-- generated from " + source + " -->\n\n" + part + "\n<!-- end of the generated part -->"
-		})
-		switch {
-		case !generatedPart.Match(old):
-			t.Errorf("%s has no generated part", page)
-		case *renewReference:
-			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		case text != string(old):
-			t.Errorf("%s is stale: go test ./cmd/pawl -run TestReferenceIsCurrent -reference", page)
-		}
+	case text != string(old):
+		t.Errorf("%s is stale: go test ./cmd/pawl -run TestReferenceIsCurrent -reference", page)
 	}
 }
 
-// commandTable lists the commands in the groups of pawl --help. A command with subcommands has one row.
-func commandTable(t *testing.T) string {
+// pawl help is the list of the commands, and shows each in a group.
+func TestEachCommandHasAGroup(t *testing.T) {
 	pawl := root(&cli.CLI{Getenv: func(string) string { return "" }})
 	groupCommands(pawl)
 	pawl.InitDefaultHelpCmd()
 	pawl.InitDefaultCompletionCmd()
-	rows := map[string]string{}
 	for _, cmd := range pawl.Commands() {
-		if cmd.Hidden {
-			continue
-		}
-		if cmd.GroupID == "" {
+		if !cmd.Hidden && cmd.GroupID == "" {
 			t.Errorf("pawl %s is in no group: add it to groups.go", cmd.Name())
 		}
-		var below []string
-		for _, sub := range cmd.Commands() {
-			if !sub.Hidden {
-				below = append(below, "`"+sub.Name()+"`")
-			}
-		}
-		does := cellText.Replace(cmd.Short)
-		if below != nil {
-			does += ": " + strings.Join(below, ", ")
-		}
-		rows[cmd.GroupID] += fmt.Sprintf("| `pawl %s` | %s |\n", cmd.Name(), does)
 	}
-	table := "| command | purpose |\n| --- | --- |\n"
-	for _, g := range groups {
-		table += "| **" + strings.TrimSuffix(g.title, ":") + "** | |\n" + rows[g.title]
-	}
-	return table
-}
-
-func serveReference(t *testing.T) string {
-	serve, _, err := root(&cli.CLI{Getenv: func(string) string { return "" }}).Find([]string{"serve"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := cellText.Replace(serve.Long) + "\n\n```\n" + strings.ReplaceAll("\n"+serve.Example, "\n  ", "\n")[1:] + "\n```\n\n"
-	text += "| flag | default | meaning |\n| --- | --- | --- |\n"
-	serve.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		_, usage := pflag.UnquoteUsage(f)
-		standard := "`" + f.DefValue + "`"
-		if strings.Contains("`` `[]` `0s` `0` `false`", standard) {
-			standard = ""
-		}
-		if !f.Hidden {
-			text += fmt.Sprintf("| `--%s` | %s | %s |\n", f.Name, standard, cellText.Replace(usage))
-		}
-	})
-	return text
 }
 
 // parameterTable makes a table of the indented blocks before the first heading of a package comment. A line is a name and its

@@ -80,7 +80,7 @@ func TestNewGuide(t *testing.T) {
 // sketch until a package or testdata has its lines. Package sdk runs the programs in other languages.
 var compiledBlocks = map[string]int{
 	"README.md": 2, "docs/guides/events.md": 5, "docs/guides/flows.md": 2, "docs/operate/many-hosts.md": 1, "docs/guides/outbox.md": 1, "docs/parts/queue.md": 2,
-	"docs/parts/replication.md": 1, "docs/parts/services.md": 5, "docs/guides/testing.md": 1, "docs/reference/testing.md": 3, "docs/guides/tracing.md": 2, "docs/guides/upgrades.md": 1,
+	"docs/parts/replication.md": 1, "docs/parts/services.md": 5, "docs/guides/testing.md": 1, "docs/guides/tracing.md": 2, "docs/guides/upgrades.md": 1,
 	"docs/concepts/actors.md": 2, "docs/guides/retries.md": 3, "docs/guides/cancel.md": 2, "docs/guides/limits.md": 4, "docs/reference/older-forms.md": 1,
 	"docs/guides/going-back.md": 1, "docs/guides/live.md": 3, "docs/guides/one-commit.md": 1, "docs/guides/workflows.md": 7, "docs/guides/schedules.md": 1,
 }

@@ -30,7 +30,6 @@ func TestArchitectureNamesFunctions(t *testing.T) {
 }
 
 // The picture of the parts in docs/architecture.md fits a screen and has every folder at the top.
-// With docs/internals/packages.md it has every package, programs, examples and tests aside.
 func TestArchitectureNamesPackages(t *testing.T) {
 	_, rest, _ := strings.Cut(read(t, "docs/architecture.md"), "\n```\n")
 	parts, _, ok := strings.Cut(rest, "\n```\n")
@@ -40,20 +39,13 @@ func TestArchitectureNamesPackages(t *testing.T) {
 	if n := strings.Count(parts, "\n"); n > 30 {
 		t.Errorf("docs/architecture.md: the parts take %d lines", n)
 	}
-	all := parts + read(t, "docs/internals/packages.md")
 	names := func(text, word string) bool {
 		return regexp.MustCompile(`\b` + regexp.QuoteMeta(word) + `\b`).MatchString(text)
 	}
-	for dir, p := range tree(t) {
+	for dir := range tree(t) {
 		kind, _, _ := strings.Cut(dir, "/")
 		if !names(parts, kind) {
 			t.Errorf("docs/architecture.md: the parts are without %s", kind)
-		}
-		if dir == "" || p.name == "main" || kind == "examples" || kind == "bench" || kind == "test" {
-			continue
-		}
-		if !names(all, filepath.Base(dir)) {
-			t.Errorf("docs/internals/packages.md is without %s", dir)
 		}
 	}
 }
