@@ -2,9 +2,9 @@ package queue
 
 import "fmt"
 
-// AppendNote appends a note: an entry with an index that tailers skip. Notes put
-// information for copies, such as the begin of an epoch, into the log itself. p
-// is copied. Errors are those of Append, but a barred queue takes notes.
+// AppendNote appends a note: an entry with an index that tailers skip. Notes put information for
+// copies, such as the begin of an epoch, into the log itself, since a file beside the log could
+// be lost or outdated. p is copied. Errors are those of Append, but a barred queue takes notes.
 func (q *Queue) AppendNote(p []byte) (Index, error) {
 	n := len(p) + 1
 	if n > q.w.maxEntry || q.readOnly {

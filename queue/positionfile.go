@@ -7,9 +7,9 @@ import (
 	"io"
 )
 
-// The file of a position is one page: a header, and two slots that are written
-// alternately. Each slot is in a sector of its own, so that a crash during a
-// write leaves the other one intact.
+// The file of a position is one page: a header, and two slots that are written alternately. Each
+// slot is in a sector of its own, so that a crash during a write leaves the other one intact.
+// One file for all names would give them one lock, and one page whose damage affects all.
 //
 //	   0 ┬ header   magic, version, flags (1: holds back), created, CRC32C
 //	 512 ┼ slot     count, next, at, CRC32C; the one with the higher count is valid

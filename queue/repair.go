@@ -64,9 +64,9 @@ type Mend struct {
 	Reason string `json:"reason"` // the kind of damage
 }
 
-// Repair removes the damage from the queue in dir, so that it opens again. No
-// process may have the queue open for appending. No index is reused for another
-// entry:
+// Repair removes the damage from the queue in dir, so that it opens again. No process may
+// have the queue open for appending. No index is reused for another entry, since positions,
+// acknowledgements and messages refer to it:
 //
 //   - A damaged entry whose place is known keeps its index; reading it returns a
 //     *LostError. The entries behind it stay as they are.

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// A tailer waits for another process in four stages. It spins on the first word
-// of the next entry as long as that pays; then it yields to other goroutines
-// between two checks; then it sleeps, twice as long each time; and after a
-// second without an entry it sleeps until the appender wakes it.
+// A tailer waits for another process in four stages. It spins on the first word of the next entry as
+// long as that pays; then it yields to other goroutines between two checks; then it sleeps, twice as
+// long each time; and after a second without an entry it sleeps until the appender wakes it. Only
+// the first append after a pause wakes tailers, since the system call costs more than an append.
 const (
 	spinLeast  = 2 * time.Microsecond
 	spinMost   = 200 * time.Microsecond

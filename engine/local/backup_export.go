@@ -22,8 +22,8 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// Export implements engine.Archive. The records come in this order, which Import
-// relies on:
+// Export implements engine.Archive. A backup consists of records, since a copy of the files would neither
+// be of one moment nor fit other engines. The records come in this order, which Import relies on:
 //
 //	imported{begin}, opened         the application and its epoch
 //	request, outcome            an ended invocation that is still kept, the oldest first

@@ -14,8 +14,8 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// A checkpoint writes to the store the effects of the journal up to one of its records, so
-// that opening need not read it again and old cycles can be deleted:
+// A checkpoint writes to the store the effects of the journal up to one of its records, so that opening need not read it again
+// and old cycles can be deleted. Stopping the engine for that would delay calls, and a copy of the flow would double its memory:
 //
 //  1. Under the lock: note the newest record, the marker; take the list of
 //     actors with changes.

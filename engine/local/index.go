@@ -19,7 +19,7 @@ import (
 //	the indexer                  moves notes into the store, and builds       index_writer.go, internal/store/index_rows.go
 //	Find                         moves the remaining notes, reads the store   this file, internal/store/index_find.go
 //
-// A checkpoint moves the notes too, and a replay makes the later ones again.
+// A checkpoint moves the notes too, and a replay makes the later ones again. Notes are needed because the old value is in the store.
 
 // indexesWith returns the indexes after the join of a component; nil if they stay. mu is held.
 func (e *Engine) indexesWith(c *engine.Component) *flow.IndexedOp {

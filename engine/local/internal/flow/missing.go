@@ -8,8 +8,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// An actor is stranded when it has requests and no living component has the method of the
-// next one. It is noted under its need until a component joins that has it.
+// An actor is stranded when it has requests and no living component has the method of the next one. It is noted
+// under its need until a component joins that has it. Parking the requests instead would need an operator for each.
 
 // Need describes the component that a stranded actor waits for: one that has a method of
 // its type, or, if the method is empty, any that hosts the type.

@@ -15,9 +15,9 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// Before a cycle of the journal is deleted, its ops about invocations go into the history (package
-// chronicle), without the values of cells. They keep their positions, so the code that reads the
-// journal reads them too (history_read.go). Nothing that runs depends on the history.
+// Before a cycle of the journal is deleted, its ops about invocations go into the history (package chronicle), without
+// the values of cells. They keep their positions, so the code that reads the journal reads them too (history_read.go).
+// Nothing that runs depends on the history. A row for each invocation would show only its last step.
 
 // The keys of a block. An id marks every op about it; the others mark the end of an invocation.
 var (
