@@ -64,7 +64,7 @@ test-packages: ## the tests of the SDKs, KAR's clients, the console, the release
 	@tools/test packages
 
 test-race: ## the quick tests of the dispatcher, the replay and the local engine, with the race detector; needs a C compiler
-	CGO_ENABLED=1 $(GO) test -race -vet=off -short -timeout 30m ./internal/dispatch/... ./internal/replay/... ./engine/local/...
+	CGO_ENABLED=1 GOGC=400 $(GO) test -race -vet=off -short -timeout 30m ./internal/dispatch/... ./internal/replay/... ./engine/local/...
 
 test-all: export PAWL_ROTATION = all
 test-all: test test-long test-systems test-packages cross ## every suite with every variant and release, and what takes hours: data races, every path of the semantics, fuzzing, and hundreds of processes killed

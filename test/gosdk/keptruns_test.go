@@ -46,6 +46,9 @@ func failsIfOdd(ctx context.Context, n int) (string, error) {
 }
 
 func TestKeptRunsAreCountedAndListedBeyondTheRecords(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts 3,000 runs")
+	}
 	t.Parallel()
 	const runs = 1500 // with their undos they are more than the newest 2,000 outcomes
 	for _, history := range []string{"0", "7d"} {

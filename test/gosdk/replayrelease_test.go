@@ -104,6 +104,9 @@ func TestReplayAfterARelease(t *testing.T) {
 
 // The limit parks the run, and the advice of its error repeats no step.
 func TestRunAtTheLimitOfSteps(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes 10,000 steps")
+	}
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		const rows = 10_005

@@ -11,6 +11,9 @@ const fewPrograms = 20
 
 // TestDesks runs programs whose clients send requests, notes and cancels to runs that follow each other. Every tenth runs on several processes.
 func TestDesks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further kind of random programs")
+	}
 	c := runAll(t, *programs/6, func(seed uint64) *program.Program {
 		if seed%10 == 0 {
 			return program.WithDesks(program.RandomKeepers(seed))
@@ -43,6 +46,9 @@ func TestDeskTwins(t *testing.T) {
 
 // TestReplies runs programs with every feature, whose runs receive batches and reply to their events. Every fourth meets releases.
 func TestReplies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further kind of random programs")
+	}
 	c := runAll(t, *programs/6, func(seed uint64) *program.Program {
 		if seed%4 == 0 {
 			return program.WithReleases(program.WithProgress(program.WithReplies(program.WithRedos(withChildren(seed)))))

@@ -10,10 +10,10 @@ import (
 // TestGrowth restores random programs from one log into three shards, and then into six, while their work is under way.
 // It takes the flags of TestShards, and runs a quarter as many programs.
 func TestGrowth(t *testing.T) {
-	n, restores := uint64(*sharded)/4, 0
 	if testing.Short() {
-		n /= 2
+		t.Skip("a further kind of random programs")
 	}
+	n, restores := uint64(*sharded)/4, 0
 	for i := range n {
 		s := *from + i
 		if *seed != 0 {
