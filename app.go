@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -131,6 +132,7 @@ type App struct {
 //	local:./data                    an embedded engine in this directory
 //	local:./data?durability=process the same, which does not flush each record
 //	pawl:./data                     the engine of a pawl serve on this machine
+//	unix:data/pawl.sock             the same, by its socket
 //	pawl://host:7070                the engine of a pawl serve elsewhere
 //	pawl://h1:7070,h2:7070,h3:7070  the engine of pawl serve on three hosts
 //
@@ -139,6 +141,13 @@ type App struct {
 func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("open app: %w", err)
+	}
+	switch scheme, rest, _ := strings.Cut(engineURL, ":"); scheme { // as the command line and the other languages name a server
+	case "unix":
+		engineURL = "pawl+unix:" + rest
+	case "http", "https":
+		return nil, fmt.Errorf("open app %s: a Go program does not join over HTTP: write %s, which has the same port; with TLS, give it the parameter ca",
+			cfg.App, engine.Redact("pawl:"+rest))
 	}
 	eng, err := engine.Open(ctx, engineURL, engine.Options{
 		App:            cfg.App,

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -55,7 +56,7 @@ func (c *commands) redo(ctx context.Context, cl *client.Client, plans *v1.Redone
 	p := progress{c: c, verb: "is redone", all: len(plans.Items) + len(plans.Refused)}
 	refuse := func(refused map[string]*v1.Problem) {
 		for _, id := range slices.Sorted(maps.Keys(refused)) {
-			p.refused(fmt.Errorf("redo %s: %w", id, refused[id]))
+			p.refused(fmt.Errorf("redo %s: %w", cli.Visible(cmp.Or(refused[id].Actor, id)), refused[id]))
 		}
 	}
 	refuse(plans.Refused)

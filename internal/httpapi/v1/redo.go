@@ -55,22 +55,25 @@ func (h *Handler) redo(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	plans, refusals := make([]*engine.RedoPlan, len(chosen)), make([]error, len(chosen))
+	plans, refusals := make([]*engine.RedoPlan, len(chosen)), make([]*Problem, len(chosen))
 	turns := make(chan struct{}, redosAtOnce)
 	var all sync.WaitGroup
 	for i := range chosen {
 		turns <- struct{}{}
 		all.Go(func() {
-			plans[i], refusals[i] = h.redoOne(r.Context(), chosen[i].ID, &in)
+			var err error
+			if plans[i], err = h.redoOne(r.Context(), chosen[i].ID, &in); err != nil {
+				refusals[i] = h.redoRefusal(r.Context(), chosen[i].ID, err)
+			}
 			<-turns
 		})
 	}
 	all.Wait()
 	out := Redone{Items: []engine.RedoPlan{}, Refused: map[string]*Problem{}, DryRun: in.DryRun}
-	for i, err := range refusals {
+	for i, refusal := range refusals {
 		switch {
-		case err != nil:
-			out.Refused[chosen[i].ID] = problemOf(refused(err))
+		case refusal != nil:
+			out.Refused[chosen[i].ID] = refusal
 		case !plans[i].Redone.IsZero():
 			out.Already = append(out.Already, *plans[i])
 		default:
@@ -97,4 +100,15 @@ func (h *Handler) redoOne(ctx context.Context, text string, in *Redo) (*engine.R
 		return plan, err
 	}
 	return plan, op.Redo(ctx, id, in.From, cmp.Or(in.Digests[text], plan.Digest))
+}
+
+// redoRefusal describes why a run is not redone. Its Actor is the name of that run.
+func (h *Handler) redoRefusal(ctx context.Context, text string, cause error) *Problem {
+	p := problemOf(refused(cause))
+	if id, err := h.parseID(text); err == nil {
+		if info, err := h.rt.Session().Operator().Invocation(ctx, id); err == nil {
+			p.Actor = info.Request.Actor.String()
+		}
+	}
+	return p
 }
