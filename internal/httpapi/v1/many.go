@@ -81,7 +81,7 @@ func isRetrying(s engine.Status) bool { return s == engine.StatusRetrying }
 
 var bulks = map[string]bulk{
 	"cancel": {on: notOver, anyStep: true, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
-		err := op.Cancel(ctx, id, in.reason(), in.Force)
+		err := in.apply(ctx, op, id)
 		if errors.Is(err, engine.ErrNotFound) {
 			if info, _ := op.Invocation(ctx, id); info.Status == engine.StatusCanceled || info.Canceled != "" { // with its caller
 				return nil

@@ -24,7 +24,7 @@ func (h *Handler) cancel(w http.ResponseWriter, r *http.Request) error {
 		if in.Soft {
 			return h.stop(ctx, op, id, &Many{Cancel: in})
 		}
-		return op.Cancel(ctx, id, in.reason(), in.Force)
+		return in.apply(ctx, op, id)
 	})
 }
 

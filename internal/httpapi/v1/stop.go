@@ -53,6 +53,17 @@ func (h *Handler) stop(ctx context.Context, op engine.Operator, id engine.ID, in
 	return h.rt.Stop(ctx, []engine.ID{id}, in.reason())
 }
 
+// apply cancels an invocation. An engine does not tell an invocation that has ended from an unknown one.
+func (c *Cancel) apply(ctx context.Context, op engine.Operator, id engine.ID) error {
+	err := op.Cancel(ctx, id, c.reason(), c.Force)
+	if errors.Is(err, engine.ErrNotFound) {
+		if info, lookup := op.Invocation(ctx, id); lookup == nil && info.Status.Over() {
+			return &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("work that has ended cannot be canceled")}
+		}
+	}
+	return err
+}
+
 func (c *Cancel) check() error {
 	if c.Soft && c.Force {
 		return problem(CodeBadRequest, "a cancel is either soft or by force")
