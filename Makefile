@@ -172,8 +172,8 @@ evaluation: ## the same under 20 single, 20 paired and 10 total failures, with a
 	rm -rf chaos-results/short
 	$(SHIPPING) evaluate --engine $(or $(ENGINE),hosts) --size 10 --sittings 1 --seed $(or $(SEED),1) --results chaos-results/short
 
-evaluation-all: ## all 6,100 failures of docs/reference/evaluation.md (4 hours), or SITTINGS=4 on each engine (an hour); after an interruption it continues
-	for e in $(or $(ENGINE),kafka hosts postgres server); do $(SHIPPING) evaluate --engine $$e $(if $(SITTINGS),--sittings $(SITTINGS)) --commit "$$(git rev-parse --short=8 HEAD)" || exit 1; done
+evaluation-all: ## all 2,520 failures of docs/reference/evaluation.md (an hour); SITTINGS=25 on each engine for more, PARALLEL=2 side by side; after an interruption it continues
+	for e in $(or $(ENGINE),kafka hosts postgres server); do $(SHIPPING) evaluate --engine $$e $(if $(SITTINGS),--sittings $(SITTINGS)) $(if $(PARALLEL),--parallel $(PARALLEL)) --commit "$$(git rev-parse --short=8 HEAD)" || exit 1; done
 	$(SHIPPING) publish --from chaos-results
 
 sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; SEED=42 tells of one program

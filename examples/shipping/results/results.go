@@ -24,7 +24,7 @@ type Engine struct {
 }
 
 // Engines lists them in the order of the tables.
-var Engines = []Engine{{"kafka", "Kafka and Redis", 25}, {"hosts", "three hosts", 25}, {"postgres", "PostgreSQL", 5}, {"server", "one server", 5}}
+var Engines = []Engine{{"kafka", "Kafka and Redis", 6}, {"hosts", "three hosts", 6}, {"postgres", "PostgreSQL", 6}, {"server", "one server", 6}}
 
 // Paper is the figures in the text of section 6 of the KAR paper.
 var Paper = report.Reference{

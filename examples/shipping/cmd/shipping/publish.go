@@ -121,7 +121,7 @@ func (c columns) commits() string {
 			names = append(names, name)
 		}
 	}
-	return "The sittings ran on the code at, or shortly before, these commits: " + strings.Join(names, ", ") + ".\n"
+	return "The commits that were measured: " + strings.Join(names, ", ") + ".\n"
 }
 
 func (c columns) counts() report.Table {
