@@ -410,7 +410,7 @@ func (idleHandler) Respond(engine.Response)                       {}
 func (idleHandler) Cancel(*engine.Request, *engine.Outcome, bool) {}
 func (idleHandler) Revoke(*engine.Request)                        {}
 func (idleHandler) Interrupt(*engine.Request, engine.Mark)        {}
-func (idleHandler) TryNow(*engine.Request)                        {}
+func (idleHandler) TryNow(*engine.Request, []engine.ID)           {}
 func (idleHandler) CallerGone(*engine.Request)                    {}
 func (idleHandler) Pause(engine.Actor, bool)                      {}
 func (idleHandler) Forget(engine.Actor)                           {}

@@ -318,7 +318,7 @@ type Made struct {
 	Renewed    bool   `cbor:",omitempty"` // a retry or a resume has renewed the failed delegates of that join
 	// When is the time of the answer to a run's question or join, or at which the offer for it was made; zero if unknown.
 	When time.Time `cbor:",omitzero"`
-	// Saved is the progress that an action in doubt has saved last: see Result.Doubt.
+	// Saved is the progress that an action has saved last under this key: see Result.Doubt.
 	Saved []byte `cbor:",omitempty"`
 }
 
@@ -362,9 +362,9 @@ type Handler interface {
 	// dispatcher ends it with ErrCanceled (the rule cancel); otherwise it continues.
 	CallerGone(r *Request)
 
-	// TryNow ends the waits of an invocation for its next attempt, and for the next tries of its
-	// actions.
-	TryNow(r *Request)
+	// TryNow ends the waits that an operator has ended on record, unless they are over already. Waits lists sleeps of a run, or is r.ID
+	// for the waits of r for its next attempt and for the next tries of its actions. An engine of format 43 lists nothing.
+	TryNow(r *Request, waits []ID)
 
 	// Pause prevents, or allows again, that requests begin on the actor.
 	Pause(a Actor, on bool)

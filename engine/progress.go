@@ -37,6 +37,8 @@ type Progress struct {
 	Join *Delegated `cbor:",omitempty"`
 	// Shielded is true, with Suspends, if a cancel ends none of Awaits.
 	Shielded bool `cbor:",omitempty"`
+	// AwaitsUndo is, with Suspends, an undo whose end wakes the run. An engine of format 43 ignores it.
+	AwaitsUndo ID `cbor:",omitzero"`
 	// DropUndos drops the undos that only an error would send.
 	DropUndos *DropUndos `cbor:",omitempty"`
 	// Withdraw is a join that gets the answer ErrCanceled if it is still open.
@@ -78,7 +80,7 @@ type Result struct {
 	// that do not know Doubt.
 	//
 	// An action is announced as a result in doubt without an outcome, which its answer replaces. An announcement with a
-	// value saves the progress of the action, which lasts as long as the action is in doubt under this key.
+	// value saves the progress of the action, which lasts as long as the action may run again under this key.
 	Doubt bool
 	// Withdrawn takes that announcement back: the try has not begun after all. Next is set too.
 	Withdrawn bool

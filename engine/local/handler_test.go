@@ -58,7 +58,7 @@ func (p *probe) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 
 func (p *probe) Revoke(*engine.Request) {}
 
-func (p *probe) TryNow(*engine.Request) {}
+func (p *probe) TryNow(*engine.Request, []engine.ID) {}
 
 func (p *probe) CallerGone(r *engine.Request) {
 	p.note(func() { p.callerGone = append(p.callerGone, r.ID) })

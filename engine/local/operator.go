@@ -436,9 +436,10 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 			return 0, err
 		}
 		now := o.e.set.Now()
+		waits := p.WaitsToEnd(now)
 		at, err := o.e.recordProgress(o.as(ctx).call, record.OpResult, &record.ProgressOp{Invocation: id, When: now, Due: now, Kind: record.TriesNow})
 		if err == nil && p.Hosted() {
-			p.Component.Handler.TryNow(p.Request)
+			p.Component.Handler.TryNow(p.Request, waits)
 		}
 		return at, err
 	})

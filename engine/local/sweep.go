@@ -97,7 +97,7 @@ func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error
 	switch c := &chores[0]; c.Kind {
 	case ledger.OfferMade:
 		end, err := s.admit(c.Slot, n, last)
-		if err != nil || len(chores) > 1 && chores[1] == *c { // the next chore matches this offer too
+		if err != nil || len(chores) > 1 && chores[1].Kind == c.Kind && chores[1].Slot == c.Slot { // the next chore matches this offer too
 			return err
 		}
 		return s.match(c.Slot, end, last)
@@ -119,6 +119,8 @@ func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error
 		return s.passOnCancel(c.Join, c.Text)
 	case ledger.JoinClosed:
 		return s.dropJoin(c.Join, last)
+	case ledger.UndoAwaited:
+		return s.wakeAfterUndo(c, last)
 	case ledger.OfOtherShard:
 		return nil
 	}

@@ -76,6 +76,9 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 		err = e.beginUndos()
 	}
 	if err == nil {
+		err = sweeper{operator{e: e}}.requeueChores()
+	}
+	if err == nil {
 		err = sweeper{operator{e: e}}.takeTurn(share)
 	}
 	if err != nil {

@@ -36,6 +36,11 @@ func (s sweeper) count(chores []ledger.Chore, last *ledger.Changes) error {
 				return err
 			}
 		default:
+			if early, err := s.setAsideIfEarly(&c, last); err != nil {
+				return err
+			} else if early {
+				continue
+			}
 			t.Add(&c)
 			if first < 0 {
 				first = c.Index

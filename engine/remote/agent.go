@@ -264,9 +264,9 @@ func (a *agent) CallerGone(r *engine.Request) {
 }
 
 // TryNow implements engine.Handler. An older component waits on.
-func (a *agent) TryNow(r *engine.Request) {
+func (a *agent) TryNow(r *engine.Request, waits []engine.ID) {
 	if a.revision > 0 {
-		a.event(wire.Event{Op: wire.EventTryNow, Request: r}, a.last())
+		a.event(wire.Event{Op: wire.EventTryNow, Request: r, Waits: waits}, a.last())
 	}
 }
 

@@ -33,7 +33,7 @@ func (s *sink) Deliver(d engine.Delivery)                   { s.delivered <- d }
 func (s *sink) Respond(r engine.Response)                   { s.responses <- r }
 func (*sink) Cancel(*engine.Request, *engine.Outcome, bool) {}
 func (*sink) Interrupt(*engine.Request, engine.Mark)        {}
-func (*sink) TryNow(*engine.Request)                        {}
+func (*sink) TryNow(*engine.Request, []engine.ID)           {}
 func (*sink) CallerGone(*engine.Request)                    {}
 func (*sink) Revoke(*engine.Request)                        {}
 func (*sink) Pause(engine.Actor, bool)                      {}

@@ -186,7 +186,7 @@ func (s *session) event(e *wire.Event) error {
 	case e.Op == wire.EventMembers:
 		s.roster.Change(e.Joined, e.Ended...)
 	case e.Op == wire.EventTryNow && e.Request != nil:
-		s.handler.TryNow(e.Request)
+		s.handler.TryNow(e.Request, e.Waits)
 	case e.Op == wire.EventSync:
 		s.post(&wire.Call{N: e.N, Op: wire.OpSynced})
 	default:

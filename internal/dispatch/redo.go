@@ -10,8 +10,9 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// undoPatience is the time for which an attempt waits for the undos of steps that it will repeat. Then the run sleeps on disk, each time twice as long, up to
-// undoDoublings times. A retry would count against the run's policy.
+// undoPatience is the time for which an attempt waits for the undos of steps that it will repeat. Then the run waits on disk, and
+// the engine wakes it at the end of the undo. An engine of format 43 does not, so the run also looks by itself, each time after twice
+// as long, up to undoDoublings times. A retry would count against the run's policy.
 const (
 	undoPatience  = 5 * time.Second
 	undoDoublings = 7
@@ -57,7 +58,7 @@ func (r *Run) awaitUndo(ctx context.Context, id engine.ID) error {
 	if err != nil {
 		return err
 	}
-	return r.sleepOnDisk(fmt.Sprintf("the run waits for the undo %v, which is %s", id, in.Status))
+	return r.suspendForUndo(id, fmt.Sprintf("the run waits for the undo %v, which is %s", id, in.Status))
 }
 
 // undoTarget returns the actor for an undo. If the undo is a workflow whose id an undo from before a redo or a renewal has used, the id gets the
@@ -76,8 +77,8 @@ func (r *Run) undoTarget(undo *Call) engine.Actor {
 	return to
 }
 
-// sleepOnDisk suspends a run whose code has not begun. Operators see why as the name of a sleep.
-func (r *Run) sleepOnDisk(why string) error {
+// suspendForUndo suspends a run until an undo has ended. Operators see why as the name of a sleep.
+func (r *Run) suspendForUndo(undo engine.ID, why string) error {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	n := 0
@@ -88,6 +89,6 @@ func (r *Run) sleepOnDisk(why string) error {
 	r.cutPage() // a timeline shows a sleep without a step only behind the last page
 	r.keepLater(&engine.Result{ID: id, Name: why, Note: engine.NoteSleep, Next: time.Now().Add(undoPatience << min(n, undoDoublings)).Round(0)})
 	r.beginSuspension()
-	r.suspendedFor = []engine.ID{id}
+	r.suspendedFor, r.suspendedUndo = []engine.ID{id}, undo
 	return errRests
 }

@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -130,31 +131,45 @@ func (r *Run) stall() string {
 	return fmt.Sprintf("the run %s. It has not come to its first step. %s", what, remedy)
 }
 
-// endNextSleep makes the sleep due with which a waiting run would go on next, as the engine does for TryNow. The run
-// may be nil. Component.mu is held.
-func (r *Run) endNextSleep() {
-	if r == nil || r.stay == nil {
+// endSleeps makes the open sleeps due that are among the waits of TryNow. The run may be nil. Component.mu is held, as for nextSleeps.
+func (r *Run) endSleeps(waits []engine.ID) {
+	if r == nil {
 		return
+	}
+	if len(waits) == 0 {
+		waits = r.nextSleeps()
+	}
+	now, ended := time.Now(), map[engine.ID]bool{}
+	for _, id := range waits {
+		if m := r.attempt.e.history.find(id); m != nil && m.ID == id && m.Note == engine.NoteSleep && m.Next.After(now) {
+			m.Next, ended[id] = now, true
+		}
+	}
+	for w := range r.blocked {
+		if slices.ContainsFunc(w.sleeps, func(id engine.ID) bool { return ended[id] }) {
+			w.end()
+		}
+	}
+}
+
+// nextSleeps returns the sleeps with which a waiting run would go on next. An engine of format 43 ends these, and does not name them.
+func (r *Run) nextSleeps() (sleeps []engine.ID) {
+	if r.stay == nil {
+		return nil
 	}
 	var first time.Time
 	for _, id := range r.stay.Awaits {
 		switch m := r.attempt.e.history.find(id); {
 		case m == nil || m.Next.IsZero():
 		case m.Note != engine.NoteSleep: // the run is retrying, and the operator means its tries
-			return
+			return nil
 		case first.IsZero() || m.Next.Before(first):
-			first = m.Next
+			first, sleeps = m.Next, []engine.ID{id}
+		case m.Next.Equal(first):
+			sleeps = append(sleeps, id)
 		}
 	}
-	now := time.Now()
-	for w := range r.blocked {
-		for _, id := range w.sleeps {
-			if m := r.attempt.e.history.find(id); m.Next.Equal(first) {
-				m.Next = now
-				w.end()
-			}
-		}
-	}
+	return sleeps
 }
 
 // suspendWaitingRun lets the run of a paused actor leave memory if it only waits. Component.mu is held.

@@ -21,7 +21,8 @@ type idleness struct {
 	timer     *time.Timer
 	// suspendedFor is engine.Progress.Awaits once the attempt has ended in order to be suspended.
 	suspendedFor      []engine.ID
-	suspendedShielded bool // is engine.Progress.Shielded then
+	suspendedShielded bool      // is engine.Progress.Shielded then
+	suspendedUndo     engine.ID // is engine.Progress.AwaitsUndo then
 }
 
 // patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
@@ -182,7 +183,8 @@ func (c *Component) recordSuspension(attempt *Attempt) *entry {
 		attempt.traceKind(trace.Rest)
 		attempt.traceKind(trace.Gone)
 	}
-	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: attempt.run.suspendedFor, Shielded: attempt.run.suspendedShielded})
+	r := attempt.run
+	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: r.suspendedFor, Shielded: r.suspendedShielded, AwaitsUndo: r.suspendedUndo})
 	switch {
 	case err == nil:
 		return c.leave(e, true)

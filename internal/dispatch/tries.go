@@ -111,7 +111,7 @@ func (a *Action) wakeIfDue() {
 }
 
 // TryNow implements engine.Handler.
-func (c *Component) TryNow(r *engine.Request) {
+func (c *Component) TryNow(r *engine.Request, waits []engine.ID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
@@ -119,10 +119,13 @@ func (c *Component) TryNow(r *engine.Request) {
 		return
 	}
 	if attempt := e.inv.Load(); attempt != nil {
-		attempt.run.endNextSleep()
+		attempt.run.endSleeps(waits)
+	}
+	if len(waits) > 0 && waits[0] != r.ID {
+		return
 	}
 	for _, m := range e.history {
-		if m.Note != engine.NoteSleep { // the engine ends only the sleep that would wake the run next
+		if m.Note != engine.NoteSleep {
 			m.Next = time.Time{}
 		}
 	}

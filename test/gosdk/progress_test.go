@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -132,4 +133,60 @@ func TestProgressOfAnotherTypeParksTheRun(t *testing.T) {
 			w.Errorf("outside of an action SaveProgress gives %v", err)
 		}
 	})
+}
+
+// importDesk runs an importer in a method, which fails once behind the complete import.
+type importDesk struct {
+	*importer
+	copiedAll *atomic.Bool
+}
+
+func (d *importDesk) Import(ctx context.Context, pages int) (int, error) {
+	n, err := pawl.ActOn(ctx, "copy", d.copyPages, pages)
+	if err == nil && !d.copiedAll.Swap(true) {
+		err = errors.New("the report is not ready")
+	}
+	return n, err
+}
+
+func (d *importDesk) Forward(ctx context.Context, pages int) (int, error) {
+	return pawl.Call(ctx, pawl.Actor[*importDesk]("below"), (*importDesk).Import, pages, pawl.Once("import"))
+}
+
+func TestARepeatedCallGoesOnFromItsProgress(t *testing.T) {
+	for name, method := range map[string]func(*importDesk, context.Context, int) (int, error){"a call": (*importDesk).Import, "a call below": (*importDesk).Forward} {
+		t.Run(name, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				meetings, copiedAll := 0, new(atomic.Bool)
+				im := &importer{keys: map[string]bool{}, trouble: func(ctx context.Context, page int) error {
+					if page != 2 {
+						return nil
+					}
+					switch meetings++; meetings {
+					case 1, 3:
+						return errors.New("a bad row")
+					case 2: // the repetition is cut off before it has saved anything
+						return hang(ctx)
+					}
+					return nil
+				}}
+				w.Host(func(app *pawl.App) {
+					pawl.RegisterFunc(app, func(string) *importDesk { return &importDesk{im, copiedAll} })
+				})
+				serveImport(w, func(ctx context.Context, pages int) (int, error) {
+					n, err := pawl.Call(ctx, pawl.Actor[*importDesk]("d"), method, pages)
+					return n, pawl.RetryAfter(err, time.Hour)
+				})
+				run := importFlow.Start(w.Context(), "a", 4)
+				for _, wait := range []time.Duration{time.Minute, time.Hour} {
+					w.Advance(wait)
+					w.Crash()
+				}
+				w.Advance(3 * time.Hour)
+				if n, err := run.Wait(w.Context()); n != 4 || err != nil || !slices.Equal(im.copied, []int{0, 1, 2, 3}) || len(im.keys) != 1 {
+					w.Errorf("the run gives %d, %v; it has copied %v with the keys %v", n, err, im.copied, im.keys)
+				}
+			})
+		})
+	}
 }

@@ -85,6 +85,7 @@ func (m *Event) fields(c *coder) {
 	rareList(c, 11, &m.Ended)
 	rare(c, 12, &m.Question)
 	number(c, 13, &m.Grant)
+	repeated(c, 14, &m.Waits, id)
 }
 
 func id(c *coder, m *engine.ID) {

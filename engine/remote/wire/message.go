@@ -291,6 +291,7 @@ type Event struct {
 	Ended    []uint64        // with the sessions of those that have ended
 	Question *engine.Question
 	Grant    engine.Grant
+	Waits    []engine.ID // of EventTryNow, from Revision 5
 }
 
 // Trace holds events of a component's dispatcher for the server's trace.

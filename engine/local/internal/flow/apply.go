@@ -237,6 +237,7 @@ func (f *Flow) Overrule(p *Pending, o *engine.Outcome) {
 func (f *Flow) complete(r *engine.Request, at engine.Position) {
 	f.done.Add(r.ID, at)
 	f.passTurn(r.ID)
+	f.endWatches(r.ID)
 	if n, cycle := len(f.KeyedCycles), queue.Index(at).Cycle(); r.Keyed && (n == 0 || f.KeyedCycles[n-1] < cycle) {
 		f.KeyedCycles = append(f.KeyedCycles, cycle)
 	}

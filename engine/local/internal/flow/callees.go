@@ -81,7 +81,7 @@ func (p *Pending) Callee() *Pending {
 // outside.
 func (f *Flow) answer(p, parent *Pending, r engine.Response) {
 	if p.Request.Delegation != nil && f.Importing == nil { // a copy has its result already
-		f.deliverResult(p.Request, r.Outcome)
+		f.deliverResult(p, r.Outcome)
 	}
 	var told *Member
 	if parent != nil && p.Nested() {

@@ -53,6 +53,7 @@ func (f *Flow) cancelDelegates(join engine.ID, reason string) {
 	if f.canceledJoins[join] == nil {
 		f.canceledJoins[join] = &cancelMark{reason: reason, place: f.Places}
 	}
+	f.endWatches(join)
 }
 
 // bookDeadline notes the deadline of a new request.

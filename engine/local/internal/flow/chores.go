@@ -26,7 +26,9 @@ func (f *Flow) addChore(c ledger.Chore) {
 }
 
 // HasChores reports whether the sweep has work that waits for no time.
-func (f *Flow) HasChores() bool { return f.Ledger.Chores.Any() || len(f.Nudged)+len(f.Turns.Due) > 0 }
+func (f *Flow) HasChores() bool {
+	return f.Ledger.Chores.Any() || len(f.Nudged)+len(f.Turns.Due) > 0 || f.hasDueWatches()
+}
 
 // ApplyBooked applies the op booked, which has the decisions of the sweep.
 func (f *Flow) ApplyBooked(x *record.BookedOp) {

@@ -58,6 +58,7 @@
 //	releases, runreleases, adoption  the versions of the code, which of them gets a run, and the undos that a release corrects
 //	progress, kept, tries, keys      what a step has on record, and longstep its indexes; undo, unused and cancel, the books
 //	ending, finally, canceledrun     what an ending sends and reports; undoorder and undoturns, the order of a run's undos
+//	undowatches                      the runs and the results of children that wait for the end of an undo
 //	questions, offers, joins, asleep waits for answers; chores, the work that they leave to the sweep
 //	workflow                         the notes, suspensions and outcomes of runs
 //	reminders, firings, beside       timers, and the requests beside the flow; failed, purge

@@ -113,6 +113,8 @@ type volatile struct {
 	Watchers map[engine.ID][]*Member
 	// Turns knows what the scheduled undos wait for.
 	Turns Turns
+	// Watches knows what the chores wait for that are set aside.
+	Watches Watches
 	// Woken decides how many suspended runs enter the flow.
 	Woken Woken
 	// Awaited has the open questions for which a running attempt waits, each with its rivals.

@@ -108,9 +108,10 @@ func (f *Flow) SleepOn(p *Pending) {
 }
 
 // deliverResult books the outcome of a delegate for its join, whether or not that is still open. The body
-// of a success is the request for the case that it is unused.
-func (f *Flow) deliverResult(r *engine.Request, o *engine.Outcome) {
-	g := r.Delegation
+// of a success is the request for the case that it is unused. A run gets the result when the delegate's Finallys have ended, since
+// its next step may take the same lock.
+func (f *Flow) deliverResult(p *Pending, o *engine.Outcome) {
+	r, g := p.Request, p.Request.Delegation
 	result := &record.ProgressOp{ID: r.ID, Name: g.Name, Out: *o}
 	if o.Failure == nil {
 		if u := ifUnused(r, o); u != nil {
@@ -118,7 +119,11 @@ func (f *Flow) deliverResult(r *engine.Request, o *engine.Outcome) {
 		}
 	}
 	f.Ledger.Joins.AddResult(g.Join, g.Index, result)
-	f.addChore(ledger.Chore{Kind: ledger.DelegateEnded, Join: g.Join, Delegate: r.ID, Index: g.Index, Failed: o.Failure != nil, Text: g.Name})
+	c := ledger.Chore{Kind: ledger.DelegateEnded, Join: g.Join, Delegate: r.ID, Index: g.Index, Failed: o.Failure != nil, Text: g.Name}
+	if g.OfRun { // the caller of a method may hold an actor that the Finally needs
+		c.Awaits = f.finallysOf(p, o)
+	}
+	f.addChore(c)
 }
 
 // tally describes the progress of the join of p without its delegates, which Engine.addDelegates adds.

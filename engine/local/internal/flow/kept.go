@@ -133,11 +133,14 @@ func (f *Flow) keep(p *Pending, k Kept) {
 		if p.Keeps[i].failed() && p.Keeps[i].ID != k.ID {
 			k.failedTries++
 		}
-		if k.saved == nil && k.doubt && p.Keeps[i].ID == k.ID {
+		if k.saved == nil && p.keepsProgress(&k) && p.Keeps[i].ID == k.ID {
 			k.saved = p.Keeps[i].saved
 		}
 		p.Keeps[i] = k
 	} else {
+		if k.saved == nil && p.keepsProgress(&k) {
+			k.saved = p.earlierProgress(k.ID)
+		}
 		if p.Keeps == nil && p.Request.IsRun() {
 			p.Keeps = make([]Kept, 0, usualKeeps)
 		}
@@ -147,6 +150,11 @@ func (f *Flow) keep(p *Pending, k Kept) {
 	if p.owed != nil && k.failed() && !k.doubt {
 		p.dropUndo(k.ID)
 	}
+}
+
+// keepsProgress reports whether an action may run again under its key: it is in doubt, or a repetition of p would send the key again.
+func (p *Pending) keepsProgress(k *Kept) bool {
+	return k.doubt || k.kind == keptAction && k.succeeded() && p.passesKeysOn()
 }
 
 // renew has the next attempt of p make those failed entries anew that which selects. An action in doubt
@@ -205,7 +213,7 @@ func (p *Pending) made() (list []engine.Made) {
 			switch {
 			case p.keptAs(x.key) != nil:
 			case !x.call:
-				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut()})
+				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress()})
 			case x.state == keyStands && !x.noEffect && x.result == nil: // else the call only takes that result
 				effects = binary.LittleEndian.AppendUint64(effects, x.key.Hi)
 			}

@@ -29,7 +29,8 @@ type keyFact struct {
 	key   engine.ID // the action's last key, or Request.Keys of the call; all keys of one name are SameCall
 	name  string    // the name of the action, or the method of the call
 	state keyState
-	doubt bool // a try of the action, or of one below the call, has had no answer
+	doubt bool   // a try of the action, or of one below the call, has had no answer
+	saved []byte // the progress of the action: see engine.Made.Saved
 
 	inherited bool // it comes from an earlier repetition of the invocation, and the present one has not reached it
 	reported  bool // operators have got a report of the unused effect
@@ -70,7 +71,7 @@ func (x *keyFact) next() engine.ID {
 }
 
 func (k *Kept) fact() keyFact {
-	x := keyFact{key: k.ID, name: k.name, doubt: k.doubt}
+	x := keyFact{key: k.ID, name: k.name, doubt: k.doubt, saved: k.saved}
 	switch {
 	case k.stands():
 		x.state = keyStands
@@ -120,6 +121,25 @@ func (p *Pending) callFact(id engine.ID) *keyFact {
 		return findKey(before.below, id)
 	}
 	return nil
+}
+
+// earlierProgress returns the progress that an earlier repetition of p has saved under the key of an action, or nil.
+func (p *Pending) earlierProgress(key engine.ID) []byte {
+	if p.Request.KeyScope == 0 {
+		return nil
+	}
+	if x := p.callFact(key); x != nil && x.key == key {
+		return x.progress()
+	}
+	return nil
+}
+
+// progress returns the saved progress with which the next repetition begins an action.
+func (x *keyFact) progress() []byte {
+	if x.state != keyStands {
+		return nil
+	}
+	return x.saved
 }
 
 // wasCut reports whether actions of p's step may have begun that are not on record.
@@ -321,6 +341,7 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Bytes(14, x.calls)
 		w.Flag(15, x.deferred)
 		w.Uint(16, x.input)
+		w.Bytes(19, x.saved)
 		if x.result != nil {
 			w.Flag(17, true)
 			w.Bytes(18, x.result.Value)
@@ -391,6 +412,8 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.result = &engine.Outcome{}
 		case 18:
 			x.result = &engine.Outcome{Value: d.Bytes()}
+		case 19:
+			x.saved = d.Bytes()
 		}
 	}
 	return x, d.Err

@@ -153,13 +153,29 @@ func (p *Pending) tryNow(now time.Time) {
 		}
 		return &setback{s.cause, now, s.action, s.tries, s.namedWaits}
 	}
-	first := p.GoesOnAt(now)
+	waits := engine.SetOf(p.WaitsToEnd(now))
 	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.kind != keptSleep || p.Setback == nil && k.failing != nil && k.failing.next.Equal(first) {
+		if k := &p.Keeps[i]; k.kind != keptSleep || waits[k.ID] {
 			k.failing = hurry(k.failing)
 		}
 	}
 	p.Setback = hurry(p.Setback)
+}
+
+// WaitsToEnd returns the waits that tryNow ends, as engine.Handler.TryNow lists them.
+func (p *Pending) WaitsToEnd(now time.Time) (waits []engine.ID) {
+	if p.Setback == nil {
+		first := p.GoesOnAt(now)
+		for i := range p.Keeps {
+			if k := &p.Keeps[i]; k.kind == keptSleep && k.failing != nil && k.failing.next.Equal(first) {
+				waits = append(waits, k.ID)
+			}
+		}
+	}
+	if waits == nil {
+		return []engine.ID{p.Request.ID}
+	}
+	return waits
 }
 
 // Rests reports whether the last attempt of p has ended in order to wait outside of memory.

@@ -90,6 +90,9 @@ func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 	f.useSeries(p, x.ID)
 	awaits := record.UnpackIDs(x.Body)
 	f.sleepIn(p, &suspension{awaits: awaits, until: p.firstDue(awaits)})
+	if len(x.Out.Value) > 0 {
+		f.addChore(ledger.Chore{Kind: ledger.UndoAwaited, Join: x.Invocation, Awaits: record.UnpackIDs(x.Out.Value)})
+	}
 }
 
 // leaveLine takes a run off its actor.
@@ -159,6 +162,10 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 			x.Workflow = record.RunsAgain
 		} else if x.ID = f.chooseSeries(p, g.Results); !x.ID.IsZero() {
 			w.GuardRuns()
+		}
+		if !g.AwaitsUndo.IsZero() && f.MayWrite(record.OpLives) {
+			w.GuardLives()
+			x.Out.Value = record.PackIDs([]engine.ID{g.AwaitsUndo})
 		}
 		w.Progress(record.OpWorkflow, x)
 		return nil

@@ -40,7 +40,7 @@ func (q *Chores) Remove(n uint64) {
 type Chore struct {
 	Kind ChoreKind
 	Slot Slot      // is set for the chores about offers
-	Join engine.ID // is set for the chores about a join
+	Join engine.ID // is set for the chores about a join; for UndoAwaited it is the run
 
 	// Delegate, Index and Failed describe the delegate of a chore DelegateEnded.
 	Delegate engine.ID
@@ -48,6 +48,8 @@ type Chore struct {
 	Failed   bool
 	// Text is the name of that delegate, or the reason of a chore JoinCanceled.
 	Text string
+	// Awaits lists the undos that have to end before a chore DelegateEnded or UndoAwaited is done: see SetAside.
+	Awaits []engine.ID
 }
 
 // ChoreKind says why there is a chore. The numbers are stored.
@@ -69,6 +71,8 @@ const (
 	RunIsOver ChoreKind = 10
 	// OfOtherShard has no work. It keeps the number of a chore that a restore has given to another shard.
 	OfOtherShard ChoreKind = 11
+	// UndoAwaited wakes a run that is suspended until an undo has ended.
+	UndoAwaited ChoreKind = 12
 )
 
 // Encode returns the stored form of the chore.
@@ -83,6 +87,9 @@ func (c *Chore) Encode() []byte {
 	w.Uint(9, uint64(c.Index))
 	w.Flag(10, c.Failed)
 	w.Str(11, c.Text)
+	if c.Awaits != nil {
+		w.Bytes(12, record.PackIDs(c.Awaits))
+	}
 	return w.Value()
 }
 
@@ -109,6 +116,8 @@ func DecodeChore(b []byte) (c Chore, err error) {
 			c.Failed = d.Num != 0
 		case 11:
 			c.Text = string(d.Body)
+		case 12:
+			c.Awaits = record.UnpackIDs(d.Body)
 		}
 	}
 	return c, d.Err

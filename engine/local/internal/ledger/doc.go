@@ -38,6 +38,7 @@
 //	           bt         time, tell or reminder          "bd" or "br", the map that has the timer
 //	Due        d          time, id                        what is due then
 //	Chores     chores     number                          Chore
+//	SetAside   aside      join or run, delegate           a Chore that waits for undos
 //	Parcels    parcels    shard, number                   messages to another shard, until that has confirmed them
 //	erasures   erased     mark                            the last record that the mark is for
 //

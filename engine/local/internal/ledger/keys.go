@@ -44,6 +44,7 @@ const (
 	mapStarters    = "starters"
 	mapHeldResults = "held"
 	mapDeparted    = "departed"
+	mapSetAside    = "aside"
 )
 
 // The sizes of the parts of keys, in bytes.

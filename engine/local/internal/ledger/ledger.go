@@ -28,6 +28,7 @@ type Ledger struct {
 	Moved     *Moved
 
 	Departures Departures
+	SetAside   SetAside
 
 	set setter
 }
@@ -76,13 +77,15 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 			l.Due.LookAgain(firstTime(e.Key))
 		case e.Map == mapEras && len(e.Value) == numberSize:
 			l.Eras.numbers[e.Key] = firstNumber(string(e.Value))
+		case e.Map == mapSetAside:
+			l.SetAside.any = true
 		case e.Map == mapDelegates && len(e.Key) == idSize:
 			removed(firstID(e.Key))
 		}
 	}
 }
 
-// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, 20, 21 and 40, and the eras.
+// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, 20, 21, 40 and 41, and the eras.
 func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(3, uint64(l.Questions.named))
 	w.Uint(4, uint64(l.Stored.count))
@@ -96,6 +99,7 @@ func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(12, l.Chores.end)
 	l.Eras.encode(w)
 	w.Flag(fieldDepartures, l.Departures.any)
+	w.Flag(fieldSetAside, l.SetAside.any)
 	w.Uint(20, uint64(l.Requests.open))
 	w.Uint(21, uint64(l.Offers.cancels))
 }
@@ -109,6 +113,8 @@ func (l *Ledger) DecodeCounts(b []byte) error {
 			l.Eras.numbers[string(d.Body[numberSize:])] = firstNumber(string(d.Body))
 		} else if d.Field == fieldDepartures {
 			l.Departures.any = true
+		} else if d.Field == fieldSetAside {
+			l.SetAside.any = true
 		} else if int(d.Field) < len(n) {
 			n[d.Field] = d.Num
 		}

@@ -23,7 +23,7 @@ const (
 	OpensAll
 	OpensAny
 	// Suspends: the attempt has ended, and the run waits for the questions, sleeps and actions whose ids Body has. ID, if set,
-	// names the series of parts in which its row is stored.
+	// names the series of parts in which its row is stored. Out.Value has engine.Progress.AwaitsUndo, if the record has the op lives.
 	Suspends
 	// RunsAgain is Suspends for a run whose wait is over already.
 	RunsAgain

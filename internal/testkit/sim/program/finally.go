@@ -122,6 +122,20 @@ func (w *world) checkHolds(r *run) {
 	}
 }
 
+// checkChildFreed checks that a run gets the value of a child only when that child's locks are freed.
+func (w *world) checkChildFreed(r *run, child engine.ID) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if why, _ := r.invocation.stopped(); why != "" || !r.counts() {
+		return
+	}
+	for _, key := range slices.Sorted(maps.Keys(w.holds)) {
+		if l := w.holds[key]; l.got && l.by.id == child.String() && l.freed.IsZero() {
+			w.failLocked("a Finally: %s gets the value of %s, which still holds %s", r.text(), l.by.name, l.input)
+		}
+	}
+}
+
 // freeHold is the undo function of a Hold.
 func (w *world) freeHold(req *engine.Request) {
 	w.mu.Lock()

@@ -18,7 +18,7 @@ func WithProgress(p *Program) *Program {
 	return p
 }
 
-// progress is what the tries of one action have saved. Each try saves the number that it has found, plus one.
+// progress is what the tries of one action have saved under one key, also in the repetitions of a call. Each try saves the number that it has found, plus one.
 type progress struct{ highest, committed int }
 
 // saveProgress checks that a try finds progress of its own key, and none older than the last committed value. It then saves the next
@@ -50,10 +50,10 @@ func (w *world) progressFound(r *run, key string, found int) *progress {
 	if w.progress == nil {
 		w.progress = map[string]*progress{}
 	}
-	p := w.progress[r.invocation.id+key]
+	p := w.progress[key]
 	if p == nil {
 		p = &progress{}
-		w.progress[r.invocation.id+key] = p
+		w.progress[key] = p
 	}
 	if r.counts() && (found < p.committed || found > p.highest) {
 		w.failLocked("progress: the action %s of %s finds %d, but has committed %d and saved up to %d", key, r.text(), found, p.committed, p.highest)

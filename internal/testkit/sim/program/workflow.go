@@ -161,6 +161,11 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 	if !join.All {
 		answered = answered[first:]
 	}
+	for i := range whole {
+		if answered[i].IsDelegate() && whole[i].Failure == nil {
+			r.w.checkChildFreed(r, answered[i].ID())
+		}
+	}
 	answers = unpack(answered, whole)
 	for _, x := range answers {
 		if r.heard(x); x.Failure != nil {
