@@ -39,7 +39,7 @@ func (h slowHandler) TryNow(r *engine.Request, waits []engine.ID) {
 
 // raceWithNap returns the name of the first to end of a sleep and the question q.
 func raceWithNap(try *dispatch.Attempt) string {
-	nap, err1 := try.Run().Sleep(try, "nap", time.Now().Add(time.Hour))
+	nap, err1 := try.Run().Sleep(try, "nap", time.Now().Add(time.Hour)) //nolint:forbidigo // the sleep never ends by itself
 	q, err2 := try.Ask(try, "q", nil, nil, 0)
 	if err := errors.Join(err1, err2); err != nil {
 		return err.Error()
@@ -65,7 +65,7 @@ func TestALateRetryEndsNoLaterWait(t *testing.T) {
 			return a.End(&engine.Outcome{})
 		},
 		"a sleep": func(try *dispatch.Attempt) error {
-			q, err := try.Run().Sleep(try, "first", time.Now().Add(time.Hour))
+			q, err := try.Run().Sleep(try, "first", time.Now().Add(time.Hour)) //nolint:forbidigo // the sleep never ends by itself
 			if err == nil {
 				_, _, err = try.Run().Await(try, &dispatch.Join{Parts: []*dispatch.Question{q}})
 			}
