@@ -96,12 +96,12 @@ func (r *Run) depart(due int, needed []*Question) error {
 	r.sending <- struct{}{}
 	defer func() { <-r.sending }()
 	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
 	for ; r.handled < due; r.handled++ {
 		if q := r.made[r.handled]; !q.held {
 			_ = r.send(q) // the wait for the delegate tries again, and gets the error
 		}
 	}
-	defer r.c.mu.Unlock()
 	for _, q := range needed {
 		if err := r.send(q); err != nil {
 			return err
@@ -128,17 +128,17 @@ func (r *Run) send(q *Question) error {
 			}
 		}
 	}
-	r.c.mu.Unlock()
 	join, err := r.openJoin(parts, all)
-	r.c.mu.Lock()
 	for _, x := range parts {
 		x.join, x.held = join, true
 	}
 	return err
 }
 
-// openJoin records a join with its delegates. After an error the id is zero.
+// openJoin records a join with its delegates. After an error the id is zero. Component.mu is held, and is released meanwhile.
 func (r *Run) openJoin(parts []*Question, all bool) (none engine.ID, _ error) {
+	r.c.mu.Unlock()
+	defer r.c.mu.Lock() // also if package pawltest ends the goroutine in the record
 	if len(parts) > engine.DelegateLimit {
 		return none, r.attempt.errorf(engine.ErrTooLarge, "the wait has %d delegates, and the limit is %d: wait for them page by page", len(parts), engine.DelegateLimit)
 	}

@@ -104,6 +104,22 @@ func TestADelegateLeavesAtAnyWait(t *testing.T) {
 	}
 }
 
+func TestTheProcessDiesAtEachStepOfARenewal(t *testing.T) {
+	t.Parallel()
+	pawltest.Explore(t, func(w *pawltest.World) {
+		f := &family{}
+		f.child = func(ctx context.Context, _ int) (string, error) { return f.ship(ctx) }
+		f.parent = func(ctx context.Context, _ int) (string, error) {
+			got, err := childRun(ctx, 1).Wait(ctx)
+			return got, pawl.RetryAfter(err, day)
+		}
+		run, _ := f.start(w)
+		w.Advance(time.Hour)
+		f.open.Store(true)
+		wantResult(w, run, 2, "ship")
+	}, pawltest.Failures(1))
+}
+
 func TestAFailedDelegateIsRenewed(t *testing.T) {
 	for name, delegate := range map[string]func(context.Context) *pawl.Question[string]{
 		"a run":        func(ctx context.Context) *pawl.Question[string] { return childRun(ctx, 1) },
