@@ -100,6 +100,11 @@ func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
 			return nil, err
 		}
 		w.decision, step = &n, n.step
+		if former, renewed := r.firstNameOfWait(j); renewed {
+			r.c.mu.Lock()
+			r.replay.Continue(step, former)
+			r.c.mu.Unlock()
+		}
 	}
 	r.groupDelegates(w)
 	w.Handover = r.open(step, w.leave)
@@ -114,12 +119,7 @@ func (r *Run) nameOfWait(j *Join) string {
 	if j.All {
 		return name
 	}
-	first := slices.Clone(ids)
-	for i, q := range j.Parts {
-		if q.step.Kind == replay.Question {
-			first[i] = q.step.FirstID(r.c.session.Origin(), r.attempt.req).String()
-		}
-	}
+	former, renewed := r.firstNameOfWait(j)
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	h := r.attempt.e.history
@@ -130,15 +130,34 @@ func (r *Run) nameOfWait(j *Join) string {
 	if h.find(r.idOf(kind, name)) != nil {
 		return name
 	}
-	if !slices.Equal(first, ids) {
-		if former := engine.Derive(kind, slices.Sorted(slices.Values(first))...).String(); winnerIsPart(former) {
-			return former
-		}
+	if renewed && winnerIsPart(former) {
+		return former
 	}
 	if s := r.replay.NextDecision(); s != nil && winnerIsPart(s.Unique) {
 		return s.Name
 	}
 	return name
+}
+
+// firstNameOfWait returns the name that a wait for several has had before a retry or a resume gave one of its questions a new id, if that has happened.
+func (r *Run) firstNameOfWait(j *Join) (name string, renewed bool) {
+	var ids []string
+	for i, q := range j.Parts {
+		if q.step.Kind != replay.Question {
+			continue
+		}
+		if first := q.step.FirstID(r.c.session.Origin(), r.attempt.req); first != q.ID() {
+			if ids == nil {
+				ids = j.ids()
+			}
+			ids[i] = first.String()
+		}
+	}
+	if ids == nil {
+		return "", false
+	}
+	slices.Sort(ids)
+	return engine.Derive(j.kind().String(), ids...).String(), true
 }
 
 func (j *Join) kind() replay.Kind {

@@ -45,6 +45,9 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 	if err == nil {
 		err = attempt.run.compareSubject(step, subject)
 	}
+	if err == nil {
+		err = attempt.run.closeOtherForm(step, name)
+	}
 	if err != nil {
 		return nil, err
 	}

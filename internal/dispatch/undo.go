@@ -72,6 +72,7 @@ type undoable struct {
 // finally is a Finally that a run has not sent yet.
 type finally struct {
 	step        *replay.Step
+	of          engine.ID
 	invocations []engine.ID // that do its work
 	succeeded   func() bool // reports whether the code has got the value of its step; Component.mu is held
 }
@@ -98,27 +99,29 @@ func (r *Run) noteFinally(of engine.ID, s *replay.Step, undo *Call, succeeded fu
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	r.finallys = append(r.finallys, finally{s, ids, succeeded})
+	r.finallys = append(r.finallys, finally{s, of, ids, succeeded})
 }
 
-// takeFinallys returns the invocations of the Finallys of a DropUndos, in their order. Sends is false if an earlier attempt has
-// passed it. Component.mu is held.
-func (r *Run) takeFinallys(sends bool) (ids []engine.ID) {
+// takeFinallys returns the invocations of the Finallys that a DropUndos sends, in their order. Component.mu is held.
+func (r *Run) takeFinallys() (ids []engine.ID) {
 	for _, x := range slices.Backward(r.finallys) {
 		if x.succeeded() {
 			ids = append(ids, x.invocations...)
-			if sends {
-				r.replay.Free(x.step)
-			}
+			r.replay.Free(x.step)
 		}
 	}
-	r.finallys = slices.DeleteFunc(r.finallys, func(x finally) bool { return x.succeeded() })
+	r.forgetFinallys()
 	return ids
 }
 
+// forgetFinallys removes the Finallys that a DropUndos has sent, in this attempt or an earlier one. Component.mu is held.
+func (r *Run) forgetFinallys() {
+	r.finallys = slices.DeleteFunc(r.finallys, func(x finally) bool { return x.succeeded() && x.step.Freed() })
+}
+
 // DropUndos drops the undos of the steps whose successes the code has got, and those from before a tail call. It sends the Finallys
-// among them, and returns when those have ended. Where a release has added it before the frontier it does nothing, since the engine
-// also has the undos of the later steps.
+// among them, and returns when those have ended. Where a release has added it before the frontier it leaves the Finallys to the next
+// DropUndos, since the recorded steps behind it may rely on a lock. It drops nothing once a cancel has passed over a step.
 func (r *Run) DropUndos() error {
 	if err := r.attempt.NeedsReplay("dropping undos"); err != nil {
 		return err
@@ -137,17 +140,24 @@ func (r *Run) DropUndos() error {
 	g := engine.Progress{Results: []engine.Result{{ID: n.ID, Name: n.step.Unique, Note: engine.NoteRead}}}
 	var sent []engine.ID
 	r.c.mu.Lock()
-	if !n.step.Added() && !r.inherits() {
-		if sent = r.takeFinallys(n.Result == nil); n.Result == nil {
-			g.DropUndos = &engine.DropUndos{Except: r.openUndos()}
-			for _, id := range sent { // an attempt that does not see their ends leaves the wait to the next one
-				r.replay.AwaitUndo(id)
-			}
+	switch {
+	case n.Result != nil:
+		r.forgetFinallys()
+	case r.inherits(), n.step.Added() && r.passes > 0:
+	case n.step.Added():
+		g.DropUndos = &engine.DropUndos{Except: append(r.openUndos(), r.undosInUse()...)}
+	default:
+		sent = r.takeFinallys()
+		g.DropUndos = &engine.DropUndos{Except: r.openUndos()}
+		for _, id := range sent { // an attempt that does not see their ends leaves the wait to the next one
+			r.replay.AwaitUndo(id)
 		}
 	}
 	r.c.mu.Unlock()
-	if n.Result != nil {
+	if n.Result != nil || g.DropUndos != nil && n.step.Added() {
 		r.forgetAdoptions()
+	}
+	if n.Result != nil {
 		return nil
 	}
 	if err := r.sendNoted(engine.Effects{}, g); err != nil || sent == nil || r.c.rehearsal != nil {
@@ -171,11 +181,29 @@ func (r *Run) openUndos() (ids []engine.ID) {
 		}
 	}
 	for _, s := range r.replay.Loose() { // a redo has kept these steps, and the code has not come to them again
-		id := s.FirstID(0, r.attempt.req) // only questions depend on the origin
-		if m := r.attempt.e.history.find(id); m != nil {
-			id = m.ID
-		}
-		ids = append(ids, id)
+		ids = append(ids, r.newestTry(s.FirstID(0, r.attempt.req))) // only questions depend on the origin
 	}
 	return ids
+}
+
+// undosInUse returns the further exceptions of a DropUndos before the frontier: the Finallys, the recorded steps behind it, and the
+// results that going back has replaced. Component.mu is held, as for newestTry.
+func (r *Run) undosInUse() (ids []engine.ID) {
+	for _, x := range r.finallys {
+		ids = append(ids, x.of)
+	}
+	for _, s := range r.replay.EffectsAhead() {
+		ids = append(ids, r.newestTry(s.FirstID(0, r.attempt.req)))
+	}
+	for _, id := range r.replay.Retired(r.attempt.req) {
+		ids = append(ids, r.newestTry(id))
+	}
+	return ids
+}
+
+func (r *Run) newestTry(first engine.ID) engine.ID {
+	if m := r.attempt.e.history.find(first); m != nil {
+		return m.ID
+	}
+	return first
 }

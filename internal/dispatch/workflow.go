@@ -305,7 +305,10 @@ func (r *Run) reportDoubt(subject, message string) error {
 // finalRefusals returns the refusals that a retry does not renew. The attempt's trail is recorded.
 func (r *Run) finalRefusals() []engine.ID {
 	whole, _ := r.loadTrail() // this release has read or written each page
-	return whole.KeptAtRetry()
+	r.c.mu.Lock()
+	waited := r.replay.RefusalsBeforeWait()
+	r.c.mu.Unlock()
+	return whole.KeptAtRetry(waited...)
 }
 
 // checkTail returns an error unless a tail call continues the run.

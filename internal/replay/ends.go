@@ -1,6 +1,10 @@
 package replay
 
-import "time"
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
 
 // Code says what the code of a run does, apart from the code of its actions.
 type Code uint8
@@ -26,6 +30,9 @@ type ends struct {
 	impatient   bool // see StopWaiting
 	lastWasNew  bool // the last end was not a recorded one
 	waitedUntil int  // the place at which the latest sleep or question began whose end the replay has passed
+
+	refused       []engine.ID // the refusals that the code has got, in their order
+	refusedByWait int         // counts those before the last end of a wait
 }
 
 // Next returns the next wait that may go on, or nil. If its stage is Over, its code gets the end, and is busy from then
@@ -93,6 +100,11 @@ func (r *Run) handOver(w *Wait, now time.Time) {
 		r.waitedUntil = max(r.waitedUntil, w.step.begin.place)
 	}
 	w.step.got = w.end.How == Ended
+	if isWait {
+		r.refusedByWait = len(r.refused)
+	} else if w.end.isRefusal() {
+		r.refused = append(r.refused, w.end.Refusal)
+	}
 	e := w.recorded
 	if r.lastWasNew = e == nil; e != nil {
 		e.done, r.cursor, r.clock = true, max(r.cursor, e.place), e.time

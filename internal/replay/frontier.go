@@ -100,6 +100,7 @@ func (r *Run) checkReached(place int) error {
 			return &Conflict{Step: s, Reason: NotReached}
 		}
 	}
+	r.forgetUnseenRefusals(place)
 	return nil
 }
 
@@ -117,6 +118,16 @@ func (r *Run) Unreached() *Step {
 		}
 	}
 	return nil
+}
+
+// EffectsAhead returns the recorded effects that the code has not come to.
+func (r *Run) EffectsAhead() (list []*Step) {
+	for _, e := range r.trail {
+		if e.end == nil && !e.done && kinds[e.step.Kind].effect {
+			list = append(list, e.step)
+		}
+	}
+	return list
 }
 
 // Replaying reports whether an earlier attempt has run the code that runs now.

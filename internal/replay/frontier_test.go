@@ -7,44 +7,70 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// keptAfter runs attempts that each end with a retry, and returns the refusals that the last retry keeps. An attempt is a
-// list of actions: "a" succeeds, "a!" is refused, and "a?" is in doubt.
-func keptAfter(t *testing.T, checked bool, attempts []string) (kept []engine.ID) {
-	pages := map[engine.ID]*engine.Outcome{}
-	load := func() *Run {
-		r, err := Load(func(id engine.ID) *engine.Outcome { return pages[id] })
+// pages has the trail of a run.
+type pages map[engine.ID]*engine.Outcome
+
+func (p pages) load(t *testing.T, checked bool) *Run {
+	r, err := Load(func(id engine.ID) *engine.Outcome { return p[id] })
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Checked = checked
+	return r
+}
+
+// play runs a list of actions, and saves the trail: "a" succeeds, "a!" is refused, and "a?" is in doubt.
+func (p pages) play(t *testing.T, r *Run, actions string) {
+	for action := range strings.FieldsSeq(actions) {
+		name := strings.TrimRight(action, "!?")
+		s, err := r.Begin(Action, name, Input{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Checked = checked
-		return r
-	}
-	for _, attempt := range attempts {
-		r := load()
-		r.Renew(func(id engine.ID) bool { return !slices.Contains(kept, id) })
-		for action := range strings.FieldsSeq(attempt) {
-			name := strings.TrimRight(action, "!?")
-			s, err := r.Begin(Action, name, Input{})
-			if err != nil {
-				t.Fatal(err)
+		w := &Wait{}
+		for r.Open(w, s); w.stage != Over; {
+			if w.stage != Held {
+				r.End(w, End{How: map[string]How{"!": Refused, "?": RefusedInDoubt}[action[len(name):]], Refusal: engine.Derive(name)})
 			}
-			w := &Wait{}
-			for r.Open(w, s); w.stage != Over; {
-				if w.stage != Held {
-					r.End(w, End{How: map[string]How{"!": Refused, "?": RefusedInDoubt}[action[len(name):]], Refusal: engine.Derive(name)})
-				}
-				if next, err := r.Next(Idle, func() time.Time { return time.Unix(1, 0) }); next != w {
-					t.Fatalf("%s does not go on: %v", action, err)
-				}
+			if next, err := r.Next(Idle, func() time.Time { return time.Unix(1, 0) }); next != w {
+				t.Fatalf("%s does not go on: %v", action, err)
 			}
 		}
-		page, _ := r.CutPage()
-		pages[page.ID] = &page.Outcome
-		kept = load().KeptAtRetry()
+	}
+	page, _ := r.CutPage()
+	p[page.ID] = &page.Outcome
+}
+
+// keptAfter plays attempts that each end with a retry, and returns the refusals that the last retry keeps.
+func keptAfter(t *testing.T, checked bool, attempts []string) (kept []engine.ID) {
+	p := pages{}
+	for _, attempt := range attempts {
+		r := p.load(t, checked)
+		r.Renew(func(id engine.ID) bool { return !slices.Contains(kept, id) })
+		p.play(t, r, attempt)
+		kept = p.load(t, checked).KeptAtRetry()
 	}
 	return kept
+}
+
+// A renewed child that is not checked asks for a retry, which renews a refusal that a repeated step has followed.
+func TestARepeatedStepBehindARenewedRefusalIsNotSkipped(t *testing.T) {
+	p := pages{}
+	p.play(t, p.load(t, false), "card hold")
+	r := p.load(t, false)
+	if err := r.Reopen(map[*Step]rewind.State{r.steps[0]: rewind.Undone, r.steps[1]: rewind.Undone}); err != nil {
+		t.Fatal(err)
+	}
+	p.play(t, r, "")
+	p.play(t, p.load(t, false), "card! hold")
+	r = p.load(t, false)
+	r.Renew(func(engine.ID) bool { return true })
+	if c := r.Skipped(); c != nil {
+		t.Errorf("a rehearsal that waits for the card finds: %v", c)
+	}
 }
 
 // A refusal is final if an effect has followed it in its own attempt, whatever way the earlier attempts took.

@@ -24,9 +24,10 @@ type rewinds struct {
 	retired     []Step  // the former selves of the dropped and the repeated steps
 }
 
-// MarkUnwound is called when the code has ended with an error, or has asked for a retry.
+// MarkUnwound is called when the code has ended with an error, or has asked for a retry. Before the frontier it marks only an added clean-up, also one
+// that a crash has kept an earlier attempt from marking.
 func (r *Run) MarkUnwound() {
-	if s := r.lastCleanUp; s != nil && (r.last == s || !r.last.endsCleanUp()) && (s.begin == nil || !r.Behind()) {
+	if s := r.lastCleanUp; s != nil && (r.last == s || !r.last.endsCleanUp()) && (s.begin == nil || s.added && s.repeats == 0 || !r.Behind()) {
 		r.setTraits(s, s.traits|unwound)
 	}
 }
@@ -82,6 +83,14 @@ func (r *Run) liveSteps() (steps []*Step) {
 		}
 	}
 	return steps
+}
+
+// keepUnwound moves the mark of the unwound clean-ups to the last one that a redo from a step leaves in the trail.
+func (r *Run) keepUnwound(from *Step) {
+	left := slices.DeleteFunc(r.unwoundSteps(), func(s *Step) bool { return s.begin.place >= from.begin.place })
+	if last := lastOf(left); last.traits&cleansUp != 0 {
+		r.setTraits(last, last.traits|unwound)
+	}
 }
 
 // FirstUnwound returns the first of the clean-ups behind which the last attempt has ended with an error, or nil.

@@ -24,6 +24,8 @@ type Run struct {
 	accepts Acceptance
 	patches map[string]*patch
 
+	refusals []*event // see openRefusals
+
 	undos    []engine.ID        // see AwaitedUndos
 	allUndos map[engine.ID]bool // see HasAwaitedUndo
 
@@ -167,7 +169,7 @@ func (l *loader) readEnd() {
 		e.end.TimedOut, l.rest = true, l.rest[1:]
 	}
 	e.step.forgetEnd(e.wait)
-	e.step.refusedInPlace = l.insertsBefore != 0 && e.end.isRefusal() && e.step.Kind <= Call
+	e.step.refusedInPlace = l.insertsBefore != 0 && e.end.isRefusal()
 	e.step.ends = append(e.step.ends, e)
 	l.add(e)
 }

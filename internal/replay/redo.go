@@ -30,6 +30,7 @@ const (
 // Redo takes the trail back to the beginning of a step, and drops the steps from there on, unless keeps is true for them.
 // It is called in place of a replay: afterwards the run is good only for CutPage.
 func (r *Run) Redo(from *Step, keeps func(*Step) bool) {
+	r.keepUnwound(from)
 	for _, e := range r.trail[:from.begin.place] { // a renewed step has kept its place, but the code may come to it behind from
 		endedBefore := slices.ContainsFunc(e.step.ends, func(end *event) bool { return end.place < from.begin.place })
 		if s := e.step; e.end == nil && s.Kind <= Call && s.beganAgainAfter >= from.begin.number && s.stands() && !endedBefore {
@@ -86,10 +87,25 @@ func (r *Run) RedoneAt(t time.Time, from *Step, keeps func(*Step) bool) {
 func (r *Run) DropChanged(s *Step, subject []byte) bool {
 	changed := s.begin == nil && !s.SameSubject(subject)
 	if changed {
-		r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
+		r.Drop(s)
 	}
 	return changed
 }
+
+// OpenQuestion returns the last recorded question with a name if the code has not come to it and no wait for it has ended, and otherwise nil.
+func (r *Run) OpenQuestion(text string) *Step {
+	n := r.names[nameKey{Question.String(), text}]
+	if n == nil || len(n.records) == 0 || r.Unordered() {
+		return nil
+	}
+	if s := n.records[len(n.records)-1]; !s.begin.done && len(s.ends) == 0 {
+		return s
+	}
+	return nil
+}
+
+// Drop takes a question out of the trail, so that code which comes to it asks anew. The replay must then begin again.
+func (r *Run) Drop(s *Step) { r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced)) }
 
 // Release lets the successor of a loose step be a new step.
 func (r *Run) Release(s *Step) { r.mark(s, dropped) }

@@ -83,8 +83,8 @@ func (r *Run) NoteEffectsBelow(stands func(call engine.ID) bool) {
 
 // KeptAtRetry returns the refusals that a retry by the code does not renew, which are the final ones. If that would renew
 // nothing, the retry would never end. As in format 42, a run that is not checked then renews the refusals since its last
-// wait, unless a later step has the name of the refused one.
-func (r *Run) KeptAtRetry() []engine.ID {
+// wait, unless a later step has the name of the refused one. Waited has RefusalsBeforeWait of the attempt.
+func (r *Run) KeptAtRetry(waited ...engine.ID) []engine.ID {
 	final := r.Refusals()
 	all := len(final)
 	maps.DeleteFunc(final, func(_ engine.ID, isFinal bool) bool { return !isFinal })
@@ -100,13 +100,17 @@ func (r *Run) KeptAtRetry() []engine.ID {
 			if kinds[e.step.Kind].wait {
 				break
 			}
-			if same := e.step.name.records; same[len(same)-1] == e.step {
+			if same := e.step.name.records; same[len(same)-1] == e.step && !slices.Contains(waited, e.end.Refusal) {
 				delete(final, e.end.Refusal)
 			}
 		}
 	}
 	return slices.Collect(maps.Keys(final))
 }
+
+// RefusalsBeforeWait returns the refusals of actions and calls that the code has got before its last wait. The trail does not show that
+// order for a repeated step, whose end is recorded behind the waits that have kept their results.
+func (r *Run) RefusalsBeforeWait() []engine.ID { return slices.Clone(r.refused[:r.refusedByWait]) }
 
 // Renew drops the ends of the refusals that a retry or a resume has renewed, of the waits that the code has abandoned
 // since, and the errors of Pawl that no step has followed. It is called before the replay.
@@ -124,6 +128,41 @@ func (r *Run) Renew(renewed func(refusal engine.ID) bool) {
 			}
 			r.renew(e)
 		case e.end.How == Abandoned && behind, e.end.How == Failed && e.place > lastBegin:
+			r.renew(e)
+		}
+	}
+	r.refusals = r.openRefusals()
+}
+
+// Continue is called before Open for a wait for several that has a new name, since one of its questions was renewed. If the wait with the former
+// name was refused at the frontier, no release has added the new wait, and the replay does not hold up the other branches for it.
+func (r *Run) Continue(s *Step, former string) {
+	n := r.names[nameKey{s.Kind.String(), former}]
+	if n != nil && slices.ContainsFunc(n.records, func(x *Step) bool { return x.marks&spent != 0 && !x.refusedInPlace }) {
+		s.Postpone()
+	}
+}
+
+// openRefusals returns the refusals of added steps that a retry would renew. It is called before the replay.
+func (r *Run) openRefusals() (list []*event) {
+	for _, e := range r.trail {
+		if e.end != nil && !e.done && e.end.How == Refused && e.step.refusedInPlace && e.step.Kind <= Call {
+			list = append(list, e)
+		}
+	}
+	if list == nil {
+		return nil
+	}
+	final := r.Refusals()
+	return slices.DeleteFunc(list, func(e *event) bool { return final[e.end.Refusal] })
+}
+
+// forgetUnseenRefusals drops the ends of the open refusals before a place whose steps the code lacks, as an older release does. That code has not
+// acted on them, so its effects must not make them final. The engine keeps the results, and code with such a step gets its refusal anew.
+func (r *Run) forgetUnseenRefusals(place int) {
+	for _, e := range r.refusals {
+		if e.place < place && !e.done && !e.step.begin.done {
+			r.mark(e.step, spent)
 			r.renew(e)
 		}
 	}

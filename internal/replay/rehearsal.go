@@ -33,7 +33,7 @@ func (r *Run) Skipped() *Conflict {
 	renewed := map[*Step]bool{} // at this place of the trail
 	for _, e := range r.trail {
 		switch {
-		case e.isSkippedEffect() && len(renewed) == 0:
+		case e.isSkippedEffect() && len(renewed) == 0 && !r.beganAgainBehindRenewed(e.step):
 			return &Conflict{Step: e.step, Reason: NotReached}
 		case e.end == nil:
 		case slices.Contains(e.step.ends, e):
@@ -43,6 +43,14 @@ func (r *Run) Skipped() *Conflict {
 		}
 	}
 	return nil
+}
+
+// beganAgainBehindRenewed reports whether a step that was repeated in its place has followed such a refusal of another step.
+func (r *Run) beganAgainBehindRenewed(s *Step) bool {
+	isEarlier := func(e *event) bool { return e.number <= s.beganAgainAfter }
+	return s.beganAgainAfter > 0 && slices.ContainsFunc(r.trail, func(e *event) bool {
+		return e.step != s && e.end != nil && e.end.isRefusal() && isEarlier(e) && !slices.ContainsFunc(e.step.ends, isEarlier)
+	})
 }
 
 // IsNew reports whether the trail of the earlier attempts lacks the step.

@@ -131,6 +131,7 @@ type name struct {
 	reached int                // the place of the latest record that its owner has taken
 	open    int                // counts the open steps without an input
 	redone  []redone           // the first is the last element
+	again   map[uint64]bool    // the inputs of the steps so far that were renewed or repeated
 }
 
 // The errors of Begin, besides a Conflict.
@@ -206,6 +207,7 @@ func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 		case s.begin.done || s.marks&reserved != 0:
 		case s.marks&spent != 0 || s.Input.Digest == 0 || in.Digest == 0 || kind != s.Kind:
 			return r.take(s, in), nil
+		case n.again[in.Digest] && s.marks&waived != 0 && !s.stands(): // a repeated step needs a further try, and the record is of later work
 		default:
 			c := r.compare(s, in)
 			if c.Reason != noDifference && r.accepts == AsNew && s.marks&misused == 0 {
@@ -280,10 +282,16 @@ func oldestIn(index map[uint64][]*Step, digest uint64) (own, lent *Step) {
 
 func (r *Run) take(s *Step, in Input) *Step {
 	s.newUndo = s.Input.Digest != in.Digest && s.Input.Digest == in.own
-	s.added = s.added || s.refusedInPlace && len(s.ends) == 0 // the recorded steps behind it have waited for its first try too
+	s.added = s.added || s.refusedInPlace && s.Kind <= Call && len(s.ends) == 0 // the recorded steps behind it have waited for its first try too
 	if s.begin.done = true; s.marks&spent != 0 {
 		s.renewed = true
 		r.rebind(s, in)
+	}
+	if s.renewed || s.beganAgainAfter > 0 {
+		if s.name.again == nil {
+			s.name.again = map[uint64]bool{}
+		}
+		s.name.again[in.Digest] = true
 	}
 	return s
 }

@@ -2,6 +2,8 @@ package gosdk
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -35,5 +37,57 @@ func TestARefusalOfAnAddedStepIsFinalOnceTheRunHasGoneOn(t *testing.T) {
 		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "packed", ""))
 		wantScriptDone(w)
 		o.want(w, "pay ship", 0)
+	})
+}
+
+// The process dies at each step between the refusal of an added step and the retry.
+func TestARefusalOfAnAddedStepIsNotFinalBehindItsCleanUp(t *testing.T) {
+	t.Parallel()
+	pawltest.Explore(t, func(w *pawltest.World) {
+		o := &outsideLog{declares: true, refusals: map[string]int{"audit": 1}}
+		script := "retry *lock -unlock pay ?paid ship"
+		w.Host(func(app *pawl.App) {
+			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) { return o.play(ctx, script) }, pawl.Checked())
+		})
+		scripted.Start(w.Context(), "a", "")
+		w.Advance(time.Hour)
+		script = "retry *lock -unlock audit pay ?paid ship"
+		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "paid", "", pawl.Key("paid")))
+		w.Advance(time.Hour)
+		if slices.Index(o.effects, "unlock") == len(o.effects)-1 { // the crash has lost the refusal
+			o.want(w, "lock pay audit ship unlock", 0)
+		} else {
+			o.want(w, "lock pay unlock lock audit ship unlock", 0)
+		}
+	}, pawltest.Failures(1))
+}
+
+// A roll-back comes between the refusal of an added step and the retry, and the older release takes the run a step further.
+func TestARefusalOfAnAddedStepIsNotFinalBehindCodeThatLacksTheStep(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outsideLog{refusals: map[string]int{"audit": 1}}
+		script, pause := "pay ?paid mail ?packed ship", day
+		w.Host(func(app *pawl.App) {
+			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) {
+				done, err := o.play(ctx, script)
+				if err != nil && pause > 0 {
+					_ = pawl.Sleep(ctx, "pause", pause) // the roll-back meets the run here
+				}
+				return done, pawl.Retry(err)
+			}, pawl.Checked())
+		})
+		scripted.Start(w.Context(), "a", "")
+		w.Advance(time.Hour)
+		script = "audit " + script
+		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "paid", ""))
+		w.Advance(time.Hour)
+		script, pause = strings.TrimPrefix(script, "audit "), 0
+		w.Advance(day)
+		o.want(w, "pay mail", 0)
+		script = "audit " + script
+		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "packed", ""))
+		w.Advance(time.Hour)
+		o.want(w, "pay mail audit ship", 0)
 	})
 }

@@ -115,25 +115,36 @@ func TestBatchIsOneStepWithOneReply(t *testing.T) {
 	})
 }
 
-// A release receives in batches what the former one has received one by one.
+// A release receives in batches what the former one has received one by one, or the other way round.
 func TestReleaseTurnsToBatches(t *testing.T) {
-	t.Parallel()
-	pawltest.Run(t, func(w *pawltest.World) {
-		code := flowCode(func(ctx context.Context, _ int) (string, error) {
-			n, err := pawl.Receive[int](ctx, "note")
-			return fmt.Sprint(n), err
-		})
-		hostFlow(w, &code, pawl.Checked())
-		run := aFlow.Start(w.Context(), "a", 0)
-		w.Advance(day)
-		code = func(ctx context.Context, _ int) (string, error) {
-			notes, err := pawl.ReceiveBatch[int](ctx, "note", pawl.Batch{Most: 2, Quiet: time.Hour})
-			return fmt.Sprint(notes), err
+	single := func(ctx context.Context, _ int) (string, error) {
+		first, err := pawl.Receive[int](ctx, "note")
+		if err != nil {
+			return "", err
 		}
-		offer(w, "note", 1)
-		w.Advance(time.Minute)
-		offer(w, "note", 2)
-		wantResult(w, run, 1, "[2]")
-		wantEventReports(w, "1") // the open question of the former release has taken it
-	})
+		second, err := pawl.Receive[int](ctx, "note")
+		return fmt.Sprint([]int{first, second}), err
+	}
+	batch := func(ctx context.Context, _ int) (string, error) {
+		notes, err := pawl.ReceiveBatch[int](ctx, "note", pawl.Batch{Most: 2, Quiet: time.Hour})
+		return fmt.Sprint(notes), err
+	}
+	for name, releases := range map[string][]flowCode{"to a batch": {single, batch}, "from a batch": {batch, single}, "and back": {single, batch, single}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			pawltest.Explore(t, func(w *pawltest.World) {
+				code := releases[0]
+				hostFlow(w, &code, pawl.Checked())
+				run := aFlow.Start(w.Context(), "a", 0)
+				w.Advance(day)
+				code = releases[1]
+				offer(w, "note", 1)
+				w.Advance(30 * time.Minute)
+				code = releases[len(releases)-1]
+				offer(w, "note", 2)
+				wantResult(w, run, 1, "[1 2]")
+				wantEventReports(w)
+			}, pawltest.Failures(1))
+		})
+	}
 }

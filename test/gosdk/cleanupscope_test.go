@@ -104,7 +104,48 @@ func TestDropUndosThatAReleaseAddsSparesLaterSteps(t *testing.T) {
 		drops = true
 		wantNoError(w, run.Cancel(w.Context(), "enough"))
 		wantCanceled(w, run, 1)
-		wantSum(w, 0)
+		f.want(w, "charge", "charge", "charge", "refund 3")
+		wantSum(w, 202)
+	})
+}
+
+// The second round works under the lock of the first, so the added DropUndos must not free that lock.
+func TestDropUndosThatAReleaseAddsLeavesAFinallyToTheNext(t *testing.T) {
+	runSite(t, func(w *pawltest.World, s *site) {
+		drops := false
+		s.slow = map[string]time.Duration{"lock": 20 * time.Second}
+		s.parent = func(ctx context.Context, _ int) (string, error) {
+			err := cmp.Or(s.do(ctx, "lock", takeBack.Finally()), s.do(ctx, "pay0", takeBack.Undo()))
+			if drops {
+				err = cmp.Or(err, pawl.DropUndos(ctx))
+			}
+			err = cmp.Or(err, s.do(ctx, "pay1", takeBack.Undo()), nap(ctx, 2), s.do(ctx, "work"), nap(ctx, 2), pawl.DropUndos(ctx), s.do(ctx, "pay2", takeBack.Undo()))
+			return "", cmp.Or(err, errNoRoom)
+		}
+		s.start(w)
+		w.Advance(day)
+		drops = true
+		w.Advance(10 * day)
+		s.want(w, "lock", "pay0", "pay1", "work", "-lock", "pay2", "-pay2")
+	})
+}
+
+func TestDropUndosBehindAStepThatACancelPassesOverDropsNothing(t *testing.T) {
+	runSite(t, func(w *pawltest.World, s *site) {
+		ships := false
+		s.parent = func(ctx context.Context, _ int) (string, error) {
+			err := s.do(ctx, "pay", takeBack.Undo())
+			if ships {
+				err = cmp.Or(err, s.do(ctx, "ship"), pawl.DropUndos(ctx))
+			}
+			return "", cmp.Or(err, s.do(ctx, "mail"), nap(ctx, 2))
+		}
+		run := s.start(w)
+		w.Advance(day)
+		ships = true
+		wantNoError(w, run.Cancel(w.Context(), "enough"))
+		wantCanceled(w, run, 1)
+		s.want(w, "pay", "mail", "-pay")
 	})
 }
 

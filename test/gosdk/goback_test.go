@@ -197,6 +197,17 @@ func TestRetryAsksUnlessItsLockIsDeclared(t *testing.T) {
 	})
 }
 
+func TestARedoWithinACleanUpLeavesTheEarlierCleanUpsUnwound(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outsideLog{refusals: map[string]int{"work": 1}}
+		run := o.start(w, "retry lock -sweep -unlock work")
+		plan, err := w.Admin().PlanRedo(w.Context(), run.ID(), "sweep")
+		wantNoError(w, errors.Join(err, w.Admin().Redo(w.Context(), run.ID(), "sweep", plan)))
+		wantParkedFor(w, run, `has cleaned up with the action "unlock", and would go on with the action "work"`)
+	})
+}
+
 func TestRepeatedLockIsRefusedAtFirst(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {

@@ -94,7 +94,6 @@ func (w *world) noteRenewal(v *invocation, req *engine.Request) {
 	}
 	v.join = g.Join
 	v.canceled, v.dropped, v.retries, v.deadline = false, false, false, req.Deadline()
-	v.renewed = true
 	w.res.Renewals++
 	maps.DeleteFunc(v.way, func(_ string, s *sight) bool { return s.failed || s.hasUndo })
 }

@@ -15,7 +15,6 @@ const (
 	undoneDoubt     Exemption = "undone doubt"
 	retryOfABatch   Exemption = "retry of a batch"
 	resumedAlone    Exemption = "resumed alone"
-	renewedAdds     Exemption = "renewed child"
 	deferredLater   Exemption = "deferred later"
 	cancelOnItsWay  Exemption = "cancel on its way"
 	calledBack      Exemption = "called back"
@@ -26,7 +25,7 @@ const (
 )
 
 var exemptions = []Exemption{
-	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone, renewedAdds,
+	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
 	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, lostEarlyBegin, untracedRestore,
 }
 

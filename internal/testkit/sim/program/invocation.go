@@ -49,7 +49,6 @@ type invocation struct {
 	hurried int               // counts the times that an operator has ended a wait of it
 	woken   int               // counts its sleeps that have ended early
 	sentAt  string            // the place at which a run has sent it, or empty
-	renewed bool              // it is a delegate that has run again after its error
 	wasCall bool              // it has begun as a nested call
 	hasUndo bool              // it is a delegate with an undo
 

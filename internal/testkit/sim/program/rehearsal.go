@@ -41,7 +41,7 @@ func (w *world) rehearse() error {
 	for _, v := range found.Verdicts {
 		failsAgain := v.Parked && v.Forecast == string(dispatch.Fails) && v.Detail == scriptFails // at its frontier, for a final refusal
 		failsAgain = failsAgain || strings.Contains(v.Detail, "has cleaned up with")              // it asks an operator, since the script declares no lock
-		if w.res.Rehearsed += v.Count; v.Forecast != string(dispatch.GoesOn) && !failsAgain && !w.addsAfterRenewal(v.Forecast, v.Example) {
+		if w.res.Rehearsed += v.Count; v.Forecast != string(dispatch.GoesOn) && !failsAgain {
 			return fmt.Errorf("a rehearsal: the unchanged code gives %+v", v)
 		}
 	}
@@ -49,15 +49,6 @@ func (w *world) rehearse() error {
 		return fmt.Errorf("a rehearsal: the engine has written behind the record %d", last)
 	}
 	return nil
-}
-
-// addsAfterRenewal reports whether a verdict is a new step of a renewed child, whose repeated step may have had another result.
-func (w *world) addsAfterRenewal(forecast, run string) bool {
-	id := w.life.checker.Origin().RunID(engine.Actor{Type: workflowType, ID: run})
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	v := w.invocation(id)
-	return w.exempt(renewedAdds, v.id, forecast == "new_step" && v.renewed)
 }
 
 // rehearsed is a run in a rehearsal or a dry pass. Its script has a world of its own, so that the checks of the real one do not see the attempt.
