@@ -89,6 +89,8 @@ func (p *Page) start(program string) {
 	defer out.Close()
 	cmd := exec.CommandContext(p.t.Context(), program, "--headless", "--remote-debugging-pipe", "--user-data-dir="+profile,
 		"--no-sandbox", // containers lack its namespaces, and the pages are our own
+		// The window's own pages and a spare renderer would take two thirds of the processor time of a start.
+		"--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton,SpareRendererForSitePerProcess",
 		"--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
 		"--disable-sync", "--disable-extensions", "--disable-dev-shm-usage", "--no-proxy-server", "--hide-scrollbars", "--no-startup-window")
 	cmd.ExtraFiles = []*os.File{in, out}

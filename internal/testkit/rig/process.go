@@ -71,10 +71,11 @@ func (p *Process) Ready() App {
 	return a
 }
 
-// Listening waits until the process takes connections at a Unix socket.
+// Listening waits until the process takes connections at a Unix socket or a TCP address. It has more patience than
+// the other waits, since Spring computes for seconds before it listens, and may get a tenth of a processor.
 func (p *Process) Listening(socket string) {
 	p.t.Helper()
-	ctx, cancel := p.patient()
+	ctx, cancel := context.WithTimeout(p.t.Context(), 4*Patience)
 	defer cancel()
 	if err := p.p.Listening(ctx, socket); err != nil {
 		p.t.Fatal(err)

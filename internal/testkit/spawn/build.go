@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
@@ -146,14 +147,16 @@ func remake(ctx context.Context, dir string, files []string, into, command strin
 	return os.WriteFile(stamp, want, 0o600)
 }
 
-// Python is the path of a Python 3.
-func Python() (string, error) {
-	name, err := exec.LookPath("python3")
+// Python is the path of a Python 3: that of the interpreter itself, since a launcher such as pyenv's takes longer than its start.
+func Python() (string, error) { return findPython() }
+
+var findPython = sync.OnceValues(func() (string, error) {
+	name, err := exec.CommandContext(context.Background(), "python3", "-c", "import sys; print(sys.executable)").Output()
 	if err != nil {
 		return "", fmt.Errorf("python3 is needed: %w", err)
 	}
-	return name, nil
-}
+	return strings.TrimSpace(string(name)), nil
+})
 
 // run runs a command to its end; the error contains its output.
 func run(ctx context.Context, dir, command string, args ...string) error {
