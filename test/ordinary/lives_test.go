@@ -24,14 +24,17 @@ func (o *operator) isExcused(l *lives.Life, v lives.Verdict) bool {
 
 // TestLives leads random workflows through four releases, and judges them by their worlds.
 func TestLives(t *testing.T) {
-	eachLanguage(t, lifePlayers, func(t *testing.T, _ string, player []string) {
+	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player []string) {
 		for round := range *rounds {
 			for i, r := range rollouts {
 				names := lives.Names(*seed+(round*len(rollouts)+i)**each, *each)
 				if *only != "" {
 					names = strings.Split(*only, ",")
 				}
-				t.Run(r.name, func(t *testing.T) { r.play(t, player, names) })
+				t.Run(r.name, func(t *testing.T) {
+					takeTurns(t, language, i)
+					r.play(t, player, names)
+				})
 			}
 		}
 	})

@@ -51,7 +51,10 @@ func TestOrdinary(t *testing.T) {
 				if *only != "" {
 					names = []string{*only}
 				}
-				t.Run(sc.name, func(t *testing.T) { sc.play(t, language, player, names) })
+				t.Run(sc.name, func(t *testing.T) {
+					takeTurns(t, language, i)
+					sc.play(t, language, player, names)
+				})
 			}
 		}
 	})

@@ -7,11 +7,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/test/ordinary"
 	lifeplayers "github.com/pawl-go/pawl/test/ordinary/lives/players"
@@ -28,6 +30,15 @@ func TestMain(m *testing.M) {
 	})
 	defer rig.Clean()
 	m.Run()
+}
+
+var languages = []string{"go", "python", "java", "typescript"}
+
+// takeTurns skips two of three scenarios of a language, with their programs. The languages are a turn apart, so each commit
+// plays each scenario in some language, and three consecutive commits play all of them in all languages.
+func takeTurns(t *testing.T, language string, scenario int) {
+	t.Helper()
+	rotation.OneOf(t, 3, slices.Index(languages, language)+scenario)
 }
 
 // eachLanguage runs a parallel subtest with the command of each player in a folder.

@@ -18,12 +18,19 @@ const variable = "PAWL_ROTATION"
 // modulo n run together.
 func OneOf(t testing.TB, n, position int) {
 	t.Helper()
-	switch due, err := isDue(os.Getenv(variable), n, position); {
-	case err != nil:
-		t.Fatal(err)
-	case !due:
+	if !IsDue(t, n, position) {
 		t.Skipf("another commit runs this variant, and so does %s=all", variable)
 	}
+}
+
+// IsDue reports whether this commit runs a variant. It is OneOf for a variant that is only a part of a test.
+func IsDue(t testing.TB, n, position int) bool {
+	t.Helper()
+	due, err := isDue(os.Getenv(variable), n, position)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return due
 }
 
 func isDue(setting string, n, position int) (bool, error) {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -38,9 +39,7 @@ type language struct {
 
 var languages = []language{
 	{"python", "dunning.py", func(t *testing.T) (env, command []string) {
-		// The server starts 42 times, and compiling its modules would take most of each start.
-		env = []string{spawn.PythonPath(rig.Root(t)), "PYTHONDONTWRITEBYTECODE=", "PYTHONPYCACHEPREFIX=" + t.TempDir()}
-		return env, []string{rig.Python(t), example + "/server.py"}
+		return []string{spawn.PythonPath(rig.Root(t))}, []string{rig.Python(t), example + "/server.py"}
 	}},
 	{"typescript", "dunning.ts", typeScriptServer},
 }
@@ -64,11 +63,12 @@ func TestWorkflowIsShort(t *testing.T) {
 func TestBooksAreExact(t *testing.T) {
 	var all sync.WaitGroup
 	defer all.Wait()
-	for _, l := range languages {
+	for i, l := range languages {
 		env, command := l.server(t)
-		for _, engine := range []string{"embedded", "postgres"} {
+		for j, engine := range []string{"embedded", "postgres"} {
 			all.Go(func() {
 				t.Run(l.name+"/"+engine, func(t *testing.T) {
+					rotation.OneOf(t, 2, i+j) // each commit runs both languages and both engines
 					at := t.TempDir()
 					if engine == "postgres" {
 						at = rig.Postgres(t, "").URL()
