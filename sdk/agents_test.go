@@ -26,23 +26,31 @@ func TestAgentFrameworks(t *testing.T) {
 	for _, folder := range []string{dir, filepath.Join(dir, "patterns"), "python/pawl/agents", "../docs/guides", "../docs/reference", "../examples/guides/conversation"} {
 		os.ReadDir(folder) // go test then notices their changes
 	}
-	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
-		t.Run(framework, func(t *testing.T) { run(t, dir, env, rig.Python(t), "scenarios.py", framework) })
+	// Each language has two variants, which take turns. A commit runs the patterns of one adapter for Python, and the scenarios of the other.
+	for turn, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
+		inParallel(t, framework, func(t *testing.T) {
+			rotation.OneOf(t, 2, turn)
+			run(t, dir, env, rig.Python(t), "scenarios.py", framework)
+		})
 	}
-	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai"} {
-		t.Run("patterns/"+framework, func(t *testing.T) { run(t, dir, env, rig.Python(t), "-m", "patterns.compare", framework) })
+	for turn, framework := range []string{"openai_agents", "pydantic_ai"} {
+		inParallel(t, "patterns/"+framework, func(t *testing.T) {
+			rotation.OneOf(t, 2, turn)
+			run(t, dir, env, rig.Python(t), "-m", "patterns.compare", framework)
+		})
 	}
+	inParallel(t, "patterns/vercel_ai", func(t *testing.T) { run(t, dir, env, rig.Python(t), "-m", "patterns.compare", "vercel_ai") })
 	recorded := []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}}
 	for i, old := range recorded {
-		t.Run("upgrade/"+old.commit, func(t *testing.T) {
+		inParallel(t, "upgrade/"+old.commit, func(t *testing.T) {
 			rotation.OneOf(t, len(recorded), i)
 			run(t, dir, env, rig.Python(t), "upgrade.py", old.checkOut(t), rig.Released(t, old.commit))
 		})
 	}
-	t.Run("releases", func(t *testing.T) { run(t, dir, env, rig.Python(t), "releases.py") })
-	t.Run("vercel_releases", func(t *testing.T) { run(t, dir, env, "node", "vercel_releases.mjs") })
-	t.Run("vercel_workflow", func(t *testing.T) { run(t, dir, env, "node", "vercel_workflow.mjs") })
-	t.Run("types", func(t *testing.T) {
+	inParallel(t, "releases", func(t *testing.T) { run(t, dir, env, rig.Python(t), "releases.py") })
+	inParallel(t, "vercel_releases", func(t *testing.T) { run(t, dir, env, "node", "vercel_releases.mjs") })
+	inParallel(t, "vercel_workflow", func(t *testing.T) { run(t, dir, env, "node", "vercel_workflow.mjs") })
+	inParallel(t, "types", func(t *testing.T) {
 		tsc := filepath.Join(sdk, "typescript", "node_modules", ".bin", "tsc")
 		run(t, dir, nil, tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "vercel_types.ts")
 	})

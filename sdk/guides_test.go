@@ -11,6 +11,7 @@ import (
 
 // TestGuides runs the programs of guides. examples/tutorial runs those in Go.
 func TestGuides(t *testing.T) {
+	t.Parallel()
 	t.Run("agent", func(t *testing.T) { runProgramsOfGuide(t, "agent", "agent", "") })
 	t.Run("live", func(t *testing.T) { runProgramsOfGuide(t, "live", "replies", "Chat") })
 	t.Run("cancel", func(t *testing.T) { runProgramsOfGuide(t, "cancel", "turns", "Chat") })

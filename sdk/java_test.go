@@ -47,6 +47,9 @@ func TestKotlin(t *testing.T) {
 	}
 }
 
+// quickJVMs is a variable of the environment for the JVMs that other programs start, such as that of javadoc.
+var quickJVMs = "JAVA_TOOL_OPTIONS=" + strings.Join(spawn.QuickJVM, " ")
+
 // newJavaProject returns a project with quick JVMs, which unpack the engine into its own directory.
 func newJavaProject(t *testing.T) *project {
 	p := newProject(t, "bin")

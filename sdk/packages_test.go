@@ -23,8 +23,8 @@ func TestPackages(t *testing.T) {
 	packages, tools := t.TempDir(), filepath.Join(rig.Root(t), "sdk", "typescript", "node_modules")
 	version := fmt.Sprint("0.0.", rand.Int32()) // Maven never reads a version again
 	rig.Maven(t, "java/spring")
-	run(t, "", nil, rig.Build(t, "./sdk/pack"), "--version", version, "--binary", rig.Pawl(t), "--out", packages)
-	t.Run("npm", func(t *testing.T) {
+	run(t, "", []string{quickJVMs}, rig.Build(t, "./sdk/pack"), "--version", version, "--binary", rig.Pawl(t), "--out", packages)
+	inParallel(t, "npm", func(t *testing.T) {
 		p := newProject(t, "node_modules/.bin", tools+"/.bin")
 		p.sh("npm i --offline --no-audit --no-fund --cache ../cache " + packages + "/*.tgz && npm pkg set type=module")
 		if err := os.Symlink(tools, filepath.Join(p.dir, "..", "node_modules")); err != nil { // Express, and the types of Node
@@ -38,7 +38,7 @@ func TestPackages(t *testing.T) {
 		p.sells("node out/app.js", 0)
 		p.sh(`node -e 'import("pawl/vercel-ai")'`) // it needs no framework
 	})
-	t.Run("pip", func(t *testing.T) {
+	inParallel(t, "pip", func(t *testing.T) {
 		p := newProject(t, "venv/bin", tools+"/.bin")
 		p.installWheel(packages)
 		p.follow("python")
@@ -50,11 +50,13 @@ func TestPackages(t *testing.T) {
 		p.sh("rm -r pawl/django pawl/agents/*openai* pawl/agents/*pydantic*") // they import their frameworks, with which sdk/lint checks them
 		p.sh("python -m mypy pawl *.py && pyright pawl *.py")
 	})
-	t.Run("jars", func(t *testing.T) { testJars(t, packages) })
-	t.Run("spring", func(t *testing.T) { testSpring(t, packages, version) })
-	t.Run("spring-data", func(t *testing.T) { testSpringData(t, packages, version) })
-	t.Run("django", func(t *testing.T) { testDjango(t, packages) })
-	t.Run("nextjs", func(t *testing.T) { testNext(t, packages) })
+	inParallel(t, "jars", func(t *testing.T) { testJars(t, packages) })
+	inParallel(t, "maven", func(t *testing.T) { // one after the other, since Maven does not lock its local repository
+		t.Run("spring", func(t *testing.T) { testSpring(t, packages, version) })
+		t.Run("spring-data", func(t *testing.T) { testSpringData(t, packages, version) })
+	})
+	inParallel(t, "django", func(t *testing.T) { testDjango(t, packages) })
+	inParallel(t, "nextjs", func(t *testing.T) { testNext(t, packages) })
 }
 
 // project is the directory of a user.
@@ -72,7 +74,7 @@ func newProject(t *testing.T, bin string, tools ...string) *project {
 }
 
 func (p *project) installWheel(packages string) {
-	p.sh("python3 -m venv --without-pip venv")
+	p.sh(rig.Python(p) + " -m venv --without-pip venv")
 	run(p.T, p.dir, nil, rig.Python(p), "-m", "pip", "--python", "venv", "install", "--no-index", "--find-links", packages, "pawl-sdk")
 }
 
@@ -156,6 +158,7 @@ func (p *project) survives(interpreter, file, end, stay string) {
 
 // TestDev edits a program under pawl dev.
 func TestDev(t *testing.T) {
+	t.Parallel()
 	p := &project{T: t, dir: t.TempDir(), env: sources(t)}
 	save := func(version int, field, method, options string) {
 		p.write("new", fmt.Sprintf(`import pawl

@@ -21,11 +21,14 @@ import (
 )
 
 // peers are the programs in testdata, by the type that they host.
-var peers = map[string][]string{"Node": {"node", "testdata/peer.mjs"}, "Python": {"python3", "testdata/peer.py"}, "Java": {"Peer"}}
+var peers = map[string][]string{"Node": {"node", "testdata/peer.mjs"}, "Python": {"testdata/peer.py"}, "Java": {"Peer"}}
 
 func startPeer(t *testing.T, typ string, env []string, args ...string) *rig.Process {
 	command := slices.Concat(peers[typ], args)
-	if typ == "Java" {
+	switch typ {
+	case "Python":
+		command = append([]string{rig.Python(t)}, command...)
+	case "Java":
 		command = append(rig.Java(t, "testdata"), command...)
 	}
 	return rig.Start(t, typ, append(sources(t), env...), command[0], command[1:]...)
@@ -67,6 +70,7 @@ func (*Go) PassOn(ctx context.Context, route []string) (pawl.None, error) {
 // own spelling, also back into actors that wait, and catches their errors by class. A cancel
 // passes through all of them.
 func TestFourLanguages(t *testing.T) {
+	t.Parallel()
 	dir, err := os.MkdirTemp("", "pawl") //nolint:usetesting // a socket's path is short
 	if err != nil {
 		t.Fatal(err)
@@ -109,6 +113,7 @@ func TestFourLanguages(t *testing.T) {
 // TestServerIsKilled: over mutual TLS with a token, calls count once while pawl serve is killed,
 // and pawl drain ends the applications.
 func TestServerIsKilled(t *testing.T) {
+	t.Parallel()
 	port, err := ports.Free(1)
 	if err != nil {
 		t.Fatal(err)
@@ -151,6 +156,7 @@ func TestServerIsKilled(t *testing.T) {
 // TestProcessesShareADirectory: the second process uses the engine of the first one, and takes
 // the directory over when that is killed.
 func TestProcessesShareADirectory(t *testing.T) {
+	t.Parallel()
 	for first, second := range map[string]string{"Node": "Python", "Python": "Java", "Java": "Node"} {
 		env := []string{"PAWL_ENGINE=local:" + t.TempDir() + "?durability=process"}
 		owner := startPeer(t, first, env)
@@ -165,6 +171,7 @@ func TestProcessesShareADirectory(t *testing.T) {
 // TestOnPostgres: an application reaches a shared engine through pawl serve, or through its own
 // child. Its actors move from one way to the other when it is killed.
 func TestOnPostgres(t *testing.T) {
+	t.Parallel()
 	engine := rig.Postgres(t, "").URL()
 	server := rig.Start(t, "serve", nil, rig.Pawl(t), "serve", "--engine", engine, "--listen", "127.0.0.1:0")
 	address := "http://" + strings.Fields(server.Line(" tcp="))[0]
@@ -180,6 +187,7 @@ func TestOnPostgres(t *testing.T) {
 }
 
 func TestWithoutAnEngine(t *testing.T) {
+	t.Parallel()
 	for typ := range peers {
 		for variable, says := range map[string]string{"PAWL_BIN=/nowhere/pawl": "set PAWL_BIN", "PAWL_ENGINE=local:" + t.TempDir() + "?durability=high": "high"} {
 			app := startPeer(t, typ, []string{variable})

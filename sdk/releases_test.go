@@ -28,13 +28,12 @@ type release struct {
 }
 
 // TestReleases runs the tutorials and the package tests of each release, from the history of git, against
-// the packages and the engine of this checkout. The newest release runs at every commit, and each language takes the others in turns.
+// the packages and the engine of this checkout. Each language takes the releases in turns.
 func TestReleases(t *testing.T) {
 	t.Parallel()
 	for i, r := range releases {
 		t.Run(r.commit, func(t *testing.T) {
 			t.Parallel()
-			tree := r.checkOut(t)
 			for j, part := range []struct {
 				language, needs string
 				test            func(t *testing.T, tree string, leftOut []string)
@@ -44,15 +43,15 @@ func TestReleases(t *testing.T) {
 				{"python", "sdk/python", testOldPython},
 				{"java", "sdk/java", testOldJava},
 			} {
-				if exists(tree, part.needs) {
-					t.Run(part.language, func(t *testing.T) {
-						if older := len(releases) - 1; i < older {
-							rotation.OneOf(t, older, i+j)
-						}
-						t.Parallel()
-						part.test(t, tree, r.removeFiles(t, tree, part.language))
-					})
-				}
+				t.Run(part.language, func(t *testing.T) {
+					rotation.OneOf(t, len(releases), i+j)
+					t.Parallel()
+					tree := r.checkOut(t)
+					if !exists(tree, part.needs) {
+						t.Skip("the release has no SDK for this language")
+					}
+					part.test(t, tree, r.removeFiles(t, tree, part.language))
+				})
 			}
 		})
 	}
@@ -162,7 +161,7 @@ class Loader(unittest.TestLoader):
 unittest.main(None, argv=["", "discover", "--buffer", "--start-directory", "tests"], testLoader=Loader())`
 	today := filepath.Join(rig.Root(t), "sdk", "python")
 	p := oldProject(t, rig.PIP(t, today)+string(filepath.ListSeparator)+today)
-	p.sh("ln -s " + strings.TrimSpace(run(t, "", nil, rig.Python(t), "-c", "import sys; print(sys.executable)")) + " bin/python")
+	p.sh("ln -s " + rig.Python(t) + " bin/python")
 	p.followPage(filepath.Join(tree, "docs/python.md"))
 	dir := filepath.Join(tree, "sdk/python")
 	run(t, dir, nil, "rm", "-r", "pawl")

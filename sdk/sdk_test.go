@@ -58,6 +58,14 @@ func run(t *testing.T, dir string, env []string, command ...string) string {
 	return string(out)
 }
 
+// inParallel runs a parallel subtest. The long tests are split into those, so that none of them runs alone at the end.
+func inParallel(t *testing.T, name string, test func(t *testing.T)) {
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		test(t)
+	})
+}
+
 // conform plays the transcripts for a command.
 func conform(t *testing.T, dir string, env []string, command ...string) {
 	t.Helper()

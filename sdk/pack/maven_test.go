@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 func TestJarsHaveWhatCentralRequires(t *testing.T) {
@@ -21,6 +23,7 @@ func TestJarsHaveWhatCentralRequires(t *testing.T) {
 		t.Skip("needs gpg")
 	}
 	t.Setenv("GNUPGHOME", t.TempDir()) // its agent ends when the directory is removed
+	t.Setenv("JAVA_TOOL_OPTIONS", strings.Join(spawn.QuickJVM, " "))
 	gpg("--batch", "--passphrase", "", "--quick-generate-key", p.key, "ed25519")
 	if err := p.run(t.Context(), []string{"linux/amd64"}); err != nil {
 		t.Fatal(err)
