@@ -52,7 +52,7 @@ type site struct {
 
 // newSite returns a site without players. An embedded engine has its data in dir, and a player is its keeper.
 func newSite(t *testing.T, r rollout, o *outside, dir string, player []string) *site {
-	s := &site{rollout: r, outside: o, t: t, engine: "local:" + dir + "/data" + r.parameters, command: player, players: map[int]*spawn.Process{}}
+	s := &site{rollout: r, outside: o, t: t, engine: localURL(dir) + r.parameters, command: player, players: map[int]*spawn.Process{}}
 	if r.postgres {
 		url := rig.Postgres(t, "").URL() + "?schema=lives"
 		server := rig.Start(t, "the keeper", nil, rig.Pawl(t), "serve", "--app", "lives", "--engine", url, "--listen", "127.0.0.1:0")

@@ -90,7 +90,7 @@ func newStage(t *testing.T, dir string, player []string) *stage {
 	ledger, err := os.OpenFile(filepath.Join(dir, "ledger"), os.O_CREATE|os.O_RDONLY, 0o600)
 	succeeds(t, err)
 	t.Cleanup(func() { ledger.Close() })
-	s := &stage{t: t, dir: dir, engine: "local:" + dir + "/data", command: player, ledger: ledger, paid: map[string]bool{}}
+	s := &stage{t: t, dir: dir, engine: localURL(dir), command: player, ledger: ledger, paid: map[string]bool{}}
 	s.readLedger()
 	return s
 }
@@ -166,3 +166,6 @@ func writeJSON(t *testing.T, file string, v any) {
 	succeeds(t, err)
 	succeeds(t, os.WriteFile(file, text, 0o600))
 }
+
+// localURL names the engine in a test's directory. The directory of a repeated subtest has a # in its name.
+func localURL(dir string) string { return "local:" + strings.ReplaceAll(dir, "#", "%23") + "/data" }
