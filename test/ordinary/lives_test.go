@@ -16,12 +16,6 @@ import (
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
 
-// isExcused reports whether a life has ended in a known fault, which is counted and fails no test. Beside an older release, a run with
-// a refused added step and a clean-up can keep that refusal, and then asks for retries without end.
-func (o *operator) isExcused(l *lives.Life, v lives.Verdict) bool {
-	return *only == "" && o.sideBySide && v == lives.Stopped && l.Style == lives.Plain && slices.Contains(l.Kinds, "add_refused")
-}
-
 // TestLives leads random workflows through four releases, and judges them by their worlds.
 func TestLives(t *testing.T) {
 	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player []string) {
@@ -97,12 +91,7 @@ func (o *operator) judge() {
 	var reasons []string
 	o.settle(func(ctx context.Context) bool { // Pawl may still try a parked run on the release that has joined last
 		verdicts, reasons = o.verdicts(ctx)
-		for i, l := range o.lives {
-			if verdicts[i] == lives.Stopped && !o.isExcused(l, verdicts[i]) {
-				return false
-			}
-		}
-		return true
+		return !slices.Contains(verdicts, lives.Stopped)
 	})
 	if verdicts == nil {
 		o.t.FailNow()
@@ -116,7 +105,7 @@ func (o *operator) judge() {
 			}
 			byKind[kind][verdicts[i]]++
 		}
-		if !verdicts[i].Passes(l) && !o.isExcused(l, verdicts[i]) {
+		if !verdicts[i].Passes(l) {
 			o.t.Errorf("%s %v, %s, is %s: %s", l.Name, l.Kinds, l.Style, verdicts[i], reasons[i])
 		}
 		if l.Style == lives.Taught && verdicts[i] == lives.Right {
