@@ -61,10 +61,18 @@ func napDays(ctx context.Context, days int) (string, error) {
 	return fmt.Sprint(days), pawl.Sleep(ctx, "nap", time.Duration(days)*day)
 }
 
+// singleDeaths is the number of schedules with a death of the process. The quick suite runs only the schedule without a failure.
+func singleDeaths() pawltest.Option {
+	if testing.Short() {
+		return pawltest.Schedules(1)
+	}
+	return pawltest.Schedules(300)
+}
+
 // exploreFamily suspends the runs at every wait, and lets the process die at each step.
 func exploreFamily(t *testing.T, scenario func(*pawltest.World, *family)) {
 	t.Parallel()
-	pawltest.Explore(t, func(w *pawltest.World) { scenario(w, &family{child: napDays}) }, pawltest.Failures(1), pawltest.Schedules(1))
+	pawltest.Explore(t, func(w *pawltest.World) { scenario(w, &family{child: napDays}) }, pawltest.Failures(1), singleDeaths())
 }
 
 func TestADelegateLeavesAtAnyWait(t *testing.T) {

@@ -59,7 +59,7 @@ func (s *site) do(ctx context.Context, what string, opts ...pawl.ActOption) erro
 
 func exploreSite(t *testing.T, scenario func(*pawltest.World, *site)) {
 	t.Parallel()
-	pawltest.Explore(t, func(w *pawltest.World) { scenario(w, &site{}) }, pawltest.Failures(1), pawltest.Schedules(1))
+	pawltest.Explore(t, func(w *pawltest.World) { scenario(w, &site{}) }, pawltest.Failures(1), singleDeaths())
 }
 
 func runSite(t *testing.T, scenario func(*pawltest.World, *site)) {
