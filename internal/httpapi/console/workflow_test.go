@@ -26,6 +26,9 @@ func TestWorkflowIsWoken(t *testing.T) {
 	p.Click("tbody a.row", "trial/ann")
 	p.Shows(".side", "(trial)")
 	picture(p, "workflow-sleeps")
+	p.Click(".side a", "History")
+	p.Shows(".say", "waiting on disk") // the sentence names the longest part, which the sleep is sure to become only while it lasts
+	p.Go(s.url + "/ui/runs/trial/ann")
 	p.Click(".top button", "Wake now")
 	p.Click("dialog button", "Wake now")
 	p.Shows(".side", "waits for paid")
@@ -34,7 +37,6 @@ func TestWorkflowIsWoken(t *testing.T) {
 	p.Click(".side a", "History")
 	p.Shows(".facts", "sleep trial for")
 	p.Shows(".facts", "answer to paid 49")
-	p.Shows(".say", "waiting on disk")
 	picture(p, "workflow-story")
 }
 
