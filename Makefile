@@ -172,7 +172,7 @@ evaluation: ## the same under 20 single, 20 paired and 10 total failures, with a
 	rm -rf chaos-results/short
 	$(SHIPPING) evaluate --engine $(or $(ENGINE),hosts) --size 10 --sittings 1 --seed $(or $(SEED),1) --results chaos-results/short
 
-evaluation-all: ## all 2,520 failures of docs/reference/evaluation.md (an hour); SITTINGS=25 on each engine for more, PARALLEL=2 side by side; after an interruption it continues
+evaluation-all: ## all 2,520 failures of docs/reference/evaluation.md (an hour); SITTINGS=25 on each engine for more, PARALLEL=3 side by side; after an interruption it continues
 	for e in $(or $(ENGINE),kafka hosts postgres server); do $(SHIPPING) evaluate --engine $$e $(if $(SITTINGS),--sittings $(SITTINGS)) $(if $(PARALLEL),--parallel $(PARALLEL)) --commit "$$(git rev-parse --short=8 HEAD)" || exit 1; done
 	$(SHIPPING) publish --from chaos-results
 

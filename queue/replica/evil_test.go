@@ -3,11 +3,11 @@ package replica_test
 import (
 	"bufio"
 	"errors"
+	"io"
 	mrand "math/rand/v2"
 	"net"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/queue"
@@ -86,8 +86,9 @@ func TestPeerThatSpeaksNonsense(t *testing.T) {
 		if _, err := conn.Write(b); err != nil && !errors.Is(err, net.ErrClosed) {
 			t.Logf("write: %v", err) // it was thrown out in the middle
 		}
-		_ = conn.SetReadDeadline(time.Now().Add(20 * time.Millisecond)) //nolint:forbidigo // of the socket
-		_, _ = conn.Read(make([]byte, 1<<16))
+		// The host closes its end when it has read all, so no forged message is under way during the take-overs below.
+		_ = conn.(*net.TCPConn).CloseWrite()
+		_, _ = io.Copy(io.Discard, conn)
 		_ = conn.Close()
 	}
 	c.open(3)
@@ -97,6 +98,7 @@ func TestPeerThatSpeaksNonsense(t *testing.T) {
 			t.Fatalf("%v\n%s", err, c.events)
 		}
 		c.awaitSource(id)
+		c.await(3-id, "is a sink", func(s replica.Stats) bool { return s.Role == "sink" }) // a take-over does nothing on a host that still takes itself for the source
 	}
 	ms := c.same(c.append(1, "after"))
 	if len(ms) != 2 || ms[0].text != "before" {
