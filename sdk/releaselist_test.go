@@ -63,6 +63,8 @@ var releases = []release{
 			"TestCancelOfASuspendedRun",           // it wants no report of an action without an undo that a cancel cuts off
 			"TestRedo",                            // it wants no report of an answer that a redo keeps behind a repeated charge
 			"TestRehearsal", "TestCheckRehearses", // they want a new step to run although the replay then differs
+
+			"TestDropUndosThatAReleaseAddsSparesLaterSteps", // it wants a refund of the months that the present code declares final
 		},
 	}},
 }
