@@ -204,11 +204,12 @@ func namedMethod[A, In, Out any](r *registration, option string, m func(A, conte
 
 // registry holds the types of an app, and the mistakes in them until Start.
 type registry struct {
-	list   []*actorType
-	errs   []error
-	closed bool
-	byName map[string]*actorType
-	byType map[reflect.Type]*actorType
+	list    []*actorType
+	errs    []error
+	closed  bool
+	edition engine.Edition // zero unless it is declared
+	byName  map[string]*actorType
+	byType  map[reflect.Type]*actorType
 }
 
 // registration is the registration of one type.
@@ -243,6 +244,7 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 		g.byName, g.byType = map[string]*actorType{}, map[reflect.Type]*actorType{}
 	}
 	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor, codec: app.cfg.Codec}, where: callerPlace()}
+	r.t.rt.Edition = max(g.edition, engine.Edition1)
 	r.t.where, r.t.rt.Methods, r.t.rt.New = r.where, map[string]*dispatch.Method{}, r.t.instance
 	return r
 }

@@ -70,6 +70,9 @@ func (c *Config) validate() error {
 	for _, t := range c.Types {
 		setDefault(&t.IdleAfter, 5*time.Minute)
 		setDefault(&t.MaxAttempts, 16)
+		if t.Edition >= engine.Edition2 {
+			t.Checked, t.ParkOnPanic = true, true
+		}
 		if t.Methods[engine.WorkflowMethod] != nil {
 			t.ActionsOnly = true
 		}
@@ -91,6 +94,7 @@ type Type struct {
 	Name     string
 	Identity string // of the implementation; see engine.Type
 	Indexes  []engine.Index
+	Edition  engine.Edition     // of the code; edition 2 implies Checked and ParkOnPanic
 	Methods  map[string]*Method // by every name they are called by, former ones included
 	// Any runs the methods that are not in Methods, for a binding that learns only from the
 	// application which methods there are. Nil: they do not exist.

@@ -37,6 +37,7 @@ var Abilities = []string{
 	abilityFinally,
 	abilityProgress,
 	abilityReplies,
+	abilityEdition,
 }
 
 // can reports whether the application has named an ability in its first hello.

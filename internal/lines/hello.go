@@ -36,6 +36,8 @@ type Type struct {
 
 	SuspendAfter *Within `json:"suspend_after,omitempty"`
 
+	Edition engine.Edition `json:"edition,omitempty"` // see abilityEdition
+
 	Checked     bool `json:"checked,omitempty"`
 	ParkOnPanic bool `json:"park_on_panic,omitempty"`
 	ActionsOnly bool `json:"actions_only,omitempty"`
@@ -140,6 +142,9 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
 	t.Checked, t.Linger, t.OtherPlaceholders = d.Checked, d.SuspendAfter.deadline(), l.can(abilityDryPass)
 	t.FormerSteps = d.FormerSteps
+	if t.Edition, err = l.editionOf(d); err != nil {
+		return nil, err
+	}
 	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
 		return nil, errorf(engine.ErrBadMethod, "the workflow %s has fields or further methods: keep its state in local variables, or in an actor that it calls", name)
 	}

@@ -1,0 +1,16 @@
+package engine
+
+// Edition names the rules for which a program is written. In edition 1 Pawl goes on where it cannot know what is right, and reports
+// afterwards. In edition 2 it stops.
+//
+// A run has an edition too: the highest under which an attempt has recorded anything. The rules of a replay follow the run, and
+// those of an action's errors follow the code. The zero value stands for a build that knows no editions, which has the rules of edition 1.
+type Edition uint8
+
+// The editions.
+const (
+	Edition1 Edition = iota + 1
+	Edition2
+
+	NewestEdition = Edition2
+)
