@@ -57,7 +57,7 @@ func (l *link) check(m *Message) (waiter, error) {
 		return nil, err
 	}
 	return func(ctx context.Context) (*engine.Outcome, error) {
-		f, err := compare(ctx, l.client.Session(), m.Types, fit.Build{Ignore: m.Ignore, Serving: m.Serving, Logger: l.cfg.Logger})
+		f, err := compare(ctx, l.client.Session(), m.Types, fit.Build{Ignore: m.Ignore, Serving: m.Serving, Logger: l.log})
 		if m.Serving && l.cfg.Hosted != nil {
 			f.Misfits = []string{} // pawl dev reports them itself
 		}

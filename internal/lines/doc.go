@@ -18,6 +18,7 @@
 //	unanswered.go         the records for which the application does not wait
 //	workers.go            the goroutines of requests
 //	problem.go            errors
+//	enginelog.go          the warnings and errors of the engine, for the application's logger
 //
 // The goroutine that reads the connection never waits for a method, and a sender never waits
 // for the connection, so neither side can block the other.

@@ -72,8 +72,9 @@ func (l *link) hello(m *Message) error {
 	}
 	if l.client == nil {
 		l.abilities = m.Can
+		l.log = l.relayLog()
 	}
-	h := Hosting{SDK: m.SDK, Version: m.Build, Schema: inputSchemas(m.Types), Drain: func(grace time.Duration) {
+	h := Hosting{SDK: m.SDK, Version: m.Build, Logger: l.log, Schema: inputSchemas(m.Types), Drain: func(grace time.Duration) {
 		drain := &Message{Op: "drain"}
 		if grace != 0 {
 			drain.Within = new(Within(grace.Seconds()))

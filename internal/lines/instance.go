@@ -74,7 +74,7 @@ func (i *instance) adopt(late map[string]json.RawMessage) {
 		if _, both := i.state[name]; !both {
 			i.state[name], i.mu.adopted = value, append(i.mu.adopted, name)
 		} else if _, known := i.typ.conflicts.LoadOrStore(name, true); !known {
-			i.l.cfg.Logger.Warn("a conflict of was: a field has values under its present and its former name. The former counts, and both are kept; "+
+			i.l.log.Warn("a conflict of was: a field has values under its present and its former name. The former counts, and both are kept; "+
 				"set the right value and delete the other with pawl state", "field", name, "was", i.typ.Was[name], "first_seen_at", i.actor)
 		}
 	}

@@ -27,7 +27,9 @@ type Config struct {
 	Silence time.Duration
 	// Stepwise sends no answers ahead of a replay, since an exploration has to see each request when it is made.
 	Stepwise bool
-	Logger   *slog.Logger
+	// Parent says that the application has started this process: see EmbeddedLog.
+	Parent bool
+	Logger *slog.Logger
 }
 
 // Hosting describes the component of an application.
@@ -37,6 +39,7 @@ type Hosting struct {
 	Types   []*dispatch.Type
 	Drain   func(grace time.Duration)  // asks the application to leave
 	Answers map[string]dispatch.Answer // for dispatch.Config
+	Logger  *slog.Logger               // likewise; it also reaches the application
 	// Schema returns the JSON Schema of the input of a method, or nil.
 	Schema func(typ, method string) (in, out map[string]any)
 }
@@ -56,6 +59,7 @@ type link struct {
 	client    *dispatch.Component // makes the requests from outside of methods
 	slots     *slots
 	abilities []string      // of the application
+	log       *slog.Logger  // see relayLog
 	owner     func() string // see dispatch.KeyOwner
 
 	// Only the reader uses these.
@@ -182,7 +186,7 @@ func (l *link) leave(components []*dispatch.Component, grace time.Duration) {
 	defer cancel()
 	for _, c := range components {
 		if err := c.Drain(ctx); err != nil {
-			l.cfg.Logger.Warn("not all methods have ended in time; they will run again", "error", err)
+			l.log.Warn("not all methods have ended in time; they will run again", "error", err)
 		}
 		c.Deactivate()
 	}

@@ -115,7 +115,7 @@ type RareFields struct {
 
 	Position int64  `json:"position,omitempty"` // in a log
 	Reader   int64  `json:"reader,omitempty"`   // numbers a follow or a watch
-	Text     string `json:"text,omitempty"`     // of a preview
+	Text     string `json:"text,omitempty"`     // of a preview or a log
 
 	Numbers bool `json:"numbers,omitempty"` // the keys of a scan are integers
 	Serving bool `json:"serving,omitempty"` // a check is that of serve
@@ -139,6 +139,9 @@ type RareFields struct {
 	Below  json.RawMessage `json:"below,omitempty"`
 	Cursor string          `json:"cursor,omitempty"`
 	Place  bool            `json:"place,omitempty"` // of a follow: a reader without a position gets its cursor at once
+
+	Level      string      `json:"level,omitempty"`      // of a log: warning or error
+	Attributes [][2]string `json:"attributes,omitempty"` // of a log: names and values, in their order
 
 	V      int              `json:"v,omitempty"`
 	SDK    string           `json:"sdk,omitempty"`

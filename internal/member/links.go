@@ -35,7 +35,7 @@ func newLinks(eng engine.Engine, of *Config, log *slog.Logger) *links {
 	ls.ctx, ls.end = context.WithCancel(context.Background())
 	ls.cfg.New = func(h lines.Hosting) (*dispatch.Component, error) {
 		m, err := New(eng, Config{API: v1.Config{App: of.API.App, Schema: h.Schema}, Drain: h.Drain, guest: true, Component: dispatch.Config{
-			Name: fmt.Sprintf("%.12s-%s", h.SDK, newName()), Version: h.Version, Types: h.Types, Answers: h.Answers, Logger: log,
+			Name: fmt.Sprintf("%.12s-%s", h.SDK, newName()), Version: h.Version, Types: h.Types, Answers: h.Answers, Logger: h.Logger,
 			Depth: of.Component.Depth, PayloadLimit: of.Component.PayloadLimit, OutcomeLimit: of.Component.OutcomeLimit, Linger: of.Component.Linger,
 		}})
 		if err != nil {
@@ -46,10 +46,12 @@ func newLinks(eng engine.Engine, of *Config, log *slog.Logger) *links {
 	return ls
 }
 
-// Link speaks with an application in another language, as [lines.Serve] does, at most until
+// Link speaks with the application that has started this process, as [lines.Serve] does, at most until
 // the member is closed.
 func (m *Member) Link(ctx context.Context, conn lines.Conn) error {
-	return m.links.serve(ctx, conn, m.links.cfg)
+	cfg := m.links.cfg
+	cfg.Parent = true
+	return m.links.serve(ctx, conn, cfg)
 }
 
 func (ls *links) serve(ctx context.Context, conn lines.Conn, cfg lines.Config) error {

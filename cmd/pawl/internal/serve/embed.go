@@ -102,7 +102,7 @@ func (c *commands) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 	engineURL, dir := embedded(name)
 	o := engine.Options{
 		App: cmp.Or(c.App, c.Getenv("PAWL_APP"), "main"), NoWait: true,
-		Logger: slog.New(slog.NewTextHandler(c.Errs, &slog.HandlerOptions{Level: slog.LevelWarn})),
+		Logger: lines.EmbeddedLog(slog.NewTextHandler(c.Errs, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	for began := time.Now(); ; time.Sleep(20 * time.Millisecond) {
 		if dir != "" && outbox != nil {
