@@ -67,4 +67,5 @@ var releases = []release{
 			"TestDropUndosThatAReleaseAddsSparesLaterSteps", // it wants a refund of the months that the present code declares final
 		},
 	}},
+	{commit: "e06e65ad", goTests: "test/gosdk"},
 }

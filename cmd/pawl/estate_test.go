@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -67,10 +68,23 @@ func hostEstates(t *testing.T, engineURL string, heir bool) (*pawl.App, func(tex
 	}
 }
 
-// bequeath leaves unfinished work of every kind.
+// hasVoyages reports whether the release in the name of a test has the features of voyages. Every later release has them.
+func hasVoyages(t *testing.T) bool { return !strings.Contains(t.Name(), "7d67aab") }
+
+// hasCharters is hasVoyages for charters.
+func hasCharters(t *testing.T) bool {
+	return hasVoyages(t) && !regexp.MustCompile("624c154e|a6e1fcd9|ae02bb2f").MatchString(t.Name())
+}
+
+// bequeath leaves unfinished work of every kind that the test's release has.
 func bequeath(t *testing.T, engineURL, id string) {
 	bequeathEstate(t, engineURL, id)
-	bequeathVoyages(t, engineURL, id)
+	if hasVoyages(t) {
+		bequeathVoyages(t, engineURL, id)
+	}
+	if hasCharters(t) {
+		bequeathCharters(t, engineURL, id)
+	}
 }
 
 // bequeathEstate leaves an actor with state and unfinished work. Each kind of work adds one digit to its worth.
@@ -93,8 +107,11 @@ func bequeathEstate(t *testing.T, engineURL, id string) {
 // inherit finishes the work that bequeath has left.
 func inherit(t *testing.T, engineURL string, ids ...string) {
 	inheritEstates(t, engineURL, ids...)
-	if !strings.Contains(t.Name(), "7d67aab") { // that release has left no voyages
+	if hasVoyages(t) {
 		inheritVoyages(t, engineURL, ids...)
+	}
+	if hasCharters(t) {
+		inheritCharters(t, engineURL, ids...)
 	}
 }
 

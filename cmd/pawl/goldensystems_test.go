@@ -40,13 +40,11 @@ func TestGoldenSystems(t *testing.T) {
 			bequeath(t, url+"keeper=no", "logged")
 			server.Kill()
 		}
-		succeeds(t, os.WriteFile(dir+"/postgres.sql", postgresTool(t, "pg_dump", nil, "--no-owner", pg.URL()), 0o600))
+		dumpPostgres(t, pg.URL(), dir)
 		k.dump(dir)
 	}, func(t *testing.T, dir string) {
 		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
-		dump, err := os.ReadFile(dir + "/postgres.sql")
-		succeeds(t, err)
-		postgresTool(t, "psql", dump, "--set=ON_ERROR_STOP=1", pg.URL())
+		loadPostgres(t, pg.URL(), dir)
 		k.load(dir)
 		for _, url := range []string{pg.URL() + "?", k.url()} {
 			goldenKeeper(t, url)
@@ -57,9 +55,24 @@ func TestGoldenSystems(t *testing.T) {
 
 // goldenKeeper starts pawl serve on a URL that ends with ? or &. It stops if anything is missing.
 func goldenKeeper(t *testing.T, url string) *rig.Process {
-	p := rig.Start(t, "keeper", nil, "pawl", append([]string{"serve", "--app", "orders", "--engine", url + "lost=stop", "--listen", "127.0.0.1:0"}, goldenFlags...)...)
+	p := startGoldenKeeper(t, url)
 	p.Line("/ui/ tcp=")
 	return p
+}
+
+// startGoldenKeeper is goldenKeeper without the wait until the process is ready.
+func startGoldenKeeper(t *testing.T, url string) *rig.Process {
+	return rig.Start(t, "keeper", nil, "pawl", append([]string{"serve", "--app", "orders", "--engine", url + "lost=stop", "--listen", "127.0.0.1:0"}, goldenFlags...)...)
+}
+
+func dumpPostgres(t *testing.T, url, dir string) {
+	succeeds(t, os.WriteFile(dir+"/postgres.sql", postgresTool(t, "pg_dump", nil, "--no-owner", url), 0o600))
+}
+
+func loadPostgres(t *testing.T, url, dir string) {
+	dump, err := os.ReadFile(dir + "/postgres.sql")
+	succeeds(t, err)
+	postgresTool(t, "psql", dump, "--set=ON_ERROR_STOP=1", url)
 }
 
 func postgresTool(t *testing.T, name string, in []byte, args ...string) []byte {
@@ -105,7 +118,8 @@ func (k *goldenKafka) client() *kgo.Client {
 	return c
 }
 
-func (k *goldenKafka) dump(dir string) {
+// topics returns the records of all topics.
+func (k *goldenKafka) topics() map[string][]goldenRecord {
 	t, ctx, c := k.t, k.t.Context(), k.client()
 	ends, err := kadm.NewClient(c).ListEndOffsets(ctx)
 	succeeds(t, err)
@@ -124,6 +138,11 @@ func (k *goldenKafka) dump(dir string) {
 			topics[r.Topic], left = append(topics[r.Topic], goldenRecord{r.Key, r.Value, r.Headers}), left-1
 		}
 	}
+	return topics
+}
+
+func (k *goldenKafka) dump(dir string) {
+	t, ctx, topics := k.t, k.t.Context(), k.topics()
 	keys := map[string][]byte{}
 	for _, key := range k.redis.Keys(ctx, "*").Val() {
 		value, err := k.redis.Dump(ctx, key).Result()

@@ -28,7 +28,7 @@ func TestRestoreIntoShards(t *testing.T) {
 		commit := strings.TrimSuffix(path.Base(t.Name()), ".zip")
 		rotation.OneOf(t, len(releases), slices.Index(slices.Sorted(maps.Keys(releases)), commit))
 		release := "r" + commit
-		shards := func(n string) string { return server + "?keys=876000h&shards=" + n + "&schema=" + release + "_" + n }
+		shards := func(n string) string { return server + "?keys=876000h&offers=876000h&shards=" + n + "&schema=" + release + "_" + n }
 		createsNothing := func(n string) {
 			t.Helper()
 			var schemas int
@@ -38,7 +38,7 @@ func TestRestoreIntoShards(t *testing.T) {
 			}
 		}
 		saved := dir + "/backup"
-		if release != "r7d67aab" { // that release has left no voyages
+		if hasVoyages(t) {
 			prints(t, v1.ExitFailed, "4 open trees of invocations span groups", "restore", saved, "--to", shards("4"), "--dry-run")
 			prints(t, v1.ExitFailed, "Convoy-third.Heard is a delegate of Voyage/saved.Convoy", "restore", saved, "--to", shards("4"))
 			prints(t, v1.ExitDone, "restored", "restore", saved, "--to", "local:"+dir+"/one")
@@ -65,5 +65,8 @@ func TestRestoreIntoShards(t *testing.T) {
 		}
 		prints(t, v1.ExitDone, "restored orders", "restore", dir+"/four", "--to", shards("8"))
 		inheritEstates(t, shards("8"), "saved", "logged")
+		if hasCharters(t) {
+			inheritCharters(t, shards("8"), "saved", "logged")
+		}
 	})
 }

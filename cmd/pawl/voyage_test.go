@@ -200,7 +200,12 @@ func (v *Voyage) Gathered(ctx context.Context, results []pawl.Result[string]) (s
 	return v.Write(ctx, strings.Join(words, ","))
 }
 
-// fleet is a component that hosts voyages.
+// Signal writes a line into the diary of another voyage.
+func (v *Voyage) Signal(ctx context.Context, to string) (pawl.None, error) {
+	return pawl.None{}, pawl.Tell(ctx, pawl.Actor[*Voyage](to), (*Voyage).Write, "signal-of-"+v.id)
+}
+
+// fleet is a component that hosts voyages or charters.
 type fleet struct {
 	*pawl.App
 	t      *testing.T
@@ -226,11 +231,16 @@ func (f *fleet) tell(name, method string) {
 }
 
 // await waits for an invocation of an actor that has a status and fits.
-func (f *fleet) await(name string, status pawl.Status, fits func(pawl.Invocation) bool) (found pawl.Invocation) {
+func (f *fleet) await(name string, status pawl.Status, fits func(pawl.Invocation) bool) pawl.Invocation {
+	f.t.Helper()
+	return f.awaitOf("Voyage", f.prefix+name, status, fits)
+}
+
+func (f *fleet) awaitOf(typ, id string, status pawl.Status, fits func(pawl.Invocation) bool) (found pawl.Invocation) {
 	f.t.Helper()
 	eventually(f.t, func() error {
 		var others []string
-		for inv, err := range f.Admin().Invocations(f.ctx, pawl.Query{Type: "Voyage", ID: f.prefix + name}) {
+		for inv, err := range f.Admin().Invocations(f.ctx, pawl.Query{Type: typ, ID: id}) {
 			if err != nil {
 				return err
 			}
@@ -239,7 +249,7 @@ func (f *fleet) await(name string, status pawl.Status, fits func(pawl.Invocation
 			}
 			others = append(others, fmt.Sprintf("%s is %s: %s", inv.Method, inv.Status, inv.Why))
 		}
-		return fmt.Errorf("Voyage/%s%s has no fitting invocation that is %s: %q", f.prefix, name, status, others)
+		return fmt.Errorf("%s/%s has no fitting invocation that is %s: %q", typ, id, status, others)
 	})
 	return found
 }

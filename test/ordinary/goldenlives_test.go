@@ -31,8 +31,11 @@ func TestGoldenLives(t *testing.T) {
 	})
 }
 
+// lasting keeps replies, waiting cancels and held results for a century, since golden data stay as they are.
+const lasting = "?offers=876000h&keys=876000h"
+
 func (left leftLives) operator(t *testing.T, dir string, player []string) *operator {
-	return &operator{site: newSite(t, rollout{versions: rising}, newOutside(t, left.Lives, left.Worlds), dir, player)}
+	return &operator{site: newSite(t, rollout{versions: rising, parameters: lasting}, newOutside(t, left.Lives, left.Worlds), dir, player)}
 }
 
 func leaveLives(t *testing.T, dir string, player []string) {

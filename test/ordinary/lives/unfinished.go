@@ -12,7 +12,7 @@ type Unfinished struct {
 	Status string // of the run at that time
 }
 
-// leavings are the states in which runs are left, with their statuses. Their programs have right results in every
+// leavings are the states in which runs are left, with their statuses. In the style Plain their programs have right results in every
 // release of Pawl that has checked workflows: they only pay, and have a lock only if they meet no bug and no refusal.
 var leavings = map[string]struct {
 	status string
@@ -39,16 +39,29 @@ var leavings = map[string]struct {
 	"canceled": {"waiting", func(m *maker) { m.shape, m.span, m.beforeUnlock, m.CancelUnder = line, overAll, nest(Wait, Hold), 2 }},
 }
 
-// Leave returns a life for each state in which a run can be left, and for each shape of a program.
+// Leave returns a life for each state in which a run can be left, and for each shape of a program. Further lives in the style Taught are
+// left with a Finally, an open batch, replies, a waiting cancel, and the progress of a refused step.
 func Leave() (left []Unfinished) {
 	for _, state := range slices.Sorted(maps.Keys(leavings)) {
 		for form := range tailing + 1 {
-			m := newMaker(fmt.Sprint(state, "-", form), false)
-			m.Style, m.Kinds, m.shape = Plain, []string{state}, form
-			m.before, m.behind, m.further = &part{block: block{m.pay()}}, &part{block: block{m.pay()}}, &part{block: block{m.pay()}}
-			leavings[state].apply(m)
-			left = append(left, Unfinished{m.finish(), leavings[state].status})
+			left = append(left, leave(fmt.Sprint(state, "-", form), state, form, Plain))
+		}
+	}
+	for _, state := range []string{"parked", "retrying", "redone", "approved"} {
+		for _, form := range []shape{line, tailing} {
+			left = append(left, leave(fmt.Sprint(state, "_taught-", form), state, form, Taught))
 		}
 	}
 	return left
+}
+
+func leave(name, state string, form shape, style Style) Unfinished {
+	m := newMaker(name, false)
+	m.Style, m.Kinds, m.shape = style, []string{state}, form
+	if style == Taught {
+		m.span = overAll
+	}
+	m.before, m.behind, m.further = &part{block: block{m.pay()}}, &part{block: block{m.pay()}}, &part{block: block{m.pay()}}
+	leavings[state].apply(m)
+	return Unfinished{m.finish(), leavings[state].status}
 }
