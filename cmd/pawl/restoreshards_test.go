@@ -28,7 +28,9 @@ func TestRestoreIntoShards(t *testing.T) {
 		commit := strings.TrimSuffix(path.Base(t.Name()), ".zip")
 		rotation.OneOf(t, len(releases), slices.Index(slices.Sorted(maps.Keys(releases)), commit))
 		release := "r" + commit
-		shards := func(n string) string { return server + "?keys=876000h&offers=876000h&shards=" + n + "&schema=" + release + "_" + n }
+		shards := func(n string) string {
+			return server + "?keys=876000h&offers=876000h&shards=" + n + "&schema=" + release + "_" + n
+		}
 		createsNothing := func(n string) {
 			t.Helper()
 			var schemas int
