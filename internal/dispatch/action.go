@@ -187,7 +187,7 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if err := a.acquire(ctx); err != nil {
 		return err
 	}
-	if undo != nil || attempt.announcing.Load() != 0 || attempt.hasLazyResults() {
+	if undo != nil || attempt.announcesActions() {
 		err = attempt.note(g)
 	} else {
 		err = attempt.confirm()

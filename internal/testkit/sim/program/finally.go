@@ -116,7 +116,7 @@ func (w *world) checkHolds(r *run) {
 		}
 	}
 	for _, l := range r.released {
-		if why, _ := r.invocation.stopped(); l.freed.IsZero() && why == "" {
+		if l.freed.IsZero() && !r.invocation.isCanceled() {
 			w.failLocked("a Finally: %s acts behind DropUndos, before its lock %s is freed", r.text(), l.input)
 		}
 	}
@@ -126,7 +126,7 @@ func (w *world) checkHolds(r *run) {
 func (w *world) checkChildFreed(r *run, child engine.ID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if why, _ := r.invocation.stopped(); why != "" || !r.counts() {
+	if r.invocation.isCanceled() || !r.counts() {
 		return
 	}
 	for _, key := range slices.Sorted(maps.Keys(w.holds)) {

@@ -78,12 +78,20 @@ func (v *invocation) below(above *invocation) bool {
 }
 
 // stopped returns why no action may begin in v now, or "", and the invocation for which that holds.
-func (v *invocation) stopped() (why string, _ *invocation) {
+func (v *invocation) stopped() (why string, _ *invocation) { return v.stoppedAt(time.Now()) }
+
+// isCanceled reports whether the engine treats v as canceled. That includes the instant of a deadline, in which an action may still begin.
+func (v *invocation) isCanceled() bool {
+	why, _ := v.stoppedAt(time.Now().Add(time.Nanosecond))
+	return why != ""
+}
+
+func (v *invocation) stoppedAt(now time.Time) (why string, _ *invocation) {
 	for x := v; x != nil; x = x.above {
 		switch {
 		case x.canceled:
 			return "the cancel of " + x.name + " has returned", x
-		case !x.deadline.IsZero() && time.Now().After(x.deadline):
+		case !x.deadline.IsZero() && now.After(x.deadline):
 			return "the deadline of " + x.name + " has passed", x
 		case x.shielded:
 			return "", nil

@@ -220,6 +220,8 @@ func TestRareSeeds(t *testing.T) {
 		"a branch announces an action that is withdrawn":    {program.WithFinallys(withEverything(program.RandomWorkflows(2446))), program.Record},
 		"a branch interrupts the tries of a clean-up":       {program.WithFinallys(withEverything(program.RandomWorkflows(5578))), program.Record},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
+		"a repetition is canceled by force in its action":   {program.WithFinallys(program.WithHabits(program.RandomBooks(7549))), program.Record},
+		"a child ends at the deadline of its parent":        {program.WithProgress(program.WithReplies(program.WithFinallys(withEverything(program.RandomWorkflowTwin(688))))), program.RunTwins},
 	} {
 		if r := c.run(t, c.program); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
