@@ -24,18 +24,6 @@ func mount(t *testing.T, dir string) {
 	succeeds(t, os.Rename(dir+".disk", dir))
 }
 
-// comesToPrint repeats a command line until it prints a text, and returns all that it has printed.
-func comesToPrint(t *testing.T, text string, args ...string) (out string) {
-	t.Helper()
-	eventually(t, func() error {
-		if out, _ = command(t, args...); !strings.Contains(out, text) {
-			return fmt.Errorf("pawl %s does not print %q:\n%s", strings.Join(args, " "), text, out)
-		}
-		return nil
-	})
-	return out
-}
-
 func startShelf(t *testing.T, engineURL string) *rig.Process {
 	p := rig.Start(t, "shelf", nil, "shelf", engineURL)
 	p.Line("ready")

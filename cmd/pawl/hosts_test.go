@@ -98,6 +98,18 @@ func eventually(t *testing.T, ask func() error) {
 	}
 }
 
+// comesToPrint repeats a command line until it prints a text, and returns all that it has printed.
+func comesToPrint(t *testing.T, text string, args ...string) (out string) {
+	t.Helper()
+	eventually(t, func() error {
+		if out, _ = command(t, args...); !strings.Contains(out, text) {
+			return fmt.Errorf("pawl %s does not print %q:\n%s", strings.Join(args, " "), text, out)
+		}
+		return nil
+	})
+	return out
+}
+
 func awaitKeeper(t *testing.T, candidates int, flags ...string) (keeper v1.Keeper) {
 	t.Helper()
 	eventually(t, func() error {
