@@ -59,14 +59,28 @@ func (s said) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// cue is a log that calls a function at each line with a text.
+type cue struct {
+	text string
+	then func()
+}
+
+func (c cue) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), c.text) {
+		c.then()
+	}
+	return len(line), nil
+}
+
 // TestJoinWaitsForItsOldSession: a component that was killed and started again under its
 // name is taken when its old session has ended, and not beside it.
 func TestJoinWaitsForItsOldSession(t *testing.T) {
 	_, url := serve(t, localtest.New("process").Open(t, engine.Options{App: "world"}), "tcp", remote.ServerConfig{App: "world"})
 	address, query, _ := strings.Cut(strings.TrimPrefix(url, "pawl://"), "?")
 	c := newCutter(t, address)
+	var log *slog.Logger
 	join := func(ctx context.Context, url string) (engine.Session, error) {
-		eng, err := engine.Open(t.Context(), url, engine.Options{App: "world"})
+		eng, err := engine.Open(t.Context(), url, engine.Options{App: "world", Logger: log})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,9 +91,11 @@ func TestJoinWaitsForItsOldSession(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	const taken = "one of that name is living"
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	if _, err := join(ctx, url); err == nil || !strings.Contains(err.Error(), "one of that name is living") {
+	log = slog.New(slog.NewTextHandler(cue{taken, cancel}, nil))
+	if _, err := join(ctx, url); err == nil || !strings.Contains(err.Error(), taken) {
 		t.Errorf("two of one name: %v", err)
 	}
 	c.dark.Store(true)

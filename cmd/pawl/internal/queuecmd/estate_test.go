@@ -125,6 +125,28 @@ func (e *estate) refused(id core.HostID, want, in string, args ...string) {
 	}
 }
 
+// stuckAt runs a command that cannot end, and that has to get as far as the state with the text want.
+func (e *estate) stuckAt(id core.HostID, want, in string, args ...string) {
+	e.t.Helper()
+	awaitStuck(e.t, want, func(timeout string) (string, error) { return e.try(id, in, append(args, "--timeout", timeout)...) })
+}
+
+// awaitStuck waits until a command that cannot end has reached a state. A host names that state only when the time-out of the command
+// ends, so the time-out grows for as long as the host names an earlier state. Any other ending fails the test.
+func awaitStuck(t *testing.T, want string, run func(timeout string) (string, error)) {
+	t.Helper()
+	for timeout := 100 * time.Millisecond; ; timeout *= 2 {
+		out, err := run(timeout.String())
+		timedOut := err != nil && strings.Contains(err.Error(), "not done after "+timeout.String())
+		if timedOut && strings.Contains(err.Error(), want) {
+			return
+		}
+		if !timedOut || timeout > 30*time.Second {
+			t.Fatalf("%v, want a time-out with %q\n%s", err, want, out)
+		}
+	}
+}
+
 // awaitOutput repeats a command until its output is accepted. A host tells other programs of no change.
 func (e *estate) awaitOutput(id core.HostID, accept func(string) bool, args ...string) {
 	e.t.Helper()

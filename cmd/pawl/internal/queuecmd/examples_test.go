@@ -90,7 +90,7 @@ func (e *estate) replicationCommands(q config.Queue) {
 	e.stop(sink)
 	takeOver := []string{"replication", "takeover", q.Name}
 	if !q.Acknowledge {
-		e.refused(master, "promises that are needed: 2", "", append(takeOver, "--timeout", "100ms")...)
+		e.stuckAt(master, "promises that are needed: 2", "", takeOver...)
 		takeOver = append(takeOver, "--force", "--yes")
 	}
 	e.must(master, "this host is now the source", "", takeOver...)
@@ -111,6 +111,7 @@ func TestMasterIsChanged(t *testing.T) {
 			e := newEstate(t, exampleFile(t, chronicleExamples+"services.yaml"), shared)
 			e.start(1, 2)
 			e.awaitSource("queue-2", 1)
+			e.awaitSource("queue-3", 1) // a copy names its host only from its first promise on
 			want := numberedLines("acknowledged", 100)
 			e.must(1, "appended 100 entries", want, "append", "queue-2")
 			e.stopAll()
@@ -170,7 +171,7 @@ func TestChangeOfTheSet(t *testing.T) {
 	e.stopAll()
 	e.text = strings.Replace(e.text, "[ one, two, three ]", "[ one, three ]", 1)
 	e.start(3)
-	e.refused(3, "the strategy or the replica set has changed", "", "replication", "takeover", "orders", "--timeout", "500ms")
+	e.stuckAt(3, "the strategy or the replica set has changed", "", "replication", "takeover", "orders")
 	e.start(1)
 	e.awaitSource("orders", 1)
 	e.awaitMessages("orders", "before\nwhile three is away\n", 1, 3)
@@ -204,7 +205,7 @@ func TestAppendThatDoesNotCount(t *testing.T) {
 	e.awaitSource("queue-2", 1)
 	e.must(1, "appended", "counts\n", "append", "queue-2")
 	e.stop(2)
-	e.refused(1, "were appended and do not count yet", "waits\n", "append", "queue-2", "--timeout", "100ms")
+	e.stuckAt(1, "were appended and do not count yet", "waits\n", "append", "queue-2")
 	if out := e.must(1, "counts", "", "tail", "queue-2"); strings.Contains(out, "waits") {
 		t.Errorf("tail prints an entry that does not count:\n%s", out)
 	}

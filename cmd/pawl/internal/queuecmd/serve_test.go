@@ -180,10 +180,9 @@ func TestServeMetrics(t *testing.T) {
 func TestTakeOverByForce(t *testing.T) {
 	file := twoHosts(t)
 	two := serveQueue(t, "-c", file, "--host", "two")
-	_, err := inQueue(t, "", "replication", "takeover", "orders", "--timeout", "300ms", "-c", file, "--host", "two")
-	if err == nil || !strings.Contains(err.Error(), "not done after 300ms") || !strings.Contains(err.Error(), "hosts [1]") {
-		t.Fatalf("take over without the other: %v", err)
-	}
+	awaitStuck(t, "hosts [1]", func(timeout string) (string, error) {
+		return inQueue(t, "", "replication", "takeover", "orders", "--timeout", timeout, "-c", file, "--host", "two")
+	})
 	two.end(t)
 	two = serveQueue(t, "-c", file, "--host", "two")
 	out, err := inQueue(t, "", "replication", "takeover", "orders", "--force", "-c", file, "--host", "two")
