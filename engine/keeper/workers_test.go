@@ -1,15 +1,19 @@
 package keeper
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/keeper/internal/duty"
+	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 )
@@ -99,6 +103,43 @@ func TestKeeperLeavesWithoutStandbys(t *testing.T) {
 		c.awaitKeeper()
 	})
 }
+
+// The workers know no living candidate, so only the shelf can lead them to the next keeper. The shelf loses that keeper's address at once.
+func TestShelfLosesTheAddressOfTheKeeper(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.start(1, Config{})
+		c.start(2*duty.Standbys, Config{Role: No}) // these ranks visit the log soon
+		c.start(1, Config{Role: No})
+		member := c.workers[len(c.workers)-1]
+		s, err := member.Join(t.Context(), engine.Component{Name: "worker"}, idle{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		old, _ := local.ReadHome(t.Context(), c.state.Open())
+		c.fail(c.readers(), (*worker).kill)
+		var losing sync.WaitGroup
+		losing.Go(func() {
+			for now := old; bytes.Equal(now, old); now, _ = local.ReadHome(t.Context(), c.state.Open()) {
+				time.Sleep(250 * time.Microsecond)
+			}
+			for now := []byte(nil); !bytes.Equal(now, old); now, _ = local.ReadHome(t.Context(), c.state.Open()) {
+				c.state.FallBack(1)
+			}
+		})
+		c.start(1, Config{})
+		losing.Wait()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if err := s.Operator().Ready(ctx); err != nil {
+			t.Errorf("the worker has lost its session: %v", err)
+		}
+	})
+}
+
+// idle is the handler of a component without actors, whose session outlives keepers.
+type idle struct{ engine.Handler }
+
+func (idle) List(take func([]engine.ListedActor, []engine.ListedWait)) { take(nil, nil) }
 
 func TestPreferredNewcomerTakesOver(t *testing.T) {
 	inCrowd(t, func(t *testing.T, c *crowd) {

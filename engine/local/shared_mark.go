@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -25,8 +26,25 @@ func ReadHome(ctx context.Context, s shelf.Shelf) ([]byte, error) {
 	return readShelved(ctx, s, homeName)
 }
 
-// SaveHome writes how to reach this keeper, for processes that do not read the journal.
-func (s *Shared) SaveHome(home []byte) error { return replaceShelved(s.files, homeName, home) }
+// saveHomeEvery is well below the second for which a new keeper waits for the components of the last one.
+const saveHomeEvery = 200 * time.Millisecond
+
+// SaveHome writes how to reach this keeper, for processes that do not read the journal. It repeats that while the engine waits for
+// components, since only a write notices a shelf that has lost its last writes. Without the address those components would lose their sessions.
+func (s *Shared) SaveHome(home []byte) error {
+	for {
+		if err := replaceShelved(s.files, homeName, home); err != nil || s.gathering == nil {
+			return err
+		}
+		select {
+		case <-time.After(saveHomeEvery):
+		case <-s.gathering.done:
+			return nil
+		case <-s.quit:
+			return nil
+		}
+	}
+}
 
 // ReadMark returns the mark of the newest checkpoint on a shelf; nil if there is none yet.
 func ReadMark(ctx context.Context, s shelf.Shelf) ([]byte, error) {

@@ -3,8 +3,10 @@ package program
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,8 +28,10 @@ type cluster struct {
 	net   *memnet.Network
 	life  context.Context // ends with the run
 	owned sync.WaitGroup  // processes, clients and failures
+	log   *slog.Logger    // of all processes
 
 	processes sync.Map      // its keys
+	started   atomic.Int32  // counts them
 	operator  *component    // never fails
 	busy      atomic.Int32  // failures and starts of components that are not over
 	restores  chan struct{} // has a value if a restore is due
@@ -62,7 +66,7 @@ func newServers(seed uint64) *servers {
 
 func (w *world) newCluster(life context.Context) *cluster {
 	c := &cluster{w: w, life: life, random: rand.New(rand.NewPCG(w.choose.Uint64(), 1)), restores: make(chan struct{}, 1), untraced: !w.since.IsZero() || w.p.Shards > 1}
-	c.net = memnet.New(c.latency)
+	c.net, c.log = memnet.New(c.latency), quiet
 	return c
 }
 
@@ -76,12 +80,17 @@ const clusterTime = 15 * time.Minute
 func (w *world) runCluster() (err error) {
 	ctx, end := context.WithCancel(context.Background())
 	c := w.newCluster(ctx)
+	var log strings.Builder // its handler has a mutex
+	c.log = slog.New(slog.NewTextHandler(&log, nil))
 	w.life = &life{w: w, at: func(sim.Point) error { time.Sleep(c.latency()); return nil }}
 	defer func() {
 		w.giveUp(errEnded)
 		end()
 		c.owned.Wait()
 		time.Sleep(time.Minute) // for the timers of the dead
+		if err != nil {
+			w.res.Log = log.String()
+		}
 	}()
 	if err := c.startAll(w.p.Failures); err != nil {
 		return err

@@ -43,7 +43,7 @@ func TestKeepers(t *testing.T) {
 		if c.add(r); r.Err == nil {
 			continue
 		}
-		t.Errorf("seed %d fails: %v\n%s\nAgain: go test ./internal/testkit/sim/program -run TestKeepers -slowshelf=%t -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"), *slowShelf)
+		t.Errorf("seed %d fails: %v\n%s\n%sAgain: go test ./internal/testkit/sim/program -run TestKeepers -slowshelf=%t -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"), r.Log, *slowShelf)
 		if *seed != 0 {
 			for i := range r.Trace {
 				fmt.Fprintln(t.Output(), &r.Trace[i])

@@ -61,7 +61,7 @@ func (p *process) config() keeper.Config {
 // start starts a process, and calls opened when it has found the keeper.
 func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) error) {
 	p, o := c.newProcess(role), programOptions
-	o.Trace = p
+	o.Trace, o.Logger = p, c.log.With("process", c.started.Add(1))
 	c.owned.Go(func() {
 		eng, err := p.open(p.life, o)
 		if err == nil {

@@ -15,7 +15,8 @@ var sharded = flag.Int("sharded", 16, "how many programs TestShards runs")
 //
 //	go test ./internal/testkit/sim/program -run TestShards -sharded 1000
 //
-// With -seed it runs one program that many times, since its runs differ.
+// With -seed it runs one program that many times, since its runs differ: Go's scheduler orders the goroutines that wake in one
+// instant of virtual time, and they draw their latencies from one generator. So a failure prints the log of all processes.
 func TestShards(t *testing.T) {
 	n, lives := uint64(*sharded), 0
 	if testing.Short() {
@@ -38,7 +39,7 @@ func TestShards(t *testing.T) {
 			r = program.Record(t, program.WithShards(program.RandomKeepers(s/4), 3))
 		}
 		if lives += r.Lives; r.Err != nil {
-			t.Errorf("seed %d fails: %v\n%s\nAgain: go test ./internal/testkit/sim/program -run TestShards -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"))
+			t.Errorf("seed %d fails: %v\n%s\n%sAgain: go test ./internal/testkit/sim/program -run TestShards -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"), r.Log)
 		}
 	}
 	if lives < 4*int(n) {

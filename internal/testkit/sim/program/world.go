@@ -35,6 +35,9 @@ type Result struct {
 	// steps, and the failures between them, if they were asked for (Record).
 	Points []string
 	Trace  []trace.Event // of all lives
+	// Log has the log of the processes of a program with Keepers that has failed. Go's scheduler orders the events of one instant there,
+	// so another run of the seed may not fail.
+	Log string
 
 	Replies  int // counts the requests that have got a reply of their run
 	Batched  int // counts the events that desks have received together with others
